@@ -292,8 +292,7 @@ extension ProcessCluster {
     case .closed where run.isTerminating(node): break
     case .ended(let exit) where run.isTerminating(node) && !exit.isCrash:
       if let text = exit.warningAfterSIGTERM(to: run.options.nodes[node]) {
-        let warning = Diagnostic.warning(.uncleanShutdown, text, about: run.options.nodes[node])
-        if !run.evidence.warnings.contains(warning) { run.evidence.warnings.append(warning) }
+        run.warnOnce(.warning(.uncleanShutdown, text, about: run.options.nodes[node]))
       }
       kill(node)
       readLog(of: node)

@@ -43,6 +43,6 @@ struct FinalLatency {
       --final-latency was undone, so the final reads had the earlier latency. The nodes sent more than \
       \(limit.grouped) messages within \(Self.burstDuration.short). If a node polls in a loop, add a pause.
       """
-    run.evidence.warnings.append(Diagnostic.warning(.unusedFlag, text, about: PlanOption.finalLatency.name))
+    run.warn(.warning(.unusedFlag, text, about: PlanOption.finalLatency.name))
   }
 }

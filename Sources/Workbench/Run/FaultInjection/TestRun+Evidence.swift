@@ -11,6 +11,12 @@ extension TestRun {
     _modify { yield &context.evidence }
   }
 
+  package func warn(_ warning: Diagnostic) { evidence.warnings.append(warning) }
+
+  package func warnOnce(_ warning: Diagnostic) {
+    if !evidence.warnings.contains(warning) { warn(warning) }
+  }
+
   /// All evidence that cannot be recovered from the history and the record. To be read when the run is over.
   package var recordedEvidence: Evidence {
     var all = evidence

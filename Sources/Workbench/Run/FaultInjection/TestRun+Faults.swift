@@ -170,11 +170,8 @@ extension TestRun {
         that it handles. Add a handler or init: true. If a script starts the program, use exec.
         """
     }
-    let warning = Diagnostic.warning(.slowShutdown, text, about: name)
-    if !faults.isPaused(node), stopTimeouts[node] != Duration.zero,
-      !evidence.warnings.contains(warning)
-    {
-      evidence.warnings.append(warning)
+    if !faults.isPaused(node), stopTimeouts[node] != Duration.zero {
+      warnOnce(.warning(.slowShutdown, text, about: name))
     }
     context.perform(.order(.kill, node: node))
     noteTermination(of: node, at: now)

@@ -44,7 +44,7 @@ extension ServiceDriver {
         reply.code = 1
         call.errors += "\(ControlCommand.program): \(error)\n"
         let line: String = quoted(call)
-        warnOnce(Diagnostic.warning(.failedControlCall, "\(line) failed: \(error).", about: line))
+        run.warnOnce(.warning(.failedControlCall, "\(line) failed: \(error).", about: line))
       }
       reply.stderr = call.errors
       control.calls.removeAll { $0 === call }
@@ -70,10 +70,6 @@ extension ServiceDriver {
 
   private func quoted(_ call: ControlCall) -> String { "`\(commandLine(of: call).excerpt(limit: 200))`" }
 
-  private func warnOnce(_ warning: Diagnostic) {
-    if !run.evidence.warnings.contains(warning) { run.evidence.warnings.append(warning) }
-  }
-
   /// The call succeeds, because a test cannot know whether a random fault has the service down.
   func warnOfLostSignal(to node: Int, by call: ControlCall) {
     // Without names, the call means the running services.
@@ -82,14 +78,14 @@ extension ServiceDriver {
     let name: String = services[node].name
     call.errors += "\(ControlCommand.program): \(name) is not running\n"
     let text = "\(quoted(call)) had no effect on \(name), which was not running."
-    warnOnce(Diagnostic.warning(.failedControlCall, text, about: quoted(call), name))
+    run.warnOnce(.warning(.failedControlCall, text, about: quoted(call), name))
   }
 
   func warnOfIgnoredSignal(_ signal: Int32, to node: Int) {
     let subject = "\(services[node].name) ignored \(StopPolicy.signalName(signal))"
     let text: String =
       "\(subject), because PID 1 of a container gets only the signals that it handles. Add a handler, or set init: true."
-    warnOnce(Diagnostic.warning(.failedControlCall, text, about: subject))
+    run.warnOnce(.warning(.failedControlCall, text, about: subject))
   }
 
   /// A rejected call is a gap in the evidence: a script may ignore the exit code, and pass without having tested anything.
@@ -120,7 +116,7 @@ extension ServiceDriver {
     for flag in command.projectFlags {
       let name = "\(ControlCommand.program) --\(flag.rawValue)"
       let text = "\(name) has no effect: the call acts on the project that eddy simulate has loaded."
-      warnOnce(Diagnostic.warning(.unusedFlag, text, about: name))
+      run.warnOnce(.warning(.unusedFlag, text, about: name))
     }
     call.deadline = command.waitTimeout.map { run.now + $0 }
     switch command.verb {

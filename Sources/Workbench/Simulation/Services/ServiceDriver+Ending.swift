@@ -159,11 +159,9 @@ extension ServiceDriver {
           cause: "skipped \(killed.name) \(last?.name ?? "") \(hasHung)"))
     }
     if let last, last.kind == .eventually, !schedule.hasDrivers {
-      run.evidence.warnings.append(
-        .warning(
-          .noDriver,
-          "the test template has no driver command. Eddy runs \(last.name) anyway, but Antithesis would not.",
-          about: last.name))
+      let text =
+        "the test template has no driver command. Eddy runs \(last.name) anyway, but Antithesis would not."
+      run.warn(.warning(.noDriver, text, about: last.name))
     }
     return last
   }

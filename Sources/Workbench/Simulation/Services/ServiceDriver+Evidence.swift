@@ -13,35 +13,28 @@ extension ServiceDriver {
     let exits = run.testRecord.endedServices.filter { $0.ending == .exited(code: 0) && $0.end > run.origin }
     if checksOnlyHealth, run.effectiveFaultCount == 0, !exits.isEmpty {
       let names = exits.map { services[$0.node].name }.enumerated(limit: 4)
-      run.evidence.warnings.append(
-        .warning(
-          .exitCountsAsPass,
-          "\(names) exited with code 0, which counts as a pass. A server that exits may have failed.",
-          about: names))
+      let text = "\(names) exited with code 0, which counts as a pass. A server that exits may have failed."
+      run.warn(.warning(.exitCountsAsPass, text, about: names))
     }
     // A run that checks only the health after faults has no workload, and another warning says so.
     let isHealthTest =
       checksOnlyHealth && run.effectiveFaultCount > 0 && exits.isEmpty && run.testRecord.observations.isEmpty
     if schedule == nil, test.until == nil, !test.usesMessages, !isHealthTest {
       let names = services.indices.filter { !startup.hasCompleted($0) }.map { services[$0].name }
-      run.evidence.warnings.append(
-        .warning(
-          .endedByTimeLimit,
-          "the time limit ended the test after \(limit), with \(names.enumerated(limit: 4)) still running. To let a "
-            + "workload finish, pass its service to --until, or raise --time-limit.",
-          about: names.enumerated(limit: 4)))
+      let text =
+        "the time limit ended the test after \(limit), with \(names.enumerated(limit: 4)) still running. To let a "
+        + "workload finish, pass its service to --until, or raise --time-limit."
+      run.warn(.warning(.endedByTimeLimit, text, about: names.enumerated(limit: 4)))
     }
     let singleton = running.first { $0.command.kind == .singletonDriver }?.command.name
     if let name = singleton ?? test.until.map({ services[$0].name }),
       run.startedFaultCount > rollout.stepCount
     {
-      run.evidence.warnings.append(
-        .warning(
-          .faultsEndedEarly,
-          """
-          faults ended after \(limit), and \(name) kept running without faults. To inject faults for longer, \
-          raise --time-limit.
-          """, about: name))
+      let text = """
+        faults ended after \(limit), and \(name) kept running without faults. To inject faults for longer, \
+        raise --time-limit.
+        """
+      run.warn(.warning(.faultsEndedEarly, text, about: name))
     }
   }
 
@@ -58,10 +51,8 @@ extension ServiceDriver {
     if mayBeJob, services[node].hasExplicitRestart { return }
     let advice: String = mayBeJob ? " If it is a one-shot job, give it restart: \"no\"." : ""
     let time = isInSetup ? "during setup" : "at \((Instant.zero + (run.now - run.origin)).seconds)"
-    run.evidence.warnings.append(
-      .warning(
-        .earlyExit, "\(name) exited with code 0 \(time) and was not restarted.\(advice)", about: name,
-        isInSetup ? "setup" : "test"))
+    let text = "\(name) exited with code 0 \(time) and was not restarted.\(advice)"
+    run.warn(.warning(.earlyExit, text, about: name, isInSetup ? "setup" : "test"))
   }
 
   private func warnOfUnhealthyStarts() {
@@ -71,10 +62,8 @@ extension ServiceDriver {
       let sentence =
         "\(name) was unhealthy at startup: its \(failure.text) No service requires it to be healthy, so the test went on."
       guard !onceHealthy.contains(service) else {
-        run.evidence.warnings.append(
-          .warning(
-            .unhealthyStart, "\(sentence) To make the test wait for \(name), raise its start_period.",
-            about: name, cause))
+        let text = "\(sentence) To make the test wait for \(name), raise its start_period."
+        run.warn(.warning(.unhealthyStart, text, about: name, cause))
         continue
       }
       let gap =
@@ -93,11 +82,9 @@ extension ServiceDriver {
     guard checksOnlyHealth else { return }
     let unchecked = live.filter { services[$0].healthCheck == nil }.map { services[$0].name }
     if !unchecked.isEmpty {
-      run.evidence.warnings.append(
-        .warning(
-          .noHealthCheck,
-          "without a healthcheck, a service counts as healthy if it keeps running: \(unchecked.enumerated(limit: 6)).",
-          about: unchecked.enumerated(limit: 6)))
+      let text =
+        "without a healthcheck, a service counts as healthy if it keeps running: \(unchecked.enumerated(limit: 6))."
+      run.warn(.warning(.noHealthCheck, text, about: unchecked.enumerated(limit: 6)))
     }
     for ended in run.testRecord.endedServices where ended.ending == .exited(code: 0) && ended.end > run.origin
     {
@@ -119,13 +106,11 @@ extension ServiceDriver {
     warnOfRestarts()
     warnOfUnhealthyStarts()
     if let until = test.until, restarted.contains(until) {
-      run.evidence.warnings.append(
-        .warning(
-          .awaitedServiceKilled,
-          """
-          a fault killed \(services[until].name), so the result of --until comes from the restarted service. \
-          To prevent this, give the service the label com.antithesis.exclude_from_faults: kill.
-          """, about: services[until].name))
+      let text = """
+        a fault killed \(services[until].name), so the result of --until comes from the restarted service. \
+        To prevent this, give the service the label com.antithesis.exclude_from_faults: kill.
+        """
+      run.warn(.warning(.awaitedServiceKilled, text, about: services[until].name))
     }
     if let count = schedule?.drawnCount, let number = options.skippedOperations.filter({ $0 >= count }).min()
     {

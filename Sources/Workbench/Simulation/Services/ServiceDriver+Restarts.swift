@@ -103,11 +103,9 @@ extension ServiceDriver {
     else { return false }
     run.testRecord.endedServices.append(record(of: node, .optional(code: code)))
     startup.noteCompletion(of: node)
-    run.evidence.warnings.append(
-      .warning(
-        .optionalServiceExited,
-        "\(name) exited with code \(code). It is an optional dependency (required: false), so the test continues without it.",
-        about: name))
+    let text =
+      "\(name) exited with code \(code). It is an optional dependency (required: false), so the test continues without it."
+    run.warn(.warning(.optionalServiceExited, text, about: name))
     return true
   }
 
@@ -122,12 +120,12 @@ extension ServiceDriver {
         let (code, line) = restarted.last(where: { $0.0 != 0 }) ?? restarted.last
       else { continue }
       let printed = line.map { " after printing `\($0.excerpt(limit: 200))`" } ?? ""
-      run.evidence.warnings.append(
+      let text =
+        "\(service.name) needed \(restarted.count.counted("restart")) by its restart policy. It exited with code \(code)\(printed)."
+        + (code == 0 ? "" : #" To make such an exit fail the test, set restart: "no"."#)
+      run.warn(
         .warning(
-          .restartedByPolicy,
-          "\(service.name) needed \(restarted.count.counted("restart")) by its restart policy. It exited with code \(code)\(printed)."
-            + (code == 0 ? "" : #" To make such an exit fail the test, set restart: "no"."#),
-          about: service.name, code == 0 ? "success" : "failure",
+          .restartedByPolicy, text, about: service.name, code == 0 ? "success" : "failure",
           line?.excerpt(limit: 200).withoutQuantities ?? ""))
     }
   }

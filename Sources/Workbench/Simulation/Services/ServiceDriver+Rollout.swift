@@ -74,7 +74,7 @@ extension ServiceDriver {
     run.restart(node, as: step.isUpgrade ? Fault.upgrade : Fault.rollback, number: step.number)
     guard run.phase != .running, !options.faults.isEmpty else { return }
     let text = "faults ended before the rolling upgrade did. To inject faults for longer, raise --time-limit."
-    warnOfRollout(Diagnostic.warning(.faultsEndedEarly, text, about: "rolling upgrade"))
+    run.warnOnce(.warning(.faultsEndedEarly, text, about: "rolling upgrade"))
   }
 
   /// Whether a replica is ready in its other version. If not, makes sure that its health is being checked.
@@ -89,10 +89,6 @@ extension ServiceDriver {
       return false
     }
     return !services.setupJobs.contains(services[node].name)
-  }
-
-  private func warnOfRollout(_ warning: Diagnostic) {
-    if !run.evidence.warnings.contains(warning) { run.evidence.warnings.append(warning) }
   }
 
   // MARK: Versions
@@ -132,7 +128,7 @@ extension ServiceDriver {
     }
     if !rollout.isLedByTest, !rollout.upgraded.isEmpty {
       let text = "Eddy began the upgrade before the test did. Add 'upgrade: manual' under x-eddy."
-      warnOfRollout(Diagnostic.warning(.versions, text, about: "manual"))
+      run.warnOnce(.warning(.versions, text, about: "manual"))
     }
     let jobs: Set<String> = services.setupJobs
     func readiness(of node: Int) -> ControlStep {

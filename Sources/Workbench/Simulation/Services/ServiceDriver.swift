@@ -305,13 +305,11 @@ extension ServiceDriver: LoadDriver {
 
   private func noteSetup(of node: Int) {
     if setupReporters.isEmpty, run.phase != .setup {
-      run.evidence.warnings.append(
-        .warning(
-          .lateSetup,
-          """
-          \(services[node].name) reported that setup is complete only after the test had begun. Raise \
-          --init-timeout.
-          """, about: services[node].name))
+      let text = """
+        \(services[node].name) reported that setup is complete only after the test had begun. Raise \
+        --init-timeout.
+        """
+      run.warn(.warning(.lateSetup, text, about: services[node].name))
     }
     setupReporters[node] = setupReporters[node] ?? run.now
   }
