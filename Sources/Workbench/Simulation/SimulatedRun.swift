@@ -136,7 +136,7 @@ public final class SimulatedRun {
     for (node, name) in run.options.nodes.enumerated() {
       guard let reason = nodes.reasonForLostLines(of: node) else { continue }
       let gap = "assertions from \(name) may have been lost: \(reason)."
-      run.evidence.add(Evidence.Item(.sdk, "output of \(name)", count: 0, need: .everyRun, gap: gap))
+      run.addGap(.sdk, "output of \(name)", need: .everyRun, gap)
     }
     if let disks { run.addEvidence(of: disks) }
     if run.options.raft.requires(.smallDirectory) {

@@ -17,6 +17,13 @@ extension TestRun {
     if !evidence.warnings.contains(warning) { warn(warning) }
   }
 
+  /// Adds an item that never happened.
+  package func addGap(
+    _ kind: Evidence.Kind, _ name: String, need: Evidence.Need, _ gap: String, cause: String? = nil
+  ) {
+    evidence.add(Evidence.Item(kind, name, count: 0, need: need, gap: gap, cause: cause))
+  }
+
   /// All evidence that cannot be recovered from the history and the record. To be read when the run is over.
   package var recordedEvidence: Evidence {
     var all = evidence

@@ -97,7 +97,7 @@ extension ServiceDriver {
     } catch let error where !(error is ControlNeed) {
       // As with --fault, another attempt or seed can make up for a fault without a target.
       let need: Evidence.Need = error is NoFaultTarget ? .run : .everyRun
-      run.evidence.add(Evidence.Item(.fault, line, count: 0, need: need, gap: "\(line) failed: \(error)."))
+      run.addGap(.fault, line, need: need, "\(line) failed: \(error).")
       throw error
     }
     guard call.command?.verb == ControlCommand.Verb.fault else { return }

@@ -94,9 +94,7 @@ extension ServiceDriver {
         \(title) never exited, so Eddy killed it. If it loops on purpose, make it exit after one check \
         instead. Eddy runs it repeatedly.
         """
-      run.evidence.add(
-        Evidence.Item(
-          .command, title, count: 0, need: hasReported ? .optional : .sweep, gap: warning, cause: "endless"))
+      run.addGap(.command, title, need: hasReported ? .optional : .sweep, warning, cause: "endless")
     }
     kill(commands)
   }
@@ -141,8 +139,7 @@ extension ServiceDriver {
     if schedule.hasDrivers, !run.testRecord.commands.contains(where: \.isDriver) {
       let skipped = schedule.last.map { ", so \($0.name) did not run" } ?? ""
       let gap = "no driver command started\(skipped). Raise --time-limit, --rate or --operations."
-      run.evidence.add(
-        Evidence.Item(.command, Evidence.anyDriver, count: 0, need: .run, gap: gap, cause: "not-started"))
+      run.addGap(.command, Evidence.anyDriver, need: .run, gap, cause: "not-started")
       return nil
     }
     let last = lastCommand
@@ -153,10 +150,9 @@ extension ServiceDriver {
         ?? (hasHung
           ? " Make the killed command exit, or use an eventually_ command." : " " + Evidence.exemption)
       let gap = "\(title(of: planned)) did not run, because \(killed.name) was killed.\(advice)"
-      run.evidence.add(
-        Evidence.Item(
-          .command, title(of: planned), count: 0, need: last == nil ? .run : .sweep, gap: gap,
-          cause: "skipped \(killed.name) \(last?.name ?? "") \(hasHung)"))
+      run.addGap(
+        .command, title(of: planned), need: last == nil ? .run : .sweep, gap,
+        cause: "skipped \(killed.name) \(last?.name ?? "") \(hasHung)")
     }
     if let last, last.kind == .eventually, !schedule.hasDrivers {
       let text =
@@ -172,9 +168,7 @@ extension ServiceDriver {
     if starts[command.service] == nil {
       let gap =
         "\(title(of: command)) did not run, because its service had exited. Keep the service running with \"command: [sleep, infinity]\"."
-      run.evidence.add(
-        Evidence.Item(
-          .command, title(of: command), count: 0, need: .everyRun, gap: gap, cause: "service-exited"))
+      run.addGap(.command, title(of: command), need: .everyRun, gap, cause: "service-exited")
     }
     start(command)
     return enter(.last, for: patience)

@@ -69,9 +69,7 @@ extension ServiceDriver {
       let gap =
         "\(sentence) It was still not healthy at the end. Raise its start_period, fix the health check, or turn it off with healthcheck: {disable: true}."
       let isOnlyCheck = checksOnlyHealth && run.effectiveFaultCount > 0
-      run.evidence.add(
-        Evidence.Item(
-          .service, name, count: 0, need: isOnlyCheck ? .everyRun : .optional, gap: gap, cause: cause))
+      run.addGap(.service, name, need: isOnlyCheck ? .everyRun : .optional, gap, cause: cause)
     }
   }
 
@@ -93,10 +91,7 @@ extension ServiceDriver {
       let gap =
         "\(service.name) exited with code 0 during the test, so its health after the faults was not checked. If it is meant to "
         + "exit, pass it to --until."
-      run.evidence.add(
-        Evidence.Item(
-          .service, service.name, count: 0, need: service.healthCheck == nil ? .optional : .everyRun, gap: gap
-        ))
+      run.addGap(.service, service.name, need: service.healthCheck == nil ? .optional : .everyRun, gap)
     }
   }
 
@@ -115,8 +110,7 @@ extension ServiceDriver {
     if let count = schedule?.drawnCount, let number = options.skippedOperations.filter({ $0 >= count }).min()
     {
       let gap = "--without \(number) has no effect: the run has only \(count.counted("test command"))."
-      run.evidence.add(
-        Evidence.Item(.command, "--without", count: 0, need: .optional, gap: gap, cause: "too-few"))
+      run.addGap(.command, "--without", need: .optional, gap, cause: "too-few")
     }
     let jobs = services.setupJobs
     for ended in run.testRecord.endedServices {

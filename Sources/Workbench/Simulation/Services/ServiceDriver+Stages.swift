@@ -172,8 +172,7 @@ extension ServiceDriver {
         no service reported that setup is complete within \(waited), although a service did in a trial \
         run. Raise --init-timeout.
         """
-      run.evidence.add(
-        Evidence.Item(.service, "setup", count: 0, need: .everyRun, gap: gap, cause: "timeout"))
+      run.addGap(.service, "setup", need: .everyRun, gap, cause: "timeout")
       return beginFirst()
     }
     // A service without a health check may still be starting as long as it has a timer.
