@@ -70,16 +70,6 @@ extension PlanOption {
   package static let fifo = PlanOption(
     switch: "fifo", \.options.check.demandsOrder,
     help: "Require a queue to deliver messages in FIFO order.")
-
-  private init(
-    switch name: String, _ path: any WritableKeyPath<SimulationPlan, Bool> & Sendable, help: String
-  ) {
-    let presence = OptionFormat<Bool>.word("yes")
-    self.init(
-      name, presence, standard: nil, isAlwaysWritten: false, isSwitch: true, help: help,
-      reader: { (text, plan) throws(OptionError) in plan[keyPath: path] = try presence.parse(text) },
-      writer: { presence.print($0[keyPath: path]) })
-  }
 }
 
 extension OptionFormat<String> {

@@ -162,14 +162,12 @@ extension PlanOption {
     help: "The kinds of network partition to choose from, separated by commas.")
 
   public static let fault = PlanOption(
-    "fault", OptionFormat<[ScriptedFault]>.script, standard: nil, isAlwaysWritten: false,
+    "fault", \.options.script, .script, onlySimulated: true,
     help: """
       Inject a fault at a fixed time, in seconds. Examples: 'partition n0,n1|n2 2..5', 'loss 30% 1..3', \
       'kill leader 3..4' (likewise \(faultsLikeKill)). Can be repeated. See docs/reference/faults.md for the \
       syntax.
-      """,
-    reader: { (text, plan) throws(OptionError) in plan.options.script = try OptionFormat.script.parse(text) },
-    writer: { OptionFormat.script.print($0.options.script) })
+      """)
 
   package static let noHeal = PlanOption(
     switch: "no-heal", \.options.keepsFaults,
