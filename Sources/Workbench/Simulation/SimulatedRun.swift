@@ -113,6 +113,9 @@ public final class SimulatedRun {
     if hasFaultsAtCalls { serviceHosts?.observeCalls { [run] in run.startFault(at: $0, time: $1) } }
     nodes.logged = { [run, weak cluster] in run.noteLogLine($0, of: $1, at: cluster?.now ?? run.now) }
     nodes.terminated = { [run, weak cluster] in run.noteTermination(of: $0, at: cluster?.now ?? run.now) }
+    nodes.transmitted = { [run, unowned cluster] in run.transmit($0, at: cluster.now) }
+    nodes.wrote = { [run, unowned cluster] in run.observe($0, by: $1, at: cluster.now) }
+    serviceHosts?.hostReported = { [run, unowned cluster] in run.take($0, from: $1, at: cluster.now) }
     let watch = host?.watch
     watch?.advance(in: run.phase, at: cluster.now)
     run.begin(at: cluster.now)
@@ -200,14 +203,6 @@ extension SimulatedRun: MessageCarrier {
     finalLatency?.countMessage(in: run, at: now)
     run.receive(line, from: node, at: now)
   }
-
-  func take(_ transmission: SocketTransmission, at now: Instant) { run.transmit(transmission, at: now) }
-
-  func take(event line: UnsafeRawBufferPointer, by writer: EventWriter, at now: Instant) {
-    run.observe(line, by: writer, at: now)
-  }
-
-  func take(_ event: HostEvent, from node: Int, at now: Instant) { run.take(event, from: node, at: now) }
 
   func advance(to now: Instant) {
     run.advance(to: now)

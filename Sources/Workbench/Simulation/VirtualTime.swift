@@ -1,6 +1,3 @@
-import EddyHistory
-import EddyNetwork
-import EddyRun
 import EddyTiming
 
 /// The network side of a virtual cluster: a whole run, or the network of a unit test.
@@ -12,23 +9,8 @@ protocol MessageCarrier: AnyObject {
   /// running.
   func take(_ line: UnsafeRawBufferPointer, from node: Int, at now: Instant)
 
-  /// Takes what a node's host sends to another one's.
-  func take(_ transmission: SocketTransmission, at now: Instant)
-
-  /// Takes a line with an assertion, an operation or another event.
-  func take(event line: UnsafeRawBufferPointer, by writer: EventWriter, at now: Instant)
-
-  /// Takes the start or the end of a program.
-  func take(_ event: HostEvent, from node: Int, at now: Instant)
-
   /// Delivers everything that is due by `now`.
   func advance(to now: Instant)
-}
-
-extension MessageCarrier {
-  func take(_ transmission: SocketTransmission, at now: Instant) {}
-  func take(event line: UnsafeRawBufferPointer, by writer: EventWriter, at now: Instant) {}
-  func take(_ event: HostEvent, from node: Int, at now: Instant) {}
 }
 
 /// Nodes in virtual time, their network, and the clock, which jumps from one event to the next.
@@ -43,10 +25,6 @@ final class VirtualTime {
     self.nodes = nodes
     self.carrier = carrier
     nodes.printed = { [unowned self] line, node in self.carrier.take(line, from: node, at: now) }
-    nodes.transmitted = { [unowned self] in self.carrier.take($0, at: now) }
-    nodes.wrote = { [unowned self] in self.carrier.take(event: $0, by: $1, at: now) }
-    (nodes as? any ServiceHosts)?.hostReported = { [unowned self] in self.carrier.take($0, from: $1, at: now)
-    }
   }
 
   /// Advances to the next event, if it is not after `end`. Returns whether there was one.
