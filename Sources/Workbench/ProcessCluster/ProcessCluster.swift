@@ -183,7 +183,7 @@ extension ProcessCluster {
 
   private func end() {
     for timer in [timer, checkTimer] { timer.map { _ = loop.cancel($0) } }
-    if case .failed(let failure) = run.phase {
+    if let failure = run.failure {
       let unfinishedLine = unfinishedLine(of: failure.node)
       // The log is read after its writer has ended.
       killAll()

@@ -22,7 +22,7 @@ extension Results {
     let disks: DiskRecord = trace.changes.isEmpty ? DiskRecord() : run.disks.since(run.origin)
     self = run.driver.results(of: run, checker: checker).includingRaft(
       trace, run.history, run.options, disks: disks)
-    if case .failed(let failure) = run.phase, brokenRaftRule != nil {
+    if let failure = run.failure, brokenRaftRule != nil {
       self = ofInterruptedRun(because: "\(failure)")
     }
     // The built-in nodes log their Raft log only on request.

@@ -136,6 +136,9 @@ extension TestRun {
     }
   }
 
+  /// The failure that ended the run early; nil if there was none.
+  package var failure: RunFailure? { if case .failed(let failure) = phase { failure } else { nil } }
+
   /// When the driver must next call ``advance(to:)``; nil once the run is over.
   public var nextDeadline: Instant? {
     guard !isFinished else { return nil }

@@ -93,8 +93,7 @@ public final class SimulatedRun {
 
   /// The beginning of the last output line of the node that failed, if the line has no newline; otherwise empty.
   var unfinishedLine: [UInt8] {
-    guard case .failed(let failure) = run.phase, let node = run.options.nodes.firstIndex(of: failure.node)
-    else {
+    guard let failure = run.failure, let node = run.options.nodes.firstIndex(of: failure.node) else {
       return []
     }
     return nodes.unfinishedLine(of: node)

@@ -48,9 +48,7 @@ public struct SimulationOutcome {
   }
 
   /// The failure that ended the run early; nil if there was none.
-  public var failure: RunFailure? {
-    if case .failed(let failure) = run.phase { failure } else { nil }
-  }
+  public var failure: RunFailure? { run.failure }
 
   /// A digest of the history: FNV-1a of the bytes of its file. Two runs with the same digest almost certainly
   /// have the same history. Of a self-driven test it covers the commands and the events too.

@@ -204,7 +204,7 @@ extension RunConclusion {
 
   /// Concludes a simulated run, whether it finished or failed.
   func conclude(_ outcome: SimulationOutcome) -> ExitCode {
-    guard case .failed(let failure) = run.phase else { return judge() }
+    guard let failure = run.failure else { return judge() }
     // A node may end because of what another one has lost.
     let suspects = failure.mayComeFromDisk ? [failure.node] + run.options.nodes : []
     let output = OutputHints(failure: "", logs: outcome.log.byNode(of: run.options.nodes.count))

@@ -367,8 +367,5 @@ extension KeptData.Summary {
 
 extension TestRun {
   /// Whether a node's program could not be started.
-  var hasNotStarted: Bool {
-    guard case .failed(let failure) = phase, case .notStarted = failure.cause else { return false }
-    return true
-  }
+  var hasNotStarted: Bool { if case .notStarted? = failure?.cause { true } else { false } }
 }
