@@ -192,7 +192,9 @@ package final class Runner {
     switch target {
     case .builtIn(let makeHandler):
       let calls = TrapGuard.shared.calls(trap: settings.trap, planted: plantedTrap, timeout: stepTimeout)
-      outcome = plan.run(recordsStates: settings.recordsStates, calls: calls) { _ in makeHandler() }
+      outcome = WorkloadRegistry.workload(plan.options).map {
+        plan.run($0, recordsStates: settings.recordsStates, calls: calls) { _ in makeHandler() }
+      }
     case .program(_, let programs), .selfDrivenProgram(_, let programs), .compose(_, let programs):
       outcome = try ProgramRunner(target(of: plan), programs).run(plan, settings)
     }

@@ -39,12 +39,15 @@ public struct SimulationOutcome {
   /// The number of the signal that has cut the run short. Its results then mean nothing.
   package var interruption: Int32?
 
-  init(plan: SimulationPlan, run: TestRun, log: [LogLine], checker: any Checker) {
+  init(plan: SimulationPlan, _ cluster: SimulatedRun, checker: any Checker) {
     self.plan = plan
-    self.run = run
-    self.log = log
     self.checker = checker
-    results = Results(of: run, checker: checker)
+    run = cluster.run
+    log = cluster.log
+    results = Results(of: cluster.run, checker: checker)
+    reproducibility = cluster.reproducibility
+    unfinishedLine = cluster.unfinishedLine
+    states = cluster.states
   }
 
   /// The failure that ended the run early; nil if there was none.

@@ -12,16 +12,7 @@ extension SimulationPlan {
   public func run(
     recordsStates: Bool = false, makeHandler: @escaping (_ node: Int) -> any Handler
   ) -> SimulationOutcome? {
-    run(recordsStates: recordsStates, calls: nil, makeHandler: makeHandler)
-  }
-
-  /// Runs the plan with the workload that its options name, and counts the calls into the nodes' code.
-  package func run(
-    recordsStates: Bool, calls: NodeCalls?, makeHandler: @escaping (_ node: Int) -> any Handler
-  ) -> SimulationOutcome? {
-    WorkloadRegistry.workload(options).map {
-      run($0, recordsStates: recordsStates, calls: calls, makeHandler: makeHandler)
-    }
+    WorkloadRegistry.workload(options).map { run($0, recordsStates: recordsStates, makeHandler: makeHandler) }
   }
 
   /// Runs the plan with any workload; the name in its options does not count.
@@ -37,14 +28,15 @@ extension SimulationPlan {
     run(workload, recordsStates: recordsStates, calls: nil, makeHandler: makeHandler)
   }
 
-  private func run(
+  /// The same, and counts the calls into the nodes' code.
+  package func run(
     _ workload: any Workload, recordsStates: Bool, calls: NodeCalls?,
     makeHandler: @escaping (_ node: Int) -> any Handler
   ) -> SimulationOutcome {
     let run = TestRun(options, workload: workload)
     let cluster = SimulatedRun(
       run, conditions: conditions, recordsStates: recordsStates, calls: calls, makeHandler: makeHandler)
-    return self.run(workload, run, cluster)
+    return self.run(cluster, checking: workload)
   }
 
   /// Runs the plan with nodes of any kind. Returns nil if there is no workload that its options name.
@@ -56,19 +48,11 @@ extension SimulationPlan {
     guard let workload = WorkloadRegistry.workload(options) else { return nil }
     let run = TestRun(options, workload: workload)
     let nodes = try makeNodes(run, SimulatedRun.seed(of: options))
-    return self.run(workload, run, SimulatedRun(run, conditions: conditions, nodes: nodes))
+    return self.run(SimulatedRun(run, conditions: conditions, nodes: nodes), checking: workload)
   }
 
-  private func run(_ workload: any Workload, _ run: TestRun, _ cluster: SimulatedRun) -> SimulationOutcome {
+  private func run(_ cluster: SimulatedRun, checking workload: any Workload) -> SimulationOutcome {
     cluster.runToEnd()
-    return outcome(of: cluster, checker: workload.checker)
-  }
-
-  func outcome(of cluster: SimulatedRun, checker: any Checker) -> SimulationOutcome {
-    var outcome = SimulationOutcome(plan: self, run: cluster.run, log: cluster.log, checker: checker)
-    outcome.reproducibility = cluster.reproducibility
-    outcome.unfinishedLine = cluster.unfinishedLine
-    outcome.states = cluster.states
-    return outcome
+    return SimulationOutcome(plan: self, cluster, checker: workload.checker)
   }
 }

@@ -137,7 +137,7 @@ extension SimulationPlan {
       run.evidence.warnings += test.warningsOnSharedVolumes
     }
     test.locateAssertions(in: &run.testRecord)
-    var outcome = self.outcome(of: cluster, checker: CheckerRegistry.checker(options))
+    var outcome = SimulationOutcome(plan: self, cluster, checker: CheckerRegistry.checker(options))
     // A service that the test never started has passed nothing.
     for node in test.composition.onDemand where driver.control.startCounts[node] == nil {
       let key = CheckTally(.service, id: options.nodes[node]).key
