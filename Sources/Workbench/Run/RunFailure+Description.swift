@@ -12,28 +12,6 @@ extension RunFailure: CustomStringConvertible {
 
   private var causeInWords: String {
     switch cause {
-    case .crashed, .ended, .closed, .notStarted: programInWords
-    case .malformedLine, .additionalKey, .overlongLine, .unknownDestination, .unknownSource: lineInWords
-    case .endlessExchange, .endlessTimers, .processes, .memory, .unreadInput, .messagesInFlight, .log:
-      excessInWords
-    case .noAnswer("init"):
-      """
-      node \(node) did not answer "init" in time. Check that it reads standard input line by line and \
-      flushes each line that it prints.
-      """
-    case .noAnswer(let request):
-      """
-      node \(node) answered "init", but did not answer "\(request)" in time. Check that it handles \
-      messages of this type.
-      """
-    case .setupFailed(let expected, let got):
-      "node \(node) should have answered with \(expected), but answered \(got)"
-    }
-  }
-
-  /// The sentence on a program that ended, closed a pipe or did not start.
-  private var programInWords: String {
-    switch cause {
     case .crashed(let status): "\(subject) crashed: \(status)"
     case .ended:
       """
@@ -43,13 +21,6 @@ extension RunFailure: CustomStringConvertible {
     case .closed(let stream):
       "\(subject) closed its \(stream). It is still running, but can no longer exchange messages."
     case .notStarted(let reason): "\(subject) could not be started: \(reason)"
-    default: ""
-    }
-  }
-
-  /// The sentences on a line that the node printed and that is refused.
-  private var lineInWords: String {
-    switch cause {
     case .malformedLine(let line, _, _) where line.isEmpty:
       """
       node \(node) printed an empty line on standard output, which is not a message.
@@ -79,29 +50,6 @@ extension RunFailure: CustomStringConvertible {
       node \(node) sent a message from "\(name)", which is not a node, client or Maelstrom service of this run.
         \(Self.excerpt(line).text)
       """
-    default: ""
-    }
-  }
-
-  private static let adviceOnOutput =
-    """
-    Standard output is only for messages, one JSON object per line. Print debugging output to standard \
-    error.
-    """
-  private static let adviceOnMessages =
-    """
-    A message is one JSON object on one line, with the fields src, dest and body. The body needs a type, \
-    and its msg_id and in_reply_to must be integers.
-    """
-
-  /// Whether a line is a message but for a detail, and no debugging output.
-  private static func isAlmostMessage(_ line: [UInt8]) -> Bool {
-    line.withUnsafeBytes { (try? Message(tolerating: $0)) != nil }
-  }
-
-  /// Which limit the node exceeded, and a likely cause.
-  private var excessInWords: String {
-    switch cause {
     case .endlessExchange(let count):
       """
       \(subject) sent the last of \(count) messages while no time passed. Check whether nodes reply to \
@@ -139,8 +87,35 @@ extension RunFailure: CustomStringConvertible {
       together exceed the limit of \(limit >> 20) MiB per run. Check whether it logs every message, or \
       logs in an endless loop.
       """
-    default: ""
+    case .noAnswer("init"):
+      """
+      node \(node) did not answer "init" in time. Check that it reads standard input line by line and \
+      flushes each line that it prints.
+      """
+    case .noAnswer(let request):
+      """
+      node \(node) answered "init", but did not answer "\(request)" in time. Check that it handles \
+      messages of this type.
+      """
+    case .setupFailed(let expected, let got):
+      "node \(node) should have answered with \(expected), but answered \(got)"
     }
+  }
+
+  private static let adviceOnOutput =
+    """
+    Standard output is only for messages, one JSON object per line. Print debugging output to standard \
+    error.
+    """
+  private static let adviceOnMessages =
+    """
+    A message is one JSON object on one line, with the fields src, dest and body. The body needs a type, \
+    and its msg_id and in_reply_to must be integers.
+    """
+
+  /// Whether a line is a message but for a detail, and no debugging output.
+  private static func isAlmostMessage(_ line: [UInt8]) -> Bool {
+    line.withUnsafeBytes { (try? Message(tolerating: $0)) != nil }
   }
 }
 
