@@ -164,18 +164,29 @@ struct TestCommand: ParsableCommand {
     let run = TestRun(options, workload: workload)
     run.evidence.warnings = try warnings(on: options)
     let words = replayArguments(seed: options.seed)
+    let (messages, history) = (directory.makeMessageWriter(), directory.makeHistoryWriter())
     let conclusion = RunConclusion(
       run: run, checker: workload.checker, directory: directory, console: console, store: store,
       facts: facts,
       command: ThisProgram.command(words), arguments: words, notes: try notes(on: options),
       isCheckedForDefault: !bins.isEmpty && flags.consistencyModels == nil,
-      writesEDN: flags.edn, records: .streamed(directory.makeMessageWriter()),
-      history: directory.makeHistoryWriter(), reports: reports, isQuiet: logs.quiet)
+      writesEDN: flags.edn, records: .streamed(messages), history: history, reports: reports,
+      isQuiet: logs.quiet)
     defer {
       if run.hasFailedAtStart { logs.pass(.notStarted) }
       if logs.batch { console.send(.stored(directory: directory.path, command: conclusion.command)) }
     }
-    return try carryOut(run, program, conclusion)
+    let session = try TestSession(
+      run, program: program, directory: directory, messages: messages, history: history, console: console,
+      flags: logs, givesHosts: hosts)
+    switch try logs.timing({ try session.run() }) {
+    case .finished: return conclusion.judge()
+    case .failed(let report):
+      return conclusion.explain(report.description, code: .notCarriedOut)
+    case .interrupted(let signal):
+      return conclusion.explain(
+        "The run was interrupted by signal \(signal).", code: ExitCode(interruptedBy: signal))
+    }
   }
 
   /// Names the flag without which the built-in durable nodes forget everything when they are killed; nil if none is missing.
@@ -259,26 +270,6 @@ struct TestCommand: ParsableCommand {
       return try Program(ofNodes: bins, arguments: arguments)
     } catch {
       throw ValidationError("--bin: \(error)")
-    }
-  }
-
-  private func carryOut(
-    _ run: TestRun, _ program: Program, _ conclusion: RunConclusion
-  ) throws -> ExitCode {
-    guard case .streamed(let messages) = conclusion.records, let history = conclusion.history else {
-      preconditionFailure("the messages and the history of real processes are streamed")
-    }
-    let session = try TestSession(
-      run, program: program, directory: conclusion.directory, messages: messages, history: history,
-      console: conclusion.console,
-      flags: logs, givesHosts: hosts)
-    switch try logs.timing({ try session.run() }) {
-    case .finished: return conclusion.judge()
-    case .failed(let report):
-      return conclusion.explain(report.description, code: .notCarriedOut)
-    case .interrupted(let signal):
-      return conclusion.explain(
-        "The run was interrupted by signal \(signal).", code: ExitCode(interruptedBy: signal))
     }
   }
 }
