@@ -175,28 +175,8 @@ struct RunConclusion {
 }
 
 extension RunConclusion {
-  init(
-    simulated outcome: SimulationOutcome, digest: String, directory: RunDirectory, store: String,
-    console: Console,
-    project: String?, notes: [String], isQuiet: Bool,
-    isCheckedForDefault: Bool, writesEDN: Bool, dataDirectory: String?
-  ) {
-    let command = outcome.plan.command
-    var facts: JSONObject = ["replay": .string(command)]
-    facts["project"] = project.map { .string($0) }
-    facts["data"] = dataDirectory.map { .string($0) }
-    for (key, value) in outcome.plan.json where outcome.plan.options.json[key] == nil { facts[key] = value }
-    self.init(
-      run: outcome.run, checker: outcome.checker, directory: directory, console: console, store: store,
-      facts: facts,
-      command: command + Self.comment(outcome.reproducibility), notes: notes,
-      isCheckedForDefault: isCheckedForDefault, writesEDN: writesEDN,
-      records: .inMemory(log: outcome.log, states: outcome.states), reproducibility: outcome.reproducibility,
-      results: outcome.results, nextSteps: outcome.nextSteps(digest: digest), isQuiet: isQuiet)
-  }
-
   /// The page's addition to the command: whether it repeats the run, as a comment of the shell.
-  private static func comment(_ reproducibility: Reproducibility?) -> String {
+  static func comment(_ reproducibility: Reproducibility?) -> String {
     guard let reproducibility else { return "" }
     let dependencies = reproducibility.dependencies.map { "\ndepends on: \($0)" } ?? ""
     return "\(dependencies)\nreproducible: \(reproducibility)".replacing("\n", with: "\n# ")

@@ -31,13 +31,6 @@ struct SimulationSession {
   var showsTable = true
   private let keptData = KeptData()
 
-  init(command: SimulateCommand, planner: Planner, runner: Runner, console: Console) {
-    self.command = command
-    self.planner = planner
-    self.runner = runner
-    self.console = console
-  }
-
   var flags: PlanFlags { command.flags }
   var logs: LogFlags { command.logs }
   var hasPrograms: Bool { runner.target.kind != .builtIn }
@@ -250,14 +243,20 @@ struct SimulationSession {
     // If the directory cannot be written, the conclusion reports that.
     try? directory.write(inputs.json.prettyPrinted + "\n", to: RunInputs.fileName)
     let data = keptData.copy(to: directory.nodeData, limit: command.keepData)
-    var conclusion = RunConclusion(
-      simulated: outcome, digest: inputs.digest, directory: directory, store: command.store, console: console,
-      project: runner.target.project?.test.composition.name, notes: notes(on: outcome), isQuiet: logs.quiet,
-      isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil, writesEDN: flags.run.edn,
-      dataDirectory: data.fileCount > 0 ? directory.nodeData : nil)
-    conclusion.didExplain = didExplain
-    conclusion.nextSteps += data.lines(directory: directory.nodeData)
-    return conclusion
+    let plan = outcome.plan
+    var facts: JSONObject = ["replay": .string(plan.command)]
+    facts["project"] = runner.target.project.map { .string($0.test.composition.name) }
+    facts["data"] = data.fileCount > 0 ? JSONValue.string(directory.nodeData) : nil
+    for (key, value) in plan.json where plan.options.json[key] == nil { facts[key] = value }
+    return RunConclusion(
+      run: outcome.run, checker: outcome.checker, directory: directory, console: console,
+      store: command.store, facts: facts,
+      command: plan.command + RunConclusion.comment(outcome.reproducibility),
+      notes: notes(on: outcome), isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil,
+      writesEDN: flags.run.edn, records: .inMemory(log: outcome.log, states: outcome.states),
+      reproducibility: outcome.reproducibility, results: outcome.results,
+      nextSteps: outcome.nextSteps(digest: inputs.digest) + data.lines(directory: directory.nodeData),
+      isQuiet: logs.quiet, didExplain: didExplain)
   }
 
   private func printTranscriptAndExecs(of outcome: SimulationOutcome) {
