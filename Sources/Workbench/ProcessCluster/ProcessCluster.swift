@@ -197,9 +197,7 @@ extension ProcessCluster {
     for node in logs.indices { readLog(of: node) }
     // A log that cannot be written anew keeps its gap.
     for log in logs { try? log.finish() }
-    let onEnd = onEnd
-    self.onEnd = nil
-    onEnd?()
+    onEnd.take()?()
   }
 }
 

@@ -42,8 +42,7 @@ struct RaftObserver {
 
   /// Removes and returns the events that the nemesis has not seen, as due at `time`.
   mutating func takeEvents(at time: Instant) -> [(event: RaftTrigger, node: Int, time: Instant)] {
-    defer { events = [] }
-    return events.map { (event: $0.event, node: $0.node, time: time) }
+    exchange(&events, with: []).map { (event: $0.event, node: $0.node, time: time) }
   }
 
   mutating func noteStart(of node: Int, at time: Instant) { recorder.noteStart(of: node, at: time) }

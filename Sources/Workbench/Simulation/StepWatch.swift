@@ -124,10 +124,7 @@ package final class StepWatch {
 
   private func releaseJobs() { for job in takeJobs() { globalConcurrentExecutor.enqueue(job) } }
 
-  private func takeJobs() -> [UnownedJob] {
-    defer { jobs = [] }
-    return jobs
-  }
+  private func takeJobs() -> [UnownedJob] { exchange(&jobs, with: []) }
 
   /// Called on the watching thread.
   private func isGivenUp(at place: eddy_place, after seconds: Int) -> Bool {

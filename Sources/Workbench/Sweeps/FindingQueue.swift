@@ -35,8 +35,6 @@ struct FindingQueue {
 
   /// Takes all findings that are left, in the order of the seeds: the batches before them will not end.
   mutating func takeRest() -> [SweepFinding] {
-    let found = waiting.sorted { $0.key < $1.key }.flatMap(\.value)
-    waiting = [:]
-    return found
+    exchange(&waiting, with: [:]).sorted { $0.key < $1.key }.flatMap(\.value)
   }
 }

@@ -42,9 +42,8 @@ extension TestRun {
   /// Completes the open operations of writers that have ended, at the driver's last time: their outcome is unknown.
   package func abandonOperations(where hasEnded: (EventWriter) -> Bool) {
     // The closure may look at the run.
-    var (lines, history) = (OperationLines(), History())
-    swap(&lines, &context.operationLines)
-    swap(&history, &context.history)
+    var lines = exchange(&context.operationLines, with: OperationLines())
+    var history = exchange(&context.history, with: History())
     lines.abandon(where: hasEnded, at: timeOfOperations, in: &history)
     (context.operationLines, context.history) = (lines, history)
   }

@@ -186,8 +186,7 @@ extension ServiceDriver {
   /// Ends the faults of `eddy-ctl fault`. Returns the services that they have held down.
   @discardableResult
   func healTestFaults() -> [Int] {
-    let records: [FaultRecord] = control.injected
-    control.injected = []
+    let records: [FaultRecord] = exchange(&control.injected, with: [])
     run.endTestFaults { records.contains($0) }
     return nodes(endedBy: records)
   }
