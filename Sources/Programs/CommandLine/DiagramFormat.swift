@@ -26,13 +26,7 @@ enum DiagramFormat: String, CaseIterable, ExpressibleByArgument {
   }
 
   /// The end of the file's name, such as `.svg`.
-  var fileExtension: String {
-    switch self {
-    case .svg: ".svg"
-    case .mermaid: ".mmd"
-    case .perfetto: ".json"
-    }
-  }
+  var fileExtension: String { String(fileName.drop { $0 != "." }) }
 
   var outputFormat: OutputFormat {
     switch self {

@@ -226,15 +226,14 @@ extension SimulationSession {
   ) {
     guard let path = flags.simulation.findings else { return (nil, []) }
     let arguments = Self.withoutSweep(ThisProgram.arguments, or: ["--store"])
-    let outputs = [path, command.store] + [command.reports.junit, command.reports.sarif].compactMap(\.self)
     var title = SweepFile.Title(
       arguments: arguments, areDrawn: flags.simulation.isDrawn, seeds: seeds, part: part,
-      inputs: Fingerprint(of: try runner.target.withInactiveServices(), ignoring: outputs))
+      inputs: Fingerprint(of: try runner.target.withInactiveServices(), ignoring: command.outputs))
     title.knownFailures = knownFailures
     let recorder: SweepRecorder
     do throws(SweepFile.Problem) { recorder = try SweepRecorder(path: path, title) } catch {
       // Earlier versions often left out the services of inactive profiles.
-      title.inputs = Fingerprint(of: runner.target, ignoring: outputs)
+      title.inputs = Fingerprint(of: runner.target, ignoring: command.outputs)
       guard let other = try? SweepRecorder(path: path, title) else {
         throw FileProblem("--findings: \(error)")
       }
