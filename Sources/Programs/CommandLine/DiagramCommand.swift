@@ -149,9 +149,15 @@ struct DiagramCommand: ParsableCommand {
 
   private func filter(_ run: StoredRun) throws -> DiagramFilter {
     let recording = run.recording
-    try check(nodes, among: recording.nodes, "--nodes: the run has no node %. Nodes:")
+    for name in nodes ?? [] where !recording.nodes.contains(name) {
+      let known = recording.nodes.joined(separator: ", ")
+      throw ValidationError("--nodes: the run has no node \(name). Nodes: \(known)")
+    }
     let types = Set(recording.messages.map(\.type)).sorted()
-    try check(self.types, among: types, "--types: the run has no message of type %. Message types:")
+    for name in self.types ?? [] where !types.contains(name) {
+      let known = types.joined(separator: ", ")
+      throw ValidationError("--types: the run has no message of type \(name). Message types: \(known)")
+    }
     for index in around ?? [] where !recording.history.indices.contains(index) {
       throw ValidationError("--around: the history has no entry \(index)")
     }
@@ -165,14 +171,6 @@ struct DiagramCommand: ParsableCommand {
     (filter.nodes, filter.types) = (nodes ?? [], self.types ?? [])
     filter.limit = limit ?? (isWhole && format == .svg ? DiagramFilter.excerptLimit : format.defaultLimit)
     return filter
-  }
-
-  /// Throws for a name that the run does not have. `%` in the sentence stands for it.
-  private func check(_ names: [String]?, among known: [String], _ sentence: String) throws {
-    for name in names ?? [] where !known.contains(name) {
-      let parts = sentence.split(separator: "%", maxSplits: 1)
-      throw ValidationError("\(parts[0])\(name)\(parts[1]) \(known.joined(separator: ", "))")
-    }
   }
 
   private static func instant(_ seconds: Double) -> Instant {

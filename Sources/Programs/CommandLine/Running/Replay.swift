@@ -138,7 +138,7 @@ struct Replay {
     guard let range = argument.firstRange(of: original + "/"),
       argument[..<range.lowerBound].last.map(":=".contains) ?? true
     else { return argument }
-    return argument.replacingCharacters(range, with: directory + "/")
+    return "\(argument[..<range.lowerBound])\(directory)/\(argument[range.upperBound...])"
   }
 
   private func projectDirectory() throws -> String {
@@ -263,11 +263,5 @@ struct Replay {
     return differences + fixed + [
       Diagnostic.warning(.replayDiffers, "the replay does NOT match the stored run.\(reason)").line
     ]
-  }
-}
-
-extension String {
-  fileprivate func replacingCharacters(_ range: Range<Index>, with text: String) -> String {
-    self[..<range.lowerBound] + text + self[range.upperBound...]
   }
 }
