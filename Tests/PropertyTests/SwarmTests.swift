@@ -49,6 +49,23 @@ import Testing
     }
   }
 
+  /// Without a warm-up, these seeds lose their majority before any operation has succeeded.
+  @Test(arguments: ["lin-kv", "txn-list-append"], [9, 45, 115] as [UInt64])
+  func aSwarmCommitsSomethingBeforeItDestroysTheCluster(workload: String, seed: UInt64) throws {
+    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+    let outcome = try #require(try SimulationPlan.drawn(workload, seed: seed).run { _ in makeHandler() })
+    #expect(outcome.plan.kills && outcome.plan.disks == nil)
+    #expect(outcome.results.validity == .valid, "\(outcome.results.conclusion)")
+  }
+
+  @Test func aLargeClusterHasFewRestartsButRapidOnes() throws {
+    let options = try SimulationPlan.drawn("broadcast", seed: 232).options
+    #expect(
+      options.nodes.count == 70 && options.faults.contains(.kill)
+        && options.nemesisInterval == .milliseconds(100))
+    #expect(options.timeLimit - (options.nemesisDelay ?? .zero) <= .seconds(1))
+  }
+
   @Test func `some swarms wipe a node while the others are stale or paused`() throws {
     let isDrawn = try (1...100 as ClosedRange<UInt64>).contains { seed in
       let plan = try SimulationPlan.drawn("lin-kv", seed: seed)
@@ -128,6 +145,15 @@ import Testing
 
   @Suite(.long) struct Long {
     private let suite = SwarmTests()
+
+    @Test(arguments: ["lin-kv", "txn-list-append", "txn-rw-register", "g-counter"])
+    func fewSeedsOfASwarmAreUnknown(workload: String) throws {
+      let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+      let unknown = try (UInt64(1)...100).filter { seed in
+        try SimulationPlan.drawn(workload, seed: seed).run { _ in makeHandler() }?.results.validity != .valid
+      }
+      #expect(unknown.count <= 2, "\(unknown)")
+    }
 
     @Test(arguments: ["txn-list-append"])
     func nodesThatAreKilledWithoutDisksAreNeverWrongAndNeverMute(workload: String) throws {

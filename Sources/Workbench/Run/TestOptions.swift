@@ -32,6 +32,8 @@ public struct TestOptions: Sendable, Equatable {
   public var nemesisTarget = NemesisTarget.any
   /// The mean time between two actions of each fault; at least ``shortestNemesisInterval``.
   public var nemesisInterval: Duration
+  /// The time before the first fault of the nemesis; nil for none.
+  package var nemesisDelay: Duration?
   /// The time within which a node must answer `init`.
   public var initTimeout = Self.initTimeout
   /// The fraction of operations that must succeed; nil if any may fail.

@@ -104,6 +104,7 @@ extension Shrinker {
       _ = attempt(&plan) { $0.options.skippedFaults.formUnion([number]) }
     }
     _ = attempt(&plan) { $0.options.callFaultChance = 0 }
+    _ = attempt(&plan) { $0.options.nemesisDelay = nil }
     if plan.options.has(.powerLoss) { _ = attempt(&plan) { $0.replacePowerLossWithKills() } }
     if !plan.options.faults.isEmpty || plan.options.script.contains(where: \.isTriggered) {
       minimize(&plan, from: 0, to: min(plan.options.faultLimit, 64)) { $0.options.faultLimit = $1 }

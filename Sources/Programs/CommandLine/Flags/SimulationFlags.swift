@@ -75,6 +75,7 @@ struct SimulationFlags: ParsableArguments {
   @Option(repeated: .drop) var drop: [PlanArgument] = []
   @Option(repeated: .deliver) var deliver: [PlanArgument] = []
   @Option(repeated: .delay) var delay: [PlanArgument] = []
+  @Option(.nemesisDelay) var nemesisDelay: PlanArgument?
   @Option(.atCalls) var atCalls: PlanArgument?
   @Option(.clockSkew) var clockSkew: PlanArgument?
   @Option(.clockDrift) var clockDrift: PlanArgument?

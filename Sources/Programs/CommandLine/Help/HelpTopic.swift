@@ -54,7 +54,7 @@ struct HelpTopic {
       "Faults", common: "--nemesis --fault --latency",
       others: """
         --nemesis-interval --nemesis-target --partitions --no-heal --latency-dist --link-spread --receivers --capacity
-        --final-latency --at-calls --exclude-faults
+        --final-latency --nemesis-delay --at-calls --exclude-faults
         --disk --no-disk --disk-faults --disk-latency --clock-skew --clock-drift --clock-jump
         --clock-jump-target --optional-faults --long-pause --ctl-needs --slow-nodes
         --processing-delay --stalls --random-schedule --thread-priorities --switch-at-locks

@@ -5,7 +5,7 @@ import EddyWire
 /// The nemesis: proposes the faults of `--nemesis` and `--fault` to the ``FaultTable``, and ends them.
 ///
 /// As in Jepsen's packages (`stagger` in its `generator.clj`), each fault first starts when operations begin,
-/// unless the ``FaultProfile`` delays it.
+/// unless `--nemesis-delay` or the ``FaultProfile`` delays it.
 /// From then on it alternates between stop and start, independently of the others, at intervals drawn
 /// uniformly from 0 to twice the mean. Scripted faults start and end at their given times. Losses of power are
 /// drawn apart from the others: see ``PowerLossSeries``.
@@ -64,12 +64,13 @@ struct FaultInjector {
     if options.isSelfDriven { cluster.spared.limitWipes(among: options.nodes, seed: options.seed) }
     cluster.profile = profile
     eventFaults = EventFaults(options, table: table)
-    callFaults = CallFaults(options, start: start)
+    let first: Instant = start + (options.nemesisDelay ?? .zero)
+    callFaults = CallFaults(options, start: first)
     // Two series of one kind would be the same.
     let faults = options.faults.contains(.powerLoss) ? options.faults.uniqued() : options.faults
     let timed = faults.filter { !options.startsAtCalls($0) }
     schedules = timed.filter { !options.targets(of: $0).isEmpty }.map {
-      Schedule($0, options, start: start)
+      Schedule($0, options, start: first)
     }
     pending = options.script.indices.filter { !options.script[$0].isTriggered }
     let longestDelay: Duration = min(options.nemesisInterval, options.timeLimit / 2)

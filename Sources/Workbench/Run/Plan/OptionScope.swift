@@ -82,7 +82,8 @@ extension PlanOption {
   /// The other option without which this option has no effect, if the plan lacks it.
   package func missingPrerequisite(in plan: SimulationPlan) -> String? {
     switch name {
-    case Self.nemesisInterval.name, Self.nemesisTarget.name: plan.options.faults.isEmpty ? "--nemesis" : nil
+    case Self.nemesisInterval.name, Self.nemesisDelay.name, Self.nemesisTarget.name:
+      plan.options.faults.isEmpty ? "--nemesis" : nil
     case Self.excludeFaults.name:
       plan.options.faults.isEmpty && plan.options.longPause == nil
         && plan.options.script.allSatisfy { $0.fault.hitsNodes || $0.fault == .partition }

@@ -8,7 +8,8 @@ extension PlanOption {
     [
       workload, nodes, nodeCount, concurrency, initTimeout, timeLimit, rate, latency, latencyDistribution,
       deliveryOrder, capacity, staleSeqKV,
-      topology, nemesis, nemesisTarget, nemesisInterval, partitions, fault, noHeal, availability, liveness,
+      topology, nemesis, nemesisTarget, nemesisInterval, nemesisDelay, partitions, fault, noHeal,
+      availability, liveness,
       idle, readOnlyNodes, kafkaStart, challengeRules,
       keyCount, valueSize, maxLine,
       uniqueValues, maxTxnLength, maxWritesPerKey, finalReads, consistencyModels, operations, without, faults,
@@ -151,6 +152,10 @@ extension PlanOption {
   public static let nemesisInterval = PlanOption(
     "nemesis-interval", \.options.nemesisInterval, .seconds(atLeast: TestOptions.shortestNemesisInterval),
     help: "The mean time between fault starts and stops, in seconds.")
+
+  package static let nemesisDelay = PlanOption(
+    "nemesis-delay", \.options.nemesisDelay, .optional(.seconds), onlySimulated: true,
+    help: "The time before the first fault of --nemesis, in seconds.")
 
   package static let atCalls = PlanOption(
     "at-calls", \.options.callFaultChance, .number("chance", atMost: 1), onlySimulated: true,

@@ -1,8 +1,9 @@
 import EddyHistory
+import EddyNetwork
 import EddyTiming
 import EddyWire
 
-// The graceful stops and replaced disks of a swarm.
+// The graceful stops and replaced disks of a swarm, and the time before its faults.
 
 extension SimulationPlan {
   /// Chooses from the plan's seed whether nodes are stopped or wiped, as far as they promise to survive that.
@@ -65,6 +66,37 @@ extension SimulationPlan {
       if wipes { options.script.append(ScriptedFault(.wipe, of: [node], from: start + turn, to: end)) }
       start += turn + .milliseconds(2)
     }
+  }
+
+  /// Puts some operations before all faults, if the faults could leave too few for a check. A cluster that loses its
+  /// votes can be wrong only about what it has committed before.
+  mutating func addWarmUp() {
+    var random = SeededGenerator(seed: options.seed ^ 0x3A_2309)
+    let writerShare: Double = 1 - Double(options.readOnlyNodes) / Double(options.nodes.count)
+    let rate: Double = options.rate * writerShare / (options.idlePeriod == nil ? 1 : 3)
+    let isSparse: Bool = rate * options.timeLimit.milliseconds / 1000 < 20
+    let mayNeverAnswer: Bool = ProgressRule(options).needsMajority && options.livenessBound == nil
+    // Transactions must also see each other's writes. Some of their runs still have faults from the first request on.
+    let needsDependencies: Bool = PlanOption.consistencyModels.matters(to: self) && random.chance(0.85)
+    guard isSparse || mayNeverAnswer || needsDependencies, rate > 0 else { return }
+    // An election, and a dozen operations.
+    let length = Duration.seconds(2 + Int(options.latency.mean / 50 + min(300, 12 / rate)))
+    options.timeLimit += length
+    options.nemesisDelay = length
+    for index in options.script.indices {
+      options.script[index].start += length
+      options.script[index].end? += length
+    }
+  }
+
+  /// Confines frequent random restarts to the end of the run. Each adds an origin to the version vectors of gossip, so
+  /// thousands of them would cost as much as hundreds of other seeds.
+  mutating func limitRestarts() {
+    guard ProgressRule(options).comparesFinalReads, options.faults.contains(where: \.endsNodes) else {
+      return
+    }
+    let delay: Duration = options.timeLimit - options.nemesisInterval * max(4, 300 / options.nodes.count)
+    if delay > options.nemesisDelay ?? .zero { options.nemesisDelay = delay }
   }
 
   private func drawTime(below limit: Duration, _ random: inout SeededGenerator) -> Duration {

@@ -84,6 +84,9 @@ extension Swarm {
       if plan.options.keepsFaults, nodes.waitsForReplica { plan.options.livenessBound = nil }
     }
     try change(&plan) { $0.removeExcludedFaults() }
+    guard nodes.isHardened else { return plan }
+    if !isGiven(.timeLimit, .fault, .nemesisDelay) { plan.addWarmUp() }
+    try change(&plan) { $0.limitRestarts() }
     return plan
   }
 
