@@ -27,6 +27,7 @@ struct ValuePadding {
   /// The largest length of a value, in bytes of JSON.
   fileprivate let size: Int
   private let seed: UInt64
+  private let checked = CheckedStrings()
 
   /// Nil if the options ask for no long values.
   init?(_ options: TestOptions) {
@@ -101,10 +102,11 @@ extension ValuePadding {
     let line = reply.withUnsafeBytes { Array($0) }
     var (result, copied, position) = ([UInt8](), 0, 0)
     while let start = line[position...].firstIndex(of: UInt8(ascii: "\"")) {
+      let known = checked.string(atStartOf: line[start...])
       var reader = JSONReader(line[start...])
-      let string = try reader.readSlice()
+      let string = try known?.json ?? reader.readSlice()
       position = start + string.count
-      guard line[start + 1] == Self.mark, let value = value(in: string) else { continue }
+      guard line[start + 1] == Self.mark, let value = known?.value ?? value(in: string) else { continue }
       result += line[copied..<start]
       result += value.bytes
       copied = position
@@ -119,7 +121,31 @@ extension ValuePadding {
     guard parts.count == 2, let value = try? RawJSON(parsing: parts[0]), let length = Int(parts[1]),
       length <= size, ByteString(text) == ByteString(Self.text(of: value, length: length))
     else { return nil }
+    checked.add(string, value: value)
     return value
+  }
+}
+
+/// The long strings that a run has found intact. Every read of a set returns them again.
+private final class CheckedStrings {
+  private static let keyLength = 16
+  /// Other workloads return a string only a few times, and must not keep them all.
+  private var room = 16 << 20
+  private var byStart: [ArraySlice<UInt8>: (json: ArraySlice<UInt8>, value: RawJSON)] = [:]
+
+  func add(_ json: ArraySlice<UInt8>, value: RawJSON) {
+    guard json.count >= Self.keyLength, json.count <= room else { return }
+    room -= json.count
+    let copy = Array(json)
+    byStart[copy.prefix(Self.keyLength)] = (copy[...], value)
+  }
+
+  func string(atStartOf text: ArraySlice<UInt8>) -> (json: ArraySlice<UInt8>, value: RawJSON)? {
+    guard let known = byStart[text.prefix(Self.keyLength)] else { return nil }
+    let isSame: Bool = text.withUnsafeBytes { bytes in
+      known.json.withUnsafeBytes { bytes.commonPrefixCount(with: $0) == $0.count }
+    }
+    return isSame ? known : nil
   }
 }
 
