@@ -24,6 +24,12 @@ import Testing
     return (try project.plan(flags).run(project.test, on: hosts), hosts)
   }
 
+  private func notVaried(_ project: FakeProject, _ flags: [String: String]) throws -> [String] {
+    var plan = try project.plan(flags)
+    plan.composePath = "."
+    return project.run(plan).notVaried
+  }
+
   private static let nodeFaults = ["kill", "stop", "pause", "power-loss", "wipe", "recreate"]
 
   @Test(arguments: nodeFaults, nodeFaults)
@@ -63,7 +69,7 @@ import Testing
     arguments: [
       (["fault": "partition db|client 2..5"], "had stopped all faults for the whole of its time"),
       (["fault": "kill db 2..8"], "had stopped all faults for the whole of its time"),
-      (["fault": "pause db 0..5"], "ended at the instant at which it began"),
+      (["fault": "pause db 12..13"], "ended at the instant at which it began"),
       (["fault": "kill db 2..9"], nil),
     ] as [([String: String], String?)])
   func aQuietPeriodCanLeaveAFaultNoTime(flags: [String: String], reason: String?) throws {
@@ -95,13 +101,14 @@ import Testing
       .init(.eventually, service: 0, path: "eventually_b"))
     let outcome = try project.run(["long-pause": "3600"])
     #expect(outcome.run.history.faults.map(\.start) == [.zero + .seconds(100)])
-    #expect(outcome.results.validity == .valid && !outcome.notVaried.contains("a long pause"))
+    #expect(outcome.results.validity == .valid)
+    #expect(try !notVaried(project, ["long-pause": "3600"]).contains("a long pause"))
   }
 
   @Test func aFaultAfterTheLastCheckIsNotTested() throws {
     let paused = try makeProject().run(["long-pause": "3600"])
     #expect(paused.isUnknown(because: "--long-pause was not tested: no check ran during or after it"))
-    #expect(paused.notVaried.contains("a long pause"))
+    #expect(try notVaried(makeProject(), ["long-pause": "3600"]).contains("a long pause"))
     let project = FakeProject(services: ["client", "db"], ["parallel_driver_a": [.exits()]])
     let late = try project.run(["operations": "2", "fault": "kill db 15..16"])
     #expect(late.isUnknown(because: "no check ran during or after it") && late.notVaried.contains("kill"))
@@ -132,8 +139,8 @@ import Testing
     end: Int, isListed: Bool
   ) throws {
     let project = FakeProject(services: ["client", "db"], ["anytime_a": [.exits()]])
-    let outcome = try project.run(["fault": "kill db 0..\(end)", "time-limit": "1000", "rate": "0.02"])
-    #expect(outcome.notVaried.contains("a long outage") == isListed)
+    let flags = ["fault": "kill db 0..\(end)", "time-limit": "1000", "rate": "0.02"]
+    #expect(try notVaried(project, flags).contains("a long outage") == isListed)
   }
 
   @Test func anExcludedFaultSparesOnlyItsService() throws {

@@ -66,7 +66,8 @@ extension TestRun {
     case .nodes: return reason(for: row.miss, of: row.record)
     case .links where options.nodes.count == 1 && !options.isSelfDriven:
       return .noEffect("too-few", "it requires at least two nodes. Raise --node-count")
-    case .links where options.nodes.count == 1: return Self.tooFewServices
+    case .links where options.nodes.count == 1 || row.source.isRandom && !options.canHit(fault):
+      return Self.tooFewServices
     case .links where !row.record.isEffective:
       return .noEffect("not-separated", "it did not separate any nodes. Use more nodes or --partitions one")
     case .links:

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyWire
 
 /// Draws the plan of a seed, from what the target can do and from the options that the user has given.
 ///
@@ -64,7 +65,8 @@ extension Swarm {
         workload: options.workload, faults: faults, models: options.consistencyModels,
         isDurable: nodes.isDurable, isSafeWithoutDisk: nodes.isSafeWithoutDisk, seed: seed)
     }
-    let clientsPerNode: Int = max(1, plan.options.concurrency / plan.options.nodes.count)
+    let drawn: TestOptions = plan.options
+    let clientsPerNode: Int = max(1, drawn.concurrency / drawn.nodes.count)
     try change(&plan) { plan in
       drawPowerLoss(into: &plan, isDurable: nodes.isDurable)
       if asked.target == .program { plan.drawThreadOrder() }
@@ -72,6 +74,13 @@ extension Swarm {
       if count > plan.options.nodes.count { plan.options.nodes = TestOptions.nodeNames(count) }
     }
     try change(&plan) { $0.options.concurrency = clientsPerNode * $0.options.nodes.count }
+    let isResized: Bool = drawn.nodes != plan.options.nodes || drawn.timeLimit != plan.options.timeLimit
+    if isResized, !drawn.script.isEmpty, !isGiven(.fault) {
+      // The script kills a minority, which it must choose among the given nodes and within the given time.
+      var random = SeededGenerator(seed: options.seed)
+      plan.options.script = []
+      plan.hitMinority(with: .kill, &random)
+    }
     if nodes.isHardened { plan.drawLongValues() }
     if nodes.isHardened || options.keepsFaults { try plan.drawLastingFaults(in: self) }
     try change(&plan) { plan in
