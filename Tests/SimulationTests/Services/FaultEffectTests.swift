@@ -123,6 +123,18 @@ import Testing
     #expect(try project.run(["long-pause": "3600"]).isUnknown(because: "was not tested"))
   }
 
+  @Test func anAssertionChecksOnlyWhileItsProgramRuns() throws {
+    let line =
+      #"{"antithesis_assert": {"assert_type": "always", "id": "a", "message": "a", "condition": true, "hit": true}}"#
+    func run(_ monitor: FakeProgram, _ flags: [String: String]) throws -> SimulationOutcome {
+      try FakeProject(services: ["client", "db", "job"], ["job": [monitor], "first_a": [.exits()]]).run(flags)
+    }
+    let job = FakeProgram(seconds: 2, lines: [(1, line)])
+    #expect(try run(job, ["fault": "pause db 5..6"]).isUnknown(because: "no check ran during or after it"))
+    let late = FakeProgram(lines: [(100, line)])
+    #expect(try !run(late, ["long-pause": "3600"]).isUnknown(because: "was not tested"))
+  }
+
   @Test(arguments: [("partition,kill", true), ("partition", false)])
   func anOptionalFaultNeedsAnotherInItsPlace(kinds: String, isValid: Bool) throws {
     let project = FakeProject(services: ["client", "db"], ["anytime_a": [.exits()]])

@@ -332,8 +332,10 @@ extension ServiceDriver: LoadDriver {
     // An SDK reports only the first pass of an assertion, so a program that has one checks as long as it runs under faults.
     for observation in record.observations {
       guard case .assertion(let assertion) = observation.kind, assertion.condition != nil else { continue }
-      times.append(
-        min(observation.command.map { record.commands[$0].end } ?? run.now, endOfFaults ?? run.now))
+      let exit: CommandRun? =
+        observation.command.map { record.commands[$0] }
+        ?? record.endedServices.last { $0.node == observation.node && hasExited($0.node) }
+      times += [observation.time, min(exit?.end ?? run.now, endOfFaults ?? run.now)]
     }
     return times.max()
   }
