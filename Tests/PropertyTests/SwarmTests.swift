@@ -58,6 +58,30 @@ import Testing
     #expect(outcome.results.validity == .valid, "\(outcome.results.conclusion)")
   }
 
+  @Test(arguments: [
+    ["operations": "50"], ["time-limit": "60"], ["nemesis": "kill", "nemesis-interval": "0.1"],
+  ])
+  func aSwarmDoesNotPostponeGivenFaultsOrSpendAGivenLoad(flags: [String: String]) throws {
+    let large = try SimulationPlan.drawn("broadcast", flags, seed: 232).options
+    #expect(large.timeLimit - (large.nemesisDelay ?? .zero) > .seconds(1))
+    guard flags["nemesis"] == nil else { return }
+    #expect(try SimulationPlan.drawn("txn-list-append", flags, seed: 9).options.nemesisDelay == nil)
+  }
+
+  @Test func aSwarmLeavesTimeForFaultsAfterAGivenDelay() throws {
+    for seed in UInt64(1)...30 {
+      let options = try SimulationPlan.drawn("lin-kv", ["nemesis-delay": "50"], seed: seed).options
+      #expect(options.timeLimit > .seconds(50) && options.script.allSatisfy { $0.start >= .seconds(50) })
+    }
+  }
+
+  @Test func aKillDoesNotCutThePowerOfAnExcludedNode() throws {
+    for seed in UInt64(1)...50 {
+      let flags = ["node-count": "3", "exclude-faults": "n1:power-loss"]
+      #expect(try SimulationPlan.drawn("lin-kv", flags, seed: seed).disks?.faults.contains(.lose) != true)
+    }
+  }
+
   @Test func aLargeClusterHasFewRestartsButRapidOnes() throws {
     let options = try SimulationPlan.drawn("broadcast", seed: 232).options
     #expect(

@@ -73,7 +73,8 @@ struct FaultInjector {
       Schedule($0, options, start: first)
     }
     pending = options.script.indices.filter { !options.script[$0].isTriggered }
-    let longestDelay: Duration = min(options.nemesisInterval, options.timeLimit / 2)
+    let longestDelay: Duration = min(
+      options.nemesisInterval, max(.zero, options.timeLimit - (first - start)) / 2)
     for index in schedules.indices where profile.delaysFirstFault && schedules[index].planned == nil {
       schedules[index].next += .nanoseconds(self.random.below(1 + longestDelay.nanoseconds))
     }

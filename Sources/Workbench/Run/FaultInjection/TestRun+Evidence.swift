@@ -186,11 +186,12 @@ extension TestRun {
       return kind.hitsNodes
         ? .noEffect("exempt", "every service is exempt from this fault") : Self.tooFewServices
     }
+    let flag: String = options.nemesisDelay == nil ? "--nemesis-interval" : "--nemesis-delay"
     return .noEffect(
       "not-started",
       options.startsAtCalls(kind)
         ? "no system call was chosen for it. Make the test longer, or raise --at-calls"
-        : "the test ended before the first fault of this kind. Make the test longer, lower --nemesis-interval, or use --fault"
+        : "the test ended before the first fault of this kind. Make the test longer, lower \(flag), or use --fault"
     )
   }
 

@@ -80,7 +80,11 @@ extension SimulationPlan {
     let needsDependencies: Bool = PlanOption.consistencyModels.matters(to: self) && random.chance(0.85)
     guard isSparse || mayNeverAnswer || needsDependencies, rate > 0 else { return }
     // An election, and a dozen operations.
-    let length = Duration.seconds(2 + Int(options.latency.mean / 50 + min(300, 12 / rate)))
+    postponeFaults(by: .seconds(2 + Int(options.latency.mean / 50 + min(300, 12 / rate))))
+  }
+
+  /// Lengthens the run by a time without faults at its start.
+  mutating func postponeFaults(by length: Duration) {
     options.timeLimit += length
     options.nemesisDelay = length
     for index in options.script.indices {

@@ -93,9 +93,13 @@ extension Swarm {
       if plan.options.keepsFaults, nodes.waitsForReplica { plan.options.livenessBound = nil }
     }
     try change(&plan) { $0.removeExcludedFaults() }
-    guard nodes.isHardened else { return plan }
-    if !isGiven(.timeLimit, .fault, .nemesisDelay) { plan.addWarmUp() }
-    try change(&plan) { $0.limitRestarts() }
+    guard !isGiven(.timeLimit, .fault, .operations) else { return plan }
+    if let delay = options.nemesisDelay {
+      plan.postponeFaults(by: delay)
+    } else if nodes.isHardened {
+      plan.addWarmUp()
+      if choosesFaults, !isGiven(.nemesisInterval) { plan.limitRestarts() }
+    }
     return plan
   }
 
@@ -119,7 +123,10 @@ extension SimulationPlan {
     if !options.script.allSatisfy({ options.canHit($0.fault) }) {
       (options.script, options.keepsFaults) = ([], false)
     }
-    if !options.canHit(.powerLoss) { conditions.disks?.faults.removeAll { $0 == .lose || $0 == .tear } }
+    // These make every kill a power loss.
+    if options.targets(of: .powerLoss).count < options.nodes.count {
+      conditions.disks?.faults.removeAll { $0 == .lose || $0 == .tear }
+    }
     if !kills { options.hasStaleRestarts = false }
   }
 
