@@ -38,6 +38,19 @@ import Testing
     #expect(try #require(plan.run { _ in makeHandler() }).failure == nil)
   }
 
+  private final class MuteAfterRestart: Handler {
+    func start(on node: Node) { node.postponesInitReply = node.isRestart }
+    func receive(_ message: Message, on node: Node) throws(RPCError) { throw .temporarilyUnavailable("no") }
+  }
+
+  @Test func theTimeForInitCountsFromTheEndOfAPause() throws {
+    let plan = try SimulationPlan([
+      "workload": "echo", "node-count": "2", "time-limit": "14", "fault": "kill n1 1..2; pause n1 2.5..3",
+    ])
+    let run = try #require(plan.run { _ in MuteAfterRestart() }).run
+    #expect(run.failure != nil && run.now < run.origin + .seconds(14))
+  }
+
   /// The types of what nodes were handed between their start and their `init_ok`, or while they were down.
   private static func earlyMessages(of run: TestRun) -> [String] {
     let journal = run.network.journal

@@ -74,10 +74,10 @@ final class FaultTable {
 
   func omits(_ number: Int) -> Bool { omittedNumbers.contains(number) }
   func isPaused(_ node: Int) -> Bool { state.nodes(.paused).contains(node) }
-  func wasPaused(_ node: Int, after time: Instant) -> Bool {
-    rows.contains {
-      !$0.isOmitted && $0.state.nodes(.paused).contains(node) && $0.end.map { $0 > time } ?? true
-    }
+  /// When a node's pauses ended: now if it is still paused, and zero if it never was.
+  func endOfPauses(of node: Int, at now: Instant) -> Instant {
+    rows.filter { !$0.isOmitted && $0.state.nodes(.paused).contains(node) }.map { $0.end ?? now }.max()
+      ?? .zero
   }
   /// Whether a fault keeps a node down or paused.
   func holds(_ node: Int) -> Bool { isPaused(node) || state.stopped.contains(node) }

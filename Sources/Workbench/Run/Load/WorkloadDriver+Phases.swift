@@ -33,11 +33,13 @@ extension WorkloadDriver {
 
   private func timeOut(_ client: Int, _ run: TestRun) {
     switch run.context.clients.role(of: client) {
-    case .initializing(let node, _) where run.faults.wasPaused(node, after: run.now - run.options.initTimeout):
-      let timer = run.context.schedule(.requestTimeout(client: client), at: run.now + run.options.initTimeout)
-      run.context.clients.assign(.initializing(node: node, timer: timer), to: client)
     case .initializing(let node, _):
-      run.fail(RunFailure(.noAnswer(to: "init"), node: run.options.nodes[node]))
+      let deadline: Instant = run.faults.endOfPauses(of: node, at: run.now) + run.options.initTimeout
+      guard deadline > run.now else {
+        return run.fail(RunFailure(.noAnswer(to: "init"), node: run.options.nodes[node]))
+      }
+      let timer = run.context.schedule(.requestTimeout(client: client), at: deadline)
+      run.context.clients.assign(.initializing(node: node, timer: timer), to: client)
     case .settingUp(let node, _):
       run.fail(RunFailure(.noAnswer(to: setup.request?.type ?? "setup"), node: run.options.nodes[node]))
     case .worker(let worker): clients.timeOut(worker, in: &run.context)
