@@ -151,7 +151,9 @@ import Testing
     #expect(text.contains("first run:  ") && text.contains("second run: ") && text.contains(", n0 after "))
   }
 
-  @Test(.needsNamespaces) func aFailureOfOnlyTheSecondRunCounts() throws {
+  @Test(.needsNamespaces, arguments: ["wrong", "exit"]) func aFailureOfOnlyTheSecondRunCounts(failure: String)
+    throws
+  {
     defer { remove() }
     let program = try write(
       "twice.py",
@@ -163,11 +165,14 @@ import Testing
       for line in sys.stdin:
           message = json.loads(line)
           body = {"type": message["body"]["type"] + "_ok", "in_reply_to": message["body"]["msg_id"]}
-          body["echo"] = "wrong" if is_second else message["body"].get("echo")
+          body["echo"] = "wrong" if is_second and "\(failure)" == "wrong" else message["body"].get("echo")
           print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
+          if is_second and "\(failure)" == "exit" and body["type"] == "echo_ok":
+              os._exit(3)
       """)
-    let run = try simulate("echo", program, "--node-count", "1", "--time-limit", "1", "--verify")
-    #expect(run.code == 1 && line("reproducible: no", run.lines) != nil, "\(run.lines)")
+    let run = try simulate("echo", program, "--node-count", "1", "--operations", "1", "--verify")
+    #expect(run.code == (failure == "exit" ? 255 : 1))
+    #expect(line("reproducible: no", run.lines) != nil, "\(run.lines)")
   }
 
   @Test(.needsNamespaces) func aRunThatANodeEndsSaysWhetherItCanBeRepeated() throws {

@@ -48,6 +48,7 @@ struct ProgramRunner {
       let difference: String? =
         PrintedLine.firstDifference(lines.output, others.output, nodes: plan.options.nodes)
         ?? PrintedLine.firstDifference(lines.log, others.log, nodes: plan.options.nodes, in: "logs")
+        ?? ((first.symptom == nil) == (second.symptom == nil) ? nil : "only one of the two runs failed")
       // A failure counts even if only the second run has it.
       if outcome.symptom == nil, second.symptom != nil { outcome = second }
       if let difference { outcome.reproducibility?.add(reason: difference) }
