@@ -40,7 +40,7 @@ extension SimulationOutcome {
       .clockJump, count: clockJumpCount,
       ifNever: lacksTarget
         ? "every service is a client or exempt from pauses. Remove --clock-jump-target"
-        : "the test ended before the first jump. Make the test longer")
+        : "no jump came before the last check. Make the test longer")
   }
 
   private mutating func require(_ fault: OptionalFault, count: Int, ifNever reason: String) {

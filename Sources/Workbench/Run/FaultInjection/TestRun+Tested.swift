@@ -91,7 +91,7 @@ extension TestRun {
     switch miss {
     case nil: return .noEffect("no-target", "it selected no node")
     case .exited: return .noEffect("exited", "\(victims) had already exited")
-    case .stoppedByTest: return .noEffect("stopped", "the test kept \(victims) stopped")
+    case .stoppedByTest: return .noEffect("stopped", "the test kept \(victims) stopped or paused")
     case .alreadyDown: return .noEffect("killed", "another fault had already killed \(victims)")
     case .noDuration: return .noEffect("instant", "it ended at the instant at which it began")
     case .noFiles:
