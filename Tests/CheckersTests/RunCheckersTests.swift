@@ -92,6 +92,17 @@ import Testing
     #expect(verdict("not-supported", at: 20_000, fault: 12_000...15_000) == .invalid)
   }
 
+  @Test func aTimeoutIsExcusedOnlyBeforeTheFirstAnswerOfItsNode() {
+    func verdict(answer: ClosedRange<Int>, on node: String) -> Validity {
+      let timeout = op("cas", "[0,[1,2]]", 100...1_100, on: "n1", .info, error: "net-timeout")
+      let missing = op("cas", "[0,[1,2]]", answer, on: node, .fail, error: "key-does-not-exist")
+      return StatsChecker().check(History(timeout, missing)).validity
+    }
+    #expect(verdict(answer: 1_200...1_600, on: "n1") == .unknown)
+    #expect(verdict(answer: 0...50, on: "n1") == .invalid)
+    #expect(verdict(answer: 1_200...1_600, on: "n0") == .invalid)
+  }
+
   /// The place of a defect in a poll's JSON says little without the shape that the reply must have.
   @Test(arguments: [("poll", true), ("echo", false)])
   func aMalformedPollTellsTheShapeOfItsRecords(function: String, isTold: Bool) {

@@ -78,8 +78,15 @@ struct Excuses {
     if name == "net-timeout", unread.covers(start...max(start, end.time), of: end.node) { return nil }
     if isDisturbed(start...max(start, end.time)) { return .fault }
     guard Self.temporary.contains(name) else { return nil }
-    guard name != "net-timeout" else { return isSlow ? .latency : nil }
-    return start < Instant.zero + Self.patience ? .start : isSlow ? .latency : nil
+    let isEarly: Bool = start < Instant.zero + Self.patience
+    guard name == "net-timeout" else { return isEarly ? .start : isSlow ? .latency : nil }
+    if isSlow { return .latency }
+    guard isEarly else { return nil }
+    // A node that answers such requests later was still starting.
+    let firstAnswer: Operation? = history.entries(of: end.function, .fail).first {
+      $0.node == end.node && legalAnswers.contains($0.index)
+    }
+    return firstAnswer.map { start < $0.time } == true ? .start : nil
   }
 
   private static func disturbances(of history: History) -> [(start: Instant, end: Instant?)] {
