@@ -120,8 +120,9 @@ import Testing
 
     @Test func seedsMakeUpForEachOthersKilledCommands() throws {
       let project = try ProjectFolder(
-        services: suite.client, commands: ["parallel_driver_a": "sleep 0.5", "finally_b": "true"])
-      let (code, text) = try project.simulate("--nemesis kill --time-limit 6 --seeds 1..8")
+        services: suite.client + "\na: {command: sleep infinity}\nb: {command: sleep infinity}",
+        commands: ["parallel_driver_a": "sleep 0.5", "finally_b": "true"])
+      let (code, text) = try project.simulate("--nemesis kill --faults 1 --time-limit 6 --seeds 1..5")
       #expect(
         code == 0
           && text.contains(/warning \(\d seeds?, first in seed \d\): finally_b in client did not run/),
