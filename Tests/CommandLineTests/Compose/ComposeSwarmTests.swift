@@ -75,6 +75,18 @@ import Testing
     #expect(strict.code == 2 && strict.text.contains("no system call was chosen"), "\(strict.text)")
   }
 
+  /// Seed 2 chooses only stalls.
+  @Test(arguments: [("", 0), ("--exclude-faults db:pause", 2)])
+  func anIdleServiceIsPausedInPlaceOfAStall(flags: String, expected: Int) throws {
+    let project = try ProjectFolder(
+      services: """
+        db: {command: sleep infinity}
+        client: {command: sleep infinity, labels: {com.antithesis.exclude_from_faults: all}}
+        """, commands: ["singleton_driver_a": "sleep 5"])
+    let (code, text) = try project.simulate("--swarm --seed 2 \(flags)")
+    #expect(code == expected && text.contains("--nemesis stall"), "\(text)")
+  }
+
   /// The idle service makes no call, so the faults that seed 3 chooses cannot start at one.
   @Test(arguments: ["", "--faults 100000"]) func aSwarmNeverDiscardsAHang(limit: String) throws {
     let project = try ProjectFolder(
@@ -119,7 +131,7 @@ import Testing
     let sweep = try project.simulate("--swarm --time-limit 4 --seeds 1..2 --findings found")
     let summary = try project.eddy("summary found")
     for text in [sweep.text, summary.text] {
-      #expect(text.contains("Never varied: partition, power-loss, stop, pause, stall,"), "\(text)")
+      #expect(text.contains("Never varied: partition, power-loss, stop, stall,"), "\(text)")
     }
   }
 }

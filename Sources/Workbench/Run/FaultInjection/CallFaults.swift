@@ -10,7 +10,7 @@ import EddyWire
 struct CallFaults {
   struct Draw {
     let number: Int
-    let fault: Fault
+    var fault: Fault
     /// The first of them to make a selected call is hit.
     let nodes: [Int]
     let duration: Duration

@@ -29,7 +29,7 @@ extension FaultInjector {
   /// Opens a window and starts follow-ups, if they are due.
   mutating func followCalls(at now: Instant) {
     if let window = callFaults.nextWindow, window <= now {
-      if options.optionalFaults.contains(.atCalls) { proposeForIdleNodes(at: now) }
+      proposeForIdleNodes(at: now)
       callFaults.openWindow(at: now, in: cluster, number: &table.nextNumber)
     }
     while let index = callFaults.timed.firstIndex(where: { $0.start <= now }) {
@@ -41,8 +41,17 @@ extension FaultInjector {
   /// Starts the faults whose window ends now if their nodes are idle, because those may never make a call.
   private mutating func proposeForIdleNodes(at now: Instant) {
     let idleTime: Duration = min(CallFaults.idleTime, options.timeLimit / 4)
-    for (draw, period) in callFaults.waiting where period.upperBound == now && draw.fault != .stall {
-      guard draw.nodes.allSatisfy({ now - callFaults.lastPackets[$0] >= idleTime }) else { continue }
+    for case (var draw, let period) in callFaults.waiting where period.upperBound == now {
+      guard options.optionalFaults.contains(draw.fault == .stall ? .random(.stall) : .atCalls),
+        draw.nodes.allSatisfy({ now - callFaults.lastPackets[$0] >= idleTime })
+      else { continue }
+      if draw.fault == .stall {
+        // Without a call there is no thread to hold, so a run that has had no fault yet holds the whole node.
+        guard !table.rows.contains(where: \.source.isInjected),
+          options.targets(of: .pause).contains(draw.nodes[0])
+        else { continue }
+        draw.fault = .pause
+      }
       propose(draw, on: draw.nodes[0], call: nil, at: now)
     }
   }
