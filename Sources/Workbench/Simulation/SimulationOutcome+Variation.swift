@@ -6,7 +6,9 @@ extension SimulationOutcome {
   package var notVaried: [String] {
     guard plan.target != .builtIn else { return [] }
     let conditions = plan.conditions
-    let faults: [FaultRecord] = run.testedFaults
+    // A pause in place of a stall is too short to outlast a timeout.
+    let hasPauses: Bool = plan.options.has(.pause) || run.hasTestedLongPause
+    let faults: [FaultRecord] = run.testedFaults.filter { $0.fault != Fault.pause || hasPauses }
     let diskFaults: [String] = (plan.disks?.faultNames ?? []).filter { name in
       run.evidence.items.contains { $0.name == "--\(PlanOption.diskFaults.name) \(name)" && $0.count > 0 }
     }

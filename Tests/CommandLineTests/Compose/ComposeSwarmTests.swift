@@ -131,7 +131,7 @@ import Testing
     let sweep = try project.simulate("--swarm --time-limit 4 --seeds 1..2 --findings found")
     let summary = try project.eddy("summary found")
     for text in [sweep.text, summary.text] {
-      #expect(text.contains("Never varied: partition, power-loss, stop, stall,"), "\(text)")
+      #expect(text.contains("Never varied: partition, power-loss, stop, pause, stall,"), "\(text)")
     }
   }
 }
