@@ -22,6 +22,7 @@ public final class SimulatedRun {
   private let conditions: Conditions
   private let hasFaultsAtCalls: Bool
   private var hasTestStarted = false
+  private var diskFaultSwitches: [(time: Instant, isOn: Bool)] = []
   /// Nil without `--final-latency`.
   private var finalLatency: FinalLatency?
 
@@ -140,7 +141,7 @@ public final class SimulatedRun {
       let gap = "assertions from \(name) may have been lost: \(reason)."
       run.addGap(.sdk, "output of \(name)", need: .everyRun, gap)
     }
-    if let disks { run.addEvidence(of: disks) }
+    if let disks { run.addEvidence(of: disks, switches: diskFaultSwitches) }
     if run.options.raft.requires(.smallDirectory) {
       run.noteLargestDirectory(size: nodes.largestDirectorySize)
     }
@@ -181,6 +182,7 @@ public final class SimulatedRun {
         case .deliver(let line, let node): nodes.deliver(line, to: node, at: now)
         case .setHostFaults(let state):
           if state == .on { nodes.beginDiskFaults() } else { nodes.endDiskFaults() }
+          diskFaultSwitches.append((time: now, isOn: state == .on))
           setClockJumps(for: state)
         case .setTCPFault(let fate, let share):
           nodes.setTCPFault(fate, share: share, sparing: run.network.spared[fate] ?? [])

@@ -41,6 +41,16 @@ import Testing
     #expect(code == 0, "\(text)")
   }
 
+  @Test(arguments: [(1, false), (5, true)])
+  func aSyncInAQuietPeriodDoesNotTestASlowDisk(time: Int, isTested: Bool) throws {
+    let sync = "dd if=/dev/zero of=/data/x count=1 conv=fsync"
+    let project = try ProjectFolder(
+      services: "client: {command: sleep infinity, volumes: ['data:/data']}",
+      commands: ["singleton_driver_a": "$ANTITHESIS_STOP_FAULTS 3; sleep \(time); \(sync)"])
+    let (code, text) = try project.simulate("--disk-faults slow --seed 1")
+    #expect(code == 0 && text.contains("slow had no effect") != isTested, "\(text)")
+  }
+
   @Test(arguments: [
     ("dbb:kill", "there is no service \"dbb\". Choose from db and client"), (":kill", "there is no service"),
     ("db:crash", "must be one of"), ("db", "must be one of"),

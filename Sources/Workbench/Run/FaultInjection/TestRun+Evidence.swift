@@ -1,6 +1,6 @@
 package import EddyHistory
 import EddyNetwork
-import EddyTiming
+package import EddyTiming
 
 // Which of the requested faults took effect. Each item is named after the flag that requests it.
 
@@ -217,13 +217,15 @@ extension TestRun {
   // MARK: Disk faults
 
   /// Adds which faults of the simulated disks took effect. To be called when the run is over.
-  package func addEvidence(of conditions: DiskConditions) {
+  package func addEvidence(of conditions: DiskConditions, switches: [(time: Instant, isOn: Bool)]) {
     var times: [String: [Instant]] = [:]
     for event in disks.events {
       switch event.kind {
       case .full: times["full", default: []].append(event.time)
-      case .sync(_, _, let outcome):
-        times["slow", default: []].append(event.time)
+      case .sync(_, let start, let outcome):
+        // The disk of a program is slow only while faults are switched on.
+        let isOn: Bool = switches.last(where: { $0.time <= start })?.isOn ?? false
+        if isOn || !hasPrograms { times["slow", default: []].append(event.time) }
         if outcome == .failed { times["fail", default: []].append(event.time) }
       case .loss: break
       }
@@ -236,7 +238,7 @@ extension TestRun {
     let causes = [
       "full": "no write needed more space while the disk was full. Raise --time-limit",
       "fail": "no fsync was randomly chosen to fail. Raise --time-limit",
-      "slow": "no node called fsync on a simulated disk",
+      "slow": "no node called fsync on a simulated disk while faults were active",
     ]
     for name in conditions.faultNames where name != "strict" {
       let isUnused = unusedDisks.count == options.nodes.count
