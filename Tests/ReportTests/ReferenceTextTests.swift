@@ -22,4 +22,9 @@ import Testing
   func theTextStaysTheSame(text: String) {
     #expect(ReferenceText(text).parts.map(\.text).joined() == text)
   }
+
+  @Test func aRecordLinksToTheExitOfAService() {
+    let parts = ReferenceText("record 1: sh finished (record 2), sh finished (exit 3)").parts
+    #expect(parts.compactMap(\.target) == ["#exit-2", "#exit-3"])
+  }
 }

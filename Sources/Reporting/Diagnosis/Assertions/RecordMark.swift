@@ -78,12 +78,16 @@ extension Anomaly.Sighting: Hashable {
     switch self {
     case .observation(let index): "event \(index)"
     case .command(let index): "command \(index)"
-    case .endedService(let index): "exit \(index)"
+    // "exit 1" would read like an exit code.
+    case .endedService(let index): "record \(index)"
     }
   }
 
   /// Its name in the address of a page.
-  package var anchor: String { reference.replacing(" ", with: "-") }
+  package var anchor: String {
+    if case .endedService(let index) = self { return "exit-\(index)" }
+    return reference.replacing(" ", with: "-")
+  }
 
   package func hash(into hasher: inout Hasher) { hasher.combine(reference) }
 }

@@ -9,7 +9,8 @@ struct ReferenceText {
 
   private static let targets = ["operation": "op", "message": "m", "fault": "fault"]
   /// The entries of a record, which are links only in parentheses: programs use these words too.
-  private static let entries = ["event": "event", "command": "command", "exit": "exit"]
+  /// Runs that earlier versions stored say "exit" for "record".
+  private static let entries = ["event": "event", "command": "command", "record": "exit", "exit": "exit"]
 
   /// The words before the time of a loss of power.
   private static let lossPrefix = NodeDisk.lossPrefix
