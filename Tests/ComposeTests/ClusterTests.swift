@@ -149,4 +149,26 @@ import Testing
       project.refusal.hasPrefix(
         "no Compose file found in empty or its antithesis/config (looked for compose.yaml"))
   }
+
+  @Test(arguments: [
+    ("links: [b]", true), ("volumes_from: [b]", false), ("depends_on: [b]", false),
+    ("links: [b], depends_on: [b]", false), ("links: [b], volumes_from: [b]", true),
+    ("depends_on: {b: {condition: service_started, restart: true}}", true),
+  ])
+  func aServiceRestartsWithItsDependenciesAsInCompose(_ keys: String, _ restarts: Bool) throws {
+    let project = try ProjectFolder(
+      "services: {a: {command: run, scale: 2, \(keys)}, b: {command: run, scale: 2}}")
+    let expected: [String] = restarts ? ["b-1", "b-2"] : []
+    #expect(try project.service("a-2").restartsWith == expected)
+  }
+
+  @Test func anExternalVolumeIsMarked() throws {
+    let project = try ProjectFolder(
+      """
+      services: {a: {command: run, volumes: ['kept:/a', 'own:/b']}}
+      volumes: {kept: {external: true, name: other}, own: {}}
+      """)
+    let marks: [Bool] = try project.service("a").files.mounts.map(\.isExternal)
+    #expect(marks == [true, false])
+  }
 }

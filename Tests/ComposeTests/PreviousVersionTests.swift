@@ -32,6 +32,8 @@ import Testing
 
   @Test(arguments: [
     ("{rollback: true}", "an upgrade requires"), ("{previous: old}", "previous must be a map"),
+    ("{previous: {volumes: [/data]}}", "must mount the same volume at /data"),
+    ("{previous: {volumes: ['./typo:/app']}}", "bind mount at /app does not exist"),
     ("{previous: {}}", "an upgrade requires"),
     ("{previous: {ports: []}}", "unknown key \"ports\""),
     ("{previous: {command: old}, upgrade: later}", "auto or manual"),
@@ -39,5 +41,25 @@ import Testing
   func aWrongDeclarationIsRejected(_ text: String, _ problem: String) throws {
     let project = try ProjectFolder(service: "x-eddy: \(text)")
     #expect(project.refusal.contains(problem))
+  }
+
+  @Test(arguments: [
+    ("['.:/old']", "/app /lent /old"), ("!override ['.:/old']", "/lent /old"), ("!reset []", "/lent"),
+  ])
+  func volumesAreMergedAsInAnOverrideFile(_ volumes: String, _ expected: String) throws {
+    let project = try ProjectFolder(
+      """
+      services:
+        a: {command: run, volumes: ['.:/app'], volumes_from: [b], x-eddy: {previous: {volumes: \(volumes)}}}
+        b: {command: run, volumes: [/lent]}
+      """)
+    try project.scripts("checks/anytime_a")
+    project.file.tests = ["a:\(project.path)/checks"]
+    let service = try project.service()
+    let old: [String] = service.beforeUpgrade.files.mounts.map(\.target)
+    let new: [String] = service.files.mounts.map(\.target)
+    #expect(old.dropLast().joined(separator: " ") == expected)
+    #expect(new.dropLast().joined(separator: " ") == "/app /lent")
+    #expect(old.last == new.last)
   }
 }

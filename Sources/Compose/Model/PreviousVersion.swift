@@ -1,7 +1,9 @@
-/// The version from which a service is upgraded: `x-eddy: {previous: …}`. Both versions have the same names and mounts.
+/// The version from which a service is upgraded: `x-eddy: {previous: …}`. Both versions have the same names and volumes.
 package struct PreviousVersion: Sendable, Equatable {
   /// As ``ServiceFiles/image``.
   package var image: String?
+  /// As ``ServiceFiles/mounts``; nil for those of the new version.
+  package var mounts: [ServiceFiles.Mount]?
   package var program: ServiceProgram
   package var healthCheck: HealthCheck?
   package var stop = StopPolicy()
@@ -9,6 +11,8 @@ package struct PreviousVersion: Sendable, Equatable {
   package var allowsRollback = false
   /// Whether only `eddy-ctl` changes the version.
   package var isManual = false
+  /// Why the upgrade does not change the running code, and what to do, without a final period. Nil if it does.
+  package var unchangedReason: String?
 
   package init(program: ServiceProgram) { self.program = program }
 }
@@ -19,6 +23,7 @@ extension ServiceDefinition {
     guard let previous else { return self }
     var service = self
     service.files.image = previous.image
+    service.files.mounts = previous.mounts ?? files.mounts
     service.program = previous.program
     service.healthCheck = previous.healthCheck
     service.stop = previous.stop

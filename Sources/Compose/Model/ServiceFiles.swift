@@ -34,6 +34,8 @@ package struct ServiceFiles: Sendable, Equatable {
     /// Whether a new volume starts as a copy of the directory that it covers.
     package var copiesCoveredFiles = true
     package var tmpfs = TmpfsOptions()
+    /// Whether the volume is declared `external`, so that `down -v` keeps it.
+    package var isExternal = false
 
     package init(_ source: Source, at target: String, isReadOnly: Bool = false) {
       (self.source, self.target, self.isReadOnly) = (source, target, isReadOnly)

@@ -67,6 +67,7 @@ package struct ComposeProject {
         composition.services[index].previous = previous
       }
     }
+    composition.checkUpgrades()
     images = digests.uniqued()
     inputs = composition.variables.map { "the variable \($0)" } + images
     dependencies = composition.variables.map { "the environment variable \($0)" } + images
@@ -100,13 +101,6 @@ package struct ComposeProject {
     if !hasInactive { test.obtainable.append(.profiles) }
     let allowsDisks: Bool = test.composition.hasVolumes && !plan.programFlags.contains("--no-disk")
     if allowsDisks, plan.disks == nil { test.obtainable.append(.disk) }
-    let hasUpgrade: Bool = test.composition.services.contains { $0.previous != nil }
-    // A test that starts services usually removes them too.
-    if !hasInactive, !hasUpgrade, !plan.options.has(.recreate),
-      !plan.options.controlNeeds.contains(.addresses)
-    {
-      test.obtainable.append(.addresses)
-    }
     return test
   }
 
@@ -143,11 +137,6 @@ package struct ComposeProject {
   /// The exit of the `--until` service is the result of the test, and a setup job that has succeeded is done.
   private static func limitRestarts(in composition: inout Composition, until: String?) {
     let jobs = composition.services.setupJobs
-    // A migration that runs under faults may fail through no bug of its own, and a deployment would retry it.
-    for (index, service) in composition.services.enumerated() where service.previous != nil {
-      guard service.restart == .no, jobs.contains(service.name) else { continue }
-      composition.services[index].restart = .onFailure(limit: nil)
-    }
     for (index, service) in composition.services.enumerated() where service.restart != .no {
       if service.name == until {
         composition.services[index].restart = .no

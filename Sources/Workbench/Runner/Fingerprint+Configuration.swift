@@ -32,8 +32,10 @@ extension Fingerprint {
       field("extraHosts", host.extraHosts),
     ]
     let spared: ServiceDefinition.FaultKinds = service.sparedFrom.intersection([.network, .kill, .pause])
+    var files: String = field("files", service.files)
+    for added in [", isExternal: false", ", isExternal: true"] { files = files.replacing(added, with: "") }
     let fields: [String] = [
-      field("name", service.name), "host: \(record("HostNames", names))", field("files", service.files),
+      field("name", service.name), "host: \(record("HostNames", names))", files,
       field("program", service.program), field("healthCheck", service.healthCheck),
       field("dependencies", service.dependencies), field("restart", service.restart),
       field("sparedFrom", spared), field("exitIsResult", service.exitIsResult),

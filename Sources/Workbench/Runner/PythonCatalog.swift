@@ -37,9 +37,12 @@ struct PythonCatalog {
     .Problem)
   {
     let services = test.composition.services
-    let mounts = services.enumerated().flatMap { node, service in
-      service.files.mounts.compactMap { mount -> (node: Int, source: String, target: String)? in
-        if case .path(let source) = mount.source { (node, source, mount.target) } else { nil }
+    var mounts: [(node: Int, version: ServiceDefinition, source: String, target: String)] = []
+    for (node, service) in services.enumerated() {
+      for version in service.versions.reversed() {
+        for mount in version.files.mounts {
+          if case .path(let source) = mount.source { mounts.append((node, version, source, mount.target)) }
+        }
       }
     }
     for source in mounts.map(\.source).uniqued() {
@@ -48,9 +51,9 @@ struct PythonCatalog {
       // Of the services that mount the files, only some may have Python and the SDK.
       search: for mount in mounts where mount.source == source && !sources.files.isEmpty {
         let files = sources.files.map { mount.target + $0 }
-        for python in Self.interpreters(of: services[mount.node]) {
+        for python in Self.interpreters(of: mount.version) {
           let outcome = try run(
-            Self.lister(in: services[mount.node], [python, "-m", "antithesis.catalog"] + files))
+            Self.lister(in: mount.version, [python, "-m", "antithesis.catalog"] + files))
           guard let failure = outcome.flatMap(Self.failure) else {
             add(outcome?.run.testRecord.observations ?? [], of: files, node: mount.node)
             problem = nil
@@ -74,6 +77,7 @@ struct PythonCatalog {
   private static func lister(in service: ServiceDefinition, _ arguments: [String]) -> ServiceTest {
     var service = service
     service.program.arguments = arguments
+    service.previous = nil
     service.healthCheck = nil
     service.dependencies = []
     var test = ServiceTest(Composition(name: "catalog", services: [service]))

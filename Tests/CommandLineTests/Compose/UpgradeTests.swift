@@ -41,4 +41,15 @@ import Testing
     let text = try project.shell("eddy simulate compose.yaml").text
     #expect(text.contains("docker pull db:1") && !text.contains("--ignore-buildable"), "\(text)")
   }
+
+  @Test(arguments: ["V", "OTHER"]) func `an upgrade whose only difference is overridden is Unknown`(
+    name: String
+  ) throws {
+    let project = try ProjectFolder(
+      services: "db: {command: sleep 999, init: true, x-eddy: {previous: {environment: [V=1]}}}")
+    let result = try project.eddy("simulate compose.yaml --seed 1 --env \(name)=2")
+    let isUntested: Bool = result.text.contains("upgrade of db was not tested")
+    #expect(isUntested == (name == "V"), "\(result.text)")
+    if isUntested { #expect(result.code == 2) }
+  }
 }

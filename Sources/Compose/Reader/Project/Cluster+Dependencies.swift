@@ -84,18 +84,28 @@ extension Cluster {
     for (entry, isReadOnly) in (try? volumeSources(of: service)) ?? [] {
       guard let other = numbers[entry.key]?.first else { continue }
       for own in numbers[service.name] ?? 0..<0 {
-        var mounts = definitions[own].files.mounts
-        for var mount in definitions[other].files.mounts where mount.source != .memory {
-          mounts.removeAll {
-            guard $0.target == mount.target, case .volume(let name) = $0.source else { return false }
-            return name.hasPrefix(definitions[own].name + "@")
-          }
-          mount.isReadOnly = mount.isReadOnly || isReadOnly
-          if !mounts.contains(where: { $0.target == mount.target }) { mounts.append(mount) }
-        }
-        definitions[own].files.mounts = mounts.sorted { $0.target < $1.target }
+        let borrower: ServiceDefinition = definitions[own]
+        let lender: ServiceDefinition = definitions[other]
+        definitions[own].files.mounts = Self.mounts(of: borrower, with: lender, isReadOnly: isReadOnly)
+        definitions[own].previous?.mounts = Self.mounts(
+          of: borrower.beforeUpgrade, with: lender.beforeUpgrade, isReadOnly: isReadOnly)
       }
     }
+  }
+
+  private static func mounts(of borrower: ServiceDefinition, with lender: ServiceDefinition, isReadOnly: Bool)
+    -> [ServiceFiles.Mount]
+  {
+    var mounts: [ServiceFiles.Mount] = borrower.files.mounts
+    for var mount in lender.files.mounts where mount.source != .memory {
+      mounts.removeAll {
+        guard $0.target == mount.target, case .volume(let name) = $0.source else { return false }
+        return name.hasPrefix(borrower.name + "@")
+      }
+      mount.isReadOnly = mount.isReadOnly || isReadOnly
+      if !mounts.contains(where: { $0.target == mount.target }) { mounts.append(mount) }
+    }
+    return mounts.sorted { $0.target < $1.target }
   }
 
   /// The definitions of the service that an entry's key names. None if it does not run and need not.
@@ -115,7 +125,7 @@ extension Cluster {
     var waits: [Wait] = []
     for link in try service.value["links"]?.items() ?? [] {
       let (name, alias) = try link.text().cut(at: ":")
-      waits.append(Wait(entry: link.named(name)))
+      waits.append(Wait(entry: link.named(name), restarts: true))
       for other in try target(of: link.named(name)) {
         guard let alias = try alias.map({ try link.with(.text($0)).hostName() }) else { continue }
         try project.variables.budget.spend(Budget.valueBytes, at: link.place)

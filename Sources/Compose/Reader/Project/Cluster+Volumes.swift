@@ -1,6 +1,24 @@
 import EddyServices
 
 extension Cluster {
+  /// Rejects a volume that only one version of a service mounts, because a service's disk is laid out once.
+  func checkVolumesOfUpgrades() throws {
+    for service in active where !incomplete.contains(service.name) {
+      guard let node = numbers[service.name]?.first, let old = definitions[node].previous?.mounts,
+        let written = service.value["x-eddy"]?["previous"]
+      else { continue }
+      let new: [ServiceFiles.Mount] = definitions[node].files.mounts
+      for mount in old + new where old.contains(mount) != new.contains(mount) {
+        guard case .volume(let name) = mount.source else { continue }
+        let sentence: String =
+          name.hasPrefix("@")
+          ? "the source of the bind mount at \(mount.target) does not exist"
+          : "both versions must mount the same volume at \(mount.target). Only bind mounts and tmpfs may differ"
+        throw written.keyPlace.problem(sentence)
+      }
+    }
+  }
+
   /// Reads `disposable_volumes` of `x-eddy`. The dependencies must be known, because they decide who owns a volume.
   mutating func readDisposableVolumes() throws {
     let problems = notes.problems

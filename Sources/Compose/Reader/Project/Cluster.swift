@@ -58,6 +58,7 @@ struct Cluster {
       notes.add("missing bind mount sources were replaced with new volumes: \(mounts.missing.listed)")
     }
     try link()
+    try checkVolumesOfUpgrades()
     try readDisposableVolumes()
     for (number, service) in definitions.enumerated() {
       definitions[number].host.aliases = service.host.aliases.uniqued().filter {
@@ -102,7 +103,7 @@ struct Cluster {
       try problems.attempt {
         definition.previous = try project.previousVersion(
           of: service, current: current, currentImage: image, machineEnvironment: machineEnvironment,
-          findImage: findImage)
+          mounts: &mounts, findImage: findImage)
       }
       definitions.append(definition)
       places[node] = SourcePlace(file: place.file, line: place.line)

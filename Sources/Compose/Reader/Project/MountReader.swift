@@ -16,6 +16,7 @@ struct MountReader {
   /// The names of the volumes that the file does not name, by what they stand for.
   private var names: [String: String] = [:]
   private var taken: Set<String> = []
+  private var external: Set<String> = []
   /// The sources that do not exist, as they are written.
   private(set) var missing: [String] = []
   private var missingPaths: Set<String> = []
@@ -116,6 +117,7 @@ struct MountReader {
     }
     var mount = Mount(source, at: target, isReadOnly: try entry["read_only"]?.flag() ?? false)
     mount.copiesCoveredFiles = try entry["volume"]?["nocopy"]?.flag() != true
+    if case .volume(let name) = source { mount.isExternal = external.contains(name) }
     if source == .memory, let options = entry["tmpfs"] { mount.tmpfs = try options.longTmpfsOptions() }
     return mount
   }
@@ -143,9 +145,11 @@ struct MountReader {
     if let device = options?["device"], options?["o"]?.scalar?.contains("bind") == true {
       return try bound(device, variables, mayMiss: false)
     }
+    let actualName: String = try volume["name"]?.hostName() ?? name
     if options?["type"]?.scalar == "tmpfs", let options {
       variables.notes.ignore("driver_opts", at: options.keyPlace)
     } else if try volume["external"].map({ try $0.isMap || $0.flag() }) == true {
+      external.insert(actualName)
       variables.notes.warn(
         "\(volume.keyPlace): the external volume \(name) starts as a new volume in each run.")
     } else if try volume["driver"]?.scalar ?? "local" != "local" || options?.entries().isEmpty == false {
@@ -153,7 +157,7 @@ struct MountReader {
         "\(volume.keyPlace): ignored the driver of the volume \(name), which starts as a new local volume in each run."
       )
     }
-    return .volume(try volume["name"]?.hostName() ?? name)
+    return .volume(actualName)
   }
 
   /// A config or a secret.

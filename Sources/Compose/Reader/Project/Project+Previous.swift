@@ -9,10 +9,11 @@ extension Project.Service {
     guard let written = settings["previous"], try !written.isMap || !written.entries().isEmpty else {
       let keys: [String] = ["previous", "rollback", "upgrade"]
       guard let entry = try settings.entries().first(where: { keys.contains($0.key) }) else { return nil }
-      throw entry.keyPlace.problem("an upgrade requires an image, a command or an environment under previous")
+      throw entry.keyPlace.problem(
+        "an upgrade requires an image, a command, an environment or volumes under previous")
     }
-    try written.allow(["image", "entrypoint", "command", "environment", "healthcheck"])
-    var old: Value = try value.extended(by: written.removing("image")).named(name)
+    try written.allow(["image", "entrypoint", "command", "environment", "healthcheck", "volumes"])
+    var old: Value = try value.extended(by: written.removing("image")).named(name).withoutResets
     if let image = written["image"] {
       // This also turns off the service's `build`, which makes the new version.
       old = try old.removing("pull_policy").setting(settings.setting(image))
@@ -33,7 +34,7 @@ extension Project {
   /// - Parameter current: The replica's new version, and `currentImage` its image.
   func previousVersion(
     of service: Service, current: ServiceDefinition, currentImage: Image?, machineEnvironment: [String],
-    findImage: (ImageRequest) throws -> Image
+    mounts: inout MountReader, findImage: (ImageRequest) throws -> Image
   ) throws -> PreviousVersion? {
     guard let old = try service.previous() else { return nil }
     var oldImage: Image? = currentImage
@@ -48,10 +49,11 @@ extension Project {
     version.stop = try old.stopPolicy(image: oldImage)
     version.allowsRollback = try service.value["x-eddy"]?["rollback"]?.flag() ?? false
     version.isManual = try service.hasManualUpgrade()
-    if version.image == current.files.image, program == current.program {
-      variables.notes.warn(
-        "\(old.value.keyPlace): both versions of \(service.name) are the same, so its upgrade is only a restart."
-      )
+    version.mounts = current.files.mounts
+    let written: [Value] = try service.value["x-eddy"]?["previous"]?.entries() ?? []
+    if written.contains(where: { $0.key == "volumes" }) {
+      // Both versions get the volumes that the new image declares.
+      version.mounts = try mounts.files(of: old, node: current.name, image: currentImage).mounts
     }
     return version
   }

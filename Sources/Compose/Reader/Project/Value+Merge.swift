@@ -46,7 +46,8 @@ extension Value {
       .map(try Self.merge(entries(), later.entries()) { try $0.merged(with: $1, isInService: true) }))
   }
 
-  /// The same value without the entries that `!reset` removes, and without the marks of `!override`.
+  /// The same value without the entries that `!reset` removes, and without the marks of `!override`. Those inside
+  /// `previous` of `x-eddy` stay, because that map has yet to be laid over its service.
   var withoutResets: Value {
     var value = self
     value.replaces = false
@@ -55,7 +56,9 @@ extension Value {
     case .list(let items): value.content = .list(items.filter { !$0.isReset }.map(\.withoutResets))
     case .map(let entries): value.content = .map(entries.filter { !$0.isReset }.map(\.withoutResets))
     }
-    return value
+    guard key == "x-eddy", var previous = self["previous"] else { return value }
+    previous.replaces = false
+    return (try? value.setting(previous)) ?? value
   }
 
   /// A `build` section as a map.

@@ -6,13 +6,14 @@ import EddyText
 struct FileView {
   private let root: String
   /// With targets that have no links in them.
-  private var mounts: [ServiceFiles.Mount] = []
+  private(set) var mounts: [ServiceFiles.Mount] = []
 
-  init(_ files: ServiceFiles) {
+  /// - Parameter showsVolumes: If false, volumes are empty.
+  init(_ files: ServiceFiles, showsVolumes: Bool = true) {
     root = files.image ?? ""
     for var mount in files.mounts {
       // A volume begins with what it covers.
-      if case .volume = mount.source { continue }
+      if showsVolumes, case .volume = mount.source { continue }
       mount.target = resolve(mount.target) ?? mount.target
       mounts.append(mount)
     }
@@ -47,7 +48,7 @@ struct FileView {
   }
 
   /// The path without links, which are followed within the service's files; nil if they lead in a circle.
-  private func resolve(_ path: String) -> String? {
+  func resolve(_ path: String) -> String? {
     func text(_ path: Paths.Components<String>) -> String { "/" + path.names.joined(separator: "/") }
     return Paths.resolve(Paths.Components("/" + path), parent: "..") {
       locate(text($0)).flatMap { try? FileSystem.targetOfLink($0) }.map(Paths.Components.init)

@@ -71,10 +71,15 @@ struct TemplateSearch {
     let own = mounted[number, default: []]
     if let other = own.first(where: { $0.target == mount.target }) { return other == mount }
     mounted[number] = own + [mount]
-    let kept = services[number].files.mounts.filter {
-      own.contains($0) || $0.target.path(below: mount.target) == nil
+    func added(to mounts: [ServiceFiles.Mount]) -> [ServiceFiles.Mount] {
+      let kept: [ServiceFiles.Mount] = mounts.filter {
+        own.contains($0) || $0.target.path(below: mount.target) == nil
+      }
+      return (kept + [mount]).sorted { $0.target < $1.target }
     }
-    services[number].files.mounts = (kept + [mount]).sorted { $0.target < $1.target }
+    let service: ServiceDefinition = services[number]
+    services[number].files.mounts = added(to: service.files.mounts)
+    services[number].previous?.mounts = added(to: service.beforeUpgrade.files.mounts)
     return true
   }
 
