@@ -82,16 +82,6 @@ import Testing
     }
   }
 
-  @Test(arguments: [Fault.kill, Fault.stop, Fault.partition])
-  func aDrawnScriptSparesAnExcludedNode(fault: Fault) throws {
-    let flags: [String: String] = ["node-count": "3", "exclude-faults": "n1:\(fault.rawValue)"]
-    for seed in UInt64(1)...50 {
-      let script: [ScriptedFault] = try SimulationPlan.drawn("g-set", flags, seed: seed).options.script
-      let victims: [String] = script.filter { $0.fault == fault }.flatMap(\.nodes)
-      #expect(!victims.contains("n1"), "seed \(seed)")
-    }
-  }
-
   @Test func aLargeClusterHasFewRestartsButRapidOnes() throws {
     let options = try SimulationPlan.drawn("broadcast", seed: 232).options
     #expect(

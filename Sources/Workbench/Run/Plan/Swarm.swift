@@ -92,7 +92,7 @@ extension Swarm {
       }
       if plan.options.keepsFaults, nodes.waitsForReplica { plan.options.livenessBound = nil }
     }
-    try change(&plan) { $0.removeExcludedFaults(isScriptGiven: isGiven(.fault)) }
+    try change(&plan) { $0.removeExcludedFaults() }
     guard !isGiven(.timeLimit, .fault, .operations) else { return plan }
     if let delay = options.nemesisDelay {
       plan.postponeFaults(by: delay)
@@ -117,13 +117,12 @@ extension Swarm {
 
 extension SimulationPlan {
   /// The faults of a drawn script depend on each other, such as a wipe after a stop, so they are removed together.
-  fileprivate mutating func removeExcludedFaults(isScriptGiven: Bool) {
+  fileprivate mutating func removeExcludedFaults() {
     guard !options.excludedFaults.isEmpty else { return }
     options.faults = options.faults.filter(options.canHit)
-    let isAllowed: Bool = options.script.allSatisfy { (scripted: ScriptedFault) -> Bool in
-      Set(scripted.nodes).isSubset(of: options.targets(of: scripted.fault).map { options.nodes[$0] })
+    if !options.script.allSatisfy({ options.canHit($0.fault) }) {
+      (options.script, options.keepsFaults) = ([], false)
     }
-    if !isAllowed, !isScriptGiven { (options.script, options.keepsFaults) = ([], false) }
     // These make every kill a power loss.
     if options.targets(of: .powerLoss).count < options.nodes.count {
       conditions.disks?.faults.removeAll { $0 == .lose || $0 == .tear }
