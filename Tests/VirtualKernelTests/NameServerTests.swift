@@ -3,12 +3,18 @@ import TestThreads
 import Testing
 
 @Suite(.threaded) struct NameServerTests {
-  private let server = NameServer(
-    Hosts(
-      names: ["web-1", "web-2"],
-      services: [1, 2].map {
-        .init(name: "web-\($0)", aliases: ["Web"], qualifiedNames: ["web-\($0).lan"], address: nil)
-      }))
+  private var hosts = Hosts(
+    names: ["web-1", "web-2"],
+    services: [1, 2].map {
+      .init(name: "web-\($0)", aliases: ["Web"], qualifiedNames: ["web-\($0).lan"], address: nil)
+    })
+
+  init() { for node in 0..<2 { hosts.attach(node, atNewAddress: false) } }
+
+  private func answer(to query: [UInt8], among others: Hosts? = nil, seed: UInt64 = 1) -> [UInt8]? {
+    var server = NameServer(seed: seed)
+    return server.response(to: query, among: others ?? hosts)
+  }
 
   private func query(_ name: String, type: UInt8) -> [UInt8] {
     [0xAB, 0xCD, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0]
@@ -16,14 +22,25 @@ import Testing
       + [0, 0, type, 0, 1]
   }
 
-  @Test func `a name has the addresses of all replicas`() {
+  @Test func `a name has the addresses of all replicas, in a seeded order`() {
     let question = query("wEB", type: 1)
-    let records = [1, 2].flatMap { (last: UInt8) -> [UInt8] in
+    let records: [[UInt8]] = [1, 2].map { (last: UInt8) -> [UInt8] in
       [0xC0, 12, 0, 1, 0, 1, 0, 0, 2, 88, 0, 4, 10, 0, 0, last]
     }
-    #expect(
-      server.response(to: question) == [0xAB, 0xCD, 0x81, 0x80, 0, 1, 0, 2, 0, 0, 0, 0] + question[12...]
-        + records)
+    let start: [UInt8] = [0xAB, 0xCD, 0x81, 0x80, 0, 1, 0, 2, 0, 0, 0, 0] + question[12...]
+    let forward: [UInt8] = start + records[0] + records[1]
+    let backward: [UInt8] = start + records[1] + records[0]
+    let found: [[UInt8]] = (1...20).compactMap { (seed: UInt64) in answer(to: question, seed: seed) }
+    #expect(Set(found) == [forward, backward])
+  }
+
+  @Test func `a detached service has no records`() {
+    var rest = hosts
+    rest.detach(1)
+    #expect(rest.resolve("WEB") == [0])
+    for question in [query("web-2.lan", type: 1), query("2.0.0.10.in-addr.arpa", type: 12)] {
+      #expect(answer(to: question, among: rest)?[3] == 0x83)
+    }
   }
 
   @Test(
@@ -32,14 +49,14 @@ import Testing
     ]
       as [(String, UInt8, UInt8, UInt8)])
   func `only an unknown name is an error`(name: String, type: UInt8, code: UInt8, answers: UInt8) throws {
-    let response = try #require(server.response(to: query(name, type: type)))
+    let response = try #require(answer(to: query(name, type: type)))
     #expect(response[3] & 15 == code && response[7] == answers)
   }
 
   @Test func `a truncated query is ignored or rejected`() {
     let whole = query("web", type: 1)
     for length in 0..<whole.count {
-      #expect(server.response(to: Array(whole.prefix(length))).map { $0[3] & 15 } == (length < 12 ? nil : 1))
+      #expect(answer(to: Array(whole.prefix(length))).map { $0[3] & 15 } == (length < 12 ? nil : 1))
     }
   }
 }

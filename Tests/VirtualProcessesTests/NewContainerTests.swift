@@ -10,7 +10,8 @@ import Testing
 extension ProgramTests {
   @Suite(.needsNamespaces) struct NewContainerTests {
     private func recreate(in run: ServiceRun) {
-      run.host.carryOut(.recreate, on: 0, at: .zero)
+      run.host.setVersion(0, of: 0)
+      run.host.setEndpoint(.attachedAtNewAddress, of: 0)
       run.restart()
     }
 
@@ -35,6 +36,47 @@ extension ProgramTests {
       #expect(run.lines[1].last?.contains("No route to host") == true)
     }
 
+    @Test(.needs("/usr/bin/python3"), arguments: [true, false])
+    func `a removed container closes its connections, even if its address moves`(moves: Bool) {
+      let run = ServiceRun([.shell("a"), .shell("b"), .shell("c")])
+      let server = #"from socket import *; create_server(("", 80)).accept()[0].recv(1)"#
+      run.run("\(DiskRun.interpreter) -ISc '\(server)'")
+      #expect(run.run("bash -c 'cat </dev/tcp/a/80; echo closed'", on: 2) == "")
+      #expect(run.host.hasAcceptedConnection(0) && !run.host.hasAcceptedConnection(2))
+      run.host.carryOut(.kill, on: 0, at: .zero)
+      run.host.setEndpoint(.removed, of: 0)
+      if moves {
+        run.host.setEndpoint(.removed, of: 1)
+        run.host.setEndpoint(.attached, of: 1)
+        run.host.setVersion(0, of: 1)
+        run.restart(1)
+      }
+      run.wait(.seconds(1))
+      #expect(run.lines[2] == ["closed"])
+      run.run("bash -c ': </dev/tcp/10.0.0.1/80'", on: 2)
+      run.wait(.seconds(3))
+      #expect(run.lines[2].last?.contains(moves ? "Connection refused" : "No route to host") == true)
+    }
+
+    @Test func `a volume is wiped and filled before any of its services starts`() throws {
+      let covered = try FilledFolder(by: "echo image > note")
+      var owner = ServiceDefinition.shell("a", ServiceFiles.Mount(.volume("v"), at: covered.path))
+      owner.program.arguments = ["sh", "-c", "echo start >> '\(covered.path)/note'; exec sh"]
+      var reader = ServiceDefinition.shell("b", ServiceFiles.Mount(.volume("v"), at: "/srv/state"))
+      reader.files.mounts[0].isReadOnly = true
+      let run = ServiceRun([owner, reader], disks: DiskConditions())
+      for node in 0..<2 { run.host.carryOut(.kill, on: node, at: .zero) }
+      run.wait(.zero)
+      run.host.wipe(volumes: ["v"], of: 1)
+      for node in [1, 0] {
+        run.host.setVersion(0, of: node)
+        run.host.carryOut(.start, on: node, at: .zero)
+      }
+      run.wait(.seconds(1))
+      #expect(run.run("cat /srv/state/note", on: 1) == "image|start")
+      #expect(covered.text("note") == "image\n")
+    }
+
     @Test func `a static address stays across versions`() {
       var service = ServiceDefinition.shell()
       service.host.address = 0x0A01_0203
@@ -44,6 +86,7 @@ extension ProgramTests {
       let line = "echo ${VERSION:-old} $(getent hosts a)"
       #expect(run.run(line) == "old 10.1.2.3 a")
       run.host.setVersion(1, of: 0)
+      run.host.setEndpoint(.attachedAtNewAddress, of: 0)
       run.restart()
       #expect(run.run(line) == "new 10.1.2.3 a")
     }

@@ -111,7 +111,7 @@ extension ProgramTests {
           "first|drwxr-x--- 2 app"))
       #expect(
         run.run("id -u; id -gn; echo $HOME; cat /etc/hostname; echo > /tmp/x", on: 1) == "4000|logs|/|b")
-      #expect(run.run("cat /etc/hosts").hasSuffix("|10.0.0.1 a|10.0.0.2 b"))
+      #expect(run.run("cat /etc/hosts").hasSuffix("localhost|10.0.0.1 a"))
       #expect(
         FileManager.default.contents(atPath: run.folder + "/a/volumes/state/seed") == Data("second\n".utf8))
       #expect(image.text("var/lib/app/seed") == "first\n")
@@ -149,7 +149,8 @@ extension ProgramTests {
       func python(_ text: String) -> String { "\(DiskRun.interpreter) -ISc 'from socket import *; \(text)'" }
       #expect(run.run("hostname; hostname -i; hostname -I") == "first|172.20.0.3|172.20.0.3 fd00::1 ")
       run.run(python(#"print(create_server(("172.20.0.2", 80)).accept()[1][0])"#), on: 1)
-      let client = #"print(*gethostbyname_ex("db")[2], create_connection(("b", 80)).getpeername()[0])"#
+      let client =
+        #"print(*sorted(gethostbyname_ex("db")[2]), create_connection(("b", 80)).getpeername()[0])"#
       #expect(run.run(python(client)) == "172.20.0.2 172.20.0.4 172.20.0.2")
       #expect(run.lines[1] == ["172.20.0.3"])
     }

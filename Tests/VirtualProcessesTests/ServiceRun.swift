@@ -38,7 +38,10 @@ final class ServiceRun {
     host.failed = { [unowned self] cause, _, _ in failure = cause }
     host.transmitted = { [unowned self] in host.deliver(segment: $0.line, to: $0.destination, at: now) }
     host.observeDisks(events: { [unowned self] in events.append($0) }, gaveUp: { _ in })
-    for node in services.indices { host.carryOut(.start, on: node, at: now) }
+    for node in services.indices {
+      host.setEndpoint(.attached, of: node)
+      host.carryOut(.start, on: node, at: now)
+    }
     wait(.zero)
   }
 

@@ -76,6 +76,7 @@ package final class ServiceRoots {
   /// The node of each call of ``replace(_:with:hosts:)``.
   private var replaced: [Int] = []
 
+  /// Each service begins in its oldest version.
   package init(_ services: [ServiceDefinition], hosts: Hosts, folder: String) {
     (self.services, self.hosts, self.folder) = (services, hosts, folder)
     stage = eddy_stage_make(
@@ -99,6 +100,7 @@ package final class ServiceRoots {
     }
     let shared = SharedFiles(of: services, on: stage)
     staging = (stage, shared)
+    services = services.map(\.beforeUpgrade)
     all = services.indices.map { makeRoot(of: $0, layer: "files", shared, stage) }
     shared.sealVolumes()
   }
@@ -140,7 +142,14 @@ package final class ServiceRoots {
       return
     }
     let count: Int = replaced.count(where: { $0 == node })
-    all[node] = makeRoot(of: node, layer: "files.\(count + 1)", staging.shared, staging.mount)
+    for other in services.indices {
+      if other == node {
+        all[node] = makeRoot(of: node, layer: "files.\(count + 1)", staging.shared, staging.mount)
+      } else if staging.shared.hasUnfilledVolume(services[other]) {
+        // As at the start of the run, the image of any service that mounts an empty volume may fill it.
+        _ = makeRoot(of: other, layer: "unused.\(replaced.count)", staging.shared, staging.mount)
+      }
+    }
     staging.shared.sealVolumes()
   }
 }

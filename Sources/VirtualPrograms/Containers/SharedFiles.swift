@@ -21,7 +21,8 @@ final class SharedFiles {
   init(of services: [ServiceDefinition], on stage: StagingMount) {
     (self.services, self.stage) = (services, stage)
     try? FileSystem.removeTree(stage.folder + "/@shared")
-    writable = services.flatMap(\.files.mounts).compactMap { mount in
+    let versions: [ServiceDefinition] = services.flatMap(\.versions)
+    writable = versions.flatMap(\.files.mounts).compactMap { mount in
       guard case .path(let path) = mount.source, !mount.isReadOnly else { return nil }
       return (try? FileSystem.realPath(path)).map { RootFolder($0).path }
     }.sorted()
@@ -48,7 +49,14 @@ final class SharedFiles {
   /// Keeps later containers from copying anything into the volumes, or changing their owners.
   func sealVolumes() { filledVolumes = Set(volumes.keys) }
 
-  /// Empties a volume, which the next container then fills as a new one. Returns its directory.
+  /// Whether a service mounts a volume that has been emptied, and not yet filled or sealed.
+  func hasUnfilledVolume(_ service: ServiceDefinition) -> Bool {
+    service.files.mounts.contains { mount in
+      if case .volume(let name) = mount.source { !filledVolumes.contains(name) } else { false }
+    }
+  }
+
+  /// Empties a volume, which the next roots then fill as a new one. Returns its directory.
   func empty(volume name: String) throws(Errno) -> String? {
     guard let path = volumes[name] else { return nil }
     filledVolumes.remove(name)

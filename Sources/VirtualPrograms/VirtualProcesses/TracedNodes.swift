@@ -31,6 +31,9 @@ package final class TracedNodes: ServiceHosts {
   /// Nil before the first step and after the end.
   private var group: TracerHandle?
   private var nodes: [Node]
+  /// For the next step, in the order of the calls.
+  private var endpoints: [EndpointChange] = []
+  private var wipingNodes: [Int] = []
   private var now = Instant.zero
 
   package var printed: (UnsafeRawBufferPointer, _ node: Int) -> Void = { _, _ in }
@@ -150,9 +153,7 @@ extension TracedNodes {
   }
 
   /// Makes each node a service. What they write is in this folder, by their names.
-  ///
-  /// - Parameter addressesChange: Keeps the peers out of /etc/hosts, which some resolvers read only once.
-  package func giveServices(_ services: [ServiceDefinition], folder: String, addressesChange: Bool = false) {
+  package func giveServices(_ services: [ServiceDefinition], folder: String) {
     setup.services = (services, folder)
     // The machine is large enough for each service.
     for service in services {
@@ -164,7 +165,6 @@ extension TracedNodes {
         name: $0.name, aliases: $0.aliases, qualifiedNames: $0.qualifiedNames, address: $0.address)
     }
     setup.hosts = Hosts(names: setup.hosts.names, services: hosts)
-    setup.hosts.listsPeers = !addressesChange
   }
 
   /// The host's directory that holds what the nodes write. The run ends if its file system is full.
@@ -191,6 +191,11 @@ extension TracedNodes {
 
   package func wipe(volumes: [String], of node: Int) {
     for name in volumes { tell(node, .wipeVolume, Array(name.utf8)) }
+    if !volumes.isEmpty, !wipingNodes.contains(node) { wipingNodes.append(node) }
+  }
+
+  package func setEndpoint(_ endpoint: ServiceEndpoint, of node: Int) {
+    if setup.services != nil { endpoints.append(EndpointChange(node: node, endpoint: endpoint)) }
   }
 
   package func setClockJumps(upTo largest: Duration, of targets: [Int]) {
@@ -234,7 +239,7 @@ extension TracedNodes {
 
   package func send(signal: Int32, to node: Int) { tell(node, .signal(signal)) }
   package func kill(_ purpose: SideProgram.Purpose, on node: Int) { tell(node, .killSide(purpose)) }
-  package func allowRestart(of node: Int) { tell(node, .allowRestart) }
+  package func hasAcceptedConnection(_ node: Int) -> Bool { nodes[node].state.hasAcceptedConnection }
   package func nextDeadline(of node: Int) -> Instant? { nodes[node].state.nextDeadline }
 }
 
@@ -365,6 +370,13 @@ extension TracedNodes {
       nodes[number].segments = []
     }
     guard !step.steps.isEmpty else { return [] }
+    swap(&step.endpoints, &endpoints)
+    // A volume is wiped before the other services that mount it start.
+    while let node = wipingNodes.popLast() {
+      guard let index = step.steps.firstIndex(where: { $0.node == node }) else { continue }
+      let first: NodeStep = step.steps.remove(at: index)
+      step.steps.insert(first, at: 0)
+    }
     let group = group ?? TracerHandle(setup, seeds: seeds, processor: processor)
     self.group = group
     let report = group.carryOut(step)

@@ -120,9 +120,7 @@ struct ProgramRunner {
       nodes.didLog = { line in log("\(names[line.node]): \(line.text)") }
     }
     if target.kind == .compose, let test {
-      nodes.giveServices(
-        test.composition.services, folder: directory.path,
-        addressesChange: !test.obtainable.contains(.addresses))
+      nodes.giveServices(test.composition.services, folder: directory.path)
     }
     if test != nil { nodes.reportExits() }
     if let disks = plan.disks { nodes.giveDisks(disks, folder: directory.path) }

@@ -21,7 +21,7 @@ import Testing
       set -e
       old=$(getent hosts db)
       eddy-ctl up -d -t 2 --force-recreate db
-      test "$(getent hosts db)" != "$old"
+      test "$(getent hosts db)" = "$old"
       sleep 1
       eddy-ctl down -v -t 0 db
       eddy-ctl up -d db
@@ -31,8 +31,7 @@ import Testing
       """)
     let text = try project.shell("eddy simulate compose.yaml --run 'client: /run.sh' --log-stderr").text
     let starts: [Substring] = text.split(separator: "\n").filter { $0.hasPrefix("db: found") }
-    // The first line is that of the start which ends at the call.
-    let expected: [Substring] = ["db: found []", "db: found []", "db: found [file]", "db: found []"]
+    let expected: [Substring] = ["db: found []", "db: found [file]", "db: found []"]
     #expect(starts == expected, "\(text)")
     for words in ["code 7 at 4.0", "listed=0", "by eddy-ctl", "the test ran `eddy-ctl down -v -t 0 db`"] {
       #expect(text.contains(words), "\(text)")

@@ -5,6 +5,8 @@ import Testing
 /// A run starts again if a call of eddy-ctl or a report of the setup needs what it lacks.
 @Suite(.threaded, .needsNamespaces) struct SecondStartTests {
   private let simulate = "eddy simulate compose.yaml --run 'client: /run.sh'"
+  /// Succeeds only in a start without the inactive services, where no host has this address.
+  private let lacksSpare: String = "! { : </dev/tcp/10.0.0.3/1; } 2>&1 | grep -q refused"
 
   private func makeProject(_ script: String, volume: String = "'data:/data'") throws -> ProjectFolder {
     let project = try ProjectFolder(
@@ -24,7 +26,7 @@ import Testing
   }
 
   @Test func `a comment does not change a run`() throws {
-    let script = "grep -qw db /etc/hosts"
+    let script = "getent hosts db"
     let project = try makeProject(script)
     let plain = try project.shell("\(simulate) --seed 1")
     try project.writeScript("run", "# This test uses neither eddy-ctl nor a power-loss.\n\(script)")
@@ -37,7 +39,6 @@ import Testing
     ("eddy-ctl fault 'power-loss db'; exit", 2 << 20, "disk"),
     ("c=eddy f=power; $c-ctl fault $f-loss db", 0, "disk"),
     ("c=eddy; $c-ctl up -d spare && $c-ctl ps -q | grep -q cache", 0, "profiles"),
-    ("c=eddy; $c-ctl down -t 0 db && ! grep -qw db /etc/hosts", 0, "addresses"),
   ])
   func `a call gets what it needs`(script: String, padding: Int, need: String) throws {
     let project = try makeProject(script + "\n#" + String(repeating: "x", count: padding))
@@ -48,7 +49,7 @@ import Testing
   }
 
   @Test func `a call that needs nothing changes nothing`() throws {
-    let project = try makeProject("eddy-ctl restart -t 0 db && grep -qw db /etc/hosts")
+    let project = try makeProject("eddy-ctl restart -t 0 db && eddy-ctl down -t 0 db")
     let (code, text) = try project.shell(simulate)
     #expect(code == 0 && !text.contains("Starting again") && !text.contains("No faults were"), "\(text)")
   }
@@ -56,10 +57,10 @@ import Testing
   @Test(arguments: ["always early false", "eddy-ctl stop nobody"])
   func `a finding before the call is reported`(finding: String) throws {
     // Only a start without the call's need has the finding.
-    let project = try makeProject("grep -qw db /etc/hosts && \(finding)\neddy-ctl down -t 0 db")
+    let project = try makeProject("\(lacksSpare) && \(finding)\neddy-ctl up -d spare")
     let (code, text) = try project.shell(simulate)
     #expect(code == (finding.hasPrefix("always") ? 1 : 2) && !text.contains("Starting again"), "\(text)")
-    for words in ["the run ended at `eddy-ctl down -t 0 db`", "add --ctl-needs addresses."] {
+    for words in ["the run ended at `eddy-ctl up -d spare`", "add --ctl-needs profiles."] {
       #expect(text.contains(words), "\(text)")
     }
   }
@@ -76,7 +77,7 @@ import Testing
   }
 
   @Test func `a known failure does not end the test at the call`() throws {
-    let project = try makeProject("grep -qw db /etc/hosts && always early false\neddy-ctl down -t 0 db")
+    let project = try makeProject("\(lacksSpare) && always early false\neddy-ctl up -d spare")
     let known = #"x-eddy: {known_failures: ['assertion "early"']}"#
     try project.write("compose.yaml", project.text(of: "compose.yaml") + known)
     let (code, text) = try project.shell(simulate)

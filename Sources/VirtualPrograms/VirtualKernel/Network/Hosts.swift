@@ -16,15 +16,20 @@ package struct Hosts: Sendable {
     }
   }
 
+  private enum Endpoint { case neverAttached, attached, detached, removed }
+
   package let names: [String]
   /// One for each node, or none.
   private var services: [Service] = []
-  /// The IPv4 address of each node; empty if they follow from the nodes' numbers.
+  private var endpoints: [Endpoint] = []
+  /// The IPv4 address that each service has, or had last.
   private var addresses: [UInt32] = []
-  /// The addresses of removed containers, with their nodes. They are not given out again.
-  private var retired: [UInt32: Int] = [:]
-  /// Whether the /etc/hosts of a service lists the other services. Otherwise only the DNS server knows them, as in Docker.
-  package var listsPeers = true
+  /// The service that has each address, or had it last.
+  private var holders: [UInt32: Int] = [:]
+  /// The addresses that can be given out again, in the order in which they were first attached.
+  private var pool: [UInt32] = []
+  /// The services that have each DNS name, which is in lowercase.
+  private var nodesByName: [String: [Int]] = [:]
 
   package init(names: [String]) { self.names = names }
 
@@ -32,13 +37,23 @@ package struct Hosts: Sendable {
   package init(names: [String], services: [Service]) {
     (self.names, self.services) = (names, services)
     let given = services.compactMap(\.address)
-    guard var last = given.first.map({ $0 & ~0xFF | 1 }) else { return }
-    addresses = services.map { service in
-      if let address = service.address { return address }
-      repeat { last &+= 1 } while given.contains(last) || [0, 0xFF].contains(last & 0xFF)
-      return last
+    var last: UInt32 = (given.first ?? 0) & ~0xFF | 1
+    for (node, service) in services.enumerated() {
+      if service.address == nil {
+        repeat { last &+= 1 } while given.contains(last) || Self.isReserved(last)
+      }
+      let address: UInt32 = service.address ?? (given.isEmpty ? Self.number(of: node) : last)
+      addresses.append(address)
+      holders[address] = node
+      endpoints.append(.neverAttached)
+      let own: [String] = [service.name, names[node]] + service.aliases + service.qualifiedNames
+      for name in own.map({ $0.lowercased() }) where nodesByName[name]?.last != node {
+        nodesByName[name, default: []].append(node)
+      }
     }
   }
+
+  private static func isReserved(_ address: UInt32) -> Bool { [0, 0xFF].contains(address & 0xFF) }
 
   var areServices: Bool { !services.isEmpty }
 
@@ -64,28 +79,23 @@ package struct Hosts: Sendable {
     InternetAddress(high: 0xFD00 << 48, low: UInt64(node + 1))
   }
 
-  /// Gives a service the next unused IPv4 address, unless its address is static.
-  package mutating func renewAddress(of node: Int) {
-    guard services[node].address == nil else { return }
-    if addresses.isEmpty { addresses = names.indices.map { Self.number(of: $0) } }
-    var next: UInt32 = addresses[node]
-    retired[next] = node
-    let reserved: [UInt32] = [0, 0xFF]
-    while addresses.contains(next) || retired[next] != nil || reserved.contains(next & 0xFF) { next &+= 1 }
-    addresses[node] = next
+  /// Whether an address was that of a removed container, and no other has taken it.
+  func isVacant(_ address: InternetAddress) -> Bool {
+    guard let v4 = address.v4, let node = holders[v4] else { return false }
+    return addresses[node] != v4 || endpoints[node] == .removed
   }
 
-  /// Whether an address is that of a removed container.
-  func isRetired(_ address: InternetAddress) -> Bool {
-    guard !retired.isEmpty, let v4 = address.v4 else { return false }
-    return retired[v4] != nil
+  /// Whether an address is vacant, or belongs to another service than this one.
+  func isForeign(_ address: InternetAddress, to node: Int) -> Bool {
+    guard let v4 = address.v4, let holder = holders[v4] else { return false }
+    return holder != node || isVacant(address)
   }
 
   /// The node that has an address, or had it: its last packets may still be in flight. Nil for other addresses.
   func node(at address: InternetAddress) -> Int? {
     let number: Int
     if let v4 = address.v4 {
-      guard addresses.isEmpty else { return addresses.firstIndex(of: v4) ?? retired[v4] }
+      guard addresses.isEmpty else { return holders[v4] }
       guard v4 >> 24 == 10 else { return nil }
       number = Int(v4 & 0xFF_FFFF)
     } else {
@@ -101,32 +111,51 @@ package struct Hosts: Sendable {
   /// The file /etc/hosts of each node. Names lead to IPv4, which every server listens on.
   package var file: String { file(of: Array(names.indices)) }
 
-  /// The file /etc/hosts of a service. Its own line is the first: of a name that several have, programs take that one.
-  package func file(of node: Int) -> String {
-    let peers: [Int] = names.indices.filter { listsPeers && $0 != node }
-    return file(of: [node] + peers)
-  }
-
-  /// A node's line in /etc/hosts. Without the peers, an alias there would hide the other replicas.
-  package func line(of node: Int) -> String {
-    let listed: [String] = listsPeers ? allNames(of: node) : [hostName(of: node)]
-    return "\(address(of: node)) " + listed.joined(separator: " ")
-  }
+  /// The file /etc/hosts of a service. As in Docker, only the DNS server knows its aliases and its peers.
+  package func file(of node: Int) -> String { file(of: [node]) }
 
   private func file(of nodes: [Int]) -> String {
-    let lines: [String] = nodes.map { line(of: $0) }
+    let lines: [String] = nodes.map { "\(address(of: $0)) \(hostName(of: $0))" }
     return (["127.0.0.1 localhost", "::1 localhost"] + lines).joined(separator: "\n") + "\n"
   }
+}
 
-  /// The names of a node that the DNS server resolves.
-  func dnsNames(of node: Int) -> [String] {
-    allNames(of: node) + (areServices ? services[node].qualifiedNames : [])
+// MARK: - The endpoints of services
+
+extension Hosts {
+  /// Adds a service to DNS. After ``remove(_:)``, it gets the first free address. A static address never changes.
+  ///
+  /// - Parameter atNewAddress: Gives it an address that was never used, and retires the old one.
+  package mutating func attach(_ node: Int, atNewAddress: Bool) {
+    defer { endpoints[node] = .attached }
+    guard services[node].address == nil else { return }
+    var address: UInt32 = addresses[node]
+    if atNewAddress {
+      if holders[address] == node, let index = pool.firstIndex(of: address) { pool.remove(at: index) }
+      while holders[address] != nil || Self.isReserved(address) { address &+= 1 }
+    } else if endpoints[node] == .removed {
+      // The pool has a free address for each removed service.
+      address = pool.first(where: { isVacant(InternetAddress($0)) }) ?? address
+    }
+    if !pool.contains(address) { pool.append(address) }
+    addresses[node] = address
+    holders[address] = node
   }
 
-  /// The names by which a node is reached, each once.
-  func allNames(of node: Int) -> [String] {
-    var seen: Set<String> = []
-    let all = [hostName(of: node), names[node]] + (areServices ? services[node].aliases : [])
-    return all.filter { seen.insert($0).inserted }
+  /// Takes a service out of DNS. It keeps its address.
+  package mutating func detach(_ node: Int) {
+    if endpoints[node] == .attached { endpoints[node] = .detached }
   }
+
+  /// Takes a service out of DNS, and frees its address. One that was never attached keeps its first address.
+  package mutating func remove(_ node: Int) {
+    if endpoints[node] != .neverAttached { endpoints[node] = .removed }
+  }
+
+  /// The attached services that have a name, in ascending order.
+  package func resolve(_ name: String) -> [Int] {
+    nodesByName[name.lowercased(), default: []].filter { isAttached($0) }
+  }
+
+  func isAttached(_ node: Int) -> Bool { endpoints[node] == .attached }
 }

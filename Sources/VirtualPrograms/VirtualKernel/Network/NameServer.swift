@@ -1,6 +1,8 @@
+import EddyWire
+
 /// Docker's embedded DNS server, which every service reaches by UDP at 127.0.0.11. The format is that of RFC 1035.
 ///
-/// It knows the names of /etc/hosts, and `NAME.NETWORK`. It answers at once and on the same host, so no fault affects it.
+/// It lists the attached services, in a random order. It answers at once and on the same host, so no fault affects it.
 package struct NameServer {
   static let address = SocketAddress(host: InternetAddress(0x7F00_000B), port: 53)
 
@@ -20,23 +22,25 @@ package struct NameServer {
   /// In seconds, as in Docker.
   private static let timeToLive: UInt32 = 600
 
-  private let hosts: Hosts
+  private var random: SeededGenerator
 
-  package init(_ hosts: Hosts) { self.hosts = hosts }
+  package init(seed: UInt64) { random = SeededGenerator(seed: seed) }
 
   /// Nil for a datagram that is not a query.
-  package func response(to query: [UInt8]) -> [UInt8]? {
+  package mutating func response(to query: [UInt8], among hosts: Hosts) -> [UInt8]? {
     guard query.count >= Self.headerLength, query[2] & 0x80 == 0 else { return nil }
     guard query[4...5] == [0, 1], let (name, end) = Self.name(in: query), end + 4 <= query.count else {
       return Self.header(for: query, .formatError, questions: 0, answers: 0)
     }
     let question = query[Self.headerLength..<end + 4]
     let type = RecordType(rawValue: UInt16(query[end]) << 8 | UInt16(query[end + 1]))
-    let named = hosts.names.indices.filter { hosts.dnsNames(of: $0).contains { $0.lowercased() == name } }
-    let reversed = hosts.names.indices.filter { reverseName(of: $0) == name }
+    let named: [Int] = hosts.resolve(name)
+    let reversed: [Int] = hosts.names.indices.filter { (node: Int) -> Bool in
+      type == .ptr && hosts.isAttached(node) && Self.reverseName(of: hosts.number(of: node)) == name
+    }
     let records: [[UInt8]] =
       switch type {
-      case .a: named.map { Self.record(.a, Self.bytes(hosts.number(of: $0))) }
+      case .a: random.shuffle(named).map { Self.record(.a, Self.bytes(hosts.number(of: $0))) }
       case .ptr: reversed.map { Self.record(.ptr, Self.encoded(hosts.hostName(of: $0))) }
       case nil: []
       }
@@ -46,8 +50,8 @@ package struct NameServer {
     return Self.header(for: query, code, questions: 1, answers: answers.count) + question + answers.joined()
   }
 
-  private func reverseName(of node: Int) -> String {
-    Self.bytes(hosts.number(of: node)).reversed().map { "\($0)." }.joined() + "in-addr.arpa"
+  private static func reverseName(of address: UInt32) -> String {
+    bytes(address).reversed().map { "\($0)." }.joined() + "in-addr.arpa"
   }
 
   /// The name of the question in lowercase, and the offset after it.

@@ -54,7 +54,7 @@ extension NetStack {
     var address = try copyIn(arguments, socket, process)
     let isV4Mapped = socket.isV6 && address.host.v4 != nil
     guard socket.local == nil, !isV4Mapped || !socket.isSet(.IPV6_V6ONLY) else { throw .EINVAL }
-    let isOwn = table.node(at: address.host) == table.node && !table.hosts.isRetired(address.host)
+    let isOwn = table.node(at: address.host) == table.node && !table.hosts.isVacant(address.host)
     guard
       isOwn || SocketOption.freeBinding.contains(where: socket.isSet)
         || !socket.isStream && address.host.isGroup

@@ -44,7 +44,7 @@ extension NetStack {
   func sendSYN(on connection: TCPConnection, firstSent: Instant) {
     connection.timers.probe = nil
     guard let socket = connection.socket else { return }
-    if table.hosts.isRetired(connection.remote.host), now >= firstSent + Self.arpTimeout {
+    if table.hosts.isVacant(connection.remote.host), now >= firstSent + Self.arpTimeout {
       return abort(connection, with: .EHOSTUNREACH)
     }
     let count = connection.timers.probeCount
@@ -91,6 +91,8 @@ extension NetStack {
   private func retransmit(_ segment: Segment, on connection: TCPConnection?) {
     // After an error, the undelivered data of a connection never arrives.
     guard connection?.isReset != true, let node = table.hosts.node(at: segment.to.host) else { return }
+    // A removed container sends its last segments only once.
+    guard !table.hosts.isForeign(segment.from.host, to: table.node) else { return }
     if let connection, segment.content.needsAcknowledgment {
       connection.timers.lostCount -= 1
       heardFromPeer(of: connection)

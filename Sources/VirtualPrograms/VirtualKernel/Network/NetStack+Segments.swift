@@ -1,4 +1,5 @@
 import EddyTiming
+import EddyWire
 
 // MARK: - Sending and receiving segments
 
@@ -15,11 +16,12 @@ extension NetStack {
 
   /// - Parameter isLossy: Whether the segment is never retransmitted, whatever its content is.
   func transmit(_ segment: Segment, to node: Int, isLossy: Bool = false) {
-    guard !table.hosts.isRetired(segment.from.host) else { return }
-    guard !table.hosts.isRetired(segment.to.host) else {
+    guard !table.hosts.isVacant(segment.to.host) else {
       if !isLossy, segment.content.needsAcknowledgment { scheduleRetransmission(of: segment) }
       return
     }
+    // The address may have moved to another service.
+    let node: Int = table.hosts.node(at: segment.to.host) ?? node
     guard node != table.node else { return table.loopbackSegments.append(segment) }
     let names = table.hosts.names
     sendLine(segment.line(from: names[table.node], to: names[node]), node, isLossy || segment.content.isLossy)
@@ -27,11 +29,14 @@ extension NetStack {
 
   /// Takes a message from another host, or a lost message of this host. Call ``Kernel/recheck(_:besides:)`` afterwards.
   package func receive(_ line: [UInt8]) {
-    guard hasPower, let segment = Segment(line), let node = table.hosts.node(at: segment.from.host) else {
-      return
-    }
+    guard hasPower, let message = try? Message(parsing: line), let segment = Segment(message: message),
+      let holder = table.hosts.node(at: segment.from.host),
+      let node = table.hosts.areServices ? table.hosts.names.firstIndex(of: message.source) : holder
+    else { return }
     guard node != table.node else { return scheduleRetransmission(of: segment) }
-    guard !table.hosts.isRetired(segment.to.host) else { return }
+    guard !table.hosts.isForeign(segment.to.host, to: table.node) else { return }
+    // Once another service has its address, the last segments of a container reach only its own connections.
+    guard node == holder || table.connection(segment.to, segment.from)?.node == node else { return }
     receive(segment, from: node)
     flush()
   }
@@ -47,6 +52,7 @@ extension NetStack {
       if !table.absorbsInTimeWait(segment, at: now) { sendRST(for: segment, to: node) }
       return
     }
+    if connection.state == .synSent { connection.node = node }
     if connection.state == .established { heardFromPeer(of: connection) }
     for next in connection.reassembly.take(segment) where !connection.isFinished {
       receive(next.content, on: connection)
@@ -60,8 +66,8 @@ extension NetStack {
 
   private func receiveSYN(_ segment: Segment, from node: Int) {
     if let old = table.connection(segment.to, segment.from) {
-      // The SYN is a duplicate, unless the peer has lost power and the old connection is half-open.
-      guard segment.bootCount > old.peerBootCount else { return }
+      // The SYN is a duplicate, unless the peer has lost power or its address, and the old connection is half-open.
+      guard segment.bootCount > old.peerBootCount || node != old.node else { return }
       abort(old, with: .ECONNRESET)
     }
     let connection = table.addConnection(to: node, local: segment.to, remote: segment.from, .established)
@@ -75,6 +81,7 @@ extension NetStack {
       return sendRST(for: segment, to: node)
     }
     listener.backlog.append(connection)
+    if node != table.node { hasAcceptedConnection = true }
     heardFromPeer(of: connection)
     send(.synAck, on: connection)
   }

@@ -6,7 +6,7 @@ extension NetStack {
   /// Gives a datagram to the sockets that it is addressed to.
   func deliver(_ bytes: [UInt8], _ segment: Segment, from node: Int) {
     if segment.to == NameServer.address, table.hosts.areServices {
-      guard let response = NameServer(table.hosts).response(to: bytes) else { return }
+      guard let response = nameServer.response(to: bytes, among: table.hosts) else { return }
       return deliver(
         response, Segment(from: segment.to, to: segment.from, content: .datagram(response)), from: node)
     }

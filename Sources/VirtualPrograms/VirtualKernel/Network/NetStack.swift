@@ -28,6 +28,9 @@ package final class NetStack {
   package var sendLine: (_ line: [UInt8], _ node: Int, _ isLossy: Bool) -> Void = { _, _, _ in }
 
   package var faults = TCPFaults()
+  package var nameServer: NameServer = NameServer(seed: 0)
+  /// Whether another host has ever established a TCP connection to this one.
+  package internal(set) var hasAcceptedConnection: Bool = false
 
   /// The number of power losses so far, and whether the host has power.
   private(set) var bootCount = 0
@@ -143,8 +146,14 @@ package final class NetStack {
 
   package func restorePower() { hasPower = true }
 
-  /// Takes the addresses after a service has been recreated.
+  /// Takes the names and addresses after an endpoint has changed.
   package func setHosts(_ hosts: Hosts) { table.hosts = hosts }
+
+  /// Skips the ephemeral ports that another host has used. Segments have no initial sequence number, so a late one for the
+  /// previous holder of an address would otherwise fit a new connection.
+  package func skipPorts(usedBy other: NetStack) {
+    table.nextPort = max(table.nextPort, other.table.nextPort)
+  }
 
   /// Warns that a program has tried to reach an address outside the cluster.
   func warnAboutExternal(_ address: SocketAddress) {

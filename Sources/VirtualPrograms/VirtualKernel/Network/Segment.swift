@@ -101,7 +101,12 @@ extension Segment {
 
   /// Reads a line that ``line(from:to:packet:)`` has written; nil for any other.
   init?(_ line: [UInt8]) {
-    guard let message = try? Message(parsing: line), let kind = try? Kind(rawValue: message.string("tcp")),
+    guard let message = try? Message(parsing: line) else { return nil }
+    self.init(message: message)
+  }
+
+  init?(message: Message) {
+    guard let kind = try? Kind(rawValue: message.string("tcp")),
       let from = try? SocketAddress(Substring(message.string("from"))),
       let to = try? SocketAddress(Substring(message.string("to"))),
       let number = try? message.integer("number")

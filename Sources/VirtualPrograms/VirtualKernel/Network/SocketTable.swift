@@ -27,7 +27,7 @@ struct SocketTable {
   var loopbackSegments = ArraySlice<Segment>()
   /// `net.ipv4.ip_local_port_range`.
   static let ephemeralPorts: ClosedRange<UInt16> = 32768...60999
-  private var nextPort = Self.ephemeralPorts.lowerBound
+  var nextPort = Self.ephemeralPorts.lowerBound
 
   private struct Ends: Hashable {
     let local: SocketAddress

@@ -11,8 +11,8 @@ final class TCPConnection {
 
   /// The number by which ``HostSockets`` knows the connection.
   let number: Int
-  /// The peer's node.
-  let node: Int
+  /// The peer's node. Its address may move to another node during the handshake.
+  var node: Int
   let local: SocketAddress
   let remote: SocketAddress
   var state: State

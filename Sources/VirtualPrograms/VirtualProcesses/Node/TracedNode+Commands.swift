@@ -25,12 +25,8 @@ extension TracedNode {
       stop(losingPower: setup.disks?.conditions.keepsPower != true)
     case .order(.terminate): terminate()
     case .order(.wipe): wipe()
-    case .order(.recreate): planContainer { $0.hasNewAddress = true }
-    case .version(let index):
-      planContainer {
-        $0.hasNewAddress = true
-        $0.version = index
-      }
+    case .order(.recreate): break  // The driver sends a version and an endpoint instead.
+    case .version(let index): planContainer { $0.version = index }
     case .wipeVolume: planContainer { $0.wipedVolumes.append(String(decoding: command.bytes, as: UTF8.self)) }
     case .order(.pause): pause()
     case .order(.resume): resume()
@@ -50,7 +46,6 @@ extension TracedNode {
       var message = IPCMessage(command.bytes)
       exec(SideProgram(purpose, message.takeList { $0.takeText() }))
     case .killSide(let purpose): kill(purpose)
-    case .allowRestart: if state == .completed { state = .down }
     case .reply(let id, let code):
       var message = IPCMessage(command.bytes)
       let (text, errors) = (message.takeBytes(), message.takeBytes())

@@ -15,7 +15,7 @@ import EddyWire
 extension TracedNode {
   func start() {
     kernel.net.restorePower()
-    guard state != .completed, state != .failed else { return }
+    guard state != .failed else { return }
     incarnation += 1
     state = .running
     scheduler.unpause()
@@ -148,8 +148,7 @@ extension TracedNode {
     if losingPower { disk?.losePower() } else { disk?.programsHaveEnded() }
     if reason == .diskError { report(NodeEvent(.gaveUp)) }
     if reason == .terminated { report(NodeEvent(.terminated)) }
-    guard state != .failed, state != .completed else { return }
-    state = ending == .exited(code: 0) && setup.services?.all[number].restart != .always ? .completed : .down
+    if state != .failed { state = .down }
   }
 
   /// Kills a test command or a health check, with its descendants.
@@ -167,7 +166,7 @@ extension TracedNode: NodeLifecycle {
   /// A file system of the host with fewer free bytes counts as full.
   private static let minimumFreeSpace = 64 << 10
 
-  var mayRun: Bool { state == .running || state == .down || state == .completed }
+  var mayRun: Bool { state == .running || state == .down }
 
   func fail(_ cause: RunFailure.Cause, exit: ChildProcess.Exit?) {
     guard mayRun else { return }

@@ -23,8 +23,6 @@ final class TracedNode {
     case running
     /// The main program has exited. The node's other processes are about to be killed.
     case exiting(ExitReason)
-    /// The main program has exited with code 0, and is not started again.
-    case completed
     /// The node has failed the run. No thread runs any more.
     case failed
   }
@@ -118,6 +116,7 @@ final class TracedNode {
     kernel.net.restorePower()
     namespaces = container
     table.namespaces = container
+    kernel.serviceMounts = container.serviceMounts
     sockets.move(to: container)
     guard let directory = container.outputDirectory else { return }
     output.attach(try EventFile(in: directory, seenAs: EDDY_SERVICE_OUTPUT))
@@ -143,6 +142,7 @@ final class TracedNode {
     kernel.serviceMounts = namespaces?.serviceMounts
     kernel.liveProcesses = { [unowned table] in table.processes }
     kernel.bootID = seed ^ 0xB007
+    kernel.net.nameServer = NameServer(seed: seed ^ 0xD25)
     kernel.net.hasNetworkNamespace = namespaces?.hasOwnNetwork ?? false
     kernel.net.sendLine = { [report] in report(NodeEvent(.transmitted(to: $1, isLossy: $2), bytes: $0)) }
     if let date = setup.date { kernel.clock.wall = date * 1_000_000_000 }

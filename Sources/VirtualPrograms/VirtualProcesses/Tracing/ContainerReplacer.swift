@@ -8,7 +8,6 @@ import EddyVirtualKernel
 
 /// How the next container of a service differs from the last, apart from its empty writable layer.
 struct ContainerChange {
-  var hasNewAddress = false
   /// An index of the service's versions; nil for the same version.
   var version: Int?
   var wipedVolumes: [String] = []
@@ -42,7 +41,6 @@ final class ContainerReplacer {
     if let version = change.version { versions[number] = version }
     let service: ServiceDefinition = services[number].versions[versions[number]]
     node.setup.services?.all[number] = service
-    if change.hasNewAddress { renewAddress(of: number) }
     try replaceRoot(of: node, with: service, wiping: change.wipedVolumes)
     guard let container = Namespaces(node: number, hosts: hosts, roots: roots) else {
       throw ContainerError.service("the namespaces of its new container cannot be created")
@@ -58,7 +56,10 @@ final class ContainerReplacer {
     throws
   {
     guard !volumes.isEmpty else { return roots.replace(node.number, with: service, hosts: hosts) }
-    node.disk?.makeDurable()
+    let disks: [ProgramDisk] = nodes().compactMap { (owner: TracedNode) -> ProgramDisk? in
+      services.ownVolumes(of: owner.number).contains(where: { volumes.contains($0) }) ? owner.disk : nil
+    }
+    for disk in disks { disk.makeDurable() }
     var directories: [String] = []
     for name in volumes {
       do {
@@ -68,42 +69,26 @@ final class ContainerReplacer {
       }
     }
     // The disk must forget the old files before the copies from the image reuse their inodes.
-    node.disk?.noticeOutsideChanges()
+    for disk in disks { disk.noticeOutsideChanges() }
     let kept = Set<FileID>(directories.flatMap { FileTimes.files(below: $0) })
     roots.replace(node.number, with: service, hosts: hosts)
-    node.disk?.noticeOutsideChanges()
+    for disk in disks { disk.noticeOutsideChanges() }
     for directory in directories { fileTimes.noteCopies(below: directory, except: kept) }
   }
 
-  private func renewAddress(of number: Int) {
-    let old = hosts.line(of: number)
-    hosts.renewAddress(of: number)
-    let new = hosts.line(of: number)
-    guard new != old else { return }
-    for node in nodes() {
-      node.kernel.net.setHosts(hosts)
-      if node.number != number { replaceLine(old, with: new, inHostsFileOf: node) }
+  /// A service whose address changes must get a new container before it starts.
+  func apply(_ change: EndpointChange) {
+    let old: UInt32 = hosts.number(of: change.node)
+    switch change.endpoint {
+    case .attached: hosts.attach(change.node, atNewAddress: false)
+    case .attachedAtNewAddress: hosts.attach(change.node, atNewAddress: true)
+    case .detached: hosts.detach(change.node)
+    case .removed: hosts.remove(change.node)
     }
-  }
-
-  /// Keeps whatever else the service has written there.
-  private func replaceLine(_ old: String, with new: String, inHostsFileOf node: TracedNode) {
-    // A node without a root sees the host's files.
-    guard let namespaces = node.namespaces, case .success? = namespaces.root,
-      let path = namespaces.files.locate("/etc/hosts"), FileStatus(path)?.isRegular == true,
-      var bytes = try? FileSystem.bytes(of: path),
-      let range = bytes.firstRange(of: Array("\n\(old)\n".utf8))
-    else { return }
-    bytes.replaceSubrange(range, with: Array("\n\(new)\n".utf8))
-    do {
-      let file = try RealFile(path, writes: true)
-      try file.write(bytes, at: 0)
-      try file.resize(to: bytes.count)
-      fileTimes.created(at: path, now: node.kernel.wallTime)
-    } catch {
-      node.kernel.warn(
-        "/etc/hosts of \(node.name) still has the old address of a recreated service: \(error)",
-        about: "stale-hosts \(node.name)")
+    let stacks: [NetStack] = nodes().map { $0.kernel.net }
+    for stack in stacks {
+      stack.setHosts(hosts)
+      if hosts.number(of: change.node) != old { stacks[change.node].skipPorts(usedBy: stack) }
     }
   }
 }

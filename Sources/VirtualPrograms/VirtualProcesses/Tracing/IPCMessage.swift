@@ -50,6 +50,7 @@ struct IPCMessage {
 extension IPCMessage {
   init(_ group: GroupStep) {
     put(group.time)
+    put(list: group.endpoints) { $0.put($1) }
     put(list: group.steps) { message, step in
       message.put(step.node)
       message.put(list: step.commands) { $0.put($1.kind, $1.bytes) }
@@ -58,7 +59,7 @@ extension IPCMessage {
 
   mutating func takeStep() -> GroupStep {
     GroupStep(
-      time: take(),
+      time: take(), endpoints: takeList { $0.take(EndpointChange.self) },
       steps: takeList {
         NodeStep(
           node: $0.take(), commands: $0.takeList { NodeCommand(kind: $0.take(), bytes: $0.takeBytes()) })
@@ -76,6 +77,7 @@ extension IPCMessage {
       message.put(state.unreadCount, state.unfinishedLine)
       message.put(state.disk)
       message.put(state.busyCall)
+      message.put(state.hasAcceptedConnection)
     }
   }
 
@@ -85,7 +87,8 @@ extension IPCMessage {
       states: takeList {
         NodeState(
           node: $0.take(), nextDeadline: $0.take(Instant?.self), unreadCount: $0.take(),
-          unfinishedLine: $0.takeBytes(), disk: $0.take(), busyCall: $0.take(SyscallNumber?.self))
+          unfinishedLine: $0.takeBytes(), disk: $0.take(), busyCall: $0.take(SyscallNumber?.self),
+          hasAcceptedConnection: $0.take(Bool.self))
       })
   }
 

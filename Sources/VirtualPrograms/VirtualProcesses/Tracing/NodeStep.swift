@@ -1,12 +1,20 @@
 import EddyHistory
 import EddyRun
+import EddyServices
 import EddyTiming
 import EddyVirtualKernel
 
 /// The next steps of several nodes, all at one instant.
 struct GroupStep {
   var time: Instant
+  /// They take effect before any node runs, so that services that start together see one another.
+  var endpoints: [EndpointChange] = []
   var steps: [NodeStep] = []
+}
+
+struct EndpointChange {
+  var node: Int
+  var endpoint: ServiceEndpoint
 }
 
 /// The next step of one node: it carries out the commands, then runs.
@@ -40,7 +48,6 @@ struct NodeCommand {
     /// The bytes are a message with the arguments of a program to start beside the node's own.
     case startSide(SideProgram.Purpose)
     case killSide(SideProgram.Purpose)
-    case allowRestart
     /// The bytes are a message with the standard output and the standard error of a call of `eddy-ctl`.
     case reply(id: Int, exitCode: UInt8)
     /// A signal for its main program.
@@ -59,7 +66,7 @@ struct NodeCommand {
 
 /// The reports and states of the nodes after a step.
 struct GroupReport {
-  /// In the order of nodes.
+  /// In the order of the steps.
   var reports: [NodeReport] = []
   var states: [NodeState] = []
 }
@@ -82,4 +89,5 @@ struct NodeState {
   var disk = DiskActivity()
   /// A system call that the node makes all the time. Nil if the node is not busy.
   var busyCall: SyscallNumber?
+  var hasAcceptedConnection: Bool = false
 }

@@ -24,8 +24,8 @@ final class SharedHost {
   }
 
   private static func shareWritableFiles(_ a: ServiceDefinition, _ b: ServiceDefinition) -> Bool {
-    a.files.mounts.contains { first in
-      b.files.mounts.contains { second in
+    a.versions.flatMap(\.files.mounts).contains { first in
+      b.versions.flatMap(\.files.mounts).contains { second in
         guard !first.isReadOnly || !second.isReadOnly else { return false }
         switch (first.source, second.source) {
         case (.volume(let x), .volume(let y)): return x == y

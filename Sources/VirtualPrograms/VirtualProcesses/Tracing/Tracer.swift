@@ -23,14 +23,15 @@ final class Tracer {
   ///   - sharesNamespaces: Whether all nodes are in one namespace of process ids.
   init(_ setup: NodeSetup, seeds: [UInt64], processor: Int32, sharesNamespaces: Bool) {
     let services: [ServiceDefinition] = setup.services?.all ?? []
+    sharedHost = SharedHost(setup)
     var setup = setup
     setup.services?.all = services.map(\.beforeUpgrade)
-    sharedHost = SharedHost(setup)
     _ = eddy_use_processor(processor)
     _ = eddy_tick(Self.tick)
     let shared = sharesNamespaces ? Namespaces(node: 0, hosts: setup.hosts, isShared: true) : nil
     let roots =
-      sharesNamespaces ? nil : setup.services.map { ServiceRoots($0, hosts: setup.hosts, folder: $1) }
+      sharesNamespaces
+      ? nil : setup.services.map { ServiceRoots(services, hosts: setup.hosts, folder: $0.folder) }
     nodes = seeds.enumerated().map { number, seed in
       let namespaces = sharesNamespaces ? shared : Namespaces(node: number, hosts: setup.hosts, roots: roots)
       var setup = setup
@@ -76,6 +77,7 @@ final class Tracer {
 
   func carryOut(_ step: GroupStep) -> GroupReport {
     eddy_give_up_counter()
+    for change in step.endpoints { nodes[change.node].containers?.apply(change) }
     var changed = step.steps.map(\.node)
     for next in step.steps {
       let node = nodes[next.node]
@@ -95,6 +97,6 @@ final class Tracer {
       node: node.number, nextDeadline: node.nextDeadline,
       unreadCount: node.output.streams?.unwrittenCount ?? 0,
       unfinishedLine: node.output.streams?.unfinishedLine ?? [], disk: node.diskActivity,
-      busyCall: node.scheduler.busyCall)
+      busyCall: node.scheduler.busyCall, hasAcceptedConnection: node.kernel.net.hasAcceptedConnection)
   }
 }
