@@ -58,6 +58,15 @@ import Testing
     #expect(outcome.results.validity == .valid, "\(outcome.results.conclusion)")
   }
 
+  /// Without a warm-up, all clients of these seeds wait for killed nodes before any add has succeeded.
+  @Test(arguments: [103, 137] as [UInt64])
+  func aShortRunWithoutProbesAddsSomethingBeforeItsKills(seed: UInt64) throws {
+    let makeHandler = try #require(try HandlerRegistry.factory("g-counter", arguments: []))
+    let plan = try SimulationPlan.drawn("g-counter", ["no-heal": "yes"], seed: seed)
+    let outcome = try #require(plan.run { _ in makeHandler() })
+    #expect(outcome.results.validity == .valid, "\(outcome.results.conclusion)")
+  }
+
   @Test(arguments: [
     ["operations": "50"], ["time-limit": "60"], ["nemesis": "kill", "nemesis-interval": "0.1"],
   ])

@@ -75,7 +75,11 @@ extension SimulationPlan {
     let writerShare: Double = 1 - Double(options.readOnlyNodes) / Double(options.nodes.count)
     let rate: Double = options.rate * writerShare / (options.idlePeriod == nil ? 1 : 3)
     let isSparse: Bool = rate * options.timeLimit.milliseconds / 1000 < 20
-    let mayNeverAnswer: Bool = ProgressRule(options).needsMajority && options.livenessBound == nil
+    // A few clients can spend a short run waiting for nodes that are down. Only probes would make up for that.
+    let isSmall: Bool = options.concurrency <= 10 && options.timeLimit <= Duration.seconds(10)
+    let mayBlock: Bool = isSmall && options.faults.contains(where: \.hitsNodes)
+    let mayNeverAnswer: Bool =
+      (ProgressRule(options).needsMajority || mayBlock) && options.livenessBound == nil
     // Transactions must also see each other's writes. Some of their runs still have faults from the first request on.
     let needsDependencies: Bool = PlanOption.consistencyModels.matters(to: self) && random.chance(0.85)
     guard isSparse || mayNeverAnswer || needsDependencies, rate > 0 else { return }
