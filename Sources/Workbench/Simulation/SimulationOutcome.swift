@@ -28,6 +28,9 @@ public struct SimulationOutcome {
   /// When one of its programs first reported that the setup is complete.
   package var setupTime: Instant?
   package var isSetupSaid: Bool { setupTime != nil }
+  /// Whether the run did not wait for that report. The plan's command alone could wait, and give another run.
+  package var isSetupIgnored = false
+  package var command: String { isSetupIgnored ? "\(plan.command) --awaits-setup false" : plan.command }
   /// Whether this is the trial run, which ends with its setup.
   package var isTrial = false
   /// The call of `eddy-ctl` at which the run has ended, in quotes, and what the run lacked for it.

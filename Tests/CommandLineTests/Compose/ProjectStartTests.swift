@@ -45,6 +45,9 @@ import Testing
     let command = "eddy simulate compose.yaml --until db --seed 1 --awaits-setup false"
     let text = try project.shell("\(command) > out 2>&1; eddy replay").text
     #expect(text.contains("only after the test had begun"), "\(text)")
+    let lines: [Substring] = try project.text(of: "out").split(separator: "\n")
+    let replay: Substring? = lines.first { $0.hasPrefix("replay:") }
+    #expect(replay?.hasSuffix(" --awaits-setup false") == true, "\(lines)")
   }
 
   @Test(arguments: [false, true]) func `an image is searched for an SDK`(hasSDK: Bool) throws {

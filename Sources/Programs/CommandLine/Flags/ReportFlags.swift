@@ -131,7 +131,7 @@ struct ReportFlags: ParsableArguments {
     write(
       outcome.results, failure: outcome.decisiveFailure.map { ("\($0)", $0.node) }, notes: notes,
       seed: outcome.plan.options.seed,
-      command: outcome.plan.command, arguments: ["simulate"] + outcome.plan.neededArguments, names: names,
+      command: outcome.command, arguments: ["simulate"] + outcome.plan.neededArguments, names: names,
       console)
   }
 }

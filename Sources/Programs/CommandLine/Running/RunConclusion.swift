@@ -240,7 +240,7 @@ extension SimulationOutcome {
   /// - Parameter digest: The run's digest. Computing it encodes the whole history, so callers do that once.
   func nextSteps(digest: String) -> [String] {
     // Equal digests mean equal histories.
-    run.hasNotStarted ? [] : [ReplayLabel.replay.line(plan.command), ReplayLabel.digest.line("\(digest)")]
+    run.hasNotStarted ? [] : [ReplayLabel.replay.line(command), ReplayLabel.digest.line("\(digest)")]
   }
 }
 

@@ -84,6 +84,8 @@ struct SimulationSession {
   /// Runs a plan, and adds the warnings on its flags.
   func run(_ plan: SimulationPlan, _ settings: RunSettings = RunSettings()) throws -> SimulationOutcome {
     var outcome = try runner.run(plan, settings)
+    let awaitsSetup: Bool = runner.target.project?.test.awaitsSetup ?? true
+    outcome.isSetupIgnored = outcome.isSetupSaid && !awaitsSetup && !outcome.isTrial
     let skips = flags.simulation.without == nil ? nil : outcome.unusedSkips
     outcome.warn(
       planner.warnings(on: unshrunkPlan ?? plan) + outcome.unusedNumbers + [skips].compactMap(\.self))
@@ -244,14 +246,14 @@ struct SimulationSession {
     try? directory.write(inputs.json.prettyPrinted + "\n", to: RunInputs.fileName)
     let data = keptData.copy(to: directory.nodeData, limit: command.keepData)
     let plan = outcome.plan
-    var facts: JSONObject = ["replay": .string(plan.command)]
+    var facts: JSONObject = ["replay": .string(outcome.command)]
     facts["project"] = runner.target.project.map { .string($0.test.composition.name) }
     facts["data"] = data.fileCount > 0 ? JSONValue.string(directory.nodeData) : nil
     for (key, value) in plan.json where plan.options.json[key] == nil { facts[key] = value }
     return RunConclusion(
       run: outcome.run, checker: outcome.checker, directory: directory, console: console,
       store: command.store, facts: facts,
-      command: plan.command + RunConclusion.comment(outcome.reproducibility),
+      command: outcome.command + RunConclusion.comment(outcome.reproducibility),
       notes: notes(on: outcome), isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil,
       writesEDN: flags.run.edn, records: .inMemory(log: outcome.log, states: outcome.states),
       reproducibility: outcome.reproducibility, results: outcome.results,
@@ -323,7 +325,7 @@ struct SimulationSession {
     console.report("shrunk: the smallest run found with the same failure: \(symptom)")
     console.report("  before: \(outcome.size)\n  after:  \(smallest.size)")
     // The reruns that follow may take long, and whoever interrupts them should not lose the result.
-    if hasPrograms { console.report("  command: \(smallest.plan.command)") }
+    if hasPrograms { console.report("  command: \(smallest.command)") }
     if let interruption {
       console.report(
         "  Shrinking was interrupted by signal \(interruption). This is the smallest run so far.")
