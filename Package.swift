@@ -141,7 +141,7 @@ let package = Package(
       "Simulation", in: "Workbench/", histories,
       ["CEddySteps", "EddyCheckers", "EddyNetwork", "EddyNode", "EddyRaftLab", "EddyRun", "EddyServices"]),
     // Compose tests: services and commands without IO, the Compose files that describe them, and their images.
-    library("Model", in: "Compose/", named: "Services", base),
+    library("Model", in: "Compose/", named: "Services", histories),
     // Of Yams it imports only the parser; see `STATIC` in make/swift.mk.
     library("Reader", in: "Compose/", named: "Compose", base, system, ["EddyServices", "EddyText", yams]),
     library(
@@ -272,12 +272,14 @@ let package = Package(
     tests("RaftLabTests", simulator, ["EddyWorkloads", "HistoryScripts"]),
     tests("NetworkTests", histories, ["EddyNetwork", "EddyNode"]),
     tests("RunTests", simulator, ["EddyWorkloads", "HistoryScripts"]),
-    tests("SimulationTests", simulator, ["EddyRunner", "EddyServices", "HistoryScripts", "StorageTesting"]),
+    tests(
+      "SimulationTests", simulator,
+      ["EddyRunner", "EddyServices", "EddyVirtualKernel", "HistoryScripts", "StorageTesting"]),
     tests(
       "ReportTests", simulator,
       ["EddyDiagnosis", "EddyReport", "EddyStore", "EddyWorkloads", "HistoryScripts"]),
     tests("SweepsTests", simulator, system, ["EddyReport", "EddyRunner", "EddySweeps"]),
-    tests("ServicesTests", base, ["EddyServices"]),
+    tests("ServicesTests", histories, ["EddyServices"]),
     tests("ComposeTests", ["EddyCompose", "EddyNetwork", "EddyServices"]),
     // The kernel's decisions, without programs.
     tests("VirtualKernelTests", ["EddyNode", "EddyTiming", "EddyVirtualKernel"]),

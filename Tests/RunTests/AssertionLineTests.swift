@@ -16,8 +16,9 @@ private final class LineDriver: LoadDriver {
   func begin(_ run: TestRun) {}
   func advance(_ run: TestRun) {}
   func take(_ event: HostEvent, from node: Int, _ run: TestRun) {}
-  func nodeRestarted(_ node: Int, _ run: TestRun) {}
-  func hasExited(_ node: Int) -> Bool { false }
+  func take(_ order: NodeOrder, for node: Int, _ run: TestRun) {}
+  func faultsDidChange(_ run: TestRun) {}
+  func status(of node: Int) -> NodeStatus { .normal }
   func timeOfLastCheck(_ run: TestRun) -> Instant? { nil }
   func discardsMessages(to destination: String) -> Bool { false }
 

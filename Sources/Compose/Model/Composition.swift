@@ -28,9 +28,7 @@ package struct Composition: Sendable, Equatable {
   /// The services of inactive profiles that are not among ``services``.
   package var inactiveGroups: [ServiceGroup] { groups.filter { $0.nodes.isEmpty && !$0.profiles.isEmpty } }
 
-  package var hasVolumes: Bool {
-    services.flatMap(\.files.mounts).contains { if case .volume = $0.source { true } else { false } }
-  }
+  package var hasVolumes: Bool { services.contains { !$0.volumes.isEmpty } }
 }
 
 /// A service of a Compose file, with its replicas.

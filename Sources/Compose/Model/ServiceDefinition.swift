@@ -6,9 +6,9 @@ package struct ServiceDefinition: Sendable, Equatable {
   package var files = ServiceFiles()
   package var program: ServiceProgram
   package var healthCheck: HealthCheck?
-  /// What it waits for before its first start.
+  /// What it waits for before a deployment starts it.
   package var dependencies: [Dependency] = []
-  /// The names of the dependencies whose `eddy-ctl restart` also restarts it.
+  /// The names of the dependencies with `restart: true`.
   package var restartsWith: [String] = []
   package var restart = RestartPolicy.no
   /// Whether the file states the policy, as it often does for a one-shot job.
@@ -28,6 +28,11 @@ package struct ServiceDefinition: Sendable, Equatable {
   package init(name: String, program: ServiceProgram) {
     (self.name, self.program) = (name, program)
     host = HostNames(name: name)
+  }
+
+  /// The names of the volumes that it mounts.
+  package var volumes: [String] {
+    files.mounts.compactMap { if case .volume(let name) = $0.source { name } else { nil } }
   }
 
   package struct Dependency: Sendable, Equatable {
@@ -84,13 +89,7 @@ extension [ServiceDefinition] {
 
   /// The names of the volumes that only this service writes to. That of an anonymous volume begins with `SERVICE@`.
   package func ownVolumes(of node: Int) -> [String] {
-    var names: [String] = []
-    for mount in self[node].files.mounts {
-      guard case .volume(let name) = mount.source else { continue }
-      let owners: [String] = writers(ofVolume: name).map { $0.service }
-      if owners == [self[node].name] { names.append(name) }
-    }
-    return names
+    self[node].volumes.filter { writers(ofVolume: $0).map(\.service) == [self[node].name] }
   }
 
   /// A service, and all services that must have started before it.

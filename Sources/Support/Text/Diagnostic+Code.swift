@@ -24,6 +24,7 @@ extension Diagnostic {
     case exitAfterDiskError = "exit-after-disk-error"
     case exitCountsAsPass = "exit-counts-as-pass"
     case expiredLeases = "expired-leases"
+    case unusedReplica = "unused-replica"
     case failedControlCall = "failed-control-call"
     case failureNotReplayed = "failure-not-replayed"
     case faultsEndedEarly = "faults-ended-early"

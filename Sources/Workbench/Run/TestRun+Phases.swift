@@ -31,7 +31,6 @@ extension TestRun {
     faults.suspend(at: now, until: now + duration)
     nemesis?.cancelEvents()
     applyFaults()
-    endIgnoredStops()
     updateHostFaults()
     context.schedule(.endOfQuietPeriod, at: faults.quietEnd)
   }
@@ -57,6 +56,7 @@ extension TestRun {
     nemesis = FaultInjector(
       options, table: faults, profile: driver.faultProfile, random: context.random.split(), start: now,
       disks: diskProbe)
+    nemesis?.cluster.isAbsent = { [driver] in driver.status(of: $0) == .absent }
     let earlyEvents = context.raft.takeEvents(at: now)
     nemesis?.eventFaults.events = earlyEvents
   }
@@ -84,7 +84,7 @@ extension TestRun {
       faults.endDue(at: now) { $0 == .diskError }
       applyFaults()
     case .endOfQuietPeriod: updateHostFaults()
-    case .endOfGrace(let node): endGracePeriod(of: node)
+    case .endOfGrace(let node): workloadDriver?.endGracePeriod(of: node, self)
     default: workloadDriver?.fire(timer, self)
     }
     workloadDriver?.enterNextPhase(self)

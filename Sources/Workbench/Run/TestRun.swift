@@ -40,13 +40,7 @@ public final class TestRun {
   @exclusivity(unchecked) var nemesis: FaultInjector?
   var nemesisTimer: TimerID?
   var hostFaults = HostFaults.off
-  /// The nodes that have got SIGTERM and have not exited: the end of the grace period, and whether their fault has ended.
-  var terminating: [Int: (timer: TimerID, restarts: Bool, isIgnored: Bool)] = [:]
-  /// The `stop_grace_period` of each service; empty if the nodes are not services.
-  package var gracePeriods: [Duration] = []
-  /// The `--timeout` of each stop by the test that is in progress.
-  var stopTimeouts: [Int: Duration] = [:]
-  /// The history entries for the ends of stops whose nodes have yet to exit.
+  /// The history entries for the ends of stops whose nodes have yet to restart.
   var pendingRestarts: [Operation] = []
   /// The nodes that had written nothing to their simulated disks when the run ended.
   var unusedDisks: Set<Int> = []
@@ -228,7 +222,6 @@ extension TestRun {
   /// Takes the start or the end of a program.
   package func take(_ event: HostEvent, from node: Int, at now: Instant) {
     move(to: now)
-    if case .ignoredStop = event { terminating[node]?.isIgnored = true }
     if case .tcpFault(let fate) = event { faults.credit(.fate(fate), at: now) }
     driver.take(event, from: node, self)
   }

@@ -167,8 +167,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ("fault power-loss db", "disk"), ("down db", "addresses"), ("rm -s db", "addresses"),
-    ("up -d --force-recreate db", "addresses"), ("fault recreate db", "addresses"),
+    ("fault power-loss db", "disk"), ("down db", ""), ("rm -s db", ""),
+    ("up -d --force-recreate db", ""), ("fault recreate db", ""),
     ("up -d spare", "profiles"), ("start spare-2", "profiles"), ("--profile x up -d", "profiles"),
     ("fault partition db|api,spare", "profiles"), ("restart db", ""), ("stop db", ""), ("kill db", ""),
     ("ps", ""), ("fault partition db|api", ""), ("up -d", ""), ("--profile x stop", ""),
@@ -193,7 +193,7 @@ import Testing
 
   @Test func signalsAndFlagsWithoutAnEffectGetAWarning() throws {
     let result = try run(makeProject("-f a -p b --env-file c stop db", "kill -s HUP db", "kill db"))
-    let lost = ControlReply(stderr: "eddy-ctl: db is not running\n")
+    let lost = ControlReply(stderr: "eddy-ctl: had no effect on db, which was not running\n")
     #expect(result.hosts.replies == [ControlReply(), lost, lost])
     for words in ["--file has no", "--project-name has no", "--env-file has no", "HUP db` had no effect"] {
       #expect(result.outcome.warns(of: words))
@@ -226,7 +226,8 @@ import Testing
     var composition = makeProject().test.composition
     composition.services[2].dependencies = [.init(on: "db", .started)]
     let command = try ControlCommand(["stop"])
-    let steps = composition.steps(of: command, on: try composition.targets(of: command, caller: 0))
+    let steps = composition.steps(
+      of: command, on: try composition.targets(of: command, caller: 0), restartable: [])
     #expect(steps == [ControlStep(.stop, [2]), ControlStep(.stop, [1])])
   }
 }

@@ -4,6 +4,8 @@ import EddyRun
 import EddyServices
 import EddySimulation
 import EddyTiming
+import EddyVirtualKernel
+import Testing
 
 /// What a program of ``FakeHosts`` does.
 struct FakeProgram {
@@ -19,6 +21,8 @@ struct FakeProgram {
   var packets: [(seconds: Double, node: Int)] = []
   /// The signal that ends it, instead of ``code``.
   var signal: Int?
+  /// The seconds that it takes to exit after its stop signal.
+  var shutdown = 0.0
 
   static let endless = FakeProgram()
 
@@ -53,6 +57,13 @@ final class FakeHosts: ServiceHosts {
   private(set) var startTimes: [Int: [Instant]] = [:]
   private(set) var diskFaults: [(time: Instant, isOn: Bool)] = []
   private(set) var clockJumps: [(time: Instant, isOn: Bool)] = []
+  private(set) var network: Hosts
+  private(set) var wipedVolumes: [String] = []
+  var connectedNodes: Set<Int> = []
+  /// Called when all programs have done what is due at an instant.
+  var didAdvance: () -> Void = {}
+  var didReply: (ControlReply) -> Void = { _ in }
+  private var shutdowns: [Int: Double] = [:]
   /// After each order: whether the node's main program runs and is not paused.
   private var states: [(time: Instant, node: Int, runs: Bool)] = []
 
@@ -60,7 +71,7 @@ final class FakeHosts: ServiceHosts {
   /// By name: the program of each start. The last entry also stands for all later starts.
   private var programs: [String: [FakeProgram]]
   private var now = Instant.zero
-  private var versions: [Int: Int] = [:]
+  private(set) var versions: [Int: Int] = [:]
   private var events: [Event] = []
   /// The programs that run on each node. Nil is the main program.
   private var running: [[SideProgram.Purpose?]]
@@ -69,6 +80,9 @@ final class FakeHosts: ServiceHosts {
     self.services = services
     self.programs = programs
     running = services.map { _ in [] }
+    network = Hosts(
+      names: services.map(\.name),
+      services: services.map { Hosts.Service(name: $0.name, aliases: [], address: nil) })
   }
 
   var nextDeadline: Instant? { events.map(\.time).min() }
@@ -77,20 +91,21 @@ final class FakeHosts: ServiceHosts {
   func advance(to now: Instant) {
     self.now = now
     while let index = events.firstIndex(where: { $0.time <= now }) { events.remove(at: index).action() }
+    didAdvance()
   }
 
   func carryOut(_ order: NodeOrder, on node: Int, at now: Instant) {
     self.now = now
     switch order {
     case .start:
+      #expect(!isUp(node))
       pausedNodes.remove(node)
       startTimes[node, default: []].append(now)
-      schedule(after: 0, node, nil) { [self] in hostReported(.started, node) }
+      schedule(after: 0, -1, nil) { [self] in hostReported(.started, node) }
       launch(services[node].versions[versions[node] ?? 0].program.arguments[0], as: nil, on: node)
-    case .terminate:
-      end(nil, on: node, .killed)
-      schedule(after: 0, -1, nil) { [self] in terminated(node) }
-    case .wipe, .kill, .cutPower: end(nil, on: node, .killed)
+    case .terminate where shutdowns[node] != 0:
+      schedule(after: shutdowns[node] ?? 0, node, nil) { [self] in end(nil, on: node, .killed) }
+    case .terminate, .wipe, .kill, .cutPower: end(nil, on: node, .killed)
     case .pause: pausedNodes.insert(node)
     case .resume: pausedNodes.remove(node)
     case .recreate: break
@@ -98,6 +113,7 @@ final class FakeHosts: ServiceHosts {
     states.append((now, node, running[node].contains(nil) && !pausedNodes.contains(node)))
   }
 
+  func isUp(_ node: Int) -> Bool { running[node].contains(nil) }
   func runs(_ node: Int, at time: Instant) -> Bool {
     states.last { $0.node == node && $0.time <= time }?.runs == true
   }
@@ -110,7 +126,10 @@ final class FakeHosts: ServiceHosts {
   }
   func kill(_ purpose: SideProgram.Purpose, on node: Int) { end(purpose, on: node, .killed) }
 
-  func reply(_ reply: ControlReply, to id: Int, on node: Int) { replies.append(reply) }
+  func reply(_ reply: ControlReply, to id: Int, on node: Int) {
+    replies.append(reply)
+    didReply(reply)
+  }
 
   /// The programs have no handler for SIGUSR2, and every other signal ends them.
   func send(signal: Int32, to node: Int) {
@@ -125,6 +144,7 @@ final class FakeHosts: ServiceHosts {
     guard running[node].contains(nil) else { return end(purpose, on: node, .killed) }
     let program = programs[name]?.first ?? (purpose == nil ? .endless : .exits())
     if programs[name, default: []].count > 1 { programs[name]?.removeFirst() }
+    if purpose == nil { shutdowns[node] = program.shutdown }
     var writer = EventWriter(node: node)
     if case .command(let index) = purpose { writer.command = index }
     for (seconds, text) in program.lines {
@@ -169,6 +189,16 @@ final class FakeHosts: ServiceHosts {
       Event(time: now + .nanoseconds(Int(seconds * 1e9)), node: node, purpose: purpose, action: action))
   }
 
+  func setEndpoint(_ endpoint: ServiceEndpoint, of node: Int) {
+    switch endpoint {
+    case .attached, .attachedAtNewAddress: network.attach(node, atNewAddress: endpoint != .attached)
+    case .detached: network.detach(node)
+    case .removed: network.remove(node)
+    }
+  }
+
+  func hasAcceptedConnection(_ node: Int) -> Bool { connectedNodes.contains(node) }
+  func wipe(volumes: [String], of node: Int) { wipedVolumes += volumes }
   func setVersion(_ index: Int, of node: Int) { versions[node] = index }
   func deliver(_ line: [UInt8], to node: Int, at now: Instant) {}
   func setClock(_ clock: SkewedClock, of node: Int) {}

@@ -44,6 +44,6 @@ import Testing
     ]
     let counts: [Int] = values.map { Mirror(reflecting: $0).children.count }
     // `hasExplicitRestart` has no part, because it changes only a warning.
-    #expect(counts == [15, 5, 3, 6, 5], "Give the new field a new part in Fingerprint.configurationDigest")
+    #expect(counts == [15, 5, 3, 8, 6], "Give the new field a new part in Fingerprint.configurationDigest")
   }
 }

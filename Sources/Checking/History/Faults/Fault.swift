@@ -12,7 +12,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// The faults of `--nemesis`.
   package static let random: [Fault] = allWithDisks + [.stop, .wipe, .stall, .reset, .split, .recreate]
   /// The faults that a history can have.
-  package static let recorded: [Fault] = scriptable + [.upgrade, .rollback, .givingUp]
+  package static let recorded: [Fault] = scriptable + [.upgrade, .rollback, .dependentRestart, .givingUp]
   /// The faults of `--fault`.
   package static let scriptable: [Fault] = random + [.late, .hold]
   /// The faults that would be the same as ``kill`` if the nodes had no disks.
@@ -57,6 +57,12 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   package static let rollback = Fault(
     "rollback", .nodes(.removed, "rolled back to the previous version"),
     entries: ("rollback", "start-rolled-back"), ending: "restart", traits: [.hitsOneNode, .endsGracefully])
+  /// A service with `restart: true` is stopped while that dependency gets a new container. This is part of another fault, so
+  /// `--without-faults` has no number for it.
+  package static let dependentRestart = Fault(
+    "restart-dependent", .nodes(.terminated, "restarted with its dependency"),
+    entries: ("stop-dependent", "start-dependent"), ending: "restart",
+    traits: [.hitsOneNode, .endsGracefully])
   /// Nodes are killed, and later start with an empty data directory.
   package static let wipe = Fault(
     "wipe", .nodes(.wiped, "disk wiped"), entries: ("wipe", "start-wiped"), ending: "restart",

@@ -22,7 +22,7 @@ package struct FaultRecord: Equatable, Sendable {
   }
 
   /// Whether Eddy has chosen it or a flag has asked for it, so that a rerun can omit it.
-  package var isInjected: Bool { !isByTest && fault != .givingUp }
+  package var isInjected: Bool { !isByTest && fault != .givingUp && fault != .dependentRestart }
 
   /// Whether it affects any node. A partition that separates no nodes does not.
   package var isEffective: Bool { fault.effect != .links || !links.isolated.isEmpty }

@@ -74,6 +74,16 @@ package struct CommandRun: Sendable, Equatable {
       }
     }
 
+    /// What a program did: `exited with code 1`.
+    package var inWords: String {
+      switch self {
+      case .exited(let code), .restarted(let code), .crashLoop(let code, _), .optional(let code):
+        "exited with code \(code)"
+      case .broken(let words, _): "failed (\(words))"
+      case .killed, .overdue, .unhealthy: "was killed"
+      }
+    }
+
     /// The form that digests hash, which must not change.
     package var digestText: String {
       guard case .broken(let words, _) = self else { return "\(self)" }

@@ -213,8 +213,8 @@ class Details {
     const number = this.run.number[selection.index];
     const loss = selection.kind === "message" ? this.run.arrivals.of(selection.index).find((event) => this.run.kind[event] === DROP) : undefined;
     const fault = loss === undefined ? undefined : faultBehind(this.run, loss);
-    // That a node gives up is no fault that a run can leave out.
-    const without = (label, each) => (each === undefined || each.kind === "gave-up" ? [] : [[label, `--without-faults ${each.number}`]]);
+    // These follow from other faults, so a run cannot leave them out.
+    const without = (label, each) => (each === undefined || ["gave-up", "restart-dependent"].includes(each.kind) ? [] : [[label, `--without-faults ${each.number}`]]);
     const choices = {
       message: fault ? [["Rerun with this message delivered", `--deliver ${number}`], ...without("Rerun without the fault that dropped this message", fault)]
         : [["Rerun without this message", `--drop ${number}`], ["Rerun with this message delayed by 250 ms", `--delay ${number}:250`]],

@@ -101,7 +101,6 @@ struct FaultInjector {
   /// - Parameter leader: The node that leads; nil if none is known to.
   mutating func act(at now: Instant, leader: Int? = nil) {
     cluster.leader = leader
-    cluster.idleNodes = table.idleNodes
     followScript(at: now)
     followEvents(at: now)
     followCalls(at: now)

@@ -13,15 +13,17 @@ enum FaultSource: Hashable {
   case test
   /// A node has exited after a disk error.
   case diskError
+  /// A service restarts with its dependency.
+  case dependency
 
   /// Whether Eddy chooses to start the fault. Such a fault has a number, and never starts in a quiet period.
-  var isInjected: Bool { self != .test && self != .diskError }
+  var isInjected: Bool { self != .test && self != .diskError && self != .dependency }
 
   /// Whether `--faults` limits the source. The script and the project say how many faults they have.
   var isLimited: Bool {
     switch self {
     case .nemesis, .call, .rule, .longPause: true
-    case .script, .rollout, .test, .diskError: false
+    case .script, .rollout, .test, .diskError, .dependency: false
     }
   }
 
@@ -39,7 +41,7 @@ enum FaultSource: Hashable {
     case .nemesis(let index): (0, index)
     case .script(let index): (1, index)
     case .diskError: (2, 0)
-    case .call, .rule, .longPause, .rollout, .test: (3, 0)
+    case .call, .rule, .longPause, .rollout, .test, .dependency: (3, 0)
     }
   }
 }

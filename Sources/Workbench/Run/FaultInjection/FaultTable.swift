@@ -10,7 +10,7 @@ import EddyTiming
 /// Invariants:
 /// - No two open rows conflict.
 /// - No injected row is open in a quiet period.
-/// - `state` is the union of the active rows and the idle nodes.
+/// - `state` is the union of the active rows.
 /// - The rows that are not omitted are the faults of the history, in the same order.
 final class FaultTable {
   struct Row {
@@ -55,8 +55,6 @@ final class FaultTable {
   /// The next unused number. A source may set numbers aside, so that they do not depend on the course of the run.
   var nextNumber = 0
   private(set) var quietEnd = Instant.zero
-  /// The nodes that are down without an entry in the history, because the test has yet to start them.
-  private(set) var idleNodes: Set<Int> = []
   /// By node: the event at which its held messages are delivered, instead of at the end of their `hold`.
   var releases: [Int: RaftTrigger] = [:]
 
@@ -79,8 +77,6 @@ final class FaultTable {
     rows.filter { !$0.isOmitted && $0.state.nodes(.paused).contains(node) }.map { $0.end ?? now }.max()
       ?? .zero
   }
-  /// Whether a fault keeps a node down or paused.
-  func holds(_ node: Int) -> Bool { isPaused(node) || state.stopped.contains(node) }
 
   /// When the next fault of some sources is due to end.
   func nextEnd(where isIncluded: (FaultSource) -> Bool) -> Instant? {
@@ -145,17 +141,8 @@ extension FaultTable {
     directives.append(.record(FaultCodec.start(of: row.record, at: row.start)))
   }
 
-  func setIdle(_ isIdle: Bool, _ node: Int) {
-    if isIdle { idleNodes.insert(node) } else { idleNodes.remove(node) }
-    updateState()
-  }
-
   private func updateState() {
-    var next: ClusterState = activeRows.reduce(into: ClusterState()) { $0.formUnion($1.state) }
-    if !idleNodes.isEmpty {
-      let names: [String] = idleNodes.sorted().map { nodes[$0] }
-      next.formUnion(ClusterState(FaultRecord(.givingUp, victims: names), among: nodes))
-    }
+    let next: ClusterState = activeRows.reduce(into: ClusterState()) { $0.formUnion($1.state) }
     directives += state.directives(to: next, count: nodes.count)
     state = next
     // A kill or a pause of a node that was already down takes effect when nothing else holds the node.

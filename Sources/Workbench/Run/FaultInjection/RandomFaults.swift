@@ -19,8 +19,8 @@ package struct RandomFaults {
   package var leader: Int?
   package var spared = SparedNodes()
   var profile = FaultProfile.replicas
-  /// The nodes that wait for the test to start them. Faults avoid them if there are enough others.
-  package var idleNodes: Set<Int> = []
+  /// Whether a node waits for the test to create it. Faults avoid such nodes if there are enough others.
+  var isAbsent: (_ node: Int) -> Bool = { _ in false }
   private let target: NemesisTarget
 
   package init(
@@ -40,14 +40,14 @@ package struct RandomFaults {
   /// Draws a fault of a kind. Its share of messages is from 5 to 30 %.
   package func draw(_ fault: Fault, _ random: inout SeededGenerator) -> FaultRecord {
     let targets = drawTargets(of: fault, &random)
-    let active: [Int] = targets.filter { !idleNodes.contains($0) }
+    let active: [Int] = targets.filter { !isAbsent($0) }
     // Later faults must not depend on when the test starts a node, so the generator always advances in the same way.
     var fork = random
     let record = draw(fault, among: targets, &random)
     let fewest: Int = fault.hitsNodes ? 1 : 2
     guard active.count < targets.count else { return record }
     if active.count >= fewest { return draw(fault, among: active, &fork) }
-    let withClients: [Int] = spared.targets(of: fault, among: nodes).filter { !idleNodes.contains($0) }
+    let withClients: [Int] = spared.targets(of: fault, among: nodes).filter { !isAbsent($0) }
     return withClients.count >= fewest ? draw(fault, among: withClients, &fork) : record
   }
 

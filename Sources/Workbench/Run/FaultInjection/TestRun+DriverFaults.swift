@@ -11,10 +11,11 @@ extension TestRun {
   /// Sets the first fault numbers aside, so that no number depends on how long a step has waited.
   package func reserveFaultNumbers(_ count: Int) { faults.nextNumber += count }
 
-  /// Stops a node, and starts it as soon as it has exited. The fault ends in the history at that start.
-  package func restart(_ node: Int, as fault: Fault, number: Int?) {
-    faults.admit(FaultRecord(fault, victims: [options.nodes[node]]), from: .rollout, number: number, at: now)
-    endFaults(from: .rollout)
+  /// Records that a deployment restarts a node. The fault ends in the history at the node's start.
+  package func noteRestart(of node: Int, as fault: Fault, number: Int? = nil) {
+    let source: FaultSource = fault == .dependentRestart ? .dependency : .rollout
+    faults.admit(FaultRecord(fault, victims: [options.nodes[node]]), from: source, number: number, at: now)
+    endFaults(from: source)
   }
 
   /// Returns false if `--faults` or `--without-faults` omits the pause. It comes last, so no other fault's number changes.

@@ -1,5 +1,5 @@
 import EddyCheckers
-import EddyHistory
+package import EddyHistory
 import EddyNetwork
 package import EddyTiming
 import EddyWire
@@ -9,7 +9,9 @@ extension TestRun {
 
   /// Carries out the changes of the fault table, in order.
   func applyFaults() {
-    for directive in faults.takeDirectives() { apply(directive) }
+    let directives: [FaultDirective] = faults.takeDirectives()
+    for directive in directives { apply(directive) }
+    if !directives.isEmpty { driver.faultsDidChange(self) }
     recordRestarts()
   }
 
@@ -24,7 +26,7 @@ extension TestRun {
     case .setLateness(let faults): context.network.lateness = faults
     case .setHeld(let nodes): context.network.heldNodes = nodes
     case .release(let node): context.network.release(node, at: now)
-    case .order(let order, let node): give(order, to: node)
+    case .order(let order, let node): driver.take(order, for: node, self)
     case .countEffects(let row): countEffects(ofRow: row)
     case .record(let entry) where Self.gracefulFaults.contains(where: { $0.entries.stop == entry.function }):
       pendingRestarts.append(entry)
@@ -54,8 +56,9 @@ extension TestRun {
   /// Why a fault changes nothing on a node now; nil if it does.
   private func miss(ofRow row: Int, on node: Int, _ disk: DiskActivity?) -> FaultTable.Miss? {
     let fault: Fault = faults.rows[row].record.fault
-    if driver.hasExited(node) { return .exited }
-    if isIdle(node) { return .stoppedByTest }
+    let status: NodeStatus = driver.status(of: node)
+    if status == .exited { return .exited }
+    if status == .absent { return .stoppedByTest }
     if fault.storage != nil {
       let leavesConnections: Bool = fault == .powerLoss && disk?.hasExposedConnections == true
       return disk?.isUnused == true && !leavesConnections ? .noFiles : nil
@@ -63,14 +66,18 @@ extension TestRun {
     // A stopped service gets its new container all the same.
     let mayBeHeld: Bool = network.isDown(node) || fault == .pause && !isTerminating(node)
     guard mayBeHeld, faults.rows[row].state.nodes(.removed).isEmpty else { return nil }
-    return faults.otherHolder(of: node, than: row).map { $0 == .test ? .stoppedByTest : .alreadyDown }
+    let holder: FaultSource? = faults.otherHolder(of: node, than: row)
+    if holder == .test { return .stoppedByTest }
+    return holder != nil || status == .awaitingDependencies ? .alreadyDown : nil
   }
 
   /// A stop ends in the history when its nodes have really restarted, or when one of them is stopped again.
-  private func recordRestarts(stoppedAgain: [Int] = []) {
+  package func recordRestarts(stoppedAgain: [Int] = []) {
     for var entry in exchange(&pendingRestarts, with: []) {
       let nodes = victims(of: entry)
-      if nodes.contains(where: { terminating[$0]?.restarts == true }),
+      if nodes.contains(where: {
+        [.stopping(restarts: true), .awaitingDependencies].contains(driver.status(of: $0))
+      }),
         !nodes.contains(where: stoppedAgain.contains)
       {
         pendingRestarts.append(entry)
@@ -85,30 +92,18 @@ extension TestRun {
     ((try? entry.value?.decoded(as: [String].self)) ?? []).compactMap(options.nodes.firstIndex)
   }
 
-  private func give(_ order: NodeOrder, to node: Int) {
-    if terminating[node] != nil, order == .start || order == .terminate {
-      terminating[node]?.restarts = order == .start
-      return
-    }
+  /// Passes an order to a node's host, and tells the network.
+  package func carryOut(_ order: NodeOrder, on node: Int) {
     context.perform(.order(order, node: node))
     if order.endsAtOnce { noteEnd(of: node) }
-    switch order {
-    case .terminate:
-      let end = now + gracePeriod(of: node)
-      terminating[node] = (context.schedule(.endOfGrace(node: node), at: end), false, false)
-    case .cutPower: context.network.cutPower(of: node)
-    case .start:
-      context.network.start(node)
-      if options.hasStaleRestarts { context.serviceNetwork.forgetSequentialView(of: node) }
-      resumeReading(node)
-      driver.nodeRestarted(node, self)
-      if faults.isPaused(node) { context.perform(.order(.pause, node: node)) }
-      planFaults(afterRestartOf: node)
-    case .kill, .wipe, .recreate, .pause, .resume: break
-    }
+    if order == .cutPower { context.network.cutPower(of: node) }
+    guard order == .start else { return }
+    context.network.start(node)
+    if options.hasStaleRestarts { context.serviceNetwork.forgetSequentialView(of: node) }
+    resumeReading(node)
   }
 
-  private func planFaults(afterRestartOf node: Int) {
+  package func planFaults(afterRestartOf node: Int) {
     guard phase == .running, options.script.contains(where: { $0.trigger?.event == .restart }) else { return }
     nemesis?.eventFaults.plan(after: .restart, of: node, at: now)
     scheduleNemesis()
@@ -129,52 +124,39 @@ extension TestRun {
     return end == earlier ? nil : end
   }
 
-  private func noteEnd(of node: Int) {
-    if let timer = terminating.removeValue(forKey: node)?.timer { context.cancel(timer) }
-    stopTimeouts[node] = nil
+  package func noteEnd(of node: Int) {
     context.raft.noteStop(of: node, at: now)
     context.network.kill(node, at: context.now)
-    workloadDriver?.setup.abandon(node, in: &context)
+    workloadDriver?.noteEnd(of: node, self)
   }
 
   /// Whether a node has got SIGTERM, so that it may exit.
-  package func isTerminating(_ node: Int) -> Bool { terminating[node] != nil }
+  package func isTerminating(_ node: Int) -> Bool {
+    if case .stopping = driver.status(of: node) { true } else { false }
+  }
 
-  /// Notes that a node has exited after SIGTERM. Starts it if its fault has already ended.
+  /// Notes that a workload's node has exited after SIGTERM. Starts it if its fault has already ended.
   package func noteTermination(of node: Int, at now: Instant) {
-    guard !isFinished, let restarts = terminating[node]?.restarts else { return }
+    guard !isFinished, let restarts = workloadDriver?.terminating[node]?.restarts else { return }
     move(to: now)
     noteEnd(of: node)
-    if restarts { give(.start, to: node) }
+    if restarts { driver.take(.start, for: node, self) }
     recordRestarts()
     workloadDriver?.enterNextPhase(self)
   }
 
-  private func gracePeriod(of node: Int) -> Duration {
-    stopTimeouts[node] ?? (gracePeriods.isEmpty ? Fault.gracePeriod : gracePeriods[node])
-  }
-
-  /// Kills the services that have ignored their stop signal now, so that the kill does not fall into a quiet period.
-  func endIgnoredStops() {
-    for node in options.nodes.indices where terminating[node]?.isIgnored == true { endGracePeriod(of: node) }
-  }
-
-  func endGracePeriod(of node: Int) {
-    let name = options.nodes[node]
-    let seconds = (gracePeriod(of: node).milliseconds / 1000).shortest
-    let signal = gracePeriods.isEmpty ? "SIGTERM" : "its stop signal"
+  package func warnOfSlowStop(of node: Int, after gracePeriod: Duration, wasIgnored: Bool = false) {
+    let name: String = options.nodes[node]
+    let seconds: String = (gracePeriod.milliseconds / 1000).shortest
+    let signal: String = hasServices ? "its stop signal" : "SIGTERM"
     var text = "\(name) did not exit within \(seconds) s of \(signal), so Eddy killed it."
-    if terminating[node]?.isIgnored == true {
+    if wasIgnored {
       text = """
         \(name) ignored its stop signal, so Eddy killed it. In a container, the main process gets only the signals \
         that it handles. Add a handler or init: true. If a script starts the program, use exec.
         """
     }
-    if !faults.isPaused(node), stopTimeouts[node] != Duration.zero {
-      warnOnce(.warning(.slowShutdown, text, about: name))
-    }
-    context.perform(.order(.kill, node: node))
-    noteTermination(of: node, at: now)
+    warnOnce(.warning(.slowShutdown, text, about: name))
   }
 
   /// The time after which a node that has given up is started again, as by a supervisor.
@@ -214,9 +196,14 @@ extension TestRun {
     }
   }
 
-  /// Whether a fault keeps a node down or paused.
-  package func isHeldByFault(_ node: Int) -> Bool { faults.holds(node) }
+  /// The active faults of all sources.
+  package var activeRecords: [FaultRecord] { faults.activeRows.map(\.record) }
 
-  /// For each fault of the history, its number for `--without-faults`; nil for a node that exited after a disk error.
+  /// The faults that have had an effect, on the clock of the history.
+  package var effectiveFaults: [FaultInterval] {
+    zip(history.faults, faults.rows.filter { !$0.isOmitted }).filter { $1.effectCount > 0 }.map(\.0)
+  }
+
+  /// For each fault of the history, its number for `--without-faults`; nil if Eddy has not injected it.
   package var faultNumbers: [Int?] { faults.rows.filter { !$0.isOmitted }.map(\.number) }
 }

@@ -6,40 +6,15 @@ import EddyWire
 // down when a random fault ends. They have no number and draw nothing, and the end of the nemesis does not end them.
 
 extension TestRun {
-  /// The test's active faults. One that acts on nodes has a single victim.
-  package var testFaults: [FaultRecord] { faults.activeRows.map(\.record).filter(\.isByTest) }
-
   package var hasSimulatedDisks: Bool { diskProbe != nil }
 
-  /// Whether a node stays down until the test starts it.
-  package func isStoppedByTest(_ node: Int) -> Bool {
-    isIdle(node) || testFaults.contains { $0.fault.endsNodes && $0.victims == [options.nodes[node]] }
-  }
-
-  package func isPausedByTest(_ node: Int) -> Bool {
-    testFaults.contains { $0.fault == .pause && $0.victims == [options.nodes[node]] }
-  }
-
-  package func isIdle(_ node: Int) -> Bool { faults.idleNodes.contains(node) }
-
-  /// Holds a node that is not running down without an entry in the history, or starts it unless a fault holds it.
-  package func setIdle(_ isIdle: Bool, _ node: Int) {
-    faults.setIdle(isIdle, node)
-    applyFaults()
-  }
-
   /// Starts a fault, unless it is active. It replaces those of the test that it excludes.
-  ///
-  /// - Parameter timeout: Replaces the grace period of a stop.
-  package func beginTestFault(_ fault: FaultRecord, timeout: Duration? = nil) {
+  package func beginTestFault(_ fault: FaultRecord) {
     var record = fault
     record.isByTest = true
-    guard !testFaults.contains(record) else { return }
-    let nodes: [Int] = record.victims.compactMap { options.nodes.firstIndex(of: $0) }
-    for node in nodes where !isTerminating(node) { stopTimeouts[node] = timeout }
+    guard !activeRecords.contains(record) else { return }
     faults.admit(record, from: .test, at: now)
     applyFaults()
-    for node in nodes where !isTerminating(node) { stopTimeouts[node] = nil }
   }
 
   package func endTestFaults(where isEnding: (FaultRecord) -> Bool) {

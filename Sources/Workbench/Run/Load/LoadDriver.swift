@@ -20,16 +20,30 @@ package protocol LoadDriver: AnyObject {
   func take(_ event: HostEvent, from node: Int, _ run: TestRun)
   /// Takes a line that a program has written for the test. The run has already recorded its assertions.
   func take(_ line: EventLine, _ run: TestRun)
-  /// Called when the nemesis starts a node again.
-  func nodeRestarted(_ node: Int, _ run: TestRun)
-  /// Whether a node has exited for good, so that no fault can affect it.
-  func hasExited(_ node: Int) -> Bool
+  /// Takes what the start or the end of a fault asks of a node.
+  func take(_ order: NodeOrder, for node: Int, _ run: TestRun)
+  /// Called after the orders of faults that have started or ended.
+  func faultsDidChange(_ run: TestRun)
+  func status(of node: Int) -> NodeStatus
   /// When something other than the history was last checked; nil if nothing was. Later faults have not been tested.
   func timeOfLastCheck(_ run: TestRun) -> Instant?
   /// Whether a message to this name is dropped instead of failing the run.
   func discardsMessages(to destination: String) -> Bool
   /// Runs the checkers that apply to this kind of load.
   func results(of run: TestRun, checker: any Checker) -> Results
+}
+
+/// What a driver knows of a node beyond the active faults.
+package enum NodeStatus: Equatable {
+  case normal
+  /// It waits for the test to create it.
+  case absent
+  /// It has exited for good.
+  case exited
+  /// It has yet to exit after a stop. If it then restarts, the stop lasts in the history until that start.
+  case stopping(restarts: Bool)
+  /// It is down, and a deployment will start it.
+  case awaitingDependencies
 }
 
 /// How the nemesis chooses random faults.

@@ -52,7 +52,7 @@ extension WorkloadDriver {
     switch run.phase {
     case .initializing, .setup:
       if setup.isComplete { beginOperations(run) } else if setup.isSettingUp { run.phase = .setup }
-    case .draining where clients.isIdle && run.terminating.isEmpty:
+    case .draining where clients.isIdle && terminating.isEmpty:
       if run.options.keepsFaults { return keepFaults(run) }
       if run.policy.recoversBeforeProbes { return beginCalm(run) }
       if run.policy.probesAfterFailures, hasTooManyFailures(run) { return beginCalm(run) }

@@ -19,6 +19,8 @@ final class WorkloadDriver: LoadDriver {
   var probeGroups: [[Int]] = []
   /// The nodes that must answer after the time limit; nil for all nodes.
   var requiredNodes: [Int]?
+  /// The nodes that have got SIGTERM and have not exited: the end of the grace period, and whether their fault has ended.
+  var terminating: [Int: (timer: TimerID, restarts: Bool)] = [:]
 
   init(_ workload: any Workload) {
     setup = Setup(request: workload.setupRequest())
@@ -41,12 +43,6 @@ final class WorkloadDriver: LoadDriver {
       run.noteUncheckedOperation(by: line.writer)
     }
   }
-
-  func nodeRestarted(_ node: Int, _ run: TestRun) {
-    setup.initialize(node, isRestart: true, in: &run.context)
-  }
-
-  func hasExited(_ node: Int) -> Bool { false }
 
   /// Raft's invariants are checked until the end.
   func timeOfLastCheck(_ run: TestRun) -> Instant? { run.policy.requiresRaftStates ? run.now : nil }

@@ -1,6 +1,5 @@
 import EddyHistory
 import EddyServices
-import EddyTiming
 
 /// What a test has done with `eddy-ctl`, and what it waits for.
 struct ControlState {
@@ -10,13 +9,8 @@ struct ControlState {
   var injected: [FaultRecord] = []
   /// For each service that the test has stopped or paused, the test commands that may have done so.
   var owners: [Int: [Int]] = [:]
-  /// The last signal that the test has sent to each running service.
-  var signals: [Int: (number: Int32, time: Instant)] = [:]
-  var startCounts: [Int: Int] = [:]
-  /// When each service was told to restart, until it has.
-  var orderedStarts: [Int: Instant] = [:]
-  /// The services that have passed a health check since their last start.
-  var healthy: Set<Int> = []
+  /// The volumes that the next container to mount them gets empty.
+  var removedVolumes: Set<String> = []
 }
 
 /// A call of `eddy-ctl`.
@@ -28,15 +22,7 @@ final class ControlCall {
   let commands: [Int]
   /// Nil until the call has begun.
   var command: ControlCommand?
-  var steps: [ControlStep] = []
-  /// The services that it has stopped so far.
-  var stopped: Set<Int> = []
-  /// The start counts of the services when the current step began; nil until it has.
-  var startCounts: [Int: Int]?
-  /// When the call began to check the health of each service.
-  var checkStarts: [Int: Instant] = [:]
-  /// The end of `--wait-timeout`.
-  var deadline: Instant?
+  var deployment: Deployment?
   var output = ""
   var errors = ""
 

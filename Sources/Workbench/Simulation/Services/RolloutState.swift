@@ -10,22 +10,16 @@ struct RolloutState {
   /// The number of steps that the seed has drawn.
   let stepCount: Int
   var pending: [RolloutPlan.Step]
-  /// The replica whose health the next step waits for.
-  var current: Int?
+  /// The step in progress.
+  var current: (node: Int, deployment: Deployment)?
   /// When the pause before the next step began.
   var lastStepEnd = Instant.zero
-  /// When a step last began or ended, or the faults ended.
-  var lastProgress = Instant.zero
   /// The load continues at least until this instant, so that it meets the last version.
   var endOfLoad = Instant.zero
   /// Whether a step was still waiting long after the faults had ended.
   var isStuck = false
   /// Whether the test has called `eddy-ctl upgrade` or `rollback`, which ends the automatic steps.
   var isLedByTest = false
-  /// The replicas that run their new version, or will at their next start.
-  var upgraded: Set<Int> = []
-  /// The replicas whose next start changes their version.
-  var changing: Set<Int> = []
   /// The replicas whose new version has started while the test could use it.
   var tested: Set<Int> = []
   /// Each start in another version.
@@ -42,6 +36,16 @@ struct RolloutState {
     automatic = replicas
     stepCount = steps.count
     pending = steps
+  }
+
+  mutating func noteStart(of node: Int, isUpgrade: Bool, at now: Instant) {
+    changes.append((node: node, isUpgrade: isUpgrade, time: now))
+    if isUpgrade, isLedByTest || current?.node == node { tested.insert(node) }
+  }
+
+  mutating func giveUp() {
+    isStuck = true
+    cancelSteps()
   }
 
   /// A replica that is being replaced still starts in its other version.

@@ -7,8 +7,6 @@ import EddyWire
 // The calls of eddy-ctl, from their arguments to their replies.
 
 extension ServiceDriver {
-  var nextControlDeadline: Instant? { control.calls.compactMap(\.deadline).min() }
-
   func noteCall(_ id: Int, _ arguments: [String], from node: Int) {
     let own = running.filter { $0.command.service == node }
     let drivers = own.filter { $0.command.kind != .anytime }
@@ -19,14 +17,8 @@ extension ServiceDriver {
   /// Cancels the rest of a call whose process has died. A restart that has begun is completed.
   func abandonCall(_ id: Int, from node: Int) {
     guard let call = control.calls.first(where: { $0.id == id && $0.node == node }) else { return }
-    var restarting: [Int] = []
-    for step in call.steps where step.action == .start {
-      restarting += step.nodes.filter { call.stopped.contains($0) }
-    }
-    call.steps = [ControlStep(.awaitStop, restarting), ControlStep(.start, restarting)]
-    call.startCounts = nil
-    call.deadline = nil
-    if restarting.isEmpty { control.calls.removeAll { $0 === call } }
+    call.deployment?.cancel()
+    if call.deployment == nil { control.calls.removeAll { $0 === call } }
   }
 
   /// Takes each call as far as it can go at this instant.
@@ -35,7 +27,10 @@ extension ServiceDriver {
       var reply = ControlReply()
       do {
         if call.command == nil { try accept(call) }
-        guard try advanceSteps(of: call) else { continue }
+        let isComplete: Bool? = try call.deployment?.advance { (action, node) throws(Deployment.Failure) in
+          try act(action, on: node, for: call)
+        }
+        if isComplete == false { continue }
         reply.stdout = call.output
       } catch let need as ControlNeed {
         unmetNeed = (need, quoted(call))
@@ -55,11 +50,11 @@ extension ServiceDriver {
   /// A call waits until the project is up, or until the startup waits for nothing but the caller.
   private func mayBeginCall(from caller: Int) -> Bool {
     guard case .starting = stage else { return true }
-    if startup.isSettled { return false }
+    if isStartupSettled { return false }
     return services.indices.allSatisfy { (node: Int) -> Bool in
-      if node == caller || startup.hasCompleted(node) || isHeldByTest(node) { return true }
-      if starts[node] == nil { return test.composition.withDependencies([node]).contains(caller) }
-      return !startup.isChecking(node) && !services.setupJobs.contains(services[node].name)
+      if node == caller || !states[node].isLive { return true }
+      if !states[node].isUp { return test.composition.withDependencies([node]).contains(caller) }
+      return !states[node].isCheckingHealth && !services.setupJobs.contains(services[node].name)
     }
   }
 
@@ -73,12 +68,15 @@ extension ServiceDriver {
   /// The call succeeds, because a test cannot know whether a random fault has the service down.
   func warnOfLostSignal(to node: Int, by call: ControlCall) {
     // Without names, the call means the running services.
-    let targets: [Int] = call.steps.flatMap { $0.nodes }
-    if call.command?.operands.isEmpty == true, targets.contains(where: { starts[$0] != nil }) { return }
-    let name: String = services[node].name
-    call.errors += "\(ControlCommand.program): \(name) is not running\n"
-    let text = "\(quoted(call)) had no effect on \(name), which was not running."
-    run.warnOnce(.warning(.failedControlCall, text, about: quoted(call), name))
+    let targets: [Int] = call.deployment?.steps.flatMap { $0.nodes } ?? []
+    if call.command?.operands.isEmpty == true, targets.contains(where: { states[$0].isUp }) { return }
+    warn(of: call, "had no effect on \(services[node].name), which was not running")
+  }
+
+  /// Tells the caller and the user what a successful call has left undone.
+  func warn(of call: ControlCall, _ words: String) {
+    call.errors += "\(ControlCommand.program): \(words)\n"
+    run.warnOnce(.warning(.failedControlCall, "\(quoted(call)) \(words).", about: quoted(call), words))
   }
 
   func warnOfIgnoredSignal(_ signal: Int32, to node: Int) {
@@ -118,7 +116,7 @@ extension ServiceDriver {
       let text = "\(name) has no effect: the call acts on the project that eddy simulate has loaded."
       run.warnOnce(.warning(.unusedFlag, text, about: name))
     }
-    call.deadline = command.waitTimeout.map { run.now + $0 }
+    let steps: [ControlStep]
     switch command.verb {
     case .help:
       call.output = ControlCommand.usage
@@ -126,28 +124,34 @@ extension ServiceDriver {
     case .ps:
       call.output = try listing(command, caller: call.node)
       return
-    case .fault: try inject(command.operands.joined(separator: " "), for: call)
-    case .heal: call.steps = [ControlStep(.awaitStart, healTestFaults())]
-    default:
-      var targets: [Int] = try test.composition.targets(of: command, caller: call.node)
-      if command.verb == .rm, !command.has(.stop) { targets = targets.filter { status(of: $0) == "exited" } }
-      if command.verb == .restart { targets = targets.filter { !run.isIdle($0) } }
-      call.steps = test.composition.steps(of: command, on: targets)
-      if command.verb == .upgrade || command.verb == .rollback {
-        call.steps = try rolloutSteps(of: command, on: targets)
-      }
-      for step in call.steps where step.nodes.contains(call.node) {
-        switch step.action {
-        case .stop, .kill, .pause, .remove, .changeVersion: throw problem(withCaller: call.node)
-        default: break
-        }
-      }
-      for case .remove in call.steps.map(\.action) { try require(.addresses) }
+    case .fault:
+      steps = [ControlStep(.awaitStop, try inject(command.operands.joined(separator: " "), for: call))]
+    case .heal:
+      let healed: [Int] = healTestFaults()
+      steps = [ControlStep(.awaitStart, healed + test.composition.followers(of: healed))]
+    default: steps = try serviceSteps(of: command, caller: call.node)
     }
+    if steps.contains(where: {
+      $0.nodes.contains(call.node) && ($0.action.stopsService || $0.action == .pause)
+    }) {
+      throw problem(withCaller: call.node)
+    }
+    call.deployment = Deployment(steps, by: .test, on: self, waitTimeout: command.waitTimeout)
     let kind = Observation.Kind.event(name: Observation.actionName, RawJSON(string: commandLine(of: call)))
     let index: Int? = call.commands.count == 1 ? call.commands[0] : nil
     let observation = Observation(kind, time: run.now, node: call.node, command: index)
     run.testRecord.observations.append(observation)
+  }
+
+  private func serviceSteps(of command: ControlCommand, caller: Int) throws -> [ControlStep] {
+    var targets: [Int] = try test.composition.targets(of: command, caller: caller)
+    if command.verb == .upgrade || command.verb == .rollback {
+      return try rolloutSteps(of: command, on: targets)
+    }
+    if command.verb == .rm, !command.has(.stop) { targets = targets.filter { states[$0].status == "exited" } }
+    if command.verb == .restart { targets = targets.filter { states[$0].startCount > 0 } }
+    return test.composition.steps(
+      of: command, on: targets, restartable: restartableServices.filter { $0 != caller })
   }
 
   private func problem(withCaller node: Int) -> ControlCommand.Problem {
@@ -162,25 +166,25 @@ extension ServiceDriver {
     var description: String { "a name in \"\(fault)\" stands for no service at this time" }
   }
 
-  private func inject(_ text: String, for call: ControlCall) throws {
+  /// Returns the services that the fault holds down.
+  private func inject(_ text: String, for call: ControlCall) throws -> [Int] {
     let records: [FaultRecord] = try run.readTestFault(text)
     if records.isEmpty { throw NoFaultTarget(fault: text) }
     for record in records {
       if record.victims == [services[call.node].name], record.fault.endsNodes || record.fault == .pause {
         throw problem(withCaller: call.node)
       }
-      if record.fault == .recreate { try require(.addresses) }
       if record.fault == .powerLoss, !run.hasSimulatedDisks {
         try require(.disk)
         let advice = test.composition.hasVolumes ? "Remove --no-disk" : "Mount a volume"
         throw ControlCommand.Problem("power-loss requires a simulated disk. \(advice)")
       }
     }
-    for record in records where !run.testFaults.contains(record) {
+    for record in records where !run.activeRecords.contains(record) {
       control.injected.append(record)
       run.beginTestFault(record)
     }
-    call.steps = [ControlStep(.awaitStop, nodes(endedBy: records))]
+    return nodes(endedBy: records)
   }
 
   /// Ends the faults of `eddy-ctl fault`. Returns the services that they have held down.
@@ -210,25 +214,19 @@ extension ServiceDriver {
     control.calls = control.calls.filter { !wasKilled($0.commands) }
     for node in control.owners.keys.sorted() where wasKilled(control.owners[node] ?? []) {
       unpauseByTest(node)
-      if run.isStoppedByTest(node) { startByTest(node) }
+      if states[node].isStoppedByTest { startByTest(node) }
     }
   }
 
   // MARK: ps
 
-  /// The state in Docker's words.
-  private func status(of node: Int) -> String {
-    if starts[node] != nil { return run.isPausedByTest(node) ? "paused" : "running" }
-    return run.isStoppedByTest(node) || startup.hasCompleted(node) ? "exited" : "restarting"
-  }
-
   private func listing(_ command: ControlCommand, caller: Int) throws -> String {
     var shown = Array(services.indices)
     if !command.operands.isEmpty { shown = try test.composition.targets(of: command, caller: caller) }
     var lines: [String] = command.has(.quiet) || command.has(.services) ? [] : ["NAME\tSERVICE\tSTATE"]
-    for node in shown where !run.isIdle(node) {
-      let state: String = status(of: node)
-      let isListed: Bool = command.has(.all) || state != "exited"
+    for node in shown {
+      guard let state = states[node].status else { continue }
+      let isListed: Bool = command.has(.all) || !["created", "exited"].contains(state)
       guard command.statuses.isEmpty ? isListed : command.statuses.contains(state) else { continue }
       let name: String = services[node].name
       let service: String = test.composition.groups.first(where: { $0.nodes.contains(node) })?.name ?? name

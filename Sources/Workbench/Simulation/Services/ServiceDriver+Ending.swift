@@ -39,6 +39,8 @@ extension ServiceDriver {
     if now >= deadline { warnOfTimeLimit() }
     run.endFaults()
     endOfFaults = now
+    for deployment in deployments { deployment.checkHealthAgain() }
+    advanceDeployments()
   }
 
   func awaitSingleton(at now: Instant) -> Bool {
@@ -49,8 +51,8 @@ extension ServiceDriver {
         raise: "--time-limit")
       return false
     }
-    // A stop outlasts the other faults by up to its grace period, and must not hit the final checks.
-    if !stopping.isEmpty || services.indices.contains(where: { run.isTerminating($0) }) {
+    // Stops and deployments outlast the other faults, and must not hit the final checks.
+    if states.contains(where: { $0.isStopping || $0.isReserved && control.injected.isEmpty }) {
       deadline = now + Self.singletonOvertime
       return false
     }
@@ -113,10 +115,7 @@ extension ServiceDriver {
     endTestActions()
     if let length = pendingPause { return beginLongPause(for: length, at: now) }
     guard let last = chooseLastCommand() else { return beginHealthChecks() }
-    for service in services.indices where restarted.contains(service) || starts[service] == nil {
-      if !startup.hasCompleted(service), !isHeldByTest(service) { startup.noteStart(of: service, at: now) }
-    }
-    return enter(.recovering(last), for: Self.recoveryTime)
+    return enter(.recovering(last, since: now), for: Self.recoveryTime)
   }
 
   /// The first command that a fault or the end of the drivers has killed.
@@ -163,9 +162,15 @@ extension ServiceDriver {
   }
 
   /// The command runs whatever the health checks find, because it may be what repairs a service.
-  func recover(before command: TestTemplate.Command, at now: Instant) -> Bool {
-    guard now >= deadline || startup.isSettled && !isAnyStarting else { return false }
-    if starts[command.service] == nil {
+  func recover(before command: TestTemplate.Command, since: Instant, at now: Instant) -> Bool {
+    for node in states.indices where hasRestarted(node) && states[node].isLive {
+      guard let check = states[node].service.healthCheck else { continue }
+      // It gets as much time as if it had just started.
+      let interval: Duration = check.startPeriod > .zero ? check.startInterval : check.interval
+      send(.checkHealth(.verdict, since: since + interval), to: node)
+    }
+    guard now >= deadline || isStartupSettled && !isAnyStarting else { return false }
+    if !states[command.service].isUp {
       let gap =
         "\(title(of: command)) did not run, because its service had exited. Keep the service running with \"command: [sleep, infinity]\"."
       run.addGap(.command, title(of: command), need: .everyRun, gap, cause: "service-exited")
@@ -180,22 +185,22 @@ extension ServiceDriver {
 extension ServiceDriver {
   /// When the last service that was restarted has run long enough to show that it can.
   var endOfRestarts: Instant? {
-    restarted.filter { restarts.count(of: $0) == 0 }.compactMap { starts[$0] }.max().map {
-      $0 + Self.startTime
-    }
+    states.indices.filter { hasRestarted($0) && states[$0].isUp && states[$0].restarts.count == 0 }
+      .map { states[$0].lastStart + Self.startTime }.max()
   }
 
   /// A service need not be healthy while the test keeps it or one of its dependencies stopped.
   private var liveServices: [Int] {
-    let live: [Int] = services.indices.filter { !startup.hasCompleted($0) }
-    let held = Set(services.indices.filter { isHeldByTest($0) })
+    let live: [Int] = services.indices.filter { states[$0].isLive }
+    let held = Set(
+      services.indices.filter { states[$0].isHeldByTest && !services.setupJobs.contains(services[$0].name) })
     return held.isEmpty
       ? live : live.filter { held.isDisjoint(with: test.composition.withDependencies([$0])) }
   }
 
   private var checkedServices: [Int] {
     liveServices.filter {
-      services[$0].healthCheck != nil && (unhealthyAtStart[$0] == nil || onceHealthy.contains($0))
+      states[$0].hasHealthCheck && (unhealthyAtStart[$0] == nil || states[$0].health.hasEverPassed)
     }
   }
 
@@ -206,35 +211,32 @@ extension ServiceDriver {
       guard let name, test.composition.knownFailures.contains(name) else { return end() }
     }
     healTestFaults()
-    for service in checkedServices { startup.checkUntilHealthy(service, at: run.now) }
-
-    return enter(.checkingHealth, for: max(patience, Self.startTime))
+    // A verdict of this instant may be from before the last command.
+    return enter(.checkingHealth(since: now + .nanoseconds(1)), for: max(patience, Self.startTime))
   }
 
-  func checkHealth(at now: Instant) -> Bool {
-    let checked = checkedServices
-    let isOver = checked.allSatisfy(startup.isHealthy) && !isAnyStarting && now >= endOfRestarts ?? now
+  func checkHealth(since start: Instant, at now: Instant) -> Bool {
+    let checked: [Int] = checkedServices
+    let unhealthy: [Int] = checked.filter { states[$0].health.isHealthy(since: start) != true }
+    for service in unhealthy { send(.checkHealth(.healthy, since: start), to: service) }
+    let isOver = unhealthy.isEmpty && !isAnyStarting && now >= endOfRestarts ?? now
     guard isOver && unstableServices.isEmpty || isOutOfTime(at: now) else { return false }
     let looping = failCrashLoops()
     for service in checked where !looping.contains(service) {
-      let (name, isHealthy) = (services[service].name, startup.isHealthy(service))
-      let check = lastChecks[service] ?? .timedOut
+      let (name, isHealthy) = (services[service].name, !unhealthy.contains(service))
+      let (check, wasHealthy) = (states[service].health.lastResult, states[service].health.hasEverPassed)
       // A service that was never restarted may be unhealthy because the test has finished with it.
-      let isAfterFault = restarted.contains(service) || checksOnlyHealth && run.effectiveFaultCount > 0
-      let isFailure = !isHealthy && isAfterFault && onceHealthy.contains(service)
+      let isAfterFault = hasRestarted(service) || checksOnlyHealth && run.effectiveFaultCount > 0
+      let isFailure = !isHealthy && isAfterFault && wasHealthy
       if isFailure {
         run.testRecord.endedServices.append(record(of: service, .unhealthy(check.recordedCause)))
       }
       let problem =
-        onceHealthy.contains(service)
+        wasHealthy
         ? "was unhealthy for \(patience.short) at the end of the test" : "never passed its health check"
-      let printed = check.lastLine.map { " and printed `\($0)`" } ?? ""
-      let cause = "\(onceHealthy.contains(service)) \(check.kind) \(check.lastLine?.withoutQuantities ?? "")"
+      let cause = "\(wasHealthy) \(check.kind) \(check.lastLine?.withoutQuantities ?? "")"
       let gap =
-        """
-        \(name) \(problem). Its last health check \(check.summary)\(printed). If the service only needs \
-        more time, raise --liveness.
-        """
+        "\(name) \(problem). \(check.sentence). If the service only needs more time, raise --liveness."
       run.evidence.add(
         Evidence.Item(
           .service, name, count: isHealthy ? 1 : 0, need: isHealthy ? .optional : .everyRun,

@@ -20,7 +20,7 @@ extension ServiceDriver {
     let isHealthTest =
       checksOnlyHealth && run.effectiveFaultCount > 0 && exits.isEmpty && run.testRecord.observations.isEmpty
     if schedule == nil, test.until == nil, !test.usesMessages, !isHealthTest {
-      let names = services.indices.filter { !startup.hasCompleted($0) }.map { services[$0].name }
+      let names = services.indices.filter { !states[$0].hasExited }.map { services[$0].name }
       let text =
         "the time limit ended the test after \(limit), with \(names.enumerated(limit: 4)) still running. To let a "
         + "workload finish, pass its service to --until, or raise --time-limit."
@@ -47,7 +47,7 @@ extension ServiceDriver {
     let isInSetup = run.phase == .setup
     // Without commands and --until, the service may be the workload.
     guard schedule != nil || test.until != nil || isInSetup && services.count > 1 else { return }
-    let mayBeJob: Bool = isInSetup && services[node].healthCheck == nil
+    let mayBeJob: Bool = isInSetup && !states[node].hasHealthCheck
     if mayBeJob, services[node].hasExplicitRestart { return }
     let advice: String = mayBeJob ? " If it is a one-shot job, give it restart: \"no\"." : ""
     let time = isInSetup ? "during setup" : "at \((Instant.zero + (run.now - run.origin)).seconds)"
@@ -61,7 +61,7 @@ extension ServiceDriver {
       let cause = failure.cause
       let sentence =
         "\(name) was unhealthy at startup: its \(failure.text) No service requires it to be healthy, so the test went on."
-      guard !onceHealthy.contains(service) else {
+      guard !states[service].health.hasEverPassed else {
         let text = "\(sentence) To make the test wait for \(name), raise its start_period."
         run.warn(.warning(.unhealthyStart, text, about: name, cause))
         continue
@@ -73,12 +73,25 @@ extension ServiceDriver {
     }
   }
 
+  /// DNS shuffles the replicas, but a client may sort the addresses or keep one connection.
+  private func warnOfUnusedReplicas() {
+    for group in test.composition.groups where group.nodes.contains(where: hosts.hasAcceptedConnection) {
+      let unused: [Int] = group.nodes.filter { states[$0].startCount > 0 && !hosts.hasAcceptedConnection($0) }
+      guard !unused.isEmpty else { continue }
+      let text = """
+        \(unused.map { services[$0].name }.enumerated(limit: 4)) never got a connection, so the test did not reach all \
+        replicas of \(group.name). Open more connections, or call the replicas by their own names.
+        """
+      run.warn(.warning(.unusedReplica, text, about: group.name))
+    }
+  }
+
   /// Records that the services were healthy after the faults, and which services that does not cover.
   func addHealthEvidence(checked: [Int], live: [Int]) {
     guard run.effectiveFaultCount > 0, !checked.isEmpty || checksOnlyHealth else { return }
     run.evidence.add(Evidence.Item(.checker, Evidence.healthAfterFaults, count: live.count, need: .optional))
     guard checksOnlyHealth else { return }
-    let unchecked = live.filter { services[$0].healthCheck == nil }.map { services[$0].name }
+    let unchecked = live.filter { !states[$0].hasHealthCheck }.map { services[$0].name }
     if !unchecked.isEmpty {
       let text =
         "without a healthcheck, a service counts as healthy if it keeps running: \(unchecked.enumerated(limit: 6))."
@@ -87,7 +100,7 @@ extension ServiceDriver {
     for ended in run.testRecord.endedServices where ended.ending == .exited(code: 0) && ended.end > run.origin
     {
       // A service without a health check may be the workload.
-      let service = services[ended.node]
+      let service = states[ended.node].service
       let gap =
         "\(service.name) exited with code 0 during the test, so its health after the faults was not checked. If it is meant to "
         + "exit, pass it to --until."
@@ -100,7 +113,8 @@ extension ServiceDriver {
     addRolloutEvidence()
     warnOfRestarts()
     warnOfUnhealthyStarts()
-    if let until = test.until, restarted.contains(until) {
+    warnOfUnusedReplicas()
+    if let until = test.until, hasRestarted(until) {
       let text = """
         a fault killed \(services[until].name), so the result of --until comes from the restarted service. \
         To prevent this, give the service the label com.antithesis.exclude_from_faults: kill.
@@ -128,10 +142,7 @@ extension ServiceDriver {
 extension ServiceTest {
   /// A warning for each volume that disk faults cannot reach because several services write to it.
   var warningsOnSharedVolumes: [Diagnostic] {
-    let volumes = composition.services.flatMap(\.files.mounts).compactMap { mount in
-      if case .volume(let name) = mount.source { name } else { nil }
-    }
-    return volumes.uniqued().compactMap { volume -> Diagnostic? in
+    composition.services.flatMap(\.volumes).uniqued().compactMap { volume -> Diagnostic? in
       let writers = composition.services.writers(ofVolume: volume).map(\.service)
       guard writers.count > 1 else { return nil }
       return Diagnostic.warning(

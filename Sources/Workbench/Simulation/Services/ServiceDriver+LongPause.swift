@@ -13,10 +13,10 @@ extension ServiceDriver {
       return false
     }
     // A pause would use up the grace period of a stop.
-    let isRestarting = isAnyStarting || services.indices.contains { run.isTerminating($0) }
+    let isRestarting = isAnyStarting || states.contains(where: \.isStopping)
     guard now >= deadline || !isRestarting else { return false }
     pendingPause = nil
-    let victims: [String] = options.targets(of: .pause).filter { starts[$0] != nil }.map { services[$0].name }
+    let victims: [String] = options.targets(of: .pause).filter { states[$0].isUp }.map { services[$0].name }
     guard !victims.isEmpty else { return true }
     // A rerun that omits the pause keeps its commands, or the pause would be blamed for whatever they find.
     guard run.beginLongPause(of: victims) else { return resumeDrivers(at: now) }

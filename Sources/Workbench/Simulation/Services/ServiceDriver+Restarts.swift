@@ -4,61 +4,62 @@ import EddyRun
 import EddyServices
 import EddyTiming
 
-// The exits of services that do not fail a run by themselves: those under a restart policy, and those of optional
-// dependencies. A crash, such as SIGSEGV, always fails, and so does a service that never stays up.
+// The exits of services. Those under a restart policy, of optional dependencies and of disturbed setup jobs do not fail a run
+// by themselves. A crash, such as SIGSEGV, always fails, and so does a service that never stays up.
 
 extension ServiceDriver {
-  /// The exit codes by which a shell reports that SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV or SIGSYS killed its child.
-  static let crashCodes = [4, 5, 6, 7, 8, 11, 31].map { 128 + $0 }
+  func noteEnd(of node: Int, _ ending: CommandRun.Ending) {
+    run.abandonOperations { $0.node == node }
+    if case .stopping(_?) = states[node].phase { run.noteEnd(of: node) }
+    guard ending != .killed, !run.isFinished else { return send(.wasKilled, to: node) }
+    // An unknown ending counts as a crash.
+    let code: Int = ending.exitCode ?? ServiceLifecycle.crashCodes[0]
+    if node != test.until, states[node].isAnswerToSignal(code: code, at: now) {
+      send(.wasKilled, to: node)
+      return hold(node, by: .kill, for: nil)
+    }
+    let wasSettled: Bool = isStartupSettled
+    let isJob: Bool = node != test.until && services.setupJobs.contains(services[node].name)
+    send(.exited(code: code, isExcused: isJob && code != 0 && mayHaveFailedByFault(job: node)), to: node)
+    guard states[node].hasExited else {
+      return run.testRecord.endedServices.append(record(of: node, .restarted(code: code)))
+    }
+    if excuseOptional(node, ending, isJob: isJob) { return }
+    if code == 0 {
+      warnOfEarlyExit(of: node)
+    } else if case .starting = stage, waitsAfterStart || !wasSettled, node != test.until {
+      return failSetup(of: node, "it \(ending.inWords) before all services were up")
+    }
+    run.testRecord.endedServices.append(record(of: node, ending))
+    // A call of eddy-ctl that waits for a job returns its failure.
+    if code != 0, !isJob || control.calls.isEmpty { finish() }
+  }
 
-  /// When a restart policy next starts a service. A service that a fault holds waits for the end of the fault.
-  var nextRestart: Instant? {
-    services.indices.lazy.filter { !self.run.isHeldByFault($0) }.compactMap(restarts.dueTime).min()
+  /// Whether to retry a setup job that has run again, such as a migration.
+  private func mayHaveFailedByFault(job: Int) -> Bool {
+    let dependents: [String] = services.indices.filter {
+      $0 != job && test.composition.withDependencies([$0]).contains(job)
+    }.map { services[$0].name }
+    return mayBeDisturbed(job, since: states[job].lastStart) { record in
+      if [.upgrade, .rollback, .dependentRestart].contains(record.fault) { return false }
+      // A test knows its own faults, but not when Eddy upgrades.
+      if record.isByTest, deployments.isEmpty { return false }
+      // The job has run without its dependents before. A frozen one can hold a lock in the job's database.
+      guard record.fault.hitsNodes, record.victims.allSatisfy(dependents.contains) else { return true }
+      return !record.fault.endsNodes && !services[job].dependencies.isEmpty
+    }
   }
 
   /// When the last service that its policy has restarted will have shown that it can stay up.
-  var endOfProbations: Instant? {
-    services.indices.compactMap { service in starts[service].map { $0 + restarts.probation(of: service) } }
-      .max()
-  }
+  var endOfProbations: Instant? { states.filter(\.isUp).map { $0.lastStart + $0.restarts.probation }.max() }
 
   /// The services that have not stayed up since their last failure.
   var unstableServices: [Int] {
     services.indices.filter { service in
-      let probation = restarts.probation(of: service)
-      return probation > .zero && lastChance?.services.contains(service) != false
-        && !startup.hasCompleted(service) && !isHeldByTest(service)
-        && starts[service].map { run.now < $0 + probation } ?? true
-    }
-  }
-
-  /// Records the exit of a service that its policy restarts. Returns false, and does nothing, for any other exit.
-  func scheduleRestart(of node: Int, after ending: CommandRun.Ending) -> Bool {
-    guard let code = ending.exitCode, !Self.crashCodes.contains(code),
-      restarts.noteExit(of: node, code: code, after: run.now - (starts[node] ?? run.now), at: run.now)
-    else { return false }
-    run.testRecord.endedServices.append(record(of: node, .restarted(code: code)))
-    return true
-  }
-
-  func startDueRestarts(at now: Instant) {
-    for service in services.indices where restarts.dueTime(of: service).map({ $0 <= now }) == true {
-      guard !run.isHeldByFault(service) else { continue }
-      restarts.noteStart(of: service)
-      run.perform(.order(.start, node: service))
-    }
-  }
-
-  /// A health check that has passed says nothing about a service that has been restarted since.
-  func noteRestart(of node: Int) {
-    if case .starting = stage, control.startCounts[node, default: 0] > 1 {
-      return startup.noteStart(of: node, at: run.now)
-    }
-    guard restarts.count(of: node) > 0 else { return }
-    switch stage {
-    case .recovering: startup.noteStart(of: node, at: run.now)
-    case .checkingHealth: startup.checkUntilHealthy(node, at: run.now)
-    default: break
+      let state: ServiceLifecycle = states[service]
+      return state.restarts.probation > .zero && lastChance?.services.contains(service) != false
+        && state.isLive
+        && (!state.isUp || now < state.lastStart + state.restarts.probation)
     }
   }
 
@@ -70,7 +71,9 @@ extension ServiceDriver {
         || run.testRecord.endedServices.contains { $0.end > start && unstable.contains($0.node) }
     }
     guard now >= deadline else { return false }
-    let ends = unstable.map { (starts[$0] ?? restarts.dueTime(of: $0) ?? now) + restarts.probation(of: $0) }
+    let ends: [Instant] = unstable.map { states[$0] }.map {
+      ($0.isUp ? $0.lastStart : max(now, $0.nextDeadline ?? now)) + $0.restarts.probation
+    }
     guard let end = ends.max() else { return true }
     (lastChance, deadline) = ((now, unstable), end)
     return false
@@ -80,38 +83,38 @@ extension ServiceDriver {
   @discardableResult
   func failCrashLoops() -> [Int] {
     unstableServices.filter { service in
-      guard starts[service] == nil || lastChance == nil,
+      guard !states[service].isUp || lastChance == nil,
         let last = run.testRecord.endedServices.lastIndex(where: { $0.node == service }),
         case .restarted(let code) = run.testRecord.endedServices[last].ending
       else { return false }
       run.testRecord.endedServices[last].ending = .crashLoop(
-        code: code, restarts: restarts.count(of: service) - 1)
+        code: code, restarts: states[service].restarts.count - 1)
       return true
     }
   }
 
   /// Records the failure of a service that the waiting services do not require. Returns false for any other exit.
-  func excuseOptional(_ node: Int, _ ending: CommandRun.Ending) -> Bool {
+  private func excuseOptional(_ node: Int, _ ending: CommandRun.Ending, isJob: Bool) -> Bool {
     let name = services[node].name
     let dependencies = services.flatMap(\.dependencies).filter { $0.service == name }
-    guard case .exited(let code) = ending, code != 0, !Self.crashCodes.contains(code) else { return false }
-    // The end of a kill also starts a service that the test has already continued without.
-    if startup.hasCompleted(node) { return true }
-    guard case .starting = stage, node != test.until,
+    guard case .exited(let code) = ending, code != 0, !ServiceLifecycle.crashCodes.contains(code) else {
+      return false
+    }
+    let isStarting: Bool = if case .starting = stage { true } else { false }
+    guard isStarting || isJob, node != test.until,
       dependencies.contains(where: { $0.condition != .started }),
       !dependencies.contains(where: \.isRequired)
     else { return false }
     run.testRecord.endedServices.append(record(of: node, .optional(code: code)))
-    startup.noteCompletion(of: node)
     let text =
       "\(name) exited with code \(code). It is an optional dependency (required: false), so the test continues without it."
-    run.warn(.warning(.optionalServiceExited, text, about: name))
+    run.warnOnce(.warning(.optionalServiceExited, text, about: name))
     return true
   }
 
   /// Adds a warning for each service that its policy has restarted, because the restarts may hide a bug.
   func warnOfRestarts() {
-    for (node, service) in services.enumerated() where restarts.count(of: node) > 0 {
+    for (node, service) in services.enumerated() where states[node].restarts.count > 0 {
       let exits = run.testRecord.endedServices.filter { $0.node == node }
       let restarted = exits.compactMap {
         if case .restarted(let code) = $0.ending { (code, $0.output.last) } else { nil }
@@ -120,9 +123,12 @@ extension ServiceDriver {
         let (code, line) = restarted.last(where: { $0.0 != 0 }) ?? restarted.last
       else { continue }
       let printed = line.map { " after printing `\($0.excerpt(limit: 200))`" } ?? ""
+      let reason: String =
+        service.restart == .no ? "because a fault may have disturbed it" : "by its restart policy"
       let text =
-        "\(service.name) needed \(restarted.count.counted("restart")) by its restart policy. It exited with code \(code)\(printed)."
-        + (code == 0 ? "" : #" To make such an exit fail the test, set restart: "no"."#)
+        "\(service.name) needed \(restarted.count.counted("restart")) \(reason). It exited with code \(code)\(printed)."
+        + (code == 0 || service.restart == .no
+          ? "" : #" To make such an exit fail the test, set restart: "no"."#)
       run.warn(
         .warning(
           .restartedByPolicy, text, about: service.name, code == 0 ? "success" : "failure",

@@ -7,9 +7,6 @@ import EddyTiming
 // Rolling upgrades: the automatic steps, those of eddy-ctl, and what the report says about them.
 
 extension ServiceDriver {
-  /// The default time for a step to become healthy after the faults. It is less than ``patience``, because drivers cost CPU time.
-  private static let stepPatience = Duration.seconds(100)
-
   func beginRollout(at now: Instant) {
     run.reserveFaultNumbers(rollout.stepCount)
     rollout.lastStepEnd = now
@@ -17,18 +14,16 @@ extension ServiceDriver {
 
   /// When the rollout can next go on without an event.
   var nextRolloutTime: Instant? {
-    if let node = rollout.current { return starts[node].map { $0 + Self.startTime } }
-    guard let step = rollout.pending.first else { return nil }
+    guard rollout.current == nil, let step = rollout.pending.first else { return nil }
     return max(rollout.lastStepEnd + step.pause, run.endOfQuietPeriod)
   }
 
   func advanceRollout(at now: Instant) {
-    if let node = rollout.current {
-      guard awaitReadiness(of: node, at: now) else { return }
+    if let (node, deployment) = rollout.current {
+      guard deployment.steps.isEmpty else { return }
       rollout.current = nil
-      rollout.lastStepEnd = now
-      rollout.lastProgress = now
-      rollout.endOfLoad = now + Self.startTime
+      rollout.lastStepEnd = states[node].hasHealthCheck || states[node].hasExited ? now : now + Self.startTime
+      rollout.endOfLoad = rollout.lastStepEnd + Self.startTime
     }
     while let step = rollout.pending.first, let due = nextRolloutTime, due <= now {
       if isOmitted(step) {
@@ -36,83 +31,45 @@ extension ServiceDriver {
         rollout.lastStepEnd = now
         continue
       }
-      if !run.isHeldByFault(step.service), !run.isTerminating(step.service), !isAboutToStart(step.service) {
-        beginRolloutStep(step, at: now)
-      }
+      let state: ServiceLifecycle = states[step.service]
+      if state.holds.isEmpty, !state.isStopping, state.phase != .absent { beginRolloutStep(step) }
       return
     }
   }
 
   /// Whether the load must continue past the time limit. Gives up a rollout that makes no progress without faults.
   func rolloutNeedsMoreTime(at now: Instant) -> Bool {
-    guard let node = rollout.current ?? rollout.pending.first?.service else { return now < rollout.endOfLoad }
-    if run.phase == .running { rollout.lastProgress = now }
-    var allowed: Duration = options.livenessBound ?? Self.stepPatience
-    allowed += services[node].stop.gracePeriod + Self.startTime
-    if let check = services[node].healthCheck { allowed += check.startPeriod + check.interval }
-    let since: Instant = rollout.current == nil ? nextRolloutTime ?? now : Instant.zero
-    let limit: Instant = max(since, rollout.lastProgress) + allowed
-    rollout.isStuck = now >= limit
-    return now < limit
+    if let step = rollout.pending.first, let due = nextRolloutTime,
+      let limit = endOfPatience(with: step.service, since: due), now >= limit
+    {
+      rollout.giveUp()
+    }
+    return rollout.current != nil || !rollout.pending.isEmpty || now < rollout.endOfLoad
   }
 
   /// A step that `--without-faults` omits takes with it the steps that depend on it.
   private func isOmitted(_ step: RolloutPlan.Step) -> Bool {
     if let number = step.number, options.skippedFaults.contains(number) { return true }
-    if rollout.upgraded.contains(step.service) == step.isUpgrade { return true }
-    return rollout.plan.breaksOrder(step, among: rollout.automatic, upgraded: rollout.upgraded)
+    if states[step.service].isUpgraded == step.isUpgrade { return true }
+    let upgraded = Set<Int>(states.indices.filter { states[$0].isUpgraded })
+    return rollout.plan.breaksOrder(step, among: rollout.automatic, upgraded: upgraded)
   }
 
-  private func beginRolloutStep(_ step: RolloutPlan.Step, at now: Instant) {
+  /// Replaces one replica, and waits until it is ready.
+  private func steps(of step: RolloutPlan.Step) -> [ControlStep] {
+    test.composition.replacing([step.service], isUpgrade: step.isUpgrade, restartable: restartableServices)
+      + test.composition.awaitingReadiness(of: [step.service])
+  }
+
+  private func beginRolloutStep(_ step: RolloutPlan.Step) {
     let node: Int = step.service
     rollout.pending.removeFirst()
-    rollout.current = node
-    rollout.lastProgress = now
-    selectVersion(of: node, isUpgrade: step.isUpgrade)
-    startup.reset(node, at: now)
-    hosts.allowRestart(of: node)
-    run.restart(node, as: step.isUpgrade ? Fault.upgrade : Fault.rollback, number: step.number)
+    send(.replace(version: step.isUpgrade ? 1 : 0, atNewAddress: false), to: node)
+    rollout.current = (node, deploy(node, steps(of: step)))
+    run.noteRestart(of: node, as: step.isUpgrade ? Fault.upgrade : Fault.rollback, number: step.number)
     guard run.phase != .running, !options.faults.isEmpty else { return }
     let text = "faults ended before the rolling upgrade did. To inject faults for longer, raise --time-limit."
     run.warnOnce(.warning(.faultsEndedEarly, text, about: "rolling upgrade"))
-  }
-
-  /// Whether a replica is ready in its other version. If not, makes sure that its health is being checked.
-  private func awaitReadiness(of node: Int, at now: Instant) -> Bool {
-    if rollout.changing.contains(node) { return false }
-    if startup.hasCompleted(node) { return true }
-    guard let start = starts[node] else { return false }
-    if services[node].healthCheck == nil {
-      guard now >= start + Self.startTime else { return false }
-    } else if !control.healthy.contains(node) {
-      if !startup.isChecking(node) { startup.checkUntilHealthy(node, at: now) }
-      return false
-    }
-    return !services.setupJobs.contains(services[node].name)
-  }
-
-  // MARK: Versions
-
-  /// Whether a start is on its way to the host. A new version or a wipe would apply to that start, and not to the next one.
-  func isAboutToStart(_ node: Int) -> Bool { control.orderedStarts[node] == run.now }
-
-  /// Sets the version of a replica's next start.
-  func selectVersion(of node: Int, isUpgrade: Bool) {
-    if isUpgrade { rollout.upgraded.insert(node) } else { rollout.upgraded.remove(node) }
-    rollout.changing.insert(node)
-    hosts.setVersion(isUpgrade ? 1 : 0, of: node)
-  }
-
-  /// To be called when a service has started.
-  func noteVersion(of node: Int) {
-    guard !run.isTerminating(node), rollout.changing.remove(node) != nil else { return }
-    let isUpgrade: Bool = rollout.upgraded.contains(node)
-    let version: ServiceDefinition = test.composition.services[node].versions[isUpgrade ? 1 : 0]
-    let now: Instant = run.now
-    services[node] = version
-    startup.replace(node, with: version, at: now)
-    rollout.changes.append((node: node, isUpgrade: isUpgrade, time: now))
-    if isUpgrade, rollout.isLedByTest || rollout.current == node { rollout.tested.insert(node) }
   }
 
   // MARK: eddy-ctl
@@ -126,26 +83,21 @@ extension ServiceDriver {
     if replicas.isEmpty {
       throw ControlCommand.Problem("no service declares a previous version under x-eddy")
     }
-    if !rollout.isLedByTest, !rollout.upgraded.isEmpty {
+    if !rollout.isLedByTest, states.contains(where: \.isUpgraded) {
       let text = "Eddy began the upgrade before the test did. Add 'upgrade: manual' under x-eddy."
       run.warnOnce(.warning(.versions, text, about: "manual"))
     }
-    let jobs: Set<String> = services.setupJobs
-    func readiness(of node: Int) -> ControlStep {
-      if jobs.contains(services[node].name) { return ControlStep(.awaitCompletion, [node]) }
-      return ControlStep(.awaitHealth(isRequired: true), [node])
-    }
     let isUpgrade: Bool = command.verb == .upgrade
-    var all: [ControlStep] = []
-    if let node = rollout.current { all = [ControlStep(.awaitStart, [node]), readiness(of: node)] }
+    var all: [ControlStep] = rollout.current.map { test.composition.awaitingReadiness(of: [$0.node]) } ?? []
     rollout.cancelSteps()
     rollout.isLedByTest = true
     for step in rollout.plan.steps(for: replicas, isUpgrade: isUpgrade) {
-      let node: Int = step.service
-      if rollout.upgraded.contains(node) == isUpgrade { continue }
-      all.append(ControlStep(.changeVersion(isUpgrade: isUpgrade), [node]))
-      all.append(ControlStep(.start, [node]))
-      all.append(readiness(of: node))
+      let service: ServiceDefinition = services[step.service]
+      // An old migration usually fails on the new schema.
+      let isForwardOnly: Bool =
+        services.setupJobs.contains(service.name) && service.previous?.allowsRollback == false
+      if !isUpgrade, isForwardOnly, command.operands.isEmpty { continue }
+      if states[step.service].isUpgraded != isUpgrade { all += steps(of: step) }
     }
     return all
   }
@@ -154,8 +106,13 @@ extension ServiceDriver {
 
   func addRolloutEvidence() {
     var sentences: [String] = []
-    for node in services.indices where services[node].previous != nil && control.startCounts[node] != nil {
+    for node in services.indices where services[node].previous != nil && states[node].startCount > 0 {
       let name: String = services[node].name
+      if let reason = services[node].previous?.unchangedReason {
+        let gap = "the upgrade of \(name) was not tested: \(reason)."
+        run.addGap(.service, "upgrade of \(name)", need: .everyRun, gap, cause: "unchanged")
+        continue
+      }
       let isTested: Bool = rollout.tested.contains(node)
       let reason = reasonForNoUpgrade(of: node)
       let gap: String? = isTested ? nil : "the upgrade of \(name) never happened: \(reason.text)."

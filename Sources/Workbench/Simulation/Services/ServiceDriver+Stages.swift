@@ -24,10 +24,11 @@ extension ServiceDriver {
     schedule == nil && test.until == nil && !test.usesMessages && options.check.name == nil
   }
 
-  /// Whether a service has been told to start, and has not reported that it has.
-  var isAnyStarting: Bool {
-    services.indices.contains { starts[$0] == nil && !startup.hasCompleted($0) && !run.isStoppedByTest($0) }
-  }
+  /// Whether a service is down, and will start by itself.
+  var isAnyStarting: Bool { states.contains { $0.isLive && !$0.isUp } }
+
+  /// Whether all services have had their first start, and each health check has its verdict.
+  var isStartupSettled: Bool { !states.contains { $0.isReserved || $0.isCheckingHealth } }
 
   /// When the stage next needs a look, in addition to its deadline.
   func stageDeadline(after last: Instant) -> Instant? {
@@ -42,14 +43,12 @@ extension ServiceDriver {
 
   /// Does what is due. Returns whether another stage has begun.
   func advanceStage(at now: Instant) -> Bool {
-    for action in startup.advance(to: now) { perform(action) }
-    startDueRestarts(at: now)
     // Without test commands, the test is over when its services are.
     if schedule == nil,
-      services.indices.allSatisfy(startup.hasCompleted) || run.phase == .setup && hasUntilEnded
+      states.allSatisfy(\.hasExited) || run.phase == .setup && hasUntilEnded
     {
       guard !unstableServices.isEmpty, !test.isOnlySetup else { return end() }
-      if case .checkingHealth = stage { return checkHealth(at: now) }
+      if case .checkingHealth(let since) = stage { return checkHealth(since: since, at: now) }
       return beginHealthChecks()
     }
     return switch stage {
@@ -60,14 +59,14 @@ extension ServiceDriver {
     case .finishingSingleton: awaitSingleton(at: now)
     case .settling: settle(at: now)
     case .paused: endLongPause(at: now)
-    case .recovering(let command): recover(before: command, at: now)
+    case .recovering(let command, let since): recover(before: command, since: since, at: now)
     case .last: running.isEmpty ? beginHealthChecks() : killOverdue(at: now)
-    case .checkingHealth: checkHealth(at: now)
+    case .checkingHealth(let since): checkHealth(since: since, at: now)
     }
   }
 
   /// Whether the service of `--until` has exited with code 0.
-  var hasUntilEnded: Bool { test.until.map(startup.hasCompleted) ?? false }
+  var hasUntilEnded: Bool { test.until.map { states[$0].hasExited } ?? false }
 
   func enter(_ stage: Stage, for duration: Duration) -> Bool {
     self.stage = stage
@@ -86,16 +85,6 @@ extension ServiceDriver {
     if now >= deadline { kill(running, as: .overdue) }
     return false
   }
-
-  private func perform(_ action: ServiceStartup.Action) {
-    switch action {
-    case .start(let service): run.perform(.order(.start, node: service))
-    case .check(let service):
-      let check = SideProgram(.healthCheck, services[service].healthCheck?.arguments ?? [])
-      run.perform(.startSide(check, node: service))
-    case .killCheck(let service): run.perform(.killSide(.healthCheck, node: service))
-    }
-  }
 }
 
 // MARK: - Setup
@@ -105,20 +94,25 @@ extension ServiceDriver {
   var awaited: String? {
     if case .awaitingSetup = stage { return "the services to finish their setup" }
     guard case .starting = stage else { return nil }
-    if let service = startup.unchecked { return "\(services[service].name) to become healthy" }
+    if let service = firstUnchecked { return "\(services[service].name) to become healthy" }
     let jobs = services.setupJobs
-    let job: Int? = services.indices.first { starts[$0] != nil && jobs.contains(services[$0].name) }
+    let job: Int? = services.indices.first { states[$0].isUp && jobs.contains(services[$0].name) }
     return job.map { "\(services[$0].name) to exit" }
   }
 
+  private var firstUnchecked: Int? { states.firstIndex { $0.isCheckingHealth && !$0.isReserved } }
+
   private func advanceStart(at now: Instant) -> Bool {
+    do {
+      _ = try startup.advance(act)
+    } catch {
+      failStartup(at: error.node)
+      return false
+    }
+    for node in states.indices { send(.checkHealth(.verdict, since: .zero), to: node) }
     noteUnhealthyServices()
-    if !setupReporters.isEmpty, startup.haveAllStarted, !isAnyStarting { return beginFirst() }
-    if let service = startup.unhealthy {
-      let last = lastChecks[service]?.lastLine
-      let reason = "its \(healthFailure(of: service))"
-      failSetup(of: service, last.map { "\(reason) Its last output:".quoting([$0]) } ?? reason)
-    } else if startup.isSettled, !isAnyStarting {
+    if !setupReporters.isEmpty, !isAnyStarting { return beginFirst() }
+    if isStartupSettled, !isAnyStarting {
       guard waitsAfterStart else { return beginFirst() }
       let longest = max(Self.longestWait, options.initTimeout)
       return enter(
@@ -130,27 +124,33 @@ extension ServiceDriver {
   }
 
   private func healthFailure(of service: Int) -> String {
-    let retries = services[service].healthCheck?.retries ?? 1
-    return
-      "health check failed \(retries.counted("time")) in a row. The last check \((lastChecks[service] ?? .timedOut).summary)."
+    let retries: Int = states[service].service.healthCheck?.retries ?? 1
+    let last: String = states[service].health.lastResult.summary
+    return "health check failed \(retries.counted("time")) in a row. The last check \(last)."
   }
 
   /// As in Docker Compose, an unhealthy service only stops the services that require it to be healthy.
   private func noteUnhealthyServices() {
-    guard startup.unhealthy == nil else { return }
-    for service in services.indices where startup.isUnhealthy(service) && unhealthyAtStart[service] == nil {
-      unhealthyAtStart[service] = (healthFailure(of: service), (lastChecks[service] ?? .timedOut).kind)
+    for service in services.indices where unhealthyAtStart[service] == nil {
+      guard states[service].health.isHealthy(since: .zero) == false else { continue }
+      unhealthyAtStart[service] = (healthFailure(of: service), states[service].health.lastResult.kind)
     }
+  }
+
+  private func failStartup(at service: Int) {
+    guard states[service].isUp else { return failSetup(of: service, "it ended before it became healthy") }
+    let reason = "its \(healthFailure(of: service))"
+    let last: String? = states[service].health.lastResult.lastLine
+    failSetup(of: service, last.map { "\(reason) Its last output:".quoting([$0]) } ?? reason)
   }
 
   private func failSlowStart(after time: Duration) {
     let advice = "To allow more time, raise --init-timeout."
-    guard let (service, dependency) = startup.waiting,
-      let other = options.nodes.firstIndex(of: dependency.service)
-    else {
-      return failSetup(of: startup.unchecked ?? 0, "it was not healthy after \(time.short). \(advice)")
+    guard let other = startup.wait?.node, let service = startup.wait?.dependent else {
+      return failSetup(of: firstUnchecked ?? 0, "it was not healthy after \(time.short). \(advice)")
     }
-    let state = dependency.condition == .completedSuccessfully ? "had not exited" : "was not healthy"
+    let state: String =
+      services.setupJobs.contains(services[other].name) ? "had not exited" : "was not healthy"
     failSetup(
       of: other, "it \(state) after \(time.short), and \(services[service].name) depends on it. \(advice)")
   }
@@ -177,12 +177,12 @@ extension ServiceDriver {
     }
     // A service without a health check may still be starting as long as it has a timer.
     let isAnyAtWork = services.indices.contains { service in
-      services[service].healthCheck == nil && hosts.nextDeadline(of: service).map { $0 <= deadline } == true
+      !states[service].hasHealthCheck && hosts.nextDeadline(of: service).map { $0 <= deadline } == true
     }
     guard now >= deadline || now >= since + Self.startTime && !isAnyAtWork else { return false }
     if hasCheckedAllServers, now <= since + Self.startTime { return beginFirst() }
     let healthChecks =
-      services.contains { $0.healthCheck == nil } ? "give each service a healthcheck, or " : ""
+      states.contains { !$0.hasHealthCheck } ? "give each service a healthcheck, or " : ""
     notes.append(
       Diagnostic.note(
         .setupNotReported,
@@ -197,18 +197,18 @@ extension ServiceDriver {
   /// Whether health checks cover all running services, except for clients that hold test commands.
   private var hasCheckedAllServers: Bool {
     let clients: [Int] = test.composition.templates.flatMap(\.commands).map(\.service)
-    let unchecked: [Int] = services.indices.filter { services[$0].healthCheck == nil }
+    let unchecked: [Int] = services.indices.filter { !states[$0].hasHealthCheck }
     guard unchecked.count < services.count else { return false }
-    return unchecked.allSatisfy { clients.contains($0) || startup.hasCompleted($0) || run.isIdle($0) }
+    return unchecked.allSatisfy { clients.contains($0) || !states[$0].isLive }
   }
 
   private func beginFirst() -> Bool {
-    startup.endChecks()
+    for node in states.indices { send(.cancelHealthChecks, to: node) }
     guard !test.isOnlySetup else { return end() }
     // These services may only be slow.
-    for service in unhealthyAtStart.keys.sorted() { startup.checkUntilHealthy(service, at: run.now) }
+    for service in unhealthyAtStart.keys.sorted() { send(.checkHealth(.healthy, since: now), to: service) }
     if let ended = test.composition.templates.flatMap(\.commands).map(\.service).first(
-      where: startup.hasCompleted)
+      where: { states[$0].hasExited })
     {
       failSetup(
         of: ended,
@@ -226,6 +226,7 @@ extension ServiceDriver {
   private func awaitFirst(at now: Instant) -> Bool {
     guard running.isEmpty else { return killOverdue(at: now) }
     guard run.testRecord.commands.allSatisfy({ $0.ending == .exited(code: 0) }) else { return end() }
+    startsInSetup = states.map(\.startCount)
     run.beginFaults()
     beginRollout(at: now)
     let nextFault = run.nextFault

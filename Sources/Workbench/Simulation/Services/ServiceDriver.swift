@@ -24,10 +24,10 @@ final class ServiceDriver {
     /// The services are paused for `--long-pause`. Then the drivers run again.
     case paused
     /// Services that were killed become healthy. Then this command runs.
-    case recovering(TestTemplate.Command)
+    case recovering(TestTemplate.Command, since: Instant)
     case last
     /// Every service passes its health check once more.
-    case checkingHealth
+    case checkingHealth(since: Instant)
   }
 
   let test: ServiceTest
@@ -35,8 +35,12 @@ final class ServiceDriver {
   var stage = Stage.starting
   /// When the stage ends at the latest.
   var deadline: Instant
-  var startup: ServiceStartup
-  var restarts: ServiceRestarts
+  private(set) var states: [ServiceLifecycle]
+  /// The first `docker compose up`.
+  lazy var startup = Deployment(
+    [ControlStep(.start(after: Array(states.indices)), Array(states.indices))], by: .startup, on: self)
+  /// The upgrades and the faults `recreate` that are in progress.
+  var deployments: [Deployment] = []
   var control = ControlState()
   var rollout: RolloutState
   /// How the health checks failed during startup, of the services that no other service had to wait for.
@@ -50,16 +54,8 @@ final class ServiceDriver {
   var schedule: CommandSchedule?
   /// The commands that run, with their indices in the run's record.
   private(set) var running: [(index: Int, command: TestTemplate.Command)] = []
-  /// The start of each service that is up.
-  private(set) var starts: [Instant?]
-  /// The services that have started again.
-  private(set) var restarted: [Int] = []
-  /// The services that have got their stop signal, and whose exit has not been reported.
-  private(set) var stopping: Set<Int> = []
-  /// The result of each service's last health check.
-  private(set) var lastChecks: [Int: HealthCheckResult] = [:]
-  /// The services whose health check has passed at any time.
-  private(set) var onceHealthy: Set<Int> = []
+  /// How often each service started during the setup; nil until it is over.
+  var startsInSetup: [Int]?
   /// The services that have reported the end of the setup, and when each first did.
   private(set) var setupReporters: [Int: Instant] = [:]
   var unmetNeed: (need: ControlNeed, call: String)?
@@ -69,31 +65,41 @@ final class ServiceDriver {
   var notes: [Diagnostic] = []
   /// Called at each instant with ``awaited``. Returns whether the run continues.
   var watch: ((String?) -> Bool)?
+  /// Whether a service has changed since the stages, calls and deployments that may wait for it have had their turn.
+  private var hasChanged: Bool = false
   /// Nil until the first instant has been handled.
   private var lastInstant: Instant?
 
   /// The run, which owns this driver. Set when the run begins.
   private(set) unowned var run: TestRun!
-  /// Each in the version that it runs.
-  var services: [ServiceDefinition]
+  /// Each in its new version. For the version that runs, see ``states``.
+  var services: [ServiceDefinition] { test.composition.services }
   var options: TestOptions { run.options }
 
   init(_ test: ServiceTest, _ options: TestOptions, _ hosts: any ServiceHosts) {
     self.test = test
     self.hosts = hosts
-    let first: [ServiceDefinition] = test.composition.services.map(\.beforeUpgrade)
-    services = first
-    startup = ServiceStartup(first)
+    states = test.composition.services.enumerated().map {
+      ServiceLifecycle($1, isActive: !test.composition.onDemand.contains($0))
+    }
     rollout = RolloutState(test.composition, options)
-    restarts = ServiceRestarts(test.composition.services.map(\.restart))
     schedule = test.schedule(options)
     pendingPause = options.longPause
-    starts = test.composition.services.map { _ in nil }
     deadline = Instant.zero + max(Self.longestWait, options.initTimeout)
   }
 
+  /// The only way to change the state of a service.
+  func send(_ event: ServiceLifecycle.Event, to node: Int) {
+    let before = (states[node].phase, states[node].holds)
+    for order in states[node].handle(event, at: run.now) { carryOut(order, on: node) }
+    if before != (states[node].phase, states[node].holds) { hasChanged = true }
+  }
+
+  /// Whether a service has started after the setup.
+  func hasRestarted(_ node: Int) -> Bool { startsInSetup.map { states[node].startCount > $0[node] } ?? false }
+
   func start(_ command: TestTemplate.Command) {
-    guard starts[command.service] != nil else { return }
+    guard states[command.service].isUp else { return }
     let index = run.testRecord.commands.count
     run.testRecord.commands.append(CommandRun(node: command.service, name: command.name, start: run.now))
     running.append((index, command))
@@ -128,11 +134,11 @@ final class ServiceDriver {
 
   /// The record of a service's own program, with the end of its log.
   func record(of node: Int, _ ending: CommandRun.Ending) -> CommandRun {
-    let name = services[node].program.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
-    var record = CommandRun(node: node, name: name, start: starts[node] ?? run.now)
+    let name = states[node].service.program.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
+    var record = CommandRun(node: node, name: name, start: states[node].lastStart)
     (record.end, record.ending) = (run.now, ending)
     // A service in a crash loop prints the same lines after every restart.
-    let start = restarts.count(of: node) > 0 ? record.start : .zero
+    let start = states[node].restarts.count > 0 ? record.start : .zero
     let lines = hosts.log.reversed().lazy.prefix { $0.time >= start }.filter {
       $0.node == node && !$0.text.hasPrefix(SideProgram.execLabel)
     }
@@ -162,93 +168,29 @@ extension ServiceDriver {
       run.testRecord.commands[index].end = run.now
       run.testRecord.commands[index].output = output
       run.abandonOperations { $0.command == index }
-    case .ended(.exec?, _, _), .ignoredStop, .tcpFault: break
+    case .ignoredStop: send(.ignoredStop, to: node)
+    case .ended(.exec?, _, _), .ended(.healthCheck?, .killed, _), .tcpFault: break
     case .ended(.healthCheck?, let ending, let output):
-      lastChecks[node] = HealthCheckResult(ending: ending, lastLine: output.last?.excerpt(limit: 300))
-      if ending == .exited(code: 0) {
-        onceHealthy.insert(node)
-        control.healthy.insert(node)
-      }
-      if ending != .killed { startup.noteCheck(of: node, hasPassed: ending == .exited(code: 0), at: run.now) }
+      send(.checked(HealthCheckResult(ending: ending, lastLine: output.last?.excerpt(limit: 300))), to: node)
     }
   }
 
   private func noteStart(of node: Int) {
-    starts[node] = run.now
-    control.startCounts[node, default: 0] += 1
-    control.signals[node] = nil
-    control.orderedStarts[node] = nil
-    noteVersion(of: node)
-    noteRestart(of: node)
-    let isRestart = run.phase != .setup
-    if isRestart, !restarted.contains(node) { restarted.append(node) }
+    send(.started, to: node)
     guard test.usesMessages else { return }
     var body: JSONObject = [
       "type": "init", "msg_id": 1, "node_id": .string(services[node].name),
       "node_ids": JSONValue(strings: run.options.nodes),
     ]
-    if isRestart { body["restarted"] = true }
+    if hasRestarted(node) { body["restarted"] = true }
     let line: JSONValue = [
       "src": .string(Self.client), "dest": .string(services[node].name), "body": .object(body),
     ]
     run.perform(.deliver(line: Array(line.description.utf8), node: node))
   }
 
-  private func noteEnd(of node: Int, _ ending: CommandRun.Ending) {
-    defer { starts[node] = nil }
-    stopping.remove(node)
-    run.abandonOperations { $0.node == node }
-    control.healthy.remove(node)
-    guard ending != .killed, !run.isFinished, !holdIfSignaled(node, ending) else { return }
-    guard !scheduleRestart(of: node, after: ending), !excuseOptional(node, ending) else { return }
-    if ending == .exited(code: 0) {
-      startup.noteCompletion(of: node)
-      warnOfEarlyExit(of: node)
-    } else if case .starting = stage, waitsAfterStart || !startup.isSettled, node != test.until {
-      return failSetup(of: node, "it \(ending.inWords) before all services were up")
-    }
-    run.testRecord.endedServices.append(record(of: node, ending))
-    if ending != .exited(code: 0) { finish() }
-  }
-
   /// The sender of `init`. Nobody waits for the reply.
   private static let client = "c0"
-}
-
-/// How a health check ended, and its last line of output.
-struct HealthCheckResult {
-  let ending: CommandRun.Ending
-  let lastLine: String?
-
-  static var timedOut: HealthCheckResult { HealthCheckResult(ending: .killed, lastLine: nil) }
-
-  /// Such as `exited with code 1`.
-  var summary: String { ending == .killed ? "timed out" : ending.inWords }
-
-  /// The ending without its exit code, as the subject of a warning.
-  var kind: String {
-    if case .exited = ending { return "exited" }
-    return summary
-  }
-
-  /// The text for the run's record. It is part of the run's digest, so its wording must not change.
-  var recordedCause: String {
-    let output = lastLine.map { ": \($0)" } ?? ""
-    if case .exited(let code) = ending { return "ended with exit code \(code)\(output)" }
-    return (ending == .killed ? "took too long" : ending.inWords) + output
-  }
-}
-
-extension CommandRun.Ending {
-  /// What a program did: `exited with code 1`.
-  fileprivate var inWords: String {
-    switch self {
-    case .exited(let code), .restarted(let code), .crashLoop(let code, _), .optional(let code):
-      "exited with code \(code)"
-    case .broken(let words, _): "failed (\(words))"
-    case .killed, .overdue, .unhealthy: "was killed"
-    }
-  }
 }
 
 // MARK: - The run's calls
@@ -258,18 +200,17 @@ extension ServiceDriver: LoadDriver {
 
   var nextDeadline: Instant? {
     guard let lastInstant else { return .zero }
-    return [
-      startup.nextDeadline, nextRestart, nextControlDeadline, deadline, stageDeadline(after: lastInstant),
-    ].reduce(
-      nil, Instant.earliest)
+    var next: Instant? = .earliest(deadline, stageDeadline(after: lastInstant))
+    for node in states.indices { next = .earliest(next, states[node].nextDeadline) }
+    for call in control.calls { next = .earliest(next, call.deployment?.deadline) }
+    for deployment in deployments { next = .earliest(next, timeToGiveUp(deployment)) }
+    return next
   }
 
   func begin(_ run: TestRun) {
     self.run = run
     run.hasServices = !test.usesMessages
-    if !test.usesMessages { run.gracePeriods = services.map(\.stop.gracePeriod) }
     run.beginSetup()
-    holdOnDemandServices()
     run.evidence = test.evidence
     run.testRecord.observations = test.declarations
     run.testRecord.knownCommands = test.composition.templates.flatMap(\.commands).map {
@@ -280,9 +221,14 @@ extension ServiceDriver: LoadDriver {
   func advance(_ run: TestRun) {
     if lastInstant != run.now { instantCount += 1 }
     lastInstant = run.now
-    for node in starts.indices where starts[node] != nil && run.isTerminating(node) { stopping.insert(node) }
-    while !run.isFinished, advanceStage(at: run.now) {}
-    if !run.isFinished { advanceCalls() }
+    repeat {
+      hasChanged = false
+      for node in states.indices { send(.deadline, to: node) }
+      advanceDeployments()
+      while !run.isFinished, advanceStage(at: run.now) {}
+      if !run.isFinished { advanceCalls() }
+    } while hasChanged && !run.isFinished
+    run.recordRestarts()
     if let watch, !run.isFinished, !watch(awaited) { finish() }
   }
 
@@ -298,6 +244,7 @@ extension ServiceDriver: LoadDriver {
       case "eddy_stop_faults":
         guard let seconds = value.decoded().text.flatMap(Double.init), seconds >= 0 else { continue }
         run.suspendFaults(for: .milliseconds(Int(min(seconds, 1e6) * 1000)))
+        for node in states.indices { send(.quietPeriod, to: node) }
       default: continue
       }
     }
@@ -314,15 +261,6 @@ extension ServiceDriver: LoadDriver {
     setupReporters[node] = setupReporters[node] ?? run.now
   }
 
-  /// No client waits for the reply to `init`, so the node receives messages at once.
-  func nodeRestarted(_ node: Int, _ run: TestRun) {
-    run.network.admit(node)
-    restarts.noteStart(of: node)
-    if !startup.hasCompleted(node) { control.orderedStarts[node] = run.now }
-  }
-
-  func hasExited(_ node: Int) -> Bool { startup.hasCompleted(node) }
-
   /// The final health checks count only if the test has no other checks.
   func timeOfLastCheck(_ run: TestRun) -> Instant? {
     if checksOnlyHealth { return run.now }
@@ -334,7 +272,7 @@ extension ServiceDriver: LoadDriver {
       guard case .assertion(let assertion) = observation.kind, assertion.condition != nil else { continue }
       let exit: CommandRun? =
         observation.command.map { record.commands[$0] }
-        ?? record.endedServices.last { $0.node == observation.node && hasExited($0.node) }
+        ?? record.endedServices.last { $0.node == observation.node && states[$0.node].hasExited }
       times += [observation.time, min(exit?.end ?? run.now, endOfFaults ?? run.now)]
     }
     return times.max()

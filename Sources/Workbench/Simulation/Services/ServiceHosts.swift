@@ -1,4 +1,5 @@
 package import EddyRun
+package import EddyServices
 package import EddyTiming
 
 /// Nodes that run test commands and health checks in addition to their main programs, and whose programs may exit.
@@ -15,14 +16,15 @@ package protocol ServiceHosts: VirtualNodes {
   /// Sends a signal to the node's main program, as `docker kill` does, if the node is up. Without `init: true`, the program
   /// gets only SIGKILL, SIGSTOP, SIGCONT and the signals that it handles. If it dies, its end is reported as broken by the signal.
   func send(signal: Int32, to node: Int)
-  /// Makes a service's next start use a new container, as the order `recreate` does, of `ServiceDefinition.versions[index]`.
-  /// A run begins with version 0.
+  /// Makes a service's next start use a new container of `ServiceDefinition.versions[index]`. A run begins with version 0.
   func setVersion(_ index: Int, of node: Int)
-  /// Makes a service's next start use a new container at the same address, and new volumes with these names. They must be
-  /// among `ownVolumes(of:)`. The order `wipe` kills a service and does this for its `disposableVolumes`, or else for all.
+  /// Makes a service's next start use a new container, and new volumes with these names. The order `wipe` kills a service
+  /// and does this for its `disposableVolumes`, or else for its `ownVolumes(of:)`.
   func wipe(volumes: [String], of node: Int)
-  /// Lets the next start run a service that has exited with code 0, which the end of a fault must not do.
-  func allowRestart(of node: Int)
+  /// Takes effect before any node runs again, so that services that start together can resolve each other.
+  func setEndpoint(_ endpoint: ServiceEndpoint, of node: Int)
+  /// Whether another node has ever established a TCP connection to this one.
+  func hasAcceptedConnection(_ node: Int) -> Bool
   /// When a node next runs by itself; nil if it waits for other nodes.
   func nextDeadline(of node: Int) -> Instant?
   /// The setup is over. `origin` is time 0 of the test.
@@ -36,9 +38,6 @@ package protocol ServiceHosts: VirtualNodes {
 }
 
 extension ServiceHosts {
-  package func allowRestart(of node: Int) {}
-  package func setVersion(_ index: Int, of node: Int) {}
-  package func wipe(volumes: [String], of node: Int) {}
   package func testDidStart(origin: Instant) {}
   package func observeCalls(_ observer: @escaping (TrappedCall, Instant) -> Instant?) {}
   package func setCallTraps(_ traps: [CallTrap]) {}

@@ -82,6 +82,9 @@ package struct ServiceTest {
     }
   }
 
+  /// The services in which the test runs.
+  var clients: [Int] { composition.templates.flatMap(\.commands).map(\.service) + [until].compactMap(\.self) }
+
   package var spared: SparedNodes {
     func names(_ kinds: ServiceDefinition.FaultKinds) -> Set<String> {
       Set(composition.services.filter { $0.sparedFrom.contains(kinds) }.map(\.name))
@@ -91,7 +94,6 @@ package struct ServiceTest {
     spared.byNetwork = names(.network).union(over)
     (spared.byKills, spared.byPauses) = (names(.kill).union(over), names(.pause).union(over))
     spared.byStops = names(.stop)
-    let clients = composition.templates.flatMap(\.commands).map(\.service) + [until].compactMap(\.self)
     spared.byMostPartitions = Set(clients.map { composition.services[$0].name })
     // Test commands may keep their notes in the writable layer.
     spared.byRecreation = names(.recreate).union(spared.byMostPartitions)
@@ -139,9 +141,9 @@ extension SimulationPlan {
     test.locateAssertions(in: &run.testRecord)
     var outcome = SimulationOutcome(plan: self, cluster, checker: CheckerRegistry.checker(options))
     // A service that the test never started has passed nothing.
-    for node in test.composition.onDemand where driver.control.startCounts[node] == nil {
+    for node in test.composition.onDemand where driver.states[node].startCount == 0 {
       let key = CheckTally(.service, id: options.nodes[node]).key
-      outcome.results.checks.removeAll { $0.key == key && run.isIdle(node) }
+      outcome.results.checks.removeAll { $0.key == key }
     }
     test.locate(&outcome.results.checks)
     outcome.notes = driver.notes

@@ -117,7 +117,7 @@ extension ControlCommand {
     .file, .projectName, .projectDirectory, .environmentFile, .profile, .ansi, .progress,
   ]
   private static let flagsWithValues: [Flag] = globalFlags + [.timeout, .waitTimeout, .signal, .status]
-  private static let states: [String] = ["running", "paused", "restarting", "exited"]
+  private static let states: [String] = ["created", "running", "paused", "restarting", "exited"]
 
   private static func flags(of verb: Verb?) -> [Flag] {
     guard let verb else { return globalFlags }

@@ -1,0 +1,93 @@
+import EddyHistory
+import EddyNetwork
+import EddyRun
+import EddyServices
+import EddyTiming
+
+// Connects the state machines of the services to the faults and to the hosts.
+
+extension ServiceDriver: ServiceEngine {
+  /// The time for which the dependencies of a service may still be recovering from a fault.
+  private static let aftermath = Duration.seconds(10)
+
+  var now: Instant { run.now }
+
+  func carryOut(_ order: ServiceLifecycle.Order, on node: Int) {
+    switch order {
+    case .host(.start):
+      if states[node].startCount == 0 { renewRemovedVolumes(of: node) }
+      if run.network.isDown(node) { run.planFaults(afterRestartOf: node) }
+      run.carryOut(.start, on: node)
+      // No client waits for the reply to `init`, so the node receives messages at once.
+      run.network.admit(node)
+    case .host(let order): run.carryOut(order, on: node)
+    case .signal(let number): hosts.send(signal: number, to: node)
+    case .endpoint(let endpoint): hosts.setEndpoint(endpoint, of: node)
+    case .newContainer(let changesVersion):
+      hosts.setVersion(states[node].version, of: node)
+      renewRemovedVolumes(of: node)
+      if changesVersion { rollout.noteStart(of: node, isUpgrade: states[node].isUpgraded, at: now) }
+    case .check(let arguments): run.perform(.startSide(SideProgram(.healthCheck, arguments), node: node))
+    case .killCheck: run.perform(.killSide(.healthCheck, node: node))
+    case .warnOfSlowStop(let time, let wasIgnored):
+      run.warnOfSlowStop(of: node, after: time, wasIgnored: wasIgnored)
+    }
+  }
+
+  func take(_ order: NodeOrder, for node: Int, _ run: TestRun) {
+    switch order {
+    case .kill, .cutPower, .wipe: send(.kill(order), to: node)
+    // A deployment stops a reserved service in its turn.
+    case .terminate: if !states[node].isReserved { send(.stop(timeout: nil), to: node) }
+    // An upgrade or a call of eddy-ctl has already planned its container.
+    case .recreate: if states[node].nextContainer == nil { recreate(node) }
+    // These follow from the holds.
+    case .start, .pause, .resume: break
+    }
+  }
+
+  func faultsDidChange(_ run: TestRun) {
+    let records: [FaultRecord] = run.activeRecords
+    for (node, name) in options.nodes.enumerated() {
+      var holds: ServiceLifecycle.Holds = []
+      for record in records where record.victims.contains(name) {
+        if record.fault.endsNodes { holds.insert(record.isByTest ? .stoppedByTest : .stoppedByFault) }
+        if record.fault == .pause { holds.insert(record.isByTest ? .pausedByTest : .pausedByFault) }
+      }
+      send(.held(holds), to: node)
+    }
+  }
+
+  func status(of node: Int) -> NodeStatus {
+    switch states[node].phase {
+    case .absent: .absent
+    case .exited: .exited
+    case .stopping(nil) where !states[node].isReserved: .normal
+    case .stopping: .stopping(restarts: true)
+    case .waiting: states[node].isReserved ? .awaitingDependencies : .normal
+    case .starting, .running: states[node].isReserved ? .stopping(restarts: true) : .normal
+    }
+  }
+
+  func mayBeUnhealthyByFault(_ node: Int, since time: Instant) -> Bool {
+    mayBeDisturbed(node, since: time) { !$0.isByTest }
+  }
+
+  /// Whether a disk error or one of some faults has had an effect since a time, or on the service's dependencies just before.
+  func mayBeDisturbed(_ node: Int, since time: Instant, by isIncluded: (FaultRecord) -> Bool) -> Bool {
+    guard run.phase != .setup else { return false }
+    let needed = Set<String>(test.composition.withDependencies([node]).map { services[$0].name })
+    for fault in run.effectiveFaults where isIncluded(fault.record) {
+      let lingers: Bool = !fault.fault.hitsNodes || !needed.isDisjoint(with: fault.record.victims)
+      let end: Instant = fault.end.map { run.origin + ($0 - .zero) } ?? now
+      if end + (lingers ? Self.aftermath : .zero) >= time { return true }
+    }
+    return run.disks.events.contains { event in
+      switch event.kind {
+      case .full(let end): end >= time
+      case .sync(_, _, .failed): event.time >= time
+      default: false
+      }
+    }
+  }
+}

@@ -1,0 +1,195 @@
+import EddyCheckers
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddySimulation
+import EddyTiming
+import EddyVirtualKernel
+import TestThreads
+import Testing
+
+/// proxy restarts with api, which requires a healthy db and a completed migration.
+struct FakeShop {
+  static let (proxy, api, migrate, db) = (1, 2, 3, 4)
+  var project: FakeProject
+
+  var services: [ServiceDefinition] {
+    get { project.test.composition.services }
+    set { project.test.composition.services = newValue }
+  }
+
+  /// The test makes one call each second from time 1 on, and takes 60 s.
+  init(_ calls: [String] = []) {
+    var driver = FakeProgram.exits(after: 60)
+    driver.calls = calls
+    project = FakeProject(
+      services: ["client", "proxy", "api", "migrate", "db"],
+      [
+        "check-db": [.exits(after: 0)], "check-api": [.exits(after: 1)], "migrate": [.exits(after: 1)],
+        "old-migrate": [.exits(after: 1)], "singleton_driver_a": [driver],
+      ])
+    services[Self.proxy].dependencies = [.init(on: "api", .healthy)]
+    services[Self.proxy].restartsWith = ["api"]
+    services[Self.api].dependencies = [
+      .init(on: "db", .healthy), .init(on: "migrate", .completedSuccessfully),
+    ]
+    services[Self.migrate].dependencies = [.init(on: "db", .started)]
+  }
+
+  mutating func declareUpgrade(of node: Int, isManual: Bool = false) {
+    var previous = PreviousVersion(program: ServiceProgram(["old-" + services[node].name]))
+    previous.healthCheck = services[node].healthCheck
+    previous.isManual = isManual
+    services[node].previous = previous
+  }
+
+  struct Result {
+    let outcome: SimulationOutcome
+    let hosts: FakeHosts
+
+    var validity: Validity { outcome.results.validity }
+    var codes: [Int] { hosts.replies.map(\.code) }
+
+    /// The seconds of the test at which a service started.
+    func starts(of node: Int) -> [Double] {
+      (hosts.startTimes[node] ?? []).dropFirst().map { ($0 - outcome.run.origin).milliseconds / 1000 }
+    }
+  }
+
+  func run(_ faults: String...) throws -> Result {
+    var plan = try project.plan(["time-limit": "30"])
+    plan.options.script = try faults.filter { !$0.isEmpty }.map { try ScriptedFault(parsing: $0) }
+    let hosts = FakeHosts(services, project.programs)
+    hosts.connectedNodes = [Self.api]
+    return Result(outcome: plan.run(project.test, on: hosts), hosts: hosts)
+  }
+}
+
+@Suite(.threaded) struct DeploymentTests {
+  private let (proxy, api, migrate, db) = (FakeShop.proxy, FakeShop.api, FakeShop.migrate, FakeShop.db)
+  private static let ways = [
+    "up -d --force-recreate api", "upgrade api", "fault recreate api", "fault", "rollout",
+  ]
+
+  private func deployAPI(by way: String, fault: String = "") throws -> FakeShop.Result {
+    var shop = FakeShop(way.hasSuffix("api") ? [way, "heal"] : [])
+    if way == "rollout" || way == "upgrade api" { shop.declareUpgrade(of: api, isManual: way != "rollout") }
+    shop.project.programs["proxy"] = [FakeProgram(shutdown: 2)]
+    return try shop.run(way == "fault" ? "recreate api 1..2" : "", fault)
+  }
+
+  @Test func eachConditionHoldsItsServiceBackAtStartup() throws {
+    let hosts = try FakeShop().run().hosts
+    let times = [db, migrate, api, proxy].map { hosts.startTimes[$0] }
+    #expect(times == [0, 0, 1, 3].map { [Instant.zero + .seconds($0)] })
+  }
+
+  @Test(arguments: ways) func aDependentStopsBeforeANewContainerAndStartsOnceThatIsHealthy(way: String) throws
+  {
+    let result = try deployAPI(by: way)
+    let stop = try #require(result.outcome.run.history.faults.first { $0.record.victims == ["proxy"] })
+    let start = try #require(result.starts(of: api).first)
+    let restart = try #require(result.starts(of: proxy).first)
+    #expect(result.hosts.runs(api, at: result.outcome.run.origin + (stop.start - .zero) + .seconds(1)))
+    #expect(restart > start + 0.9 && stop.end.map { ($0 - .zero).milliseconds / 1000 } == restart)
+    #expect(!stop.record.isInjected && result.validity == .valid && !result.codes.contains(1))
+    let hasMoved = result.hosts.network.number(of: api) != Hosts.number(of: api)
+    #expect(hasMoved == way.hasPrefix("fault"))
+  }
+
+  @Test(arguments: ways, ["kill", "pause"]) func aNewContainerWaitsForItsDependency(
+    way: String, fault: String
+  ) throws {
+    let result = try deployAPI(by: way, fault: "\(fault) db 0.5..25")
+    #expect(try #require(result.starts(of: api).first) >= 25)
+    #expect(result.validity == .valid && !result.codes.contains(1))
+  }
+
+  @Test func aDependentThatIsExemptFromStopsKeepsItsDependencysAddress() throws {
+    var shop = FakeShop()
+    shop.services[proxy].sparedFrom = .stop
+    let result = try shop.run("recreate api 1..2")
+    #expect(result.starts(of: proxy).isEmpty && result.hosts.network.number(of: api) == Hosts.number(of: api))
+  }
+
+  @Test func aDeploymentThatWaitsInVainIsNotValid() throws {
+    var shop = FakeShop()
+    shop.project.programs["check-db"] = [.exits(), .exits(1)]
+    let result = try shop.run("recreate api 1..2")
+    #expect(result.outcome.isUnknown(because: "waited in vain for its dependency db"))
+    #expect(result.hosts.isUp(api) && result.hosts.isUp(proxy))
+  }
+
+  @Test(arguments: [
+    ("", Validity.invalid), ("kill proxy 0.1..29", .invalid), ("partition migrate|db 0.1..29", .invalid),
+    ("pause db 0.1..29", .valid),
+  ]) func aFailedMigrationIsRetriedOnlyIfAFaultMayHaveDisturbedIt(fault: String, verdict: Validity) throws {
+    var shop = FakeShop()
+    shop.declareUpgrade(of: migrate)
+    shop.project.programs["migrate"] = [.exits(1), .exits()]
+    let result = try shop.run(fault)
+    #expect(result.validity == verdict)
+    #expect(result.outcome.warns(of: "a fault may have disturbed it") == (verdict == .valid))
+  }
+
+  @Test(arguments: [("rollback", 0), ("rollback migrate", 1)])
+  func aMigrationIsRolledBackOnlyOnRequestAndItsFailureEndsTheCall(call: String, code: Int) throws {
+    var shop = FakeShop(["upgrade", "heal", call])
+    shop.declareUpgrade(of: migrate, isManual: true)
+    shop.project.programs["old-migrate"] = [.exits(), .exits(1)]
+    let result = try shop.run()
+    #expect(result.codes == [0, 0, code] && result.validity == (code == 0 ? .valid : .invalid))
+  }
+
+  @Test(arguments: ["", "partition db|api 0..29"]) func waitAsksForTheCurrentHealth(
+    faultWithoutEffect: String
+  ) throws {
+    var shop = FakeShop(["up --wait db"])
+    shop.project.programs["check-db"] = [.exits(), .exits(1), .exits(1), .exits(1), .exits()]
+    #expect(try shop.run(faultWithoutEffect).codes == [1])
+  }
+
+  @Test func aRandomPauseShowsInPsAndDelaysAWait() throws {
+    let result = try FakeShop(["ps -q --status paused", "up --wait --wait-timeout 2 db"]).run(
+      "pause db 0.5..8")
+    #expect(result.hosts.replies.first?.stdout == "db\n" && result.codes == [0, 1])
+  }
+
+  @Test func aStopDoesNotUseUpTheWaitTimeout() throws {
+    var shop = FakeShop(["up --force-recreate --wait --wait-timeout 3 db"])
+    shop.project.programs["db"] = [FakeProgram(shutdown: 8)]
+    #expect(try shop.run().codes == [0])
+  }
+
+  @Test func aPausedServiceCannotBeStarted() throws {
+    #expect(try FakeShop(["pause db", "start db", "up -d api"]).run().codes == [0, 1, 1])
+  }
+
+  @Test func downRemovesTheDependentsToo() throws {
+    #expect(try FakeShop(["down migrate", "ps -aq"]).run().hosts.replies.last?.stdout == "client\ndb\n")
+  }
+
+  @Test(arguments: [
+    ("down -v api", ["shared"]), ("down -v proxy", []), ("down api", []), ("down -v", ["data", "shared"]),
+  ])
+  func downRemovesTheVolumesThatNoContainerUses(call: String, wiped: [String]) throws {
+    var shop = FakeShop([call, "up -d"])
+    for (node, volume) in [(proxy, "shared"), (api, "shared"), (db, "data"), (0, "data"), (db, "external")] {
+      var mount = ServiceFiles.Mount(.volume(volume), at: "/" + volume)
+      mount.isExternal = volume == "external"
+      shop.services[node].files.mounts.append(mount)
+    }
+    let result = try shop.run()
+    #expect(result.hosts.wipedVolumes == wiped && result.codes == [0, 0])
+    #expect(result.outcome.warns(of: "still in use by api") == (call == "down -v proxy"))
+  }
+
+  @Test func onlyAReplicaWhosePeersGotConnectionsCausesAWarning() throws {
+    var shop = FakeShop()
+    shop.project.test.composition.groups = [
+      ServiceGroup(name: "web", nodes: [proxy, api]), ServiceGroup(name: "workers", nodes: [migrate, db]),
+    ]
+    let outcome = try shop.run().outcome
+    #expect(outcome.warns(of: "proxy never got a connection") && !outcome.warns(of: "workers"))
+  }
+}
