@@ -101,10 +101,9 @@ import Testing
         b: {command: run, volumes: ['data:/data', 'data:/own'], tmpfs: /t}
       volumes: {own: , data: {external: true}}
       """)
-    #expect(
-      try project.service().files.mounts == [
-        .init(.volume("data"), at: "/data", isReadOnly: true), .init(.volume("own"), at: "/own"),
-      ])
+    var borrowed = ServiceFiles.Mount(.volume("data"), at: "/data", isReadOnly: true)
+    borrowed.isExternal = true
+    #expect(try project.service().files.mounts == [borrowed, .init(.volume("own"), at: "/own")])
     #expect(
       try project.warnings() == [
         "compose.yaml:4: the external volume data starts as a new volume in each run."

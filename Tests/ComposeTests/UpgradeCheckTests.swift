@@ -36,6 +36,7 @@ import Testing
     "command: python /current/main.py, volumes: ['./src/main.py:/app/main.py']",
     "command: run, working_dir: /app, volumes: ['data:/app']",
     "command: run, working_dir: /app, volumes: [/app]",
+    "command: /entrypoint.sh, volumes: ['./src:/app']",
     "command: run, working_dir: /app, configs: [{source: c, target: /app/main.py}]",
     "command: server, volumes: ['./src/main.py:/bin/server']",
   ])

@@ -21,6 +21,8 @@ import Testing
     let due = try #require(injector.nextDeadline)
     #expect((due == drawn) == isBusy)
     injector.step(at: due)
-    #expect(injector.table.holds(1) && !injector.table.holds(0))
+    #expect(
+      injector.table.activeRows.contains(where: { row in row.state.stopped.contains(1) })
+        && !injector.table.activeRows.contains(where: { row in row.state.stopped.contains(0) }))
   }
 }

@@ -62,6 +62,8 @@ public final class TestRun {
   package var hintOnNodes: String?
   /// Whether the nodes are the services of a Compose test.
   package var hasServices = false
+  /// For each service, the services to which it has sent a packet.
+  package private(set) var contacts: [Int: Set<Int>] = [:]
 
   /// Creates a run. It begins with ``begin(at:)``.
   public convenience init(_ options: TestOptions, workload: any Workload) {
@@ -188,6 +190,7 @@ extension TestRun {
   package func transmit(_ transmission: SocketTransmission, at now: Instant) {
     guard !isFinished else { return }
     move(to: now)
+    if hasServices { contacts[transmission.source, default: []].insert(transmission.destination) }
     context.network.transmit(transmission, at: now)
     if nemesis?.notePacket(from: transmission.source, at: now) == true { scheduleNemesis() }
     pump()

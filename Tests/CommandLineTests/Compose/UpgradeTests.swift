@@ -36,6 +36,16 @@ import Testing
       "\(text)")
   }
 
+  @Test func `each version has its own bind mounts`() throws {
+    let project = try ProjectFolder(
+      services:
+        "db: {command: /app, init: true, volumes: ['./new:/app'], x-eddy: {previous: {volumes: ['./old:/app']}}}"
+    )
+    for name in ["old", "new"] { try project.writeScript(name, "echo \(name); exec sleep 99") }
+    let (code, text) = try project.shell("eddy simulate compose.yaml --seed 1 --log-stderr")
+    #expect(code == 0 && text.contains("db: old\ndb: new"), "\(text)")
+  }
+
   @Test func `a missing previous image must be pulled by name`() throws {
     let project = try ProjectFolder(services: "db: {command: sleep 9, x-eddy: {previous: {image: 'db:1'}}}")
     let text = try project.shell("eddy simulate compose.yaml").text

@@ -66,7 +66,10 @@ struct FakeShop {
 }
 
 @Suite(.threaded) struct DeploymentTests {
-  private let (proxy, api, migrate, db) = (FakeShop.proxy, FakeShop.api, FakeShop.migrate, FakeShop.db)
+  private let proxy = FakeShop.proxy
+  private let api = FakeShop.api
+  private let migrate = FakeShop.migrate
+  private let db = FakeShop.db
   private static let ways = [
     "up -d --force-recreate api", "upgrade api", "fault recreate api", "fault", "rollout",
   ]
@@ -122,7 +125,7 @@ struct FakeShop {
 
   @Test(arguments: [
     ("", Validity.invalid), ("kill proxy 0.1..29", .invalid), ("partition migrate|db 0.1..29", .invalid),
-    ("pause db 0.1..29", .valid),
+    ("pause client 0.1..29", .invalid), ("pause db 0.1..1", .invalid), ("pause db 0.1..29", .valid),
   ]) func aFailedMigrationIsRetriedOnlyIfAFaultMayHaveDisturbedIt(fault: String, verdict: Validity) throws {
     var shop = FakeShop()
     shop.declareUpgrade(of: migrate)
@@ -147,6 +150,40 @@ struct FakeShop {
     var shop = FakeShop(["up --wait db"])
     shop.project.programs["check-db"] = [.exits(), .exits(1), .exits(1), .exits(1), .exits()]
     #expect(try shop.run(faultWithoutEffect).codes == [1])
+  }
+
+  @Test func aMigrationIsRetriedAfterAFaultOfAnUndeclaredPeer() throws {
+    var shop = FakeShop()
+    shop.declareUpgrade(of: migrate)
+    shop.services[migrate].dependencies = []
+    shop.project.programs["old-migrate"]?[0].packets = [(0.5, db)]
+    shop.project.programs["migrate"] = [.exits(1), .exits()]
+    #expect(try shop.run("kill db 0.1..29").validity == .valid)
+  }
+
+  @Test(arguments: [
+    (FakeProgram.endless, Validity.unknown), (.exits(1, after: 80), .invalid), (.exits(after: 80), .valid),
+  ])
+  func aMigrationThatOutlastsTheTestIsAwaited(job: FakeProgram, verdict: Validity) throws {
+    var shop = FakeShop()
+    shop.declareUpgrade(of: migrate)
+    shop.project.programs["migrate"] = [job]
+    #expect(try shop.run().validity == verdict)
+  }
+
+  @Test(arguments: ["", "recreate api 2..3"]) func aNewContainerWaitsForADependencyThatTheTestHasStopped(
+    fault: String
+  ) throws {
+    var shop = FakeShop(["stop db"] + Array(repeating: "ps", count: 18) + ["start db"])
+    if fault.isEmpty { shop.declareUpgrade(of: api) }
+    let result = try shop.run(fault)
+    #expect(try #require(result.starts(of: api).first) >= 20)
+    #expect(result.validity == .valid)
+  }
+
+  @Test func aDependentThatTheTestRestartsMeanwhileKeepsItsDependencysAddress() throws {
+    let result = try FakeShop(["restart proxy"]).run("recreate api 0.5..5")
+    #expect(result.starts(of: proxy) == [1] && result.hosts.network.number(of: api) == Hosts.number(of: api))
   }
 
   @Test func aRandomPauseShowsInPsAndDelaysAWait() throws {
@@ -174,7 +211,9 @@ struct FakeShop {
   ])
   func downRemovesTheVolumesThatNoContainerUses(call: String, wiped: [String]) throws {
     var shop = FakeShop([call, "up -d"])
-    for (node, volume) in [(proxy, "shared"), (api, "shared"), (db, "data"), (0, "data"), (db, "external")] {
+    for (node, volume) in [
+      (proxy, "shared"), (api, "shared"), (db, "data"), (0, "backup"), (db, "backup"), (db, "external"),
+    ] {
       var mount = ServiceFiles.Mount(.volume(volume), at: "/" + volume)
       mount.isExternal = volume == "external"
       shop.services[node].files.mounts.append(mount)

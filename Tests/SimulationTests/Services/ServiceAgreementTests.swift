@@ -4,6 +4,7 @@ import EddyServices
 import EddyTiming
 import EddyVirtualKernel
 import EddyWire
+import Skipping
 import TestThreads
 import Testing
 
@@ -84,7 +85,8 @@ import Testing
     #expect(problems.isEmpty && listings > 0 && run.phase == .finished, "seed \(seed): \(problems)")
     #expect(!driver.isAnyStarting && !driver.states.contains(where: \.isReserved), "seed \(seed)")
     #expect(run.history.faults.count == run.faultNumbers.count, "seed \(seed)")
-    #expect(!run.evidence.items.contains { $0.name.hasPrefix("deployment") }, "seed \(seed)")
+    let hasGivenUp = run.evidence.items.contains { $0.name.hasPrefix("deployment") }
+    #expect(!hasGivenUp || driver.states.contains(where: \.isHeldByTest), "seed \(seed)")
   }
 
   @Test func theStateMachinePsDNSAndTheHostAgreeAfterEveryEvent() throws {

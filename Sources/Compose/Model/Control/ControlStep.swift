@@ -127,8 +127,12 @@ extension Composition {
   package func withDependencies(_ nodes: [Int]) -> [Int] {
     var found: Set<Int> = []
     var open: [Int] = nodes
+    let numbers: [String: Int] = Dictionary(
+      zip(services.map(\.name), services.indices), uniquingKeysWith: min)
     while let node = open.popLast() {
-      if found.insert(node).inserted { open += services[node].dependencies.compactMap { number(of: $0) } }
+      if found.insert(node).inserted {
+        open += services[node].dependencies.compactMap { numbers[$0.service] }
+      }
     }
     return found.sorted()
   }
@@ -157,7 +161,7 @@ extension Composition {
     var all: [ControlStep] = []
     for service in level.map({ services[$0] }) {
       for dependency in service.dependencies where service.restartsWith.contains(dependency.service) {
-        guard let other = number(of: dependency), targets.contains(other) else { continue }
+        guard let other = targets.first(where: { services[$0].name == dependency.service }) else { continue }
         all.append(
           ControlStep(.awaitCondition(dependency.condition, isRequired: dependency.isRequired), [other]))
       }
@@ -176,9 +180,5 @@ extension Composition {
       rest.subtract(ready)
     }
     return found
-  }
-
-  private func number(of dependency: ServiceDefinition.Dependency) -> Int? {
-    services.firstIndex { $0.name == dependency.service }
   }
 }

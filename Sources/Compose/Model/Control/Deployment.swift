@@ -17,13 +17,19 @@ package final class Deployment {
     case startup
     /// A call of `eddy-ctl`, which waits out random faults.
     case test
-    /// An upgrade or a fault. It never fails, and does not wait for what the test holds.
+    /// An upgrade or a fault. It waits where a call would fail.
     case eddy
   }
 
   package struct Failure: Error, CustomStringConvertible {
     package let node: Int
     package let description: String
+  }
+
+  private struct Requirement: Hashable {
+    let node: Int
+    let condition: ServiceDefinition.Dependency.Condition
+    let isRequired: Bool
   }
 
   /// Begins an action on a service.
@@ -41,7 +47,9 @@ package final class Deployment {
   private var stepStart: Instant?
   private var startCounts: [Int] = []
   /// The services of a `start` step whose turn has not come.
-  private var unstarted: [Int] = []
+  private var unstarted: Set<Int> = []
+  /// For each service, the dependencies that this step honors.
+  private var dependencies: [[Requirement]] = []
   /// For each service, the time before which a verdict on its health is too old.
   private var healthDates: [Int: Instant] = [:]
 
@@ -64,8 +72,9 @@ package final class Deployment {
   package func advance(_ act: Act) throws(Failure) -> Bool {
     while let step = steps.first {
       if stepStart == nil { try begin(step, act) }
-      var open: (node: Int, dependent: Int?)?
-      if case .start(let awaited) = step.action { open = try startReadyServices(after: awaited, act) }
+      var open: (node: Int, dependent: Int?)? = try startReadyServices { (node) throws(Failure) in
+        try act(step.action, node)
+      }
       for node in step.nodes where try !isComplete(step.action, on: node) { open = open ?? (node, nil) }
       if let open {
         if wait?.node != open.node { wait = (open.node, open.dependent, engine.now) }
@@ -95,10 +104,19 @@ package final class Deployment {
     (stepStart, healthDates, unstarted) = (engine.now, [:], [])
     startCounts = engine.states.map(\.startCount)
     if step.action.stopsService { stopped.formUnion(step.nodes) }
-    if case .start = step.action {
-      unstarted = step.nodes
-    } else {
+    guard case .start(let awaited) = step.action else {
       for node in step.nodes { try act(step.action, node) }
+      return
+    }
+    unstarted = Set(step.nodes)
+    let numbers: [String: Int] = Dictionary(
+      awaited.map { (engine.states[$0].name, $0) }, uniquingKeysWith: min)
+    dependencies = engine.states.map { state in
+      state.service.dependencies.compactMap { entry in
+        numbers[entry.service].map {
+          Requirement(node: $0, condition: entry.condition, isRequired: entry.isRequired)
+        }
+      }
     }
   }
 
@@ -118,38 +136,39 @@ package final class Deployment {
   }
 
   /// Returns what the first of the other services waits for.
-  private func startReadyServices(after awaited: [Int], _ act: Act) throws(Failure) -> (
+  private func startReadyServices(_ start: (Int) throws(Failure) -> Void) throws(Failure) -> (
     node: Int, dependent: Int?
   )? {
     // The test or another deployment may have taken a service over.
-    if owner != .test { unstarted.removeAll { !engine.states[$0].isReserved } }
+    if owner != .test { unstarted = unstarted.filter { engine.states[$0].isReserved } }
     var open: (node: Int, dependent: Int?)?
-    for node in unstarted {
-      guard let other = try obstacle(to: node, among: awaited) else {
-        unstarted.removeAll { $0 == node }
-        stopped.remove(node)
-        try act(.start(after: awaited), node)
-        return try startReadyServices(after: awaited, act)
+    var known: [Requirement: Bool] = [:]
+    var count: Int
+    repeat {
+      (open, count) = (nil, unstarted.count)
+      for node in unstarted.sorted() {
+        if owner == .eddy, !engine.states[node].holds.isSubset(of: [.reserved, .pausedByTest]) {
+          open = open ?? (node, nil)
+        } else if let other = try unmetDependency(of: node, &known) {
+          if !unstarted.contains(other) { open = open ?? (other, node) }
+        } else {
+          unstarted.remove(node)
+          stopped.remove(node)
+          try start(node)
+        }
       }
-      if other == node || !unstarted.contains(other) { open = open ?? (other, other == node ? nil : node) }
-    }
+    } while unstarted.count < count
     return open
   }
 
-  /// The first dependency that is not ready, or the service itself while a fault keeps it from starting.
-  private func obstacle(to node: Int, among awaited: [Int]) throws(Failure) -> Int? {
-    if owner == .eddy, !engine.states[node].holds.isSubset(of: [.reserved, .pausedByTest]) { return node }
+  /// Asks all dependencies, so that their health checks run at the same time.
+  private func unmetDependency(of node: Int, _ known: inout [Requirement: Bool]) throws(Failure) -> Int? {
     var first: Int?
-    for dependency in engine.states[node].service.dependencies {
-      guard let other = awaited.first(where: { engine.states[$0].name == dependency.service }) else {
-        continue
+    for need in dependencies[node] {
+      if known[need] == nil, !unstarted.contains(need.node) {
+        known[need] = try isMet(need.condition, by: need.node, isRequired: need.isRequired)
       }
-      if !unstarted.contains(other),
-        try isMet(dependency.condition, by: other, isRequired: dependency.isRequired)
-      {
-        continue
-      }
-      first = first ?? other
+      if known[need] != true { first = first ?? need.node }
     }
     return first
   }
@@ -188,8 +207,8 @@ extension Deployment {
     let verdict: Bool? = state.health.isHealthy(since: date)
     healthDates[node] = date
     if state.isHeldByTest {
-      // A setup job may be restarting it.
-      if owner == .startup, state.phase != .absent { return false }
+      // The test or a setup job may be restarting it.
+      if goal == .healthy || owner == .startup && state.phase != .absent { return false }
       throw engine.failure(of: node, "is stopped or paused")
     }
     if case .exited(let code) = state.phase {

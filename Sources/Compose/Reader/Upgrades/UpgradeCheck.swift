@@ -15,7 +15,7 @@ extension Composition {
 }
 
 /// An upgrade is untested if nothing that the service sees differs, or if a mount of both versions hides changed code
-/// where the service runs it. Other hidden changes, such as a default configuration file, only get a warning.
+/// that the service may run. Other hidden changes, such as a default configuration file, only get a warning.
 private struct UpgradeCheck {
   /// The extensions of code that need not be executable.
   private static let codeSuffixes: [String] = [
@@ -50,7 +50,12 @@ private struct UpgradeCheck {
       let before: String? = RootFolder(old.files.image ?? "/").locate(mount.target)
       let after: String? = RootFolder(new.files.image ?? "/").locate(mount.target)
       guard let file = trees.difference(at: target, before, after) else { continue }
-      if mayRunCode(at: target), let code = trees.difference(at: target, before, after, counts: Self.isCode) {
+      // An entrypoint script or a search path can lead into any mounted source tree.
+      let isTree: Bool =
+        new.files.source(of: mount.target).flatMap { FileStatus($0 + "/.") }?.isDirectory == true
+      if isTree || mayRunCode(at: target),
+        let code = trees.difference(at: target, before, after, counts: Self.isCode)
+      {
         return (Self.describe(mount, hiding: code), nil)
       }
       hidden = hidden ?? Self.describe(mount, hiding: file)

@@ -78,8 +78,11 @@ extension ServiceDriver {
       guard case .volume(let volume) = mount.source else { continue }
       let isAnonymous: Bool = volume.hasPrefix(services[node].name + "@")
       guard isAnonymous || includesNamed else { continue }
-      // Without names, Docker would have removed the caller too.
-      let ignored: Int? = call.command?.operands.isEmpty == true ? call.node : nil
+      // Without names, Docker would have removed the caller too. One that can write would lose its later writes.
+      let mayWrite: Bool = services[call.node].files.mounts.contains {
+        $0.source == mount.source && !$0.isReadOnly
+      }
+      let ignored: Int? = call.command?.operands.isEmpty == true && !mayWrite ? call.node : nil
       let users: [String] = services.indices.filter {
         $0 != ignored && states[$0].phase != .absent && services[$0].volumes.contains(volume)
       }.map { services[$0].name }

@@ -24,11 +24,7 @@ extension ServiceDriver {
     let restartable: [Int] = restartableServices.filter {
       services[$0].sparedFrom.isDisjoint(with: [.kill, .stop])
     }
-    // A service with `restart: true` need not cope with a new address while it runs.
-    let mayMove: Bool = test.composition.followers(of: [node]).allSatisfy {
-      restartable.contains($0) || !states[$0].isUp
-    }
-    send(.replace(version: nil, atNewAddress: mayMove), to: node)
+    send(.replace(version: nil, atNewAddress: true), to: node)
     deploy(node, test.composition.replacing([node], isUpgrade: nil, restartable: restartable))
   }
 
@@ -74,7 +70,8 @@ extension ServiceDriver {
   func timeToGiveUp(_ deployment: Deployment) -> Instant? {
     // `eddy-ctl fault` may hold a service for as long as the test likes, unless the load waits for its upgrade.
     guard let wait = deployment.wait, !states[wait.node].isStopping,
-      !states[wait.node].isStoppedByTest || deployment === rollout.current?.deployment
+      !states[wait.node].isStoppedByTest || wait.dependent != nil
+        || deployment === rollout.current?.deployment
     else { return nil }
     return endOfPatience(with: wait.node, since: wait.since)
   }

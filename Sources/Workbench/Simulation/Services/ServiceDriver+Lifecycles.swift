@@ -7,9 +7,6 @@ import EddyTiming
 // Connects the state machines of the services to the faults and to the hosts.
 
 extension ServiceDriver: ServiceEngine {
-  /// The time for which the dependencies of a service may still be recovering from a fault.
-  private static let aftermath = Duration.seconds(10)
-
   var now: Instant { run.now }
 
   func carryOut(_ order: ServiceLifecycle.Order, on node: Int) {
@@ -22,6 +19,10 @@ extension ServiceDriver: ServiceEngine {
       run.network.admit(node)
     case .host(let order): run.carryOut(order, on: node)
     case .signal(let number): hosts.send(signal: number, to: node)
+    // A service with `restart: true` need not cope with a new address while it runs.
+    case .endpoint(.attachedAtNewAddress)
+    where test.composition.followers(of: [node]).contains(where: { states[$0].isUp }):
+      hosts.setEndpoint(.attached, of: node)
     case .endpoint(let endpoint): hosts.setEndpoint(endpoint, of: node)
     case .newContainer(let changesVersion):
       hosts.setVersion(states[node].version, of: node)
@@ -66,28 +67,6 @@ extension ServiceDriver: ServiceEngine {
     case .stopping: .stopping(restarts: true)
     case .waiting: states[node].isReserved ? .awaitingDependencies : .normal
     case .starting, .running: states[node].isReserved ? .stopping(restarts: true) : .normal
-    }
-  }
-
-  func mayBeUnhealthyByFault(_ node: Int, since time: Instant) -> Bool {
-    mayBeDisturbed(node, since: time) { !$0.isByTest }
-  }
-
-  /// Whether a disk error or one of some faults has had an effect since a time, or on the service's dependencies just before.
-  func mayBeDisturbed(_ node: Int, since time: Instant, by isIncluded: (FaultRecord) -> Bool) -> Bool {
-    guard run.phase != .setup else { return false }
-    let needed = Set<String>(test.composition.withDependencies([node]).map { services[$0].name })
-    for fault in run.effectiveFaults where isIncluded(fault.record) {
-      let lingers: Bool = !fault.fault.hitsNodes || !needed.isDisjoint(with: fault.record.victims)
-      let end: Instant = fault.end.map { run.origin + ($0 - .zero) } ?? now
-      if end + (lingers ? Self.aftermath : .zero) >= time { return true }
-    }
-    return run.disks.events.contains { event in
-      switch event.kind {
-      case .full(let end): end >= time
-      case .sync(_, _, .failed): event.time >= time
-      default: false
-      }
     }
   }
 }

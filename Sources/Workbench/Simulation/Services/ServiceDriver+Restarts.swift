@@ -35,21 +35,6 @@ extension ServiceDriver {
     if code != 0, !isJob || control.calls.isEmpty { finish() }
   }
 
-  /// Whether to retry a setup job that has run again, such as a migration.
-  private func mayHaveFailedByFault(job: Int) -> Bool {
-    let dependents: [String] = services.indices.filter {
-      $0 != job && test.composition.withDependencies([$0]).contains(job)
-    }.map { services[$0].name }
-    return mayBeDisturbed(job, since: states[job].lastStart) { record in
-      if [.upgrade, .rollback, .dependentRestart].contains(record.fault) { return false }
-      // A test knows its own faults, but not when Eddy upgrades.
-      if record.isByTest, deployments.isEmpty { return false }
-      // The job has run without its dependents before. A frozen one can hold a lock in the job's database.
-      guard record.fault.hitsNodes, record.victims.allSatisfy(dependents.contains) else { return true }
-      return !record.fault.endsNodes && !services[job].dependencies.isEmpty
-    }
-  }
-
   /// When the last service that its policy has restarted will have shown that it can stay up.
   var endOfProbations: Instant? { states.filter(\.isUp).map { $0.lastStart + $0.restarts.probation }.max() }
 

@@ -31,8 +31,7 @@ extension ServiceDriver {
         rollout.lastStepEnd = now
         continue
       }
-      let state: ServiceLifecycle = states[step.service]
-      if state.holds.isEmpty, !state.isStopping, state.phase != .absent { beginRolloutStep(step) }
+      if mayReplace(states[step.service]) { beginRolloutStep(step) }
       return
     }
   }
@@ -53,6 +52,21 @@ extension ServiceDriver {
     if states[step.service].isUpgraded == step.isUpgrade { return true }
     let upgraded = Set<Int>(states.indices.filter { states[$0].isUpgraded })
     return rollout.plan.breaksOrder(step, among: rollout.automatic, upgraded: upgraded)
+  }
+
+  /// A test that stops a dependency may rely on the service staying up meanwhile.
+  private func mayReplace(_ state: ServiceLifecycle) -> Bool {
+    state.holds.isEmpty && !state.isStopping && state.phase != .absent && state.phase != .starting
+      && !states.contains {
+        $0.isHeldByTest && state.service.dependencies.contains(.init(on: $0.service.name, .healthy))
+      }
+  }
+
+  /// The migrations that have yet to succeed in their other version.
+  var unfinishedJobs: [Int] {
+    rollout.changes.map(\.node).uniqued().filter {
+      states[$0].isLive && services.setupJobs.contains(services[$0].name)
+    }
   }
 
   /// Replaces one replica, and waits until it is ready.
