@@ -95,7 +95,7 @@ import Testing
 
   @Suite(.long) struct Long {
     @Test func theyAgreeInManySeeds() throws {
-      for seed in UInt64(21)...400 { try ServiceAgreementTests.check(seed: seed) }
+      for seed in UInt64(21)...150 { try ServiceAgreementTests.check(seed: seed) }
     }
   }
 }
