@@ -186,6 +186,46 @@ struct FakeShop {
     #expect(result.starts(of: proxy) == [1] && result.hosts.network.number(of: api) == Hosts.number(of: api))
   }
 
+  @Test(arguments: ["ps", "stop proxy"]) func theLastCommandWaitsForASlowMigration(call: String) throws {
+    var shop = FakeShop([call])
+    shop.declareUpgrade(of: migrate)
+    shop.project.programs["migrate"] = [.exits(after: 200)]
+    shop.project.test.composition.templates[0].commands.append(.init(.finally, service: 0, path: "finally_b"))
+    let result = try shop.run()
+    let last = try #require(result.outcome.run.testRecord.commands.last)
+    #expect(last.start > result.outcome.run.origin + .seconds(200) && result.validity == .valid)
+  }
+
+  @Test(arguments: [("client|proxy", Validity.invalid), ("migrate|db", .valid)])
+  func onlyAPartitionAmongItsPeersExcusesAMigration(sides: String, verdict: Validity) throws {
+    var shop = FakeShop()
+    shop.declareUpgrade(of: migrate)
+    shop.project.programs["singleton_driver_a"]?[0].packets = [(1, proxy)]
+    shop.project.programs["migrate"] = [FakeProgram(seconds: 1, code: 1, packets: [(0.5, db)]), .exits()]
+    #expect(try shop.run("partition \(sides) 0.1..29").validity == verdict)
+  }
+
+  @Test(arguments: [("ps", 60.0), ("up -d --no-deps api", 2)])
+  func aTestCanGoOnWithoutADependencyOfARecreatedService(call: String, start: Double) throws {
+    let result = try FakeShop(["stop db", call]).run("recreate api 1.2..1.5")
+    #expect(result.starts(of: api) == [start] && result.validity == .valid)
+  }
+
+  @Test func aMigrationIsNotUpgradedWhileTheTestHasItsDatabaseStopped() throws {
+    var shop = FakeShop(["stop db"])
+    shop.declareUpgrade(of: migrate)
+    #expect(try shop.run().outcome.isUnknown(because: "the test kept its dependency db stopped"))
+  }
+
+  @Test(arguments: ["", "kill db 0.1..0.5"]) func aRerunJobIsRetriedAfterItsDatabaseRestarts(fault: String)
+    throws
+  {
+    var shop = FakeShop(["up -d migrate", "up --wait db"])
+    if fault.isEmpty { shop.declareUpgrade(of: db) }
+    shop.project.programs["migrate"] = [.exits(), .exits(1, after: 20), .exits()]
+    #expect(try shop.run(fault).validity == .valid)
+  }
+
   @Test func aRandomPauseShowsInPsAndDelaysAWait() throws {
     let result = try FakeShop(["ps -q --status paused", "up --wait --wait-timeout 2 db"]).run(
       "pause db 0.5..8")

@@ -86,7 +86,7 @@ import Testing
     #expect(!driver.isAnyStarting && !driver.states.contains(where: \.isReserved), "seed \(seed)")
     #expect(run.history.faults.count == run.faultNumbers.count, "seed \(seed)")
     let hasGivenUp = run.evidence.items.contains { $0.name.hasPrefix("deployment") }
-    #expect(!hasGivenUp || driver.states.contains(where: \.isHeldByTest), "seed \(seed)")
+    #expect(!hasGivenUp, "seed \(seed)")
   }
 
   @Test func theStateMachinePsDNSAndTheHostAgreeAfterEveryEvent() throws {

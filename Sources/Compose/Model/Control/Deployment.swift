@@ -77,7 +77,9 @@ package final class Deployment {
       }
       for node in step.nodes where try !isComplete(step.action, on: node) { open = open ?? (node, nil) }
       if let open {
-        if wait?.node != open.node { wait = (open.node, open.dependent, engine.now) }
+        if wait?.node != open.node || wait?.dependent != open.dependent {
+          wait = (open.node, open.dependent, engine.now)
+        }
         guard let deadline, engine.now >= deadline else { return false }
         throw engine.failure(of: open.node, "was not ready within --wait-timeout")
       }

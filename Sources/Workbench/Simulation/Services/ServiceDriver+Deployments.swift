@@ -40,6 +40,11 @@ extension ServiceDriver {
     for deployment in deployments {
       if (try? deployment.advance(act)) == false {
         guard let limit = timeToGiveUp(deployment), now >= limit else { continue }
+        if let wait = deployment.wait, let dependent = wait.dependent, states[wait.node].isHeldByTest {
+          // The test wants to go on without the dependency.
+          send(.unreserve, to: dependent)
+          continue
+        }
         giveUp(deployment)
       }
       deployments.removeAll { $0 === deployment }
@@ -68,11 +73,14 @@ extension ServiceDriver {
   }
 
   func timeToGiveUp(_ deployment: Deployment) -> Instant? {
-    // `eddy-ctl fault` may hold a service for as long as the test likes, unless the load waits for its upgrade.
-    guard let wait = deployment.wait, !states[wait.node].isStopping,
-      !states[wait.node].isStoppedByTest || wait.dependent != nil
-        || deployment === rollout.current?.deployment
-    else { return nil }
+    guard let wait = deployment.wait, !states[wait.node].isStopping else { return nil }
+    if states[wait.node].isHeldByTest, wait.dependent != nil {
+      let awaited: [Int] = control.calls.compactMap { $0.deployment?.wait?.node }
+      if isInFinalChecks || awaited.contains(where: { states[$0].isReserved }) { return now }
+    } else if states[wait.node].isStoppedByTest, deployment !== rollout.current?.deployment {
+      // `eddy-ctl fault` may hold a service for as long as the test likes, unless the load waits for its upgrade.
+      return nil
+    }
     return endOfPatience(with: wait.node, since: wait.since)
   }
 

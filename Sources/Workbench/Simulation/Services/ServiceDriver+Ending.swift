@@ -115,6 +115,12 @@ extension ServiceDriver {
       return false
     }
     endTestActions()
+    guard unfinishedJobs.isEmpty || now >= deadline else { return false }
+    for name in unfinishedJobs.map({ services[$0].name }) {
+      let gap =
+        "\(name) did not finish after its version changed. It may be hanging. If it only needs more time, raise --liveness."
+      run.addGap(.service, "completion of \(name)", need: .everyRun, gap)
+    }
     if let length = pendingPause { return beginLongPause(for: length, at: now) }
     guard let last = chooseLastCommand() else { return beginHealthChecks() }
     return enter(.recovering(last, since: now), for: Self.recoveryTime)
@@ -221,7 +227,7 @@ extension ServiceDriver {
     let checked: [Int] = checkedServices
     let unhealthy: [Int] = checked.filter { states[$0].health.isHealthy(since: start) != true }
     for service in unhealthy { send(.checkHealth(.healthy, since: start), to: service) }
-    let isOver = unhealthy.isEmpty && unfinishedJobs.isEmpty && !isAnyStarting && now >= endOfRestarts ?? now
+    let isOver = unhealthy.isEmpty && !isAnyStarting && now >= endOfRestarts ?? now
     guard isOver && unstableServices.isEmpty || isOutOfTime(at: now) else { return false }
     let looping = failCrashLoops()
     for service in checked where !looping.contains(service) {
@@ -243,11 +249,6 @@ extension ServiceDriver {
         Evidence.Item(
           .service, name, count: isHealthy ? 1 : 0, need: isHealthy ? .optional : .everyRun,
           gap: isHealthy || isFailure ? nil : gap, cause: cause))
-    }
-    for name in unfinishedJobs.map({ services[$0].name }) {
-      let gap =
-        "\(name) did not finish after its version changed. It may be hanging. If it only needs more time, raise --liveness."
-      run.addGap(.service, "completion of \(name)", need: .everyRun, gap)
     }
     if looping.isEmpty { addHealthEvidence(checked: checked, live: liveServices) }
     return end()

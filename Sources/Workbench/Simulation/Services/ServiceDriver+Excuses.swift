@@ -10,7 +10,7 @@ extension ServiceDriver {
   private static let aftermath = Duration.seconds(10)
 
   func mayBeUnhealthyByFault(_ node: Int, since time: Instant) -> Bool {
-    hadFault(on: reach(of: node, upTo: []), since: time) { !$0.isByTest }
+    hadFault(on: reach(of: node, upTo: []), since: time) { !$0.record.isByTest }
   }
 
   func mayHaveFailedByFault(job: Int) -> Bool {
@@ -19,8 +19,11 @@ extension ServiceDriver {
     }
     let names: [String] = dependents.map { services[$0].name }
     return hadFault(on: reach(of: job, upTo: dependents + test.clients), since: states[job].lastStart) {
-      record in
-      if [.upgrade, .rollback, .dependentRestart].contains(record.fault) { return false }
+      fault in
+      let record: FaultRecord = fault.record
+      // The earlier steps of a rollout are complete, and no excuse for the next.
+      let isEarlier: Bool = run.origin + (fault.start - .zero) <= states[job].lastStart
+      if isEarlier, [.upgrade, .rollback, .dependentRestart].contains(record.fault) { return false }
       // A test knows its own faults, but not when Eddy upgrades.
       if record.isByTest, deployments.isEmpty { return false }
       // The job has run without its dependents before, but a frozen one can hold a lock in its database.
@@ -38,18 +41,29 @@ extension ServiceDriver {
     return found
   }
 
+  private func affected(by record: FaultRecord, among nodes: Set<Int>) -> Set<Int> {
+    switch record.fault.effect {
+    case .nodes: return nodes.filter { record.victims.contains(services[$0].name) }
+    case .messages: return nodes.count > 1 ? nodes : []
+    case .links:
+      let state = ClusterState(record, among: options.nodes)
+      return nodes.filter { node in nodes.contains { state.causes(.cut(from: $0, to: node)) } }
+    }
+  }
+
   /// Whether a disk error or one of some faults may have affected these services since a time, or just before.
-  private func hadFault(on nodes: Set<Int>, since time: Instant, where isIncluded: (FaultRecord) -> Bool)
+  private func hadFault(on nodes: Set<Int>, since time: Instant, where isIncluded: (FaultInterval) -> Bool)
     -> Bool
   {
     guard run.phase != .setup else { return false }
-    for fault in run.effectiveFaults where isIncluded(fault.record) {
-      let hit: Set<Int> = nodes.filter {
-        fault.fault.hitsNodes ? fault.record.victims.contains(services[$0].name) : nodes.count > 1
-      }
+    for fault in run.effectiveFaults where isIncluded(fault) {
+      let hit: Set<Int> = affected(by: fault.record, among: nodes)
       let end: Instant = fault.end.map { run.origin + ($0 - .zero) } ?? now
       let hasRecovered: Bool =
-        fault.fault == .pause || hit.allSatisfy { states[$0].health.isHealthy(since: end) == true }
+        fault.fault == .pause
+        || hit.map { states[$0].health }.allSatisfy {
+          $0.isHealthy(since: end) == true && $0.isHealthy(since: time + .nanoseconds(1)) == nil
+        }
       if !hit.isEmpty, end + (hasRecovered ? .zero : Self.aftermath) >= time { return true }
     }
     return run.disks.events.contains { event in

@@ -31,7 +31,7 @@ extension ServiceDriver {
         rollout.lastStepEnd = now
         continue
       }
-      if mayReplace(states[step.service]) { beginRolloutStep(step) }
+      if mayReplace(step.service) { beginRolloutStep(step) }
       return
     }
   }
@@ -54,12 +54,20 @@ extension ServiceDriver {
     return rollout.plan.breaksOrder(step, among: rollout.automatic, upgraded: upgraded)
   }
 
-  /// A test that stops a dependency may rely on the service staying up meanwhile.
-  private func mayReplace(_ state: ServiceLifecycle) -> Bool {
-    state.holds.isEmpty && !state.isStopping && state.phase != .absent && state.phase != .starting
-      && !states.contains {
-        $0.isHeldByTest && state.service.dependencies.contains(.init(on: $0.service.name, .healthy))
-      }
+  private func mayReplace(_ node: Int) -> Bool {
+    let state: ServiceLifecycle = states[node]
+    return state.holds.isEmpty && !state.isStopping && state.phase != .absent && state.phase != .starting
+      && heldDependency(of: node) == nil
+  }
+
+  /// A dependency without which a service cannot be upgraded, and that the test has stopped or paused.
+  private func heldDependency(of node: Int) -> String? {
+    let held: [String] = states.filter(\.isHeldByTest).map(\.service.name)
+    return services[node].dependencies.first { entry in
+      guard entry.isRequired, held.contains(entry.service) else { return false }
+      return entry.condition == .healthy
+        || entry.condition == .started && services.setupJobs.contains(services[node].name)
+    }?.service
   }
 
   /// The migrations that have yet to succeed in their other version.
@@ -148,6 +156,9 @@ extension ServiceDriver {
   private func reasonForNoUpgrade(of node: Int) -> (cause: String, text: String) {
     if rollout.isLedByTest || !rollout.automatic.contains(node) {
       return ("manual", "the test did not complete eddy-ctl upgrade for it")
+    }
+    if let name = heldDependency(of: node) {
+      return ("held", "the test kept its dependency \(name) stopped or paused")
     }
     if rollout.isStuck {
       return ("stuck", "a replica stayed stopped or unhealthy. If it only needs more time, raise --liveness")

@@ -30,6 +30,13 @@ extension ServiceDriver {
   /// Whether all services have had their first start, and each health check has its verdict.
   var isStartupSettled: Bool { !states.contains { $0.isReserved || $0.isCheckingHealth } }
 
+  var isInFinalChecks: Bool {
+    switch stage {
+    case .recovering, .last, .checkingHealth: true
+    default: false
+    }
+  }
+
   /// When the stage next needs a look, in addition to its deadline.
   func stageDeadline(after last: Instant) -> Instant? {
     func ifLater(_ time: Instant?) -> Instant? { time.flatMap { $0 > last ? $0 : nil } }
