@@ -69,6 +69,15 @@ import Testing
     #expect(result.names == (isValid ? [] : ["diverged"]))
   }
 
+  @Test(arguments: [4, 9]) func aNodeMayForgetWhatItHasCountedWhileItWasStopping(restart: Int) {
+    let reads = history(add("100", 0...1, on: "n3"), read("100", 5...6), finalRead("0", 200...201)).operations
+    let stop = [
+      Operation.nemesis("terminate", 3, #"["n0"]"#), .nemesis("start-terminated", restart, #"["n0"]"#),
+    ]
+    let result = CounterChecker().check(History((reads + stop).sorted { $0.time < $1.time }))
+    #expect(result.names == (restart == 9 ? [] : ["diverged"]))
+  }
+
   @Test(arguments: [1, 2]) func connectedNodesMustAgreeOnRegisters(value: Int) {
     let history = history(
       finalTransaction(1, on: "n0"), finalTransaction(value, on: "n1"), finalTransaction(3, on: "n2"))

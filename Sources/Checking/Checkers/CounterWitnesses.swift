@@ -23,9 +23,10 @@ struct CounterWitnesses {
     for witness in history.entries(of: read, .ok) where witness.index < firstFinal {
       guard let node = witness.node, let component = components[node], let sum = witness.integer,
         sum > largest[component]?.sum ?? .min,
-        // A node that is killed later may forget what it has learned from others.
+        // A node that restarts later may forget what it has learned from others. It can still answer after SIGTERM.
         !kills.contains(where: {
-          $0.start >= (history.invocation(of: witness) ?? witness).time && $0.record.victims.contains(node)
+          $0.end ?? witness.time >= (history.invocation(of: witness) ?? witness).time
+            && $0.record.victims.contains(node)
         })
       else { continue }
       largest[component] = (sum, witness)
