@@ -61,7 +61,7 @@ extension ServiceDriver {
       let end: Instant = fault.end.map { run.origin + ($0 - .zero) } ?? now
       let hasRecovered: Bool =
         fault.fault == .pause
-        || hit.map { states[$0].health }.allSatisfy {
+        || hit.sorted().map { states[$0].health }.allSatisfy {
           $0.isHealthy(since: end) == true && $0.isHealthy(since: time + .nanoseconds(1)) == nil
         }
       if !hit.isEmpty, end + (hasRecovered ? .zero : Self.aftermath) >= time { return true }
