@@ -226,6 +226,24 @@ struct FakeShop {
     #expect(try shop.run(fault).validity == .valid)
   }
 
+  @Test func aMigrationThatTheLastCommandStartsMustFinish() throws {
+    var shop = FakeShop()
+    shop.declareUpgrade(of: migrate, isManual: true)
+    shop.project.programs["migrate"] = [.endless]
+    shop.project.programs["finally_b"] = [FakeProgram(seconds: 2, calls: ["upgrade"])]
+    shop.project.test.composition.templates[0].commands.append(.init(.finally, service: 0, path: "finally_b"))
+    #expect(try shop.run().outcome.isUnknown(because: "migrate did not finish"))
+  }
+
+  @Test func anEndlessMonitorDoesNotUseUpTheTimeOfAMigration() throws {
+    var shop = FakeShop(["stop proxy"])
+    shop.declareUpgrade(of: migrate)
+    shop.project.programs["migrate"] = [.exits(after: 400)]
+    shop.project.programs["anytime_b"] = [.endless]
+    shop.project.test.composition.templates[0].commands.append(.init(.anytime, service: 0, path: "anytime_b"))
+    #expect(try shop.run().validity == .valid)
+  }
+
   @Test func aRandomPauseShowsInPsAndDelaysAWait() throws {
     let result = try FakeShop(["ps -q --status paused", "up --wait --wait-timeout 2 db"]).run(
       "pause db 0.5..8")

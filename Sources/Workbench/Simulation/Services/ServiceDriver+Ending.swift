@@ -115,15 +115,25 @@ extension ServiceDriver {
       return false
     }
     endTestActions()
-    guard unfinishedJobs.isEmpty || now >= deadline else { return false }
+    guard awaitJobs() else { return false }
+    if let length = pendingPause { return beginLongPause(for: length, at: now) }
+    guard let last = chooseLastCommand() else { return beginHealthChecks() }
+    return enter(.recovering(last, since: now), for: Self.recoveryTime)
+  }
+
+  /// Returns whether the migrations have finished, or have used up their time.
+  func awaitJobs() -> Bool {
+    jobDeadline = unfinishedJobs.isEmpty ? nil : jobDeadline ?? now + patience
+    if let end = jobDeadline, now < end {
+      deadline = end
+      return false
+    }
     for name in unfinishedJobs.map({ services[$0].name }) {
       let gap =
         "\(name) did not finish after its version changed. It may be hanging. If it only needs more time, raise --liveness."
       run.addGap(.service, "completion of \(name)", need: .everyRun, gap)
     }
-    if let length = pendingPause { return beginLongPause(for: length, at: now) }
-    guard let last = chooseLastCommand() else { return beginHealthChecks() }
-    return enter(.recovering(last, since: now), for: Self.recoveryTime)
+    return true
   }
 
   /// The first command that a fault or the end of the drivers has killed.

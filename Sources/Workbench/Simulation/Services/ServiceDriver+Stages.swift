@@ -67,7 +67,7 @@ extension ServiceDriver {
     case .settling: settle(at: now)
     case .paused: endLongPause(at: now)
     case .recovering(let command, let since): recover(before: command, since: since, at: now)
-    case .last: running.isEmpty ? beginHealthChecks() : killOverdue(at: now)
+    case .last: running.isEmpty ? awaitJobs() && beginHealthChecks() : killOverdue(at: now)
     case .checkingHealth(let since): checkHealth(since: since, at: now)
     }
   }

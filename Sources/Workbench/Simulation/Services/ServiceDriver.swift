@@ -47,6 +47,8 @@ final class ServiceDriver {
   var unhealthyAtStart: [Int: (text: String, cause: String)] = [:]
   /// The restarted services that were still being watched when the final health checks ran out of time, and that time.
   var lastChance: (start: Instant, services: [Int])?
+  /// When the final checks stop waiting for migrations.
+  var jobDeadline: Instant?
   var endOfFaults: Instant?
   /// The length of the long pause, until its turn comes.
   var pendingPause: Duration?
