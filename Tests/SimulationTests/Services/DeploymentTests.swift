@@ -230,9 +230,13 @@ struct FakeShop {
     var shop = FakeShop()
     shop.declareUpgrade(of: migrate, isManual: true)
     shop.project.programs["migrate"] = [.endless]
-    shop.project.programs["finally_b"] = [FakeProgram(seconds: 2, calls: ["upgrade"])]
+    shop.project.programs["finally_b"] = [FakeProgram(seconds: 3, calls: ["upgrade", "fault pause db"])]
     shop.project.test.composition.templates[0].commands.append(.init(.finally, service: 0, path: "finally_b"))
-    #expect(try shop.run().outcome.isUnknown(because: "migrate did not finish"))
+    let outcome = try shop.run().outcome
+    #expect(outcome.isUnknown(because: "migrate did not finish"))
+    // The command's fault must not use up the migration's time.
+    let pause = try #require(outcome.run.history.faults.last)
+    #expect(pause.end == pause.start + .seconds(1))
   }
 
   @Test func anEndlessMonitorDoesNotUseUpTheTimeOfAMigration() throws {

@@ -121,8 +121,9 @@ extension ServiceDriver {
     return enter(.recovering(last, since: now), for: Self.recoveryTime)
   }
 
-  /// Returns whether the migrations have finished, or have used up their time.
+  /// Returns whether the migrations have finished, or have used up their time without faults.
   func awaitJobs() -> Bool {
+    healTestFaults()
     jobDeadline = unfinishedJobs.isEmpty ? nil : jobDeadline ?? now + patience
     if let end = jobDeadline, now < end {
       deadline = end
