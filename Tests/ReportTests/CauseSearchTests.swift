@@ -13,13 +13,16 @@ import Testing
 @Suite(.threaded) final class CauseSearchTests {
   private var recording: Recording
   private var reruns: Set<RunVariant> = []
+  /// The record of a rerun without the failure.
+  private var otherwise = TestRecord()
 
   /// Fault n starts at n seconds.
   init() {
     var entries: [Operation] = []
     for number in 0..<100 {
-      entries.append(.nemesis("kill", 1000 * number, #"["db"]"#))
-      entries.append(.nemesis("start", 1000 * number + 500, #"["db"]"#))
+      let victim = number == 90 ? #"["client"]"# : #"["db"]"#
+      entries.append(.nemesis("kill", 1000 * number, victim))
+      entries.append(.nemesis("start", 1000 * number + 500, victim))
     }
     var command = CommandRun(node: 1, name: "eventually_check", start: 101_000.ms)
     (command.end, command.ending) = (101_100.ms, .exited(code: 1))
@@ -34,13 +37,12 @@ import Testing
         selfDriven: recording.history, record: record, nodes: recording.nodes, network: nil,
         checker: NoChecker())
     }
-    let (failed, passed) = (results(recording.testRecord), results(TestRecord()))
-    var trials = Trials(withoutFaults: { _ in nil }, delivering: { _ in nil }, conditions: conditions)
-    trials.ofVariant = { variant in
-      self.reruns.insert(variant)
+    let (failed, passed) = (results(recording.testRecord), results(otherwise))
+    let fake = FakeReruns(conditions: conditions) { variant in
+      if variant.timing == nil { self.reruns.insert(variant) }
       return fails(variant).map { $0 ? failed : passed }
     }
-    return failed.explained(by: recording, trials: trials)
+    return failed.explained(by: recording, reruns: fake)
   }
 
   private func cause(conditions: [String] = [], fails: @escaping (RunVariant) -> Bool?) -> FailureCause? {
@@ -53,10 +55,10 @@ import Testing
     recording.disks.append(DiskEvent(node: 0, time: 2000.ms, .loss([change], omitted: 0)))
   }
 
-  @Test(arguments: [0, 37, 99]) func oneFaultTakesAtMostNineReruns(fault: Int) {
+  @Test(arguments: [0, 37, 99]) func oneFaultTakesAtMostTenRerunsToFind(fault: Int) {
     let found = cause { $0.faults.contains(fault) }
     #expect(found?.faults == [fault])
-    #expect(reruns.count <= 9)
+    #expect(reruns.count <= 10)
   }
 
   @Test func twoFaultsAreNamedOnlyIfBothAreNeeded() {
@@ -71,18 +73,49 @@ import Testing
     #expect(
       results.consoleText.contains("Cause: db was down (killed) from 40.000 s to 40.500 s (fault 40).\n"))
     #expect(results.consoleText.contains("only affect the timing: fault 39, "))
-    let pair = cause { $0.faults == Set(0..<$0.faults.count) ? $0.faults.contains(1) : nil }
-    #expect(pair?.faults == [0, 1])
-    #expect(pair?.sentence.contains("(fault 1). Before that, db was down (killed) from") == true)
+  }
+
+  @Test func aLaterFaultThatWouldBeEnoughIsNotBlamed() {
+    lose(.write, .unsynced)
+    #expect(cause { !$0.faults.isDisjoint(with: [1, 2]) }?.faults == [1])
+  }
+
+  @Test func damageThatARestartHasRepairedIsNotBlamed() {
+    let found = cause { $0.faults.contains(95) || $0.faults.contains(3) && !$0.faults.contains(90) }
+    #expect(found?.faults == [95])
+  }
+
+  @Test(arguments: 1...3) func aFaultThatMayOnlyShiftTheTimingIsAGuess(timing: Int) {
+    let missing = explain { $0.faults.contains(3) && $0.timing?.number != timing }
+    #expect(missing.consoleText.contains("Likely cause: db was down"))
+    #expect(missing.consoleText.contains("may only shift the timing"))
+    let needless = cause { $0.faults.contains(3) || $0.timing?.number == timing }
+    #expect(needless?.line == "Likely cause: The failure needs no fault. Fault 3 may only shift the timing.")
+    #expect(cause { $0.timing?.number == timing ? nil : $0.faults.contains(3) }?.isConfirmed == false)
+  }
+
+  @Test func whatOnlyBringsAFaultToItsMomentIsNoPartOfTheCause() {
+    let found = cause(conditions: ["slow nodes"]) {
+      $0.faults.isSuperset(of: [3, 7]) && $0.removedConditions.isEmpty
+        && ($0.timing == nil || $0.timing?.fault == 7)
+    }
+    #expect(found?.line == "Cause: db was down (killed) from 7.000 s to 7.500 s (fault 7).")
+  }
+
+  @Test func anotherFailureOfTheCommandDoesNotClearTheFaults() {
+    otherwise = recording.testRecord
+    otherwise.commands[0].output = ["the page is ugly"]
+    let text = explain { $0.faults.contains(3) }.consoleText
+    #expect(text.contains("Cause: db was down (killed) from 3.000 s"))
+    #expect(text.contains("fails in another way:") && text.contains("the page is ugly"))
   }
 
   @Test func theLastOfManyFaultsComesFirst() {
     let cutShort = cause { self.reruns.count > 20 ? nil : $0.faults.isSuperset(of: Set(0...32)) }
     #expect(cutShort?.faults == [32])
     let three = cause { $0.faults.isSuperset(of: [7, 9, 36]) }
-    #expect(
-      three?.sentence
-        == "db was down (killed) from 36.000 s to 36.500 s (fault 36), following fault 7 and fault 9.")
+    #expect(three?.faults == [7, 9, 36])
+    #expect(three?.sentence.contains("(fault 36). Before that, db was down (killed) from 7.000 s") == true)
   }
 
   @Test func aFaultThatLostDataIsTriedFirst() {
@@ -91,7 +124,7 @@ import Testing
     #expect(
       file?.line
         == "Likely cause: db did not fsync `/data/orders` before the power loss at 2.000 s (fault 2).")
-    #expect(reruns.count == 3)
+    #expect(reruns.count == 6)
     lose(.renaming, .directoryUnsynced)
     let name = cause { $0.faults.contains(2) && !$0.keepsPower }
     #expect(name?.sentence.hasPrefix("db did not fsync the directory `/data`") == true)

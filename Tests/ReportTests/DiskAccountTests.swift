@@ -222,7 +222,7 @@ extension Recording {
     let recording = Recording(Self.lostElement, disks: [powerLoss(change("wal", 4150, "17"))])
     let results = Results(history: recording.history, workload: SetFullChecker(add: "add"))
     let explained = results.explained(
-      by: recording, trials: Trials(withoutFaults: { _ in results }, delivering: { _ in nil }))
+      by: recording, reruns: FakeReruns { _ in results })
     #expect(!explained.consoleText.contains("wal"))
   }
 

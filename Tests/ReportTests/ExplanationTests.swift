@@ -175,9 +175,7 @@ import Testing
     let all = Set(recording.history.faults.indices)
     let explained = invalid.explained(
       by: recording,
-      trials: Trials(
-        withoutFaults: { results(lost($0)) }, delivering: { $0 == [0] ? results(whenDelivered) : nil },
-        ofVariant: { results(lost(all.subtracting($0.faults))) }))
+      reruns: FakeReruns { results($0.deliveries == [0] ? whenDelivered : lost(all.subtracting($0.faults))) })
     return explained.anomalies.first?.examples.first?.circumstances.map { String($0.suffix(24)) } ?? []
   }
 
@@ -191,7 +189,7 @@ import Testing
     #expect(faultsNamed { !$0.contains(1) } == named(pause, loss))
     #expect(
       faultsNamed { $0.count < 2 }
-        == named(partition, loss, "but no single fault is needed.", "It still occurs with only fault 0."),
+        == named(partition, loss),
       "each suffices")
     #expect(faultsNamed { _ in true } == named("This failure also occurs without faults."))
   }

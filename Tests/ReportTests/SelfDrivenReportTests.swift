@@ -62,12 +62,11 @@ import Testing
   /// The circumstances of the failure, if it occurs in those repetitions for which `fails` says so.
   private func account(fails: @escaping (Set<Int>) -> Bool?) -> [String] {
     let (failed, passed) = (judged(recording), judged(Recording(nodes: Self.nodes, [])))
-    var trials = Trials(withoutFaults: { _ in nil }, delivering: { _ in nil })
-    trials.ofVariant = { variant in
+    let reruns = FakeReruns { variant in
       let removed = Set(0..<2).subtracting(variant.faults)
       return fails(removed).map { $0 ? failed : passed }
     }
-    return failed.explained(by: recording, trials: trials).anomalies[0].examples[0].circumstances
+    return failed.explained(by: recording, reruns: reruns).anomalies[0].examples[0].circumstances
   }
 
   private func files(_ recording: Recording) -> [String: String] {
@@ -79,13 +78,13 @@ import Testing
   @Test func anAccountHasTheFaultThatIsNeededAndWhatCameBefore() {
     #expect(
       account { !$0.contains(0) } == [
-        "From 1.000 s to 2.000 s, ledger was down (killed, fault 0).",
         "Starting at 1.100 s, 1 message between till and ledger was lost: `POST /` to ledger (message 0).",
         "At 1.600 s, till reached \"again\" (event 1).",
         "Earlier test commands: serial_driver_clean 2 times, most recently from 0.300 s to 0.400 s (command 2); "
           + "first_fill from -0.900 s to -0.100 s (command 0).",
         "Test commands still running: parallel_driver_pay since 4.000 s (command 3).",
         "The failure disappears in a rerun without faults.", "It still occurs with only fault 0.",
+        "It follows the fault under 3 other timings too.",
       ])
   }
 
@@ -95,7 +94,7 @@ import Testing
     #expect(!needless.contains { $0.hasPrefix("From") || $0.hasPrefix("Starting at") })
     #expect(account { _ in nil }.last == "It is unknown whether the failure depends on a fault.")
     #expect(
-      account { $0.count < 2 }.last == "It still occurs with only fault 0.")
+      account { $0.count < 2 }.contains("It still occurs with only fault 0."))
     #expect(
       account { $0.count < 2 ? nil : false }.last?.hasSuffix("It is unknown which faults it depends on.")
         == true)

@@ -66,13 +66,13 @@ import Testing
       return carryOut(changed)
     }
     #expect(trials.conditionNames == ["clock skew (--clock-skew)"])
-    #expect(trials.results(of: RunVariant(faults: [0, 2]))?.validity == .valid)
+    #expect(trials.rerun(RunVariant(faults: [0, 2]), next: [])?.signatures.isEmpty == true)
     var variant = RunVariant(faults: [1])
     variant.removedConditions = [0]
-    #expect(trials.results(of: variant)?.validity == .invalid)
+    #expect(trials.rerun(variant, next: [])?.signatures.isEmpty == false)
     #expect(skews == [5, 0])
     let withOtherFaults = FaultTrials(of: outcome) { _ in outcome }
-    #expect(withOtherFaults.results(of: variant) == nil)
+    #expect(withOtherFaults.rerun(variant, next: []) == nil)
   }
 
   @Test func aFaultThatWaitsLongerInARerunIsTheSameFault() throws {
@@ -83,7 +83,7 @@ import Testing
       moved.options.script[1] = later
       return carryOut(moved)
     }
-    #expect(trials.results(of: RunVariant(faults: [1]))?.validity == .invalid)
+    #expect(trials.rerun(RunVariant(faults: [1]), next: [])?.signatures.isEmpty == false)
   }
 
   @Test func aRunIsRepeatedWithMessagesThatWereLost() throws {

@@ -3,6 +3,7 @@ import EddyHistory
 import EddyNetwork
 import EddyRun
 import EddyTiming
+import EddyWire
 
 /// Repeats a failed run without some of its faults, or with messages that were lost, to find out which of them its
 /// anomalies need.
@@ -22,6 +23,8 @@ public final class FaultTrials {
   private static let tolerance = Duration.milliseconds(250)
   /// Up to this many faults must start at the same system calls as in the first run. Of many, some always meet other calls.
   private static let mostExactFaults = 2
+  /// The most reruns with other timings. They do not count for the budget, because a cause without them is only a guess.
+  private static let timingLimit: Int = 12
 
   private let outcome: SimulationOutcome
   private let conditions: [RunCondition]
@@ -30,14 +33,16 @@ public final class FaultTrials {
   private var spent = 0
   /// The largest cost of a run so far, which is expected of the next one.
   private var longest: Int
-  /// By the options that differ from the first run's.
-  private var known: [Change: Results?] = [:]
+  private var knownResults: [RunVariant: Results?] = [:]
+  private var known: [RunVariant: Rerun?] = [:]
+  private var taskIDs: [RunVariant: Int] = [:]
+  private var timingCount: Int = 0
+  /// Returns the bytes of the first task, or nil if it has failed. It may start the others early.
+  package var execute: (([RerunTask]) -> [UInt8]?)?
   /// Whether a trial was left out because it would have exceeded the budget.
   public private(set) var isCutShort = false
   /// The number of trials so far.
   package var count: Int { known.count }
-  /// The conditions that a `RunVariant` can remove, in words.
-  package var conditionNames: [String] { conditions.map(\.name) }
 
   /// - Parameters:
   ///   - outcome: The outcome of the failed run.
@@ -62,16 +67,7 @@ public final class FaultTrials {
   ///
   /// - Parameter faults: The numbers of the faults in the history, from 0 in the order of their starts.
   public func results(without faults: Set<Int>) -> Results? {
-    essentialResults(of: Change(faults: faults))
-  }
-
-  /// The results of a variant of the run; nil if they are not known, or if the rerun had a fault that the variant has not.
-  package func results(of variant: RunVariant) -> Results? { essentialResults(of: Change(variant: variant)) }
-
-  private func essentialResults(of change: Change) -> Results? {
-    let results = results(of: change, within: limit)
-    if known[change] == nil, isRepeatable { isCutShort = true }
-    return results
+    results(of: RunVariant(ofFaults: outcome.run.faultNumbers.count, without: faults))
   }
 
   /// The results of the run with messages delivered that a partition or a random loss took; nil if they are not known.
@@ -80,23 +76,39 @@ public final class FaultTrials {
   ///
   /// - Parameter messages: The numbers of the messages.
   public func results(delivering messages: Set<Int>) -> Results? {
-    results(of: Change(deliveries: messages), within: limit / 2)
+    results(of: RunVariant(ofFaults: outcome.run.faultNumbers.count, delivering: messages))
   }
 
-  private func results(of change: Change, within limit: Int) -> Results? {
-    if let results = known[change] { return results }
-    guard isRepeatable, spent + longest <= limit else { return nil }
-    let trial = carryOut(change.variant.map { plan(of: $0) } ?? plan(with: change))
-    let cost = trial?.cost ?? longest
-    spent += cost
-    longest = max(longest, cost)
-    var results = trial.flatMap { $0.failure == nil ? $0.results : nil }
-    if let trial, let variant = change.variant, !hasOnlyFaults(of: variant, trial) { results = nil }
-    known[change] = .some(results)
-    return results
+  private func results(of variant: RunVariant) -> Results? {
+    if let results = knownResults[variant] { return results }
+    guard admit(variant) else { return nil }
+    let (trial, cost) = run(variant)
+    spend(cost, on: variant)
+    knownResults[variant] = .some(trial?.results)
+    return trial?.results
   }
 
-  private var isRepeatable: Bool { outcome.failure == nil && outcome.reproducibility?.isCertain ?? true }
+  private func admit(_ variant: RunVariant) -> Bool {
+    guard outcome.failure == nil, outcome.reproducibility?.isCertain ?? true else { return false }
+    if variant.timing != nil { return timingCount < Self.timingLimit }
+    if !variant.deliveries.isEmpty { return spent + longest <= limit / 2 }
+    if spent + longest <= limit { return true }
+    if variant.removedConditions.isEmpty { isCutShort = true }
+    return false
+  }
+
+  private func spend(_ cost: Int?, on variant: RunVariant) {
+    if variant.timing == nil { spent += cost ?? longest } else { timingCount += 1 }
+    longest = max(longest, cost ?? 0)
+  }
+
+  /// The trial is nil if it proves nothing.
+  private func run(_ variant: RunVariant) -> (trial: SimulationOutcome?, cost: Int?) {
+    guard let trial = carryOut(plan(of: variant)) else { return (nil, nil) }
+    let isUsable: Bool =
+      trial.failure == nil && (variant.allowsNewFaults || hasOnlyFaults(of: variant, trial))
+    return (isUsable ? trial : nil, trial.cost)
+  }
 
   /// Faults that wait for events can change when earlier faults are left out. Such a rerun proves nothing.
   private func hasOnlyFaults(of variant: RunVariant, _ trial: SimulationOutcome) -> Bool {
@@ -125,36 +137,62 @@ public final class FaultTrials {
     let numbers = outcome.run.faultNumbers
     let kept: [Int] = numbers.indices.filter { variant.faults.contains($0) }.compactMap { numbers[$0] }
     let end: Int = outcome.run.startedFaultCount + Self.furtherFaults
-    plan.options.skippedFaults.formUnion(Set(0..<end).subtracting(kept))
+    let all: Set<Int> = variant.allowsNewFaults ? Set(numbers.compactMap(\.self)) : Set(0..<end)
+    plan.options.skippedFaults.formUnion(all.subtracting(kept))
+    plan.options.messageChanges.deliveries.formUnion(variant.deliveries)
     for index in conditions.indices where variant.removedConditions.contains(index) {
-      conditions[index].remove(&plan.conditions)
+      conditions[index].remove(&plan)
     }
-    return variant.keepsPower ? plan.keepingPower : plan
-  }
-
-  private func plan(with change: Change) -> SimulationPlan {
-    var plan = outcome.plan
-    plan.options.messageChanges.deliveries.formUnion(change.deliveries)
-    let numbers = outcome.run.faultNumbers
-    // Without its faults the run has other events, which would start new faults.
-    if !numbers.isEmpty, numbers.indices.allSatisfy(change.faults.contains),
-      plan.options.script.contains(where: \.isTriggered)
-    {
-      if plan.disks != nil { plan.giveDisks() }
-      (plan.options.script, plan.options.faults) = ([], [])
-    }
-    plan.options.skippedFaults.formUnion(
-      change.faults.filter(numbers.indices.contains).compactMap { numbers[$0] })
-    return plan
+    if variant.keepsPower { plan = plan.keepingPower }
+    if variant.keepsContainers { plan = plan.keepingContainers }
+    guard let timing = variant.timing else { return plan }
+    return plan.withOtherTiming(
+      timing.number, from: timing.fault.map { outcome.run.history.faults[$0].start })
   }
 }
 
-/// The difference of a trial from the first run: the faults left out, and the lost messages delivered.
-private struct Change: Hashable {
-  var faults: Set<Int> = []
-  var deliveries: Set<Int> = []
-  /// If set, it describes the whole trial.
-  var variant: RunVariant?
+extension FaultTrials: Reruns {
+  package var conditionNames: [String] { conditions.map { $0.name(in: outcome.plan) } }
+
+  /// Only the variants that are asked for count for the budget, so an explanation is the same with any number of jobs.
+  package func rerun(_ variant: RunVariant, next: [RunVariant]) -> Rerun? {
+    if let rerun = known[variant] { return rerun }
+    guard admit(variant) else { return nil }
+    let tasks: [RerunTask] = ([variant] + next).uniqued().filter { known[$0] == nil }.map(task)
+    let bytes: [UInt8]? = if let execute { execute(tasks) } else { tasks[0].run() }
+    let reply: JSONValue? = bytes.flatMap { try? JSONValue(parsing: String(decoding: $0, as: UTF8.self)) }
+    spend(reply?["cost"]?.integer, on: variant)
+    let rerun: Rerun? = reply?["rerun"].map(Rerun.init(json:))
+    known[variant] = .some(rerun)
+    return rerun
+  }
+
+  private func task(of variant: RunVariant) -> RerunTask {
+    let id: Int = taskIDs[variant] ?? taskIDs.count
+    taskIDs[variant] = id
+    return RerunTask(id: id) { [unowned self] in
+      let (trial, cost) = run(variant)
+      var reply = JSONObject()
+      reply["cost"] = cost.map(JSONValue.integer)
+      if let trial {
+        let comparesLogs: Bool =
+          variant.timing == nil && (outcome.results.clients == nil || outcome.results.assertions != nil)
+        let log: [LogLine] = (comparesLogs ? trial.log : []).map {
+          LogLine(time: Instant.zero + ($0.time - trial.run.origin), node: $0.node, text: $0.text)
+        }
+        reply["rerun"] = Rerun(trial.results, log: log).json
+      }
+      return Array(JSONValue.object(reply).description.utf8)
+    }
+  }
+}
+
+/// A rerun that a fork of this process can carry out.
+package struct RerunTask {
+  package let id: Int
+  package let run: () -> [UInt8]
+
+  package init(id: Int, run: @escaping () -> [UInt8]) { (self.id, self.run) = (id, run) }
 }
 
 extension SimulationOutcome {

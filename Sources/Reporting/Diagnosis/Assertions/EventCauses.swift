@@ -11,7 +11,6 @@ struct EventCauses {
   private typealias Hindrance = (sentence: Sentence, messages: [Int])
 
   private let recording: Recording
-  private let trials: Trials
   private let faults: [FaultInterval]
   private let numbers: [Int]
   private let marks: [RecordMark]
@@ -20,31 +19,33 @@ struct EventCauses {
   private static let pairLimit = 2
   private static let actionLimit = 4
 
-  init(_ recording: Recording, _ trials: Trials) {
-    (self.recording, self.trials, marks) = (recording, trials, recording.recordMarks)
+  init(_ recording: Recording) {
+    (self.recording, marks) = (recording, recording.recordMarks)
     (faults, numbers) = (recording.history.faults, recording.faultNumbers)
   }
 
   /// The anomaly with the circumstances of its first example. Those of the others would say the same.
-  func explained(_ anomaly: Anomaly) -> Anomaly {
+  func explained(_ anomaly: Anomaly, by search: CauseSearch) -> Anomaly {
     var anomaly = anomaly
     let example = anomaly.examples[0]
     let prelude = example.sighting.flatMap { Prelude($0, marks, recording) }
     let span = AnomalyScope(example, recording.history)?.span
     guard let time = prelude?.failure.time ?? span?.upperBound else { return anomaly }
-    let attribution = FaultAttribution(faults: faults, trials: trials, example: example, name: anomaly.name)
     let output = OutputHints(failure: example.explanation, logs: recording.logs)
-    let finding = CauseSearch(recording, attribution, output, until: time).run()
-    let (named, findings) = (finding.faults, finding.sentences)
+    let finding = CauseFinding(recording, search, output, until: time)
+    let named: [Int] = finding.named
     anomaly.examples[0].cause = finding.cause
     let losses = hinderedMessages(by: named.map { faults[$0] }, until: time)
     var effects: [Sentence] =
       losses.map(\.sentence) + diskLosses(to: named.map { faults[$0] }, until: time, output)
       + (prelude?.eventSentences ?? [])
     effects += actions(until: time)
+    let periods: [String] = named.filter { finding.cause?.faults.contains(numbers[$0]) != true }.compactMap {
+      faults[$0].sentence(concerning: recording.nodes, number: numbers[$0])
+    }
+    let timeline: [String] = periods + effects.sorted { $0.time < $1.time }.map(\.text)
     anomaly.examples[0].circumstances =
-      named.compactMap { faults[$0].sentence(concerning: recording.nodes, number: numbers[$0]) }
-      + effects.sorted { $0.time < $1.time }.map(\.text) + (prelude?.commandSentences ?? []) + findings
+      finding.pointers + timeline + (prelude?.commandSentences ?? []) + finding.sentences
     anomaly.examples[0].messages = losses.flatMap(\.messages)
     return anomaly
   }

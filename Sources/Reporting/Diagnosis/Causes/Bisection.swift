@@ -1,39 +1,52 @@
 /// A small set of faults, or of conditions, that is enough for a failure.
 ///
-/// The shortest prefix of the candidates that fails ends with a deciding one. That one stays, and the search goes on
-/// among those before it. Cutting off later faults leaves the run before the cut unchanged, so the first round also
-/// works for faults that depend on what the programs do. It takes O(k log n) reruns to find k among n.
+/// The shortest prefix of the candidates that fails ends with a deciding one. Cutting off later faults leaves the run before
+/// the cut unchanged, so this first one did its harm in the original run too. It stays, and the search goes on among those
+/// before it. It takes O(k log n) reruns to find k among n.
 struct Bisection {
+  /// Whether the failure occurs with only some candidates; nil if that is not known. `next` are the questions that may follow.
+  typealias Test = (_ kept: [Int], _ next: [[Int]]) -> Bool?
+
   /// Latest first. Each made the difference between a rerun that fails and one that does not.
   private(set) var deciding: [Int] = []
   /// The candidates that no rerun has cleared. The failure occurs with these and ``deciding``.
   private(set) var undecided: [Int]
 
-  /// The failure must occur with all candidates, and not without them.
+  /// Finds the last candidate of the shortest failing prefix.
   ///
   /// - Parameters:
-  ///   - favorites: Candidates that are first tried alone.
-  ///   - fails: Whether the failure occurs with only these candidates; nil if that is not known.
-  init(_ candidates: [Int], favorites: [Int] = [], fails: ([Int]) -> Bool?) {
+  ///   - candidates: The failure must occur with all of them.
+  ///   - passing: The length of a prefix with which it does not occur.
+  ///   - favorite: The candidate around which to cut first.
+  init(_ candidates: [Int], passing: Int = 0, favorite: Int? = nil, fails: Test) {
     undecided = candidates
-    for favorite in favorites where undecided.count > 1 {
-      if fails([favorite]) == true { undecided = [favorite] }
-    }
-    // The length of the longest prefix that is known to pass; -1 if there is none.
-    var passing = 0
-    while !undecided.isEmpty {
-      while undecided.count - passing > 1 {
-        let middle = (passing + undecided.count + 1) / 2
-        let prefix = Array(undecided.prefix(middle))
-        guard let isFailing = fails(prefix + deciding) else { return }
-        if isFailing { undecided = prefix } else { passing = middle }
-      }
-      guard let last = undecided.popLast() else { return }
-      deciding.append(last)
-      if undecided.isEmpty { return }
-      let isEnough = fails(deciding)
+    let cuts: [Int] = favorite.flatMap(candidates.firstIndex).map { [$0 + 1, $0] } ?? []
+    _ = decideNext(passing: passing, cuts: cuts, fails: fails)
+  }
+
+  /// Clears or adds the earlier candidates.
+  mutating func minimize(fails: Test) {
+    while !deciding.isEmpty, !undecided.isEmpty {
+      let isEnough: Bool? = fails(deciding, [])
       if isEnough == true { undecided = [] }
-      passing = isEnough == nil ? -1 : 0
+      guard decideNext(passing: isEnough == nil ? -1 : 0, fails: fails) else { return }
     }
+  }
+
+  /// Returns whether it has found another deciding candidate.
+  private mutating func decideNext(passing known: Int, cuts: [Int] = [], fails: Test) -> Bool {
+    var passing: Int = known
+    func cut(between low: Int, _ high: Int) -> Int? {
+      high - low > 1 ? cuts.first { low < $0 && $0 < high } ?? (low + high + 1) / 2 : nil
+    }
+    while let length = cut(between: passing, undecided.count) {
+      let lengths: [Int?] = [length, cut(between: passing, length), cut(between: length, undecided.count)]
+      let sets: [[Int]] = lengths.compactMap(\.self).map { Array(undecided.prefix($0)) + deciding }
+      guard let isFailing = fails(sets[0], Array(sets.dropFirst())) else { return false }
+      if isFailing { undecided.removeLast(undecided.count - length) } else { passing = length }
+    }
+    guard let last = undecided.popLast() else { return false }
+    deciding.append(last)
+    return true
   }
 }

@@ -13,21 +13,17 @@ struct FaultCauses {
   private let recording: Recording
   private let faults: [FaultInterval]
   private let numbers: [Int]
-  private let trials: Trials
   /// The anomalies of which it has been said that they need no fault.
   private var told: Set<String> = []
 
-  init(_ recording: Recording, _ trials: Trials) {
+  init(_ recording: Recording) {
     self.recording = recording
-    self.trials = trials
     faults = recording.history.faults
     numbers = recording.faultNumbers
   }
 
   /// The maximum number of faults in sentences.
   private static let limit = 4
-  /// Up to this number of faults, each fault is tested, even if a later fault is known to be needed.
-  private static let fewFaults = 4
 
   /// Whether a rerun has shown that an anomaly occurs without faults.
   func needsNoFault(_ name: String) -> Bool { told.contains(name) }
@@ -35,18 +31,16 @@ struct FaultCauses {
   /// Adds the causes among the faults to an account, and before them what the disks tell, unless the anomaly occurs also
   /// when no node ends.
   mutating func add(
-    to account: inout AnomalyAccount, _ disk: DiskAccount?, of example: Anomaly.Example, _ name: String,
-    _ scope: AnomalyScope
+    to account: inout AnomalyAccount, _ disk: DiskAccount?, _ search: CauseSearch, _ scope: AnomalyScope
   ) {
-    let attribution = FaultAttribution(faults: faults, trials: trials, example: example, name: name)
-    guard let disk, attribution.needs(Set(faults.indices.filter { faults[$0].fault.endsNodes })) != false
-    else {
-      return add(to: &account, attribution, scope)
+    let restarts: Set<Int> = Set(faults.indices.filter { faults[$0].fault.endsNodes })
+    guard let disk, search.occurs(in: RunVariant(ofFaults: faults.count, without: restarts)) != true else {
+      return add(to: &account, search, scope)
     }
     // What nodes could know of a write does not matter once they have lost it.
     if disk.namesChange, account.causes.isEmpty { account = AnomalyAccount() }
     let isOpen = account.headline == nil || account.causes == [.forgotten]
-    add(to: &account, attribution, scope)
+    add(to: &account, search, scope)
     if isOpen || disk.namesChange && !account.isConfirmed { account.headline = disk.headline }
     account.isConfirmed = account.isConfirmed || disk.namesChange
     account.sentences = disk.sentences + account.sentences
@@ -55,59 +49,46 @@ struct FaultCauses {
   /// Adds the causes among the faults to an account, before its other sentences. If the anomaly needs no fault,
   /// messages lost to faults are no cause either.
   private mutating func add(
-    to account: inout AnomalyAccount, _ attribution: FaultAttribution, _ scope: AnomalyScope
+    to account: inout AnomalyAccount, _ search: CauseSearch, _ scope: AnomalyScope
   ) {
-    let (example, name) = (attribution.example, attribution.name)
     let earlier = faults.indices.filter { faults[$0].start <= scope.span.upperBound }
     guard !earlier.isEmpty else { return }
-    let isNeeded = attribution.needsAnyFault
+    let isNeeded: Bool? = search.occurs(in: CauseSearch.withoutFaults).map { !$0 }
     if isNeeded == false {
       if !account.losses.isEmpty { account = AnomalyAccount() }
-      if told.insert(name).inserted { account.sentences.append("This failure also occurs without faults.") }
+      if told.insert(search.signature.name).inserted {
+        account.sentences.append("This failure also occurs without faults.")
+      }
       return
     }
     let meanwhile = earlier.filter { faults[$0].overlaps(scope.span) }
     let inForce = meanwhile.filter { sentence($0, concerning: scope.nodes) != nil }
-    let suspects = inForce.filter { canHaveCaused($0, account, isOfValue: example.value != nil) }
+    let suspects = inForce.filter { canHaveCaused($0, account, isOfValue: search.value != nil) }
     var causes = Array(suspects.reversed())
     if isNeeded == true {
-      // A fault of another node matters too, such as that of the leader. The latest come first, as trials may end before all
-      // are examined.
-      var findings = attribution.examine(meanwhile.reversed())
-      if earlier.count <= Self.fewFaults
-        || findings.needed.isEmpty && !findings.untested.contains(where: suspects.contains)
-      {
-        let others = attribution.examine(earlier.reversed().filter { !meanwhile.contains($0) })
-        findings.needed += others.needed
-        findings.untested += others.untested
-      }
-      causes = (findings.needed + findings.untested.filter(suspects.contains)).sorted(by: >)
-      if causes.isEmpty { causes = findings.untested.filter(inForce.contains) }
-      if causes.isEmpty, findings.untested.isEmpty {
-        account.sentences.append(
-          "The failure disappears in a rerun without faults, but no single fault is needed.")
-        let found = attribution.bisect(earlier)
-        if found.undecided.isEmpty, !found.deciding.isEmpty, found.deciding.count < earlier.count {
-          causes = found.deciding
-          let names: [String] = causes.sorted().map { "fault \(numbers[$0])" }
-          account.sentences.append("It still occurs with only \(names.enumerated(limit: .max)).")
-        }
-      }
+      // A fault of another node matters too, such as that of the leader.
+      var found = Bisection(
+        search.removable(earlier), favorite: suspects.first, fails: search.occurs(withFaults:next:))
+      found.minimize(fails: search.occurs(withFaults:next:))
+      let open: [Int] = earlier.filter { found.undecided.contains($0) || !faults[$0].record.isInjected }
+      causes = (found.deciding + open.filter(suspects.contains)).sorted(by: >)
+      if causes.isEmpty { causes = open.reversed().filter(inForce.contains) }
+      examineLosses(of: &account, search)
     }
-    if isNeeded == true { examineLosses(of: &account, example, name) }
     account.sentences = sentences(on: causes, scope) + account.sentences
     account.blamesFaults = isNeeded == true || !causes.isEmpty
   }
 
   /// Repeats the run with the account's lost messages delivered. If the anomaly occurs again, they are no cause, and the account
   /// is emptied.
-  private func examineLosses(of account: inout AnomalyAccount, _ example: Anomaly.Example, _ name: String) {
+  private func examineLosses(of account: inout AnomalyAccount, _ search: CauseSearch) {
     let messages = Set(account.losses)
     let canArrive = messages.allSatisfy { id in
       recording.message(id)?.dropped.allSatisfy { $0.reason == .partition || $0.reason == .loss } ?? false
     }
-    guard !messages.isEmpty, canArrive, let results = trials.delivering(messages) else { return }
-    if results.contain(example, of: name) {
+    let variant = RunVariant(ofFaults: faults.count, delivering: messages)
+    guard !messages.isEmpty, canArrive, let occurs = search.occurs(in: variant) else { return }
+    if occurs {
       account = AnomalyAccount()
     } else {
       let subject = messages.count == 1 ? "message \(account.losses[0])" : "the lost messages"
@@ -157,14 +138,5 @@ extension Recording {
   func message(_ id: Int) -> MessageRecord? {
     let index = messages.partitioningIndex { $0.id >= id }
     return messages.indices.contains(index) && messages[index].id == id ? messages[index] : nil
-  }
-}
-
-extension Results {
-  /// Whether an anomaly is among these results: that of the example's value, if the checker lists the values.
-  func contain(_ example: Anomaly.Example, of name: String) -> Bool {
-    guard anomalies.contains(where: { $0.name == name }) else { return false }
-    guard let value = example.value, case .array(let values)? = workload.json[name] else { return true }
-    return values.contains(value.decoded())
   }
 }

@@ -14,32 +14,42 @@ extension Results {
   ///
   /// - Complexity: O(n log n) in the events of the run.
   public func explained(by recording: Recording) -> Results {
-    explained(by: recording, trials: Trials(withoutFaults: { _ in nil }, delivering: { _ in nil }))
+    explained(by: recording, reruns: nil)
   }
 
   /// - Parameters:
-  ///   - trials: Repetitions of the run. A fault or a loss is named only if the anomaly does not occur without it.
+  ///   - reruns: With them, a fault or a loss is named only if the anomaly does not occur without it.
   ///   - mistakes: Sentences on breaches of the protocol that kept replies from their clients.
-  package func explained(by recording: Recording, trials: Trials, mistakes: [String] = []) -> Results {
-    let own = anomalies.isEmpty ? nil : EventCauses(recording, trials)
+  package func explained(by recording: Recording, reruns: (any Reruns)?, mistakes: [String] = []) -> Results {
+    let own = anomalies.isEmpty ? nil : EventCauses(recording)
+    func search(for anomaly: Anomaly, of value: RawJSON? = nil) -> CauseSearch {
+      CauseSearch(
+        faults: recording.history.faults, reruns: reruns, signature: anomaly.signatures[0],
+        originals: signatures,
+        value: value)
+    }
     if clients == nil {
-      return mapAnomalies { $0.category == .raft ? $0 : own?.explained($0) ?? $0 }.withObviousCauses(
-        in: recording, mistakes: mistakes)
+      return mapAnomalies { $0.category == .raft ? $0 : own?.explained($0, by: search(for: $0)) ?? $0 }
+        .withObviousCauses(
+          in: recording, mistakes: mistakes)
     }
     // A finding on Raft is its own explanation. Guesses from the pattern of messages would only distract from it.
     if anomalies.first?.category == .raft { return withObviousCauses(in: recording, mistakes: mistakes) }
     let raft = RaftChecker(recording.raft, recording.history, RaftLabOptions(), disks: recording.disks)
     var explainer = Explainer(recording, anomalies.flatMap(\.examples))
-    var faults = FaultCauses(recording, trials)
+    var faults = FaultCauses(recording)
     var disks = DiskCauses(recording.disks, recording.history, nodes: recording.nodes)
     var headlines: [String: String] = [:]
     var results = mapAnomalies { anomaly in
-      if let own, anomaly.examples[0].sighting != nil { return own.explained(anomaly) }
+      if let own, anomaly.examples[0].sighting != nil {
+        return own.explained(anomaly, by: search(for: anomaly))
+      }
       let explained = anomaly.examples.map { example -> (example: Anomaly.Example, account: AnomalyAccount) in
         guard let scope = AnomalyScope(example, recording.history) else { return (example, AnomalyAccount()) }
         var account = explainer.account(of: example, anomaly.category)
         faults.add(
-          to: &account, disks?.account(of: example, anomaly.category), of: example, anomaly.name, scope)
+          to: &account, disks?.account(of: example, anomaly.category),
+          search(for: anomaly, of: example.value), scope)
         var example = example
         example.circumstances = [raft.deposedLeader(in: example)].compactMap(\.self) + account.sentences
         example.messages = account.messages
@@ -53,6 +63,14 @@ extension Results {
       headlines[anomaly.name] = ordered[0].account.headline
       var anomaly = anomaly
       anomaly.examples = ordered.map(\.example)
+      if !anomaly.examples[0].blamesFaults,
+        recording.history.faults.isEmpty || faults.needsNoFault(anomaly.name)
+      {
+        // The messages say more than a guess about conditions would.
+        anomaly.examples[0].cause = search(for: anomaly).causeAmongConditions().flatMap {
+          $0.isConfirmed ? $0 : nil
+        }
+      }
       return anomaly
     }
     results.likelyCauses = likelyCauses(
@@ -63,7 +81,7 @@ extension Results {
   }
 
   /// The results with breaches of the protocol and an uncaught exception as their likely causes.
-  private func withObviousCauses(in recording: Recording, mistakes: [String]) -> Results {
+  package func withObviousCauses(in recording: Recording, mistakes: [String]) -> Results {
     var results = self
     let exception = recording.exception.flatMap { $0.isUncaught ? $0.sentence : nil }
     results.likelyCauses = (mistakes + [exception].compactMap(\.self)).map { .init($0, operations: []) }
@@ -78,28 +96,6 @@ extension Results {
       anomaly.examples.filter { AnomalyScope($0, recording.history) != nil }
         .flatMap { explainer.account(of: $0, anomaly.category).causes }
     }.uniqued()
-  }
-}
-
-/// Reruns with one change. Each returns nil if its results are not known.
-package struct Trials {
-  /// Returns the results without the faults with these numbers.
-  package var withoutFaults: (Set<Int>) -> Results?
-  /// Returns the results with these messages delivered, which were lost.
-  package var delivering: (Set<Int>) -> Results?
-  /// Returns the results with only some of the faults and conditions.
-  package var ofVariant: (RunVariant) -> Results?
-  /// The run's conditions in words, such as "clock jumps (--clock-jump)".
-  package var conditions: [String]
-
-  package init(
-    withoutFaults: @escaping (Set<Int>) -> Results?, delivering: @escaping (Set<Int>) -> Results?,
-    ofVariant: @escaping (RunVariant) -> Results? = { _ in nil }, conditions: [String] = []
-  ) {
-    self.withoutFaults = withoutFaults
-    self.delivering = delivering
-    self.ofVariant = ofVariant
-    self.conditions = conditions
   }
 }
 

@@ -1,0 +1,54 @@
+package import EddyHistory
+import EddyTiming
+package import EddyWire
+
+/// Runs variants of a failing run.
+package protocol Reruns: AnyObject {
+  /// The run's conditions in words, such as "clock jumps (--clock-jump)".
+  var conditionNames: [String] { get }
+
+  /// Returns nil if the variant cannot be run, or if its run proves nothing.
+  ///
+  /// - Parameter next: Variants that may be asked for later, the likeliest first. They affect only the speed.
+  func rerun(_ variant: RunVariant, next: [RunVariant]) -> Rerun?
+}
+
+/// What an explanation needs to know of a rerun. It can be sent to another process.
+package struct Rerun {
+  package let signatures: [FailureSignature]
+  /// On the history's clock.
+  package let log: [LogLine]
+  /// By anomaly: the values that have it, if the checker lists them.
+  private let values: JSONValue
+
+  package init(_ results: Results, log: [LogLine] = []) {
+    signatures = results.signatures
+    self.log = log
+    var lists = JSONObject()
+    for anomaly in results.anomalies { lists[anomaly.name] = results.workload.details[anomaly.name] }
+    values = .object(lists)
+  }
+
+  package func has(_ signature: FailureSignature, of value: RawJSON?) -> Bool {
+    guard signatures.contains(signature) else { return false }
+    guard let value, case .array(let listed)? = values[signature.name] else { return true }
+    return listed.contains(value.decoded())
+  }
+
+  package var json: JSONValue {
+    let lines: [JSONValue] = log.map {
+      [JSONValue($0.time.nanoseconds), JSONValue($0.node), .string($0.text)]
+    }
+    return ["signatures": .array(signatures.map(\.json)), "values": values, "log": .array(lines)]
+  }
+
+  package init(json: JSONValue) {
+    signatures = (json["signatures"]?.elements ?? []).compactMap(FailureSignature.init(json:))
+    values = json["values"] ?? .null
+    log = (json["log"]?.elements ?? []).map(\.elements).map { (line: [JSONValue]) -> LogLine in
+      LogLine(
+        time: Instant(nanoseconds: line[0].integer ?? 0), node: line[1].integer ?? 0, text: line[2].text ?? ""
+      )
+    }
+  }
+}

@@ -1,0 +1,143 @@
+import EddyHistory
+import EddyVerdicts
+import EddyWire
+
+/// Asks reruns which faults and conditions a failure needs, in any kind of test.
+///
+/// Faults are given by their indices in the history.
+struct CauseSearch {
+  enum Answer: Equatable {
+    case same
+    /// The rerun has a failure that the original run does not have.
+    case other(FailureSignature)
+    case passes, unknown
+  }
+
+  /// What reruns with other timings say about a suspected cause.
+  enum Confirmation {
+    /// The failure occurs each time with the cause, and never without it.
+    case confirmed
+    case occursWithout, missingWith, untested
+  }
+
+  /// A failure that is independent of its suspected cause passes this many pairs of reruns in at most 1 of 64 cases.
+  static let timingCount: Int = 3
+  static let withoutFaults = RunVariant(faults: [])
+
+  let faults: [FaultInterval]
+  let reruns: (any Reruns)?
+  let signature: FailureSignature
+  /// All failures of the run.
+  let originals: [FailureSignature]
+  /// The value that must have the anomaly; nil for any.
+  var value: RawJSON?
+  /// The reruns that will be needed whatever the next answers are, so that idle jobs can start on them.
+  var upcoming: [RunVariant] = []
+
+  var conditions: [Int] { Array((reruns?.conditionNames ?? []).indices) }
+
+  func answer(_ variant: RunVariant, next: [RunVariant] = []) -> Answer {
+    guard let rerun = reruns?.rerun(variant, next: upcoming + next) else { return .unknown }
+    if rerun.has(signature, of: value) { return .same }
+    return rerun.signatures.first { !originals.contains($0) }.map(Answer.other) ?? .passes
+  }
+
+  /// Nil if that is not known.
+  func occurs(in variant: RunVariant, next: [RunVariant] = []) -> Bool? {
+    let answer: Answer = answer(variant, next: next)
+    return answer == .unknown ? nil : answer == .same
+  }
+
+  // MARK: Faults
+
+  /// The candidates that a rerun can leave out, unlike a node's exit after a disk error or an action of the test.
+  func removable(_ candidates: [Int]) -> [Int] { candidates.filter { faults[$0].record.isInjected } }
+
+  func occurs(withFaults kept: [Int], next: [[Int]]) -> Bool? {
+    occurs(in: RunVariant(faults: kept), next: next.map(RunVariant.init(faults:)))
+  }
+
+  /// Finds the shortest failing prefix whose damage no later restart repairs. The failure must need some candidate.
+  func lastingPrefix(of candidates: [Int], favorite: Int?) -> Bisection {
+    var found = Bisection(candidates, favorite: favorite, fails: occurs(withFaults:next:))
+    while let last = found.deciding.first {
+      // Another restart of the same nodes would rather repeat the damage.
+      var seen: Set<String> = faults[last].fault.endsNodes ? Set(faults[last].record.victims) : []
+      var prefixes: [[Int]] = []
+      for index in candidates.dropLast().reversed() where index > last && faults[index].fault.endsNodes {
+        if !seen.isSuperset(of: faults[index].record.victims) {
+          prefixes.append(candidates.filter { $0 <= index })
+        }
+        seen.formUnion(faults[index].record.victims)
+      }
+      guard let repaired = prefixes.first(where: { occurs(withFaults: $0, next: prefixes) == false }) else {
+        break
+      }
+      found = Bisection(candidates, passing: repaired.count, fails: occurs(withFaults:next:))
+    }
+    return found
+  }
+
+  // MARK: Conditions
+
+  func keeping(conditions kept: [Int], in variant: RunVariant) -> RunVariant {
+    var changed: RunVariant = variant
+    changed.removedConditions = Set(conditions).subtracting(kept)
+    return changed
+  }
+
+  /// The conditions that a failing variant needs, and those that no rerun has cleared.
+  func conditions(for variant: RunVariant) -> (needed: [Int], open: [Int]) {
+    func fails(with kept: [Int], next: [[Int]]) -> Bool? {
+      occurs(
+        in: keeping(conditions: kept, in: variant), next: next.map { keeping(conditions: $0, in: variant) })
+    }
+    guard !conditions.isEmpty, let needsNone = fails(with: [], next: []) else { return ([], conditions) }
+    var found = Bisection(needsNone ? [] : conditions, fails: fails)
+    found.minimize(fails: fails)
+    return (found.deciding, found.undecided)
+  }
+
+  /// The conditions behind a failure that needs no fault; nil if it needs none of them.
+  func causeAmongConditions() -> FailureCause? {
+    let (needed, open) = conditions(for: Self.withoutFaults)
+    guard !needed.isEmpty || !open.isEmpty else { return nil }
+    let start: String = "The failure needs no \(noun)"
+    guard open.isEmpty else {
+      return FailureCause(
+        "\(start), but may need \(words(needed + open, conjunction: "or")).", isConfirmed: false)
+    }
+    let enough: RunVariant = keeping(conditions: needed, in: Self.withoutFaults)
+    switch confirm(enough, from: nil, against: keeping(conditions: [], in: enough)) {
+    case .confirmed: return FailureCause("\(start), only \(words(needed)).", isConfirmed: true)
+    case .occursWithout: return nil
+    case .missingWith, .untested:
+      return FailureCause("\(start), only \(words(needed)) or a certain timing.", isConfirmed: false)
+    }
+  }
+
+  /// Reruns keep the faults that the test causes itself.
+  var noun: String { faults.contains { $0.record.isByTest } ? "injected fault" : "fault" }
+
+  func words(_ conditions: [Int], conjunction: String = "and") -> String {
+    let names: [String] = conditions.sorted().compactMap { reruns?.conditionNames[$0] }
+    return names.enumerated(limit: .max, conjunction: conjunction)
+  }
+
+  // MARK: Other timings
+
+  /// Removing a fault or a condition shifts all later events, which alone can hide a failure.
+  ///
+  /// - Parameters:
+  ///   - fault: The failing variant keeps its timing until this fault starts, so that the fault hits the same moment.
+  ///   - control: The variant without the suspected cause.
+  func confirm(_ failing: RunVariant, from fault: Int?, against control: RunVariant?) -> Confirmation {
+    let controls: [RunVariant] = control?.withOtherTimings(Self.timingCount, from: nil) ?? []
+    let all: [RunVariant] = controls + failing.withOtherTimings(Self.timingCount, from: fault)
+    for variant in all {
+      guard let occurs = occurs(in: variant, next: all) else { return .untested }
+      if occurs == controls.contains(variant) { return occurs ? .occursWithout : .missingWith }
+    }
+    return .confirmed
+  }
+}

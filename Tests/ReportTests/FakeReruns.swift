@@ -1,0 +1,16 @@
+import EddyCheckers
+
+/// Answers each rerun with the results that a test chooses.
+final class FakeReruns: Reruns {
+  let conditionNames: [String]
+  private let results: (RunVariant) -> Results?
+
+  init(conditions: [String] = [], results: @escaping (RunVariant) -> Results?) {
+    conditionNames = conditions
+    self.results = results
+  }
+
+  func rerun(_ variant: RunVariant, next: [RunVariant]) -> Rerun? {
+    results(variant).map { Rerun(json: Rerun($0).json) }
+  }
+}
