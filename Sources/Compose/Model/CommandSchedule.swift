@@ -36,8 +36,11 @@ package struct CommandSchedule {
   /// Whether the template has any driver. Without one, the services generate the load.
   package let hasDrivers: Bool
   /// When ``take(at:nextFault:running:)`` is next due; nil if only the end of a command can change anything.
-  package private(set) var nextDeadline: Instant?
+  package var nextDeadline: Instant? { drawnTime?.advanced(by: delay) }
+  /// How long after its drawn time a command starts.
+  package var delay = Duration.zero
 
+  private var drawnTime: Instant?
   private let settings: Settings
   private let repeated: [Command]
   private var random: SeededGenerator
@@ -76,7 +79,7 @@ package struct CommandSchedule {
     var running = running
     var started: [Command] = []
     waiting.removeAll { $0.since + Self.patience < now }
-    while let due = nextDeadline, due <= now {
+    while let due = drawnTime, due + delay <= now {
       if let command = drawCommand() {
         if command.kind == .anytime, mayStart(.anytime, beside: running) {
           started.append(command)
@@ -110,7 +113,7 @@ package struct CommandSchedule {
 
   private mutating func drawTime(after last: Instant, nextFault: Instant?) {
     guard !repeated.isEmpty, drawnCount < settings.limit, settings.rate > 0 else {
-      nextDeadline = nil
+      drawnTime = nil
       return
     }
     let mean = Duration.nanoseconds(Int(min(1e9 / settings.rate, 1e15)))
@@ -121,9 +124,9 @@ package struct CommandSchedule {
     let (isAimed, follows) = (random.chance(0.6), random.chance(0.3))
     if isAimed, let nextFault, nextFault > last, nextFault < evenTime + mean, evenTime < nextFault + mean * 2
     {
-      nextDeadline = max(last, Instant(nanoseconds: nextFault.nanoseconds - offset.nanoseconds))
+      drawnTime = max(last, Instant(nanoseconds: nextFault.nanoseconds - offset.nanoseconds))
     } else {
-      nextDeadline = max(last, follows ? min(evenTime, last + offset) : evenTime)
+      drawnTime = max(last, follows ? min(evenTime, last + offset) : evenTime)
     }
   }
 }

@@ -15,6 +15,9 @@ package struct RandomSource {
     seed = self.generator.next()
   }
 
+  /// Changes all later numbers.
+  package mutating func mix(_ entropy: UInt64) { self = RandomSource(SeededGenerator(seed: seed ^ entropy)) }
+
   /// The words for the next request of `count` bytes.
   mutating func take(_ count: Int) -> [UInt64] {
     var sequence = sequences.removeValue(forKey: count) ?? SeededGenerator(seed: seed ^ UInt64(count) << 32)

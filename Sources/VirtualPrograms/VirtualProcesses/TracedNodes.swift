@@ -202,6 +202,10 @@ extension TracedNodes {
     for node in targets { tell(node, .clockJumps(largest)) }
   }
 
+  package func vary(clockStep: Duration, entropy: UInt64) {
+    for node in nodes.indices { tell(node, .vary(clockStep: clockStep, entropy: entropy)) }
+  }
+
   package func setTCPFault(_ fate: MessageFate, share: Double, sparing spared: Set<Int>) {
     var message = IPCMessage()
     message.put(list: spared.sorted()) { $0.put($1) }

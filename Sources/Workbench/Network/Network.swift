@@ -28,6 +28,8 @@ public struct Network {
 
   /// The queue that limits the network's capacity; nil for no limit.
   package var queue: SharedQueue?
+  /// Nil except in a rerun with another timing.
+  package var jitter: Jitter?
 
   /// Called when a fault may have affected a message.
   package var noteEffect: (NetworkEffect, Instant) -> Void = { _, _ in }
@@ -138,13 +140,15 @@ public struct Network {
     first: Instant?, second: Instant?
   ) {
     if envelope.involvesClient { return (now, nil) }
-    let now = queue?.enqueue(at: now) ?? now
+    let dequeued: Instant = queue?.enqueue(at: now) ?? now
+    let departure: Instant =
+      jitter?.departure(from: envelope.source, at: dequeued, latency: latency) ?? dequeued
     if loss > 0, !isSpared(envelope, .lost), random.chance(loss), !changes.deliveries.contains(envelope.id) {
       return (nil, nil)
     }
-    let first = now + drawLatency(envelope.source, envelope.destination)
+    let first = departure + drawLatency(envelope.source, envelope.destination)
     let isDuplicated = duplication > 0 && !isSpared(envelope, .duplicated) && random.chance(duplication)
-    return (first, isDuplicated ? now + drawLatency(envelope.source, envelope.destination) : nil)
+    return (first, isDuplicated ? departure + drawLatency(envelope.source, envelope.destination) : nil)
   }
 
   private func isSpared(_ envelope: Envelope, _ fate: MessageFate) -> Bool {

@@ -101,6 +101,8 @@ public struct TestOptions: Sendable, Equatable {
   /// These do not make the run unknown if they have no effect.
   package var optionalFaults: [OptionalFault] = []
   package var controlNeeds: [ControlNeed] = []
+  /// Whether services restart in their old containers when a fault is to recreate them. Only a rerun sets it.
+  package var keepsContainers = false
 
   package var raft = RaftLabOptions()
 

@@ -229,6 +229,9 @@ extension TestRun {
     driver.take(event, from: node, self)
   }
 
+  /// Starts the remaining test commands later than they were drawn.
+  package func delayCommands(by delay: Duration) { driver.delayCommands(by: delay) }
+
   /// Adds a command for the hosts of the nodes.
   package func perform(_ command: Command) { context.perform(command) }
 

@@ -243,17 +243,11 @@ extension Shrinker {
   private mutating func shrinkConditions(_ plan: inout SimulationPlan) {
     if plan.conditions != Conditions() { _ = attempt(&plan) { $0.conditions = Conditions() } }
     shrinkDisks(&plan)
-    _ = attempt(&plan) { $0.conditions.switchesAtLocks = false }
-    _ = attempt(&plan) { $0.conditions.threadOrder = .fair }
+    for condition in RunCondition.all(in: plan) { _ = attempt(&plan, condition.unset) }
+    _ = attempt(&plan) { $0.conditions.linkSpread = 0 }
     _ = attempt(&plan) { $0.options.longPause = nil }
-    if plan.options.isSelfDriven {
-      _ = attempt(&plan) { $0.conditions.clockJump = 0 }
-      _ = attempt(&plan) { $0.conditions.slowNodes = 0 }
-    }
-    _ = attempt(&plan) { $0.options.capacity = nil }
     _ = attempt(&plan) { $0.options.idlePeriod = nil }
     _ = attempt(&plan) { $0.options.readOnlyNodes = 0 }
-    _ = attempt(&plan) { $0.options.hasStaleRestarts = false }
     _ = attempt(&plan) { $0.options.valueSize = nil }
     _ = attempt(&plan) { $0.options.maximumLineLength = nil }
     if plan.options.latency.distribution != .constant {

@@ -4,6 +4,7 @@ public import EddyNode
 import EddyRaftLab
 public import EddyRun
 import EddyTiming
+import EddyWire
 
 /// Drives a run in virtual time. It does not wait, and its course depends only on the options and the seed.
 ///
@@ -118,8 +119,18 @@ public final class SimulatedRun {
     serviceHosts?.hostReported = { [run, unowned cluster] in run.take($0, from: $1, at: cluster.now) }
     let watch = host?.watch
     watch?.advance(in: run.phase, at: cluster.now)
+    if let timing = conditions.otherTiming, timing.start == nil { begin(timing) }
     run.begin(at: cluster.now)
     carryOut(at: cluster.now)
+    if let timing = conditions.otherTiming, let start = timing.start {
+      // The history's clock has no origin until the test has started.
+      while !run.isFinished {
+        let end: Int = hasTestStarted ? run.origin.nanoseconds + start.nanoseconds : Int.max
+        guard cluster.step(by: Instant(nanoseconds: end)) else { break }
+        watch?.advance(in: run.phase, at: cluster.now)
+      }
+      begin(timing)
+    }
     while !run.isFinished, cluster.step(by: Instant(nanoseconds: .max)) {
       watch?.advance(in: run.phase, at: cluster.now)
     }
@@ -132,6 +143,14 @@ public final class SimulatedRun {
       }
     }
     addEvidence()
+  }
+
+  private func begin(_ timing: OtherTiming) {
+    var random = SeededGenerator(seed: timing.seed)
+    run.network.jitter = Jitter(seed: random.next())
+    // One delay for all commands and one step for all clocks keep races between commands, and add no skew.
+    run.delayCommands(by: .nanoseconds(1 + random.below(1_000_000)))
+    nodes.vary(clockStep: .nanoseconds(1_000_000 + random.below(9_000_000)), entropy: random.next())
   }
 
   /// Adds what only the hosts of the nodes know.
@@ -160,11 +179,12 @@ public final class SimulatedRun {
   }
 
   private func setClockJumps(for state: TestRun.HostFaults) {
-    guard conditions.clockJump > 0 else { return }
+    guard conditions.draws.clockJumps else { return }
+    let largest: Duration = max(.milliseconds(conditions.clockJump), Conditions.Draws.negligible)
     let hitsAll: Bool = conditions.clockJumpTarget == .all
     let jumps: Bool = hitsAll ? state != .suspended : state == .on
     nodes.setClockJumps(
-      upTo: .milliseconds(jumps ? conditions.clockJump : 0),
+      upTo: jumps ? largest : .zero,
       of: hitsAll ? Array(run.options.nodes.indices) : run.options.servers)
   }
 

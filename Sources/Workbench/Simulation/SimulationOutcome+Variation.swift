@@ -5,7 +5,6 @@ extension SimulationOutcome {
   /// What could have been varied in this run of programs and was not, in words. A fault counts only if it was tested.
   package var notVaried: [String] {
     guard plan.target != .builtIn else { return [] }
-    let conditions = plan.conditions
     // A pause in place of a stall is too short to outlast a timeout.
     let hasPauses: Bool = plan.options.has(.pause) || run.hasTestedLongPause
     let faults: [FaultRecord] = run.testedFaults.filter { $0.fault != Fault.pause || hasPauses }
@@ -20,10 +19,8 @@ extension SimulationOutcome {
       names.append(fault.rawValue)
     }
     if !faults.contains(where: { $0.call != nil }) { names.append("faults at system calls") }
-    if conditions.threadOrder == .fair { names.append("thread order") }
-    if !hasHookedLocks { names.append("switches at locks") }
-    if clockJumpCount == 0 { names.append("clock jumps") }
-    if conditions.slowNodes == 0 { names.append("slow nodes") }
+    names += RunCondition.table.filter { !$0.isSet(in: plan) || $0.effect?.count(self) == 0 }.compactMap(
+      \.variation)
     if plan.target == .compose, !run.hasTestedLongPause { names.append("a long pause") }
     if plan.target == .compose, !run.hasTestedLongOutage { names.append("a long outage") }
     for (fault, name) in [("tear", "torn writes"), ("fail", "fsync errors"), ("full", "full disks")] {
@@ -32,22 +29,13 @@ extension SimulationOutcome {
     return names
   }
 
-  /// Adds whether the requested switches at locks and clock jumps took effect.
+  /// Adds whether the requested conditions took effect.
   package mutating func addEvidenceOfConditions() {
-    require(
-      .switchAtLocks, count: hasHookedLocks ? 1 : 0,
-      ifNever: "it applies only to dynamically linked programs that start a thread, and this run had none")
-    let lacksTarget: Bool = plan.conditions.clockJumpTarget == .servers && plan.options.servers.isEmpty
-    require(
-      .clockJump, count: clockJumpCount,
-      ifNever: lacksTarget
-        ? "every service is a client or exempt from pauses. Remove --clock-jump-target"
-        : "no jump came before the last check. Make the test longer")
-  }
-
-  private mutating func require(_ fault: OptionalFault, count: Int, ifNever reason: String) {
-    guard fault.matters(to: plan), !plan.options.optionalFaults.contains(fault) else { return }
-    let name = fault.option.name
-    add(Evidence.Item(option: name, count: count, need: .run, ifNever: "--\(name) had no effect: \(reason)."))
+    for condition in RunCondition.all(in: plan) {
+      let fault: OptionalFault = .condition(condition)
+      guard let effect = condition.effect, !plan.options.optionalFaults.contains(fault) else { continue }
+      let text: String = "--\(fault.option.name) had no effect: \(effect.reasonForNone(plan))."
+      add(Evidence.Item(option: fault.option.name, count: effect.count(self), need: .run, ifNever: text))
+    }
   }
 }

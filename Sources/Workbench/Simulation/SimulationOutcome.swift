@@ -6,7 +6,7 @@ public import EddyRun
 package import EddyTiming
 
 /// The outcome of a simulated run.
-public struct SimulationOutcome {
+public struct SimulationOutcome: ConditionEffects {
   /// The plan that was run.
   public let plan: SimulationPlan
   /// The finished run.

@@ -49,6 +49,8 @@ package protocol VirtualNodes: AnyObject {
   func setStalls(upTo longest: Duration, seed: UInt64)
   /// Makes the wall clocks of some nodes jump from time to time, by at most `largest`. Zero ends the jumps.
   func setClockJumps(upTo largest: Duration, of targets: [Int])
+  /// Moves all wall clocks forward by the same step, and gives programs other entropy from now on.
+  func vary(clockStep: Duration, entropy: UInt64)
   /// Sets the share of the TCP writes that are reset or split.
   func setTCPFault(_ fate: MessageFate, share: Double, sparing spared: Set<Int>)
 
@@ -86,6 +88,7 @@ extension VirtualNodes {
   }
   /// Objects of the simulator have no wall clock.
   package func setClockJumps(upTo largest: Duration, of targets: [Int]) {}
+  package func vary(clockStep: Duration, entropy: UInt64) {}
   package func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (Int) -> Void) {}
   package func diskActivity(of node: Int) -> DiskActivity { DiskActivity() }
   package var largestDirectorySize: Int? { nil }
@@ -97,14 +100,14 @@ extension Conditions {
   func apply(to nodes: any VirtualNodes, _ network: inout Network, count: Int, seed: UInt64) {
     var random = SeededGenerator(seed: seed)
     if linkSpread > 0 { network.spreadLinks(by: Double(linkSpread) / 100, &random) }
-    for node in 0..<count where clockSkew > 0 || clockDrift > 0 {
+    for node in 0..<count where draws.clocks {
       // Offsets are from 0 to twice the skew, because a monotonic clock is never negative.
       let skew = Duration.milliseconds(random.below(2 * clockSkew + 1))
       nodes.setClock(
         SkewedClock(offset: skew, drift: random.below(2 * clockDrift + 1) - clockDrift), of: node)
     }
-    for node in random.shuffle(Array(0..<count)).prefix(slowNodes) {
-      nodes.setProcessingDelay(.milliseconds(processingDelay), of: node)
+    for node in random.shuffle(Array(0..<count)).prefix(draws.slowNodes) {
+      nodes.setProcessingDelay(slowNodes > 0 ? .milliseconds(processingDelay) : Draws.negligible, of: node)
     }
     if longestStall > 0 { nodes.setStalls(upTo: .milliseconds(longestStall), seed: random.next()) }
   }

@@ -119,7 +119,7 @@ import Testing
     let (code, text) = try makeProject().simulate(
       "--switch-at-locks --optional-faults switch-at-locks --time-limit 2 --seeds 1")
     #expect(code == 0, "\(text)")
-    #expect(text.contains("thread order, switches at locks"), "\(text)")
+    #expect(text.contains("switches at locks, thread order"), "\(text)")
   }
 
   @Test(arguments: ["--switch-at-locks", "--nemesis reset", "--nemesis split"])

@@ -38,9 +38,7 @@ extension Planner {
       // Such a test causes its own faults.
       let hasActions: Bool = outcome.run.testRecord.observations.contains { $0.action != nil }
       if hasActions || outcome.unmetNeed != nil { return project.test.composition.notes }
-      let conditions: Conditions = plan.conditions
-      let clockFaults: [Int] = [conditions.clockJump, conditions.clockSkew, conditions.clockDrift]
-      if clockFaults.contains(where: { $0 > 0 }) { return project.test.composition.notes }
+      if RunCondition.all(in: plan).contains(where: \.isFault) { return project.test.composition.notes }
       let hasFaults =
         !plan.options.faults.isEmpty || !plan.options.script.isEmpty
         || plan.disks?.faultNames.isEmpty == false || plan.options.longPause != nil

@@ -36,6 +36,10 @@ extension TracedNode {
     case .clockJumps(let largest):
       largestClockJump = largest
       if largest > .zero, !isClockJumpScheduled { scheduleClockJump() }
+    case .vary(let step, let entropy):
+      kernel.moveWallClock(by: step.nanoseconds, of: table.processes)
+      addedEntropy = entropy
+      for process in table.processes { process.random.mix(entropy) }
     case .processingDelay(let delay): processingDelay = delay
     case .diskFaults(let areAllowed): if areAllowed { disk?.beginFaults() } else { disk?.endFaults() }
     case .tcpFault(let fate, let share, let seed):

@@ -82,7 +82,7 @@ extension TracedNode {
 
   private func addProgram(id: Int32) -> VirtualProcess {
     var random = random.split()
-    return table.addProgram(id: id, random: random.split())
+    return table.addProgram(id: id, random: SeededGenerator(seed: random.next() ^ addedEntropy))
   }
 }
 

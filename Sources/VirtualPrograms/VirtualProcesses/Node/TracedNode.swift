@@ -68,6 +68,8 @@ final class TracedNode {
   /// The number of times that the main program was started.
   var incarnation = 0
   var random: SeededGenerator
+  /// Changes the random numbers of new programs in a rerun with another timing.
+  var addedEntropy: UInt64 = 0
   var events = TimerQueue<Event>()
   /// The longest delay before the node processes a line or a segment, and when it processes the last delayed segment.
   var processingDelay = Duration.zero

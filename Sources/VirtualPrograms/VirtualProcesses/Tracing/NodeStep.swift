@@ -39,6 +39,8 @@ struct NodeCommand {
     case clock(SkewedClock)
     /// The largest jump of its wall clock from now on.
     case clockJumps(Duration)
+    /// Its wall clock moves forward, and its programs get other random numbers from now on.
+    case vary(clockStep: Duration, entropy: UInt64)
     /// The largest delay before it processes a line from now on.
     case processingDelay(Duration)
     /// Its disk may have faults from now on, or works.

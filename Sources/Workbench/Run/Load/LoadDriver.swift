@@ -27,10 +27,16 @@ package protocol LoadDriver: AnyObject {
   func status(of node: Int) -> NodeStatus
   /// When something other than the history was last checked; nil if nothing was. Later faults have not been tested.
   func timeOfLastCheck(_ run: TestRun) -> Instant?
+  /// Starts the remaining test commands later than they were drawn.
+  func delayCommands(by delay: Duration)
   /// Whether a message to this name is dropped instead of failing the run.
   func discardsMessages(to destination: String) -> Bool
   /// Runs the checkers that apply to this kind of load.
   func results(of run: TestRun, checker: any Checker) -> Results
+}
+
+extension LoadDriver {
+  package func delayCommands(by delay: Duration) {}
 }
 
 /// What a driver knows of a node beyond the active faults.

@@ -33,6 +33,25 @@ public struct Conditions: Sendable, Equatable {
   /// The nodes' disks; nil if they have none.
   public var disks: DiskConditions?
 
+  package var otherTiming: OtherTiming?
+  /// Set in a rerun without some conditions.
+  var originalDraws: Draws?
+
+  /// The conditions that take numbers from a generator that they share with something else.
+  package struct Draws: Sendable, Equatable {
+    package let clocks: Bool
+    package let clockJumps: Bool
+    package let slowNodes: Int
+
+    /// The size of a removed jump or delay. It still takes its numbers, but is too small to matter.
+    package static let negligible: Duration = .nanoseconds(1)
+  }
+
+  package var draws: Draws {
+    originalDraws
+      ?? Draws(clocks: clockSkew > 0 || clockDrift > 0, clockJumps: clockJump > 0, slowNodes: slowNodes)
+  }
+
   /// Creates conditions without offsets, drift, slow nodes, spread or disks.
   public init() {}
 

@@ -11,10 +11,13 @@ package enum OptionalFault: Hashable, Sendable {
   case script
   /// The wait for a system call. A fault of an idle node starts without one.
   case atCalls
-  case clockJump, switchAtLocks
+  /// A condition that may have no effect.
+  case condition(RunCondition)
 
-  static let all: [OptionalFault] =
-    Fault.random.map { .random($0) } + [.script, .atCalls, .clockJump, .switchAtLocks]
+  static let all: [OptionalFault] = Fault.random.map { .random($0) } + [.script, .atCalls] + conditions
+  private static let conditions: [OptionalFault] = RunCondition.table.filter { $0.effect != nil }.map {
+    .condition($0)
+  }
 
   /// The option that requests it.
   package var option: PlanOption {
@@ -22,8 +25,7 @@ package enum OptionalFault: Hashable, Sendable {
     case .random: .nemesis
     case .script: .fault
     case .atCalls: .atCalls
-    case .clockJump: .clockJump
-    case .switchAtLocks: .switchAtLocks
+    case .condition(let condition): condition.options[0]
     }
   }
 
@@ -38,8 +40,7 @@ package enum OptionalFault: Hashable, Sendable {
       options.faults.contains(fault) && (hasOthers || fault == .stall || fault.has(.needsTCP))
     case .script: !options.script.isEmpty && hasOthers
     case .atCalls: options.faults.contains { $0 != .stall && options.startsAtCalls($0) }
-    case .clockJump: plan.conditions.clockJump > 0
-    case .switchAtLocks: plan.conditions.switchesAtLocks
+    case .condition(let condition): condition.isSet(in: plan)
     }
   }
 }

@@ -280,6 +280,8 @@ extension ServiceDriver: LoadDriver {
     return times.max()
   }
 
+  func delayCommands(by delay: Duration) { schedule?.delay = delay }
+
   func discardsMessages(to destination: String) -> Bool { destination == Self.client }
 
   func results(of run: TestRun, checker: any Checker) -> Results {

@@ -1,0 +1,19 @@
+package import EddyTiming
+
+/// Draws again what a coincidence may depend on: the exact times of messages and test commands, the readings of wall
+/// clocks, and the entropy of programs. The changes are small, so that a failure that follows from a fault recurs.
+package struct OtherTiming: Sendable, Equatable {
+  package let seed: UInt64
+  /// The last instant that is unchanged, on the history's clock; nil if even the setup differs.
+  package let start: Instant?
+}
+
+extension SimulationPlan {
+  /// The same run up to and including an instant, with another timing for each number after it. No command replays it.
+  package func withOtherTiming(_ number: Int, from start: Instant?) -> SimulationPlan {
+    var plan: SimulationPlan = self
+    let seed: UInt64 = (options.seed ^ 0x71_3146) &+ (UInt64(truncatingIfNeeded: number) << 32)
+    plan.conditions.otherTiming = OtherTiming(seed: seed, start: start)
+    return plan
+  }
+}
