@@ -4,6 +4,13 @@ import Testing
 
 @testable import EddyVirtualKernel
 
+extension Segment {
+  init?(_ line: [UInt8]) {
+    guard let message = try? Message(parsing: line) else { return nil }
+    self.init(message: message)
+  }
+}
+
 /// Two hosts whose programs the test plays, and the lines between them.
 final class TwoHosts {
   let hosts: [Fixture]

@@ -99,12 +99,7 @@ extension Segment {
     return writer.bytes
   }
 
-  /// Reads a line that ``line(from:to:packet:)`` has written; nil for any other.
-  init?(_ line: [UInt8]) {
-    guard let message = try? Message(parsing: line) else { return nil }
-    self.init(message: message)
-  }
-
+  /// Reads a message that ``line(from:to:packet:)`` has written; nil for any other.
   init?(message: Message) {
     guard let kind = try? Kind(rawValue: message.string("tcp")),
       let from = try? SocketAddress(Substring(message.string("from"))),
