@@ -63,6 +63,15 @@ import Testing
     #expect(shared.refusal.contains("a-1 must be the only service that writes to /d"))
   }
 
+  @Test(arguments: [
+    ("image: redis, x-eddy: {image: host}", true), ("build: ., x-eddy: {image: host}", true),
+    ("image: redis, x-eddy: {image: host, recreate: true}", false), ("x-eddy: {image: host}", false),
+  ])
+  func `random recreation spares a service whose real image is unknown`(keys: String, isSpared: Bool) throws {
+    let service = try project(["a": keys]).service()
+    #expect(service.sparedFrom.contains(.recreate) == isSpared)
+  }
+
   @Test func inactiveServicesAreReadOnlyOnRequest() throws {
     let project = try project([
       "a": "volumes: ['./tests:/tests'], depends_on: {b: {required: false}}",

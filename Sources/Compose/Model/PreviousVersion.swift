@@ -13,6 +13,8 @@ package struct PreviousVersion: Sendable, Equatable {
   package var isManual = false
   /// Why the upgrade does not change the running code, and what to do, without a final period. Nil if it does.
   package var unchangedReason: String?
+  /// What sentences call this version and the new one.
+  package var names: [String] = ["the previous version", "the new version"]
 
   package init(program: ServiceProgram) { self.program = program }
 }

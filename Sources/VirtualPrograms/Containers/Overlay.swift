@@ -15,6 +15,7 @@ final class Overlay {
   let source: RootFolder
   /// Where it is mounted.
   let path: String
+  private(set) var written: WritableLayer
   private let stage: StagingMount
   private let preface: String
   private let layer: String
@@ -26,6 +27,7 @@ final class Overlay {
   ///   - layer: The folder for what is written. That for another file system, such as /home, is `LAYER@home`.
   init(_ source: String, layer: String, on stage: StagingMount) throws(Errno) {
     let source = RootFolder(source)
+    written = WritableLayer(source: source)
     (self.source, self.layer, self.stage) = (source, layer, stage)
     (path, preface) = (try stage.newFolder(), try stage.newFolder())
     mounts = stage.mounts.compactMap { mount in mount.path.path(below: source.path).map { ($0, mount) } }
@@ -95,6 +97,7 @@ final class Overlay {
     var name = folder.pathNames.map { "@" + $0 }.joined()
     if name.utf8.count > 100 || !layerNames.insert(name).inserted { name = "@" + stage.newName() }
     try stage.mountOverlay(of: lowers, below: layer + name, at: path + folder)
+    written.parts.append((path: folder, upper: layer + name))
     let next = parts.count > Self.mostPartsOnDisk ? try stage.newFolder() + "/files" : layer
     for part in parts where isShown(part) { show(part, layer: next) }
   }

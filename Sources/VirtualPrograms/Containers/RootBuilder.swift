@@ -67,7 +67,7 @@ struct RootBuilder {
       let clocks = Descriptor(owning: try Errno.check(eddy_disk_open(root.path + EDDY_SERVICE_CLOCKS, true)))
       let result = ServiceRoot(
         path: root.path, clocks: clocks, hasOneUser: stage.hasOneUser, output: output, memory: memory,
-        kept: targets)
+        kept: targets, layer: files.written)
       result.mounts = entries
       result.memoryLimit = service.memoryLimit
       return result
@@ -145,7 +145,7 @@ extension RootBuilder {
   }
 
   /// Mounts Eddy's libvoidstar.so over the image's library, which discards every assertion.
-  private func mountSDKLibrary() throws(Errno) {
+  private mutating func mountSDKLibrary() throws(Errno) {
     guard let target = root.resolve(EDDY_VOIDSTAR_PATH) else { throw .tooManyLinks }
     let library = try stage.newFolder() + "/libvoidstar.so"
     let bytes = UnsafeRawBufferPointer(start: eddy_voidstar.bytes, count: eddy_voidstar.length)
@@ -161,6 +161,7 @@ extension RootBuilder {
     if FileStatus(root.path + target)?.isDirectory == true { try FileSystem.removeTree(root.path + target) }
     if FileStatus(root.path + target) == nil { try FileSystem.make(root.path + target) }
     try Errno.check(eddy_mount_bind_read_only(library, root.path + target))
+    targets.append(target)
   }
 }
 

@@ -23,11 +23,12 @@ package final class ServiceRoot {
   private let memory: [Memory]
   /// The places of its mounts, and its working directory.
   private let kept: [String]
+  private let layer: WritableLayer
   private var incarnation = 0
 
   init(
     path: String, clocks: consuming Descriptor, hasOneUser: Bool, output: String, memory: [Memory],
-    kept: [String]
+    kept: [String], layer: WritableLayer
   ) {
     self.clocks = clocks
     self.path = path
@@ -35,7 +36,10 @@ package final class ServiceRoot {
     self.output = output
     self.memory = memory
     self.kept = kept
+    self.layer = layer
   }
+
+  fileprivate var writtenPaths: [String] { layer.paths(except: kept + ["/tmp"]) }
 
   /// Empties the folders in memory, unless the service has started a program in this incarnation.
   package func begin(incarnation: Int, in root: RootFolder) {
@@ -69,6 +73,8 @@ package final class ServiceRoots {
   /// The mount namespace that has them; negative if there is none.
   package private(set) var stage: Int32 = -1
   package private(set) var all: [Result<ServiceRoot, ContainerError>] = []
+  /// A sample of what was written to the last root that has been replaced.
+  package private(set) var discardedPaths: [String] = []
   private var services: [ServiceDefinition]
   private var hosts: Hosts
   private let folder: String
@@ -141,6 +147,7 @@ package final class ServiceRoots {
       all[node] = .failure(.forbidden("mounts", Errno(code: -result)))
       return
     }
+    discardedPaths = (try? all[node].get())?.writtenPaths ?? []
     let count: Int = replaced.count(where: { $0 == node })
     for other in services.indices {
       if other == node {

@@ -413,6 +413,14 @@ extension TracedNodes {
     case .printed: pass(linesOf: report) { printed($0, node) }
     case .wrote(let writer): pass(linesOf: report) { wrote($0, writer) }
     case .started: hostReported(.started, node)
+    case .newContainer:
+      var message = IPCMessage(event.bytes)
+      var container = NewContainer(node: node, time: time)
+      container.discardedPaths = message.takeList { $0.takeText() }
+      container.wipedVolumes = message.takeList { $0.takeText() }
+      container.oldAddress = message.takeList { $0.takeText() }.first
+      hostReported(.newContainer(container), node)
+    case .usedVacantAddress: hostReported(.usedVacantAddress(event.text), node)
     case .trapped(let owner, let thread):
       let call = TrappedCall(owner, node: node, thread: thread, text: event.text)
       if let end = callObserver?(call, now) { tell(node, .stall(thread: thread, until: end)) }

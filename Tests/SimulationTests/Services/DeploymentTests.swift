@@ -56,9 +56,10 @@ struct FakeShop {
     }
   }
 
-  func run(_ faults: String...) throws -> Result {
+  func run(_ faults: String..., keepsContainers: Bool = false) throws -> Result {
     var plan = try project.plan(["time-limit": "30"])
     plan.options.script = try faults.filter { !$0.isEmpty }.map { try ScriptedFault(parsing: $0) }
+    if keepsContainers { plan = plan.keepingContainers }
     let hosts = FakeHosts(services, project.programs)
     hosts.connectedNodes = [Self.api]
     return Result(outcome: plan.run(project.test, on: hosts), hosts: hosts)
@@ -70,6 +71,18 @@ struct FakeShop {
   private let api = FakeShop.api
   private let migrate = FakeShop.migrate
   private let db = FakeShop.db
+
+  @Test func `a rerun that keeps containers has the same faults at the same times`() throws {
+    var shop = FakeShop()
+    for node in [api, migrate] { shop.declareUpgrade(of: node) }
+    shop.services[api].previous?.allowsRollback = true
+    let original = try shop.run("recreate db 1..2")
+    let rerun = try shop.run("recreate db 1..2", keepsContainers: true)
+    #expect(rerun.outcome.run.faultNumbers == original.outcome.run.faultNumbers)
+    #expect(rerun.hosts.startTimes == original.hosts.startTimes && rerun.validity == original.validity)
+    #expect(rerun.hosts.versions.isEmpty && original.hosts.versions.count == 3)
+    #expect(rerun.hosts.network.number(of: db) == Hosts.number(of: db))
+  }
   private static let ways = [
     "up -d --force-recreate api", "upgrade api", "fault recreate api", "fault", "rollout",
   ]

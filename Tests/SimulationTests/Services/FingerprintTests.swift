@@ -43,7 +43,7 @@ import Testing
       service, service.host, service.stop, PreviousVersion(program: service.program), mount,
     ]
     let counts: [Int] = values.map { Mirror(reflecting: $0).children.count }
-    // `hasExplicitRestart` has no part, because it changes only a warning.
-    #expect(counts == [15, 5, 3, 8, 6], "Give the new field a new part in Fingerprint.configurationDigest")
+    // `hasExplicitRestart` and the names of versions have no part, because they change only messages.
+    #expect(counts == [15, 5, 3, 9, 6], "Give the new field a new part in Fingerprint.configurationDigest")
   }
 }

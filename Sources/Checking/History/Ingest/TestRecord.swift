@@ -24,6 +24,8 @@ package struct TestRecord: Sendable {
   package var endedServices: [CommandRun] = []
   /// The commands that could have run, by their nodes and names. A sweep lists those that never did.
   package var knownCommands: [CommandRun] = []
+  /// In the order of time. They are neither stored nor part of the digest.
+  package var newContainers: [NewContainer] = []
 
   package init() {}
 
@@ -42,6 +44,12 @@ package struct TestRecord: Sendable {
     record.observations.sort { $0.time < $1.time }
     moved(&record.commands)
     moved(&record.endedServices)
+    for (index, container) in newContainers.enumerated() {
+      record.newContainers[index].time = moved(container.time)
+      record.newContainers[index].staleCallers = container.staleCallers.mapValues {
+        (time: Instant) -> Instant in moved(time)
+      }
+    }
     return record
   }
 }

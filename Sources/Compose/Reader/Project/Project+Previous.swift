@@ -1,4 +1,5 @@
 import EddyServices
+import EddyText
 
 // The keys of `x-eddy` that declare an upgrade.
 
@@ -55,6 +56,19 @@ extension Project {
       // Both versions get the volumes that the new image declares.
       version.mounts = try mounts.files(of: old, node: current.name, image: currentImage).mounts
     }
+    let marks: [[String]] = try [versionMarks(of: old, program), versionMarks(of: service, current.program)]
+    for index in marks.indices {
+      guard let mark = marks[index].first(where: { !marks[1 - index].contains($0) }) else { continue }
+      version.names[index] = "`\(mark.visible(limit: 80))`"
+    }
     return version
+  }
+
+  /// What may tell a version from another, the best first. Other variables may be secrets.
+  private func versionMarks(of service: Service, _ program: ServiceProgram) throws -> [String] {
+    var marks: [String] = program.environment.filter { $0.cut(at: "=").0.hasSuffix("VERSION") }
+    if let image = try imageRequest(of: service) { marks.insert(image.request.name, at: 0) }
+    let command: String = program.arguments.joined(separator: " ")
+    return command.count <= 40 ? marks + [command] : marks
   }
 }

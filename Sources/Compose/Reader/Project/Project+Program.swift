@@ -189,7 +189,10 @@ extension Project.Service {
     let fromFiles = try files(under: "label_file", variables: variables)
     let written = try ["labels", "annotations"].map { try value[$0]?.pairs() ?? [] }
     var kinds: ServiceDefinition.FaultKinds = []
-    if try value["x-eddy"]?["recreate"]?.flag() == false { kinds.insert(.recreate) }
+    // The image that Docker uses may declare volumes, which a new container would keep.
+    let hasUnknownImage: Bool = value["x-eddy"]?["image"] != nil && (given("image") ?? value["build"]) != nil
+    let allowsRecreation: Bool = try value["x-eddy"]?["recreate"]?.flag() ?? !hasUnknownImage
+    if !allowsRecreation { kinds.insert(.recreate) }
     for key in Self.faultLabels {
       let fromFile = fromFiles[key].flatMap { value["label_file"]?.with(.text($0)).named(key) }
       let labels = [written[0].last { $0.key == key } ?? fromFile, written[1].last { $0.key == key }]

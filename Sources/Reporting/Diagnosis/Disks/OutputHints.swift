@@ -3,6 +3,8 @@ import EddyHistory
 /// The files that programs mention in their last output. A program that fails on a file often says which file it is.
 package struct OutputHints {
   private static let logLineCount = 30
+  /// The least weight of a file that the failure mentions.
+  static let failureWeight = 3
 
   private var inFailure: [[Substring]] = []
   private var inLogs: [[Substring]] = []
@@ -32,6 +34,6 @@ package struct OutputHints {
       let matches = paths.filter { zip($0.reversed(), names.reversed()).allSatisfy(==) }
       return min(2, matches.map(\.count).max() ?? 0)
     }
-    return 3 * weight(in: inFailure) + weight(in: inLogs)
+    return Self.failureWeight * weight(in: inFailure) + weight(in: inLogs)
   }
 }

@@ -63,7 +63,7 @@ package struct Hosts: Sendable {
   /// The default IPv4 address of a node, as a number.
   package static func number(of node: Int) -> UInt32 { 10 << 24 | UInt32(node + 1) }
 
-  func address(of node: Int) -> InternetAddress { InternetAddress(number(of: node)) }
+  package func address(of node: Int) -> InternetAddress { InternetAddress(number(of: node)) }
 
   /// The node's IPv4 address as a number.
   package func number(of node: Int) -> UInt32 { addresses.isEmpty ? Self.number(of: node) : addresses[node] }

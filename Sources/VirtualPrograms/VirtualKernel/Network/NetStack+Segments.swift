@@ -17,6 +17,7 @@ extension NetStack {
   /// - Parameter isLossy: Whether the segment is never retransmitted, whatever its content is.
   func transmit(_ segment: Segment, to node: Int, isLossy: Bool = false) {
     guard !table.hosts.isVacant(segment.to.host) else {
+      if segment.content == .syn, segment.retransmission == 0 { didUseVacantAddress(segment.to.host) }
       if !isLossy, segment.content.needsAcknowledgment { scheduleRetransmission(of: segment) }
       return
     }

@@ -166,7 +166,10 @@ extension NetStack {
 
   private func nodes(reachedBy datagram: OutgoingDatagram, from socket: Socket) -> [Int] {
     let host = datagram.to.host
-    if table.hosts.isVacant(host) { return [] }
+    if table.hosts.isVacant(host) {
+      didUseVacantAddress(host)
+      return []
+    }
     guard host.isGroup else { return table.node(at: host).map { [$0] } ?? [] }
     if datagram.from.host.isLoopback || host.isLoopback { return [table.node] }
     warnAboutExternal(datagram.to)

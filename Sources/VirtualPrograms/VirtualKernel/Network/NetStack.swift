@@ -26,6 +26,8 @@ package final class NetStack {
   package var hasNetworkNamespace = true
   /// Called with a message for another node. If the message is lost and is not lossy, ``receive(_:)`` gets it back.
   package var sendLine: (_ line: [UInt8], _ node: Int, _ isLossy: Bool) -> Void = { _, _, _ in }
+  /// Called when a program connects, or sends a datagram, to the address of a removed container.
+  package var didUseVacantAddress: (InternetAddress) -> Void = { _ in }
 
   package var faults = TCPFaults()
   package var nameServer: NameServer = NameServer(seed: 0)

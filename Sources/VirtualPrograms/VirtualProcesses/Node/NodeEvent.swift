@@ -41,6 +41,10 @@ struct NodeEvent {
     case wrote(EventWriter)
     /// In a self-driven test: the node's program has started.
     case started
+    /// The bytes are a message with three lists: the discarded paths, the wiped volumes, and the old address, if any.
+    case newContainer
+    /// The text is the address.
+    case usedVacantAddress
     /// There too: that program or another has ended. The bytes are a message with its ending and its last output.
     case ended(SideProgram.Purpose?)
     /// The threads of a process stop at locks from now on.

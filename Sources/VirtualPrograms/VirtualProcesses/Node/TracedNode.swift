@@ -146,6 +146,7 @@ final class TracedNode {
     kernel.bootID = seed ^ 0xB007
     kernel.net.nameServer = NameServer(seed: seed ^ 0xD25)
     kernel.net.hasNetworkNamespace = namespaces?.hasOwnNetwork ?? false
+    kernel.net.didUseVacantAddress = { [report] in report(NodeEvent(.usedVacantAddress, $0.description)) }
     kernel.net.sendLine = { [report] in report(NodeEvent(.transmitted(to: $1, isLossy: $2), bytes: $0)) }
     if let date = setup.date { kernel.clock.wall = date * 1_000_000_000 }
     // Many programs seed their random numbers with the time, and no two machines start at the same nanosecond.

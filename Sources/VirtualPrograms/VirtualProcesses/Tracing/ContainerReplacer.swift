@@ -21,6 +21,8 @@ final class ContainerReplacer {
   private let fileTimes: FileTimes
   private var hosts: Hosts
   private var versions: [Int]
+  /// The last address of each service whose next container has another.
+  private var oldAddresses: [Int: String] = [:]
   /// Their mounts stay, because Linux would reuse the device numbers in an order that the seed does not determine.
   private var retired: [Namespaces] = []
 
@@ -50,6 +52,19 @@ final class ContainerReplacer {
       retired.append(old)
     }
     try node.enter(container)
+    report(change, of: service, on: node)
+  }
+
+  private func report(_ change: ContainerChange, of service: ServiceDefinition, on node: TracedNode) {
+    let wiped: [String] = change.wipedVolumes.compactMap { (name: String) -> String? in
+      service.files.mounts.first { $0.source == .volume(name) }?.target
+    }
+    let address: [String] = oldAddresses.removeValue(forKey: node.number).map { [$0] } ?? []
+    var message = IPCMessage()
+    for texts in [roots.discardedPaths, wiped, address] {
+      message.put(list: texts) { $0.put(bytes: Array($1.utf8)) }
+    }
+    node.report(NodeEvent(.newContainer, bytes: message.bytes))
   }
 
   private func replaceRoot(of node: TracedNode, with service: ServiceDefinition, wiping volumes: [String])
@@ -78,17 +93,19 @@ final class ContainerReplacer {
 
   /// A service whose address changes must get a new container before it starts.
   func apply(_ change: EndpointChange) {
-    let old: UInt32 = hosts.number(of: change.node)
+    let old: InternetAddress = hosts.address(of: change.node)
     switch change.endpoint {
     case .attached: hosts.attach(change.node, atNewAddress: false)
     case .attachedAtNewAddress: hosts.attach(change.node, atNewAddress: true)
     case .detached: hosts.detach(change.node)
     case .removed: hosts.remove(change.node)
     }
+    let hasMoved: Bool = hosts.address(of: change.node) != old
+    if hasMoved { oldAddresses[change.node] = old.description }
     let stacks: [NetStack] = nodes().map { $0.kernel.net }
     for stack in stacks {
       stack.setHosts(hosts)
-      if hosts.number(of: change.node) != old { stacks[change.node].skipPorts(usedBy: stack) }
+      if hasMoved { stacks[change.node].skipPorts(usedBy: stack) }
     }
   }
 }

@@ -25,6 +25,10 @@ package struct SideProgram: Sendable {
 package enum HostEvent {
   /// The node's own program has started.
   case started
+  /// The node's own program is about to start in this container.
+  case newContainer(NewContainer)
+  /// The node has begun a connection, or sent a datagram, to the address of a removed container.
+  case usedVacantAddress(String)
   /// The node's own program has no handler for its stop signal, and runs on.
   case ignoredStop
   /// The same for a signal from `eddy-ctl kill`.

@@ -13,6 +13,14 @@ extension SimulationPlan {
     return plan
   }
 
+  /// The same run, except that injected faults and upgrades restart a service in its old container, with the same files,
+  /// address and version. No command replays it.
+  package var keepingContainers: SimulationPlan {
+    var plan = self
+    plan.options.keepsContainers = true
+    return plan
+  }
+
   /// The same run on the same disks, without faults of the nemesis, the script or the disks.
   package var withoutFaults: SimulationPlan {
     var plan = self

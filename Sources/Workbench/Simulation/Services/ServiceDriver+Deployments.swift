@@ -19,12 +19,12 @@ extension ServiceDriver {
   /// Carries out the fault `recreate`, which holds the service down for as long as it lasts.
   func recreate(_ node: Int) {
     guard !states[node].hasExited, !states[node].isStoppedByTest else {
-      return send(.replace(version: nil, atNewAddress: false), to: node)
+      return planContainer(of: node, for: .recreate)
     }
     let restartable: [Int] = restartableServices.filter {
       services[$0].sparedFrom.isDisjoint(with: [.kill, .stop])
     }
-    send(.replace(version: nil, atNewAddress: true), to: node)
+    planContainer(of: node, for: .recreate, atNewAddress: true)
     deploy(node, test.composition.replacing([node], isUpgrade: nil, restartable: restartable))
   }
 

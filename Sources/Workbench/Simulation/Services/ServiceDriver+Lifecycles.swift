@@ -12,6 +12,7 @@ extension ServiceDriver: ServiceEngine {
   func carryOut(_ order: ServiceLifecycle.Order, on node: Int) {
     switch order {
     case .host(.start):
+      keptContainers.remove(node)
       if states[node].startCount == 0 { renewRemovedVolumes(of: node) }
       if run.network.isDown(node) { run.planFaults(afterRestartOf: node) }
       run.carryOut(.start, on: node)
@@ -37,11 +38,12 @@ extension ServiceDriver: ServiceEngine {
 
   func take(_ order: NodeOrder, for node: Int, _ run: TestRun) {
     switch order {
+    case .wipe where keepsContainer(of: node, in: .wipe): send(.kill(.kill), to: node)
     case .kill, .cutPower, .wipe: send(.kill(order), to: node)
     // A deployment stops a reserved service in its turn.
     case .terminate: if !states[node].isReserved { send(.stop(timeout: nil), to: node) }
     // An upgrade or a call of eddy-ctl has already planned its container.
-    case .recreate: if states[node].nextContainer == nil { recreate(node) }
+    case .recreate: if states[node].nextContainer == nil, !keptContainers.contains(node) { recreate(node) }
     // These follow from the holds.
     case .start, .pause, .resume: break
     }

@@ -49,9 +49,15 @@ extension ServiceDriver {
   /// A step that `--without-faults` omits takes with it the steps that depend on it.
   private func isOmitted(_ step: RolloutPlan.Step) -> Bool {
     if let number = step.number, options.skippedFaults.contains(number) { return true }
-    if states[step.service].isUpgraded == step.isUpgrade { return true }
-    let upgraded = Set<Int>(states.indices.filter { states[$0].isUpgraded })
+    let upgraded = Set<Int>(states.indices.filter { countsAsUpgraded($0) })
+    if upgraded.contains(step.service) == step.isUpgrade { return true }
     return rollout.plan.breaksOrder(step, among: rollout.automatic, upgraded: upgraded)
+  }
+
+  /// A rerun that keeps containers takes the same steps, although no version changes.
+  private func countsAsUpgraded(_ node: Int) -> Bool {
+    guard options.keepsContainers else { return states[node].isUpgraded }
+    return rollout.changes.last(where: { $0.node == node })?.isUpgrade == true
   }
 
   private func mayReplace(_ node: Int) -> Bool {
@@ -86,9 +92,11 @@ extension ServiceDriver {
   private func beginRolloutStep(_ step: RolloutPlan.Step) {
     let node: Int = step.service
     rollout.pending.removeFirst()
-    send(.replace(version: step.isUpgrade ? 1 : 0, atNewAddress: false), to: node)
+    let fault: Fault = step.isUpgrade ? .upgrade : .rollback
+    planContainer(of: node, for: fault, version: step.isUpgrade ? 1 : 0)
     rollout.current = (node, deploy(node, steps(of: step)))
-    run.noteRestart(of: node, as: step.isUpgrade ? Fault.upgrade : Fault.rollback, number: step.number)
+    if options.keepsContainers { rollout.noteStart(of: node, isUpgrade: step.isUpgrade, at: now) }
+    run.noteRestart(of: node, as: fault, number: step.number)
     guard run.phase != .running, !options.faults.isEmpty else { return }
     let text = "faults ended before the rolling upgrade did. To inject faults for longer, raise --time-limit."
     run.warnOnce(.warning(.faultsEndedEarly, text, about: "rolling upgrade"))

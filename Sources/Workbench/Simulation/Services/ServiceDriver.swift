@@ -41,6 +41,8 @@ final class ServiceDriver {
     [ControlStep(.start(after: Array(states.indices)), Array(states.indices))], by: .startup, on: self)
   /// The upgrades and the faults `recreate` that are in progress.
   var deployments: [Deployment] = []
+  /// The services whose next start would use a new container, if this were not a rerun that keeps them.
+  var keptContainers: Set<Int> = []
   var control = ControlState()
   var rollout: RolloutState
   /// How the health checks failed during startup, of the services that no other service had to wait for.
@@ -160,6 +162,8 @@ extension ServiceDriver {
   func take(_ event: HostEvent, from node: Int, _ run: TestRun) {
     switch event {
     case .started: noteStart(of: node)
+    case .newContainer(let container): noteNewContainer(container)
+    case .usedVacantAddress(let address): noteUse(ofVacantAddress: address, by: node)
     case .control(let id, let arguments): noteCall(id, arguments, from: node)
     case .ignoredSignal(let signal): warnOfIgnoredSignal(signal, to: node)
     case .abandonedControl(let id): abandonCall(id, from: node)
