@@ -25,15 +25,31 @@ extension Anomaly {
     return [Self.failureLabel + lines[0]] + lines.dropFirst().map { $0.isEmpty ? "" : "  \($0)" }
   }
 
-  /// The first example. A test command or a service may fail for several reasons, so its examples are also included
-  /// if they differ in their exit code, or in the words of their output.
-  private var distinctExamples: [Example] {
-    guard isSighted else { return [examples[0]] }
-    var seen: Set<String> = []
-    return examples.filter { example in
-      let words: String = example.explanation.filter(\.isLetter)
-      return seen.insert(example.whatHappened + words).inserted
+  /// The cause and the circumstances of the first example, which is repeated unless it is the one that was `shown`.
+  func explanationLines(after shown: Example, isOneOfSeveral: Bool) -> [String] {
+    var example: Example = examples[0]
+    let circumstances: [String] = example.circumstances.filter { !shown.circumstances.contains($0) }
+    guard example.cause != nil || !circumstances.isEmpty else { return [] }
+    example.circumstances = []
+    let claim: [String] = example.explanation == shown.explanation ? [] : example.lines(after: shown)
+    var lines: [String] = claim.map { "  \($0)" }
+    if isOneOfSeveral || example.cause == nil || !claim.isEmpty {
+      lines.insert("Explanation of \(name):", at: 0)
     }
+    if let cause = example.cause { lines.append(cause.line) }
+    let facts: [String] = circumstances.flatMap(\.factLines)
+    return lines + facts.map { "  \($0)" }
+  }
+
+  /// The first example, and those that show another failure of the same test command or service.
+  private var distinctExamples: [Example] {
+    var seen: Set<FailureSignature> = Set(examples[0].signatures)
+    var distinct: [Example] = [examples[0]]
+    for example in examples where !seen.isSuperset(of: example.signatures) {
+      seen.formUnion(example.signatures)
+      distinct.append(example)
+    }
+    return distinct
   }
 
   /// All lines without the label, for JUnit and SARIF files.

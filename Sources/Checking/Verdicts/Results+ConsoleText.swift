@@ -30,6 +30,20 @@ extension Results {
     return paragraphs.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
   }
 
+  /// What these results add to the same results that the console has `shown` before they were explained.
+  package func explanationLines(after shown: Results, notes: [String]) -> [String] {
+    let isOneOfSeveral: Bool = anomalies.count > 1
+    var paragraphs: [[String]] = zip(anomalies, shown.anomalies).map {
+      $0.explanationLines(after: $1.examples[0], isOneOfSeveral: isOneOfSeveral)
+    }
+    let told: [String] = shown.likelyCauses.map(\.explanation)
+    let causes: [String] = likelyCauses.map(\.explanation).filter { !told.contains($0) }
+    paragraphs.append(causes.flatMap { $0.block(after: "Likely cause: ") })
+    paragraphs.append(lines(ofNotes: notes))
+    let body: [String] = paragraphs.filter { !$0.isEmpty }.flatMap { $0 + [""] }
+    return body.isEmpty ? [] : [""] + body
+  }
+
   /// After a broken Raft rule, the console has one line for each of the other anomalies, which usually follow from the rule.
   private func paragraphsOfAnomalies(hasReport: Bool) -> [[String]] {
     let anomalies = anomalies

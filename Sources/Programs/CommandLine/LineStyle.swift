@@ -22,7 +22,7 @@ enum LineStyle: String {
     ("seed ", .failure), ("Valid:", .success), ("passed ", .success), ("Unknown:", .warning),
     ("unknown ", .warning), ("not reproducible", .warning), ("never seen ", .warning), ("warning:", .warning),
     ("warning ", .warning), ("note:", .note), ("note ", .note), ("Likely cause:", .heading),
-    ("Cause:", .heading),
+    ("Cause:", .heading), ("Explanation ", .heading),
     ("replay:", .heading), ("Page:", .heading),
     ("shrunk:", .heading), ("differs:", .warning),
   ]

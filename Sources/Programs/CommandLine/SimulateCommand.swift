@@ -266,7 +266,6 @@ struct SimulateCommand: ParsableCommand {
         !isSweep && repetition.testCount > 1 && (reports.junit ?? reports.sarif) != nil,
         "with --test-count, --junit and --sarif report only the last run. Use --seeds for a report on all runs."
       ),
-      (!isSweep && flags.simulation.jobs != nil, "--jobs has no effect without --seeds."),
       (!isSweep && flags.simulation.untilFailure, "--until-failure has no effect without --seeds."),
       (
         target.kind != .builtIn && stepTimeout != nil,

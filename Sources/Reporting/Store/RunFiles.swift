@@ -25,7 +25,9 @@ public struct RunFiles {
   private let run: TestRun
   private let directory: RunDirectory
   private let command: String
-  private let facts: JSONObject
+  package var facts: JSONObject
+  /// The result of ``recording(ifInMemory:)``, which takes long to make.
+  private var simulated: Recording?
   /// The first error; nil if there was none.
   public private(set) var problem: StoreError?
   /// Why streamed messages cannot be read back, so that they are in no picture; nil if they can.
@@ -43,6 +45,19 @@ public struct RunFiles {
     self.facts = facts
   }
 
+  /// The recording of a simulated run, without writing anything; nil for other runs.
+  package mutating func recording(ifInMemory records: Records) -> Recording? {
+    guard case .inMemory(let log, let states) = records else { return nil }
+    return simulatedRecording(log, states)
+  }
+
+  private mutating func simulatedRecording(_ log: [LogLine], _ states: RecordedStates) -> Recording {
+    var recording: Recording = simulated ?? Recording(run, log: log, states: states)
+    recording.project = facts["project"]?.text
+    simulated = recording
+    return recording
+  }
+
   /// Writes options, history, messages and the logs that are in memory. Returns the recording of them.
   ///
   /// - Parameters:
@@ -57,21 +72,20 @@ public struct RunFiles {
     } else {
       write { [run] (directory) throws(StoreError) in try directory.write(run.history) }
     }
-    var recording: Recording
+    let recording: Recording
     switch records {
     case .inMemory(let log, let states):
       let names = run.options.nodes
       for (name, lines) in zip(names, log.byNode(of: names.count)) {
         write { (directory) throws(StoreError) in try directory.write(log: lines, of: name) }
       }
-      recording = Recording(run, log: log, states: states)
+      recording = simulatedRecording(log, states)
       write { (directory) throws(StoreError) in try directory.write(timedLog: recording.marks, of: names) }
       if !recording.states.isEmpty {
         write { (directory) throws(StoreError) in try directory.write(recording.states) }
       }
       write { (directory) throws(StoreError) in try directory.write(recording.disks) }
       write { (directory) throws(StoreError) in try directory.write(recording.testRecord, of: names) }
-      recording.project = facts["project"]?.text
     case .inJournal:
       recording = Recording(
         run, messages: Array(run.network.journal.records(since: run.origin)), logs: logs)

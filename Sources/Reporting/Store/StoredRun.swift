@@ -43,6 +43,7 @@ public struct StoredRun: Sendable {
 
   /// The first example of each stored anomaly, by the anomaly's name. The wording differs between versions.
   private let examples: [String: JSONValue]
+  private let likelyCauses: [String]
 
   /// Reads the directory of a run.
   public init(directory: String) throws(StoredRunError) { try self.init(path: directory) }
@@ -69,7 +70,9 @@ public struct StoredRun: Sendable {
     workload = Self.workload(.object(self.options), path)
     let (results, warning) = location.results()
     let summary = results.map { RunSummary($0) }
-    let found = ["workload", "assertions"].flatMap { results?[$0]?["anomalies"]?.elements ?? [] }
+    let parts: JSONObject = if case .object(let parts)? = results { parts } else { [:] }
+    let found: [JSONValue] = parts.flatMap { $0.value["anomalies"]?.elements ?? [] }
+    likelyCauses = summary?.likelyCauses ?? []
     let named = found.compactMap { anomaly in
       anomaly["examples"]?[0].map { (anomaly["name"]?.text ?? "", $0) }
     }
@@ -108,17 +111,38 @@ public struct StoredRun: Sendable {
 
   /// The results with the circumstances that the run stored. They come from reruns, which a check cannot do.
   package func recalling(in results: Results) -> Results {
-    results.mapAnomalies { anomaly in
+    var recalled: Results = results.mapAnomalies { anomaly in
+      guard let (index, known) = storedExample(of: anomaly, in: results) else { return anomaly }
       var anomaly = anomaly
-      guard results.clients == nil || anomaly.examples[0].sighting != nil,
-        let known = examples[anomaly.name],
-        known["operations"]?.elements.compactMap(\.integer) == anomaly.operations
-      else { return anomaly }
+      anomaly.examples.swapAt(0, index)
       anomaly.examples[0].circumstances = known["circumstances"]?.strings ?? []
       anomaly.examples[0].cause = FailureCause(json: known["cause"])
       anomaly.examples[0].messages = known["messages"]?.elements.compactMap(\.integer) ?? []
+      anomaly.examples[0].blamesFaults = known["blames-faults"] == true
       return anomaly
     }
+    // Reruns may have refuted what the messages suggest.
+    if results.clients != nil, let first = results.anomalies.first,
+      storedExample(of: first, in: results) != nil
+    {
+      recalled.likelyCauses = likelyCauses.map { (text: String) -> Anomaly.Example in
+        results.likelyCauses.first(where: { $0.explanation == text }) ?? Anomaly.Example(text, operations: [])
+      }
+    }
+    return recalled
+  }
+
+  /// The example that the run has stored first, and its index now; nil if no rerun can have explained it.
+  private func storedExample(of anomaly: Anomaly, in results: Results) -> (Int, JSONValue)? {
+    guard anomaly.category != .raft, let known = examples[anomaly.name] else { return nil }
+    if results.clients == nil || anomaly.isSighted {
+      return known["operations"]?.elements.compactMap(\.integer) == anomaly.operations ? (0, known) : nil
+    }
+    let text: String? = known["explanation"]?.text
+    guard options["replay"] != nil, known["cause"] != nil || !recording.history.faults.isEmpty,
+      let index = anomaly.examples.firstIndex(where: { $0.explanation == text })
+    else { return nil }
+    return (index, known)
   }
 
   /// The proof of the first anomaly that operations, Raft states or the record show.

@@ -88,10 +88,10 @@ void eddy_announce_interruptions(void) {
   if (earlier.sa_handler != SIG_IGN) sigaction(SIGHUP, &action, NULL);
 }
 
-enum { INTERRUPTION_COUNT = 3, SECONDS_TO_STOP = 5, SECONDS_TO_STORE = 20 };
+enum { INTERRUPTION_COUNT = 3, SECONDS_TO_STORE = 20 };
 static const int interruptions[INTERRUPTION_COUNT] = {SIGINT, SIGTERM, SIGHUP};
 static struct sigaction earlier_actions[INTERRUPTION_COUNT];
-static volatile sig_atomic_t deferred_signal;
+static volatile sig_atomic_t deferred_signal, seconds_to_stop;
 static timer_t grace_timer;
 
 static void end_after(int seconds) {
@@ -108,11 +108,12 @@ static void defer_signal(int number, siginfo_t *info, void *context) {
     announce(number);
   } else if (deferred_signal == 0) {
     deferred_signal = number;
-    end_after(SECONDS_TO_STOP);
+    end_after(seconds_to_stop);
   }
 }
 
-bool eddy_defer_interruptions(void) {
+bool eddy_defer_interruptions(int32_t seconds) {
+  seconds_to_stop = seconds;
   struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGTERM};
   if (timer_create(CLOCK_MONOTONIC, &event, &grace_timer) < 0) return false;
   announcer = getpid();

@@ -89,8 +89,9 @@ package enum FileSystem {
     }
 
     deinit {
-      _ = eddy_end_child(process)
+      // The child takes over if this process is killed meanwhile.
       try? FileSystem.removeTree(directory)
+      _ = eddy_end_child(process)
       try? FileSystem.remove(lockPath)
     }
   }

@@ -72,7 +72,7 @@ extension System {
   public static func announceInterruptions() { eddy_announce_interruptions() }
 
   /// Delays the effect of SIGINT, SIGTERM and SIGHUP by some seconds. Returns whether ``endDeferral()`` must follow.
-  package static func deferInterruptions() -> Bool { eddy_defer_interruptions() }
+  package static func deferInterruptions(seconds: Int32 = 5) -> Bool { eddy_defer_interruptions(seconds) }
 
   /// The number of the signal that is about to end this process.
   package static var deferredInterruption: Int32? {

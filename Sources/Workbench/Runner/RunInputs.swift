@@ -40,12 +40,15 @@ package struct RunInputs {
 
   /// - Parameters:
   ///   - outcome: Nil before the run, when only files, variables and images can be compared.
+  ///   - digest: The outcome's digest, if the caller has computed it.
   ///   - outputs: Files and directories that Eddy writes.
-  package init(of target: Target, _ outcome: SimulationOutcome?, storedAt: String, ignoring outputs: [String])
-  {
+  package init(
+    of target: Target, _ outcome: SimulationOutcome?, digest: String? = nil, storedAt: String,
+    ignoring outputs: [String]
+  ) {
     directory = (try? FileSystem.workingDirectory()) ?? "/"
     self.storedAt = Paths.real(storedAt) ?? storedAt
-    digest = outcome.map { String($0.digest) } ?? ""
+    self.digest = digest ?? outcome.map { String($0.digest) } ?? ""
     end = outcome.map { ($0.run.now - $0.run.origin).nanoseconds } ?? 0
     version = EddyVersion.current
     build = System.buildID

@@ -51,6 +51,8 @@ package final class Runner {
   private var skippedTrial: (earlier: [SetupTrial], outputs: [String], settings: RunSettings)?
   /// The target with the services of inactive profiles, once a run has needed them.
   private var extendedTarget: Target?
+  /// What a fork that runs at the same time as others must not share with them.
+  private var job: (processor: Int32?, trapGuard: TrapGuard)?
 
   package init(_ target: Target) { self.target = target }
 
@@ -136,6 +138,9 @@ package final class Runner {
     return .compose(project, settings)
   }
 
+  /// Prepares a fork of ``RerunPool`` for its run.
+  func becomeJob(on processor: Int32?) { job = (processor, TrapGuard()) }
+
   /// What a plan of this runner, or the plan of one of its outcomes, runs against.
   package func target(of plan: SimulationPlan) -> Target {
     plan.options.controlNeeds.contains(.profiles) ? extendedTarget ?? target : target
@@ -191,11 +196,14 @@ package final class Runner {
     let outcome: SimulationOutcome?
     switch target {
     case .builtIn(let makeHandler):
-      let calls = TrapGuard.shared.calls(trap: settings.trap, planted: plantedTrap, timeout: stepTimeout)
+      let trapGuard: TrapGuard = job?.trapGuard ?? TrapGuard.shared
+      let calls = trapGuard.calls(trap: settings.trap, planted: plantedTrap, timeout: stepTimeout)
       outcome = WorkloadRegistry.workload(plan.options).map {
         plan.run($0, recordsStates: settings.recordsStates, calls: calls) { _ in makeHandler() }
       }
-    case .program(_, let programs), .selfDrivenProgram(_, let programs), .compose(_, let programs):
+    case .program(_, let given), .selfDrivenProgram(_, let given), .compose(_, let given):
+      var programs: ProgramSettings = given
+      programs.processor = job?.processor ?? given.processor
       outcome = try ProgramRunner(target(of: plan), programs).run(plan, settings)
     }
     guard let outcome else { throw Problem(description: "there is no workload \(plan.options.workload)") }
@@ -215,18 +223,5 @@ extension Runner {
   package func trap(of plan: SimulationPlan) -> NodeCalls.Trap? {
     let end = inFork { (try? run(plan, RunSettings(recordsStates: true))) == nil ? 1 : 0 }
     return if case .trapped(let trap) = end { trap } else { nil }
-  }
-}
-
-// MARK: - Reruns
-
-extension Runner {
-  /// Reruns of a failed run without some of its faults.
-  ///
-  /// - Parameter around: Calls its argument, which does one rerun.
-  package func reruns(
-    of outcome: SimulationOutcome, around: @escaping (() -> SimulationOutcome?) -> SimulationOutcome?
-  ) -> FaultTrials {
-    FaultTrials(of: outcome) { plan in around { try? self.run(plan) } }
   }
 }

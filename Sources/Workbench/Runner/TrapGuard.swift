@@ -21,15 +21,14 @@ package struct TrapGuard {
   private static let traps: [Int32] = [4, 5, 6, 7, 8, 11]
 
   /// The number of the call that the fork makes, in memory that both share.
-  private let number: UnsafeMutablePointer<Int64>?
-  private let seedNumber: UnsafeMutablePointer<Int64>?
+  private let number: UnsafeMutablePointer<Int64>? = System.sharedNumber()
+  private let seedNumber: UnsafeMutablePointer<Int64>? = System.sharedNumber()
 
   /// 1 if the fork was ended because a step did not end.
-  private let isEndless: UnsafeMutablePointer<Int64>?
+  private let isEndless: UnsafeMutablePointer<Int64>? = System.sharedNumber()
 
   /// Used by one thread only.
-  nonisolated(unsafe) package static let shared = TrapGuard(
-    number: System.sharedNumber(), seedNumber: System.sharedNumber(), isEndless: System.sharedNumber())
+  nonisolated(unsafe) package static let shared = TrapGuard()
 
   /// The reason of a call that did not end.
   package static let endlessStep = "its code did not return within --step-timeout"

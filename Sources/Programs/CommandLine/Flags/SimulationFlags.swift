@@ -34,7 +34,7 @@ struct SimulationFlags: ParsableArguments {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "The number of seeds to test in parallel. (default: the number of CPUs)",
+      "The number of seeds or reruns to run in parallel. (default: the number of CPUs)",
       valueName: "number"), transform: FlagValue.positive)
   var jobs: Int?
 
@@ -67,6 +67,9 @@ struct SimulationFlags: ParsableArguments {
     help:
       "Minimize a failing run. Removes nodes, operations and faults while it still fails in the same way.")
   var shrink = false
+
+  @Flag(help: "Do not rerun a failing run to find its cause.")
+  var noReruns = false
 
   @Option(.operations, without: "no limit") var operations: PlanArgument?
   @Option(.without) var without: PlanArgument?

@@ -65,7 +65,9 @@ struct HelpTopic {
         "--consistency-models --availability --liveness --require-seen --known-failure \(checkerParameters)"),
     HelpTopic(
       "Replay", common: "--shrink",
-      others: "--verify --exec --without-faults --faults --without --operations --drop --deliver --delay"),
+      others:
+        "--no-reruns --verify --exec --without-faults --faults --without --operations --drop --deliver --delay"
+    ),
     HelpTopic(
       "Output", common: "--junit",
       others:

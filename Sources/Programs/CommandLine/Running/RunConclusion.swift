@@ -12,7 +12,7 @@ import EddyStore
 import EddySweeps
 import EddyTiming
 
-/// The steps after a run: write its files, check it, print the verdict, return the exit code.
+/// The steps after a run: check it, print the verdict, write its files, explain a failure, return the exit code.
 struct RunConclusion {
   let run: TestRun
   let checker: any Checker
@@ -41,13 +41,15 @@ struct RunConclusion {
   /// The results of the run, if it has been checked.
   var results: Results?
   /// Finds out which faults matter; nil if the run cannot be repeated.
-  var trials: FaultTrials?
+  var search: RerunSearch?
   /// The stored run that this run has replayed exactly. Its explanations replace those that would need reruns.
   var original: StoredRun?
   /// The files for other tools; nil if they are written elsewhere.
   var reports: ReportFlags?
   /// The lines between the verdict and the path of the report, such as the replay command.
   var nextSteps: [String] = []
+  /// Writes the files that only a simulation has. Returns the lines on them, which follow ``nextSteps``.
+  var writeOwnFiles: (inout RunFiles) -> [String] = { _ in [] }
   /// Whether to show no progress.
   var isQuiet = false
   /// Whether to print the table of assertions, commands and services.
@@ -60,31 +62,57 @@ struct RunConclusion {
   /// An error in writing a file, such as a full disk, affects neither the verdict nor the exit code.
   func judge() -> ExitCode {
     if !isQuiet { console.show("checking the results") }
-    var (files, recording) = writeRun()
+    var files = RunFiles(of: run, in: directory, command: command, facts: facts)
+    // The verdict of a simulated run need not wait for its files.
+    let unwritten: Recording? = files.recording(ifInMemory: records)
+    let recording: Recording = unwritten ?? writeRun(to: &files).recording
     let found = self.results ?? Results(of: run, checker: checker)
     // Work outside of virtual time may explain any verdict but a valid one.
     let hint = found.validity == .valid ? nil : run.hintOnNodes
     let mistakes = (run.mistakes + [hint].compactMap(\.self)).uniqued()
-    var results = found.explained(
-      by: recording,
-      trials: Trials(
-        withoutFaults: { trials?.results(without: $0) }, delivering: { trials?.results(delivering: $0) },
-        ofVariant: { trials?.results(of: $0) }, conditions: trials?.conditionNames ?? []),
-      mistakes: mistakes)
-    results = original?.recalling(in: results) ?? results
+    let remarks: [String] = run.remarks.filter { !run.mistakes.contains($0) }
+    let ofResults: [String] = noteOnSilence(found, recording) + noteOnDefault(found)
+    let runNotes: [String] = self.notes + remarks + ofResults + noteOnReproducibility
+    var shown: Results?
+
+    func show(_ results: Results, notes: [String]) {
+      shown = results
+      let visible: Results = showsTable ? results : results.withoutTable
+      let text: String = visible.consoleText(notes: recording.notes + notes, hasReport: true)
+      console.clear()
+      console.report(String(text.dropLast()))
+      for line in nextSteps { console.report(line) }
+      guard unwritten != nil else { return }
+      for line in writeRun(to: &files).lines { console.report(line) }
+    }
+
+    func write(_ results: Results, notes: [String]) {
+      if !isQuiet { console.show("writing the HTML report") }
+      var results: Results = results
+      results.reproducibility = reproducibility?.json
+      files.write(results, of: recording, notes: notes, edn: writesEDN)
+    }
+
+    func explained(with reruns: (any Reruns)?) -> Results {
+      let results: Results = found.explained(by: recording, reruns: reruns, mistakes: mistakes)
+      return original?.recalling(in: results) ?? results
+    }
+
+    let searched: (Results, notes: [String])? = search?.run(
+      willRerun: {
+        show(found.withObviousCauses(in: recording, mistakes: mistakes), notes: runNotes)
+        write(explained(with: nil), notes: runNotes)
+      }, explain: { explained(with: $0) })
+    let results: Results = searched?.0 ?? explained(with: nil)
+    let searchNotes: [String] = searched?.notes ?? []
+    let notes: [String] = runNotes + searchNotes
     didExplain(results)
-    results.reproducibility = reproducibility?.json
-    let notes =
-      notes + run.remarks.filter { !run.mistakes.contains($0) }
-      + [noteOnTrials, noteOnSilence(results)].compactMap(\.self)
-      + noteOnDefault(results) + noteOnReproducibility
-    let shown = showsTable ? results : results.withoutTable
-    let text = shown.consoleText(notes: recording.notes + notes, hasReport: true)
-    console.clear()
-    console.report(String(text.dropLast()))
-    for line in nextSteps { console.report(line) }
-    if !isQuiet { console.show("writing the HTML report") }
-    files.write(results, of: recording, notes: notes, edn: writesEDN)
+    if let shown {
+      for line in results.explanationLines(after: shown, notes: searchNotes) { console.report(line) }
+    } else {
+      show(results, notes: notes)
+    }
+    write(results, notes: notes)
     reports?.write(
       results, notes: notes, seed: run.options.seed, command: command, arguments: arguments, console)
     console.clear()
@@ -106,14 +134,15 @@ struct RunConclusion {
       conclusion.notes.append("The run was aborted later: \(reason)")
       return conclusion.judge()
     }
-    var (files, recording) = writeRun()
+    var files = RunFiles(of: run, in: directory, command: command, facts: facts)
+    let (recording, linesOnFiles) = writeRun(to: &files)
     // A failed start has no line on reproducibility, but a preemption may be its cause.
     let remarks: [String] =
       run.hasNotStarted ? noteOnReproducibility : reproducibility?.notes.map(\.text) ?? []
     let reason = ([reason, recording.storm].compactMap(\.self) + remarks).joined(separator: "\n")
     console.print(code == .notCarriedOut ? Anomaly.failureLabel + reason.hanging : reason)
     for warning in run.evidence.warnings { console.print(warning) }
-    for line in nextSteps { console.report(line) }
+    for line in nextSteps + linesOnFiles { console.report(line) }
     if !run.hasNotStarted, let dependencies = reproducibility?.dependencies {
       console.report("depends on: \(dependencies)")
     }
@@ -125,20 +154,13 @@ struct RunConclusion {
     return code
   }
 
-  private var noteOnTrials: String? {
-    guard let trials, trials.isCutShort else { return nil }
-    let reason =
-      trials.count == 0
-      ? "this run is too large to rerun without each of them"
-      : "Eddy stopped after \(trials.count.counted("rerun")), the limit for a run of this size"
-    return "Some faults in the explanation may be unrelated: \(reason)."
-  }
-
   /// The end of the log of a node that had stopped answering: an exception in one of its threads does not end it.
-  private func noteOnSilence(_ results: Results) -> String? {
-    guard results.validity != .valid, let node = results.clients?.silent?.nodes.first else { return nil }
-    let end = directory.log(of: node).suffix(4)
-    return end.isEmpty ? nil : "The log of \(node) ends with:".quoting(end)
+  private func noteOnSilence(_ results: Results, _ recording: Recording) -> [String] {
+    guard results.validity != .valid, let node = results.clients?.silent?.nodes.first,
+      let index = recording.nodes.firstIndex(of: node)
+    else { return [] }
+    let end: ArraySlice<String> = recording.logs[index].filter { !$0.isEmpty }.suffix(4)
+    return end.isEmpty ? [] : ["The log of \(node) ends with:".quoting(end)]
   }
 
   /// Notes on what depended on more than the seed, and on what the programs were refused.
@@ -148,14 +170,14 @@ struct RunConclusion {
     return doubts + reproducibility.notes.map(\.text)
   }
 
-  private func writeRun() -> (RunFiles, Recording) {
-    var files = RunFiles(of: run, in: directory, command: command, facts: facts)
+  private func writeRun(to files: inout RunFiles) -> (recording: Recording, lines: [String]) {
+    let lines: [String] = writeOwnFiles(&files)
     let recording = files.writeRun(records, history: history)
     if case .streamed = records { run.releaseMessages() }
     if let error = files.unreadableMessages {
       console.print(.warning(.unreadableMessages, "the diagrams show no messages: \(error)"))
     }
-    return (files, recording)
+    return (recording, lines)
   }
 
   /// Writes the list of runs anew. Returns the last line of a run: the path of its page, or the first error.

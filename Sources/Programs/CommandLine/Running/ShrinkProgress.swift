@@ -7,7 +7,7 @@ final class ShrinkProgress {
   private let console: Console
   /// Nil if signals have their default effect.
   private var signals: SignalQueue?
-  private var interruption: Signal?
+  private(set) var interruption: Signal?
   private var runCount = 0
   private var smallest: String
   private var progress: ProgressLine
@@ -20,7 +20,6 @@ final class ShrinkProgress {
     progress = ProgressLine(console, isQuiet: isQuiet)
     smallest = outcome.size
     signals = try? SignalQueue([.interrupt, .terminate, .hangUp])
-    if !isQuiet { console.print("shrinking: looking for a smaller run with the same failure") }
   }
 
   /// Runs a candidate, unless a signal has arrived. Returns its outcome if it has the failure.
@@ -35,7 +34,7 @@ final class ShrinkProgress {
     return outcome
   }
 
-  /// Gives signals their default effect again. Returns the one that ended the shrinking, if any.
+  /// Gives signals their default effect again. Returns the first that has arrived, if any.
   func end() -> Signal? {
     // A second signal that is still pending would end the process before it has printed the result.
     while let pending = signals?.next() { interruption = interruption ?? pending }

@@ -30,7 +30,10 @@ struct SimulationSession {
   /// Whether a run prints its table of assertions, commands and services. A sweep prints its own table instead.
   var showsTable = true
   private let keptData = KeptData()
+  let interruption = SearchInterruption()
 
+  /// Whether a signal has ended a search by reruns. No further run may start then.
+  var isSearchInterrupted: Bool { interruption.signal != nil }
   var flags: PlanFlags { command.flags }
   var logs: LogFlags { command.logs }
   var hasPrograms: Bool { runner.target.kind != .builtIn }
@@ -44,6 +47,7 @@ struct SimulationSession {
     if hasPrograms { System.announceInterruptions() }
     let first = try planner.plan()
     for run in 0..<UInt64(command.repetition.testCount) {
+      if let signal = interruption.signal { throw ExitCode(interruptedBy: signal) }
       do {
         try runOnce(run == 0 ? first : planner.plan(seed: first.options.seed &+ run))
       } catch let code as ExitCode where code == .success {}
@@ -54,7 +58,10 @@ struct SimulationSession {
   func runOnce(_ plan: SimulationPlan) throws {
     switch try runner.inFork(isQuiet: false, { try runHere(plan).rawValue }) {
     case nil: throw try runHere(plan)
-    case .exited(let code): throw ExitCode(code)
+    case .exited(let code):
+      // A second signal must not cost the exit code.
+      if isSearchInterrupted { _ = interruption.begin() }
+      throw ExitCode(code)
     case .trapped(let found) where found.reason == TrapGuard.endlessStep: throw try runHere(plan, trap: found)
     case .trapped(let found): throw try runHere(plan, trap: runner.trap(of: plan) ?? found)
     case .crashed(let signal, _):
@@ -177,6 +184,8 @@ struct SimulationSession {
       command.reports.write(outcome, notes: all.map(\.text), names: failures, console)
     }
     printTranscriptAndExecs(of: outcome)
+    let defersSignals: Bool = !logs.batch && !outcome.results.anomalies.isEmpty && interruption.begin()
+    defer { if defersSignals { interruption.end() } }
     let code = storeAndExplain(outcome, of: plan)
     for remark in remarks { console.report(remark) }
     guard failures.areAllKnown else { return code }
@@ -209,20 +218,23 @@ struct SimulationSession {
     }
     var conclusion = conclusion(of: outcome, in: directory, console)
     conclusion.showsTable = showsTable
-    conclusion.trials = replay == nil ? reruns(of: outcome) : nil
+    conclusion.search = search(for: outcome, console)
     conclusion.original = replay?.matches(outcome) == true ? replay?.stored : nil
     return conclusion.conclude(outcome)
   }
 
-  /// Runs a plan and stores it, without output. `latest` stays as it is.
+  /// Runs a plan and stores it, without output. `latest` stays as it is. A run that a signal has cut short is not stored.
   func storeQuietly(_ plan: SimulationPlan, withReruns: Bool) throws {
     var settings = RunSettings()
     settings.keptData = keptData
+    let defersSignals: Bool = interruption.begin()
+    defer { if defersSignals { interruption.end() } }
     let outcome = try run(plan, settings)
+    guard outcome.interruption == nil else { return }
     let directory = try RunDirectory(
       unlinkedIn: command.store, workload: name(of: plan), time: System.wallClockNow)
     var quiet = conclusion(of: outcome, in: directory, .silent)
-    if withReruns { quiet.trials = runner.reruns(of: outcome) { rerun in rerun() } }
+    if withReruns { quiet.search = search(for: outcome, .silent) }
     _ = quiet.conclude(outcome)
   }
 
@@ -231,7 +243,7 @@ struct SimulationSession {
     runner.target.project?.test.composition.name ?? plan.options.workload
   }
 
-  /// Writes the files that only a simulation has, and returns what writes the others.
+  /// Returns what prints a run's verdict and writes its files.
   private func conclusion(
     of outcome: SimulationOutcome, in directory: RunDirectory, _ console: Console,
     interrupted: RunInputs.Stage? = nil
@@ -239,16 +251,21 @@ struct SimulationSession {
     -> RunConclusion
   {
     didStore(directory)
-    var inputs = RunInputs(
-      of: runner.target(of: outcome.plan), outcome, storedAt: directory.path, ignoring: command.outputs)
-    inputs.interrupted = interrupted
-    // If the directory cannot be written, the conclusion reports that.
-    try? directory.write(inputs.json.prettyPrinted + "\n", to: RunInputs.fileName)
-    let data = keptData.copy(to: directory.nodeData, limit: command.keepData)
+    let digest = String(outcome.digest)
+    let writeOwnFiles: (inout RunFiles) -> [String] = { files in
+      var inputs = RunInputs(
+        of: runner.target(of: outcome.plan), outcome, digest: digest, storedAt: directory.path,
+        ignoring: command.outputs)
+      inputs.interrupted = interrupted
+      // If the directory cannot be written, the conclusion reports that.
+      try? directory.write(inputs.json.prettyPrinted + "\n", to: RunInputs.fileName)
+      let data = keptData.copy(to: directory.nodeData, limit: command.keepData)
+      if data.fileCount > 0 { files.facts["data"] = JSONValue.string(directory.nodeData) }
+      return data.lines(directory: directory.nodeData)
+    }
     let plan = outcome.plan
     var facts: JSONObject = ["replay": .string(outcome.command)]
     facts["project"] = runner.target.project.map { .string($0.test.composition.name) }
-    facts["data"] = data.fileCount > 0 ? JSONValue.string(directory.nodeData) : nil
     for (key, value) in plan.json where plan.options.json[key] == nil { facts[key] = value }
     return RunConclusion(
       run: outcome.run, checker: outcome.checker, directory: directory, console: console,
@@ -257,7 +274,7 @@ struct SimulationSession {
       notes: notes(on: outcome), isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil,
       writesEDN: flags.run.edn, records: .inMemory(log: outcome.log, states: outcome.states),
       reproducibility: outcome.reproducibility, results: outcome.results,
-      nextSteps: outcome.nextSteps(digest: inputs.digest) + data.lines(directory: directory.nodeData),
+      nextSteps: outcome.nextSteps(digest: digest), writeOwnFiles: writeOwnFiles,
       isQuiet: logs.quiet, didExplain: didExplain)
   }
 
@@ -277,20 +294,9 @@ struct SimulationSession {
     }
   }
 
-  /// Reruns without some of the faults. With programs each takes as long as the run, so they are announced.
-  private func reruns(of outcome: SimulationOutcome) -> FaultTrials {
-    var count = 0
-    var progress = ProgressLine(console, isQuiet: logs.quiet)
-    return runner.reruns(of: outcome) { rerun in
-      if count == 0, hasPrograms {
-        console.print("Rerunning without some of the faults, to find out which faults the failure needs.")
-        let explanation = outcome.results.summary.explanation ?? "The run is not valid."
-        logs.pass(.repeating(.init(explanation: explanation, command: outcome.plan.command)))
-      }
-      count += 1
-      progress.update("explaining: rerun \(count)")
-      return logs.timing(rerun)
-    }
+  private func search(for outcome: SimulationOutcome, _ console: Console) -> RerunSearch? {
+    guard replay == nil, !flags.simulation.noReruns else { return nil }
+    return RerunSearch(outcome: outcome, session: self, console: console)
   }
 
   /// Reports a run whose directory cannot be made: the verdict does not depend on files. Returns the exit code.
@@ -316,19 +322,22 @@ struct SimulationSession {
         .note(.nothingToShrink, "--shrink has nothing to shrink, because the run does not fail."))
       return outcome
     }
-    let shrinker = FailureShrinker(outcome, runner)
     let progress = ShrinkProgress(
       of: outcome, console, isQuiet: logs.quiet, printsFinds: hasPrograms || !logs.quiet)
+    defer { if let signal = progress.end() { interruption.record(signal) } }
+    // Standard output gets only one verdict, that of the smallest run.
+    let abort: String? = outcome.decisiveFailure.map { "\(Anomaly.failureLabel)\($0)\n" }
+    if !logs.batch { console.print(abort ?? outcome.results.withoutTable.consoleText) }
+    if !logs.quiet { console.print("shrinking: looking for a smaller run with the same failure") }
+    let shrinker = FailureShrinker(outcome, runner)
     let plan = shrinker.shrink(attempt: progress.attempt)
-    let interruption = progress.end()
     let smallest = try runForReport(plan, trap: runner.trap(of: plan))
     console.report("shrunk: the smallest run found with the same failure: \(symptom)")
     console.report("  before: \(outcome.size)\n  after:  \(smallest.size)")
-    // The reruns that follow may take long, and whoever interrupts them should not lose the result.
     if hasPrograms { console.report("  command: \(smallest.command)") }
-    if let interruption {
+    if let signal = progress.interruption {
       console.report(
-        "  Shrinking was interrupted by signal \(interruption). This is the smallest run so far.")
+        "  Shrinking was interrupted by signal \(signal). This is the smallest run so far.")
     } else if let finding = shrinker.examinePowerLoss(of: plan) {
       console.report("  \(finding.sentence)")
     }

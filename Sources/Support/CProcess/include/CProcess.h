@@ -44,7 +44,7 @@ void eddy_ignore_sigxfsz(void);
 void eddy_announce_interruptions(void);
 
 /// From now on, these signals end this process only after some seconds. Returns false if that is impossible.
-bool eddy_defer_interruptions(void);
+bool eddy_defer_interruptions(int32_t seconds);
 
 /// The first signal that was deferred, or 0.
 int32_t eddy_deferred_interruption(void);
@@ -198,6 +198,15 @@ int32_t eddy_fork(int32_t errors);
 /// Waits for the end of a forked child, which meanwhile gets the signals that ask this process to end. Those that this
 /// thread blocks go on waiting.
 int32_t eddy_fork_wait(int32_t child, eddy_exit *outcome);
+
+/// Like `eddy_fork`, with a supervisor between this process and the worker. Returns its id, and 0 in the worker.
+int32_t eddy_worker_fork(int32_t errors);
+
+/// Kills a worker, and waits for the end of all that it has started. Returns whether it had exited with code 0.
+bool eddy_worker_end(int32_t supervisor);
+
+/// The index of a pipe that has no writer left; -1 after `timeout` milliseconds or a signal.
+int32_t eddy_first_hang_up(const int32_t *pipes, int32_t count, int32_t timeout);
 
 /// A number, 0 at first, that this process and its later forks share; null if there is no memory. Never released.
 int64_t *_Nullable eddy_shared_number(void);

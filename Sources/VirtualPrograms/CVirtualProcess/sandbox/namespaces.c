@@ -99,7 +99,8 @@ static void live(int clocks, int ready, int32_t last_id, const eddy_host *host) 
   if (dup2(ready, STDOUT_FILENO) < 0) _exit(1);
   if (!has_clocks) close(STDIN_FILENO);
   eddy_close_from(STDERR_FILENO, false);
-  eddy_write(STDOUT_FILENO, &result, sizeof result);
+  // The tracer may have been killed before PR_SET_PDEATHSIG.
+  if (eddy_write(STDOUT_FILENO, &result, sizeof result) < 0) _exit(1);
   close(STDOUT_FILENO);
   while (true) pause();
 }

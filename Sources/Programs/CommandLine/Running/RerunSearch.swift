@@ -1,0 +1,65 @@
+import EddyCheckers
+import EddyEventLoop
+import EddyHistory
+import EddyProcess
+import EddyRun
+import EddyRunner
+import EddySimulation
+import EddySweeps
+
+/// The reruns that explain a failed run, with their progress on the console.
+struct RerunSearch {
+  let outcome: SimulationOutcome
+  let session: SimulationSession
+  let console: Console
+
+  /// Returns the results of `explain`, and notes on what has kept it from an answer.
+  ///
+  /// - Parameter willRerun: Called before the first rerun, unless this process is a job, whose output nobody watches.
+  func run(willRerun: @escaping () -> Void, explain: (FaultTrials) -> Results) -> (Results, notes: [String]) {
+    let logs: LogFlags = session.logs
+    let trials = FaultTrials(of: outcome, carryOut: { plan in try? session.runner.run(plan) })
+    let pool = RerunPool(session.runner, jobs: session.flags.simulation.jobs ?? System.processorCount)
+    var progress = ProgressLine(console, isQuiet: logs.quiet)
+    var count: Int = 0
+    var unanswered: Int = 0
+    trials.execute = { (tasks: [RerunTask]) -> [UInt8]? in
+      if count == 0 {
+        if !logs.batch { willRerun() }
+        announce()
+      }
+      count += 1
+      if logs.batch { return logs.timing { tasks[0].run() } }
+      let bytes: [UInt8]? = pool.execute(tasks) {
+        progress.update("explaining: rerun \(count)")
+        return !session.isSearchInterrupted
+      }
+      if bytes == nil { unanswered += 1 }
+      return bytes
+    }
+    defer { trials.execute = nil }
+    let results: Results = explain(trials)
+    guard let reason = obstacle(to: trials, unanswered: unanswered) else { return (results, []) }
+    return (results, ["Some faults in the explanation may be unrelated: \(reason)."])
+  }
+
+  /// Only reruns of programs take long enough to be announced.
+  private func announce() {
+    guard session.hasPrograms, !session.isSearchInterrupted else { return }
+    console.print(
+      "Rerunning without some of the faults, to find the cause. Ctrl-C or --no-reruns skips this.")
+    let explanation: String = outcome.results.summary.explanation ?? "The run is not valid."
+    session.logs.pass(.repeating(.init(explanation: explanation, command: outcome.plan.command)))
+  }
+
+  private func obstacle(to trials: FaultTrials, unanswered: Int) -> String? {
+    if unanswered > 0 {
+      guard let signal = session.interruption.signal else { return "\(unanswered.counted("rerun")) crashed" }
+      return "the reruns were interrupted by signal \(signal)"
+    }
+    guard trials.isCutShort else { return nil }
+    return trials.count == 0
+      ? "this run is too large to rerun without each of them"
+      : "Eddy stopped after \(trials.count.counted("rerun")), the limit for a run of this size"
+  }
+}

@@ -1,0 +1,42 @@
+import Skipping
+import TestThreads
+import Testing
+
+/// The verdict comes before the reruns that explain it.
+@Suite(.threaded) struct RerunSearchTests {
+  /// Built-in nodes without disks lose values when they are killed.
+  private func simulate(_ flags: String) throws -> String {
+    let run = "eddy simulate -w broadcast --node-count 1 --time-limit 4 --fault 'pause n0 0..1; kill n0 2..3'"
+    return try ProjectFolder(services: "").shell("rm compose.yaml; \(run) --quiet \(flags)").text
+  }
+
+  @Test func `the explanation follows the verdict, and is the same with any number of jobs`() throws {
+    let texts: [String] = try ["--jobs 1", "--jobs 3"].map { try simulate("\($0) | grep -v ^Page:") }
+    #expect(texts[0] == texts[1])
+    let parts: [Substring] = texts[0].split(separator: "\nInvalid: ")
+    try #require(parts.count == 2, "\(texts[0])")
+    #expect(parts[0].contains("FAILED  lost") && !parts[0].contains("fault 1"), "\(texts[0])")
+    #expect(parts[1].contains("fault 1") && !parts[1].contains("FAILED"), "\(texts[0])")
+  }
+
+  @Test func `a flag skips the reruns`() throws {
+    let text: String = try simulate("--no-reruns")
+    #expect(text.contains("\nInvalid: ") && !text.contains("Explanation of"), "\(text)")
+  }
+
+  /// Without its kill, the service keeps the rerun busy for a very long time.
+  @Test(.needsNamespaces) func `a signal ends only the search`() throws {
+    let project = try ProjectFolder(services: "app: {command: [sh, /p/script], volumes: ['.:/p:ro']}")
+    try project.write(
+      "script", "[ -e /started ] && exit 1; touch /started; sleep 5; while sleep 0.001; do :; done")
+    let (code, text) = try project.shell(
+      """
+      eddy simulate --time-limit 9000 --until app --fault 'kill app 1..2' > out 2>&1 &
+      while kill -0 $! && ! grep -qs ^Rerunning out; do sleep 0.05; done
+      test -s store/latest/results.json -a -s store/latest/index.html && grep -q ^Invalid: out && echo early
+      kill $! $!; wait $!; code=$?; cat out; exit $code
+      """)
+    #expect(code == 1 && text.hasPrefix("early\n"), "\(text)")
+    #expect(text.contains("the reruns were interrupted by signal 15") && text.contains("\nPage: "), "\(text)")
+  }
+}
