@@ -16,7 +16,8 @@ import Testing
         File "/home/a/node.py", line 14, in spread
           for value in seen:
       RuntimeError: Set changed size during iteration
-      """, "RuntimeError: Set changed size during iteration", ["node.py:14 (`for value in seen:`)"], true
+      """, "RuntimeError: Set changed size during iteration", ["spread at node.py:14 (`for value in seen:`)"],
+      true
     ),
     (
       """
@@ -31,7 +32,8 @@ import Testing
       Exception in thread "Thread-0" java.util.ConcurrentModificationException
       \tat java.base/java.util.HashMap$HashIterator.nextNode(HashMap.java:1597)
       \tat Node.spread(Node.java:31)
-      """, #"Exception in thread "Thread-0" java.util.ConcurrentModificationException"#, ["Node.java:31"],
+      """, #"Exception in thread "Thread-0" java.util.ConcurrentModificationException"#,
+      ["spread at Node.java:31"],
       true
     ),
     (
@@ -46,16 +48,70 @@ import Testing
       TypeError: seen.has is not a function
           at Timeout.<anonymous> (/home/a/node.js:7:12)
           at listOnTimeout (node:internal/timers:573:17)
-      """, "TypeError: seen.has is not a function", ["node.js:7"], false
+      """, "TypeError: seen.has is not a function", ["<anonymous> at node.js:7"], false
+    ),
+    (
+      """
+      Exception in thread jobs:
+      Traceback (most recent call last):
+        File "/deps/db/wire.py", line 1, in read
+      BrokenPipeError: a message
+      \tof two lines
+      During handling of the above exception, another exception occurred:
+      Traceback (most recent call last):
+        File "/deps/db/wire.py", line 2, in read
+      OSError
+      The above exception was the direct cause of the following exception:
+      Traceback (most recent call last):
+        File "/site-packages/jobs/loop.py", line 3, in run
+        File "/site-packages/jobs/store.py", line 4, in update
+        File "/site-packages/db/commands/set.py", line 5, in set
+        File "/site-packages/db/client.py", line 6, in execute
+        File "/site-packages/db/io/wire.py", line 7, in read
+      db.Down
+      """, "db.Down", ["read at wire.py:7", "update at store.py:4", "run at loop.py:3"], true
+    ),
+    (
+      """
+      Exception in thread jobs:
+        + Exception Group Traceback (most recent call last):
+        |   File "/a/node.py", line 9, in main
+        | ExceptionGroup: unhandled errors in a TaskGroup (1 sub-exception)
+        +-+---------------- 1 ----------------
+          | Traceback (most recent call last):
+          |   File "/a/node.py", line 3, in work
+          | KeyError: 1
+          +------------------------------------
+      """, "KeyError: 1", ["work at node.py:3"], true
+    ),
+    (
+      """
+      Exception in thread "a" a.Down
+      \tat a.Node.run(Node.java:3)
+      \tSuppressed: java.io.IOException
+      \t\tat a.Node.close(Node.java:5)
+      Caused by: java.io.IOException
+      \tat a.Node.read(Node.java:7)
+      """, #"Exception in thread "a" a.Down"#, ["run at Node.java:3"], true
+    ),
+    (
+      """
+      Error: down
+          at async run (/a/node.js:3:1) {
+        [cause]: Error: reset
+            at read (/a/node.js:7:1)
+      }
+      """, "Error: down", ["run at node.js:3"], false
     ),
   ])
   func theExceptionIsFoundWithThePlacesInTheProgram(
     log: String, text: String, places: [String], isUncaught: Bool
   ) throws {
     let found = try #require(
-      LoggedException(in: ["started"] + log.split(separator: "\n").map(String.init) + ["received 7"]))
+      LoggedException.all(in: ["started"] + log.split(separator: "\n").map(String.init) + ["received 7"]).last
+    )
     #expect(found.text == text)
-    #expect(found.places == places)
+    #expect(found.frames.map(\.text) == places)
     #expect(found.isUncaught == isUncaught)
   }
 
@@ -64,5 +120,5 @@ import Testing
     ["Traceback (most recent call last):", #"  File "node.py", line 3, in run"#],
     ["Traceback (most recent call last):", #"  File "node.py", line 3, in run"#, "KeyboardInterrupt"],
   ])
-  func otherLinesAreNoException(log: [String]) { #expect(LoggedException(in: log) == nil) }
+  func otherLinesAreNoException(log: [String]) { #expect(LoggedException.all(in: log).isEmpty) }
 }
