@@ -9,6 +9,7 @@ import compileall
 import json
 import os
 import py_compile
+import re
 import shlex
 import shutil
 import statistics
@@ -80,10 +81,11 @@ class Corpus:
         return Run(seed, seconds, failures, any(line.get("kind") in ("undecided", "incomplete") for line in lines))
 
     def explain(self, project: str, seed: int, flags: list[str]) -> str:
-        """Returns the first lines that Eddy prints after its table of checks."""
+        """Returns the first two lines of the cause that follows the verdict, or else of the failure."""
         output = self.simulate(project, [*flags, "--seed", str(seed), "--keep-data", "0"], fixed=False).stdout
-        lines = [line.strip() for line in output.partition("\n\n")[2].splitlines() if line.strip()]
-        return "<br>".join(lines[:2]).replace("|", "\\|")
+        block = re.compile(r"^(?:Cause:|Likely cause:|FAILED) .*(?:\n  .*)?", re.MULTILINE)
+        match = block.search(output.partition("\ndigest:")[2]) or block.search(output)
+        return (match[0] if match else "").replace("\n  ", "<br>").replace("|", "\\|")
 
 
 def check_toolchain(project: str) -> bool:

@@ -56,6 +56,11 @@ search-figures: test-long-build
 bugs: build
 	python3 Benchmarks/bugs.py --eddy $(EDDY) $(ARGS)
 
+## library-bugs: finds reported bugs in Python libraries; ARGS='celery --fixed -- --swarm --seed 4' selects a run
+.PHONY: library-bugs
+library-bugs: build
+	python3 Benchmarks/libraries.py --eddy $(EDDY) $(ARGS)
+
 ## stacks: the reproducibility and CPU time of MySQL, MongoDB, ASP.NET Core and other servers on PATH
 .PHONY: stacks
 stacks: build
