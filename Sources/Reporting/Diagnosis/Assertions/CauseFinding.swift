@@ -23,6 +23,8 @@ struct CauseFinding {
   private let time: Instant
   /// The faults that had started before the failure.
   private let suspects: [Int]
+  /// The logs of reruns without the deciding fault.
+  private var passing: [[LogLine]] = []
 
   private var faults: [FaultInterval] { search.faults }
 
@@ -36,6 +38,8 @@ struct CauseFinding {
     let all: [FaultInterval] = search.faults
     suspects = all.indices.filter { all[$0].start <= time && all[$0].record.isEffective }
     find(among: search.removable(suspects))
+    let since: Instant = named.first.map { all[$0].start } ?? .zero
+    pointers = LogComparison(recording, passing: passing, since: since, failure: time).sentences + pointers
   }
 
   private mutating func find(among candidates: [Int]) {
@@ -86,12 +90,9 @@ struct CauseFinding {
       pointers = []
       return
     }
-    let passing: [[LogLine]] = [prefix.undecided, []].uniqued().compactMap {
+    passing = [prefix.undecided, []].uniqued().compactMap {
       search.reruns?.rerun(RunVariant(faults: $0), next: [])?.log
     }
-    pointers =
-      LogComparison(recording, passing: passing, since: faults[last].start, failure: time).sentences
-      + pointers
     if !isOnlyFault {
       sentences.append(
         enough.faults.count == 1
@@ -149,7 +150,9 @@ struct CauseFinding {
     guard let text = change?.clause ?? missingSync(before: index) else { return (clause(on: index), false) }
     var milder: RunVariant = failing
     (milder.keepsPower, milder.keepsContainers) = (change == nil, change != nil)
-    guard let isDowntimeEnough = search.occurs(in: milder) else { return (text, true) }
+    let answer: CauseSearch.Answer = search.answer(milder)
+    let isDowntimeEnough: Bool = answer == .same
+    guard isDowntimeEnough || answer == .passes else { return (text, true) }
     let swap: String = change == nil ? "a crash instead of a power loss" : "a restart of the same container"
     sentences.append("It \(isDowntimeEnough ? "also occurs" : "disappears") with \(swap).")
     if isDowntimeEnough { return (clause(on: index), false) }
