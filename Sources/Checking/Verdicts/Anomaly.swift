@@ -36,8 +36,8 @@ public struct Anomaly: Sendable {
     package var sighting: Sighting?
     /// Where and when a node's Raft state showed it.
     package var moment: Moment?
-    /// What happened at its ``sighting``, without the time, such as "Service db exited with code 3".
-    var whatHappened = ""
+    /// The failures at its ``sighting``.
+    package var signatures: [FailureSignature] = []
     private var claim: String
     /// The steps of the proof.
     private(set) var steps: [String] = []
@@ -123,6 +123,8 @@ public struct Anomaly: Sendable {
   public var explanation: String
   /// The first few occurrences, at least one.
   public var examples: [Example]
+  /// The failures for whose examples there was no room.
+  var furtherSignatures: [FailureSignature] = []
 
   /// An anomaly that occurred once.
   public init(_ name: String, _ explanation: String, operations: [Int]) {
@@ -213,6 +215,12 @@ extension Anomaly {
 
   /// Whether the explanation only repeats that of the single example.
   package var isOneCase: Bool { examples.count == 1 && examples[0].explanation == explanation }
+
+  /// Its distinct failures, at least one. The first belongs to the first example.
+  package var signatures: [FailureSignature] {
+    let all: [FailureSignature] = examples.flatMap(\.signatures) + furtherSignatures
+    return all.isEmpty ? [FailureSignature(name: name)] : all.uniqued()
+  }
 
   /// Whether it is the failure of an assertion, a command or a service.
   package var isSighted: Bool { examples[0].sighting != nil }

@@ -77,6 +77,7 @@ extension LineFields {
     run.end = try time("time")
     guard let output = json["output"]?.strings else { throw Wrong("output", "a list of strings") }
     run.output = output
+    run.lastWords = json["message"]?.text
     switch try text("ending") {
     case "exited": run.ending = .exited(code: try integer("code"))
     case "broken":
@@ -171,6 +172,7 @@ extension RecordFile {
       writer.field("code", code)
     }
     writer.field("output", run.output)
+    if let message = run.lastWords { writer.field("message", message) }
   }
 
   private static func write(_ observation: Observation, _ writer: inout JSONWriter) {

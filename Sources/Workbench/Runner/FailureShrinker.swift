@@ -26,7 +26,7 @@ package struct FailureShrinker {
   private let original: SimulationOutcome
   /// The causes of the original's anomalies, the first one first.
   private let causes: [AnomalyCause]
-  private let details: FailureDetails
+  private let failures: Set<FailureSignature>
   /// Why the original traps in a built-in node; nil if it does not.
   private let trapReason: String?
 
@@ -34,7 +34,7 @@ package struct FailureShrinker {
     self.original = original
     self.runner = runner
     causes = Self.causes(of: original)
-    details = FailureDetails(original)
+    failures = Self.decisiveFailures(of: original)
     trapReason = runner.trap(of: original.plan)?.reason
   }
 
@@ -58,7 +58,7 @@ package struct FailureShrinker {
 
   /// Whether a run fails in the same way and for the same cause as the original.
   package func hasSameFailure(_ candidate: SimulationOutcome) -> Bool {
-    guard candidate.symptom == original.symptom, FailureDetails(candidate).matches(details) else {
+    guard candidate.symptom == original.symptom, Self.decisiveFailures(of: candidate) == failures else {
       return false
     }
     let others = Self.causes(of: candidate)
@@ -105,6 +105,12 @@ package struct FailureShrinker {
     // workload's anomalies have been compared already.
     guard outcome.results.clients == nil else { return outcome }
     return reproduce(need == .powerLoss ? plan.keepingPower : plan.withoutFaults) == nil ? outcome : nil
+  }
+
+  /// The failures without those that only accompany an abort or a broken Raft rule.
+  private static func decisiveFailures(of outcome: SimulationOutcome) -> Set<FailureSignature> {
+    let names: [String] = outcome.symptom?.names ?? []
+    return Set(outcome.signatures.filter { names.contains($0.name) })
   }
 
   private static func hasFault(_ outcome: SimulationOutcome) -> Bool {

@@ -1,6 +1,7 @@
 package import EddyCheckers
 import EddyHistory
 package import EddyRun
+import EddyTiming
 
 /// The failure of a run, without the details that differ from run to run.
 ///
@@ -65,7 +66,31 @@ extension SimulationOutcome {
 
   /// Everything that failed. Unlike ``symptom``, it includes what failed besides an abort or a broken Raft rule.
   package func failures(known: [String]) -> FailureNames {
-    FailureNames(of: results, abort: failure?.cause.kind, listed: known)
+    FailureNames(of: results, abort: failure.map { signature(ofAbort: $0) }, listed: known)
+  }
+
+  /// The distinct failures, including an abort.
+  package var signatures: [FailureSignature] { failures(known: []).unexpectedSignatures }
+
+  private func signature(ofAbort failure: RunFailure) -> FailureSignature {
+    let name: String = failure.cause.kind
+    if case .notStarted = failure.cause {
+      return FailureSignature(name: name, message: failure.description.firstUnquotedLine)
+    }
+    guard case .crashed(let status) = failure.cause else { return FailureSignature(name: name) }
+    guard let termination = failure.termination else {
+      return FailureSignature(name: name, message: status.onOneLine)
+    }
+    let ending: CommandRun.Ending =
+      switch termination {
+      case .exit(let code): .exited(code: code)
+      case .signal(let number): .broken(status, signal: number)
+      }
+    let node: Int? = plan.options.nodes.firstIndex(of: failure.node)
+    let message: String = OutputExcerpt.lastWords(
+      in: log.filter { $0.node == node }, before: ending, at: run.now)
+    if message.isEmpty { return FailureSignature(name: name, status: status, ending: status) }
+    return FailureSignature(name: name, status: status, message: message)
   }
 
   /// The failure that ended the run, unless a broken Raft rule came first and gives the run its verdict.

@@ -33,6 +33,15 @@ import Testing
     #expect(report.contains(#"failures="1""#) && report.contains("Known failure."), "\(report)")
   }
 
+  @Test(.needsNamespaces, arguments: ["test_old", "test_old_too"])
+  func anEntryMayNameOneTest(other: String) throws {
+    let project = try makeProject(
+      "echo FAILED t.py::\(other); seq 30; echo FAILED t.py::test_old; exit 1",
+      known: "command singleton_driver_a in client: test_old")
+    let (code, text) = try project.simulate("--seed 1 --no-reruns")
+    #expect(code == (other == "test_old" ? 0 : 1), "\(text)")
+  }
+
   @Test(.needsNamespaces) func healthIsCheckedAfterAKnownFailureOfACommand() throws {
     let project = try makeProject(
       "sleep 9; exit 1", known: "command singleton_driver_a in client",

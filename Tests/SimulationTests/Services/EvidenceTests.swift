@@ -154,10 +154,30 @@ import Testing
     (FakeProgram.exits(1, "lost 12 of 3f9a1c orders"), true),
     (.exits(1, "ok 1", "ok 2", "lost 1 of 77e0 order"), true),
     (.exits(2, "lost 7 of 4b2 orders"), false), (.exits(1, "no such file"), false), (.exits(1), false),
-    (.exits(1, "other test failed", "lost 7 of 4b2 orders"), false),
+    (.exits(1, "not ok 1 other", "lost 7 of 4b2 orders"), false),
   ]) func aShrunkRunMustFailWithTheSameStatusAndOutput(candidate: FakeProgram, isSame: Bool) throws {
     let original = try FakeProject(["singleton_driver_a": [.exits(1, "ok 9", "lost 7 of 4b2 orders")]]).run()
     let other = try FakeProject(["singleton_driver_a": [candidate]]).run()
-    #expect(FailureDetails(other).matches(FailureDetails(original)) == isSame)
+    #expect((other.signatures == original.signatures) == isSame)
+  }
+
+  @Test func aFrequentFailureDoesNotHideARareOne() throws {
+    let late: [FakeProgram] = (1...4).map { FakeProgram.exits(1, "job \($0) is late") }
+    let runs: [FakeProgram] = late + [FakeProgram.exits(1, "stuck")]
+    let outcome = try FakeProject(["parallel_driver_a": runs]).run()
+    #expect(outcome.results.anomalies.first?.examples.last?.signatures.first?.message == "stuck")
+    let failures = outcome.failures(known: ["command parallel_driver_a in client: job 9 is late"])
+    #expect(failures.unexpectedSignatures.map(\.message) == ["stuck"])
+    #expect(!failures.areAllKnown)
+  }
+
+  @Test func aKnownFailureDoesNotExcuseTheFinalChecks() throws {
+    let project = FakeProject(
+      services: ["client", "db"],
+      ["db": [.exits(3, after: 4)], "singleton_driver_a": [.exits(after: 9)], "eventually_b": [.exits()]])
+    let failures = try project.run().failures(known: ["service db"])
+    #expect(failures.areAllKnown)
+    #expect(failures.rest.reason?.contains("eventually_b") == true)
+    #expect(failures.restInSweep.validity == .valid)
   }
 }

@@ -82,6 +82,9 @@ package struct CommandRun: Sendable, Equatable {
       }
     }
 
+    /// Whether a signal has ended the program, or the child of a shell.
+    package var isBySignal: Bool { (129...159).contains(exitCode ?? 0) }
+
     /// What a program did: `exited with code 1`.
     package var inWords: String {
       switch self {
@@ -105,8 +108,10 @@ package struct CommandRun: Sendable, Equatable {
   package var start: Instant
   package var end: Instant
   package var ending = Ending.killed
-  /// The last lines of its output.
+  /// The last lines of its output, after the earlier ones that report a crash or a failed test.
   package var output: [String] = []
+  /// The line with which a service said why it ended, which may be empty. Nil for commands and in old files.
+  package var lastWords: String?
 
   package init(node: Int, name: String, start: Instant) {
     (self.node, self.name, self.start, end) = (node, name, start, start)

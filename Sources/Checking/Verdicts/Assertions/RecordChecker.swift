@@ -13,9 +13,14 @@ struct RecordChecker {
     var name = ""
     var diagnosis = ""
     var examples: [Anomaly.Example] = []
+    var seenSignatures: Set<FailureSignature> = []
+    var furtherSignatures: [FailureSignature] = []
     /// The time of the first failure, in nanoseconds.
     var time = 0
   }
+
+  /// The maximum number of examples of an anomaly with several distinct failures.
+  private static let distinctExampleLimit = 8
 
   private let record: TestRecord
   private let nodes: [String]
@@ -50,15 +55,18 @@ struct RecordChecker {
   var result: CheckResult? {
     let remarks = record.remarks(nodes: nodes)
     guard !entries.isEmpty || !remarks.isEmpty else { return nil }
-    let anomalies = entries.filter { !$0.examples.isEmpty }.sorted { $0.time < $1.time }.map { entry in
+    let anomalies = entries.filter { !$0.examples.isEmpty }.sorted { $0.time < $1.time }.map {
+      (entry: Entry) -> Anomaly in
       let (count, all) = (entry.tally.failures, entry.tally.count)
       let often =
         entry.tally.kind == .unreachable
         ? "\(count.grouped) times" : "\(count.grouped) of \(all.grouped) times"
-      return Anomaly(
+      var anomaly = Anomaly(
         entry.name, .other, count: count,
         count == 1 ? entry.examples[0].explanation : "\(entry.diagnosis) \(often).",
         examples: entry.examples)
+      anomaly.furtherSignatures = entry.furtherSignatures
+      return anomaly
     }
     let doubt = record.remark(on: ObservationLines.malformedLine, nodes: nodes)?.text
     var details: JSONObject = ["checks": .array(checks.map(\.json))]
@@ -95,9 +103,9 @@ struct RecordChecker {
       (entries[index].tally.details, entries[index].time) = (assertion.details, observation.time.nanoseconds)
     }
     let explanation = record.explanation(of: assertion, observation, nodes: nodes)
-    fail(
-      index, times: max(1, observation.count), explanation, .observation(number),
-      whatHappened: nodes.isEmpty ? "" : assertion.verdict)
+    let place: String = assertion.file.isEmpty ? "" : "\(assertion.file):\(assertion.line)"
+    let signature = FailureSignature(name: entries[index].name, status: place, .output, "", detail: place)
+    fail(index, times: max(1, observation.count), explanation, .observation(number), [signature])
   }
 
   private mutating func add(_ guidance: Guidance) {
@@ -111,7 +119,7 @@ struct RecordChecker {
     entries[index].tally.count += 1
     if run.ending == .exited(code: 0) { entries[index].tally.passes += 1 }
     if case .restarted = run.ending { entries[index].tally.restarts += 1 }
-    guard let failure = run.failure else { return }
+    guard run.failure != nil else { return }
     let name = "\(tally.kind.rawValue) \(tally.name)"
     let subject =
       tally.kind == .command
@@ -120,18 +128,25 @@ struct RecordChecker {
       (entries[index].name, entries[index].time) = (name, run.end.nanoseconds)
       entries[index].diagnosis = "\(subject) failed"
     }
-    fail(index, times: 1, run.explanation(as: subject), sighting, whatHappened: "\(subject) \(failure)")
+    fail(index, times: 1, run.explanation(as: subject), sighting, run.signatures(named: name))
   }
 
   private mutating func fail(
-    _ index: Int, times: Int, _ explanation: String, _ sighting: Anomaly.Sighting, whatHappened: String
+    _ index: Int, times: Int, _ explanation: String, _ sighting: Anomaly.Sighting,
+    _ signatures: [FailureSignature]
   ) {
     entries[index].tally.failures += times
     if entries[index].examples.isEmpty { entries[index].tally.failure = explanation }
-    guard entries[index].examples.count < Anomaly.exampleLimit else { return }
+    let new: [FailureSignature] = signatures.filter { !entries[index].seenSignatures.contains($0) }
+    entries[index].seenSignatures.formUnion(new)
+    let limit: Int = new.isEmpty ? Anomaly.exampleLimit : Self.distinctExampleLimit
+    guard entries[index].examples.count < limit else {
+      entries[index].furtherSignatures += new
+      return
+    }
     var example = Anomaly.Example(explanation, operations: [])
     example.sighting = sighting
-    example.whatHappened = whatHappened
+    example.signatures = signatures
     entries[index].examples.append(example)
   }
 }

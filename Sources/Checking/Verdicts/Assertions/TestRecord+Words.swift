@@ -120,7 +120,14 @@ extension CommandRun {
   func explanation(as subject: String) -> String {
     let sentence =
       "\(subject) \(failure ?? "exited") at \(end.seconds), \((end - start).short) after it started."
-    let printed = output.filter { !$0.allSatisfy(\.isWhitespace) }.map { $0.onOneLine.excerpt(limit: 400) }
+    var printed: [String] = output.filter { !$0.allSatisfy(\.isWhitespace) }.map {
+      $0.onOneLine.excerpt(limit: 400)
+    }
+    // Hundreds of tests may have failed.
+    if printed.count > 30 {
+      let middle: Range<Int> = 15..<(printed.count - 10)
+      printed.replaceSubrange(middle, with: ["… more lines"])
+    }
     var advice = ""
     if case .crashLoop(code: 0, _) = ending { advice = #" If it is meant to exit, set restart: "no"."# }
     return printed.isEmpty ? "\(sentence) It printed nothing.\(advice)" : (sentence + advice).quoting(printed)

@@ -69,6 +69,13 @@ struct Project {
   }
 
   private static func failureName(in entry: Value) throws -> String {
+    // YAML reads an unquoted `NAME: TEXT` as a map.
+    if entry.isMap, let pair = try entry.entries().first {
+      guard try entry.entries().count == 1, let text = pair.scalar,
+        !["assertion", "command", "service"].contains(pair.key)
+      else { throw entry.mismatch("a string like 'service db' or 'service db: TEXT'") }
+      return try failureName(in: entry.with(.text("\(pair.key): \(text)")))
+    }
     let name = try entry.text()
     if name.isEmpty { throw entry.mismatch("the name of a failure") }
     let quoteCount: Int = name.count(where: { $0 == "\"" })

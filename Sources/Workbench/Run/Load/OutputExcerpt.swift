@@ -1,12 +1,14 @@
 package import EddyHistory
 package import EddyTiming
 
-/// The part of a program's output that an explanation quotes: the last lines, and the panic or exception if it came earlier.
+/// The part of a program's output that an explanation quotes: the last lines, and any earlier panic, exception or failed test.
 ///
 /// A runtime may print thousands of lines of stack traces after the line that says what went wrong.
 package struct OutputExcerpt {
   /// The longest time from a panic or an exception to the exit that it causes.
   package static let crashTime = Duration.milliseconds(500)
+  /// The same for an error message. An earlier line is more likely to be unrelated.
+  private static let exitTime = Duration.milliseconds(10)
   package static let lastLineCount = 10
   private static let reasonLineCount = 8
   private static let frameLineCount = 4
@@ -34,6 +36,7 @@ package struct OutputExcerpt {
   private var reasonOfExit = Reason(finder: CrashLogLines())
   /// A program that a signal has killed has caught its exceptions.
   private var reasonOfSignal = Reason(finder: CrashLogLines(isKilled: true))
+  private var failedTests = FailedTests()
   private var last: [String] = []
   private var count = 0
   /// The innermost frame of a Python traceback, which comes right before the exception.
@@ -41,6 +44,12 @@ package struct OutputExcerpt {
   private var isInShadowBytes = false
 
   package init() {}
+
+  /// Takes a line that is too early to matter unless it reports a failed test. Such lines come before all others.
+  package mutating func skim(_ line: String) {
+    failedTests.take(line)
+    count += 1
+  }
 
   package mutating func take(_ line: String, at time: Instant) {
     // AddressSanitizer ends its report with 30 lines that say nothing about the program's code.
@@ -50,6 +59,7 @@ package struct OutputExcerpt {
     defer { count += 1 }
     if last.count == Self.lastLineCount { last.removeFirst() }
     last.append(line)
+    failedTests.take(line)
     reasonOfExit.take(line, number: count, after: frame, at: time)
     reasonOfSignal.take(line, number: count, after: frame, at: time)
     let continuesFrame = line.hasPrefix("    ") && (1..<Self.frameLineCount).contains(frame.count)
@@ -60,11 +70,32 @@ package struct OutputExcerpt {
   package func lines(after ending: CommandRun.Ending, at time: Instant) -> [String] {
     let reason = if case .broken = ending { reasonOfSignal } else { reasonOfExit }
     let firstOfLast = count - last.count
-    guard let start = reason.start, start < firstOfLast, time - reason.time <= Self.crashTime else {
-      return last
+    var earlier: [FailedTests.Line] = ending == .exited(code: 0) ? [] : failedTests.lines
+    let overflow: [String] = failedTests.isIncomplete ? [FailedTests.overflowNote] : []
+    if let start = reason.start, time - reason.time <= Self.crashTime {
+      let numbers: Range<Int> = start..<(start + reason.lines.count)
+      earlier.removeAll { numbers.contains($0.number) }
+      for (number, text) in zip(numbers, reason.lines) { earlier.append((number: number, text: text)) }
     }
-    let head = reason.lines.prefix(firstOfLast - start)
-    let omitted = firstOfLast - start - head.count
-    return head + (omitted > 0 ? ["… \(omitted.counted("more line"))"] : []) + last
+    earlier.removeAll { $0.number >= firstOfLast }
+    earlier.sort { $0.number < $1.number }
+    guard let end = earlier.last?.number else { return last }
+    var head: [String] = earlier.map { $0.text }
+    let omitted: Int = firstOfLast - end - 1
+    if omitted > 0 { head.append("… \(omitted.counted("more line"))") }
+    return head + overflow + last
+  }
+
+  /// The line of its log with which a server said why it ended; empty if it died silently.
+  package static func lastWords(in log: [LogLine], before ending: CommandRun.Ending, at time: Instant)
+    -> String
+  {
+    guard let last = log.last else { return "" }
+    var excerpt = OutputExcerpt()
+    for line in log where time - line.time <= crashTime { excerpt.take(line.text, at: line.time) }
+    // A program sends SIGABRT to itself.
+    let isDeliberate: Bool = !ending.isBySignal || ending.exitCode == 134
+    let message = FailureMessage(excerpt.lines(after: ending, at: time), isKilled: ending.isBySignal)
+    return message.ofService(exitsAtOnce: isDeliberate && time - last.time <= exitTime) ?? ""
   }
 }

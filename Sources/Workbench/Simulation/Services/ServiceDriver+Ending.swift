@@ -227,7 +227,8 @@ extension ServiceDriver {
     // A known failure must not hide an unhealthy service.
     for command in run.testRecord.commands where command.failure != nil {
       let name = CheckTally(.command, id: command.title(among: options.nodes)).failureName
-      guard let name, test.composition.knownFailures.contains(name) else { return end() }
+      let failures: [FailureSignature] = command.signatures(named: name ?? "")
+      guard failures.allSatisfy({ $0.isKnown(among: test.composition.knownFailures) }) else { return end() }
     }
     healTestFaults()
     // A verdict of this instant may be from before the last command.

@@ -136,6 +136,11 @@ extension ServiceDriver {
       let check = if case .restarted = ended.ending { Evidence.restarts } else { "exit code of \(name)" }
       run.evidence.add(Evidence.Item(.checker, check, count: 1, need: .optional))
     }
+    // This adds nothing unless the run has ended before the awaited service.
+    if let until = test.until {
+      run.evidence.add(
+        Evidence.Item(.checker, "exit code of \(services[until].name)", count: 0, need: .optional))
+    }
   }
 }
 

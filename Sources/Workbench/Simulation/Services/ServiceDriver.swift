@@ -150,7 +150,17 @@ final class ServiceDriver {
     let recent = lines.enumerated().prefix {
       $0.offset < OutputExcerpt.lastLineCount || run.now - $0.element.time <= OutputExcerpt.crashTime
     }
-    for (_, line) in Array(recent).reversed() { excerpt.take(line.text, at: line.time) }
+    let tail: [LogLine] = Array(recent).reversed().map { $0.element }
+    // The service may be a test suite.
+    if case .exited(let code) = ending, code != 0 {
+      let all: [LogLine] = Array(lines)
+      for line in all[tail.count...].reversed() where line.time >= record.start { excerpt.skim(line.text) }
+    }
+    for line in tail { excerpt.take(line.text, at: line.time) }
+    // A restart may turn out to be part of a crash loop.
+    let exit: CommandRun.Ending =
+      if case .restarted(let code) = ending { .exited(code: code) } else { ending }
+    record.lastWords = OutputExcerpt.lastWords(in: tail, before: exit, at: run.now)
     record.output = excerpt.lines(after: ending, at: run.now)
     return record
   }

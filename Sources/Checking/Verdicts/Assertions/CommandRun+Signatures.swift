@@ -1,0 +1,33 @@
+package import EddyHistory
+
+extension CommandRun {
+  /// One signature for each test that failed, or else one for the program. Empty if it has not failed.
+  package func signatures(named name: String) -> [FailureSignature] {
+    guard let failure else { return [] }
+    let own: FailureSignature = signature(named: name, failure: failure)
+    let failed = FailedTests(output)
+    // The exit code is left out, because it may be the number of failed tests.
+    var all: [FailureSignature] = failed.tests.map { (test: FailedTests.Test) -> FailureSignature in
+      FailureSignature(name: name, .test, test.name, detail: test.line)
+    }
+    if failed.isIncomplete { all.append(FailureSignature(name: name, .overflow, FailedTests.overflowNote)) }
+    // A failed test does not explain why the runner crashed or hung. Go recovers the panic of a test.
+    let hasPanicked: Bool = own.message.hasPrefix("panic: ") && !own.message.contains("[recovered")
+    if all.isEmpty || hasPanicked || ending.exitCode == nil || ending.isBySignal { all.append(own) }
+    return all.uniqued()
+  }
+
+  private func signature(named name: String, failure: String) -> FailureSignature {
+    var status: String = ending.exitCode.map { "\($0)" } ?? ""
+    var words: String = failure
+    if case .crashLoop(let code, _) = ending {
+      status = "crash loop \(code)"
+      words = "never stayed up, and exited with code \(code)"
+    }
+    // The output of a program that did not end says only how far it had come.
+    if status.isEmpty { return FailureSignature(name: name, message: failure) }
+    let message: String = lastWords ?? FailureMessage(output, isKilled: ending.isBySignal).ofCommand ?? ""
+    if message.isEmpty { return FailureSignature(name: name, status: status, ending: words) }
+    return FailureSignature(name: name, status: status, message: message)
+  }
+}

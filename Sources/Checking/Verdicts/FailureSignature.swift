@@ -1,0 +1,120 @@
+import EddyHistory
+package import EddyWire
+
+/// The identity of a failure. Two runs have the same failure if they have equal signatures.
+package struct FailureSignature: Hashable, Sendable {
+  /// What the text of a signature is.
+  enum Kind: String, Sendable {
+    /// A line of output, whose numbers and IDs differ between runs.
+    case output
+    /// The name of a test, or how a silent program ended. Their numbers count.
+    case test, ending
+    /// It stands for failures that were not stored, so no text identifies it.
+    case overflow
+  }
+
+  private static let messageLimit = 300
+
+  /// Such as `lost`, `command X in Y`, `service db`, or the kind of an abort.
+  package let name: String
+  /// The exit status, or the place of an assertion.
+  let status: String
+  private let kind: Kind
+  private let text: String
+  /// More text that a known failure may quote. It is not compared.
+  private let detail: String
+  private let pattern: [String]
+
+  init(name: String, status: String = "", _ kind: Kind, _ text: String, detail: String = "") {
+    self.name = name
+    self.status = status
+    self.kind = kind
+    self.text = text
+    self.detail = detail
+    pattern = kind == .output ? text.messagePattern : text.comparableWords
+  }
+
+  package init(name: String, status: String = "", message: String = "") {
+    self.init(name: name, status: status, .output, message.plainLine)
+  }
+
+  /// The failure of a program that did not say why it ended.
+  package init(name: String, status: String, ending: String) {
+    self.init(name: name, status: status, .ending, ending)
+  }
+
+  package static func == (a: FailureSignature, b: FailureSignature) -> Bool {
+    a.name == b.name && a.status == b.status && a.pattern == b.pattern
+  }
+
+  package func hash(into hasher: inout Hasher) {
+    hasher.combine(name)
+    hasher.combine(pattern)
+  }
+
+  /// The name of the test that failed; nil for other failures.
+  package var test: String? { kind == .test ? text : nil }
+
+  /// The words around the name of a test keep its title from matching a longer name.
+  private var wholeMessage: String { kind == .test ? "test \(text) failed" : text }
+
+  /// One line that says what failed in this run. It may be empty.
+  package var message: String {
+    let whole: String = wholeMessage
+    guard whole.count > Self.messageLimit else { return whole }
+    let start: Substring = whole.prefix(Self.messageLimit)
+    // A known failure that is copied from it must not end within a word.
+    let end: String.Index = start.lastIndex(where: { " ,".contains($0) }) ?? start.endIndex
+    return "\(start[..<end])…"
+  }
+
+  package var title: String { text.isEmpty ? name : "\(name): \(message)" }
+
+  /// Whether a known failure covers it: `NAME`, or `NAME: TEXT` with whole words of the message.
+  package func matches(known entry: String) -> Bool {
+    if entry == name { return true }
+    guard entry.hasPrefix("\(name): "), kind != .overflow else { return false }
+    let quote = String(entry.dropFirst(name.count + 2))
+    func has(_ part: [String], in words: [String]) -> Bool {
+      // A mask alone would match any message with an ID.
+      part.contains(where: { $0 != String.mask }) && words.firstRange(of: part) != nil
+    }
+    let words: [String] = quote.comparableWords
+    if has(words, in: wholeMessage.comparableWords) || has(words, in: detail.comparableWords) { return true }
+    return kind == .output && has(quote.messagePattern, in: pattern)
+  }
+
+  package func isKnown(among entries: [String]) -> Bool { entries.contains { matches(known: $0) } }
+}
+
+// MARK: - JSON
+
+extension FailureSignature {
+  package var json: JSONValue {
+    var object: JSONObject = ["name": .string(name)]
+    if !status.isEmpty { object["status"] = .string(status) }
+    if !text.isEmpty { object["message"] = .string(text) }
+    if kind != .output { object["kind"] = .string(kind.rawValue) }
+    if !detail.isEmpty { object["detail"] = .string(detail) }
+    return .object(object)
+  }
+
+  package init?(json: JSONValue) {
+    guard let name = json["name"]?.text else { return nil }
+    func field(_ key: String) -> String { json[key]?.text ?? "" }
+    let kind: Kind = Kind(rawValue: field("kind")) ?? .output
+    self.init(name: name, status: field("status"), kind, field("message"), detail: field("detail"))
+  }
+}
+
+extension Results {
+  /// The distinct failures, in the order of the anomalies.
+  package var signatures: [FailureSignature] {
+    var all: [FailureSignature] = anomalies.flatMap(\.signatures)
+    var results = self
+    results.mapParts { (part: inout CheckResult) in
+      if part.validity == .invalid, part.anomalies.isEmpty { all.append(FailureSignature(name: "invalid")) }
+    }
+    return all.uniqued()
+  }
+}

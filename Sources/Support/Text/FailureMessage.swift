@@ -1,0 +1,91 @@
+/// Finds the line that says what failed, at the end of a program's output.
+package struct FailureMessage {
+  /// What runtimes, shells and build tools print after any failure.
+  private static let trailers: [String] = [
+    "Node.js v", "Bun v", "exit status ", "make: *** [", "make: *** Error", "make: Leaving", "make[",
+    "npm ERR!",
+    "npm error", "npm notice", "error Command failed", "info Visit ", " ELIFECYCLE", "note: run with `RUST_",
+    "note: Some details are omitted", "Extension modules: ", "FAIL\t", "+ exit ",
+  ]
+  private static let trailerEndings: [String] = ["(core dumped)", "==ABORTING"]
+  private static let wholeTrailers: [String] = ["FAIL", "FAILED", "Aborted", "Killed", "Segmentation fault"]
+  /// Stack frames, and the further lines of an exception's message.
+  private static let continuations: [String] = [
+    " ", "\t", "- ", "+ ", "DETAIL:", "HINT:", "CONTEXT:", "LINE ", "[SQL:", "[parameters:", "(Background on",
+  ]
+  private static let alarms: [String] = [
+    "error", "fatal", "critical", "panic", "fail", "cannot", "could", "unable", "invalid", "corrupt",
+  ]
+  /// The words of ordinary log lines, of access logs and of shutdowns.
+  private static let routines: [String] = [
+    "info", "debug", "trace", "notice", "GET", "POST", "PUT", "DELETE", "shutting", "shutdown", "cleaning",
+    "cleanup",
+  ]
+
+  private let lines: [String]
+  private let crash: CrashLogLines
+
+  /// - Parameter isKilled: Whether a signal ended the program, which has then caught its exceptions.
+  package init(_ output: [String], isKilled: Bool) {
+    let kept: [String] = output.map(\.plainLine).filter { !Self.saysNothing($0) }
+    var finder = CrashLogLines(isKilled: isKilled)
+    for line in kept { finder.take(line) }
+    lines = kept
+    crash = finder
+  }
+
+  /// A command prints why it fails, so its last line counts whatever its words are.
+  package var ofCommand: String? { fatalReason ?? lastError ?? lines.last?.withoutMargins }
+
+  /// A service logs all the time, and may die without a word.
+  ///
+  /// - Parameter exitsAtOnce: Whether it ended itself right after its last line.
+  package func ofService(exitsAtOnce: Bool) -> String? {
+    guard exitsAtOnce else { return reason }
+    if let line = fatalReason ?? lastError ?? reason { return line }
+    guard let last = lines.last, !Self.isRoutine(last) else { return nil }
+    return last.withoutMargins
+  }
+
+  /// The last exception or panic.
+  private var reason: String? {
+    guard let number = crash.number else { return nil }
+    let text: String = crash.lines.map(\.withoutMargins).joined(separator: " ")
+    // Only the source line tells two of Python's bare assertions apart.
+    guard text == "AssertionError", number > 0, lines[number - 1].hasPrefix("    ") else { return text }
+    return "\(text): \(lines[number - 1].withoutMargins)"
+  }
+
+  /// ``reason``, unless the program went on to say something else.
+  private var fatalReason: String? {
+    guard let number = crash.number else { return nil }
+    let later: ArraySlice<String> = lines.dropFirst(number + crash.lines.count)
+    func continues(_ line: String) -> Bool { Self.continuations.contains { line.hasPrefix($0) } }
+    guard let last = later.last(where: { continues($0) || !Self.isRoutine($0) }) else { return reason }
+    return continues(last) ? reason : nil
+  }
+
+  /// An error that only routine lines follow.
+  private var lastError: String? {
+    guard let last = lines.last(where: { !Self.isRoutine($0) }), Self.isAlarming(last) else { return nil }
+    return last.withoutMargins
+  }
+
+  private static func saysNothing(_ line: String) -> Bool {
+    if wholeTrailers.contains(line) || trailers.contains(where: { line.hasPrefix($0) }) { return true }
+    if trailerEndings.contains(where: { line.hasSuffix($0) }) { return true }
+    return !line.messagePattern.joined().contains(where: \.isLetter)
+  }
+
+  private static func isAlarming(_ line: String) -> Bool {
+    line.lowercased().comparableWords.contains { (word: String) -> Bool in
+      alarms.contains { word.hasPrefix($0) }
+    }
+  }
+
+  private static func isRoutine(_ line: String) -> Bool {
+    let words: [String] = line.comparableWords
+    return words.contains(where: { routines.contains($0) || routines.contains($0.lowercased()) })
+      && !isAlarming(line)
+  }
+}

@@ -1,0 +1,99 @@
+import EddyCheckers
+import EddyHistory
+import EddyRun
+import EddyTiming
+import TestThreads
+import Testing
+
+@Suite(.threaded) struct FailureSignatureTests {
+  private func signatures(_ output: String, _ ending: CommandRun.Ending = .exited(code: 1))
+    -> [FailureSignature]
+  {
+    var excerpt = OutputExcerpt()
+    for line in output.split(separator: "\n") { excerpt.take(String(line), at: .zero) }
+    var run = CommandRun(node: 0, name: "a", start: .zero)
+    run.ending = ending
+    run.output = excerpt.lines(after: ending, at: .zero)
+    return run.signatures(named: "a")
+  }
+
+  static let pairs: [(String, String, Bool)] = [
+    ("work is lost: 3 17", "work is lost: 5", true), ("1 entry is late", "2 entries are late", true),
+    ("lost ['job-1', 'job-2'] in 3 ms", "lost ['job-9'] in 1.5 s", true),
+    ("lost 1, 2 and 3", "\u{1B}[31mlost -4\u{1B}[0m", true), ("no /tmp/tmpabc/x", "no /tmp/tmpq_z/x", true),
+    ("no 123e4567-abcd-42d3-beef-426614174000", "no fedcba", true),
+    ("lost" + String(repeating: " job 12", count: 99), "lost job 1", true),
+    ("job 1 is late", "job 1 is lost", false), ("test_1 broke", "test_2 broke", false),
+    ("FAILED t.py::test_a - assert 1", "FAILED t.py::test_a - KeyError", true),
+    ("FAILED t.py::test_a[1]", "FAILED t.py::test_a[2]", false),
+    ("not ok 1 adds", "not ok 1 adds twice", false),
+  ]
+
+  @Test(arguments: pairs) func aTitleCoversOnlyTheSameFailure(a: String, b: String, isSame: Bool) {
+    let (first, second) = (signatures(a)[0], signatures(b)[0])
+    #expect((first == second) == isSame)
+    #expect(second.matches(known: first.title) == isSame)
+    #expect(FailureSignature(json: first.json) == first)
+  }
+
+  static let messages: [(String, String)] = [
+    ("TypeError: x\n    at f (a.js:1)\n}\nNode.js v20.1.0", "TypeError: x"),
+    ("panic: nil\ngoroutine 1 [running]:\nmain.main()\n\t/a.go:3\nexit status 2", "panic: nil"),
+    ("too late\nmake: *** [Makefile:2: test] Error 1", "too late"),
+    ("OSError: caught\ntoo late", "too late"), ("KeyError: 3\ncleaning up", "KeyError: 3"),
+    ("    assert paid\n    ^^^\nAssertionError", "AssertionError: assert paid"),
+    ("ERROR app::db: gone", "ERROR app::db: gone"), ("", "exited with code 1"),
+  ]
+
+  @Test(arguments: messages) func theMessageSaysWhatFailed(output: String, message: String) {
+    #expect(signatures(output).map(\.message) == [message])
+  }
+
+  static let suites: [(String, [String])] = [
+    ("___ test_1 ___\nFAILED t.py::test_1[a - b] - assert 0\nERROR u.py", ["t.py::test_1[a - b]", "u.py"]),
+    ("___ test_1 ___\n___ test_2 ___", ["test_1", "test_2"]),
+    ("ERROR: test_2 (t.T)\nFAIL: test_3 (t.T) (i=1)\nFAILED (failures=1)", ["test_2 (t.T)", "test_3 (t.T)"]),
+    (
+      "--- FAIL: TestA (0.00s)\n    --- FAIL: TestA/x (0.00s)\n--- FAIL: TestB (0.10s)", ["TestA/x", "TestB"]
+    ),
+    ("test m::a ... FAILED\nb --- FAILED\n---- b stdout ----", ["m::a", "b"]),
+    ("FAIL a.test.js (5 s)\n  ● Console\n  ● cart › adds", ["a.test.js › cart › adds"]),
+    (" FAIL  a.test.ts > cart > adds", ["a.test.ts > cart > adds"]),
+    ("  2) top\n  2 failing\n  1) cart\n       adds:\n     Error: x\n  2) top:", ["cart adds", "top"]),
+    ("    not ok 1 - adds\nnot ok 1 - cart\nnot ok 2 top in 5ms", ["cart > adds", "top"]),
+    ("  ✖ adds (7.1ms)\n✖ cart (15ms)\n✖ failing tests:\n✖ adds (7.1ms)", ["cart > adds"]),
+    ("rspec ./a_spec.rb:9 # cart adds", ["cart adds"]),
+    ("Tests run: 1 <<< FAILURE!\n[ERROR] a.T.adds -- Time elapsed: 0.1 s <<< FAILURE!", ["a.T.adds"]),
+    ("> Task :test FAILED\nCartTest > adds() FAILED\nBUILD FAILED", ["CartTest > adds()"]),
+  ]
+
+  @Test(arguments: suites) func eachFailedTestIsAFailure(output: String, names: [String]) {
+    for count in [0, 7, 8, 9, 30] {
+      let found: [FailureSignature] = signatures(output + String(repeating: "\nmore", count: count))
+      #expect(found.compactMap(\.test) == names)
+      #expect(found.count == names.count)
+    }
+  }
+
+  @Test func aKnownTestHidesNothingElse() {
+    func areKnown(_ found: [FailureSignature]) -> [Bool] { found.map { $0.matches(known: "a: test_known") } }
+    let known = "FAILED t.py::test_known\n"
+    #expect(areKnown(signatures(known + "FAILED t.py::test_known_too")) == [true, false])
+    #expect(areKnown(signatures(known, .overdue)) == [true, false])
+    #expect(areKnown(signatures(known, .broken("SIGSEGV", signal: 11))) == [true, false])
+    #expect(
+      areKnown(signatures(String(repeating: known, count: FailedTests.lineLimit + 20))) == [true, false])
+    #expect(!signatures("", .exited(code: 4))[0].matches(known: "a: exited with code 3"))
+  }
+
+  static let lastLines: [(String, Int, Int, Bool)] = [
+    ("the queue is full", 0, 1, true), ("panic: nil", 100, 2, true), ("sold apples", 100, 1, false),
+    ("sold apples", 0, 139, false), ("GET /apples 200", 0, 1, false), ("OSError: caught", 900, 1, false),
+  ]
+
+  @Test(arguments: lastLines) func aServiceMayDieSilently(line: String, delay: Int, code: Int, counts: Bool) {
+    let log: [LogLine] = [LogLine(time: .zero, node: 0, text: line)]
+    let end = Instant(nanoseconds: delay * 1_000_000)
+    #expect(OutputExcerpt.lastWords(in: log, before: .exited(code: code), at: end) == (counts ? line : ""))
+  }
+}
