@@ -85,6 +85,9 @@ struct YAMLReader {
     if sentence.split(separator: " ").contains("nesting") {
       return start.at(line: line + 1).problem(Self.tooDeep)
     }
+    if sentence.contains("mapping values") {
+      sentence += #" (check the indentation, and quote text that contains ": ")"#
+    }
     if let context = state.context, state.context_mark.line != line {
       sentence += " (\(String(cString: context)) from line \(state.context_mark.line + 1))"
     }
