@@ -35,10 +35,12 @@ import Testing
       String.init)
   }
 
-  /// The lines of a sweep's table and those below it.
+  /// The rows of a sweep's table, and the lines of its result.
   private func table(_ text: String) -> [String] {
     let lines = text.split(separator: "\n").map { $0.split(separator: " ").joined(separator: " ") }
-    return lines.drop { !$0.contains("passed in") }.dropFirst().filter { !$0.hasPrefix("Sweep report: ") }
+    let rows = lines.drop { !$0.contains("passed in") }.dropFirst().prefix { !$0.contains("was never seen") }
+    let start: Int = lines.lastIndex { $0.hasPrefix("Invalid: ") } ?? lines.count
+    return Array(rows) + lines[start...].filter { !$0.hasPrefix("Sweep report: ") }
   }
 
   private let echo = "simulate -w echo --bin NODE --node-count 1 --rate 5 --time-limit 1"
@@ -57,11 +59,9 @@ import Testing
     for (name, lines) in files.enumerated() {
       try Data(lines.joined(separator: "\n").utf8).write(to: directory.appending(path: "\(name)"))
     }
-    let lines = table(try run("summary 0 1").text)
-    #expect(
-      lines.prefix(3) == [
-        "failed always 2 2 a", "never seen reachable 0 0 b", "a: first failed in seed 2: replay 2",
-      ])
+    let lines = table(try run("summary 0 1 --junit junit.xml").text)
+    #expect(lines == ["failed always 2 2 a", "never seen reachable 0 0 b"])
+    #expect(try text("junit.xml").contains("replay: replay 2"))
     #expect(try run("summary 0 1 --junit ./1").code == 254)
     #expect(try text("1").hasPrefix(title))
   }
@@ -102,7 +102,7 @@ import Testing
 
   @Test func runsAndSweepsWithoutAssertionsHaveACaseForTheirJudge() throws {
     let valid = try run("simulate -w echo --time-limit 1 --seeds 1..2 --jobs 1 --junit junit.xml")
-    #expect(valid.text == "Testing the built-in nodes of echo.\n2 seeds, 0 failing\n")
+    #expect(valid.text.contains("echo.\n2 seeds, 0 failing\nValid: no failures in 2 seeds.\nSweep report: "))
     #expect(try cases() == ["judge"])
     let lossy = "simulate -w broadcast --time-limit 3 --node-count 1 --fault kill_n0_2..2.5 --junit junit.xml"
     for seeds in ["--seed 2", "--seeds 2..3 --jobs 1"] {

@@ -38,9 +38,27 @@ import Testing
 
     let summary = try eddy(["summary"] + files)
     #expect(summary.code == 1 && summary.text.contains("  40 seeds, \(findings(whole.text).count) failing"))
-    #expect(summary.text.contains("× \(findings(whole.text)[0])"), "\(summary.text)")
+    let groups = [whole.text, summary.text].map { $0.matches(of: /\n  \d+ seeds?: .*/).map(\.output) }
+    #expect(!groups[0].isEmpty && groups[0] == groups[1], "\(summary.text)")
     let some = try eddy(["summary", files[0], files[2]])
     #expect(some.text.contains("  27 of 40 seeds") && some.text.contains("not run: 15..27"), "\(some.text)")
+  }
+
+  @Test func theShortCommandReplaysTheRunAndOpenFollowsTheLastCommand() throws {
+    func opened() throws -> String {
+      try output(
+        of: "/usr/bin/env", ["BROWSER=true", Files.executable("eddy"), "open", "--store", directory]
+      ).text
+    }
+    let sweep = try run(["--until-failure", "--jobs=1"]).text
+    #expect(try opened().contains("/sweeps/"))
+    #expect(
+      try String(contentsOfFile: "\(directory)/sweeps/latest", encoding: .utf8).contains("Report of seed"))
+    let short = try #require(sweep.firstMatch(of: /\n  1 seed: .*: eddy (.* --node-count 2 --seed \d+)\n/))
+    let words: [String] = short.1.split(separator: " ").map(String.init)
+    let digest = try #require(sweep.firstMatch(of: /digest: \d+/))
+    #expect(try eddy(words + ["--store", directory]).text.contains(digest.output))
+    #expect(try opened().contains("/index.html"))
   }
 
   /// Whatever ended it: the last line may be cut off, and findings of a batch that was not finished come again.
@@ -55,7 +73,7 @@ import Testing
     let rest = try run(["--findings", file])
     #expect(findings(rest.text) == findings(whole.text) && rest.code == whole.code)
     #expect(try SweepFile(path: file).findings == SweepFile(path: file).findings)
-    let again = try run(["--findings", file])
+    let again = try run(["--findings", file, "--no-reruns"])
     #expect(findings(again.text) == findings(whole.text))
     let grown = try String(contentsOfFile: file, encoding: .utf8).split(separator: "\n").count {
       $0.contains("done")

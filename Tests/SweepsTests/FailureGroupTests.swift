@@ -1,4 +1,5 @@
 import EddyCheckers
+import EddyHistory
 import EddyReport
 import EddySimulation
 import TestThreads
@@ -36,21 +37,80 @@ import Testing
       (1...count).map { .finding(SweepFinding(seed: $0, kind: kind, text: "no fault.")) })
     let reason = "3 of 5 seeds tested too little. In seed 1, no fault."
     #expect(conclusion.verdict == (count == 3 ? .unknown : .valid))
-    #expect(conclusion.lastLine == (count == 3 ? "Unknown: \(reason)" : nil))
+    #expect(
+      conclusion.report.lines(rest: "") == [
+        count == 3 ? "Unknown: \(reason)" : "Valid: no failures in 5 seeds."
+      ])
     #expect([conclusion.table].junit.contains("<error message=\"\(reason)") == (count == 3))
   }
 
   @Test func seedsAreGroupedByNameWithTheCauseOfTheFirst() throws {
-    let cause = JobMessage.explained(seed: 2, failure: "lost", cause: "Cause: <kill>")
-    let table = try conclude([failure(4, ["lost", "stale"]), failure(2, ["lost"]), cause]).table
+    let cause = JobMessage.explained(seed: 2, failure: FailureSignature(name: "lost"), cause: "Cause: <kill>")
+    let sweep = try conclude([failure(4, ["lost", "stale"]), failure(2, ["lost"]), cause])
+    let table = sweep.table
     let seeds: [[UInt64]] = table.failures.map(\.seeds)
     #expect(seeds == [[2, 4], [4]])
     let expected = [
-      "lost: first failed in seed 2: replay 2", "  Cause: <kill>", "stale: first failed in seed 4: replay 4",
+      "Invalid: 2 distinct failures in 2 of 5 seeds.", "  2 seeds: lost: replay 2", "    Cause: <kill>",
+      "  1 seed: stale: replay 4",
     ]
-    #expect(Array(table.lines(rest: "").suffix(3)) == expected)
-    #expect(table.html.contains("Cause: &lt;kill&gt;"))
+    #expect(sweep.report.lines(rest: "") == expected)
+    #expect(sweep.report.html.contains("Cause: &lt;kill&gt;"))
     #expect([table].junit.contains("Cause: &lt;kill&gt;"))
+  }
+
+  /// A seed in which a driver has failed with a message.
+  private func driver(_ seed: UInt64, _ message: String, isKnown: Bool = false, passes: Int = 0)
+    -> [JobMessage]
+  {
+    var row = CheckTally(.command, id: "serial_driver_a in c")
+    (row.count, row.passes, row.failures, row.isKnown) = (passes + 1, passes, 1, isKnown)
+    let signature = FailureSignature(name: "command \(row.name)", message: message)
+    var finding = SweepFinding(
+      seed: seed, kind: isKnown ? .known : .failing, text: "", command: "long \(seed)")
+    if isKnown { finding.knownSignatures = [signature] } else { finding.signatures = [signature] }
+    finding.shortCommand = "short \(seed)"
+    return [.finding(finding), .checks(SeedChecks(seed: seed, planSeed: seed, command: "", checks: [row]))]
+  }
+
+  @Test func messagesTellTheFailuresOfOneCommandApart() throws {
+    let late: [JobMessage] = driver(3, "job 71 is late") + driver(1, "job 5 is late")
+    #expect(try [conclude(late).table].junit.contains("name=\"serial_driver_a in c\""))
+    let sweep = try conclude(late + driver(2, "stuck"))
+    let expected: [String] = [
+      "Invalid: 2 distinct failures in 3 of 5 seeds.",
+      "  2 seeds: command serial_driver_a in c: job 5 is late: short 1",
+      "  1 seed: command serial_driver_a in c: stuck: short 2",
+    ]
+    #expect(sweep.report.lines(rest: "") == expected)
+    let junit: String = [sweep.table].junit
+    #expect(junit.contains("failures=\"2\"") && junit.contains("name=\"serial_driver_a in c: stuck\""))
+    let sarif = SARIFLog(version: "1", quote: { $0 }, locate: { $0 }).text(of: [sweep.table])
+    #expect(sarif.contains("stuck") && sarif.contains("\"long 2\""))
+  }
+
+  @Test func manyFailuresFitOneScreenAndHideNoOtherName() throws {
+    let many: [JobMessage] = (1...40).flatMap { (count: Int) -> [JobMessage] in
+      driver(UInt64(count), String(repeating: "z", count: count))
+    }
+    let lines: [String] = try conclude(many + [failure(41, ["lost"])]).report.lines(rest: "it")
+    #expect(lines.count == 12)
+    #expect(Array(lines.suffix(2)) == ["  1 seed: lost: replay 41", "  … and 31 more failures. See it."])
+  }
+
+  @Test(arguments: [0, 1], [true, false]) func aDriverMustPassOnce(passes: Int, isWhole: Bool) throws {
+    let sweep = try conclude(driver(1, "old", isKnown: true, passes: passes), isWhole: isWhole)
+    let expected: Validity = passes == 0 && isWhole ? .unknown : .valid
+    #expect(sweep.verdict == expected)
+  }
+
+  @Test func aFaultCountsOncePerSeed() throws {
+    func run(_ seed: UInt64, _ faults: [String]?) -> JobMessage {
+      .evidence(SeedEvidence(seed: seed, evidence: Evidence(), notes: [], faults: faults))
+    }
+    let runs: [JobMessage] = [run(1, ["kill"]), run(1, ["kill"]), run(2, ["kill", "pause"]), run(3, [])]
+    #expect(try conclude(runs).report.faults == ["kill": 2, "pause": 1])
+    #expect(try conclude([run(4, nil)] + runs).report.faults == nil)
   }
 
   @Test func aKnownFailureIsReportedAndPasses() throws {

@@ -4,26 +4,38 @@ import EddyProcess
 import EddySimulation
 import EddyStore
 
-/// Opens the HTML report of a stored run.
+/// Opens the HTML report of a stored run or of a sweep.
 struct OpenCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "open",
-    abstract: "Open a run's HTML report in a browser.",
+    abstract: "Open the HTML report of a run or sweep in a browser.",
     discussion: """
       Uses $BROWSER, or xdg-open if there is a display. Without either, prints the report's path.
 
-        eddy open                   the latest run
+        eddy open                   the latest run or sweep
         eddy open broadcast         the latest run of a workload
         eddy open store/latest      the run in a directory
       """)
 
-  @OptionGroup var source: StoredRunFlags
+  @Argument(
+    help: ArgumentHelp("The path or name of a stored run, or the path of a sweep report.", valueName: "run"))
+  var name: String?
 
-  func run() throws {
-    let directory = try RunName.directory(of: source.name, in: source.store)
-    let page: String
+  @Option(
+    help: ArgumentHelp("The results directory. (default: store)", valueName: "directory"),
+    transform: FlagValue.path)
+  var store = "store"
+
+  /// The absolute path of the sweep report to open; nil if a run is meant.
+  private var sweepPage: String? {
+    guard let path = try? FileSystem.realPath(name ?? RunName.latestSweep(in: store)) else { return nil }
+    return path.hasSuffix(".html") && path.pathNames.dropLast().last == "sweeps" ? path : nil
+  }
+
+  private func runPage() throws -> String {
+    let directory = try RunName.directory(of: name ?? "latest", in: store)
     do throws(Errno) {
-      page = try FileSystem.realPath("\(directory)/index.html")
+      return try FileSystem.realPath("\(directory)/index.html")
     } catch {
       let hasHistory =
         StoredFile.history(in: directory).flatMap { try? FileSystem.length(of: $0.path) } ?? 0 > 0
@@ -33,6 +45,10 @@ struct OpenCommand: ParsableCommand {
             ? "Run 'eddy check \(directory.shellQuoted)' to generate the report"
             : "The run has no history to generate a report from. Run the test again"))
     }
+  }
+
+  func run() throws {
+    let page: String = try sweepPage ?? runPage()
     let console = Console()
     console.report("Page: \(page)")
     guard let command = Self.browser(System.environment) else { return console.report(Self.advice(page)) }
@@ -57,14 +73,16 @@ struct OpenCommand: ParsableCommand {
   }
 
   private static func advice(_ page: String) -> String {
-    let directory = page.split(separator: "/", omittingEmptySubsequences: false).dropLast().joined(
-      separator: "/")
+    // The report of a sweep links to runs elsewhere in the store.
+    let isRun: Bool = page.hasSuffix("/index.html")
+    let directory: String = "/" + page.pathNames.dropLast(isRun ? 1 : 2).joined(separator: "/")
+    let address: String = isRun ? "" : page.pathNames.suffix(2).joined(separator: "/")
     return """
       No browser is available. To view the report from another machine, run this command here:
         python3 -m http.server 8080 --bind 127.0.0.1 -d \(directory.shellQuoted)
       Then run this command on the other machine, replacing HOST with this machine's name:
         ssh -N -L 8080:127.0.0.1:8080 HOST
-      Open http://localhost:8080/ on the other machine.
+      Open http://localhost:8080/\(address) on the other machine.
       """
   }
 }

@@ -37,12 +37,13 @@ struct SummaryCommand: ParsableCommand {
     for summary in SweepSummary.summaries(of: parts) {
       let conclusion = summary.conclusion(requiresSeen: coverage.requireSeen)
       console.report(conclusion.table.title)
-      let table =
-        conclusion.table.hasChecks ? conclusion.table.lines(rest: "the file that --junit writes") : []
-      let lines =
-        summary.lines + conclusion.notes + conclusion.warnings + summary.warningsOnFiles + table
-        + [conclusion.lastLine].compactMap(\.self)
-      for line in lines { console.report("  " + line) }
+      let rest = "the file that --junit writes"
+      let details: [[String]] = [
+        conclusion.notes, conclusion.warnings, summary.warningsOnFiles, conclusion.table.lines(rest: rest),
+        summary.lines,
+      ]
+      for line in details.joined() { console.report("  " + line) }
+      for line in conclusion.report.lines(rest: rest) { console.report(line) }
       tables.append(conclusion.table)
       verdicts.append(conclusion.verdict)
       isComplete = isComplete && summary.isComplete

@@ -48,6 +48,7 @@ public struct RunDirectory: Sendable {
     try Self.perform(on: "\(store)/latest") { (path) throws(Errno) in
       try FileSystem.link(path, to: "\(workload)/\(name)")
     }
+    try? FileSystem.remove(RunName.latestSweep(in: store))
   }
 
   /// Creates the directory; the links still point to the run that was started last.

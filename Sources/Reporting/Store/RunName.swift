@@ -21,19 +21,25 @@ public enum RunName {
     let workloads = (try? FileSystem.entries(of: store)) ?? []
     candidates = workloads.map { "\(store)/\($0)/\(plain)" }
     if let found = candidates.first(where: isRun) { return found }
+    let named: [String] = workloads.filter { isRun("\(store)/\($0)/latest") }
+    var advice = "Specify a run directory, or a run name such as 20261123T011500.123+0000"
+    if !named.isEmpty {
+      advice += ", or one of these workloads: " + named.joined(separator: ", ")
+    } else if workloads.allSatisfy({ $0 == "sweeps" }) {
+      advice =
+        "\(store) contains no runs\(workloads.isEmpty ? "" : ", because a sweep stores none that pass"). "
+        + "Start a run with 'eddy simulate' or 'eddy test', or choose another results directory with --store"
+    }
     throw StoredRunError(
-      "cannot find the run \(name), either as a path or in the results directory \(store). "
-        + (workloads.isEmpty
-          ? "\(store) contains no runs. Start a run with 'eddy simulate' or 'eddy test', or choose another results directory with --store"
-          : "Specify a run directory, a run name such as 20261123T011500.123+0000, or one of these workloads: "
-            + workloads.filter { $0 != "latest" && exists("\(store)/\($0)/latest") }.joined(separator: ", ")))
+      "cannot find the run \(name), either as a path or in the results directory \(store). \(advice)")
   }
+
+  /// The path of a link to the report of the last sweep. The next run removes it.
+  package static func latestSweep(in store: String) -> String { "\(store)/sweeps/latest" }
 
   private static func isRun(_ path: String) -> Bool {
     files.contains { StoredFile("\(path)/\($0)") != nil }
   }
 
   private static let files = ["options.json", "history.jsonl", "results.json", "history.edn", "results.edn"]
-
-  private static func exists(_ path: String) -> Bool { (try? FileSystem.realPath(path)) != nil }
 }

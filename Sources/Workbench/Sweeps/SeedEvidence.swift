@@ -9,14 +9,21 @@ package struct SeedEvidence {
   var notes: [Diagnostic]
   /// The faults and conditions that the run did not have, in words. Empty if that is not known.
   var notVaried: [String]
+  /// The kinds of fault that took effect. Nil in files of earlier versions.
+  var faults: [String]?
 
-  package var isEmpty: Bool { evidence.isEmpty && notes.isEmpty && notVaried.isEmpty }
+  package var isEmpty: Bool {
+    evidence.isEmpty && notes.isEmpty && notVaried.isEmpty && (faults ?? []).isEmpty
+  }
 
-  package init(seed: UInt64, evidence: Evidence, notes: [Diagnostic], notVaried: [String] = []) {
+  package init(
+    seed: UInt64, evidence: Evidence, notes: [Diagnostic], notVaried: [String] = [], faults: [String]? = nil
+  ) {
     self.seed = seed
     self.evidence = evidence
     self.notes = notes
     self.notVaried = notVaried
+    self.faults = faults
   }
 }
 

@@ -1,6 +1,5 @@
 package import EddyEventLoop
 import EddyProcess
-package import EddyReport
 
 /// Runs a range of seeds in batches, and adds up what they find. Each batch is a process of its own; `jobs` of them run
 /// at a time.
@@ -102,24 +101,18 @@ package final class SeedSweep {
   ///   - isWhole: Whether the seeds are not a part of a larger sweep.
   ///   - areDrawn: Whether each seed has a plan of its own.
   package func conclusion(isWhole: Bool, areDrawn: Bool, requiresSeen: Bool) -> SweepConclusion {
-    var conclusion = SweepConclusion(
+    SweepConclusion(
       tally,
       .init(
         seedCount: finished, isComplete: isComplete, isWhole: isWhole, areDrawn: areDrawn,
         requiresSeen: requiresSeen, knownFailures: knownFailures))
-    conclusion.table.summary = summary
-    return conclusion
   }
 
   /// The seed to look at first; nil if there is none.
-  package var first: UInt64? { tally.firstSeed }
-
-  /// The seeds of each failure, with the causes that were added.
-  package var failures: [FailureGroup] { tally.failures }
+  package var first: UInt64? { tally.firstFinding?.seed }
 
   /// Records the cause of a failure in a seed, also for `eddy summary`.
-  package func add(cause: String, of failure: String, in seed: UInt64) {
-    let message = JobMessage.explained(seed: seed, failure: failure, cause: cause)
+  package func add(explanation message: JobMessage) {
     tally.add(message)
     recorder?.append(message)
   }
@@ -236,8 +229,9 @@ package final class SeedSweep {
       let seed = last.map { $0 + 1 } ?? rest.seeds.lowerBound
       let replay = command(seed, plans(for: seed))
       let text = ["seed \(seed)", "its process exited early (\(end.exit))", replay].compactMap(\.self)
-      take(
-        .finding(SweepFinding(seed: seed, kind: .ended, text: text.joined(separator: ": "))), of: rest.batch)
+      var finding = SweepFinding(seed: seed, kind: .ended, text: text.joined(separator: ": "))
+      finding.shortCommand = replay
+      take(.finding(finding), of: rest.batch)
       finished += 1
       if seed < rest.seeds.upperBound, !endsAtFailure {
         return rests.append((rest.batch, (seed + 1)...rest.seeds.upperBound))

@@ -20,7 +20,7 @@ package struct SweepConclusion {
   }
 
   /// The number of warnings and of notes that the console shows.
-  private static let lineLimit = (warnings: 30, notes: 8)
+  private static let lineLimit = (warnings: 10, notes: 8)
 
   package let verdict: Validity
   package var table: CheckTable
@@ -28,7 +28,7 @@ package struct SweepConclusion {
   let gaps: String?
   private let lines: [EvidenceSum.Line]
   private let seedCount: Int
-  private let neverVaried: [String]
+  private let tally: SweepTally
   /// The warnings on flags and known failures that had no effect.
   private var unused: [Diagnostic] = []
 
@@ -41,6 +41,12 @@ package struct SweepConclusion {
     {
       missing = [shortage]
     }
+    // A sweep of one seed has the verdict of that seed's run.
+    if scope.isWhole, scope.isComplete, scope.seedCount > 1,
+      let gap = tally.gapOfDrivers(known: scope.knownFailures)
+    {
+      missing.append(gap)
+    }
     let ofSeeds = tally.verdict(on: scope.seedCount, areDrawn: scope.areDrawn)
     let verdict = Validity.merge([ofSeeds, missing.isEmpty ? .valid : .unknown])
     let more = missing.count > 3 ? ["… and \((missing.count - 3).counted("more reason"))."] : []
@@ -48,7 +54,7 @@ package struct SweepConclusion {
       verdict == .unknown && !missing.isEmpty ? (missing.prefix(3) + more).joined(separator: "\n  ") : nil
     lines = tally.evidence.lines
     seedCount = scope.seedCount
-    neverVaried = tally.neverVaried ?? []
+    self.tally = tally
     table = tally.table(of: scope.seedCount, verdict: verdict, isComplete: scope.isComplete)
     table.doubt = tally.abortReason ?? gaps ?? table.doubt
     table.requiresSeen = scope.requiresSeen && scope.isComplete
@@ -60,20 +66,19 @@ package struct SweepConclusion {
       unused.append(Self.unusedRequirement)
     }
     // Seeds that have not run may still have the failure.
-    if scope.isWhole, scope.isComplete { unused += Self.absences(in: table, scope) }
+    if scope.isWhole, scope.isComplete { unused += Self.absences(in: table, tally, scope) }
     table.warnings += unused.map(\.line)
   }
 
   /// A warning for each known failure that no seed has.
-  private static func absences(in table: CheckTable, _ scope: Scope) -> [Diagnostic] {
-    let found: [String] = table.failures.map(\.name)
-    let others: [String] = found.filter { !scope.knownFailures.contains($0) }
+  private static func absences(in table: CheckTable, _ tally: SweepTally, _ scope: Scope) -> [Diagnostic] {
+    let others: [String] = table.failures.filter { !$0.isKnown }.map(\.signature.title)
     let advice =
       others.isEmpty
       ? "If the bug is fixed, remove the entry."
       : "If the bug is not fixed, compare the entry with the failures that occurred: \(others.enumerated(limit: 4))."
     let seeds = scope.seedCount.counted("seed")
-    return scope.knownFailures.filter { !found.contains($0) }.map { name in
+    return scope.knownFailures.filter { !tally.hasFailure(matching: $0) }.map { name in
       Diagnostic.warning(
         .knownFailureAbsent, "the known failure \(name) did not occur in \(seeds). \(advice)", about: name)
     }
@@ -104,11 +109,30 @@ package struct SweepConclusion {
     return lines.prefix(limit).map(text) + (lines.count > limit ? [rest] : [])
   }
 
-  /// The last line: the gaps that make the verdict unknown, or what a passing sweep says nothing about.
-  package var lastLine: String? {
-    if verdict == .valid, !neverVaried.isEmpty {
-      return "Never varied: \(neverVaried.joined(separator: ", "))."
+  package var report: SweepReport {
+    // A sweep that has not run all of its seeds cannot pass.
+    let shown: Validity = verdict == .valid && table.doubt != nil ? .unknown : verdict
+    var report = SweepReport(table, verdict: shown, because: reason(for: shown))
+    report.neverVaried = tally.neverVaried ?? []
+    report.faults = tally.faults
+    if verdict == .unknown, let first = tally.firstFinding, !first.command.isEmpty {
+      report.unknown = (first.seed, first.shortCommand ?? first.command)
     }
-    return verdict == .unknown ? gaps.map { "Unknown: \($0)" } : nil
+    return report
+  }
+
+  private func reason(for shown: Validity) -> String {
+    // A findings file also has the failures of batches that were interrupted.
+    let seeds: String = max(seedCount, tally.failing).counted("seed")
+    switch shown {
+    case .valid: return "no \(table.failures.isEmpty ? "" : "new ")failures in \(seeds)."
+    case .invalid:
+      guard tally.failing > 0 else { return table.remarkOnUnseen ?? "" }
+      let count: Int = table.failures.count(where: { !$0.isKnown })
+      return "\(count.counted("distinct failure")) in \(tally.failing.grouped) of \(seeds)."
+    case .unknown:
+      guard verdict == .unknown, gaps == nil, let first = tally.firstFinding else { return table.doubt ?? "" }
+      return "in seed \(first.seed), \(first.text)"
+    }
   }
 }

@@ -1,5 +1,6 @@
+import EddyReport
 package import EddySimulation
-import EddyVerdicts
+package import EddyVerdicts
 
 /// What a sweep has found out about a seed: a line for people, and an object in the file of `--findings`.
 package struct SweepFinding: Hashable, Sendable {
@@ -34,12 +35,27 @@ package struct SweepFinding: Hashable, Sendable {
   package var known: [String] = []
   /// The failures that are neither known nor part of the symptom, such as an assertion that failed before a crash.
   package var further: [String] = []
+  /// The failures that are not known, and the known ones. Nil in files of earlier versions, which have only names.
+  package var signatures: [FailureSignature]?
+  package var knownSignatures: [FailureSignature]?
+  /// The command for the sweep's result, usually the sweep's own with `--seed`; nil if it is ``command``.
+  package var shortCommand: String?
 
-  /// The names of the failures that are not known.
-  var unexpected: [String] {
-    guard kind == .failing || kind == .ended else { return [] }
+  /// A group for each of its failures.
+  var failures: [FailureGroup] {
+    guard kind == .failing || kind == .known || kind == .ended else { return [] }
+    func groups(_ stored: [FailureSignature]?, or names: [String], isKnown: Bool) -> [FailureGroup] {
+      let all: [FailureSignature] = stored ?? names.map { FailureSignature(name: $0) }
+      return all.map { (signature: FailureSignature) -> FailureGroup in
+        var group = FailureGroup(signature, isKnown: isKnown, seed: seed, command: command)
+        group.shortCommand = shortCommand
+        return group
+      }
+    }
     let names: [String] = symptom?.names ?? [kind == .ended ? "a process exited early" : text]
-    return names.filter { !known.contains($0) } + further
+    let unexpected: [String] = kind == .known ? [] : names.filter { !known.contains($0) } + further
+    return groups(signatures, or: unexpected, isKnown: false)
+      + groups(knownSignatures, or: known, isKnown: true)
   }
 
   package init(seed: UInt64, kind: Kind, text: String, command: String = "", symptom: Symptom? = nil) {
@@ -69,14 +85,11 @@ extension [SweepFinding] {
   /// Each finding once, in the order of the seeds. A process that ended does not count if its seed was run later.
   func merged(done: SeedRanges) -> [SweepFinding] {
     var known: Set<SweepFinding> = []
-    let kept = filter { finding in
-      // An earlier version may have written the same finding without its symptom or cause.
-      var key = finding
-      key.symptom = nil
-      key.cause = nil
-      key.further = []
+    let kept: [SweepFinding] = reversed().filter { (finding: SweepFinding) -> Bool in
+      // An earlier version may have written the same finding in other words, so the last one counts.
+      let key = SweepFinding(seed: finding.seed, kind: finding.kind, text: "")
       return (finding.kind != .ended || !done.contains(finding.seed)) && known.insert(key).inserted
     }
-    return kept.sorted { $0.seed < $1.seed }
+    return kept.reversed().sorted { $0.seed < $1.seed }
   }
 }

@@ -68,7 +68,7 @@ package struct SweepSummary {
   /// The seeds that were not run.
   private var missing: [ClosedRange<UInt64>] { done.missing(from: all).ranges }
 
-  /// The counts, the seeds that are missing, and the findings, the most frequent first.
+  /// The counts, the seeds that are missing, and the first finding of each kind that the result does not describe.
   package var lines: [String] {
     let total = isComplete ? done.count.grouped : "\(done.count.grouped) of \(all.count.grouped)"
     var lines = ["\(total) seeds, \(tally.summary)"]
@@ -76,14 +76,10 @@ package struct SweepSummary {
       let named = missing.prefix(8).map { "\($0.lowerBound)..\($0.upperBound)" }.joined(separator: ", ")
       lines.append("not run: \(named)\(missing.count > 8 ? ", …" : "")")
     }
-    let groups = Dictionary(grouping: tally.findings.filter { $0.kind != .incomplete }) {
-      (finding: SweepFinding) -> [String] in
-      [finding.kind.rawValue] + (finding.kind == .known ? finding.known : finding.unexpected)
+    for kind in [SweepFinding.Kind.ended, .undecided, .doubtful] {
+      let found: [SweepFinding] = tally.findings.filter { $0.kind == kind }
+      if let example = found.first { lines.append("\(found.count.grouped) × \(example.line)") }
     }
-    func rank(_ group: [SweepFinding]) -> (Int, UInt64, String) {
-      (-group.count, group[0].seed, group[0].kind.rawValue)
-    }
-    let ordered = groups.sorted { rank($0.value) < rank($1.value) }
-    return lines + ordered.map { "\($0.value.count.grouped) × \($0.value[0].line)" }
+    return lines
   }
 }

@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyReport
+import EddyServices
 import EddyVerdicts
 
 /// Adds up the messages of a sweep, from jobs or from findings files. The order of the seeds does not affect the verdict.
@@ -9,11 +10,13 @@ struct SweepTally {
   private(set) var evidence = EvidenceSum()
   /// What no seed has varied; nil before the first seed.
   private(set) var neverVaried: [String]?
+  /// The number of seeds in which each kind of fault took effect; nil if a seed has not recorded that.
+  private(set) var faults: [String: Int]? = [:]
   /// Why no seed can run on this machine; nil if seeds can run.
   private(set) var abortReason: String?
   private var counts: [SweepFinding.Kind: Int] = [:]
-  /// By seed, and then by the name of the failure.
-  private var causes: [UInt64: [String: String]] = [:]
+  /// By seed, and then by failure.
+  private var causes: [UInt64: [FailureSignature: String]] = [:]
   private var checks = CheckTable()
   private var seedsWithChecks: Set<UInt64> = []
   private var seedsWithEvidence: Set<UInt64> = []
@@ -31,38 +34,30 @@ struct SweepTally {
       guard seedsWithEvidence.insert(run.seed).inserted else { return }
       evidence.add(run.evidence, notes: run.notes, seed: run.seed)
       neverVaried = (neverVaried ?? run.notVaried).filter { run.notVaried.contains($0) }
-    case .explained(let seed, let failure, let cause): causes[seed, default: [:]][failure] = cause
+      if run.faults == nil { faults = nil }
+      for fault in run.faults ?? [] { faults?[fault, default: 0] += 1 }
+    case .explained(let seed, let failure, let cause):
+      // The finding has only the name if an earlier version has written it.
+      for key in [failure, FailureSignature(name: failure.name)] { causes[seed, default: [:]][key] = cause }
     case .aborted(let reason): abortReason = abortReason ?? reason
     case .ran, .done, .stage, .stored, .created: break
     }
   }
 
   /// The seed to look at first: a failing one if there is any. Nil if there is nothing to look at.
-  var firstSeed: UInt64? {
-    func first(_ kind: SweepFinding.Kind) -> UInt64? { findings.filter { $0.kind == kind }.map(\.seed).min() }
-    return first(.failing) ?? first(.undecided) ?? first(.incomplete)
+  var firstFinding: SweepFinding? {
+    func earliest(_ kind: SweepFinding.Kind) -> SweepFinding? {
+      findings.filter { $0.kind == kind }.min { $0.seed < $1.seed }
+    }
+    return earliest(.failing) ?? earliest(.undecided) ?? earliest(.incomplete)
   }
 
-  /// The seeds of each failure, sorted by its name. Known failures come last.
-  var failures: [FailureGroup] {
-    let sorted = findings.sorted { $0.seed < $1.seed }
-    var groups: [FailureGroup] = []
-    for isKnown in [false, true] {
-      var indices: [String: Int] = [:]
-      for finding in sorted {
-        for name in isKnown ? finding.known : finding.unexpected {
-          if let index = indices[name] {
-            groups[index].seeds.append(finding.seed)
-            continue
-          }
-          var group = FailureGroup(name: name, isKnown: isKnown, seed: finding.seed, command: finding.command)
-          group.cause = causes[finding.seed]?[name]
-          indices[name] = groups.count
-          groups.append(group)
-        }
-      }
+  private var failures: [FailureGroup] {
+    var groups: [FailureGroup] = FailureGroup.merging(findings.flatMap(\.failures))
+    for (index, group) in groups.enumerated() {
+      groups[index].cause = causes[group.seeds[0]]?[group.signature]
     }
-    return groups.sorted { $0.isKnown == $1.isKnown ? $0.name < $1.name : $1.isKnown }
+    return groups
   }
 
   var isReproducible: Bool { counts[.doubtful] == nil }
@@ -83,6 +78,29 @@ struct SweepTally {
     guard let first, undecided * 2 > seeds, undecided < seeds else { return nil }
     return
       "\(undecided.grouped) of \(seeds.grouped) seeds tested too little. In seed \(first.seed), \(first.text)"
+  }
+
+  /// The gap of a sweep in which a known failure has ended every run of a driver.
+  func gapOfDrivers(known entries: [String]) -> String? {
+    let kinds: [CommandKind] = [.parallelDriver, .serialDriver, .singletonDriver]
+    let drivers: [CheckTable.Row] = checks.rows.filter { (row: CheckTable.Row) -> Bool in
+      row.tally.kind == .command && kinds.contains { row.tally.name.hasPrefix($0.rawValue) }
+    }
+    // An entry that names one test of a suite hides none of the others.
+    let broad: [FailureGroup] = failures.filter {
+      $0.isKnown && ($0.signature.test == nil || entries.contains($0.signature.name))
+    }
+    let excused: [String] = drivers.compactMap(\.tally.failureName).filter { (name: String) -> Bool in
+      broad.contains { $0.signature.name == name }
+    }
+    guard !excused.isEmpty, !drivers.contains(where: \.hasEverPassed) else { return nil }
+    return "\(excused.enumerated(limit: 3)) passed in no seed, so the known failure may hide other failures. "
+      + "Skip what always fails, or narrow the entry to one test of a suite, as in 'NAME: TEST'."
+  }
+
+  /// Whether a seed has a failure that an entry of the known failures describes.
+  func hasFailure(matching entry: String) -> Bool {
+    findings.contains { finding in finding.failures.contains { $0.signature.matches(known: entry) } }
   }
 
   /// Such as `2 failing, 3 unknown, 1 not reproducible`.

@@ -105,7 +105,7 @@ import Testing
       let sweep = try project.simulate(
         "\(suite.powerLoss) --seeds 1..3 --findings found.jsonl --junit sweep.xml")
       #expect(sweep.code == 2 && sweep.text.ranges(of: warning).count == 1, "\(sweep.text)")
-      #expect(sweep.text.contains(/\nUnknown: .*affected no files.*\n$/), "\(sweep.text)")
+      #expect(sweep.text.contains(/\nUnknown: in .*affected no files/), "\(sweep.text)")
       let summary = try project.eddy("summary found.jsonl --junit summary.xml --sarif summary.sarif")
       #expect(summary.code == 2 && summary.text.contains(warning), "\(summary.text)")
       for text in try ["sweep.xml", "summary.xml"].map(project.text) {
@@ -134,7 +134,9 @@ import Testing
         services: suite.client,
         commands: ["singleton_driver_a": "[ $((SRANDOM % 3)) = 0 ] && sleep infinity; true"])
       let (code, text) = try project.simulate("--swarm --nemesis pause --time-limit 20 --seeds 1..8")
-      #expect(code == 2 && text.contains(/passed +command/) && text.contains("It may be hanging"), "\(text)")
+      #expect(
+        code == 2 && text.contains(/0 failing, [1-7] unknown/) && text.contains("It may be hanging"),
+        "\(text)")
     }
 
     @Test func aCommandThatNoSeedChoosesKeepsAWholeSweepFromPassing() throws {

@@ -189,8 +189,9 @@ import Testing
   private func expectVerdicts(of project: ProjectFolder) throws {
     let (code, text) = try project.eddy("simulate --seeds 1..2 --jobs 1 --time-limit 5")
     #expect(code == 1 && text.contains(/failed +always +0 +2 +balance/), "\(text)")
+    let page = try project.text(of: "store/sweeps/latest").replacing(/<[^>]*>/, with: " ")
     #expect(
-      text.contains(/passed +always +2 +0 +odd details/) && !text.contains("could not read"), "\(text)")
+      page.contains(/passed\s+always\s+2\s+0\s+odd details/) && !text.contains("could not read"), "\(text)")
   }
 
   @Test(arguments: [1, 0]) func go(usesCgo: Int) throws {

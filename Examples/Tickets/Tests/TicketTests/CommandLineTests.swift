@@ -21,7 +21,7 @@ private func tickets(_ arguments: [String]) throws -> (code: Int32, text: String
 @Test func theWorkloadHasTheFlagsOfEddy() throws {
   let right = try tickets(["--seeds", "1..20", "--rate", "50", "--nemesis", "partition", "--time-limit", "5"])
   #expect(right.code == 0)
-  #expect(right.text == "20 seeds, 0 failing\n")
+  #expect(right.text.hasPrefix("20 seeds, 0 failing\nValid: "))
 }
 
 @Test func aFailingSeedIsShrunkAndItsLineRepeatsTheRun() throws {

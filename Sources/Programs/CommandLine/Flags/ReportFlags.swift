@@ -117,6 +117,13 @@ struct ReportFlags: ParsableArguments {
     var table = CheckTable()
     let rows = CheckTally.all(of: results, failure: failure)
     table.add(names?.marking(rows) ?? rows, seed: seed, command: command)
+    let unexpected: [FailureSignature] = names?.unexpectedSignatures ?? results?.signatures ?? []
+    let known: [FailureSignature] = names?.knownSignatures ?? []
+    var parts: [FailureGroup] = unexpected.map {
+      FailureGroup($0, isKnown: false, seed: seed, command: command)
+    }
+    parts += known.map { FailureGroup($0, isKnown: true, seed: seed, command: command) }
+    table.failures = FailureGroup.merging(parts)
     table.title = command
     table.arguments = arguments
     table.doubt = failure == nil ? results?.reason : nil

@@ -93,9 +93,14 @@ extension SimulationSession {
     }
     // Which version ran when is true of one seed only.
     let shared: [Diagnostic] = allNotes(on: outcome).filter { $0.key.code != .versions }
+    var faults: [String] = outcome.run.testedFaults.map(\.fault.rawValue)
+    if outcome.clockJumpCount > 0 { faults.append("clock jumps") }
+    for item in outcome.run.evidence.items where item.option == PlanOption.diskFaults.name && item.count > 0 {
+      faults.append(item.name)
+    }
     return SeedEvidence(
       seed: outcome.plan.options.seed, evidence: evidence, notes: shared + remarks,
-      notVaried: outcome.notVaried)
+      notVaried: outcome.notVaried, faults: faults.uniqued())
   }
 
   /// Whether faults have left a correct Raft cluster hardly any operation but the final ones. Another seed can make up for that.
@@ -111,26 +116,30 @@ extension SimulationSession {
   private func report(on outcome: SimulationOutcome) -> Bool {
     let failures = outcome.failures(known: knownFailures)
     let seed = outcome.plan.options.seed
+    let planSeed = SweepGuide.planSeed(of: seed, among: command.keptPlan)
+    // Alone, a seed draws its own plan, and decides by itself whether to wait for the setup.
+    let isSameAlone: Bool = planSeed == seed && !outcome.isSetupIgnored
+    var shortCommand: String? { isSameAlone ? SweepArguments.command(seed: seed) : nil }
     if !outcome.results.checks.isEmpty {
       let checks = CheckTally.all(
         of: outcome.results, failure: outcome.decisiveFailure.map { ("\($0)", $0.node) })
-      let planSeed = SweepGuide.planSeed(of: seed, among: command.keptPlan)
       console.send(
         .checks(
           SeedChecks(
-            seed: seed, planSeed: planSeed, command: outcome.plan.command, checks: failures.marking(checks))))
+            seed: seed, planSeed: planSeed, command: outcome.command, checks: failures.marking(checks))))
     }
     if case let evidence = evidence(of: outcome), !evidence.isEmpty { console.send(.evidence(evidence)) }
     if let doubts = outcome.reproducibility?.doubts {
       console.send(
         .finding(SweepFinding(seed: seed, kind: .doubtful, text: doubts.replacing("\n", with: " "))))
     }
-    let results = failures.areAllKnown ? failures.rest : outcome.results
+    let results = failures.areAllKnown ? failures.restInSweep : outcome.results
     if let doubt = failures.areAllKnown ? results.reason : outcome.doubt {
       let kind: SweepFinding.Kind =
         results.isIncomplete || isStarvedRaftRun(outcome) ? .incomplete : .undecided
-      var finding = SweepFinding(seed: seed, kind: kind, text: doubt, command: outcome.plan.command)
+      var finding = SweepFinding(seed: seed, kind: kind, text: doubt, command: outcome.command)
       finding.cause = results.causeOfReason
+      finding.shortCommand = shortCommand
       console.send(.finding(finding))
     }
     guard let symptom = outcome.symptom else { return false }
@@ -141,15 +150,35 @@ extension SimulationSession {
       outcome.failure == nil
       ? outcome.results.briefCause(in: run.disks.since(run.origin), run.history, nodes: run.options.nodes)
       : nil
-    let isMixed = !failures.known.isEmpty && !failures.areAllKnown
-    let title = isMixed ? failures.unexpected.joined(separator: ", ") : "\(symptom)"
-    let parts: [String] = [title] + [disk].compactMap(\.self) + notes
+    let parts: [String] = [title(of: symptom, failures)] + [disk].compactMap(\.self) + notes
     var finding = SweepFinding(
       seed: seed, kind: failures.areAllKnown ? .known : .failing, text: parts.joined(separator: "; "),
-      command: outcome.plan.command, symptom: symptom)
+      command: outcome.command, symptom: symptom)
     finding.known = failures.known
     finding.further = failures.unexpected.filter { !symptom.contains($0) }
+    finding.signatures = failures.unexpectedSignatures
+    finding.knownSignatures = failures.knownSignatures
+    finding.shortCommand = shortCommand
     console.send(.finding(finding))
     return !failures.areAllKnown
+  }
+
+  /// What a seed's line says of its failures. Known failures are left out if there are others.
+  private func title(of symptom: Symptom, _ failures: FailureNames) -> String {
+    var shown: [FailureSignature] =
+      failures.areAllKnown ? failures.knownSignatures : failures.unexpectedSignatures
+    if failures.areAllKnown || failures.knownSignatures.isEmpty {
+      shown.removeAll { !symptom.contains($0.name) }
+      guard let message = shown.first?.message else { return "\(symptom)" }
+      if case .failure = symptom {
+        return hasPrograms && !message.isEmpty ? "\(symptom): \(message)" : "\(symptom)"
+      }
+    }
+    let names: [String] = shown.map(\.name).uniqued().sorted()
+    let titles: [String] = names.map { (name: String) -> String in
+      let same: [FailureSignature] = shown.filter { $0.name == name }
+      return same.count > 1 ? "\(same[0].title) (and \(same.count - 1) more)" : same[0].title
+    }
+    return titles.joined(separator: ", ")
   }
 }

@@ -31,20 +31,49 @@ extension SimulationSession {
     if let problem = recorder?.problem {
       console.print(.warning(.findingsNotWritten, "cannot write all findings: \(problem)"))
     }
-    var conclusion = sweep.conclusion(
-      isWhole: part == seeds, areDrawn: flags.simulation.isDrawn, requiresSeen: command.coverage.requireSeen)
-    conclusion.table.title = ThisProgram.command(ThisProgram.arguments)
-    conclusion.table.arguments = ThisProgram.arguments
+    func conclude() -> SweepConclusion {
+      var result = sweep.conclusion(
+        isWhole: part == seeds, areDrawn: flags.simulation.isDrawn, requiresSeen: command.coverage.requireSeen
+      )
+      result.table.title = ThisProgram.command(ThisProgram.arguments)
+      result.table.arguments = ThisProgram.arguments
+      result.table.warnings += warningsOnFindings.map(\.line)
+      return result
+    }
+    var conclusion: SweepConclusion = conclude()
+    var page = SweepPage(store: command.store, seeds: part.bounds, summary: sweep.summary)
+    command.reports.write([conclusion.table], console)
+    var pageLine: String = page.write(conclusion.report)
     for note in conclusion.notes { console.print(note) }
-    conclusion.table.warnings += warningsOnFindings.map(\.line)
     for warning in conclusion.warnings { console.report(warning) }
     for warning in warningsOnFindings { console.report(warning) }
+    for line in conclusion.table.lines(rest: "the sweep report") { console.report(line) }
+    let isStopped: Bool = sweep.interruption != nil || sweep.abortReason != nil
+    let replayed: UInt64? = isStopped || conclusion.verdict == .valid ? nil : sweep.first
+    if replayed != nil { console.report(pageLine) }
     console.report(sweep.summary)
-    command.reports.write([conclusion.table], console)
     defer {
-      show(conclusion.table, of: part.bounds)
-      if let line = conclusion.lastLine, sweep.isComplete { console.report(line) }
+      for line in conclusion.report.lines(rest: "the sweep report") { console.report(line) }
+      console.report(pageLine)
     }
+    try exitIfStopped(sweep)
+    if let replayed {
+      defer {
+        conclusion = conclude()
+        pageLine = page.write(conclusion.report)
+        // A pipe takes only one copy.
+        if command.reports.areRegularFiles { command.reports.write([conclusion.table], console) }
+        console.report("")
+      }
+      try storeFailures(of: sweep, first: replayed, conclusion.table, linkingFrom: &page)
+    } else if let note = noteOnFailingRun {
+      console.report(note)
+    }
+    throw ExitCode(ofSweep: conclusion.verdict, isComplete: sweep.isComplete)
+  }
+
+  /// If a signal or a problem of the machine has ended the batches, says so and throws the exit code.
+  private func exitIfStopped(_ sweep: SeedSweep) throws {
     if let signal = sweep.interruption {
       console.print("The sweep was interrupted by signal \(signal).")
       if hasPrograms, let seed = sweep.stoppedSeed, let line = sweep.command(seed, sweep.plans(for: seed)) {
@@ -57,19 +86,11 @@ extension SimulationSession {
       console.print(.error(.sweepAborted, reason))
       throw ExitCode.notCarriedOut
     }
-    if conclusion.verdict != .valid, let seed = sweep.first {
-      try storeFailures(of: sweep, first: seed, linkingFrom: &conclusion.table)
-      // The reports were written before the reruns, which may be interrupted. A pipe takes only one copy.
-      if command.reports.areRegularFiles { command.reports.write([conclusion.table], console) }
-    } else if let note = noteOnFailingRun {
-      console.report(note)
-    }
-    throw ExitCode(ofSweep: conclusion.verdict, isComplete: sweep.isComplete)
   }
 
   /// Runs the seeds in other processes, and prints the findings as they come.
   private func runBatches(of seeds: SeedRanges, _ recorder: SweepRecorder?) throws -> SeedSweep {
-    var arguments = Self.withoutSweep(ThisProgram.arguments)
+    var arguments = SweepArguments.ofBatch
     if let project = runner.target.project {
       arguments.insert(contentsOf: ["--awaits-setup", "\(project.test.awaitsSetup)"], at: 1)
     }
@@ -95,42 +116,45 @@ extension SimulationSession {
   }
 
   /// Replays the first failing seed, and stores a run for each other failure in the table. Adds their causes.
-  private func storeFailures(of sweep: SeedSweep, first seed: UInt64, linkingFrom table: inout CheckTable)
-    throws
-  {
-    func plan(of seed: UInt64) throws -> SimulationPlan {
-      try self.plan(of: seed, among: sweep.plans(for: seed))
+  private func storeFailures(
+    of sweep: SeedSweep, first: UInt64, _ table: CheckTable, linkingFrom page: inout SweepPage
+  ) throws {
+    func store(_ seed: UInt64, by body: (SimulationSession, SimulationPlan) throws -> Void) throws {
+      let mailbox = try ForkMailbox()
+      var session = self
+      session.showsTable = !table.hasChecks
+      session.didStore = { mailbox.send(.stored(directory: $0.path, command: "")) }
+      // The cause of a shrunk run is not that of the seed's own run.
+      if seed != first || !flags.simulation.shrink {
+        session.didExplain = { Self.sendCauses(of: $0, in: seed, to: mailbox) }
+      }
+      defer {
+        for message in mailbox.messages {
+          if case .stored(let directory, _) = message { page.link(seed, to: directory) }
+          if case .explained = message { sweep.add(explanation: message) }
+        }
+      }
+      try body(session, plan(of: seed, among: sweep.plans(for: seed)))
     }
-    var session = self
-    session.showsTable = !table.hasChecks
-    var reports: [UInt64: String] = [:]
-    defer {
-      table.reports = reports
-      table.failures = sweep.failures
-    }
-    console.report("\nReplaying seed \(seed):\n")
-    session.didStore = { reports[seed] = Self.address(ofReportIn: $0) }
-    session.didExplain = { Self.addCauses(of: $0, in: seed, to: sweep) }
-    try session.repeatRun(plan(of: seed))
-    for (index, other) in seedsToStore(for: table, besides: seed).enumerated() {
-      let explains = index < Self.explainedRunLimit
+    console.report("\nReplaying seed \(first):\n")
+    try store(first) { try $0.repeatRun($1) }
+    for (index, other) in seedsToStore(for: table, besides: first).enumerated() where !isSearchInterrupted {
+      let explains: Bool = index < Self.explainedRunLimit && !flags.simulation.noReruns
       let action = explains ? "Explaining" : "Storing"
       if !logs.quiet { console.print("\(action) seed \(other) for the sweep report.") }
-      session.didStore = { reports[other] = Self.address(ofReportIn: $0) }
-      session.didExplain = { Self.addCauses(of: $0, in: other, to: sweep) }
-      do { try session.storeQuietly(plan(of: other), withReruns: explains) } catch {
+      do { try store(other) { try $0.storeQuietly($1, withReruns: explains) } } catch {
         console.print(.warning(.runNotStored, "seed \(other) was not stored: \(error)"))
       }
     }
   }
 
-  private static func addCauses(of results: Results, in seed: UInt64, to sweep: SeedSweep) {
+  private static func sendCauses(of results: Results, in seed: UInt64, to mailbox: ForkMailbox) {
     // The anomalies of a Maelstrom workload have only the likely cause of the whole run.
     let guess: String? = results.likelyCauses.first.map { "\(results.causeLabel): \($0.explanation)" }
     for (index, anomaly) in results.anomalies.enumerated() {
       let own: String? = anomaly.examples[0].cause?.line
       guard let cause = own ?? (index == 0 ? guess : nil) else { continue }
-      sweep.add(cause: cause, of: anomaly.name, in: seed)
+      mailbox.send(.explained(seed: seed, failure: anomaly.signatures[0], cause: cause))
     }
   }
 
@@ -150,11 +174,11 @@ extension SimulationSession {
 
   /// The first seed of each failure in a table that is not known and can be replayed.
   private func seedsToStore(for table: CheckTable, besides first: UInt64) -> [UInt64] {
-    guard table.hasChecks else { return [] }
+    guard table.hasChecks, !isSearchInterrupted else { return [] }
     let groups = table.failures.filter { !$0.isKnown && !$0.command.isEmpty }
     let firsts: [UInt64] = groups.map { $0.seeds[0] }
     let seeds = firsts.uniqued().filter { $0 != first }
-    if seeds.count > Self.explainedRunLimit {
+    if seeds.count > Self.explainedRunLimit, !flags.simulation.noReruns {
       console.print(
         .note(
           .storedRunLimit,
@@ -163,35 +187,6 @@ extension SimulationSession {
       )
     }
     return Array(seeds.prefix(Self.storedRunLimit))
-  }
-
-  /// The address of a run's report, relative to the reports of sweeps.
-  private static func address(ofReportIn directory: RunDirectory) -> String {
-    let names = directory.path.pathNames.suffix(2).map { name in
-      name.utf8.map { byte in
-        let character = Character(Unicode.Scalar(byte))
-        let isPlain =
-          character.isASCII && (character.isLetter || character.isNumber || "+-._".contains(character))
-        return isPlain ? String(character) : "%" + (byte < 16 ? "0" : "") + String(byte, radix: 16)
-      }.joined()
-    }
-    return "../\(names.joined(separator: "/"))/index.html"
-  }
-
-  /// Prints the table and writes its page, if the sweep has assertions, commands or services.
-  private func show(_ table: CheckTable, of seeds: ClosedRange<UInt64>) {
-    guard table.hasChecks else { return }
-    console.report("\nSweep results: \(table.summary)")
-    for line in table.lines(rest: "the sweep's HTML report") { console.report(line) }
-    let path =
-      "\(command.store)/sweeps/\(CalendarTime(System.wallClockNow))-\(seeds.lowerBound)-\(seeds.upperBound).html"
-    do throws(Errno) {
-      try FileSystem.makeDirectories("\(command.store)/sweeps")
-      try FileSystem.replace(path, with: table.html, isSynchronized: false)
-      console.report("Sweep report: \(path)")
-    } catch {
-      console.report(.error(.reportNotWritten, "cannot write the sweep report \(path): \(error)"))
-    }
   }
 
   /// Repeats the run of a seed that was not valid, and keeps its files. Throws the exit code of a run that broke off.
@@ -225,9 +220,8 @@ extension SimulationSession {
     SweepRecorder?, warnings: [Diagnostic]
   ) {
     guard let path = flags.simulation.findings else { return (nil, []) }
-    let arguments = Self.withoutSweep(ThisProgram.arguments, or: ["--store"])
     var title = SweepFile.Title(
-      arguments: arguments, areDrawn: flags.simulation.isDrawn, seeds: seeds, part: part,
+      arguments: SweepArguments.identity, areDrawn: flags.simulation.isDrawn, seeds: seeds, part: part,
       inputs: Fingerprint(of: try runner.target.withInactiveServices(), ignoring: command.outputs))
     title.knownFailures = knownFailures
     let recorder: SweepRecorder
@@ -271,24 +265,6 @@ extension SimulationSession {
         .unusedFlag,
         "\(given.joined(separator: " and ")) had no effect. A sweep replays only its first failing seed, "
           + "and no seed failed.")
-  }
-
-  /// The arguments without the flags that say which seeds are run, how, and where reports go; those after `--` belong to the nodes.
-  ///
-  /// - Parameter others: More flags with a value to leave out.
-  private static func withoutSweep(_ arguments: [String], or others: [String] = []) -> [String] {
-    var result: [String] = []
-    var index = 0
-    while index < arguments.count {
-      let argument = arguments[index]
-      if argument == "--" { return result + arguments[index...] }
-      let isSweep = (["--seeds", "--jobs", "--part", "--findings"] + ReportFlags.names + others).contains {
-        argument == $0 || argument.hasPrefix($0 + "=")
-      }
-      if !isSweep, argument != CoverageFlags.name { result.append(argument) }
-      index += isSweep && !argument.contains("=") ? 2 : 1
-    }
-    return result
   }
 }
 

@@ -4,16 +4,58 @@ import EddyVerdicts
 // The tables of sweeps and runs for other tools.
 
 extension CheckTable {
-  /// What is to be said of a row; nil if it has passed.
-  func problem(of row: Row) -> (kind: JUnitFile.Case.Problem, text: String)? {
-    if row.tally.kind == .judge, !fails(row), let doubt { return (.error, doubt) }
-    if row.outcome == .failed {
-      let count = row.failed + row.passed > 1 ? "\nFailed in \(row.failed.counted("seed"))." : ""
-      let why: String = cause(of: row).map { "\n" + $0 } ?? ""
-      let text = "\(row.account)\(why)\(count)\nreplay: \(row.command)"
-      return row.tally.isKnown ? (.skipped, "Known failure. " + text) : (.failure, text)
+  /// A row, or one of its failures if it has several.
+  struct Case {
+    let row: Row
+    var name: String
+    var seed: UInt64
+    var command: String
+    /// Nil if it has passed.
+    var problem: (kind: JUnitFile.Case.Problem, text: String)?
+
+    fileprivate mutating func fail(_ account: String, cause: String?, seedCount: Int, isKnown: Bool) {
+      let count: String? = row.failed + row.passed > 1 ? "Failed in \(seedCount.counted("seed"))." : nil
+      let lines: [String?] = [account, cause, count, "replay: \(command)"]
+      let text: String = lines.compactMap(\.self).joined(separator: "\n")
+      problem = isKnown ? (.skipped, "Known failure. " + text) : (.failure, text)
     }
-    return row.outcome == .passed ? nil : (fails(row) ? .failure : .skipped, "Never seen. \(row.account)")
+  }
+
+  var cases: [Case] { testedRows.flatMap { (row: Row) -> [Case] in makeCases(of: row) } }
+
+  private func makeCases(of row: Row) -> [Case] {
+    var whole = Case(row: row, name: row.tally.uniqueName, seed: row.seed, command: row.command)
+    if row.tally.kind == .judge, !fails(row), let doubt {
+      whole.problem = (.error, doubt)
+    } else if row.outcome == .neverSeen {
+      whole.problem = (fails(row) ? .failure : .skipped, "Never seen. \(row.account)")
+    } else if row.outcome == .failed {
+      let found: [FailureGroup] = failureGroups(of: row)
+      guard found.count < 2 else { return split(whole, by: found) }
+      let cause: String? = found.first(where: { $0.seeds[0] == row.seed })?.cause
+      whole.fail(row.account, cause: cause, seedCount: row.failed, isKnown: row.tally.isKnown)
+    }
+    return [whole]
+  }
+
+  private func split(_ whole: Case, by found: [FailureGroup]) -> [Case] {
+    let row: Row = whole.row
+    var uses: [String: Int] = [:]
+    return found.map { (group: FailureGroup) -> Case in
+      let signature: FailureSignature = group.signature
+      let detail: String = row.tally.kind == .judge ? signature.title : signature.message
+      var part = Case(
+        row: row, name: detail.isEmpty ? whole.name : "\(whole.name): \(detail)", seed: group.seeds[0],
+        command: group.command.isEmpty ? group.replay : group.command)
+      // Failures may differ only in their exit codes.
+      uses[detail, default: 0] += 1
+      if let number = uses[detail], number > 1 { part.name += " (\(number))" }
+      var account = "Seed \(part.seed): \(signature.title)"
+      // The row has the details of only one seed.
+      if part.seed == row.seed { account += "\nIn this seed: \(row.tally.failure)" }
+      part.fail(account, cause: group.cause, seedCount: group.seeds.count, isKnown: group.isKnown)
+      return part
+    }
   }
 }
 
@@ -28,7 +70,7 @@ extension [CheckTable] {
     let suites = map { table in
       let cases = table.cases.map {
         JUnitFile.Case(
-          name: $0.tally.uniqueName, className: $0.tally.kind.rawValue, problem: table.problem(of: $0))
+          name: $0.name, className: $0.row.tally.kind.rawValue, problem: $0.problem)
       }
       return (table.title, cases)
     }

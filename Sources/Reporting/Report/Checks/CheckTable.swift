@@ -16,7 +16,9 @@ package struct CheckTable {
     package fileprivate(set) var passed = 0
     package fileprivate(set) var failed = 0
     /// The restarts of a service in all seeds.
-    fileprivate var restarts = 0
+    fileprivate(set) var restarts = 0
+    /// Whether it has passed at least once, if only in a seed in which it has also failed.
+    package fileprivate(set) var hasEverPassed = false
 
     package var outcome: CheckTally.Outcome { failed > 0 ? .failed : passed > 0 ? .passed : .neverSeen }
 
@@ -69,8 +71,6 @@ package struct CheckTable {
   package var title = ""
   /// The words of that command after the program's name.
   package var arguments: [String] = []
-  /// The counts, such as `20 seeds, 3 failing`.
-  package var summary = ""
   /// Why the verdict is unknown or the sweep is not complete; nil if neither is so.
   package var doubt: String?
   /// The warnings and notes, each with its label.
@@ -79,9 +79,7 @@ package struct CheckTable {
   package var requiresSeen = false
   /// The file that SARIF blames for a failure without a place, if the command names no file.
   package var fallbackFile: String?
-  /// The relative addresses of the reports of stored runs, by seed.
-  package var reports: [UInt64: String] = [:]
-  /// The failing seeds of a sweep, grouped by failure.
+  /// The distinct failures, with their seeds.
   package var failures: [FailureGroup] = []
   private var byKey: [CheckTally.Key: Row] = [:]
 
@@ -96,6 +94,7 @@ package struct CheckTable {
       if row.yields(to: tally, of: seed) { (row.tally, row.seed, row.command) = (tally, seed, command) }
       if tally.outcome == .failed { row.failed += times }
       if tally.outcome == .passed { row.passed += times }
+      if tally.passes > 0 { row.hasEverPassed = true }
       row.restarts += tally.restarts
       byKey[tally.key] = row
     }
@@ -105,7 +104,7 @@ package struct CheckTable {
   package var rows: [Row] { byKey.values.sorted { $0.tally.precedes($1.tally) } }
 
   /// The rows that can pass or fail. An unknown verdict needs the row of the checkers, even if none has run.
-  var cases: [Row] {
+  var testedRows: [Row] {
     let cases = rows.filter { !$0.tally.kind.isGuidance }
     guard doubt != nil, !cases.contains(where: { $0.tally.kind == .judge }) else { return cases }
     return cases + [Row(tally: CheckTally(judging: .unknown, because: ""), seed: 0, command: "")]
@@ -122,29 +121,10 @@ package struct CheckTable {
   }
 
   /// The failures that a row stands for. The checkers' row has those that no other row has.
-  private func failureGroups(of row: Row) -> [FailureGroup] {
-    if let name = row.tally.failureName { return failures.filter { $0.name == name } }
+  func failureGroups(of row: Row) -> [FailureGroup] {
+    if let name = row.tally.failureName { return failures.filter { $0.signature.name == name } }
     let others: [String] = rows.compactMap(\.tally.failureName)
-    return failures.filter { !others.contains($0.name) }
-  }
-
-  /// The cause of the failure that a row shows; nil if its seed was not explained.
-  func cause(of row: Row) -> String? {
-    failureGroups(of: row).first { $0.seeds[0] == row.seed && $0.cause != nil }?.cause
-  }
-
-  /// The first seed, the replay command and the cause of each failure of a row.
-  private func replayLines(of row: Row) -> [String] {
-    func describe(_ name: String, _ seed: UInt64, _ command: String, _ cause: String?) -> [String] {
-      let line = "\(name.onOneLine.shortened(to: 200)): first failed in seed \(seed): \(command)"
-      guard let cause else { return [line] }
-      return [line, "  " + cause.onOneLine]
-    }
-    let found = failureGroups(of: row)
-    guard row.tally.kind == .judge, !found.isEmpty else {
-      return describe(row.tally.name, row.seed, row.command, cause(of: row))
-    }
-    return found.flatMap { describe($0.name, $0.seeds[0], $0.command, $0.cause) }
+    return failures.filter { !others.contains($0.signature.name) }
   }
 
   static let headings = ["outcome", "kind", "passed in", "failed in", "name"]
@@ -158,7 +138,7 @@ package struct CheckTable {
   }
 
   /// A sentence or two on what was never seen; nil if all was.
-  var remarkOnUnseen: String? {
+  package var remarkOnUnseen: String? {
     let missed = rows.filter(\.isMissed)
     let commands = missed.count { $0.tally.kind == .command }
     // Without --require-seen, a command that never ran is a gap in the evidence.
@@ -172,46 +152,14 @@ package struct CheckTable {
       : "\(unseen). This is common in a short sweep and is not a failure. Try more seeds or other faults."
   }
 
-  /// The table for the console, and the command that repeats the first seed of each failure.
+  /// The table for the console, without the rows that have passed uneventfully.
   ///
   /// - Parameter rest: Where the rows are for which the console has no room.
   package func lines(rest: String) -> [String] {
-    let groups = groups
-    let replays: [String] = groups[0].flatMap { replayLines(of: $0) }
-    return CheckTally.table(Self.headings, groups.map { $0.map(\.cells) }, rest: rest) + replays
-      + [remarkOnUnseen].compactMap(\.self)
-  }
-}
-
-// MARK: - The page
-
-extension CheckTable {
-  package var html: String {
-    PageShell(title: "Sweep · \(summary)", stylesheet: Stylesheet.sweep).text { page in
-      page.element("h1", text: summary)
-      page.element("p") { $0.element("code", text: title) }
-      if let doubt { page.paragraphs(doubt, label: "Unknown: ") }
-      for group in failures { group.write(to: &page, report: reports[group.seeds[0]]) }
-      if !failures.isEmpty { page.element("h2", text: "All checks") }
-      for note in warnings + [remarkOnUnseen].compactMap(\.self) {
-        page.paragraphs(note, ["class": "note"])
-      }
-      page.table(Self.headings) { page in
-        for row in groups.joined() { page.element("tr") { write(row, &$0) } }
-      }
-    }
-  }
-
-  private func write(_ row: Row, _ page: inout Markup) {
-    let style = fails(row) ? "fail" : row.outcome == .passed ? "pass" : "note"
-    page.element("td", ["class": style], text: row.cells[0])
-    for cell in row.cells[1...3] { page.element("td", text: cell) }
-    page.element("td") { page in
-      page.element("p") { $0.element("b", text: row.tally.name(restarts: row.restarts)) }
-      for text in [row.tally.place, row.account] where !text.isEmpty {
-        page.paragraphs(text, ["class": "note"])
-      }
-      if row.tally.record != nil { page.element("code", text: row.command) }
-    }
+    guard hasChecks else { return [] }
+    var shown: [[Row]] = groups
+    shown[2].removeAll { $0.restarts == 0 }
+    let cells: [[[String]]] = shown.map { $0.map(\.cells) }
+    return CheckTally.table(Self.headings, cells, rest: rest) + [remarkOnUnseen].compactMap(\.self)
   }
 }

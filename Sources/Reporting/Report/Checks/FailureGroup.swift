@@ -1,34 +1,51 @@
 import EddyHistory
-import EddyVerdicts
+package import EddyVerdicts
 
 /// The seeds of a sweep that have one failure. A seed with several failures is in several groups.
 package struct FailureGroup {
-  package let name: String
+  /// The failure as the first seed has it.
+  package let signature: FailureSignature
   package let isKnown: Bool
   /// In ascending order, and never empty.
-  package var seeds: [UInt64]
-  /// The command that replays the first seed.
+  package private(set) var seeds: [UInt64]
+  /// The command that replays the first seed, with all that the seed has chosen; empty if its run never ended.
   package let command: String
+  /// The command to show to people, if it is not ``command``.
+  package var shortCommand: String?
   /// The cause in the first seed; nil if that seed was not explained.
   package var cause: String?
 
-  package init(name: String, isKnown: Bool, seed: UInt64, command: String) {
-    self.name = name
+  package init(_ signature: FailureSignature, isKnown: Bool, seed: UInt64, command: String) {
+    self.signature = signature
     self.isKnown = isKnown
     seeds = [seed]
     self.command = command
   }
 
-  /// - Parameter report: The address of the first seed's report; nil if it was not stored.
-  func write(to page: inout Markup, report: String?) {
-    page.element("h2", text: isKnown ? "Known failure: \(name)" : name)
-    if let cause { page.paragraphs(seeds.count > 1 ? "\(cause) (Found in seed \(seeds[0]).)" : cause) }
-    let numbers: [String] = seeds.map { "\($0)" }
-    page.paragraphs(
-      "Failed in \(seeds.count.counted("seed")): \(numbers.enumerated(limit: 50))", ["class": "note"])
-    if !command.isEmpty { page.element("p") { $0.element("code", text: command) } }
-    if let report {
-      page.element("p") { $0.element("a", ["href": report], text: "Report of seed \(seeds[0])") }
+  /// Joins the groups of the same failure. The result is sorted by name and first seed, with known failures last.
+  package static func merging(_ parts: [FailureGroup]) -> [FailureGroup] {
+    let sorted: [FailureGroup] = parts.sorted { $0.seeds[0] < $1.seeds[0] }
+    return [false, true].flatMap { (isKnown: Bool) -> [FailureGroup] in
+      var groups: [FailureGroup] = []
+      var indices: [FailureSignature: Int] = [:]
+      for part in sorted where part.isKnown == isKnown {
+        if let index = indices[part.signature] {
+          if groups[index].seeds.last != part.seeds.last { groups[index].seeds += part.seeds }
+        } else {
+          indices[part.signature] = groups.count
+          groups.append(part)
+        }
+      }
+      return groups.sorted { $0.signature.name < $1.signature.name }
     }
+  }
+
+  var replay: String { shortCommand ?? command }
+
+  /// The count, the failure and its replay command, for the console.
+  var line: String {
+    let count: String = seeds.count.counted("seed") + (isKnown ? " (known failure)" : "")
+    let parts: [String] = [count, signature.name.onOneLine.shortened(to: 200), signature.message, replay]
+    return parts.filter { !$0.isEmpty }.joined(separator: ": ")
   }
 }

@@ -3,7 +3,7 @@ import EddyHistory
 import EddyVerdicts
 import EddyWire
 
-/// A SARIF 2.1.0 log: a run for each table, a rule for each case, and a result for each case that has not passed.
+/// A SARIF 2.1.0 log: a run for each table, a rule for each row, and a result for each case that has not passed.
 ///
 /// It follows the rules of GitHub's code scanning, which rejects the whole file if a result has no physical location, if two
 /// runs have the same category, or if a limit is exceeded.
@@ -36,7 +36,7 @@ package struct SARIFLog {
     let groups = tables.prefix(Self.runLimit - 1).map { [$0] } + (shared.isEmpty ? [] : [Array(shared)])
     var uses: [String: Int] = [:]
     let runs = groups.map { tables -> JSONValue in
-      let category = self.category(of: tables[0].arguments)
+      let category = self.category(of: tables[0].arguments.filter { $0 != "--no-reruns" })
       uses[category, default: 0] += 1
       return run(of: tables, category: category + (uses[category] == 1 ? "" : "-\(uses[category] ?? 0)"))
     }
@@ -69,11 +69,12 @@ package struct SARIFLog {
     var (rules, results, indices) = ([JSONValue](), [JSONValue](), [String: Int]())
     for table in tables {
       let fallback = subject(of: table)
-      for row in table.cases {
+      for item in table.cases {
+        let row: CheckTable.Row = item.row
         let id = Self.ruleID(of: row.tally)
         let index = indices[id] ?? rules.count
         if indices.updateValue(index, forKey: id) == nil { rules.append(Self.rule(id, row.tally)) }
-        guard let problem = table.problem(of: row) else { continue }
+        guard let problem = item.problem else { continue }
         let text = row.outcome == .failed ? problem.text : "\(row.tally.name): \(problem.text)"
         var result: JSONObject = [
           "ruleId": .string(id), "ruleIndex": JSONValue(index),
@@ -81,7 +82,7 @@ package struct SARIFLog {
           "message": Self.message(text), "locations": [location(of: row.tally, or: fallback)],
         ]
         if row.outcome == .failed {
-          result["properties"] = ["seed": .string("\(row.seed)"), "replay": .string(row.command)]
+          result["properties"] = ["seed": .string("\(item.seed)"), "replay": .string(item.command)]
         }
         results.append(.object(result))
       }

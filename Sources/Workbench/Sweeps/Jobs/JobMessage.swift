@@ -1,6 +1,6 @@
 import EddyHistory
 import EddySimulation
-import EddyVerdicts
+package import EddyVerdicts
 import EddyWire
 
 /// A line of JSON that a job sends to its parent, or that a findings file has after its title.
@@ -9,7 +9,7 @@ package enum JobMessage {
   case checks(SeedChecks)
   case evidence(SeedEvidence)
   /// The sweep has found the cause of a failure in a seed.
-  case explained(seed: UInt64, failure: String, cause: String)
+  case explained(seed: UInt64, failure: FailureSignature, cause: String)
   /// The job has run this seed, and sent all of its messages.
   case ran(UInt64)
   /// The findings file has all messages of these seeds.
@@ -45,9 +45,13 @@ package enum JobMessage {
       if let cause = finding.cause { writer.field("cause", cause) }
       if !finding.known.isEmpty { writer.field("known", finding.known) }
       if !finding.further.isEmpty { writer.field("further", finding.further) }
+      writer.signatures("signatures", finding.signatures)
+      writer.signatures("known-signatures", finding.knownSignatures)
+      if let command = finding.shortCommand { writer.field("short-command", command) }
     case .explained(let seed, let failure, let cause):
       writer.field("seed") { $0.encoded("\(seed)") }
-      writer.field("explained", failure)
+      writer.field("explained", failure.name)
+      writer.field("signature") { $0.value(failure.json) }
       writer.field("text", cause)
     case .checks(let run):
       writer.field("seed") { $0.encoded("\(run.seed)") }
@@ -61,6 +65,7 @@ package enum JobMessage {
       if !run.notes.isEmpty { writer.field("notes", run.notes.map(\.text)) }
       writer.keys("note-codes", of: run.notes)
       if !run.notVaried.isEmpty { writer.field("not-varied", run.notVaried) }
+      if let faults = run.faults { writer.field("faults", faults) }
     case .ran(let seed): writer.field("ran") { $0.encoded("\(seed)") }
     case .done(let seeds): writer.field("done") { $0.encoded("[\(seeds.lowerBound),\(seeds.upperBound)]") }
     case .aborted(let reason): writer.field("aborted", reason)
@@ -104,12 +109,16 @@ package enum JobMessage {
       finding.cause = fields.text("cause")
       finding.known = fields.value("known")?.strings ?? []
       finding.further = fields.value("further")?.strings ?? []
+      finding.signatures = fields.signatures("signatures")
+      finding.knownSignatures = fields.signatures("known-signatures")
+      finding.shortCommand = fields.text("short-command")
       self = .finding(finding)
     case .explained:
-      guard let seed = fields.number("seed"), let failure = fields.text("explained"),
+      guard let seed = fields.number("seed"), let name = fields.text("explained"),
         let cause = fields.text("text")
       else { return nil }
-      self = .explained(seed: seed, failure: failure, cause: cause)
+      let signature: FailureSignature? = fields.value("signature").flatMap { FailureSignature(json: $0) }
+      self = .explained(seed: seed, failure: signature ?? FailureSignature(name: name), cause: cause)
     case .checks:
       guard let seed = fields.number("seed"), case .array(let rows)? = fields.value("checks") else {
         return nil
@@ -125,7 +134,10 @@ package enum JobMessage {
       notes.readKeys(fields.value("note-codes"))
       evidence.warnings.readKeys(fields.value("codes"))
       let notVaried: [String] = fields.value("not-varied")?.strings ?? []
-      self = .evidence(SeedEvidence(seed: seed, evidence: evidence, notes: notes, notVaried: notVaried))
+      self = .evidence(
+        SeedEvidence(
+          seed: seed, evidence: evidence, notes: notes, notVaried: notVaried,
+          faults: fields.value("faults")?.strings))
     case .ran:
       guard let seed = fields.number("ran") else { return nil }
       self = .ran(seed)
@@ -172,7 +184,19 @@ extension CheckTally {
   }
 }
 
+extension JSONFields {
+  fileprivate func signatures(_ name: String) -> [FailureSignature]? {
+    guard case .array(let stored)? = value(name) else { return nil }
+    return stored.compactMap { FailureSignature(json: $0) }
+  }
+}
+
 extension JSONWriter {
+  fileprivate mutating func signatures(_ name: StaticString, _ signatures: [FailureSignature]?) {
+    guard let signatures, !signatures.isEmpty else { return }
+    field(name) { $0.value(JSONValue.array(signatures.map(\.json))) }
+  }
+
   fileprivate mutating func keys(_ name: StaticString, of diagnostics: [Diagnostic]) {
     let words: [JSONValue] = diagnostics.map { JSONValue(strings: $0.key.words) }
     if !words.isEmpty { field(name) { $0.value(JSONValue.array(words)) } }

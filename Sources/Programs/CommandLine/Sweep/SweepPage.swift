@@ -1,0 +1,48 @@
+import EddyEventLoop
+import EddyHistory
+import EddyProcess
+import EddyReport
+import EddyStore
+
+/// The file of a sweep's HTML report. It is written when the seeds have run, and again with the causes and links.
+struct SweepPage {
+  private let store: String
+  private let name: String
+  private let summary: String
+  private var links: [UInt64: String] = [:]
+
+  init(store: String, seeds: ClosedRange<UInt64>, summary: String) {
+    self.store = store
+    self.summary = summary
+    name = "\(CalendarTime(System.wallClockNow))-\(seeds.lowerBound)-\(seeds.upperBound).html"
+  }
+
+  /// Links a seed to the report of the run in a directory of the store.
+  mutating func link(_ seed: UInt64, to directory: String) {
+    let names = directory.pathNames.suffix(2).map { name in
+      name.utf8.map { byte in
+        let character = Character(Unicode.Scalar(byte))
+        let isPlain =
+          character.isASCII && (character.isLetter || character.isNumber || "+-._".contains(character))
+        return isPlain ? String(character) : "%" + (byte < 16 ? "0" : "") + String(byte, radix: 16)
+      }.joined()
+    }
+    links[seed] = "../\(names.joined(separator: "/"))/index.html"
+  }
+
+  /// Returns the console line with the path, or with the error.
+  func write(_ report: SweepReport) -> String {
+    var report = report
+    report.summary = summary
+    report.links = links
+    let path = "\(store)/sweeps/\(name)"
+    do throws(Errno) {
+      try FileSystem.makeDirectories("\(store)/sweeps")
+      try FileSystem.replace(path, with: report.html, isSynchronized: false)
+      try FileSystem.link(RunName.latestSweep(in: store), to: name)
+      return "Sweep report: \(path)"
+    } catch {
+      return Diagnostic.error(.reportNotWritten, "cannot write the sweep report \(path): \(error)").line
+    }
+  }
+}
