@@ -61,7 +61,7 @@ def describe(kind: str, text: str) -> str:
         return kind
     if kind != "failing":
         return f"{kind}: {text}"
-    return text.split(", ")[0].removeprefix("ended early (").removesuffix(")")
+    return text.split(", ")[0].removeprefix("ended early (").partition(")")[0]
 
 
 @functools.cache

@@ -110,6 +110,14 @@ import Testing
     #expect(text.contains("fails in another way:") && text.contains("the page is ugly"))
   }
 
+  @Test func aTestThatAlwaysFailsDoesNotHideTheCauseOfAnother() {
+    recording.testRecord.commands[0].output = ["FAILED t.py::test_a"]
+    otherwise = recording.testRecord
+    recording.testRecord.commands[0].output.append("FAILED t.py::test_b")
+    let found = cause { $0.faults.contains(3) }
+    #expect(found?.line.hasSuffix("(fault 3). This explains `test t.py::test_b failed`.") == true)
+  }
+
   @Test func theLastOfManyFaultsComesFirst() {
     let cutShort = cause { self.reruns.count > 20 ? nil : $0.faults.isSuperset(of: Set(0...32)) }
     #expect(cutShort?.faults == [32])

@@ -9,6 +9,8 @@ package struct FailureCause: Sendable, Equatable {
   package let faults: [Int]
   /// Whether reruns have shown all that the sentence says. Otherwise it is a guess.
   package let isConfirmed: Bool
+  /// The failure that it explains, if its anomaly has several. It is not stored.
+  package private(set) var failure: FailureSignature?
 
   package init(_ sentence: String, faults: [Int] = [], isConfirmed: Bool) {
     self.sentence = sentence
@@ -27,6 +29,14 @@ package struct FailureCause: Sendable, Equatable {
   package var json: JSONValue {
     let numbers: [JSONValue] = faults.map { JSONValue($0) }
     return ["explanation": .string(sentence), "faults": .array(numbers), "confirmed": .bool(isConfirmed)]
+  }
+
+  package func limited(to failure: FailureSignature) -> FailureCause {
+    let subject: String = failure.message.isEmpty ? failure.status : failure.message
+    var cause = FailureCause(
+      "\(sentence) This explains `\(subject)`.", faults: faults, isConfirmed: isConfirmed)
+    cause.failure = failure
+    return cause
   }
 
   package var label: String { isConfirmed ? "Cause: " : "Likely cause: " }

@@ -94,7 +94,8 @@ struct RunConclusion {
     }
 
     func explained(with reruns: (any Reruns)?) -> Results {
-      let results: Results = found.explained(by: recording, reruns: reruns, mistakes: mistakes)
+      let results: Results = found.explained(
+        by: recording, reruns: reruns, mistakes: mistakes, known: search?.session.knownFailures ?? [])
       return original?.recalling(in: results) ?? results
     }
 

@@ -154,7 +154,9 @@ extension SimulationSession {
     for (index, anomaly) in results.anomalies.enumerated() {
       let own: String? = anomaly.examples[0].cause?.line
       guard let cause = own ?? (index == 0 ? guess : nil) else { continue }
-      mailbox.send(.explained(seed: seed, failure: anomaly.signatures[0], cause: cause))
+      mailbox.send(
+        .explained(
+          seed: seed, failure: anomaly.examples[0].cause?.failure ?? anomaly.signatures[0], cause: cause))
     }
   }
 

@@ -24,17 +24,18 @@ struct EventCauses {
     (faults, numbers) = (recording.history.faults, recording.faultNumbers)
   }
 
-  /// The anomaly with the circumstances of its first example. Those of the others would say the same.
+  /// The anomaly with the circumstances of the failure that the search is for.
   func explained(_ anomaly: Anomaly, by search: CauseSearch) -> Anomaly {
     var anomaly = anomaly
-    let example = anomaly.examples[0]
+    let example = anomaly.examples.first { $0.signatures.contains(search.signature) } ?? anomaly.examples[0]
     let prelude = example.sighting.flatMap { Prelude($0, marks, recording) }
     let span = AnomalyScope(example, recording.history)?.span
     guard let time = prelude?.failure.time ?? span?.upperBound else { return anomaly }
     let output = OutputHints(failure: example.explanation, logs: recording.logs)
     let finding = CauseFinding(recording, search, output, until: time)
     let named: [Int] = finding.named
-    anomaly.examples[0].cause = finding.cause
+    anomaly.examples[0].cause =
+      anomaly.signatures.count > 1 ? finding.cause?.limited(to: search.signature) : finding.cause
     let losses = hinderedMessages(by: named.map { faults[$0] }, until: time)
     var effects: [Sentence] =
       losses.map(\.sentence) + diskLosses(to: named.map { faults[$0] }, until: time, output)

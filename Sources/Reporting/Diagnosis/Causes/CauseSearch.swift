@@ -26,7 +26,7 @@ struct CauseSearch {
 
   let faults: [FaultInterval]
   let reruns: (any Reruns)?
-  let signature: FailureSignature
+  private(set) var signature: FailureSignature
   /// All failures of the run.
   let originals: [FailureSignature]
   /// The value that must have the anomaly; nil for any.
@@ -46,6 +46,16 @@ struct CauseSearch {
   func occurs(in variant: RunVariant, next: [RunVariant] = []) -> Bool? {
     let answer: Answer = answer(variant, next: next)
     return answer == .unknown ? nil : answer == .same
+  }
+
+  /// The search for the first of several failures that needs a fault. The others would fail without Eddy too.
+  func choosing(among failures: [FailureSignature]) -> CauseSearch {
+    let hasChoice: Bool = failures.count > 1 && faults.contains(where: \.record.isInjected)
+    let anyway: [FailureSignature] =
+      hasChoice ? reruns?.rerun(Self.withoutFaults, next: [])?.signatures ?? [] : []
+    var search: CauseSearch = self
+    search.signature = failures.first { !anyway.contains($0) } ?? failures.first ?? signature
+    return search
   }
 
   // MARK: Faults

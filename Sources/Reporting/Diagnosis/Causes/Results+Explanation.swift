@@ -20,13 +20,17 @@ extension Results {
   /// - Parameters:
   ///   - reruns: With them, a fault or a loss is named only if the anomaly does not occur without it.
   ///   - mistakes: Sentences on breaches of the protocol that kept replies from their clients.
-  package func explained(by recording: Recording, reruns: (any Reruns)?, mistakes: [String] = []) -> Results {
+  ///   - known: The entries for known failures, which are explained only if a command has no others.
+  package func explained(
+    by recording: Recording, reruns: (any Reruns)?, mistakes: [String] = [], known: [String] = []
+  ) -> Results {
     let own = anomalies.isEmpty ? nil : EventCauses(recording)
     func search(for anomaly: Anomaly, of value: RawJSON? = nil) -> CauseSearch {
       CauseSearch(
         faults: recording.history.faults, reruns: reruns, signature: anomaly.signatures[0],
         originals: signatures,
-        value: value)
+        value: value
+      ).choosing(among: anomaly.examples.flatMap(\.signatures).uniqued().filter { !$0.isKnown(among: known) })
     }
     if clients == nil {
       return mapAnomalies { $0.category == .raft ? $0 : own?.explained($0, by: search(for: $0)) ?? $0 }
