@@ -103,6 +103,8 @@ public struct TestOptions: Sendable, Equatable {
   package var controlNeeds: [ControlNeed] = []
   /// Whether services restart in their old containers when a fault is to recreate them. Only a rerun sets it.
   package var keepsContainers = false
+  /// Nil unless this is a run of `--suite`. No flag names it: the seed selects it.
+  package var suite: SuiteScene?
 
   package var raft = RaftLabOptions()
 

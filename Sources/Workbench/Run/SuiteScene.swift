@@ -1,0 +1,27 @@
+/// What happens in one run of `--suite`. All randomness is the same in every scene, so a run equals the baseline until its fault.
+package struct SuiteScene: Hashable, Sendable {
+  /// A `message` is the ID of a TCP write in the baseline. The suite is held from that write on, except by `interrupt`.
+  package enum Fault: Hashable, Sendable {
+    /// A service is killed, or cut off from all but the suite. The suite runs up to three times meanwhile.
+    case outage(String, isPartition: Bool)
+    /// The write is lost, and both ends get a reset.
+    case reset(message: Int)
+    /// The receiver is killed before it reads the write.
+    case killReceiver(message: Int)
+    /// The sender is killed right after the write, which still arrives.
+    case killSender(message: Int)
+    /// A control with only the hold.
+    case hold(message: Int)
+    /// A control in which the suite is killed after its write.
+    case interrupt(message: Int)
+  }
+
+  /// Nil for the baseline, which ends at once if its first pass fails.
+  package var fault: Fault?
+  /// Added to the wait before the recovery passes.
+  package var extraWait: Duration = .zero
+  /// A pass that takes longer, without its hold, is killed as overdue. Nil for an hour.
+  package var passLimit: Duration?
+
+  package init(fault: Fault? = nil) { self.fault = fault }
+}
