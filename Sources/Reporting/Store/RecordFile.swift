@@ -78,6 +78,10 @@ extension LineFields {
     guard let output = json["output"]?.strings else { throw Wrong("output", "a list of strings") }
     run.output = output
     run.lastWords = json["message"]?.text
+    if json["pass"] != nil {
+      let pass: CommandRun.Pass = try word("pass")
+      run.pass = pass
+    }
     switch try text("ending") {
     case "exited": run.ending = .exited(code: try integer("code"))
     case "broken":
@@ -173,6 +177,7 @@ extension RecordFile {
     }
     writer.field("output", run.output)
     if let message = run.lastWords { writer.field("message", message) }
+    if let pass = run.pass { writer.field("pass", pass.rawValue) }
   }
 
   private static func write(_ observation: Observation, _ writer: inout JSONWriter) {

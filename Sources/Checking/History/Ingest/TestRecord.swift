@@ -102,6 +102,14 @@ package struct CommandRun: Sendable, Equatable {
     }
   }
 
+  /// What a run of the command of `--suite` is for.
+  package enum Pass: String, Sendable {
+    /// It meets the fault, if there is one.
+    case test
+    /// It shows whether the services work again.
+    case recovery
+  }
+
   package var node: Int
   /// The name of its file.
   package var name: String
@@ -112,6 +120,8 @@ package struct CommandRun: Sendable, Equatable {
   package var output: [String] = []
   /// The line with which a service said why it ended, which may be empty. Nil for commands and in old files.
   package var lastWords: String?
+  /// Nil unless it is the command of `--suite`, whose failure alone is no anomaly.
+  package var pass: Pass?
 
   package init(node: Int, name: String, start: Instant) {
     (self.node, self.name, self.start, end) = (node, name, start, start)
