@@ -188,6 +188,8 @@ extension TracedNodes {
   package func setProcessingDelay(_ delay: Duration, of node: Int) { tell(node, .processingDelay(delay)) }
 
   package func setVersion(_ index: Int, of node: Int) { tell(node, .version(index)) }
+  package func setTimeFlow(_ flow: TimeFlow, of node: Int) { tell(node, .timeFlow(flow)) }
+  package func resetConnection(of write: SocketTransmission) { tell(write.source, .reset, write.line) }
 
   package func wipe(volumes: [String], of node: Int) {
     for name in volumes { tell(node, .wipeVolume, Array(name.utf8)) }

@@ -39,7 +39,7 @@ struct FakeProgram {
 final class FakeHosts: ServiceHosts {
   var terminated: (Int) -> Void = { _ in }
   private struct Event {
-    let time: Instant
+    var time: Instant
     let node: Int
     let purpose: SideProgram.Purpose?
     let action: () -> Void
@@ -59,6 +59,9 @@ final class FakeHosts: ServiceHosts {
   private(set) var clockJumps: [(time: Instant, isOn: Bool)] = []
   private(set) var network: Hosts
   private(set) var wipedVolumes: [String] = []
+  private(set) var resets: [SocketTransmission] = []
+  private(set) var timeFlows: [TimeFlow] = []
+  private var stopped: (since: Instant, events: [Event])?
   var connectedNodes: Set<Int> = []
   /// Called when all programs have done what is due at an instant.
   var didAdvance: () -> Void = {}
@@ -197,6 +200,20 @@ final class FakeHosts: ServiceHosts {
     }
   }
 
+  func setTimeFlow(_ flow: TimeFlow, of node: Int) {
+    timeFlows.append(flow)
+    if flow == .stopped {
+      stopped = (since: now, events: events.filter { $0.node == node })
+      events.removeAll { $0.node == node }
+    } else if let held = stopped.take() {
+      for var event in held.events {
+        event.time += now - held.since
+        events.append(event)
+      }
+    }
+  }
+
+  func resetConnection(of write: SocketTransmission) { resets.append(write) }
   func hasAcceptedConnection(_ node: Int) -> Bool { connectedNodes.contains(node) }
   func wipe(volumes: [String], of node: Int) { wipedVolumes += volumes }
   func setVersion(_ index: Int, of node: Int) { versions[node] = index }

@@ -38,8 +38,7 @@ extension NetStack {
       faults.spared[$0]?.isDisjoint(with: [table.node, connection.node]) == false
     }
     if !spared.contains(.reset), faults.random.unit() < faults.resetChance {
-      connection.isCut = true
-      _ = kernel.schedule(.reset(connection), at: now + Self.frameTime)
+      cut(connection)
       faults.didReset()
       return true
     }
@@ -49,6 +48,20 @@ extension NetStack {
     sendInPieces(data, on: connection)
     faults.didSplit()
     return true
+  }
+
+  /// Resets the connection on which this host has sent a message.
+  package func resetConnection(of line: [UInt8]) {
+    guard let message = try? Message(parsing: line), let segment = Segment(message: message) else { return }
+    if let connection = table.connection(segment.from, segment.to) { return cut(connection) }
+    // This end is already closed, but the peer still waits for the data.
+    guard let peer = table.hosts.names.firstIndex(of: message.destination) else { return }
+    transmit(Segment(from: segment.from, to: segment.to, number: Segment.unordered, content: .rst), to: peer)
+  }
+
+  private func cut(_ connection: TCPConnection) {
+    connection.isCut = true
+    _ = kernel.schedule(.reset(connection), at: now + Self.frameTime)
   }
 
   /// The pieces leave at different times, because a program reads together what arrives together.

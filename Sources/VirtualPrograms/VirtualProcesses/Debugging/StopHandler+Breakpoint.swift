@@ -10,7 +10,8 @@ extension StopHandler {
 
   /// The trigger, if it applies to this node at this instant.
   private var trigger: Breakpoint.Trigger? {
-    didHitBreakpoint != nil && setup.breakpoint?.time == scheduler.now ? setup.breakpoint?.trigger : nil
+    guard didHitBreakpoint != nil, let breakpoint = setup.breakpoint else { return nil }
+    return breakpoint.time == scheduler.now + scheduler.lag ? breakpoint.trigger : nil
   }
 
   /// Each of these functions returns whether the breakpoint was hit. The thread must then stay stopped.

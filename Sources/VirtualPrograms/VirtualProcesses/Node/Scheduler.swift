@@ -25,6 +25,8 @@ final class Scheduler {
 
   unowned var handler: (any SyscallHandler)!
   private(set) var now = Instant.zero
+  /// How far ``now``, which all parts of the node go by, is behind the run's time.
+  var lag = Duration.zero
   private var queue: RunQueue
   /// The runnable threads of a paused node. Nil while the node is not paused.
   private var paused: [VirtualThread]?

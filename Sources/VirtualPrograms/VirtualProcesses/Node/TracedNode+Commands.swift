@@ -32,6 +32,10 @@ extension TracedNode {
     case .order(.resume): resume()
     case .line: deliver(line: command.bytes)
     case .segment: deliver(segment: command.bytes)
+    case .reset: kernel.net.resetConnection(of: command.bytes)
+    case .timeFlow(let flow):
+      isTimeStopped = flow == .stopped
+      if flow == .normal { scheduler.lag = .zero }
     case .clock(let clock): kernel.clock.monotonic = clock
     case .clockJumps(let largest):
       largestClockJump = largest

@@ -76,6 +76,7 @@ final class TracedNode {
   var lastSegmentTime = Instant.zero
   var largestClockJump = Duration.zero
   var isClockJumpScheduled = false
+  var isTimeStopped: Bool = false
   /// Whether a pause has interrupted the program's time to react to a disk error.
   var wasPausedAfterDiskError = false
 
@@ -176,14 +177,16 @@ final class TracedNode {
 
   /// The time at which ``advance(to:)`` is next due.
   var nextDeadline: Instant? {
+    if isTimeStopped { return nil }
     let own = Instant.earliest(events.nextDeadline, wakeUps.nextRetry)
     let next = Instant.earliest(own, Instant.earliest(scheduler.nextDeadline, kernel.nextDeadline))
-    return next.map { max($0, now) }
+    return next.map { max($0, now).advanced(by: scheduler.lag) }
   }
 
   /// Runs the node's threads at one instant, until all of them wait.
-  func advance(to now: Instant) {
-    move(to: now)
+  func advance(to time: Instant) {
+    move(to: time)
+    if isTimeStopped { return }
     scheduler.wakeSleepers()
     while let due = events.popDue(at: now) { handle(due.element) }
     wakeUps.retryIfDue()
@@ -216,7 +219,10 @@ final class TracedNode {
     return true
   }
 
-  func move(to now: Instant) {
+  /// - Parameter time: The run's time.
+  func move(to time: Instant) {
+    if isTimeStopped { scheduler.lag = time - self.now }
+    let now: Instant = time - scheduler.lag
     if now > self.now { output.beginInstant() }
     scheduler.setTime(now)
     disk?.advance(to: now)

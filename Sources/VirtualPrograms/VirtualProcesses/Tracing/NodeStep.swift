@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyRun
 import EddyServices
+import EddySimulation
 import EddyTiming
 import EddyVirtualKernel
 
@@ -36,6 +37,9 @@ struct NodeCommand {
     case line
     /// The bytes are a line with a segment from another node's host.
     case segment
+    /// The bytes are a line with a lost segment of its own, whose connection is reset.
+    case reset
+    case timeFlow(TimeFlow)
     case clock(SkewedClock)
     /// The largest jump of its wall clock from now on.
     case clockJumps(Duration)

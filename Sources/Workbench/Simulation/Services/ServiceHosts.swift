@@ -1,3 +1,4 @@
+package import EddyNetwork
 package import EddyRun
 package import EddyServices
 package import EddyTiming
@@ -23,6 +24,9 @@ package protocol ServiceHosts: VirtualNodes {
   func wipe(volumes: [String], of node: Int)
   /// Takes effect before any node runs again, so that services that start together can resolve each other.
   func setEndpoint(_ endpoint: ServiceEndpoint, of node: Int)
+  func setTimeFlow(_ flow: TimeFlow, of node: Int)
+  /// Gives a reset to both ends of the TCP connection on which a write was lost.
+  func resetConnection(of write: SocketTransmission)
   /// Whether another node has ever established a TCP connection to this one.
   func hasAcceptedConnection(_ node: Int) -> Bool
   /// When a node next runs by itself; nil if it waits for other nodes.
@@ -35,6 +39,16 @@ package protocol ServiceHosts: VirtualNodes {
   func observeCalls(_ observer: @escaping (TrappedCall, Instant) -> Instant?)
   /// Replaces the traps of all nodes.
   func setCallTraps(_ traps: [CallTrap])
+}
+
+/// How time passes for all programs, clocks and timers of a node.
+package enum TimeFlow: Sendable, BitwiseCopyable {
+  /// A node that was behind catches up, as after a pause.
+  case normal
+  /// Its host still receives packets.
+  case stopped
+  /// It continues from where it stopped.
+  case behind
 }
 
 extension ServiceHosts {
