@@ -55,7 +55,7 @@ public struct Network {
   private var delayed = TimerQueue<Envelope>()
   /// Segments without an acknowledgement, on their way back to their senders.
   private var returned = TimerQueue<Envelope>()
-  private var nextID = 0
+  package private(set) var nextID = 0
   /// The number of ``SocketTransmission``s sent.
   package private(set) var transmissionCount = 0
   /// The amount of all messages in flight.
@@ -270,14 +270,20 @@ public struct Network {
 // MARK: - Segments
 
 extension Network {
-  package mutating func transmit(_ transmission: SocketTransmission, at now: Instant) {
+  /// - Parameter isLost: Whether it is dropped, without a retransmission.
+  package mutating func transmit(_ transmission: SocketTransmission, isLost: Bool = false, at now: Instant) {
     transmissionCount += 1
     var envelope = Envelope(
       line: transmission.line, source: .node(transmission.source),
       destination: .node(transmission.destination))
     envelope.isSegment = true
     envelope.isLossy = transmission.isLossy
-    send(envelope, at: now)
+    guard isLost else { return send(envelope, at: now) }
+    envelope.id = nextID
+    nextID += 1
+    statistics.sent(involvingClient: false)
+    journal.sent(envelope, at: now)
+    journal.dropped(envelope, at: now, because: .loss)
   }
 
   private mutating func returnToSender(_ envelope: Envelope, at now: Instant) {

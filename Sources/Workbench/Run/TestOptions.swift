@@ -105,6 +105,8 @@ public struct TestOptions: Sendable, Equatable {
   package var keepsContainers = false
   /// Nil unless this is a run of `--suite`. No flag names it: the seed selects it.
   package var suite: SuiteScene?
+  /// The seed of the random choices during the run, which all scenes of a suite share.
+  package var randomSeed: UInt64 { suite == nil ? seed : 1 }
 
   package var raft = RaftLabOptions()
 

@@ -76,7 +76,7 @@ public final class TestRun {
     precondition(
       options.nemesisInterval >= TestOptions.shortestNemesisInterval,
       "the nemesis interval must not be below its minimum")
-    var random = SeededGenerator(seed: options.seed)
+    var random = SeededGenerator(seed: options.randomSeed)
     var network = Network(
       nodes: options.nodes.count, latency: options.latency, deliveryOrder: options.deliveryOrder,
       random: random.split())
@@ -191,7 +191,8 @@ extension TestRun {
     guard !isFinished else { return }
     move(to: now)
     if hasServices { contacts[transmission.source, default: []].insert(transmission.destination) }
-    context.network.transmit(transmission, at: now)
+    let isLost: Bool = driver.intercept(transmission, id: context.network.nextID)
+    context.network.transmit(transmission, isLost: isLost, at: now)
     if nemesis?.notePacket(from: transmission.source, at: now) == true { scheduleNemesis() }
     pump()
     checkLoad(by: transmission.source)

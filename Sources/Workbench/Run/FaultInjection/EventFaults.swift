@@ -35,7 +35,7 @@ struct EventFaults {
   init(_ options: TestOptions, table: FaultTable) {
     (nodes, self.table) = (options.nodes, table)
     rules = options.script.compactMap { fault in
-      fault.trigger.map { Rule(fault: fault, trigger: $0, random: fault.generator(seed: options.seed)) }
+      fault.trigger.map { Rule(fault: fault, trigger: $0, random: fault.generator(seed: options.randomSeed)) }
     }
   }
 

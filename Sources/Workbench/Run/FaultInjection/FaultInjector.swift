@@ -61,7 +61,7 @@ struct FaultInjector {
     cluster = RandomFaults(
       nodes: options.nodes, partitions: options.partitions, target: options.nemesisTarget)
     cluster.spared = options.allSpared
-    if options.isSelfDriven { cluster.spared.limitWipes(among: options.nodes, seed: options.seed) }
+    if options.isSelfDriven { cluster.spared.limitWipes(among: options.nodes, seed: options.randomSeed) }
     cluster.profile = profile
     eventFaults = EventFaults(options, table: table)
     let first: Instant = start + (options.nemesisDelay ?? .zero)
@@ -155,7 +155,7 @@ extension FaultInjector {
       let due: Instant? = fault.end.map { start + $0 }
       let leader: String? = cluster.leader.map { cluster.nodes[$0] }
       let isOver: Bool = due.map { $0 <= table.quietEnd } ?? false
-      if !isOver, let record = fault.record(among: cluster.nodes, leader: leader, seed: options.seed) {
+      if !isOver, let record = fault.record(among: cluster.nodes, leader: leader, seed: options.randomSeed) {
         let admission = table.admit(record, from: .script(index), at: now, until: due)
         if admission == .started { awaitRelease(of: record, fault) }
         if admission != .conflict { continue }

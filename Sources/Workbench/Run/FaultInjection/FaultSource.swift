@@ -9,6 +9,8 @@ enum FaultSource: Hashable {
   /// A rule `on EVENT: FAULT`, by its index among the rules, and the node that had the event.
   case rule(Int, node: Int)
   case longPause, rollout
+  /// A ``SuiteScene``.
+  case scene
   /// A call of `eddy-ctl`.
   case test
   /// A node has exited after a disk error.
@@ -23,7 +25,7 @@ enum FaultSource: Hashable {
   var isLimited: Bool {
     switch self {
     case .nemesis, .call, .rule, .longPause: true
-    case .script, .rollout, .test, .diskError, .dependency: false
+    case .script, .rollout, .scene, .test, .diskError, .dependency: false
     }
   }
 
@@ -41,7 +43,7 @@ enum FaultSource: Hashable {
     case .nemesis(let index): (0, index)
     case .script(let index): (1, index)
     case .diskError: (2, 0)
-    case .call, .rule, .longPause, .rollout, .test, .dependency: (3, 0)
+    case .call, .rule, .longPause, .rollout, .scene, .test, .dependency: (3, 0)
     }
   }
 }

@@ -1,8 +1,8 @@
 package import EddyHistory
 package import EddyTiming
 
-// The faults whose times depend on the services, so that the load driver proposes them: the steps of a rolling upgrade, and
-// the pause of `--long-pause`.
+// The faults whose times depend on the services, so that the load driver proposes them: the steps of a rolling upgrade,
+// the pause of `--long-pause` and the fault of a suite.
 
 extension TestRun {
   /// The instant before which the test wants no fault.
@@ -25,6 +25,16 @@ extension TestRun {
   }
 
   package func endLongPause() { endFaults(from: .longPause) }
+
+  /// Returns false if the table omits or forbids the fault. The caller carries out a reset, which has no share.
+  package func beginSceneFault(_ record: FaultRecord) -> Bool {
+    guard faults.admit(record, from: .scene, at: now) == .started else { return false }
+    if record.fault == .reset { faults.credit(faults.rows.count - 1, at: now) }
+    applyFaults()
+    return true
+  }
+
+  package func endSceneFault() { endFaults(from: .scene) }
 
   private func endFaults(from source: FaultSource) {
     faults.end(at: now) { $0.source == source }

@@ -27,7 +27,7 @@ extension TestRun {
   /// All evidence that cannot be recovered from the history and the record. To be read when the run is over.
   package var recordedEvidence: Evidence {
     var all = evidence
-    let single: [Evidence.Item] = [leaderItem, staleRestartItem, longPauseItem].compactMap(\.self)
+    let single: [Evidence.Item] = [leaderItem, staleRestartItem, longPauseItem, sceneItem].compactMap(\.self)
     for item in scriptItems + ruleItems + nemesisItems + single + testFaultItems { all.add(item) }
     // Built-in nodes exit only for that reason, but the exit of a program could also be a crash.
     for node in rows(where: { $0 == .diskError }).flatMap(\.record.victims).uniqued() where hasPrograms {
@@ -159,6 +159,23 @@ extension TestRun {
     return item(
       .longPause, rows: own, need: .run,
       ifNone: .noEffect("exempt", "every service had exited or is exempt from pauses"))
+  }
+
+  private var sceneItem: Evidence.Item? {
+    switch options.suite?.fault {
+    case nil, .hold?, .interrupt?: return nil
+    default: break
+    }
+    let own: [FaultTable.Row] = faults.rows.filter { $0.source == .scene }
+    if own.first?.isOmitted == true { return nil }
+    let missed = Reason(
+      cause: "not-started",
+      text: "never started: the run differed from the run without faults, or the suite had stopped all faults"
+    )
+    let why: Reason = own.first.map(reason(for:)) ?? missed
+    return Evidence.Item(
+      option: "suite", count: tested(own).count, need: .run, ifNever: "the fault of --suite \(why.text).",
+      cause: why.cause)
   }
 
   // MARK: Random faults

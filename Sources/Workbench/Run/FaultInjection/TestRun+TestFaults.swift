@@ -37,7 +37,8 @@ extension TestRun {
       throw ScriptedFault.Refusal("\"\(text)\" lists a service twice")
     }
     let leader: String? = context.raft.leader.map { nodes[$0] }
-    guard let record = scripted.record(among: nodes, leader: leader, seed: options.seed), record.isEffective
+    guard let record = scripted.record(among: nodes, leader: leader, seed: options.randomSeed),
+      record.isEffective
     else { return [] }
     var records: [FaultRecord] = [record]
     if record.fault.hitsNodes { records = record.victims.map { FaultRecord(record.fault, victims: [$0]) } }

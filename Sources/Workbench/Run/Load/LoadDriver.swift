@@ -1,5 +1,6 @@
 package import EddyCheckers
 package import EddyHistory
+package import EddyNetwork
 package import EddyTiming
 package import EddyWire
 
@@ -22,6 +23,8 @@ package protocol LoadDriver: AnyObject {
   func take(_ line: EventLine, _ run: TestRun)
   /// Takes what the start or the end of a fault asks of a node.
   func take(_ order: NodeOrder, for node: Int, _ run: TestRun)
+  /// Sees a packet before the network does. Returns whether it is lost.
+  func intercept(_ packet: SocketTransmission, id: Int) -> Bool
   /// Called after the orders of faults that have started or ended.
   func faultsDidChange(_ run: TestRun)
   func status(of node: Int) -> NodeStatus
@@ -36,6 +39,7 @@ package protocol LoadDriver: AnyObject {
 }
 
 extension LoadDriver {
+  package func intercept(_ packet: SocketTransmission, id: Int) -> Bool { false }
   package func delayCommands(by delay: Duration) {}
 }
 

@@ -8,7 +8,7 @@ import EddyTiming
 
 extension ServiceDriver {
   /// The time for which a singleton driver may run on after the time limit.
-  private static let singletonOvertime = Duration.seconds(3_600)
+  static let singletonOvertime = Duration.seconds(3_600)
   /// The time that the last command waits for restarted services to become healthy.
   private static let recoveryTime = Duration.seconds(60)
 
@@ -189,13 +189,18 @@ extension ServiceDriver {
       send(.checkHealth(.verdict, since: since + interval), to: node)
     }
     guard now >= deadline || isStartupSettled && !isAnyStarting else { return false }
+    startOrReport(command)
+    return enter(.last, for: patience)
+  }
+
+  /// Starts a command without which the run cannot be valid.
+  func startOrReport(_ command: TestTemplate.Command, as pass: CommandRun.Pass? = nil) {
     if !states[command.service].isUp {
       let gap =
         "\(title(of: command)) did not run, because its service had exited. Keep the service running with \"command: [sleep, infinity]\"."
       run.addGap(.command, title(of: command), need: .everyRun, gap, cause: "service-exited")
     }
-    start(command)
-    return enter(.last, for: patience)
+    start(command, as: pass)
   }
 }
 
@@ -217,7 +222,7 @@ extension ServiceDriver {
       ? live : live.filter { held.isDisjoint(with: test.composition.withDependencies([$0])) }
   }
 
-  private var checkedServices: [Int] {
+  var checkedServices: [Int] {
     liveServices.filter {
       states[$0].hasHealthCheck && (unhealthyAtStart[$0] == nil || states[$0].health.hasEverPassed)
     }

@@ -43,6 +43,7 @@ extension ServiceDriver {
     return switch stage {
     case .awaitingSetup(let since): ifLater(since + Self.startTime)
     case .driving: .earliest(schedule?.nextDeadline, ifLater(nextRolloutTime))
+    case .suite(let course): course.endOfFault
     case .checkingHealth: .earliest(ifLater(endOfRestarts), ifLater(endOfProbations))
     default: nil
     }
@@ -62,6 +63,7 @@ extension ServiceDriver {
     case .starting: advanceStart(at: now)
     case .awaitingSetup(let since): awaitSetup(since: since, at: now)
     case .first: awaitFirst(at: now)
+    case .suite(let course): course.advance()
     case .driving: drive(at: now)
     case .finishingSingleton: awaitSingleton(at: now)
     case .settling: settle(at: now)
@@ -235,6 +237,11 @@ extension ServiceDriver {
     guard run.testRecord.commands.allSatisfy({ $0.ending == .exited(code: 0) }) else { return end() }
     startsInSetup = states.map(\.startCount)
     run.beginFaults()
+    if let scene = options.suite, let command = schedule?.singleton {
+      let course = SuiteCourse(scene, command, self)
+      stage = .suite(course)
+      return course.begin()
+    }
     beginRollout(at: now)
     let nextFault = run.nextFault
     schedule?.begin(at: now, nextFault: nextFault)

@@ -17,6 +17,8 @@ final class ServiceDriver {
     /// They have been up since this instant, and a service may still report the end of the setup.
     case awaitingSetup(since: Instant)
     case first, driving
+    /// A run of `--suite`, from the end of its setup to its own end.
+    case suite(SuiteCourse)
     /// Faults have ended, and the singleton driver runs on.
     case finishingSingleton
     /// Commands and the service of `--until` may end by themselves.
@@ -102,10 +104,11 @@ final class ServiceDriver {
   /// Whether a service has started after the setup.
   func hasRestarted(_ node: Int) -> Bool { startsInSetup.map { states[node].startCount > $0[node] } ?? false }
 
-  func start(_ command: TestTemplate.Command) {
+  func start(_ command: TestTemplate.Command, as pass: CommandRun.Pass? = nil) {
     guard states[command.service].isUp else { return }
     let index = run.testRecord.commands.count
     run.testRecord.commands.append(CommandRun(node: command.service, name: command.name, start: run.now))
+    run.testRecord.commands[index].pass = pass
     running.append((index, command))
     run.perform(.startSide(SideProgram(.command(index), command.arguments), node: command.service))
   }
@@ -292,6 +295,11 @@ extension ServiceDriver: LoadDriver {
       times += [observation.time, min(exit?.end ?? run.now, endOfFaults ?? run.now)]
     }
     return times.max()
+  }
+
+  func intercept(_ packet: SocketTransmission, id: Int) -> Bool {
+    guard case .suite(let course) = stage else { return false }
+    return course.intercept(packet, id: id)
   }
 
   func delayCommands(by delay: Duration) { schedule?.delay = delay }
