@@ -239,6 +239,16 @@ struct FakeShop {
     #expect(try shop.run(fault).validity == .valid)
   }
 
+  @Test(arguments: ["stop", "pause", "down"], [true, false])
+  func aMigrationThatTheTestEndsMustHaveFinished(verb: String, hasFinished: Bool) throws {
+    var shop = FakeShop([String](repeating: "ps", count: 40) + ["\(verb) migrate"])
+    shop.declareUpgrade(of: migrate)
+    if !hasFinished { shop.project.programs["migrate"] = [.endless] }
+    let outcome = try shop.run().outcome
+    #expect(outcome.isUnknown(because: "migrate did not finish") == !hasFinished)
+    #expect(outcome.run.now < outcome.run.origin + .seconds(100))
+  }
+
   @Test func aMigrationThatTheLastCommandStartsMustFinish() throws {
     var shop = FakeShop()
     shop.declareUpgrade(of: migrate, isManual: true)

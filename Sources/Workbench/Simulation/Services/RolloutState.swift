@@ -22,6 +22,8 @@ struct RolloutState {
   var isLedByTest = false
   /// The replicas whose new version has started while the test could use it.
   var tested: Set<Int> = []
+  /// The services that have exited for good since their version last changed.
+  var finished: Set<Int> = []
   /// Each start in another version.
   var changes: [(node: Int, isUpgrade: Bool, time: Instant)] = []
 
@@ -40,6 +42,7 @@ struct RolloutState {
 
   mutating func noteStart(of node: Int, isUpgrade: Bool, at now: Instant) {
     changes.append((node: node, isUpgrade: isUpgrade, time: now))
+    finished.remove(node)
     if isUpgrade, isLedByTest || current?.node == node { tested.insert(node) }
   }
 

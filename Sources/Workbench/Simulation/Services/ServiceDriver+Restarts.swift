@@ -24,6 +24,7 @@ extension ServiceDriver {
     guard states[node].hasExited else {
       return run.testRecord.endedServices.append(record(of: node, .restarted(code: code)))
     }
+    rollout.finished.insert(node)
     if excuseOptional(node, ending, isJob: isJob) { return }
     if code == 0 {
       warnOfEarlyExit(of: node)

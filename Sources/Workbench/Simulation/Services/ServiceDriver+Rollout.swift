@@ -76,12 +76,13 @@ extension ServiceDriver {
     }?.service
   }
 
-  /// The migrations that have yet to succeed in their other version.
-  var unfinishedJobs: [Int] {
-    rollout.changes.map(\.node).uniqued().filter {
-      states[$0].isLive && services.setupJobs.contains(services[$0].name)
-    }
+  /// The migrations that have started in their other version.
+  private var changedJobs: [Int] {
+    rollout.changes.map(\.node).uniqued().filter { services.setupJobs.contains(services[$0].name) }
   }
+
+  /// Those that have yet to succeed, and can do so by themselves.
+  var unfinishedJobs: [Int] { changedJobs.filter { states[$0].isLive } }
 
   /// Replaces one replica, and waits until it is ready.
   private func steps(of step: RolloutPlan.Step) -> [ControlStep] {
@@ -135,6 +136,12 @@ extension ServiceDriver {
   // MARK: The report
 
   func addRolloutEvidence() {
+    for node in changedJobs where states[node].isHeldByTest && !rollout.finished.contains(node) {
+      let name: String = services[node].name
+      let gap =
+        "\(name) did not finish after its version changed, because the test stopped or paused it. Let it finish."
+      run.addGap(.service, "completion of \(name)", need: .everyRun, gap, cause: "held")
+    }
     var sentences: [String] = []
     for node in services.indices where services[node].previous != nil && states[node].startCount > 0 {
       let name: String = services[node].name
