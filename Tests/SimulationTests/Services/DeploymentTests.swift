@@ -236,6 +236,7 @@ struct FakeShop {
     var shop = FakeShop(["up -d migrate", "up --wait db"])
     if fault.isEmpty { shop.declareUpgrade(of: db) }
     shop.project.programs["migrate"] = [.exits(), .exits(1, after: 20), .exits()]
+    shop.project.programs["migrate"]?[1].packets = [(0.5, db)]
     #expect(try shop.run(fault).validity == .valid)
   }
 
@@ -247,6 +248,14 @@ struct FakeShop {
     let outcome = try shop.run().outcome
     #expect(outcome.isUnknown(because: "migrate did not finish") == !hasFinished)
     #expect(outcome.run.now < outcome.run.origin + .seconds(100))
+  }
+
+  @Test(arguments: [(1.0, Validity.valid), (30.0, .invalid)])
+  func anEarlierFaultExcusesOnlyAJobThatMetItsAftermath(call: Double, verdict: Validity) throws {
+    var shop = FakeShop(["up -d migrate"])
+    let job = FakeProgram(seconds: 50, code: 1, packets: [(call, db)])
+    shop.project.programs["migrate"] = [.exits(), job, .exits()]
+    #expect(try shop.run("kill db 0.1..0.2").validity == verdict)
   }
 
   @Test func aMigrationThatTheLastCommandStartsMustFinish() throws {

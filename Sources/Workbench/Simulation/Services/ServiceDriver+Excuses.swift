@@ -18,16 +18,33 @@ extension ServiceDriver {
       $0 != job && test.composition.withDependencies([$0]).contains(job)
     }
     let names: [String] = dependents.map { services[$0].name }
-    return hadFault(on: reach(of: job, upTo: dependents + test.clients), since: states[job].lastStart) {
+    let start: Instant = states[job].lastStart
+    let firstContact: Instant = sharesFiles(job) ? start : firstPackets[job] ?? now
+    return hadFault(on: reach(of: job, upTo: dependents + test.clients), since: start) {
       fault in
       let record: FaultRecord = fault.record
       // The earlier steps of a rollout are complete, and no excuse for the next.
-      let isEarlier: Bool = run.origin + (fault.start - .zero) <= states[job].lastStart
+      let isEarlier: Bool = run.origin + (fault.start - .zero) <= start
       if isEarlier, [.upgrade, .rollback, .dependentRestart].contains(record.fault) { return false }
+      if let end = fault.end {
+        // A call during the aftermath may time out much later, but without one the job has not met an earlier fault.
+        let time: Instant = run.origin + (end - .zero)
+        if time < start, time + Self.aftermath < firstContact { return false }
+      }
       // A test knows its own faults, but not when Eddy upgrades.
       if record.isByTest, deployments.isEmpty { return false }
       // The job has run without its dependents before, but a frozen one can hold a lock in its database.
       return !record.fault.endsNodes || !record.victims.allSatisfy(names.contains)
+    }
+  }
+
+  /// Whether a service can reach another one without a packet, as through a Unix socket.
+  private func sharesFiles(_ node: Int) -> Bool {
+    let others: [ServiceFiles.Mount] = services.indices.filter { $0 != node }.flatMap {
+      services[$0].files.mounts
+    }
+    return services[node].files.mounts.contains { own in
+      others.contains { !$0.isReadOnly && $0.source == own.source }
     }
   }
 

@@ -45,6 +45,8 @@ final class ServiceDriver {
   var deployments: [Deployment] = []
   /// The services whose next start would use a new container, if this were not a rerun that keeps them.
   var keptContainers: Set<Int> = []
+  /// When each service sent its first packet since its last start.
+  private(set) var firstPackets: [Int: Instant] = [:]
   var control = ControlState()
   var rollout: RolloutState
   /// How the health checks failed during startup, of the services that no other service had to wait for.
@@ -196,6 +198,7 @@ extension ServiceDriver {
 
   private func noteStart(of node: Int) {
     send(.started, to: node)
+    firstPackets[node] = nil
     guard test.usesMessages else { return }
     var body: JSONObject = [
       "type": "init", "msg_id": 1, "node_id": .string(services[node].name),
@@ -298,6 +301,7 @@ extension ServiceDriver: LoadDriver {
   }
 
   func intercept(_ packet: SocketTransmission, id: Int) -> Bool {
+    if firstPackets[packet.source] == nil { firstPackets[packet.source] = now }
     guard case .suite(let course) = stage else { return false }
     return course.intercept(packet, id: id)
   }
