@@ -105,6 +105,16 @@ import Testing
     #expect(try !notVaried(project, ["long-pause": "3600"]).contains("a long pause"))
   }
 
+  @Test(arguments: [true, false]) func aFailureOrAHangTestsTheFaultsBeforeIt(fails: Bool) throws {
+    var project = makeProject()
+    project.programs["singleton_driver_a"] = [.endless]
+    project.programs["db"] = [.endless, fails ? .exits(1) : .endless]
+    let results = try project.run(["fault": "kill db 1..2"]).results
+    #expect(results.validity == (fails ? .invalid : .unknown))
+    let fault = try #require(results.evidence.items.first { $0.kind == .fault })
+    #expect(fault.count == 1 && fault.gap == nil)
+  }
+
   @Test func aFaultAfterTheLastCheckIsNotTested() throws {
     let paused = try makeProject().run(["long-pause": "3600"])
     #expect(paused.isUnknown(because: "--long-pause was not tested: no check ran during or after it"))

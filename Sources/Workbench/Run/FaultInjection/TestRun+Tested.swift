@@ -45,6 +45,7 @@ extension TestRun {
   }
 
   private var timeOfLastCheck: Instant? {
+    if failure != nil { return now + .nanoseconds(1) }
     let completion: Operation? = history.last { $0.isClient && $0.kind != .invoke }
     let checks: [Instant?] = [completion.map { origin + ($0.time - .zero) }, driver.timeOfLastCheck(self)]
     return checks.compactMap(\.self).max()

@@ -94,6 +94,7 @@ extension ServiceDriver {
       the deployment of \(name) waited in vain for its dependency \(other), so Eddy started it anyway. If \(other) \
       only needs more time, raise --liveness.
       """
+    endOfVainWait = now
     run.addGap(.service, "deployment of \(name)", need: .everyRun, gap, cause: other)
   }
 }

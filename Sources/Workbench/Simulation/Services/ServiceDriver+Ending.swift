@@ -88,6 +88,7 @@ extension ServiceDriver {
         $0.title(among: options.nodes) == title && $0.ending != .killed
       }
       guard command.kind == .anytime, count == 0 else {
+        endOfVainWait = now
         run.evidence.add(Evidence.Item(.command, title, count: count, need: .everyRun, gap: gap, cause: flag))
         continue
       }
@@ -132,6 +133,7 @@ extension ServiceDriver {
     for name in unfinishedJobs.map({ services[$0].name }) {
       let gap =
         "\(name) did not finish after its version changed. It may be hanging. If it only needs more time, raise --liveness."
+      endOfVainWait = now
       run.addGap(.service, "completion of \(name)", need: .everyRun, gap)
     }
     return true
@@ -253,6 +255,7 @@ extension ServiceDriver {
       // A service that was never restarted may be unhealthy because the test has finished with it.
       let isAfterFault = hasRestarted(service) || checksOnlyHealth && run.effectiveFaultCount > 0
       let isFailure = !isHealthy && isAfterFault && wasHealthy
+      if !isHealthy { endOfVainWait = now }
       if isFailure {
         run.testRecord.endedServices.append(record(of: service, .unhealthy(check.recordedCause)))
       }

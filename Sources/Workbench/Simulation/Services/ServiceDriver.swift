@@ -55,6 +55,8 @@ final class ServiceDriver {
   var lastChance: (start: Instant, services: [Int])?
   /// When the final checks stop waiting for migrations.
   var jobDeadline: Instant?
+  /// When the run last gave up on a command or a service. Such a wait is a check.
+  var endOfVainWait: Instant?
   var endOfFaults: Instant?
   /// The length of the long pause, until its turn comes.
   var pendingPause: Duration?
@@ -289,6 +291,11 @@ extension ServiceDriver: LoadDriver {
     let record: TestRecord = run.testRecord
     let ended: [CommandRun] = record.commands + record.endedServices.filter { $0.node == test.until }
     var times: [Instant] = ended.filter { $0.ending != .killed }.map(\.end)
+    // A fault may end a program at the instant at which it starts.
+    for failed in record.commands + record.endedServices where failed.failure != nil {
+      times.append(failed.end + .nanoseconds(1))
+    }
+    if let endOfVainWait { times.append(endOfVainWait) }
     // An SDK reports only the first pass of an assertion, so a program that has one checks as long as it runs under faults.
     for observation in record.observations {
       guard case .assertion(let assertion) = observation.kind, assertion.condition != nil else { continue }
