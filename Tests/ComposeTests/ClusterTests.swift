@@ -67,9 +67,9 @@ import Testing
     ("image: redis, x-eddy: {image: host}", true), ("build: ., x-eddy: {image: host}", true),
     ("image: redis, x-eddy: {image: host, recreate: true}", false), ("x-eddy: {image: host}", false),
   ])
-  func `random recreation spares a service whose real image is unknown`(keys: String, isSpared: Bool) throws {
+  func `only a swarm spares a service whose real image is unknown`(keys: String, isSpared: Bool) throws {
     let service = try project(["a": keys]).service()
-    #expect(service.sparedFrom.contains(.recreate) == isSpared)
+    #expect(service.hasUnknownVolumes == isSpared && service.sparedFrom.isEmpty)
   }
 
   @Test func inactiveServicesAreReadOnlyOnRequest() throws {

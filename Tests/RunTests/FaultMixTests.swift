@@ -10,7 +10,8 @@ import Testing
 @Suite(.threaded) struct FaultMixTests {
   /// The plans of a project in which api depends on db, as `eddy simulate --swarm` draws them.
   private func plans(
-    _ seeds: ClosedRange<UInt64> = 1...27, _ flags: [String: String] = [:], isSuite: Bool = false
+    _ seeds: ClosedRange<UInt64> = 1...27, _ flags: [String: String] = [:], isSuite: Bool = false,
+    edit: (inout SwarmTarget.Project) -> Void = { _ in }
   )
     throws -> [SimulationPlan]
   {
@@ -18,6 +19,7 @@ import Testing
     var project = SwarmTarget.Project()
     (project.backends, project.writers) = (["db"], ["api", "db"])
     (project.hasCommands, project.isSuite) = (true, isSuite)
+    edit(&project)
     (target.project, target.hasDataDirectories) = (project, true)
     return try seeds.map { seed in
       let given = ["workload": TestOptions.selfDriven, "nodes": "api,db,client", "seed": "\(seed)"].merging(
@@ -92,6 +94,16 @@ import Testing
     let plans = try plans(isSuite: true)
     #expect(outages(in: plans).isEmpty && plans.allSatisfy { $0.options.longPause == nil })
     #expect(try self.plans().contains { $0.options.longPause != nil })
+  }
+
+  @Test func `a service with unknown volumes is recreated only on request`() throws {
+    let drawn = try plans(1...108, ["exclude-faults": "api:pause"], edit: { $0.keptContainers = ["db"] })
+    let recreating: [SimulationPlan] = drawn.filter { $0.options.faults.contains(.recreate) }
+    #expect(!recreating.isEmpty)
+    for plan in recreating { #expect(plan.neededArguments.contains("api:pause,db:recreate")) }
+    for plan in drawn { #expect(!plan.command.contains("recreate db")) }
+    let asked = try plans(1...27, ["nemesis": "recreate"], edit: { $0.keptContainers = ["db"] })
+    for plan in asked { #expect(plan.options.excludedFaults.isEmpty) }
   }
 
   @Test func wipesHitOneDeclaredServicePerRun() {

@@ -20,6 +20,8 @@ package struct ServiceDefinition: Sendable, Equatable {
   package var previous: PreviousVersion?
   /// The names of the volumes whose loss the project promises to survive.
   package var disposableVolumes: [String] = []
+  /// Whether Docker might keep files that a new container loses here, so that a swarm must not choose to recreate it.
+  package var hasUnknownVolumes = false
   /// The faults that never hit it.
   package var sparedFrom: FaultKinds = []
   /// Whether its exit code is the result of the test, so that no disk error excuses a failure.

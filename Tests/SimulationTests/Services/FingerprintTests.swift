@@ -44,6 +44,7 @@ import Testing
     ]
     let counts: [Int] = values.map { Mirror(reflecting: $0).children.count }
     // `hasExplicitRestart` and the names of versions have no part, because they change only messages.
-    #expect(counts == [15, 5, 3, 9, 6], "Give the new field a new part in Fingerprint.configurationDigest")
+    // `hasUnknownVolumes` changes only the flags that a swarm chooses.
+    #expect(counts == [16, 5, 3, 9, 6], "Give the new field a new part in Fingerprint.configurationDigest")
   }
 }

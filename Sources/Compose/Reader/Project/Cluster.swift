@@ -96,6 +96,7 @@ struct Cluster {
       try problems.attempt { definition.healthCheck = try service.healthCheck(image: image) }
       try problems.attempt { definition.restart = try service.restartPolicy() }
       definition.hasExplicitRestart = service.hasExplicitRestart
+      definition.hasUnknownVolumes = service.hasUnknownVolumes
       try problems.attempt { definition.memoryLimit = try service.memoryLimit() }
       try problems.attempt { definition.stop = try service.stopPolicy(image: image) }
       try problems.attempt { definition.sparedFrom = try service.sparedFrom() }

@@ -185,14 +185,19 @@ extension Project.Service {
     "all": .all, "network": .network, "kill": .kill, "pause": .pause, "stop": .stop,
   ]
 
+  /// Whether `x-eddy` replaces the image, which may declare volumes, and does not say if a new container is safe.
+  var hasUnknownVolumes: Bool {
+    guard let settings = value["x-eddy"], settings["image"] != nil, settings["recreate"] == nil else {
+      return false
+    }
+    return given("image") != nil || value["build"] != nil
+  }
+
   func sparedFrom() throws -> ServiceDefinition.FaultKinds {
     let fromFiles = try files(under: "label_file", variables: variables)
     let written = try ["labels", "annotations"].map { try value[$0]?.pairs() ?? [] }
     var kinds: ServiceDefinition.FaultKinds = []
-    // The image that Docker uses may declare volumes, which a new container would keep.
-    let hasUnknownImage: Bool = value["x-eddy"]?["image"] != nil && (given("image") ?? value["build"]) != nil
-    let allowsRecreation: Bool = try value["x-eddy"]?["recreate"]?.flag() ?? !hasUnknownImage
-    if !allowsRecreation { kinds.insert(.recreate) }
+    if try value["x-eddy"]?["recreate"]?.flag() == false { kinds.insert(.recreate) }
     for key in Self.faultLabels {
       let fromFile = fromFiles[key].flatMap { value["label_file"]?.with(.text($0)).named(key) }
       let labels = [written[0].last { $0.key == key } ?? fromFile, written[1].last { $0.key == key }]

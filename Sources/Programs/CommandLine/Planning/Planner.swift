@@ -3,6 +3,7 @@ import EddyHistory
 import EddyRegistry
 import EddyRun
 import EddyRunner
+import EddyServices
 import EddySimulation
 
 /// Makes the plan of each seed from the flags of `eddy simulate` and the target that they select.
@@ -58,6 +59,8 @@ struct Planner {
     var known = SwarmTarget()
     known.hasDataDirectories = target.hasDataDirectories
     known.project = target.project?.test.structure
+    let services: [ServiceDefinition] = target.project?.test.composition.services ?? []
+    known.project?.keptContainers = services.filter(\.hasUnknownVolumes).map(\.name)
     known.nodes.survivesKills = promise.lossWhenKilled == nil
     (known.nodes.isDurable, known.nodes.isDiskOptional) = (promise.isDurable, promise.isDiskOptional)
     known.nodes.isSafeWithoutDisk = promise.isSafeWithoutDisk

@@ -40,6 +40,12 @@ extension Swarm {
     if isGiven(.partitions), plan.options.faults.contains(.partition) {
       try change(&plan) { $0.options.callFaultChance = 0 }
     }
+    // The replay command has no --swarm, and must spare the same services.
+    if let project, plan.options.faults.contains(.recreate) {
+      plan.options.excludedFaults += project.keptContainers.map {
+        FaultExclusion(fault: .recreate, service: $0)
+      }
+    }
     return plan
   }
 
@@ -91,7 +97,7 @@ extension Swarm {
   /// Adds recreation without taking a seed from other faults: in place of stops, whose shutdowns it tests too, or once
   /// early in a run.
   private func drawRecreation(into plan: inout SimulationPlan, actsOnTCP: Bool) {
-    guard project != nil, asked.options.canHit(.recreate) else { return }
+    guard project != nil, !names(hitBy: .recreate).isEmpty else { return }
     var random = SeededGenerator(seed: plan.options.seed ^ 0x2EC_2EA7E)
     if random.chance(0.5) {
       plan.options.faults = plan.options.faults.map { $0 == .stop ? Fault.recreate : $0 }
@@ -156,7 +162,9 @@ extension Swarm {
   }
 
   private func names(hitBy fault: Fault) -> [String] {
-    asked.options.targets(of: fault).map { asked.options.nodes[$0] }
+    let names: [String] = asked.options.targets(of: fault).map { asked.options.nodes[$0] }
+    guard fault == .recreate, let project else { return names }
+    return names.filter { !project.keptContainers.contains($0) }
   }
 
   private func backends(hitBy fault: Fault) -> [String] {

@@ -23,6 +23,8 @@ package struct SwarmTarget {
     package var writers: Set<String> = []
     /// The services that a server depends on.
     package var backends: Set<String> = []
+    /// The services that are recreated only on request.
+    package var keptContainers: [String] = []
     package var hasCommands = false
     /// Whether the only drivers are suites, which run once and decide how long the test takes.
     package var isSuite = false
