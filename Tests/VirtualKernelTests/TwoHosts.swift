@@ -16,8 +16,7 @@ final class TwoHosts {
   let hosts: [Fixture]
   private(set) var lines: [(line: [UInt8], to: Int)] = []
 
-  init() {
-    let names = Hosts(names: ["n0", "n1"])
+  init(_ names: Hosts = Hosts(names: ["n0", "n1"])) {
     hosts = (0..<2).map { Fixture(node: $0, hosts: names) }
     for host in hosts {
       host.kernel.net.sendLine = { [unowned self] line, node, _ in lines.append((line, node)) }

@@ -6,6 +6,8 @@ package struct Composition: Sendable, Equatable {
   package var services: [ServiceDefinition]
   /// Sorted by name. A run uses one; without any the services are the whole test.
   package var templates: [TestTemplate] = []
+  /// The command of `--suite`, which is also the only command of the only template.
+  package var suite: TestTemplate.Command?
   /// The variables of Eddy's environment that the file uses, sorted.
   package var variables: [String] = []
   /// Notes on what is ignored.
@@ -68,7 +70,7 @@ package struct TestTemplate: Sendable, Equatable {
     package var service: Int
     /// Its absolute path among the service's files.
     package var path: String
-    /// The program and its arguments. The command of `--run` has no file, so its path is only a name.
+    /// The program and its arguments. The command of `--run` or `--suite` has no file, so its path is only a name.
     package var arguments: [String]
 
     package init(_ kind: CommandKind, service: Int, path: String, arguments: [String]? = nil) {

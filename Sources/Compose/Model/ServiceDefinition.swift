@@ -121,6 +121,11 @@ package struct HostNames: Sendable, Equatable {
   package var address: UInt32?
   /// Further lines of the service's /etc/hosts, such as `192.0.2.1 legacy`.
   package var extraHosts: [String] = []
+  /// Its TCP ports, by the ports at which it publishes them. Only `--suite` reads them.
+  package var publishedPorts: [UInt16: UInt16] = [:]
+  /// Nil unless the command of `--suite` runs here. Then `localhost` leads to the published ports of all services, and at
+  /// other ports to the service with this number.
+  package var localhost: Int?
 
   package init(name: String) { self.name = name }
 }

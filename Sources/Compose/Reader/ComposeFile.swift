@@ -32,6 +32,8 @@ package struct ComposeFile {
   package var template: String?
   /// The value of `--run`: `SERVICE: COMMAND`.
   package var run: String?
+  /// The value of `--suite`, in the same form.
+  package var suite: String?
   /// The value of `--until`.
   package var until: String?
   /// This process's variables, for `${NAME}` and for names without a value.
@@ -91,22 +93,30 @@ package struct ComposeFile {
     -> Composition
   {
     try withProject { project, notes in
-      let suite = try run.map(SuiteCommand.init)
-      let targets = tests.map { $0.cut(at: ":").head } + [suite?.service, until].compactMap(\.self)
+      let run: SuiteCommand? = try self.run.map { try SuiteCommand($0, flag: "--run") }
+      let suite: SuiteCommand? = try self.suite.map { try SuiteCommand($0, flag: "--suite") }
+      var project: Project = project
+      project.suiteService = suite?.service
+      let targets = tests.map { $0.cut(at: ":").head } + [run?.service, until].compactMap(\.self)
       let cluster = try Cluster(
         project, targets: targets, onDemand: onDemand, machineEnvironment: machineEnvironment,
         findImage: findImage)
       // Test commands are searched for in the services' files, which may be missing.
       try notes.problems.throwAll()
-      let search = try TemplateSearch(project, cluster, tests: tests)
-      var composition = Composition(name: project.name, services: search.services)
-      composition.templates = try search.templates(choice: template, hasSuite: suite != nil)
-      try suite?.add(to: &composition, numbers: cluster.numbers, notes: notes)
+      var composition = Composition(name: project.name, services: cluster.definitions)
+      (composition.files, composition.places) = (project.files, cluster.places)
+      (composition.groups, composition.onDemand) = (cluster.groups, cluster.onDemandNumbers)
+      if let suite {
+        try SuiteService(suite, in: cluster).add(to: &composition)
+      } else {
+        let search = try TemplateSearch(project, cluster, tests: tests)
+        composition.services = search.services
+        composition.templates = try search.templates(choice: template, hasSuite: run != nil)
+        try run?.add(to: &composition, of: cluster)
+      }
       (composition.notes, composition.warnings) = (notes.sentences, notes.warnings)
       composition.variables = notes.used.sorted().filter { variables[$0] != nil }
-      (composition.files, composition.places) = (project.files, cluster.places)
       composition.knownFailures = project.knownFailures
-      (composition.groups, composition.onDemand) = (cluster.groups, cluster.onDemandNumbers)
       return composition
     }
   }

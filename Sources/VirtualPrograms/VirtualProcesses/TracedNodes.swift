@@ -162,7 +162,8 @@ extension TracedNodes {
     if setup.stdout == .mixed { setup.stdout = .log }
     let hosts = services.map(\.host).map {
       Hosts.Service(
-        name: $0.name, aliases: $0.aliases, qualifiedNames: $0.qualifiedNames, address: $0.address)
+        name: $0.name, aliases: $0.aliases, qualifiedNames: $0.qualifiedNames, address: $0.address,
+        publishedPorts: $0.publishedPorts, localhost: $0.localhost)
     }
     setup.hosts = Hosts(names: setup.hosts.names, services: hosts)
   }

@@ -9,15 +9,21 @@ extension Fingerprint {
     let composition: Composition = project.test.composition
     let services: [ServiceDefinition] = composition.services
     let basics: String = services.map { basicSettings(of: $0) }.joined(separator: ", ")
-    let parts: [String] = [
+    var parts: [String] = [
       "[\(basics)] \(composition.templates) \(project.inputs)",
       services.map { containerSettings(of: $0) }.joined(separator: "\n"),
       services.map { $0.restartsWith.description }.joined(separator: "\n"),
     ]
+    if composition.suite != nil { parts.append(services.map { routes(of: $0.host) }.joined(separator: "\n")) }
     let digests: [String] = parts.map { (part: String) -> String in
       digest(of: part.replacing(directory, with: "."))
     }
     return digests.joined(separator: "-")
+  }
+
+  private static func routes(of host: HostNames) -> String {
+    let ports: [String] = host.publishedPorts.sorted { $0.key < $1.key }.map { "\($0.key):\($0.value)" }
+    return "\(ports) \(host.localhost ?? -1)"
   }
 
   /// The settings that version 0.3.0 had, as Swift described them there.

@@ -45,6 +45,6 @@ import Testing
     let counts: [Int] = values.map { Mirror(reflecting: $0).children.count }
     // `hasExplicitRestart` and the names of versions have no part, because they change only messages.
     // `hasUnknownVolumes` changes only the flags that a swarm chooses.
-    #expect(counts == [16, 5, 3, 9, 6], "Give the new field a new part in Fingerprint.configurationDigest")
+    #expect(counts == [16, 7, 3, 9, 6], "Give the new field a new part in Fingerprint.configurationDigest")
   }
 }

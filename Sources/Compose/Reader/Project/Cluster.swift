@@ -77,9 +77,13 @@ struct Cluster {
     defer { if problems.count > countBefore { incomplete.insert(service.name) } }
     let nodes = try problems.attempt { try self.nodes(of: service) } ?? [service.name]
     guard !nodes.isEmpty else { return }
-    try ServiceKeys.check(service.value, notes: notes)
+    let runsSuite: Bool = service.name == project.suiteService
+    // ``SuiteService`` reads these keys.
+    var keys: Value = project.suiteService == nil ? service.value : service.value.removing("ports")
+    if runsSuite, service.sharesNetwork { keys = keys.removing("network_mode") }
+    try ServiceKeys.check(keys, notes: notes)
     let image = try problems.attempt { try project.image(of: service, by: findImage) } ?? nil
-    let isComplete = problems.count == countBefore
+    let isComplete = problems.count == countBefore && !runsSuite
     active.append(service)
     numbers[service.name] = definitions.count..<definitions.count + nodes.count
     for (index, node) in nodes.enumerated() {
@@ -139,7 +143,7 @@ struct Cluster {
     guard definitions.count + count <= Budget.services else {
       throw (written?.place ?? place).problem("too many services (the limit is \(Budget.services))").fatal
     }
-    guard count > 1 else { return count == 0 ? [] : [name] }
+    guard count > 1 else { return count == 0 && name != project.suiteService ? [] : [name] }
     if let fixed = service.given("container_name") {
       throw fixed.problem("container_name cannot be used with more than one replica")
     }

@@ -165,18 +165,6 @@ extension Project {
   }
 }
 
-extension Project.Service {
-  /// The TCP ports of `ports` and `expose`. Of a range, only the first port counts.
-  fileprivate var ports: [Int] {
-    let entries = ["ports", "expose"].flatMap { (try? value[$0]?.items()) ?? [] }
-    return entries.compactMap { entry -> Int? in
-      let (ports, transport) = (entry["target"] ?? entry).scalar?.cut(at: "/") ?? ("", nil)
-      guard (transport ?? entry["protocol"]?.scalar ?? "tcp").lowercased() == "tcp" else { return nil }
-      return ports.split(separator: ":").last.flatMap { UInt16($0.prefix { $0 != "-" }) }.map(Int.init)
-    }.uniqued()
-  }
-}
-
 extension Value {
   /// An entry of `extra_hosts`: `name=address` or `name:address`.
   func hostMapping() throws -> (name: String, address: String) {

@@ -38,6 +38,10 @@ extension Project {
     mounts: inout MountReader, findImage: (ImageRequest) throws -> Image
   ) throws -> PreviousVersion? {
     guard let old = try service.previous() else { return nil }
+    guard suiteService == nil else {
+      variables.notes.add("--suite tests no upgrades, so \(service.name) runs only in its new version")
+      return nil
+    }
     var oldImage: Image? = currentImage
     if service.value["x-eddy"]?["previous"]?["image"] != nil { oldImage = try image(of: old, by: findImage) }
     let isComplete = !current.program.arguments.isEmpty

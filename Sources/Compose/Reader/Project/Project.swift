@@ -25,6 +25,8 @@ struct Project {
   private(set) var variables: Variables
   private(set) var services: [Service] = []
   private(set) var knownFailures: [String] = []
+  /// The service of `--suite`. As with `docker compose run`, it needs no command, active profile or replica.
+  var suiteService: String?
   /// The entries of the ``sections``, by section and name.
   private var declarations: [String: [String: Value]] = [:]
   /// The files that `extends` names, by their paths. The variables of one file that includes differ from another's.
@@ -95,9 +97,12 @@ struct Project {
     let chosen = Set(
       written.split { $0 == "," || $0.isWhitespace }.map(String.init)
         + services.filter { targets.contains($0.name) }.flatMap { (try? $0.profiles) ?? [] })
+    let needed: [String] = servicesOfSuite
     let (enabled, disabled) = try services.reduce(into: ([Service](), [String]())) { result, service in
       let own = try variables.notes.problems.attempt { try service.profiles } ?? []
-      if own.isEmpty || chosen.contains("*") || own.contains(where: chosen.contains) {
+      if own.isEmpty || chosen.contains("*") || own.contains(where: chosen.contains)
+        || needed.contains(service.name)
+      {
         result.0.append(service)
       } else if !onDemand.contains(service.name) {
         result.1.append(service.name)
@@ -108,6 +113,22 @@ struct Project {
         "services not started because COMPOSE_PROFILES does not enable their profiles: \(disabled.listed)")
     }
     return enabled
+  }
+
+  /// The suite's service and all that it depends on. The other services of its profile may be other suites.
+  private var servicesOfSuite: [String] {
+    var open: [String] = suiteService.map { [$0] } ?? []
+    var found: [String] = []
+    while let name = open.popLast() {
+      guard !found.contains(name), let service = services.first(where: { $0.name == name }) else { continue }
+      found.append(name)
+      for key in ["depends_on", "links", "volumes_from"] {
+        let entries: [Value] = (try? service.value[key]?.pairs()) ?? []
+        open += entries.filter { $0["required"]?.scalar != "false" }.map { $0.key.cut(at: ":").head }
+      }
+      if let owner = service.networkOwner { open.append(owner) }
+    }
+    return found
   }
 
   /// The declaration of a volume, network, config or secret that a service names.

@@ -2,21 +2,23 @@ import EddyProcess
 import EddyServices
 import EddyText
 
-/// The value of `--run`, such as `api: pytest /tests`: an existing test suite that serves as the only driver.
+/// The value of `--run` or `--suite`, such as `api: pytest /tests`: an existing test suite that serves as the only driver.
 struct SuiteCommand {
   let service: String
-  private let arguments: [String]
+  let arguments: [String]
   /// The program's file name, for reports.
-  private let program: String
+  let program: String
+  private let flag: String
 
-  init(_ text: String) throws {
+  init(_ text: String, flag: String) throws {
     guard case (let name, let line?) = text.cut(at: ":"), let parsed = CommandWords(line),
       let first = parsed.words.first
     else {
       throw Problem(
-        "--run \(text.quoted): must be 'SERVICE: COMMAND' with balanced quotes, as in --run 'api: pytest /tests'"
+        "\(flag) \(text.quoted): must be 'SERVICE: COMMAND' with balanced quotes, as in \(flag) 'api: pytest /tests'"
       )
     }
+    self.flag = flag
     service = name.filter { !$0.isWhitespace }
     // Other commands run without a shell, which an image may lack.
     let needsShell = first.contains("=") || line.contains { ";&|<>$`*?~!(){}[]\\\n#".contains($0) }
@@ -25,14 +27,19 @@ struct SuiteCommand {
     program = file.isPlainName ? file : "suite"
   }
 
-  /// Replaces the drivers of every template with this command.
-  ///
-  /// - Parameter numbers: The numbers of each service's replicas.
-  func add(to composition: inout Composition, numbers: [String: Range<Int>], notes: Notes) throws {
-    let names = composition.services.map(\.name)
-    guard let number = numbers[service]?.first ?? names.firstIndex(of: service) else {
-      throw Problem("--run: unknown service \(service.quoted). Services: \(names.listed)")
+  /// The number of a replica, or of a service's first replica.
+  func number(of name: String, in cluster: Cluster) throws -> Int {
+    let names: [String] = cluster.definitions.map(\.name)
+    guard let number = cluster.numbers[name]?.first ?? names.firstIndex(of: name) else {
+      throw Problem("\(flag): unknown service \(name.quoted). Services: \(names.listed)")
     }
+    return number
+  }
+
+  /// Replaces the drivers of every template with the command of `--run`.
+  func add(to composition: inout Composition, of cluster: Cluster) throws {
+    let number: Int = try self.number(of: service, in: cluster)
+    let (name, notes) = (composition.services[number].name, cluster.notes)
     guard composition.services[number].previous == nil else {
       throw Problem("--run: the upgrade of \(service) would kill the command. Run it in another service")
     }
@@ -52,7 +59,7 @@ struct SuiteCommand {
     }
     if !composition.services[number].sparedFrom.contains(.kill) {
       composition.services[number].sparedFrom.insert(.kill)
-      notes.add("random faults never kill \(names[number]), because that would end the command of --run")
+      notes.add("random faults never kill \(name), because that would end the command of --run")
     }
   }
 }

@@ -5,10 +5,20 @@ struct ProjectFlags: ParsableArguments {
   @OptionGroup var files: ComposeFileFlags
 
   @Option(
+    name: .customLong("suite"),
     help: ArgumentHelp(
       """
-      Run an existing test suite in a service while Eddy injects faults, as in --run 'api: pytest /tests'. A \
-      nonzero exit code fails the test.
+      Find bugs with an existing test suite, as in --suite 'api: pytest /tests'. Eddy runs it once for each \
+      fault, and reports wrong answers and failures to recover.
+      """, valueName: "service:command"))
+  var suites: [String] = []
+
+  var suite: String? { suites.first }
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      Run a test suite that expects faults, as in --run 'api: pytest /tests'. A nonzero exit code fails the test.
       """, valueName: "service:command"))
   var run: [String] = []
 
@@ -32,13 +42,18 @@ struct ProjectFlags: ParsableArguments {
   var until: String?
 
   func validate() throws {
-    guard run.count <= 1 else {
-      throw ValidationError("--run can be given only once. Join several commands with &&")
+    for (flag, values) in [("--run", run), ("--suite", suites)] where values.count > 1 {
+      throw ValidationError("\(flag) can be given only once. Join several commands with &&")
+    }
+    if suite != nil, let other = testWords.first {
+      throw ValidationError("--suite cannot be combined with \(other), because the suite is the whole test")
     }
   }
 
   /// The words of the command line that repeat these flags, except for those that select files.
-  var words: [String] {
+  var words: [String] { suite.map { ["--suite", $0] } ?? testWords }
+
+  private var testWords: [String] {
     run.flatMap { ["--run", $0] } + tests.flatMap { ["--test", $0] }
       + (template.map { ["--template", $0] } ?? [])
       + (until.map { ["--until", $0] } ?? [])

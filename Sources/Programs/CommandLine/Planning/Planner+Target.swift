@@ -99,6 +99,7 @@ extension Planner {
     }
     var file = try flags.project.files.composeFile(flags.nodeArguments.first)
     file.run = flags.project.run.first
+    file.suite = flags.project.suite
     file.until = flags.project.until
     file.tests = flags.project.tests
     file.template = flags.project.template

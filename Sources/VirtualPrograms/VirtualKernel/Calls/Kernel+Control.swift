@@ -50,7 +50,8 @@ extension Kernel {
     let texts: [String] = words.dropFirst().dropLast().map { String(decoding: $0, as: UTF8.self) }
     controlCount += 1
     process.control = PendingControl(id: controlCount)
-    didRequestControl?(controlCount, texts)
+    // The main program of a suite's service never gets a reply.
+    if texts != ["--idle"] { didRequestControl?(controlCount, texts) }
     return ControlStep.wait.decision(0)
   }
 

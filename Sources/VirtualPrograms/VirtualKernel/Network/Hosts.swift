@@ -9,8 +9,16 @@ package struct Hosts: Sendable {
     package var qualifiedNames: [String]
     /// Its IPv4 address; nil for a free one.
     package var address: UInt32?
+    /// Its TCP ports, by the ports at which it publishes them.
+    package var publishedPorts: [UInt16: UInt16]
+    /// If set, its `localhost` leads to all published ports, and at other ports to this node.
+    package var localhost: Int?
 
-    package init(name: String, aliases: [String], qualifiedNames: [String] = [], address: UInt32?) {
+    package init(
+      name: String, aliases: [String], qualifiedNames: [String] = [], address: UInt32?,
+      publishedPorts: [UInt16: UInt16] = [:], localhost: Int? = nil
+    ) {
+      (self.publishedPorts, self.localhost) = (publishedPorts, localhost)
       self.qualifiedNames = qualifiedNames
       (self.name, self.aliases, self.address) = (name, aliases, address)
     }
@@ -103,6 +111,22 @@ package struct Hosts: Sendable {
       number = Int(address.low)
     }
     return (1...names.count).contains(number) ? number - 1 : nil
+  }
+
+  /// Where a port of a node's `localhost` leads; nil if it stays on that node.
+  func forwarding(of port: UInt16, on node: Int) -> SocketAddress? {
+    guard areServices, let owner = services[node].localhost else { return nil }
+    for (other, service) in services.enumerated() {
+      if let inner = service.publishedPorts[port] {
+        return SocketAddress(host: address(of: other), port: inner)
+      }
+    }
+    return owner == node ? nil : SocketAddress(host: address(of: owner), port: port)
+  }
+
+  /// Whether a node stands for programs in another node's container.
+  func isGuest(_ node: Int, of owner: Int) -> Bool {
+    areServices && node != owner && services[node].localhost == owner
   }
 
   /// What `hostname` prints on a node.

@@ -31,22 +31,25 @@ extension NetStack {
         about: "reused-socket")
       throw .ECONNREFUSED
     }
-    guard let node = table.node(at: address.host) else {
+    let remote: SocketAddress = forwarding(of: address, thread.process) ?? address
+    guard let node = table.node(at: remote.host) else {
       warnAboutExternal(address)
       throw .ENETUNREACH
     }
     let source = table.source(toward: address.host)
     if !socket.isBoundByProgram {
-      socket.local = ephemeralPort(for: socket, route: (source, address)).map {
+      socket.local = ephemeralPort(for: socket, route: (table.source(toward: remote.host), remote)).map {
         SocketAddress(host: source, port: $0)
       }
     }
     if socket.local?.host.isAny == true { socket.local?.host = source }
-    guard let local = socket.local, table.connection(local, address) == nil else { throw .EADDRNOTAVAIL }
+    guard var local = socket.local else { throw .EADDRNOTAVAIL }
+    if remote != address { local.host = table.source(toward: remote.host) }
+    guard table.connection(local, remote) == nil else { throw .EADDRNOTAVAIL }
     // No route leads from a loopback address to another host.
     guard node == table.node || !local.host.isLoopback else { throw .EINVAL }
     let spare = takeSpareConnection(of: socket, fd, thread.process)
-    let connection = table.addConnection(spare, to: node, local: local, remote: address, .synSent)
+    let connection = table.addConnection(spare, to: node, local: local, remote: remote, .synSent)
     connection.socket = socket
     connection.initiator = thread
     socket.remote = address
@@ -105,6 +108,7 @@ extension NetStack {
     socket.lastUse = (fd, thread.process)
     socket.local = connection.local
     socket.remote = connection.remote
+    if table.hosts.isGuest(connection.node, of: table.node) { showAsLoopback(socket, of: listener) }
     socket.connection = connection
     if connection.isFinished {
       socket.error = connection.isReset ? .ECONNRESET : nil
@@ -113,7 +117,9 @@ extension NetStack {
     }
     resetKeepAlive(of: connection, idleSince: connection.timers.lastHeard)
     if socket.lowWaterMark > 1 { applyLowWaterMark(of: socket) }
-    if AddressArguments(call).addr != 0 { _ = try? copyOut(connection.remote, socket, call, thread.process) }
+    if AddressArguments(call).addr != 0, let peer = socket.remote {
+      _ = try? copyOut(peer, socket, call, thread.process)
+    }
   }
 
   /// The peer does not learn of `SHUT_RD`.

@@ -74,10 +74,9 @@ extension NetStack {
     let connection = table.addConnection(to: node, local: segment.to, remote: segment.from, .established)
     connection.peerBootCount = segment.bootCount
     _ = connection.reassembly.take(segment)
-    let listener = table.receivers(at: segment.to, from: segment.from, isStream: true).first {
-      unix.open(connection.number, to: $0.number)
-    }
-    guard let listener else {
+    var listeners: [Socket] = table.receivers(at: segment.to, from: segment.from, isStream: true)
+    if table.hosts.isGuest(node, of: table.node) { listeners += loopbackListeners(at: segment.to.port) }
+    guard let listener = listeners.first(where: { unix.open(connection.number, to: $0.number) }) else {
       finish(connection)
       return sendRST(for: segment, to: node)
     }

@@ -1,0 +1,107 @@
+import EddyServices
+
+/// Gives the command of `--suite` a service in which nothing else happens, so that any other service may crash.
+struct SuiteService {
+  private enum Role {
+    /// Its own command does nothing, and is replaced so that it cannot end.
+    case placeholder
+    /// Its own command prepares the container, and then waits.
+    case prepared
+    /// Its own command runs tests. As with `docker compose run`, the suite takes its place.
+    case tests
+    /// It keeps running, and the suite gets a copy.
+    case application
+  }
+
+  /// Waits forever, also in an image without `sleep`. See Kernel+Control.swift.
+  private static let idleCommand: [String] = ["/dev/.eddy-bin/eddy-ctl", "--idle"]
+
+  private let command: SuiteCommand
+  private let cluster: Cluster
+  private let number: Int
+  private let written: Project.Service
+
+  init(_ command: SuiteCommand, in cluster: Cluster) throws {
+    let number: Int = try command.number(of: command.service, in: cluster)
+    self.command = command
+    self.cluster = cluster
+    self.number = number
+    written = cluster.active.filter { cluster.numbers[$0.name]?.contains(number) == true }[0]
+  }
+
+  private var role: Role {
+    let service: ServiceDefinition = cluster.definitions[number]
+    if cluster.definitions.setupJobs.contains(service.name) { return .application }
+    let own = CommandGist(service.program.arguments)
+    if own.isPlaceholder { return .placeholder }
+    if own.runsTests(like: CommandGist(command.arguments)) { return .tests }
+    let isNeeded: Bool = cluster.definitions.flatMap(\.dependencies).contains { $0.service == service.name }
+    if isNeeded || !written.ports.isEmpty { return .application }
+    if own.endsIdle { return .prepared }
+    if service.healthCheck != nil, written.value["healthcheck"] != nil { return .application }
+    let profiles: [String] = (try? written.profiles) ?? []
+    let isForTests: Bool = ([written.name] + profiles).contains { Self.namesTests($0) }
+    return isForTests || written.scale?.scalar == "0" ? .tests : .application
+  }
+
+  /// True for `api-tests` and `test-runner`, but `api-test` may be the application under test.
+  private static func namesTests(_ name: String) -> Bool {
+    let words: [String] = name.lowercased().split(whereSeparator: { "-_.".contains($0) }).map { String($0) }
+    let hints: [String] = ["test", "tester", "runner", "e2e", "integration", "acceptance", "smoke", "sut"]
+    return words.contains("tests") || words.allSatisfy { hints.contains($0) }
+  }
+
+  func add(to composition: inout Composition) throws {
+    let role: Role = self.role
+    var client: Int = number
+    switch role {
+    case .prepared: break
+    case .application: client = try addCopy(to: &composition)
+    case .placeholder, .tests:
+      for node in cluster.numbers[written.name] ?? 0..<0 {
+        composition.services[node].program.arguments = Self.idleCommand
+        // The check may be that of the application's image.
+        if role == .tests || written.value["healthcheck"] == nil {
+          composition.services[node].healthCheck = nil
+        }
+      }
+    }
+    if role == .tests { cluster.notes.add("the suite runs in place of the command of \(written.name)") }
+    for service in cluster.active {
+      for (replica, node) in (cluster.numbers[service.name] ?? 0..<0).enumerated() {
+        composition.services[node].host.publishedPorts = service.publishedPorts(ofReplica: replica)
+      }
+    }
+    let owner: Int? = try written.networkOwner.map { try command.number(of: $0, in: cluster) }
+    composition.services[client].host.localhost = owner ?? number
+    composition.services[client].sparedFrom.insert(.kill)
+    let suite = TestTemplate.Command(
+      .singletonDriver, service: client, path: command.program, arguments: command.arguments)
+    composition.suite = suite
+    composition.templates = [TestTemplate(name: "suite", commands: [suite])]
+  }
+
+  /// Returns the number of the copy. It shares the volumes and bind mounts, but not the writable layer.
+  private func addCopy(to composition: inout Composition) throws -> Int {
+    if written.sharesNetwork, let mode = written.value["network_mode"] {
+      throw mode.unsupported("only a service that runs nothing but the suite can share a network")
+    }
+    let original: ServiceDefinition = composition.services[number]
+    var taken: [String] = composition.groups.map(\.name)
+    for service in composition.services { taken += [service.name, service.host.name] + service.host.aliases }
+    var name: String = "\(written.name.prefix(50))-suite"
+    while taken.contains(name) { name += "2" }
+    var copy = ServiceDefinition(name: name, program: original.program)
+    copy.program.arguments = Self.idleCommand
+    copy.files = original.files
+    copy.host.extraHosts = original.host.extraHosts
+    copy.memoryLimit = original.memoryLimit
+    let node: Int = composition.services.count
+    composition.services.append(copy)
+    composition.groups.append(ServiceGroup(name: name, nodes: [node]))
+    composition.places[name] = cluster.places[original.name]
+    cluster.notes.add(
+      "the suite runs in \(name), a copy of \(original.name), so that \(original.name) can crash")
+    return node
+  }
+}
