@@ -106,6 +106,25 @@ import Testing
     for plan in asked { #expect(plan.options.excludedFaults.isEmpty) }
   }
 
+  @Test func `faults begin within a short suite`() throws {
+    let timing = SuiteTiming(nanoseconds: [4_000_000, 40_000_000])
+    let drawn = try plans(1...100, isSuite: true, edit: { $0.suiteTiming = timing })
+    for options in drawn.map(\.options) {
+      for kind in options.faults { #expect(options.startsAtCalls(kind)) }
+      for fault in options.script {
+        #expect(fault.start.milliseconds < 4 * options.latency.mean)
+        #expect(try ScriptedFault(parsing: "\(fault)") == fault)
+      }
+    }
+    for kind in Swarm.allFaults { #expect(drawn.contains { $0.options.has(kind) }) }
+  }
+
+  @Test func `a long suite keeps its random faults`() throws {
+    let timing = SuiteTiming(nanoseconds: [200_000_000_000, 201_000_000_000])
+    let fitted = try plans(isSuite: true, edit: { $0.suiteTiming = timing })
+    #expect(try plans(isSuite: true) == fitted)
+  }
+
   @Test func wipesHitOneDeclaredServicePerRun() {
     let nodes = ["a", "b", "c"]
     var victims: Set<[Int]> = []

@@ -205,7 +205,14 @@ struct SimulateCommand: ParsableCommand {
     runner.plantedTrap = flags.simulation.plantedTrap
     let session = SimulationSession(command: self, planner: planner, runner: runner, console: console)
     try prepareRunner(of: session, plan, original: original)
-    return session
+    guard planner.fitsFaultsToSuite else { return session }
+    var settings = RunSettings()
+    if !logs.quiet, !logs.batch {
+      settings.progress = { line in console.print("\(line) (timing the suite)") }
+    }
+    planner.suiteTiming = SuiteTiming(nanoseconds: flags.project.runDuration)
+    if planner.suiteTiming == nil { planner.suiteTiming = try runner.measureSuite(of: plan, settings) }
+    return SimulationSession(command: self, planner: planner, runner: runner, console: console)
   }
 
   /// Prepares a session's runner, and shows the trial run if there is one.
@@ -231,7 +238,7 @@ struct SimulateCommand: ParsableCommand {
     // A sweep must know in advance whether to wait for the setup, so that its batches agree.
     let interrupted = try session.runner.prepare(
       for: plan, awaitsSetup: awaitsSetup ?? stored,
-      maySkipTrial: flags.simulation.seeds == nil && original == nil,
+      maySkipTrial: flags.simulation.seeds == nil && original == nil && !planner.fitsFaultsToSuite,
       earlier: earlier, outputs: outputs + replayed, trialSettings: settings)
     if let interrupted { try session.exitIfInterrupted(interrupted) }
   }

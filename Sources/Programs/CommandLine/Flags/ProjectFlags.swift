@@ -41,6 +41,9 @@ struct ProjectFlags: ParsableArguments {
   @Option(help: ArgumentHelp("End a Compose test when this service exits.", valueName: "service"))
   var until: String?
 
+  /// The durations of the suite of `--run`, in nanoseconds. A sweep measures them once, and tells its batches.
+  @Option(help: .hidden) var runDuration: [Int] = []
+
   func validate() throws {
     for (flag, values) in [("--run", run), ("--suite", suites)] where values.count > 1 {
       throw ValidationError("\(flag) can be given only once. Join several commands with &&")

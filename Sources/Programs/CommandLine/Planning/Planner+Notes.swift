@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyHistory
 import EddyNetwork
 import EddyProcessCluster
@@ -35,6 +36,12 @@ extension Planner {
     case .builtIn: return promise.notes(on: plan, areModelsGiven: flags.run.consistencyModels != nil)
     case .program, .selfDrivenProgram: return []
     case .compose(let project, _):
+      if !flags.project.run.isEmpty, outcome.hasFailedByConnectionError {
+        let advice: String =
+          "The suite reported a connection error, which a fault may cause in a correct system too. "
+          + "To report only wrong answers and failures to recover, use --suite instead of --run and the fault flags."
+        return project.test.composition.notes + [advice]
+      }
       // Such a test causes its own faults.
       let hasActions: Bool = outcome.run.testRecord.observations.contains { $0.action != nil }
       if hasActions || outcome.unmetNeed != nil { return project.test.composition.notes }
@@ -78,6 +85,26 @@ extension Planner {
       }
     }
     return warnings
+  }
+}
+
+extension SimulationOutcome {
+  /// How C libraries, curl and the usual runtimes report a refused or reset connection, or a failed lookup. In lowercase.
+  private static let connectionErrors: [String] = [
+    "connection refused", "connection reset", "connection closed", "closed connection",
+    "closed the connection",
+    "connectionerror", "connecterror", "connectexception", "econnrefused", "econnreset", "socket hang up",
+    "broken pipe", "no route to host", "failed to connect", "could not connect", "empty reply from server",
+    "name or service not known", "failure in name resolution", "not resolve", "no such host", "bad address '",
+    "enotfound ", "eai_again", "unknownhostexception",
+  ]
+
+  /// Whether a driver has failed under faults, and printed such an error.
+  fileprivate var hasFailedByConnectionError: Bool {
+    guard run.effectiveFaultCount > 0 else { return false }
+    let failed: [CommandRun] = run.testRecord.commands.filter { $0.isDriver && $0.failure != nil }
+    let output: String = failed.flatMap(\.output).joined(separator: "\n").lowercased()
+    return Self.connectionErrors.contains { output.contains($0) }
   }
 }
 

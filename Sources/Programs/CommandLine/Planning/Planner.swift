@@ -16,6 +16,14 @@ struct Planner {
   let texts: [String: String]
   /// Sentences on flags that are ignored.
   let warnings: [Diagnostic]
+  /// Set before the first run if ``fitsFaultsToSuite``.
+  var suiteTiming: SuiteTiming?
+
+  /// Whether a swarm places its faults within the suite of `--run`.
+  var fitsFaultsToSuite: Bool {
+    flags.simulation.isDrawn && !flags.project.run.isEmpty
+      && Swarm.placingOptions.allSatisfy { texts[$0.name] == nil }
+  }
 
   /// Makes the plan for a seed, by default the one given by the flags.
   ///
@@ -59,6 +67,7 @@ struct Planner {
     var known = SwarmTarget()
     known.hasDataDirectories = target.hasDataDirectories
     known.project = target.project?.test.structure
+    known.project?.suiteTiming = suiteTiming
     let services: [ServiceDefinition] = target.project?.test.composition.services ?? []
     known.project?.keptContainers = services.filter(\.hasUnknownVolumes).map(\.name)
     known.nodes.survivesKills = promise.lossWhenKilled == nil

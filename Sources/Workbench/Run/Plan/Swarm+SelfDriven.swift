@@ -40,6 +40,7 @@ extension Swarm {
     if isGiven(.partitions), plan.options.faults.contains(.partition) {
       try change(&plan) { $0.options.callFaultChance = 0 }
     }
+    if let timing = project?.suiteTiming { try change(&plan) { fit(&$0, to: timing) } }
     // The replay command has no --swarm, and must spare the same services.
     if let project, plan.options.faults.contains(.recreate) {
       plan.options.excludedFaults += project.keptContainers.map {
@@ -118,7 +119,7 @@ extension Swarm {
 extension Swarm {
   /// Nil unless the swarm chooses the faults of a Compose project.
   private var project: SwarmTarget.Project? { isGiven(.nemesis) ? nil : target.project }
-  private var clients: Set<String> { asked.options.spared.byMostPartitions }
+  var clients: Set<String> { asked.options.spared.byMostPartitions }
   private var isLengthFree: Bool { !isGiven(.timeLimit) && target.project?.endsWithService != true }
   private var allowsScript: Bool { isLengthFree && !isGiven(.fault) }
   private var allowsLongFaults: Bool { isLengthFree && !isGiven(.nemesisInterval, .operations) }
@@ -161,7 +162,7 @@ extension Swarm {
     }
   }
 
-  private func names(hitBy fault: Fault) -> [String] {
+  func names(hitBy fault: Fault) -> [String] {
     let names: [String] = asked.options.targets(of: fault).map { asked.options.nodes[$0] }
     guard fault == .recreate, let project else { return names }
     return names.filter { !project.keptContainers.contains($0) }

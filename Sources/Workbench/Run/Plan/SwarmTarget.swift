@@ -28,6 +28,8 @@ package struct SwarmTarget {
     package var hasCommands = false
     /// Whether the only drivers are suites, which run once and decide how long the test takes.
     package var isSuite = false
+    /// Nil unless the swarm places its faults within the suite of `--run`.
+    package var suiteTiming: SuiteTiming?
     /// Whether any test command can run after the drivers.
     package var hasFinalCommand = false
     /// Whether the service of `--until` decides how long the test takes.
