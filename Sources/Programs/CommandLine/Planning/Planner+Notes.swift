@@ -36,6 +36,7 @@ extension Planner {
     case .builtIn: return promise.notes(on: plan, areModelsGiven: flags.run.consistencyModels != nil)
     case .program, .selfDrivenProgram: return []
     case .compose(let project, _):
+      if flags.project.suite != nil { return project.test.composition.notes }
       if !flags.project.run.isEmpty, outcome.hasFailedByConnectionError {
         let advice: String =
           "The suite reported a connection error, which a fault may cause in a correct system too. "
