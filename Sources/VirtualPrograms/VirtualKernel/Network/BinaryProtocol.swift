@@ -5,11 +5,11 @@ enum BinaryProtocol {
     let bytes = Array(bytes)
     if ports.contains(2380) { return etcd(bytes) }
     if ports.contains(2888) { return zooKeeper(bytes) }
-    if ports.contains(5432) { return postgreSQL(bytes) }
+    if ports.contains(5432) { return postgreSQL(bytes, isReply: ports.first == 5432) }
     return nil
   }
 
-  private static func number(_ bytes: ArraySlice<UInt8>) -> Int { bytes.reduce(0) { $0 << 8 | Int($1) } }
+  static func number(_ bytes: ArraySlice<UInt8>) -> Int { bytes.reduce(0) { $0 << 8 | Int($1) } }
 
   /// The types of `raftpb.Message`, in their order.
   private static let raftTypes = [
@@ -63,8 +63,14 @@ enum BinaryProtocol {
   ]
 
   /// A letter and a length. Replicas are sent their log in copied data, which begins with a letter of its own.
-  private static func postgreSQL(_ bytes: [UInt8]) -> String? {
+  private static func postgreSQL(_ bytes: [UInt8], isReply: Bool) -> String? {
     guard bytes.count >= 6, number(bytes[1..<5]) < 1 << 24 else { return nil }
+    let messages: [PostgreSQLMessage] = PostgreSQLMessage.all(in: bytes)
+    if let statement = messages.first?.statement { return statement.label }
+    if isReply, messages.contains(where: { $0.letter == "E" }) { return "ErrorResponse" }
+    if isReply, bytes[0] != UInt8(ascii: "T"), messages.contains(where: { $0.letter == "C" }) {
+      return "CommandComplete"
+    }
     guard bytes[0] == UInt8(ascii: "d") else { return postgreSQLTypes[bytes[0]] }
     switch bytes[5] {
     case UInt8(ascii: "w"): return "WAL"

@@ -1,0 +1,54 @@
+/// A call of the suite, and its counterpart in the baseline.
+struct CallMatch {
+  let call: SuiteCall
+  /// Both are nil if the baseline has no call of this kind.
+  var index: Int?
+  var original: SuiteCall?
+  /// False if another call of the baseline, with another answer, could be the counterpart.
+  var isCertain = false
+
+  /// Matches the nth call with the nth that has the same request, or else the same label. So polls and parallel tests
+  /// shift no other calls.
+  static func all(_ calls: [SuiteCall], with baseline: [SuiteCall]) -> [CallMatch] {
+    func keys(_ call: SuiteCall) -> [String] { ["\(call.kind) \(call.request)", call.kind] }
+    var groups: [String: [Int]] = [:]
+    var shapes: [String: Set<Int>] = [:]
+    for (index, call) in baseline.enumerated() {
+      for key in keys(call) {
+        groups[key, default: []].append(index)
+        shapes[key, default: []].insert(call.shape)
+      }
+    }
+    var counts: [String: Int] = [:]
+    var isInStep = true
+    var matches: [CallMatch] = []
+    for (position, call) in calls.enumerated() {
+      var match = CallMatch(call: call)
+      for key in keys(call) {
+        let earlier: Int = counts.next(key)
+        guard match.index == nil, let group = groups[key] else { continue }
+        let index: Int = group[min(earlier, group.count - 1)]
+        match.index = index
+        match.original = baseline[index]
+        match.isCertain = (isInStep && index == position) || shapes[key]?.count == 1
+      }
+      if match.index != position { isInStep = false }
+      matches.append(match)
+    }
+    return matches
+  }
+
+  var hasNewError: Bool { call.error != nil && call.error != original?.error }
+  var hasNewStatus: Bool { original != nil && call.status != original?.status }
+  var hasNewShape: Bool { call.shape != original?.shape }
+}
+
+extension [CallMatch] {
+  /// The first of the answers that differ most from the baseline's; nil if all are the same.
+  var witness: CallMatch? {
+    let changed: [CallMatch] = filter { $0.call.effect != .setup && $0.call.answer != $0.original?.answer }
+    if let match = changed.first(where: { $0.hasNewStatus }) { return match }
+    if let match = changed.first(where: { $0.call.pattern != $0.original?.pattern }) { return match }
+    return changed.first(where: { $0.hasNewShape }) ?? changed.first
+  }
+}

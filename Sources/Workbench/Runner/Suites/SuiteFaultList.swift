@@ -1,0 +1,191 @@
+import EddyServices
+import EddyText
+
+/// Chooses the faults for a suite, and puts those first that are the most likely to find a bug.
+struct SuiteFaultList {
+  /// What a fault can find, the most promising first.
+  private enum Prospect: Int {
+    case first, earlyAnswer, swallowedError, doubleRetry, givingUp, lostWork, durability, other, onlyRecovery
+  }
+
+  private struct Candidate {
+    let fault: SuiteFault
+    /// Equal for the same fault at the same write for the same endpoint.
+    let kind: String
+    let visibility: Int
+    var prospect: Prospect
+    var repetition = 0
+    /// The number of earlier candidates with its endpoint and prospect.
+    var round = 0
+  }
+
+  private(set) var faults: [SuiteFault] = []
+  /// The number of faults before the first that repeats a kind.
+  private(set) var distinctCount = 0
+  private let calls: [SuiteCall]
+  private var killable: Set<String> = []
+  private var sparedFromNetwork: Set<String> = []
+
+  init(_ run: SuiteRun, _ pass: SuiteRun.Pass, services: [ServiceDefinition]) {
+    calls = pass.calls
+    let jobs: Set<String> = services.setupJobs
+    let inner: [SuiteCall] = run.inner.map { $0.call }.filter { !jobs.contains($0.caller) }
+    // An application that runs inside the suite has dependencies too.
+    let uses: [SuiteCall] = inner + pass.calls.filter { $0.wire == .postgreSQL || $0.wire == .redis }
+    for service in services where service.name != run.client {
+      let name: String = service.name
+      let isDatabase: Bool = uses.contains { $0.callee == name && $0.wire == .postgreSQL }
+      // A mock or a cache may forget everything. The image of Redis gives even a cache an anonymous volume.
+      let hasVolume: Bool = service.volumes.contains { isDatabase || !$0.contains("@") }
+      let isCaller: Bool = inner.contains { $0.caller == name }
+      let canKill: Bool = (hasVolume || isCaller) && !service.sparedFrom.contains(.kill)
+      if canKill { killable.insert(name) }
+      if service.sparedFrom.contains(.network) { sparedFromNetwork.insert(name) }
+      guard let use = uses.first(where: { $0.callee == name }) else { continue }
+      if canKill {
+        faults.append(
+          SuiteFault(kind: .outage, service: name, link: use.link, clause: "\(name) was down for 20 s"))
+      } else if use.caller != run.client, !service.sparedFrom.contains(.network) {
+        let clause = "\(name) was unreachable for 20 s"
+        faults.append(SuiteFault(kind: .partition, service: name, link: use.link, clause: clause))
+      }
+    }
+    let ordered: [Candidate] = Self.ordered(candidates(at: SuiteTarget.all(in: run, pass)))
+    distinctCount = faults.count + ordered.count(where: { $0.repetition == 0 })
+    faults += ordered.map(\.fault)
+  }
+
+  /// The labels of the suite's calls, in which the many names below a collection are IDs too.
+  private var endpoints: [String] {
+    let paths: [[Substring]] = calls.map { $0.label.split(separator: "/", omittingEmptySubsequences: false) }
+    var members: [Substring: Set<Substring>] = [:]
+    for path in paths {
+      for (parent, name) in zip(path, path.dropFirst()) where parent.hasSuffix("s") {
+        members[parent, default: []].insert(name)
+      }
+    }
+    return paths.map { (path: [Substring]) -> String in
+      var masked: [Substring] = path
+      for index in path.indices.dropFirst() where members[path[index - 1], default: []].count > 8 {
+        masked[index] = ":id"
+      }
+      return masked.joined(separator: "/")
+    }
+  }
+
+  private func candidates(at targets: [SuiteTarget]) -> [Candidate] {
+    let endpoints: [String] = self.endpoints
+    var deferredWork: [Int: SuiteCall] = [:]
+    var savingOwners: Set<Int> = []
+    for target in targets.reversed() where !target.isAnswer && target.call.effect == .change {
+      guard let owner = target.owner else { continue }
+      if target.isDeferred { deferredWork[owner] = target.call } else { savingOwners.insert(owner) }
+    }
+    var counts: [String: Int] = [:]
+    var found: [Candidate] = []
+    for target in targets {
+      let call: SuiteCall = target.call
+      let owner: Int = target.owner ?? -1
+      let endpoint: String = owner < 0 ? "" : endpoints[owner]
+      let what: String =
+        target.isAnswer ? call.link : "\(call.kind) \(call.subject) \(target.write.isRequest)"
+      // Two SETs for one request are two kinds, but a loop is not a hundred. Opaque writes differ only in this number.
+      let ordinal: Int = min(counts.next("\(owner) \(what)"), call.wire == .opaque ? 7 : 2)
+      var place: String = "\(endpoint) \(what) \(ordinal)"
+      if target.isBackground || call.effect == .setup {
+        place = "\(call.link) \(target.isBackground)"
+        guard target.write.isRequest, counts.next(place) == 0 else { continue }
+      }
+      let later: SuiteCall? = target.isAnswer ? deferredWork[owner] : nil
+      let isSaved: Bool = later == nil && savingOwners.contains(owner)
+      for (kind, prospect) in prospects(of: target, isSaved: isSaved) {
+        guard var fault = makeFault(kind, at: target) else { continue }
+        fault.endpoint = endpoint
+        if target.isAnswer {
+          // A crash before deferred work loses the same as a fault in that work, so it is the same finding.
+          fault.link = later?.link ?? call.link
+          fault.subject = later?.subject ?? (call.wire == .http ? endpoint : call.subject)
+        }
+        let chance: Prospect = target.visibility < 0 && prospect != .onlyRecovery ? .other : prospect
+        found.append(
+          Candidate(fault: fault, kind: "\(place) \(kind)", visibility: target.visibility, prospect: chance))
+      }
+    }
+    return found
+  }
+
+  /// - Parameter isSaved: Whether other services had all changes of the suite's call before it was answered.
+  private func prospects(of target: SuiteTarget, isSaved: Bool) -> [(SuiteFault.Kind, Prospect)] {
+    if target.isAnswer { return [(.killSender, isSaved ? .durability : .earlyAnswer)] }
+    if target.isBackground || target.call.effect == .setup { return [(.reset, .onlyRecovery)] }
+    if let owner = target.owner, calls[owner].effect == .read {
+      return [(.reset, target.call.effect == .change ? .lostWork : .onlyRecovery)]
+    }
+    let crash: Prospect = target.isDeferred ? .givingUp : .other
+    switch (target.call.effect, target.write.isRequest) {
+    case (.change, true):
+      return [(.reset, .swallowedError), (.killReceiver, .givingUp), (.killSender, crash)]
+    case (.change, false): return [(.reset, .doubleRetry), (.killSender, .durability)]
+    case (_, true): return [(.reset, .lostWork), (.killReceiver, .other), (.killSender, crash)]
+    case (_, false): return [(.reset, .onlyRecovery), (.killSender, .onlyRecovery)]
+    }
+  }
+
+  /// Nil if a service is spared from it.
+  private func makeFault(_ kind: SuiteFault.Kind, at target: SuiteTarget) -> SuiteFault? {
+    let call: SuiteCall = target.call
+    let write: SuiteCall.Write = target.write
+    let sender: String = write.isRequest ? call.caller : call.callee
+    let receiver: String = write.isRequest ? call.callee : call.caller
+    let victim: String = kind == .killSender ? sender : receiver
+    let isAllowed: Bool =
+      kind == .reset ? sparedFromNetwork.isDisjoint(with: [sender, receiver]) : killable.contains(victim)
+    guard isAllowed else { return nil }
+    let what: String = write.isRequest ? call.words : "the reply to \(call.words)"
+    var clause: String = "a connection reset lost \(what) from \(sender) to \(receiver)"
+    if kind == .killReceiver { clause = "\(receiver) was killed before it read \(what) from \(sender)" }
+    if kind == .killSender {
+      let deed: String = target.isAnswer ? "answered" : "sent \(receiver) \(what)"
+      clause = "\(sender) was killed right after it \(deed)"
+    }
+    return SuiteFault(
+      kind: kind, service: victim, link: call.link, subject: call.subject, clause: clause,
+      message: write.messages[kind == .killSender ? write.messages.count - 1 : 0], time: write.time,
+      callStart: call.start, owner: target.owner)
+  }
+
+  private static func ordered(_ candidates: [Candidate]) -> [Candidate] {
+    var all: [Candidate] = candidates.sorted {
+      $0.prospect == $1.prospect ? $0.visibility > $1.visibility : $0.prospect.rawValue < $1.prospect.rawValue
+    }
+    var counts: [String: Int] = [:]
+    for (index, candidate) in all.enumerated() {
+      all[index].repetition = counts.next("kind \(candidate.kind)")
+      guard all[index].repetition == 0 else { continue }
+      let fault: SuiteFault = candidate.fault
+      let prospect: Prospect = candidate.prospect
+      let turn: Int = counts.next("endpoint \(fault.endpoint)")
+      // Endpoints share their code for retries, so each fault is tried early on each link.
+      let isNewOnLink: Bool = counts.next("link \(fault.link) \(fault.kind) \(prospect)") == 0
+      if prospect.rawValue < Prospect.other.rawValue, turn == 0 || isNewOnLink {
+        all[index].prospect = .first
+        all[index].round = min(turn, 1)
+      } else {
+        all[index].round = counts.next("round \(fault.endpoint) \(prospect)")
+      }
+    }
+    func rank(_ candidate: Candidate) -> (Int, Int, Int) {
+      (candidate.repetition, candidate.prospect.rawValue, candidate.round)
+    }
+    return all.sorted { rank($0) < rank($1) }
+  }
+}
+
+extension [String: Int] {
+  /// Counts an occurrence of the key, and returns the number of earlier ones.
+  mutating func next(_ key: String) -> Int {
+    let earlier: Int = self[key] ?? 0
+    self[key] = earlier + 1
+    return earlier
+  }
+}

@@ -1,0 +1,96 @@
+import EddyHistory
+import EddyNetwork
+import EddyRun
+package import EddySimulation
+import EddyTiming
+
+/// The passes of a suite in one run, and the calls between the services.
+package struct SuiteRun {
+  struct Pass {
+    /// How resolvers report an unknown name. A failed lookup leaves no trace on the network.
+    private static let lookupErrors: [String] = [
+      "Name or service not known", "failure in name resolution", "Name does not resolve", "not resolve host",
+      "no such host", "bad address", "ENOTFOUND", "EAI_AGAIN", "UnknownHostException", "NameResolutionError",
+    ]
+
+    /// Its index among the commands of the record.
+    let number: Int
+    let command: CommandRun
+    let calls: [SuiteCall]
+    /// Whether the journal has all messages of its time.
+    let isComplete: Bool
+
+    var hasPassed: Bool { command.ending == .exited(code: 0) }
+
+    var hasFailedLookup: Bool {
+      command.output.contains { (line: String) -> Bool in
+        Self.lookupErrors.contains { line.firstRange(of: $0) != nil }
+      }
+    }
+  }
+
+  /// Work that the suite has caused may go on for so long after its end.
+  private static let settlingTime = 10_000_000_000
+
+  let client: String
+  private(set) var tests: [Pass] = []
+  private(set) var recoveries: [Pass] = []
+  /// The calls that services have made, from the beginning of the setup.
+  let inner: [SuiteConnection.Entry]
+  /// The calls that were made while nothing was asked of the services.
+  private(set) var idle: [SuiteCall] = []
+  /// The times of faults, and those at which services ended by themselves.
+  let incidents: [Int]
+  let hasFault: Bool
+
+  package init(_ outcome: SimulationOutcome, client: String) {
+    let run: TestRun = outcome.run
+    self.init(
+      run.testRecord.since(run.origin), messages: Array(run.network.journal.records(since: run.origin)),
+      faults: run.history.faults.map(\.start.nanoseconds), client: client)
+  }
+
+  init(_ record: TestRecord, messages: [MessageRecord], faults: [Int], client: String) {
+    let entries: [SuiteConnection.Entry] = SuiteConnection.entries(in: messages)
+    let all: [SuiteCall] = entries.map { $0.call }
+    self.client = client
+    inner = entries.filter { $0.call.caller != client }
+    incidents = faults + record.endedServices.map(\.end.nanoseconds)
+    hasFault = !faults.isEmpty
+    if let test = record.commands.last(where: { $0.pass == .test }),
+      let recovery = record.commands.first(where: { $0.pass == .recovery })
+    {
+      let settled: Int = test.end.nanoseconds + Self.settlingTime
+      idle = all.filter { $0.start > settled && $0.start < recovery.start.nanoseconds }
+    }
+    // The health check of the suite's service is no part of the suite.
+    let checks: Set<Int> = Set(idle.filter { $0.caller == client && $0.wire == .http }.map(\.request))
+    let own: [SuiteCall] = all.filter { $0.caller == client && !checks.contains($0.request) }
+    let gap: Int? = messages.indices.dropFirst().first { messages[$0].id != $0 }
+    for (number, command) in record.commands.enumerated() where command.pass != nil {
+      var end: Int = command.end.nanoseconds
+      // It is not the service's fault that the last call of a killed suite has no answer.
+      if command.ending == .overdue { end -= 1_000_000_000 }
+      let calls: [SuiteCall] = own.filter { $0.start >= command.start.nanoseconds && $0.start < end }
+      var isComplete = true
+      if let gap {
+        // A test pass also needs the connections that services have opened earlier.
+        let isAfter: Bool = command.pass == .recovery && command.start > messages[gap].sent
+        isComplete = isAfter || command.end < messages[gap - 1].sent
+      }
+      let pass = Pass(number: number, command: command, calls: calls, isComplete: isComplete)
+      if command.pass == .test { tests.append(pass) } else { recoveries.append(pass) }
+    }
+  }
+
+  /// When a call between services failed, or its connection had trouble. Troubles of one kind have one key.
+  var troubles: [(time: Int, call: SuiteCall, key: String)] {
+    var found: [(time: Int, call: SuiteCall, key: String)] = []
+    for (call, times) in inner where call.error != nil || !times.isEmpty {
+      let key: String = call.wire == .opaque ? "\(call.result) \(call.request)" : call.result
+      let all: [Int] = call.error == nil ? times : times + [call.writes.last?.time ?? call.start]
+      for time in all { found.append((time: time, call: call, key: key)) }
+    }
+    return found
+  }
+}
