@@ -59,12 +59,12 @@ extension Anomaly {
 
   /// The number of occurrences with what they are, such as "1,990 lost values".
   package var countedName: String {
+    if category == .raft || category == .suite { return name }
     if isSighted {
       var subject = name
       if case .command? = examples[0].sighting { subject = "test \(name)" }
       return "\(subject) failed\(count == 1 ? "" : " \(count.grouped) times")"
     }
-    if category == .raft { return name }
     let noun = Self.nouns[name] ?? ("\(name) anomaly", "\(name) anomalies")
     return "\(count.grouped) \(count == 1 ? noun.one : noun.several)"
   }

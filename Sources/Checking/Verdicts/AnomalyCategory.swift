@@ -26,6 +26,8 @@ package enum AnomalyCategory: Sendable {
   case malformed
   /// The states that Raft nodes logged break a rule or miss a requirement.
   case raft
+  /// A wrong answer or a failure to recover that `--suite` has found. Its story is the whole explanation.
+  case suite
   /// A failed assertion, command or service, or a finding of a custom checker.
   case other
 

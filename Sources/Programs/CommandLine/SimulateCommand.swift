@@ -20,8 +20,8 @@ struct SimulateCommand: ParsableCommand {
 
       The defaults of a Compose test also apply to --bin with --check.
 
+        eddy simulate --suite 'tests: pytest'
         eddy simulate compose.yaml --test client:test --swarm --seeds 1..100
-        eddy simulate -w broadcast --bin ./node.py --nemesis partition --seed 7
         eddy simulate -w broadcast --bin ./node.py --swarm --seeds 1..100 --shrink
       """)
 
@@ -89,7 +89,7 @@ struct SimulateCommand: ParsableCommand {
     help: ArgumentHelp(
       """
       Report this failure, such as the anomaly 'lost', without failing the command. Can be repeated. A Compose \
-      project lists its known failures under x-eddy.
+      project without --suite lists its known failures under x-eddy.
       """, valueName: "name"))
   var knownFailure: [String] = []
 
@@ -99,6 +99,9 @@ struct SimulateCommand: ParsableCommand {
   /// Whether a service reports the end of its setup. A sweep finds that out once, and tells its batches.
   @Option(help: .hidden) var awaitsSetup: Bool?
 
+  /// The directory in which the batches of `--suite` share the results of its baseline and its controls.
+  @Option(help: .hidden) var suiteCache: String?
+
   /// The result of resolving the flags, if ``validate()`` could do that.
   private var resolved = Unparsed<Result<Planner, FileProblem>>()
 
@@ -106,10 +109,10 @@ struct SimulateCommand: ParsableCommand {
     if flags.simulation.seeds != nil, flags.run.seed != nil {
       throw ValidationError("--seed and --seeds cannot be used together")
     }
-    if flags.simulation.seeds == nil, flags.simulation.part != nil || flags.simulation.findings != nil {
+    if !flags.isSweep, flags.simulation.part != nil || flags.simulation.findings != nil {
       throw ValidationError("--part and --findings require --seeds")
     }
-    if flags.simulation.seeds == nil, coverage.requireSeen {
+    if !flags.isSweep, coverage.requireSeen {
       throw ValidationError("--require-seen requires --seeds")
     }
     // The value of a flag that does not exist is taken for an argument of the nodes. The parser names the flag after
@@ -142,8 +145,9 @@ struct SimulateCommand: ParsableCommand {
   }
 
   private func checked(_ planner: Planner) throws -> Planner {
+    try planner.rejectFlagsBesideSuite()
     // A known failure of a test command lets the run continue, so a replay must find it in the project.
-    if planner.target.kind == .compose, !knownFailure.isEmpty {
+    if planner.target.kind == .compose, flags.project.suite == nil, !knownFailure.isEmpty {
       throw ValidationError(
         "--known-failure does not apply to a Compose project. Add 'x-eddy: {known_failures: [NAME]}' at the top level of its file."
       )
@@ -171,7 +175,9 @@ struct SimulateCommand: ParsableCommand {
     do {
       let session = try prepare(console)
       if let warning = flags.simulation.seeds?.warning, !logs.batch { console.print(warning) }
-      if let list = flags.simulation.seeds {
+      if flags.isSweep, flags.project.suite != nil, !logs.batch {
+        try session.sweepSuite()
+      } else if let list = flags.simulation.seeds {
         try session.runSweep(list.seeds)
       } else {
         try session.runInTurn()
@@ -203,7 +209,9 @@ struct SimulateCommand: ParsableCommand {
     let runner = Runner(planner.target)
     runner.stepTimeout = stepTimeout ?? runner.stepTimeout
     runner.plantedTrap = flags.simulation.plantedTrap
-    let session = SimulationSession(command: self, planner: planner, runner: runner, console: console)
+    runner.suite?.cache.path = suiteCache
+    var session = SimulationSession(command: self, planner: planner, runner: runner, console: console)
+    session.isSweep = flags.isSweep
     try prepareRunner(of: session, plan, original: original)
     guard planner.fitsFaultsToSuite else { return session }
     var settings = RunSettings()
@@ -212,7 +220,8 @@ struct SimulateCommand: ParsableCommand {
     }
     planner.suiteTiming = SuiteTiming(nanoseconds: flags.project.runDuration)
     if planner.suiteTiming == nil { planner.suiteTiming = try runner.measureSuite(of: plan, settings) }
-    return SimulationSession(command: self, planner: planner, runner: runner, console: console)
+    session.planner = planner
+    return session
   }
 
   /// Prepares a session's runner, and shows the trial run if there is one.
@@ -230,15 +239,16 @@ struct SimulateCommand: ParsableCommand {
       settings.progress = { line in console.print("\(line) (trial run)") }
       settings.status = { waiting in console.show(waiting ?? "preparing the services") }
     }
-    if logs.logStderr, flags.simulation.seeds == nil {
+    if logs.logStderr, !session.isSweep {
       settings.log = { line in console.print("(trial run) \(line)") }
     }
     // A replay waits as the stored run did. A run that did not store this had a trial run.
     let stored: Bool? = original == nil ? nil : earlier.first?.isReported
-    // A sweep must know in advance whether to wait for the setup, so that its batches agree.
+    // A sweep must know in advance whether to wait for the setup, so that its batches agree. A suite's baseline shows that.
     let interrupted = try session.runner.prepare(
       for: plan, awaitsSetup: awaitsSetup ?? stored,
-      maySkipTrial: flags.simulation.seeds == nil && original == nil && !planner.fitsFaultsToSuite,
+      maySkipTrial: (!flags.isSweep || flags.project.suite != nil) && original == nil
+        && !planner.fitsFaultsToSuite,
       earlier: earlier, outputs: outputs + replayed, trialSettings: settings)
     if let interrupted { try session.exitIfInterrupted(interrupted) }
   }
@@ -263,7 +273,7 @@ struct SimulateCommand: ParsableCommand {
 
   /// Notes on the flags that are not part of a plan and have no effect.
   private func notesOnFlags(_ target: Target, _ plan: SimulationPlan) -> [Diagnostic] {
-    let isSweep = flags.simulation.seeds != nil
+    let isSweep: Bool = flags.isSweep
     let unused = [
       (
         isSweep && repetition.testCount > 1,

@@ -82,6 +82,11 @@ extension LineFields {
       let pass: CommandRun.Pass = try word("pass")
       run.pass = pass
     }
+    if json["finding"] != nil {
+      let messages: [Int] = json["messages"]?.elements.compactMap(\.integer) ?? []
+      run.finding = try CommandRun.Finding(
+        name: text("finding"), detail: text("detail"), story: text("story"), messages: messages)
+    }
     switch try text("ending") {
     case "exited": run.ending = .exited(code: try integer("code"))
     case "broken":
@@ -178,6 +183,11 @@ extension RecordFile {
     writer.field("output", run.output)
     if let message = run.lastWords { writer.field("message", message) }
     if let pass = run.pass { writer.field("pass", pass.rawValue) }
+    guard let finding = run.finding else { return }
+    writer.field("finding", finding.name)
+    writer.field("detail", finding.detail)
+    writer.field("story", finding.story)
+    writer.field("messages", finding.messages)
   }
 
   private static func write(_ observation: Observation, _ writer: inout JSONWriter) {

@@ -100,6 +100,7 @@ extension Diagnostic {
     case stored
     case storedRunLimit = "stored-run-limit"
     case strayReply = "stray-reply"
+    case suiteFault = "suite-fault"
     case sweepAborted = "sweep-aborted"
     case unansweredRequests = "unanswered-requests"
     case uncheckedOperations = "unchecked-operations"

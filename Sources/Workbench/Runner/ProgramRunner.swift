@@ -56,7 +56,7 @@ struct ProgramRunner {
     outcome.reproducibility?.inputs = target.project?.dependencies ?? []
     outcome.warn((test?.composition.warnings ?? []).map { .warning(.composeFile, $0, about: $0) })
     guard outcome.interruption == nil else { return outcome }
-    if outcome.symptom != nil || outcome.results.validity != .valid { settings.keptData?.take(directory) }
+    if outcome.isSuspect { settings.keptData?.take(directory) }
     return outcome
   }
 
@@ -137,7 +137,7 @@ struct ProgramRunner {
     if let run = outcome?.run { outcome?.clockJumpCount = run.countTested(nodes.clockJumpTimes) }
     outcome?.addEvidenceOfConditions()
     outcome?.warn(nodes.warningsOnExecs)
-    if let ended = outcome, ended.failure != nil || ended.results.validity != .valid {
+    if let ended = outcome, ended.isSuspect {
       for line in ended.log { certificates.read(line.text, of: line.node) }
       let now = Int(System.wallClockNow.components.seconds)
       if let warning = certificates.warning(nodes: plan.options.nodes, date: programs.date, now: now) {

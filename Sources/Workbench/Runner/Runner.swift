@@ -53,8 +53,13 @@ package final class Runner {
   private var extendedTarget: Target?
   /// What a fork that runs at the same time as others must not share with them.
   private var job: (processor: Int32?, trapGuard: TrapGuard)?
+  /// Nil without `--suite`.
+  package private(set) var suite: SuiteRunner?
 
-  package init(_ target: Target) { self.target = target }
+  package init(_ target: Target) {
+    self.target = target
+    if let test = target.project?.test, test.composition.suite != nil { suite = SuiteRunner(test, self) }
+  }
 
   /// Throws if no program can run in virtual time on this machine. Otherwise each run would fail and blame its program.
   ///
@@ -151,6 +156,9 @@ package final class Runner {
   package func run(_ original: SimulationPlan, _ settings: RunSettings = RunSettings()) throws(Problem)
     -> SimulationOutcome
   {
+    if let suite, original.options.suite == nil, !settings.isTrial {
+      return try suite.run(original, settings)
+    }
     var plan = original
     var excused: [String] = []
     while true {
@@ -160,8 +168,8 @@ package final class Runner {
       let harmless: [String] = test.composition.knownFailures + (isLate ? outcome.failuresBeforeSetup : [])
       guard isLate || outcome.unmetNeed != nil, !outcome.hasFinding(besides: harmless, test.evidence) else {
         outcome.warnOfStarts(isLate: isLate, excused: excused)
-        // Reruns and shrinking must wait for the setup as this run did.
-        if outcome.symptom != nil { skippedTrial = nil }
+        // Reruns, shrinking and the other runs of a suite must wait for the setup as this run did.
+        if outcome.symptom != nil || suite != nil { skippedTrial = nil }
         return outcome
       }
       excused += outcome.failures(known: []).unexpected

@@ -31,6 +31,8 @@ public struct SimulationOutcome: ConditionEffects {
   /// Whether the run did not wait for that report. The plan's command alone could wait, and give another run.
   package var isSetupIgnored = false
   package var command: String { isSetupIgnored ? "\(plan.command) --awaits-setup false" : plan.command }
+  /// Nil unless the run had a fault of `--suite`.
+  package var suiteCoverage: SuiteCoverage?
   /// Whether this is the trial run, which ends with its setup.
   package var isTrial = false
   /// The call of `eddy-ctl` at which the run has ended, in quotes, and what the run lacked for it.
@@ -90,6 +92,21 @@ extension SimulationOutcome {
   package mutating func warn(_ warnings: [Diagnostic]) {
     run.evidence.warnings += warnings
     results.evidence.warnings += warnings
+  }
+
+  /// Whether the run is not valid, or has a failed pass of `--suite` that may still turn out to be a bug.
+  package var isSuspect: Bool {
+    failure != nil || results.validity != .valid || run.testRecord.commands.contains { $0.failure != nil }
+  }
+
+  /// Changes the record of a test command, and checks the run again.
+  package mutating func amendCommand(_ number: Int, _ change: (inout CommandRun) -> Void) {
+    change(&run.testRecord.commands[number])
+    // These have their places in the project's files.
+    let others: [CheckTally] = results.checks.filter { $0.kind != .command }
+    results = Results(of: run, checker: checker)
+    let own: [CheckTally] = results.checks.filter { $0.kind == .command || $0.kind == .judge }
+    results.checks = (others + own).sorted { $0.precedes($1) }
   }
 
   /// Adds evidence on something that only the flags have requested.

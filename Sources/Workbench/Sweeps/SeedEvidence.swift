@@ -1,5 +1,5 @@
 package import EddyHistory
-import EddyVerdicts
+package import EddyVerdicts
 
 /// The evidence, the warnings and the notes of a seed's run: a line of a batch, and of `--findings`.
 package struct SeedEvidence {
@@ -11,19 +11,22 @@ package struct SeedEvidence {
   var notVaried: [String]
   /// The kinds of fault that took effect. Nil in files of earlier versions.
   var faults: [String]?
+  var suite: SuiteCoverage?
 
   package var isEmpty: Bool {
     evidence.isEmpty && notes.isEmpty && notVaried.isEmpty && (faults ?? []).isEmpty
   }
 
   package init(
-    seed: UInt64, evidence: Evidence, notes: [Diagnostic], notVaried: [String] = [], faults: [String]? = nil
+    seed: UInt64, evidence: Evidence, notes: [Diagnostic], notVaried: [String] = [], faults: [String]? = nil,
+    suite: SuiteCoverage? = nil
   ) {
     self.seed = seed
     self.evidence = evidence
     self.notes = notes
     self.notVaried = notVaried
     self.faults = faults
+    self.suite = suite
   }
 }
 

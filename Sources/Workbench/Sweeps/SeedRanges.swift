@@ -31,6 +31,12 @@ package struct SeedRanges: Equatable, Sendable {
   /// The only range; nil if there are gaps.
   var contiguous: ClosedRange<UInt64>? { ranges.count == 1 ? ranges[0] : nil }
 
+  /// Those of the seeds that are in a range.
+  package func within(_ limits: ClosedRange<UInt64>) -> SeedRanges {
+    let parts: [ClosedRange<UInt64>] = ranges.filter { $0.overlaps(limits) }.map { $0.clamped(to: limits) }
+    return SeedRanges(parts)
+  }
+
   /// O(log n).
   func contains(_ seed: UInt64) -> Bool { first(endingAtOrAfter: seed).first?.contains(seed) == true }
 

@@ -24,6 +24,8 @@ package struct SweepConclusion {
 
   package let verdict: Validity
   package var table: CheckTable
+  /// The faults of `--suite` that the seeds leave out, in sentences.
+  private var omissions: String?
   /// Why the sweep is unknown, if gaps in its evidence are the reason.
   let gaps: String?
   private let lines: [EvidenceSum.Line]
@@ -68,6 +70,18 @@ package struct SweepConclusion {
     // Seeds that have not run may still have the failure.
     if scope.isWhole, scope.isComplete { unused += Self.absences(in: table, tally, scope) }
     table.warnings += unused.map(\.line)
+  }
+
+  /// Makes the result say which faults of `--suite` the seeds leave out.
+  ///
+  /// - Parameter later: The sentences on those after the last seed.
+  package mutating func describeOmissions(of seeds: SeedRanges, after later: String?) {
+    guard tally.suiteSummary != nil, let last = seeds.ranges.last?.upperBound else { return }
+    omissions = later
+    let count: Int = Int(clamping: last) - seeds.count
+    guard count > 0 else { return }
+    let earlier = "Skipped \(count.counted("fault")) before seed \(last), which --seeds 1..\(last) includes."
+    omissions = earlier.continued(with: [later ?? ""])
   }
 
   /// A warning for each known failure that no seed has.
@@ -115,6 +129,7 @@ package struct SweepConclusion {
     var report = SweepReport(table, verdict: shown, because: reason(for: shown))
     report.neverVaried = tally.neverVaried ?? []
     report.faults = tally.faults
+    report.suiteFaults = [tally.suiteSummary, omissions].compactMap(\.self)
     if verdict == .unknown, let first = tally.firstFinding, !first.command.isEmpty {
       report.unknown = (first.seed, first.shortCommand ?? first.command)
     }

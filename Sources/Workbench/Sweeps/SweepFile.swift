@@ -32,6 +32,8 @@ package struct SweepFile {
     /// What was tested; nil in a file of an earlier version.
     package var inputs: Fingerprint?
     package var knownFailures: [String] = []
+    /// The faults of `--suite` after the last of ``seeds``, in sentences.
+    package var omissions: String?
   }
 
   /// Why a file is not that of a sweep.
@@ -129,6 +131,7 @@ extension SweepFile.Title {
     self.init(
       command: command, arguments: arguments, areDrawn: areDrawn, version: version, seeds: seeds, part: part)
     knownFailures = fields.value("known-failures")?.strings ?? []
+    omissions = fields.text("left-out")
     guard case .object(let digests)? = fields.value("inputs") else { return }
     inputs = Fingerprint(Dictionary(digests.map { ($0.key, $0.value.text ?? "") }) { _, last in last })
   }
@@ -155,9 +158,10 @@ extension SweepFile.Title {
       (inputs?.digests ?? [:]).sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) })
     let words = JSONValue.array(arguments.map { JSONValue.string($0) })
     let known = knownFailures.isEmpty ? "" : ",\"known-failures\":\(JSONValue(strings: knownFailures))"
+    let rest: String = omissions.map { ",\"left-out\":\(RawJSON(string: $0))" } ?? ""
     return """
       {"sweep":\(command),"version":"\(version)","seeds":\(seeds.json),\
-      "part":\(part.json),"inputs":\(JSONValue.object(digests)),"arguments":\(words),"swarm":\(areDrawn)\(known)}
+      "part":\(part.json),"inputs":\(JSONValue.object(digests)),"arguments":\(words),"swarm":\(areDrawn)\(known)\(rest)}
       """
   }
 }

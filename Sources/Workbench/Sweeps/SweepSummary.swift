@@ -8,6 +8,8 @@ package struct SweepSummary {
   private let all: SeedRanges
   private let first: SweepFile
   private let knownFailures: [String]
+  /// Those of the file whose seeds go furthest.
+  private let omissions: String?
   private var tally = SweepTally()
   /// Warnings if the parts have not tested the same files, or do not record what they have tested.
   package let warningsOnFiles: [String]
@@ -29,6 +31,8 @@ package struct SweepSummary {
   private init(_ files: [SweepFile]) {
     first = files[0]
     knownFailures = files.flatMap(\.title.knownFailures).uniqued()
+    func lastSeed(_ file: SweepFile) -> UInt64 { file.title.seeds.ranges.last?.upperBound ?? 0 }
+    omissions = files.max(by: { lastSeed($0) < lastSeed($1) })?.title.omissions
     done = SeedRanges(files.flatMap(\.done.ranges))
     all = SeedRanges(files.flatMap(\.title.seeds.ranges))
     let inputs = files.compactMap(\.title.inputs)
@@ -60,6 +64,7 @@ package struct SweepSummary {
     conclusion.table.arguments = first.title.arguments
     conclusion.table.fallbackFile = first.path
     conclusion.table.warnings += warningsOnFiles
+    conclusion.describeOmissions(of: all, after: omissions)
     return conclusion
   }
 

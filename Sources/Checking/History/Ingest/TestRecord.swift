@@ -31,6 +31,9 @@ package struct TestRecord: Sendable {
 
   package var isEmpty: Bool { observations.isEmpty && commands.isEmpty && endedServices.isEmpty }
 
+  /// Whether it has passes of `--suite`.
+  package var hasPasses: Bool { commands.contains { $0.pass != nil } }
+
   /// The same with times that count from `origin`.
   package func since(_ origin: Instant) -> TestRecord {
     func moved(_ time: Instant) -> Instant { Instant(nanoseconds: time.nanoseconds - origin.nanoseconds) }
@@ -110,6 +113,23 @@ package struct CommandRun: Sendable, Equatable {
     case recovery
   }
 
+  /// The bug that a failed pass shows. It follows from a comparison with other runs, so the record has to keep it.
+  package struct Finding: Sendable, Equatable {
+    /// The two parts of its signature.
+    package let name: String
+    package let detail: String
+    package let story: String
+    /// The IDs of the messages of the story's calls.
+    package let messages: [Int]
+
+    package init(name: String, detail: String, story: String, messages: [Int]) {
+      self.name = name
+      self.detail = detail
+      self.story = story
+      self.messages = messages
+    }
+  }
+
   package var node: Int
   /// The name of its file.
   package var name: String
@@ -122,6 +142,7 @@ package struct CommandRun: Sendable, Equatable {
   package var lastWords: String?
   /// Nil unless it is the command of `--suite`, whose failure alone is no anomaly.
   package var pass: Pass?
+  package var finding: Finding?
 
   package init(node: Int, name: String, start: Instant) {
     (self.node, self.name, self.start, end) = (node, name, start, start)

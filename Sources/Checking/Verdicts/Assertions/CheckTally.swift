@@ -10,7 +10,7 @@ package struct CheckTally: Sendable, Equatable {
     case unreachable, sometimes, reachable, command, service
     /// A number of `antithesis_guidance`, which is to be raised or lowered.
     case maximize, minimize
-    /// The checkers of the operations, and whatever else fails a run.
+    /// The checkers of the operations, and whatever else fails a run. A finding of `--suite` has a row of its own.
     case judge
 
     /// The word in tables for people. Files for programs have the raw value.
@@ -33,6 +33,9 @@ package struct CheckTally: Sendable, Equatable {
     let kind: Kind
     let id: String
   }
+
+  /// The ID of the row that the checkers share.
+  static let checkersID = "the run and its operations"
 
   package var kind: Kind
   package var id: String
@@ -67,6 +70,7 @@ package struct CheckTally: Sendable, Equatable {
   /// The name of the anomaly if it fails; nil for the checkers, whose anomalies have their own names.
   package var failureName: String? {
     if kind.isAssertion { return "assertion " + Assertion.title(message: name, id: id) }
+    if kind == .judge { return id == Self.checkersID ? nil : name }
     return kind == .command || kind == .service ? "\(kind.rawValue) \(name)" : nil
   }
 

@@ -12,6 +12,7 @@ struct RecordChecker {
     /// The anomaly's name, and its explanation if there are several failures, but for their number.
     var name = ""
     var diagnosis = ""
+    var category = AnomalyCategory.other
     var examples: [Anomaly.Example] = []
     var seenSignatures: Set<FailureSignature> = []
     var furtherSignatures: [FailureSignature] = []
@@ -37,11 +38,16 @@ struct RecordChecker {
       case .event: break
       }
     }
-    for command in record.knownCommands {
+    for command in record.hasPasses ? [] : record.knownCommands {
       _ = index(of: CheckTally(.command, id: command.title(among: nodes)))
     }
+    let hasFinding: Bool = record.commands.contains { $0.finding != nil }
     for (number, run) in record.commands.enumerated() {
-      add(run, to: CheckTally(.command, id: run.title(among: nodes)), .command(number))
+      if let finding = run.finding {
+        add(finding, ofPass: number)
+      } else if run.pass == nil || (!hasFinding && run.ending == .exited(code: 0)) {
+        add(run, to: CheckTally(.command, id: run.title(among: nodes)), .command(number))
+      }
     }
     for node in hasServices ? nodes : [] { _ = index(of: CheckTally(.service, id: node)) }
     for (number, run) in record.endedServices.enumerated() {
@@ -62,7 +68,7 @@ struct RecordChecker {
         entry.tally.kind == .unreachable
         ? "\(count.grouped) times" : "\(count.grouped) of \(all.grouped) times"
       var anomaly = Anomaly(
-        entry.name, .other, count: count,
+        entry.name, entry.category, count: count,
         count == 1 ? entry.examples[0].explanation : "\(entry.diagnosis) \(often).",
         examples: entry.examples)
       anomaly.furtherSignatures = entry.furtherSignatures
@@ -129,6 +135,17 @@ struct RecordChecker {
       entries[index].diagnosis = "\(subject) failed"
     }
     fail(index, times: 1, run.explanation(as: subject), sighting, run.signatures(named: name))
+  }
+
+  private mutating func add(_ finding: CommandRun.Finding, ofPass number: Int) {
+    let index = index(of: CheckTally(.judge, id: finding.name))
+    entries[index].tally.count += 1
+    entries[index].name = finding.name
+    entries[index].category = .suite
+    entries[index].time = record.commands[number].end.nanoseconds
+    let signature = FailureSignature(name: finding.name, message: finding.detail)
+    fail(index, times: 1, finding.story, .command(number), [signature])
+    entries[index].examples[0].messages = finding.messages
   }
 
   private mutating func fail(

@@ -96,7 +96,7 @@ extension Results {
 extension CheckTally {
   /// The row for all that is no assertion, command or service.
   package init(judging validity: Validity, because reason: String) {
-    self.init(.judge, id: "the run and its operations")
+    self.init(.judge, id: Self.checkersID)
     (count, passes, failures) = (1, validity == .valid ? 1 : 0, validity == .invalid ? 1 : 0)
     if validity == .invalid { failure = reason }
   }

@@ -114,6 +114,9 @@ extension CommandRun {
     }
   }
 
+  /// Whether it makes its run invalid. A pass of `--suite` may fail under a fault.
+  package var failsRun: Bool { pass == nil ? failure != nil : finding != nil }
+
   /// The failure, followed by the last lines of output.
   ///
   /// - Parameter subject: Such as `Service till`.

@@ -43,9 +43,9 @@ struct HelpTopic {
 
   private static let ofRuns = [
     HelpTopic(
-      "What to run", common: "--workload --bin --test --run --node-count --time-limit --rate",
+      "What to run", common: "--workload --bin --suite --test --node-count --time-limit --rate",
       others: """
-        --file --env-file --concurrency --template --until --env --date --hosts --nodes --node --nodes-file --init-timeout --step-timeout
+        --run --file --env-file --concurrency --template --until --env --date --hosts --nodes --node --nodes-file --init-timeout --step-timeout
         """),
     HelpTopic(
       "Seeds", common: "--seed --seeds --swarm",

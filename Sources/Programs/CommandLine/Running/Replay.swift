@@ -73,7 +73,8 @@ struct Replay {
   /// Eddy writes.
   private static func unexpectedWord(in words: [String]) -> String? {
     let options = [
-      "--bin", "--env", "--exec", "--date", "-f", "--env-file", "--run", "--test", "--template", "--until",
+      "--bin", "--env", "--exec", "--date", "-f", "--env-file", "--run", "--suite", "--test", "--template",
+      "--until",
     ]
     var rest = words.first?.hasPrefix("-") == false ? words.dropFirst() : words[...]
     while let word = rest.popFirst() {

@@ -16,7 +16,7 @@ import EddyWire
 /// The runs of one `eddy simulate`, with their console output and their files.
 struct SimulationSession {
   let command: SimulateCommand
-  let planner: Planner
+  var planner: Planner
   let runner: Runner
   let console: Console
   /// The plan that the flags describe, while a smaller plan is run instead.
@@ -29,6 +29,8 @@ struct SimulationSession {
   var didExplain: (Results) -> Void = { _ in }
   /// Whether a run prints its table of assertions, commands and services. A sweep prints its own table instead.
   var showsTable = true
+  /// Whether the runs are those of a sweep, which writes the reports and decides the exit code.
+  var isSweep = false
   private let keptData = KeptData()
   let interruption = SearchInterruption()
 
@@ -37,21 +39,40 @@ struct SimulationSession {
   var flags: PlanFlags { command.flags }
   var logs: LogFlags { command.logs }
   var hasPrograms: Bool { runner.target.kind != .builtIn }
+  /// Whether reruns look for the cause of a failure. A run of `--suite` has only one fault.
+  var hasReruns: Bool { !flags.simulation.noReruns && runner.suite == nil }
   /// The names of the failures that do not count for the exit code.
   var knownFailures: [String] {
-    (runner.target.project?.test.composition.knownFailures ?? command.knownFailure).uniqued().sorted()
+    let ofProject: [String] = runner.target.project?.test.composition.knownFailures ?? []
+    return (ofProject + command.knownFailure).uniqued().sorted()
   }
 
   /// Does as many runs as were requested, up to the first that is not valid.
   func runInTurn() throws {
     if hasPrograms { System.announceInterruptions() }
     let first = try planner.plan()
+    if runner.suite != nil, first.options.seed > 0 {
+      let baseline: SuiteBaseline = try runBaseline()
+      guard first.options.seed <= UInt64(baseline.faults.count) else {
+        throw FileProblem("there is no seed \(first.options.seed): \(baseline.seedsInWords)")
+      }
+    }
     for run in 0..<UInt64(command.repetition.testCount) {
       if let signal = interruption.signal { throw ExitCode(interruptedBy: signal) }
       do {
         try runOnce(run == 0 ? first : planner.plan(seed: first.options.seed &+ run))
       } catch let code as ExitCode where code == .success {}
     }
+  }
+
+  /// Runs the suite without faults. If no fault can follow, shows and stores that run, and throws its exit code.
+  func runBaseline() throws -> SuiteBaseline {
+    var single: SimulationSession = self
+    single.isSweep = false
+    let plan: SimulationPlan = try planner.plan(seed: 0)
+    let outcome: SimulationOutcome = try single.runForReport(plan, trap: nil)
+    if let baseline = runner.suite?.baseline { return baseline }
+    throw try single.finish(outcome, of: plan, trap: nil)
   }
 
   /// Runs a plan and stores its files. Always throws, usually the exit code.
@@ -111,7 +132,7 @@ struct SimulationSession {
     }
     let isPossible = [Fault.partition, .kill, .pause].contains(where: options.canHit)
     // A single run must have the verdict of its replay command, which has no --swarm.
-    let isRequired = !isPossible && flags.simulation.seeds != nil
+    let isRequired = !isPossible && isSweep
     let reason =
       isPossible
       ? "the seed varies only the timing and the thread order"
@@ -128,7 +149,9 @@ struct SimulationSession {
     settings.keptData = logs.batch ? nil : keptData
     if !logs.quiet { settings.progress = console.print }
     if !logs.quiet {
-      let title = "simulating seed \(plan.options.seed)"
+      let isBaseline: Bool = runner.suite != nil && plan.options.seed == 0
+      let title: String =
+        isBaseline ? "running the suite without faults" : "simulating seed \(plan.options.seed)"
       console.show(title)
       settings.status = { [console] waiting in console.show(waiting ?? title) }
     }
@@ -142,13 +165,15 @@ struct SimulationSession {
   }
 
   private var isSingleComposeRun: Bool {
-    runner.target.kind == .compose && flags.simulation.seeds == nil && !logs.batch
+    runner.target.kind == .compose && !isSweep && !logs.batch
   }
 
   /// Log lines that are merged with other lines, or are those of a shrunk run, have to wait for the end.
   private var printsLogAtOnce: Bool {
     let waits = logs.logOps || logs.logNetSend || logs.logNetRecv || flags.simulation.shrink
-    return logs.logStderr && isSingleComposeRun && !waits
+    // Only the end of a suite's baseline tells whether that is the run to show.
+    let isShown: Bool = runner.suite == nil || runner.suite?.baseline != nil || flags.run.seed?.text == "0"
+    return logs.logStderr && isSingleComposeRun && !waits && isShown
   }
 
   /// If a signal has cut a run short, stores the run without a verdict and throws the exit code.
@@ -166,9 +191,17 @@ struct SimulationSession {
   }
 
   private func runHere(_ plan: SimulationPlan, trap: NodeCalls.Trap? = nil) throws -> ExitCode {
-    var outcome = try logs.timing { try runForReport(plan, trap: trap) }
+    let outcome: SimulationOutcome = try logs.timing { try runForReport(plan, trap: trap) }
+    return try finish(outcome, of: plan, trap: trap)
+  }
+
+  /// Shrinks, shows and stores a run. Returns the exit code.
+  private func finish(_ original: SimulationOutcome, of plan: SimulationPlan, trap: NodeCalls.Trap?) throws
+    -> ExitCode
+  {
+    var outcome: SimulationOutcome = original
     // A sweep and `eddy replay` need the run's own verdict. Shrinking may lose a failure, so it comes later.
-    let listed: [String] = flags.simulation.seeds == nil && replay == nil ? knownFailures : []
+    let listed: [String] = !isSweep && replay == nil ? knownFailures : []
     let failures = outcome.failures(known: listed)
     let remarks = failures.notes(on: listed)
     if flags.simulation.shrink {
@@ -179,7 +212,7 @@ struct SimulationSession {
       outcome = try logs.timing { try session.shrink(outcome) }
     }
     logs.show(outcome, on: console, hasPrintedLog: printsLogAtOnce)
-    if flags.simulation.seeds == nil {
+    if !isSweep {
       let all: [Diagnostic] = allNotes(on: outcome) + remarks
       command.reports.write(outcome, notes: all.map(\.text), names: failures, console)
     }
@@ -295,7 +328,7 @@ struct SimulationSession {
   }
 
   private func search(for outcome: SimulationOutcome, _ console: Console) -> RerunSearch? {
-    guard replay == nil, !flags.simulation.noReruns else { return nil }
+    guard replay == nil, hasReruns else { return nil }
     return RerunSearch(outcome: outcome, session: self, console: console)
   }
 

@@ -91,8 +91,10 @@ extension SimulationSession {
       evidence.warnings.removeAll { $0 == gap }
       remarks.append(.note(.seedWithoutFaults, gap.text, about: gap.key.subject.joined(separator: " ")))
     }
-    // Which version ran when is true of one seed only.
-    let shared: [Diagnostic] = allNotes(on: outcome).filter { $0.key.code != .versions }
+    // Which version ran when, and the fault of a suite, are true of one seed only.
+    let shared: [Diagnostic] = allNotes(on: outcome).filter {
+      $0.key.code != .versions && $0.key.code != .suiteFault
+    }
     var faults: [String] = outcome.run.testedFaults.map(\.fault.rawValue)
     if outcome.clockJumpCount > 0 { faults.append("clock jumps") }
     for item in outcome.run.evidence.items where item.option == PlanOption.diskFaults.name && item.count > 0 {
@@ -100,7 +102,7 @@ extension SimulationSession {
     }
     return SeedEvidence(
       seed: outcome.plan.options.seed, evidence: evidence, notes: shared + remarks,
-      notVaried: outcome.notVaried, faults: faults.uniqued())
+      notVaried: outcome.notVaried, faults: faults.uniqued(), suite: outcome.suiteCoverage)
   }
 
   /// Whether faults have left a correct Raft cluster hardly any operation but the final ones. Another seed can make up for that.

@@ -14,6 +14,23 @@ import EddySweeps
 
 /// A range of seeds: `--seeds`.
 extension SimulationSession {
+  /// Runs the suite without faults, and then the seeds that select a fault.
+  func sweepSuite() throws {
+    let baseline: SuiteBaseline = try runBaseline()
+    let standard: ClosedRange<UInt64> = 1...UInt64(baseline.defaultCount)
+    let requested: SeedRanges = flags.simulation.seeds?.seeds ?? SeedRanges([standard])
+    let seeds: SeedRanges = requested.within(1...UInt64(baseline.faults.count))
+    guard seeds.count > 0 else { throw FileProblem("--seeds selects no fault: \(baseline.seedsInWords)") }
+    let count: Int = try part(of: seeds).count
+    console.print("The suite passes without faults. Trying \(count.counted("fault")), one per seed.")
+    try runSweep(seeds)
+  }
+
+  /// The sentences on the faults of `--suite` after the last seed.
+  private func omissions(after seeds: SeedRanges) -> String? {
+    runner.suite?.baseline?.omissions(after: Int(clamping: seeds.bounds.upperBound))
+  }
+
   /// Runs the seeds in other processes, or in this one if it is such a process. Then repeats the first run that fails, and
   /// keeps its files.
   func runSweep(_ seeds: SeedRanges) throws {
@@ -38,6 +55,7 @@ extension SimulationSession {
       result.table.title = ThisProgram.command(ThisProgram.arguments)
       result.table.arguments = ThisProgram.arguments
       result.table.warnings += warningsOnFindings.map(\.line)
+      result.describeOmissions(of: seeds, after: omissions(after: seeds))
       return result
     }
     var conclusion: SweepConclusion = conclude()
@@ -94,6 +112,9 @@ extension SimulationSession {
     if let project = runner.target.project {
       arguments.insert(contentsOf: ["--awaits-setup", "\(project.test.awaitsSetup)"], at: 1)
     }
+    let durations: [Int] = planner.suiteTiming?.nanoseconds ?? []
+    arguments.insert(contentsOf: durations.map { "--run-duration=\($0)" }, at: 1)
+    if let path = runner.suite?.share() { arguments.insert(contentsOf: ["--suite-cache", path], at: 1) }
     let sweep = SeedSweep(
       arguments, seeds: seeds, jobs: flags.simulation.jobs ?? System.processorCount, isPinned: hasPrograms,
       isGuided: flags.simulation.search && hasPrograms, recorder: recorder)
@@ -139,7 +160,7 @@ extension SimulationSession {
     console.report("\nReplaying seed \(first):\n")
     try store(first) { try $0.repeatRun($1) }
     for (index, other) in seedsToStore(for: table, besides: first).enumerated() where !isSearchInterrupted {
-      let explains: Bool = index < Self.explainedRunLimit && !flags.simulation.noReruns
+      let explains: Bool = index < Self.explainedRunLimit && hasReruns
       let action = explains ? "Explaining" : "Storing"
       if !logs.quiet { console.print("\(action) seed \(other) for the sweep report.") }
       do { try store(other) { try $0.storeQuietly($1, withReruns: explains) } } catch {
@@ -178,7 +199,7 @@ extension SimulationSession {
     let groups = table.failures.filter { !$0.isKnown && !$0.command.isEmpty }
     let firsts: [UInt64] = groups.map { $0.seeds[0] }
     let seeds = firsts.uniqued().filter { $0 != first }
-    if seeds.count > Self.explainedRunLimit, !flags.simulation.noReruns {
+    if seeds.count > Self.explainedRunLimit, hasReruns {
       console.print(
         .note(
           .storedRunLimit,
@@ -209,8 +230,10 @@ extension SimulationSession {
   private func part(of seeds: SeedRanges) throws -> SeedRanges {
     guard let part = flags.simulation.part else { return seeds }
     guard let own = part.seeds(of: seeds) else {
+      let rest: String = runner.suite == nil ? "" : " that select a fault of the suite. Use fewer shards"
       throw ValidationError(
-        "--part: part \(part.number)/\(part.count) is empty, because there are only \(seeds.count) seeds")
+        "--part: part \(part.number)/\(part.count) is empty, because there are only \(seeds.count) seeds\(rest)"
+      )
     }
     return own
   }
@@ -224,6 +247,7 @@ extension SimulationSession {
       arguments: SweepArguments.identity, areDrawn: flags.simulation.isDrawn, seeds: seeds, part: part,
       inputs: Fingerprint(of: try runner.target.withInactiveServices(), ignoring: command.outputs))
     title.knownFailures = knownFailures
+    title.omissions = omissions(after: seeds)
     let recorder: SweepRecorder
     do throws(SweepFile.Problem) { recorder = try SweepRecorder(path: path, title) } catch {
       // Earlier versions often left out the services of inactive profiles.

@@ -11,7 +11,10 @@ enum SweepArguments {
   /// The user's command for a single seed, as a batch reconstructs it.
   static func command(seed: UInt64) -> String {
     var words: [String] = without(
-      ["--store", "--test-count", "--processor", "--kept-plan", "--awaits-setup"],
+      [
+        "--store", "--test-count", "--processor", "--kept-plan", "--awaits-setup", "--suite-cache",
+        "--run-duration",
+      ],
       switches: ["--until-failure", "--shrink", "--batch", "--batch-files"])
     let end: Int = words.firstIndex(of: "--") ?? words.count
     words.insert(contentsOf: ["--seed", "\(seed)"], at: end)

@@ -55,7 +55,7 @@ extension RecordMark {
   fileprivate init(endOf run: CommandRun, _ entry: Anomaly.Sighting, command: Int?) {
     self.init(
       entry: entry, time: max(run.start, run.end), node: run.node,
-      style: run.failure != nil ? .failed : run.ending == .exited(code: 0) ? .passed : .killed,
+      style: run.failsRun ? .failed : run.ending == .exited(code: 0) ? .passed : .killed,
       label: "\(run.name.visible(limit: 80)) \(run.outcome)", command: command)
   }
 }

@@ -29,9 +29,11 @@ extension Results {
         value: value)
     }
     if clients == nil {
-      return mapAnomalies { $0.category == .raft ? $0 : own?.explained($0, by: search(for: $0)) ?? $0 }
-        .withObviousCauses(
-          in: recording, mistakes: mistakes)
+      let results: Results = mapAnomalies { (anomaly: Anomaly) -> Anomaly in
+        guard let own, anomaly.category != .raft, anomaly.category != .suite else { return anomaly }
+        return own.explained(anomaly, by: search(for: anomaly))
+      }
+      return results.withObviousCauses(in: recording, mistakes: mistakes)
     }
     // A finding on Raft is its own explanation. Guesses from the pattern of messages would only distract from it.
     if anomalies.first?.category == .raft { return withObviousCauses(in: recording, mistakes: mistakes) }
@@ -83,7 +85,9 @@ extension Results {
   /// The results with breaches of the protocol and an uncaught exception as their likely causes.
   package func withObviousCauses(in recording: Recording, mistakes: [String]) -> Results {
     var results = self
-    let exception = recording.exception.flatMap { $0.isUncaught ? $0.sentence : nil }
+    // The fault of a suite causes exceptions in correct programs too.
+    let isExpected: Bool = recording.testRecord.hasPasses && anomalies.allSatisfy { $0.category == .suite }
+    let exception: String? = recording.exception.flatMap { $0.isUncaught && !isExpected ? $0.sentence : nil }
     results.likelyCauses = (mistakes + [exception].compactMap(\.self)).map { .init($0, operations: []) }
     return results
   }

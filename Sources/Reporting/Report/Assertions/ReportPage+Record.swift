@@ -32,12 +32,13 @@ struct RecordRow {
         )
       case .command(let index):
         run = record.commands[index]
-        key = CheckTally(.command, id: "\(record.commands[index].name) in \(nodes[mark.node])").key
+        let own: CheckTally? = record.commands[index].finding.map { CheckTally(.judge, id: $0.name) }
+        key = (own ?? CheckTally(.command, id: record.commands[index].title(among: nodes))).key
       case .endedService(let index):
         (key, run) = (CheckTally(.service, id: nodes[mark.node]).key, record.endedServices[index])
       }
       if rank(mark) < rank(firsts[key]) { firsts[key] = mark }
-      if let run, runs[key]?.failure == nil, run.failure != nil || !run.output.isEmpty { runs[key] = run }
+      if let run, runs[key]?.failsRun != true, run.failsRun || !run.output.isEmpty { runs[key] = run }
     }
     let checks = (report.results?.checks ?? []).filter {
       !$0.kind.isGuidance && ($0.kind != .service || $0.count > 0)
@@ -47,7 +48,7 @@ struct RecordRow {
         RecordRow(tally: $0, first: firsts[$0.key], run: runs[$0.key])
       }
     }
-    let programs: [CheckTally.Kind] = [.command, .service]
+    let programs: [CheckTally.Kind] = [.command, .service, .judge]
     return (
       rows.filter { !programs.contains($0.tally.kind) }, rows.filter { programs.contains($0.tally.kind) }
     )

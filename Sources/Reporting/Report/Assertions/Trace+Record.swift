@@ -43,6 +43,13 @@ struct FailureScene {
       let failure = trace.events(of: [sighting]).last
     else { return nil }
     self.failure = failure
+    // A finding of `--suite` names its own messages.
+    if case .command(let index) = sighting,
+      trace.recording.testRecord.commands[index].finding?.messages.isEmpty == false
+    {
+      marks = [failure]
+      return
+    }
     marks = trace.events(of: prelude.entries).filter { $0 <= failure }
     for event in marks {
       guard let mark = trace.recordMark(at: event), event == failure || !mark.isOfSpan else { continue }

@@ -43,7 +43,7 @@ extension CheckTable {
     var uses: [String: Int] = [:]
     return found.map { (group: FailureGroup) -> Case in
       let signature: FailureSignature = group.signature
-      let detail: String = row.tally.kind == .judge ? signature.title : signature.message
+      let detail: String = row.tally.failureName == nil ? signature.title : signature.message
       var part = Case(
         row: row, name: detail.isEmpty ? whole.name : "\(whole.name): \(detail)", seed: group.seeds[0],
         command: group.command.isEmpty ? group.replay : group.command)

@@ -66,6 +66,7 @@ package enum JobMessage {
       writer.keys("note-codes", of: run.notes)
       if !run.notVaried.isEmpty { writer.field("not-varied", run.notVaried) }
       if let faults = run.faults { writer.field("faults", faults) }
+      if let suite = run.suite { writer.field("suite", suite.rawValue) }
     case .ran(let seed): writer.field("ran") { $0.encoded("\(seed)") }
     case .done(let seeds): writer.field("done") { $0.encoded("[\(seeds.lowerBound),\(seeds.upperBound)]") }
     case .aborted(let reason): writer.field("aborted", reason)
@@ -137,7 +138,8 @@ package enum JobMessage {
       self = .evidence(
         SeedEvidence(
           seed: seed, evidence: evidence, notes: notes, notVaried: notVaried,
-          faults: fields.value("faults")?.strings))
+          faults: fields.value("faults")?.strings, suite: SuiteCoverage(rawValue: fields.text("suite") ?? ""))
+      )
     case .ran:
       guard let seed = fields.number("ran") else { return nil }
       self = .ran(seed)

@@ -1,0 +1,37 @@
+import ArgumentParser
+import EddyRun
+
+extension Planner {
+  /// Rejects the flags that choose faults or load, which `--suite` does itself.
+  func rejectFlagsBesideSuite() throws {
+    guard flags.project.suite != nil else { return }
+    func reject(_ names: [String], _ reason: String) throws {
+      if let name = names.first {
+        throw ValidationError("--\(name) cannot be combined with --suite, \(reason)")
+      }
+    }
+    func given(_ options: [PlanOption]) -> [String] { options.map(\.name).filter { texts[$0] != nil } }
+    let simulation: SimulationFlags = flags.simulation
+    let switches: [(name: String, isGiven: Bool)] = [
+      ("swarm", simulation.swarm), ("search", simulation.search), ("draw-timing", simulation.drawTiming),
+      ("shrink", simulation.shrink),
+    ]
+    let faults: [PlanOption] = [
+      .nemesis, .nemesisTarget, .nemesisInterval, .nemesisDelay, .atCalls, .partitions, .fault, .noHeal,
+      .faults,
+      .withoutFaults, .optionalFaults, .drop, .delay, .deliver, .clockJump, .clockJumpTarget, .longPause,
+      .longestStall,
+      .diskFaults,
+    ]
+    let names: [String] = switches.filter { $0.isGiven }.map { $0.name }
+    try reject(
+      names + given(faults), "which chooses one fault per run. To choose the faults yourself, use --run")
+    try reject(
+      given([.excludeFaults]),
+      "which chooses its own faults. To spare a service, give it the label com.antithesis.exclude_from_faults"
+    )
+    try reject(
+      given([.timeLimit, .rate, .concurrency, .operations, .without, .finalLatency]),
+      "which runs only the suite, for as long as it takes")
+  }
+}

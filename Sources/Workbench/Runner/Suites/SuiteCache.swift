@@ -1,0 +1,52 @@
+import EddyEventLoop
+import EddyProcess
+import EddyWire
+
+/// The results of a suite's baseline and controls, which the processes of a sweep share through a directory.
+///
+/// An error in a file only costs another run.
+package final class SuiteCache {
+  /// Nil if nothing is shared.
+  package var path: String?
+  /// Removes the directory when this process ends, however that happens.
+  private var ownDirectory: DataDirectory?
+
+  func createDirectory() {
+    let directory = DataDirectory(isNeeded: true, prefix: "/tmp/eddy-suite-")
+    directory.empty()
+    // What cannot be removed is another user's.
+    guard directory.exists, FileSystem.info(of: directory.path, followsLink: false) == nil else { return }
+    try? FileSystem.makeDirectories(directory.path)
+    ownDirectory = directory
+    path = directory.path
+  }
+
+  /// Calls `make` unless a process has done that for the key. Waits if one is doing it.
+  func value(for key: String, make: () -> JSONValue?) -> JSONValue? {
+    guard let path else { return make() }
+    let file = "\(path)/\(Fingerprint.digest(of: key))"
+    while true {
+      do throws(Errno) {
+        let lock: Descriptor = try FileSystem.lock(file + ".lock")
+        let found: JSONValue? = Self.read(file, orWrite: make)
+        _ = consume lock
+        return found
+      } catch {
+        guard error == Errno.wouldBlock else { return make() }
+        // Without forks, it only waits.
+        _ = WorkerFork.firstEnded(of: [], milliseconds: 20)
+      }
+    }
+  }
+
+  private static func read(_ file: String, orWrite make: () -> JSONValue?) -> JSONValue? {
+    if let bytes = try? FileSystem.bytes(of: file),
+      let json = try? JSONValue(parsing: String(decoding: bytes, as: UTF8.self))
+    {
+      return json
+    }
+    guard let json = make() else { return nil }
+    try? FileSystem.replace(file, with: "\(json)", isSynchronized: false)
+    return json
+  }
+}

@@ -1,0 +1,107 @@
+import Foundation
+import Skipping
+import TestThreads
+import Testing
+
+@Suite(.threaded) struct SuiteSweepTests {
+  /// `api` passes requests on to `db`. Without `FIXED`, it claims success for a write that failed.
+  private static let program: String = #"""
+    import _socket, posix, sys
+    def call(host, method):
+        peer = _socket.socket()
+        peer.settimeout(2 if host == b"db" else 5)
+        peer.connect((host, 8000))
+        peer.send(method + b" /note HTTP/1.1\r\nContent-Length: 0\r\n\r\n")
+        return int(peer.recv(999)[9:12])
+    if sys.argv[1] == "tests":
+        sys.exit(call(b"api", b"PUT") != 201 or call(b"api", b"GET") != 200)
+    server = _socket.socket()
+    server.setsockopt(_socket.SOL_SOCKET, _socket.SO_REUSEADDR, 1)
+    server.bind(("", 8000))
+    server.listen()
+    stored = False
+    def answer(method):
+        global stored
+        if sys.argv[1] == "db":
+            stored = stored or method == b"PUT"
+            return 201 if method == b"PUT" else 200 if stored else 404
+        try:
+            return call(b"db", method)
+        except (OSError, ValueError):
+            return 201 if method == b"PUT" and b"FIXED" not in posix.environ else 503
+    while True:
+        try:
+            client = _socket.socket(fileno=server._accept()[0])
+            client.send(b"HTTP/1.1 %d -\r\nContent-Length: 0\r\n\r\n" % answer(client.recv(999)[:3]))
+            client.close()
+        except OSError:
+            pass
+    """#
+
+  private let simulate: String = "simulate --suite 'tests: python3 -S /p/app.py tests' --jobs 1"
+
+  private func makeProject() throws -> ProjectFolder {
+    let project = try ProjectFolder(
+      services: """
+        db: {command: python3 -S /p/app.py db, volumes: ['./p:/p:ro']}
+        api: {command: python3 -S /p/app.py api, volumes: ['./p:/p:ro']}
+        tests: {command: sleep infinity, volumes: ['./p:/p:ro']}
+        """)
+    try project.write("p/app.py", Self.program)
+    return project
+  }
+
+  @Test(.needsNamespaces, .needs("python3")) func aFindingSurvivesAReplayAndACheck() throws {
+    let project = try makeProject()
+    for command in ["\(simulate) --until-failure --junit out.xml", "replay", "check store/latest"] {
+      let (code, text) = try project.eddy(command)
+      #expect(code == 1 && text.contains("FAILED  wrong-answer api>db PUT"), "\(text)")
+      #expect(command != "replay" || text.contains("The replay matches the stored run."), "\(text)")
+      for words in [
+        "Never varied", "No faults were requested", "singleton_driver", "Rerunning", "--suite-cache",
+      ] {
+        #expect(!text.contains(words), "\(text)")
+      }
+    }
+    let report: String = try project.text(of: "out.xml")
+    #expect(report.contains(#"failures="1""#) && report.contains("Request:"), "\(report)")
+    let (code, text) = try project.eddy("\(simulate) --known-failure 'wrong-answer api>db PUT /note'")
+    #expect(code == 0 && text.contains("with known failures"), "\(text)")
+  }
+
+  @Test(.needsNamespaces, .needs("python3")) func theFixPassesAndTheSweepEndsWithTheFaults() throws {
+    let project = try makeProject()
+    for command in ["\(simulate) --env FIXED=1 --seeds 1..999 --findings f.jsonl", "summary f.jsonl"] {
+      let (code, text) = try project.eddy(command)
+      #expect(code == 0 && text.contains("tested only recovery.") && !text.contains("Left out"), "\(text)")
+    }
+    let (code, text) = try project.eddy("\(simulate) --seed 999")
+    #expect(code == 254 && text.contains("there is no seed 999"), "\(text)")
+  }
+
+  @Test(.needsNamespaces, .needs("python3")) func theSummarySaysWhatWasLeftOut() throws {
+    let project = try makeProject()
+    _ = try project.eddy("\(simulate) --env FIXED=1 --seeds 2 --findings f.jsonl")
+    let text: String = try project.eddy("summary f.jsonl").text
+    for words in ["Tried 1 fault,", "Skipped 1 fault", "--seeds 3.."] {
+      #expect(text.contains(words), "\(text)")
+    }
+  }
+
+  @Test(.needsNamespaces, arguments: ["false", "true"])
+  func aSuiteThatFailsOrCallsNobodyStopsAtOnce(suite: String) throws {
+    let project = try ProjectFolder(services: "tests: {command: sleep infinity}")
+    let expected: Int32 = suite == "false" ? 1 : 2
+    for command in ["simulate --suite 'tests: \(suite)'", "replay", "check store/latest"] {
+      let (code, text) = try project.eddy(command)
+      #expect(code == expected && text.contains("no fault was tried"), "\(text)")
+    }
+  }
+
+  @Test(arguments: ["--swarm", "--nemesis kill", "--time-limit 5"]) func otherFaultsAndLoadAreRejected(
+    flag: String
+  ) throws {
+    let (code, text) = try makeProject().eddy("\(simulate) \(flag)")
+    #expect(code == 254 && text.contains("cannot be combined with --suite"), "\(text)")
+  }
+}
