@@ -20,6 +20,8 @@ package struct ServiceDefinition: Sendable, Equatable {
   package var previous: PreviousVersion?
   /// The names of the volumes whose loss the project promises to survive.
   package var disposableVolumes: [String] = []
+  /// Whether Docker might keep files that a new container loses here, so that a swarm must not choose to recreate it.
+  package var hasUnknownVolumes = false
   /// The faults that never hit it.
   package var sparedFrom: FaultKinds = []
   /// Whether its exit code is the result of the test, so that no disk error excuses a failure.
@@ -119,6 +121,11 @@ package struct HostNames: Sendable, Equatable {
   package var address: UInt32?
   /// Further lines of the service's /etc/hosts, such as `192.0.2.1 legacy`.
   package var extraHosts: [String] = []
+  /// Its TCP ports, by the ports at which it publishes them. Only `--suite` reads them.
+  package var publishedPorts: [UInt16: UInt16] = [:]
+  /// Nil unless the command of `--suite` runs here. Then `localhost` leads to the published ports of all services, and at
+  /// other ports to the service with this number.
+  package var localhost: Int?
 
   package init(name: String) { self.name = name }
 }

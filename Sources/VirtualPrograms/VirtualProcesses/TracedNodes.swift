@@ -162,7 +162,8 @@ extension TracedNodes {
     if setup.stdout == .mixed { setup.stdout = .log }
     let hosts = services.map(\.host).map {
       Hosts.Service(
-        name: $0.name, aliases: $0.aliases, qualifiedNames: $0.qualifiedNames, address: $0.address)
+        name: $0.name, aliases: $0.aliases, qualifiedNames: $0.qualifiedNames, address: $0.address,
+        publishedPorts: $0.publishedPorts, localhost: $0.localhost)
     }
     setup.hosts = Hosts(names: setup.hosts.names, services: hosts)
   }
@@ -188,6 +189,8 @@ extension TracedNodes {
   package func setProcessingDelay(_ delay: Duration, of node: Int) { tell(node, .processingDelay(delay)) }
 
   package func setVersion(_ index: Int, of node: Int) { tell(node, .version(index)) }
+  package func setTimeFlow(_ flow: TimeFlow, of node: Int) { tell(node, .timeFlow(flow)) }
+  package func resetConnection(of write: SocketTransmission) { tell(write.source, .reset, write.line) }
 
   package func wipe(volumes: [String], of node: Int) {
     for name in volumes { tell(node, .wipeVolume, Array(name.utf8)) }

@@ -40,6 +40,13 @@ extension Swarm {
     if isGiven(.partitions), plan.options.faults.contains(.partition) {
       try change(&plan) { $0.options.callFaultChance = 0 }
     }
+    if let timing = project?.suiteTiming { try change(&plan) { fit(&$0, to: timing) } }
+    // The replay command has no --swarm, and must spare the same services.
+    if let project, plan.options.faults.contains(.recreate) {
+      plan.options.excludedFaults += project.keptContainers.map {
+        FaultExclusion(fault: .recreate, service: $0)
+      }
+    }
     return plan
   }
 
@@ -91,7 +98,7 @@ extension Swarm {
   /// Adds recreation without taking a seed from other faults: in place of stops, whose shutdowns it tests too, or once
   /// early in a run.
   private func drawRecreation(into plan: inout SimulationPlan, actsOnTCP: Bool) {
-    guard project != nil, asked.options.canHit(.recreate) else { return }
+    guard project != nil, !names(hitBy: .recreate).isEmpty else { return }
     var random = SeededGenerator(seed: plan.options.seed ^ 0x2EC_2EA7E)
     if random.chance(0.5) {
       plan.options.faults = plan.options.faults.map { $0 == .stop ? Fault.recreate : $0 }
@@ -112,7 +119,7 @@ extension Swarm {
 extension Swarm {
   /// Nil unless the swarm chooses the faults of a Compose project.
   private var project: SwarmTarget.Project? { isGiven(.nemesis) ? nil : target.project }
-  private var clients: Set<String> { asked.options.spared.byMostPartitions }
+  var clients: Set<String> { asked.options.spared.byMostPartitions }
   private var isLengthFree: Bool { !isGiven(.timeLimit) && target.project?.endsWithService != true }
   private var allowsScript: Bool { isLengthFree && !isGiven(.fault) }
   private var allowsLongFaults: Bool { isLengthFree && !isGiven(.nemesisInterval, .operations) }
@@ -155,8 +162,10 @@ extension Swarm {
     }
   }
 
-  private func names(hitBy fault: Fault) -> [String] {
-    asked.options.targets(of: fault).map { asked.options.nodes[$0] }
+  func names(hitBy fault: Fault) -> [String] {
+    let names: [String] = asked.options.targets(of: fault).map { asked.options.nodes[$0] }
+    guard fault == .recreate, let project else { return names }
+    return names.filter { !project.keptContainers.contains($0) }
   }
 
   private func backends(hitBy fault: Fault) -> [String] {

@@ -23,9 +23,13 @@ package struct SwarmTarget {
     package var writers: Set<String> = []
     /// The services that a server depends on.
     package var backends: Set<String> = []
+    /// The services that are recreated only on request.
+    package var keptContainers: [String] = []
     package var hasCommands = false
     /// Whether the only drivers are suites, which run once and decide how long the test takes.
     package var isSuite = false
+    /// Nil unless the swarm places its faults within the suite of `--run`.
+    package var suiteTiming: SuiteTiming?
     /// Whether any test command can run after the drivers.
     package var hasFinalCommand = false
     /// Whether the service of `--until` decides how long the test takes.

@@ -8,7 +8,7 @@ import EddyTiming
 
 extension ServiceDriver {
   /// The time for which a singleton driver may run on after the time limit.
-  private static let singletonOvertime = Duration.seconds(3_600)
+  static let singletonOvertime = Duration.seconds(3_600)
   /// The time that the last command waits for restarted services to become healthy.
   private static let recoveryTime = Duration.seconds(60)
 
@@ -88,6 +88,7 @@ extension ServiceDriver {
         $0.title(among: options.nodes) == title && $0.ending != .killed
       }
       guard command.kind == .anytime, count == 0 else {
+        endOfVainWait = now
         run.evidence.add(Evidence.Item(.command, title, count: count, need: .everyRun, gap: gap, cause: flag))
         continue
       }
@@ -132,6 +133,7 @@ extension ServiceDriver {
     for name in unfinishedJobs.map({ services[$0].name }) {
       let gap =
         "\(name) did not finish after its version changed. It may be hanging. If it only needs more time, raise --liveness."
+      endOfVainWait = now
       run.addGap(.service, "completion of \(name)", need: .everyRun, gap)
     }
     return true
@@ -189,13 +191,18 @@ extension ServiceDriver {
       send(.checkHealth(.verdict, since: since + interval), to: node)
     }
     guard now >= deadline || isStartupSettled && !isAnyStarting else { return false }
+    startOrReport(command)
+    return enter(.last, for: patience)
+  }
+
+  /// Starts a command without which the run cannot be valid.
+  func startOrReport(_ command: TestTemplate.Command, as pass: CommandRun.Pass? = nil) {
     if !states[command.service].isUp {
       let gap =
         "\(title(of: command)) did not run, because its service had exited. Keep the service running with \"command: [sleep, infinity]\"."
       run.addGap(.command, title(of: command), need: .everyRun, gap, cause: "service-exited")
     }
-    start(command)
-    return enter(.last, for: patience)
+    start(command, as: pass)
   }
 }
 
@@ -217,7 +224,7 @@ extension ServiceDriver {
       ? live : live.filter { held.isDisjoint(with: test.composition.withDependencies([$0])) }
   }
 
-  private var checkedServices: [Int] {
+  var checkedServices: [Int] {
     liveServices.filter {
       states[$0].hasHealthCheck && (unhealthyAtStart[$0] == nil || states[$0].health.hasEverPassed)
     }
@@ -248,6 +255,7 @@ extension ServiceDriver {
       // A service that was never restarted may be unhealthy because the test has finished with it.
       let isAfterFault = hasRestarted(service) || checksOnlyHealth && run.effectiveFaultCount > 0
       let isFailure = !isHealthy && isAfterFault && wasHealthy
+      if !isHealthy { endOfVainWait = now }
       if isFailure {
         run.testRecord.endedServices.append(record(of: service, .unhealthy(check.recordedCause)))
       }

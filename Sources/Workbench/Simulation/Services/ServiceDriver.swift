@@ -17,6 +17,8 @@ final class ServiceDriver {
     /// They have been up since this instant, and a service may still report the end of the setup.
     case awaitingSetup(since: Instant)
     case first, driving
+    /// A run of `--suite`, from the end of its setup to its own end.
+    case suite(SuiteCourse)
     /// Faults have ended, and the singleton driver runs on.
     case finishingSingleton
     /// Commands and the service of `--until` may end by themselves.
@@ -43,6 +45,8 @@ final class ServiceDriver {
   var deployments: [Deployment] = []
   /// The services whose next start would use a new container, if this were not a rerun that keeps them.
   var keptContainers: Set<Int> = []
+  /// When each service sent its first packet since its last start.
+  private(set) var firstPackets: [Int: Instant] = [:]
   var control = ControlState()
   var rollout: RolloutState
   /// How the health checks failed during startup, of the services that no other service had to wait for.
@@ -51,6 +55,8 @@ final class ServiceDriver {
   var lastChance: (start: Instant, services: [Int])?
   /// When the final checks stop waiting for migrations.
   var jobDeadline: Instant?
+  /// When the run last gave up on a command or a service. Such a wait is a check.
+  var endOfVainWait: Instant?
   var endOfFaults: Instant?
   /// The length of the long pause, until its turn comes.
   var pendingPause: Duration?
@@ -102,10 +108,11 @@ final class ServiceDriver {
   /// Whether a service has started after the setup.
   func hasRestarted(_ node: Int) -> Bool { startsInSetup.map { states[node].startCount > $0[node] } ?? false }
 
-  func start(_ command: TestTemplate.Command) {
+  func start(_ command: TestTemplate.Command, as pass: CommandRun.Pass? = nil) {
     guard states[command.service].isUp else { return }
     let index = run.testRecord.commands.count
     run.testRecord.commands.append(CommandRun(node: command.service, name: command.name, start: run.now))
+    run.testRecord.commands[index].pass = pass
     running.append((index, command))
     run.perform(.startSide(SideProgram(.command(index), command.arguments), node: command.service))
   }
@@ -193,6 +200,7 @@ extension ServiceDriver {
 
   private func noteStart(of node: Int) {
     send(.started, to: node)
+    firstPackets[node] = nil
     guard test.usesMessages else { return }
     var body: JSONObject = [
       "type": "init", "msg_id": 1, "node_id": .string(services[node].name),
@@ -283,6 +291,11 @@ extension ServiceDriver: LoadDriver {
     let record: TestRecord = run.testRecord
     let ended: [CommandRun] = record.commands + record.endedServices.filter { $0.node == test.until }
     var times: [Instant] = ended.filter { $0.ending != .killed }.map(\.end)
+    // A fault may end a program at the instant at which it starts.
+    for failed in record.commands + record.endedServices where failed.failure != nil {
+      times.append(failed.end + .nanoseconds(1))
+    }
+    if let endOfVainWait { times.append(endOfVainWait) }
     // An SDK reports only the first pass of an assertion, so a program that has one checks as long as it runs under faults.
     for observation in record.observations {
       guard case .assertion(let assertion) = observation.kind, assertion.condition != nil else { continue }
@@ -292,6 +305,12 @@ extension ServiceDriver: LoadDriver {
       times += [observation.time, min(exit?.end ?? run.now, endOfFaults ?? run.now)]
     }
     return times.max()
+  }
+
+  func intercept(_ packet: SocketTransmission, id: Int) -> Bool {
+    if firstPackets[packet.source] == nil { firstPackets[packet.source] = now }
+    guard case .suite(let course) = stage else { return false }
+    return course.intercept(packet, id: id)
   }
 
   func delayCommands(by delay: Duration) { schedule?.delay = delay }
