@@ -28,6 +28,19 @@ import Testing
     #expect(original[1] != starts(plan.withOtherTiming(1, from: nil))[1])
   }
 
+  @Test func onlyAWholeRunMovesToAnotherSecond() throws {
+    let plan: SimulationPlan = try FakeProject(["parallel_driver_a": [.exits(after: 1)]]).plan([
+      "time-limit": "10"
+    ])
+    func seconds(from start: Instant?) -> [Int64] {
+      (1...3).compactMap {
+        plan.withOtherTiming($0, from: start).conditions.otherTiming?.clockOffset.components.seconds
+      }
+    }
+    #expect(seconds(from: nil) == [1, 2, 3])
+    #expect(seconds(from: Instant.zero) == [0, 0, 0])
+  }
+
   @Test func messagesWithoutLatencyAreDelayedInOrder() {
     var network = Network(nodes: 2, latency: Latency(mean: 0), random: SeededGenerator(seed: 1))
     network.jitter = Jitter(seed: 1)

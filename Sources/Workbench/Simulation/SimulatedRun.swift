@@ -150,7 +150,8 @@ public final class SimulatedRun {
     run.network.jitter = Jitter(seed: random.next())
     // One delay for all commands and one step for all clocks keep races between commands, and add no skew.
     run.delayCommands(by: .nanoseconds(1 + random.below(1_000_000)))
-    nodes.vary(clockStep: .nanoseconds(1_000_000 + random.below(9_000_000)), entropy: random.next())
+    let step: Duration = .nanoseconds(1_000_000 + random.below(9_000_000))
+    nodes.vary(clockStep: timing.clockOffset + step, entropy: random.next())
   }
 
   /// Adds what only the hosts of the nodes know.

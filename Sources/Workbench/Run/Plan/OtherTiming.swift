@@ -6,6 +6,9 @@ package struct OtherTiming: Sendable, Equatable {
   package let seed: UInt64
   /// The last instant that is unchanged, on the history's clock; nil if even the setup differs.
   package let start: Instant?
+  /// How much later in the day the run begins, for a failure that depends on the second. It is zero if there is a
+  /// ``start``, because so large a step in the middle of a run would be a fault.
+  package let clockOffset: Duration
 }
 
 extension SimulationPlan {
@@ -13,7 +16,8 @@ extension SimulationPlan {
   package func withOtherTiming(_ number: Int, from start: Instant?) -> SimulationPlan {
     var plan: SimulationPlan = self
     let seed: UInt64 = (options.seed ^ 0x71_3146) &+ (UInt64(truncatingIfNeeded: number) << 32)
-    plan.conditions.otherTiming = OtherTiming(seed: seed, start: start)
+    let offset: Duration = .milliseconds(start == nil ? 1_250 * number : 0)
+    plan.conditions.otherTiming = OtherTiming(seed: seed, start: start, clockOffset: offset)
     return plan
   }
 }
