@@ -47,6 +47,19 @@ import Testing
     #expect(found?.clause == "db was rolled back from v2 to v1 at 2.000 s (fault 0), while api still ran v2")
   }
 
+  @Test(arguments: [false, true])
+  func `another version blames only the files that the failure mentions`(isMentioned: Bool) throws {
+    let found: FaultChange? = change(
+      "rollback", "start-rolled-back", printed: isMentioned ? "no shop.db" : ""
+    ) {
+      $0.versions = (from: "v2", to: "v1")
+      $0.discardedPaths = ["/srv/shop.db"]
+    }
+    let words: FaultChange = try #require(found)
+    #expect(words.clause.contains("shop.db") == isMentioned)
+    #expect(words.advice[0].contains("shop.db") != isMentioned)
+  }
+
   @Test func `a kill changes no container`() {
     let found: FaultChange? = change("kill", "start") { _ in }
     #expect(found?.clause == nil)

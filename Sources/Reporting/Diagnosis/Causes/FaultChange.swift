@@ -20,7 +20,7 @@ package struct FaultChange {
       guard let container = later.first(where: { recording.nodes[$0.node] == name }) else { return nil }
       return ServiceChange(
         fault: fault, container: container, recording: recording, files: container.tellingPaths(output),
-        versions: changesVersion ? container.versions : nil)
+        versions: changesVersion ? container.versions : nil, output: output)
     }
     guard !changes.isEmpty else { return nil }
     let number: Int = recording.faultNumbers[index]
@@ -36,9 +36,21 @@ private struct ServiceChange {
   let recording: Recording
   let files: [String]
   let versions: (from: String, to: String)?
+  let output: OutputHints
 
   var name: String { recording.nodes[container.node] }
   var callers: [Int] { container.staleCallers.keys.sorted() }
+
+  /// Almost every upgrade discards some files, so they are part of its cause only if the failure mentions one.
+  var blamesFiles: Bool {
+    files.contains { versions == nil || output.weight(of: $0) >= OutputHints.failureWeight }
+  }
+
+  var fileList: String {
+    let shown: [String] = files.prefix(2).map { $0.quotedFileName }
+    let all: [String] = files.count > 2 ? shown + ["other files"] : shown
+    return all.enumerated(limit: 3)
+  }
 
   func names(of nodes: [Int]) -> String { nodes.map { recording.nodes[$0] }.enumerated(limit: 3) }
 
@@ -58,11 +70,7 @@ private struct ServiceChange {
 
   func clause(number: Int) -> String {
     var text: String = "\(name) \(action) at \(container.time.seconds) (fault \(number))"
-    if !files.isEmpty {
-      let shown: [String] = files.prefix(2).map { $0.quotedFileName }
-      let all: [String] = files.count > 2 ? shown + ["other files"] : shown
-      text += ", which discarded \(all.enumerated(limit: 3)) (outside its volumes)"
-    }
+    if blamesFiles { text += ", which discarded \(fileList) (outside its volumes)" }
     if versions != nil, let version = container.otherVersions.first?.version {
       let others: [Int] = container.otherVersions.filter { $0.version == version }.map { $0.node }
       text += ", while \(names(of: others)) still ran \(version)"
@@ -89,6 +97,7 @@ private struct ServiceChange {
       )
     }
     guard !files.isEmpty, fault.fault != .wipe else { return sentences }
+    if !blamesFiles { sentences.append("Replacing the container also discarded \(fileList).") }
     sentences.append("If \(name) needs the discarded files, put them on a volume.")
     if fault.fault == .recreate {
       sentences.append("To spare \(name) from random recreation, add `x-eddy: {recreate: false}`.")
