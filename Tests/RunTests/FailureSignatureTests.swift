@@ -27,6 +27,9 @@ import Testing
     ("FAILED t.py::test_a - assert 1", "FAILED t.py::test_a - KeyError", true),
     ("FAILED t.py::test_a[1]", "FAILED t.py::test_a[2]", false),
     ("not ok 1 adds", "not ok 1 adds twice", false),
+    ("got status 500", "got status 404", false), ("status_code=500", "status_code=404", false),
+    ("HTTP/1.1 500", "HTTP/1.1 404", false), ("order 500: HTTP 503", "order 404: HTTP 503", true),
+    ("status: 3 jobs lost", "status: 4 jobs lost", true),
   ]
 
   @Test(arguments: pairs) func aTitleCoversOnlyTheSameFailure(a: String, b: String, isSame: Bool) {
@@ -79,6 +82,7 @@ import Testing
     func areKnown(_ found: [FailureSignature]) -> [Bool] { found.map { $0.matches(known: "a: test_known") } }
     let known = "FAILED t.py::test_known\n"
     #expect(areKnown(signatures(known + "FAILED t.py::test_known_too")) == [true, false])
+    #expect(areKnown(signatures("FAIL: money is lost\nFAIL: test_known")) == [true, false])
     #expect(areKnown(signatures(known, .overdue)) == [true, false])
     #expect(areKnown(signatures(known, .broken("SIGSEGV", signal: 11))) == [true, false])
     #expect(

@@ -89,6 +89,13 @@ import Testing
     #expect(sarif.contains("stuck") && sarif.contains("\"long 2\""))
   }
 
+  @Test func anExitCodeIsShownIfNothingElseDiffers() throws {
+    var finding = SweepFinding(seed: 1, kind: .failing, text: "", command: "replay")
+    finding.signatures = ["2", "3"].map { FailureSignature(name: "a", status: $0, message: "late") }
+    let lines: [String] = try conclude([.finding(finding)]).report.lines(rest: "")
+    #expect(lines.last == "  1 seed (exit code 3): a: late: replay")
+  }
+
   @Test func manyFailuresFitOneScreenAndHideNoOtherName() throws {
     let many: [JobMessage] = (1...40).flatMap { (count: Int) -> [JobMessage] in
       driver(UInt64(count), String(repeating: "z", count: count))

@@ -18,7 +18,7 @@ package struct FailureSignature: Hashable, Sendable {
   /// Such as `lost`, `command X in Y`, `service db`, or the kind of an abort.
   package let name: String
   /// The exit status, or the place of an assertion.
-  let status: String
+  package let status: String
   private let kind: Kind
   private let text: String
   /// More text that a known failure may quote. It is not compared.
@@ -45,6 +45,10 @@ package struct FailureSignature: Hashable, Sendable {
 
   package static func == (a: FailureSignature, b: FailureSignature) -> Bool {
     a.name == b.name && a.status == b.status && a.pattern == b.pattern
+  }
+
+  package func differsOnlyInStatus(from other: FailureSignature) -> Bool {
+    status != other.status && name == other.name && pattern == other.pattern
   }
 
   package func hash(into hasher: inout Hasher) {

@@ -38,6 +38,10 @@ extension String {
   private static let dateWords: [Substring] =
     "Mon Tue Wed Thu Fri Sat Sun Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(separator: " ")
   private static let singulars: [String: String] = ["are": "is", "were": "was", "have": "has"]
+  /// The patterns of the words before an HTTP status, which is neither a count nor an ID.
+  private static let statusLabels: [[String]] = [
+    "status", "status code", "status_code", "statuscode", "http", "http #", "http error", "returned error",
+  ].map { (label: String) -> [String] in label.comparableWords.map { $0.wordPattern } }
   /// The most words in an item of a list.
   private static let itemLength = 8
 
@@ -94,7 +98,7 @@ extension String {
     for word in comparableWords {
       guard word.contains(where: { $0.isLetter || $0.isNumber || "#<>=".contains($0) }) else { continue }
       if words.last?.hasSuffix(Self.mask) == true, Self.numberSuffixes.contains(word) { continue }
-      words.append(word.wordPattern)
+      words.append(word.isHTTPStatus(after: words) ? word : word.wordPattern)
       for length in 1...Self.itemLength where 2 * length <= words.count {
         let previous: Range<Int> = (words.count - 2 * length)..<(words.count - length)
         guard words[previous] == words[previous.upperBound...],
@@ -107,6 +111,14 @@ extension String {
     }
     // A long list may be cut off within an item.
     return words[item].starts(with: words[item.upperBound...]) ? Array(words[..<item.upperBound]) : words
+  }
+
+  private func isHTTPStatus(after words: [String]) -> Bool {
+    guard let number = Int(self), (100...599).contains(number) else { return false }
+    let before: [String] = words.suffix(3).filter { $0 != "=" }.map { $0.lowercased().wordPattern }
+    return Self.statusLabels.contains { (label: [String]) -> Bool in
+      Array(before.suffix(label.count)) == label
+    }
   }
 
   private var wordPattern: String {

@@ -10,6 +10,11 @@ extension CommandRun {
     var all: [FailureSignature] = failed.tests.map { (test: FailedTests.Test) -> FailureSignature in
       FailureSignature(name: name, .test, test.name, detail: test.line)
     }
+    // A script may report several failed checks, and the last one must not hide the others.
+    if all.isEmpty, lastWords == nil, own.message.hasPrefix("FAIL: ") {
+      let checks: [String] = output.map(\.plainLine).filter { $0.hasPrefix("FAIL: ") }
+      all = [own] + checks.map { FailureSignature(name: name, status: own.status, message: $0) }
+    }
     if failed.isIncomplete { all.append(FailureSignature(name: name, .overflow, FailedTests.overflowNote)) }
     // A failed test does not explain why the runner crashed or hung. Go recovers the panic of a test.
     let hasPanicked: Bool = own.message.hasPrefix("panic: ") && !own.message.contains("[recovered")

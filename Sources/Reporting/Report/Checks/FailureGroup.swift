@@ -42,9 +42,19 @@ package struct FailureGroup {
 
   var replay: String { shortCommand ?? command }
 
+  /// The number of seeds, with the exit status if only that tells the failure from another one.
+  func frequency(among all: [FailureGroup]) -> String {
+    let count: String = seeds.count.counted("seed")
+    let status: String = signature.status
+    guard !status.isEmpty, all.contains(where: { $0.signature.differsOnlyInStatus(from: signature) }) else {
+      return count
+    }
+    return Int(status) == nil ? "\(count) (\(status.onOneLine))" : "\(count) (exit code \(status))"
+  }
+
   /// The count, the failure and its replay command, for the console.
-  var line: String {
-    let count: String = seeds.count.counted("seed") + (isKnown ? " (known failure)" : "")
+  func line(among all: [FailureGroup]) -> String {
+    let count: String = frequency(among: all) + (isKnown ? " (known failure)" : "")
     let parts: [String] = [count, signature.name.onOneLine.shortened(to: 200), signature.message, replay]
     return parts.filter { !$0.isEmpty }.joined(separator: ": ")
   }

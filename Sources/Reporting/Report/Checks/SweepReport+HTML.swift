@@ -38,7 +38,8 @@ extension SweepReport {
     }
     let numbers: [String] = seeds.map { "\($0)" }
     page.paragraphs(
-      "Failed in \(seeds.count.counted("seed")): \(numbers.enumerated(limit: 50))", ["class": "note"])
+      "Failed in \(group.frequency(among: table.failures)): \(numbers.enumerated(limit: 50))",
+      ["class": "note"])
     writeReplay(group.replay, of: seeds[0], &page)
   }
 

@@ -55,7 +55,7 @@ package struct SweepReport {
     if let unknown { lines.append("  To replay seed \(unknown.seed): \(unknown.command)") }
     var causes = 0
     for group in shownFailures {
-      lines.append("  " + group.line)
+      lines.append("  " + group.line(among: table.failures))
       guard let cause = group.cause, causes < Self.limits.causes else { continue }
       lines.append("    " + cause.firstUnquotedLine.shortened(to: 240))
       causes += 1
