@@ -56,6 +56,11 @@ search-figures: test-long-build
 bugs: build
 	python3 Benchmarks/bugs.py --eddy $(EDDY) $(ARGS)
 
+## suite-bugs: measures which bugs of Benchmarks/Suites --suite finds; ARGS='shop --only buggy' selects a part
+.PHONY: suite-bugs
+suite-bugs: build
+	python3 Benchmarks/suites.py --eddy $(EDDY) $(ARGS)
+
 ## library-bugs: finds reported bugs in Python libraries; ARGS='celery --fixed -- --swarm --seed 4' selects a run
 .PHONY: library-bugs
 library-bugs: build
