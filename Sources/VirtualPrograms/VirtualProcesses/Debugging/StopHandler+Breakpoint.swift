@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyRun
+import EddyTiming
 import EddyVirtualKernel
 import EddyWire
 

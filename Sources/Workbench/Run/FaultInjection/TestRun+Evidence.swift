@@ -194,6 +194,14 @@ extension TestRun {
       // As in Maelstrom, a partition of one or two nodes may separate none of them, and the run is valid all the same.
       if workloadDriver != nil, kind == .partition, !own.isEmpty { need = .sweep }
       if isExcused(.random(kind), isAlways: kind.has(.needsTCP) && !own.isEmpty) { need = .optional }
+      // The user of a swarm has passed neither --nemesis nor --at-calls.
+      if options.isSelfDriven, options.startsAtCalls(kind),
+        options.optionalFaults.contains(kind == .stall ? .random(.stall) : .atCalls)
+      {
+        return item(
+          .nemesis, kind.rawValue, subject: "the random fault \(kind)", rows: own, need: need,
+          ifNone: .noEffect("not-started", "no system call was chosen for it"))
+      }
       return item(.nemesis, kind.rawValue, rows: own, need: need, ifNone: reasonForNoStart(of: kind))
     }
   }
