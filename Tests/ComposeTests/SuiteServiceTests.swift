@@ -16,7 +16,7 @@ import Testing
     "command: ./check.sh", "command: sh -c 'migrate && npm test'", "command: pytest -x, ports: [80]",
     "command: other, profiles: [test]", "command: other, scale: 0", "command: pytest, network_mode: host",
   ])
-  func `the suite replaces a placeholder or a test command`(keys: String) throws {
+  func `the suite replaces an idle command or a test command`(keys: String) throws {
     let composition = try read(keys)
     #expect(composition.suite?.service == 0 && composition.suite?.name == "sh")
     #expect(composition.services.map(\.program.arguments.last) == ["--idle", "serve"])

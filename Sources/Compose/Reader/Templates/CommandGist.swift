@@ -38,7 +38,7 @@ struct CommandGist {
   }
 
   /// Whether it does nothing, like `sleep infinity`.
-  var isPlaceholder: Bool {
+  var isIdle: Bool {
     guard let first = words.first else { return true }
     if isCompound || hasBackgroundJob { return false }
     return first == "sleep" || first == "tail" || Self.prompts.contains(first) && words.count == 1
@@ -58,6 +58,6 @@ struct CommandGist {
     for (tool, task) in zip(words, words.dropFirst()) where task == "test" && Self.buildTools.contains(tool) {
       return true
     }
-    return !suite.isPlaceholder && Array(words.suffix(suite.words.count)) == suite.words
+    return !suite.isIdle && Array(words.suffix(suite.words.count)) == suite.words
   }
 }

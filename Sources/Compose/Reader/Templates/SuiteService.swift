@@ -4,7 +4,7 @@ import EddyServices
 struct SuiteService {
   private enum Role {
     /// Its own command does nothing, and is replaced so that it cannot end.
-    case placeholder
+    case idle
     /// Its own command prepares the container, and then waits.
     case prepared
     /// Its own command runs tests. As with `docker compose run`, the suite takes its place.
@@ -33,7 +33,7 @@ struct SuiteService {
     let service: ServiceDefinition = cluster.definitions[number]
     if cluster.definitions.setupJobs.contains(service.name) { return .application }
     let own = CommandGist(service.program.arguments)
-    if own.isPlaceholder { return .placeholder }
+    if own.isIdle { return .idle }
     if own.runsTests(like: CommandGist(command.arguments)) { return .tests }
     let isNeeded: Bool = cluster.definitions.flatMap(\.dependencies).contains { $0.service == service.name }
     if isNeeded || !written.ports.isEmpty { return .application }
@@ -57,7 +57,7 @@ struct SuiteService {
     switch role {
     case .prepared: break
     case .application: client = try addCopy(to: &composition)
-    case .placeholder, .tests:
+    case .idle, .tests:
       for node in cluster.numbers[written.name] ?? 0..<0 {
         composition.services[node].program.arguments = Self.idleCommand
         // The check may be that of the application's image.
