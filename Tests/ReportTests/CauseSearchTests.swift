@@ -73,6 +73,9 @@ import Testing
     #expect(
       results.consoleText.contains("Cause: db was down (killed) from 40.000 s to 40.500 s (fault 40).\n"))
     #expect(results.consoleText.contains("only affect the timing: fault 39, "))
+    let pair = cause { $0.faults == Set(0..<$0.faults.count) ? $0.faults.contains(1) : nil }
+    #expect(pair?.faults == [0, 1])
+    #expect(pair?.sentence.contains("(fault 1). Before that, db was down (killed) from") == true)
   }
 
   @Test func aLaterFaultThatWouldBeEnoughIsNotBlamed() {
@@ -85,7 +88,7 @@ import Testing
     #expect(found?.faults == [95])
   }
 
-  @Test(arguments: 1...3) func aFaultThatMayOnlyShiftTheTimingIsAGuess(timing: Int) {
+  @Test(arguments: 1...2) func aFaultThatMayOnlyShiftTheTimingIsAGuess(timing: Int) {
     let missing = explain { $0.faults.contains(3) && $0.timing?.number != timing }
     #expect(missing.consoleText.contains("Likely cause: db was down"))
     #expect(missing.consoleText.contains("may only shift the timing"))

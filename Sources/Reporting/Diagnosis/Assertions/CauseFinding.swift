@@ -51,7 +51,7 @@ struct CauseFinding {
       return
     }
     let controls: [RunVariant] = CauseSearch.withoutFaults.withOtherTimings(
-      CauseSearch.timingCount, from: nil)
+      CauseSearch.controlCount, from: nil)
     switch search.answer(CauseSearch.withoutFaults, next: controls) {
     case .unknown: return guess(among: suspects, "It is unknown whether the failure depends on a fault.")
     case .same:
@@ -76,9 +76,12 @@ struct CauseFinding {
     search.upcoming += failing.withOtherTimings(CauseSearch.timingCount, from: last)
     let clause: (text: String, isGuess: Bool) = describe(last, in: failing)
     var found: Bisection = prefix
-    found.minimize(fails: search.occurs(withFaults:next:))
+    // Usually one fault is enough, which a single rerun can show.
+    let alone: RunVariant = search.keeping(conditions: [], in: RunVariant(faults: [last]))
+    let isEnough: Bool = alone == failing || search.occurs(in: alone) == true
+    found.minimize { isEnough ? true : search.occurs(withFaults: $0, next: $1) }
     let enough = RunVariant(faults: found.deciding + found.undecided)
-    let conditions: [Int] = found.undecided.isEmpty ? search.conditions(for: enough).needed : []
+    let conditions: [Int] = found.undecided.isEmpty && !isEnough ? search.conditions(for: enough).needed : []
     let confirmation = search.confirm(failing, from: last, against: CauseSearch.withoutFaults)
     search.upcoming = []
     named = [last]
@@ -130,7 +133,9 @@ struct CauseFinding {
       let words: String = search.words(conditions)
       if isRobust(from: nil) { text = ", together with \(words)" } else { doubtful = [words] }
     }
-    if !earlier.isEmpty, isRobust(from: earlier[0]) {
+    // A crash during a recovery cannot even start without the crash before it.
+    let isFollowUp: Bool = earlier.count == 1 && found.undecided == earlier
+    if !earlier.isEmpty, isFollowUp || isRobust(from: earlier[0]) {
       text += ". Before that, " + earlier.map(clause(on:)).joined(separator: ", and ")
       named += earlier.reversed()
     } else if earlier.count == 1 {

@@ -20,8 +20,10 @@ struct CauseSearch {
     case occursWithout, missingWith, untested
   }
 
-  /// A failure that is independent of its suspected cause passes this many pairs of reruns in at most 1 of 64 cases.
+  /// The numbers of other timings with a suspected cause and without it. A failure that is independent of the cause passes
+  /// them all in at most 1 of 28 cases.
   static let timingCount: Int = 3
+  static let controlCount: Int = 2
   static let withoutFaults = RunVariant(faults: [])
 
   let faults: [FaultInterval]
@@ -110,7 +112,10 @@ struct CauseSearch {
 
   /// The conditions behind a failure that needs no fault; nil if it needs none of them.
   func causeAmongConditions() -> FailureCause? {
-    let (needed, open) = conditions(for: Self.withoutFaults)
+    var search: CauseSearch = self
+    search.upcoming = keeping(conditions: [], in: Self.withoutFaults).withOtherTimings(
+      Self.controlCount, from: nil)
+    let (needed, open) = search.conditions(for: Self.withoutFaults)
     guard !needed.isEmpty || !open.isEmpty else { return nil }
     let start: String = "The failure needs no \(noun)"
     guard open.isEmpty else {
@@ -142,7 +147,7 @@ struct CauseSearch {
   ///   - fault: The failing variant keeps its timing until this fault starts, so that the fault hits the same moment.
   ///   - control: The variant without the suspected cause.
   func confirm(_ failing: RunVariant, from fault: Int?, against control: RunVariant?) -> Confirmation {
-    let controls: [RunVariant] = control?.withOtherTimings(Self.timingCount, from: nil) ?? []
+    let controls: [RunVariant] = control?.withOtherTimings(Self.controlCount, from: nil) ?? []
     let all: [RunVariant] = controls + failing.withOtherTimings(Self.timingCount, from: fault)
     for variant in all {
       guard let occurs = occurs(in: variant, next: all) else { return .untested }
