@@ -31,7 +31,8 @@ extension TracedNode {
     case .order(.pause): pause()
     case .order(.resume): resume()
     case .line: deliver(line: command.bytes)
-    case .segment: deliver(segment: command.bytes)
+    case .segment:
+      deliver(segment: isTimeStopped ? HeldSegment.endingKeepAlive(command.bytes) : command.bytes)
     case .reset: kernel.net.resetConnection(of: command.bytes)
     case .timeFlow(let flow):
       isTimeStopped = flow == .stopped
