@@ -63,6 +63,9 @@ import Testing
         #expect(!text.contains(words), "\(text)")
       }
     }
+    let page: String = try project.text(of: "store/latest/index.html")
+    let header: String = page.components(separatedBy: "</header>")[0]
+    #expect(header.contains("with no sign of the fault"))
     let report: String = try project.text(of: "out.xml")
     #expect(report.contains(#"failures="1""#) && report.contains("Request:"), "\(report)")
     let (code, text) = try project.eddy("\(simulate) --known-failure 'wrong-answer api>db PUT /note'")
@@ -98,9 +101,25 @@ import Testing
     }
   }
 
-  @Test(arguments: ["--swarm", "--nemesis kill", "--time-limit 5"]) func otherFaultsAndLoadAreRejected(
-    flag: String
-  ) throws {
+  @Test(.needsNamespaces, .needs("python3")) func aHiddenExitCodeIsNotValid() throws {
+    let suite: String = "tests: python3 -S /p/app.py tests || echo FAILED app.py::test_note"
+    let (code, text) = try makeProject().eddy("simulate --suite '\(suite)' --seeds 1..2 --jobs 1")
+    #expect(code == 2 && text.contains("hides its exit code"), "\(text)")
+  }
+
+  @Test(.needsNamespaces, arguments: ["Connection refused", "wrong sum"])
+  func onlyAConnectionErrorSuggestsTheFlag(output: String) throws {
+    let project = try ProjectFolder(
+      services: "db: {command: sleep infinity}\ntests: {command: sleep infinity}")
+    let (code, text) = try project.eddy(
+      "simulate --run 'tests: sleep 1; echo \(output); false' --fault 'kill db 0..2' --no-reruns")
+    let isSuggested: Bool = text.contains("use --suite instead")
+    #expect(code == 1, "\(text)")
+    #expect(isSuggested == output.hasSuffix("refused"), "\(text)")
+  }
+
+  @Test(arguments: ["--swarm", "--nemesis kill", "--time-limit 5", "--latency 0"])
+  func otherFaultsAndLoadAreRejected(flag: String) throws {
     let (code, text) = try makeProject().eddy("\(simulate) \(flag)")
     #expect(code == 254 && text.contains("cannot be combined with --suite"), "\(text)")
   }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyNetwork
 import EddyRun
 
 extension Planner {
@@ -33,5 +34,8 @@ extension Planner {
     try reject(
       given([.timeLimit, .rate, .concurrency, .operations, .without, .finalLatency]),
       "which runs only the suite, for as long as it takes")
+    if !given([.latency]).isEmpty, try plan().options.latency.mean == 0 {
+      try reject(["latency 0"], "which tells calls apart by their times")
+    }
   }
 }

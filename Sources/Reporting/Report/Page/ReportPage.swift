@@ -129,7 +129,8 @@ extension ReportPage {
     guard let text = report.failure ?? report.firstExample?.parts.claim else { return }
     let blocks = TextBlock.all(in: text)
     let facts = blocks.first?.text.factLines ?? []
-    let sentences = facts.prefix(2).joined(separator: "\n")
+    let isStory: Bool = report.recording.testRecord.commands.contains { $0.finding != nil }
+    let sentences = facts.prefix(isStory ? 5 : 2).joined(separator: "\n")
     let quote = blocks.first(where: \.isQuote)
     let reason = quote?.crashReason ?? quote?.text.split(separator: "\n").suffix(3).map(String.init) ?? []
     page.element("div", ["class": "first-failure"]) {

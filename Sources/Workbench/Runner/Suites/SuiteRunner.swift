@@ -3,6 +3,7 @@ import EddyHistory
 import EddyRun
 import EddyServices
 import EddySimulation
+import EddyText
 import EddyWire
 
 /// Runs the seeds of `--suite`. Seed 0 is the baseline, and each other seed selects a fault from the baseline's list.
@@ -28,12 +29,13 @@ package final class SuiteRunner {
   }
 
   func run(_ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem) -> SimulationOutcome {
-    let outcome: SimulationOutcome
+    var outcome: SimulationOutcome
     if plan.options.seed == 0 {
       outcome = try runBaseline(plan, settings)
     } else {
       outcome = try runFault(plan, settings)
     }
+    outcome.checkExitCodes(of: test.composition.suite?.arguments ?? [])
     if outcome.failure == nil, outcome.results.validity == .valid { settings.keptData?.discard() }
     return outcome
   }
@@ -158,6 +160,20 @@ extension SimulationOutcome {
     // A failed run does not show its gaps.
     outcome.warn([.warning(.missingEvidence, gap)])
     return outcome
+  }
+
+  /// Notices a command that hides failed tests, such as `pytest | tee log`.
+  fileprivate mutating func checkExitCodes(of arguments: [String]) {
+    let passed: [CommandRun] = run.testRecord.commands.filter { $0.ending == .exited(code: 0) }
+    guard passed.contains(where: { !FailedTests($0.output).tests.isEmpty }) else { return }
+    let gap: String =
+      "the suite printed a failed test but exited with code 0, so bugs may be missed. "
+      + "Check that no pipe or later command hides its exit code."
+    // A test runner may also have retried the test with success.
+    guard arguments.joined().contains(where: { $0 == "|" || $0 == ";" }) else {
+      return warn([.warning(.missingEvidence, gap, about: "suite", "exit-code")])
+    }
+    add(Evidence.Item(.checker, "the suite's exit code", count: 0, need: .everyRun, gap: gap, cause: gap))
   }
 
   /// Puts a verdict into the record and the evidence, where a check of the stored run finds it too.
