@@ -78,11 +78,20 @@ import Testing
     }
   }
 
+  @Test(arguments: [
+    "ERROR app.py - cache miss", "check 66 > 300 FAILED", "___ test_ok ___\n1 passed in 0.1s",
+  ])
+  func otherLinesNameNoFailedTest(output: String) {
+    #expect(signatures(output + "\nmoney is lost").map(\.message) == ["money is lost"])
+  }
+
   @Test func aKnownTestHidesNothingElse() {
     func areKnown(_ found: [FailureSignature]) -> [Bool] { found.map { $0.matches(known: "a: test_known") } }
     let known = "FAILED t.py::test_known\n"
     #expect(areKnown(signatures(known + "FAILED t.py::test_known_too")) == [true, false])
     #expect(areKnown(signatures("FAIL: money is lost\nFAIL: test_known")) == [true, false])
+    #expect(areKnown(signatures("FAILED test_known.py::test_other")) == [false])
+    #expect(areKnown(signatures("FAILED t.py::test_other - see test_known")) == [false])
     #expect(areKnown(signatures(known, .overdue)) == [true, false])
     #expect(areKnown(signatures(known, .broken("SIGSEGV", signal: 11))) == [true, false])
     #expect(

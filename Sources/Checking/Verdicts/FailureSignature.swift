@@ -84,6 +84,10 @@ package struct FailureSignature: Hashable, Sendable {
       part.contains(where: { $0 != String.mask }) && words.firstRange(of: part) != nil
     }
     let words: [String] = quote.comparableWords
+    // The entry `test_refund` must not cover every test of test_refund.py.
+    if kind == .test, !quote.contains(".py"), let file = text.firstRange(of: ".py::") {
+      return has(words, in: "\(text[file.upperBound...]) failed".comparableWords)
+    }
     if has(words, in: wholeMessage.comparableWords) || has(words, in: detail.comparableWords) { return true }
     return kind == .output && has(quote.messagePattern, in: pattern)
   }

@@ -48,6 +48,12 @@ package struct FailedTests {
     }
     let plain: String = printed.plainLine
     let line: String = plain.withoutMargins
+    // `pytest -rA` has headings for passed tests too, which only its last line reveals.
+    if !headings.isEmpty, line.contains(" passed"), line.contains(" in "), !line.contains(" failed"),
+      !line.contains(" error")
+    {
+      headings = []
+    }
     let depth: Int = plain.utf8.prefix(while: { $0 == UInt8(ascii: " ") }).count
     let source: Line = (number: count, text: plain)
     if takeMocha(line, depth) || takeSingle(line) || takeJest(line, depth) || takeNested(line, depth) {
@@ -154,6 +160,8 @@ extension FailedTests {
       let name: String = rest.upTo(" - ")
       let file: String = name.upTo("::")
       guard file.hasSuffix(".py"), !file.contains(" ") else { return nil }
+      // A log line may look like `ERROR app.py - cache miss`.
+      guard name != file || name == rest || file.contains("test") else { return nil }
       // The parameters of a test may contain the separator.
       guard name.contains("["), !name.hasSuffix("]") else { return name }
       return rest.contains("] - ") ? rest.upTo("] - ") + "]" : rest
@@ -183,7 +191,8 @@ extension FailedTests {
     guard line.hasSuffix(" FAILED") else { return nil }
     if line.hasSuffix(" ... FAILED") { return line.following("test ")?.upTo(" ... ") }
     if line.hasSuffix(" --- FAILED") { return line.upTo(" --- ") }
-    return line.contains(" > ") ? line.upToLast(" FAILED") : nil
+    let next: Character? = line.following(line.upTo(" > ") + " > ")?.first
+    return next?.isNumber == false ? line.upToLast(" FAILED") : nil
   }
 
   /// `---- name stdout ----` of Cargo, or `___ name ___` of pytest.

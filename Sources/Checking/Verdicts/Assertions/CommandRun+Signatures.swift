@@ -8,7 +8,7 @@ extension CommandRun {
     let failed = FailedTests(output)
     // The exit code is left out, because it may be the number of failed tests.
     var all: [FailureSignature] = failed.tests.map { (test: FailedTests.Test) -> FailureSignature in
-      FailureSignature(name: name, .test, test.name, detail: test.line)
+      FailureSignature(name: name, .test, test.name)
     }
     // A script may report several failed checks, and the last one must not hide the others.
     if all.isEmpty, lastWords == nil, own.message.hasPrefix("FAIL: ") {
