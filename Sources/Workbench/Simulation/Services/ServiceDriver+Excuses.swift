@@ -44,7 +44,7 @@ extension ServiceDriver {
       services[$0].files.mounts
     }
     return services[node].files.mounts.contains { own in
-      others.contains { !$0.isReadOnly && $0.source == own.source }
+      own.source != .memory && others.contains { !$0.isReadOnly && $0.source == own.source }
     }
   }
 
