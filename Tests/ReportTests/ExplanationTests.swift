@@ -194,6 +194,21 @@ import Testing
     #expect(faultsNamed { _ in true } == named("This failure also occurs without faults."))
   }
 
+  @Test func anExampleWithoutAValueNamesTheFaultOfItsOwnTime() {
+    let kills: [Operation] = [5, 120].flatMap {
+      [Operation.nemesis("kill", $0, #"["n0"]"#), .nemesis("start", $0 + 5, #"["n0"]"#)]
+    }
+    let recording = Recording(nodes: ["n0"], [op("read", result: "1", 100...200)], nemesis: kills)
+    let stale = Anomaly("stale", "The read is stale.", operations: [recording.history.count - 1])
+    func results(_ result: CheckResult) -> Results {
+      Results(history: recording.history, workload: FixedResult(result))
+    }
+    let (valid, invalid) = (results(CheckResult(.valid)), results(CheckResult(.invalid, anomalies: [stale])))
+    let text = invalid.explained(by: recording, reruns: FakeReruns { $0.faults.isEmpty ? valid : invalid })
+      .consoleText
+    #expect(text.contains("(killed, fault 1)") && text.contains("also with only the later faults"), "\(text)")
+  }
+
   /// The leader, for example, which no operation of the anomaly asked.
   @Test func aFaultOfAnotherNodeIsNamedToo() {
     let other: [Operation] = [

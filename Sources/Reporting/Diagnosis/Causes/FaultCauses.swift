@@ -73,6 +73,14 @@ struct FaultCauses {
       let open: [Int] = earlier.filter { found.undecided.contains($0) || !faults[$0].record.isInjected }
       causes = (found.deciding + open.filter(suspects.contains)).sorted(by: >)
       if causes.isEmpty { causes = open.reversed().filter(inForce.contains) }
+      // Reruns cannot tell apart the examples that have no value, so the shortest prefix may be that of an earlier one.
+      if search.value == nil, let last = found.deciding.first, !meanwhile.contains(last), !suspects.isEmpty,
+        search.occurs(withFaults: search.removable(suspects), next: []) == true
+      {
+        causes = (suspects + causes).uniqued().sorted(by: >)
+        account.sentences.append(
+          "This kind of anomaly occurs with fault \(numbers[last]), and also with only the later faults.")
+      }
       examineLosses(of: &account, search)
     }
     account.sentences = sentences(on: causes, scope) + account.sentences
