@@ -27,7 +27,7 @@ import Testing
     sweep.waitUntilExit()
     #expect(sweep.terminationStatus != 0)
     for seed in 1...16 { #expect(text.contains("seed \(seed): "), "\(text)") }
-    #expect(!text.contains(" of 16 seeds"), "\(text)")
+    #expect(text.contains("\n16 seeds, 16 failing"), "\(text)")
     // The commands that a batch prints for a workload of one's own begin with this word.
     #expect(batch?.words.first == "eddy")
   }

@@ -132,7 +132,7 @@ import Testing
     @Test func aHangInOneSeedIsNotOutweighedByOthers() throws {
       let project = try ProjectFolder(
         services: suite.client,
-        commands: ["singleton_driver_a": "[ $((SRANDOM % 3)) = 0 ] && sleep infinity; true"])
+        commands: ["singleton_driver_a": "[ $((SRANDOM % 3)) = 0 ] && sleep infinity; sleep 20"])
       let (code, text) = try project.simulate("--swarm --nemesis pause --time-limit 20 --seeds 1..8")
       #expect(
         code == 2 && text.contains(/0 failing, [1-7] unknown/) && text.contains("It may be hanging"),

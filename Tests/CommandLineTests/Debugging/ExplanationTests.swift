@@ -24,7 +24,7 @@ import Testing
     return text
   }
 
-  private func blamed(in text: String) -> [Substring] { text.matches(of: /From .*fault (\d)\)/).map(\.1) }
+  private func blamed(in text: String) -> [Substring] { text.matches(of: /\(fault (\d)\)/).map(\.1) }
 
   @Test func `every needed fault is listed, latest first`() throws {
     let text = try explain(restartsNeeded: 2, "kill app 1..2; pause other 2..3; kill app 4..5")
