@@ -256,7 +256,7 @@ struct FakeShop {
     let job = FakeProgram(seconds: 50, code: 1, packets: [(call, db)])
     shop.project.programs["migrate"] = [.exits(), job, .exits()]
     for service in [db, migrate] {
-      shop.project.composition.services[service].files.mounts.append(.init(.memory, at: "/run"))
+      shop.services[service].files.mounts.append(.init(.memory, at: "/run"))
     }
     #expect(try shop.run("kill db 0.1..0.2").validity == verdict)
   }
