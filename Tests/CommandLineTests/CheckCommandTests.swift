@@ -262,7 +262,7 @@ import Testing
     }
 
     /// The account of a stored run names faults and messages, as that of the run itself.
-    @Test(.needsNamespaces) func aRunOfOursIsExplainedAnew() throws {
+    @Test(.needsNamespaces) func aRunOfOursKeepsItsExplanation() throws {
       let store = suite.directory.appending(path: "explained").path
       let flood = TestPath.root.appending(path: "Examples/BuggyNodes/flood.py").path
       let run = try eddy([
@@ -271,12 +271,12 @@ import Testing
         "--latency", "100", "--fault", "partition n0|n1,n2 0..2", "--seed", "3", "--store", store,
       ])
       let again = try suite.check("\(store)/latest", "--store", store)
-      let account = try #require(run.text.firstMatch(of: /FAILED  lost: .*\n(?:  .*\n|\n)*/)).0
+      let account = try #require(run.text.firstMatch(of: /Explanation of lost:\n((?:  .*\n)*)/)).1
       #expect(account.contains("fault 0"))
-      // A check does not repeat the run.
+      // A check recalls what the reruns have shown.
       let rerun = "  The failure disappears in a rerun that delivers the lost messages.\n"
       #expect(account.contains(rerun), "\(account)")
-      #expect(again.text.contains(String(account).replacing(rerun, with: "")), "\(again.text)")
+      #expect(again.text.contains(account), "\(again.text)")
     }
 
     @Test(

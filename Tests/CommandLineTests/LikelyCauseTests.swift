@@ -210,7 +210,7 @@ import Testing
 
     @Test(.needsPtrace) func theLimitOfRepetitionsIsToldInRepetitions() throws {
       let text = try suite.report(
-        "-w broadcast --time-limit 6 --nemesis partition --nemesis-interval 0.3 --latency 20", "flood.py")
+        "-w broadcast --time-limit 12 --nemesis partition --nemesis-interval 0.3 --latency 20", "flood.py")
       #expect(
         text.contains { $0.contains("may be unrelated: Eddy stopped after 4 reruns") },
         "\(text)")

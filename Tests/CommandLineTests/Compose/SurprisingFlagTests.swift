@@ -186,7 +186,7 @@ import Testing
       for jobs in [1, 2] {
         try project.shell(
           "rm -f f; taskset -c \(last) eddy simulate --seeds 1..2 --jobs \(jobs) --findings f")
-        let found = try project.text(of: "f").matches(of: /CPU=(\d+)/).map(\.1)
+        let found = try project.text(of: "f").matches(of: /\| CPU=(\d+)/).map(\.1)
         #expect(found == [last, last])
       }
     }
