@@ -83,6 +83,18 @@ import Testing
     #expect(victims == ["api", "api"])
   }
 
+  @Test func aPartitionThatNoCallWouldCrossIsLeftOut() {
+    let traffic = Traffic()
+    traffic.redis("PING", to: "mock")
+    traffic.pass(.test) {
+      traffic.wait(25)
+      traffic.http("PUT /a") { traffic.redis("SET a b", to: "mock") }
+    }
+    let kinds: [SuiteFault.Kind] = traffic.baseline.faults.map(\.kind)
+    #expect(kinds.contains(.reset))
+    #expect(!kinds.contains(.partition))
+  }
+
   @Test func aLargeSuiteTriesEachEndpointWhereItIsChecked() throws {
     let traffic = Traffic()
     traffic.pass(.test) {

@@ -88,6 +88,41 @@ import Testing
     }
   }
 
+  @Test(arguments: [false, true]) func aSilentSubscriptionIsWrongUnlessItWasClosed(isClosed: Bool) throws {
+    func play(losesMessage: Bool) -> Traffic {
+      let traffic = Traffic()
+      let message: [UInt8] = Array("+message\r\n".utf8)
+      func subscribe(_ caller: String) -> Traffic.Link {
+        let link: Traffic.Link = traffic.connect(caller, "redis")
+        traffic.exchange(on: link, "*1\r\n$9\r\nSUBSCRIBE\r\n", ":1\r\n")
+        return link
+      }
+      let jobs: Traffic.Link = subscribe("worker")
+      traffic.pass(.test, .exited(code: losesMessage ? 1 : 0)) {
+        let results: Traffic.Link = subscribe("tests")
+        traffic.redis("PUBLISH jobs a", ":1", from: "tests")
+        traffic.segment(losesMessage ? "reset" : "data", on: jobs, isReply: true, message)
+        if !losesMessage { traffic.segment("data", on: results, isReply: true, message) }
+        traffic.segment("end", on: results, isReply: losesMessage && isClosed)
+      }
+      traffic.pass(.recovery) {}
+      return traffic
+    }
+    let baseline: SuiteBaseline = play(losesMessage: false).baseline
+    let resets: [SuiteFault] = baseline.faults.filter { $0.kind == .reset }
+    let fault: SuiteFault = try #require(resets.first)
+    #expect(fault.clause == "a connection reset lost a published message from redis to worker")
+    let traffic: Traffic = play(losesMessage: true)
+    traffic.faults = [fault.time]
+    let result: SuiteVerdict = baseline.judge(traffic.run, of: fault, control: Script().control)
+    if case .failed(let anomaly) = result {
+      #expect(!isClosed)
+      #expect(anomaly.explanation.hasSuffix("(SUBSCRIBE got no further message)"))
+    } else {
+      #expect(isClosed)
+    }
+  }
+
   @Test func doubtIsNoAccusation() {
     expect("undecided") { $0.ending = .overdue }
     expect("undecided") { $0.control = { _ in nil } }

@@ -41,6 +41,14 @@ struct CallMatch {
   var hasNewError: Bool { call.error != nil && call.error != original?.error }
   var hasNewStatus: Bool { original != nil && call.status != original?.status }
   var hasNewShape: Bool { call.shape != original?.shape }
+
+  /// Whether it is a subscription that gets nothing after this time, unlike its counterpart.
+  ///
+  /// HTTP is left out, because a closed WebSocket tells the suite of the fault but is no error of the call.
+  func fallsSilent(at time: Int) -> Bool {
+    guard let original, call.wire != .http else { return false }
+    return call.end < time && original.end >= time
+  }
 }
 
 extension [CallMatch] {

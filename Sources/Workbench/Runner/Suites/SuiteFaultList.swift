@@ -1,5 +1,9 @@
+import EddyHistory
+import EddyRun
 import EddyServices
+import EddySimulation
 import EddyText
+import EddyTiming
 
 /// Chooses the faults for a suite, and puts those first that are the most likely to find a bug.
 struct SuiteFaultList {
@@ -32,6 +36,12 @@ struct SuiteFaultList {
     let inner: [SuiteCall] = run.inner.map { $0.call }.filter { !jobs.contains($0.caller) }
     // An application that runs inside the suite has dependencies too.
     let uses: [SuiteCall] = inner + pass.calls.filter { $0.wire == .postgreSQL || $0.wire == .redis }
+    // A partition has no effect on a service that is only called at other times, such as during the setup.
+    let start: Int = pass.command.start.nanoseconds
+    let outage: Range<Int> = start..<start + SuiteScene.outageTime.nanoseconds
+    let crossing: [SuiteCall] = inner.filter { (call: SuiteCall) -> Bool in
+      call.writes.contains { outage.contains($0.time) }
+    }
     for service in services where service.name != run.client {
       let name: String = service.name
       let isDatabase: Bool = uses.contains { $0.callee == name && $0.wire == .postgreSQL }
@@ -41,11 +51,11 @@ struct SuiteFaultList {
       let canKill: Bool = (hasVolume || isCaller) && !service.sparedFrom.contains(.kill)
       if canKill { killable.insert(name) }
       if service.sparedFrom.contains(.network) { sparedFromNetwork.insert(name) }
-      guard let use = uses.first(where: { $0.callee == name }) else { continue }
-      if canKill {
+      if canKill, let use = uses.first(where: { $0.callee == name }) {
         faults.append(
           SuiteFault(kind: .outage, service: name, link: use.link, clause: "\(name) was down for 20 s"))
-      } else if use.caller != run.client, !service.sparedFrom.contains(.network) {
+      } else if let use = crossing.first(where: { $0.callee == name }), !service.sparedFrom.contains(.network)
+      {
         let clause = "\(name) was unreachable for 20 s"
         faults.append(SuiteFault(kind: .partition, service: name, link: use.link, clause: clause))
       }
@@ -141,7 +151,12 @@ struct SuiteFaultList {
     let isAllowed: Bool =
       kind == .reset ? sparedFromNetwork.isDisjoint(with: [sender, receiver]) : killable.contains(victim)
     guard isAllowed else { return nil }
-    let what: String = write.isRequest ? call.words : "the reply to \(call.words)"
+    var what: String = write.isRequest ? call.words : "the reply to \(call.words)"
+    if call.label.hasSuffix("SUBSCRIBE"), let reply = call.writes.first(where: { !$0.isRequest }),
+      write.time > reply.time
+    {
+      what = "a published message"
+    }
     var clause: String = "a connection reset lost \(what) from \(sender) to \(receiver)"
     if kind == .killReceiver { clause = "\(receiver) was killed before it read \(what) from \(sender)" }
     if kind == .killSender {

@@ -16,6 +16,7 @@ struct SuiteStory {
     }
     var test: String = failedTest
     if witness.hasNewStatus { test += " (\(Self.words(for: witness)))" }
+    if witness.fallsSilent(at: fault.time) { test += " (\(witness.call.words) got no further message)" }
     return anomaly(
       "wrong-answer \(fault.link) \(fault.subject)", "a test failed, although no answer reported the fault",
       lines: ["Answer:  \(answer)", "Test:    \(test)"], detail: fault.endpoint, witness)

@@ -59,7 +59,9 @@ extension SuiteBaseline {
   ) -> SuiteVerdict {
     guard let result = rank(of: pass) else { return .unranked(pass) }
     guard result == .failed else { return result == .passed ? .passed : .onlyRecovery }
-    let matches: [CallMatch] = CallMatch.all(pass.calls, with: calls).filter { $0.call.end >= fault.time }
+    let matches: [CallMatch] = CallMatch.all(pass.calls, with: calls).filter {
+      $0.call.end >= fault.time || $0.fallsSilent(at: fault.time)
+    }
     let times: [Int] = troubleTimes(in: run, fault)
     let touched: [CallMatch] = matches.filter { (match: CallMatch) -> Bool in
       let next: Int = times.partitioningIndex { $0 >= match.call.start }

@@ -1,8 +1,12 @@
 import EddyHistory
 import EddyNetwork
-import EddyRun
+package import EddyRun
 import EddyServices
 import EddyTiming
+
+extension SuiteScene {
+  package static let outageTime: Duration = .seconds(20)
+}
 
 /// The course of a run of `--suite` after its setup. The driver's deadline is that of the current step.
 ///
@@ -20,7 +24,6 @@ final class SuiteCourse {
     case waiting(ServiceRest)
   }
 
-  private static let outageTime = Duration.seconds(20)
   /// Longer than most callers retry.
   private static let receiverDowntime = Duration.seconds(10)
   private static let senderDowntime = Duration.seconds(1)
@@ -49,7 +52,8 @@ final class SuiteCourse {
 
   func begin() -> Bool {
     if case .outage(let name, let isPartition)? = scene.fault {
-      inject(isPartition ? isolation(of: name) : FaultRecord(.kill, victims: [name]), for: Self.outageTime)
+      inject(
+        isPartition ? isolation(of: name) : FaultRecord(.kill, victims: [name]), for: SuiteScene.outageTime)
     }
     return start(.test)
   }
