@@ -44,7 +44,8 @@ struct CauseFinding {
 
   private mutating func find(among candidates: [Int]) {
     let needless = FailureCause("The failure needs no \(search.noun).", isConfirmed: true)
-    if candidates.isEmpty {
+    // A run of `--suite` has one fault, and its baseline has passed.
+    if candidates.isEmpty || recording.testRecord.hasPasses {
       named = Array(suspects.suffix(Self.guessLimit))
       if !faults.isEmpty, suspects.isEmpty { sentences = ["No fault had started before the failure."] }
       if !search.conditions.isEmpty { cause = search.causeAmongConditions() ?? needless }

@@ -71,7 +71,7 @@ package struct SuiteRun {
       var end: Int = command.end.nanoseconds
       // It is not the service's fault that the last call of a killed suite has no answer.
       if command.ending == .overdue { end -= 1_000_000_000 }
-      let calls: [SuiteCall] = own.filter { $0.start >= command.start.nanoseconds && $0.start < end }
+      let calls: [SuiteCall] = own.filter { $0.start >= command.start.nanoseconds && $0.start <= end }
       var isComplete = true
       if let gap {
         // A test pass also needs the connections that services have opened earlier.
