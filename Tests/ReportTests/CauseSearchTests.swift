@@ -78,6 +78,16 @@ import Testing
     #expect(pair?.sentence.contains("(fault 1). Before that, db was down (killed) from") == true)
   }
 
+  @Test func anUntestedPauseBeforeACrashIsNoPartOfTheCause() {
+    let record = recording.testRecord
+    let entries: [Operation] = ["pause", "resume", "kill", "start"].enumerated().map {
+      .nemesis($1, 1000 * $0, #"["db"]"#)
+    }
+    recording = Recording(nodes: recording.nodes, [], nemesis: entries)
+    recording.testRecord = record
+    #expect(cause { $0.faults == [1] ? nil : $0.faults.count == 2 }?.faults == [1])
+  }
+
   @Test func aLaterFaultThatWouldBeEnoughIsNotBlamed() {
     lose(.write, .unsynced)
     #expect(cause { !$0.faults.isDisjoint(with: [1, 2]) }?.faults == [1])

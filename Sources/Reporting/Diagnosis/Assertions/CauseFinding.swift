@@ -135,7 +135,8 @@ struct CauseFinding {
       if isRobust(from: nil) { text = ", together with \(words)" } else { doubtful = [words] }
     }
     // A crash during a recovery cannot even start without the crash before it.
-    let isFollowUp: Bool = earlier.count == 1 && found.undecided == earlier
+    let isFollowUp: Bool =
+      earlier.count == 1 && found.undecided == earlier && faults[earlier[0]].fault.endsNodes
     if !earlier.isEmpty, isFollowUp || isRobust(from: earlier[0]) {
       text += ". Before that, " + earlier.map(clause(on:)).joined(separator: ", and ")
       named += earlier.reversed()
