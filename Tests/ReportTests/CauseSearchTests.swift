@@ -83,7 +83,7 @@ import Testing
     let entries: [Operation] = ["pause", "resume", "kill", "start"].enumerated().map {
       .nemesis($1, 1000 * $0, #"["db"]"#)
     }
-    recording = Recording(nodes: recording.nodes, [], nemesis: entries)
+    recording = Recording(nodes: recording.nodes, [], [], nemesis: entries)
     recording.testRecord = record
     #expect(cause { $0.faults == [1] ? nil : $0.faults.count == 2 }?.faults == [1])
   }

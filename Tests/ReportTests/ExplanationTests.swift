@@ -198,7 +198,7 @@ import Testing
     let kills: [Operation] = [5, 120].flatMap {
       [Operation.nemesis("kill", $0, #"["n0"]"#), .nemesis("start", $0 + 5, #"["n0"]"#)]
     }
-    let recording = Recording(nodes: ["n0"], [op("read", result: "1", 100...200)], nemesis: kills)
+    let recording = Recording(nodes: ["n0"], [op("read", result: "1", 100...200)], [], nemesis: kills)
     let stale = Anomaly("stale", "The read is stale.", operations: [recording.history.count - 1])
     func results(_ result: CheckResult) -> Results {
       Results(history: recording.history, workload: FixedResult(result))
