@@ -38,6 +38,8 @@ import Testing
 
     let summary = try eddy(["summary"] + files)
     #expect(summary.code == 1 && summary.text.contains("  40 seeds, \(findings(whole.text).count) failing"))
+    let digest = try #require(whole.text.firstMatch(of: /digest: (\d+)/))
+    #expect(summary.text.contains("  digests: \(digest.1) (seed "), "\(summary.text)")
     let groups = [whole.text, summary.text].map { $0.matches(of: /\n  \d+ seeds?: .*/).map(\.output) }
     #expect(!groups[0].isEmpty && groups[0] == groups[1], "\(summary.text)")
     let some = try eddy(["summary", files[0], files[2]])

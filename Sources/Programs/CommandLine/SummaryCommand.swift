@@ -11,7 +11,8 @@ struct SummaryCommand: ParsableCommand {
     discussion: """
       Groups the seeds that failed in the same way, and prints a replay command for each group. The exit \
       code is 0 if all seeds ran and passed, 1 if a seed failed, 2 if a check could not decide or a \
-      requested fault never happened, and 255 if some seeds were not run.
+      requested fault never happened, 254 if shards tested different things, and 255 if some \
+      seeds were not run.
 
         eddy simulate -w broadcast --seeds 1..1000 --part 1/4 --findings 1.jsonl
         eddy summary *.jsonl
@@ -34,7 +35,8 @@ struct SummaryCommand: ParsableCommand {
     try reports.prepare(sparing: files)
     let console = Console()
     var (verdicts, tables, isComplete) = ([Validity](), [CheckTable](), true)
-    for summary in SweepSummary.summaries(of: parts) {
+    let summaries: [SweepSummary] = SweepSummary.summaries(of: parts)
+    for summary in summaries {
       let conclusion = summary.conclusion(requiresSeen: coverage.requireSeen)
       console.report(conclusion.table.title)
       let rest = "the file that --junit writes"
@@ -49,6 +51,7 @@ struct SummaryCommand: ParsableCommand {
       isComplete = isComplete && summary.isComplete
     }
     reports.write(tables, console)
+    if let rejection = summaries.compactMap(\.rejection).first { throw FileProblem(rejection) }
     let verdict = Validity.merge(verdicts)
     throw ExitCode(ofSweep: verdict, isComplete: isComplete)
   }

@@ -25,6 +25,7 @@ package struct ComposeProject {
   let images: [String]
   /// The digest of each image, by its name.
   private(set) var imageDigests: [String: String] = [:]
+  private(set) var imagesByRoot: [String: (digest: String?, isBuilt: Bool)] = [:]
   /// What the project was read from.
   private(set) var source: (file: ComposeFile, environment: [String])?
 
@@ -40,6 +41,7 @@ package struct ComposeProject {
     let store = ImageStore(variables: file.variables)
     var (digests, hints) = ([String](), [String]())
     var imageDigests: [String: String] = [:]
+    var imagesByRoot: [String: (digest: String?, isBuilt: Bool)] = [:]
     var composition: Composition
     do {
       composition = try file.read { request in
@@ -47,6 +49,8 @@ package struct ComposeProject {
           let image = try store.find(request)
           digests.append("the image \(request.name)" + (image.digest.map { " (\($0.prefix(19)))" } ?? ""))
           imageDigests[request.name] = image.digest ?? ""
+          let isBuilt: Bool = request.build != nil || imagesByRoot[image.root]?.isBuilt == true
+          imagesByRoot[image.root] = (image.digest, isBuilt)
           return image
         } catch {
           guard let found = error.hints else { throw error }
@@ -74,6 +78,7 @@ package struct ComposeProject {
     test = ServiceTest(composition)
     test.workingDirectory = (try? FileSystem.workingDirectory()) ?? "."
     self.imageDigests = imageDigests
+    self.imagesByRoot = imagesByRoot
     guard let until = file.until else { return }
     let names = composition.services.map(\.name)
     guard let service = names.firstIndex(of: until) else {

@@ -21,6 +21,12 @@ extension Fingerprint {
     return digests.joined(separator: "-")
   }
 
+  /// The same parts for one service, as text.
+  static func settings(of service: ServiceDefinition, in composition: Composition) -> String {
+    let ports: String = composition.suite == nil ? "" : routes(of: service.host)
+    return "\(basicSettings(of: service)) \(containerSettings(of: service)) \(service.restartsWith) \(ports)"
+  }
+
   private static func routes(of host: HostNames) -> String {
     let ports: [String] = host.publishedPorts.sorted { $0.key < $1.key }.map { "\($0.key):\($0.value)" }
     return "\(ports) \(host.localhost ?? -1)"

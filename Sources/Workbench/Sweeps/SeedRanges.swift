@@ -40,6 +40,8 @@ package struct SeedRanges: Equatable, Sendable {
   /// O(log n).
   func contains(_ seed: UInt64) -> Bool { first(endingAtOrAfter: seed).first?.contains(seed) == true }
 
+  func overlaps(_ other: SeedRanges) -> Bool { missing(from: other) != other }
+
   private func first(endingAtOrAfter seed: UInt64) -> ArraySlice<ClosedRange<UInt64>> {
     ranges[ranges.partitioningIndex { $0.upperBound >= seed }...]
   }

@@ -31,6 +31,8 @@ package struct SweepFile {
     var part: SeedRanges
     /// What was tested; nil in a file of an earlier version.
     package var inputs: Fingerprint?
+    /// The same and the command, independent of the machine. Files without it are compared by ``inputs``.
+    package var identity: Fingerprint?
     package var knownFailures: [String] = []
     /// The faults of `--suite` after the last of ``seeds``, in sentences.
     package var omissions: String?
@@ -98,13 +100,16 @@ package struct SweepFile {
           + "all checks ran and all faults took effect.")
   }
 
-  /// Whether another file has some of the same seeds for other inputs, so that the files are not parts of one sweep.
-  func contradicts(_ other: SweepFile) -> Bool {
-    guard title.part.missing(from: other.title.part) != other.title.part else { return false }
-    guard let own = title.inputs, let theirs = other.title.inputs else {
-      return title.inputs != other.title.inputs
+  /// Whether the results of two files may be added up.
+  func merges(with other: SweepFile) -> Bool {
+    let names: [String] = title.differences(from: other.title)
+    let overlaps: Bool = title.part.overlaps(other.title.part)
+    if title.identity != nil, other.title.identity != nil {
+      // CI often builds the images once for each shard.
+      return names.allSatisfy { !overlaps && $0.hasPrefix(SweepIdentity.builtImage) }
     }
-    return !own.differences(from: theirs).isEmpty
+    guard title.command == other.title.command, title.version == other.title.version else { return false }
+    return !overlaps || names.isEmpty && (title.inputs == nil) == (other.title.inputs == nil)
   }
 }
 
@@ -132,13 +137,25 @@ extension SweepFile.Title {
       command: command, arguments: arguments, areDrawn: areDrawn, version: version, seeds: seeds, part: part)
     knownFailures = fields.value("known-failures")?.strings ?? []
     omissions = fields.text("left-out")
-    guard case .object(let digests)? = fields.value("inputs") else { return }
-    inputs = Fingerprint(Dictionary(digests.map { ($0.key, $0.value.text ?? "") }) { _, last in last })
+    inputs = Fingerprint(json: fields.value("inputs"))
+    identity = Fingerprint(json: fields.value("identity"))
+  }
+
+  /// The names of what two sweeps have tested differently.
+  func differences(from other: Self) -> [String] {
+    var names: [String] = version == other.version ? [] : ["Eddy's version"]
+    if let identity, let theirs = other.identity { return names + identity.differences(from: theirs) }
+    if command != other.command { names.append(SweepIdentity.command) }
+    if let inputs, let theirs = other.inputs { names += inputs.differences(from: theirs) }
+    return names
   }
 
   /// Why a sweep with another title cannot continue in this file, as the rest of a sentence; nil if it can.
   fileprivate func conflict(with other: Self) -> String? {
-    if command != other.command { return "for another command (\(command)). Use another file." }
+    let changed: [String] = differences(from: other)
+    if changed.contains(SweepIdentity.command) {
+      return "for another command (\(command)). Use another file."
+    }
     if version != other.version { return "from eddy \(version). Use another file." }
     if seeds != other.seeds || part != other.part {
       return "for other seeds (\(part.bounds.lowerBound)..\(part.bounds.upperBound)). Use another file."
@@ -146,23 +163,32 @@ extension SweepFile.Title {
     if knownFailures != other.knownFailures {
       return "from before the known failures changed. Remove the file, or use another file."
     }
-    guard let inputs, let changed = other.inputs?.differences(from: inputs), !changed.isEmpty else {
-      return nil
-    }
+    guard !changed.isEmpty else { return nil }
     return "from before \(changed.enumerated(limit: 4)) changed. Remove the file, or use another file."
   }
 
   fileprivate var json: String {
     let command = RawJSON(string: command)
-    let digests = JSONObject(
-      (inputs?.digests ?? [:]).sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) })
+    let digests: JSONValue = (inputs ?? Fingerprint([:])).json
+    let portable: String = identity.map { ",\"identity\":\($0.json)" } ?? ""
     let words = JSONValue.array(arguments.map { JSONValue.string($0) })
     let known = knownFailures.isEmpty ? "" : ",\"known-failures\":\(JSONValue(strings: knownFailures))"
     let rest: String = omissions.map { ",\"left-out\":\(RawJSON(string: $0))" } ?? ""
     return """
       {"sweep":\(command),"version":"\(version)","seeds":\(seeds.json),\
-      "part":\(part.json),"inputs":\(JSONValue.object(digests)),"arguments":\(words),"swarm":\(areDrawn)\(known)\(rest)}
+      "part":\(part.json),"inputs":\(digests)\(portable),"arguments":\(words),"swarm":\(areDrawn)\(known)\(rest)}
       """
+  }
+}
+
+extension Fingerprint {
+  fileprivate init?(json: JSONValue?) {
+    guard case .object(let digests)? = json else { return nil }
+    self.init(Dictionary(digests.map { ($0.key, $0.value.text ?? "") }) { _, last in last })
+  }
+
+  fileprivate var json: JSONValue {
+    .object(JSONObject(digests.sorted { $0.key < $1.key }.map { ($0.key, JSONValue.string($0.value)) }))
   }
 }
 

@@ -40,6 +40,8 @@ package struct SweepFinding: Hashable, Sendable {
   package var knownSignatures: [FailureSignature]?
   /// The command for the sweep's result, usually the sweep's own with `--seed`; nil if it is ``command``.
   package var shortCommand: String?
+  /// The digest of a failing run. Nil for other findings, and in files of earlier versions.
+  package var digest: String?
 
   /// A group for each of its failures.
   var failures: [FailureGroup] {

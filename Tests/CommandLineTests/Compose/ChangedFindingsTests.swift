@@ -10,7 +10,7 @@ import Testing
   @Test(
     .needsNamespaces,
     arguments: [
-      ("export CODE=1", "the configuration")
+      ("export CODE=1", "the environment of client")
     ]) func findingsOfAnEarlierProjectAreNotReused(change: String, input: String) throws
   {
     let project = try ProjectFolder(
@@ -46,15 +46,33 @@ import Testing
     #expect(code == 2 && text.contains("2 seeds, 0 failing\n") && text.contains("2 unknown"), "\(text)")
   }
 
-  @Test func aSummaryNoticesPartsWithDifferentComposeFiles() throws {
+  @Test func aSummaryRejectsPartsWithDifferentComposeFiles() throws {
     let project = try ProjectFolder(services: "client: {command: 'true'}")
     let sweep = "eddy simulate --seeds 1..2"
-    let (_, text) = try project.shell(
+    let (code, text) = try project.shell(
       """
       \(sweep) --part 1/2 --findings a; sed -i s/sample/other/ compose.yaml; \(sweep) --part 2/2 --findings b
       eddy summary a b
       """)
-    #expect(text.contains("the parts did not test the same ./compose.yaml"), "\(text)")
+    #expect(code == 254 && text.contains("a and b differ in ./compose.yaml"), "\(text)")
+  }
+
+  @Test(.needsNamespaces) func shardsMergeAndResumeInAnotherCheckout() throws {
+    let project = try ProjectFolder(services: idle)
+    for checkout in ["one", "two"] {
+      try project.write(
+        "\(checkout)/compose.yaml",
+        "services: {job: {command: 'true', environment: {AT: $PWD}, volumes: ['.:/all']}}")
+    }
+    let sweep = "eddy simulate $PWD/compose.yaml --seeds 1..2"
+    let (code, text) = try project.shell(
+      """
+      set -e; cd one; \(sweep) --part 1/2 --findings a.jsonl --store results-1
+      cd ../two; cp -r ../one/a.jsonl ../one/results-1 .; touch c.jsonl slurm-7_1.err; PATH=$PATH:/elsewhere
+      \(sweep) --part 2/2 --findings b.jsonl; \(sweep) --part 1/2 --findings a.jsonl
+      eddy summary a.jsonl b.jsonl
+      """)
+    #expect(code == 0 && text.contains("resuming") && !text.contains("differ"), "\(text)")
   }
 
   /// Removes what earlier versions did not write.

@@ -156,6 +156,7 @@ extension SimulationSession {
     var finding = SweepFinding(
       seed: seed, kind: failures.areAllKnown ? .known : .failing, text: parts.joined(separator: "; "),
       command: outcome.command, symptom: symptom)
+    if !run.hasNotStarted { finding.digest = String(outcome.digest) }
     finding.known = failures.known
     finding.further = failures.unexpected.filter { !symptom.contains($0) }
     finding.signatures = failures.unexpectedSignatures

@@ -244,9 +244,12 @@ extension SimulationSession {
     SweepRecorder?, warnings: [Diagnostic]
   ) {
     guard let path = flags.simulation.findings else { return (nil, []) }
+    let target: Target = try runner.target.withInactiveServices()
+    let inputs = Fingerprint(of: target, ignoring: command.outputs)
     var title = SweepFile.Title(
       arguments: SweepArguments.identity, areDrawn: flags.simulation.isDrawn, seeds: seeds, part: part,
-      inputs: Fingerprint(of: try runner.target.withInactiveServices(), ignoring: command.outputs))
+      inputs: inputs)
+    title.identity = SweepIdentity(of: target, inputs: inputs, arguments: SweepArguments.identity).fingerprint
     title.knownFailures = knownFailures
     title.omissions = omissions(after: seeds)
     let recorder: SweepRecorder

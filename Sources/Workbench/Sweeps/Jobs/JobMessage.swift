@@ -48,6 +48,7 @@ package enum JobMessage {
       writer.signatures("signatures", finding.signatures)
       writer.signatures("known-signatures", finding.knownSignatures)
       if let command = finding.shortCommand { writer.field("short-command", command) }
+      if let digest = finding.digest { writer.field("digest", digest) }
     case .explained(let seed, let failure, let cause):
       writer.field("seed") { $0.encoded("\(seed)") }
       writer.field("explained", failure.name)
@@ -113,6 +114,7 @@ package enum JobMessage {
       finding.signatures = fields.signatures("signatures")
       finding.knownSignatures = fields.signatures("known-signatures")
       finding.shortCommand = fields.text("short-command")
+      finding.digest = fields.text("digest")
       self = .finding(finding)
     case .explained:
       guard let seed = fields.number("seed"), let name = fields.text("explained"),
