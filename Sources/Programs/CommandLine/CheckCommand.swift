@@ -174,13 +174,14 @@ struct CheckCommand: ParsableCommand {
 
   /// The path of the run or of the history: what ``path`` names as a path, or else as the name of a run.
   private func location() throws(StoredRunError) -> String {
-    let isDirectory = exists("\(path)/.")
-    if path == ByteStream.standardInput || FileSystem.info(of: path)?.isDirectory == false { return path }
+    // An archive may have turned the link `latest` into a file.
+    let isFile: Bool = FileSystem.info(of: path)?.isDirectory == false && path.pathNames.last != "latest"
+    if path == ByteStream.standardInput || isFile { return path }
     do throws(StoredRunError) {
       return try RunName.directory(of: path, in: store)
     } catch {
       // An error of the path is reported when it is read.
-      if isDirectory || path.contains("/") { return path }
+      if exists(path) || path.contains("/") { return path }
       guard [".jsonl", ".json", ".edn", ".log", ".gz"].contains(where: { path.hasSuffix($0) }) else {
         throw error
       }

@@ -42,11 +42,12 @@ public struct RunDirectory: Sendable {
     try self.init(unlinkedIn: store, workload: workload, time: time)
     let name = String(path.split(separator: "/").last ?? "")
     let workload = Self.directoryName(for: workload)
-    try Self.perform(on: "\(store)/\(workload)/latest") { (path) throws(Errno) in
-      try FileSystem.link(path, to: name)
-    }
-    try Self.perform(on: "\(store)/latest") { (path) throws(Errno) in
-      try FileSystem.link(path, to: "\(workload)/\(name)")
+    let links: [(String, String)] = [
+      ("\(store)/\(workload)/latest", name), ("\(store)/latest", "\(workload)/\(name)"),
+    ]
+    // An archive may have replaced a link with a copy of its run. `RunName` does without the link then.
+    for (link, target) in links where FileStatus(link)?.isDirectory != true {
+      try Self.perform(on: link) { (path) throws(Errno) in try FileSystem.link(path, to: target) }
     }
     try? FileSystem.remove(RunName.latestSweep(in: store))
   }

@@ -1,5 +1,7 @@
 import EddyEventLoop
+import EddyHistory
 import EddyProcess
+import EddyWire
 
 /// Finds a stored run by what a person calls it.
 public enum RunName {
@@ -9,19 +11,22 @@ public enum RunName {
   /// `broadcast/latest`, or a workload, for its latest run. `latest` is the latest run of the store. A directory
   /// counts as a run if it has options, a history or results. The path of a run's page stands for the run.
   ///
-  /// - Complexity: O(number of workloads in the store).
+  /// - Complexity: O(number of workloads in the store). Without the links `latest`, O(n log n) in its runs.
   public static func directory(of name: String, in store: String) throws(StoredRunError) -> String {
     let page = "/index.html"
     let run = name.hasSuffix(page) ? String(name.dropLast(page.count)) : name
     let plain = run.hasSuffix("/") && run.count > 1 ? String(run.dropLast()) : run
     guard !plain.isEmpty else { throw StoredRunError("the name of a run must not be empty") }
     // A store or a workload's directory stands for its latest run.
-    var candidates = [plain, "\(plain)/latest", "\(store)/\(plain)", "\(store)/\(plain)/latest"]
-    if let found = candidates.first(where: isRun) { return found }
-    let workloads = (try? FileSystem.entries(of: store)) ?? []
-    candidates = workloads.map { "\(store)/\($0)/\(plain)" }
-    if let found = candidates.first(where: isRun) { return found }
-    let named: [String] = workloads.filter { isRun("\(store)/\($0)/latest") }
+    var candidates: [String] = [plain, "\(plain)/latest", "\(store)/\(plain)", "\(store)/\(plain)/latest"]
+    let workloads: [String] = (try? FileSystem.entries(of: store)) ?? []
+    candidates += workloads.map { "\(store)/\($0)/\(plain)" }
+    // The working directory may be a store too.
+    if plain == "latest" { candidates.append("./latest") }
+    for candidate in candidates {
+      if let found = resolve(candidate) { return found }
+    }
+    let named: [String] = workloads.filter { resolve("\(store)/\($0)/latest") != nil }
     var advice = "Specify a run directory, or a run name such as 20261123T011500.123+0000"
     if !named.isEmpty {
       advice += ", or one of these workloads: " + named.joined(separator: ", ")
@@ -36,6 +41,23 @@ public enum RunName {
 
   /// The path of a link to the report of the last sweep. The next run removes it.
   package static func latestSweep(in store: String) -> String { "\(store)/sweeps/latest" }
+
+  /// The run at a path. An archive may drop or break the link `latest`, or replace it with a file or a copy, and it does not keep
+  /// modification times. So without the link, the names of the runs decide.
+  private static func resolve(_ path: String) -> String? {
+    let own: String? = isRun(path) ? path : nil
+    guard path.hasSuffix("/latest"), own == nil || FileStatus(path)?.isDirectory == true else { return own }
+    let parent = String(path.dropLast("/latest".count))
+    let names: [String] = ((try? FileSystem.entries(of: parent)) ?? []).filter(CalendarTime.isName)
+    let runs: [[String]] = names.isEmpty ? StoreIndex.runs(in: parent) : names.reversed().map { [$0] }
+    for run in runs {
+      let directory: String = parent + "/" + run.joined(separator: "/")
+      // The output of `eddy check` never becomes the latest run.
+      let options: JSONValue? = try? StoredFile("\(directory)/options.json")?.json()
+      if isRun(directory), options?["checked"]?.text == nil { return directory }
+    }
+    return own
+  }
 
   private static func isRun(_ path: String) -> Bool {
     files.contains { StoredFile("\(path)/\($0)") != nil }

@@ -27,7 +27,7 @@ public enum StoreIndex {
   }
 
   /// The paths of all runs below the store, the newest first.
-  private static func runs(in store: String) -> [[String]] {
+  static func runs(in store: String) -> [[String]] {
     var runs: [[String]] = []
     for workload in (try? FileSystem.entries(of: store)) ?? [] {
       // `latest` is a link to a run, not a workload.
