@@ -48,6 +48,31 @@ import Testing
     #expect(RunDifference(recording(trips), recording(changed)).time == 12.ms)
   }
 
+  @Test func longContentIsCutAroundItsDifference() {
+    let padding = String(repeating: "0,", count: 200)
+    var (first, second) = (trips, trips)
+    first[1].payload = "[\(padding)111,\(padding)0]"
+    second[1].payload = "[\(padding)222,\(padding)0]"
+    let ofMessages = RunDifference(recording(first), recording(second))
+    let ofEntries = RunDifference(
+      recording([], [op("write", "[\(padding)111]", 10...40)]),
+      recording([], [op("write", "[\(padding)222]", 10...40)]))
+    for difference in [ofMessages, ofEntries] {
+      let texts: [String] = difference.sides.map { $0.next ?? "" }
+      #expect(texts[0].contains("111") && texts[1].contains("222") && texts[0].count < 200, "\(texts)")
+    }
+  }
+
+  @Test func aLongerSetupDoesNotMakeItsFirstStepsDiffer() {
+    let first = recording([message("n0", "n1", "hello", -20, -19), message("n1", "n0", "ready", -2, -1)], [])
+    let second = recording(
+      [message("n0", "n1", "hello", -23, -22), message("n1", "n0", "ready", -2, -2)], [])
+    let comparison = Comparison(
+      stored(first, ["replay": "", "origin": 30_000_000]),
+      stored(second, ["replay": "", "origin": 33_000_000]))
+    #expect(comparison.difference.commonCount == 3)
+  }
+
   @Test func anEntryIsADifference() {
     let difference = RunDifference(recording(trips), recording(trips, [op("write", "8", 10...40)]))
     #expect(difference.time == 10.ms)

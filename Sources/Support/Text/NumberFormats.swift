@@ -114,6 +114,12 @@ extension Instant {
     let microseconds = nanoseconds / 1000
     return "\((Double(microseconds) / 1e6).fixed(decimals)) s"
   }
+
+  /// Like ``clock``, with nanoseconds if only they tell the time from another one.
+  package func clock(beside other: Instant?) -> String {
+    guard let other, other != self, other.clock == clock else { return clock }
+    return "\((Double(nanoseconds) / 1e9).fixed(9)) s"
+  }
 }
 
 extension Int {

@@ -9,6 +9,16 @@ extension String {
     }
     return String(scalars)
   }
+
+  /// Like ``visible(limit:)``, but a long text is cut so that its first difference from another one shows.
+  package func visible(limit: Int, beside other: String?) -> String {
+    guard let other, other != self, Swift.max(count, other.count) > limit else {
+      return visible(limit: limit)
+    }
+    let common: Int = zip(self, other).prefix(while: { $0.0 == $0.1 }).count
+    let part: String = common < limit * 2 / 3 ? self : "…\(dropFirst(common - limit / 3))"
+    return part.visible(limit: limit)
+  }
 }
 
 extension Unicode.Scalar {

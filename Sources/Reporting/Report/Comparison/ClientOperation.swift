@@ -35,9 +35,10 @@ struct ClientOperation {
   }
 
   /// The operation as clauses, with its times.
-  var words: String {
-    let end = completion.map { "\($0.time.clock), \($0.clause)" } ?? "it never completes"
-    return "\(invocation.time.clock), \(invocation.clause); \(end)"
+  func words(beside other: ClientOperation?) -> String {
+    let end =
+      completion.map { "\($0.time.clock), \($0.clause(beside: other?.completion))" } ?? "it never completes"
+    return "\(invocation.time.clock), \(invocation.clause(beside: other?.invocation)); \(end)"
   }
 }
 
@@ -49,15 +50,17 @@ extension Operation {
   }
 
   /// The entry as a clause, such as "process 0 invokes write 7 (history entry 0)".
-  var clause: String {
-    let argument = value.map { " \($0.description.visible(limit: 80))" } ?? ""
+  func clause(beside other: Operation?) -> String {
+    let argument =
+      value.map { " \($0.description.visible(limit: 80, beside: other?.value?.description))" } ?? ""
     let place = "history entry \(index)"
     guard case .client(let number) = process else {
       return "the nemesis: \(function.visible(limit: 60))\(argument) (\(place))"
     }
     let act = kind == .invoke ? "invokes" : "completes"
     let outcome = kind == .invoke ? "" : ", \(kind.rawValue)"
-    let reason = error.map { ": \($0.description.visible(limit: 80))" } ?? ""
+    let reason =
+      error.map { ": \($0.description.visible(limit: 80, beside: other?.error?.description))" } ?? ""
     return "process \(number) \(act) \(function.visible(limit: 60))\(argument)\(outcome)\(reason) (\(place))"
   }
 }

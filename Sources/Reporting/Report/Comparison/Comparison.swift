@@ -44,11 +44,13 @@ public struct Comparison: Sendable {
   /// Compares two runs. O(n log n) in their messages and entries.
   public init(_ first: Run, _ second: Run) {
     runs = [first, second]
+    let origins: [Int] = [first, second].map { $0.options["origin"]?.integer ?? 0 }
     difference =
       first.isSimulated && second.isSimulated
       ? RunDifference(
-        RunSteps(first.recording, delayed: first.delayed), RunSteps(second.recording, delayed: second.delayed)
-      )
+        RunSteps(first.recording, delayed: first.delayed),
+        RunSteps(second.recording, delayed: second.delayed),
+        lead: origins[0] &- origins[1])
       : RunDifference(ofClients: first.recording, second.recording)
   }
 

@@ -69,13 +69,20 @@ extension RunDifference {
     self.init(RunSteps(first, delayed: []), RunSteps(second, delayed: []))
   }
 
-  init(_ a: RunSteps, _ b: RunSteps) {
+  /// Whether two runs do something at the same time. Times count from the end of the setup, so a longer setup shifts even
+  /// what precedes the difference.
+  ///
+  /// - Parameter lead: The nanoseconds by which the setup of the first run is longer.
+  package static func isSame(_ first: Instant, _ second: Instant, lead: Int) -> Bool {
+    first == second || (min(first, second) <= Instant.zero && first.nanoseconds &+ lead == second.nanoseconds)
+  }
+
+  init(_ a: RunSteps, _ b: RunSteps, lead: Int = 0) {
     var common = 0
-    while common < min(a.all.count, b.all.count), a.isSame(common, as: b) { common += 1 }
-    let (nextOfA, nextOfB) = (a.step(common), b.step(common))
+    while common < min(a.all.count, b.all.count), a.isSame(common, as: b, lead: lead) { common += 1 }
     self.init(
       last: common > 0 ? a.words(a.all[common - 1]) : nil, commonCount: common,
-      sides: [a.side(nextOfA, other: nextOfB), b.side(nextOfB, other: nextOfA)], isOfClients: false)
+      sides: [a.side(common, beside: b), b.side(common, beside: a)], isOfClients: false)
   }
 }
 
@@ -91,10 +98,13 @@ extension RunDifference {
     func side(_ own: [ClientOperation], _ other: [ClientOperation]) -> Side {
       guard common < own.count else { return Side(next: nil, time: nil) }
       let isInvokedAlike = common < other.count && own[common].isInvoked(as: other[common])
-      return Side(next: own[common].words, time: own[common].time(isInvokedAlike: isInvokedAlike))
+      return Side(
+        next: own[common].words(beside: other.dropFirst(common).first),
+        time: own[common].time(isInvokedAlike: isInvokedAlike))
     }
     self.init(
-      last: common > 0 ? a[common - 1].words : nil, commonCount: common, sides: [side(a, b), side(b, a)],
+      last: common > 0 ? a[common - 1].words(beside: nil) : nil, commonCount: common,
+      sides: [side(a, b), side(b, a)],
       isOfClients: true)
   }
 }

@@ -3,7 +3,7 @@ import EddyNetwork
 import EddyTiming
 
 /// Something that happens in a run.
-struct Step: Equatable, Sendable {
+struct Step: Sendable {
   enum Kind: Equatable, Sendable {
     case sent, received
     case dropped(Journal.DropReason)
@@ -29,8 +29,6 @@ struct Step: Equatable, Sendable {
   let number: Int
   /// The index of the message in the recording, or the entry's index.
   let index: Int
-
-  static func == (a: Step, b: Step) -> Bool { (a.time, a.number) == (b.time, b.number) && a.kind == b.kind }
 
   /// Steps are sorted by this.
   var place: (Instant, Int, Int, Int) { (time, max(0, kind.rank - 2), number, kind.rank) }
@@ -70,31 +68,32 @@ struct RunSteps {
   }
 
   /// The step at an index; nil if the run ends before.
-  func step(_ index: Int) -> Step? { index < all.count ? all[index] : nil }
+  private func step(_ index: Int) -> Step? { index < all.count ? all[index] : nil }
 
-  func isSame(_ place: Int, as other: RunSteps) -> Bool {
+  func isSame(_ place: Int, as other: RunSteps, lead: Int) -> Bool {
     let (mine, its) = (all[place], other.all[place])
-    guard mine == its else { return false }
+    guard mine.number == its.number, mine.kind == its.kind,
+      RunDifference.isSame(mine.time, its.time, lead: lead)
+    else { return false }
     switch mine.kind {
     case .sent: return recording.messages[mine.index].line == other.recording.messages[its.index].line
     case .received, .dropped: return true
-    case .mark: return words(mine) == other.words(its)
+    case .mark: return clause(mine) == other.clause(its)
     case .entry:
       return recording.history[mine.index].isSame(
         as: other.recording.history[its.index])
     }
   }
 
-  /// This run's side of a difference.
-  ///
-  /// - Parameters:
-  ///   - next: Its first step that is not one of the other run.
-  ///   - other: The first step of the other run that is not one of this run.
-  func side(_ next: Step?, other: Step?) -> RunDifference.Side {
-    if let other, let next, other.place < next.place, let delay = delay(of: other) {
-      return RunDifference.Side(next: delay, time: other.time)
+  /// This run's side of a difference from another run, at the first place where their steps differ.
+  func side(_ place: Int, beside other: RunSteps) -> RunDifference.Side {
+    guard let next = step(place) else { return RunDifference.Side(next: nil, time: nil) }
+    let its: Step? = other.step(place)
+    if let its, its.place < next.place, let delay = delay(of: its) {
+      return RunDifference.Side(next: delay, time: its.time)
     }
-    return RunDifference.Side(next: next.map(words), time: next?.time)
+    let text: String = clause(next, beside: its?.kind == next.kind ? its : nil, of: other)
+    return RunDifference.Side(next: "\(next.time.clock(beside: its?.time)), \(text)", time: next.time)
   }
 
   /// A clause on a message that arrives at this step of another run, but is still on its way in this run; nil for any
@@ -114,23 +113,25 @@ struct RunSteps {
 
 extension RunSteps {
   /// A step as a clause, with its time.
-  func words(_ step: Step) -> String {
+  func words(_ step: Step) -> String { "\(step.time.clock), \(clause(step))" }
+
+  /// - Parameter its: A step of the same kind in the run `other`. Long content is cut around its difference from that step.
+  private func clause(_ step: Step, beside its: Step? = nil, of other: RunSteps? = nil) -> String {
     if step.kind == .mark {
       let mark = marks[step.index]
-      return "\(step.time.clock), in \(recording.nodes[mark.node].visible(limit: 60)): \(mark.label)"
+      return "in \(recording.nodes[mark.node].visible(limit: 60)): \(mark.label)"
     }
     guard step.kind != .entry else {
-      return "\(step.time.clock), \(recording.history[step.index].clause)"
+      return recording.history[step.index].clause(beside: its.flatMap { other?.recording.history[$0.index] })
     }
     let message = recording.messages[step.index]
     let (source, destination) = (message.source.visible(limit: 60), message.destination.visible(limit: 60))
-    let text =
-      switch step.kind {
-      case .sent: "\(source) sends \(destination) \(name(message)): \(body(message))"
-      case .dropped(let reason): "\(route(message)) is dropped (\(reason.words))"
-      default: "\(destination) receives \(name(message)) from \(source)"
-      }
-    return "\(step.time.clock), \(text)"
+    let content: String = body(step).visible(limit: 120, beside: its.flatMap { other?.body($0) })
+    return switch step.kind {
+    case .sent: "\(source) sends \(destination) \(name(message)): \(content)"
+    case .dropped(let reason): "\(route(message)) is dropped (\(reason.words))"
+    default: "\(destination) receives \(name(message)) from \(source)"
+    }
   }
 
   /// Such as "gossip (message 17)".
@@ -143,7 +144,7 @@ extension RunSteps {
     "\(name(message)) from \(message.source.visible(limit: 60)) to \(message.destination.visible(limit: 60))"
   }
 
-  private func body(_ message: MessageRecord) -> String {
-    String(decoding: message.line, as: UTF8.self).visible(limit: 120)
+  private func body(_ step: Step) -> String {
+    String(decoding: recording.messages[step.index].line, as: UTF8.self)
   }
 }
