@@ -83,12 +83,17 @@ struct DebugCommand: ParsableCommand {
     // A trial run waits for a report of the setup, and an interrupted one may never end.
     let extra: [String] = replay.inputs?.interrupted == .trial ? ["--awaits-setup", "true"] : []
     let session = try replay.prepare(console, extra: extra)
-    for line in replay.differences(in: session.runner.target, nil) { console.print(line) }
+    let differences = replay.differences(in: session.runner.target, nil)
+    for line in differences.inputs { console.print(line) }
+    var unsaid: [String]? = differences.host
+    let didDiverge: () -> Void = { for line in unsaid.take() ?? [] { console.print(line) } }
     let plan = try session.planner.plan()
     for stored in breakpoints {
       let breakpoint = try Self.renumbered(
         stored, from: replay.stored.recording.nodes, to: plan.options.nodes)
-      guard let result = try run(plan, to: breakpoint, session, replay) else { continue }
+      guard let result = try run(plan, to: breakpoint, session, replay, didDiverge: didDiverge) else {
+        continue
+      }
       if let problem = result.problem { throw FileProblem(problem) }
       throw ExitCode(result.exitCode)
     }
@@ -117,16 +122,19 @@ struct DebugCommand: ParsableCommand {
   }
 
   private func run(
-    _ plan: SimulationPlan, to breakpoint: Breakpoint, _ session: SimulationSession, _ replay: Replay
+    _ plan: SimulationPlan, to breakpoint: Breakpoint, _ session: SimulationSession, _ replay: Replay,
+    didDiverge: @escaping () -> Void
   ) throws
     -> DebugSession.Result?
   {
     let (console, origin, nodes) = (session.console, try Self.origin(of: replay.stored), plan.options.nodes)
     let debugSession = DebugSession(breakpoint)
     debugSession.willStop = { log in
-      if let time = replay.firstDifference(in: log, of: nodes, origin: origin, isWhole: false) {
+      if let (time, lines) = replay.firstDifference(in: log, of: nodes, origin: origin, isWhole: false) {
         console.print(
           .warning(.logDiffers, "from \(time.seconds) on, the replay's log differs from the stored log."))
+        for line in lines { console.print(line) }
+        didDiverge()
       }
       guard !flags.quiet else { return }
       let place = isAtFailure && replay.stored.failurePoint != nil ? ", just before the failure" : ""
@@ -137,6 +145,7 @@ struct DebugCommand: ParsableCommand {
     settings.debugSession = debugSession
     if !flags.quiet { settings.progress = console.print }
     _ = try session.runner.run(plan, settings)
+    if debugSession.result == nil { didDiverge() }
     if debugSession.result == nil, breakpoint.trigger != .time {
       console.print(
         .note(

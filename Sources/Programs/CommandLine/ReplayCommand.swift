@@ -8,7 +8,7 @@ struct ReplayCommand: ParsableCommand {
     discussion: """
       The replay uses the project's current files, so you can add logging or try a fix. Eddy reports whether \
       it matches the stored run, and which inputs have changed. The replay is stored as a new run, and its \
-      verdict sets the exit code.
+      verdict sets the exit code. A passing replay that diverges with unchanged inputs is Unknown.
 
         eddy replay
         eddy replay ~/Downloads/store/latest --directory ~/src/shop

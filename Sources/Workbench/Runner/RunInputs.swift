@@ -13,8 +13,10 @@ package import EddyWire
 package struct RunInputs {
   package static let fileName = "replay.json"
   private static let namedFileLimit = 2_000
-  /// Every stored run reads this much of its project.
+  /// A run that passes reads only this much of its project.
   private static let byteLimit = 64 << 20
+  /// These differ between any two machines, so they are no sign that the user has changed the test.
+  private static let hostVariables: [String] = ["HOME", "PATH", "PWD", "USER"]
 
   /// The working directory of the run, and the directory in which the run was stored.
   package let directory: String
@@ -27,8 +29,12 @@ package struct RunInputs {
   /// Distinguishes the builds between two releases, which share a version.
   private let build: String?
   private let isRoot: Bool
+  package let host: HostFacts
   /// Digests by path, by the name of an environment variable, and by the name of an image.
   private let files, variables, images: [String: String]
+  private let nearbyCode: [String: String]
+  /// Whether no file counts by its modification time, which another checkout does not share. That is worth its cost for a failure.
+  package let isByContent: Bool
   /// The sizes of the executables that ran.
   private let executables: [String: String]
   /// Whether the run waited for a report of the setup. It has a key only if the run has confirmed a trial run.
@@ -42,9 +48,10 @@ package struct RunInputs {
   ///   - outcome: Nil before the run, when only files, variables and images can be compared.
   ///   - digest: The outcome's digest, if the caller has computed it.
   ///   - outputs: Files and directories that Eddy writes.
+  ///   - isByContent: That of the inputs to compare with.
   package init(
     of target: Target, _ outcome: SimulationOutcome?, digest: String? = nil, storedAt: String,
-    ignoring outputs: [String]
+    ignoring outputs: [String], isByContent: Bool? = nil
   ) {
     directory = (try? FileSystem.workingDirectory()) ?? "/"
     self.storedAt = Paths.real(storedAt) ?? storedAt
@@ -53,8 +60,13 @@ package struct RunInputs {
     version = EddyVersion.current
     build = System.buildID
     isRoot = target.kind != .builtIn && FileSystem.info(of: "/proc/self")?.owner == 0
+    host = HostFacts.ofThisMachine
+    nearbyCode = target.digestsOfNearbyCode(in: directory)
+    let readsAll: Bool = isByContent ?? (outcome?.isSuspect == true && outcome?.interruption == nil)
+    self.isByContent = readsAll
     let fingerprint = Fingerprint(
-      of: target, ignoring: outputs, namedFileLimit: Self.namedFileLimit, byteLimit: Self.byteLimit)
+      of: target, ignoring: outputs, namedFileLimit: Self.namedFileLimit,
+      byteLimit: readsAll ? nil : Self.byteLimit)
     files = fingerprint.digests.filter {
       $0.key != Fingerprint.configuration && $0.key != Fingerprint.images
     }
@@ -96,6 +108,18 @@ package struct RunInputs {
   /// The names of the run's environment variables that this process lacks.
   package var unsetVariables: [String] { variables.keys.filter { System.environment[$0] == nil }.sorted() }
 
+  package var hasJVM: Bool { executables.keys.contains { $0.hasSuffix("/java") || $0.contains("jdk") } }
+
+  /// How the machine and the account differ from those of an earlier run, in words.
+  package func hostDifferences(from earlier: RunInputs) -> [String] {
+    var found: [String] = host.differences(from: earlier.host)
+    if isRoot != earlier.isRoot { found.append("Eddy runs \(isRoot ? "as" : "without") root, unlike before") }
+    for name in Self.hostVariables where variables[name] != earlier.variables[name] {
+      found.append("the environment variable \(name) has changed")
+    }
+    return found
+  }
+
   /// What differs from the inputs of an earlier run, in words.
   package func differences(from earlier: RunInputs) -> [String] {
     var found: [String] = []
@@ -104,12 +128,8 @@ package struct RunInputs {
     } else if let build, let earlierBuild = earlier.build, build != earlierBuild {
       found.append("another build of Eddy \(version) made the stored run")
     }
-    if isRoot != earlier.isRoot { found.append("Eddy runs \(isRoot ? "as" : "without") root, unlike before") }
-    func compare(
-      _ noun: String, _ path: KeyPath<RunInputs, [String: String]>, added: String?,
-      removed: (String) -> String?
-    ) {
-      let (now, before) = (self[keyPath: path], earlier[keyPath: path])
+    func compare(_ noun: String, _ tables: Tables, added: String?, removed: (String) -> String?) {
+      let (now, before) = tables
       for name in Set(now.keys).union(before.keys).sorted() where now[name] != before[name] {
         guard let change = now[name] == nil ? removed(name) : before[name] == nil ? added : "has changed"
         else {
@@ -118,12 +138,31 @@ package struct RunInputs {
         found.append("the \(noun) \(name) \(change)")
       }
     }
-    compare("image", \.images, added: "is new") { _ in "is no longer used" }
-    compare("file", \.files, added: nil) { Paths.real($0) == nil ? "is missing" : "is no longer used" }
-    compare("environment variable", \.variables, added: "is set now") { _ in "is not set" }
-    compare("program", \.executables, added: nil) { _ in nil }
-    found += Set(files.keys).subtracting(earlier.files.keys).sorted().map { "the file \($0) is new" }
+    let paths: Tables = Self.withoutMoves(files, earlier.files)
+    var environment: Tables = (variables, earlier.variables)
+    for name in Self.hostVariables { environment.now[name] = earlier.variables[name] }
+    compare("image", Self.withoutMoves(images, earlier.images), added: "is new") { _ in "is no longer used" }
+    compare("file", paths, added: nil) { Paths.real($0) == nil ? "is missing" : "is no longer used" }
+    let unnamed: [String: String] = nearbyCode.filter { files[$0.key] == nil }
+    compare("file", (unnamed, earlier.nearbyCode), added: nil) { _ in nil }
+    compare("environment variable", environment, added: "is set now") { _ in "is not set" }
+    compare("program", (executables, earlier.executables), added: nil) { _ in nil }
+    found += Set(paths.now.keys).subtracting(paths.before.keys).sorted().map { "the file \($0) is new" }
     return found
+  }
+
+  private typealias Tables = (now: [String: String], before: [String: String])
+
+  /// Removes the digests that only have another name now. The place of a checkout determines the names of built images, and of
+  /// files outside the working directory.
+  private static func withoutMoves(_ now: [String: String], _ before: [String: String]) -> Tables {
+    func rest(of own: [String: String], _ other: [String: String]) -> [String: String] {
+      let moved = Set<String>(other.filter { own[$0.key] == nil }.values)
+      return own.filter { (name: String, digest: String) -> Bool in
+        name.hasPrefix("./") || other[name] != nil || !moved.contains(digest)
+      }
+    }
+    return (rest(of: now, before), rest(of: before, now))
   }
 }
 
@@ -140,6 +179,9 @@ extension RunInputs {
       "files": object(files), "variables": object(variables), "images": object(images),
       "executables": object(executables), "build": build.map(JSONValue.string) ?? .null,
     ]
+    fields["host"] = object(host.values)
+    fields["nearby-code"] = object(nearbyCode)
+    fields["by-content"] = JSONValue.bool(isByContent)
     if let setupTrial, interrupted != Stage.trial {
       fields["setup-key"] = JSONValue.string(setupTrial.key)
       fields["setup-reported"] = JSONValue.bool(setupTrial.isReported)
@@ -165,6 +207,9 @@ extension RunInputs {
     self.directory = directory
     self.storedAt = storedAt
     isRoot = json["root"] == true
+    host = HostFacts(values: table("host"))
+    nearbyCode = table("nearby-code")
+    isByContent = json["by-content"] == true
     (files, variables, images, executables) = (
       table("files"), table("variables"), table("images"), table("executables")
     )

@@ -58,6 +58,48 @@ import Testing
     #expect(code == 0 && text.contains("does NOT match"), "\(text)")
   }
 
+  @Test func `a passing replay that diverges is unknown, and names what differs on the machine`() throws {
+    let project = try ProjectFolder(
+      services: "app: {command: [sh, -c, 'ulimit -n; test $$(ulimit -n) -le 512']}")
+    try #require(try project.eddy("simulate --until app --no-reruns --store ci").code == 1)
+    try project.shell(
+      #"sed -i 's/"cpu": "/&Other /; s|"executables": {|&"/opt/bin/java": "1",|' ci/latest/replay.json"#)
+    let same: String = try project.eddy("replay ci").text
+    #expect(same.contains("The replay matches") && !same.contains("differs:"), "\(same)")
+    let (code, text) = try project.shell("ulimit -n 512; USER=other eddy replay ci")
+    #expect(code == 2, "\(text)")
+    for part in [
+      "differs: the hard limit on open files is 512", "likely reason is the CPU", "app | 512",
+      "differing event",
+    ] {
+      #expect(text.contains(part), "\(text)")
+    }
+    #expect(try project.eddy("check latest").code == 2)
+  }
+
+  @Test func `a fix behind a wrapper script is a changed input`() throws {
+    let project = try ProjectFolder(services: "")
+    try project.write("start.sh", "sleep 1; . ${0%/*}/main.bash")
+    try project.write("main.bash", "exit 1")
+    try #require(
+      try project.eddy("simulate --check none --node-count 1 --no-reruns --bin sh -- start.sh").code == 1)
+    try project.write("main.bash", "exit 0")
+    let (code, text) = try project.eddy("replay")
+    #expect(code == 0 && text.contains("differs: the file ./main.bash has changed"), "\(text)")
+  }
+
+  @Test func `an artifact has the same inputs in a checkout at another path`() throws {
+    let project = try ProjectFolder(services: "")
+    try project.write(
+      "ci/test/compose.yaml", "services: {app: {command: [sh, /p/script], volumes: ['../p:/p']}}")
+    try project.write("ci/p/script", "exit 1")
+    try project.shell(
+      "rm compose.yaml; cd ci/test; eddy simulate --until app --no-reruns --store ../../report")
+    let (code, text) = try project.shell(
+      "find report -name latest -delete; cp -r ci desk; rm -r ci; cd desk/test; eddy replay ../../report")
+    #expect(code == 1 && text.contains("The replay matches") && !text.contains("differs:"), "\(text)")
+  }
+
   @Test func `a stored run cannot choose where Eddy writes`() throws {
     let (code, text) = try makeRun().shell(
       #"sed -i '/"replay"/! s/"compose.yaml"/&, "--junit", "chosen.xml"/' store/latest/options.json; eddy replay"#

@@ -1,4 +1,4 @@
-import EddyProcess
+package import EddyProcess
 package import EddyServices
 
 extension Composition {
@@ -17,13 +17,6 @@ extension Composition {
 /// An upgrade is untested if nothing that the service sees differs, or if a mount of both versions hides changed code
 /// that the service may run. Other hidden changes, such as a default configuration file, only get a warning.
 private struct UpgradeCheck {
-  /// The extensions of code that need not be executable.
-  private static let codeSuffixes: [String] = [
-    ".py", ".pyc", ".js", ".mjs", ".cjs", ".jsx", ".ts", ".tsx", ".rb", ".php", ".pl", ".lua", ".sh", ".go",
-    ".rs",
-    ".java", ".jar", ".war", ".class", ".clj", ".cs", ".dll", ".so", ".ex", ".exs", ".beam", ".wasm", ".sql",
-  ]
-
   private let old: ServiceDefinition
   private let new: ServiceDefinition
   private let oldView: FileView
@@ -54,7 +47,7 @@ private struct UpgradeCheck {
       let isTree: Bool =
         new.files.source(of: mount.target).flatMap { FileStatus($0 + "/.") }?.isDirectory == true
       if isTree || mayRunCode(at: target),
-        let code = trees.difference(at: target, before, after, counts: Self.isCode)
+        let code = trees.difference(at: target, before, after, counts: { $1.isCode(named: $0) })
       {
         return (Self.describe(mount, hiding: code), nil)
       }
@@ -95,11 +88,6 @@ private struct UpgradeCheck {
     }
   }
 
-  private static func isCode(_ path: String, _ status: FileStatus) -> Bool {
-    if status.isRegular, status.permissions & 0o111 != 0 { return true }
-    return codeSuffixes.contains { path.hasSuffix($0) }
-  }
-
   private static func describe(_ mount: ServiceFiles.Mount, hiding file: String) -> String {
     let fact: String = "at \(mount.target) hides \(file), which differs between the two images"
     switch mount.source {
@@ -107,5 +95,19 @@ private struct UpgradeCheck {
     case .path: return "the mount \(fact). Remove the mount, or override volumes under previous"
     case .memory, .text: return "the mount \(fact). Remove the mount"
     }
+  }
+}
+
+extension FileStatus {
+  /// The extensions of code that need not be executable.
+  private static let codeSuffixes: [String] = [
+    ".py", ".pyc", ".js", ".mjs", ".cjs", ".jsx", ".ts", ".tsx", ".rb", ".php", ".pl", ".lua", ".sh", ".go",
+    ".rs",
+    ".java", ".jar", ".war", ".class", ".clj", ".cs", ".dll", ".so", ".ex", ".exs", ".beam", ".wasm", ".sql",
+  ]
+
+  package func isCode(named path: String) -> Bool {
+    if isRegular, permissions & 0o111 != 0 { return true }
+    return Self.codeSuffixes.contains { path.hasSuffix($0) }
   }
 }

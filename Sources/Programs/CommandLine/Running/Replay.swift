@@ -1,14 +1,11 @@
 import ArgumentParser
-import EddyCheckers
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
-import EddyReport
 import EddyRun
 import EddyRunner
 import EddySimulation
 import EddyStore
-import EddyTiming
 import EddyWire
 
 /// The flags of the commands that run a stored run again.
@@ -38,10 +35,7 @@ struct Replay {
   private let plan: SimulationPlan
   /// The absolute paths of the stored run, and of the results directory.
   let path: String
-  private let store: String
-
-  /// The most differences that are listed.
-  private static let differenceLimit = 12
+  let store: String
 
   init(_ flags: ReplayFlags) throws {
     self.flags = flags
@@ -177,92 +171,6 @@ struct Replay {
       }
   }
 
-  /// Warnings on what differs from the stored run.
-  ///
-  /// - Parameter outcome: Nil before the replay has run.
-  func differences(in target: Target, _ outcome: SimulationOutcome?) -> [String] {
-    guard let inputs else { return [] }
-    let found = RunInputs(of: target, outcome, storedAt: path, ignoring: [store, path]).differences(
-      from: inputs)
-    let rest = found.count - Self.differenceLimit
-    return found.prefix(Self.differenceLimit).map { "differs: \($0)" }
-      + (rest > 0 ? ["differs: … and \(rest.counted("more input"))"] : [])
-  }
-
-  /// Whether a replay has the history of the stored run.
-  func matches(_ outcome: SimulationOutcome) -> Bool {
-    if let inputs { return inputs.digest == String(outcome.digest) }
-    // Earlier versions did not store the digest.
-    func outline(_ history: History, _ record: TestRecord) -> [String] {
-      history.map { "\($0.time) \(OperationLog.line($0))" }
-        + (record.commands + record.endedServices).map { "\($0.name) \($0.end) \($0.ending.digestText)" }
-        + record.observations.map { observation in
-          let fails = if case .assertion(let assertion) = observation.kind { assertion.fails } else { false }
-          return "\(observation.node) \(observation.time) \(fails)"
-        }
-    }
-    return outline(stored.recording.history, stored.recording.testRecord)
-      == outline(outcome.run.history, outcome.run.testRecord.since(outcome.run.origin))
-  }
-
   /// Whether a plan has more commands of `--exec` than the stored run.
   func addsCommands(to other: SimulationPlan) -> Bool { other.programFlags.count > plan.programFlags.count }
-
-  /// When a replay's log first differs from the stored log. Nil if it does not, or if the stored log has no times.
-  ///
-  /// - Parameter isWhole: False for the log of a replay that has stopped early.
-  func firstDifference(in log: [LogLine], of nodes: [String], origin: Instant, isWhole: Bool) -> Instant? {
-    let recording = stored.recording
-    guard inputs != nil, recording.untimedLineCount == 0 else { return nil }
-    for index in 0..<(isWhole ? max(log.count, recording.marks.count) : log.count) {
-      let before = recording.marks.dropFirst(index).first
-      guard index < log.count else { return before?.time }
-      let (line, time) = (log[index], Instant.zero + (log[index].time - origin))
-      // Eddy leaves out the middle of a very long log, and how much depends on the length.
-      if !isWhole, before?.text.hasPrefix("…") == true { return nil }
-      guard let before,
-        (before.time, recording.nodes[before.node], before.text) == (time, nodes[line.node], line.text)
-      else {
-        return min(time, before?.time ?? time)
-      }
-    }
-    return nil
-  }
-
-  /// The last lines of a replay.
-  func conclusion(of outcome: SimulationOutcome, _ target: Target) -> [String] {
-    let differences = differences(in: target, outcome)
-    if addsCommands(to: outcome.plan) {
-      return differences + [
-        Diagnostic.note(
-          .replayNotCompared,
-          "--exec changes a run, so this replay is not compared with the stored run and is not 'latest'."
-        ).line
-      ]
-    }
-    if inputs?.interrupted != nil {
-      let note = Diagnostic.note(
-        .replayNotCompared, "the stored run was interrupted, so this replay is not compared with it.")
-      return differences + [note.line]
-    }
-    if matches(outcome) {
-      let time = firstDifference(
-        in: outcome.log, of: outcome.plan.options.nodes, origin: outcome.run.origin, isWhole: true)
-      let line = time.map {
-        "The replay has the digest of the stored run, but its log differs from \($0.seconds) on."
-      }
-      return differences + [line ?? "The replay matches the stored run."]
-    }
-    let reason =
-      inputs == nil
-      ? " An earlier version of Eddy stored the run, and seeds can change between versions."
-      : " Its digest was \(inputs?.digest ?? "")."
-        + (differences.isEmpty ? " No input is known to differ. Look for nondeterminism with --verify." : "")
-    let isFixed = stored.verdict == false && outcome.failure == nil && outcome.results.validity == .valid
-    let fixed =
-      isFixed ? ["The stored failure did not occur. A change can also hide a bug, so run more seeds."] : []
-    return differences + fixed + [
-      Diagnostic.warning(.replayDiffers, "the replay does NOT match the stored run.\(reason)").line
-    ]
-  }
 }

@@ -200,6 +200,7 @@ struct SimulationSession {
     -> ExitCode
   {
     var outcome: SimulationOutcome = original
+    if let gap = replay?.gap(in: outcome, runner.target(of: outcome.plan)) { outcome.add(gap) }
     // A sweep and `eddy replay` need the run's own verdict. Shrinking may lose a failure, so it comes later.
     let listed: [String] = !isSweep && replay == nil ? knownFailures : []
     let failures = outcome.failures(known: listed)

@@ -1,0 +1,37 @@
+import EddyCompose
+import EddyDigest
+import EddyEventLoop
+import EddyProcess
+
+extension Target {
+  /// Digests of code that the target can load although it neither names nor mounts it, such as what a wrapper script starts.
+  /// A fix there must count as a changed input. Every stored run reads these files, so the search is short.
+  ///
+  /// - Parameter directory: Paths below it become relative.
+  func digestsOfNearbyCode(in directory: String) -> [String: String] {
+    var roots: [String] = project?.hostDirectories ?? []
+    if project == nil {
+      roots = inputPaths.compactMap { Paths.real($0) }.filter { $0.hasPrefix(directory + "/") }.map {
+        Paths.folder(of: $0)
+      }
+    }
+    // An image that is a plain directory has no digest.
+    if let project { roots += project.imagesByRoot.filter { $0.value.digest == nil }.keys }
+    var digests: [String: String] = [:]
+    var budget: Int = 8 << 20
+    for root in Set<String>(roots).sorted() {
+      let found = FileSystem.files(
+        below: root, limit: 2_000,
+        skips: { (name: String, entries: [String]) -> Bool in
+          name.hasPrefix(".") || ["node_modules", "__pycache__"].contains(name) || entries.contains("latest")
+        })
+      for (path, info) in found.files where info.isCode(named: path) && info.size <= min(budget, 1 << 20) {
+        let name: String = path.hasPrefix(directory + "/") ? ".\(path.dropFirst(directory.count))" : path
+        guard digests[name] == nil, let bytes = try? FileSystem.bytes(of: path) else { continue }
+        budget -= bytes.count
+        digests[name] = String(SHA256(bytes).hexadecimal.prefix(16))
+      }
+    }
+    return digests
+  }
+}
