@@ -9,7 +9,7 @@ import Testing
   private static let headers = """
     errno.h fcntl.h limits.h poll.h sched.h signal.h time.h unistd.h net/if.h netinet/in.h netinet/tcp.h netinet/udp.h \
     sys/file.h sys/mman.h sys/socket.h sys/stat.h sys/syscall.h sys/time.h sys/uio.h sys/wait.h linux/fs.h linux/futex.h \
-    linux/magic.h linux/netlink.h linux/sockios.h
+    linux/magic.h linux/netlink.h linux/rtnetlink.h linux/sockios.h
     """
   /// Debian 12's headers do not have these system calls yet.
   private static let newCalls = ["futex_wake", "futex_wait", "futex_requeue"]

@@ -30,6 +30,21 @@ import Testing
     #expect(ask(0x8916, of: name).0 == .emulate(-1), "it cannot be changed")
   }
 
+  @Test func aNetlinkSocketOfTheHostIsReported() {
+    let fixture = Fixture()
+    var reasons: [String] = []
+    fixture.kernel.didFindNondeterminism = { reasons.append($0) }
+    #expect(fixture.call(.socket, 16, 3, 0) == .rewrite(Syscall(.socket, [1, 3, 0, 0, 0, 0])))
+    #expect(fixture.call(.socket, 16, 3, 9) == .fail(.EPROTONOSUPPORT))
+    #expect(fixture.call(.socket, 16, 3, 16) == .passThrough)
+    #expect(reasons.count == 1)
+  }
+
+  @Test func theGatewayIsTheLastAddressThatIsNotTheHosts() {
+    let hosts = Hosts(names: ["a"], services: [Hosts.Service(name: "a", aliases: [], address: 0xAC14_FFFE)])
+    #expect(hosts.routes(of: 0)[0].gateway == [172, 20, 255, 253])
+  }
+
   /// Reads of /proc/net/tcp, in parts.
   @Test func theListOfSocketsHasThoseThatAreOpenAndHaveAPort() throws {
     let two = TwoHosts()

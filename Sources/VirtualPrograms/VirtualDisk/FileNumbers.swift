@@ -1,6 +1,6 @@
 import EddyEventLoop
 import EddyProcess
-package import EddyVirtualKernel
+import EddyVirtualKernel
 
 /// The device and inode numbers that programs see.
 ///
@@ -8,7 +8,7 @@ package import EddyVirtualKernel
 /// and each file gets the next free number when a program of the run first sees it. So equal numbers still mean the same
 /// file, and a mount point still has another device than its parent. Pipes, sockets and devices keep their real numbers,
 /// because tools such as lsof match those against the files in `/proc`.
-package final class FileNumbers {
+final class FileNumbers {
   private let realStartTime: Int
   private var inodes: [FileID: UInt64] = [:]
   private var devices: [UInt64: UInt64] = [:]
@@ -37,27 +37,23 @@ package final class FileNumbers {
   /// Gives a new file a new number, whether or not the host has reused the inode of a deleted file.
   func forget(_ file: FileID) { inodes[file] = nil }
 
-  /// Replaces the inode numbers in the result of getdents(2).
-  package func replace(
-    in call: Syscall, length: Int, mounts: [MountEntry], on host: any DiskHost, _ process: VirtualProcess
-  ) {
-    _ = host.withDuplicate(of: call.fd, in: process) { duplicate in
-      guard let directory = try? Descriptor(duplicating: duplicate),
-        let status = FileStatus(of: duplicate)
-      else { return }
-      // On overlayfs, a file has the device of its layer. A directory that merges layers has one link. In any other that the
-      // run has not changed, one lookup is enough, except for a file that is mounted there.
-      let hasOneLayer = status.links > 1 && status.changed < realStartTime
-      var device: UInt64?
-      let mounted: [ArraySlice<UInt8>] = mounts.map { $0.name[...] }
-      DirectoryEntries.replaceInodes(in: call, length: length, host, process) { real, name, isRegular in
-        let isInLayer = hasOneLayer && isRegular && !mounted.contains(name)
-        if isInLayer, let device { return inode(of: FileID(device: device, number: real)) }
-        guard let file = FileStatus(String(decoding: name, as: UTF8.self), in: directory) else {
-          return inode(of: FileID(device: status.device, number: real))
-        }
-        if isInLayer, file.inode == real { device = file.device }
-        return file.kind == .fifo || file.kind == .device ? real : inode(of: file.id)
+  /// Replaces the inode numbers in entries of an open directory.
+  func replace(in entries: inout [DirectoryEntry], of fd: Int32, _ status: FileStatus, mounts: [MountEntry]) {
+    guard let directory = try? Descriptor(duplicating: fd) else { return }
+    // On overlayfs, a file has the device of its layer. A directory that merges layers has one link. In any other that the
+    // run has not changed, one lookup is enough, except for a file that is mounted there.
+    let hasOneLayer = status.links > 1 && status.changed < realStartTime
+    var device: UInt64?
+    let mounted: [ArraySlice<UInt8>] = mounts.map { $0.name[...] }
+    for (index, entry) in entries.enumerated() {
+      let isInLayer = hasOneLayer && entry.isRegular && !mounted.contains(entry.name[...])
+      if isInLayer, let device {
+        entries[index].inode = inode(of: FileID(device: device, number: entry.inode))
+      } else if let file = FileStatus(String(decoding: entry.name, as: UTF8.self), in: directory) {
+        if isInLayer, file.inode == entry.inode { device = file.device }
+        if file.kind != .fifo, file.kind != .device { entries[index].inode = inode(of: file.id) }
+      } else {
+        entries[index].inode = inode(of: FileID(device: status.device, number: entry.inode))
       }
     }
   }

@@ -16,7 +16,8 @@ package final class FileTimes {
 
   private var table: [FileID: StatusResult.Times] = [:]
   /// Replaced in the same results as the timestamps.
-  package let numbers: FileNumbers
+  let numbers: FileNumbers
+  package let listings: DirectoryListings
   /// The caches that hold results from this table.
   private var caches: [WeakCache] = []
   private var newFiles = NewFiles()
@@ -38,6 +39,7 @@ package final class FileTimes {
       case .none: .max
       }
     numbers = FileNumbers(realStartTime: realStartTime)
+    listings = DirectoryListings(numbers)
   }
 
   /// Handles a call that Linux is about to run. Returns a function that takes the call's result, if the result is needed.

@@ -153,7 +153,8 @@ package final class Kernel {
     case .connect:
       net.control(call, thread) ?? net.rejectHostSocket(call, thread) ?? connectLocally(call, thread)
     case .bind: net.control(call, thread) ?? .observe
-    case .listen, .shutdown, .getsockname, .getpeername, .setsockopt, .getsockopt, .ioctl:
+    case .ioctl: net.describeInterface(call, thread)
+    case .listen, .shutdown, .getsockname, .getpeername, .setsockopt, .getsockopt:
       net.control(call, thread) ?? .passThrough
     case .flock, .fcntl, .semop, .semtimedop, .msgsnd, .msgrcv, .mq_timedsend, .mq_timedreceive:
       lockOrIPC(call, thread)
@@ -201,7 +202,6 @@ package final class Kernel {
     case .signalfd, .signalfd4: thread.process.hasSignalfd = true
     case .wait4, .waitid: host.store(ResourceUsage(), at: WaitArguments(call).rusage, of: thread.process)
     case .statfs, .fstatfs: replaceFreeSpace(call, thread.process)
-    case .getdents, .getdents64: sortEntries(of: call, length: result, thread.process)
     case .socket, .accept, .accept4: net.created(Int32(result), call, thread)
     case .uname: replaceKernelVersion(call, thread.process)
     case .bind: net.boundUnixSocket(call, thread)

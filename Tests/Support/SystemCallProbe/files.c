@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <sys/un.h>
 #include <sys/utsname.h>
@@ -152,11 +153,43 @@ static void probe_socket_paths(void) {
   close(listener);
 }
 
+/// Reads the next name with a buffer that holds one entry. Empty at the end.
+static const char *next_name(int directory) {
+  static struct dirent64 entry;
+  return syscall(SYS_getdents64, directory, &entry, 24) > 0 ? entry.d_name : "";
+}
+
+/// A listing that takes many calls.
+static void probe_listings(void) {
+  char name[256];
+  mkdir("list", 0700);
+  int directory = open("list", O_RDONLY), copy = dup(directory);
+  for (int i = 0; i < 50; i++) {
+    snprintf(name, sizeof name, "%d", i * 7 % 50);
+    close(openat(directory, name, O_CREAT | O_WRONLY, 0600));
+  }
+  SHOW("getdents64 without room", syscall(SYS_getdents64, directory, name, 8));
+  SHOW("getdents64 without a buffer", syscall(SYS_getdents64, directory, NULL, 100));
+  for (int i = 0; i < 10; i++) next_name(directory);
+  off_t position = lseek(directory, 0, SEEK_CUR);
+  strcpy(name, next_name(copy));
+  int count = 0;
+  while (*next_name(count % 2 ? copy : directory) != '\0') count++;
+  lseek(directory, position, SEEK_SET);
+  printf("%d more entries, the same after a seek: %d\n", count, strcmp(name, next_name(directory)) == 0);
+  lseek(directory, 0, SEEK_SET);
+  for (const char *next; *(next = next_name(directory)) != '\0';) unlinkat(directory, next, 0);
+  SHOW("rmdir after deleting while listing", rmdir("list"));
+  close(copy);
+  close(directory);
+}
+
 void probe_files(void) {
   char directory[] = "/tmp/eddy-probe-XXXXXX";
   if (mkdtemp(directory) == NULL || chdir(directory) < 0) exit(EXIT_FAILURE);
   probe_timestamps();
   probe_numbers();
+  probe_listings();
   probe_procfs();
   probe_socket_paths();
   for (const char *name = "bcdet"; *name != '\0'; name++) remove((char[]){*name, '\0'});

@@ -1,6 +1,7 @@
 /// Descriptors of other processes, and the open files behind them.
 #define _GNU_SOURCE
 #include "base.h"
+#include "eddy_disk.h"
 #include "eddy_result.h"
 #include "eddy_waits.h"
 
@@ -78,6 +79,25 @@ int32_t eddy_descriptor_inspect(int32_t descriptor, bool is_write, eddy_open_fil
 
 int64_t eddy_descriptor_advance(int32_t descriptor, int64_t count) {
   return eddy_result_of(lseek(descriptor, count, SEEK_CUR));
+}
+
+void eddy_directory_seek(int32_t directory, int64_t position) { (void)lseek(directory, position, SEEK_SET); }
+
+int32_t eddy_directory_reopen(int32_t directory) {
+  // On overlayfs, each seek in an open file that was read walks through the entries.
+  int fresh = openat(directory, ".", O_RDONLY | O_CLOEXEC);
+  if (fresh >= 0) return fresh;
+  eddy_directory_seek(directory, 0);
+  return (int32_t)eddy_result_of(fcntl(directory, F_DUPFD_CLOEXEC, 0));
+}
+
+int64_t eddy_directory_read(int32_t directory, void *buffer, size_t size) {
+  return eddy_result_of(syscall(SYS_getdents64, directory, buffer, size));
+}
+
+bool eddy_directory_lacks(int32_t directory, const uint8_t *name) {
+  struct stat status;
+  return fstatat(directory, (const char *)name, &status, AT_SYMLINK_NOFOLLOW) < 0 && errno == ENOENT;
 }
 
 int32_t eddy_descriptor_is_nonblocking(int32_t descriptor) {

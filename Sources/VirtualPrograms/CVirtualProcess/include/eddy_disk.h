@@ -33,5 +33,16 @@ bool eddy_disk_find_difference(int32_t file, int32_t other, int64_t *start, int6
 /// Makes a directory with exactly these permissions, and with this owner if this process may set it.
 int32_t eddy_disk_make_directory(const char *path, uint32_t permissions, uint32_t owner, uint32_t group);
 
+void eddy_directory_seek(int32_t directory, int64_t position);
+
+/// A new descriptor at the start of a directory. Without the permission to open it, rewinds and duplicates `directory`.
+int32_t eddy_directory_reopen(int32_t directory);
+
+/// getdents64(2).
+int64_t eddy_directory_read(int32_t directory, void *buffer, size_t size);
+
+/// Whether a directory is known to have no entry with a null-terminated name.
+bool eddy_directory_lacks(int32_t directory, const uint8_t *name);
+
 #pragma clang assume_nonnull end
 #endif

@@ -171,6 +171,16 @@ extension HostKernel {
     }
   }
 
+  /// The bytes of all buffers.
+  func gather(_ buffers: [IOVector], of process: VirtualProcess) throws(ErrorNumber) -> [UInt8] {
+    var all: [UInt8] = []
+    for buffer in buffers {
+      guard let part = bytes(buffer.count, at: buffer.address, of: process) else { throw .EFAULT }
+      all += part
+    }
+    return all
+  }
+
   /// The header of sendmsg(2) or recvmsg(2).
   func messageHeader(of call: Syscall, _ process: VirtualProcess) throws(ErrorNumber) -> MessageHeader {
     guard let header = load(MessageHeader.self, at: call.io.address, of: process) else { throw .EFAULT }

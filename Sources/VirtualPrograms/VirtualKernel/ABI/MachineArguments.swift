@@ -25,7 +25,7 @@ enum MachineArguments {
 }
 
 extension Syscall {
-  /// The address of the result of statfs(2), fstatfs(2) or getdents(2).
+  /// The address of the result of statfs(2) or fstatfs(2).
   var resultBuffer: UInt64 { arguments[1] }
 
   static let utsnameFieldLength: UInt64 = 65

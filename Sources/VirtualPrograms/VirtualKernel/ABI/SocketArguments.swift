@@ -12,11 +12,15 @@ struct SocketArguments {
     domain = call.int(0)
     type = call.int(1) & typeMask
     `protocol` = call.int(2)
+    // Linux turns a Unix socket of the type SOCK_RAW into SOCK_DGRAM.
     asUnixSocket = Syscall(.socket, [UInt64(AF_UNIX), call.arguments[1], 0, 0, 0, 0])
   }
 
   var isInternet: Bool { domain == AF_INET || domain == AF_INET6 }
   var isTCPOrUDP: Bool { isInternet && (type == SOCK_STREAM || type == SOCK_DGRAM) }
+  var isRouteNetlink: Bool {
+    domain == AF_NETLINK && self.protocol == NETLINK_ROUTE && (type == SOCK_RAW || type == SOCK_DGRAM)
+  }
   var isRaw: Bool { isInternet && (type == SOCK_RAW || type == SOCK_PACKET) || domain == AF_PACKET }
 }
 

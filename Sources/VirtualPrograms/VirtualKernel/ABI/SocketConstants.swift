@@ -14,7 +14,10 @@ let SOCK_STREAM: Int32 = 1
 let SOCK_DGRAM: Int32 = 2
 let SOCK_RAW: Int32 = 3
 let SOCK_PACKET: Int32 = 10
+let NETLINK_ROUTE: Int32 = 0
 let NETLINK_SOCK_DIAG: Int32 = 4
+let NETLINK_AUDIT: Int32 = 9
+let NETLINK_GET_STRICT_CHK: Int32 = 12
 
 // Protocols, which are also the levels of socket options
 let SOL_SOCKET: Int32 = 1
@@ -42,10 +45,16 @@ let MSG_WAITFORONE: UInt64 = 0x1_0000
 let MSG_FASTOPEN: UInt64 = 0x2000_0000
 
 // netdevice(7)
+let SIOCGIFNAME: Int32 = 0x8910
+let SIOCGIFFLAGS: Int32 = 0x8913
 let SIOCGIFADDR: Int32 = 0x8915
 let SIOCGIFDSTADDR: Int32 = 0x8917
 let SIOCGIFBRDADDR: Int32 = 0x8919
 let SIOCGIFNETMASK: Int32 = 0x891B
+let SIOCGIFMTU: Int32 = 0x8921
+let SIOCGIFHWADDR: Int32 = 0x8927
+let SIOCGIFINDEX: Int32 = 0x8933
+let SIOCGIFTXQLEN: Int32 = 0x8942
 
 // Limits
 let IFNAMSIZ: Int = 16

@@ -74,7 +74,12 @@ extension SyscallNumber {
     case .connect: return Row(readsSockets: true, interruption: .restartable, cost: 20_000)
     case .getsockname, .getpeername, .setsockopt: return Row(notification: [])
     case .getsockopt: return Row(notification: [], readsSockets: true)
-    case .ioctl: return Row(conditions: [[.argument(1, isIn: SIOCGIFADDR...SIOCGIFNETMASK)]])
+    case .ioctl:
+      let requests: [Int32] = [
+        SIOCGIFNAME, SIOCGIFFLAGS, SIOCGIFMTU, SIOCGIFHWADDR, SIOCGIFINDEX, SIOCGIFTXQLEN,
+      ]
+      let ranges: [ClosedRange<Int32>] = [SIOCGIFADDR...SIOCGIFNETMASK] + requests.map { $0...$0 }
+      return Row(conditions: ranges.map { [ArgumentTest.argument(1, isIn: $0)] })
 
     // Waiting for descriptors.
     case .poll, .ppoll: return Row(notification: [], readsSockets: true, interruption: .fails)

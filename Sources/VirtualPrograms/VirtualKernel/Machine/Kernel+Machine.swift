@@ -41,12 +41,6 @@ extension Kernel {
     statistics.freeFiles = statistics.files / 2
     host.store(statistics, at: call.resultBuffer, of: process)
   }
-
-  /// Sorts the result of getdents(2).
-  func sortEntries(of call: Syscall, length: Int, _ process: VirtualProcess) {
-    guard let entries = DirectoryEntries(call, length: length, host, process) else { return }
-    host.store(bytes: entries.sorted[...], at: call.resultBuffer, of: process)
-  }
 }
 
 // MARK: - CPU and memory

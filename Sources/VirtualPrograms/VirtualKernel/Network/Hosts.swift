@@ -76,12 +76,6 @@ package struct Hosts: Sendable {
   /// The node's IPv4 address as a number.
   package func number(of node: Int) -> UInt32 { addresses.isEmpty ? Self.number(of: node) : addresses[node] }
 
-  /// The mask of the node's network: that of its address's class, which the real interface has too.
-  func mask(of node: Int) -> UInt32 {
-    let first = number(of: node) >> 24
-    return first < 128 ? 0xFF00_0000 : first < 192 ? 0xFFFF_0000 : 0xFFFF_FF00
-  }
-
   /// The node's IPv6 address: fd00::1 for the first.
   static func addressV6(of node: Int) -> InternetAddress {
     InternetAddress(high: 0xFD00 << 48, low: UInt64(node + 1))

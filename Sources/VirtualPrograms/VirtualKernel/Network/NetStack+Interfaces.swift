@@ -1,33 +1,53 @@
 // What a program sees of its host's network: the addresses of interfaces, and the lists of sockets.
 
 extension NetStack {
-  /// ioctl(2) with `SIOCGIFADDR` and its variants, which Linux rejects on a Unix socket.
-  func describeInterface(_ socket: Socket, _ call: Syscall, _ process: VirtualProcess) throws(ErrorNumber)
-    -> Decision
-  {
+  var interfaces: [NetworkInterface] { table.hosts.interfaces(of: table.node) }
+
+  /// The interface whose name the bytes begin with, as a C string.
+  func interface(named bytes: [UInt8]) -> NetworkInterface? {
+    let name = String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
+    // SIOCGIFCONF lists lo:1 if Linux cannot create eth0.
+    return interfaces.first { $0.name == (name == "lo:1" ? "eth0" : name) }
+  }
+
+  /// The interface whose index the bytes begin with.
+  func interface(numbered bytes: ArraySlice<UInt8>) -> NetworkInterface? {
+    interfaces.first { bytes.starts(with: rawBytes($0.index)) }
+  }
+
+  /// ioctl(2) with a request of netdevice(7). Any socket knows the links, but only an IPv4 socket knows their addresses.
+  func describeInterface(_ call: Syscall, _ thread: VirtualThread) -> Decision {
     let (request, ifreq) = call.ioctl
-    guard [SIOCGIFADDR, SIOCGIFDSTADDR, SIOCGIFBRDADDR, SIOCGIFNETMASK].contains(request) else {
-      throw .EPERM
+    let isAddress: Bool = (SIOCGIFADDR...SIOCGIFNETMASK).contains(request)
+    guard unix.socket(call.fd, by: thread) != nil, !isAddress || socket(of: call, thread)?.domain == AF_INET
+    else { return .passThrough }
+    let isByIndex: Bool = request == SIOCGIFNAME
+    let field: UInt64 = ifreq &+ UInt64(IFNAMSIZ)
+    guard let key = host.bytes(IFNAMSIZ, at: isByIndex ? field : ifreq, of: thread.process) else {
+      return .fail(.EFAULT)
     }
-    guard !socket.isV6 else { return .passThrough }
-    guard let name = host.bytes(IFNAMSIZ, at: ifreq, of: process) else { throw .EFAULT }
-    let isLoopback: Bool
-    switch String(decoding: name.prefix { $0 != 0 }, as: UTF8.self) {
-    case "lo": isLoopback = true
-    // lo:1 has the host's address if Linux cannot create eth0.
-    case "eth0", "lo:1": isLoopback = false
-    default: throw .ENODEV
+    guard let link = isByIndex ? interface(numbered: key[...]) : interface(named: key) else {
+      // /proc/net/dev may list further links of the host's kernel, such as sit0.
+      return isAddress ? .fail(.ENODEV) : .passThrough
     }
-    let own = isLoopback ? InternetAddress.loopback : table.hosts.address(of: table.node)
-    let mask = isLoopback ? 0xFF00_0000 : table.hosts.mask(of: table.node)
-    let address: InternetAddress =
-      switch request {
-      case SIOCGIFBRDADDR: isLoopback ? .any : InternetAddress((own.v4 ?? 0) | ~mask)
-      case SIOCGIFNETMASK: InternetAddress(mask)
-      default: own
-      }
-    let bytes = SocketAddress(host: address, port: 0).bytes(isV6: false)
-    return host.store(bytes: bytes[...], at: ifreq + UInt64(IFNAMSIZ), of: process)
+    var value: [UInt8]?
+    switch request {
+    case SIOCGIFNAME: value = link.cName
+    case SIOCGIFINDEX: value = rawBytes(link.index)
+    case SIOCGIFFLAGS: value = rawBytes(UInt16(truncatingIfNeeded: link.flags))
+    case SIOCGIFMTU: value = rawBytes(link.mtu)
+    case SIOCGIFTXQLEN: value = rawBytes(NetworkInterface.queueLength)
+    case SIOCGIFHWADDR: value = rawBytes(link.hardwareType) + link.hardwareAddress
+    case SIOCGIFADDR, SIOCGIFDSTADDR: value = link.subnets.first?.address
+    case SIOCGIFBRDADDR: value = link.isLoopback ? [0, 0, 0, 0] : link.subnets.first?.broadcast
+    case SIOCGIFNETMASK: value = link.subnets.first?.mask
+    default: return .fail(.EPERM)
+    }
+    if isAddress {
+      value = value.map { SocketAddress(host: InternetAddress(bytes: $0), port: 0).bytes(isV6: false) }
+    }
+    guard let bytes = value else { return .fail(.EADDRNOTAVAIL) }
+    return host.store(bytes: bytes[...], at: isByIndex ? ifreq : field, of: thread.process)
       ? .emulate(0) : .fail(.EFAULT)
   }
 

@@ -91,6 +91,7 @@ extension NetStack {
     -> Int
   {
     guard !call.io.has(MSG_OOB) else { throw .EOPNOTSUPP }
+    if socket.netlink != nil { return try sendNetlink(from: socket, call, process) }
     var datagram =
       if let corked = socket.datagrams.corked.take() { corked } else {
         try emptyDatagram(of: socket, call, process)
@@ -100,10 +101,7 @@ extension NetStack {
     guard datagram.bytes.count + buffers.byteCount <= limit else { throw .EMSGSIZE }
     if let error = takeError(of: socket, call.fd, process) { throw error }
     guard !socket.datagrams.isWriteShutdown else { throw .EPIPE }
-    for buffer in buffers {
-      guard let part = host.bytes(buffer.count, at: buffer.address, of: process) else { throw .EFAULT }
-      datagram.bytes += part
-    }
+    datagram.bytes += try host.gather(buffers, of: process)
     if call.io.has(MSG_MORE) || socket.isSet(.UDP_CORK) {
       socket.datagrams.corked = datagram
     } else {

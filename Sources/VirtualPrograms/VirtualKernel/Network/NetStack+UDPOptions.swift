@@ -94,9 +94,6 @@ extension NetStack {
 // MARK: - Control messages
 
 extension NetStack {
-  /// The interface indexes of `lo` and `eth0`.
-  private static let interfaceIndex: (lo: Int32, eth0: Int32) = (1, 3)
-
   /// Applies a control message of sendmsg(2) to a datagram.
   func apply(_ message: ControlMessage, to datagram: inout OutgoingDatagram) throws(ErrorNumber) {
     let family = IPOptions.of(datagram.to.host)
@@ -137,24 +134,23 @@ extension NetStack {
     func add(_ kind: SocketOption, if option: SocketOption, _ data: @autoclosure () -> [UInt8]) {
       if socket.isSet(option) { messages.append(ControlMessage(kind: kind, data: data())) }
     }
-    func bytes(_ value: some BitwiseCopyable) -> [UInt8] { withUnsafeBytes(of: value, Array.init) }
-    for kind in Self.microsecondStamps { add(kind, if: kind, bytes(TimeValue(timevalOf: datagram.time))) }
-    for kind in Self.nanosecondStamps { add(kind, if: kind, bytes(TimeValue(nanoseconds: datagram.time))) }
+    for kind in Self.microsecondStamps { add(kind, if: kind, rawBytes(TimeValue(timevalOf: datagram.time))) }
+    for kind in Self.nanosecondStamps { add(kind, if: kind, rawBytes(TimeValue(nanoseconds: datagram.time))) }
     if datagram.dropCount > 0 {
-      add(.SO_RXQ_OVFL, if: .SO_RXQ_OVFL, bytes(UInt32(truncatingIfNeeded: datagram.dropCount)))
+      add(.SO_RXQ_OVFL, if: .SO_RXQ_OVFL, rawBytes(UInt32(truncatingIfNeeded: datagram.dropCount)))
     }
     let destination = datagram.to.host
     let family = IPOptions.of(destination)
     let isV6 = destination.v4 == nil
     let isLoopback = destination.isLoopback || destination.isGroup && datagram.from.host.isLoopback
-    let interface = bytes(isLoopback ? Self.interfaceIndex.lo : Self.interfaceIndex.eth0)
+    let interface = rawBytes(isLoopback ? NetworkInterface.index.lo : NetworkInterface.index.eth0)
     add(.IPV6_PKTINFO, if: .IPV6_RECVPKTINFO, destination.bytes(isV6: true) + interface)
     if !isV6 {
       let local = destination.isGroup ? table.source(toward: datagram.from.host) : destination
       add(.IP_PKTINFO, if: .IP_PKTINFO, interface + local.bytes(isV6: false) + destination.bytes(isV6: false))
     }
-    add(family.hopLimitMessage, if: family.receiveHopLimit, bytes(Int32(datagram.marks.hopLimit)))
-    let trafficClass = isV6 ? bytes(Int32(datagram.marks.trafficClass)) : [datagram.marks.trafficClass]
+    add(family.hopLimitMessage, if: family.receiveHopLimit, rawBytes(Int32(datagram.marks.hopLimit)))
+    let trafficClass = isV6 ? rawBytes(Int32(datagram.marks.trafficClass)) : [datagram.marks.trafficClass]
     add(family.trafficClass, if: family.receiveTrafficClass, trafficClass)
     add(family.receiveDestination, if: family.receiveDestination, datagram.to.bytes(isV6: isV6))
     return messages

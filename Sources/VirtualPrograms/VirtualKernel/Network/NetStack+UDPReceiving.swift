@@ -46,7 +46,7 @@ extension NetStack {
   }
 
   /// Adds a datagram to a socket's buffer, or drops it if the buffer is full. Returns whether the socket is open.
-  private func add(_ bytes: [UInt8], _ segment: Segment, to socket: Socket) -> Bool {
+  func add(_ bytes: [UInt8], _ segment: Segment, to socket: Socket) -> Bool {
     let datagram = Datagram(
       bytes: bytes, from: segment.from, to: segment.to, marks: segment.marks, time: kernel.wallTime,
       dropCount: socket.datagrams.dropCount)
@@ -178,9 +178,9 @@ extension NetStack {
     guard host.scatter(datagram.bytes[...], into: buffers, of: process) else { throw .EFAULT }
     if case let name = header?.name ?? io.peerAddress, name != 0 {
       let lengthAddress = header == nil ? io.addrlen : io.address + MessageHeader.nameLengthOffset
-      _ = try? copyOut(
-        datagram.from.bytes(isV6: socket.isV6), at: name, lengthAddress: lengthAddress,
-        reportsFullLength: true, process)
+      let sender: [UInt8] =
+        socket.netlink == nil ? datagram.from.bytes(isV6: socket.isV6) : rawBytes(NetlinkAddress())
+      _ = try? copyOut(sender, at: name, lengthAddress: lengthAddress, reportsFullLength: true, process)
     }
     let copiedCount = min(datagram.bytes.count, buffers.byteCount)
     if let header {

@@ -63,6 +63,7 @@ package final class NetStack {
     peer: Int?, isLocal: Bool, isClient: Bool
   )? {
     guard !table.isEmpty, let id = unix.socket(fd, of: process), let socket = table[id] else { return nil }
+    guard socket.netlink == nil else { return nil }
     let peer: Int? = socket.connection?.node ?? socket.remote.flatMap { table.node(at: $0.host) }
     let local: SocketAddress? = socket.connection?.local ?? socket.local
     let isClient: Bool = local.map { SocketTable.ephemeralPorts.contains($0.port) } ?? true
@@ -73,10 +74,7 @@ package final class NetStack {
   func socket(_ call: Syscall) -> Decision {
     let arguments = SocketArguments(call)
     if arguments.isRaw { return rawSocket() }
-    // Tools such as ss then read the sockets from /proc/net.
-    if arguments.domain == AF_NETLINK, arguments.protocol == NETLINK_SOCK_DIAG {
-      return .fail(.EPROTONOSUPPORT)
-    }
+    if arguments.domain == AF_NETLINK { return netlinkSocket(arguments) }
     // A vsock reaches the hypervisor from any network namespace.
     if arguments.domain == AF_VSOCK { return .fail(.EAFNOSUPPORT) }
     guard arguments.isTCPOrUDP else { return .passThrough }
@@ -102,10 +100,13 @@ package final class NetStack {
   func created(_ fd: Int32, _ call: Syscall, _ thread: VirtualThread) {
     let process = thread.process
     let arguments = call.number == .socket ? SocketArguments(call) : nil
-    guard arguments?.isTCPOrUDP != false, let id = unix.socket(fd, of: process) else { return }
+    guard arguments?.isTCPOrUDP != false || arguments?.isRouteNetlink == true,
+      let id = unix.socket(fd, of: process)
+    else { return }
     if table.count >= table.pruningCount { table.prune(unix.openSockets(process)) }
     guard let arguments else { return accepted(id, fd, call, thread) }
     let socket = table.add(id, isStream: arguments.type == SOCK_STREAM, isV6: arguments.domain == AF_INET6)
+    if arguments.isRouteNetlink { socket.netlink = NetlinkAddress() }
     unix.setName(socket.number, of: fd, of: process)
   }
 
@@ -115,6 +116,7 @@ package final class NetStack {
     let process = thread.process
     return .catching { () throws(ErrorNumber) in
       switch call.number {
+      case _ where socket.netlink != nil: try controlNetlink(socket, call, process)
       case .bind: try bind(socket, AddressArguments(call), process)
       case .listen: try listen(socket, call, process)
       case .connect where socket.isStream: try connectTCP(socket, call, thread)
@@ -126,7 +128,6 @@ package final class NetStack {
       case .getpeername: try getpeername(socket, call, process)
       case .setsockopt: try setsockopt(socket, SocketOptionArguments(call), process)
       case .getsockopt: try getsockopt(socket, call, process)
-      case .ioctl: try describeInterface(socket, call, process)
       default: .passThrough
       }
     }
@@ -184,6 +185,8 @@ protocol NetStackKernel: AnyObject {
   /// The node's wall clock, in nanoseconds since 1970.
   var wallTime: Int { get }
   var hasMovedData: Bool { get set }
+  var nodeName: String { get }
+  var didFindNondeterminism: (String) -> Void { get }
 
   /// The reading of a process's monotonic clock in nanoseconds, which the process's own reads have advanced.
   func monotonicTime(of process: VirtualProcess) -> Int

@@ -1,4 +1,4 @@
-/// An internet socket of a program: the properties that its real Unix socket lacks.
+/// An internet or netlink socket of a program: the properties that its real Unix socket lacks.
 final class Socket {
   enum State: Equatable {
     /// The socket may be bound.
@@ -17,6 +17,8 @@ final class Socket {
   var state = State.unconnected
   /// Nil until the socket is bound.
   var local: SocketAddress?
+  /// Nil for an internet socket.
+  var netlink: NetlinkAddress?
   var isBoundByProgram = false
   var remote: SocketAddress?
   var connection: TCPConnection?
@@ -47,8 +49,8 @@ final class Socket {
     self.isV6 = isV6
   }
 
-  var domain: Int32 { isV6 ? AF_INET6 : AF_INET }
-  var `protocol`: Int32 { isStream ? IPPROTO_TCP : IPPROTO_UDP }
+  var domain: Int32 { netlink != nil ? AF_NETLINK : isV6 ? AF_INET6 : AF_INET }
+  var `protocol`: Int32 { netlink != nil ? NETLINK_ROUTE : isStream ? IPPROTO_TCP : IPPROTO_UDP }
   /// The wildcard address of the socket's family.
   var anyHost: InternetAddress { isV6 ? .anyV6 : .any }
 
