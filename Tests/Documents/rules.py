@@ -24,6 +24,8 @@ NEVER = {
     r"sudo ": "it changes the machine",
     r"swift test --package-path Tests/Loop$": ".ci/run runs it",
     r"(docker|podman) ": "it needs a container engine",
+    r"cluster/": "it needs a cluster",
+    r"gh run download |eddy replay \.\./artifact": "it needs an artifact from GitHub",
     r"maelstrom |make \S+ MAELSTROM=": "it needs Maelstrom",
     r"eddy challenge raft\S* --bin \./node\.py": "it needs the reader's Raft node",
     r"make (build|test|test-long|doc-tests|tutorial|page-tests|examples|docs|lint|api|install|-k)( [A-Z]+=\S+)*$":

@@ -20,12 +20,14 @@ from pathlib import Path
 from urllib.parse import unquote
 from xml.etree import ElementTree
 
+import kubernetes_validate
 import yaml
-from runners import GitHub, GitLab
+from runners import TIME_LIMIT, GitHub, GitLab
 
 ROOT = Path(__file__).resolve().parents[2]
 ACTION, OWN_WORKFLOW = ROOT / "action.yml", ROOT / ".github/workflows/ci.yml"
 GITHUB, GITLAB = ROOT / "Examples/CI/github.yml", ROOT / "Examples/CI/gitlab-ci.yml"
+CLUSTER = ROOT / "Examples/CI/cluster"
 EDDY = os.path.abspath(shutil.which("eddy") or sys.exit("eddy is not on PATH"))
 ACTIONLINT = shutil.which("actionlint", path=f"{ROOT}/.build/tools/bin:{os.environ['PATH']}")
 INVALID, UNKNOWN, USAGE_ERROR, NOT_COMPLETED = 1, 2, 254, 255
@@ -131,6 +133,10 @@ class StaticChecks(Case):
         schemas = {"github-actions": [ACTION], "github-workflows": [GITHUB, OWN_WORKFLOW], "gitlab-ci": [GITLAB]}
         for schema, files in schemas.items():
             self.succeed(sys.executable, "-m", "check_jsonschema", "--builtin-schema", schema, *files)
+
+    def test_the_jobs_match_the_schema_of_kubernetes(self):
+        for job in yaml.safe_load_all((CLUSTER / "kubernetes.yml").read_text()):
+            kubernetes_validate.validate(job, "1.33", strict=True)
 
     def test_no_script_contains_an_expression(self):
         jobs = [load(ACTION)["runs"], *load(GITHUB)["jobs"].values(), *load(OWN_WORKFLOW)["jobs"].values()]
@@ -317,6 +323,8 @@ class GitHubExample(ExampleTests, RunnerCase):
         self.assertEqual(len(reports), 1, run.log)
         with tarfile.open(reports[0].with_name("node-data.tar")) as archive:
             self.assertLessEqual({"12:00.sql", ".epoch"}, {Path(name).name for name in archive.getnames()})
+        replay = eddy(f"replay {shlex.quote(str(self.store(run, 1)))} --directory .", self.repository)
+        self.assertIn("The replay matches the stored run.", replay)
 
     def test_findings_of_an_earlier_attempt_do_not_hide_a_missing_shard(self):
         earlier, run = self.run_example(), self.pipeline(GitHub, lost=("shard 2",), action=self.checkout)
@@ -345,6 +353,65 @@ class GitLabExample(ExampleTests, RunnerCase):
 
     def store(self, run, shard):
         return run.artifacts / f"eddy-shard {shard}/eddy-results/report-{shard}"
+
+
+class ClusterTests:
+    """The tests that both cluster examples pass. A subclass gives the command, and its exit code for an incomplete sweep."""
+
+    def setUp(self):
+        super().setUp()
+        shutil.copytree(CLUSTER, self.repository / "cluster")
+        # The doctor and the reruns that find a failure's faults would take most of the time.
+        write(self.repository / "cluster/shard.sh", (CLUSTER / "shard.sh").read_text().replace(" --swarm", ""))
+        write(self.scratch / "stubs/eddy", '#!/bin/sh\n[ "$1" != doctor ] || exit 0\n' + WRAPPER)
+        emulator = shlex.join([sys.executable, str(ROOT / "Tests/Workflows/schedulers.py")])
+        for name in "sbatch", "kubectl":
+            write(self.scratch / "stubs" / name, f'#!/bin/sh\nexec {emulator} {name} "$@"\n')
+        self.environment |= {"CLUSTER": str(self.scratch), "HOME": str(self.scratch), "CALLS": os.devnull}
+
+    def sweep(self, code, attempts, **environment):
+        """Checks the exit codes of the script, and of each attempt of a shard or the merge. Returns the script's output."""
+        write(self.scratch / "codes", "")
+        result = subprocess.run(
+            self.command, cwd=self.repository, env=self.environment | environment, text=True,
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=TIME_LIMIT,
+        )
+        codes = [int(line) for line in (self.scratch / "codes").read_text().split()]
+        self.assertEqual((result.returncode, codes), (code, attempts), result.stdout)
+        return result.stdout
+
+    def test_a_passing_sweep_does_not_hide_a_missing_shard_of_the_next(self):
+        files = sorted(self.repository.rglob("*"))
+        self.assertIn("4 seeds, 0 failing", self.sweep(0, [0] * 5))
+        self.assertEqual(sorted(self.repository.rglob("*")), files)
+        self.assertIn("not run: 2", self.sweep(self.incomplete, [0, 0, 0, NOT_COMPLETED], LOST="shard 2"))
+
+    def test_failing_shards_run_once_and_are_merged(self):
+        write_project(self.repository, ALWAYS)
+        self.assertIn("4 seeds, 4 failing", self.sweep(INVALID, [INVALID] * 5))
+        [junit] = self.scratch.glob("*results/*/junit.xml")
+        self.assertIn("<failure", junit.read_text())
+
+
+class KubernetesExample(ClusterTests, RunnerCase):
+    command, incomplete = ("cluster/kubernetes.sh", "1..4", "registry.example.com/shop:1"), 1
+
+    def test_a_shard_that_crashes_after_its_last_seed_resumes_and_is_red(self):
+        self.assertIn("did not pass", self.sweep(1, [0, 0, 137, 137, 137, 0, NOT_COMPLETED], CRASH="shard 3: simulate"))
+        [log] = self.scratch.glob("*-shards.log")
+        self.assertEqual(log.read_text().count("resuming from"), 2)
+
+
+class SlurmExample(ClusterTests, RunnerCase):
+    command, incomplete = ("cluster/slurm.sh", "1..4", "../my results"), NOT_COMPLETED
+
+    def test_a_repository_without_a_compose_file_is_red(self):
+        (self.repository / "compose.yaml").unlink()
+        self.assertIn("no findings files", self.sweep(NOT_COMPLETED, [*[USAGE_ERROR] * 4, NOT_COMPLETED]))
+
+    def test_results_inside_the_project_are_rejected(self):
+        self.command = ("cluster/slurm.sh", "1..4", "results")
+        self.assertIn("inside the project", self.sweep(USAGE_ERROR, []))
 
 
 class ActionInputs(RunnerCase):
