@@ -33,6 +33,15 @@ struct MachineCheck {
     let sandbox = "Run Eddy outside of the sandbox that blocks it."
     let hasNamespaces = machine.isPrivileged || machine.userNamespaces == nil
     let restriction = "sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0"
+    // ENOTSUP
+    let overlayfs: MachineCheck =
+      machine.overlayfs?.code == 95
+      ? MachineCheck(
+        "overlayfs", .failed,
+        "/tmp and /var/tmp lack user.* attributes. Set TMPDIR to a directory on ext4, XFS or Btrfs.")
+      : feature(
+        "overlayfs", machine.overlayfs,
+        remedy: "Run 'sudo modprobe overlay'. Without root, you need Linux 5.11.")
     let others = [
       feature(
         "ptrace", machine.ptrace,
@@ -47,9 +56,7 @@ struct MachineCheck {
               ? restriction : "sudo sysctl user.max_user_namespaces=15000 kernel.unprivileged_userns_clone=1")
         ),
       hasNamespaces
-        ? feature(
-          "overlayfs", machine.overlayfs,
-          remedy: "Run 'sudo modprobe overlay'. Without root, you need Linux 5.11.")
+        ? overlayfs
         : MachineCheck(
           "overlayfs", .warning, "not tested, because that needs namespaces. Fix the line above first."),
       appArmor(of: machine, hasNamespaces: hasNamespaces, remedy: restriction),

@@ -6,10 +6,16 @@ package enum ContainerError: Error, CustomStringConvertible {
   case service(String)
   /// A feature that services need, and that this machine does not allow.
   case forbidden(String, Errno)
+  case noLayerDirectory
 
   package var description: String {
     switch self {
     case .service(let sentence): sentence
+    case .noLayerDirectory:
+      """
+      without root, services require a file system with user.* attributes, which /tmp and /var/tmp lack on \
+      this machine. Set TMPDIR to a directory on ext4, XFS or Btrfs
+      """
     case .forbidden(let what, let error):
       """
       services require \(what), which this machine does not allow: \(error). In a container, use docker \

@@ -98,7 +98,8 @@ final class Overlay {
     if name.utf8.count > 100 || !layerNames.insert(name).inserted { name = "@" + stage.newName() }
     try stage.mountOverlay(of: lowers, below: layer + name, at: path + folder)
     written.parts.append((path: folder, upper: layer + name))
-    let next = parts.count > Self.mostPartsOnDisk ? try stage.newFolder() + "/files" : layer
+    let usesMemory: Bool = parts.count > Self.mostPartsOnDisk && eddy_has_layer_attributes(stage.path)
+    let next = usesMemory ? try stage.newFolder() + "/files" : layer
     for part in parts where isShown(part) { show(part, layer: next) }
   }
 

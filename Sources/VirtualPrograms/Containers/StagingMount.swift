@@ -40,9 +40,10 @@ final class StagingMount {
     (path, layers) = (folder + "/@work/stage", folder)
     let result = eddy_mount_new("tmpfs", path, "mode=755")
     guard result == 0, eddy_stage_enter(path) == 0 else { throw .forbidden("mounts", Errno(code: -result)) }
-    guard (try? tryOverlay()) == nil else { return }
+    if eddy_has_layer_attributes(folder), (try? tryOverlay()) != nil { return }
     layers = path
     do { try tryOverlay() } catch { throw .forbidden("overlayfs", error) }
+    guard eddy_has_layer_attributes(path) else { throw .noLayerDirectory }
   }
 
   /// Overlayfs refuses some file systems for its writable layer, and mounts others read-only.
@@ -107,6 +108,16 @@ extension StagingMount {
     let parents = [temporary, folder.parentPath].compactMap { $0.path(below: source) }
     guard !parents.isEmpty, !hidesData else { return parents }
     hidesData = true
+    try hideRuns(in: temporary)
+    if folder.parentPath != temporary, folder.pathNames.last?.hasPrefix(Self.dataPrefix) == true {
+      try hideRuns(in: folder.parentPath)
+    }
+    // It may be in one of those.
+    try? hide(folder)
+    return parents
+  }
+
+  private func hideRuns(in temporary: String) throws(Errno) {
     let start = "\(temporary)/\(Self.dataPrefix)-"
     let first = Self.hiding + start + "failed"
     try hide(start + "failed")
@@ -118,8 +129,5 @@ extension StagingMount {
       let name = Self.hiding + start + String(Self.dataFolderCount + number).dropFirst()
       for name in [name, name + ".lock"] { try FileSystem.hardLink(name, to: first) }
     }
-    // It may be in one of those.
-    try? hide(folder)
-    return parents
   }
 }

@@ -24,6 +24,9 @@ package struct ProgramLaunch: Sendable {
   /// Whether programs can run in virtual time on this machine: its processor must be an x86-64 one.
   package static var isSupported: Bool { eddy_trace_is_supported() }
 
+  /// The directory for what services write: /tmp, unless only another one can hold writable layers.
+  package static let layerDirectory: String = eddy_layer_directory().map { String(cString: $0) } ?? "/tmp"
+
   /// The error of a node that cannot be started.
   package struct CannotStart: Error, CustomStringConvertible {
     package var reason: String

@@ -1,5 +1,6 @@
 import EddyEventLoop
 import EddyProcess
+import EddyVirtualProcesses
 
 /// The data directories of the nodes of one run. They survive kills of the nodes, and are removed with this
 /// object, or when a signal has ended this process.
@@ -8,6 +9,7 @@ import EddyProcess
 /// and has the same length in all runs: the length of its arguments moves a program's memory.
 final class DataDirectory {
   let path: String
+  let prefix: String
   /// Nil if no node has a directory.
   private let removal: FileSystem.Removal?
 
@@ -18,6 +20,7 @@ final class DataDirectory {
   fileprivate static let lockSuffix = ".lock"
 
   init(isNeeded: Bool, prefix: String = Runner.dataDirectoryPrefix) {
+    self.prefix = prefix
     for number in 0..<(isNeeded ? Self.mostRuns : 0) {
       let path = prefix + String(Self.mostRuns + number).dropFirst()
       guard let lock = try? FileSystem.lock(path + Self.lockSuffix) else { continue }
@@ -36,8 +39,10 @@ final class DataDirectory {
 }
 
 extension Runner {
-  /// The start of the path of every data directory.
+  /// The start of the path of a data directory. Nodes see it, so it is the same on all machines.
   package static let dataDirectoryPrefix = "/tmp/eddy-data-"
+  /// The same for services, which do not see it.
+  static let serviceDirectoryPrefix: String = ProgramLaunch.layerDirectory + "/eddy-data-"
 
   /// The directory with the data of a run that holds this file open; nil if the file is not such a lock.
   package static func dataDirectory(lockedBy file: String) -> String? {

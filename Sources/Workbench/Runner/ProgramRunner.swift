@@ -35,7 +35,7 @@ struct ProgramRunner {
       return try runAlone(test, plan, settings)
     }
     // Both runs use one directory, whose path is among the programs' arguments.
-    let directory = DataDirectory(isNeeded: target.program?.needsDirectory ?? true)
+    let directory = DataDirectory(isNeeded: target.program?.needsDirectory ?? true, prefix: directoryPrefix)
     let test = test(of: plan)
     guard let (first, lines) = try run(plan, test, in: directory, settings) else { return nil }
     var outcome = first
@@ -72,7 +72,11 @@ struct ProgramRunner {
     var programs = programs
     programs.execs = []
     return try ProgramRunner(target, programs).run(
-      plan, test, in: DataDirectory(isNeeded: true), settings)?.outcome
+      plan, test, in: DataDirectory(isNeeded: true, prefix: directoryPrefix), settings)?.outcome
+  }
+
+  private var directoryPrefix: String {
+    target.kind == .compose ? Runner.serviceDirectoryPrefix : Runner.dataDirectoryPrefix
   }
 
   /// The services and test commands; nil if Eddy's clients generate the load.
@@ -147,8 +151,9 @@ struct ProgramRunner {
     guard !nodes.isHostFull else {
       throw Runner.Problem(
         description:
-          "The host's /tmp is full, so the run has no verdict. Eddy keeps the nodes' files and volumes in "
-          + "\(directory.path). Free some space there and run again.")
+          "The host's \(directory.path.parentPath) is full, so the run has no verdict. "
+          + "Eddy keeps the nodes' files and volumes in \(directory.path). Free some space there and run again."
+      )
     }
     return outcome.map { ($0, (nodes.lines, nodes.logLines)) }
   }

@@ -61,6 +61,7 @@ import Testing
       failures { ($0.ptrace, $0.isInContainer) = (.notPermitted, true) }.map { $0.contains("--privileged") }
         == [true])
     #expect(failures { $0.kernelRelease = "5.4.0-generic" }.map { $0.contains("Upgrade") } == [true])
+    #expect(failures { $0.overlayfs = Errno(code: 95) }.map { $0.contains("TMPDIR") } == [true])
     let ubuntu = failures {
       ($0.userNamespaces, $0.overlayfs, $0.appArmorRestrictsNamespaces) = (.notPermitted, .notPermitted, true)
     }

@@ -4,15 +4,20 @@
 #include "sandbox.h"
 
 #include <errno.h>
+#include <linux/magic.h>
 #include <linux/seccomp.h>
 #include <sched.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/vfs.h>
 #include <sys/wait.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 /// Runs a test that returns whether it has succeeded, and otherwise leaves its reason in errno.
@@ -52,8 +57,28 @@ static bool enter_user_namespace(void) {
          eddy_write_file("/proc/self/uid_map", users) && eddy_write_file("/proc/self/gid_map", groups) && enter_namespaces();
 }
 
+bool eddy_has_layer_attributes(const char *directory) {
+  // Outside of a user namespace, overlayfs uses trusted.* attributes instead.
+  char map[128];
+  if (geteuid() == 0 && (eddy_read_text("/proc/self/uid_map", map, sizeof map) < 0 || strstr(map, " 4294967295"))) return true;
+  struct statfs system;
+  if (statfs(directory, &system) < 0 || system.f_type == OVERLAYFS_SUPER_MAGIC) return false;
+  return getxattr(directory, "user.eddy", NULL, 0) >= 0 || errno != ENOTSUP;
+}
+
+const char *eddy_layer_directory(void) {
+  const char *const candidates[] = {"/tmp", getenv("TMPDIR"), "/var/tmp"};
+  for (size_t i = 0; i < sizeof candidates / sizeof *candidates; i++) {
+    const char *path = candidates[i];
+    if (path != NULL && path[0] == '/' && access(path, W_OK | X_OK) == 0 && eddy_has_layer_attributes(path)) return path;
+  }
+  return NULL;
+}
+
 static bool mount_overlay(void) {
+  const bool has_directory = eddy_layer_directory() != NULL;
   if (!(enter_namespaces() || enter_user_namespace()) || chdir("/tmp") < 0) return false;
+  if (!has_directory && !eddy_has_layer_attributes(".")) return errno = ENOTSUP, false;
   return mkdir("lower", 0700) == 0 && mkdir("upper", 0700) == 0 && mkdir("work", 0700) == 0 &&
          mount("overlay", "lower", "overlay", 0, "lowerdir=lower,upperdir=upper,workdir=work") == 0;
 }
