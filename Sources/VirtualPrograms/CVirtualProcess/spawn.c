@@ -14,7 +14,6 @@
 #include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
-#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -40,25 +39,6 @@ const char *eddy_trace_failed_step(void) {
 
 // MARK: The child
 
-/// Sets the usual limit of the stack: the kernel places a program's memory, and threads their stacks, by it.
-static void limit_stack(void) {
-  const rlim_t usual = 8 << 20;
-  struct rlimit limit;
-  if (getrlimit(RLIMIT_STACK, &limit) < 0) return;
-  limit.rlim_cur = limit.rlim_max == RLIM_INFINITY || limit.rlim_max > usual ? usual : limit.rlim_max;
-  setrlimit(RLIMIT_STACK, &limit);
-}
-
-/// Sets the same limit of open files on every host that allows it. Servers size their tables by that limit.
-static void limit_descriptors(void) {
-  struct rlimit limit = {0, 0};
-  getrlimit(RLIMIT_NOFILE, &limit);
-  limit.rlim_cur = 65536;
-  // A higher hard limit stays, so that an entrypoint can still raise its limit.
-  if (limit.rlim_max < limit.rlim_cur) limit.rlim_max = limit.rlim_cur;
-  setrlimit(RLIMIT_NOFILE, &limit);
-}
-
 /// Prepares the child and executes the program. Returns the step that failed, with errno set.
 static step execute(const eddy_traced_command *command) {
   if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0) return STEP_PRCTL;
@@ -74,8 +54,7 @@ static step execute(const eddy_traced_command *command) {
   if (user == NULL && eddy_enter_working_directory() < 0) return STEP_EXEC;
   if (user != NULL && chdir(user->working_directory) < 0) return STEP_DIRECTORY;
   if (user != NULL && eddy_become_user(user) < 0) return STEP_USER;
-  limit_stack();
-  limit_descriptors();
+  eddy_fix_limits();
   // Containers forbid it: see `eddy_trace_fixes_addresses`.
   (void)personality(ADDR_NO_RANDOMIZE);
   if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) < 0) return STEP_PRCTL;
@@ -227,6 +206,7 @@ int32_t eddy_trace_prepare(int32_t process, const eddy_clock_page *page, int32_t
   if (kind < 0) return kind;
   eddy_tracee *tracee = eddy_tracee_find(process);
   if (kind != EDDY_CLOCK_MISSING && tracee != NULL && tracee->family->pretends_users) eddy_show_user(tracee);
+  eddy_seed_java(process);
   return eddy_prepare_vdso(process, vdso, kind);
 }
 

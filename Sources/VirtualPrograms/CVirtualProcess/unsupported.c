@@ -89,6 +89,7 @@ int32_t eddy_trace_prepare(int32_t process, const eddy_clock_page *page, int32_t
 }
 
 void eddy_answer_cpuid(eddy_registers *registers) { (void)registers; }
+void eddy_hide_counter_from_java(int32_t process) { (void)process; }
 
 int32_t eddy_locks_hook(int32_t process, uint64_t seed, bool stops_at_random) {
   (void)process, (void)seed, (void)stops_at_random;

@@ -30,6 +30,28 @@ import Testing
     #expect(passes && !text.contains("the host's setting"), "\(text)")
   }
 
+  @Test func `soft limits of the host do not reach a service`() throws {
+    let project = try ProjectFolder(services: "app: {command: cat /proc/self/limits}")
+    let run: String = "eddy simulate . --until app > /dev/null && eddy logs"
+    let usual: String = try project.shell(run).text
+    let lowered: String = try project.shell("ulimit -Sl 0 && ulimit -St 9999 && \(run)").text
+    #expect(usual.contains("Max locked memory") && usual == lowered, "\(usual)\(lowered)")
+  }
+
+  @Test func `an entrypoint that asks for higher limits gets the fixed ones`() throws {
+    let script: String = """
+      files=$(ulimit -Hn)
+      test $files -le 65536
+      ulimit -Sn 300
+      test $(ulimit -n) = 300
+      ulimit -n 1048576 -u unlimited
+      test $(ulimit -n) = $files
+      test $(ulimit -Hu) -le 15000
+      """
+    let (passes, text) = try simulate(script)
+    #expect(passes, "\(text)")
+  }
+
   @Test func `a UDP socket can connect to an outside address but not send to it`() throws {
     let (passes, text) = try simulate("exec 3> /dev/udp/192.0.2.1/9; if echo >&3; then exit 1; fi")
     #expect(passes, "\(text)")
@@ -53,6 +75,50 @@ import Testing
 
   @Suite(.long) struct Long {
     private let suite = ContainerFactsTests()
+
+    #if arch(x86_64)
+      /// Can fail only on a machine that traps `cpuid`.
+      @Test(.needs("cc")) func `cpuid does not change the order of threads`() throws {
+        let source: String = """
+          #include <cpuid.h>
+          #include <pthread.h>
+          #include <stdio.h>
+          #include <sys/random.h>
+          static int asks;
+          static void *work(void *name) {
+            for (unsigned i = 0, a, b, c, d; i < 80; i++) {
+              if (asks) __cpuid(1, a, b, c, d);
+              if (getrandom(&a, 1, 0) == 1) puts(name);
+            }
+            return NULL;
+          }
+          int main(int count, char **arguments) {
+            pthread_t other;
+            asks = count > 1;
+            pthread_create(&other, NULL, work, "b");
+            work("a");
+            return pthread_join(other, NULL);
+          }
+          """
+        let project = try ProjectFolder(services: "app: {command: sh -e /p/script, volumes: ['.:/p']}")
+        try project.write("turns.c", source)
+        try project.write("script", "cd /p; ./turns > plain; ./turns cpuid > asked; cmp plain asked")
+        let (code, text) = try project.shell("cc -pthread -o turns turns.c && eddy simulate . --until app")
+        #expect(code == 0, "\(text)")
+      }
+    #endif
+
+    @Test(.needs("java")) func `the JVM takes seeds from the kernel, unless the user objects`() throws {
+      let script: String = """
+        java -XshowSettings:properties -version &> /dev/shm/out
+        grep 'secureRandomSeed = true' /dev/shm/out
+        if grep 'Picked up' /dev/shm/out; then exit 1; fi
+        export JAVA_TOOL_OPTIONS=-Djava.util.secureRandomSeed=false
+        java -XshowSettings:properties -version |& grep 'secureRandomSeed = false'
+        """
+      let (passes, text) = try suite.simulate(script)
+      #expect(passes, "\(text)")
+    }
 
     @Test(.needs("java")) func `the JVM sizes its heap by mem_limit`() throws {
       let script = "java -XX:+PrintFlagsFinal -version | grep ' MaxHeapSize *= 268435456 '"

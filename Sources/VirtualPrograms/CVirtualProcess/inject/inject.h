@@ -19,6 +19,12 @@ int32_t eddy_advance(int32_t thread, enum __ptrace_request request);
 /// result.
 int64_t eddy_make_call(int32_t thread, uint64_t instruction, int64_t number, const uint64_t arguments[6]);
 
+// MARK: java.c
+
+/// If a process has just executed `java`, adds the option that seeds ThreadLocalRandom from the kernel instead of the clock,
+/// unless the user has set it. In JAVA_TOOL_OPTIONS, the option would reach other programs, and the JVM would print it.
+void eddy_seed_java(int32_t process);
+
 // MARK: redirect.c
 
 /// Copies code into a new page, and overwrites the five bytes at `site` with a jump to it. Does nothing if no page is free.

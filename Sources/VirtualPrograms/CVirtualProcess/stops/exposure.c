@@ -6,6 +6,7 @@
 #include <linux/sockios.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 
@@ -28,9 +29,12 @@ static const eddy_rule exposing[] = {
 enum { EXPOSING = sizeof exposing / sizeof *exposing };
 
 int eddy_install_first_filter(const eddy_rule *rules, int32_t count) {
-  eddy_rule all[count + EXPOSING];
+  eddy_rule all[count + EXPOSING + 1];
   for (int32_t i = 0; i < count + EXPOSING; i++) all[i] = i < count ? rules[i] : exposing[i - count];
-  return eddy_filter_install(&(eddy_filter){.rules = all, .rule_count = count + EXPOSING, .checks_architecture = true});
+  // For `eddy_cap_new_limit`: the call names one of these two resources, and has a new limit.
+  all[count + EXPOSING] = (eddy_rule){
+      .number = SYS_prlimit64, .test_count = 2, .tests = {{2, ~0U, RLIMIT_NPROC, RLIMIT_NOFILE}, {4, ~0U, 1, ~0U}}};
+  return eddy_filter_install(&(eddy_filter){.rules = all, .rule_count = count + EXPOSING + 1, .checks_architecture = true});
 }
 
 bool eddy_exposes(const eddy_call *call) { return eddy_rules_have(exposing, EXPOSING, call); }

@@ -44,6 +44,14 @@ int eddy_install_first_filter(const eddy_rule *rules, int32_t count);
 /// Whether signals may come unannounced after this call, or the program has a filter of its own then.
 bool eddy_exposes(const eddy_call *call);
 
+// MARK: limits.c
+
+/// Gives the calling process the same resource limits on every host that allows them.
+void eddy_fix_limits(void);
+
+/// Lets a prlimit(2) beyond the fixed limit succeed with that limit, because entrypoints expect Docker's higher ones.
+void eddy_cap_new_limit(const eddy_tracee *tracee);
+
 // MARK: stops.c
 
 /// Continues a thread by PTRACE_CONT or PTRACE_SYSCALL, whichever way it has stopped.

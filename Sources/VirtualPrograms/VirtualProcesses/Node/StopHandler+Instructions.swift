@@ -6,12 +6,27 @@ import EddyVirtualKernel
 // The instructions rdtsc, rdtscp and cpuid would show the host. In a traced program they raise SIGSEGV, and are emulated.
 
 extension StopHandler {
-  /// Passes a signal on to a thread, unless an emulated instruction has raised it.
+  /// Answers a trapped `cpuid`, and returns true. Only some machines can trap it, so the models must not see the stop.
+  func answersCPUID(at stop: Ptrace.Stop, of thread: VirtualThread) -> Bool {
+    guard case .signal(let signal) = stop, signal == Ptrace.segmentationFault else { return false }
+    var registers = Ptrace.registers(of: thread.id)
+    guard eddy_instruction_at(thread.process.id, registers.rip) == EDDY_INSTRUCTION_CPUID else {
+      return false
+    }
+    eddy_answer_cpuid(&registers)
+    registers.rip += 2
+    _ = eddy_trace_set_registers(thread.id, &registers)
+    restoreSegvHandler(of: thread)
+    Ptrace.resume(thread.id)
+    return true
+  }
+
+  /// Passes a signal on to a thread, unless a read of the time stamp counter has raised it.
   func deliver(_ signal: Int32, to thread: VirtualThread) -> Step {
     guard signal == Ptrace.segmentationFault else { return pass(signal, to: thread) }
     var registers = Ptrace.registers(of: thread.id)
     let instruction = eddy_instruction_at(thread.process.id, registers.rip)
-    var delay: Duration?
+    let delay: Duration?
     switch instruction {
     case EDDY_INSTRUCTION_RDTSC, EDDY_INSTRUCTION_RDTSC_SHIFT, EDDY_INSTRUCTION_RDTSCP:
       let reading = kernel.readTimeStampCounter(by: thread)
@@ -20,7 +35,6 @@ extension StopHandler {
       registers.rax = counter & 0xFFFF_FFFF
       registers.rdx = counter >> 32
       if instruction == EDDY_INSTRUCTION_RDTSCP { registers.rcx = 0 }
-    case EDDY_INSTRUCTION_CPUID: eddy_answer_cpuid(&registers)
     default: return pass(signal, to: thread)
     }
     if instruction == EDDY_INSTRUCTION_RDTSC_SHIFT {

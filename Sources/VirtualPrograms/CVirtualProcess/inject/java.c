@@ -1,0 +1,58 @@
+/// Makes the JVM start in the same way on all CPUs.
+#define _GNU_SOURCE
+#include "inject.h"
+
+#include <elf.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#if EDDY_VIRTUAL_TIME
+
+/// Whether a process runs a launcher of the JDK, such as java or javac. These are small, which saves most searches.
+static bool is_launcher(int32_t process) {
+  char path[64];
+  snprintf(path, sizeof path, "/proc/%d/exe", process);
+  struct stat status;
+  return stat(path, &status) == 0 && status.st_size < 256 << 10 && eddy_file_has_symbol(path, "JLI_Launch");
+}
+
+static void replace_if_calibration(const eddy_function *function, void *process) {
+  // xor %eax, %eax; ret
+  static const uint8_t code[] = {0x31, 0xC0, 0xC3};
+  if (strcmp(function->name, "_ZN5Rdtsc10initializeEv") != 0) return;
+  eddy_write_code(*(int32_t *)process, function->address, code, sizeof code);
+}
+
+void eddy_hide_counter_from_java(int32_t process) {
+  if (is_launcher(process)) eddy_visit_functions(process, replace_if_calibration, &process);
+}
+
+void eddy_seed_java(int32_t process) {
+  char path[64], name[32];
+  snprintf(path, sizeof path, "/proc/%d/comm", process);
+  if (eddy_read_text(path, name, sizeof name) < 0 || strcmp(name, "java\n") != 0 || !is_launcher(process)) return;
+  // The stack has argc and the vectors, then the random bytes, the arguments, the environment and the executable's path.
+  const uint64_t random = eddy_auxiliary_value(process, AT_RANDOM), end = eddy_auxiliary_value(process, AT_EXECFN);
+  eddy_registers registers;
+  if (random == 0 || end == 0 || eddy_trace_get_registers(process, &registers) < 0) return;
+  // Together with its pointer, it keeps the stack aligned to 16 bytes.
+  static const char option[40] = "-Djava.util.secureRandomSeed=true", property[] = "java.util.secureRandomSeed";
+  const size_t size = end - registers.rsp;
+  uint64_t *words = malloc(sizeof *words + size);
+  if (words == NULL) abort();
+  if (eddy_memory_read(process, registers.rsp, words + 1, size) == (int64_t)size &&
+      memmem(words + 1, size, property, strlen(property)) == NULL) {
+    // The vectors move down, and the option becomes argv[1].
+    const uint64_t place = random - sizeof option;
+    words[0] = words[1] + 1, words[1] = words[2], words[2] = place;
+    registers.rsp -= sizeof *words + sizeof option;
+    eddy_memory_write(process, registers.rsp, words, place - registers.rsp);
+    eddy_memory_write(process, place, option, sizeof option);
+    eddy_trace_set_registers(process, &registers);
+  }
+  free(words);
+}
+
+#endif
