@@ -71,6 +71,11 @@ library-bugs: build
 stacks: build
 	python3 Benchmarks/stacks.py --eddy $(EDDY) $(ARGS)
 
+## machines: replays runs on two emulated machines, and compares the digests; ARGS='--project etcd' selects a part
+.PHONY: machines
+machines: build
+	python3 Benchmarks/Machines/run.py --eddy $(EDDY) $(ARGS)
+
 ## disk-figures: tests real servers under power loss and disk faults, into Examples/Servers/README.md; COLUMN=verify selects a column
 .PHONY: disk-figures
 disk-figures: build
