@@ -107,6 +107,14 @@ import Testing
     #expect(code == 2 && text.contains("hides its exit code"), "\(text)")
   }
 
+  @Test(.needsNamespaces, .needs("python3")) func oneHangOfTheSuiteMakesTheSweepUnknown() throws {
+    let project = try makeProject()
+    let wait = #"call(b"api", b"GET") == 404 and __import__("time").sleep(1e6)"#
+    try project.write("p/app.py", Self.program.replacing(#"call(b"api", b"GET") != 200"#, with: wait))
+    let (code, text) = try project.eddy(simulate)
+    #expect(code == 2 && text.contains("the suite did not end"), "\(text)")
+  }
+
   @Test(.needsNamespaces, arguments: ["Connection refused", "wrong sum"])
   func onlyAConnectionErrorSuggestsTheFlag(output: String) throws {
     let project = try ProjectFolder(

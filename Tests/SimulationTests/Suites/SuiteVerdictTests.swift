@@ -47,6 +47,7 @@ import Testing
     switch baseline.judge(traffic.run, of: baseline.faults[1], control: script.control) {
     case .passed: return "passed"
     case .onlyRecovery: return "told"
+    case .untested: return "untested"
     case .undecided: return "undecided"
     case .failed(let anomaly): return anomaly.explanation
     }
@@ -126,7 +127,7 @@ import Testing
   @Test func doubtIsNoAccusation() {
     expect("undecided") { $0.ending = .overdue }
     expect("undecided") { $0.control = { _ in nil } }
-    expect("undecided") { $0.control = { _ in SuiteControl(hasPassedTest: false, recovery: .passed) } }
+    expect("untested") { $0.control = { _ in SuiteControl(hasPassedTest: false, recovery: .passed) } }
     expect("undecided") { $0.read = { $0.omitted = 9 } }
     expect("undecided") { script in
       script.body = "saved at 1.5"

@@ -180,13 +180,15 @@ extension SimulationOutcome {
   fileprivate mutating func take(_ verdict: SuiteVerdict, on fault: SuiteFault) {
     var coverage = SuiteCoverage.full
     var gap: String?
+    var need: Evidence.Need = .run
     var note: String? = "in this run, \(fault.title)."
     switch verdict {
     case .passed: break
     case .onlyRecovery:
       coverage = .recovery
       note = "in this run, \(fault.title). This tested only recovery."
-    case .undecided(let reason):
+    case .untested(let reason), .undecided(let reason):
+      if case .undecided = verdict { need = .everyRun }
       if symptom == nil { coverage = .unchecked }
       gap = "the fault could not be checked: \(reason)."
     case .failed(let anomaly):
@@ -203,6 +205,6 @@ extension SimulationOutcome {
     suiteCoverage = coverage
     if let note { notes.append(.note(.suiteFault, note)) }
     let count: Int = gap == nil ? 1 : 0
-    add(Evidence.Item(.checker, "the suite under a fault", count: count, need: .run, gap: gap, cause: gap))
+    add(Evidence.Item(.checker, "the suite under a fault", count: count, need: need, gap: gap, cause: gap))
   }
 }

@@ -8,7 +8,9 @@ package enum SuiteVerdict {
   case passed
   /// The suite was told of the fault, so its failure means nothing. The services recovered.
   case onlyRecovery
-  /// The rules do not apply. The reason is a clause without a period.
+  /// The run says nothing about the services. The reason is a clause without a period.
+  case untested(reason: String)
+  /// The run may show a bug, but the rules do not apply.
   case undecided(reason: String)
   case failed(Anomaly)
 
@@ -35,7 +37,7 @@ extension SuiteBaseline {
 
   func judge(_ run: SuiteRun, of fault: SuiteFault, control: (SuiteScene) -> SuiteControl?) -> SuiteVerdict {
     guard run.hasFault, let pass = run.tests.first else {
-      return .undecided(reason: "the run did not reach its fault")
+      return .untested(reason: "the run did not reach its fault")
     }
     if let owner = fault.owner, pass.isComplete,
       pass.calls.dropFirst(owner).first?.start != calls[owner].start
@@ -46,7 +48,7 @@ extension SuiteBaseline {
       fault.isOutage ? .onlyRecovery : checkAnswers(in: pass, of: run, fault, control)
     if case .failed = answers { return answers }
     if case .onlyRecovery = answers, rerun == .failedWithErrors {
-      return .undecided(reason: "the fault could only test recovery, but the suite cannot run twice")
+      return .untested(reason: "the fault could only test recovery, but the suite cannot run twice")
     }
     return checkRecovery(of: run, fault, control) ?? answers
   }
@@ -82,7 +84,7 @@ extension SuiteBaseline {
     }
     guard let held = control(fault.makeScene(.hold(message: fault.message))) else { return .withoutControl }
     guard held.hasPassedTest else {
-      return .undecided(reason: "the suite also fails if it is only paused, without the fault")
+      return .untested(reason: "the suite also fails if it is only paused, without the fault")
     }
     return .failed(SuiteStory(run: run, fault: fault, pass: pass).wrongAnswer(witness))
   }
