@@ -4,12 +4,22 @@ import Testing
 @testable import EddyVirtualKernel
 
 @Suite(.threaded) struct LockLoopTests {
-  @Test func onlyAVeryLongLoopIsSlowerThanOnLinux() {
-    var wait = SpinWait()
-    var total = Duration.zero
-    for _ in 0..<1_000 { total += wait.countLockLoop() }
-    #expect(total < Duration.seconds(1))
-    for _ in 0..<1_500 { total += wait.countLockLoop() }
-    #expect(total > Duration.seconds(60))
+  private func time(of rounds: Int, in loop: inout LockLoop, state: (Int) -> Int?) -> Duration {
+    (0..<rounds).reduce(Duration.zero) { total, round in total + (loop.endRound { state(round) } ?? .zero) }
+  }
+
+  @Test(arguments: [true, false]) func aComputationIsSlowedDownOnlyAfterABillionLocks(hasState: Bool) {
+    var loop = LockLoop()
+    #expect(time(of: 54_000, in: &loop) { hasState ? $0 : nil } <= Duration.seconds(27))
+    #expect(!loop.isSlowedDown)
+    #expect(time(of: 2_000, in: &loop) { hasState ? $0 : nil } > Duration.seconds(60))
+    #expect(loop.isSlowedDown)
+  }
+
+  @Test func aWaitIsSlowedDownUntilItEnds() {
+    var loop = LockLoop()
+    #expect(time(of: 1_600, in: &loop) { $0 % 3 } > Duration.seconds(60))
+    #expect(!loop.isSlowedDown)
+    #expect(time(of: 1_000, in: &loop) { $0 + 3 } < Duration.seconds(4))
   }
 }

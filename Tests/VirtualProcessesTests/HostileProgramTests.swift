@@ -141,7 +141,8 @@ extension ProgramTests {
       private let suite = HostileProgramTests()
 
       @Test func timePassesForAProgramThatComputesWithoutEnd() {
-        let run = suite.shell("while :; do :; done", until: .seconds(1))
+        let run = ProgramRun("/bin/sh", ["-c", "while :; do :; done"], computation: .milliseconds(500))
+        run.run(until: .seconds(1))
         #expect(run.failure == nil)
         #expect(run.host.reproducibility?.isCertain == false)
       }

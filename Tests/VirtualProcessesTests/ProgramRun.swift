@@ -15,13 +15,14 @@ final class ProgramRun {
   init(
     _ path: String, _ arguments: [String] = [], seed: UInt64 = 1, order: RunQueue.Order = .fair,
     environment: [String] = ["PATH=/usr/bin:/bin", "LANG=C.UTF-8"],
-    disks: (DiskConditions, folder: String)? = nil
+    disks: (DiskConditions, folder: String)? = nil, computation: Duration? = nil
   ) {
     host = TracedNodes(
       ProgramLaunch(path: path, environment: environment) { _ throws(ProgramLaunch.CannotStart) in arguments
       },
       names: ["n0"], seed: seed, order: order)
     if let (conditions, folder) = disks { host.giveDisks(conditions, folder: folder) }
+    if let computation { host.limits.computation = computation }
     host.printed = { [unowned self] line, _ in lines.append(String(decoding: line, as: UTF8.self)) }
     host.failed = { [unowned self] cause, _, _ in failure = cause }
     host.carryOut(.start, on: 0, at: .zero)

@@ -8,8 +8,10 @@ import Testing
 extension ProgramTests {
   /// Loops without system calls, with the scenes of the probe's spins.c.
   @Suite(.needsNamespaces) struct SpinWaitTests {
-    private func run(_ scene: String) throws -> (nanoseconds: Int, reproducible: String) {
-      let run = ProgramRun(ConformanceTests.path, ["spins", scene])
+    private func run(_ scene: String, computation: Duration? = nil) throws -> (
+      nanoseconds: Int, reproducible: String
+    ) {
+      let run = ProgramRun(ConformanceTests.path, ["spins", scene], computation: computation)
       run.runToEnd()
       let time: Int? = run.lines.last.flatMap { Int($0) }
       return (try #require(time), try #require(run.host.reproducibility).description)
@@ -26,9 +28,36 @@ extension ProgramTests {
     }
 
     @Test func aPreemptionNamesTheNodeTheTimeAndTheFunction() throws {
-      let result = try run("counter")
+      let result = try run("counter", computation: .milliseconds(500))
       #expect(result.reproducible.contains("first in n0, 0 ms after the run began, in count_while_waiting ("))
       #expect(result.nanoseconds < 50_000_000)
+    }
+
+    @Test(arguments: ["count-locks", "count-locks-in-memory"])
+    func freeLocksTakeAboutTheirNativeTime(_ scene: String) throws {
+      let result = try run(scene)
+      #expect(result.reproducible == "yes" && result.nanoseconds < 1_000_000_000)
+    }
+
+    /// The wait would take over a billion locks at their native speed.
+    @Test func aLongWaitUnderALockEndsWithoutAWarning() {
+      let run = ProgramRun(ConformanceTests.path, ["spins", "long-wait"])
+      run.runToEnd()
+      #expect(run.host.reproducibility?.isCertain == true && run.host.reproducibility?.notes.isEmpty == true)
+      #expect(run.lines.compactMap { Int($0) }.map { $0 / 1_000_000_000 } == [30])
+    }
+
+    @Suite(.long) struct Long {
+      /// The loop is sized outside the simulation, where CPU time is real.
+      @Test(.needs("/usr/bin/python3")) func secondsOfComputationAreReproducible() throws {
+        let start = ContinuousClock.now
+        try Process.run(URL(filePath: "/usr/bin/python3"), arguments: ["-Sc", "sum(range(10**7))"])
+          .waitUntilExit()
+        let factor = Int(Duration.seconds(6) / (ContinuousClock.now - start))
+        let run = ProgramRun("/usr/bin/python3", ["-Sc", "sum(range(\(factor) * 10**7))"])
+        run.runToEnd()
+        #expect(run.host.reproducibility?.isCertain == true)
+      }
     }
 
     @Test(.needs("c++")) func aRandomDeviceFollowsTheSeed() throws {

@@ -79,7 +79,8 @@ extension ProgramTests {
       /// The loop takes longer than a thread may compute without a call.
       @Test func aThreadThatComputesBetweenCallsIsNotPreempted() throws {
         let run = ProgramRun(
-          "/usr/bin/python3", ["-Sc", "import os\nfor _ in range(60): sum(range(3000000)), os.fstat(0)"])
+          "/usr/bin/python3", ["-Sc", "import os\nfor _ in range(60): sum(range(3000000)), os.fstat(0)"],
+          computation: .milliseconds(500))
         run.runToEnd()
         #expect(try #require(run.host.reproducibility).description.hasSuffix("yes"))
       }

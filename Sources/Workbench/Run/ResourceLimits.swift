@@ -18,6 +18,8 @@ package struct ResourceLimits: Sendable {
   /// The memory of a node's program, in bytes. Without a limit, one that grows without end takes the machine's.
   /// It is also the size of the simulated machine.
   package var nodeMemory = 8 << 30
+  /// The CPU time for which a simulated thread may run without a system call. Beyond it, the run is not reproducible.
+  package var computation: Duration = .seconds(15)
   /// The disk space that all log files together may take, in bytes. Of a node that logs more than its share, the
   /// beginning and the end are kept.
   package var logFiles = 512 << 20

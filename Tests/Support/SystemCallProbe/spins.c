@@ -52,6 +52,29 @@ static void poll_under_two_mutexes(long side) {
   }
 }
 
+static void wait_long_under_mutex(long side) {
+  if (side) sleep(30);
+  for (long seen = 0; seen == 0;) {
+    pthread_mutex_lock(&mutex);
+    seen = counter += side;
+    pthread_mutex_unlock(&mutex);
+  }
+}
+
+static void count_locks(long side) {
+  for (long i = 0; !side && i < 25000000; i++) {
+    pthread_mutex_lock(&mutex);
+    pthread_mutex_unlock(&mutex);
+  }
+}
+
+static void count_locks_in_memory(long side) {
+  while (!side && counter++ < 25000000) {
+    pthread_mutex_lock(&mutex);
+    pthread_mutex_unlock(&mutex);
+  }
+}
+
 static void poll_under_spin_lock(long side) {
   for (long seen = 0; seen == 0;) {
     pthread_spin_lock(&spin_lock);
@@ -148,6 +171,7 @@ void show_spins(const char *scene) {
       {"turns", take_turns},       {"mutex", poll_under_mutex}, {"spin-lock", poll_under_spin_lock}, {"signal", wait_for_signal},
       {"memory", count_in_memory}, {"calibrate", calibrate},    {"counter", count_while_waiting},
       {"rdtsc", read_counter},     {"low-rdtsc", read_counter_at_low_address}, {"nested", poll_under_two_mutexes},
+      {"long-wait", wait_long_under_mutex}, {"count-locks", count_locks}, {"count-locks-in-memory", count_locks_in_memory},
   };
   for (size_t i = 0; i < sizeof scenes / sizeof *scenes; i++) {
     if (strcmp(scene, scenes[i].name) == 0) body = scenes[i].body;

@@ -246,6 +246,10 @@ bool eddy_program_asks_processor(int32_t process);
 /// Makes the std::random_device of libstdc++ call getrandom(2) in a process. Returns false if its symbol is missing.
 bool eddy_replace_random_device(int32_t process);
 
+/// Keeps HotSpot from using the time stamp counter, which it calibrates for 3 ms on some CPUs, whatever its flags say. Takes a
+/// process that creates its first thread: a launcher has then loaded the JVM, but not started it.
+void eddy_hide_counter_from_java(int32_t process);
+
 /// Gives a process its action at SIGSEGV back, a struct sigaction of the kernel, and blocks the signal for the thread.
 /// The kernel takes both away when an instruction raises the signal while the thread blocks it.
 int32_t eddy_trace_restore_fault_action(int32_t thread, const void *action);
@@ -254,6 +258,8 @@ int32_t eddy_trace_restore_fault_action(int32_t thread, const void *action);
 
 /// `EDDY_CLOCK_PAGE` as a literal, for assembly and constant expressions.
 #define EDDY_CLOCK_PAGE_ADDRESS 0x550000000000
+/// The clock page, the scratch page, and the pages of locks.c.
+#define EDDY_INJECTED_PAGES 8
 
 /// Address of the clock page in every traced process. The code of the clock functions is in the next page.
 __attribute__((unused)) static const uint64_t EDDY_CLOCK_PAGE = EDDY_CLOCK_PAGE_ADDRESS;

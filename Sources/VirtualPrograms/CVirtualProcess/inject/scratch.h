@@ -10,9 +10,6 @@
 /// A macro, because the assembly of vdso.c checks its size against it.
 #define EDDY_SCRATCH_CODE_SIZE 1024
 
-/// The clock page, this page, and the pages of locks.c.
-enum { EDDY_INJECTED_PAGES = 8 };
-
 typedef struct {
   /// The functions that replace those of the vDSO.
   uint8_t code[EDDY_SCRATCH_CODE_SIZE];

@@ -9,10 +9,7 @@ package struct SpinWait {
   package private(set) var count = 0
   /// The same for all of the thread's cycles.
   package private(set) var totalCount: UInt32 = 0
-  private var lockLoopCount = 0
-  package var lockStopCount = 0
-  /// The real CPU time of the process after the first few stops at locks, in nanoseconds.
-  package var lockStartTime: Int64?
+  package var lockLoop = LockLoop()
   package var wasPreempted = false
 
   init(totalCount: UInt32 = 0) { self.totalCount = totalCount }
@@ -30,13 +27,5 @@ package struct SpinWait {
     totalCount &+= 1
     let level = max(count, Int(totalCount / 8))
     return canYield && count <= Self.yieldLimit ? nil : .microseconds(min(500_000, 10 * level * level))
-  }
-
-  /// Counts the end of the lock countdown. Returns how long the thread sleeps: as long as the locks take on Linux, and after
-  /// 20 million locks ever longer, so that a run with an endless loop finishes.
-  package mutating func countLockLoop() -> Duration {
-    lockLoopCount += 1
-    let level = max(1, lockLoopCount / 64 - 15)
-    return .microseconds(min(200_000, 500 * level * level))
   }
 }

@@ -9,7 +9,7 @@ struct PreemptionBackoff {
   private var sleepEnd = Instant.zero
   private var remainingBriefSleeps = 100
 
-  /// The CPU time without a stop after which a thread is preempted.
+  /// The CPU time without a stop after which a thread is preempted, in a run that has had a preemption.
   func computationLimit(at now: Instant) -> Duration {
     let before = isComputing(now) ? count : 0
     return .milliseconds(before < 4 ? 500 : max(20, 500 >> (before - 3)))

@@ -1,6 +1,7 @@
 import CEddyVirtualProcess
 import EddyEventLoop
 import EddyRun
+import EddyTiming
 import EddyVirtualKernel
 
 // The hooks of eddy_locks.h stop a thread before it calls a lock function of the C library: in a loop without system calls, and
@@ -24,8 +25,8 @@ struct LockCall {
 }
 
 extension StopHandler {
-  /// The CPU time in nanoseconds after which a thread that stops only at locks is preempted.
-  private static let lockLoopLimit: Int64 = 5_000_000_000
+  /// The most writable memory that is read to find out whether a loop makes progress.
+  private static let hashedMemoryLimit: Int = 256 << 20
 
   /// Hooks the locks of a process that gets a second thread. By then its C library is loaded.
   func hookLocks(of process: VirtualProcess) {
@@ -42,18 +43,50 @@ extension StopHandler {
 
   /// A loop that only takes locks must take virtual time, because it may wait for another thread or a timer.
   private func pauseInLockLoop(_ thread: VirtualThread) -> Duration? {
-    thread.spinWait.lockStopCount += 1
-    if thread.spinWait.lockStopCount.isMultiple(of: 8) {
-      let time = eddy_processor_time(thread.process.id)
-      let start = thread.spinWait.lockStartTime ?? time
-      thread.spinWait.lockStartTime = start
-      if time - start > Self.lockLoopLimit {
+    var loop: LockLoop = thread.spinWait.lockLoop
+    defer { thread.spinWait.lockLoop = loop }
+    loop.stopCount += 1
+    if loop.stopCount.isMultiple(of: 8) {
+      let time = Int(eddy_processor_time(thread.process.id))
+      let start: Int = loop.startTime.take() ?? time
+      guard time - start <= computationLimit.nanoseconds else {
         return notePreemption(of: thread, in: "a loop that takes locks")
       }
+      loop.startTime = start
     }
     guard kernel.isInLockLoop(thread.process) else { return nil }
     kernel.resetCountdowns(of: thread.process)
-    return thread.spinWait.countLockLoop()
+    guard let pause = loop.endRound(state: { hashState(of: thread) }) else { return nil }
+    // A loop in which virtual time advances at a quarter of real time ends soon enough without a preemption.
+    loop.startTime? += 4 * pause.nanoseconds
+    if loop.isSlowedDown {
+      kernel.warn(
+        "\(node.name) took a billion locks without a system call. Eddy slowed it down, so that the run can finish",
+        about: "slow locks \(node.name)")
+    }
+    return pause
+  }
+
+  /// A hash of everything that a thread at a lock can have changed. Vector registers do not survive a function call.
+  private func hashState(of thread: VirtualThread) -> Int? {
+    let injected: Range<Int> =
+      Int(ClockPage.address)..<Int(ClockPage.address) + Int(EDDY_INJECTED_PAGES) * MemoryMapping.pageSize
+    let mappings: [MemoryMapping] = MemoryMapping.all(of: thread.process).filter {
+      $0.permissions.hasPrefix("rw") && !$0.range.overlaps(injected)
+    }
+    let size: Int = mappings.reduce(0) { $0 + $1.range.count }
+    guard (1...Self.hashedMemoryLimit).contains(size) else { return nil }
+    var hasher = Hasher()
+    withUnsafeBytes(of: Ptrace.registers(of: thread.id)) { hasher.combine(bytes: $0) }
+    var buffer = [UInt8](repeating: 0, count: 1 << 18)
+    for range in mappings.map(\.range) {
+      for start in stride(from: range.lowerBound, to: range.upperBound, by: buffer.count) {
+        let count: Int = min(buffer.count, range.upperBound - start)
+        guard eddy_memory_read(thread.process.id, UInt64(start), &buffer, count) == count else { return nil }
+        buffer[..<count].withUnsafeBytes { hasher.combine(bytes: $0) }
+      }
+    }
+    return hasher.finalize()
   }
 
   /// Lets other threads run before a thread takes a lock, if the scheduler says so. The kernel model does not see the call.

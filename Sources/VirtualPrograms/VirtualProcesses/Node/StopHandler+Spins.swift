@@ -95,6 +95,12 @@ extension StopHandler {
     }
   }
 
+  /// The CPU time after which a thread is preempted. Once a run is not reproducible, waiting longer gains nothing.
+  var computationLimit: Duration {
+    sharedHost.firstPreemption == nil
+      ? setup.limits.computation : scheduler.backoff.computationLimit(at: scheduler.now)
+  }
+
   func preempt(_ thread: VirtualThread) -> Ptrace.Stop? {
     if let other = Ptrace.stop(thread.id) { return other }
     scheduler.sleep(thread, nil, for: notePreemption(of: thread, in: function(of: thread)))
@@ -104,9 +110,9 @@ extension StopHandler {
   /// Returns how long the thread sleeps: about as long as it has computed, unless it may only wait for a runnable thread.
   func notePreemption(of thread: VirtualThread, in function: @autoclosure () -> String) -> Duration {
     let place =
-      firstPreemption
+      sharedHost.firstPreemption
       ?? "\(node.name), \((scheduler.now - .zero).short) after the run began, in \(function())"
-    firstPreemption = place
+    sharedHost.firstPreemption = place
     kernel.didFindNondeterminism(
       "a thread was preempted because it ran for too long without a system call, first in \(place)")
     let mayWait = scheduler.hasRunnableThreads && !thread.spinWait.wasPreempted

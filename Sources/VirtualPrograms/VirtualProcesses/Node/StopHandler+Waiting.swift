@@ -21,7 +21,10 @@ extension StopHandler {
     var knownCallCount = 0
     while true {
       switch Ptrace.wait(for: thread.id) {
-      case .stopped(let stop): return stop
+      case .stopped(let stop):
+        // It does not end a computation, just as on a machine that cannot trap it.
+        if answersCPUID(at: stop, of: thread) { continue }
+        return stop
       case .gone: return waitForExec(by: thread)
       case .tick: countRealTime(BusyWatch.tickTime)
       }
@@ -45,9 +48,8 @@ extension StopHandler {
           return nil
         }
         if computation == nil { computation = Computation(of: thread.process, memory: memory) }
-        let limit = scheduler.backoff.computationLimit(at: scheduler.now)
         // A probe would cut a long write short.
-        switch computation?.check(memory: memory, limit: limit, mayProbe: !hasOutput) {
+        switch computation?.check(memory: memory, limit: computationLimit, mayProbe: !hasOutput) {
         case .preempt: return preempt(thread)
         case .probe(let steps):
           guard let stop = Ptrace.stopUnnoticed(thread.id) else { continue }

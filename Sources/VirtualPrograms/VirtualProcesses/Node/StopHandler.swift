@@ -22,12 +22,10 @@ final class StopHandler: SyscallHandler {
   let output: OutputCollector
   let wakeUps: WakeUps
   private let disk: ProgramDisk?
-  let fileTimes: FileTimes
+  let sharedHost: SharedHost
   private var freeCallCount = 0
   var points = FaultPoints()
   var busyWatch = BusyWatch()
-  /// When and where a thread of the node was first preempted.
-  var firstPreemption: String?
   /// Whether the turn ends because a call of poll(2) or epoll_wait(2) has just blocked.
   private var isBlockedInPoll = false
   private var hasWarnedOfSlowdown = false
@@ -40,9 +38,9 @@ final class StopHandler: SyscallHandler {
 
   init(
     _ setup: NodeSetup, _ kernel: Kernel, _ host: TracedHost, _ scheduler: Scheduler, _ table: ProcessTable,
-    _ output: OutputCollector, _ wakeUps: WakeUps, _ disk: ProgramDisk?, _ fileTimes: FileTimes
+    _ output: OutputCollector, _ wakeUps: WakeUps, _ disk: ProgramDisk?, _ sharedHost: SharedHost
   ) {
-    self.fileTimes = fileTimes
+    self.sharedHost = sharedHost
     self.setup = setup
     self.kernel = kernel
     self.host = host
@@ -55,6 +53,7 @@ final class StopHandler: SyscallHandler {
   }
 
   var mayRun: Bool { node.mayRun }
+  var fileTimes: FileTimes { sharedHost.fileTimes }
 
   func beginTurn(of thread: VirtualThread) -> Step {
     if let end = thread.stallEnd.take(), end > scheduler.now {
@@ -83,6 +82,7 @@ final class StopHandler: SyscallHandler {
     while true {
       wakeUps.noteProgress()
       guard let stop = waitForStop(of: thread) else { return nil }
+      if answersCPUID(at: stop, of: thread) { continue }
       var call: Syscall?
       if case .call = stop { call = Ptrace.call(of: thread.id) }
       if let call, answersCacheMiss(call, of: thread) { continue }
@@ -142,6 +142,7 @@ final class StopHandler: SyscallHandler {
       return apply(decision, to: thread, isPreempted: isPreempted)
     case .cloned(let id) where kernel.isCreatingThread(thread):
       hookLocks(of: thread.process)
+      if thread.process.threads.count == 1 { eddy_hide_counter_from_java(thread.process.id) }
       table.addThread(id: id, createdBy: thread)
       return run(thread)
     case .cloned(let id): return forked(id, by: thread, isVFork: false)
@@ -261,18 +262,17 @@ extension StopHandler {
   private func observe(_ thread: VirtualThread, as replacement: Syscall?) -> Step {
     guard let call = Ptrace.call(of: thread.id) else { return run(thread) }
     if call.sentSignal != nil { return sendJobSignal(call, by: thread) }
+    if call.listingBuffer != nil {
+      scheduler.exemptListing()
+      let mounts: [MountEntry] = kernel.serviceMounts ?? []
+      let result: Int? = fileTimes.listings.answer(call, mounts: mounts, on: host, thread.process)
+      return result.map { emulate($0, thread) } ?? run(thread)
+    }
     return step(thread, through: call, as: replacement) { result in
       kernel.returned(call, result, by: thread)
       if call.number == .set_tid_address {
         hideRandomInstructions(from: thread)
         expectStatusCalls(of: thread.process)
-      }
-      if call.number == .getdents64 || call.number == .getdents {
-        if result > 0 {
-          fileTimes.numbers.replace(
-            in: call, length: result, mounts: kernel.serviceMounts ?? [], on: host, thread.process)
-        }
-        scheduler.exemptListing()
       }
       return run(thread)
     }

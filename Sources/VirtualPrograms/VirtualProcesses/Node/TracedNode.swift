@@ -100,7 +100,7 @@ final class TracedNode {
     output = OutputCollector(node: number, setup, scheduler, table, eventFile, report: report)
     wakeUps = WakeUps(kernel, scheduler, table, output)
     disk = Self.makeDisk(of: number, setup, seed: seed ^ 0xD15C, table, report: report)
-    handler = StopHandler(setup, kernel, host, scheduler, table, output, wakeUps, disk, shared.fileTimes)
+    handler = StopHandler(setup, kernel, host, scheduler, table, output, wakeUps, disk, shared)
     handler.node = self
     handler.points.report = report
     output.node = self

@@ -3,9 +3,11 @@ import EddyServices
 import EddyVirtualDisk
 import EddyVirtualKernel
 
-/// What the nodes of a run have in common through the host's file system.
+/// What the nodes of a run have in common through the host's file system and CPU.
 final class SharedHost {
   let fileTimes: FileTimes
+  /// When and where a thread was first preempted.
+  var firstPreemption: String?
   /// For each node, the other nodes that can wake its threads through a socket, a FIFO, a lock or inotify.
   private(set) var peers: [[Int]]
   /// The node that has bound each Unix socket with a path.
