@@ -1,3 +1,4 @@
+import EddyProcess
 package import EddyServices
 
 /// A Compose file, and the flags that say how it is read.
@@ -55,6 +56,25 @@ package struct ComposeFile {
       $0.isEmpty ? nil : $0
     }
       ?? (settings.contains("COMPOSE_FILE".utf8) ? "the COMPOSE_FILE of .env" : nil)
+  }
+
+  /// The nearest file in or above the working directory that is named like a Compose file, and the argument that selects it.
+  package static func nearWorkingDirectory() -> (path: String, argument: String)? {
+    for depth in 0...(Paths.real(".") ?? "/").pathNames.count {
+      let directory: String = Paths.join(".", String(repeating: "../", count: depth))
+      // The directory selects the override file too.
+      if let path = ProjectFiles.defaultFiles(in: directory).first { return (path, directory) }
+      for name in (try? FileSystem.entries(of: directory)) ?? [] where isYAML(name) {
+        let words: [Substring] = name.lowercased().split(whereSeparator: { !$0.isLetter })
+        let path: String = Paths.join(directory, name)
+        if words.contains("compose") || words.contains("dockercompose") { return (path, path) }
+      }
+    }
+    return nil
+  }
+
+  package static func isYAML(_ path: String) -> Bool {
+    [".yaml", ".yml"].contains { path.lowercased().hasSuffix($0) }
   }
 
   /// Reads everything that a run needs. The error lists all problems that were found.

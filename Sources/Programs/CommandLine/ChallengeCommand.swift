@@ -91,7 +91,7 @@ struct ChallengeCommand: ParsableCommand {
   @Option(
     help: ArgumentHelp("The results directory. (default: store)", valueName: "directory"),
     transform: FlagValue.path)
-  var store = "store"
+  var store: String = ResultsDirectory.standard
 
   @Argument(
     parsing: .postTerminator,
@@ -106,7 +106,7 @@ struct ChallengeCommand: ParsableCommand {
   private var chosen: [Challenge] { all ? Challenge.all : number.map(Challenge.named) ?? [] }
   private var raftSteps: [RaftStep] { number.map(RaftStep.named) ?? [] }
 
-  var storeFlags: [String] { store == "store" ? [] : ["--store", store] }
+  var storeFlags: [String] { store == ResultsDirectory.standard ? [] : ["--store", store] }
   var jobFlags: [String] { jobs.map { ["--jobs", "\($0)"] } ?? [] }
 
   var environmentFlags: [String] {
@@ -318,7 +318,7 @@ struct ChallengesCommand: ParsableCommand {
       """, shouldDisplay: false)
 
   @Argument(help: "The directory that contains the runs.")
-  var directory = "store/challenges"
+  var directory: String = "\(ResultsDirectory.standard)/challenges"
 
   func run() throws {
     let table = try ChallengeTable(readingRunsIn: directory)

@@ -71,7 +71,7 @@ struct CheckCommand: ParsableCommand {
     help: ArgumentHelp(
       "The results directory, in which runs are looked up and new reports are stored. (default: store)",
       valueName: "directory"), transform: FlagValue.path)
-  var store = "store"
+  var store: String = ResultsDirectory.standard
 
   @Flag(help: "Also write history.edn and results.edn for Jepsen's tools.")
   var edn = false

@@ -31,7 +31,7 @@ struct CompareCommand: ParsableCommand {
     help: ArgumentHelp(
       "The results directory. (default: store)", valueName: "directory"),
     transform: FlagValue.path)
-  var store = "store"
+  var store: String = ResultsDirectory.standard
 
   @Option(
     name: [.short, .long],
@@ -49,6 +49,7 @@ struct CompareCommand: ParsableCommand {
     try OutputFormat.page.checkReplaceable(path, flag: "--output")
     do {
       if output == nil { try FileSystem.makeDirectories(store) }
+      ResultsDirectory.hideFromGit(store)
       try FileSystem.replace(path, with: comparison.html)
     } catch {
       throw FileProblem("cannot write \(path): \(error)")

@@ -31,7 +31,7 @@ struct DiagramCommand: ParsableCommand {
   @Option(
     help: ArgumentHelp("The results directory. (default: store)", valueName: "directory"),
     transform: FlagValue.path)
-  var store = "store"
+  var store: String = ResultsDirectory.standard
 
   @Option(
     help: ArgumentHelp(

@@ -5,6 +5,7 @@ import EddyHistory
 import EddyImages
 import EddyProcess
 import EddyServices
+import EddyStore
 
 extension ImageCommand {
   struct Sync: ParsableCommand {
@@ -65,9 +66,10 @@ extension ImageCommand {
     /// `COPY . .` would put the results of earlier runs into the image, which would then change after every run.
     private static func warningOnResults(inContext context: String) -> String? {
       let rules = (try? FileSystem.bytes(of: context + "/.dockerignore", limit: 1 << 20)) ?? []
-      guard FileStatus(context + "/store/latest") != nil, !rules.contains("store".utf8) else { return nil }
+      let store: String = ResultsDirectory.name(in: context)
+      guard FileStatus("\(context)/\(store)/latest") != nil, !rules.contains(store.utf8) else { return nil }
       return
-        "Eddy's results directory is part of the build context \(context). Add the line 'store' to .dockerignore."
+        "Eddy's results directory is part of the build context \(context). Add the line '\(store)' to .dockerignore."
     }
   }
 }

@@ -24,7 +24,7 @@ struct OpenCommand: ParsableCommand {
   @Option(
     help: ArgumentHelp("The results directory. (default: store)", valueName: "directory"),
     transform: FlagValue.path)
-  var store = "store"
+  var store: String = ResultsDirectory.standard
 
   /// The absolute path of the sweep report to open; nil if a run is meant.
   private var sweepPage: String? {

@@ -61,7 +61,7 @@ struct SimulateCommand: ParsableCommand {
       "The results directory, in which each run gets a subdirectory. (default: store)", valueName: "directory"
     ),
     transform: FlagValue.path)
-  var store = "store"
+  var store: String = ResultsDirectory.standard
 
   @Option(
     parsing: .unconditional,
@@ -128,7 +128,7 @@ struct SimulateCommand: ParsableCommand {
 
   /// Resolves the target, and rejects flags that do not fit it.
   private func resolve() throws -> Planner {
-    let planner = try Planner(flags)
+    let planner = try Planner(flags, isBatch: logs.batch)
     do { return try checked(planner) } catch {
       // A flag may name a service of an inactive profile, or rely on its volume.
       guard let other = addingInactiveServices(to: planner) else { throw error }

@@ -49,7 +49,7 @@ struct TestCommand: ParsableCommand {
       "The results directory, in which each run gets a subdirectory. (default: store)", valueName: "directory"
     ),
     transform: FlagValue.path)
-  var store = "store"
+  var store: String = ResultsDirectory.standard
 
   @Flag(
     help: """

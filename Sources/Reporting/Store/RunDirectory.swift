@@ -64,6 +64,7 @@ public struct RunDirectory: Sendable {
     }
     path = "\(store)/\(workload)/\(name)"
     try Self.perform(on: nodeLogs) { (path) throws(Errno) in try FileSystem.makeDirectories(path) }
+    ResultsDirectory.hideFromGit(store)
   }
 
   /// The name of the directory for the runs of a workload or a project. The store itself uses two names.

@@ -56,7 +56,7 @@ package struct Fingerprint: Equatable {
       // Other shards' findings must not change how the files are grouped.
       let isCrowded: Bool =
         entries.count > Self.namedEntryLimit
-        && entries.count(where: { !Self.isFindings($0.key) }) > Self.namedEntryLimit
+        && entries.count(where: { !GeneratedFiles.isFindings($0.key) }) > Self.namedEntryLimit
       let groups =
         files.count <= namedFileLimit
         ? Dictionary(grouping: files, by: \.path)
@@ -84,42 +84,20 @@ package struct Fingerprint: Equatable {
   typealias Files = [(path: String, info: FileStatus)]
 
   static func files(below root: String, ignoring ignored: [String]) -> (Files, isComplete: Bool) {
-    let (files, isComplete) = FileSystem.files(below: root, limit: entryLimit, skips: isGenerated)
-    let inputs = files.filter { path, _ in
-      path == root
-        || !isOutput(path) && !ignored.contains { path == $0 || $0 != root && path.hasPrefix($0 + "/") }
+    let (files, isComplete) = FileSystem.files(
+      below: root, limit: entryLimit, skips: GeneratedFiles.isDirectory)
+    var inputs: Files = files.filter {
+      $0.path == root || !GeneratedFiles.isOutput($0.path) && !ignored.contains($0.path)
+    }
+    for output in ignored where output.hasPrefix(root + "/") {
+      // A results directory may have the project's files too.
+      let prefix: String = output + "/"
+      let isMixed: Bool = inputs.contains {
+        $0.path.hasPrefix(prefix) && !GeneratedFiles.belongsWithResults($0.path)
+      }
+      if !isMixed { inputs.removeAll { $0.path.hasPrefix(prefix) } }
     }
     return (inputs, isComplete)
-  }
-
-  /// Whether a directory is a cache, an image store, or a part of a results directory, which may be incomplete.
-  private static func isGenerated(_ name: String, entries: [String]) -> Bool {
-    if name == "sweeps", entries.contains(where: { $0.firstRange(of: "+0000-") != nil }) { return true }
-    if name.hasSuffix("+0000"), entries.contains("node-logs") { return true }
-    if entries.contains("index.html"), entries.contains("latest") { return true }
-    if entries.contains("catalogue.json"), entries.contains(where: { $0.count == 64 }) { return true }
-    return [".git", "__pycache__", ".pytest_cache"].contains(name)
-  }
-
-  /// Whether a file has the findings of a shard, which may not have written its first line yet.
-  private static func isFindings(_ path: String) -> Bool {
-    var start = [UInt8](repeating: 0, count: 9)
-    let count: Int? = try? start.withUnsafeMutableBytes {
-      (buffer: UnsafeMutableRawBufferPointer) throws -> Int? in
-      let file: Descriptor = try FileSystem.open(path, for: .read)
-      return try file.read(into: buffer)
-    }
-    return count == 0 ? path.hasSuffix(".jsonl") : start.elementsEqual(#"{"sweep":"#.utf8)
-  }
-
-  /// Whether a file looks like a report or the saved console output of this sweep, or of another part of it.
-  private static func isOutput(_ path: String) -> Bool {
-    let name = path.split(separator: "/").last ?? ""
-    // In a Git worktree, this file has the path of the repository.
-    if name == ".git" { return true }
-    return name.hasSuffix(".xml") && OutputFormat.junit.mayReplace(path)
-      || name.hasPrefix("slurm-") && (name.hasSuffix(".out") || name.hasSuffix(".err"))
-      || name.hasSuffix(".sarif") || name.hasSuffix(".log") || name == "nohup.out"
   }
 
   /// Nil if none of the files counts.
@@ -127,7 +105,7 @@ package struct Fingerprint: Equatable {
     var hash: SHA256?
     for (path, info) in files {
       let limit: Int = budget ?? 1 << 30
-      if info.size <= limit, isFindings(path) { continue }
+      if info.size <= limit, GeneratedFiles.isFindings(path) { continue }
       let bytes: [UInt8]? = info.size <= limit ? try? FileSystem.bytes(of: path, limit: limit) : nil
       budget? -= bytes?.count ?? 0
       let time = info.modified.seconds &* 1_000_000_000 &+ info.modified.nanoseconds

@@ -2,6 +2,7 @@ import EddyCompose
 import EddyDigest
 import EddyEventLoop
 import EddyProcess
+import EddyStore
 
 extension Target {
   /// Digests of code that the target can load although it neither names nor mounts it, such as what a wrapper script starts.
@@ -23,7 +24,7 @@ extension Target {
       let found = FileSystem.files(
         below: root, limit: 2_000,
         skips: { (name: String, entries: [String]) -> Bool in
-          name.hasPrefix(".") || ["node_modules", "__pycache__"].contains(name) || entries.contains("latest")
+          name.hasPrefix(".") || name == "node_modules" || GeneratedFiles.isDirectory(name, entries: entries)
         })
       for (path, info) in found.files where info.isCode(named: path) && info.size <= min(budget, 1 << 20) {
         let name: String = path.hasPrefix(directory + "/") ? ".\(path.dropFirst(directory.count))" : path

@@ -14,7 +14,7 @@ struct StoredRunFlags: ParsableArguments {
   @Option(
     help: ArgumentHelp("The results directory. (default: store)", valueName: "directory"),
     transform: FlagValue.path)
-  var store = "store"
+  var store: String = ResultsDirectory.standard
 
   /// The run's directory and its contents.
   func load() throws(FileProblem) -> (directory: String, run: StoredRun) {

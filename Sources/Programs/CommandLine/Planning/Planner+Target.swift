@@ -15,7 +15,8 @@ import EddyVirtualProcesses
 // Finds out what the flags ask to test. No other code of `eddy simulate` looks for the target's files.
 
 extension Planner {
-  init(_ flags: PlanFlags) throws {
+  /// - Parameter isBatch: Whether a sweep has already accepted the flags.
+  init(_ flags: PlanFlags, isBatch: Bool = false) throws {
     self.flags = flags
     var texts = try flags.run.texts().merging(PlanArgument.texts(of: flags.simulation)) { first, _ in first }
       .merging(flags.checker.texts) { first, _ in first }
@@ -24,6 +25,7 @@ extension Planner {
     let firstFile = flags.project.files.files.first
     let found =
       isUnspecified && firstFile == nil ? ComposeFile.inWorkingDirectory(variables: System.environment) : nil
+    if isUnspecified, firstFile == nil, found == nil, !isBatch { try Self.rejectNearbyComposeFile(flags) }
     let isImplicit = found != nil && flags.nodeArguments.isEmpty
     target = try Self.target(
       of: flags, composePath: isImplicit ? "." : Self.composePath(in: flags) ?? firstFile)
@@ -46,8 +48,16 @@ extension Planner {
     self.warnings = warnings
   }
 
-  static func isYAML(_ path: String) -> Bool {
-    [".yaml", ".yml"].contains { path.lowercased().hasSuffix($0) }
+  /// Rejects a command without a target if its user has probably meant a Compose file.
+  private static func rejectNearbyComposeFile(_ flags: PlanFlags) throws {
+    guard flags.nodeArguments.isEmpty, let file = ComposeFile.nearWorkingDirectory() else { return }
+    let removal: String = flags.project.firstFlag.map { " and remove \($0)" } ?? ""
+    throw ValidationError(
+      """
+      found \(file.path), but no compose.yaml in the working directory.
+      To test that project, run: eddy simulate \(file.argument.shellQuoted) [FLAGS]
+      To test Eddy's built-in nodes, add -w \(WorkloadRegistry.standard)\(removal).
+      """)
   }
 
   /// The Compose file or directory among the arguments; nil if there is none.
@@ -57,7 +67,7 @@ extension Planner {
     }
     // The arguments of a custom workload can be anything.
     let isDirectory = ThisProgram.workloads.isEmpty && (try? FileSystem.entries(of: path)) != nil
-    return isYAML(path) || isDirectory || flags.project.firstFlag != nil ? path : nil
+    return ComposeFile.isYAML(path) || isDirectory || flags.project.firstFlag != nil ? path : nil
   }
 
   private static func target(of flags: PlanFlags, composePath: String?) throws -> Target {

@@ -25,6 +25,14 @@ struct Planner {
       && Swarm.placingOptions.allSatisfy { texts[$0.name] == nil }
   }
 
+  /// The line beside the verdict of a command that names nothing to test; else empty.
+  var linesOnDefaultTarget: [String] {
+    guard target.kind == .builtIn, flags.run.workload == nil, ThisProgram.workloads.isEmpty else { return [] }
+    return [
+      "Tested Eddy's built-in \(WorkloadRegistry.standard) nodes. To test your code, pass a Compose file or --bin."
+    ]
+  }
+
   /// Makes the plan for a seed, by default the one given by the flags.
   ///
   /// Flags take precedence. Without them, transactions are checked for the model that the nodes guarantee, and a swarm

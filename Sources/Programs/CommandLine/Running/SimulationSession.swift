@@ -308,7 +308,8 @@ struct SimulationSession {
       notes: notes(on: outcome), isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil,
       writesEDN: flags.run.edn, records: .inMemory(log: outcome.log, states: outcome.states),
       reproducibility: outcome.reproducibility, results: outcome.results,
-      nextSteps: outcome.nextSteps(digest: digest), writeOwnFiles: writeOwnFiles,
+      nextSteps: planner.linesOnDefaultTarget + outcome.nextSteps(digest: digest),
+      writeOwnFiles: writeOwnFiles,
       isQuiet: logs.quiet, didExplain: didExplain)
   }
 
@@ -345,6 +346,7 @@ struct SimulationSession {
     }
     let shown = showsTable ? outcome.results : outcome.results.withoutTable
     console.report(String(shown.consoleText(notes: notes(on: outcome)).dropLast()))
+    for line in planner.linesOnDefaultTarget { console.report(line) }
     for line in outcome.nextSteps(digest: String(outcome.digest)) + [complaint] { console.report(line) }
     return ExitCode(outcome.results.validity)
   }

@@ -68,6 +68,7 @@ extension SimulationSession {
     for line in conclusion.table.lines(rest: "the sweep report") { console.report(line) }
     let isStopped: Bool = sweep.interruption != nil || sweep.abortReason != nil
     let replayed: UInt64? = isStopped || conclusion.verdict == .valid ? nil : sweep.first
+    for line in planner.linesOnDefaultTarget { console.report(line) }
     console.report(sweep.summary)
     defer {
       for line in conclusion.report.lines(rest: "the sweep report") { console.report(line) }

@@ -38,6 +38,7 @@ struct SweepPage {
     let path = "\(store)/sweeps/\(name)"
     do throws(Errno) {
       try FileSystem.makeDirectories("\(store)/sweeps")
+      ResultsDirectory.hideFromGit(store)
       try FileSystem.replace(path, with: report.html, isSynchronized: false)
       try FileSystem.link(RunName.latestSweep(in: store), to: name)
       return "Sweep report: \(path)"

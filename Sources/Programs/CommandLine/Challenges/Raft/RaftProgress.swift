@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyEventLoop
 import EddyProcess
 import EddyRaftLab
+import EddyStore
 
 /// The latest verdict on each Raft step, in files such as `store/challenges/raft-3.txt`.
 struct RaftProgress {
@@ -19,6 +20,7 @@ struct RaftProgress {
 
   func record(_ verdict: Validity, of step: RaftStep) throws(Errno) {
     try FileSystem.makeDirectories("\(store)/challenges")
+    ResultsDirectory.hideFromGit(store)
     try FileSystem.replace(path(of: step), with: Self.status(for: verdict) + "\n")
   }
 
