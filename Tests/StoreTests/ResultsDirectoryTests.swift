@@ -5,7 +5,7 @@ import TestThreads
 import Testing
 
 @Suite(.threaded) struct ResultsDirectoryTests {
-  private static let cases: [([String], String)] = [
+  static let cases: [([String], String)] = [
     ([], "store"), (["store/.gitkeep", "store/logs/a.log", "store/out.txt", "store/f.jsonl"], "store"),
     (["store/echo/20260101T000000.000Z/jepsen.log", "store/echo/20260101T000000.000Z/results.edn"], "store"),
     (["store/cart.go", "store/echo/20260101T000000.000+0000/options.json"], "store"),

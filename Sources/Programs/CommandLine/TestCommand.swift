@@ -1,5 +1,6 @@
 import ArgumentParser
 import EddyCheckers
+import EddyCompose
 import EddyEventLoop
 import EddyHistory
 import EddyNode
@@ -93,7 +94,7 @@ struct TestCommand: ParsableCommand {
         "\(fault) is not supported in real time, where the kernel keeps everything that a killed node has written. "
           + "Use 'eddy simulate', or use the fault kill.")
     }
-    if bins.isEmpty, let path = arguments.first, Planner.isYAML(path) {
+    if bins.isEmpty, let path = arguments.first, ComposeFile.isYAML(path) {
       throw ValidationError("a Compose file runs only in virtual time. Use: eddy simulate \(path)")
     }
     if !bins.isEmpty { try flags.checkForPrograms() }

@@ -22,7 +22,7 @@ import Testing
     let (code, text) = try project.shell(
       """
       set -e; mv compose.yaml composer.yaml
-      eddy simulate --time-limit 3 > run; eddy simulate --time-limit 3 --seeds 1..1 > sweep
+      eddy simulate --time-limit 3 --rate 50 > run; eddy simulate --time-limit 3 --rate 50 --seeds 1..1 > sweep
       grep "^Tested Eddy's built-in" run; grep "^Tested Eddy's built-in" sweep
       mv composer.yaml compose.dev.yaml; eddy replay
       """)
