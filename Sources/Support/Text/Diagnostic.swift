@@ -25,6 +25,14 @@ package struct Diagnostic: Equatable, Sendable {
     Diagnostic(severity: .error, key: Key(code: code, subject: subject), text: text)
   }
 
+  /// Whether it is a note that healthy tests have too, and that hides no bug. If a test passes, only `--verbose` prints it.
+  package var isRoutine: Bool { severity == .note && Self.routineCodes.contains(key.code) }
+
+  private static let routineCodes: [Code] = [
+    .defaultModel, .defaultWorkload, .faultAdvice, .ignoredKeys, .partialRecording, .setupNotReported,
+    .testArrangement, .waitingClients,
+  ]
+
   /// Such as `warning: TEXT`.
   package var line: String { label(nil) + text }
 
