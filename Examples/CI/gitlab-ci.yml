@@ -48,7 +48,7 @@ eddy-shard:
     - if [ -e regression-seeds.txt ]; then EDDY_SEEDS="regression-seeds.txt,$EDDY_SEEDS"; fi
     - mkdir -p eddy-results/findings
     - >-
-      eddy simulate --swarm --seeds "$EDDY_SEEDS" --part "$CI_NODE_INDEX/$CI_NODE_TOTAL" --quiet
+      eddy simulate --swarm --seeds "$EDDY_SEEDS" --part "$CI_NODE_INDEX/$CI_NODE_TOTAL"
       --findings "eddy-results/findings/$CI_NODE_INDEX.jsonl" --store "eddy-results/report-$CI_NODE_INDEX"
     - touch "eddy-results/findings/$CI_NODE_INDEX.passed"
   artifacts:

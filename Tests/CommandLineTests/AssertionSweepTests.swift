@@ -92,7 +92,7 @@ import Testing
   }
 
   @Test(.needsNamespaces) func whatWasNeverSeenFailsASweepOnlyOnDemand() throws {
-    let calm = try run("\(echo) --seeds 1 --findings all 100")
+    let calm = try run("\(echo) --seeds 1 --findings all --verbose 100")
     #expect(
       calm.code == 0 && calm.text.contains("1 assertion was never seen. This is common"), "\(calm.text)")
     #expect(try run("\(echo) --seeds 1 --findings all --require-seen --junit junit.xml 100").code == 1)

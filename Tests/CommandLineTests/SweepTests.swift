@@ -121,6 +121,24 @@ import Testing
     #expect(try summary(title, #"{"done":[0,18446744073709551615]}"#).code == 0)
   }
 
+  @Test func theBudgetIsNoPartOfASweep() throws {
+    let file = "\(directory)/findings.jsonl"
+    let echo: [String] = ["simulate", "-w", "echo", "--time-limit", "1", "--store", directory]
+    let sweep: [String] = echo + ["--seeds", "100", "--findings", file]
+    let cut = try eddy(sweep + ["--budget", "1ms", "-j1", "--verbose"])
+    #expect(cut.code == 2 && cut.text.contains("Unknown: no seed finished within --budget."), "\(cut.text)")
+    let rest = try eddy(sweep + ["--budget=10m", "-j", "2"])
+    #expect(rest.code == 0 && rest.text.contains("use --seeds 1..100."), "\(rest.text)")
+    #expect(try eddy(echo + ["--budget", "10m"]).code == 254)
+  }
+
+  @Test func anUnknownSweepHasOneVerdict() throws {
+    let text: String = try eddy([
+      "simulate", "-w", "lin-kv", "--time-limit", "0.1", "--seeds", "1..2", "--store", directory,
+    ]).text
+    #expect(text.ranges(of: "\nUnknown: ").count == 1 && text.contains("\nreplay: "), "\(text)")
+  }
+
   @Test func anotherStoreMakesNoOtherSweep() throws {
     let file = "\(directory)/findings.jsonl"
     // As after a machine's end at the first line.

@@ -3,6 +3,7 @@ import EddyProcess
 import EddyReport
 import EddyRunner
 import EddySimulation
+import EddyTiming
 import Foundation
 import TestPaths
 import TestThreads
@@ -15,6 +16,7 @@ import Testing
   private let path = TestPath.temporary().path
   /// One job runs them in four batches of three.
   private let seeds = SeedRanges([1...12])
+  private var seconds: Int = 0
 
   deinit { try? FileManager.default.removeItem(atPath: path) }
 
@@ -22,7 +24,10 @@ import Testing
     let title = SweepFile.Title(
       arguments: arguments, areDrawn: false, seeds: seeds, part: seeds, inputs: Fingerprint([:]))
     let recorder = try SweepRecorder(path: path, title)
-    return SeedSweep(arguments, seeds: seeds, jobs: 1, isPinned: false, recorder: recorder)
+    let sweep = SeedSweep(arguments, seeds: seeds, jobs: 1, isPinned: false, recorder: recorder)
+    sweep.pace.now = { [unowned self] in Instant(nanoseconds: seconds * 1_000_000_000) }
+    sweep.pace.start = Instant.zero
+    return sweep
   }
 
   private func startJobs(of sweep: SeedSweep) -> [Job] {
@@ -125,6 +130,41 @@ import Testing
     let conclusion = try summary().conclusion(requiresSeen: false)
     #expect(conclusion.verdict == .valid)
     #expect(conclusion.table.arguments == ["simulate", "--bin", "my node", "--swarm"])
+  }
+
+  @Test func theProgressShowsTheTimeLeft() throws {
+    let sweep = try makeSweep()
+    seconds = 60
+    play(startJobs(of: sweep)[0])
+    #expect(sweep.progress == "3/12 seeds done, 0 failing; about 3 min left")
+    sweep.pace.deadline = Instant(nanoseconds: 80_000_000_000)
+    #expect(sweep.progress.hasSuffix("about 20 s left"))
+  }
+
+  /// Seed 1 takes 10 s, and seed 2 does not end.
+  @Test(arguments: [5, 15, 100]) func aBudgetPassesOnlyIfASeedFinishedAndNoneHangs(budget: Int) throws {
+    let sweep = try makeSweep()
+    sweep.pace.deadline = Instant(nanoseconds: budget * 1_000_000_000)
+    let first: Job? = sweep.nextBatch(of: (seeds.bounds, []), in: 0)
+    seconds = 10
+    if budget > 10 { first?.reported(.ran(1)) }
+    seconds = budget
+    first?.ended(Job.End(wasStopped: true))
+    #expect(startJobs(of: sweep).isEmpty)
+    sweep.add(.outOfTime(gap: sweep.budgetGap))
+    #expect(sweep.isComplete && sweep.summary.contains("of 12 seeds, 0 failing (stopped by --budget; "))
+    let expected: Validity = budget == 15 ? .valid : .unknown
+    let merged: SweepConclusion = try summary().conclusion(requiresSeen: false)
+    #expect(verdict(of: sweep) == expected && merged.verdict == expected)
+    let hasError: Bool = merged.table.doubt != nil
+    #expect(hasError == (expected == .unknown))
+
+    let rest: [Job] = startJobs(of: try makeSweep())
+    #expect(ranges(of: rest)[0] == (budget > 10 ? "2..4" : "1..3"))
+    play(rest[0])
+    #expect(try !summary().isComplete)
+    for job in rest.dropFirst() { play(job) }
+    #expect(try summary().conclusion(requiresSeen: false).verdict == .valid)
   }
 
   @Test func theProgressNamesASlowSeedUntilItEnds() throws {

@@ -33,7 +33,7 @@ eddy image sync "${project[@]}"
 
 code=0
 eddy simulate "${project[@]}" --seeds "$seeds" --part "$EDDY_INPUT_SHARD" --findings "$results/findings/$number.jsonl" \
-  --store "$results/store" --quiet "${arguments[@]}" || code=$?
+  --store "$results/store" "${arguments[@]}" || code=$?
 if [ -d "$results/store" ]; then
   # An artifact would contain another copy of the run for each link.
   find "$results/store" -maxdepth 2 -name latest -type l -delete

@@ -5,8 +5,8 @@ import EddyTiming
 struct ProgressLine {
   /// The time between two updates on a terminal.
   private static let terminalInterval = Duration.milliseconds(100)
-  /// The time between two lines in a log.
-  private static let logInterval = Duration.seconds(10)
+  /// The seconds between two lines in a log. They double up to five minutes, since CI may end a silent job after ten.
+  private var logInterval: Int = 10
 
   private let console: Console
   private let isQuiet: Bool
@@ -16,7 +16,7 @@ struct ProgressLine {
     self.console = console
     self.isQuiet = isQuiet
     // A short phase leaves nothing in a log.
-    next = System.monotonicNow + (console.isTerminal ? .zero : Self.logInterval)
+    next = System.monotonicNow + Duration.seconds(console.isTerminal ? 0 : logInterval)
   }
 
   /// Shows the line, unless the previous line is too recent.
@@ -28,7 +28,8 @@ struct ProgressLine {
       next = now + Self.terminalInterval
     } else {
       console.print(line())
-      next = now + Self.logInterval
+      logInterval = min(2 * logInterval, 300)
+      next = now + Duration.seconds(logInterval)
     }
   }
 }

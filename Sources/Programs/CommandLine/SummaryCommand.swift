@@ -41,7 +41,8 @@ struct SummaryCommand: ParsableCommand {
       console.report(conclusion.table.title)
       let rest = "the file that --junit writes"
       let details: [[String]] = [
-        conclusion.notes, conclusion.warnings, summary.warningsOnFiles, conclusion.table.lines(rest: rest),
+        conclusion.notes(withRoutine: conclusion.verdict != .valid), conclusion.warnings,
+        summary.warningsOnFiles, conclusion.table.lines(rest: rest),
         summary.lines,
       ]
       for line in details.joined() { console.report("  " + line) }

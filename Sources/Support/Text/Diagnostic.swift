@@ -29,7 +29,8 @@ package struct Diagnostic: Equatable, Sendable {
   package var isRoutine: Bool { severity == .note && Self.routineCodes.contains(key.code) }
 
   private static let routineCodes: [Code] = [
-    .defaultModel, .defaultWorkload, .faultAdvice, .ignoredKeys, .partialRecording, .setupNotReported,
+    .defaultModel, .defaultWorkload, .faultAdvice, .ignoredKeys, .partialRecording, .seedWithoutFaults,
+    .setupNotReported,
     .testArrangement, .waitingClients,
   ]
 

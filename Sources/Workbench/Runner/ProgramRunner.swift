@@ -14,6 +14,8 @@ import EddyVirtualProcesses
 struct ProgramRunner {
   private let target: Target
   private let programs: ProgramSettings
+  private let deadline: Instant?
+  private var isOutOfTime: Bool { deadline.map { System.monotonicNow >= $0 } ?? false }
 
   /// The time between two lines about the progress of a slow run.
   private static let progressInterval = Duration.seconds(10)
@@ -23,7 +25,8 @@ struct ProgramRunner {
   /// The number of quick instants for which the real clock is read once. While programs are traced, that costs a signal.
   private static let instantsPerReading = 64
 
-  init(_ target: Target, _ programs: ProgramSettings) {
+  init(_ target: Target, _ programs: ProgramSettings, deadline: Instant? = nil) {
+    self.deadline = deadline
     self.target = target
     self.programs = programs
   }
@@ -71,7 +74,7 @@ struct ProgramRunner {
     if test.isOnlySetup { plan.options.controlNeeds = original.options.controlNeeds }
     var programs = programs
     programs.execs = []
-    return try ProgramRunner(target, programs).run(
+    return try ProgramRunner(target, programs, deadline: deadline).run(
       plan, test, in: DataDirectory(isNeeded: true, prefix: directoryPrefix), settings)?.outcome
   }
 
@@ -110,7 +113,7 @@ struct ProgramRunner {
       let text: String? = awaited.map { "waiting for \($0)" }
       if text != waiting { settings.status?(text) }
       waiting = text
-      return System.deferredInterruption == nil
+      return System.deferredInterruption == nil && !isOutOfTime
     }
     if let report = settings.progress {
       let reportWithCause: (String) -> Void = { [unowned nodes] times in
@@ -135,6 +138,11 @@ struct ProgramRunner {
     let defersSignals = settings.isInterruptible && System.deferInterruptions()
     var outcome = test.map { plan.run($0, on: nodes, watch: watch) } ?? plan.run { _, _ in nodes }
     if defersSignals { System.endDeferral() }
+    if isOutOfTime {
+      let reason: String =
+        "--budget ran out before the first seed. Raise it, or look for a hang with --seed 0."
+      throw Runner.Problem(description: reason, isOutOfTime: true)
+    }
     outcome?.interruption = System.deferredInterruption
     nodes.finishDebugging()
     outcome?.hasHookedLocks = nodes.hasHookedLocks

@@ -15,6 +15,7 @@ extension Runner {
     programs.execs = []
     programs.verifies = false
     let runner = Runner(.compose(project, programs))
+    runner.deadline = deadline
     var plan: SimulationPlan = original.withoutSeed
     (plan.programFlags, plan.composePath) = (original.programFlags, original.composePath)
     (plan.options.spared, plan.options.controlNeeds) = (

@@ -4,6 +4,7 @@ import EddyNode
 package import EddyRun
 import EddyServices
 package import EddySimulation
+package import EddyTiming
 package import EddyVirtualProcesses
 
 /// What a single run records and reports, in addition to its outcome.
@@ -40,11 +41,14 @@ package final class Runner {
   /// A reason why no verdict is possible that lies neither in the plan nor in the target.
   package struct Problem: Error, CustomStringConvertible {
     package let description: String
+    package var isOutOfTime: Bool = false
   }
 
   package private(set) var target: Target
   /// The real time after which a call into a built-in node counts as endless, in seconds.
   package var stepTimeout = 10
+  /// The end of `--budget`, while a sweep does the runs that precede its seeds.
+  package var deadline: Instant?
   /// A call into a built-in node that is made to trap, for tests.
   package var plantedTrap: Int64?
   /// The trial run, while runs assume without it that no service reports the end of its setup.
@@ -212,7 +216,7 @@ package final class Runner {
     case .program(_, let given), .selfDrivenProgram(_, let given), .compose(_, let given):
       var programs: ProgramSettings = given
       programs.processor = job?.processor ?? given.processor
-      outcome = try ProgramRunner(target(of: plan), programs).run(plan, settings)
+      outcome = try ProgramRunner(target(of: plan), programs, deadline: deadline).run(plan, settings)
     }
     guard let outcome else { throw Problem(description: "there is no workload \(plan.options.workload)") }
     return outcome

@@ -1,5 +1,7 @@
 package import EddyEventLoop
+import EddyHistory
 import EddyProcess
+package import EddyTiming
 
 /// Runs a range of seeds in batches, and adds up what they find. Each batch is a process of its own; `jobs` of them run
 /// at a time.
@@ -41,8 +43,9 @@ package final class SeedSweep {
   private var guide: SweepGuide?
   /// The signal that interrupted the sweep; nil if none did.
   package private(set) var interruption: Signal?
-  /// The lowest seed that was running when its batch was stopped.
-  package private(set) var stoppedSeed: UInt64?
+  /// The seed that had been running longest when the batches were stopped.
+  package private(set) var stopped: (seed: UInt64, start: Instant)?
+  package var pace: SweepPace = SweepPace()
 
   /// Why a batch could not run its seeds, for a reason that is not theirs; nil if all could.
   package var abortReason: String? { tally.abortReason }
@@ -94,8 +97,8 @@ package final class SeedSweep {
     for range in done.ranges { findings.end(range) }
   }
 
-  /// Whether every seed was run.
-  package var isComplete: Bool { finished == seeds.count }
+  /// Whether every seed was run, or left out by `--budget`.
+  package var isComplete: Bool { finished == seeds.count || tally.isOutOfTime }
 
   /// - Parameters:
   ///   - isWhole: Whether the seeds are not a part of a larger sweep.
@@ -111,8 +114,8 @@ package final class SeedSweep {
   /// The seed to look at first; nil if there is none.
   package var first: UInt64? { tally.firstFinding?.seed }
 
-  /// Records the cause of a failure in a seed, also for `eddy summary`.
-  package func add(explanation message: JobMessage) {
+  /// Records what no batch reports, such as the cause of a failure, also for `eddy summary`.
+  package func add(_ message: JobMessage) {
     tally.add(message)
     recorder?.append(message)
   }
@@ -122,21 +125,23 @@ package final class SeedSweep {
 
   /// The figures of the sweep, such as `50 seeds, 19 failing`, or `20 of 50 seeds, 3 failing` if it is not complete.
   package var summary: String {
-    let count = isComplete ? "" : "\(finished) of "
-    let noun = seeds.count == 1 ? "seed" : "seeds"
     let left = seeds.count - finished
+    let count = left == 0 ? "" : "\(finished) of "
+    let noun = seeds.count == 1 ? "seed" : "seeds"
     // Parallel jobs, and a sweep that was resumed, can find more than one failure.
     let stop = tally.failing == 1 ? "stopped at the first failure; " : "stopped after a failure; "
-    let cause = endsAtFailure && interruption == nil && abortReason == nil ? stop : ""
-    let rest = isComplete ? "" : " (\(cause)\(left) \(left == 1 ? "seed was" : "seeds were") not run)"
+    var cause = endsAtFailure && interruption == nil && abortReason == nil ? stop : ""
+    if tally.isOutOfTime { cause = "stopped by --budget; " }
+    let rest = left == 0 ? "" : " (\(cause)\(left) \(left == 1 ? "seed was" : "seeds were") not run)"
     return "\(count)\(seeds.count) \(noun), \(tally.summary)\(rest)"
   }
 
-  /// Such as `20/50 seeds done, 3 failing`, followed by the progress of the lowest slow seed.
+  /// Such as `20/50 seeds done, 3 failing; about 9 s left`, followed by the progress of the lowest slow seed.
   package var progress: String {
     let counts = "\(finished + finishedInBatches)/\(seeds.count) seeds done, \(tally.summary)"
-    guard let batch = slowSeeds.keys.min(), let slow = slowSeeds[batch] else { return counts }
-    return "\(counts); \(slow)"
+    let slow: String? = slowSeeds.keys.min().flatMap { slowSeeds[$0] }
+    let parts: [String?] = [counts, pace.timeLeft(for: seeds.count - finished - finishedInBatches), slow]
+    return parts.compactMap(\.self).joined(separator: "; ")
   }
 
   /// Takes the findings that may be shown now, in the order of the seeds.
@@ -147,15 +152,31 @@ package final class SeedSweep {
     return isOver ? ready + findings.takeRest() : ready
   }
 
-  /// Runs all batches, or until a signal interrupts them. No process is left.
+  /// Runs all batches, or until a signal or the budget ends them. No process is left.
   package func run() throws {
     changed(self)
     if guide == nil { try run((seeds.bounds, [])) }
-    while interruption == nil, let round = guide?.nextRound() { try run(round) }
+    while interruption == nil, !pace.isOutOfTime, let round = guide?.nextRound() { try run(round) }
+    if pace.isOutOfTime, !isComplete, interruption == nil, abortReason == nil {
+      add(.outOfTime(gap: budgetGap))
+    }
+  }
+
+  /// Why a sweep that the budget has just ended cannot pass; nil if it can.
+  var budgetGap: String? {
+    let none: String? = pace.count == 0 ? "no seed finished within --budget." : nil
+    guard let (seed, start) = stopped, let deadline = pace.deadline,
+      none != nil || pace.suggestsHang(deadline - start)
+    else { return none }
+    return """
+      \(none ?? "a seed may be hanging. The slowest seed that finished took \(pace.longest.short).")
+        Seed \(seed) was stopped after \((deadline - start).short). Raise --budget, or run it alone:
+        \(command(seed, plans(for: seed)) ?? "--seed \(seed)")
+      """
   }
 
   private func run(_ round: SweepGuide.Round) throws {
-    interruption = try JobQueue(atOnce: jobs) { self.nextBatch(of: round, in: $0) }.run()
+    interruption = try JobQueue(atOnce: jobs) { self.nextBatch(of: round, in: $0) }.run(until: pace.deadline)
   }
 
   /// Removes and returns the seeds of a round for the next process; nil if none is left.
@@ -171,21 +192,23 @@ package final class SeedSweep {
 
   /// The job for a slot of a ``JobQueue``; nil if all seeds of the round have started.
   func nextBatch(of round: SweepGuide.Round, in slot: Int) -> Job? {
-    guard let rest = takeSeeds(of: round.seeds) else { return nil }
+    guard !pace.isOutOfTime, let rest = takeSeeds(of: round.seeds) else { return nil }
     let pin = processors.isEmpty ? [] : ["--processor", "\(processors[slot % processors.count])"]
     let plans = round.plans.map { "--kept-plan=\($0)" }
     var last: UInt64?
+    var start: Instant = pace.now()
     return Job(
       arguments: [arguments[0], "--seeds", "\(rest.seeds.lowerBound)..\(rest.seeds.upperBound)"] + pin + plans
         + arguments.dropFirst(),
       reported: { message in
         if case .ran(let seed) = message, rest.seeds.contains(seed) {
           self.finishedInBatches += 1
-          last = seed
+          self.pace.finishSeed(startedAt: start)
+          (last, start) = (seed, self.pace.now())
         }
         self.take(message, of: rest.batch)
       },
-      ended: { self.end(rest, after: last, $0) })
+      ended: { self.end(rest, after: last, at: start, $0) })
   }
 
   private func take(_ message: JobMessage, of batch: ClosedRange<UInt64>) {
@@ -205,15 +228,15 @@ package final class SeedSweep {
       rests = []
     case .stage(.slow(let progress)): slowSeeds[batch.lowerBound] = progress
     case .ran: slowSeeds[batch.lowerBound] = nil
-    case .explained, .done, .stage, .stored, .created: break
+    case .explained, .done, .outOfTime, .stage, .stored, .created: break
     }
     changed(self)
   }
 
   /// Takes the end of a process. Its exit code does not say whether it has run all seeds: a node's code may call `exit`.
   ///
-  /// - Parameter last: The last seed that it has run; nil if none.
-  private func end(_ rest: Rest, after last: UInt64?, _ end: Job.End) {
+  /// - Parameter last: The last seed that it has run; nil if none. The next seed began at `time`.
+  private func end(_ rest: Rest, after last: UInt64?, at time: Instant, _ end: Job.End) {
     defer { changed(self) }
     let count = last.map { (rest.seeds.lowerBound...$0).count } ?? 0
     finished += count
@@ -223,8 +246,8 @@ package final class SeedSweep {
       // A resumed sweep retries a seed whose process has ended.
       if rest.seeds == rest.batch { recorder?.append(.done(rest.batch.lowerBound...last)) }
     } else if end.wasStopped {
-      let seed: UInt64 = rest.seeds.lowerBound + UInt64(count)
-      stoppedSeed = min(seed, stoppedSeed ?? seed)
+      if time <= stopped?.start ?? time { stopped = (rest.seeds.lowerBound + UInt64(count), time) }
+      if let last, pace.isOutOfTime { recorder?.append(.done(rest.seeds.lowerBound...last)) }
     } else if abortReason == nil {
       let seed = last.map { $0 + 1 } ?? rest.seeds.lowerBound
       let replay = command(seed, plans(for: seed))

@@ -7,7 +7,7 @@ package struct SweepConclusion {
   struct Scope {
     /// The number of seeds that were run.
     var seedCount: Int
-    /// Whether every seed that was asked for has run.
+    /// Whether every seed that was asked for has run, or was left out by `--budget`.
     var isComplete: Bool
     /// Whether those are all seeds of the sweep, and not a part.
     var isWhole: Bool
@@ -36,15 +36,17 @@ package struct SweepConclusion {
 
   init(_ tally: SweepTally, _ scope: Scope) {
     var missing = tally.evidence.gaps(
-      isWhole: scope.isWhole && scope.isComplete, needsCatalog: scope.requiresSeen
+      isWhole: scope.isWhole && scope.isComplete, needsCatalog: scope.requiresSeen,
+      isCutShort: tally.isOutOfTime
     ).map(\.text)
+    if let gap = tally.budgetGap { missing.insert(gap, at: 0) }
     if missing.isEmpty, scope.needsMostSeeds, scope.isWhole,
       let shortage = tally.shortage(among: scope.seedCount)
     {
       missing = [shortage]
     }
     // A sweep of one seed has the verdict of that seed's run.
-    if scope.isWhole, scope.isComplete, scope.seedCount > 1,
+    if scope.isWhole, scope.isComplete, scope.seedCount > 1 || tally.isOutOfTime,
       let gap = tally.gapOfDrivers(known: scope.knownFailures)
     {
       missing.append(gap)
@@ -62,13 +64,19 @@ package struct SweepConclusion {
     table.requiresSeen = scope.requiresSeen && scope.isComplete
     self.verdict = table.missesRequired ? .invalid : verdict
     table.warnings = lines.map(text)
-    if scope.requiresSeen,
+    if tally.isOutOfTime {
+      let text: String = "--budget ended the sweep after \(scope.seedCount.counted("seed"))."
+      table.warnings.append(Diagnostic.note(.remark, text).line)
+    }
+    if scope.requiresSeen, scope.seedCount > 0,
       !table.rows.contains(where: { $0.tally.kind.isAssertion || $0.tally.kind == .command })
     {
       unused.append(Self.unusedRequirement)
     }
     // Seeds that have not run may still have the failure.
-    if scope.isWhole, scope.isComplete { unused += Self.absences(in: table, tally, scope) }
+    if scope.isWhole, scope.isComplete, !tally.isOutOfTime {
+      unused += Self.absences(in: table, tally, scope)
+    }
     table.warnings += unused.map(\.line)
   }
 
@@ -114,8 +122,11 @@ package struct SweepConclusion {
   }
 
   /// The notes for the console, each once.
-  package var notes: [String] {
-    shown(lines.filter { !$0.isWarning }, limit: Self.lineLimit.notes, noun: "more note")
+  package func notes(withRoutine: Bool) -> [String] {
+    let notes: [EvidenceSum.Line] = lines.filter {
+      !$0.isWarning && (withRoutine || !$0.diagnostic.isRoutine)
+    }
+    return shown(notes, limit: Self.lineLimit.notes, noun: "more note")
   }
 
   private func shown(_ lines: [EvidenceSum.Line], limit: Int, noun: String) -> [String] {
@@ -130,7 +141,7 @@ package struct SweepConclusion {
     report.neverVaried = tally.neverVaried ?? []
     report.faults = tally.faults
     report.suiteFaults = [tally.suiteSummary, omissions].compactMap(\.self)
-    if verdict == .unknown, let first = tally.firstFinding, !first.command.isEmpty {
+    if verdict == .unknown, tally.budgetGap == nil, let first = tally.firstFinding, !first.command.isEmpty {
       report.unknown = (first.seed, first.shortCommand ?? first.command)
     }
     return report
@@ -138,7 +149,8 @@ package struct SweepConclusion {
 
   private func reason(for shown: Validity) -> String {
     // A findings file also has the failures of batches that were interrupted.
-    let seeds: String = max(seedCount, tally.failing).counted("seed")
+    let seeds: String =
+      max(seedCount, tally.failing).counted("seed") + (tally.isOutOfTime ? " before --budget ran out" : "")
     switch shown {
     case .valid: return "no \(table.failures.isEmpty ? "" : "new ")failures in \(seeds)."
     case .invalid:

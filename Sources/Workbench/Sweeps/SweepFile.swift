@@ -53,6 +53,8 @@ package struct SweepFile {
   private(set) var evidence: [SeedEvidence] = []
   /// The messages with the causes of failures.
   private(set) var causes: [JobMessage] = []
+  /// The message that `--budget` has ended the sweep, unless more seeds have run since.
+  private(set) var budgetEnd: JobMessage?
 
   /// Reads a file.
   package init(path: String) throws(Problem) {
@@ -73,7 +75,10 @@ package struct SweepFile {
       // A line that was cut off says nothing that the seeds run again do not say.
       guard let fields = JSONFields(line) else { continue }
       switch JobMessage(fields) {
-      case .done(let range)?: done.append(range)
+      case .done(let range)?:
+        done.append(range)
+        budgetEnd = nil
+      case .outOfTime(let gap)?: budgetEnd = .outOfTime(gap: gap)
       case .finding(let finding)?: findings.append(finding)
       case .checks(let run)?: runs.append(run)
       case .evidence(let run)?: evidence.append(run)
@@ -126,7 +131,7 @@ extension SweepFile.Title {
 
   fileprivate init?(_ fields: JSONFields) {
     guard let command = fields.text("sweep"), let version = fields.text("version"),
-      let seeds = fields.seeds("seeds"), let part = fields.seeds("part")
+      let seeds = fields.seeds("seeds"), seeds.count > 0, let part = fields.seeds("part")
     else { return nil }
     // Files of earlier versions have only the printed command.
     let printed: [String] = CommandWords(command)?.words ?? []
@@ -158,7 +163,8 @@ extension SweepFile.Title {
     }
     if version != other.version { return "from eddy \(version). Use another file." }
     if seeds != other.seeds || part != other.part {
-      return "for other seeds (\(part.bounds.lowerBound)..\(part.bounds.upperBound)). Use another file."
+      let range: String = part.count == 0 ? "none" : "\(part.bounds.lowerBound)..\(part.bounds.upperBound)"
+      return "for other seeds (\(range)). Use another file."
     }
     if knownFailures != other.knownFailures {
       return "from before the known failures changed. Remove the file, or use another file."

@@ -38,7 +38,7 @@ package struct SweepFinding: Hashable, Sendable {
   /// The failures that are not known, and the known ones. Nil in files of earlier versions, which have only names.
   package var signatures: [FailureSignature]?
   package var knownSignatures: [FailureSignature]?
-  /// The command for the sweep's result, usually the sweep's own with `--seed`; nil if it is ``command``.
+  /// The command for people, usually the sweep's own with `--seed`; nil if it is ``command``.
   package var shortCommand: String?
   /// The digest of a failing run. Nil for other findings, and in files of earlier versions.
   package var digest: String?
@@ -71,7 +71,7 @@ package struct SweepFinding: Hashable, Sendable {
 
   /// The line for people.
   package var line: String {
-    let text = text.onOneLine
+    let (text, command): (String, String) = (self.text.onOneLine, shortCommand ?? self.command)
     return switch kind {
     case .failing: "seed \(seed): \(text): \(command)"
     case .known: "known failure in seed \(seed): \(text): \(command)"

@@ -6,6 +6,8 @@ import EddyRunner
 package struct SweepSummary {
   private let done: SeedRanges
   private let all: SeedRanges
+  /// Whether every seed has run, or was left out by `--budget`.
+  package let isComplete: Bool
   private let first: SweepFile
   private let knownFailures: [String]
   /// Those of the file whose seeds go furthest.
@@ -35,6 +37,8 @@ package struct SweepSummary {
     done = SeedRanges(files.flatMap(\.done.ranges))
     let all = SeedRanges(files.flatMap(\.title.seeds.ranges))
     self.all = all
+    let excused: [ClosedRange<UInt64>] = files.filter { $0.budgetEnd != nil }.flatMap(\.title.part.ranges)
+    isComplete = SeedRanges(done.ranges + excused).missing(from: all).count == 0
     var mismatch: [Diagnostic] = []
     let absent: SeedRanges = Self.seedsWithoutFile(in: files)
     for sweep in sweeps {
@@ -63,6 +67,7 @@ package struct SweepSummary {
     warningsOnFiles = (mismatch + ages).map(\.line)
     for finding in files.flatMap(\.findings).merged(done: done) { tally.add(.finding(finding)) }
     for message in files.flatMap(\.causes) { tally.add(message) }
+    for message in files.compactMap(\.budgetEnd) where !missing.isEmpty { tally.add(message) }
     for run in files.flatMap(\.runs) { tally.add(.checks(run)) }
     for run in files.flatMap(\.evidence) where done.contains(run.seed) { tally.add(.evidence(run)) }
   }
@@ -85,14 +90,12 @@ package struct SweepSummary {
     return conclusion
   }
 
-  package var isComplete: Bool { missing.isEmpty }
-
   /// The seeds that were not run.
   private var missing: [ClosedRange<UInt64>] { done.missing(from: all).ranges }
 
   /// The counts, the seeds that are missing, and the first finding of each kind that the result does not describe.
   package var lines: [String] {
-    let total = isComplete ? done.count.grouped : "\(done.count.grouped) of \(all.count.grouped)"
+    let total = missing.isEmpty ? done.count.grouped : "\(done.count.grouped) of \(all.count.grouped)"
     var lines = ["\(total) seeds, \(tally.summary)"]
     if !missing.isEmpty {
       let named = missing.prefix(8).map { "\($0.lowerBound)..\($0.upperBound)" }.joined(separator: ", ")

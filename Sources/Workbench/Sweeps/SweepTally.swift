@@ -14,6 +14,9 @@ struct SweepTally {
   private(set) var faults: [String: Int]? = [:]
   /// Why no seed can run on this machine; nil if seeds can run.
   private(set) var abortReason: String?
+  /// Whether `--budget` has ended the sweep or a shard, and why that leaves the verdict unknown.
+  private(set) var isOutOfTime: Bool = false
+  private(set) var budgetGap: String?
   private var counts: [SweepFinding.Kind: Int] = [:]
   /// By seed, and then by failure.
   private var causes: [UInt64: [FailureSignature: String]] = [:]
@@ -42,6 +45,7 @@ struct SweepTally {
       // The finding has only the name if an earlier version has written it.
       for key in [failure, FailureSignature(name: failure.name)] { causes[seed, default: [:]][key] = cause }
     case .aborted(let reason): abortReason = abortReason ?? reason
+    case .outOfTime(let gap): (isOutOfTime, budgetGap) = (true, budgetGap ?? gap)
     case .ran, .done, .stage, .stored, .created: break
     }
   }

@@ -59,7 +59,7 @@ import Testing
     let project = try ProjectFolder(
       services: client,
       commands: ["singleton_driver_a": "operation invoke generate null; operation ok generate 7"])
-    let (code, text) = try project.simulate("--seeds 1..2")
+    let (code, text) = try project.simulate("--seeds 1..2 --verbose")
     #expect(code == 0 && text.contains("warning (2 seeds): 1 operation went unchecked"), "\(text)")
     #expect(text.contains(/never seen +checker/), "\(text)")
   }

@@ -81,7 +81,7 @@ import Testing
           app: {restart: on-failure, command: [sh, -c, 'test -e /data/ready && exec sleep infinity'], volumes: [data:/data]}
           """)
       for (command, count) in [
-        ("simulate . --verify", 5), ("check store/latest", 5), ("simulate . --seeds 1..2", 10),
+        ("simulate . --verify", 5), ("check store/latest", 5), ("simulate . --seeds 1..2 --verbose", 10),
       ] {
         let (code, text) = try project.eddy(command)
         #expect(code == 0 && text.contains("app (\(count) restarts)"), "\(text)")

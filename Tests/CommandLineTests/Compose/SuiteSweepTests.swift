@@ -84,11 +84,23 @@ import Testing
 
   @Test(.needsNamespaces, .needs("python3")) func theSummarySaysWhatWasLeftOut() throws {
     let project = try makeProject()
-    _ = try project.eddy("\(simulate) --env FIXED=1 --seeds 2 --findings f.jsonl")
-    let text: String = try project.eddy("summary f.jsonl").text
+    // The second shard gets no fault.
+    for part in 1...2 {
+      let shard = try project.eddy(
+        "\(simulate) --env FIXED=1 --seeds 2 --part \(part)/2 --findings \(part).jsonl")
+      #expect(shard.code == 0, "\(shard.text)")
+    }
+    let (code, text) = try project.eddy("summary 2.jsonl 1.jsonl")
+    #expect(code == 0, "\(text)")
     for words in ["Tried 1 fault,", "Skipped 1 fault", "--seeds 3.."] {
       #expect(text.contains(words), "\(text)")
     }
+  }
+
+  @Test(.needsNamespaces) func theBudgetBoundsTheBaseline() throws {
+    let project = try ProjectFolder(services: "tests: {command: sleep infinity}")
+    let (code, text) = try project.eddy("simulate --suite 'tests: while sleep 0.01; do :; done' --budget 1ms")
+    #expect(code == 2 && text.contains("Unknown: --budget ran out before the first seed."), "\(text)")
   }
 
   @Test(.needsNamespaces, arguments: ["false", "true"])

@@ -95,10 +95,11 @@ package struct EvidenceSum {
   /// - Parameters:
   ///   - isWhole: Whether these are all seeds. Otherwise other seeds may still choose what none of these has.
   ///   - needsCatalog: Whether every assertion must have been seen, so that all of them must be known.
-  package func gaps(isWhole: Bool, needsCatalog: Bool) -> [Diagnostic] {
+  ///   - isCutShort: Whether these seeds stand for more.
+  package func gaps(isWhole: Bool, needsCatalog: Bool, isCutShort: Bool = false) -> [Diagnostic] {
     let sorted = totals.sorted { ($0.key.kind.rawValue, $0.key.name) < ($1.key.kind.rawValue, $1.key.name) }
     // A sweep of one seed has the verdict of that seed's run.
-    let isSweep = seedCount > 1
+    let isSweep = seedCount > 1 || isCutShort
     let gaps = sorted.compactMap { key, total -> (rank: Int, text: String, cause: String)? in
       if let (item, seed) = total.gap, let gap = item.gap {
         if item.need == .everyRun { return (0, "in seed \(seed), \(gap)", total.cause) }

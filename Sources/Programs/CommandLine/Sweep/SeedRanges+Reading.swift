@@ -7,11 +7,15 @@ import EddySweeps
 /// The value of `--seeds`.
 struct SeedList: Sendable {
   let seeds: SeedRanges
-  /// A warning if the text may also be a range with a thousands separator, as `1..2,500` may.
+  /// A warning if the text may also be a count, or a range with a thousands separator, as `1..2,500` may.
   let warning: Diagnostic?
 
   static func argument(_ text: String) throws -> SeedList {
     let seeds = try SeedRanges.argument(text)
+    if let seed = UInt64(text), seed > 1 {
+      let words: String = "--seeds \(seed) runs only one seed. To run \(seed) seeds, use --seeds 1..\(seed)."
+      return SeedList(seeds: seeds, warning: Diagnostic.warning(.ambiguousSeeds, words))
+    }
     let items: [Substring] = text.split(separator: ",")
     for (range, next) in zip(items, items.dropFirst()) where next.count == 3 && UInt64(next) != nil {
       let bounds: [UInt64] = range.split(separator: ".").compactMap { UInt64($0) }

@@ -11,6 +11,7 @@ import EddyServices
 import EddySimulation
 import EddyStore
 import EddySweeps
+import EddyTiming
 
 /// A range of seeds: `--seeds`.
 extension SimulationSession {
@@ -22,6 +23,12 @@ extension SimulationSession {
     let seeds: SeedRanges = requested.within(1...UInt64(baseline.faults.count))
     guard seeds.count > 0 else { throw FileProblem("--seeds selects no fault: \(baseline.seedsInWords)") }
     let count: Int = try part(of: seeds).count
+    guard count > 0 else {
+      // `eddy summary` takes a file from each shard.
+      _ = try recorder(of: SeedRanges(), seeds)
+      throw command.concludeWithoutSeeds(
+        .valid, "the suite passes without faults, and other shards try all of its faults.", console)
+    }
     console.print("The suite passes without faults. Trying \(count.counted("fault")), one per seed.")
     try runSweep(seeds)
   }
@@ -62,10 +69,11 @@ extension SimulationSession {
     var page = SweepPage(store: command.store, seeds: part.bounds, summary: sweep.summary)
     command.reports.write([conclusion.table], console)
     var pageLine: String = page.write(conclusion.report)
-    for note in conclusion.notes { console.print(note) }
+    for note in conclusion.notes(withRoutine: logs.verbose) { console.print(note) }
     for warning in conclusion.warnings { console.report(warning) }
     for warning in warningsOnFindings { console.report(warning) }
-    for line in conclusion.table.lines(rest: "the sweep report") { console.report(line) }
+    let isBrief: Bool = conclusion.verdict == .valid && !logs.verbose
+    for line in conclusion.table.lines(rest: "the sweep report") where !isBrief { console.report(line) }
     let isStopped: Bool = sweep.interruption != nil || sweep.abortReason != nil
     let replayed: UInt64? = isStopped || conclusion.verdict == .valid ? nil : sweep.first
     for line in planner.linesOnDefaultTarget { console.report(line) }
@@ -94,7 +102,7 @@ extension SimulationSession {
   private func exitIfStopped(_ sweep: SeedSweep) throws {
     if let signal = sweep.interruption {
       console.print("The sweep was interrupted by signal \(signal).")
-      if hasPrograms, let seed = sweep.stoppedSeed, let line = sweep.command(seed, sweep.plans(for: seed)) {
+      if hasPrograms, let seed = sweep.stopped?.seed, let line = sweep.command(seed, sweep.plans(for: seed)) {
         console.print("Seed \(seed) was still running. To see its progress and keep its logs, run it alone:")
         console.print("  \(line)")
       }
@@ -119,6 +127,7 @@ extension SimulationSession {
       arguments, seeds: seeds, jobs: flags.simulation.jobs ?? System.processorCount, isPinned: hasPrograms,
       isGuided: flags.simulation.search && hasPrograms, recorder: recorder)
     sweep.endsAtFailure = flags.simulation.untilFailure
+    sweep.pace.deadline = runner.deadline.take()
     sweep.knownFailures = knownFailures
     sweep.command = { try? plan(of: $0, among: $1).command }
     var progress = ProgressLine(console, isQuiet: logs.quiet)
@@ -152,10 +161,18 @@ extension SimulationSession {
       defer {
         for message in mailbox.messages {
           if case .stored(let directory, _) = message { page.link(seed, to: directory) }
-          if case .explained = message { sweep.add(explanation: message) }
+          if case .explained = message { sweep.add(message) }
         }
       }
       try body(session, plan(of: seed, among: sweep.plans(for: seed)))
+    }
+    if let deadline = sweep.pace.deadline, let budget = flags.simulation.budget {
+      // The seeds have usually spent the whole budget. A run that starts must also have time to end.
+      let grace: Int = max(budget.nanoseconds / 10, 10_000_000_000)
+      interruption.deadline = deadline + Duration.nanoseconds(grace - sweep.pace.longest.nanoseconds)
+      if isSearchInterrupted {
+        return console.print(.warning(.runNotStored, "--budget leaves no time to replay seed \(first)."))
+      }
     }
     console.report("\nReplaying seed \(first):\n")
     try store(first) { try $0.repeatRun($1) }
@@ -232,9 +249,10 @@ extension SimulationSession {
   private func part(of seeds: SeedRanges) throws -> SeedRanges {
     guard let part = flags.simulation.part else { return seeds }
     guard let own = part.seeds(of: seeds) else {
-      let rest: String = runner.suite == nil ? "" : " that select a fault of the suite. Use fewer shards"
+      // Nobody knows in advance how many faults a suite has.
+      if runner.suite != nil { return SeedRanges() }
       throw ValidationError(
-        "--part: part \(part.number)/\(part.count) is empty, because there are only \(seeds.count) seeds\(rest)"
+        "--part: part \(part.number)/\(part.count) is empty, because there are only \(seeds.count) seeds"
       )
     }
     return own
@@ -294,6 +312,20 @@ extension SimulationSession {
         .unusedFlag,
         "\(given.joined(separator: " and ")) had no effect. A sweep replays only its first failing seed, "
           + "and no seed failed.")
+  }
+}
+
+extension SimulateCommand {
+  /// Prints the verdict of a sweep that ends before its first seed, and writes its reports.
+  func concludeWithoutSeeds(_ verdict: Validity, _ reason: String, _ console: Console) -> ExitCode {
+    var table = CheckTable()
+    (table.title, table.arguments) = (ThisProgram.command(ThisProgram.arguments), ThisProgram.arguments)
+    table.add([CheckTally(judging: verdict, because: reason)], seed: 0, command: "")
+    table.doubt = verdict == .valid ? nil : reason
+    reports.write([table], console)
+    console.report("0 seeds, 0 failing")
+    for line in SweepReport(table, verdict: verdict, because: reason).lines(rest: "") { console.report(line) }
+    return ExitCode(verdict)
   }
 }
 

@@ -14,7 +14,7 @@ package struct SARIFLog {
   /// The flags that do not change what is tested, so that they must not change a run's category.
   private static let incidentalFlags = [
     "--seed", "--seeds", "--part", "--jobs", "--findings", "--junit", "--sarif", "--store", "--output",
-    "--known-failure",
+    "--known-failure", "--budget", "-j",
   ]
 
   private let version: String
@@ -36,7 +36,8 @@ package struct SARIFLog {
     let groups = tables.prefix(Self.runLimit - 1).map { [$0] } + (shared.isEmpty ? [] : [Array(shared)])
     var uses: [String: Int] = [:]
     let runs = groups.map { tables -> JSONValue in
-      let category = self.category(of: tables[0].arguments.filter { $0 != "--no-reruns" })
+      let category = self.category(
+        of: tables[0].arguments.filter { !["--no-reruns", "--verbose", "-v"].contains($0) })
       uses[category, default: 0] += 1
       return run(of: tables, category: category + (uses[category] == 1 ? "" : "-\(uses[category] ?? 0)"))
     }
@@ -50,7 +51,7 @@ package struct SARIFLog {
   private func category(of words: [String]) -> String {
     let kept = words.indices.filter { index in
       !Self.incidentalFlags.contains(String(words[index].prefix { $0 != "=" }))
-        && (index == 0 || !Self.incidentalFlags.contains(words[index - 1]))
+        && !words[index].hasPrefix("-j") && (index == 0 || !Self.incidentalFlags.contains(words[index - 1]))
     }
     return "eddy/" + Self.digest(of: kept.map { quote(words[$0]) }.joined(separator: " "))
   }

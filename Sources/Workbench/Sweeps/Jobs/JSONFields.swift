@@ -28,9 +28,9 @@ struct JSONFields {
   /// A range of seeds: an array of its first and its last one.
   func range(_ name: String) -> ClosedRange<UInt64>? { seeds(name)?.contiguous }
 
-  /// One or more ranges of seeds: an array with the first and the last seed of each range.
+  /// Ranges of seeds: an array with the first and the last seed of each range.
   func seeds(_ name: String) -> SeedRanges? {
-    guard let ends = try? members[name]?.decoded(as: [RawJSON].self), !ends.isEmpty, ends.count % 2 == 0
+    guard let ends = try? members[name]?.decoded(as: [RawJSON].self), ends.count % 2 == 0
     else { return nil }
     var ranges: [ClosedRange<UInt64>] = []
     for index in stride(from: 0, to: ends.count, by: 2) {

@@ -14,6 +14,8 @@ package enum JobMessage {
   case ran(UInt64)
   /// The findings file has all messages of these seeds.
   case done(ClosedRange<UInt64>)
+  /// `--budget` has ended the sweep. With a gap, the seeds that ran are not enough to pass.
+  case outOfTime(gap: String?)
   /// No seed can run on this machine.
   case aborted(reason: String)
   case stage(RunStage)
@@ -24,7 +26,7 @@ package enum JobMessage {
 
   /// The fields that identify the cases. Each line has exactly one of them.
   private enum Tag: String, CaseIterable {
-    case done, kind, checks, evidence, explained, ran, aborted, stage, directory, created
+    case done, kind, checks, evidence, explained, ran, aborted, stage, directory, created, budget
   }
 
   package var json: String {
@@ -70,6 +72,9 @@ package enum JobMessage {
       if let suite = run.suite { writer.field("suite", suite.rawValue) }
     case .ran(let seed): writer.field("ran") { $0.encoded("\(seed)") }
     case .done(let seeds): writer.field("done") { $0.encoded("[\(seeds.lowerBound),\(seeds.upperBound)]") }
+    case .outOfTime(let gap):
+      writer.field("budget", "spent")
+      if let gap { writer.field("text", gap) }
     case .aborted(let reason): writer.field("aborted", reason)
     case .stage(.nodesStarted): writer.field("stage", "started")
     case .stage(.nodesEnded): writer.field("stage", "ended")
@@ -148,6 +153,7 @@ package enum JobMessage {
     case .done:
       guard let seeds = fields.range("done") else { return nil }
       self = .done(seeds)
+    case .budget: self = .outOfTime(gap: fields.text("text"))
     case .aborted:
       guard let reason = fields.text("aborted") else { return nil }
       self = .aborted(reason: reason)

@@ -1,5 +1,6 @@
 package import EddyEventLoop
 import EddyProcess
+package import EddyTiming
 
 /// Runs this program as child processes, several at a time, and passes on what they report.
 package final class JobQueue {
@@ -25,7 +26,10 @@ package final class JobQueue {
   }
 
   /// Runs all jobs. Returns the signal that interrupted them; nil if none did. No process is left.
-  package func run() throws -> Signal? {
+  ///
+  /// - Parameter deadline: When to stop the jobs that are running.
+  package func run(until deadline: Instant? = nil) throws -> Signal? {
+    if let deadline { _ = loop.schedule(at: deadline) { [unowned self] in stopAll() } }
     signals = try loop.onSignals([.interrupt, .terminate, .hangUp]) { [unowned self] in
       interruption = $0
       stopAll()
