@@ -212,7 +212,7 @@ import Testing
 
   @Test(arguments: ["test", "simulate", "diagram", "challenges"])
   func helpExplainsEveryFlagInWords(command: String) throws {
-    let help = try eddy([command, "--help"]).text
+    let help = try eddy([command, "--help-hidden"]).text
     #expect(help.contains("Usage: eddy \(command)"), "this is the help of another command")
     #expect(!help.contains("\(Int.max)"))
     #expect(!help.contains("- \n"))

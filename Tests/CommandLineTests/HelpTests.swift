@@ -28,17 +28,31 @@ import Testing
     #expect(lines.filter { $0.count > 80 } == [])
   }
 
-  @Test(arguments: commands) func theLongHelpHasEveryFlag(command: [String]) throws {
-    let help = try eddy(command + ["--help"]).text
+  @Test(arguments: commands) func theHiddenHelpHasEveryFlag(command: [String]) throws {
+    let help = try eddy(command + ["--help-hidden"]).text
     let arguments = Self.root.command(selectedBy: command[...]).arguments
     #expect(help.contains("Usage: \((["eddy"] + command).joined(separator: " "))"))
     #expect(arguments.map(\.synopsis).filter { !help.contains("\n  \($0)\n      ") } == [])
-    #expect(try eddy(["help"] + command).text == help)
+    #expect(!help.contains("--batch"))
+  }
+
+  @Test(arguments: commands) func theLongHelpHasAtMost200Lines(command: [String]) {
+    let info = Self.root.command(selectedBy: command[...])
+    let help: String = HelpText(command: info, detail: .long).text
+    let lines = help.split(separator: "\n", omittingEmptySubsequences: false)
+    #expect(lines.count <= 200)
+    #expect(lines.filter { $0.count > 80 } == [])
+    let isComplete: Bool = help == HelpText(command: info, detail: .complete).text
+    #expect(help.contains("--help-hidden") != isComplete)
+  }
+
+  @Test func theHelpCommandPrintsTheLongHelp() throws {
+    #expect(try eddy(["help", "test"]).text == eddy(["test", "--help"]).text)
   }
 
   @Test(arguments: ["simulate", "test", "check"]) func everyFlagHasOneTopic(command: String) throws {
     let flags = Self.root.command(selectedBy: [command]).arguments.compactMap(\.flag)
-    let listed = HelpTopic.topics(of: command).flatMap { $0.common + $0.others }
+    let listed = HelpTopic.topics(of: command).flatMap { $0.entries(.complete) }
     #expect(flags.count > 10)
     #expect(flags.filter { flag in listed.count { $0 == flag } != 1 } == [])
   }

@@ -55,6 +55,14 @@ import Testing
     #expect(try project.service().dependencies.last == .init(on: "d", .started, isRequired: false))
   }
 
+  @Test func `the flag for profiles overrides the variable`() throws {
+    let project = try project(["a": "", "b": "profiles: [debug]", "c": "profiles: [tools]"])
+    project.file.variables["COMPOSE_PROFILES"] = "debug"
+    project.file.profiles = ["tools", "debgu"]
+    #expect(try project.read().services.map(\.name) == ["a", "c"])
+    #expect(try project.warnings().joined().contains("no service has the profile"))
+  }
+
   @Test func `a service declares what it may lose`() throws {
     let keys = "scale: 2, x-eddy: {recreate: false, disposable_volumes: [/d]}"
     let replica = try project(["a": "\(keys), volumes: [/d, /e]"]).service("a-2")

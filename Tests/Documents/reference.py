@@ -14,7 +14,7 @@ WIDTH = 120
 INTRODUCTION = """\
 # Command-line reference
 
-`eddy COMMAND -h` prints the common flags, and `eddy COMMAND --help` prints all flags with examples. Below, a flag that
+`eddy COMMAND -h` prints the common flags, `--help` prints more, and `--help-hidden` prints all. Below, a flag that
 is the same in several commands is described once. See also [Verdicts and exit codes](verdicts.md).
 
 <!-- Generated from the help by `make reference`. Do not edit. -->
@@ -46,7 +46,8 @@ def entries(lines: list[str]) -> list[tuple[str, str]]:
 
 
 def help_paragraphs(command: list[str]) -> list[str]:
-    return subprocess.run([*command, "--help"], capture_output=True, text=True, check=True).stdout.strip("\n").split("\n\n")
+    flag = "--help-hidden" if command[0] == "eddy" else "--help"
+    return subprocess.run([*command, flag], capture_output=True, text=True, check=True).stdout.strip("\n").split("\n\n")
 
 
 def bullets(rows: list[tuple[str, str]]) -> str:

@@ -27,6 +27,10 @@ package struct ComposeFile {
   package var overrides: [String] = []
   /// The values of `--env-file`.
   package var environmentFiles: [String] = []
+  /// The values of `--profile`.
+  package var profiles: [String] = []
+  /// The values of `--known-failure`.
+  package var knownFailures: [String] = []
   /// The values of `--test`: `SERVICE:DIR`.
   package var tests: [String] = []
   /// The value of `--template`.
@@ -45,6 +49,12 @@ package struct ComposeFile {
   package var readsInactiveServices = false
 
   package init(path: String) { self.path = path }
+
+  /// The flags that select a project, which are the same for Eddy and Docker Compose.
+  package static func flags(files: [String], environmentFiles: [String], profiles: [String]) -> [String] {
+    func each(_ flag: String, _ values: [String]) -> [String] { values.flatMap { [flag, $0] } }
+    return each("-f", files) + each("--env-file", environmentFiles) + each("--profile", profiles)
+  }
 
   /// The Compose file that Eddy would read for the working directory; nil if there is none.
   package static func inWorkingDirectory(variables: [String: String]) -> String? {
@@ -98,7 +108,7 @@ package struct ComposeFile {
           problems[name] = nil
           isGrowing = true
         } catch {
-          let advice = ". Run eddy image sync with its profile in COMPOSE_PROFILES"
+          let advice = ". Run eddy image sync with its --profile"
           problems[name] = error.missingImages.isEmpty ? error.description : error.description + advice
         }
       }
@@ -136,7 +146,7 @@ package struct ComposeFile {
       }
       (composition.notes, composition.warnings) = (notes.sentences, notes.warnings)
       composition.variables = notes.used.sorted().filter { variables[$0] != nil }
-      composition.knownFailures = project.knownFailures
+      composition.knownFailures = project.knownFailures + knownFailures
       return composition
     }
   }
@@ -155,7 +165,7 @@ package struct ComposeFile {
     do {
       let files = try ProjectFiles(
         self, variables: Variables(values: variables, budget: Budget(), notes: notes))
-      return try body(Project(files), notes)
+      return try body(Project(files, profiles: profiles), notes)
     } catch is Problems.Recorded {
       throw notes.problems.combined
     } catch {

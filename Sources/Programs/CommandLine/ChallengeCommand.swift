@@ -63,7 +63,7 @@ struct ChallengeCommand: ParsableCommand {
   var seeds: ClosedRange<UInt64>?
 
   @Option(
-    parsing: .unconditional,
+    name: .shortAndLong, parsing: .unconditional,
     help: ArgumentHelp(
       "The number of seeds to test in parallel. (default: the number of CPUs)", valueName: "number"),
     transform: FlagValue.positive)
@@ -85,7 +85,8 @@ struct ChallengeCommand: ParsableCommand {
     parsing: .unconditional,
     help: ArgumentHelp(
       "The shortest election timeout of your Raft node. All schedules scale with it. (default: 300)",
-      valueName: "ms"))
+      valueName: "ms"),
+    transform: { try FlagValue.wholeTime($0, of: .milliseconds(1)) })
   var electionTimeout: Int?
 
   @Option(

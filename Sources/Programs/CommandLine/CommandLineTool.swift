@@ -46,6 +46,7 @@ public enum CommandLineTool {
     System.ignoreFileLimits()
     // Foundation, for one, starts programs from threads that block them.
     SignalQueue.unblock([.interrupt, .terminate, .hangUp])
+    ThisProgram.arguments = CanonicalArguments.of(ThisProgram.arguments)
     do {
       try UnknownCommand.refuse(ThisProgram.arguments, of: program)
       var command = try program.parseAsRoot(ThisProgram.arguments)

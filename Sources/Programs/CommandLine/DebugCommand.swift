@@ -66,7 +66,7 @@ struct DebugCommand: ParsableCommand {
 
   func validate() throws {
     if !isAtFailure, (try? RunTime(at)) == nil {
-      throw ValidationError("--at must be a time in seconds, such as 1.5, or 'failure'")
+      throw ValidationError("--at must be a time, such as 1.5 or 1500ms, or 'failure'")
     }
     if process != nil, !stacks, core == nil { throw ValidationError("--process requires --stacks or --core") }
   }

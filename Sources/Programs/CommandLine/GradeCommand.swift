@@ -57,7 +57,7 @@ struct GradeCommand: ParsableCommand {
   var realTime = false
 
   @Option(
-    parsing: .unconditional,
+    name: .shortAndLong, parsing: .unconditional,
     help: ArgumentHelp("The number of runs at a time. (default: the number of CPUs)", valueName: "number"),
     transform: FlagValue.positive)
   var jobs: Int?

@@ -42,8 +42,8 @@ struct NewCommand: ParsableCommand {
 
   func run() throws {
     if workload.lowercased() == "compose" { return try writeComposeTests() }
-    guard files.files.isEmpty, files.environmentFiles.isEmpty else {
-      throw ValidationError("-f and --env-file apply only to 'eddy new compose'")
+    if let flag = files.words.first {
+      throw ValidationError("\(flag) applies only to 'eddy new compose'")
     }
     let language = language ?? .python
     if !RaftStep.named(workload).isEmpty { return try writeRaftNode(in: language) }
@@ -101,8 +101,7 @@ struct NewCommand: ParsableCommand {
           "no service has a ports or expose key. List your services' ports in \(folder)/helper_lib.sh.")
       )
     }
-    let flags = (files.files.flatMap { ["-f", $0] } + files.environmentFiles.flatMap { ["--env-file", $0] })
-      .map { " " + $0.shellQuoted }.joined()
+    let flags = files.words.map { " " + $0.shellQuoted }.joined()
     let sync = services.contains { $0.image != nil } ? "eddy image sync\(flags) && " : ""
     console.report(
       "Next: \(sync)eddy simulate\(flags) --test \("\(starter.client):\(folder)".shellQuoted) --swarm --seeds 1..20"

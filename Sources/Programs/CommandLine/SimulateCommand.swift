@@ -18,7 +18,7 @@ struct SimulateCommand: ParsableCommand {
       built-in nodes (-w without --bin). Eddy controls the clocks, the network, the disks and the thread \
       schedule, so a failure can be replayed exactly.
 
-      The defaults of a Compose test also apply to --bin with --check.
+      The defaults of a Compose test also apply to --bin with --check. Times take units, as in 500ms, 30s or 1m30s.
 
         eddy simulate --suite 'tests: pytest'
         eddy simulate compose.yaml --test client:test --swarm --seeds 1..100
@@ -43,7 +43,7 @@ struct SimulateCommand: ParsableCommand {
   var flags: PlanFlags {
     PlanFlags(
       run: runFlags, simulation: simulationFlags, programs: programFlags, project: projectFlags,
-      checker: checkerFlags, nodeArguments: nodeArguments)
+      checker: checkerFlags, nodeArguments: nodeArguments, knownFailures: knownFailure)
   }
 
   @OptionGroup var logs: LogFlags
@@ -68,7 +68,7 @@ struct SimulateCommand: ParsableCommand {
     help: ArgumentHelp(
       "Fail a built-in node whose handler runs for this long in real time. (default: 10)",
       valueName: "seconds"),
-    transform: FlagValue.positive)
+    transform: { try FlagValue.wholeTime($0, of: .seconds(1)) })
   var stepTimeout: Int?
 
   @Option(
@@ -88,8 +88,8 @@ struct SimulateCommand: ParsableCommand {
   @Option(
     help: ArgumentHelp(
       """
-      Report this failure, such as the anomaly 'lost', without failing the command. Can be repeated. A Compose \
-      project without --suite lists its known failures under x-eddy.
+      Report this failure, such as the anomaly 'lost', without failing the command. Can be repeated. Adds to the \
+      known_failures of a Compose file.
       """, valueName: "name"))
   var knownFailure: [String] = []
 
@@ -146,12 +146,6 @@ struct SimulateCommand: ParsableCommand {
 
   private func checked(_ planner: Planner) throws -> Planner {
     try planner.rejectFlagsBesideSuite()
-    // A known failure of a test command lets the run continue, so a replay must find it in the project.
-    if planner.target.kind == .compose, flags.project.suite == nil, !knownFailure.isEmpty {
-      throw ValidationError(
-        "--known-failure does not apply to a Compose project. Add 'x-eddy: {known_failures: [NAME]}' at the top level of its file."
-      )
-    }
     let nodes = try planner.plan().options.nodes
     // A swarm chooses the nodes, and a shrunk run has fewer than were named.
     if let program = planner.target.program, !flags.simulation.isDrawn,
@@ -274,7 +268,8 @@ struct SimulateCommand: ParsableCommand {
   /// Notes on the flags that are not part of a plan and have no effect.
   private func notesOnFlags(_ target: Target, _ plan: SimulationPlan) -> [Diagnostic] {
     let isSweep: Bool = flags.isSweep
-    let unused = [
+    let hasBudget: Bool = flags.simulation.budget != nil
+    let unused: [(Bool, String)] = [
       (
         isSweep && repetition.testCount > 1,
         "--test-count has no effect with --seeds, which sets the number of runs."
@@ -284,6 +279,7 @@ struct SimulateCommand: ParsableCommand {
         "with --test-count, --junit and --sarif report only the last run. Use --seeds for a report on all runs."
       ),
       (!isSweep && flags.simulation.untilFailure, "--until-failure has no effect without --seeds."),
+      (!isSweep && hasBudget, "--budget has no effect without --seeds."),
       (
         target.kind != .builtIn && stepTimeout != nil,
         "--step-timeout has no effect: it applies only to the built-in nodes."

@@ -12,7 +12,7 @@ import EddyVirtualProcesses
 package struct ComposeProject {
   /// The path of the file or of its directory, as the user has given it.
   package let path: String
-  /// The arguments that select its files.
+  /// The arguments that select its files and profiles.
   package let words: [String]
   package var test: ServiceTest
   /// Nil if no trial run has decided whether the test waits for a report of the setup.
@@ -35,7 +35,9 @@ package struct ComposeProject {
     source = (file, environment)
     path = file.path
     words =
-      [path] + file.overrides.flatMap { ["-f", $0] } + file.environmentFiles.flatMap { ["--env-file", $0] }
+      [path]
+      + ComposeFile.flags(
+        files: file.overrides, environmentFiles: file.environmentFiles, profiles: file.profiles)
     file.machineEnvironment = ProgramLaunch.environment(inherited: file.variables, given: [])
       .filter { entry in !["HOME=", "USER=", "EDDY_"].contains(where: entry.hasPrefix) }
     let store = ImageStore(variables: file.variables)
@@ -59,7 +61,7 @@ package struct ComposeProject {
         }
       }
     } catch {
-      let advice = Self.advice(on: error.missingImages, words: words, variables: file.variables)
+      let advice = Self.advice(on: error.missingImages, of: file)
       throw ComposeFile.Problem(
         (["\(error)"] + advice + hints.uniqued().map { $0 + "." }).joined(separator: "\n"))
     }
@@ -110,17 +112,16 @@ package struct ComposeProject {
   }
 
   /// Lines on how to get the missing images.
-  private static func advice(
-    on images: [ComposeFile.MissingImageName], words: [String], variables: [String: String]
-  ) -> [String] {
+  private static func advice(on images: [ComposeFile.MissingImageName], of file: ComposeFile) -> [String] {
     guard !images.isEmpty else { return [] }
-    let profiles = images.compactMap(\.profiles.first).uniqued()
-    let enabled = ([variables["COMPOSE_PROFILES"]].compactMap(\.self) + profiles).joined(separator: ",")
-    let prefix = profiles.isEmpty ? "" : "COMPOSE_PROFILES=\(enabled.shellQuoted) "
+    let profiles: [String] = (file.profiles + images.compactMap(\.profiles.first)).uniqued()
+    let words: [String] =
+      [file.path]
+      + ComposeFile.flags(files: file.overrides, environmentFiles: file.environmentFiles, profiles: profiles)
     let isDirectory = FileSystem.info(of: words[0])?.isDirectory == true
     let arguments = (words[0] == "." ? words.dropFirst() : words[...]).map { " " + $0.shellQuoted }.joined()
     let compose =
-      prefix + "docker compose" + (words[0] == "." ? "" : isDirectory ? " --project-directory" : " -f")
+      "docker compose" + (words[0] == "." ? "" : isDirectory ? " --project-directory" : " -f")
       + arguments
     var fetch: [String?] = [
       images.contains(where: \.isBuilt) ? "  \(compose) build" : nil,
@@ -130,7 +131,7 @@ package struct ComposeProject {
     for name in others.uniqued() { fetch.append("  docker pull \(name.shellQuoted)") }
     return [
       "To build or pull the missing images with Docker, Podman, or Buildah and Skopeo, run:",
-      "  \(prefix)eddy image sync\(arguments)",
+      "  eddy image sync\(arguments)",
       "Or export them on a machine that has Docker, and import the archive:",
     ] + fetch.compactMap(\.self) + [
       "  docker save -o images.tar \(images.map(\.name.shellQuoted).uniqued().joined(separator: " "))",

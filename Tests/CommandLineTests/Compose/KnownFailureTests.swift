@@ -42,6 +42,17 @@ import Testing
     #expect(code == (other == "test_old" ? 0 : 1), "\(text)")
   }
 
+  @Test(.needsNamespaces) func aReplayKeepsTheFlagAndTheProfile() throws {
+    let project = try makeProject(
+      "always old false; always new false", known: #"assertion "old""#,
+      others: "db: {command: sleep infinity, profiles: [data]}")
+    let flags = #"--profile data --known-failure 'assertion "new"'"#
+    let (code, text) = try project.simulate("--seed 1 --no-reruns \(flags)")
+    #expect(code == 0, "\(text)")
+    let replay = try project.eddy("replay")
+    #expect(replay.code == 0 && replay.text.contains("--profile data"), "\(replay.text)")
+  }
+
   @Test(.needsNamespaces) func healthIsCheckedAfterAKnownFailureOfACommand() throws {
     let project = try makeProject(
       "sleep 9; exit 1", known: "command singleton_driver_a in client",

@@ -1,3 +1,4 @@
+import EddyText
 import EddyTiming
 package import EddyWire
 
@@ -8,9 +9,10 @@ package struct Lateness: Equatable, Sendable {
 }
 
 extension ClosedRange<Duration> {
-  /// Reads `0.5..2` or `0.5`; nil for any other text.
+  /// Reads `0.5..2`, `500ms..2s` or `0.5`; nil for any other text.
   package init?(secondsText text: some StringProtocol) {
-    let ends = text.split(separator: "..", maxSplits: 1, omittingEmptySubsequences: false).map { Double($0) }
+    let ends = text.split(separator: "..", maxSplits: 1, omittingEmptySubsequences: false)
+      .map { TimeText.number(String($0)) }
     guard let first = ends[0], let last = ends[ends.count - 1], 0 <= first, first <= last, last <= 1e6 else {
       return nil
     }

@@ -118,7 +118,7 @@ extension Cluster {
     }
     if service.scale?.scalar == "0" { return 0..<0 }
     throw entry.keyPlace.problem(
-      "the required service \(entry.key) is disabled. Add one of its profiles to COMPOSE_PROFILES")
+      "the required service \(entry.key) is disabled. Enable one of its profiles with --profile")
   }
 
   private mutating func links(of service: Project.Service) throws -> [Wait] {

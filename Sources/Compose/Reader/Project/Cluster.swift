@@ -49,7 +49,7 @@ struct Cluster {
     }
     guard !active.isEmpty else {
       throw project.start.problem(
-        "no services to start: every service has scale 0 or a profile that COMPOSE_PROFILES does not enable")
+        "no services to start: every service has scale 0 or needs a --profile")
     }
     for service in project.services where onDemand.contains(service.name) {
       try add(service, machineEnvironment: machineEnvironment, mounts: &mounts, findImage: findImage)

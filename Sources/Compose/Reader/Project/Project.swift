@@ -25,6 +25,8 @@ struct Project {
   private(set) var variables: Variables
   private(set) var services: [Service] = []
   private(set) var knownFailures: [String] = []
+  /// The values of `--profile`. As in Docker Compose, they replace `COMPOSE_PROFILES`.
+  private let profiles: [String]
   /// The service of `--suite`. As with `docker compose run`, it needs no command, active profile or replica.
   var suiteService: String?
   /// The entries of the ``sections``, by section and name.
@@ -32,7 +34,8 @@ struct Project {
   /// The files that `extends` names, by their paths. The variables of one file that includes differ from another's.
   private var extended: [String: Value] = [:]
 
-  init(_ files: ProjectFiles) throws {
+  init(_ files: ProjectFiles, profiles: [String]) throws {
+    self.profiles = profiles
     let folder = files.directory
     (self.files, variables) = (files.paths, files.variables)
     start = Place(file: files.paths[0], folder: folder)
@@ -55,6 +58,11 @@ struct Project {
       }
     }
     knownFailures = try Self.readKnownFailures(in: root, variables.notes)
+    let declared: [String] = services.flatMap { (try? $0.profiles) ?? [] }
+    for profile in profiles where profile != "*" && !declared.contains(profile) {
+      variables.notes.warn(
+        "no service has the profile \(profile.quoted)\(Spelling.advice(for: profile, among: declared))")
+    }
   }
 
   private static func readKnownFailures(in root: Value, _ notes: Notes) throws -> [String] {
@@ -93,10 +101,10 @@ struct Project {
   ///   - targets: The services that run whatever their profiles are.
   ///   - onDemand: The services that a test may start, which need no note.
   func enabledServices(targets: [String] = [], onDemand: [String] = []) throws -> [Service] {
-    let written = variables.use("COMPOSE_PROFILES") ?? ""
-    let chosen = Set(
-      written.split { $0 == "," || $0.isWhitespace }.map(String.init)
-        + services.filter { targets.contains($0.name) }.flatMap { (try? $0.profiles) ?? [] })
+    let written: String = profiles.isEmpty ? variables.use("COMPOSE_PROFILES") ?? "" : ""
+    let listed: [String] = written.split { $0 == "," || $0.isWhitespace }.map(String.init)
+    let implied: [String] = services.filter { targets.contains($0.name) }.flatMap { (try? $0.profiles) ?? [] }
+    let chosen = Set<String>(profiles + listed + implied)
     let needed: [String] = servicesOfSuite
     let (enabled, disabled) = try services.reduce(into: ([Service](), [String]())) { result, service in
       let own = try variables.notes.problems.attempt { try service.profiles } ?? []
@@ -110,7 +118,7 @@ struct Project {
     }
     if !disabled.isEmpty {
       variables.notes.add(
-        "services not started because COMPOSE_PROFILES does not enable their profiles: \(disabled.listed)")
+        "services not started because no --profile enables them: \(disabled.listed)")
     }
     return enabled
   }

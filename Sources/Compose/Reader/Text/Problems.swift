@@ -26,7 +26,7 @@ extension ComposeFile {
     package let isBuilt: Bool
     /// False if only `x-eddy` names it.
     package let isKnownToCompose: Bool
-    /// The profiles of its service, one of which `COMPOSE_PROFILES` must enable.
+    /// The profiles of its service, one of which must be enabled.
     package let profiles: [String]
   }
 }

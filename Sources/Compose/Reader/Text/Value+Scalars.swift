@@ -1,5 +1,6 @@
 import EddyProcess
 import EddyServices
+import EddyText
 
 extension Value {
   /// A list of arguments, or a text that is split as Docker Compose splits it.
@@ -28,24 +29,12 @@ extension Value {
     return Int(count * Double(1 << (10 * power)))
   }
 
-  private static let nanoseconds: [Substring: Double] = [
-    "ns": 1, "us": 1e3, "µs": 1e3, "ms": 1e6, "s": 1e9, "m": 60e9, "h": 3600e9, "d": 86400e9, "w": 604800e9,
-  ]
-
   /// Numbers with units, such as `1m30s` and `0.5s`.
   func duration() throws -> Duration {
     if scalar == "0" { return .zero }
-    var rest = (scalar ?? "")[...]
-    var total = 0.0
-    repeat {
-      let number = rest.prefix { $0.isNumber || $0 == "." }
-      let unit = rest[number.endIndex...].prefix { $0.isLetter }
-      guard let count = Double(number), let factor = Self.nanoseconds[unit] else {
-        throw mismatch("a duration with a unit, such as 500ms, 10s or 1m30s")
-      }
-      total += count * factor
-      rest = rest[unit.endIndex...]
-    } while !rest.isEmpty
+    guard let total = TimeText.nanoseconds(Substring(scalar ?? "")) else {
+      throw mismatch("a duration with a unit, such as 500ms, 10s or 1m30s")
+    }
     guard total <= 365 * 86400e9 else { throw mismatch("at most a year") }
     return .nanoseconds(Int64(total.rounded()))
   }

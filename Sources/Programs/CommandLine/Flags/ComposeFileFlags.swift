@@ -20,6 +20,17 @@ struct ComposeFileFlags: ParsableArguments {
     transform: FlagValue.path)
   var environmentFiles: [String] = []
 
+  @Option(
+    name: .customLong("profile"),
+    help: ArgumentHelp(
+      "Enable a Compose profile. Can be repeated. Overrides COMPOSE_PROFILES.", valueName: "name"))
+  var profiles: [String] = []
+
+  /// The words of the command line that repeat these flags.
+  var words: [String] {
+    ComposeFile.flags(files: files, environmentFiles: environmentFiles, profiles: profiles)
+  }
+
   /// - Parameter argument: The Compose file or directory among the arguments. It comes before the files of `-f`.
   func composeFile(_ argument: String?) throws -> ComposeFile {
     if let argument, !files.isEmpty, FileSystem.info(of: argument)?.isDirectory == true {
@@ -29,6 +40,7 @@ struct ComposeFileFlags: ParsableArguments {
     var file = ComposeFile(path: paths.first ?? ".")
     file.overrides = Array(paths.dropFirst())
     file.environmentFiles = environmentFiles
+    file.profiles = profiles
     file.variables = System.environment
     return file
   }

@@ -20,11 +20,26 @@ enum FlagValue {
 
   /// A time in a run, in seconds.
   static func seconds(_ text: String) throws -> Double {
-    guard let seconds = Double(text), seconds.magnitude < 1e9 else {
-      throw ValidationError("must be a number of seconds")
+    guard let seconds = TimeText.number(text), seconds.magnitude < 1e9 else {
+      throw ValidationError("must be a number of seconds, or a time such as 500ms or 1m30s")
     }
     guard seconds >= 0 else { throw ValidationError("must not be negative") }
     return seconds
+  }
+
+  /// A positive time. A bare number is in seconds.
+  static func duration(_ text: String) throws -> Duration {
+    let nanoseconds = Int((try seconds(text) * 1e9).rounded())
+    guard nanoseconds > 0 else { throw ValidationError("must be positive") }
+    return .nanoseconds(nanoseconds)
+  }
+
+  /// A positive time as a whole number of `unit`, which is also the unit of a bare number.
+  static func wholeTime(_ text: String, of unit: Duration) throws -> Int {
+    guard let number = TimeText.number(text, of: unit), let whole = Int(exactly: number), whole > 0 else {
+      throw ValidationError("must be a positive multiple of \(unit.short)")
+    }
+    return whole
   }
 
   /// Non-negative whole numbers, separated by commas.

@@ -8,6 +8,7 @@ struct PlanFlags {
   var project: ProjectFlags
   var checker: CheckerFlags
   var nodeArguments: [String]
+  var knownFailures: [String]
 
   /// `--suite` is a sweep unless `--seed` selects one run.
   var isSweep: Bool { simulation.seeds != nil || (project.suite != nil && run.seed == nil) }

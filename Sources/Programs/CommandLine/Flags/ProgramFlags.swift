@@ -28,7 +28,7 @@ struct ProgramFlags: ParsableArguments {
     parsing: .unconditional,
     help: ArgumentHelp(
       "The wall-clock time at the start of the run, as a Unix timestamp. (default: 2026-01-01 00:00 UTC)",
-      valueName: "seconds"))
+      valueName: "timestamp"))
   var date: Int?
 
   @Flag(

@@ -63,8 +63,5 @@ struct ProjectFlags: ParsableArguments {
   }
 
   /// The first of these flags that is given.
-  var firstFlag: String? {
-    words.first ?? files.files.first.map { _ in "-f" }
-      ?? files.environmentFiles.first.map { _ in "--env-file" }
-  }
+  var firstFlag: String? { words.first ?? files.words.first }
 }

@@ -18,6 +18,12 @@ struct SimulationFlags: ParsableArguments {
   var untilFailure = false
 
   @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("Start no more seeds after this much real time, such as 10m.", valueName: "seconds"),
+    transform: FlagValue.duration)
+  var budget: Duration?
+
+  @Option(
     help: ArgumentHelp(
       "Run one shard of --seeds: 2/8 is the second of eight.",
       valueName: "number/count"),
@@ -32,7 +38,7 @@ struct SimulationFlags: ParsableArguments {
   var findings: String?
 
   @Option(
-    parsing: .unconditional,
+    name: .shortAndLong, parsing: .unconditional,
     help: ArgumentHelp(
       "The number of seeds or reruns to run in parallel. (default: the number of CPUs)",
       valueName: "number"), transform: FlagValue.positive)

@@ -1,6 +1,7 @@
 import EddyReport
 import EddyRun
 import EddySweeps
+import EddyText
 import EddyWire
 
 /// Grades a task whose runs each earn a share of the points.
@@ -63,7 +64,7 @@ final class ChallengeGrader: TaskGrader {
     var bounds = setup.bounds
     // The plan's time was chosen for the first run, which may be shorter.
     if setup.isRealTime, let text = GradePlan.value(of: ["--time-limit"], in: task.faultFlags) {
-      bounds.time += Double(text) ?? 0
+      bounds.time += TimeText.number(text) ?? 0
     }
     let words = arguments(at: index, drawsTiming: false, adding: task.faultFlags)
     var job = GradedRun.job(words, bounds: bounds) { [self] run in

@@ -69,7 +69,7 @@ extension GradePlan {
   }
 
   private static func number(_ flag: String, in flags: [String]) -> Double? {
-    value(of: [flag], in: flags).flatMap { Double($0) }
+    value(of: [flag], in: flags).flatMap { flag == "--time-limit" ? TimeText.number($0) : Double($0) }
   }
 
   /// The value of the last flag with one of these names; empty if it has none, and nil if there is no such flag.

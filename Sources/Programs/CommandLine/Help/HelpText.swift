@@ -2,13 +2,16 @@ import ArgumentParser
 import EddyHistory
 import EddyRun
 
-/// The help of a command, grouped by task. `-h` has the common flags with one sentence each, and `--help` has everything.
+/// The help of a command, grouped by task.
 ///
 /// The argument parser has only one form of help and lists flags in the order of their declarations, so Eddy lays out
 /// the parser's descriptions itself.
 struct HelpText {
+  /// `-h` has the common flags with one sentence each, `--help` omits rare flags, and `--help-hidden` has them all.
+  enum Detail { case short, long, complete }
+
   let command: CommandInfo
-  let isShort: Bool
+  let detail: Detail
   var hasColor = false
 
   private static let width = 80
@@ -27,14 +30,18 @@ struct HelpText {
     return paragraphs.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n")
   }
 
+  private var isShort: Bool { detail == .short }
   private var name: String { command.path.joined(separator: " ") }
 
   private var footer: [String] {
     guard command.subcommands.isEmpty else {
       let version = command.path.count == 1 ? "\nRun '\(name) --version' for the version." : ""
-      return ["Run '\(name) <command> -h' for a summary, or --help for all options.\(version)"]
+      return ["Run '\(name) <command> -h' for a summary, or --help for details.\(version)"]
     }
-    return isShort ? ["Run '\(name) --help' for all options and details."] : []
+    if isShort { return ["Run '\(name) --help' for more options and details."] }
+    let hidesFlags: Bool =
+      detail == .long && HelpTopic.topics(of: command.name).contains { !$0.hidden.isEmpty }
+    return hidesFlags ? ["Run '\(name) --help-hidden' for more faults and other rare options."] : []
   }
 
   private var subcommandSections: [[String]] {
@@ -56,9 +63,9 @@ struct HelpText {
   private func grouped<Item>(
     _ items: [Item], by topics: [HelpTopic], rest: String, key: (Item) -> String
   ) -> [(String, [Item])] {
-    let listed = Set(topics.flatMap { $0.common + $0.others })
+    let listed = Set(topics.flatMap { $0.entries(.complete) })
     let groups = topics.map { topic in
-      let keys = topic.common + (isShort ? [] : topic.others)
+      let keys = topic.entries(detail)
       return (topic.title, keys.compactMap { name in items.first { key($0) == name } })
     }
     return groups + [(rest, items.filter { !listed.contains(key($0)) })]
@@ -73,10 +80,8 @@ struct HelpText {
       note = note.replacing("; \(otherDefault)", with: "")
     }
     guard isShort else {
-      let description = [sentences.joined(separator: " "), note].flatMap {
-        Self.wrapped($0, indent: Self.columns.long)
-      }
-      return ["  \(argument.synopsis)"] + description
+      let description: String = (sentences + [note]).joined(separator: " ")
+      return ["  \(argument.synopsis)"] + Self.wrapped(description, indent: Self.columns.long)
     }
     let summary = sentences.prefix(1) + [Self.shortened(note)]
     return Self.row(argument.synopsis, summary.joined(separator: " "), column: Self.columns.short)
@@ -135,11 +140,12 @@ extension HelpText {
   /// - Parameter parserOutput: What the parser would print.
   init?(for arguments: [String], of program: any ParsableCommand.Type, parserOutput: String) {
     let words = arguments.prefix { $0 != "--" }
-    guard parserOutput.hasPrefix("OVERVIEW:"), !words.contains("--help-hidden"),
+    guard parserOutput.hasPrefix("OVERVIEW:"),
       let command = CommandInfo(selectedBy: Array(words), of: program)
     else { return nil }
+    let usual: Detail = words.contains("--help") || words.contains("help") ? .long : .short
     self.init(
-      command: command, isShort: !words.contains("--help") && !words.contains("help"),
+      command: command, detail: words.contains("--help-hidden") ? .complete : usual,
       hasColor: LineStyle.isEnabled(for: 1))
   }
 }

@@ -3,20 +3,32 @@ struct HelpTopic {
   let title: String
   /// The entries that `-h` shows.
   let common: [String]
-  /// The entries that only `--help` shows.
+  /// The entries that `--help` adds.
   let others: [String]
+  /// The entries that `--help-hidden` adds: rare flags, and those that only replay commands need.
+  let hidden: [String]
 
   /// The lists are separated by spaces.
-  private init(_ title: String, common: String = "", others: String = "") {
+  private init(_ title: String, common: String = "", others: String = "", hidden: String = "") {
     self.title = title
     self.common = common.split(whereSeparator: \.isWhitespace).map(String.init)
     self.others = others.split(whereSeparator: \.isWhitespace).map(String.init)
+    self.hidden = hidden.split(whereSeparator: \.isWhitespace).map(String.init)
+  }
+
+  func entries(_ detail: HelpText.Detail) -> [String] {
+    switch detail {
+    case .short: common
+    case .long: common + others
+    case .complete: common + others + hidden
+    }
   }
 
   /// The topics of a command's flags; empty for a command with few flags. A command has only some flags of a topic.
   static func topics(of command: String) -> [HelpTopic] {
     switch command {
-    case "simulate", "test": ofRuns
+    case "simulate": ofRuns + [HelpTopic("Workloads", hidden: workloadFlags)]
+    case "test": ofRuns + [HelpTopic("Workloads", others: workloadFlags)]
     case "check": ofCheck
     default: []
     }
@@ -41,44 +53,45 @@ struct HelpTopic {
     HelpTopic("Output", common: "--output --junit", others: "--sarif --store --edn"),
   ]
 
+  private static let workloadFlags = """
+    --consistency-models --availability --topology --key-count --max-txn-length --max-writes-per-key --unique-values
+    --final-reads --kafka-start --idle --read-only-nodes --value-size
+    """
+
   private static let ofRuns = [
     HelpTopic(
-      "What to run", common: "--workload --bin --suite --test --node-count --time-limit --rate",
-      others: """
-        --run --file --env-file --concurrency --template --until --env --date --hosts --nodes --node --nodes-file --init-timeout --step-timeout
-        """),
+      "Compose projects", common: "--suite --test", others: "--run --file --env-file --profile --until",
+      hidden: "--template"),
     HelpTopic(
-      "Seeds", common: "--seed --seeds --swarm",
-      others: "--search --draw-timing --until-failure --jobs --part --findings --test-count"),
+      "Maelstrom nodes", common: "--workload --bin --node-count", others: "--hosts",
+      hidden:
+        "--nodes --node --nodes-file --step-timeout --max-line --stale-seq-kv --no-services --challenge-rules"
+    ),
+    HelpTopic(
+      "Any test", common: "--time-limit --rate --seed", others: "--concurrency --init-timeout --env",
+      hidden: "--date"),
+    HelpTopic(
+      "Many seeds", common: "--seeds --swarm", others: "--until-failure --budget --jobs --part --findings",
+      hidden: "--search --draw-timing --test-count"),
     HelpTopic(
       "Faults", common: "--nemesis --fault --latency",
-      others: """
-        --nemesis-interval --nemesis-target --partitions --no-heal --latency-dist --link-spread --receivers --capacity
-        --final-latency --nemesis-delay --at-calls --exclude-faults
-        --disk --no-disk --disk-faults --disk-latency --clock-skew --clock-drift --clock-jump
-        --clock-jump-target --optional-faults --long-pause --ctl-needs --slow-nodes
-        --processing-delay --stalls --random-schedule --thread-priorities --switch-at-locks
+      others: "--nemesis-interval --latency-dist --exclude-faults --disk-faults",
+      hidden: """
+        --nemesis-target --partitions --no-heal --link-spread --receivers --capacity --nemesis-delay --at-calls
+        --disk --no-disk --disk-latency --clock-skew --clock-drift --clock-jump --clock-jump-target --long-pause
+        --slow-nodes --processing-delay --stalls --random-schedule --thread-priorities --switch-at-locks
         """),
     HelpTopic(
-      "Checks", common: "--check",
-      others:
-        "--consistency-models --availability --liveness --require-seen --known-failure \(checkerParameters)"),
+      "Checks and failures", common: "--check --shrink", others: "--known-failure --require-seen --verify",
+      hidden: "--liveness --no-reruns --exec \(checkerParameters)"),
     HelpTopic(
-      "Replay", common: "--shrink",
-      others:
-        "--no-reruns --verify --exec --without-faults --faults --without --operations --drop --deliver --delay"
-    ),
+      "Output", others: "--junit --sarif --store --quiet --verbose --log-stderr",
+      hidden: "--keep-data --edn --log-ops --log-net-send --log-net-recv --transcript"),
     HelpTopic(
-      "Output", common: "--junit",
-      others:
-        "--sarif --store --keep-data --edn --quiet --log-ops --log-stderr --log-net-send --log-net-recv --transcript"
-    ),
-    HelpTopic(
-      "Maelstrom workloads",
-      others: """
-        --topology --key-count --max-txn-length --max-writes-per-key --unique-values --final-reads --kafka-start --idle
-        --read-only-nodes --value-size --max-line --stale-seq-kv --no-services --challenge-rules
+      "Replay commands",
+      hidden: """
+        --without-faults --faults --without --operations --drop --deliver --delay --optional-faults --final-latency --ctl-needs
         """),
-    HelpTopic("Raft", others: "--raft --election-timeout --snapshot-entries --client-retries"),
+    HelpTopic("Raft", hidden: "--raft --election-timeout --snapshot-entries --client-retries"),
   ]
 }

@@ -112,6 +112,7 @@ extension Planner {
     file.suite = flags.project.suite
     file.until = flags.project.until
     file.tests = flags.project.tests
+    file.knownFailures = flags.knownFailures
     file.template = flags.project.template
     file.readsInactiveServices = flags.simulation.ctlNeeds.contains { $0.text.contains("profiles") }
     do throws(ComposeFile.Problem) {

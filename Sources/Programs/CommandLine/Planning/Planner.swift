@@ -66,6 +66,10 @@ struct Planner {
     plan.composePath = target.project?.path
     plan.nodeArguments = target.kind == .compose ? [] : flags.nodeArguments
     plan.programFlags = (target.project?.words ?? []) + flags.project.words + flags.programs.words
+    // A known failure of a test command lets the run continue, so a replay needs it.
+    if target.kind == .compose {
+      plan.programFlags += flags.knownFailures.flatMap { ["--known-failure", $0] }
+    }
     // Without the flag, a replay would get a disk from a call of eddy-ctl.
     if target.kind == .compose, flags.simulation.noDisk { plan.programFlags.append("--no-disk") }
     if let project = target.project { plan.options.spared = project.test.spared }

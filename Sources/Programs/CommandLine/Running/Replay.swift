@@ -68,7 +68,7 @@ struct Replay {
   private static func unexpectedWord(in words: [String]) -> String? {
     let options = [
       "--bin", "--env", "--exec", "--date", "-f", "--env-file", "--run", "--suite", "--test", "--template",
-      "--until",
+      "--until", "--profile", "--known-failure",
     ]
     var rest = words.first?.hasPrefix("-") == false ? words.dropFirst() : words[...]
     while let word = rest.popFirst() {

@@ -104,7 +104,7 @@ extension ClosedRange<Duration> {
   init(parsingSeconds text: String) throws(ScriptedFault.Refusal) {
     guard let range = Self(secondsText: text) else {
       throw .init(
-        "\"\(text)\" must be a number of seconds from 0 to 1000000, or a range with the smaller number first, such as 0.5..2"
+        "\"\(text)\" must be a number of seconds from 0 to 1000000, or a range with the smaller number first, such as 0.5..2 or 500ms..2s"
       )
     }
     self = range

@@ -14,7 +14,7 @@ import EddyWire
 //     hold n1 until leader 2..5       messages to n1 wait until n1 next becomes the leader
 //     on vote 70%: kill it for 0.5    see ``FaultTrigger``
 //
-// Times are seconds since the beginning of operations.
+// Times count from the beginning of operations, in seconds unless they have a unit.
 
 extension ScriptedFault {
   /// Why a text is no fault, in words that name the part that is wrong.
@@ -208,8 +208,9 @@ private struct FaultTimes {
   }
 
   private static func time(_ word: Substring, in text: String) throws(ScriptedFault.Refusal) -> Duration {
-    guard let seconds = Double(word), (0...1e6).contains(seconds) else {
-      throw .init("\"\(word)\" in \"\(text)\" must be a number of seconds from 0 to 1000000")
+    guard let seconds = TimeText.number(String(word)), (0...1e6).contains(seconds) else {
+      throw .init(
+        "\"\(word)\" in \"\(text)\" must be a number of seconds from 0 to 1000000, or a time such as 500ms")
     }
     return .nanoseconds(Int((seconds * 1e9).rounded()))
   }

@@ -81,6 +81,20 @@ extension OptionFormat<Int> {
       }, print: { String($0) })
   }
 
+  /// A time in whole milliseconds.
+  static func wholeMilliseconds(_ limits: ClosedRange<Int>) -> Self {
+    Self(
+      valueName: "ms", notation: .number,
+      parse: { (text) throws(OptionError) in
+        let number: Double = try parseTime(text, of: .milliseconds(1), atMost: Double(limits.upperBound))
+        try check(number, from: Double(limits.lowerBound))
+        guard let whole = Int(exactly: number) else {
+          throw OptionError("must be a whole number of milliseconds")
+        }
+        return whole
+      }, print: { String($0) })
+  }
+
   /// A non-negative limit; `Int.max` stands for no limit.
   static var limit: Self {
     Self(
@@ -97,6 +111,14 @@ extension OptionFormat<Double> {
       parse: { (text) throws(OptionError) in try finiteNumber(text, from: 0, atMost: limit) },
       print: { $0.shortest })
   }
+
+  /// A time in milliseconds.
+  static var latency: Self {
+    Self(
+      valueName: "ms", notation: .number,
+      parse: { (text) throws(OptionError) in try parseTime(text, of: .milliseconds(1), atMost: 1e6) },
+      print: { $0.shortest })
+  }
 }
 
 extension OptionFormat<Duration> {
@@ -108,7 +130,7 @@ extension OptionFormat<Duration> {
     Self(
       valueName: "seconds", notation: .number,
       parse: { (text) throws(OptionError) in
-        let seconds = try finiteNumber(text, from: 0, atMost: 1e6)
+        let seconds = try parseTime(text, of: .seconds(1), atMost: 1e6)
         let duration = Duration.nanoseconds(Int((seconds * 1e9).rounded()))
         if duration == .zero { throw OptionError("must be positive") }
         guard duration >= least else { throw OptionError("must be at least \(least.short)") }
@@ -125,7 +147,7 @@ extension OptionFormat<Duration> {
     Self(
       valueName: "ms", notation: .number,
       parse: { (text) throws(OptionError) in
-        .nanoseconds(Int((try finiteNumber(text, from: 0, atMost: limit) * 1e6).rounded()))
+        .nanoseconds(Int((try parseTime(text, of: .milliseconds(1), atMost: limit) * 1e6).rounded()))
       },
       print: { (Double($0.nanoseconds) / 1e6).shortest })
   }
@@ -164,10 +186,23 @@ private func finiteNumber(_ text: String, from least: Double, atMost limit: Doub
   return number
 }
 
+/// A non-negative time, in seconds or in milliseconds.
+private func parseTime(_ text: String, of unit: Duration, atMost limit: Double) throws(OptionError) -> Double
+{
+  let name: String = unit == .seconds(1) ? "seconds" : "milliseconds"
+  guard let number = TimeText.number(text, of: unit) else {
+    throw OptionError("must be a number of \(name), or a time such as 500ms or 1m30s")
+  }
+  try check(number, from: 0)
+  guard number <= limit else { throw OptionError("must be at most \(Int(limit)) \(name)") }
+  return number
+}
+
 private func check(_ number: Double, from least: Double) throws(OptionError) {
   guard number < least else { return }
   throw OptionError(
-    least == 0 ? "must not be negative" : least == 1 ? "must be positive" : "must be at least \(least)")
+    least == 0
+      ? "must not be negative" : least == 1 ? "must be positive" : "must be at least \(least.shortest)")
 }
 
 // MARK: - Words

@@ -79,7 +79,7 @@ extension PlanOption {
 
   public static let timeLimit = PlanOption(
     "time-limit", \.options.timeLimit, .seconds,
-    help: "The test duration, in seconds. Setup and final checks do not count.")
+    help: "The test duration, such as 30 or 2m. Setup and final checks do not count.")
 
   public static let rate = PlanOption(
     "rate", \.options.rate, .number("number", atMost: TestOptions.highestRate),
@@ -95,7 +95,7 @@ extension PlanOption {
   // MARK: Network
 
   public static let latency = PlanOption(
-    "latency", \.options.latency.mean, .number("ms", atMost: 1e6),
+    "latency", \.options.latency.mean, .latency,
     help: "The mean network latency between nodes, in milliseconds.")
 
   public static let latencyDistribution = PlanOption(
@@ -103,7 +103,7 @@ extension PlanOption {
     help: "The probability distribution of the network latency.")
 
   package static let finalLatency = PlanOption(
-    "final-latency", \.options.finalLatency, .optional(.number("ms", atMost: 1e6)), onlySimulated: true,
+    "final-latency", \.options.finalLatency, .optional(.latency), onlySimulated: true,
     help: "The mean latency after the time limit, in milliseconds. Slow nodes also recover then."
   ).limited(to: .clients)
 
@@ -170,7 +170,7 @@ extension PlanOption {
     "fault", \.options.script, .script, onlySimulated: true,
     help: """
       Inject a fault at a fixed time, in seconds. Examples: 'partition n0,n1|n2 2..5', 'loss 30% 1..3', \
-      'kill leader 3..4' (likewise \(faultsLikeKill)). Can be repeated. See docs/reference/faults.md for the \
+      'kill leader 3s..3500ms' (likewise \(faultsLikeKill)). Can be repeated. See docs/reference/faults.md for the \
       syntax.
       """)
 
@@ -298,7 +298,7 @@ extension PlanOption {
     help: "Deliver these messages despite a partition or packet loss. Can be repeated.")
 
   public static let clockSkew = PlanOption(
-    "clock-skew", \.conditions.clockSkew, .integer(0...1_000_000_000, "ms"), onlySimulated: true,
+    "clock-skew", \.conditions.clockSkew, .wholeMilliseconds(0...1_000_000_000), onlySimulated: true,
     help: "The maximum clock skew of a node, in milliseconds.")
 
   public static let clockDrift = PlanOption(
@@ -306,7 +306,7 @@ extension PlanOption {
     help: "The maximum clock drift of a node, in parts per million.")
 
   public static let clockJump = PlanOption(
-    "clock-jump", \.conditions.clockJump, .integer(0...1_000_000_000, "ms"), onlySimulated: true,
+    "clock-jump", \.conditions.clockJump, .wholeMilliseconds(0...1_000_000_000), onlySimulated: true,
     help:
       "The maximum jump of a node's wall clock, in milliseconds."
   ).limited(to: .wallClocks)
@@ -331,12 +331,13 @@ extension PlanOption {
     help: "The number of nodes that process messages slowly.")
 
   public static let processingDelay = PlanOption(
-    "processing-delay", \.conditions.processingDelay, .integer(0...1_000_000_000, "ms"), onlySimulated: true,
+    "processing-delay", \.conditions.processingDelay, .wholeMilliseconds(0...1_000_000_000),
+    onlySimulated: true,
     formerName: "sluggishness",
     help: "The maximum processing delay of --slow-nodes, in milliseconds.")
 
   public static let longestStall = PlanOption(
-    "stalls", \.conditions.longestStall, .integer(0...1_000_000, "ms"), onlySimulated: true,
+    "stalls", \.conditions.longestStall, .wholeMilliseconds(0...1_000_000), onlySimulated: true,
     help: "Freeze each node about once a second, for up to this many milliseconds."
   ).limited(to: .builtInNodes)
 

@@ -26,7 +26,8 @@ extension PlanOption {
     writer: { requirements.print($0.options.raft.requirements) })
 
   package static let electionTimeout = PlanOption(
-    "election-timeout", \.options.raft.electionTimeout, .optional(.integer(RaftStep.electionTimeouts, "ms")),
+    "election-timeout", \.options.raft.electionTimeout,
+    .optional(.wholeMilliseconds(RaftStep.electionTimeouts)),
     help: "The shortest election timeout of Raft nodes, in milliseconds. Sent in init as election_timeout_ms."
   ).limited(to: .clients)
 

@@ -1,0 +1,39 @@
+import EddyRun
+import EddyText
+
+/// Writes `-j` as `--jobs` and times as bare numbers, because jobs, replay commands and the identity of a sweep derive
+/// from the command line. The parser reports invalid values.
+enum CanonicalArguments {
+  static func of(_ arguments: [String]) -> [String] {
+    var rest: ArraySlice<String> = arguments[...]
+    var words: [String] = []
+    while rest.first != "--", let word = rest.popFirst() {
+      let head = String(word.prefix { $0 != "=" })
+      if word.hasPrefix("-j"), Int(word.dropFirst(2)) != nil {
+        words += ["--jobs", String(word.dropFirst(2))]
+      } else if head == "-j" {
+        words.append("--jobs\(word.dropFirst(2))")
+      } else if let value = withoutUnits(String(word.dropFirst(head.count + 1)), of: head) {
+        words.append("\(head)=\(value)")
+      } else {
+        words.append(withoutUnits(word, of: words.last ?? "") ?? word)
+      }
+    }
+    return words + Array(rest)
+  }
+
+  /// Nil unless the text is a value of the flag with a unit of time.
+  private static func withoutUnits(_ text: String, of flag: String) -> String? {
+    guard zip(text, text.dropFirst()).contains(where: { $0.0.isNumber && $0.1.isLetter }) else { return nil }
+    if flag == "--exec" || flag == "--step-timeout" {
+      let time = String(text.prefix { $0 != ":" })
+      guard Double(time) == nil, let seconds = TimeText.number(time) else { return nil }
+      return "\(seconds.shortest)\(text.dropFirst(time.count))"
+    }
+    guard let option = PlanOption.all.first(where: { "--\($0.name)" == flag }),
+      ["seconds", "ms", "number:ms", "fault"].contains(option.valueName),
+      let plan = try? SimulationPlan([option.name: text])
+    else { return nil }
+    return option.text(plan)
+  }
+}

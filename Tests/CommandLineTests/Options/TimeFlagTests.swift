@@ -1,0 +1,47 @@
+import ArgumentParser
+import EddyRun
+import TestThreads
+import Testing
+
+@testable import EddyCommandLine
+
+@Suite(.threaded) struct TimeFlagTests {
+  @Test func everyTimeOfAPlanTakesUnits() throws {
+    for option in PlanOption.all where ["seconds", "ms"].contains(option.valueName) {
+      let plan = try SimulationPlan([option.name: "1s100ms"])
+      let expected: String = option.valueName == "ms" ? "1100" : "1.1"
+      #expect(option.text(plan) == expected, "\(option.name)")
+    }
+  }
+
+  @Test(arguments: [
+    ("--time-limit", "1m30s", "90"), ("--time-limit", "1.1h", "3960"), ("--latency", "500us", "0.5"),
+    ("--clock-skew", "1.001s", "1001"), ("--delay", "7:2s", "7:2000"), ("--step-timeout", "2m", "120"),
+    ("--fault", "kill k8s 1s..2500ms", "kill k8s 1..2.5"),
+    ("--fault", "late 10% 100ms..1s", "late 10% 0.1..1"),
+    ("--exec", "1m:db:sleep 1s", "60:db:sleep 1s"), ("--concurrency", "3n", "3n"), ("--latency", "3x", "3x"),
+  ])
+  func aCommandLineHasBareNumbers(flag: String, typed: String, bare: String) {
+    #expect(CanonicalArguments.of([flag, typed, "--", flag, typed]) == [flag, bare, "--", flag, typed])
+    #expect(CanonicalArguments.of(["\(flag)=\(typed)"]) == ["\(flag)=\(bare)"])
+  }
+
+  @Test func jobsHaveOneSpelling() {
+    let words: [String] = CanonicalArguments.of(["-j4", "-j", "4", "-j=4", "-junit", "--", "-j4"])
+    #expect(words == ["--jobs", "4", "--jobs", "4", "--jobs=4", "-junit", "--", "-j4"])
+  }
+
+  @Test(arguments: [
+    ("clock-skew", "1500us"), ("time-limit", "1.5ns"), ("time-limit", "1m30"), ("time-limit", "-1s"),
+    ("latency", "1h"), ("rate", "5s"), ("fault", "kill n1 1s..900ms"),
+  ])
+  func aTimeThatDoesNotFitIsRejected(name: String, text: String) {
+    #expect(throws: OptionError.self) { _ = try SimulationPlan([name: text]) }
+  }
+
+  @Test func otherFlagsTakeUnits() throws {
+    #expect(try FlagValue.duration("10m") == Duration.seconds(600))
+    #expect(try RunTime("1m1.5s").range == RunTime("61.5").range)
+    #expect(throws: ValidationError.self) { try FlagValue.wholeTime("1500ms", of: .seconds(1)) }
+  }
+}
