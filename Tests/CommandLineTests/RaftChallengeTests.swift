@@ -52,7 +52,7 @@ import Testing
     ("challenge raft-1 --bin ./missing", "there is no program"),
     ("challenge 1 --list", "--list requires a step"),
     ("challenge raft-1 --list --schedule x", "has no schedule x"),
-    ("challenge raft-1 --list --election-timeout -1", "must be from"),
+    ("challenge raft-1 --list --election-timeout 2m", "must be from"),
     ("new raft -l go", "eddy new echo --language go"),
   ])
   func aUsageErrorSaysWhatToChange(command: String, reason: String) throws {

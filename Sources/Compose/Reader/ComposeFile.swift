@@ -52,8 +52,8 @@ package struct ComposeFile {
 
   /// The flags that select a project, which are the same for Eddy and Docker Compose.
   package static func flags(files: [String], environmentFiles: [String], profiles: [String]) -> [String] {
-    func each(_ flag: String, _ values: [String]) -> [String] { values.flatMap { [flag, $0] } }
-    return each("-f", files) + each("--env-file", environmentFiles) + each("--profile", profiles)
+    func pairs(_ flag: String, _ values: [String]) -> [String] { values.flatMap { [flag, $0] } }
+    return pairs("-f", files) + pairs("--env-file", environmentFiles) + pairs("--profile", profiles)
   }
 
   /// The Compose file that Eddy would read for the working directory; nil if there is none.

@@ -114,7 +114,9 @@ package struct ComposeProject {
   /// Lines on how to get the missing images.
   private static func advice(on images: [ComposeFile.MissingImageName], of file: ComposeFile) -> [String] {
     guard !images.isEmpty else { return [] }
-    let profiles: [String] = (file.profiles + images.compactMap(\.profiles.first)).uniqued()
+    let variable: String = file.profiles.isEmpty ? file.variables["COMPOSE_PROFILES"] ?? "" : ""
+    let inherited: [String] = variable.split { $0 == "," || $0.isWhitespace }.map(String.init)
+    let profiles: [String] = (file.profiles + inherited + images.compactMap(\.profiles.first)).uniqued()
     let words: [String] =
       [file.path]
       + ComposeFile.flags(files: file.overrides, environmentFiles: file.environmentFiles, profiles: profiles)

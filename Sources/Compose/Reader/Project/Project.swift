@@ -118,7 +118,7 @@ struct Project {
     }
     if !disabled.isEmpty {
       variables.notes.add(
-        "services not started because no --profile enables them: \(disabled.listed)")
+        "services not started because --profile does not enable their profiles: \(disabled.listed)")
     }
     return enabled
   }

@@ -19,7 +19,7 @@ struct SimulationFlags: ParsableArguments {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("Start no more seeds after this much real time, such as 10m.", valueName: "seconds"),
+    help: ArgumentHelp("Stop a sweep after this much real time, such as 10m.", valueName: "seconds"),
     transform: FlagValue.duration)
   var budget: Duration?
 

@@ -24,16 +24,14 @@ enum SweepArguments {
   /// Leaves out more flags than ``ofBatch``, with and without a value. The arguments after `--` belong to the nodes.
   private static func without(_ options: [String], switches: [String]) -> [String] {
     let options: [String] =
-      ["--seeds", "--jobs", "-j", "--budget", "--part", "--findings"] + ReportFlags.names + options
+      ["--seeds", "--jobs", "--budget", "--part", "--findings"] + ReportFlags.names + options
     let switches: [String] = [CoverageFlags.name, "--no-reruns", "--verbose", "-v"] + switches
     var rest: ArraySlice<String> = ThisProgram.arguments[...]
     var kept: [String] = []
     while rest.first != "--", let word = rest.popFirst() {
       if options.contains(word) {
         rest = rest.dropFirst()
-      } else if !switches.contains(word), !word.hasPrefix("-j"),
-        !options.contains(where: { word.hasPrefix($0 + "=") })
-      {
+      } else if !switches.contains(word), !options.contains(where: { word.hasPrefix($0 + "=") }) {
         kept.append(word)
       }
     }

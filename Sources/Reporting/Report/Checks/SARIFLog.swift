@@ -14,7 +14,7 @@ package struct SARIFLog {
   /// The flags that do not change what is tested, so that they must not change a run's category.
   private static let incidentalFlags = [
     "--seed", "--seeds", "--part", "--jobs", "--findings", "--junit", "--sarif", "--store", "--output",
-    "--known-failure", "--budget", "-j",
+    "--known-failure", "--budget",
   ]
 
   private let version: String
@@ -51,7 +51,7 @@ package struct SARIFLog {
   private func category(of words: [String]) -> String {
     let kept = words.indices.filter { index in
       !Self.incidentalFlags.contains(String(words[index].prefix { $0 != "=" }))
-        && !words[index].hasPrefix("-j") && (index == 0 || !Self.incidentalFlags.contains(words[index - 1]))
+        && (index == 0 || !Self.incidentalFlags.contains(words[index - 1]))
     }
     return "eddy/" + Self.digest(of: kept.map { quote(words[$0]) }.joined(separator: " "))
   }
