@@ -280,7 +280,7 @@ let package = Package(
       ["EddyDiagnosis", "EddyReport", "EddyStore", "EddyWorkloads", "HistoryScripts"]),
     tests("SweepsTests", simulator, system, ["EddyReport", "EddyRunner", "EddySweeps"]),
     tests("ServicesTests", histories, ["EddyServices"]),
-    tests("ComposeTests", ["EddyCompose", "EddyNetwork", "EddyServices"]),
+    tests("ComposeTests", ["EddyCompose", "EddyNetwork", "EddyServices", "EddyText"]),
     // The kernel's decisions, without programs.
     tests("VirtualKernelTests", ["EddyNode", "EddyTiming", "EddyVirtualKernel"]),
     // Programs in virtual time.

@@ -304,7 +304,7 @@ def measure_test(results, directory):
 def measure_long_run(results, directory):
     """A run of about a million operations: its memory, and the time from the last operation to verdict and report."""
     flags = ["--node-count", 1, "--concurrency", 100, "--rate", 250_000, "--time-limit", 5]
-    command = [EDDY, "test", "-w", "echo", "--bin", NODE, *flags, "--", "echo"]
+    command = [EDDY, "test", "--verbose", "-w", "echo", "--bin", NODE, *flags, "--", "echo"]
     with subprocess.Popen([str(word) for word in command], cwd=directory, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as process:
         ended = next(time.perf_counter() for line in process.stderr if line.startswith("finished"))
         process.stderr.read()

@@ -52,6 +52,31 @@ import Testing
     #expect(text.ranges(of: "\n  | HTTP 4").count == 1)
   }
 
+  @Test(.needsNamespaces) func aPassingRunPrintsAtMostEightLines() throws {
+    let project = try ProjectFolder(services: "client: {command: sleep infinity, ports: ['80:80']}")
+    for words in ["simulate --run 'client: true'", "replay"] {
+      let (code, text) = try project.eddy(words)
+      let count: Int = text.count(where: { $0 == "\n" })
+      #expect(code == 0 && count <= 8 && !text.contains("note:"), "\(text)")
+    }
+    #expect(try project.text(of: "store/latest/index.html").contains("ignored keys: ports"))
+    #expect(try project.eddy("replay --verbose").text.contains("ignored keys: ports"))
+  }
+
+  @Test(.needsNamespaces) func aFailedSuiteIsShownByItsNameAndWithoutColors() throws {
+    let project = try ProjectFolder(services: "app: {command: sleep infinity, volumes: ['./suite:/suite']}")
+    try project.writeScript("suite", #"printf '\033[1;31mERROR\033[0m got 5\n'; exit 1"#)
+    var texts: [String] = []
+    for words in ["simulate --run 'app: /suite' --junit j.xml --sarif s.json", "logs"] {
+      texts.append(try project.eddy(words).text)
+    }
+    for path in ["j.xml", "s.json", "store/latest/index.html"] { texts.append(try project.text(of: path)) }
+    for text in texts {
+      #expect(text.contains("ERROR got 5") && !text.contains("[1;31m"))
+      #expect(!text.contains("singleton_driver"))
+    }
+  }
+
   @Test func aTerminalGetsColorsAndProgress() throws {
     let text = try onTerminal(Self.failingRun)
     #expect(text.contains("\u{1B}[1;31mFAILED\u{1B}[0m  lost: "), "\(text)")

@@ -11,7 +11,7 @@ import Testing
   /// Starts a long run, and waits until operations are under way.
   private func longRun() throws -> WorkbenchRun {
     let run = try WorkbenchRun(
-      "echo", on: "echo", "--node-count", "3", "--rate", "50", "--time-limit", "6000")
+      "echo", on: "echo", "--node-count", "3", "--rate", "50", "--time-limit", "6000", "--verbose")
     try run.start()
     try run.waitForOperations()
     return run
@@ -33,7 +33,7 @@ import Testing
 
   @Test(arguments: [SIGKILL, SIGTERM])
   func whatNodesStartedDiesWithTheWorkbench(signal: Int32) throws {
-    let run = try WorkbenchRun("echo", on: "helped", "--node-count", "2", "--time-limit", "6000")
+    let run = try WorkbenchRun("echo", on: "helped", "--node-count", "2", "--time-limit", "6000", "--verbose")
     try run.start()
     try run.waitForOperations()
     let helpers = try (0..<2).map { node in

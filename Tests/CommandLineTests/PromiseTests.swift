@@ -71,7 +71,7 @@ import Testing
 
     @Test func transactionsAreCheckedForWhatIsPromisedUnlessToldOtherwise() throws {
       let run = "-w txn-rw-register --node-count 5 --time-limit 5 --rate 100 --latency 50"
-      let standard = try suite.simulate(run)
+      let standard = try suite.simulate("\(run) --verbose")
       let note =
         "note: Transactions are checked for read-atomic, which the built-in nodes guarantee. "
         + "Use --consistency-models to check other models."

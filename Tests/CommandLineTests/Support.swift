@@ -134,7 +134,7 @@ final class WorkbenchRun {
     return process.terminationStatus
   }
 
-  /// Waits until operations are under way: the report on a run tells their rate from the first one on.
+  /// Waits until operations are under way: with `--verbose`, a run prints their rate from the first one on.
   func waitForOperations() throws { try wait(for: "operations") { errors.contains("op/s") } }
 
   func wait(for what: String, until condition: () throws -> Bool) throws {

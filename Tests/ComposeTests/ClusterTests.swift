@@ -1,5 +1,6 @@
 import EddyCompose
 import EddyServices
+import EddyText
 import Foundation
 import TestThreads
 import Testing
@@ -92,7 +93,7 @@ import Testing
     let composition = try project.read()
     #expect(composition.services.map(\.name) == ["a", "b", "d"])
     #expect(composition.onDemand == [1, 2])
-    #expect(composition.notes.contains { $0.hasSuffix("their profiles: c") })
+    #expect(composition.notes.contains { $0.text.hasSuffix("their profiles: c") })
     #expect(composition.services[0].dependencies.isEmpty)
     #expect(composition.groups[2].problem?.contains("image missing not found") == true)
   }

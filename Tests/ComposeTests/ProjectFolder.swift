@@ -1,5 +1,6 @@
 import EddyCompose
 import EddyServices
+import EddyText
 import Foundation
 import Testing
 
@@ -70,7 +71,7 @@ final class ProjectFolder {
     return "it is read"
   }
 
-  func notes() throws -> [String] { try read().notes.map(short) }
+  func notes() throws -> [String] { try read().notes.map(\.text).map(short) }
 
   func warnings() throws -> [String] { try read().warnings.map(short) }
 

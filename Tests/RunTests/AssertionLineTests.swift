@@ -99,6 +99,20 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     }
   }
 
+  @Test func aValidRunKeepsOnlyWhatCouldHideABug() throws {
+    let test = try Observed()
+    test.add("anytime_sum.py", .exited(code: 0))
+    test.write(assertion: members("sometimes", "retried", false))
+    let notes: [Diagnostic] = [.note(.ignoredKeys, "Usual."), .note(.composeFile, "Odd. Look.")]
+    let expected: String = """
+      note: Odd. Look.
+      Passed: 1 test command. Never seen: "retried".
+      Valid: all checks passed.
+      """
+    #expect(test.results.report(notes: notes, isVerbose: false) == expected)
+    #expect(test.results.report(notes: notes, isVerbose: true).contains("note: Usual."))
+  }
+
   @Test func aFailureHasItsMessageInstantWriterPlaceAndDetails() throws {
     let test = try Observed()
     test.add("anytime_sum.py", .exited(code: 0))

@@ -17,6 +17,15 @@ import Testing
     return run.signatures(named: "a")
   }
 
+  @Test(arguments: [("pytest", "pytest"), ("run:first_a.sh", "first_a.sh")])
+  func theCommandOfRunIsKnownByItsEarlierName(name: String, program: String) {
+    let signature = FailureSignature(name: "command \(name) in api", message: "wrong sum")
+    let earlier: String = "command singleton_driver_\(program) in api"
+    #expect(signature.matches(known: earlier) && signature.matches(known: "\(earlier): wrong sum"))
+    #expect(!signature.matches(known: "\(earlier): timeout"))
+    #expect(CommandRun(node: 0, name: name, start: .zero).isDriver)
+  }
+
   static let pairs: [(String, String, Bool)] = [
     ("work is lost: 3 17", "work is lost: 5", true), ("1 entry is late", "2 entries are late", true),
     ("lost ['job-1', 'job-2'] in 3 ms", "lost ['job-9'] in 1.5 s", true),

@@ -74,10 +74,18 @@ package struct FailureSignature: Hashable, Sendable {
 
   package var title: String { text.isEmpty ? name : "\(name): \(message)" }
 
+  /// The names by which a known failure can refer to it.
+  package var names: [String] {
+    guard name.hasPrefix("command ") else { return [name] }
+    return [name, "command " + CommandRun.prefixed(String(name.dropFirst("command ".count)))]
+  }
+
   /// Whether a known failure covers it: `NAME`, or `NAME: TEXT` with whole words of the message.
   package func matches(known entry: String) -> Bool {
-    if entry == name { return true }
-    guard entry.hasPrefix("\(name): "), kind != .overflow else { return false }
+    if names.contains(entry) { return true }
+    guard let name = names.first(where: { entry.hasPrefix("\($0): ") }), kind != .overflow else {
+      return false
+    }
     let quote = String(entry.dropFirst(name.count + 2))
     func has(_ part: [String], in words: [String]) -> Bool {
       // A mask alone would match any message with an ID.

@@ -14,20 +14,43 @@ extension Results {
   /// - Parameter hasReport: Whether an HTML report shows all examples, so that the console can leave some out.
   package func consoleText(notes: [String], hasReport: Bool = false) -> String {
     let causes = likelyCauses.map(\.explanation)
-    // In a valid run, a bug that the messages show has caused nothing.
     let isValid = validity == .valid
-    let allNotes =
-      (isValid ? causes : []) + notes + [remarkOnMalformedReplies, silentNodes].compactMap(\.self)
     let cause: FailureCause? = anomalies.first?.examples[0].cause
     let head: [[String]] = [CheckTally.lines(of: checks), cause.map { [$0.line] } ?? []]
     let paragraphs =
       head + paragraphsOfAnomalies(hasReport: hasReport) + [
         isValid ? [] : causes.flatMap { $0.block(after: "Likely cause: ") },
-        lines(ofNotes: allNotes)
-          + warnings.flatMap { $0.block },
+        (diagnostics(ofNotes: allNotes(with: notes)) + warnings).flatMap { $0.block },
         [statistics, conclusion.onOneLine].compactMap(\.self),
       ]
     return paragraphs.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
+  }
+
+  /// What a command prints. Without `--verbose`, a valid run has no routine note, and one line in place of its table.
+  package func report(notes: [Diagnostic], isVerbose: Bool, hasPage: Bool = true) -> String {
+    guard validity == .valid, !isVerbose else {
+      return String(consoleText(notes: notes.map(\.text), hasReport: hasPage).dropLast())
+    }
+    var facts: [String] = (statistics.map { [$0] } ?? []) + CheckTally.sentences(on: checks)
+    var kept: [String] = []
+    for note in notes {
+      switch note.key.code {
+      case .suiteFault: facts.append("\(note.text.prefix(1).uppercased())\(note.text.dropFirst())")
+      case .versions: facts.append(note.text)
+      case .faultAdvice: facts.append("No faults (try --swarm).")
+      default: if !note.isRoutine { kept.append(note.text) }
+      }
+    }
+    let shown: [Diagnostic] = diagnostics(ofNotes: allNotes(with: kept)) + warnings
+    var lines: [String] = shown.map { $0.line.replacing("\n", with: "\n  ") }
+    if !facts.isEmpty { lines.append(facts.joined(separator: " ")) }
+    return (lines + [conclusion.onOneLine]).joined(separator: "\n")
+  }
+
+  private func allNotes(with notes: [String]) -> [String] {
+    // In a valid run, a bug that the messages show has caused nothing.
+    let causes: [String] = validity == .valid ? likelyCauses.map(\.explanation) : []
+    return causes + notes + [remarkOnMalformedReplies, silentNodes].compactMap(\.self)
   }
 
   /// What these results add to the same results that the console has `shown` before they were explained.
@@ -39,7 +62,7 @@ extension Results {
     let told: [String] = shown.likelyCauses.map(\.explanation)
     let causes: [String] = likelyCauses.map(\.explanation).filter { !told.contains($0) }
     paragraphs.append(causes.flatMap { $0.block(after: "Likely cause: ") })
-    paragraphs.append(lines(ofNotes: notes))
+    paragraphs.append(diagnostics(ofNotes: notes).flatMap { $0.block })
     let body: [String] = paragraphs.filter { !$0.isEmpty }.flatMap { $0 + [""] }
     return body.isEmpty ? [] : [""] + body
   }
@@ -59,11 +82,9 @@ extension Results {
     ]
   }
 
-  private func lines(ofNotes notes: [String]) -> [String] {
+  private func diagnostics(ofNotes notes: [String]) -> [Diagnostic] {
     let (warnings, reason) = (warnings.map(\.text), reason)
-    return notes.filter { !warnings.contains($0) && $0 != reason }.flatMap {
-      Diagnostic.note(.remark, $0).block
-    }
+    return notes.filter { !warnings.contains($0) && $0 != reason }.map { Diagnostic.note(.remark, $0) }
   }
 
   /// The sentence about malformed replies, unless it is among the causes.

@@ -1,3 +1,5 @@
+package import EddyText
+
 /// The services of a self-driven test, and its commands.
 package struct Composition: Sendable, Equatable {
   /// The project's name, which can be a file's.
@@ -11,7 +13,7 @@ package struct Composition: Sendable, Equatable {
   /// The variables of Eddy's environment that the file uses, sorted.
   package var variables: [String] = []
   /// Notes on what is ignored.
-  package var notes: [String] = []
+  package var notes: [Diagnostic] = []
   /// Warnings on what behaves differently than under Docker.
   package var warnings: [String] = []
   /// The paths of the Compose files that were merged, without included files.
@@ -77,8 +79,16 @@ package struct TestTemplate: Sendable, Equatable {
       (self.kind, self.service, self.path, self.arguments) = (kind, service, path, arguments ?? [path])
     }
 
-    /// The name of its file.
-    package var name: String { path.split(separator: "/").last.map(String.init) ?? path }
+    /// The name of its file, or of the program of `--run`. Fingerprints depend on the prefix in that one's path.
+    package var name: String {
+      guard path.hasPrefix(kind.rawValue), !arguments.contains(where: { $0.contains(path) }) else {
+        return path.split(separator: "/").last.map(String.init) ?? path
+      }
+      let program = String(path.dropFirst(kind.rawValue.count))
+      // A program such as `first_test.sh` must not pass for another kind of command.
+      return CommandKind.allCases.contains(where: { program.hasPrefix($0.rawValue) })
+        ? "run:\(program)" : program
+    }
   }
 }
 

@@ -144,7 +144,7 @@ package struct ComposeFile {
         composition.templates = try search.templates(choice: template, hasSuite: run != nil)
         try run?.add(to: &composition, of: cluster)
       }
-      (composition.notes, composition.warnings) = (notes.sentences, notes.warnings)
+      (composition.notes, composition.warnings) = (notes.diagnostics, notes.warnings)
       composition.variables = notes.used.sorted().filter { variables[$0] != nil }
       composition.knownFailures = project.knownFailures + knownFailures
       return composition

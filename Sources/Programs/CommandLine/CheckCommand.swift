@@ -61,6 +61,7 @@ struct CheckCommand: ParsableCommand {
 
   @OptionGroup var checker: CheckerFlags
   @OptionGroup var reports: ReportFlags
+  @Flag(help: LogFlags.verboseHelp) var verbose = false
 
   @Option(
     help: ArgumentHelp("Write the HTML report and results.json to this directory.", valueName: "directory"),
@@ -137,8 +138,8 @@ struct CheckCommand: ParsableCommand {
   }
 
   private func report(_ results: Results, of stored: StoredRun, _ console: Console) {
-    let notes = stored.recording.testRecord.remarks(nodes: stored.isOfLines ? [] : stored.recording.nodes)
-    console.report(String(results.consoleText(notes: notes, hasReport: true).dropLast()))
+    let notes = stored.recording.testRecord.notes(nodes: stored.isOfLines ? [] : stored.recording.nodes)
+    console.report(results.report(notes: notes, isVerbose: verbose))
     if stored.isMaelstroms, let verdict = stored.verdict, verdict != results.validity.json {
       console.report(.note(.maelstromVerdict, "Maelstrom's verdict on this run was :valid? \(verdict)."))
     }

@@ -2,6 +2,7 @@ import EddyEventLoop
 import EddyHistory
 import EddyProcess
 import EddyStore
+import EddyTiming
 
 /// Output for people: results on standard output, progress on standard error. If that is a terminal, its last
 /// line is rewritten.
@@ -18,6 +19,7 @@ final class Console {
   private let colorsErrors = LineStyle.isEnabled(for: 2)
   /// The progress line; nil if there is none.
   private var liveLine: String?
+  private var lastProgress: Instant = System.monotonicNow
 
   /// A console that prints nothing.
   static var silent: Console { Console(output: -1, errors: -1) }
@@ -63,6 +65,13 @@ final class Console {
     write(Self.restart + shown)
   }
 
+  /// Shows a run's progress. Without `--verbose`, one line a minute is permanent, so that a CI log explains a hang.
+  func progress(_ line: String, isVerbose: Bool) {
+    guard isVerbose || System.monotonicNow >= lastProgress + Duration.seconds(60) else { return show(line) }
+    lastProgress = System.monotonicNow
+    self.print(line)
+  }
+
   /// Removes the progress line.
   func clear() {
     guard liveLine != nil else { return }
@@ -71,7 +80,7 @@ final class Console {
   }
 
   /// The text with control characters escaped, such as `\x1b`, except line feeds and tabs, and so those that change
-  /// the direction of writing, such as `\u{202e}`.
+  /// the direction of writing, such as `\u{202e}`. Color codes are removed.
   static func printable(_ text: String) -> String {
     func isControl(_ scalar: Unicode.Scalar) -> Bool {
       scalar.properties.generalCategory == .control && scalar != "\n" && scalar != "\t"
@@ -79,7 +88,7 @@ final class Console {
     }
     guard text.unicodeScalars.contains(where: isControl) else { return text }
     var printable = String.UnicodeScalarView()
-    for scalar in text.unicodeScalars {
+    for scalar in text.withoutColors.unicodeScalars {
       guard isControl(scalar) else {
         printable.append(scalar)
         continue

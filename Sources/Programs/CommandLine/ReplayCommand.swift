@@ -18,10 +18,12 @@ struct ReplayCommand: ParsableCommand {
   @OptionGroup var flags: ReplayFlags
 
   @Option(help: ProgramFlags.execHelp) var exec: [String] = []
+  @Flag(help: LogFlags.verboseHelp) var verbose = false
 
   func run() throws {
     let replay = try Replay(flags)
-    var session = try replay.prepare(Console(), extra: exec.map { "--exec=\($0)" })
+    let execs: [String] = exec.map { "--exec=\($0)" }
+    var session = try replay.prepare(Console(), extra: verbose ? execs + ["--verbose"] : execs)
     session.replay = replay
     try session.runInTurn()
   }

@@ -198,7 +198,7 @@ struct SimulateCommand: ParsableCommand {
     // The sweep or grade that has started a batch has made this check.
     if planner.target.kind != .builtIn, !logs.batch { try Runner.checkMachine() }
     try reports.prepare(sparing: [flags.simulation.findings].compactMap(\.self))
-    if !logs.batch { console.print(planner.heading(plan)) }
+    if !logs.batch, original == nil { console.print(planner.heading(plan)) }
     for note in logs.batch ? [] : notesOnFlags(planner.target, plan) { console.print(note) }
     let runner = Runner(planner.target)
     runner.stepTimeout = stepTimeout ?? runner.stepTimeout
@@ -210,8 +210,9 @@ struct SimulateCommand: ParsableCommand {
     guard planner.fitsFaultsToSuite else { return session }
     var settings = RunSettings()
     if !logs.quiet, !logs.batch {
-      settings.progress = { line in console.print("\(line) (timing the suite)") }
+      settings.progress = { console.progress("\($0) (timing the suite)", isVerbose: logs.verbose) }
     }
+    defer { console.clear() }
     planner.suiteTiming = SuiteTiming(nanoseconds: flags.project.runDuration)
     if planner.suiteTiming == nil { planner.suiteTiming = try runner.measureSuite(of: plan, settings) }
     session.planner = planner
@@ -230,7 +231,7 @@ struct SimulateCommand: ParsableCommand {
     // An interrupted trial run must not replace the run that is being debugged as the latest one.
     settings.isInterruptible = !logs.batch && original == nil
     if !logs.quiet, !logs.batch {
-      settings.progress = { line in console.print("\(line) (trial run)") }
+      settings.progress = { console.progress("\($0) (trial run)", isVerbose: logs.verbose) }
       settings.status = { waiting in console.show(waiting ?? "preparing the services") }
     }
     if logs.logStderr, !session.isSweep {

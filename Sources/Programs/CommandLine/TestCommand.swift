@@ -124,10 +124,9 @@ struct TestCommand: ParsableCommand {
     let console = Console()
     var options = try flags.plan().options
     let nodes = bins.isEmpty ? "eddy-node" : bins.enumerated(limit: 4)
-    console.print("Testing \(nodes) with the workload \(options.workload).")
-    if flags.workload == nil, ThisProgram.workloads.isEmpty {
-      console.print(.note(.defaultWorkload, "no --workload was given, so Eddy runs \(options.workload)."))
-    }
+    let origin: String =
+      flags.workload == nil && ThisProgram.workloads.isEmpty ? " (the default workload)" : ""
+    console.print("Testing \(nodes) with the workload \(options.workload)\(origin).")
     if let remark = ignored.remark { console.print(remark) }
     if let variable = options.initTimeoutVariable {
       try System.setVariable(variable.name, to: variable.value)
@@ -172,7 +171,7 @@ struct TestCommand: ParsableCommand {
       command: ThisProgram.command(words), arguments: words, notes: try notes(on: options),
       isCheckedForDefault: !bins.isEmpty && flags.consistencyModels == nil,
       writesEDN: flags.edn, records: .streamed(messages), history: history, reports: reports,
-      isQuiet: logs.quiet)
+      isQuiet: logs.quiet, isVerbose: logs.verbose)
     defer {
       if run.hasFailedAtStart { logs.pass(.notStarted) }
       if logs.batch { console.send(.stored(directory: directory.path, command: conclusion.command)) }
@@ -196,7 +195,8 @@ struct TestCommand: ParsableCommand {
       let workload = arguments.first,
       !arguments.contains(where: { $0.hasPrefix("--data-dir") }),
       let promise = (try? HandlerRegistry.flags(workload, arguments: []))?.promise, promise.isDurable,
-      let loss = promise.lossWhenKilled, promise.notes(on: plan, areModelsGiven: true).contains(loss)
+      let loss = promise.lossWhenKilled,
+      promise.notes(on: plan, areModelsGiven: true).map(\.text).contains(loss)
     else { return nil }
     return
       "The nodes are killed but have no data directories. Add: -- \(workload) --data-dir {dir}\n  \(loss)"
@@ -231,7 +231,7 @@ struct TestCommand: ParsableCommand {
   }
 
   /// Notes on what the run demands beyond the guarantees of the built-in nodes.
-  private func notes(on options: TestOptions) throws -> [String] {
+  private func notes(on options: TestOptions) throws -> [Diagnostic] {
     var plan = SimulationPlan(options)
     let promise = try ownPromise(options)
     if promise?.needsDiskWhenKilled == true { plan.giveDisks() }

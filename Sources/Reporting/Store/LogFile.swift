@@ -21,7 +21,8 @@ struct LogFile {
       guard let node = numbers[try fields.text("node")] else {
         throw LineFields.Wrong("node", "a node of the run")
       }
-      lines.append(try LogLine(time: fields.time("time"), node: node, text: fields.text("text")))
+      lines.append(
+        try LogLine(time: fields.time("time"), node: node, text: fields.text("text").withoutColors))
     }
     self.lines = lines
     isCut = isWhole != true

@@ -76,7 +76,7 @@ extension LineFields {
     var run = try CommandRun(node: node, name: text("name"), start: time("start"))
     run.end = try time("time")
     guard let output = json["output"]?.strings else { throw Wrong("output", "a list of strings") }
-    run.output = output
+    run.output = output.map(\.withoutColors)
     run.lastWords = json["message"]?.text
     if json["pass"] != nil {
       let pass: CommandRun.Pass = try word("pass")

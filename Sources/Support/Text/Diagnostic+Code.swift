@@ -12,7 +12,6 @@ extension Diagnostic {
     case damagedLog = "damaged-log"
     case dataNotKept = "data-not-kept"
     case defaultModel = "default-model"
-    case defaultWorkload = "default-workload"
     case delayedRelease = "delayed-release"
     case earlyExit = "early-exit"
     case endedByTimeLimit = "ended-by-time-limit"

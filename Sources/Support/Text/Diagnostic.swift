@@ -17,6 +17,9 @@ package struct Diagnostic: Equatable, Sendable {
     Diagnostic(severity: .note, key: Key(code: code, subject: subject), text: text)
   }
 
+  /// A note without counts or times that depend on the seed, so that its text is its subject.
+  package static func fixedNote(_ code: Code, _ text: String) -> Diagnostic { note(code, text, about: text) }
+
   package static func warning(_ code: Code, _ text: String, about subject: String...) -> Diagnostic {
     Diagnostic(severity: .warning, key: Key(code: code, subject: subject), text: text)
   }
@@ -29,7 +32,7 @@ package struct Diagnostic: Equatable, Sendable {
   package var isRoutine: Bool { severity == .note && Self.routineCodes.contains(key.code) }
 
   private static let routineCodes: [Code] = [
-    .defaultModel, .defaultWorkload, .faultAdvice, .ignoredKeys, .partialRecording, .seedWithoutFaults,
+    .defaultModel, .faultAdvice, .ignoredKeys, .partialRecording, .seedWithoutFaults,
     .setupNotReported,
     .testArrangement, .waitingClients,
   ]

@@ -1,4 +1,18 @@
 extension String {
+  /// The text without the SGR sequences of ECMA-48, such as `ESC [ 1 ; 31 m`. Other control characters stay.
+  package var withoutColors: String {
+    guard utf8.contains(0x1B) else { return self }
+    let parts: [ArraySlice<UInt8>] = [UInt8](utf8).split(separator: 0x1B, omittingEmptySubsequences: false)
+    var bytes = [UInt8](parts[0])
+    for part in parts.dropFirst() {
+      let rest: ArraySlice<UInt8> = part.dropFirst().drop(while: { "0123456789:;".utf8.contains($0) })
+      let isColor: Bool = part.first == UInt8(ascii: "[") && rest.first == UInt8(ascii: "m")
+      if !isColor { bytes.append(0x1B) }
+      bytes.append(contentsOf: isColor ? rest.dropFirst() : part)
+    }
+    return String(decoding: bytes, as: UTF8.self)
+  }
+
   /// The text on one line, at most `limit` characters long, with U+FFFD in place of control characters and of those
   /// that change the direction of writing: a reader sees the characters in their order.
   package func visible(limit: Int) -> String {

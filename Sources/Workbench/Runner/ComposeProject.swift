@@ -149,7 +149,9 @@ package struct ComposeProject {
       if service.name == until {
         composition.services[index].restart = .no
         composition.notes.append(
-          "ignored the restart policy of \(service.name), because its exit ends the test")
+          .fixedNote(
+            .testArrangement, "ignored the restart policy of \(service.name), because its exit ends the test")
+        )
       } else if service.restart == .always, jobs.contains(service.name) {
         composition.services[index].restart = .onFailure(limit: nil)
       }

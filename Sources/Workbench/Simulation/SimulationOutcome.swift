@@ -72,10 +72,9 @@ public struct SimulationOutcome: ConditionEffects {
     }
     guard plan.options.isSelfDriven else { return digest }
     let record = run.testRecord
-    for command in record.commands + record.endedServices {
-      add(
-        "\(command.name) \(command.start.nanoseconds) \(command.end.nanoseconds) \(command.ending.digestText)"
-          .utf8)
+    let names: [String] = record.commands.map(\.prefixedName) + record.endedServices.map(\.name)
+    for (name, command) in zip(names, record.commands + record.endedServices) {
+      add("\(name) \(command.start.nanoseconds) \(command.end.nanoseconds) \(command.ending.digestText)".utf8)
     }
     for observation in record.observations {
       add("\(observation.node) \(observation.time.nanoseconds)".utf8)

@@ -1,6 +1,5 @@
 import EddyHistory
 import EddyReport
-import EddyServices
 import EddyVerdicts
 
 /// Adds up the messages of a sweep, from jobs or from findings files. The order of the seeds does not affect the verdict.
@@ -88,13 +87,12 @@ struct SweepTally {
 
   /// The gap of a sweep in which a known failure has ended every run of a driver.
   func gapOfDrivers(known entries: [String]) -> String? {
-    let kinds: [CommandKind] = [.parallelDriver, .serialDriver, .singletonDriver]
     let drivers: [CheckTable.Row] = checks.rows.filter { (row: CheckTable.Row) -> Bool in
-      row.tally.kind == .command && kinds.contains { row.tally.name.hasPrefix($0.rawValue) }
+      row.tally.kind == .command && CommandRun.namesDriver(row.tally.name)
     }
     // An entry that names one test of a suite hides none of the others.
     let broad: [FailureGroup] = failures.filter {
-      $0.isKnown && ($0.signature.test == nil || entries.contains($0.signature.name))
+      $0.isKnown && ($0.signature.test == nil || !Set<String>(entries).isDisjoint(with: $0.signature.names))
     }
     let excused: [String] = drivers.compactMap(\.tally.failureName).filter { (name: String) -> Bool in
       broad.contains { $0.signature.name == name }

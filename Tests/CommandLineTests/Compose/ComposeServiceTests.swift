@@ -31,7 +31,7 @@ import Testing
       echo '{"antithesis_setup": {"status": "complete"}}' >> "$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"
       sleep infinity
       """#)
-    let (code, text) = try project.simulate("--time-limit 1")
+    let (code, text) = try project.simulate("--time-limit 1 --verbose")
     #expect(code == 0 && !text.contains("no service reported that setup is complete"), "\(text)")
     #expect(try project.log() == ["[first_a] 12"])
   }

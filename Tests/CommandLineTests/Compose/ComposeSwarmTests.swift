@@ -133,7 +133,7 @@ import Testing
     let project = try ProjectFolder(services: "client: {command: sleep 0.01}")
     let (code, text) = try project.eddy("simulate --until client --seed 1 --clock-jump 500")
     #expect(code == 2 && text.contains("--clock-jump had no effect"), "\(text)")
-    #expect(!text.contains("No faults were requested"), "\(text)")
+    #expect(!text.contains("No faults"), "\(text)")
   }
 
   @Test func aPassingSweepNamesWhatNoSeedVaried() throws {

@@ -4,7 +4,7 @@ import Testing
 
 /// A run starts again if a call of eddy-ctl or a report of the setup needs what it lacks.
 @Suite(.threaded, .needsNamespaces) struct SecondStartTests {
-  private let simulate = "eddy simulate compose.yaml --run 'client: /run.sh'"
+  private let simulate = "eddy simulate compose.yaml --verbose --run 'client: /run.sh'"
   /// Succeeds only in a start without the inactive services, where no host has this address.
   private let lacksSpare: String = "! { : </dev/tcp/10.0.0.3/1; } 2>&1 | grep -q refused"
 

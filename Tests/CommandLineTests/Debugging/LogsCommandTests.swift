@@ -6,7 +6,7 @@ import Testing
   private func makeRun() throws -> ProjectFolder {
     let project = try ProjectFolder(
       services: """
-        a: {command: [sh, -c, 'sleep 1; echo hello; sleep 3; printf "red \\033[31m\\n"; sleep infinity']}
+        a: {command: [sh, -c, 'sleep 1; echo hello; sleep 3; printf "\\033[31mred \\033[2J\\n"; sleep infinity']}
         client: {command: [sh, -c, 'sleep 2; echo hello; sleep infinity']}
         """,
       commands: ["singleton_driver_check": "sleep 5; echo checking; always balanced false"])
@@ -27,7 +27,7 @@ import Testing
     let all = try lines("", in: makeRun())
     let expected = [
       "a | hello", "client | hello", "* fault 0 starts: pause a", "* fault 0 ends: pause a",
-      #"a | red \x1b[31m"#,
+      #"a | red \x1b[2J"#,
       "client | [singleton_driver_check] checking", "client * test command singleton_driver_check finished",
     ]
     #expect(Set(all).isSuperset(of: expected), "\(all)")

@@ -158,6 +158,22 @@ extension CheckTally {
     return table(headings, groups + [shown.filter(\.kind.isGuidance).map(\.cells)], rest: "results.json")
   }
 
+  /// The table of a valid run in short, such as `Passed: 2 assertions and 1 test command.`
+  static func sentences(on checks: [CheckTally]) -> [String] {
+    let passed: [CheckTally] = checks.filter { $0.outcome == .passed }
+    let assertions: Int = passed.count(where: { $0.kind.isAssertion })
+    let commands: Int = passed.count(where: { $0.kind == .command })
+    var parts: [String] = assertions > 0 ? [assertions.counted("assertion")] : []
+    if commands > 0 { parts.append(commands.counted("test command")) }
+    for row in passed where row.kind == .service && row.count > 0 {
+      parts.append("service \(row.name(restarts: row.restarts))")
+    }
+    let unseen: [CheckTally] = checks.filter { $0.kind.isAssertion && $0.outcome == .neverSeen }
+    let names: [String] = unseen.map { "\"\($0.name.visible(limit: 80))\"" }
+    let first: [String] = parts.isEmpty ? [] : ["Passed: \(parts.enumerated(limit: 6))."]
+    return names.isEmpty ? first : first + ["Never seen: \(names.enumerated(limit: 4))."]
+  }
+
   /// Groups of rows in aligned columns; nothing if there is no row. Those after the first group are cut.
   ///
   /// - Parameter rest: Where the rows are that are left out.

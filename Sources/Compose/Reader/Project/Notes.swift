@@ -10,7 +10,7 @@ final class Notes {
   private var unenforced: [String: Set<String>] = [:]
   private var missing: [String] = []
   private var missingNames: Set<String> = []
-  private var otherNotes: [String] = []
+  private var otherNotes: [Diagnostic] = []
   private var otherWarnings: [String] = []
   /// The names of the variables that were asked for.
   private(set) var used: Set<String> = []
@@ -26,7 +26,9 @@ final class Notes {
     if missingNames.insert(name).inserted { missing.append("\(name) (\(place))") }
   }
 
-  func add(_ sentence: String) { otherNotes.append(sentence) }
+  func add(_ sentence: String, as code: Diagnostic.Code = .composeFile) {
+    if !otherNotes.contains(where: { $0.text == sentence }) { otherNotes.append(.fixedNote(code, sentence)) }
+  }
 
   func warn(_ sentence: String) { otherWarnings.append(sentence) }
 
@@ -34,8 +36,11 @@ final class Notes {
     missing.isEmpty ? [] : ["unset environment variables default to an empty string: \(missing.listed)"]
   }
 
-  var sentences: [String] {
-    Self.lists(ignored).map { "\($0): ignored keys: \($1)" } + unsetVariables + otherNotes.uniqued()
+  var diagnostics: [Diagnostic] {
+    let keys: [Diagnostic] = Self.lists(ignored).map {
+      .fixedNote(.ignoredKeys, "\($0): ignored keys: \($1)")
+    }
+    return keys + unsetVariables.map { Diagnostic.fixedNote(.composeFile, $0) } + otherNotes
   }
 
   var warnings: [String] {

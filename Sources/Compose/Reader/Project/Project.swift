@@ -118,7 +118,8 @@ struct Project {
     }
     if !disabled.isEmpty {
       variables.notes.add(
-        "services not started because --profile does not enable their profiles: \(disabled.listed)")
+        "services not started because --profile does not enable their profiles: \(disabled.listed)",
+        as: .testArrangement)
     }
     return enabled
   }

@@ -59,7 +59,8 @@ struct SuiteCommand {
     }
     if !composition.services[number].sparedFrom.contains(.kill) {
       composition.services[number].sparedFrom.insert(.kill)
-      notes.add("random faults never kill \(name), because that would end the command of --run")
+      notes.add(
+        "random faults never kill \(name), because that would end the command of --run", as: .testArrangement)
     }
   }
 }

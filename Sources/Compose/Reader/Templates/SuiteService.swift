@@ -1,4 +1,5 @@
 import EddyServices
+import EddyText
 
 /// Gives the command of `--suite` a service in which nothing else happens, so that any other service may crash.
 struct SuiteService {
@@ -66,7 +67,9 @@ struct SuiteService {
         }
       }
     }
-    if role == .tests { cluster.notes.add("the suite runs in place of the command of \(written.name)") }
+    if role == .tests {
+      cluster.notes.add("the suite runs in place of the command of \(written.name)", as: .testArrangement)
+    }
     for service in cluster.active {
       for (replica, node) in (cluster.numbers[service.name] ?? 0..<0).enumerated() {
         composition.services[node].host.publishedPorts = service.publishedPorts(ofReplica: replica)
@@ -101,7 +104,8 @@ struct SuiteService {
     composition.groups.append(ServiceGroup(name: name, nodes: [node]))
     composition.places[name] = cluster.places[original.name]
     cluster.notes.add(
-      "the suite runs in \(name), a copy of \(original.name), so that \(original.name) can crash")
+      "the suite runs in \(name), a copy of \(original.name), so that \(original.name) can crash",
+      as: .testArrangement)
     return node
   }
 }

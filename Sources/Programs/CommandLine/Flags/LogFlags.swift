@@ -23,6 +23,10 @@ struct LogFlags: ParsableArguments {
   @Flag(name: [.short, .long], help: "Do not show progress.")
   var quiet = false
 
+  @Flag(help: LogFlags.verboseHelp) var verbose = false
+
+  static var verboseHelp: ArgumentHelp { "Print all notes and tables, even if the test passes." }
+
   /// Whether this process is a ``Job`` of another one.
   @Flag(help: .hidden) var batch = false
 

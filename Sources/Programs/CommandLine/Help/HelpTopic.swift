@@ -50,7 +50,7 @@ struct HelpTopic {
     HelpTopic(
       "Checks", common: "--workload --check --consistency-models --time-unit", others: "--availability"),
     HelpTopic("Checker parameters", others: checkerParameters),
-    HelpTopic("Output", common: "--output --junit", others: "--sarif --store --edn"),
+    HelpTopic("Output", common: "--output --junit", others: "--sarif --store --edn --verbose"),
   ]
 
   private static let workloadFlags = """

@@ -30,37 +30,37 @@ extension Planner {
   }
 
   /// Notes on the Compose file, and on what a plan requires beyond the guarantees of built-in nodes.
-  func notes(on outcome: SimulationOutcome, of target: Target) -> [String] {
+  func notes(on outcome: SimulationOutcome, of target: Target) -> [Diagnostic] {
     let plan = outcome.plan
-    switch target {
-    case .builtIn: return promise.notes(on: plan, areModelsGiven: flags.run.consistencyModels != nil)
-    case .program, .selfDrivenProgram: return []
-    case .compose(let project, _):
-      if flags.project.suite != nil { return project.test.composition.notes }
-      if !flags.project.run.isEmpty, outcome.hasFailedByConnectionError {
-        let advice: String =
-          "The suite reported a connection error, which a fault may cause in a correct system too. "
-          + "To report only wrong answers and failures to recover, use --suite instead of --run and the fault flags."
-        return project.test.composition.notes + [advice]
-      }
-      // Such a test causes its own faults.
-      let hasActions: Bool = outcome.run.testRecord.observations.contains { $0.action != nil }
-      if hasActions || outcome.unmetNeed != nil { return project.test.composition.notes }
-      if RunCondition.all(in: plan).contains(where: \.isFault) { return project.test.composition.notes }
-      let hasFaults =
-        !plan.options.faults.isEmpty || !plan.options.script.isEmpty
-        || plan.disks?.faultNames.isEmpty == false || plan.options.longPause != nil
-      // --shrink may have removed all faults that the flags request.
-      let areRequested =
-        flags.run.nemesis != nil || !flags.run.fault.isEmpty || texts[PlanOption.diskFaults.name] != nil
-      let hasUpgrade: Bool = project.test.composition.services.contains { $0.previous != nil }
-      if areRequested, hasUpgrade { return project.test.composition.notes }
-      let advice =
-        areRequested
-        ? "This run has no faults."
-        : "No faults were requested. Add --swarm for random faults, or choose them with --nemesis or --fault."
-      return project.test.composition.notes + (hasFaults || flags.simulation.isDrawn ? [] : [advice])
+    if target.kind == .builtIn {
+      return promise.notes(on: plan, areModelsGiven: flags.run.consistencyModels != nil)
     }
+    guard let composition = target.project?.test.composition else { return [] }
+    let notes: [Diagnostic] = composition.notes
+    if flags.project.suite != nil { return notes }
+    if !flags.project.run.isEmpty, outcome.hasFailedByConnectionError {
+      let advice: String =
+        "The suite reported a connection error, which a fault may cause in a correct system too. "
+        + "To report only wrong answers and failures to recover, use --suite instead of --run and the fault flags."
+      return notes + [Diagnostic.fixedNote(.plan, advice)]
+    }
+    // Such a test causes its own faults.
+    let hasActions: Bool = outcome.run.testRecord.observations.contains { $0.action != nil }
+    if hasActions || outcome.unmetNeed != nil { return notes }
+    if RunCondition.all(in: plan).contains(where: \.isFault) { return notes }
+    let hasFaults =
+      !plan.options.faults.isEmpty || !plan.options.script.isEmpty
+      || plan.disks?.faultNames.isEmpty == false || plan.options.longPause != nil
+    // --shrink may have removed all faults that the flags request.
+    let areRequested =
+      flags.run.nemesis != nil || !flags.run.fault.isEmpty || texts[PlanOption.diskFaults.name] != nil
+    let hasUpgrade: Bool = composition.services.contains { $0.previous != nil }
+    if hasFaults || flags.simulation.isDrawn || areRequested && hasUpgrade { return notes }
+    let advice =
+      areRequested
+      ? "This run has no faults."
+      : "No faults were requested. Add --swarm for random faults, or choose them with --nemesis or --fault."
+    return notes + [Diagnostic.fixedNote(.faultAdvice, advice)]
   }
 
   /// A warning for each given flag that has no effect on a plan.

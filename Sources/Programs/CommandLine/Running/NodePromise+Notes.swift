@@ -15,7 +15,7 @@ extension NodePromise {
   /// Notes on where a run demands more than the nodes promise, and on the default consistency model.
   ///
   /// - Parameter areModelsGiven: Whether the flag for consistency models was given.
-  func notes(on plan: SimulationPlan, areModelsGiven: Bool) -> [String] {
+  func notes(on plan: SimulationPlan, areModelsGiven: Bool) -> [Diagnostic] {
     let options = plan.options
     let hasDisks = isDurable && plan.disks != nil
     // A node that is stopped hands over its data, unless it is alone or another fault is in the way.
@@ -23,7 +23,7 @@ extension NodePromise {
     let handsOver =
       !needsDiskWhenKilled && !isMinimal && options.nodes.count > 1
       && kinds.allSatisfy { $0.has(.endsGracefully) || $0 == .duplicate }
-    var notes = hasDisks || handsOver || !plan.kills ? [] : [lossWhenKilled].compactMap(\.self)
+    var notes: [String] = hasDisks || handsOver || !plan.kills ? [] : [lossWhenKilled].compactMap(\.self)
     let erasesDisks = Fault.all(with: .erasesDisk).contains(where: options.has)
     if erasesDisks, needsDiskWhenKilled {
       notes.append(
@@ -37,18 +37,18 @@ extension NodePromise {
     if waitsForReplica, options.keepsFaults, options.livenessBound != nil {
       notes.append("With --ack replicated, an isolated node does not answer, so it fails --liveness.")
     }
-    guard let promised = models?.first else { return notes }
+    let onFaults: [Diagnostic] = notes.map { Diagnostic.fixedNote(.plan, $0) }
+    guard let promised = models?.first else { return onFaults }
     let more = options.consistencyModels.filter { !$0.isImplied(by: promised) }.map(\.rawValue)
     if !more.isEmpty {
-      notes.append(
+      let text: String =
         "The built-in nodes guarantee only \(promised.rawValue), but this run also checks \(more.joined(separator: ", "))."
-      )
-    } else if !areModelsGiven {
-      notes.append(
-        "Transactions are checked for \(promised.rawValue), which the built-in nodes guarantee. "
-          + "Use --consistency-models to check other models.")
+      return onFaults + [Diagnostic.fixedNote(.plan, text)]
     }
-    return notes
+    let text: String =
+      "Transactions are checked for \(promised.rawValue), which the built-in nodes guarantee. "
+      + "Use --consistency-models to check other models."
+    return areModelsGiven ? onFaults : onFaults + [Diagnostic.fixedNote(.defaultModel, text)]
   }
 }
 

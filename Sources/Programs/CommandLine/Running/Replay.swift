@@ -102,10 +102,10 @@ struct Replay {
       do throws(Errno) { try System.changeDirectory(to: directory) } catch {
         throw FileProblem("cannot enter \(directory): \(error)")
       }
-      console.print("Replaying in \(directory).")
     }
     let arguments = plan.neededArguments.map { relocated($0, to: directory) }
-    console.print("Stored command: \(ThisProgram.command(["simulate"] + arguments))")
+    let place: String = isElsewhere ? " (in \(directory))" : ""
+    console.print("Stored command\(place): \(ThisProgram.command(["simulate"] + arguments))")
     do {
       return try SimulateCommand.parse(
         ["--store", isElsewhere ? store : flags.source.store] + (flags.quiet ? ["--quiet"] : []) + extra

@@ -27,7 +27,7 @@ struct RunConclusion {
   /// The words of that command after the program's name, for ``reports``.
   var arguments: [String] = []
   /// Notes on the verdict, in sentences. Console and page show them before it.
-  var notes: [String] = []
+  var notes: [Diagnostic] = []
   /// Whether transactions are checked for Maelstrom's default because no consistency model was given.
   var isCheckedForDefault = false
   /// Whether to write Jepsen's files too: `--edn`.
@@ -52,6 +52,7 @@ struct RunConclusion {
   var writeOwnFiles: (inout RunFiles) -> [String] = { _ in [] }
   /// Whether to show no progress.
   var isQuiet = false
+  var isVerbose = false
   /// Whether to print the table of assertions, commands and services.
   var showsTable = true
   /// Called with the results once they have their causes.
@@ -70,27 +71,27 @@ struct RunConclusion {
     // Work outside of virtual time may explain any verdict but a valid one.
     let hint = found.validity == .valid ? nil : run.hintOnNodes
     let mistakes = (run.mistakes + [hint].compactMap(\.self)).uniqued()
-    let remarks: [String] = run.remarks.filter { !run.mistakes.contains($0) }
-    let ofResults: [String] = noteOnSilence(found, recording) + noteOnDefault(found)
-    let runNotes: [String] = self.notes + remarks + ofResults + noteOnReproducibility
+    let remarks: [Diagnostic] = run.notes.filter { !run.mistakes.contains($0.text) }
+    let ofResults: [String] = noteOnSilence(found, recording) + noteOnDefault(found) + noteOnReproducibility
+    let runNotes: [Diagnostic] = self.notes + remarks + ofResults.map { Diagnostic.note(.remark, $0) }
     var shown: Results?
 
-    func show(_ results: Results, notes: [String]) {
+    func show(_ results: Results, notes: [Diagnostic]) {
       shown = results
       let visible: Results = showsTable ? results : results.withoutTable
-      let text: String = visible.consoleText(notes: recording.notes + notes, hasReport: true)
+      let omissions: [Diagnostic] = recording.notes.map { Diagnostic.note(.partialRecording, $0) }
       console.clear()
-      console.report(String(text.dropLast()))
+      console.report(visible.report(notes: omissions + notes, isVerbose: isVerbose))
       for line in nextSteps { console.report(line) }
       guard unwritten != nil else { return }
       for line in writeRun(to: &files).lines { console.report(line) }
     }
 
-    func write(_ results: Results, notes: [String]) {
+    func write(_ results: Results, notes: [Diagnostic]) {
       if !isQuiet { console.show("writing the HTML report") }
       var results: Results = results
       results.reproducibility = reproducibility?.json
-      files.write(results, of: recording, notes: notes, edn: writesEDN)
+      files.write(results, of: recording, notes: notes.map(\.text), edn: writesEDN)
     }
 
     func explained(with reruns: (any Reruns)?) -> Results {
@@ -106,7 +107,7 @@ struct RunConclusion {
       }, explain: { explained(with: $0) })
     let results: Results = searched?.0 ?? explained(with: nil)
     let searchNotes: [String] = searched?.notes ?? []
-    let notes: [String] = runNotes + searchNotes
+    let notes: [Diagnostic] = runNotes + searchNotes.map { Diagnostic.note(.remark, $0) }
     didExplain(results)
     if let shown {
       for line in results.explanationLines(after: shown, notes: searchNotes) { console.report(line) }
@@ -115,7 +116,8 @@ struct RunConclusion {
     }
     write(results, notes: notes)
     reports?.write(
-      results, notes: notes, seed: run.options.seed, command: command, arguments: arguments, console)
+      results, notes: notes.map(\.text), seed: run.options.seed, command: command, arguments: arguments,
+      console)
     console.clear()
     // Whoever replays a failure elsewhere needs the same versions.
     if results.validity != .valid, let dependencies = reproducibility?.dependencies {
@@ -132,7 +134,7 @@ struct RunConclusion {
       (results ?? Results(of: run, checker: checker)).brokenRaftRule != nil
     {
       var conclusion = self
-      conclusion.notes.append("The run was aborted later: \(reason)")
+      conclusion.notes.append(.note(.remark, "The run was aborted later: \(reason)"))
       return conclusion.judge()
     }
     var files = RunFiles(of: run, in: directory, command: command, facts: facts)

@@ -92,18 +92,15 @@ struct SimulationSession {
   }
 
   /// The notes on a run that do not come from its nodes.
-  func notes(on outcome: SimulationOutcome) -> [String] {
-    planner.notes(on: outcome, of: runner.target(of: outcome.plan)) + outcome.notes.map(\.text)
+  func notes(on outcome: SimulationOutcome) -> [Diagnostic] {
+    planner.notes(on: outcome, of: runner.target(of: outcome.plan)) + outcome.notes
   }
 
   /// The notes on a run, with those on its nodes.
   func allNotes(on outcome: SimulationOutcome) -> [Diagnostic] {
     let warnings = outcome.results.allWarnings.map(\.text)
     let ofNodes = outcome.run.notes + (outcome.reproducibility?.notes ?? [])
-    // The notes on a plan have no counts or times that depend on the seed.
-    let target = runner.target(of: outcome.plan)
-    let ofPlan = planner.notes(on: outcome, of: target).map { Diagnostic.note(.plan, $0, about: $0) }
-    return (ofPlan + outcome.notes + ofNodes).filter { !warnings.contains($0.text) }
+    return (notes(on: outcome) + ofNodes).filter { !warnings.contains($0.text) }
   }
 
   /// The flag that makes each seed choose its faults.
@@ -147,8 +144,8 @@ struct SimulationSession {
     var settings = RunSettings(recordsStates: true, trap: trap)
     // A grade stores many failing runs, and needs none of their files.
     settings.keptData = logs.batch ? nil : keptData
-    if !logs.quiet { settings.progress = console.print }
     if !logs.quiet {
+      settings.progress = { console.progress($0, isVerbose: logs.verbose) }
       let isBaseline: Bool = runner.suite != nil && plan.options.seed == 0
       let title: String =
         isBaseline ? "running the suite without faults" : "simulating seed \(plan.options.seed)"
@@ -310,7 +307,7 @@ struct SimulationSession {
       reproducibility: outcome.reproducibility, results: outcome.results,
       nextSteps: planner.linesOnDefaultTarget + outcome.nextSteps(digest: digest),
       writeOwnFiles: writeOwnFiles,
-      isQuiet: logs.quiet, didExplain: didExplain)
+      isQuiet: logs.quiet, isVerbose: logs.verbose, didExplain: didExplain)
   }
 
   private func printTranscriptAndExecs(of outcome: SimulationOutcome) {
@@ -345,7 +342,7 @@ struct SimulationSession {
       return .notCarriedOut
     }
     let shown = showsTable ? outcome.results : outcome.results.withoutTable
-    console.report(String(shown.consoleText(notes: notes(on: outcome)).dropLast()))
+    console.report(shown.report(notes: notes(on: outcome), isVerbose: logs.verbose, hasPage: false))
     for line in planner.linesOnDefaultTarget { console.report(line) }
     for line in outcome.nextSteps(digest: String(outcome.digest)) + [complaint] { console.report(line) }
     return ExitCode(outcome.results.validity)

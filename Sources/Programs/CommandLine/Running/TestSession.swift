@@ -17,13 +17,13 @@ final class TestSession {
 
   /// The interval between updates of the progress line.
   private static let progressInterval = Duration.milliseconds(200)
-  /// The number of updates per plain line if the console is not a terminal: one line every five seconds.
+  /// The number of updates per plain line with `--verbose` and no terminal: one line every five seconds.
   private static let ticksPerPlainLine = 25
 
   private let loop: EventLoop
   private let cluster: ProcessCluster
   private let console: Console
-  private let isQuiet: Bool
+  private let flags: LogFlags
   private let packets: PacketLog
   private let messages: MessageWriter
   private let history: HistoryWriter
@@ -41,7 +41,7 @@ final class TestSession {
   ) throws(Errno) {
     loop = try EventLoop()
     self.console = console
-    isQuiet = flags.quiet
+    self.flags = flags
     operations = flags.logOps ? OperationLog() : nil
     packets = PacketLog(logsSent: flags.logNetSend, logsReceived: flags.logNetRecv)
     self.messages = messages
@@ -89,7 +89,7 @@ final class TestSession {
   }
 
   private func showProgress() {
-    guard !isQuiet else { return }
+    guard !flags.quiet else { return }
     progress.update(cluster.run, unread: cluster.unreadCount, now: loop.now)
     ticks += 1
     let isPlainLineDue = progress.phase != printedPhase || ticks % Self.ticksPerPlainLine == 0
@@ -97,7 +97,7 @@ final class TestSession {
     if console.isTerminal {
       console.show(progress.text(fitting: console.width))
     } else if isPlainLineDue {
-      console.print(progress.text())
+      console.progress(progress.text(), isVerbose: flags.verbose)
     }
   }
 }

@@ -25,7 +25,7 @@ enum SweepArguments {
   private static func without(_ options: [String], switches: [String]) -> [String] {
     let options: [String] =
       ["--seeds", "--jobs", "--budget", "--part", "--findings"] + ReportFlags.names + options
-    let switches: [String] = [CoverageFlags.name, "--no-reruns", "--verbose", "-v"] + switches
+    let switches: [String] = [CoverageFlags.name, "--no-reruns", "--verbose"] + switches
     var rest: ArraySlice<String> = ThisProgram.arguments[...]
     var kept: [String] = []
     while rest.first != "--", let word = rest.popFirst() {

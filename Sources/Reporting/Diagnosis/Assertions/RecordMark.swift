@@ -39,6 +39,7 @@ extension RecordMark {
     let style: Style
     var label: String
     switch observation.kind {
+    case .event("antithesis_setup", _): (style, label) = (.event, "setup")
     case .event(let name, _): (style, label) = (.event, observation.action ?? name)
     case .assertion(let assertion):
       guard let condition = assertion.condition else { return nil }

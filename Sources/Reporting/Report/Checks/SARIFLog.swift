@@ -116,6 +116,7 @@ package struct SARIFLog {
 
   /// In a message of SARIF, single braces stand for arguments.
   private static func message(_ text: String, limit: Int = .max) -> JSONValue {
+    let text: String = text.withoutColors
     func escaped(_ text: String) -> String { text.replacing("{", with: "{{").replacing("}", with: "}}") }
     return ["text": .string(escaped(escaped(text).utf8.count > limit ? text.prefix(bytes: limit / 2) : text))]
   }

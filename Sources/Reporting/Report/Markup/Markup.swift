@@ -36,12 +36,14 @@ struct Markup {
     raw("/>")
   }
 
-  /// Writes text, escaped.
+  /// Writes text, escaped and without color codes.
   mutating func text(_ text: String) {
     var text = text
     text.withUTF8 { utf8 in
       guard utf8.contains(where: Self.needsEscape) else { return bytes.append(contentsOf: utf8) }
-      for scalar in String(decoding: utf8, as: UTF8.self).unicodeScalars { write(escaping: scalar) }
+      for scalar in String(decoding: utf8, as: UTF8.self).withoutColors.unicodeScalars {
+        write(escaping: scalar)
+      }
     }
   }
 

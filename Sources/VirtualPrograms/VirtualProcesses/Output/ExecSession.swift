@@ -1,4 +1,5 @@
 import EddyEventLoop
+import EddyHistory
 import EddyRun
 import EddyTiming
 import EddyVirtualKernel
@@ -44,7 +45,7 @@ final class ExecSession {
     func take(_ bytes: UnsafeRawBufferPointer) {
       line(bytes)
       guard !EventFile.isEvent(bytes), !bytes.isEmpty, !bytes.starts(with: Self.greeting.utf8) else { return }
-      excerpt.take(String(decoding: bytes.prefix(2_000), as: UTF8.self), at: time)
+      excerpt.take(String(decoding: bytes.prefix(2_000), as: UTF8.self).withoutColors, at: time)
     }
     func leaveOut(_ length: Int) { Array(NodeStreams.note(onLineOf: length).utf8).withUnsafeBytes(take) }
     let count = NodeStreams.read(output, 0, &lines, take, leaveOut, awaitsEnd: true).count

@@ -197,7 +197,7 @@ extension ServiceDriver {
         .setupNotReported,
         """
         Waited \(waited) (virtual) for setup after all services were up, but no service reported that setup \
-        is complete (antithesis_setup). To start sooner, \(healthChecks)call \
+        is complete. To start sooner, \(healthChecks)call \
         setup_complete(). If setup needs longer, raise --init-timeout.
         """))
     return beginFirst()
