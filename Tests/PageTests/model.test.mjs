@@ -8,8 +8,21 @@ import { load } from "./scripts.mjs";
 const page = load("run", [
   "Run", "Layout", "Filter", "States", "View", "SVGSurface", "Diagram", "cone", "relatives", "causeOf", "effectOf", "selectionOf",
   "decodeColumn", "signed", "seconds", "visible", "labelOf", "valueOf", "lacks", "mermaid", "mermaidText", "selectionOfFragment",
-  "fragmentOf", "escapeMarkup", "valueText", "tells", "changeOf", "duration",
+  "fragmentOf", "escapeMarkup", "valueText", "tells", "changeOf", "duration", "decodeTexts",
 ]);
+
+test("a body is restored from the one before", () => {
+  assert.deepEqual(page.decodeTexts([["a,b,,ä"], [1, "x", 2, "y,"], [2], [""]]), ["a,b,,ä", "a,x,,ä,y,", "a,x", ""]);
+});
+
+test("the filter says when it cannot search whole bodies", () => {
+  const summary = (body, value) => {
+    const run = new page.Run(runData({ events: [["send", 0, 0]], messages: [[0, 1, "gossip", body]] }));
+    return Object.assign(new page.Filter(run, null), { value }).summary;
+  };
+  assert.match(summary("[1,…", "7"), /messages\.jsonl/);
+  assert.doesNotMatch(summary("[1,…", "") + summary("[1]", "7"), /messages\.jsonl/);
+});
 
 test("a duration is never a thousand milliseconds", () => {
   assert.deepEqual([999499, 999500, 1e6].map(page.duration), ["999\u00a0ms", "0.999\u00a0s", "1.000\u00a0s"]);

@@ -7,7 +7,7 @@ import { readFileSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { contrastProblems, nameProblems } from "./accessibility.mjs";
-import { anomaliesIn, eddy, here, root, simulate, store, wrong } from "./eddy.mjs";
+import { anomaliesIn, eddy, here, linesOf, root, simulate, store, wrong } from "./eddy.mjs";
 import { browser, explorer, open, skip } from "./session.mjs";
 
 const healthy = () => simulate("broadcast", "--node-count", "5", "--time-limit", "5", "--rate", "20", "--latency", "50", "--nemesis",
@@ -109,6 +109,20 @@ test("of many nodes the page says which are in view, and shows the others", { sk
   assert.match(await page.value(note), /to n24 of 25 nodes are in view$/);
   assert.deepEqual(await page.value(arrows), [false, true]);
   await page.close();
+});
+
+test("the report of the README's broadcast is small, starts with the diagram, and has the bodies as sent", { skip }, async () => {
+  const run = simulate("broadcast", "--node-count", "25", "--rate", "100", "--latency", "100", "--time-limit", "20");
+  const { size } = statSync(join(run, "index.html"));
+  assert.ok(size < 1.2 * 2 ** 20, `${size} bytes`);
+  const page = await open(run);
+  assert.deepEqual(await page.value("Array.from(document.querySelectorAll('h2'), (each) => each.id).slice(0, 2)"), ["diagram", "values"]);
+  assert.match(await page.value("document.querySelector('#values ~ .note').textContent"), /time until stable/);
+  const sent = new Map(linesOf(run, "messages.jsonl").map(({ id, message }) => [id, JSON.stringify(message.body)]));
+  const bodies = await page.value(`Array.from(${explorer}.run.number, (id, index) => [id, ${explorer}.run.bodyOf(index)]).filter(([, body]) => body)`);
+  assert.ok(bodies.length > 1500, `${bodies.length} bodies`);
+  for (const [id, body] of bodies) assert.equal(body, sent.get(id).replace(/^(.{400}).+/, "$1…"));
+  await page.close("first-command");
 });
 
 test("a fault that the account names stands out", { skip }, async () => {

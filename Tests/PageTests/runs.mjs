@@ -25,7 +25,7 @@ const KINDS = { receive: 0, drop: 1, log: 2, complete: 3, invoke: 4, send: 5 };
 export function runData({ nodes = ["n0", "n1"], lanes, events, messages = [], operations = [], marks = [], faults = [], ...rest }) {
   lanes ??= nodes.map((name, node) => ({ role: "node", name, node }));
   const types = [...new Set(messages.map((message) => message[2]))];
-  const bodies = messages.map((message) => message[3] ?? "{}");
+  const bodies = messages.map((message) => [message[3] ?? "{}"]);
   const last = new Array(6).fill(0);
   let time = events.length > 0 ? events[0][2] * 1000 : 0;
   const [origin, times, codes, drops] = [time, [], [], []];

@@ -11,7 +11,7 @@ import Testing
     let frame = PlotFrame(
       title: "Latency of each operation", unit: "ms", duration: 10, value: .linear(upTo: 5), faults: [])
     let names = (0..<count).map {
-      PlotFrame.Key(symbol: "<circle/>", text: "replicate-and-acknowledge-\($0)")
+      PlotFrame.Key("replicate-and-acknowledge-\($0)") { svg in svg.raw("<circle/>") }
     }
     let svg = frame.picture("latency", keys: names) { _ in }.svg
     let places = svg.matches(of: /translate\(([\d.]+),([\d.]+)\)"><circle\/><text[^>]*>([^<]*)</).map {

@@ -13,8 +13,30 @@ import Testing
 /// Where values got to, and what a counter may be.
 @Suite(.threaded) struct ValuePictureTests {
   private func texts(_ recording: Recording) throws -> [[String?]] {
-    let matrix = try #require(ValueSpread(recording, hasLosses: false)).matrix
-    return matrix.rows.map { $0.cells.map { $0?.text } }
+    let spread = try #require(ValueSpread(recording, hasLosses: false))
+    return recording.nodes.indices.map { node in
+      spread.values.indices.map { value -> String? in
+        guard let delay = spread.fate(of: value, on: node).delay else { return "never" }
+        return "\(Int(delay.milliseconds))"
+      }
+    }
+  }
+
+  /// Value 1 reaches all nodes, and 2 stays on n0. The add of 3 fails.
+  @Test func aRunWithoutLossesHasAPlot() throws {
+    let recording = Recording(
+      nodes: ["n0", "n1", "n2"],
+      [
+        op("broadcast", "1", 0...10), read("[1]", 90...100, on: "n1"), read("[1]", 190...200, on: "n2"),
+        op("broadcast", "2", 300...310), op("broadcast", "3", 400...410, .fail),
+      ], [])
+    let spread = try #require(ValueSpread(recording, hasLosses: false))
+    let plot = try parse(xml: spread.picture.svg)
+    let paths: [String] = plot.children.filter { $0.style.contains("dot") }.compactMap {
+      $0.children.first?.attributes["d"]
+    }
+    #expect(paths == ["M64 162h0", "M64 62h0", "M711 62m0 -5l5 9h-10z"])
+    #expect(plot.texts.contains("not seen on all nodes"))
   }
 
   @Test func messagesAndReadsTellWhenAValueReachedANode() throws {
@@ -40,7 +62,7 @@ import Testing
     let recording = Recording(
       nodes: ["n0", "n1"], [op("broadcast", "29", 10...20), op("read", result: "[]", 200...210, on: "n1")],
       [lost("n0", "n1", "gossip", 30, at: 31, .partition)])
-    let matrix = try #require(ValueSpread(recording)).matrix
+    let matrix = try #require(ValueSpread(recording)?.losses)
     #expect(matrix.rows[1].cells[0]?.tone == .bad)
     #expect(matrix.rows[0].cells[0]?.tone != .bad)
   }
@@ -54,10 +76,10 @@ import Testing
         op("broadcast", "3", 50...60, .info),
         read("[1]", 70...80, on: "n1"), finalRead("[1]", 200...210), finalRead("[]", 200...210, on: "n1"),
       ], [message("n0", "n1", "gossip", 20, 25, payload: "[1]")])
-    let rows = try #require(ValueSpread(recording)).matrix.rows
+    let rows = try #require(ValueSpread(recording)?.losses).rows
     let cells = rows.map { $0.cells.map { $0?.tone } }
-    #expect(cells == [[.good, .plain, .plain], [.bad, .plain, .plain], [.plain, .plain, .plain]])
-    #expect(rows[1].cells.map { $0?.text } == ["lost", "failed", "?"])
+    #expect(cells == [[.good], [.bad], [.plain]])
+    #expect(rows[1].cells.map { $0?.text } == ["lost"])
   }
 
   /// Messages may have other numbers, such as times: what nodes knew is what counts if it is recorded. A number may
@@ -112,7 +134,7 @@ import Testing
       nodes: ["n0"], [op("add", "5", 10...20), op("add", "-2", 15...25), op("read", result: "3", 30...40)], []
     )
     let svg = try #require(CounterPlot(recording.history)).picture.svg
-    #expect(svg.contains("counter-range") && svg.contains("class=\"counter-read\""))
+    #expect(svg.contains("counter-range") && svg.contains("class=\"dot neutral\""))
     #expect(CounterPlot(Recording(nodes: ["n0"], [op("broadcast", "5", 10...20)], []).history) == nil)
     #expect(
       CounterPlot(
@@ -125,7 +147,7 @@ import Testing
   func aCounterMayBeAnyNumber(read: String) throws {
     let history = Recording(nodes: ["n0"], [op("add", "5", 10...20), op("read", result: read, 30...40)], [])
       .history
-    #expect(try #require(CounterPlot(history)).picture.svg.contains("counter-read"))
+    #expect(try #require(CounterPlot(history)).picture.svg.contains("dot neutral"))
   }
 
   @Test func numbersWithoutAFiniteSumHaveNoPlot() {

@@ -20,3 +20,14 @@ function decodeColumn(text, count) {
 
 // The integers that are written as 0, 1, 2, 3, 4, … for 0, −1, 1, −2, 2, ….
 const signed = (number) => (number % 2 === 0 ? number / 2 : -(number + 1) / 2);
+
+// The texts that `EmbeddedBodies.swift` writes: a number stands for as many comma-separated parts of the previous text.
+function decodeTexts(differences) {
+  let previous = [];
+  return differences.map((runs) => {
+    const parts = [];
+    for (const run of runs) parts.push(...(typeof run === "string" ? run.split(",") : previous.slice(parts.length, parts.length + run)));
+    previous = parts;
+    return parts.join(",");
+  });
+}

@@ -51,7 +51,9 @@ class Filter {
     const signs = count(run.signs.map((mark) => this.mark[mark]));
     const parts = [[this.shown, run.totalMessages, "message"], [count(this.operation), run.totalOperations, "operation"],
       [signs, run.totalSigns, "mark"], [count(this.mark) - signs, run.totalMarks, "log line"]].filter(([, all], index) => all > 0 || index === 0).map((part) => share(...part));
-    return `${[parts.slice(0, -1).join(", "), parts.at(-1)].filter(Boolean).join(" and ")} shown`;
+    const isPartial = this.value !== "" && (run.body.includes(0) || run.bodies.some((body) => body.endsWith("…")));
+    const advice = isPartial ? " (some message bodies are cut or missing here, so also search messages.jsonl)" : "";
+    return `${[parts.slice(0, -1).join(", "), parts.at(-1)].filter(Boolean).join(" and ")} shown${advice}`;
   }
 
   showsEvent(event) {

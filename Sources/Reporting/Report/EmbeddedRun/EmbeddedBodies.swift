@@ -9,7 +9,8 @@ struct EmbeddedBodies {
   /// The maximum length of one text, in bytes.
   static let lengthLimit = 400
 
-  private(set) var texts: [String] = []
+  /// Each text as its ``difference(_:from:)`` from the one before.
+  private(set) var texts: [JSONValue] = []
   /// By index of the message: the index in ``texts``; absent for a message whose body is not embedded.
   private(set) var indexOfMessage: [Int: Int] = [:]
 
@@ -24,6 +25,7 @@ struct EmbeddedBodies {
   ) {
     var indexOfText: [ByteString: Int] = [:]
     var rest = budget
+    var previous: [ArraySlice<UInt8>] = []
     for index in Self.order(messages, around: focus, first: first) {
       let bytes = recording.messages[index].body(upTo: Self.lengthLimit)
       let text = ByteString(String(decoding: bytes, as: UTF8.self))
@@ -35,8 +37,28 @@ struct EmbeddedBodies {
       rest -= bytes.count
       indexOfText[text] = texts.count
       indexOfMessage[index] = texts.count
-      texts.append(text.string)
+      let parts: [ArraySlice<UInt8>] = bytes.split(
+        separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
+      texts.append(Self.difference(parts, from: previous))
+      previous = parts
     }
+  }
+
+  /// The parts between a text's commas, in runs: a count for those that equal the previous text's, a string for others.
+  private static func difference(_ parts: [ArraySlice<UInt8>], from previous: [ArraySlice<UInt8>])
+    -> JSONValue
+  {
+    let isKept: [Bool] = parts.indices.map { $0 < previous.count && parts[$0] == previous[$0] }
+    var runs: [JSONValue] = []
+    var start: Int = 0
+    while start < parts.count {
+      let end: Int = isKept[start...].firstIndex(of: !isKept[start]) ?? parts.count
+      let text = parts[start..<end].joined(separator: [UInt8(ascii: ",")])
+      runs.append(
+        isKept[start] ? .integer(end - start) : .string(String(decoding: Array(text), as: UTF8.self)))
+      start = end
+    }
+    return .array(runs)
   }
 
   /// The messages whose bodies come first, ascending, then the others by their distance from the focus, an earlier one before

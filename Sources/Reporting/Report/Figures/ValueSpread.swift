@@ -59,9 +59,9 @@ struct ValueSpread {
   /// The index in ``reached`` of a value on a node.
   private func place(_ value: Int, _ node: Int) -> Int { value * recording.nodes.count + node }
 
-  /// When a node first had a value, and whether its final read lacks it.
-  func fate(of value: Int, on node: Int) -> (reached: Instant?, isMissed: Bool) {
-    (reached[place(value, node)], isMissed[place(value, node)])
+  /// How long after its add a node first had a value, and whether its final read lacks it.
+  func fate(of value: Int, on node: Int) -> (delay: Duration?, isMissed: Bool) {
+    (reached[place(value, node)].map { $0 - values[value].added }, isMissed[place(value, node)])
   }
 
   private mutating func note(_ index: Int, _ node: Int, _ time: Instant) {

@@ -81,12 +81,7 @@ public struct Report {
   private var valuePictures: [Picture] {
     let hasLosses = results?.summary.lostValues != nil
     // That picture follows values through the requests of Eddy's clients.
-    let spread =
-      !hasClients
-      ? nil
-      : ValueSpread(recording, hasLosses: hasLosses).map {
-        MatrixDrawing($0.matrix).picture("values")
-      }
+    let spread: Picture? = hasClients ? ValueSpread(recording, hasLosses: hasLosses)?.picture : nil
     return [spread, CounterPlot(recording.history)?.picture].compactMap { $0 }
   }
 

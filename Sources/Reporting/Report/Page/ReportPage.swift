@@ -4,7 +4,7 @@ import EddyTiming
 import EddyVerdicts
 import EddyWire
 
-/// The HTML page: the verdict and the anomalies, then plots and a diagram, then tables and logs.
+/// The HTML page: the verdict and the anomalies, then a diagram and plots, then tables and logs.
 struct ReportPage {
   let report: Report
   let trace: Trace
@@ -49,16 +49,14 @@ struct ReportPage {
     }
   }
 
-  /// The sections in order: what happened, then statistics.
+  /// The sections in order: what happened, then statistics. The values of a failed run are evidence for its anomalies.
   private var sections: [(inout Markup) -> Void] {
-    [
-      writeAnomalies, writeMergedLog, writeAssertions, writeCommands, writeValues, writeWalk, writeRerun,
-      writeOverTime,
-      writeMessages, writeTables,
-      writeFaults, writeDisks,
-      writeOptions,
-      writeLogs,
+    var all: [(inout Markup) -> Void] = [writeAnomalies, writeMergedLog, writeAssertions, writeCommands]
+    all += verdict.style == "invalid" ? [writeValues, writeWalk] : [writeWalk, writeValues]
+    all += [
+      writeRerun, writeOverTime, writeMessages, writeTables, writeFaults, writeDisks, writeOptions, writeLogs,
     ]
+    return all
   }
 
   var title: String {
@@ -254,7 +252,15 @@ extension ReportPage {
 extension ReportPage {
   private func writeValues(_ page: inout Markup) {
     guard !valuePictures.isEmpty else { return }
-    section("Values", &page) { section in for picture in valuePictures { write(picture, &section) } }
+    section("Values", &page) { section in
+      for picture in valuePictures { write(picture, &section) }
+      guard report.results?.summary.medianLatency != nil else { return }
+      let measures: String = """
+        The plot measures from the client's request until a value is first seen on a node, while the time until stable \
+        runs only from its acknowledgment (or an earlier read of it) to the start of the last read that missed it.
+        """
+      section.element("p", ["class": "note"], text: measures)
+    }
   }
 
   private func writeOverTime(_ page: inout Markup) {

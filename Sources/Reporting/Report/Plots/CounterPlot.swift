@@ -76,22 +76,17 @@ struct CounterPlot {
     let frame = PlotFrame(
       title: "Counter: possible values and reads", unit: "value", duration: duration,
       value: PlotScale(kind: .linear, range: range), faults: history.faults)
-    let keys = [
-      PlotFrame.Key(symbol: swatch("counter-range"), text: "possible values"),
-      PlotFrame.Key(symbol: line, text: "sum of acknowledged adds"),
-      PlotFrame.Key(symbol: mark("counter-read", at: (0, 0)), text: "read"),
-      PlotFrame.Key(symbol: mark("counter-wrong", at: (0, 0)), text: "wrong final read"),
+    var marks: [PlotMarks] = [PlotMarks(style: "neutral"), PlotMarks(style: "counter-wrong", outcome: .fail)]
+    for read in reads { marks[read.isWrong ? 1 : 0].add(frame.x(read.seconds), frame.y(read.value)) }
+    let keys: [PlotFrame.Key] = [
+      PlotFrame.Key("possible values") { $0.box("counter-range", -8, -7, 16, 14, radius: 2) },
+      PlotFrame.Key("sum of acknowledged adds") { $0.path("counter-sum", "M-8 0H8") },
+      marks[0].key("read"), marks[1].key("wrong final read"),
     ]
     return frame.picture("counter", keys: keys) { svg in
       svg.path("counter-range", area(frame, duration))
       svg.path("counter-sum", staircase(frame, duration, steps, \.acknowledged))
-      // Marks at the same half pixel are drawn once.
-      var seen: Set<[Double]> = []
-      for read in reads {
-        let (x, y) = (halfPixel(frame.x(read.seconds)), halfPixel(frame.y(read.value)))
-        guard seen.insert([read.isWrong ? 1 : 0, x, y]).inserted else { continue }
-        svg.raw(mark(read.isWrong ? "counter-wrong" : "counter-read", at: (x, y)))
-      }
+      for series in marks { series.draw(&svg) }
     }
   }
 
@@ -122,31 +117,6 @@ struct CounterPlot {
     return steps.indices.filter { index in
       index == 0 || index == steps.count - 1 || column(steps[index]) != column(steps[index + 1])
     }.map { steps[$0] }
-  }
-
-  private func mark(_ style: String, at point: (x: Double, y: Double)) -> String {
-    var svg = Markup()
-    svg.element(
-      "circle",
-      [
-        "class": style, "cx": "\(px: point.x)", "cy": "\(px: point.y)",
-        "r": style == "counter-read" ? "2.5" : "4",
-      ])
-    return svg.string
-  }
-
-  private func halfPixel(_ position: Double) -> Double { (position * 2).rounded() / 2 }
-
-  private func swatch(_ style: String) -> String {
-    var svg = Markup()
-    svg.box(style, -8, -7, 16, 14, radius: 2)
-    return svg.string
-  }
-
-  private var line: String {
-    var svg = Markup()
-    svg.path("counter-sum", "M-8 0H8")
-    return svg.string
   }
 }
 

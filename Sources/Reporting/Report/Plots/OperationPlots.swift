@@ -80,66 +80,23 @@ struct OperationPlots {
 
 extension OperationPlots {
   /// Every operation as a point whose colour is the function and whose shape is the outcome.
-  ///
-  /// Points of one kind at the same position are drawn once, which bounds the size of the file.
   private var latencies: Picture {
     let frame = frame("Latency of each operation", "ms", scale)
-    let paths = paths(frame)
-    let keys =
-      functions.indices.map {
-        PlotFrame.Key(symbol: mark("key \(style($0))", .ok, "M0 0h0"), text: functions[$0])
-      }
-      + Self.outcomes.dropFirst().filter { kind in paths.contains { $0.key.outcome == kind } }.map {
-        PlotFrame.Key(symbol: mark("neutral", $0, Self.shape($0)), text: $0.name)
-      }
-    return frame.picture("latency-raw", keys: keys) { svg in
-      for outcome in Self.outcomes {
-        for function in functions.indices {
-          if let path = paths[MarkKind(function: function, outcome: outcome)] {
-            svg.raw(mark(style(function), outcome, path))
-          }
-        }
-      }
+    // The marks of a long history overlap, so a coarser grid looks the same.
+    let step: Double = history.count > 100_000 ? 2 : 0.5
+    var marks: [[PlotMarks]] = Self.outcomes.map { outcome in
+      functions.indices.map { PlotMarks(style: style($0), outcome: outcome) }
     }
-  }
-
-  private struct MarkKind: Hashable {
-    var function: Int
-    var outcome: OutcomeStyle
-  }
-
-  /// The marks of each kind, at half pixels. The marks of a long history overlap, so a coarser grid looks the same.
-  private func paths(_ frame: PlotFrame) -> [MarkKind: String] {
-    let step = history.count > 100_000 ? 2 : 0.5
-    var seen = ByteTable()
-    var paths: [MarkKind: String] = [:]
     forEachPoint { point in
-      let x = (frame.x(point.seconds) / step).rounded()
-      let y = (frame.y(point.milliseconds) / step).rounded()
-      let kind = point.function * Self.outcomes.count + (Self.outcomes.firstIndex(of: point.outcome) ?? 0)
-      let count = seen.count
-      guard seen.number(of: kind, Int(x) << 16 + Int(y)) == count else { return }
-      paths[MarkKind(function: point.function, outcome: point.outcome), default: ""] +=
-        "M\(px: x * step) \(px: y * step)" + Self.shape(point.outcome).dropFirst(4)
+      let outcome: Int = Self.outcomes.firstIndex(of: point.outcome) ?? 0
+      marks[outcome][point.function].add(frame.x(point.seconds), frame.y(point.milliseconds), step: step)
     }
-    return paths
-  }
-
-  private func mark(_ style: String, _ outcome: OutcomeStyle, _ path: String) -> String {
-    var svg = Markup()
-    svg.element("g", ["class": "dot \(style)"]) {
-      $0.path(outcome.rawValue, path)
+    var keys: [PlotFrame.Key] = functions.indices.map { marks[0][$0].key(functions[$0]) }
+    for (outcome, row) in zip(Self.outcomes, marks).dropFirst() where !row.allSatisfy(\.path.isEmpty) {
+      keys.append(PlotMarks(style: "neutral", outcome: outcome).key(outcome.name))
     }
-    return svg.string
-  }
-
-  /// The path of a symbol around the origin: a dot, a dash, a cross or a triangle.
-  private static func shape(_ outcome: OutcomeStyle) -> String {
-    switch outcome {
-    case .ok, .open: "M0 0h0"
-    case .legal: "M0 0m-2.5 0h5"
-    case .fail: "M0 0m-4 -4l8 8m0 -8l-8 8"
-    case .info: "M0 0m0 -5l5 9h-10z"
+    return frame.picture("latency-raw", keys: keys) { svg in
+      for series in marks.joined() { series.draw(&svg) }
     }
   }
 }
@@ -170,9 +127,9 @@ extension OperationPlots {
     let frame = frame(
       "Latency quantiles per \(Duration.nanoseconds(Int(window * 1e9)).short)", "ms", scale)
     let names = ["median", "95 %", "99 %", "maximum"]
-    let keys =
-      functions.indices.map { PlotFrame.Key(symbol: line(style($0), 0, "M-8 0H8"), text: functions[$0]) }
-      + names.indices.map { PlotFrame.Key(symbol: line("neutral", $0, "M-8 0H8"), text: names[$0]) }
+    let keys: [PlotFrame.Key] =
+      functions.indices.map { PlotFrame.Key(functions[$0], line(style($0), 0, "M-8 0H8")) }
+      + names.indices.map { PlotFrame.Key(names[$0], line("neutral", $0, "M-8 0H8")) }
     return frame.picture("latency-quantiles", keys: keys) { svg in
       for (function, windows) in quantilesByWindow.enumerated() {
         let curves: [(Quantiles<Double>) -> Double] = [\.median, \.p95, \.p99, \.maximum]
@@ -187,16 +144,14 @@ extension OperationPlots {
             path +=
               "\(isBroken ? "M" : "L")\(px: frame.x(x)) \(px: frame.y(curve(quantiles)))\(isBroken ? "h0" : "")"
           }
-          svg.raw(line(style(function), number, path))
+          line(style(function), number, path)(&svg)
         }
       }
     }
   }
 
-  private func line(_ style: String, _ quantile: Int, _ path: String) -> String {
-    var svg = Markup()
-    svg.element("g", ["class": "line \(style)"]) { $0.path("q\(quantile)", path) }
-    return svg.string
+  private func line(_ style: String, _ quantile: Int, _ path: String) -> (inout Markup) -> Void {
+    { svg in svg.element("g", ["class": "line \(style)"]) { $0.path("q\(quantile)", path) } }
   }
 
   /// Completions per second, stacked by outcome.
@@ -210,10 +165,8 @@ extension OperationPlots {
     let highest = counts.map { $0.reduce(0, +) }.max() ?? 0
     let frame = frame("Operations completed per second", "1/s", .linear(upTo: Double(highest) / window))
     let used = Self.outcomes.indices.filter { outcome in counts.contains { $0[outcome] > 0 } }
-    let keys = used.map { outcome in
-      var symbol = Markup()
-      symbol.box("area \(Self.outcomes[outcome].rawValue)", -8, -7, 16, 14, radius: 2)
-      return PlotFrame.Key(symbol: symbol.string, text: Self.outcomes[outcome].name)
+    let keys: [PlotFrame.Key] = used.map { Self.outcomes[$0] }.map { outcome in
+      PlotFrame.Key(outcome.name) { $0.box("area \(outcome.rawValue)", -8, -7, 16, 14, radius: 2) }
     }
     return frame.picture("rate", keys: keys) { svg in
       for outcome in used {

@@ -7,6 +7,13 @@ struct PlotFrame {
   struct Key {
     var symbol: String
     var text: String
+
+    init(_ text: String, _ draw: (inout Markup) -> Void) {
+      var svg = Markup()
+      draw(&svg)
+      self.symbol = svg.string
+      self.text = text
+    }
   }
 
   let title: String
@@ -39,7 +46,8 @@ struct PlotFrame {
 
   /// A picture with the frame and what `content` draws.
   func picture(_ name: String, keys: [Key], _ content: (inout Markup) -> Void) -> Picture {
-    let legend = placed(keys + (faults.isEmpty ? [] : [Key(symbol: "", text: "fault active")]))
+    let fault = Key("fault active") { $0.box("fault key", -10, -8, 18, 16, radius: 2) }
+    let legend = placed(faults.isEmpty ? keys : keys + [fault])
     let extra = legend.last?.y ?? 0
     return Picture(name: name, title: title, width: Self.width, height: Self.height + extra) { svg in
       if extra > 0 { svg.raw("<g transform=\"translate(0,\(px: extra))\">") }
@@ -90,11 +98,7 @@ struct PlotFrame {
   private func draw(_ legend: [(key: Key, x: Double, y: Double)], _ svg: inout Markup) {
     for (key, x, y) in legend {
       svg.element("g", ["transform": "translate(\(px: x + 10),\(px: y + 14))"]) { svg in
-        if key.symbol.isEmpty {
-          svg.box("fault key", -10, -8, 18, 16, radius: 2)
-        } else {
-          svg.raw(key.symbol)
-        }
+        svg.raw(key.symbol)
         svg.label("key", 14, 4, key.text)
       }
     }
