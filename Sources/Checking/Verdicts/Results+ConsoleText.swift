@@ -12,7 +12,7 @@ extension Results {
   /// ``consoleText`` with notes before the verdict.
   ///
   /// - Parameter hasReport: Whether an HTML report shows all examples, so that the console can leave some out.
-  package func consoleText(notes: [String], hasReport: Bool = false) -> String {
+  package func consoleText(notes: [String], hasReport: Bool = false, hasVerdict: Bool = true) -> String {
     let causes = likelyCauses.map(\.explanation)
     let isValid = validity == .valid
     let cause: FailureCause? = anomalies.first?.examples[0].cause
@@ -21,15 +21,18 @@ extension Results {
       head + paragraphsOfAnomalies(hasReport: hasReport) + [
         isValid ? [] : causes.flatMap { $0.block(after: "Likely cause: ") },
         (diagnostics(ofNotes: allNotes(with: notes)) + warnings).flatMap { $0.block },
-        [statistics, conclusion.onOneLine].compactMap(\.self),
+        [statistics, hasVerdict ? conclusion.onOneLine : nil].compactMap(\.self),
       ]
     return paragraphs.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
   }
 
   /// What a command prints. Without `--verbose`, a valid run has no routine note, and one line in place of its table.
-  package func report(notes: [Diagnostic], isVerbose: Bool, hasPage: Bool = true) -> String {
+  package func report(notes: [Diagnostic], isVerbose: Bool, hasPage: Bool = true, hasVerdict: Bool = true)
+    -> String
+  {
     guard validity == .valid, !isVerbose else {
-      return String(consoleText(notes: notes.map(\.text), hasReport: hasPage).dropLast())
+      return String(
+        consoleText(notes: notes.map(\.text), hasReport: hasPage, hasVerdict: hasVerdict).dropLast())
     }
     var facts: [String] = (statistics.map { [$0] } ?? []) + CheckTally.sentences(on: checks)
     var kept: [String] = []

@@ -1,4 +1,6 @@
 import ArgumentParser
+import EddyCheckers
+import EddyEventLoop
 import EddyHistory
 import EddyProcessCluster
 import EddyRun
@@ -7,6 +9,7 @@ import EddyServices
 import EddySimulation
 import EddyStore
 import EddySweeps
+import EddyTiming
 import EddyVirtualProcesses
 
 struct SimulateCommand: ParsableCommand {
@@ -112,6 +115,7 @@ struct SimulateCommand: ParsableCommand {
     if !flags.isSweep, flags.simulation.part != nil || flags.simulation.findings != nil {
       throw ValidationError("--part and --findings require --seeds")
     }
+    if !flags.isSweep, flags.simulation.budget != nil { throw ValidationError("--budget requires --seeds") }
     if !flags.isSweep, coverage.requireSeen {
       throw ValidationError("--require-seen requires --seeds")
     }
@@ -176,6 +180,8 @@ struct SimulateCommand: ParsableCommand {
       } else {
         try session.runInTurn()
       }
+    } catch let problem as Runner.Problem where problem.isOutOfTime {
+      throw concludeWithoutSeeds(.unknown, "\(problem)", console)
     } catch let problem as Runner.Problem where logs.batch && flags.simulation.seeds != nil {
       console.send(.aborted(reason: "\(problem)"))
       throw ExitCode.notCarriedOut
@@ -202,6 +208,7 @@ struct SimulateCommand: ParsableCommand {
     for note in logs.batch ? [] : notesOnFlags(planner.target, plan) { console.print(note) }
     let runner = Runner(planner.target)
     runner.stepTimeout = stepTimeout ?? runner.stepTimeout
+    runner.deadline = flags.simulation.budget.map { System.monotonicNow + $0 }
     runner.plantedTrap = flags.simulation.plantedTrap
     runner.suite?.cache.path = suiteCache
     var session = SimulationSession(command: self, planner: planner, runner: runner, console: console)
@@ -269,7 +276,6 @@ struct SimulateCommand: ParsableCommand {
   /// Notes on the flags that are not part of a plan and have no effect.
   private func notesOnFlags(_ target: Target, _ plan: SimulationPlan) -> [Diagnostic] {
     let isSweep: Bool = flags.isSweep
-    let hasBudget: Bool = flags.simulation.budget != nil
     let unused: [(Bool, String)] = [
       (
         isSweep && repetition.testCount > 1,
@@ -280,7 +286,6 @@ struct SimulateCommand: ParsableCommand {
         "with --test-count, --junit and --sarif report only the last run. Use --seeds for a report on all runs."
       ),
       (!isSweep && flags.simulation.untilFailure, "--until-failure has no effect without --seeds."),
-      (!isSweep && hasBudget, "--budget has no effect without --seeds."),
       (
         target.kind != .builtIn && stepTimeout != nil,
         "--step-timeout has no effect: it applies only to the built-in nodes."

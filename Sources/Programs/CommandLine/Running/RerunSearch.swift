@@ -55,6 +55,7 @@ struct RerunSearch {
 
   private func obstacle(to trials: FaultTrials, unanswered: Int) -> String? {
     if unanswered > 0 {
+      if session.interruption.isOutOfTime { return "--budget left no time for more reruns" }
       guard let signal = session.interruption.signal else { return "\(unanswered.counted("rerun")) crashed" }
       return "the reruns were interrupted by signal \(signal)"
     }

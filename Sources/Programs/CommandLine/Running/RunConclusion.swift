@@ -55,6 +55,7 @@ struct RunConclusion {
   var isVerbose = false
   /// Whether to print the table of assertions, commands and services.
   var showsTable = true
+  var showsVerdict = true
   /// Called with the results once they have their causes.
   var didExplain: (Results) -> Void = { _ in }
 
@@ -81,7 +82,7 @@ struct RunConclusion {
       let visible: Results = showsTable ? results : results.withoutTable
       let omissions: [Diagnostic] = recording.notes.map { Diagnostic.note(.partialRecording, $0) }
       console.clear()
-      console.report(visible.report(notes: omissions + notes, isVerbose: isVerbose))
+      console.report(visible.report(notes: omissions + notes, isVerbose: isVerbose, hasVerdict: showsVerdict))
       for line in nextSteps { console.report(line) }
       guard unwritten != nil else { return }
       for line in writeRun(to: &files).lines { console.report(line) }

@@ -1,5 +1,6 @@
 import EddyEventLoop
 import EddyProcess
+import EddyTiming
 
 /// Makes SIGINT, SIGTERM and SIGHUP end only the search that follows a verdict, instead of the process.
 final class SearchInterruption {
@@ -8,6 +9,10 @@ final class SearchInterruption {
 
   /// The signal's number. With built-in nodes, a fork does the search, and its parent needs to know too.
   private let shared: UnsafeMutablePointer<Int64>? = System.sharedNumber()
+
+  /// When `--budget` ends a search.
+  var deadline: Instant?
+  var isOutOfTime: Bool { deadline.map { System.monotonicNow >= $0 } ?? false }
 
   /// The signal that has ended a search.
   var signal: Signal? {

@@ -8,6 +8,7 @@ final class ShrinkProgress {
   /// Nil if signals have their default effect.
   private var signals: SignalQueue?
   private(set) var interruption: Signal?
+  var search: SearchInterruption?
   private var runCount = 0
   private var smallest: String
   private var progress: ProgressLine
@@ -22,10 +23,10 @@ final class ShrinkProgress {
     signals = try? SignalQueue([.interrupt, .terminate, .hangUp])
   }
 
-  /// Runs a candidate, unless a signal has arrived. Returns its outcome if it has the failure.
+  /// Runs a candidate, unless a signal has arrived or the time is up. Returns its outcome if it has the failure.
   func attempt(_ reproduce: () -> SimulationOutcome?) -> SimulationOutcome? {
     interruption = interruption ?? signals?.next()
-    guard interruption == nil else { return nil }
+    guard interruption == nil, search?.isOutOfTime != true else { return nil }
     progress.update("shrinking: \(runCount.counted("run")) so far; smallest failure: \(smallest)")
     runCount += 1
     let outcome = reproduce()

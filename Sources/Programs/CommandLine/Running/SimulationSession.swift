@@ -34,8 +34,8 @@ struct SimulationSession {
   private let keptData = KeptData()
   let interruption = SearchInterruption()
 
-  /// Whether a signal has ended a search by reruns. No further run may start then.
-  var isSearchInterrupted: Bool { interruption.signal != nil }
+  /// Whether a signal or `--budget` has ended a search by reruns. No further run may start then.
+  var isSearchInterrupted: Bool { interruption.signal != nil || interruption.isOutOfTime }
   var flags: PlanFlags { command.flags }
   var logs: LogFlags { command.logs }
   var hasPrograms: Bool { runner.target.kind != .builtIn }
@@ -249,6 +249,8 @@ struct SimulationSession {
     }
     var conclusion = conclusion(of: outcome, in: directory, console)
     conclusion.showsTable = showsTable
+    // The verdict of the sweep gives the reason.
+    conclusion.showsVerdict = !isSweep || outcome.results.validity != .unknown
     conclusion.search = search(for: outcome, console)
     conclusion.original = replay?.matches(outcome) == true ? replay?.stored : nil
     return conclusion.conclude(outcome)
@@ -357,6 +359,7 @@ struct SimulationSession {
     }
     let progress = ShrinkProgress(
       of: outcome, console, isQuiet: logs.quiet, printsFinds: hasPrograms || !logs.quiet)
+    progress.search = interruption
     defer { if let signal = progress.end() { interruption.record(signal) } }
     // Standard output gets only one verdict, that of the smallest run.
     let abort: String? = outcome.decisiveFailure.map { "\(Anomaly.failureLabel)\($0)\n" }
@@ -371,6 +374,8 @@ struct SimulationSession {
     if let signal = progress.interruption {
       console.report(
         "  Shrinking was interrupted by signal \(signal). This is the smallest run so far.")
+    } else if interruption.isOutOfTime {
+      console.report("  --budget ran out. This is the smallest run so far.")
     } else if let finding = shrinker.examinePowerLoss(of: plan) {
       console.report("  \(finding.sentence)")
     }

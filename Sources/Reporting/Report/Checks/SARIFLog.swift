@@ -37,7 +37,7 @@ package struct SARIFLog {
     var uses: [String: Int] = [:]
     let runs = groups.map { tables -> JSONValue in
       let category = self.category(
-        of: tables[0].arguments.filter { !["--no-reruns", "--verbose", "-v"].contains($0) })
+        of: tables[0].arguments.filter { $0 != "--no-reruns" && $0 != "--verbose" })
       uses[category, default: 0] += 1
       return run(of: tables, category: category + (uses[category] == 1 ? "" : "-\(uses[category] ?? 0)"))
     }
