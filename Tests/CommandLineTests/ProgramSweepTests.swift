@@ -44,7 +44,7 @@ import Testing
       text.contains(/unknown seed 2: n0 has not responded since 1\.\d+ s\. Replay: eddy simulate .*--seed 2/),
       "\(text)")
     #expect(text.contains("2 seeds, 0 failing, 2 unknown"))
-    #expect(text.contains("Unknown: n0 has not responded since"))
+    #expect(text.contains(/Unknown: in .*n0 has not responded since/))
   }
 
   @Test func aFailureThatDoesNotRepeatIsNoSuccess() throws {
