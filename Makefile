@@ -63,7 +63,7 @@ test-long: test-build test-long-build
 ## test-build: compiles the tests without running them
 .PHONY: test-build
 test-build:
-	@echo "Building the tests. The first build takes 2 to 15 minutes on two cores."
+	@echo "Building the tests. The first build takes a while."
 	@$(MAKE) --silent $(QUICK_DIR)/checkouts
 	@$(quick_build) --build-tests $(CHECK)
 
@@ -123,18 +123,18 @@ package: build
 OPTIMIZING_GOALS = maelstrom-all build test-long test-long-build convergence search-figures docs manual install package
 ifneq ($(filter $(OPTIMIZING_GOALS),$(MAKECMDGOALS)),)
   CHALLENGE_BUILD = build
-  BUILD_NOTE      = eddy-node and eddy. The first build takes 5 to 25 minutes on two cores.
+  BUILD_NOTE      = eddy-node and eddy. The first build takes a while.
 else ifneq ($(MAELSTROM),)
   # Only a release build has the directory eddy-node.product.
   CHALLENGE_BUILD = $(if $(wildcard $(NODE).product)$(filter build-node,$(MAKECMDGOALS)),build-node,build-quick)
   QUICK_PROGRAMS  = $(if $(filter build-quick,$(MAKECMDGOALS)),eddy) eddy-node
-  BUILD_NOTE      = eddy-node. The first build takes 1 to 5 minutes on two cores.
+  BUILD_NOTE      = eddy-node. The first build takes a while.
 else ifneq ($(shell $(EDDY) --version 2>/dev/null | grep -v 'not optimized'),)
   CHALLENGE_BUILD = build
   BUILD_NOTE      = eddy-node and eddy. That takes seconds if the sources have not changed.
 else
   CHALLENGE_BUILD = build-quick
-  BUILD_NOTE      = eddy-node, and eddy without optimization. The first build takes 2 to 7 minutes on two cores.
+  BUILD_NOTE      = eddy-node, and eddy without optimization. The first build takes a while.
 endif
 
 # What every challenge prints first: what is built, and what runs the cluster.
