@@ -1,4 +1,4 @@
-import EddyHistory
+package import EddyHistory
 import EddyWire
 
 // The results as lines for the console.

@@ -1,4 +1,5 @@
 import CEddyVirtualProcess
+import EddyRun
 import EddyText
 import EddyTiming
 import EddyVirtualKernel
