@@ -119,6 +119,14 @@ import Testing
     #expect(code == 2 && text.contains("hides its exit code"), "\(text)")
   }
 
+  @Test(.needsNamespaces, .needs("python3")) func aKnownCrashDoesNotMakeTheSweepUnknown() throws {
+    let project = try makeProject()
+    let crash: String = Self.program.replacing(#"b"FIXED" not in posix.environ"#, with: "sys.exit(3)")
+    try project.write("p/app.py", crash)
+    let (code, text) = try project.eddy("\(simulate) --known-failure 'service api'")
+    #expect(code == 0 && text.contains("with known failures"), "\(text)")
+  }
+
   @Test(.needsNamespaces, .needs("python3")) func oneHangOfTheSuiteMakesTheSweepUnknown() throws {
     let project = try makeProject()
     let wait = #"call(b"api", b"GET") == 404 and __import__("time").sleep(1e6)"#

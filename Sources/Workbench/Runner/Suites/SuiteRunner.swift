@@ -188,7 +188,8 @@ extension SimulationOutcome {
       coverage = .recovery
       note = "in this run, \(fault.title). This tested only recovery."
     case .untested(let reason), .undecided(let reason):
-      if case .undecided = verdict { need = .everyRun }
+      // Another failure, which may be a known one, accounts for the doubt.
+      if case .undecided = verdict, symptom == nil { need = .everyRun }
       if symptom == nil { coverage = .unchecked }
       gap = "the fault could not be checked: \(reason)."
     case .failed(let anomaly):
