@@ -4,10 +4,12 @@ import Testing
 
 @Suite(.threaded) struct HostFactsTests {
   private func facts(flags: String = "fpu", limit: Int = 4096, mount: String = "/tmpx") -> HostFacts {
+    let above: String = String(repeating: "Another row\n", count: 8)
     let files: [String: String] = [
       "sys/kernel/osrelease": "6.1.0\n",
       "cpuinfo": "cpu family\t: 6\nmodel\t\t: 60\nmodel name\t: Haswell\nflags\t\t: \(flags)\n",
-      "self/limits": "Limit\nMax open files            1024                 \(limit)                 files\n",
+      "self/limits":
+        "\(above)Max open files            1024                 \(limit)                 files\n",
       "self/mounts": "tmpfs \(mount) tmpfs rw 0 0\n/dev/sda1 / ext4 rw 0 0\n",
     ]
     return HostFacts(temporaryDirectory: "/tmp") { (path: String) -> [UInt8] in
@@ -25,6 +27,10 @@ import Testing
     #expect(other.differences(from: facts()) == expected)
     #expect(other.values["cpu"] == "Haswell (family 6, model 60)")
     #expect(other.hasOtherCPU(than: facts()) && !facts(limit: 2048).hasOtherCPU(than: facts()))
+  }
+
+  @Test func `limits above those that programs get do not differ`() {
+    #expect(facts(limit: 65536).differences(from: facts(limit: 1 << 20)).isEmpty)
   }
 
   @Test func `facts that an earlier version did not record do not differ`() {

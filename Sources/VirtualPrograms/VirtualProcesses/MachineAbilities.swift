@@ -24,6 +24,9 @@ package struct MachineAbilities {
   /// A machine that allows everything.
   package init() {}
 
+  /// Programs get no more of a resource than this, whatever the machine allows.
+  package static func highestLimit(of resource: Int) -> UInt64 { eddy_fixed_hard_limit(Int32(resource)) }
+
   package static var ofThisMachine: MachineAbilities {
     func error(_ result: Int32) -> Errno? { result < 0 ? Errno(code: -result) : nil }
     func line(of path: String) -> String {

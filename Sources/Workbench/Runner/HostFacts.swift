@@ -1,6 +1,7 @@
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
+import EddyVirtualProcesses
 
 /// The properties of a machine that can reach a simulated program. Most runs do not depend on them.
 package struct HostFacts {
@@ -56,10 +57,12 @@ extension HostFacts {
     // A hypervisor may give several generations the same name.
     values["cpu"] = "\(field("model name")) (family \(field("cpu family")), model \(field("model")))"
     values["cpuid-trapping"] = field("flags").contains("cpuid_fault") ? "available" : "unavailable"
-    for line in lines("self/limits").dropFirst() {
+    for (number, line) in lines("self/limits").dropFirst().enumerated() {
       // The first column is as wide as 25 characters, and starts with "Max".
       let resource: String = words(line.prefix(25)).dropFirst().joined(separator: "-")
-      values[Self.limitPrefix + resource] = words(line.dropFirst(25)).dropFirst().first
+      let text: String = words(line.dropFirst(25)).dropFirst().first ?? ""
+      let highest: UInt64 = MachineAbilities.highestLimit(of: number)
+      values[Self.limitPrefix + resource] = (UInt64(text) ?? UInt64.max) > highest ? String(highest) : text
     }
     var longest: Int = 0
     for line in lines("self/mounts") {

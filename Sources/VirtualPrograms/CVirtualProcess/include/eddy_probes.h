@@ -27,4 +27,7 @@ bool eddy_has_layer_attributes(const char *directory);
 /// The first of /tmp, $TMPDIR and /var/tmp that has those attributes; NULL if none has.
 const char *eddy_layer_directory(void);
 
+/// The hard limit that traced programs get if the host allows it.
+uint64_t eddy_fixed_hard_limit(int32_t resource);
+
 #endif

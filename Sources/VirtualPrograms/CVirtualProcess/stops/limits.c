@@ -1,5 +1,6 @@
 /// The resource limits of traced programs. Servers size their tables by them, so they must not depend on the host.
 #define _GNU_SOURCE
+#include "eddy_probes.h"
 #include "stops.h"
 
 #include <sys/param.h>
@@ -19,6 +20,8 @@ static struct rlimit fixed_limit(int resource) {
     default: return (struct rlimit){RLIM_INFINITY, RLIM_INFINITY};
   }
 }
+
+uint64_t eddy_fixed_hard_limit(int32_t resource) { return fixed_limit(resource).rlim_max; }
 
 /// Sets a limit, as far as the current hard limit allows.
 static void set_capped(int32_t thread, int resource, struct rlimit wanted) {
