@@ -48,6 +48,21 @@ package enum GeneratedFiles {
       || name.hasSuffix(".sarif") || name.hasSuffix(".log") || name == "nohup.out"
   }
 
+  /// Whether a file is part of a Python virtual environment. After `python -m venv .`, the project shares its directories.
+  package static func isInstalled(_ path: String) -> Bool {
+    let names: [String] = path.pathNames
+    func isEnvironment(_ directory: ArraySlice<String>) -> Bool {
+      Paths.real("/" + directory.joined(separator: "/") + "/pyvenv.cfg") != nil
+    }
+    guard let name = names.last, name != "pyvenv.cfg" else { return true }
+    if let index = names.firstIndex(of: "site-packages") { return isEnvironment(names[..<index].dropLast(2)) }
+    guard names.dropLast().last == "bin", isEnvironment(names.dropLast(2)) else { return false }
+    if name.lowercased().hasPrefix("activate") || name.hasPrefix("python") { return true }
+    let bytes: [UInt8] = (try? FileSystem.bytes(of: path)) ?? []
+    let start: String = String(decoding: bytes.prefix(300), as: UTF8.self)
+    return start.firstRange(of: "/bin/python") != nil && !start.hasPrefix("#!/usr/bin/")
+  }
+
   /// Whether a file may be in a directory that is only for results.
   package static func belongsWithResults(_ path: String) -> Bool {
     let suffixes: [String] = ["/.gitkeep", "/.keep", "/.gitignore", "/.DS_Store", ".out", ".err"]

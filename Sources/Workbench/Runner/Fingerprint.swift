@@ -33,9 +33,10 @@ package struct Fingerprint: Equatable {
   ///   - namedFileLimit: Each file of an input with at most this many files has a separate digest.
   ///   - byteLimit: The bytes that are read in all. Further files count by their size and their modification time.
   ///     If nil, times never count, and only a file of more than 1 GiB is not read.
+  ///   - skipsInstalled: Leaves out virtual environments, whose files contain paths of this machine.
   package init(
     of target: Target, and otherPaths: [String] = [], ignoring outputs: [String], namedFileLimit: Int = 0,
-    byteLimit: Int? = nil
+    byteLimit: Int? = nil, skipsInstalled: Bool = false
   ) {
     let directory = (try? FileSystem.workingDirectory()) ?? "/"
     func name(_ path: String) -> String {
@@ -48,7 +49,10 @@ package struct Fingerprint: Equatable {
     digests = [:]
     let paths: [String] = target.inputPaths + otherPaths
     for root in paths.compactMap({ try? FileSystem.realPath($0) }).uniqued() {
-      let (files, isComplete) = Self.files(below: root, ignoring: ignored)
+      let (all, isComplete) = Self.files(below: root, ignoring: ignored)
+      let files: Files = all.filter {
+        !skipsInstalled || $0.path == root || !GeneratedFiles.isInstalled($0.path)
+      }
       if !isComplete { oversizedInputs.append(name(root)) }
       let entries = Dictionary(grouping: files) { file in
         root + (file.path.dropFirst(root.count).split(separator: "/").first.map { "/" + $0 } ?? "")

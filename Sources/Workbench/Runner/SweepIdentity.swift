@@ -4,6 +4,7 @@ import EddyProcess
 import EddyRun
 import EddyServices
 import EddySimulation
+import EddyStore
 import EddyVirtualProcesses
 
 /// Derives a fingerprint that is the same on each machine that tests the same content.
@@ -20,7 +21,7 @@ package struct SweepIdentity {
 
   package var fingerprint: Fingerprint { Fingerprint(digests) }
 
-  /// - Parameter inputs: The target's fingerprint on this machine.
+  /// - Parameter inputs: The target's fingerprint on this machine, without installed files.
   package init(of target: Target, inputs: Fingerprint, arguments: [String]) {
     let directory: String = Paths.real(".") ?? "/"
     namePaths(of: target, in: directory)
@@ -69,12 +70,9 @@ package struct SweepIdentity {
   }
 
   private mutating func add(file path: String, digest: String) {
-    // A virtual environment's files contain its path, and so does the first line of a script that pip has installed.
-    guard Paths.real(path + "/pyvenv.cfg") == nil, Paths.real(path.parentPath + "/pyvenv.cfg") == nil else {
-      return
-    }
     var digest: String = digest
-    if Paths.real(path.parentPath + "/../pyvenv.cfg") != nil, let bytes = try? FileSystem.bytes(of: path) {
+    // The first line of a script that pip has installed contains a path of this machine.
+    if GeneratedFiles.isInstalled(path), let bytes = try? FileSystem.bytes(of: path) {
       digest = Fingerprint.digest(
         of: String(decoding: bytes.drop { $0 != UInt8(ascii: "\n") }, as: UTF8.self))
     }

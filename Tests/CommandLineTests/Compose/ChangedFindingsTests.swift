@@ -75,6 +75,21 @@ import Testing
     #expect(code == 0 && text.contains("resuming") && !text.contains("differ"), "\(text)")
   }
 
+  @Test(.needsNamespaces) func aVirtualEnvironmentHidesOnlyItsOwnFiles() throws {
+    let project = try ProjectFolder(services: "job: {command: 'true', volumes: ['.:/all']}")
+    let installed: [String] = ["pyvenv.cfg", "bin/activate", "bin/pip", "lib/python3/site-packages/a.pth"]
+    let sweep = "simulate --seeds 1..1 --findings a.jsonl"
+    for place in ["one", "two"] {
+      for file in installed + installed.map({ "api/.venv/\($0)" }) {
+        try project.write(file, "#!/\(place)/bin/python")
+      }
+      #expect(try project.eddy(sweep).code == 0)
+    }
+    try project.write("bin/serve", "exit 1")
+    let (code, text) = try project.eddy(sweep)
+    #expect(code == 254 && text.contains("before ./bin changed"), "\(text)")
+  }
+
   /// Removes what earlier versions did not write.
   private let downgrade =
     #"sed -i -e 's/,"inputs":.*/}/' -e '/"evidence"/d' -e '/"kind":"incomplete"/d' found.jsonl"#

@@ -264,7 +264,7 @@ extension SimulationSession {
   ) {
     guard let path = flags.simulation.findings else { return (nil, []) }
     let target: Target = try runner.target.withInactiveServices()
-    let inputs = Fingerprint(of: target, ignoring: command.outputs)
+    let inputs = Fingerprint(of: target, ignoring: command.outputs, skipsInstalled: true)
     var title = SweepFile.Title(
       arguments: SweepArguments.identity, areDrawn: flags.simulation.isDrawn, seeds: seeds, part: part,
       inputs: inputs)
