@@ -12,13 +12,13 @@ import Testing
     ("1,000..2,500,000", "1000..2500000"),
   ])
   func aThousandsSeparatorIsRejected(text: String, suggestion: String) {
-    let error = #expect(throws: ValidationError.self) { try SeedRanges.argument(text) }
+    let error = #expect(throws: ValidationError.self) { try SeedList.argument(text) }
     #expect(error?.message.hasSuffix("as in \(suggestion)") == true)
   }
 
   @Test(arguments: ["1,0", "7,500", "001,002"])
   func aListIsNoNumberWithThousands(text: String) throws {
-    #expect(try SeedRanges.argument(text).count == 2)
+    #expect(try SeedList.argument(text).seeds.count == 2)
   }
 
   @Test(arguments: [

@@ -132,6 +132,16 @@ import Testing
     #expect(conclusion.table.arguments == ["simulate", "--bin", "my node", "--swarm"])
   }
 
+  @Test func urgentSeedsRunFirstAndOnce() throws {
+    let sweep = try makeSweep()
+    sweep.urgent = SeedRanges([8...8, 99...99])
+    let jobs: [Job] = startJobs(of: sweep)
+    #expect(ranges(of: jobs) == ["8..8", "1..3", "4..6", "7..7", "9..11", "12..12"])
+    for job in jobs { play(job, failing: [2, 8]) }
+    #expect(sweep.isComplete)
+    #expect(takeSeeds(from: sweep) == [2, 8])
+  }
+
   @Test func theProgressShowsTheTimeLeft() throws {
     let sweep = try makeSweep()
     seconds = 60

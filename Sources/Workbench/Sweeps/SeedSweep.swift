@@ -52,6 +52,8 @@ package final class SeedSweep {
 
   /// Whether no more seeds are begun once one has failed.
   package var endsAtFailure = false
+  /// The seeds to run first, so that `--budget` does not leave them out. A guided sweep must keep its order.
+  package var urgent: SeedRanges = SeedRanges()
   /// The names of the known failures. The batches match them, and the sweep points out those that never occur.
   package var knownFailures: [String] = []
   /// The command that repeats the run of a seed, which may take one of these plans; nil if there is none.
@@ -182,6 +184,11 @@ package final class SeedSweep {
   /// Removes and returns the seeds of a round for the next process; nil if none is left.
   private func takeSeeds(of round: ClosedRange<UInt64>) -> Rest? {
     if let rest = rests.popLast() { return rest }
+    while guide == nil, let single = urgent.takeFirst(1) {
+      guard waiting.contains(single.lowerBound) else { continue }
+      waiting = SeedRanges([single]).missing(from: waiting)
+      return Rest(single, single)
+    }
     guard let first = waiting.ranges.first?.lowerBound, first <= round.upperBound else { return nil }
     // The batches of other jobs run to their end after a failure, and the seeds of programs take long.
     let largest = !isPinned ? Self.largestBatch : endsAtFailure ? 1 : Self.largestBatchOfPrograms

@@ -7,14 +7,24 @@ import EddySweeps
 /// The value of `--seeds`.
 struct SeedList: Sendable {
   let seeds: SeedRanges
+  /// The seeds that are listed one by one, as regression seeds are.
+  let singles: SeedRanges
   /// A warning if the text may also be a count, or a range with a thousands separator, as `1..2,500` may.
   let warning: Diagnostic?
 
   static func argument(_ text: String) throws -> SeedList {
-    let seeds = try SeedRanges.argument(text)
+    let listed: [ClosedRange<UInt64>] = try SeedRanges.listed(in: text)
+    let seeds: SeedRanges = SeedRanges(listed)
+    guard !seeds.ranges.isEmpty else { throw ValidationError("lists no seeds") }
+    guard seeds.count < .max else { throw ValidationError("must be a smaller range") }
+    let singles: [ClosedRange<UInt64>] = listed.filter { $0.lowerBound == $0.upperBound }
+    return SeedList(seeds: seeds, singles: SeedRanges(singles), warning: ambiguity(of: text))
+  }
+
+  private static func ambiguity(of text: String) -> Diagnostic? {
     if let seed = UInt64(text), seed > 1 {
       let words: String = "--seeds \(seed) runs only one seed. To run \(seed) seeds, use --seeds 1..\(seed)."
-      return SeedList(seeds: seeds, warning: Diagnostic.warning(.ambiguousSeeds, words))
+      return Diagnostic.warning(.ambiguousSeeds, words)
     }
     let items: [Substring] = text.split(separator: ",")
     for (range, next) in zip(items, items.dropFirst()) where next.count == 3 && UInt64(next) != nil {
@@ -24,9 +34,9 @@ struct SeedList: Sendable {
         --seeds \(range),\(next) means \(range) and the seed \(next). Write \(range)\(next) for one range, or \
         \(next),\(range) for the list.
         """
-      return SeedList(seeds: seeds, warning: Diagnostic.warning(.ambiguousSeeds, words))
+      return Diagnostic.warning(.ambiguousSeeds, words)
     }
-    return SeedList(seeds: seeds, warning: nil)
+    return nil
   }
 }
 
@@ -34,21 +44,17 @@ extension SeedRanges {
   private static let fileLimit = 1 << 20
 
   /// Reads the value of `--seeds`: a comma-separated list of seeds, ranges and files.
-  static func argument(_ text: String) throws -> SeedRanges {
+  fileprivate static func listed(in text: String) throws -> [ClosedRange<UInt64>] {
     let isOneFile = text.contains(",") && FileSystem.info(of: text) != nil
     if FileSystem.info(of: text) == nil { try rejectThousands(in: text[...], at: "") }
     let items =
       isOneFile ? [text] : text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
-    let seeds = try SeedRanges(
-      items.flatMap { item -> [ClosedRange<UInt64>] in
-        let isRange = item.allSatisfy { $0.isNumber || ".+- ".contains($0) }
-        guard isRange else { return try ranges(inFile: item) }
-        let words = item.split(separator: " ").map(String.init)
-        return try (words.isEmpty ? [item] : words).map(SimulationFlags.range)
-      })
-    guard !seeds.ranges.isEmpty else { throw ValidationError("lists no seeds") }
-    guard seeds.count < .max else { throw ValidationError("must be a smaller range") }
-    return seeds
+    return try items.flatMap { item -> [ClosedRange<UInt64>] in
+      let isRange = item.allSatisfy { $0.isNumber || ".+- ".contains($0) }
+      guard isRange else { return try ranges(inFile: item) }
+      let words = item.split(separator: " ").map(String.init)
+      return try (words.isEmpty ? [item] : words).map(SimulationFlags.range)
+    }
   }
 
   /// Rejects `1,000` and `1 042`, which would be two seeds each. A leading zero tells them from a list, and so does a

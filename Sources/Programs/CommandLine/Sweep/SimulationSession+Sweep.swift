@@ -128,6 +128,7 @@ extension SimulationSession {
       isGuided: flags.simulation.search && hasPrograms, recorder: recorder)
     sweep.endsAtFailure = flags.simulation.untilFailure
     sweep.pace.deadline = runner.deadline.take()
+    if flags.simulation.budget != nil, let list = flags.simulation.seeds { sweep.urgent = list.singles }
     sweep.knownFailures = knownFailures
     sweep.command = { try? plan(of: $0, among: $1).command }
     var progress = ProgressLine(console, isQuiet: logs.quiet)
