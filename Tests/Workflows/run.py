@@ -447,10 +447,11 @@ class ActionInputs(RunnerCase):
         write(project / "ci settings.yaml", "services: {api: {environment: {MODE: '${MODE:?}'}}}\n")
         write(project / "ci.env", "MODE=ci\n")
         place = {"working-directory": "my shop", "results": "results"}
-        files = {"compose-files": "compose.yaml\nci settings.yaml\n", "env-files": "ci.env"}
+        files = {"compose-files": "compose.yaml\nci settings.yaml\n", "env-files": "ci.env", "arguments": "--profile a --profile=b"}
         job = self.run_action(place | files, code=INVALID)
         flags = ["-f", "compose.yaml", "-f", "ci settings.yaml", "--env-file", "ci.env"]
-        self.assertEqual((self.calls("eddy", "image", "sync"), self.calls("eddy", "simulate")[0][:6]), ([flags], flags))
+        self.assertEqual(self.calls("eddy", "image", "sync"), [[*flags, "--profile", "a", "--profile", "b"]])
+        self.assertEqual(self.calls("eddy", "simulate")[0][:6], flags)
         shutil.copytree(job.workspace / "results", self.repository / "results")
         job = self.run_action(place | {"command": "merge", "arguments": "--require-seen"}, code=INVALID)
         self.assertEqual(self.calls("eddy", "summary")[0][-1], "--require-seen")

@@ -29,7 +29,13 @@ elif [ -n "$EDDY_INPUT_REGRESSION_SEEDS" ]; then
   echo "note: no regression seeds, because $EDDY_INPUT_REGRESSION_SEEDS does not exist."
 fi
 
-eddy image sync "${project[@]}"
+profiles=()
+previous=
+for word in "${arguments[@]}"; do
+  if [[ $previous == --profile || $word == --profile=* ]]; then profiles+=(--profile "${word#--profile=}"); fi
+  previous=$word
+done
+eddy image sync "${project[@]}" "${profiles[@]}"
 
 code=0
 eddy simulate "${project[@]}" --seeds "$seeds" --part "$EDDY_INPUT_SHARD" --findings "$results/findings/$number.jsonl" \
