@@ -19,6 +19,7 @@ import Testing
     ("plain\ttext\n  ä → 🙂", "plain\ttext\n  ä → 🙂"), ("\u{1B}[2J", #"\x1b[2J"#),
     ("a\r\nb\u{7}\u{0}\u{7F}\u{9B}1m", #"a\x0d\#nb\x07\x00\x7f\x9b1m"#),
     ("\u{1B}[1;31ma\u{1B}[m\u{1B}[38:5:9mb\u{1B}[0m", "ab"),
+    ("\u{1B}[01;31m\u{1B}[Ka\u{1B}(B\u{1B}[m", "a"),
     ("\u{1B}\u{1B}[0m[1m\u{1B}[3", #"\x1b[1m\x1b[3"#),
     ("a\u{202E}b\u{2066}c", #"a\u{202e}b\u{2066}c"#),
   ])

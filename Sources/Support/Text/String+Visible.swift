@@ -6,7 +6,10 @@ extension String {
     var bytes = [UInt8](parts[0])
     for part in parts.dropFirst() {
       let rest: ArraySlice<UInt8> = part.dropFirst().drop(while: { "0123456789:;".utf8.contains($0) })
-      let isColor: Bool = part.first == UInt8(ascii: "[") && rest.first == UInt8(ascii: "m")
+      // grep and GCC follow a color with the first of these, and `tput sgr0` starts with the second.
+      let isCompanion: Bool = part.starts(with: "[K".utf8) || part.starts(with: "(B".utf8)
+      let isSGR: Bool = part.first == UInt8(ascii: "[") && rest.first == UInt8(ascii: "m")
+      let isColor: Bool = isSGR || isCompanion
       if !isColor { bytes.append(0x1B) }
       bytes.append(contentsOf: isColor ? rest.dropFirst() : part)
     }
