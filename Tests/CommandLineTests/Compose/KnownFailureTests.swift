@@ -50,7 +50,10 @@ import Testing
     let (code, text) = try project.simulate("--seed 1 --no-reruns \(flags)")
     #expect(code == 0, "\(text)")
     let replay = try project.eddy("replay")
-    #expect(replay.code == 0 && replay.text.contains("--profile data"), "\(replay.text)")
+    #expect(replay.code == 1, "a stored run stays Invalid")
+    for words in ["--profile data", "--known-failure", "The replay matches"] {
+      #expect(replay.text.contains(words), "\(replay.text)")
+    }
   }
 
   @Test(.needsNamespaces) func healthIsCheckedAfterAKnownFailureOfACommand() throws {
