@@ -48,14 +48,18 @@ package enum GeneratedFiles {
       || name.hasSuffix(".sarif") || name.hasSuffix(".log") || name == "nohup.out"
   }
 
-  /// Whether a file is part of a Python virtual environment. After `python -m venv .`, the project shares its directories.
-  package static func isInstalled(_ path: String) -> Bool {
+  /// Whether a file is one of those in a Python virtual environment that contain a path of this machine.
+  package static func hasInstallPath(_ path: String) -> Bool {
     let names: [String] = path.pathNames
     func isEnvironment(_ directory: ArraySlice<String>) -> Bool {
       Paths.real("/" + directory.joined(separator: "/") + "/pyvenv.cfg") != nil
     }
     guard let name = names.last, name != "pyvenv.cfg" else { return true }
-    if let index = names.firstIndex(of: "site-packages") { return isEnvironment(names[..<index].dropLast(2)) }
+    if let index = names.firstIndex(of: "site-packages") {
+      let endings: [String] = ["RECORD", "direct_url.json", "uv_cache.json", ".pth", ".egg-link"]
+      let isRecord: Bool = name.hasPrefix("__editable__") || endings.contains { name.hasSuffix($0) }
+      return isRecord && isEnvironment(names[..<index].dropLast(2))
+    }
     guard names.dropLast().last == "bin", isEnvironment(names.dropLast(2)) else { return false }
     if name.lowercased().hasPrefix("activate") || name.hasPrefix("python") { return true }
     let bytes: [UInt8] = (try? FileSystem.bytes(of: path)) ?? []

@@ -33,10 +33,10 @@ package struct Fingerprint: Equatable {
   ///   - namedFileLimit: Each file of an input with at most this many files has a separate digest.
   ///   - byteLimit: The bytes that are read in all. Further files count by their size and their modification time.
   ///     If nil, times never count, and only a file of more than 1 GiB is not read.
-  ///   - skipsInstalled: Leaves out virtual environments, whose files contain paths of this machine.
+  ///   - isPortable: Leaves out the files of virtual environments that contain paths of this machine.
   package init(
     of target: Target, and otherPaths: [String] = [], ignoring outputs: [String], namedFileLimit: Int = 0,
-    byteLimit: Int? = nil, skipsInstalled: Bool = false
+    byteLimit: Int? = nil, isPortable: Bool = false
   ) {
     let directory = (try? FileSystem.workingDirectory()) ?? "/"
     func name(_ path: String) -> String {
@@ -51,7 +51,7 @@ package struct Fingerprint: Equatable {
     for root in paths.compactMap({ try? FileSystem.realPath($0) }).uniqued() {
       let (all, isComplete) = Self.files(below: root, ignoring: ignored)
       let files: Files = all.filter {
-        !skipsInstalled || $0.path == root || !GeneratedFiles.isInstalled($0.path)
+        !isPortable || $0.path == root || !GeneratedFiles.hasInstallPath($0.path)
       }
       if !isComplete { oversizedInputs.append(name(root)) }
       let entries = Dictionary(grouping: files) { file in
@@ -79,8 +79,6 @@ package struct Fingerprint: Equatable {
     let names: [String] = Set(digests.keys).union(other.digests.keys).sorted()
     return names.filter { (name: String) -> Bool in
       guard let own = digests[name], let theirs = other.digests[name] else { return true }
-      // An earlier version knew fewer parts of the configuration.
-      if own.hasPrefix("\(theirs)-") || theirs.hasPrefix("\(own)-") { return false }
       return Set<Substring>(own.split(separator: " ")).isDisjoint(with: theirs.split(separator: " "))
     }
   }

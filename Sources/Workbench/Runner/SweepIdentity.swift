@@ -21,7 +21,7 @@ package struct SweepIdentity {
 
   package var fingerprint: Fingerprint { Fingerprint(digests) }
 
-  /// - Parameter inputs: The target's fingerprint on this machine, without installed files.
+  /// - Parameter inputs: The target's fingerprint on this machine, without the files that name a virtual environment's path.
   package init(of target: Target, inputs: Fingerprint, arguments: [String]) {
     let directory: String = Paths.real(".") ?? "/"
     namePaths(of: target, in: directory)
@@ -72,7 +72,7 @@ package struct SweepIdentity {
   private mutating func add(file path: String, digest: String) {
     var digest: String = digest
     // The first line of a script that pip has installed contains a path of this machine.
-    if GeneratedFiles.isInstalled(path), let bytes = try? FileSystem.bytes(of: path) {
+    if GeneratedFiles.hasInstallPath(path), let bytes = try? FileSystem.bytes(of: path) {
       digest = Fingerprint.digest(
         of: String(decoding: bytes.drop { $0 != UInt8(ascii: "\n") }, as: UTF8.self))
     }
@@ -108,7 +108,7 @@ package struct SweepIdentity {
       service.program.environment = []
       service.files.image = nil
       service.previous = nil
-      add("the settings of \(name)", "\(Fingerprint.settings(of: service, in: composition)) \(upgrade)")
+      add("the settings of \(name)", "\(Fingerprint.settings(of: service)) \(upgrade)")
     }
   }
 

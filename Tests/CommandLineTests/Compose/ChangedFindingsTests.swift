@@ -86,20 +86,14 @@ import Testing
       #expect(try project.eddy(sweep).code == 0)
     }
     try project.write("bin/serve", "exit 1")
+    try project.write("lib/python3/site-packages/library.py", "upgraded")
     let (code, text) = try project.eddy(sweep)
-    #expect(code == 254 && text.contains("before ./bin changed"), "\(text)")
+    #expect(code == 254 && text.contains("before ./bin and ./lib changed"), "\(text)")
   }
 
   /// Removes what earlier versions did not write.
   private let downgrade =
     #"sed -i -e 's/,"inputs":.*/}/' -e '/"evidence"/d' -e '/"kind":"incomplete"/d' found.jsonl"#
-
-  @Test func findingsOfBuiltInNodesAreNotTakenForThoseOfADiscoveredProject() throws {
-    let project = try ProjectFolder(services: "client: {command: 'true'}")
-    let sweep = "eddy simulate --seeds 1..2 --findings found.jsonl"
-    let (code, text) = try project.shell("\(sweep); \(downgrade); \(sweep)")
-    #expect(code == 254 && text.contains("contains findings for the built-in nodes"), "\(text)")
-  }
 
   @Test(.needsNamespaces) func aCommandThatAnEarlierVersionOnlyKilledIsAGap() throws {
     let project = try ProjectFolder(services: idle, commands: ["singleton_driver_a": "sleep 10"])

@@ -17,8 +17,7 @@ import Testing
     return Fingerprint([Fingerprint.configuration: Fingerprint.configurationDigest(of: project, in: "/fp")])
   }
 
-  @Test func aNewSettingCountsUnlessTheFindingsAreOlderThanIt() {
-    let stored = Fingerprint([Fingerprint.configuration: "f7f2580418b971e7"])
+  @Test func eachSettingCounts() {
     let plain = fingerprint { _ in }
     var edited: [Fingerprint] = []
     edited.append(fingerprint { $0.stop.hasInit = true })
@@ -29,11 +28,10 @@ import Testing
     edited.append(fingerprint { $0.host.qualifiedNames = ["db.back"] })
     edited.append(fingerprint { $0.previous = PreviousVersion(program: ServiceProgram(["old"])) })
     for other in edited {
-      #expect(other.differences(from: stored).isEmpty)
       #expect(other.differences(from: plain) == [Fingerprint.configuration])
     }
     let changed = fingerprint { $0.program.environment = [] }
-    #expect(changed.differences(from: stored) == [Fingerprint.configuration])
+    #expect(changed.differences(from: plain) == [Fingerprint.configuration])
   }
 
   @Test func noSettingIsForgotten() {
@@ -43,8 +41,8 @@ import Testing
       service, service.host, service.stop, PreviousVersion(program: service.program), mount,
     ]
     let counts: [Int] = values.map { Mirror(reflecting: $0).children.count }
-    // `hasExplicitRestart` and the names of versions have no part, because they change only messages.
+    // `hasExplicitRestart` and the names of versions are left out, because they change only messages.
     // `hasUnknownVolumes` changes only the flags that a swarm chooses.
-    #expect(counts == [16, 7, 3, 9, 6], "Give the new field a new part in Fingerprint.configurationDigest")
+    #expect(counts == [16, 7, 3, 9, 6], "Add the new field to Fingerprint.settings")
   }
 }

@@ -265,7 +265,7 @@ extension SimulationSession {
   ) {
     guard let path = flags.simulation.findings else { return (nil, []) }
     let target: Target = try runner.target.withInactiveServices()
-    let inputs = Fingerprint(of: target, ignoring: command.outputs, skipsInstalled: true)
+    let inputs = Fingerprint(of: target, ignoring: command.outputs, isPortable: true)
     var title = SweepFile.Title(
       arguments: SweepArguments.identity, areDrawn: flags.simulation.isDrawn, seeds: seeds, part: part,
       inputs: inputs)
@@ -274,18 +274,9 @@ extension SimulationSession {
     title.omissions = omissions(after: seeds)
     let recorder: SweepRecorder
     do throws(SweepFile.Problem) { recorder = try SweepRecorder(path: path, title) } catch {
-      // Earlier versions often left out the services of inactive profiles.
-      title.inputs = Fingerprint(of: runner.target, ignoring: command.outputs)
-      guard let other = try? SweepRecorder(path: path, title) else {
-        throw FileProblem("--findings: \(error)")
-      }
-      recorder = other
+      throw FileProblem("--findings: \(error)")
     }
     guard let earlier = recorder.earlier, earlier.done.count > 0 else { return (recorder, []) }
-    // Earlier versions did not look for a Compose file.
-    if earlier.title.inputs == nil, runner.target.kind == .compose, flags.nodeArguments.isEmpty {
-      throw FileProblem("--findings: \(path) contains findings for the built-in nodes. Use another file.")
-    }
     console.print(
       .note(
         .resuming, "resuming from \(path), which has the results of \(earlier.done.count.counted("seed")).")
