@@ -29,6 +29,26 @@ extension ProgramTests {
       #expect(output(of: script) == ["True ['0']", "True ['0']", "72 3000 8"])
     }
 
+    @Test func listingsOfTheKernelsDirectoriesEndAndAreTheNodesOwn() {
+      let script = """
+        import os
+        for path in filter(os.path.isdir, ['/proc/fs/nfsd', '/proc/sys/fs/binfmt_misc', '/proc/sys/net']):
+            for entry in os.scandir(path): entry.stat()
+        print('ended')
+        """
+      #expect(output(of: script) == ["ended"])
+    }
+
+    @Test func everyCallThatRaisesALimitSucceeds() {
+      let script = """
+        import ctypes, resource, struct
+        old = resource.getrlimit(7)
+        print(resource.prlimit(0, 7, (99999, 99999)) == old)
+        print(ctypes.CDLL(None).syscall(160, 7, struct.pack('QQ', 99999, 99999)))
+        """
+      #expect(output(of: script) == ["True", "0"])
+    }
+
     @Test func netlinkRepliesComeInFixedPieces() {
       let script = """
         import os, select, socket, struct
@@ -45,7 +65,7 @@ extension ProgramTests {
             print(index, socket.if_nametoindex(name), socket.if_indextoname(index))
         """
       let expected: [String] = [
-        "[408, 204, 20] 0", "[276, 20] 0", "[288, 20] 0", "[20] 0", "[52] -19", "[52] -1",
+        "[440, 220, 20] 0", "[276, 20] 0", "[288, 20] 0", "[20] 0", "[52] -19", "[52] -1",
         "1 1 lo", "2 2 eth0-peer", "3 3 eth0",
       ]
       #expect(output(of: script) == expected)

@@ -8,7 +8,7 @@ package import EddyVirtualKernel
 /// **Design.** A file position stands for the name after which a listing continues, so it stays valid while files come and go.
 /// The real open file keeps the position, so lseek(2), dup(2) and fork(2) need no model.
 package final class DirectoryListings {
-  /// The position after the last entry. Every file system accepts it.
+  /// The position after the last entry.
   private static let end = Int(Int32.max) - 1
 
   private let numbers: FileNumbers
@@ -20,7 +20,7 @@ package final class DirectoryListings {
 
   init(_ numbers: FileNumbers) { self.numbers = numbers }
 
-  /// Returns the result of a call. Nil if it does not list an open directory.
+  /// Returns the result of a call. Nil if Linux must answer it.
   package func answer(_ call: Syscall, mounts: [MountEntry], on host: any DiskHost, _ process: VirtualProcess)
     -> Int?
   {
@@ -28,7 +28,9 @@ package final class DirectoryListings {
     return host.withDuplicate(of: call.fd, in: process) { (fd: Int32) -> Int? in
       guard let status = FileStatus(of: fd), status.isDirectory else { return nil }
       let start = Int(eddy_descriptor_advance(fd, 0))
-      guard names.indices.contains(start) else { return min(start, 0) }
+      if start == Self.end { return 0 }
+      guard eddy_directory_is_ordinary(fd, Int64(Self.end)) else { return nil }
+      guard names.indices.contains(start) else { return 0 }
       var next: Int = start
       defer { eddy_directory_seek(fd, Int64(next)) }
       do throws(Errno) {

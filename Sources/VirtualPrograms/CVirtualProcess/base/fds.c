@@ -83,6 +83,12 @@ int64_t eddy_descriptor_advance(int32_t descriptor, int64_t count) {
 
 void eddy_directory_seek(int32_t directory, int64_t position) { (void)lseek(directory, position, SEEK_SET); }
 
+bool eddy_directory_is_ordinary(int32_t directory, int64_t position) {
+  char path[16];
+  path_of(directory, path, sizeof path);
+  return strcmp(path, "/proc/sys/net") != 0 && lseek(directory, position, SEEK_SET) == position;
+}
+
 int32_t eddy_directory_reopen(int32_t directory) {
   // On overlayfs, each seek in an open file that was read walks through the entries.
   int fresh = openat(directory, ".", O_RDONLY | O_CLOEXEC);

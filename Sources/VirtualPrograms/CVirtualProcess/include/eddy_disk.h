@@ -35,6 +35,10 @@ int32_t eddy_disk_make_directory(const char *path, uint32_t permissions, uint32_
 
 void eddy_directory_seek(int32_t directory, int64_t position);
 
+/// Seeks in a directory that another process can list for its owner. False for /proc/sys/net, which shows the reader's network
+/// namespace, and for the kernel's empty mount points, such as /proc/fs/nfsd, which reject the position.
+bool eddy_directory_is_ordinary(int32_t directory, int64_t position);
+
 /// A new descriptor at the start of a directory. Without the permission to open it, rewinds and duplicates `directory`.
 int32_t eddy_directory_reopen(int32_t directory);
 

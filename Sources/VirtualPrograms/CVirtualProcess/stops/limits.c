@@ -5,6 +5,7 @@
 
 #include <sys/param.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 
 /// Values that systemd, Docker and GitHub's runners allow.
 static struct rlimit fixed_limit(int resource) {
@@ -36,14 +37,18 @@ void eddy_fix_limits(void) {
 }
 
 void eddy_cap_new_limit(const eddy_tracee *tracee) {
-  const uint64_t *arguments = tracee->call.arguments;
+  const uint64_t *given = tracee->call.arguments, as_prlimit[] = {0, given[0], given[1], 0};
+  const uint64_t *arguments = tracee->call.number == SYS_setrlimit ? as_prlimit : given;
   const int resource = (int)arguments[1];
-  struct rlimit wanted;
-  // The call concerns another process, or asks for the old limit.
-  if (arguments[0] != 0 || arguments[3] != 0) return;
+  struct rlimit wanted, old;
+  // The call names a process.
+  if (arguments[0] != 0) return;
   if (eddy_memory_read(tracee->id, arguments[2], &wanted, sizeof wanted) != sizeof wanted) return;
   const rlim_t highest = MAX(wanted.rlim_cur, wanted.rlim_max), nr_open = 1 << 20;
   if (highest <= fixed_limit(resource).rlim_max || (resource == RLIMIT_NOFILE && highest > nr_open)) return;
+  if (arguments[3] != 0 && prlimit(tracee->id, resource, NULL, &old) == 0) {
+    eddy_memory_write(tracee->id, arguments[3], &old, sizeof old);
+  }
   set_capped(tracee->id, resource, wanted);
   eddy_trace_skip_call(tracee->id, 0);
 }

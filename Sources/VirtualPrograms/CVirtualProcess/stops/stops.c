@@ -125,7 +125,7 @@ static bool note_call(eddy_tracee *tracee) {
   } else if (eddy_plain_call(tracee->id, &tracee->call) == 0) {
     tracee->place = EDDY_PLACE_TRACED;
     if (eddy_exposes(&tracee->call)) return expose(tracee), false;
-    if (tracee->call.number == SYS_prlimit64) return eddy_cap_new_limit(tracee), false;
+    if (tracee->call.number == SYS_prlimit64 || tracee->call.number == SYS_setrlimit) return eddy_cap_new_limit(tracee), false;
     eddy_family *family = tracee->family;
     if (family->answer_call != NULL && family->answer_call(tracee)) return false;
     if (would_gain(tracee) && ++tracee->gain >= family->threshold && !eddy_listener_install(tracee)) family->threshold = 0;

@@ -49,7 +49,7 @@ bool eddy_exposes(const eddy_call *call);
 /// Gives the calling process the same resource limits on every host that allows them.
 void eddy_fix_limits(void);
 
-/// Lets a prlimit(2) beyond the fixed limit succeed with that limit, because entrypoints expect Docker's higher ones.
+/// Lets a request beyond the fixed limit succeed with that limit, because entrypoints expect Docker's higher ones.
 void eddy_cap_new_limit(const eddy_tracee *tracee);
 
 // MARK: stops.c

@@ -24,7 +24,7 @@ struct NetworkInterface {
     let broadcast = [UInt8](repeating: isLoopback ? 0 : 0xFF, count: 6)
     let attributes: [UInt8] = NetlinkMessage.attributes([
       IFLA_IFNAME: cName, IFLA_TXQLEN: rawBytes(Self.queueLength), IFLA_OPERSTATE: [state],
-      IFLA_MTU: rawBytes(mtu),
+      IFLA_LINKMODE: [0], IFLA_MTU: rawBytes(mtu), IFLA_GROUP: rawBytes(UInt32(0)),
       IFLA_QDISC: [UInt8]("noqueue\0".utf8), IFLA_ADDRESS: hardwareAddress, IFLA_BROADCAST: broadcast,
       IFLA_STATS: [UInt8](repeating: 0, count: 96),
     ])
@@ -86,9 +86,11 @@ struct NetworkRoute {
     let type: UInt8 = isLocal ? RTN_LOCAL : RTN_UNICAST
     let fields: [UInt8] = [destination.family, UInt8(destination.length), 0, 0, table, origin, scope, type]
     let isDefault: Bool = destination.length == 0
+    let user: [UInt8]? = isLookup && !destination.isV6 ? [0, 0, 0, 0] : nil
     let attributes: [UInt8] = NetlinkMessage.attributes([
       RTA_TABLE: rawBytes(UInt32(table)), RTA_DST: isDefault ? nil : destination.network,
       RTA_PREFSRC: isDefault ? nil : source, RTA_GATEWAY: gateway, RTA_OIF: rawBytes(interface),
+      RTA_UID: user,
     ])
     let flags: UInt32 = isLookup && !destination.isV6 ? RTM_F_CLONED : 0
     return fields + rawBytes(flags) + attributes
