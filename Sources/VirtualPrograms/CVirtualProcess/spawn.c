@@ -206,7 +206,7 @@ int32_t eddy_trace_prepare(int32_t process, const eddy_clock_page *page, int32_t
   if (kind < 0) return kind;
   eddy_tracee *tracee = eddy_tracee_find(process);
   if (kind != EDDY_CLOCK_MISSING && tracee != NULL && tracee->family->pretends_users) eddy_show_user(tracee);
-  eddy_seed_java(process);
+  eddy_add_java_options(process);
   return eddy_prepare_vdso(process, vdso, kind);
 }
 

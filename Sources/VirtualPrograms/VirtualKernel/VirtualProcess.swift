@@ -24,6 +24,7 @@ package final class VirtualProcess {
   var control: PendingControl?
   /// Whether the process is a Maelstrom node in Go. See ``GoRuntime``.
   var isGoNode = false
+  package var isNodeJS: Bool = false
 
   /// The number of signals that a redirected `rdtsc` would have saved.
   package var counterFaultCount = 0

@@ -108,11 +108,20 @@ import Testing
       }
     #endif
 
+    @Test(.needs("node")) func `V8 optimizes a loop while it runs`() throws {
+      let loop: String = "(n => { for (let i = 0; i < n; i++); require('fs').writeSync(1, 'end'); })(2e7)"
+      let (passes, text) = try suite.simulate(
+        "stdbuf -o0 node --trace-osr -e \"\(loop)\" > /dev/shm/out; sed '/^end/,$d' /dev/shm/out | grep -i 'OSR - entry'"
+      )
+      #expect(passes, "\(text)")
+    }
+
     @Test(.needs("java")) func `the JVM takes seeds from the kernel, unless the user objects`() throws {
       let script: String = """
         java -XshowSettings:properties -version &> /dev/shm/out
         grep 'secureRandomSeed = true' /dev/shm/out
         if grep 'Picked up' /dev/shm/out; then exit 1; fi
+        java -XX:+PrintFlagsFinal -version | grep 'BackgroundCompilation *= false'
         export JAVA_TOOL_OPTIONS=-Djava.util.secureRandomSeed=false
         java -XshowSettings:properties -version |& grep 'secureRandomSeed = false'
         """

@@ -21,9 +21,9 @@ int64_t eddy_make_call(int32_t thread, uint64_t instruction, int64_t number, con
 
 // MARK: java.c
 
-/// If a process has just executed `java`, adds the option that seeds ThreadLocalRandom from the kernel instead of the clock,
-/// unless the user has set it. In JAVA_TOOL_OPTIONS, the option would reach other programs, and the JVM would print it.
-void eddy_seed_java(int32_t process);
+/// If a process has just executed `java`, adds the options that a simulation needs. In JAVA_TOOL_OPTIONS, they would reach
+/// other programs, and the JVM would print them.
+void eddy_add_java_options(int32_t process);
 
 // MARK: redirect.c
 

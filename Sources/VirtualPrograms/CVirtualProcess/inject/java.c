@@ -1,4 +1,4 @@
-/// Makes the JVM start in the same way on all CPUs.
+/// Makes the JVM behave in the same way on all CPUs.
 #define _GNU_SOURCE
 #include "inject.h"
 
@@ -29,7 +29,20 @@ void eddy_hide_counter_from_java(int32_t process) {
   if (is_launcher(process)) eddy_visit_functions(process, replace_if_calibration, &process);
 }
 
-void eddy_seed_java(int32_t process) {
+/// A user who mentions `setting` keeps their own choice. With its pointer, a text keeps the stack aligned to 16 bytes.
+static const struct {
+  char text[40];
+  const char *setting;
+} options[] = {
+    // ThreadLocalRandom would take its seed from the clock.
+    {"-Djava.util.secureRandomSeed=true", "java.util.secureRandomSeed"},
+    // A compiler thread gets no turn during a loop, which would stay interpreted and be preempted.
+    {"-Xbatch", "BackgroundCompilation"},
+};
+
+enum { OPTION_COUNT = sizeof options / sizeof *options };
+
+void eddy_add_java_options(int32_t process) {
   char path[64], name[32];
   snprintf(path, sizeof path, "/proc/%d/comm", process);
   if (eddy_read_text(path, name, sizeof name) < 0 || strcmp(name, "java\n") != 0 || !is_launcher(process)) return;
@@ -37,22 +50,23 @@ void eddy_seed_java(int32_t process) {
   const uint64_t random = eddy_auxiliary_value(process, AT_RANDOM), end = eddy_auxiliary_value(process, AT_EXECFN);
   eddy_registers registers;
   if (random == 0 || end == 0 || eddy_trace_get_registers(process, &registers) < 0) return;
-  // Together with its pointer, it keeps the stack aligned to 16 bytes.
-  static const char option[40] = "-Djava.util.secureRandomSeed=true", property[] = "java.util.secureRandomSeed";
   const size_t size = end - registers.rsp;
-  uint64_t *words = malloc(sizeof *words + size);
-  if (words == NULL) abort();
-  if (eddy_memory_read(process, registers.rsp, words + 1, size) == (int64_t)size &&
-      memmem(words + 1, size, property, strlen(property)) == NULL) {
+  uint64_t *buffer = malloc(OPTION_COUNT * sizeof *buffer + size);
+  if (buffer == NULL) abort();
+  uint64_t *words = buffer + OPTION_COUNT, place = random;
+  const bool has_stack = eddy_memory_read(process, registers.rsp, words, size) == (int64_t)size;
+  for (int i = 0; has_stack && i < OPTION_COUNT; i++) {
+    if (memmem(buffer + OPTION_COUNT, size, options[i].setting, strlen(options[i].setting)) != NULL) continue;
     // The vectors move down, and the option becomes argv[1].
-    const uint64_t place = random - sizeof option;
+    place -= sizeof options[i].text;
+    words--;
     words[0] = words[1] + 1, words[1] = words[2], words[2] = place;
-    registers.rsp -= sizeof *words + sizeof option;
+    registers.rsp -= sizeof *words + sizeof options[i].text;
     eddy_memory_write(process, registers.rsp, words, place - registers.rsp);
-    eddy_memory_write(process, place, option, sizeof option);
+    eddy_memory_write(process, place, options[i].text, sizeof options[i].text);
     eddy_trace_set_registers(process, &registers);
   }
-  free(words);
+  free(buffer);
 }
 
 #endif

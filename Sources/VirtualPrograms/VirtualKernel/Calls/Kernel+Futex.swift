@@ -10,7 +10,9 @@ extension Kernel {
     return .catching { () throws(ErrorNumber) in
       switch futex.operation {
       case FUTEX_WAIT, FUTEX_WAIT_BITSET: return try wait(futex, key, call, thread)
-      case FUTEX_WAKE: return .emulate(wake(key, count: max(1, futex.val)))
+      case FUTEX_WAKE:
+        let count: Int = wake(key, count: max(1, futex.val))
+        return count > 0 && holdsUpCompiler(thread) ? .yield(count) : .emulate(count)
       case FUTEX_WAKE_BITSET:
         guard futex.val3 != 0 else { throw .EINVAL }
         return .emulate(wake(key, count: max(1, futex.val), bitset: futex.val3))
@@ -26,6 +28,14 @@ extension Kernel {
         throw .ENOSYS
       }
     }
+  }
+
+  /// Whether a worker of V8 is waiting for its turn. If the thread went on, a long loop would never be optimized.
+  private func holdsUpCompiler(_ thread: VirtualThread) -> Bool {
+    guard thread.process.isNodeJS else { return false }
+    // Node.js first starts a timer thread, and then V8's four workers.
+    let workers: ArraySlice<VirtualThread> = thread.process.threads.dropFirst(2).prefix(4)
+    return workers.contains(where: \.isQueued) && !workers.contains { $0 === thread }
   }
 
   private func key(at address: UInt64, _ futex: FutexArguments, _ process: VirtualProcess) -> FutexKey {

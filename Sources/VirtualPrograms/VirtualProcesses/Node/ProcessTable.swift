@@ -137,6 +137,7 @@ extension ProcessTable {
     process.clock = page
     let executable = "/proc/\(process.id)/exe"
     if let path = try? FileSystem.targetOfLink(executable) {
+      process.isNodeJS = path.hasSuffix("/node") || path.hasSuffix("/nodejs")
       report(NodeEvent(.executed(length: FileStatus(executable, followsLink: true)?.size ?? 0), path))
     }
   }
