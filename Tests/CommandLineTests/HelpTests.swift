@@ -38,7 +38,7 @@ import Testing
 
   @Test(arguments: commands) func theLongHelpHasAtMost200Lines(command: [String]) {
     let info = Self.root.command(selectedBy: command[...])
-    let help: String = HelpText(command: info, detail: .long).text
+    let help: String = HelpText(command: info, detail: HelpText.Detail.long).text
     let lines = help.split(separator: "\n", omittingEmptySubsequences: false)
     #expect(lines.count <= 200)
     #expect(lines.filter { $0.count > 80 } == [])

@@ -447,7 +447,8 @@ class ActionInputs(RunnerCase):
         write(project / "ci settings.yaml", "services: {api: {environment: {MODE: '${MODE:?}'}}}\n")
         write(project / "ci.env", "MODE=ci\n")
         place = {"working-directory": "my shop", "results": "results"}
-        files = {"compose-files": "compose.yaml\nci settings.yaml\n", "env-files": "ci.env", "arguments": "--profile a --profile=b"}
+        files = {"compose-files": "compose.yaml\nci settings.yaml\n", "env-files": "ci.env"}
+        files["arguments"] = "--profile a --profile=b"
         job = self.run_action(place | files, code=INVALID)
         flags = ["-f", "compose.yaml", "-f", "ci settings.yaml", "--env-file", "ci.env"]
         self.assertEqual(self.calls("eddy", "image", "sync"), [[*flags, "--profile", "a", "--profile", "b"]])
