@@ -154,7 +154,7 @@ import Testing
       #expect(options.contains("\"ctl-needs\""))
       try project.write("store/latest/options.json", options.replacing("\"ctl-needs\"", with: "\"unknown\""))
       let text = try project.shell("eddy replay").text
-      #expect(text.contains("4 services") && !text.contains("differs"), "\(text)")
+      #expect(text.contains("--ctl-needs profiles") && !text.contains("differs"), "\(text)")
     }
   }
 }
