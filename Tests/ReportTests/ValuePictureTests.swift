@@ -46,6 +46,7 @@ import Testing
       [
         message("n0", "n1", "gossip", 30, 95, payload: "[29]"),
         message("n0", "n1", "gossip", 30, 35, payload: "[2]"),
+        message("n1", "n2", "gossip", 40, 100, payload: "[29]"),
       ])
     #expect(try texts(recording) == [["10"], ["85"], ["200"]])
   }

@@ -147,8 +147,11 @@ struct ValueSpread {
         let node = indexOfNode[message.destination],
         indexOfNode[message.source] != nil || Self.adds.contains(message.type)
       else { continue }
+      let sender: Int? = indexOfNode[message.source]
       func isNews(_ value: Int) -> Bool {
         if let known = reached[place(value, node)], known <= time { return false }
+        // A number from a node that lacks the value means something else, such as a node's index.
+        if let sender, reached[place(value, sender)].map({ $0 > message.sent }) ?? true { return false }
         return start(value, node).map { $0 <= time } ?? false
       }
       func takeIntegers(_ reader: inout JSONReader) -> Bool {
