@@ -50,9 +50,6 @@ typedef void (*eddy_function_visitor)(const eddy_function *function, void *conte
 /// Visits each executable mapping of a file, as a function with an empty name, and then the functions in it.
 void eddy_visit_functions(int32_t process, eddy_function_visitor visit, void *context);
 
-/// Whether an ELF file defines or imports a symbol with this prefix.
-bool eddy_file_has_symbol(const char *path, const char *prefix);
-
 // MARK: cpu.c
 
 /// ARCH_SET_CPUID of arch_prctl.

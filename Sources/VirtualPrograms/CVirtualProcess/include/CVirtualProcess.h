@@ -246,6 +246,9 @@ bool eddy_program_asks_processor(int32_t process);
 /// Makes the std::random_device of libstdc++ call getrandom(2) in a process. Returns false if its symbol is missing.
 bool eddy_replace_random_device(int32_t process);
 
+/// Whether an ELF file defines or imports a symbol with this prefix.
+bool eddy_file_has_symbol(const char *path, const char *prefix);
+
 /// Keeps HotSpot from using the time stamp counter, which it calibrates for 3 ms on some CPUs, whatever its flags say. Takes a
 /// process that creates its first thread: a launcher has then loaded the JVM, but not started it.
 void eddy_hide_counter_from_java(int32_t process);

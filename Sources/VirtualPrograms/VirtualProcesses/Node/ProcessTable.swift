@@ -137,7 +137,9 @@ extension ProcessTable {
     process.clock = page
     let executable = "/proc/\(process.id)/exe"
     if let path = try? FileSystem.targetOfLink(executable) {
-      process.isNodeJS = path.hasSuffix("/node") || path.hasSuffix("/nodejs")
+      // Maelstrom nodes often have this name too. The symbol is node::Start.
+      let hasName: Bool = path.hasSuffix("/node") || path.hasSuffix("/nodejs")
+      process.isNodeJS = hasName && eddy_file_has_symbol(executable, "_ZN4node5StartEiPPc")
       report(NodeEvent(.executed(length: FileStatus(executable, followsLink: true)?.size ?? 0), path))
     }
   }
