@@ -7,7 +7,7 @@ import EddySweeps
 /// The value of `--seeds`.
 struct SeedList: Sendable {
   let seeds: SeedRanges
-  /// The seeds that are listed one by one, as regression seeds are.
+  /// The seeds that are listed one by one beside a range, as regression seeds are.
   let singles: SeedRanges
   /// A warning if the text may also be a count, or a range with a thousands separator, as `1..2,500` may.
   let warning: Diagnostic?
@@ -17,7 +17,9 @@ struct SeedList: Sendable {
     let seeds: SeedRanges = SeedRanges(listed)
     guard !seeds.ranges.isEmpty else { throw ValidationError("lists no seeds") }
     guard seeds.count < .max else { throw ValidationError("must be a smaller range") }
-    let singles: [ClosedRange<UInt64>] = listed.filter { $0.lowerBound == $0.upperBound }
+    var singles: [ClosedRange<UInt64>] = listed.filter { $0.lowerBound == $0.upperBound }
+    // Without a range to overtake, they can share batches.
+    if singles.count == listed.count { singles = [] }
     return SeedList(seeds: seeds, singles: SeedRanges(singles), warning: ambiguity(of: text))
   }
 
