@@ -46,6 +46,14 @@ import Testing
     #expect(found.compactMap(\.error) == ["SQLSTATE 23505"])
   }
 
+  @Test func anUnusedConnectionShiftsNoCall() {
+    let found: [SuiteCall] = calls { traffic, link in
+      traffic.http("PUT /a")
+      traffic.segment("end", on: link)
+    }
+    #expect(found.first?.label == "PUT /a")
+  }
+
   @Test func aValueOfRedisIsNoError() {
     let found: [SuiteCall] = calls { traffic, link in
       traffic.exchange(on: link, "*2\r\n$3\r\nget\r\n$1\r\na\r\n", "$2\r\n-1\r\n")

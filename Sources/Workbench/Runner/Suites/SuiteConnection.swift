@@ -107,6 +107,9 @@ final class SuiteConnection {
       call.error = "no connection"
     } else if !request.isEmpty, answer.isEmpty {
       call.error = "no answer"
+    } else if call.writes.isEmpty, isClosedByCaller || isClosedByCallee {
+      // A fault may keep a test from using a connection that it opened early. That must not shift the earlier calls.
+      call.start = call.end
     }
     if !request.isEmpty { reader.read(request, answer, into: &call) }
     // Closing an idle HTTP connection is no error.
