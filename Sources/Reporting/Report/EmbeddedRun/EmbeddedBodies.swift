@@ -8,9 +8,10 @@ struct EmbeddedBodies {
   static let budget = 500_000
   /// The maximum length of one text, in bytes.
   static let lengthLimit = 400
+  /// A shorter text is written whole, because comparing it would cost more than it saves.
+  private static let shortestCompared: Int = 100
 
-  /// Each text as its ``difference(_:from:)`` from the one before.
-  private(set) var texts: [JSONValue] = []
+  private var texts: [String] = []
   /// By index of the message: the index in ``texts``; absent for a message whose body is not embedded.
   private(set) var indexOfMessage: [Int: Int] = [:]
 
@@ -25,7 +26,6 @@ struct EmbeddedBodies {
   ) {
     var indexOfText: [ByteString: Int] = [:]
     var rest = budget
-    var previous: [ArraySlice<UInt8>] = []
     for index in Self.order(messages, around: focus, first: first) {
       let bytes = recording.messages[index].body(upTo: Self.lengthLimit)
       let text = ByteString(String(decoding: bytes, as: UTF8.self))
@@ -37,28 +37,46 @@ struct EmbeddedBodies {
       rest -= bytes.count
       indexOfText[text] = texts.count
       indexOfMessage[index] = texts.count
-      let parts: [ArraySlice<UInt8>] = bytes.split(
-        separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
-      texts.append(Self.difference(parts, from: previous))
-      previous = parts
+      texts.append(text.string)
     }
   }
 
-  /// The parts between a text's commas, in runs: a count for those that equal the previous text's, a string for others.
-  private static func difference(_ parts: [ArraySlice<UInt8>], from previous: [ArraySlice<UInt8>])
-    -> JSONValue
-  {
-    let isKept: [Bool] = parts.indices.map { $0 < previous.count && parts[$0] == previous[$0] }
-    var runs: [JSONValue] = []
-    var start: Int = 0
-    while start < parts.count {
-      let end: Int = isKept[start...].firstIndex(of: !isKept[start]) ?? parts.count
-      let text = parts[start..<end].joined(separator: [UInt8(ascii: ",")])
-      runs.append(
-        isKept[start] ? .integer(end - start) : .string(String(decoding: Array(text), as: UTF8.self)))
-      start = end
+  /// Writes each text as an array of runs of its comma-separated parts: a count for parts that equal those of the text
+  /// before, and a string for others.
+  func write(to list: inout JSONWriter) {
+    var previous: String = ""
+    for var text in texts {
+      list.array { (runs: inout JSONWriter) in
+        guard text.utf8.count >= Self.shortestCompared else { return runs.value(text) }
+        text.withUTF8 { new in previous.withUTF8 { old in Self.write(new, after: old, to: &runs) } }
+      }
+      previous = text
     }
-    return .array(runs)
+  }
+
+  private static func write(
+    _ new: UnsafeBufferPointer<UInt8>, after old: UnsafeBufferPointer<UInt8>, to runs: inout JSONWriter
+  ) {
+    var (start, oldStart): (Int, Int) = (0, 0)
+    var (runStart, keptCount): (Int, Int) = (0, 0)
+    func endRun() {
+      if keptCount > 0 {
+        runs.value(keptCount)
+      } else if start > runStart {
+        runs.value(String(decoding: UnsafeBufferPointer(rebasing: new[runStart..<start - 1]), as: UTF8.self))
+      }
+      (runStart, keptCount) = (start, 0)
+    }
+    while start <= new.count {
+      let part = new[start...].prefix { $0 != UInt8(ascii: ",") }
+      let oldPart = old.dropFirst(oldStart).prefix { $0 != UInt8(ascii: ",") }
+      let isKept: Bool = !part.isEmpty && part.elementsEqual(oldPart)
+      if isKept != (keptCount > 0) { endRun() }
+      if isKept { keptCount += 1 }
+      start += part.count + 1
+      oldStart += oldPart.count + 1
+    }
+    endRun()
   }
 
   /// The messages whose bodies come first, ascending, then the others by their distance from the focus, an earlier one before

@@ -111,7 +111,7 @@ struct EmbeddedRun {
       }
       writer.field("events") { $0.object { writeEvents(&$0) } }
       writer.field("messages") { $0.object { writeMessages(&$0) } }
-      writer.field("bodies", bodies.texts)
+      writer.field("bodies") { $0.array { bodies.write(to: &$0) } }
       writer.field("operations") {
         $0.array { list in for index in operations { write(operation: index, &list) } }
       }
