@@ -188,7 +188,7 @@ extension SimulationOutcome {
       coverage = .recovery
       note = "in this run, \(fault.title). This tested only recovery."
     case .untested(let reason), .undecided(let reason):
-      // Another failure, which may be a known one, accounts for the doubt.
+      // If something else failed, even a known failure, that explains why the rules do not apply.
       if case .undecided = verdict, symptom == nil { need = .everyRun }
       if symptom == nil { coverage = .unchecked }
       gap = "the fault could not be checked: \(reason)."
