@@ -270,11 +270,31 @@ test("arrows are labelled with their values", () => {
   assert.equal(page.valueOf('{"type":"broadcast","msg_id":3,"message":29}'), "29");
   assert.equal(page.valueOf('{"type":"broadcast","mess…'), "");
   assert.equal(page.valueOf('{"type":"txn","txn":[["append",8,3],["r",9,null],["r",8,[1,2]]]}'), "append 8 3, r 9, r 8 [1,2]");
-  assert.equal(page.valueOf('{"type":"gossip","round":[0,4],"at":7,"entries":[[0,2,0,37],[1,2,0,38]]}'), "37, 38");
   // Whether a long list has what the story is about matters more than its beginning.
   const reply = '{"type":"read_ok","messages":[0,1,2,3,4,5,16]}';
   assert.deepEqual(["6", "5"].map((value) => page.valueOf(reply, value)), ["without 6", "with 5"]);
   assert.equal(page.valueText(Array.from({ length: 500 }, (_, index) => index)).startsWith("[4"), true);
+});
+
+function gossipLabel(fields, otherFields = []) {
+  const messages = [[0, 1, "gossip", JSON.stringify({ type: "gossip", ...fields })]];
+  const data = runData({ events: [["send", 0, 0]], messages });
+  data.messages.otherFields = otherFields;
+  return page.labelOf(new page.Run(data), 0);
+}
+
+test("built-in gossip is labelled with its entries and no other number", () => {
+  const state = { incarnation: 169, at: 0, has: [0, 169, 1] };
+  assert.equal(gossipLabel({ ...state, forgotten: [[0, 169, 0, 1]] }), "gossip");
+  assert.equal(gossipLabel(state), "gossip");
+  assert.equal(gossipLabel({ ...state, entries: [[0, 2, 0, 36, 37], [1, 2, 0, 38]] }), "gossip 36, 37, 38");
+  assert.equal(gossipLabel({ push: true, entries: [[0, 2, 0, 37]] }), "gossip 37");
+});
+
+test("a user's sequence number is not labelled as a value", () => {
+  assert.equal(gossipLabel({ seq: 1, message: 29 }, ["gossip.seq"]), "gossip seq=1 29");
+  assert.equal(gossipLabel({ from: "n0", to: "n1", entries: [[29, 1]] }), "gossip n0 n1 [[29,1]]");
+  assert.equal(gossipLabel({ push: true, entries: [29] }), "gossip true [29]");
 });
 
 test("links name what they lead to, and nothing else", () => {
