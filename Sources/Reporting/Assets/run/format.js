@@ -38,18 +38,20 @@ const PROTOCOL_FIELDS = new Set(["type", "msg_id", "in_reply_to"]);
 const LISTED = 5;
 
 // The content of a body in a few characters: its values without the fields of the protocol. Of a long list it says whether
-// it has the value `about`, given as JSON.
-function valueOf(body, about = undefined) {
+// it has the value `about`, given as JSON. A number in one of `otherFields` is not a value, so it is named: "seq=1".
+function valueOf(body, about = undefined, otherFields = []) {
   if (body === undefined) return "";
   try {
     const content = JSON.parse(body);
     // The type of a segment between sockets describes its content already.
     if (content.tcp !== undefined) return "";
-    const members = Object.entries(content).filter(([key]) => !PROTOCOL_FIELDS.has(key));
-    // Of many members, those of protocols that gossip: rows that end with a value.
-    const rows = members.length > 2 && members.find(([, value]) => Array.isArray(value) && value.every((row) => Array.isArray(row) && row.length > 1));
-    if (rows) return rows[1].map((row) => JSON.stringify(row.at(-1))).join(", ");
-    return members.map(([key, value]) => {
+    // Built-in gossip has values only in `entries`, whose rows are [node, incarnation, first number, values…].
+    const rows = content.type === "gossip" && (content.has && "incarnation" in content ? content.entries ?? [] : content.push && content.entries);
+    if (Array.isArray(rows) && rows.every((row) => Array.isArray(row) && row.length > 3)) {
+      return rows.flatMap((row) => row.slice(3)).map((value) => JSON.stringify(value)).join(", ");
+    }
+    return Object.entries(content).filter(([key]) => !PROTOCOL_FIELDS.has(key)).map(([key, value]) => {
+      if (typeof value === "number" && otherFields.includes(`${content.type}.${key}`)) return `${key}=${value}`;
       if (typeof value === "string") return value;
       if (key === "txn" && Array.isArray(value)) return value.map(stepOf).join(", ");
       if (about === undefined || !Array.isArray(value) || value.length <= LISTED) return JSON.stringify(value);
@@ -69,7 +71,7 @@ function stepOf(step) {
 
 // The label of an arrow: "broadcast 29", not only "broadcast".
 function labelOf(run, message, about = undefined) {
-  const value = valueOf(run.bodyOf(message), about);
+  const value = valueOf(run.bodyOf(message), about, run.otherFields);
   return visible(shortened(`${run.types[run.type[message]]}${value === "" ? "" : ` ${value}`}`, 28));
 }
 
