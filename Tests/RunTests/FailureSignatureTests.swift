@@ -39,6 +39,10 @@ import Testing
     ("got status 500", "got status 404", false), ("status_code=500", "status_code=404", false),
     ("HTTP/1.1 500", "HTTP/1.1 404", false), ("order 500: HTTP 503", "order 404: HTTP 503", true),
     ("status: 3 jobs lost", "status: 4 jobs lost", true),
+    ("no deadbeef", "no fcaabd", true), ("no getUserById", "no getCartById", false),
+    ("job 1 is late\nTests failed", "job 1 is lost\nTests failed", false),
+    ("job 1 is late\n1 check failed", "job 2 is late\n2 checks failed", true),
+    ("done\nTests failed", "done\nChecks failed", false),
   ]
 
   @Test(arguments: pairs) func aTitleCoversOnlyTheSameFailure(a: String, b: String, isSame: Bool) {
@@ -55,6 +59,10 @@ import Testing
     ("OSError: caught\ntoo late", "too late"), ("KeyError: 3\ncleaning up", "KeyError: 3"),
     ("    assert paid\n    ^^^\nAssertionError", "AssertionError: assert paid"),
     ("ERROR app::db: gone", "ERROR app::db: gone"), ("", "exited with code 1"),
+    ("too late\nFAILED", "too late"), ("Tests failed", "Tests failed"),
+    ("too late\nTests failed\ncleaning up", "Tests failed: too late"),
+    ("too late\nPASS: sum\n1 passed, 1 failed", "1 passed, 1 failed: too late"),
+    ("GET /apples 200\nTests failed", "Tests failed"), ("paid\nrefund check failed", "refund check failed"),
   ]
 
   @Test(arguments: messages) func theMessageSaysWhatFailed(output: String, message: String) {
@@ -106,6 +114,13 @@ import Testing
     #expect(
       areKnown(signatures(String(repeating: known, count: FailedTests.lineLimit + 20))) == [true, false])
     #expect(!signatures("", .exited(code: 4))[0].matches(known: "a: exited with code 3"))
+  }
+
+  @Test func aKnownSummaryCoversEachCheckBeforeIt() {
+    let found: [FailureSignature] = signatures("FAIL: money is lost\nFAIL: too late\n2 checks failed")
+    func areKnown(_ entry: String) -> [Bool] { found.map { $0.matches(known: entry) } }
+    #expect(areKnown("a: 1 check failed") == [true, true])
+    #expect(areKnown("a: too late") == [true, false])
   }
 
   static let lastLines: [(String, Int, Int, Bool)] = [

@@ -21,6 +21,9 @@ package struct FailureMessage {
     "info", "debug", "trace", "notice", "GET", "POST", "PUT", "DELETE", "shutting", "shutdown", "cleaning",
     "cleanup",
   ]
+  private static let summaryWords: [Substring] =
+    "some test tests check checks failed failure failures passed out of".split(separator: " ")
+  private static let passMarks: [String] = ["ok", "OK", "PASS", "PASSED", "passed", "✓"]
 
   private let lines: [String]
   private let crash: CrashLogLines
@@ -36,6 +39,17 @@ package struct FailureMessage {
 
   /// A command prints why it fails, so its last line counts whatever its words are.
   package var ofCommand: String? { fatalReason ?? lastError ?? lines.last?.withoutMargins }
+
+  /// What a command reported before a summary such as `2 checks failed`; empty for any other line.
+  package func failures(before summary: String) -> [String] {
+    let words: [String] = summary.lowercased().comparableWords.filter { $0.first?.isLetter == true }
+    guard Self.isAlarming(summary), words.allSatisfy({ Self.summaryWords.contains($0[...]) }),
+      let end = lines.lastIndex(where: { $0.withoutMargins == summary })
+    else { return [] }
+    let earlier: [String] = lines[..<end].filter { !Self.passMarks.contains($0.comparableWords.first ?? "") }
+    guard let last = Self(earlier, isKilled: false).ofCommand, !Self.isRoutine(last) else { return [] }
+    return [last] + earlier.filter { $0.hasPrefix("FAIL: ") }
+  }
 
   /// A service logs all the time, and may die without a word.
   ///

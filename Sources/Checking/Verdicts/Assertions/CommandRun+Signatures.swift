@@ -14,6 +14,10 @@ extension CommandRun {
     if all.isEmpty, lastWords == nil, own.message.hasPrefix("FAIL: ") {
       let checks: [String] = output.map(\.plainLine).filter { $0.hasPrefix("FAIL: ") }
       all = [own] + checks.map { FailureSignature(name: name, status: own.status, message: $0) }
+    } else if all.isEmpty, lastWords == nil, !ending.isBySignal {
+      // The summary stays in the message, because a known failure may quote it.
+      let checks: [String] = FailureMessage(output, isKilled: false).failures(before: own.message)
+      all = checks.map { FailureSignature(name: name, status: own.status, message: "\(own.message): \($0)") }
     }
     if failed.isIncomplete { all.append(FailureSignature(name: name, .overflow, FailedTests.overflowNote)) }
     // A failed test does not explain why the runner crashed or hung. Go recovers the panic of a test.
