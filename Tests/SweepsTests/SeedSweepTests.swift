@@ -142,6 +142,20 @@ import Testing
     #expect(takeSeeds(from: sweep) == [2, 8])
   }
 
+  @Test(arguments: [false, true]) func batchesStaySmallUntilTheBudgetEnds(runsPrograms: Bool) {
+    let many = SeedRanges([1...1_000_000])
+    let sweep = SeedSweep(["simulate"], seeds: many, jobs: 1, isPinned: runsPrograms)
+    sweep.pace.now = { [unowned self] in Instant(nanoseconds: seconds * 1_000_000_000) }
+    sweep.pace.deadline = Instant(nanoseconds: 10_000_000_000)
+    var jobs: [Job] = []
+    for time in [0, 9, 10] {
+      seconds = time
+      if let job = sweep.nextBatch(of: (many.bounds, []), in: 0) { jobs.append(job) }
+    }
+    let expected: [String] = runsPrograms ? ["1..5", "6..10"] : ["1..50", "51..100"]
+    #expect(ranges(of: jobs) == expected)
+  }
+
   @Test func theProgressShowsTheTimeLeft() throws {
     let sweep = try makeSweep()
     seconds = 60
