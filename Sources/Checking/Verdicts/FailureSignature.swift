@@ -1,4 +1,4 @@
-import EddyHistory
+package import EddyHistory
 package import EddyWire
 
 /// The identity of a failure. Two runs have the same failure if they have equal signatures.
@@ -120,6 +120,15 @@ extension FailureSignature {
     func field(_ key: String) -> String { json[key]?.text ?? "" }
     let kind: Kind = Kind(rawValue: field("kind")) ?? .output
     self.init(name: name, status: field("status"), kind, field("message"), detail: field("detail"))
+  }
+}
+
+extension Assertion {
+  package var failureName: String { "assertion \(title)" }
+
+  package func signature(named name: String) -> FailureSignature {
+    let place: String = file.isEmpty ? "" : "\(file):\(line)"
+    return FailureSignature(name: name, status: place, .output, "", detail: place)
   }
 }
 

@@ -103,8 +103,12 @@ public final class FaultTrials {
   }
 
   /// The trial is nil if it proves nothing.
-  private func run(_ variant: RunVariant) -> (trial: SimulationOutcome?, cost: Int?) {
-    guard let trial = carryOut(plan(of: variant)) else { return (nil, nil) }
+  private func run(_ variant: RunVariant, until failures: [FailureSignature] = []) -> (
+    trial: SimulationOutcome?, cost: Int?
+  ) {
+    var changed: SimulationPlan = plan(of: variant)
+    if !failures.isEmpty { changed.conditions.awaitedFailures = Set(failures) }
+    guard let trial = carryOut(changed) else { return (nil, nil) }
     let isUsable: Bool =
       trial.failure == nil && (variant.allowsNewFaults || hasOnlyFaults(of: variant, trial))
     return (isUsable ? trial : nil, trial.cost)
@@ -171,7 +175,8 @@ extension FaultTrials: Reruns {
     let id: Int = taskIDs[variant] ?? taskIDs.count
     taskIDs[variant] = id
     return RerunTask(id: id) { [unowned self] in
-      let (trial, cost) = run(variant)
+      // The searches for all failures share this rerun, so it must not end at the first one.
+      let (trial, cost) = run(variant, until: outcome.results.signatures)
       var reply = JSONObject()
       reply["cost"] = cost.map(JSONValue.integer)
       if let trial {

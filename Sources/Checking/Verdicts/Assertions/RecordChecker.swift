@@ -105,12 +105,11 @@ struct RecordChecker {
       return
     }
     if isFirstFailure {
-      (entries[index].name, entries[index].diagnosis) = ("assertion \(assertion.title)", assertion.verdict)
+      (entries[index].name, entries[index].diagnosis) = (assertion.failureName, assertion.verdict)
       (entries[index].tally.details, entries[index].time) = (assertion.details, observation.time.nanoseconds)
     }
     let explanation = record.explanation(of: assertion, observation, nodes: nodes)
-    let place: String = assertion.file.isEmpty ? "" : "\(assertion.file):\(assertion.line)"
-    let signature = FailureSignature(name: entries[index].name, status: place, .output, "", detail: place)
+    let signature: FailureSignature = assertion.signature(named: entries[index].name)
     fail(index, times: max(1, observation.count), explanation, .observation(number), [signature])
   }
 

@@ -1,3 +1,4 @@
+package import EddyCheckers
 import EddyHistory
 import EddyNetwork
 import EddyTiming
@@ -34,6 +35,8 @@ public struct Conditions: Sendable, Equatable {
   public var disks: DiskConditions?
 
   package var otherTiming: OtherTiming?
+  /// A rerun of a self-driven test ends as soon as its assertions and test commands have shown all of these failures.
+  package var awaitedFailures: Set<FailureSignature>?
   /// Set in a rerun without some conditions.
   var originalDraws: Draws?
 

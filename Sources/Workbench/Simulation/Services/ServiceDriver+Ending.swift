@@ -232,11 +232,8 @@ extension ServiceDriver {
 
   func beginHealthChecks() -> Bool {
     // A known failure must not hide an unhealthy service.
-    for command in run.testRecord.commands where command.failure != nil {
-      let name = CheckTally(.command, id: command.title(among: options.nodes)).failureName
-      let failures: [FailureSignature] = command.signatures(named: name ?? "")
-      guard failures.allSatisfy({ $0.isKnown(among: test.composition.knownFailures) }) else { return end() }
-    }
+    let failed: [FailureSignature] = run.testRecord.commands.flatMap(failures(of:))
+    guard failed.allSatisfy({ $0.isKnown(among: test.composition.knownFailures) }) else { return end() }
     healTestFaults()
     // A verdict of this instant may be from before the last command.
     return enter(.checkingHealth(since: now + .nanoseconds(1)), for: max(patience, Self.startTime))

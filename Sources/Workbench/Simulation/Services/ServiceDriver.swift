@@ -75,6 +75,8 @@ final class ServiceDriver {
   var notes: [Diagnostic] = []
   /// Called at each instant with ``awaited``. Returns whether the run continues.
   var watch: ((String?) -> Bool)?
+  /// The failures that a rerun has not shown yet; nil if the run goes on after its failures.
+  var awaitedFailures: Set<FailureSignature>?
   /// Whether a service has changed since the stages, calls and deployments that may wait for it have had their turn.
   private var hasChanged: Bool = false
   /// Nil until the first instant has been handled.
@@ -129,6 +131,10 @@ final class ServiceDriver {
   /// Such as `finally_check in client`.
   func title(of command: TestTemplate.Command) -> String {
     CommandRun(node: command.service, name: command.name, start: .zero).title(among: options.nodes)
+  }
+
+  func failures(of command: CommandRun) -> [FailureSignature] {
+    command.signatures(named: CheckTally(.command, id: command.title(among: options.nodes)).failureName ?? "")
   }
 
   /// Ends the run. Operations without a completion may or may not have happened.
@@ -191,6 +197,7 @@ extension ServiceDriver {
       run.testRecord.commands[index].end = run.now
       run.testRecord.commands[index].output = output
       run.abandonOperations { $0.command == index }
+      awaitedFailures?.subtract(failures(of: run.testRecord.commands[index]))
     case .ignoredStop: send(.ignoredStop, to: node)
     case .ended(.exec?, _, _), .ended(.healthCheck?, .killed, _), .tcpFault: break
     case .ended(.healthCheck?, let ending, let output):
@@ -253,11 +260,16 @@ extension ServiceDriver: LoadDriver {
       if !run.isFinished { advanceCalls() }
     } while hasChanged && !run.isFinished
     run.recordRestarts()
-    if let watch, !run.isFinished, !watch(awaited) { finish() }
+    if !run.isFinished, awaitedFailures?.isEmpty == true || watch?(awaited) == false { finish() }
   }
 
   func take(_ line: EventLine, _ run: TestRun) {
     run.recordOperations(of: line)
+    if awaitedFailures != nil, let last = run.testRecord.observations.last, last.time == run.now,
+      let assertion = test.locatedAssertion(of: last), assertion.fails
+    {
+      awaitedFailures?.remove(assertion.signature(named: assertion.failureName))
+    }
     for (name, value) in line.fields {
       switch name {
       case "antithesis_setup" where line.writer.command == nil:

@@ -48,12 +48,15 @@ package struct ServiceTest {
   /// Names the source files of assertions as they are on the machine, where an editor or a reader of SARIF finds them.
   fileprivate func locateAssertions(in record: inout TestRecord) {
     for index in record.observations.indices {
-      guard case .assertion(var assertion) = record.observations[index].kind,
-        let path = hostPath(of: assertion.file, in: record.observations[index].node)
-      else { continue }
-      assertion.file = path
+      guard let assertion = locatedAssertion(of: record.observations[index]) else { continue }
       record.observations[index].kind = .assertion(assertion)
     }
+  }
+
+  func locatedAssertion(of observation: Observation) -> Assertion? {
+    guard case .assertion(var assertion) = observation.kind else { return nil }
+    assertion.file = hostPath(of: assertion.file, in: observation.node) ?? assertion.file
+    return assertion
   }
 
   /// Gives the rows of test commands and services their places on the host.
@@ -131,6 +134,7 @@ extension SimulationPlan {
   {
     let driver = ServiceDriver(test, options, hosts)
     driver.watch = watch
+    driver.awaitedFailures = conditions.awaitedFailures
     let run = TestRun(options, driver: driver)
     let cluster = SimulatedRun(run, conditions: conditions, nodes: hosts)
     cluster.runToEnd()
