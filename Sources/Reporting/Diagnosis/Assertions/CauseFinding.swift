@@ -53,7 +53,10 @@ struct CauseFinding {
     }
     let controls: [RunVariant] = CauseSearch.withoutFaults.withOtherTimings(
       CauseSearch.controlCount, from: nil)
-    switch search.answer(CauseSearch.withoutFaults, next: controls) {
+    let favorite: Int? = candidates.first { missingSync(before: $0) != nil }
+    // Each step of the bisection waits for the one before, so it starts first. The controls can run beside any step.
+    let next: [RunVariant] = search.firstPrefix(of: candidates, favorite: favorite) + controls
+    switch search.answer(CauseSearch.withoutFaults, next: next) {
     case .unknown: return guess(among: suspects, "It is unknown whether the failure depends on a fault.")
     case .same:
       sentences = ["This failure also occurs without \(search.noun)s."]
@@ -64,7 +67,6 @@ struct CauseFinding {
       sentences = ["A rerun without faults fails in another way:".quoting([failure.title])]
     }
     search.upcoming = controls
-    let favorite: Int? = candidates.first { missingSync(before: $0) != nil }
     let prefix: Bisection = search.lastingPrefix(of: candidates, favorite: favorite)
     guard let last = prefix.deciding.first else {
       return guess(among: prefix.undecided, "It is unknown which faults it depends on.")

@@ -18,9 +18,15 @@ struct Bisection {
   ///   - candidates: The failure must occur with all of them.
   ///   - passing: The length of a prefix with which it does not occur.
   ///   - favorite: The candidate around which to cut first.
-  init(_ candidates: [Int], passing: Int = 0, favorite: Int? = nil, fails: Test) {
+  ///   - startsEarly: Whether to try short prefixes before halving. They fail if many candidates can trigger the bug.
+  init(_ candidates: [Int], passing: Int = 0, favorite: Int? = nil, startsEarly: Bool = false, fails: Test) {
     undecided = candidates
-    let cuts: [Int] = favorite.flatMap(candidates.firstIndex).map { [$0 + 1, $0] } ?? []
+    var cuts: [Int] = favorite.flatMap(candidates.firstIndex).map { [$0 + 1, $0] } ?? []
+    var length: Int = candidates.count
+    while startsEarly, length >= 4 {
+      length = Int(Double(length).squareRoot())
+      cuts.append(length)
+    }
     _ = decideNext(passing: passing, cuts: cuts, fails: fails)
   }
 

@@ -69,23 +69,33 @@ struct CauseSearch {
     occurs(in: RunVariant(faults: kept), next: next.map(RunVariant.init(faults:)))
   }
 
+  /// The rerun with which ``lastingPrefix(of:favorite:)`` begins, if it needs any.
+  func firstPrefix(of candidates: [Int], favorite: Int?) -> [RunVariant] {
+    var asked: [RunVariant] = []
+    _ = Bisection(candidates, favorite: favorite, startsEarly: true) { (kept: [Int], _: [[Int]]) -> Bool? in
+      asked.append(RunVariant(faults: kept))
+      return nil
+    }
+    return asked
+  }
+
   /// Finds the shortest failing prefix whose damage no later restart repairs. The failure must need some candidate.
   func lastingPrefix(of candidates: [Int], favorite: Int?) -> Bisection {
-    var found = Bisection(candidates, favorite: favorite, fails: occurs(withFaults:next:))
+    var found = Bisection(candidates, favorite: favorite, startsEarly: true, fails: occurs(withFaults:next:))
     while let last = found.deciding.first {
       // Another restart of the same nodes would rather repeat the damage.
       var seen: Set<String> = faults[last].fault.endsNodes ? Set(faults[last].record.victims) : []
-      var prefixes: [[Int]] = []
+      var prefixes: [RunVariant] = []
       for index in candidates.dropLast().reversed() where index > last && faults[index].fault.endsNodes {
         if !seen.isSuperset(of: faults[index].record.victims) {
-          prefixes.append(candidates.filter { $0 <= index })
+          prefixes.append(RunVariant(faults: candidates.filter { $0 <= index }))
         }
         seen.formUnion(faults[index].record.victims)
       }
-      guard let repaired = prefixes.first(where: { occurs(withFaults: $0, next: prefixes) == false }) else {
-        break
-      }
-      found = Bisection(candidates, passing: repaired.count, fails: occurs(withFaults:next:))
+      let failing = RunVariant(faults: found.undecided + [last])
+      let next: [RunVariant] = prefixes + failing.withOtherTimings(Self.timingCount, from: last)
+      guard let repaired = prefixes.first(where: { occurs(in: $0, next: next) == false }) else { break }
+      found = Bisection(candidates, passing: repaired.faults.count, fails: occurs(withFaults:next:))
     }
     return found
   }
@@ -101,8 +111,11 @@ struct CauseSearch {
   /// The conditions that a failing variant needs, and those that no rerun has cleared.
   func conditions(for variant: RunVariant) -> (needed: [Int], open: [Int]) {
     func fails(with kept: [Int], next: [[Int]]) -> Bool? {
-      occurs(
-        in: keeping(conditions: kept, in: variant), next: next.map { keeping(conditions: $0, in: variant) })
+      let asked: RunVariant = keeping(conditions: kept, in: variant)
+      // If one condition alone is enough, it is confirmed next.
+      let isAlone: Bool = kept.count == 1 && variant.faults.isEmpty
+      let timings: [RunVariant] = isAlone ? asked.withOtherTimings(Self.timingCount, from: nil) : []
+      return occurs(in: asked, next: next.map { keeping(conditions: $0, in: variant) } + timings)
     }
     guard !conditions.isEmpty, let needsNone = fails(with: [], next: []) else { return ([], conditions) }
     var found = Bisection(needsNone ? [] : conditions, fails: fails)
