@@ -62,6 +62,9 @@ import Testing
     ("too late\nFAILED", "too late"), ("Tests failed", "Tests failed"),
     ("too late\nTests failed\ncleaning up", "Tests failed: too late"),
     ("too late\nPASS: sum\n1 passed, 1 failed", "1 passed, 1 failed: too late"),
+    ("too late\n[PASS] a\nb ... ok\nc: OK\n✅ d\nTests failed", "Tests failed: too late"),
+    ("paid\nthe sum is not ok\nTests failed", "Tests failed: the sum is not ok"),
+    ("FAIL: too late\nchecking sums\n1 check failed", "1 check failed: FAIL: too late"),
     ("GET /apples 200\nTests failed", "Tests failed"), ("paid\nrefund check failed", "refund check failed"),
   ]
 

@@ -23,7 +23,7 @@ package struct FailureMessage {
   ]
   private static let summaryWords: [Substring] =
     "some test tests check checks failed failure failures passed out of".split(separator: " ")
-  private static let passMarks: [String] = ["ok", "OK", "PASS", "PASSED", "passed", "✓"]
+  private static let passMarks: [String] = ["ok", "pass", "passed", "✓", "✔", "✅"]
 
   private let lines: [String]
   private let crash: CrashLogLines
@@ -46,9 +46,11 @@ package struct FailureMessage {
     guard Self.isAlarming(summary), words.allSatisfy({ Self.summaryWords.contains($0[...]) }),
       let end = lines.lastIndex(where: { $0.withoutMargins == summary })
     else { return [] }
-    let earlier: [String] = lines[..<end].filter { !Self.passMarks.contains($0.comparableWords.first ?? "") }
+    let earlier: [String] = lines[..<end].filter { !Self.isPassedCheck($0) }
+    let checks: [String] = earlier.filter { $0.hasPrefix("FAIL: ") }
+    if let last = checks.last { return [last] + checks.dropLast() }
     guard let last = Self(earlier, isKilled: false).ofCommand, !Self.isRoutine(last) else { return [] }
-    return [last] + earlier.filter { $0.hasPrefix("FAIL: ") }
+    return [last]
   }
 
   /// A service logs all the time, and may die without a word.
@@ -95,6 +97,15 @@ package struct FailureMessage {
     line.lowercased().comparableWords.contains { (word: String) -> Bool in
       alarms.contains { word.hasPrefix($0) }
     }
+  }
+
+  private static func isPassedCheck(_ line: String) -> Bool {
+    let words: [String] = line.lowercased().comparableWords.filter { $0 != "[" && $0 != "]" }
+    if passMarks.contains(words.first ?? "") { return true }
+    // Unlike `sum: OK`, the line `the sum is not ok` reports a failure.
+    let isMarked: Bool =
+      passMarks.contains(words.last ?? "") && [":", "."].contains(words.dropLast().last ?? "")
+    return isMarked && !isAlarming(line)
   }
 
   private static func isRoutine(_ line: String) -> Bool {
