@@ -249,9 +249,10 @@ extension EmbeddedRun {
     sample.messages = Array(sample.messages.prefix(500))  // More would slow down the report.
     let places = ValuePlaces(sample)
     var fields: Set<String> = []
-    for message in sample.messages {
+    for message in sample.messages where message.line.count <= 4096 {
       message.visitPlainTexts { (place: ValuePlaces.Place, _: String) in
-        if let path = place.path, places.meaning(of: place) != .value { fields.insert(message.type + path) }
+        guard let path = place.path, !path.dropFirst().contains(".") else { return }
+        if places.meaning(of: place) != .value { fields.insert(message.type + path) }
       }
     }
     writer.field("otherFields", fields.sorted())
