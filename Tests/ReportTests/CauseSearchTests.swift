@@ -88,6 +88,23 @@ import Testing
     #expect(cause { $0.faults == [1] ? nil : $0.faults.count == 2 }?.faults == [1])
   }
 
+  /// Forty faults. Each odd one starts during the one before it.
+  private func useOverlappingFaults() {
+    let record = recording.testRecord
+    let functions = ["start-reset", "start-split", "stop-split", "stop-reset"]
+    let entries: [Operation] = (0..<80).map { .nemesis(functions[$0 % 4], 1000 * $0, #""10 %""#) }
+    recording = Recording(nodes: recording.nodes, [], [], nemesis: entries)
+    recording.testRecord = record
+  }
+
+  @Test func aFaultThatDoesHarmOnlyAfterTheCutIsNotBlamed() {
+    useOverlappingFaults()
+    for harmless in stride(from: 0, to: 30, by: 2) {
+      let found = cause { $0.faults.max() == harmless || $0.faults.contains(harmless + 4) }
+      #expect(found?.faults == [harmless + 4])
+    }
+  }
+
   @Test func aLaterFaultThatWouldBeEnoughIsNotBlamed() {
     lose(.write, .unsynced)
     #expect(cause { !$0.faults.isDisjoint(with: [1, 2]) }?.faults == [1])

@@ -79,7 +79,13 @@ struct CauseSearch {
     return asked
   }
 
-  /// Finds the shortest failing prefix whose damage no later restart repairs. The failure must need some candidate.
+  /// Whether a fault was still in force when a later one started.
+  func lasts(_ fault: Int, until later: Int) -> Bool {
+    faults[fault].end.map { faults[later].start < $0 } ?? true
+  }
+
+  /// Finds the shortest failing prefix whose damage is in the original run too, and is not repaired by a later restart.
+  /// The failure must need some candidate.
   func lastingPrefix(of candidates: [Int], favorite: Int?) -> Bisection {
     var found = Bisection(candidates, favorite: favorite, startsEarly: true, fails: occurs(withFaults:next:))
     while let last = found.deciding.first {
@@ -91,6 +97,10 @@ struct CauseSearch {
           prefixes.append(RunVariant(faults: candidates.filter { $0 <= index }))
         }
         seen.formUnion(faults[index].record.victims)
+      }
+      // Without the faults that start during it, a fault meets other events than in the original run.
+      if let end = candidates.last(where: { lasts(last, until: $0) }), end > last, end != candidates.last {
+        prefixes.append(RunVariant(faults: candidates.filter { $0 <= end }))
       }
       let failing = RunVariant(faults: found.undecided + [last])
       let next: [RunVariant] = prefixes + failing.withOtherTimings(Self.timingCount, from: last)
