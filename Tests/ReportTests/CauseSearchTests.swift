@@ -105,6 +105,14 @@ import Testing
     }
   }
 
+  @Test func anOverlappingFaultIsTriedBeforeTheEarlierOnes() {
+    useOverlappingFaults()
+    #expect(cause { $0.faults.isSuperset(of: [30, 31]) }?.faults == [30, 31])
+    let withGaps = reruns.map(\.faults).filter { $0 != Set(0..<$0.count) }
+    #expect(Set(withGaps) == [[31], [30, 31]])
+    #expect(cause { $0.faults.isSuperset(of: [3, 31]) }?.faults == [3, 31])
+  }
+
   @Test func aLaterFaultThatWouldBeEnoughIsNotBlamed() {
     lose(.write, .unsynced)
     #expect(cause { !$0.faults.isDisjoint(with: [1, 2]) }?.faults == [1])

@@ -82,8 +82,12 @@ struct CauseFinding {
     // Usually one fault is enough, which a single rerun can show.
     let alone: RunVariant = search.keeping(conditions: [], in: RunVariant(faults: [last]))
     let isEnough: Bool = alone == failing || search.occurs(in: alone) == true
-    found.minimize { isEnough ? true : search.occurs(withFaults: $0, next: $1) }
+    let overlapping: [Int] = prefix.undecided.filter { search.lasts($0, until: last) }
+    found.minimize(likely: overlapping) { isEnough ? true : search.occurs(withFaults: $0, next: $1) }
     let enough = RunVariant(faults: found.deciding + found.undecided)
+    if found.undecided.isEmpty, found.deciding.count > 1 {
+      search.upcoming += enough.withOtherTimings(CauseSearch.timingCount, from: enough.faults.min())
+    }
     let conditions: [Int] = found.undecided.isEmpty && !isEnough ? search.conditions(for: enough).needed : []
     let confirmation = search.confirm(failing, from: last, against: CauseSearch.withoutFaults)
     search.upcoming = []

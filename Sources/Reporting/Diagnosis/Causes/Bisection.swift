@@ -31,10 +31,17 @@ struct Bisection {
   }
 
   /// Clears or adds the earlier candidates.
-  mutating func minimize(fails: Test) {
+  ///
+  /// - Parameter likely: The candidates to try first, if the deciding one is not enough.
+  mutating func minimize(likely: [Int] = [], fails: Test) {
     while !deciding.isEmpty, !undecided.isEmpty {
-      let isEnough: Bool? = fails(deciding, [])
-      if isEnough == true { undecided = [] }
+      let hasGuess: Bool = deciding.count == 1 && !likely.isEmpty && likely != undecided
+      let isEnough: Bool? = fails(deciding, hasGuess ? [likely + deciding] : [])
+      if isEnough == true {
+        undecided = []
+      } else if isEnough == false, hasGuess, fails(likely + deciding, []) == true {
+        undecided = likely
+      }
       guard decideNext(passing: isEnough == nil ? -1 : 0, fails: fails) else { return }
     }
   }
