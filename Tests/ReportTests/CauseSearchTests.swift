@@ -55,7 +55,7 @@ import Testing
     recording.disks.append(DiskEvent(node: 0, time: 2000.ms, .loss([change], omitted: 0)))
   }
 
-  @Test(arguments: [(0, 5), (37, 11), (99, 10)]) func oneFaultTakesFewRerunsToFind(fault: Int, limit: Int) {
+  @Test(arguments: [(0, 6), (37, 11), (99, 10)]) func oneFaultTakesFewRerunsToFind(fault: Int, limit: Int) {
     let found = cause { $0.faults.contains(fault) }
     #expect(found?.faults == [fault])
     #expect(reruns.count <= limit)

@@ -1,7 +1,7 @@
 /// A small set of faults, or of conditions, that is enough for a failure.
 ///
 /// The shortest prefix of the candidates that fails ends with a deciding one. Cutting off later faults leaves the run before
-/// the cut unchanged. This first one stays, and the search goes on among those before it.
+/// the cut unchanged. That candidate stays, and the search goes on among those before it.
 /// It takes O(k log n) reruns to find k among n.
 struct Bisection {
   /// Whether the failure occurs with only some candidates; nil if that is not known. `next` are the questions that may follow.
