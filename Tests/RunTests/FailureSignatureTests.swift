@@ -65,6 +65,8 @@ import Testing
     ("too late\n[PASS] a\nb ... ok\nc: OK\n✅ d\nTests failed", "Tests failed: too late"),
     ("paid\nthe sum is not ok\nTests failed", "Tests failed: the sum is not ok"),
     ("FAIL: too late\nchecking sums\n1 check failed", "1 check failed: FAIL: too late"),
+    ("Pass 2 lost it\ntest_sum PASSED\nTests failed", "Tests failed: Pass 2 lost it"),
+    ("paid\nwanted: DOWN, got: OK\nTests failed", "Tests failed: wanted: DOWN, got: OK"),
     ("GET /apples 200\nTests failed", "Tests failed"), ("paid\nrefund check failed", "refund check failed"),
   ]
 
@@ -124,6 +126,15 @@ import Testing
     func areKnown(_ entry: String) -> [Bool] { found.map { $0.matches(known: entry) } }
     #expect(areKnown("a: 1 check failed") == [true, true])
     #expect(areKnown("a: too late") == [true, false])
+  }
+
+  @Test(arguments: [
+    "FAIL: too late\nKeyError: 3", "FAIL: too late\nERROR: lost", "[FAIL] lost\n[FAIL] too late",
+  ])
+  func aKnownCheckHidesNoOtherFailureBeforeASummary(output: String) {
+    let found: [FailureSignature] = signatures(output + "\nTests failed")
+    #expect(found.count == 2)
+    #expect(found.count { $0.matches(known: "a: too late") } == 1)
   }
 
   static let lastLines: [(String, Int, Int, Bool)] = [

@@ -23,7 +23,9 @@ package struct FailureMessage {
   ]
   private static let summaryWords: [Substring] =
     "some test tests check checks failed failure failures passed out of".split(separator: " ")
-  private static let passMarks: [String] = ["ok", "pass", "passed", "✓", "✔", "✅"]
+  private static let passMarks: [String] = [
+    "ok", "OK", "PASS", "PASSED", "Passed", "passed", "✓", "✔", "✔\u{FE0F}", "✅",
+  ]
 
   private let lines: [String]
   private let crash: CrashLogLines
@@ -47,9 +49,13 @@ package struct FailureMessage {
       let end = lines.lastIndex(where: { $0.withoutMargins == summary })
     else { return [] }
     let earlier: [String] = lines[..<end].filter { !Self.isPassedCheck($0) }
-    let checks: [String] = earlier.filter { $0.hasPrefix("FAIL: ") }
-    if let last = checks.last { return [last] + checks.dropLast() }
-    guard let last = Self(earlier, isKilled: false).ofCommand, !Self.isRoutine(last) else { return [] }
+    let before = Self(earlier, isKilled: false)
+    let checks: [String] = earlier.map(\.withoutMargins).filter { (line: String) -> Bool in
+      ["FAIL", "[FAIL", "✗", "❌"].contains { line.hasPrefix($0) }
+    }
+    // A known failure of one check must not hide a crash or an error after it.
+    if !checks.isEmpty { return [before.fatalReason ?? before.lastError].compactMap(\.self) + checks }
+    guard let last = before.ofCommand, !Self.isRoutine(last) else { return [] }
     return [last]
   }
 
@@ -100,12 +106,12 @@ package struct FailureMessage {
   }
 
   private static func isPassedCheck(_ line: String) -> Bool {
-    let words: [String] = line.lowercased().comparableWords.filter { $0 != "[" && $0 != "]" }
-    if passMarks.contains(words.first ?? "") { return true }
+    let words: [String] = line.comparableWords.filter { $0 != "[" && $0 != "]" }
+    if passMarks.contains(words.first ?? "") || words.last == "PASSED" { return true }
     // Unlike `sum: OK`, the line `the sum is not ok` reports a failure.
     let isMarked: Bool =
       passMarks.contains(words.last ?? "") && [":", "."].contains(words.dropLast().last ?? "")
-    return isMarked && !isAlarming(line)
+    return isMarked && !isAlarming(line) && !words.contains("got")
   }
 
   private static func isRoutine(_ line: String) -> Bool {
