@@ -276,10 +276,9 @@ test("arrows are labelled with their values", () => {
   assert.equal(page.valueText(Array.from({ length: 500 }, (_, index) => index)).startsWith("[4"), true);
 });
 
-function gossipLabel(fields, otherFields = []) {
+function gossipLabel(fields) {
   const messages = [[0, 1, "gossip", JSON.stringify({ type: "gossip", ...fields })]];
   const data = runData({ events: [["send", 0, 0]], messages });
-  data.messages.otherFields = otherFields;
   return page.labelOf(new page.Run(data), 0);
 }
 
@@ -291,8 +290,7 @@ test("built-in gossip is labelled with its entries and no other number", () => {
   assert.equal(gossipLabel({ push: true, entries: [[0, 2, 0, 37]] }), "gossip 37");
 });
 
-test("a user's sequence number is not labelled as a value", () => {
-  assert.equal(gossipLabel({ seq: 1, message: 29 }, ["gossip.seq"]), "gossip seq=1 29");
+test("a user's gossip is labelled with all of its fields", () => {
   assert.equal(gossipLabel({ from: "n0", to: "n1", entries: [[29, 1]] }), "gossip n0 n1 [[29,1]]");
   assert.equal(gossipLabel({ push: true, entries: [29] }), "gossip true [29]");
 });

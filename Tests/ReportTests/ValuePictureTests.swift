@@ -51,18 +51,6 @@ import Testing
     #expect(try texts(recording) == [["10"], ["85"], ["200"]])
   }
 
-  @Test func theDiagramKnowsWhichFieldsHoldNoValues() {
-    let recording = Recording(
-      nodes: ["n0", "n1"], [op("broadcast", "29", 10...20)],
-      [
-        message("n0", "n1", "gossip", 30, 35, payload: "29"),
-        message("n1", "n0", "ack", 40, 45, payload: "1"),
-      ])
-    let report = Report(recording, results: nil, options: [:], command: "")
-    let json = String(decoding: EmbeddedRun(report, Trace(recording)).json, as: UTF8.self)
-    #expect(json.contains(#""otherFields":["ack.payload"]"#))
-  }
-
   /// The node has the value even if its acknowledgement never comes.
   @Test func theRequestOfAClientBringsItsValue() throws {
     let recording = Recording(

@@ -38,8 +38,8 @@ const PROTOCOL_FIELDS = new Set(["type", "msg_id", "in_reply_to"]);
 const LISTED = 5;
 
 // The content of a body in a few characters: its values without the fields of the protocol. Of a long list it says whether
-// it has the value `about`, given as JSON. A number in one of `otherFields` is not a value, so it is named: "seq=1".
-function valueOf(body, about = undefined, otherFields = []) {
+// it has the value `about`, given as JSON.
+function valueOf(body, about = undefined) {
   if (body === undefined) return "";
   try {
     const content = JSON.parse(body);
@@ -51,7 +51,6 @@ function valueOf(body, about = undefined, otherFields = []) {
       return rows.flatMap((row) => row.slice(3)).map((value) => JSON.stringify(value)).join(", ");
     }
     return Object.entries(content).filter(([key]) => !PROTOCOL_FIELDS.has(key)).map(([key, value]) => {
-      if (typeof value === "number" && otherFields.includes(`${content.type}.${key}`)) return `${key}=${value}`;
       if (typeof value === "string") return value;
       if (key === "txn" && Array.isArray(value)) return value.map(stepOf).join(", ");
       if (about === undefined || !Array.isArray(value) || value.length <= LISTED) return JSON.stringify(value);
@@ -71,7 +70,7 @@ function stepOf(step) {
 
 // The label of an arrow: "broadcast 29", not only "broadcast".
 function labelOf(run, message, about = undefined) {
-  const value = valueOf(run.bodyOf(message), about, run.otherFields);
+  const value = valueOf(run.bodyOf(message), about);
   return visible(shortened(`${run.types[run.type[message]]}${value === "" ? "" : ` ${value}`}`, 28));
 }
 

@@ -32,7 +32,7 @@ class Groups {
 class Run {
   constructor(data) {
     Object.assign(this, {
-      nodes: data.nodes, lanes: data.lanes, bodies: decodeTexts(data.bodies), operations: data.operations, marks: data.marks, otherFields: data.messages.otherFields,
+      nodes: data.nodes, lanes: data.lanes, bodies: decodeTexts(data.bodies), operations: data.operations, marks: data.marks,
       nodeNoun: data.nodeNoun ?? "node", faults: data.faults, command: data.command, excerpt: data.excerpt, totalMessages: data.messageCount,
       totalOperations: data.operationCount ?? data.operations.length, totalMarks: data.markCount ?? data.marks.length, abort: data.abort,
       reasons: data.events.reasons, causes: data.events.causes, types: data.messages.types, states: data.states ?? [], proof: new Set(data.proof ?? []),

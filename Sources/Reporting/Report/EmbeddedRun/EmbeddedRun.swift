@@ -243,19 +243,6 @@ extension EmbeddedRun {
     writer.field("to", to.text)
     writer.field("type", types.text)
     writer.field("body", texts.text)
-    // The fields that hold something other than the values that clients add, such as `gossip.seq`.
-    guard history.entryLabels.contains(where: { ValueSpread.adds.contains($0.function) }) else { return }
-    var sample: Recording = report.recording
-    sample.messages = Array(sample.messages.prefix(500))  // More would slow down the report.
-    let places = ValuePlaces(sample)
-    var fields: Set<String> = []
-    for message in sample.messages where message.line.count <= 4096 {
-      message.visitPlainTexts { (place: ValuePlaces.Place, _: String) in
-        guard let path = place.path, !path.dropFirst().contains(".") else { return }
-        if places.meaning(of: place) != .value { fields.insert(message.type + path) }
-      }
-    }
-    writer.field("otherFields", fields.sorted())
   }
 
   private func write(operation index: Int, _ writer: inout JSONWriter) {

@@ -7,7 +7,7 @@ import EddyWire
 /// clients' requests to add it and the messages between nodes that contained it, and from what clients read.
 struct ValueSpread {
   /// The functions that add a value, which are also the types of their requests.
-  static let adds: Set = ["add", "broadcast"]
+  private static let adds: Set = ["add", "broadcast"]
   /// Before every message, those of the setup included.
   private static let beginning = Instant(nanoseconds: .min)
 
