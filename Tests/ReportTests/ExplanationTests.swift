@@ -219,6 +219,16 @@ import Testing
     #expect(Array(named.prefix(2)) == sentences.map { String($0.suffix(24)) })
   }
 
+  /// Fault 3 starts during fault 2, which loses the value only in a rerun that ends with it.
+  @Test func aFaultThatDoesHarmOnlyAfterTheCutIsNotNamed() {
+    let steps = [
+      ("pause", "n2"), ("kill", "n0"), ("start", "n0"), ("resume", "n2"), ("pause", "n0"), ("resume", "n0"),
+    ]
+    let later: [Operation] = steps.enumerated().map { .nemesis($1.0, 130 + 10 * $0, #"["\#($1.1)"]"#) }
+    let named = faultsNamed(more: later) { !$0.contains(4) || !$0.contains(2) && $0.contains(3) }
+    #expect(named.first?.hasSuffix("(fault 4).") == true, "\(named)")
+  }
+
   @Test func aLossIsNamedIfTheAnomalyGoesWhenTheMessageArrives() {
     let partition = "by a partition (fault 0)."
     func named(_ sentences: String...) -> [String] { sentences.map { String($0.suffix(24)) } }

@@ -84,10 +84,18 @@ struct CauseSearch {
     faults[fault].end.map { faults[later].start < $0 } ?? true
   }
 
-  /// Finds the shortest failing prefix whose damage is in the original run too, and is not repaired by a later restart.
-  /// The failure must need some candidate.
+  /// Finds the shortest failing prefix whose damage lasts. The failure must need some candidate.
   func lastingPrefix(of candidates: [Int], favorite: Int?) -> Bisection {
-    var found = Bisection(candidates, favorite: favorite, startsEarly: true, fails: occurs(withFaults:next:))
+    let shortest = Bisection(
+      candidates, favorite: favorite, startsEarly: true, fails: occurs(withFaults:next:))
+    return extend(shortest, among: candidates, confirmsNext: true)
+  }
+
+  /// Extends a failing prefix until its damage is in the original run too, and is not repaired by a later restart.
+  ///
+  /// - Parameter confirmsNext: Whether idle jobs should start on the reruns with other timings.
+  func extend(_ shortest: Bisection, among candidates: [Int], confirmsNext: Bool) -> Bisection {
+    var found: Bisection = shortest
     while let last = found.deciding.first {
       // Another restart of the same nodes would rather repeat the damage.
       var seen: Set<String> = faults[last].fault.endsNodes ? Set(faults[last].record.victims) : []
@@ -103,7 +111,8 @@ struct CauseSearch {
         prefixes.append(RunVariant(faults: candidates.filter { $0 <= end }))
       }
       let failing = RunVariant(faults: found.undecided + [last])
-      let next: [RunVariant] = prefixes + failing.withOtherTimings(Self.timingCount, from: last)
+      let next: [RunVariant] =
+        prefixes + (confirmsNext ? failing.withOtherTimings(Self.timingCount, from: last) : [])
       guard let repaired = prefixes.first(where: { occurs(in: $0, next: next) == false }) else { break }
       found = Bisection(candidates, passing: repaired.faults.count, fails: occurs(withFaults:next:))
     }

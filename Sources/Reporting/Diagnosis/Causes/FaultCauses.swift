@@ -67,8 +67,9 @@ struct FaultCauses {
     var causes = Array(suspects.reversed())
     if isNeeded == true {
       // A fault of another node matters too, such as that of the leader.
-      var found = Bisection(
-        search.removable(earlier), favorite: suspects.first, fails: search.occurs(withFaults:next:))
+      let candidates: [Int] = search.removable(earlier)
+      let shortest = Bisection(candidates, favorite: suspects.first, fails: search.occurs(withFaults:next:))
+      var found: Bisection = search.extend(shortest, among: candidates, confirmsNext: false)
       found.minimize(fails: search.occurs(withFaults:next:))
       let open: [Int] = earlier.filter { found.undecided.contains($0) || !faults[$0].record.isInjected }
       causes = (found.deciding + open.filter(suspects.contains)).sorted(by: >)
