@@ -130,11 +130,27 @@ import Testing
 
   @Test(arguments: [
     "FAIL: too late\nKeyError: 3", "FAIL: too late\nERROR: lost", "[FAIL] lost\n[FAIL] too late",
+    "ERROR: lost\nERROR: too late", "error: lost\nFAIL: too late", "[ERROR] lost\ntoo late",
   ])
   func aKnownCheckHidesNoOtherFailureBeforeASummary(output: String) {
     let found: [FailureSignature] = signatures(output + "\nTests failed")
     #expect(found.count == 2)
     #expect(found.count { $0.matches(known: "a: too late") } == 1)
+  }
+
+  @Test(arguments: ["FAIL:", "  [FAIL]", "✗", "❌"], ["", "\n2 checks failed"])
+  func aKnownCheckHidesNoEarlierOne(mark: String, summary: String) {
+    for count in [0, 8, 9, 30] {
+      let between = String(repeating: "PASS: sum\n", count: count)
+      let found = signatures("\(mark) lost 1\n\(mark) lost 2\n\(between)\(mark) too late\(summary)")
+      #expect(found.count == 2)
+      #expect(found.count { $0.matches(known: "a: too late") } == 1)
+    }
+  }
+
+  @Test(arguments: ["ERROR: retrying\nFAIL: too late", "FAILED to connect\ntoo late"])
+  func anErrorThatTheCommandHasSurvivedIsNoFailure(output: String) {
+    #expect(signatures(output).map { $0.matches(known: "a: too late") } == [true])
   }
 
   static let lastLines: [(String, Int, Int, Bool)] = [

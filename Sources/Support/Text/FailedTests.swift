@@ -18,6 +18,9 @@ package struct FailedTests {
   private static let excuse: String = " # to" + "do"
 
   package private(set) var isIncomplete = false
+  /// The failed checks of a script, such as `FAIL: too late`. Of those that differ only in IDs, it has the first.
+  package private(set) var checks: [Line] = []
+  private var checkPatterns: Set<[String]> = []
   private var found: [Test] = []
   private var sources: [Line] = []
   /// The headings above the output of failed tests. They count only if the runner lists no tests.
@@ -60,6 +63,8 @@ package struct FailedTests {
       sources.append(source)
     } else if let name = Self.name(inHeading: line) {
       headings.append((test: Test(name: name, line: line), source: source))
+    } else if FailureMessage.isFailedCheck(line), checks.count < Self.lineLimit {
+      if checkPatterns.insert(line.messagePattern).inserted { checks.append(source) }
     }
   }
 

@@ -23,6 +23,8 @@ package struct FailureMessage {
   ]
   private static let summaryWords: [Substring] =
     "some test tests check checks failed failure failures passed out of".split(separator: " ")
+  private static let failMarks: [String] = ["FAIL", "[FAIL", "✗", "❌"]
+  private static let errorMarks: [String] = ["ERROR", "[ERROR", "Error:", "error:"]
   private static let passMarks: [String] = [
     "ok", "OK", "PASS", "PASSED", "Passed", "passed", "✓", "✔", "✔\u{FE0F}", "✅",
   ]
@@ -42,21 +44,24 @@ package struct FailureMessage {
   /// A command prints why it fails, so its last line counts whatever its words are.
   package var ofCommand: String? { fatalReason ?? lastError ?? lines.last?.withoutMargins }
 
-  /// What a command reported before a summary such as `2 checks failed`; empty for any other line.
-  package func failures(before summary: String) -> [String] {
-    let words: [String] = summary.lowercased().comparableWords.filter { $0.first?.isLetter == true }
-    guard Self.isAlarming(summary), words.allSatisfy({ Self.summaryWords.contains($0[...]) }),
-      let end = lines.lastIndex(where: { $0.withoutMargins == summary })
-    else { return [] }
-    let earlier: [String] = lines[..<end].filter { !Self.isPassedCheck($0) }
-    let before = Self(earlier, isKilled: false)
-    let checks: [String] = earlier.map(\.withoutMargins).filter { (line: String) -> Bool in
-      ["FAIL", "[FAIL", "✗", "❌"].contains { line.hasPrefix($0) }
+  /// Whether the command is a script that may have gone on after a failed check.
+  package var endsWithChecks: Bool { ofCommand.map { Self.isSummary($0) || Self.isFailedCheck($0) } ?? false }
+
+  /// One message for each failure of such a script, so that a known one hides no other. Empty for other commands.
+  package var ofChecks: [String] {
+    guard endsWithChecks, let last = ofCommand else { return [] }
+    let end: Int = lines.lastIndex(where: { $0.withoutMargins == last }) ?? lines.count
+    let reports: [String] = lines[..<end].filter { !Self.isPassedCheck($0) && !Self.isSummary($0) }
+    let checks: [String] = reports.map(\.withoutMargins).filter(Self.isFailedCheck)
+    guard Self.isSummary(last) else { return [last] + checks }
+    let errors: [String] = reports.map(\.withoutMargins).filter { (line: String) -> Bool in
+      Self.errorMarks.contains { line.hasPrefix($0) }
     }
-    // A known failure of one check must not hide a crash or an error after it.
-    if !checks.isEmpty { return [before.fatalReason ?? before.lastError].compactMap(\.self) + checks }
-    guard let last = before.ofCommand, !Self.isRoutine(last) else { return [] }
-    return [last]
+    let before = Self(reports, isKilled: false)
+    let unmarked: String? = checks.isEmpty ? reports.last.flatMap { Self.isRoutine($0) ? nil : $0 } : nil
+    let latest: String? = before.fatalReason ?? before.lastError ?? unmarked?.withoutMargins
+    // The summary stays in the message, because a known failure may quote it.
+    return ([latest].compactMap(\.self) + checks + errors).map { "\(last): \($0)" }
   }
 
   /// A service logs all the time, and may die without a word.
@@ -104,6 +109,14 @@ package struct FailureMessage {
       alarms.contains { word.hasPrefix($0) }
     }
   }
+
+  /// Such as `2 checks failed`.
+  private static func isSummary(_ line: String) -> Bool {
+    let words: [String] = line.lowercased().comparableWords.filter { $0.first?.isLetter == true }
+    return isAlarming(line) && words.allSatisfy { summaryWords.contains($0[...]) }
+  }
+
+  static func isFailedCheck(_ line: String) -> Bool { failMarks.contains { line.utf8.starts(with: $0.utf8) } }
 
   private static func isPassedCheck(_ line: String) -> Bool {
     let words: [String] = line.comparableWords.filter { $0 != "[" && $0 != "]" }

@@ -10,14 +10,9 @@ extension CommandRun {
     var all: [FailureSignature] = failed.tests.map { (test: FailedTests.Test) -> FailureSignature in
       FailureSignature(name: name, .test, test.name)
     }
-    // A script may report several failed checks, and the last one must not hide the others.
-    if all.isEmpty, lastWords == nil, own.message.hasPrefix("FAIL: ") {
-      let checks: [String] = output.map(\.plainLine).filter { $0.hasPrefix("FAIL: ") }
-      all = [own] + checks.map { FailureSignature(name: name, status: own.status, message: $0) }
-    } else if all.isEmpty, lastWords == nil, !ending.isBySignal {
-      // The summary stays in the message, because a known failure may quote it.
-      let checks: [String] = FailureMessage(output, isKilled: false).failures(before: own.message)
-      all = checks.map { FailureSignature(name: name, status: own.status, message: "\(own.message): \($0)") }
+    if all.isEmpty, lastWords == nil, ending.exitCode != nil, !ending.isBySignal {
+      let checks: [String] = FailureMessage(output, isKilled: false).ofChecks
+      all = checks.map { FailureSignature(name: name, status: own.status, message: $0) }
     }
     if failed.isIncomplete { all.append(FailureSignature(name: name, .overflow, FailedTests.overflowNote)) }
     // A failed test does not explain why the runner crashed or hung. Go recovers the panic of a test.

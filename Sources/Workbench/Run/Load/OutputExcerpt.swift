@@ -70,8 +70,13 @@ package struct OutputExcerpt {
   package func lines(after ending: CommandRun.Ending, at time: Instant) -> [String] {
     let reason = if case .broken = ending { reasonOfSignal } else { reasonOfExit }
     let firstOfLast = count - last.count
-    var earlier: [FailedTests.Line] = ending == .exited(code: 0) ? [] : failedTests.lines
-    let overflow: [String] = failedTests.isIncomplete ? [FailedTests.overflowNote] : []
+    let isScript: Bool =
+      failedTests.lines.isEmpty && !failedTests.checks.isEmpty
+      && FailureMessage(last, isKilled: false).endsWithChecks
+    let failures: [FailedTests.Line] = isScript ? failedTests.checks : failedTests.lines
+    var earlier: [FailedTests.Line] = ending == .exited(code: 0) ? [] : failures
+    let isIncomplete: Bool = failedTests.isIncomplete || isScript && failures.count == FailedTests.lineLimit
+    let overflow: [String] = isIncomplete ? [FailedTests.overflowNote] : []
     if let start = reason.start, time - reason.time <= Self.crashTime {
       let numbers: Range<Int> = start..<(start + reason.lines.count)
       earlier.removeAll { numbers.contains($0.number) }
