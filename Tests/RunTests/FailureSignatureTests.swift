@@ -59,6 +59,7 @@ import Testing
     ("OSError: caught\ntoo late", "too late"), ("KeyError: 3\ncleaning up", "KeyError: 3"),
     ("    assert paid\n    ^^^\nAssertionError", "AssertionError: assert paid"),
     ("ERROR app::db: gone", "ERROR app::db: gone"), ("", "exited with code 1"),
+    ("too late\n❌ Test 1 failed", "❌ Test 1 failed: too late"),
     ("too late\nFAILED", "too late"), ("Tests failed", "Tests failed"),
     ("too late\nTests failed\ncleaning up", "Tests failed: too late"),
     ("too late\nPASS: sum\n1 passed, 1 failed", "1 passed, 1 failed: too late"),
@@ -131,6 +132,7 @@ import Testing
   @Test(arguments: [
     "FAIL: too late\nKeyError: 3", "FAIL: too late\nERROR: lost", "[FAIL] lost\n[FAIL] too late",
     "ERROR: lost\nERROR: too late", "error: lost\nFAIL: too late", "[ERROR] lost\ntoo late",
+    "❌ Test 1 failed\n❌ too late", "FAILED: total 90\nFAILED: too late", "✗ expected health: OK\n✗ too late",
   ])
   func aKnownCheckHidesNoOtherFailureBeforeASummary(output: String) {
     let found: [FailureSignature] = signatures(output + "\nTests failed")
@@ -138,7 +140,9 @@ import Testing
     #expect(found.count { $0.matches(known: "a: too late") } == 1)
   }
 
-  @Test(arguments: ["FAIL:", "  [FAIL]", "✗", "❌"], ["", "\n2 checks failed"])
+  @Test(
+    arguments: ["FAIL:", "  [FAIL]", "✗", "❌"],
+    ["", "\n2 checks failed", "\nResults: 2 failed, 0 skipped", "\ncleaning up"])
   func aKnownCheckHidesNoEarlierOne(mark: String, summary: String) {
     for count in [0, 8, 9, 30] {
       let between = String(repeating: "PASS: sum\n", count: count)
@@ -148,7 +152,18 @@ import Testing
     }
   }
 
-  @Test(arguments: ["ERROR: retrying\nFAIL: too late", "FAILED to connect\ntoo late"])
+  @Test(arguments: [
+    ("KeyError: 3", 0), ("TypeError: x", 30), ("FAILED to refund", 0), ("❌ Test 2 failed", 0),
+  ])
+  func theLastMessageHidesNoEarlierCheck(last: String, frames: Int) {
+    let stack = String(repeating: "\n    at f (a.js:1)", count: frames)
+    #expect(signatures("FAIL: lost\n\(last)\(stack)").map(\.message) == [last, "FAIL: lost"])
+  }
+
+  @Test(arguments: [
+    "ERROR: retrying\nFAIL: too late", "FAILED to connect\nFAIL: too late",
+    "FAILOVER done\nERRORS: 0\nFAIL: too late\nTests failed",
+  ])
   func anErrorThatTheCommandHasSurvivedIsNoFailure(output: String) {
     #expect(signatures(output).map { $0.matches(known: "a: too late") } == [true])
   }

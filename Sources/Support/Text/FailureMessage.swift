@@ -22,9 +22,10 @@ package struct FailureMessage {
     "cleanup",
   ]
   private static let summaryWords: [Substring] =
-    "some test tests check checks failed failure failures passed out of".split(separator: " ")
-  private static let failMarks: [String] = ["FAIL", "[FAIL", "✗", "❌"]
-  private static let errorMarks: [String] = ["ERROR", "[ERROR", "Error:", "error:"]
+    "some test tests check checks failed failure failures passed skipped out of result results summary total"
+    .split(separator: " ")
+  private static let failMarks: [String] = ["FAIL", "FAILED", "FAILURE", "✗", "❌"]
+  private static let errorMarks: [String] = ["ERROR", "Error:", "error:"]
   private static let passMarks: [String] = [
     "ok", "OK", "PASS", "PASSED", "Passed", "passed", "✓", "✔", "✔\u{FE0F}", "✅",
   ]
@@ -44,19 +45,22 @@ package struct FailureMessage {
   /// A command prints why it fails, so its last line counts whatever its words are.
   package var ofCommand: String? { fatalReason ?? lastError ?? lines.last?.withoutMargins }
 
-  /// Whether the command is a script that may have gone on after a failed check.
-  package var endsWithChecks: Bool { ofCommand.map { Self.isSummary($0) || Self.isFailedCheck($0) } ?? false }
+  /// Whether the command may be a script that went on after a failed check.
+  package var mayHaveChecks: Bool {
+    guard let last = ofCommand else { return false }
+    return fatalReason != nil || Self.isSummary(last) || Self.begins(last, with: Self.failMarks)
+  }
 
   /// One message for each failure of such a script, so that a known one hides no other. Empty for other commands.
   package var ofChecks: [String] {
-    guard endsWithChecks, let last = ofCommand else { return [] }
+    guard mayHaveChecks, let last = ofCommand else { return [] }
     let end: Int = lines.lastIndex(where: { $0.withoutMargins == last }) ?? lines.count
-    let reports: [String] = lines[..<end].filter { !Self.isPassedCheck($0) && !Self.isSummary($0) }
-    let checks: [String] = reports.map(\.withoutMargins).filter(Self.isFailedCheck)
-    guard Self.isSummary(last) else { return [last] + checks }
-    let errors: [String] = reports.map(\.withoutMargins).filter { (line: String) -> Bool in
-      Self.errorMarks.contains { line.hasPrefix($0) }
+    let reports: [String] = lines[..<end].filter {
+      Self.isSummary($0) ? Self.namesCheck($0) : !Self.isPassedCheck($0)
     }
+    let checks: [String] = reports.map(\.withoutMargins).filter(Self.isFailedCheck)
+    guard Self.isSummary(last), checks.isEmpty || !Self.namesCheck(last) else { return [last] + checks }
+    let errors: [String] = reports.map(\.withoutMargins).filter { Self.begins($0, with: Self.errorMarks) }
     let before = Self(reports, isKilled: false)
     let unmarked: String? = checks.isEmpty ? reports.last.flatMap { Self.isRoutine($0) ? nil : $0 } : nil
     let latest: String? = before.fatalReason ?? before.lastError ?? unmarked?.withoutMargins
@@ -105,20 +109,43 @@ package struct FailureMessage {
   }
 
   private static func isAlarming(_ line: String) -> Bool {
-    line.lowercased().comparableWords.contains { (word: String) -> Bool in
+    if isFailedCheck(line.withoutMargins) { return true }
+    return line.lowercased().comparableWords.contains { (word: String) -> Bool in
       alarms.contains { word.hasPrefix($0) }
+    }
+  }
+
+  /// Whether a line with only the words of a summary is one check, such as `❌ check 2 failed` or `FAILED: total 90`.
+  private static func namesCheck(_ line: String) -> Bool {
+    guard isFailedCheck(line.withoutMargins) else { return false }
+    let words: [String] = line.lowercased().comparableWords
+    return zip(words, words.dropFirst() + [""]).contains { (word: String, next: String) -> Bool in
+      ["test", "check"].contains(word) ? Int(next) != nil : ["total", "result"].contains(word) && next != ":"
     }
   }
 
   /// Such as `2 checks failed`.
   private static func isSummary(_ line: String) -> Bool {
-    let words: [String] = line.lowercased().comparableWords.filter { $0.first?.isLetter == true }
-    return isAlarming(line) && words.allSatisfy { summaryWords.contains($0[...]) }
+    let words: [String] = line.lowercased().comparableWords
+    return words.contains(where: { $0.hasPrefix("fail") })
+      && words.allSatisfy { $0.first?.isLetter != true || summaryWords.contains($0[...]) }
   }
 
-  static func isFailedCheck(_ line: String) -> Bool { failMarks.contains { line.utf8.starts(with: $0.utf8) } }
+  /// `FAILED to connect` is a log line.
+  static func isFailedCheck(_ line: String) -> Bool {
+    begins(line, with: failMarks) && !line.hasPrefix("FAILED to ")
+  }
+
+  /// Whether a line begins with a mark, which may be in brackets but not part of a longer word.
+  private static func begins(_ line: String, with marks: [String]) -> Bool {
+    let text: Substring = line.dropFirst(line.utf8.first == UInt8(ascii: "[") ? 1 : 0)
+    guard let mark = marks.last(where: { text.utf8.starts(with: $0.utf8) }) else { return false }
+    guard mark.last?.isLetter == true, let next = text.dropFirst(mark.count).first else { return true }
+    return !next.isLetter && next != "_"
+  }
 
   private static func isPassedCheck(_ line: String) -> Bool {
+    if isFailedCheck(line.withoutMargins) { return false }
     let words: [String] = line.comparableWords.filter { $0 != "[" && $0 != "]" }
     if passMarks.contains(words.first ?? "") || words.last == "PASSED" { return true }
     // Unlike `sum: OK`, the line `the sum is not ok` reports a failure.

@@ -70,14 +70,15 @@ package struct OutputExcerpt {
   package func lines(after ending: CommandRun.Ending, at time: Instant) -> [String] {
     let reason = if case .broken = ending { reasonOfSignal } else { reasonOfExit }
     let firstOfLast = count - last.count
+    let hasCrashed: Bool = reason.start != nil && time - reason.time <= Self.crashTime
     let isScript: Bool =
       failedTests.lines.isEmpty && !failedTests.checks.isEmpty
-      && FailureMessage(last, isKilled: false).endsWithChecks
+      && (hasCrashed || FailureMessage(last, isKilled: false).mayHaveChecks)
     let failures: [FailedTests.Line] = isScript ? failedTests.checks : failedTests.lines
     var earlier: [FailedTests.Line] = ending == .exited(code: 0) ? [] : failures
     let isIncomplete: Bool = failedTests.isIncomplete || isScript && failures.count == FailedTests.lineLimit
     let overflow: [String] = isIncomplete ? [FailedTests.overflowNote] : []
-    if let start = reason.start, time - reason.time <= Self.crashTime {
+    if let start = reason.start, hasCrashed {
       let numbers: Range<Int> = start..<(start + reason.lines.count)
       earlier.removeAll { numbers.contains($0.number) }
       for (number, text) in zip(numbers, reason.lines) { earlier.append((number: number, text: text)) }
