@@ -221,10 +221,11 @@ import Testing
 
   /// Fault 3 starts during fault 2, which loses the value only in a rerun that ends with it.
   @Test func aFaultThatDoesHarmOnlyAfterTheCutIsNotNamed() {
-    let steps = [
-      ("pause", "n2"), ("kill", "n0"), ("start", "n0"), ("resume", "n2"), ("pause", "n0"), ("resume", "n0"),
+    let later: [Operation] = [
+      .nemesis("pause", 130, #"["n2"]"#), .nemesis("start-split", 140, #""10 %""#),
+      .nemesis("stop-split", 150, #""10 %""#), .nemesis("resume", 160, #"["n2"]"#),
+      .nemesis("pause", 170, #"["n0"]"#), .nemesis("resume", 180, #"["n0"]"#),
     ]
-    let later: [Operation] = steps.enumerated().map { .nemesis($1.0, 130 + 10 * $0, #"["\#($1.1)"]"#) }
     let named = faultsNamed(more: later) { !$0.contains(4) || !$0.contains(2) && $0.contains(3) }
     #expect(named.first?.hasSuffix("(fault 4).") == true, "\(named)")
   }
