@@ -168,6 +168,11 @@ import Testing
     #expect(signatures(output).map { $0.matches(known: "a: too late") } == [true])
   }
 
+  @Test func aSignalHidesNoEarlierCheck() {
+    let found = signatures("FAIL: lost\nFAIL: too late", .broken("SIGSEGV", signal: 11))
+    #expect(found.map(\.message) == ["FAIL: too late", "FAIL: lost"])
+  }
+
   static let lastLines: [(String, Int, Int, Bool)] = [
     ("the queue is full", 0, 1, true), ("panic: nil", 100, 2, true), ("sold apples", 100, 1, false),
     ("sold apples", 0, 139, false), ("GET /apples 200", 0, 1, false), ("OSError: caught", 900, 1, false),

@@ -10,8 +10,8 @@ extension CommandRun {
     var all: [FailureSignature] = failed.tests.map { (test: FailedTests.Test) -> FailureSignature in
       FailureSignature(name: name, .test, test.name)
     }
-    if all.isEmpty, lastWords == nil, ending.exitCode != nil, !ending.isBySignal {
-      let checks: [String] = FailureMessage(output, isKilled: false).ofChecks
+    if all.isEmpty, lastWords == nil, ending.exitCode != nil {
+      let checks: [String] = FailureMessage(output, isKilled: ending.isBySignal).ofChecks
       all = checks.map { FailureSignature(name: name, status: own.status, message: $0) }
     }
     if failed.isIncomplete { all.append(FailureSignature(name: name, .overflow, FailedTests.overflowNote)) }
