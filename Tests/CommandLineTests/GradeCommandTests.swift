@@ -493,12 +493,15 @@ import Testing
     @Test(.needsPtrace) func aHangNamesTheNodeAndItsLastMessage() throws {
       let program = GradeCommandTests.echo.replacing(
         #"reply["echo"] = body["echo"]"#, with: "while True: pass")
-      let plan =
-        #"{"runs": 1, "time": 2.5, "challenges": [{"challenge": "1", "points": 1, "flags": ["--time-limit", "9000"]}]}"#
-      let graded = try suite.grade(
-        suite.write("plan.json", Data(plan.utf8)), "--bin", suite.submission("spins", program) + "/node.py")
-      #expect(
-        graded.text.contains("node was n0") && graded.text.contains(#""type":"echo""#), "\(graded.text)")
+      let node = try suite.submission("spins", program) + "/node.py"
+      let challenge = #"{"challenge": "1", "points": 1, "flags": ["--time-limit", "9000"]}"#
+      var text = ""
+      // The limit is real time, which a busy machine can use up before Python has started.
+      for seconds in [2, 8, 32] where !text.contains(#""type":"echo""#) {
+        let plan = #"{"runs": 1, "time": \#(seconds), "challenges": [\#(challenge)]}"#
+        text = try suite.grade(suite.write("plan.json", Data(plan.utf8)), "--bin", node).text
+      }
+      #expect(text.contains("node was n0") && text.contains(#""type":"echo""#), "\(text)")
       #expect(try suite.result("grades.csv").contains("timed out"))
     }
 
