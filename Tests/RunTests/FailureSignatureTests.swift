@@ -173,6 +173,59 @@ import Testing
     #expect(found.map(\.message) == ["FAIL: too late", "FAIL: lost"])
   }
 
+  @Test(arguments: [0, 30], [CommandRun.Ending.exited(code: 1), .overdue, .broken("SIGSEGV", signal: 11)])
+  func aCheckCountsHoweverTheScriptEnds(count: Int, ending: CommandRun.Ending) {
+    let found = signatures("FAIL: lost\n" + String(repeating: "more\n", count: count) + "too late", ending)
+    #expect(found.count == 2)
+    #expect(found.contains { $0.message == "FAIL: lost" })
+  }
+
+  @Test(arguments: ["PASS: sum", "Testing invalid input\n✅ sum", "=== Done ===", "----"], [1, 30])
+  func aHarmlessLastLineIsNoFailure(last: String, count: Int) {
+    let found = signatures("ERROR: retrying\nFAIL: lost" + String(repeating: "\n\(last)", count: count))
+    #expect(found.map(\.message) == ["FAIL: lost"])
+  }
+
+  @Test(arguments: [
+    "FAIL: 90 != 100", "✗ 90 != 100", "FAIL: total: 90", "FAIL: results", "❌ Test #2 failed", "FAIL\tlost",
+  ])
+  func aTerseCheckIsNoSummary(check: String) {
+    for output in ["\(check)\nFAIL: too late", "FAIL: too late\n\(check)"] {
+      #expect(Set(signatures(output).map(\.message)) == [check, "FAIL: too late"])
+    }
+  }
+
+  @Test(arguments: [
+    "❌ 1 failed, 4 passed, 5 total", "FAILED: 2/5", "❌ Some tests failed", "FAILED!", "FAIL\tpkg\t0.1s",
+  ])
+  func aMarkedSummaryIsNoCheck(summary: String) {
+    #expect(signatures("❌ too late\n\(summary)").map { $0.matches(known: "a: too late") } == [true])
+  }
+
+  @Test(arguments: ["KeyError: 3", "ERROR: lost"]) func aHarmlessLastLineHidesNoError(error: String) {
+    #expect(signatures("FAIL: too late\n\(error)\nDone").map(\.message) == ["FAIL: too late", error])
+  }
+
+  @Test func aCheckCountsAfterAnException() {
+    #expect(signatures("KeyError: 3\n  ✗ lost").map(\.message) == ["KeyError: 3", "✗ lost"])
+  }
+
+  @Test func checksBeyondTheLimitAreNeverKnown() {
+    let known: String = (0..<FailedTests.lineLimit).map { "FAIL: test_\($0) is late\n" }.joined()
+    let found = signatures(known + "FAIL: lost" + String(repeating: "\nPASS: sum", count: 20))
+    #expect(found.filter { !$0.matches(known: "a: is late") }.map(\.message) == [FailedTests.overflowNote])
+  }
+
+  @Test(arguments: [
+    ("FAIL: too late", true), ("2 test(s) failed in 3s", true), ("❌ no database", false),
+    ("KeyError: 3", false), ("", false),
+  ])
+  func aServiceHasChecksOnlyIfItEndsLikeAScript(last: String, isScript: Bool) {
+    var run = CommandRun(node: 0, name: "a", start: .zero)
+    (run.ending, run.output, run.lastWords) = (.exited(code: 1), ["❌ lost", last], last)
+    #expect(run.signatures(named: "a").contains { $0.matches(known: "a: lost") } == isScript)
+  }
+
   static let lastLines: [(String, Int, Int, Bool)] = [
     ("the queue is full", 0, 1, true), ("panic: nil", 100, 2, true), ("sold apples", 100, 1, false),
     ("sold apples", 0, 139, false), ("GET /apples 200", 0, 1, false), ("OSError: caught", 900, 1, false),

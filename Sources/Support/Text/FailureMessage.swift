@@ -1,11 +1,11 @@
 /// Finds the line that says what failed, at the end of a program's output.
 package struct FailureMessage {
-  /// What runtimes, shells and build tools print after any failure.
+  /// What runtimes, shells and build tools print after any failure, and the notes about omitted lines.
   private static let trailers: [String] = [
     "Node.js v", "Bun v", "exit status ", "make: *** [", "make: *** Error", "make: Leaving", "make[",
     "npm ERR!",
     "npm error", "npm notice", "error Command failed", "info Visit ", " ELIFECYCLE", "note: run with `RUST_",
-    "note: Some details are omitted", "Extension modules: ", "FAIL\t", "+ exit ",
+    "note: Some details are omitted", "Extension modules: ", "+ exit ", "… ",
   ]
   private static let trailerEndings: [String] = ["(core dumped)", "==ABORTING"]
   private static let wholeTrailers: [String] = ["FAIL", "FAILED", "Aborted", "Killed", "Segmentation fault"]
@@ -22,8 +22,9 @@ package struct FailureMessage {
     "cleanup",
   ]
   private static let summaryWords: [Substring] =
-    "some test tests check checks failed failure failures passed skipped out of result results summary total"
+    "some test tests check checks failed failure failures passed skipped out of result results summary total in s"
     .split(separator: " ")
+  private static let closings: [String] = ["done", "alldone", "finished"]
   private static let failMarks: [String] = ["FAIL", "FAILED", "FAILURE", "✗", "❌"]
   private static let errorMarks: [String] = ["ERROR", "Error:", "error:"]
   private static let passMarks: [String] = [
@@ -45,27 +46,36 @@ package struct FailureMessage {
   /// A command prints why it fails, so its last line counts whatever its words are.
   package var ofCommand: String? { fatalReason ?? lastError ?? lines.last?.withoutMargins }
 
-  /// Whether the command may be a script that went on after a failed check.
-  package var mayHaveChecks: Bool {
-    guard let last = ofCommand else { return false }
-    return fatalReason != nil || Self.isSummary(last) || Self.begins(last, with: Self.failMarks)
+  /// The failed checks of a script, such as `FAIL: too late`.
+  package var checks: [String] {
+    lines.map(\.withoutMargins).filter { Self.isSummary($0) ? Self.namesCheck($0) : Self.isFailedCheck($0) }
   }
 
-  /// One message for each failure of such a script, so that a known one hides no other. Empty for other commands.
-  package var ofChecks: [String] {
-    guard mayHaveChecks, let last = ofCommand else { return [] }
+  /// One message for each failure of a script that has ended, so that a known one hides no other.
+  package var ofScript: [String] {
+    guard let last = ofCommand else { return [] }
+    let others: [String] = checks.filter { $0 != last }
     let end: Int = lines.lastIndex(where: { $0.withoutMargins == last }) ?? lines.count
     let reports: [String] = lines[..<end].filter {
       Self.isSummary($0) ? Self.namesCheck($0) : !Self.isPassedCheck($0)
     }
-    let checks: [String] = reports.map(\.withoutMargins).filter(Self.isFailedCheck)
-    guard Self.isSummary(last), checks.isEmpty || !Self.namesCheck(last) else { return [last] + checks }
-    let errors: [String] = reports.map(\.withoutMargins).filter { Self.begins($0, with: Self.errorMarks) }
     let before = Self(reports, isKilled: false)
-    let unmarked: String? = checks.isEmpty ? reports.last.flatMap { Self.isRoutine($0) ? nil : $0 } : nil
-    let latest: String? = before.fatalReason ?? before.lastError ?? unmarked?.withoutMargins
-    // The summary stays in the message, because a known failure may quote it.
-    return ([latest].compactMap(\.self) + checks + errors).map { "\(last): \($0)" }
+    let errors: [String] = reports.map(\.withoutMargins).filter { Self.begins($0, with: Self.errorMarks) }
+    if Self.isSummary(last), others.isEmpty || !Self.namesCheck(last) {
+      let unmarked: String? = others.isEmpty ? reports.last.flatMap { Self.isRoutine($0) ? nil : $0 } : nil
+      let latest: String? = before.fatalReason ?? before.lastError ?? unmarked?.withoutMargins
+      // The summary stays in the message, because a known failure may quote it.
+      return ([latest].compactMap(\.self) + others + errors).map { "\(last): \($0)" }
+    }
+    let isClosing: Bool = Self.closings.contains(last.lowercased().filter(\.isLetter))
+    guard isClosing || Self.isPassedCheck(last), !others.isEmpty else { return [last] + others }
+    let latest: String? = before.fatalReason ?? (errors.last == before.lastError ? errors.last : nil)
+    return others + [latest].compactMap(\.self)
+  }
+
+  /// Whether a service's last words show that it is a script. Servers mark their ordinary errors with `❌` too.
+  package static func endsScript(_ line: String) -> Bool {
+    isSummary(line) || isFailedCheck(line) && line.contains("FAIL")
   }
 
   /// A service logs all the time, and may die without a word.
@@ -105,6 +115,9 @@ package struct FailureMessage {
   private static func saysNothing(_ line: String) -> Bool {
     if wholeTrailers.contains(line) || trailers.contains(where: { line.hasPrefix($0) }) { return true }
     if trailerEndings.contains(where: { line.hasSuffix($0) }) { return true }
+    // `go test` ends with the package and its time.
+    if line.hasPrefix("FAIL\t") { return line.split(separator: "\t").count > 2 || line.hasSuffix(" failed]") }
+    if isFailedCheck(line.withoutMargins), line.contains(where: \.isNumber) { return false }
     return !line.messagePattern.joined().contains(where: \.isLetter)
   }
 
@@ -118,10 +131,11 @@ package struct FailureMessage {
   /// Whether a line with only the words of a summary is one check, such as `❌ check 2 failed` or `FAILED: total 90`.
   private static func namesCheck(_ line: String) -> Bool {
     guard isFailedCheck(line.withoutMargins) else { return false }
-    let words: [String] = line.lowercased().comparableWords
-    return zip(words, words.dropFirst() + [""]).contains { (word: String, next: String) -> Bool in
-      ["test", "check"].contains(word) ? Int(next) != nil : ["total", "result"].contains(word) && next != ":"
-    }
+    let words: [String] = line.lowercased().comparableWords.filter { !["[", "]", ":", "#"].contains($0) }
+    let rest: [String] = Array(words.dropFirst())
+    if rest.count > 1, ["test", "check"].contains(rest[0]), Int(rest[1]) != nil { return true }
+    if rest.contains(where: { $0.hasPrefix("fail") || $0 == "passed" }) { return false }
+    return rest.first?.first?.isLetter == true || line.contains(where: { "=<>≠".contains($0) })
   }
 
   /// Such as `2 checks failed`.

@@ -144,6 +144,9 @@ package struct CommandRun: Sendable, Equatable {
   package var pass: Pass?
   package var finding: Finding?
 
+  /// Whether lines such as `FAIL: too late` in its output are failed checks.
+  package var mayBeScript: Bool { lastWords.map(FailureMessage.endsScript) ?? true }
+
   package init(node: Int, name: String, start: Instant) {
     (self.node, self.name, self.start, end) = (node, name, start, start)
   }

@@ -10,9 +10,10 @@ extension CommandRun {
     var all: [FailureSignature] = failed.tests.map { (test: FailedTests.Test) -> FailureSignature in
       FailureSignature(name: name, .test, test.name)
     }
-    if all.isEmpty, lastWords == nil, ending.exitCode != nil {
-      let checks: [String] = FailureMessage(output, isKilled: ending.isBySignal).ofChecks
-      all = checks.map { FailureSignature(name: name, status: own.status, message: $0) }
+    if all.isEmpty, mayBeScript {
+      let printed = FailureMessage(output, isKilled: ending.isBySignal)
+      let messages: [String] = ending.exitCode == nil ? printed.checks : printed.ofScript
+      all = messages.map { FailureSignature(name: name, status: own.status, message: $0) }
     }
     if failed.isIncomplete { all.append(FailureSignature(name: name, .overflow, FailedTests.overflowNote)) }
     // A failed test does not explain why the runner crashed or hung. Go recovers the panic of a test.

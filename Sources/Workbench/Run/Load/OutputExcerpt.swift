@@ -67,18 +67,16 @@ package struct OutputExcerpt {
   }
 
   /// The lines for a program that has ended at a time.
-  package func lines(after ending: CommandRun.Ending, at time: Instant) -> [String] {
+  package func lines(after ending: CommandRun.Ending, at time: Instant, mayBeScript: Bool = true) -> [String]
+  {
     let reason = if case .broken = ending { reasonOfSignal } else { reasonOfExit }
     let firstOfLast = count - last.count
-    let hasCrashed: Bool = reason.start != nil && time - reason.time <= Self.crashTime
-    let isScript: Bool =
-      failedTests.lines.isEmpty && !failedTests.checks.isEmpty
-      && (hasCrashed || FailureMessage(last, isKilled: false).mayHaveChecks)
+    let isScript: Bool = mayBeScript && failedTests.lines.isEmpty
     let failures: [FailedTests.Line] = isScript ? failedTests.checks : failedTests.lines
     var earlier: [FailedTests.Line] = ending == .exited(code: 0) ? [] : failures
     let isIncomplete: Bool = failedTests.isIncomplete || isScript && failures.count == FailedTests.lineLimit
     let overflow: [String] = isIncomplete ? [FailedTests.overflowNote] : []
-    if let start = reason.start, hasCrashed {
+    if let start = reason.start, time - reason.time <= Self.crashTime {
       let numbers: Range<Int> = start..<(start + reason.lines.count)
       earlier.removeAll { numbers.contains($0.number) }
       for (number, text) in zip(numbers, reason.lines) { earlier.append((number: number, text: text)) }
@@ -101,7 +99,8 @@ package struct OutputExcerpt {
     for line in log where time - line.time <= crashTime { excerpt.take(line.text, at: line.time) }
     // A program sends SIGABRT to itself.
     let isDeliberate: Bool = !ending.isBySignal || ending.exitCode == 134
-    let message = FailureMessage(excerpt.lines(after: ending, at: time), isKilled: ending.isBySignal)
+    let lines: [String] = excerpt.lines(after: ending, at: time, mayBeScript: false)
+    let message = FailureMessage(lines, isKilled: ending.isBySignal)
     return message.ofService(exitsAtOnce: isDeliberate && time - last.time <= exitTime) ?? ""
   }
 }

@@ -174,7 +174,7 @@ final class ServiceDriver {
     let exit: CommandRun.Ending =
       if case .restarted(let code) = ending { .exited(code: code) } else { ending }
     record.lastWords = OutputExcerpt.lastWords(in: tail, before: exit, at: run.now)
-    record.output = excerpt.lines(after: ending, at: run.now)
+    record.output = excerpt.lines(after: ending, at: run.now, mayBeScript: record.mayBeScript)
     return record
   }
 }
