@@ -494,7 +494,7 @@ import Testing
       let program = GradeCommandTests.echo.replacing(
         #"reply["echo"] = body["echo"]"#, with: "while True: pass")
       let node = try suite.submission("spins", program) + "/node.py"
-      let challenge = #"{"challenge": "1", "points": 1, "flags": ["--time-limit", "9000"]}"#
+      let challenge = #"{"challenge": "1", "points": 1, "flags": ["--time-limit", "80000"]}"#
       var text = ""
       // The limit is real time, which a busy machine can use up before Python has started.
       for seconds in [2, 8, 32] where !text.contains(#""type":"echo""#) {
