@@ -187,7 +187,8 @@ import Testing
   }
 
   @Test(arguments: [
-    "FAIL: 90 != 100", "✗ 90 != 100", "FAIL: total: 90", "FAIL: results", "❌ Test #2 failed", "FAIL\tlost",
+    "FAIL: 90 != 100", "✗ 90 != 100", "FAIL: total: 90", "FAIL: results", "❌ FAIL: test 2",
+    "❌ FAIL: total 90 != 100", "❌ Test #2 failed", "FAIL\tlost",
   ])
   func aTerseCheckIsNoSummary(check: String) {
     for output in ["\(check)\nFAIL: too late", "FAIL: too late\n\(check)"] {
@@ -196,7 +197,8 @@ import Testing
   }
 
   @Test(arguments: [
-    "❌ 1 failed, 4 passed, 5 total", "FAILED: 2/5", "❌ Some tests failed", "FAILED!", "FAIL\tpkg\t0.1s",
+    "❌ 1 failed, 4 passed, 5 total", "FAILED: 2/5", "FAILED TESTS: 1", "❌ Failed: 1", "❌ Failed tests: 2",
+    "FAILED (failures=1)", "❌ Some tests failed", "FAILED!", "FAIL\tpkg\t0.1s",
   ])
   func aMarkedSummaryIsNoCheck(summary: String) {
     #expect(signatures("❌ too late\n\(summary)").map { $0.matches(known: "a: too late") } == [true])

@@ -132,9 +132,11 @@ package struct FailureMessage {
   private static func namesCheck(_ line: String) -> Bool {
     guard isFailedCheck(line.withoutMargins) else { return false }
     let words: [String] = line.lowercased().comparableWords.filter { !["[", "]", ":", "#"].contains($0) }
-    let rest: [String] = Array(words.dropFirst())
+    let rest: [String] = Array(words.dropFirst().drop { $0 == "fail" || $0 == "failed" })
     if rest.count > 1, ["test", "check"].contains(rest[0]), Int(rest[1]) != nil { return true }
-    if rest.contains(where: { $0.hasPrefix("fail") || $0 == "passed" }) { return false }
+    if rest.contains(where: { $0.hasPrefix("fail") || ["passed", "tests", "checks"].contains($0) }) {
+      return false
+    }
     return rest.first?.first?.isLetter == true || line.contains(where: { "=<>≠".contains($0) })
   }
 
