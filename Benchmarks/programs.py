@@ -25,13 +25,12 @@ from typing import NamedTuple
 from bench import DOCUMENTS, EDDY, HERE, NODE, Results
 
 NODES = HERE.parent / "Examples" / "Nodes"
-# The number of pairs of runs for each number of nodes.
-PAIRS = {5: 5, 25: 3}
-# The two time limits, in virtual seconds.
-SHORT, LONG = 1, 27
+PAIRS = 3
+# The time limits in virtual seconds. The long one, by number of nodes, makes a run last well beyond its startup.
+SHORT, LONG = 1, {5: 131, 25: 27}
 SEEDS = 100
 # It starts thousands of processes.
-TOO_SLOW = {("POSIX shell, processes", 25)}
+SHELL, SHELL_LONG = "POSIX shell, processes", {5: 11}
 
 RUNTIMES = {
     "Python, threads": "Python/threads.py",
@@ -86,10 +85,10 @@ def run(program, nodes, limit, *flags):
         r"digest: (\w+)", r"reproducible: (\w+)", r"([\d.]+) messages per")))
 
 
-def speed(pairs, which):
+def speed(pairs, long_limit: int, which):
     """The virtual seconds per second of the time that `which` selects."""
     short, long = (statistics.median(which(pair[i]) for pair in pairs) for i in (0, 1))
-    times = (LONG - SHORT) / (long - short)
+    times = (long_limit - SHORT) / (long - short)
     return f"{times:.0f}" if times > 20 else f"{times:.1f}"
 
 
@@ -99,16 +98,17 @@ def measure(results, title, nodes, names):
         f"elapsed time of a whole 1 s run on {os.cpu_count()} CPUs",
         "messages per operation", "reproducible")
     for name in names:
-        if (name, nodes) in TOO_SLOW or not (NODES / RUNTIMES[name]).exists():
+        long_limit = (SHELL_LONG if name == SHELL else LONG).get(nodes)
+        if long_limit is None or not (NODES / RUNTIMES[name]).exists():
             continue
         alone, together = (
-            [[run(RUNTIMES[name], nodes, limit, *flags) for limit in (SHORT, LONG)] for _ in range(PAIRS[nodes])]
+            [[run(RUNTIMES[name], nodes, limit, *flags) for limit in (SHORT, long_limit)] for _ in range(PAIRS)]
             for flags in (["--processor", 0], []))
         outcomes = {
             (short.digest, long.digest, short.reproducible, long.reproducible) for short, long in alone + together}
         is_repeated = len(outcomes) == 1 and outcomes.pop()[2:] == ("yes", "yes")
         results.row(
-            name, speed(alone, lambda run: run.processor), speed(together, lambda run: run.real),
+            name, speed(alone, long_limit, lambda run: run.processor), speed(together, long_limit, lambda run: run.real),
             f"{statistics.median(short.real for short, _ in together):.2f} s", together[0][1].messages,
             "yes" if is_repeated else "no")
 
@@ -129,13 +129,15 @@ def main():
         "`make programs` writes this page. Each program in `Examples/Nodes` gossips broadcast values on a grid in virtual\n"
         "time, with 10 operations per second and 100 ms between nodes.\n\n"
         "The *speedup* says how many times faster than real time a program runs. Each program makes a short run and a\n"
-        f"long run, which differ by {LONG - SHORT} virtual seconds. The speedup is that difference divided by the extra\n"
+        f"long run, which differ by {LONG[5] - SHORT} virtual seconds at 5 nodes ({SHELL_LONG[5] - SHORT} for the shell)"
+        f" and by {LONG[25] - SHORT} at 25.\n"
+        "The speedup is that difference divided by the extra\n"
         "time that the long run takes, so startup and shutdown do not count. The extra time is CPU time on one CPU, and\n"
         "elapsed time on several CPUs.\n\n"
         "A program is *reproducible* if every run prints `reproducible: yes`, and the digest is the same on one CPU and\n"
         f"on all CPUs. All times are medians. The load average at the start was {os.getloadavg()[0]:.1f}.")
     names = sys.argv[1:] or list(RUNTIMES)
-    for nodes in PAIRS:
+    for nodes in LONG:
         measure(results, f"{nodes} nodes", nodes, names)
     if sys.argv[1:]:
         return
