@@ -188,7 +188,7 @@ import Testing
 
   @Test(arguments: [
     "FAIL: 90 != 100", "✗ 90 != 100", "FAIL: total: 90", "FAIL: results", "❌ FAIL: test 2",
-    "❌ FAIL: total 90 != 100", "❌ Test #2 failed", "FAIL\tlost",
+    "❌ FAIL: total 90 != 100", "❌ Test #2 failed", "FAIL\tlost", "FAIL\tsum\tlost", "FAIL\tsum\t2 cents",
   ])
   func aTerseCheckIsNoSummary(check: String) {
     for output in ["\(check)\nFAIL: too late", "FAIL: too late\n\(check)"] {

@@ -116,7 +116,9 @@ package struct FailureMessage {
     if wholeTrailers.contains(line) || trailers.contains(where: { line.hasPrefix($0) }) { return true }
     if trailerEndings.contains(where: { line.hasSuffix($0) }) { return true }
     // `go test` ends with the package and its time.
-    if line.hasPrefix("FAIL\t") { return line.split(separator: "\t").count > 2 || line.hasSuffix(" failed]") }
+    if line.hasPrefix("FAIL\t"), let last = line.split(separator: "\t").last {
+      return last.hasSuffix(" failed]") || last.hasSuffix("s") && Double(last.dropLast()) != nil
+    }
     if isFailedCheck(line.withoutMargins), line.contains(where: \.isNumber) { return false }
     return !line.messagePattern.joined().contains(where: \.isLetter)
   }
