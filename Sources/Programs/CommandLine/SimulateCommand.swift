@@ -12,7 +12,7 @@ import EddySweeps
 import EddyTiming
 import EddyVirtualProcesses
 
-struct SimulateCommand: ParsableCommand {
+final class SimulateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "simulate",
     abstract: "Run a test in virtual time. The same seed gives the same run.",
@@ -46,7 +46,8 @@ struct SimulateCommand: ParsableCommand {
   var flags: PlanFlags {
     PlanFlags(
       run: runFlags, simulation: simulationFlags, programs: programFlags, project: projectFlags,
-      checker: checkerFlags, nodeArguments: nodeArguments, knownFailures: knownFailure)
+      checker: checkerFlags, nodeArguments: nodeArguments, knownFailures: knownFailure,
+      controlNeeds: simulationFlags.ctlNeeds.map(\.text))
   }
 
   @OptionGroup var logs: LogFlags
@@ -108,7 +109,7 @@ struct SimulateCommand: ParsableCommand {
   /// The result of resolving the flags, if ``validate()`` could do that.
   private var resolved = Unparsed<Result<Planner, FileProblem>>()
 
-  mutating func validate() throws {
+  func validate() throws {
     if flags.simulation.seeds != nil, flags.run.seed != nil {
       throw ValidationError("--seed and --seeds cannot be used together")
     }
@@ -144,7 +145,7 @@ struct SimulateCommand: ParsableCommand {
   private func addingInactiveServices(to planner: Planner) -> Planner? {
     guard planner.target.project?.test.composition.inactiveGroups.isEmpty == false else { return nil }
     var flags = flags
-    flags.simulation.ctlNeeds.append(PlanArgument(name: PlanOption.controlNeeds.name, text: "profiles"))
+    flags.controlNeeds.append("profiles")
     return try? checked(Planner(flags))
   }
 
@@ -217,7 +218,7 @@ struct SimulateCommand: ParsableCommand {
     guard planner.fitsFaultsToSuite else { return session }
     var settings = RunSettings()
     if !logs.quiet, !logs.batch {
-      settings.progress = { console.progress("\($0) (timing the suite)", isVerbose: logs.verbose) }
+      settings.progress = { [logs] in console.progress("\($0) (timing the suite)", isVerbose: logs.verbose) }
     }
     defer { console.clear() }
     planner.suiteTiming = SuiteTiming(nanoseconds: flags.project.runDuration)
@@ -238,7 +239,7 @@ struct SimulateCommand: ParsableCommand {
     // An interrupted trial run must not replace the run that is being debugged as the latest one.
     settings.isInterruptible = !logs.batch && original == nil
     if !logs.quiet, !logs.batch {
-      settings.progress = { console.progress("\($0) (trial run)", isVerbose: logs.verbose) }
+      settings.progress = { [logs] in console.progress("\($0) (trial run)", isVerbose: logs.verbose) }
       settings.status = { waiting in console.show(waiting ?? "preparing the services") }
     }
     if logs.logStderr, !session.isSweep {

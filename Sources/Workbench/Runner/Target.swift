@@ -7,7 +7,7 @@ import EddySimulation
 package import EddyVirtualProcesses
 
 /// The system under test. It is resolved once from the command line, and is the same for all seeds and reruns.
-package enum Target {
+package indirect enum Target {
   case builtIn(makeHandler: () -> any Handler)
   case program(Program, ProgramSettings)
   case selfDrivenProgram(Program, ProgramSettings)

@@ -16,7 +16,7 @@ extension Composition {
 
 /// An upgrade is untested if nothing that the service sees differs, or if a mount of both versions hides changed code
 /// that the service may run. Other hidden changes, such as a default configuration file, only get a warning.
-private struct UpgradeCheck {
+private final class UpgradeCheck {
   private let old: ServiceDefinition
   private let new: ServiceDefinition
   private let oldView: FileView

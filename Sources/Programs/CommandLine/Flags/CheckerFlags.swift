@@ -2,7 +2,7 @@ import ArgumentParser
 import EddyRun
 
 /// The flags that select the checker of a custom history, and its parameters.
-struct CheckerFlags: ParsableArguments {
+final class CheckerFlags: ParsableArguments {
   @Option(.check) var check: PlanArgument?
   @Option(.initialValue, without: "null, or the empty string") var initialValue: PlanArgument?
   @Option(.initialValues) var initialValues: PlanArgument?

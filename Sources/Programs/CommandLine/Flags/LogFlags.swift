@@ -7,7 +7,7 @@ import EddySimulation
 import EddyTiming
 
 /// The flags for what is shown during a run.
-struct LogFlags: ParsableArguments {
+final class LogFlags: ParsableArguments {
   @Flag(help: "Print each client operation and each fault.")
   var logOps = false
 

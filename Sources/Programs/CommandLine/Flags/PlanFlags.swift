@@ -2,13 +2,15 @@
 ///
 /// It is not an option group, because each level of nested groups makes parsing four times slower in a debug build.
 struct PlanFlags {
-  var run: RunFlags
-  var simulation: SimulationFlags
-  var programs: ProgramFlags
-  var project: ProjectFlags
-  var checker: CheckerFlags
+  let run: RunFlags
+  let simulation: SimulationFlags
+  let programs: ProgramFlags
+  let project: ProjectFlags
+  let checker: CheckerFlags
   var nodeArguments: [String]
-  var knownFailures: [String]
+  let knownFailures: [String]
+  /// The values of `--ctl-needs`, and those that other flags imply.
+  var controlNeeds: [String]
 
   /// `--suite` is a sweep unless `--seed` selects one run.
   var isSweep: Bool { simulation.seeds != nil || (project.suite != nil && run.seed == nil) }

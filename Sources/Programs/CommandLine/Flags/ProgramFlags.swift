@@ -6,7 +6,7 @@ import EddyTiming
 import EddyVirtualProcesses
 
 /// The flags of runs of any program in virtual time.
-struct ProgramFlags: ParsableArguments {
+final class ProgramFlags: ParsableArguments {
   @Option(
     name: .customLong("bin"),
     help: ArgumentHelp(

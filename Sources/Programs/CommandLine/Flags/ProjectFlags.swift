@@ -1,7 +1,7 @@
 import ArgumentParser
 
 /// The flags of a test whose services a Compose file describes.
-struct ProjectFlags: ParsableArguments {
+final class ProjectFlags: ParsableArguments {
   @OptionGroup var files: ComposeFileFlags
 
   @Option(

@@ -7,7 +7,7 @@ import EddySimulation
 import EddyStore
 
 /// The flags of a run, with Maelstrom's names and meanings.
-struct RunFlags: ParsableArguments {
+final class RunFlags: ParsableArguments {
   @Option(.workload) var workload: PlanArgument?
   @Option(.nodeCount) var nodeCount: PlanArgument?
   @Option(.nodes) var nodes: PlanArgument?

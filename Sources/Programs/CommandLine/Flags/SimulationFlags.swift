@@ -4,7 +4,7 @@ import EddySimulation
 import EddySweeps
 
 /// The flags of simulated runs only.
-struct SimulationFlags: ParsableArguments {
+final class SimulationFlags: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       """
@@ -27,7 +27,7 @@ struct SimulationFlags: ParsableArguments {
     help: ArgumentHelp(
       "Run one shard of --seeds: 2/8 is the second of eight.",
       valueName: "number/count"),
-    transform: Self.part)
+    transform: SimulationFlags.part)
   var part: SweepPart?
 
   @Option(

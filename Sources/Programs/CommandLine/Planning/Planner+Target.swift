@@ -20,6 +20,10 @@ extension Planner {
     self.flags = flags
     var texts = try flags.run.texts().merging(PlanArgument.texts(of: flags.simulation)) { first, _ in first }
       .merging(flags.checker.texts) { first, _ in first }
+    if !flags.controlNeeds.isEmpty {
+      let option: PlanOption = .controlNeeds
+      texts[option.name] = flags.controlNeeds.joined(separator: option.separator)
+    }
     let isUnspecified =
       flags.programs.bins.isEmpty && flags.run.workload == nil && ThisProgram.workloads.isEmpty
     let firstFile = flags.project.files.files.first
@@ -114,7 +118,7 @@ extension Planner {
     file.tests = flags.project.tests
     file.knownFailures = flags.knownFailures
     file.template = flags.project.template
-    file.readsInactiveServices = flags.simulation.ctlNeeds.contains { $0.text.contains("profiles") }
+    file.readsInactiveServices = flags.controlNeeds.contains { $0.contains("profiles") }
     do throws(ComposeFile.Problem) {
       return try ComposeProject(file, environment: flags.programs.env)
     } catch {

@@ -27,7 +27,7 @@ struct ReplayFlags: ParsableArguments {
 }
 
 /// A stored simulation that is about to run again.
-struct Replay {
+final class Replay {
   let stored: StoredRun
   /// Nil for a run of an earlier version.
   let inputs: RunInputs?

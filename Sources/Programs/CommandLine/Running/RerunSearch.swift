@@ -8,22 +8,28 @@ import EddySimulation
 import EddySweeps
 
 /// The reruns that explain a failed run, with their progress on the console.
-struct RerunSearch {
+final class RerunSearch {
   let outcome: SimulationOutcome
   let session: SimulationSession
   let console: Console
+
+  init(outcome: SimulationOutcome, session: SimulationSession, console: Console) {
+    self.outcome = outcome
+    self.session = session
+    self.console = console
+  }
 
   /// Returns the results of `explain`, and notes on what has kept it from an answer.
   ///
   /// - Parameter willRerun: Called before the first rerun, unless this process is a job, whose output nobody watches.
   func run(willRerun: @escaping () -> Void, explain: (FaultTrials) -> Results) -> (Results, notes: [String]) {
     let logs: LogFlags = session.logs
-    let trials = FaultTrials(of: outcome, carryOut: { plan in try? session.runner.run(plan) })
+    let trials = FaultTrials(of: outcome, carryOut: { [session] plan in try? session.runner.run(plan) })
     let pool = RerunPool(session.runner, jobs: session.flags.simulation.jobs ?? System.processorCount)
     var progress = ProgressLine(console, isQuiet: logs.quiet)
     var count: Int = 0
     var unanswered: Int = 0
-    trials.execute = { (tasks: [RerunTask]) -> [UInt8]? in
+    trials.execute = { [self] (tasks: [RerunTask]) -> [UInt8]? in
       if count == 0 {
         if !logs.batch { willRerun() }
         announce()

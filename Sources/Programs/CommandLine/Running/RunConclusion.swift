@@ -42,8 +42,8 @@ struct RunConclusion {
   var results: Results?
   /// Finds out which faults matter; nil if the run cannot be repeated.
   var search: RerunSearch?
-  /// The stored run that this run has replayed exactly. Its explanations replace those that would need reruns.
-  var original: StoredRun?
+  /// Set if this run has replayed a stored run exactly. The stored explanations replace those that would need reruns.
+  var exactReplay: Replay?
   /// The files for other tools; nil if they are written elsewhere.
   var reports: ReportFlags?
   /// The lines between the verdict and the path of the report, such as the replay command.
@@ -98,7 +98,7 @@ struct RunConclusion {
     func explained(with reruns: (any Reruns)?) -> Results {
       let results: Results = found.explained(
         by: recording, reruns: reruns, mistakes: mistakes, known: search?.session.knownFailures ?? [])
-      return original?.recalling(in: results) ?? results
+      return exactReplay?.stored.recalling(in: results) ?? results
     }
 
     let searched: (Results, notes: [String])? = search?.run(

@@ -19,8 +19,8 @@ struct SimulationSession {
   var planner: Planner
   let runner: Runner
   let console: Console
-  /// The plan that the flags describe, while a smaller plan is run instead.
-  private(set) var unshrunkPlan: SimulationPlan?
+  /// The warnings on the plan that the flags describe, while a smaller plan is run instead.
+  private(set) var unshrunkWarnings: [Diagnostic]?
   /// The stored run that this session runs again.
   var replay: Replay?
   /// Called with the directory of each run that is stored.
@@ -112,8 +112,8 @@ struct SimulationSession {
     let awaitsSetup: Bool = runner.target.project?.test.awaitsSetup ?? true
     outcome.isSetupIgnored = outcome.isSetupSaid && !awaitsSetup && !outcome.isTrial
     let skips = flags.simulation.without == nil ? nil : outcome.unusedSkips
-    outcome.warn(
-      planner.warnings(on: unshrunkPlan ?? plan) + outcome.unusedNumbers + [skips].compactMap(\.self))
+    let onFlags: [Diagnostic] = unshrunkWarnings ?? planner.warnings(on: plan)
+    outcome.warn(onFlags + outcome.unusedNumbers + [skips].compactMap(\.self))
     if flags.simulation.isDrawn, plan.options.isSelfDriven { outcome.add(swarmItem(of: outcome)) }
     return outcome
   }
@@ -205,7 +205,7 @@ struct SimulationSession {
     if flags.simulation.shrink {
       // Many smaller runs have the step that does not end, and each waits for the timeout.
       var session = self
-      session.unshrunkPlan = plan
+      session.unshrunkWarnings = planner.warnings(on: plan)
       if trap?.reason == TrapGuard.endlessStep { runner.stepTimeout = 1 }
       outcome = try logs.timing { try session.shrink(outcome) }
     }
@@ -252,7 +252,7 @@ struct SimulationSession {
     // The verdict of the sweep gives the reason.
     conclusion.showsVerdict = !isSweep || outcome.results.validity != .unknown
     conclusion.search = search(for: outcome, console)
-    conclusion.original = replay?.matches(outcome) == true ? replay?.stored : nil
+    conclusion.exactReplay = replay?.matches(outcome) == true ? replay : nil
     return conclusion.conclude(outcome)
   }
 

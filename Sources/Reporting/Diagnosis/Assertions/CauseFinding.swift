@@ -6,7 +6,7 @@ import EddyVerdicts
 /// The cause of a failed assertion, command or service, and what the reruns have shown.
 ///
 /// Faults are given by their indices in the history.
-struct CauseFinding {
+final class CauseFinding {
   private(set) var cause: FailureCause?
   /// The faults to describe.
   private(set) var named: [Int] = []
@@ -42,7 +42,7 @@ struct CauseFinding {
     pointers = LogComparison(recording, passing: passing, since: since, failure: time).sentences + pointers
   }
 
-  private mutating func find(among candidates: [Int]) {
+  private func find(among candidates: [Int]) {
     let needless = FailureCause("The failure needs no \(search.noun).", isConfirmed: true)
     // A run of `--suite` has one fault, and its baseline has passed.
     if candidates.isEmpty || recording.testRecord.hasPasses {
@@ -74,7 +74,7 @@ struct CauseFinding {
     explain(last, endOf: prefix, isOnlyFault: candidates.count == 1)
   }
 
-  private mutating func explain(_ last: Int, endOf prefix: Bisection, isOnlyFault: Bool) {
+  private func explain(_ last: Int, endOf prefix: Bisection, isOnlyFault: Bool) {
     let failing = RunVariant(faults: prefix.undecided + [last])
     search.upcoming += failing.withOtherTimings(CauseSearch.timingCount, from: last)
     let clause: (text: String, isGuess: Bool) = describe(last, in: failing)
@@ -127,7 +127,7 @@ struct CauseFinding {
 
   /// The rest of the cause: the conditions and earlier faults without which the failure disappeared. They may only have
   /// brought the last fault to the right moment, so they count only if the failure does not depend on that moment.
-  private mutating func companions(_ found: Bisection, _ conditions: [Int], isConfirmed: Bool) -> String {
+  private func companions(_ found: Bisection, _ conditions: [Int], isConfirmed: Bool) -> String {
     let enough = RunVariant(faults: found.deciding + found.undecided)
     let earlier: [Int] = enough.faults.sorted().dropLast()
     func isRobust(from fault: Int?) -> Bool {
@@ -158,7 +158,7 @@ struct CauseFinding {
   }
 
   /// Names what a fault changed, unless a rerun shows that being down is enough.
-  private mutating func describe(_ index: Int, in failing: RunVariant) -> (text: String, isGuess: Bool) {
+  private func describe(_ index: Int, in failing: RunVariant) -> (text: String, isGuess: Bool) {
     let change: FaultChange? = FaultChange(of: index, in: recording, output)
     guard let text = change?.clause ?? missingSync(before: index) else { return (clause(on: index), false) }
     var milder: RunVariant = failing
@@ -175,7 +175,7 @@ struct CauseFinding {
   }
 
   /// Lists first the faults that lost data or messages, and then the latest ones.
-  private mutating func guess(among open: [Int], _ reason: String) {
+  private func guess(among open: [Int], _ reason: String) {
     let ranked: [Int] = harmful(among: open) + Array(open.reversed())
     named = Array(ranked.uniqued().prefix(Self.guessLimit))
     sentences.append(reason)

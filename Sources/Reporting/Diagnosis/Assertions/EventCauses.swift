@@ -5,7 +5,7 @@ import EddyVerdicts
 
 /// Explains what no client of Eddy's has seen: a failed assertion, command or service, or an anomaly of operations that
 /// programs have written. Which message served which of them is not known, so the explanation only tells what came before.
-struct EventCauses {
+final class EventCauses {
   private typealias Sentence = (time: Instant, text: String)
   /// A sentence on messages, and the `id`s of a few of them.
   private typealias Hindrance = (sentence: Sentence, messages: [Int])

@@ -3,7 +3,7 @@ import EddyTiming
 package import EddyVerdicts
 
 /// What programs said and which commands ran before an assertion, a command or a service failed.
-package struct Prelude {
+package final class Prelude {
   let failure: RecordMark
   /// The latest events, reached assertions and other failures, one of each name, in the order of time.
   let events: [RecordMark]

@@ -5,7 +5,7 @@ import EddyVerdicts
 
 /// Finds calls between nodes that wait for each other: each has arrived at a node that does not answer it while its own call is
 /// unanswered.
-struct Deadlock {
+final class Deadlock {
   private typealias Call = RemoteCalls.Call
 
   private let recording: Recording

@@ -6,7 +6,7 @@ import EddyWire
 
 /// The log lines that point at a defect: those that still distinguish a failing run from its passing reruns after the faults
 /// have ended. Lines that differ only in numbers and IDs count as the same.
-struct LogComparison {
+final class LogComparison {
   /// Sentences that each quote a line, the most telling first.
   private(set) var sentences: [String] = []
 

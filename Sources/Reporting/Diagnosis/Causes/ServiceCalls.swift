@@ -4,7 +4,7 @@ import EddyTiming
 import EddyWire
 
 /// The requests of nodes to the key-value services of a run, with the answers, and the values that each key had.
-struct ServiceCalls {
+final class ServiceCalls {
   struct Key: Hashable {
     var service: String
     /// As JSON.
@@ -71,7 +71,7 @@ struct ServiceCalls {
     callOfRequest = [:]
   }
 
-  private mutating func addRequest(_ message: MessageRecord, _ index: Int) {
+  private func addRequest(_ message: MessageRecord, _ index: Int) {
     guard let body = message.members, let number = body["msg_id"]?.integer, let key = body["key"] else {
       return
     }
@@ -84,7 +84,7 @@ struct ServiceCalls {
         from: body["from"], value: message.type == "cas" ? body["to"] : body["value"], request: index))
   }
 
-  private mutating func addReply(_ message: MessageRecord, _ index: Int) {
+  private func addReply(_ message: MessageRecord, _ index: Int) {
     guard let body = message.members, let number = body["in_reply_to"]?.integer,
       let call = callOfRequest.removeValue(forKey: RequestID(node: message.destination, number: number))
     else { return }

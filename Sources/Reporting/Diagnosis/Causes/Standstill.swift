@@ -5,7 +5,7 @@ import EddyVerdicts
 import EddyWire
 
 /// Explains why a node makes no progress, from the first operations after which a function never succeeded on it.
-struct Standstill {
+final class Standstill {
   private let recording: Recording
   private let calls: RemoteCalls
   private var history: History { recording.history }

@@ -8,7 +8,7 @@ import EddyWire
 
 extension Trace {
   /// Finds the requests of each operation, and adds the events of the history's entries to those of the messages.
-  mutating func placeOperations() {
+  func placeOperations() {
     let history = recording.history
     var clients = lanes.map { _ in ClientRequests.Client() }
     var receipts = lanes.map { _ in [Event]() }

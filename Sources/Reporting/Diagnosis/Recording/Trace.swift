@@ -9,7 +9,7 @@ package import EddyVerdicts
 /// receives, or through a chain of such steps (Lamport, "Time, Clocks, and the Ordering of Events in a
 /// Distributed System", 1978). At one instant a lane receives before it sends, because a send usually is the
 /// response to a receipt, unless the order of the messages shows that the receipt came later.
-package struct Trace {
+package final class Trace {
   /// A process with totally ordered events: a node, a client, a service, or all clients of setup.
   package struct Lane {
     package enum Role: Hashable { case node, client, setup, service }
@@ -40,21 +40,21 @@ package struct Trace {
     package var subject: Int
   }
 
-  package var lanes: [Lane] = []
+  package internal(set) var lanes: [Lane] = []
   /// The events, in an order consistent with happens-before.
-  package var events: [Event] = []
+  package internal(set) var events: [Event] = []
   /// By message: the index of its `send` event.
-  package var sends: [Int] = []
+  package internal(set) var sends: [Int] = []
   /// By message: the indices of its `receive` and `drop` events.
   package private(set) var arrivals = Groups()
   /// The entries of the history that have events.
   package let entries: EntrySelection
   /// By index in the history: the event of a client's entry.
-  package var eventOfEntry: [Int: Int] = [:]
+  package internal(set) var eventOfEntry: [Int: Int] = [:]
   /// By message: the lanes of sender and receiver.
-  package var links: [(from: Int, to: Int)] = []
+  package internal(set) var links: [(from: Int, to: Int)] = []
   /// By index of an invocation in the history: the requests of its operation.
-  package var requests = Groups()
+  package internal(set) var requests = Groups()
   package private(set) var replies = ReplyIndex([], [])
   /// By mark: whether it is one of so many plain log lines of its node that pictures leave them out.
   package private(set) var chatter: [Bool] = []
@@ -99,7 +99,7 @@ package struct Trace {
 // MARK: - Lanes
 
 extension Trace {
-  private mutating func openLanes() {
+  private func openLanes() {
     for name in recording.nodes {
       laneOfName[name] = lanes.count
       lanes.append(Lane(role: .node, name: name, node: name))
@@ -126,7 +126,7 @@ extension Trace {
   }
 
   /// Gives clients that are not numbered by threads, as the processes of scripts are not, the first thread that is free.
-  private mutating func packThreads() {
+  private func packThreads() {
     var lives: [Int: Range<Int>] = [:]
     for index in recording.history.indices {
       guard let lane = lane(ofEntry: index), lanes[lane].role == .client else { continue }
@@ -149,12 +149,12 @@ extension Trace {
   /// The name of a client that the history does not name.
   private static func name(of process: Int) -> String { "process \(process)" }
 
-  private mutating func open(_ lane: Lane) -> Int {
+  private func open(_ lane: Lane) -> Int {
     lanes.append(lane)
     return lanes.count - 1
   }
 
-  private mutating func lane(of name: String, type: String) -> Int {
+  private func lane(of name: String, type: String) -> Int {
     if let lane = laneOfName[name] {
       // The client of a unit test sends `init` too.
       guard lanes[lane].role == .client, type == "init" || type == "init_ok" else { return lane }
@@ -167,7 +167,7 @@ extension Trace {
     return lane
   }
 
-  private mutating func lane(named name: String, _ role: Lane.Role) -> Int {
+  private func lane(named name: String, _ role: Lane.Role) -> Int {
     let lane = laneOfName[name] ?? open(Lane(role: role, name: name))
     laneOfName[name] = lane
     return lane
@@ -188,7 +188,7 @@ extension Trace {
 // MARK: - Events
 
 extension Trace {
-  private mutating func placeMessages() {
+  private func placeMessages() {
     events.reserveCapacity(recording.messages.count * 2 + entries.count)
     for (index, message) in recording.messages.enumerated() {
       let from = lane(of: message.source, type: message.type)
@@ -209,14 +209,14 @@ extension Trace {
     }
   }
 
-  private mutating func placeLogs() {
+  private func placeLogs() {
     for (index, line) in recording.marks.enumerated() {
       let depth = receiveDepth[LaneTime(lane: line.node, time: line.time)] ?? 0
       events.append(Event(time: line.time, depth: depth, kind: .log, lane: line.node, subject: index))
     }
   }
 
-  private mutating func order() {
+  private func order() {
     receiveDepth = [:]
     events.sort { a, b in
       (a.time, a.depth, a.kind.rank, a.lane, a.subject) < (b.time, b.depth, b.kind.rank, b.lane, b.subject)

@@ -39,7 +39,7 @@ struct Step: Sendable {
 ///
 /// At one instant messages come first, in the order of sending, because entries follow from them. Steps of two runs are
 /// the same if time, number and content are.
-struct RunSteps {
+final class RunSteps {
   private let recording: Recording
   /// The numbers of the messages that the run was told to deliver later.
   private let delayed: [ClosedRange<Int>]

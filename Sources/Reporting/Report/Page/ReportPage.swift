@@ -5,7 +5,7 @@ import EddyVerdicts
 import EddyWire
 
 /// The HTML page: the verdict and the anomalies, then a diagram and plots, then tables and logs.
-struct ReportPage {
+final class ReportPage {
   let report: Report
   let trace: Trace
   let diagram: LamportDiagram

@@ -3,7 +3,7 @@ import EddyNetwork
 import EddyTiming
 
 /// Plots of message counts: by type, and by sender and receiver.
-struct MessagePlots {
+final class MessagePlots {
   private let trace: Trace
   private let recording: Recording
 

@@ -4,7 +4,7 @@ import EddyTiming
 import EddyVerdicts
 
 /// Draws a selection of a trace as SVG.
-struct DiagramDrawing {
+final class DiagramDrawing {
   let trace: Trace
   let selection: DiagramSelection
   let layout: DiagramLayout

@@ -6,7 +6,7 @@ import EddyVerdicts
 import EddyWire
 
 /// The part of a trace that a diagram shows, and what it omits.
-struct DiagramSelection {
+final class DiagramSelection {
   /// The indices of the messages drawn, in the order of their sends.
   private(set) var messages: [Int] = []
   /// The indices in the history of the invocations drawn.
@@ -97,7 +97,7 @@ extension DiagramSelection {
   }
 
   /// The messages that match the times, nodes and types of the filter. Those that it names may be of setup or routine.
-  private mutating func matchingMessages(named: Set<Int>) -> [Int] {
+  private func matchingMessages(named: Set<Int>) -> [Int] {
     var (kept, outside, elsewhere, otherType, routine) = ([Int](), 0, 0, 0, 0)
     for index in trace.recording.messages.indices {
       let message = trace.recording.messages[index]
@@ -147,7 +147,7 @@ extension DiagramSelection {
   }
 
   /// The first or the last messages, up to the limit.
-  private mutating func withinLimit(_ candidates: [Int]) -> [Int] {
+  private func withinLimit(_ candidates: [Int]) -> [Int] {
     let rest = candidates.count - filter.limit
     guard rest > 0 else { return candidates }
     let messages = trace.recording.messages
@@ -161,7 +161,7 @@ extension DiagramSelection {
   }
 
   /// The essential messages, and up to the limit those of the causal past and future that are nearest to them.
-  private mutating func nearest(_ candidates: [Int], in cone: CausalCone?) -> [Int] {
+  private func nearest(_ candidates: [Int], in cone: CausalCone?) -> [Int] {
     let (own, others) = (candidates.filter(essential.contains), candidates.filter { !essential.contains($0) })
     guard let cone else {
       let reason = moment == nil ? "unrelated to the anomaly" : "other than those of the last state changes"
@@ -183,7 +183,7 @@ extension DiagramSelection {
 
   private var limitReason: String { "because at most \(filter.limit.grouped) are drawn" }
 
-  private mutating func omit(_ count: Int, _ subject: LamportDiagram.Omission.Subject, _ reason: String) {
+  private func omit(_ count: Int, _ subject: LamportDiagram.Omission.Subject, _ reason: String) {
     if count > 0 { omissions.append(.init(count: count, subject: subject, reason: reason)) }
   }
 }
@@ -212,7 +212,7 @@ extension DiagramSelection {
   }
 
   /// The operations of the time shown; around some, only these and those that have a message in the picture.
-  private mutating func findOperations() -> [Int] {
+  private func findOperations() -> [Int] {
     let history = trace.recording.history
     let requests =
       filter.around.isEmpty && (scene == nil && moment == nil || !filter.isNarrow) ? nil : drawnRequests
@@ -245,7 +245,7 @@ extension DiagramSelection {
       })
   }
 
-  private mutating func findMarks(_ cone: CausalCone?, thinsLogs: Bool) -> [Int] {
+  private func findMarks(_ cone: CausalCone?, thinsLogs: Bool) -> [Int] {
     let busyTimes = filter.isNarrow ? busyTimes : nil
     let start = trace.events.partitioningIndex { $0.time >= window.lowerBound }
     let end = trace.events.partitioningIndex { $0.time > window.upperBound }

@@ -4,7 +4,7 @@ import EddyWire
 /// Draws the plan of a seed, from what the target can do and from the options that the user has given.
 ///
 /// A plan depends on nothing else, so a seed gives the same run alone and in a sweep. A given option always keeps its value.
-package struct Swarm {
+package final class Swarm {
   package enum Mode {
     /// `--draw-timing`
     case timing
