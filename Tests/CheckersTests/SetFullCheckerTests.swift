@@ -23,16 +23,62 @@ import Testing
     #expect(result.anomalies.isEmpty)
   }
 
-  @Test func stableLatencyRunsFromTheAcknowledgementToTheLastReadThatMissed() {
-    let result = check(
+  /// A valid history, and some details of its result as JSON.
+  struct RightHistory: Sendable, CustomTestStringConvertible {
+    var testDescription: String
+    var history: History
+    var details: [String: String]
+
+    init(_ name: String, _ spans: Span..., details: [String: String]) {
+      (testDescription, history, self.details) = (name, History(spans), details)
+    }
+  }
+
+  static let rightHistories: [RightHistory] = [
+    RightHistory(
+      "stable latency runs from the acknowledgement to the last read that missed",
       add("1", 0...10), read("[]", 250...260, on: "n1"), read("[]", 110...300, on: "n2"),
-      read("[1]", 400...410, on: "n1"))
+      read("[1]", 400...410, on: "n1"),
+      details: [
+        "stable-latencies": #"{"0":240,"0.5":240,"0.95":240,"0.99":240,"1":240}"#, "stale": "[1]",
+        "stale-count": "1", "worst-stale": #"[{"element":1,"stable-latency":240,"known":1,"last-absent":3}]"#,
+      ]),
+    RightHistory(
+      "an indefinite or failed add may be missing",
+      add("1", 0...5, .info), add("2", 0...5, .fail), add("3", 0...5, nil), add("4", 0...5),
+      read("[4]", 10...12),
+      details: ["never-read": "[1,2,3]", "never-read-count": "3"]),
+    RightHistory(
+      "a read that overlaps the add may miss it",
+      add("1", 0...10), add("2", 0...3), read("[2]", 5...12),
+      details: ["never-read": "[1]"]),
+    RightHistory(
+      "what was missed and came back is stale and not lost",
+      add("1", 0...5), read("[1]", 10...12), read("[]", 20...22), read("[1]", 30...32),
+      details: ["lost-count": "0", "stale-count": "1"]),
+    // The read that missed it ends last but began before the one that had it.
+    RightHistory(
+      "reads count by their invocation and not by their end",
+      add("1", 0...5), read("[]", 10...100), read("[1]", 20...30),
+      details: ["stable-count": "1"]),
+    RightHistory(
+      "elements are the same however they are written",
+      add(#"{"a":1,"b":[true,null]}"#, 0...1), add(#""é""#, 2...3), add("-0", 4...5), add("1.50", 6...7),
+      add("340282366920938463463374607431768211455", 8...9),
+      read(
+        #" [ 15e-1, {"b" : [ true , null ], "a":1}, "\u00e9", 0, 340282366920938463463374607431768211455 ] "#,
+        10...11),
+      details: ["stable-count": "5"]),
+    RightHistory(
+      "the same element in two reads is no duplicate",
+      add("1", 0...5), read("[1]", 10...12), read("[1]", 10...12),
+      details: ["duplicated-count": "0"]),
+  ]
+
+  @Test(arguments: rightHistories) func aRightHistoryIsValid(row: RightHistory) {
+    let result = SetFullChecker(add: "add").check(row.history)
     #expect(result.validity == .valid)
-    #expect(result.detail("stable-latencies") == #"{"0":240,"0.5":240,"0.95":240,"0.99":240,"1":240}"#)
-    #expect(result.detail("stale") == "[1]")
-    #expect(result.detail("stale-count") == "1")
-    #expect(
-      result.detail("worst-stale") == #"[{"element":1,"stable-latency":240,"known":1,"last-absent":3}]"#)
+    for (key, value) in row.details { #expect(result.detail(key) == value, "\(key)") }
   }
 
   /// An element is stable a nanosecond after the last invocation that missed it.
@@ -62,51 +108,11 @@ import Testing
     #expect(result.detail("stable-latencies").hasPrefix(#"{"0":100,"#))
   }
 
-  @Test func anIndefiniteOrFailedAddMayBeMissing() {
-    let result = check(
-      add("1", 0...5, .info), add("2", 0...5, .fail), add("3", 0...5, nil), add("4", 0...5),
-      read("[4]", 10...12))
-    #expect(result.validity == .valid)
-    #expect(result.detail("never-read") == "[1,2,3]")
-    #expect(result.detail("never-read-count") == "3")
-  }
-
-  @Test func aReadThatOverlapsTheAddMayMissIt() {
-    let result = check(add("1", 0...10), add("2", 0...3), read("[2]", 5...12))
-    #expect(result.validity == .valid)
-    #expect(result.detail("never-read") == "[1]")
-  }
-
-  @Test func whatWasMissedAndCameBackIsStaleAndNotLost() {
-    let result = check(add("1", 0...5), read("[1]", 10...12), read("[]", 20...22), read("[1]", 30...32))
-    #expect(result.validity == .valid)
-    #expect(result.detail("lost-count") == "0")
-    #expect(result.detail("stale-count") == "1")
-  }
-
-  @Test func readsCountByTheirInvocationAndNotByTheirEnd() {
-    // The read that missed it ends last but began before the one that had it.
-    let result = check(add("1", 0...5), read("[]", 10...100), read("[1]", 20...30))
-    #expect(result.validity == .valid)
-    #expect(result.detail("stable-count") == "1")
-  }
-
   @Test func withoutAnythingStableNothingCanBeTold() {
     #expect(check().validity == .unknown)
     #expect(check(add("1", 0...5)).validity == .unknown)
     #expect(check(read("[]", 0...5)).validity == .unknown)
     #expect(check(add("1", 0...5), read("[1]", 10...5000, .info)).validity == .unknown)
-  }
-
-  @Test func elementsAreTheSameHoweverTheyAreWritten() {
-    let result = check(
-      add(#"{"a":1,"b":[true,null]}"#, 0...1), add(#""é""#, 2...3), add("-0", 4...5), add("1.50", 6...7),
-      add("340282366920938463463374607431768211455", 8...9),
-      read(
-        #" [ 15e-1, {"b" : [ true , null ], "a":1}, "\u00e9", 0, 340282366920938463463374607431768211455 ] "#,
-        10...11))
-    #expect(result.validity == .valid)
-    #expect(result.detail("stable-count") == "5")
   }
 
   @Test func theWorstStaleAreTheEightSlowestSlowestFirst() {
@@ -164,12 +170,6 @@ import Testing
   @Test func aDuplicateInAnotherSpellingIsAnError() {
     let result = check(add(#""a""#, 0...5), read(#"["a","\u0061"]"#, 10...12))
     #expect(result.names == ["duplicated"])
-  }
-
-  @Test func theSameElementInTwoReadsIsNoDuplicate() {
-    let result = check(add("1", 0...5), read("[1]", 10...12), read("[1]", 10...12))
-    #expect(result.validity == .valid)
-    #expect(result.detail("duplicated-count") == "0")
   }
 
   @Test func anElementNobodyAddedIsUnexpected() {

@@ -11,10 +11,6 @@ import Testing
     checkLists([.strictSerializable], transactions).names
   }
 
-  private func isValid(_ model: ConsistencyModel, _ transactions: [Txn]) -> Bool {
-    checkLists([model], transactions).validity == .valid
-  }
-
   // MARK: Right histories
 
   @Test func aSerialHistoryIsStrictlySerializable() {
@@ -194,43 +190,37 @@ import Testing
       ).names == ["G0"])
   }
 
-  @Test(arguments: [
-    [txn("ax1 ly1"), txn("ay1 lx1")],
-    [txn("ax1 lz1"), txn("lx1 ay1"), txn("ly1 az1")],
-    // What it reads second is no part of a snapshot, and yet what others appended.
-    [txn("lx_ lx1 ay1"), txn("ax1 ly1")],
-  ])
-  func seeingEachOtherIsG1c(transactions: [Txn]) {
-    #expect(checkLists([.readCommitted], transactions).names == ["G1c"])
-    #expect(checkLists([.readUncommitted], transactions).validity == .valid)
-  }
+  static let cycles: [ExpectedAnomaly] = [
+    ExpectedAnomaly(
+      "seeing each other is G1c",
+      [txn("ax1 ly1"), txn("ay1 lx1")],
+      [txn("ax1 lz1"), txn("lx1 ay1"), txn("ly1 az1")],
+      // What it reads second is no part of a snapshot, and yet what others appended.
+      [txn("lx_ lx1 ay1"), txn("ax1 ly1")],
+      found: [.readCommitted: "G1c"],
+      validUnder: [.readUncommitted]),
+    ExpectedAnomaly(
+      "read skew is G-single",
+      [txn("lx_ ly1"), txn("ax1 ay1"), txn("lx1")],
+      [txn("ax1"), txn("ax2 ay1"), txn("ly1 az1"), txn("lz1 lx1"), txn("lx12")],
+      found: [.consistentView: "G-single-item", .serializable: "G-single-item"],
+      validUnder: [.readCommitted]),
+    ExpectedAnomaly(
+      "a long fork is G-nonadjacent",
+      [txn("ax1"), txn("ay1"), txn("lx1 ly_"), txn("lx_ ly1")],
+      [txn("ax1"), txn("ay1"), txn("lx1 az1"), txn("lz1 ly_"), txn("lx_ ly1")],
+      found: [.snapshotIsolation: "G-nonadjacent-item"],
+      validUnder: [.parallelSnapshotIsolation]),
+    ExpectedAnomaly(
+      "write skew is G2",
+      [txn("lx_ ay1"), txn("ly_ ax1")],
+      [txn("lx_ ay1"), txn("ly_ az1"), txn("lz_ ax1")],
+      found: [.serializable: "G2-item"],
+      validUnder: [.snapshotIsolation]),
+  ]
 
-  @Test(arguments: [
-    [txn("lx_ ly1"), txn("ax1 ay1"), txn("lx1")],
-    [txn("ax1"), txn("ax2 ay1"), txn("ly1 az1"), txn("lz1 lx1"), txn("lx12")],
-  ])
-  func readSkewIsGSingle(transactions: [Txn]) {
-    #expect(checkLists([.consistentView], transactions).names == ["G-single-item"])
-    #expect(checkLists([.serializable], transactions).names == ["G-single-item"])
-    #expect(isValid(.readCommitted, transactions))
-  }
-
-  @Test(arguments: [
-    [txn("ax1"), txn("ay1"), txn("lx1 ly_"), txn("lx_ ly1")],
-    [txn("ax1"), txn("ay1"), txn("lx1 az1"), txn("lz1 ly_"), txn("lx_ ly1")],
-  ])
-  func aLongForkIsGNonadjacent(transactions: [Txn]) {
-    #expect(checkLists([.snapshotIsolation], transactions).names == ["G-nonadjacent-item"])
-    #expect(isValid(.parallelSnapshotIsolation, transactions))
-  }
-
-  @Test(arguments: [
-    [txn("lx_ ay1"), txn("ly_ ax1")],
-    [txn("lx_ ay1"), txn("ly_ az1"), txn("lz_ ax1")],
-  ])
-  func writeSkewIsG2(transactions: [Txn]) {
-    #expect(checkLists([.serializable], transactions).names == ["G2-item"])
-    #expect(isValid(.snapshotIsolation, transactions))
+  @Test(arguments: cycles) func cyclesHaveTheirName(anomaly: ExpectedAnomaly) {
+    anomaly.verify { checkLists([$0], $1) }
   }
 
   @Test(arguments: [

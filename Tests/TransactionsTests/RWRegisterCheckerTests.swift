@@ -28,8 +28,23 @@ import Testing
     #expect(result.detail("not") == "absent")
   }
 
-  @Test func concurrentTransactionsMayTakeAnyOrder() {
-    #expect(names(txn("wx1"), txn("rx_"), txn("rx1"), txn("rx1 wx2"), txn("rx2")).isEmpty)
+  static let rightHistories: [(String, [Txn])] = [
+    (
+      "concurrent transactions may take any order",
+      [txn("wx1"), txn("rx_"), txn("rx1"), txn("rx1 wx2"), txn("rx2")]
+    ),
+    ("own intermediate writes may be read", [txn("wx1 rx1 wx2 rx2"), txn("rx2")]),
+    ("a concurrent write may be missed", [txn("wx1", 0...2), txn("rx_", 1...3)]),
+    ("an indeterminate write may be missed", [txn("wx1", 0...1, .info), txn("rx_", 2...3)]),
+    ("a write that outlasts the read may be missed", [txn("rx_", 0...1), txn("wx1", 0...9)]),
+    (
+      "a transaction of unknown outcome that nobody read claims nothing",
+      [txn("wx1 wy1", 0...1, .info), txn("wx2", 2...3), txn("rx2 ry_", 4...5)]
+    ),
+  ]
+
+  @Test(arguments: rightHistories) func aRightHistoryHasNoAnomaly(rule: String, transactions: [Txn]) {
+    #expect(check([.strictSerializable], transactions).names.isEmpty)
   }
 
   @Test func anIndeterminateWriteMayBeReadOrNot() {
@@ -63,10 +78,6 @@ import Testing
   func readingWhatItsWriterOverwroteIsG1b(transactions: [Txn]) {
     #expect(check([.readCommitted], transactions).names == ["G1b"])
     #expect(check([.readUncommitted], transactions).names.isEmpty)
-  }
-
-  @Test func ownIntermediateWritesMayBeRead() {
-    #expect(names(txn("wx1 rx1 wx2 rx2"), txn("rx2")).isEmpty)
   }
 
   @Test(arguments: ["wx1 rx_", "rx7 rx8", "wx1 rx7", "rx_ wx1 wx2 rx1", "rx_ rx7"])
@@ -143,14 +154,40 @@ import Testing
     #expect(check([.readUncommitted], [txn("wx1 wy2"), txn("wx2 wy1"), txn("rx1 ry1")]).validity == .valid)
   }
 
-  @Test(arguments: [
-    [txn("wx1 ry1"), txn("wy1 rx1")],
-    [txn("wx1 rz1"), txn("rx1 wy1"), txn("ry1 wz1")],
-  ])
-  func aCycleOfInformationIsG1c(transactions: [Txn]) {
-    #expect(check([.readCommitted], transactions).names == ["G1c"])
-    #expect(check([.serializable], transactions).names == ["G1c"])
-    #expect(isValid(.readUncommitted, transactions))
+  static let cycles: [ExpectedAnomaly] = [
+    ExpectedAnomaly(
+      "a cycle of information is G1c",
+      [txn("wx1 ry1"), txn("wy1 rx1")],
+      [txn("wx1 rz1"), txn("rx1 wy1"), txn("ry1 wz1")],
+      found: [.readCommitted: "G1c", .serializable: "G1c"],
+      validUnder: [.readUncommitted]),
+    // The second read of a key tells as much as the first.
+    ExpectedAnomaly(
+      "later reads of a key show what others wrote",
+      [txn("rx1 wy1"), txn("ry_ ry1 wx1")],
+      [txn("rx_ rx1 wy1"), txn("wx1 ry1")],
+      [txn("wx2 rx1 wy1"), txn("wx1 ry1")],
+      found: [.readCommitted: "G1c"],
+      validUnder: [.readUncommitted]),
+    ExpectedAnomaly(
+      "antidependencies apart are G-nonadjacent",
+      // Long fork: two writes are seen in different orders.
+      [txn("wx1"), txn("wy1"), txn("rx1 ry_"), txn("rx_ ry1")],
+      [txn("wx1 wa1"), txn("wy1 wb1"), txn("ra1 ry_"), txn("rx_ rb1")],
+      found: [.snapshotIsolation: "G-nonadjacent-item", .serializable: "G-nonadjacent-item"],
+      validUnder: [.parallelSnapshotIsolation, .forwardConsistentView]),
+    ExpectedAnomaly(
+      "antidependencies in a row are G2",
+      // Write skew.
+      [txn("rx_ ry_ wx1"), txn("rx_ ry_ wy1")],
+      [txn("rx_ wy1"), txn("ry_ wz1"), txn("rz_ wx1")],
+      [txn("wx1 wy1"), txn("rx1 ry1 wx2"), txn("ry1 rx1 wy2")],
+      found: [.serializable: "G2-item", .repeatableRead: "G2-item", .updateSerializable: "G-update"],
+      validUnder: [.snapshotIsolation]),
+  ]
+
+  @Test(arguments: cycles) func cyclesHaveTheirName(anomaly: ExpectedAnomaly) {
+    anomaly.verify { check([$0], $1) }
   }
 
   @Test(arguments: [
@@ -169,43 +206,7 @@ import Testing
     #expect(isValid(.readCommitted, transactions))
   }
 
-  @Test(arguments: [
-    // Long fork: two writes are seen in different orders.
-    [txn("wx1"), txn("wy1"), txn("rx1 ry_"), txn("rx_ ry1")],
-    [txn("wx1 wa1"), txn("wy1 wb1"), txn("ra1 ry_"), txn("rx_ rb1")],
-  ])
-  func antidependenciesApartAreGNonadjacent(transactions: [Txn]) {
-    #expect(check([.snapshotIsolation], transactions).names == ["G-nonadjacent-item"])
-    #expect(check([.serializable], transactions).names == ["G-nonadjacent-item"])
-    #expect(isValid(.parallelSnapshotIsolation, transactions))
-    #expect(isValid(.forwardConsistentView, transactions))
-  }
-
-  @Test(arguments: [
-    // Write skew.
-    [txn("rx_ ry_ wx1"), txn("rx_ ry_ wy1")],
-    [txn("rx_ wy1"), txn("ry_ wz1"), txn("rz_ wx1")],
-    [txn("wx1 wy1"), txn("rx1 ry1 wx2"), txn("ry1 rx1 wy2")],
-  ])
-  func antidependenciesInARowAreG2(transactions: [Txn]) {
-    #expect(check([.serializable], transactions).names == ["G2-item"])
-    #expect(check([.repeatableRead], transactions).names == ["G2-item"])
-    #expect(check([.updateSerializable], transactions).names == ["G-update"])
-    #expect(isValid(.snapshotIsolation, transactions))
-  }
-
   // MARK: Repeated reads
-
-  /// The second read of a key tells as much as the first.
-  @Test(arguments: [
-    [txn("rx1 wy1"), txn("ry_ ry1 wx1")],
-    [txn("rx_ rx1 wy1"), txn("wx1 ry1")],
-    [txn("wx2 rx1 wy1"), txn("wx1 ry1")],
-  ])
-  func laterReadsOfAKeyShowWhatOthersWrote(transactions: [Txn]) {
-    #expect(check([.readCommitted], transactions).names == ["G1c"])
-    #expect(isValid(.readUncommitted, transactions))
-  }
 
   @Test(arguments: [
     [txn("wx1"), txn("rx_ rx1")],
@@ -239,98 +240,82 @@ import Testing
 
   // MARK: Processes and real time
 
-  @Test(arguments: [
-    [txn("wx1", 0...1), txn("rx_", 2...3)],
-    [txn("wx1", 0...9), txn("rx1", 2...3), txn("rx_", 4...5)],
-  ])
-  func missingWhatWasThereBeforeIsGSingleAgainstRealTime(transactions: [Txn]) {
-    #expect(check([.strictSerializable], transactions).names == ["G-single-item-realtime"])
-    #expect(check([.strongSnapshotIsolation], transactions).names == ["G-single-item-realtime"])
-    #expect(isValid(.serializable, transactions))
-  }
+  static let cyclesOverTime: [ExpectedAnomaly] = [
+    ExpectedAnomaly(
+      "missing what was there before is G-single against real time",
+      [txn("wx1", 0...1), txn("rx_", 2...3)],
+      [txn("wx1", 0...9), txn("rx1", 2...3), txn("rx_", 4...5)],
+      found: [
+        .strictSerializable: "G-single-item-realtime", .strongSnapshotIsolation: "G-single-item-realtime",
+      ],
+      validUnder: [.serializable]),
+    ExpectedAnomaly(
+      "missing what the process knew is G-single against its session",
+      [txn("wx1", 0...1, by: 1), txn("rx_", 2...3, by: 1)],
+      [txn("wx1", 0...1, by: 1), txn("rx1", 2...3, by: 2), txn("rx_", 4...5, by: 2)],
+      found: [
+        .strongSessionSnapshotIsolation: "G-single-item-process",
+        .strongSessionSerializable: "G-single-item-process",
+      ],
+      validUnder: [.serializable]),
+    ExpectedAnomaly(
+      "reading the future is G1c against process and real time",
+      // Reads what is written only later.
+      [txn("rx1", 0...1, by: 1), txn("wx1", 2...3, by: 1)],
+      [txn("rx1 wy1", 0...1, by: 1), txn("ry1 wz1", 0...1, by: 2), txn("wx1", 2...3, by: 2)],
+      found: [.strongReadCommitted: "G1c-realtime", .strongSessionReadCommitted: "G1c-process"],
+      validUnder: [.serializable, .strongReadUncommitted]),
+    ExpectedAnomaly(
+      "overwriting the future is G0 against process and real time",
+      [txn("rx1 wx2", 0...1, by: 1), txn("wx1", 2...3, by: 1)],
+      [txn("rx1 wx2 wy1", 0...1, by: 1), txn("ry1 wy2", 2...3, by: 1), txn("wx1", 4...5, by: 1)],
+      found: [.strongReadUncommitted: "G0-realtime", .strongSessionReadUncommitted: "G0-process"],
+      validUnder: [.readCommitted]),
+    ExpectedAnomaly(
+      "a long fork over several transactions is G-nonadjacent against processes",
+      [
+        txn("wx1", 0...1, by: 1), txn("wy1", 0...1, by: 2), txn("rx1", 2...3, by: 3),
+        txn("ry_", 4...5, by: 3),
+        txn("ry1", 2...3, by: 4), txn("rx_", 4...5, by: 4),
+      ],
+      [
+        txn("wx1", 0...1, by: 1), txn("wy1", 0...1, by: 2), txn("rx1", 0...3, by: 3),
+        txn("rz_", 3...4, by: 3),
+        txn("ry_", 4...5, by: 3), txn("ry1", 0...3, by: 4), txn("rx_", 4...5, by: 4),
+      ],
+      found: [.strongSessionSnapshotIsolation: "G-nonadjacent-item-process"],
+      validUnder: [.serializable]),
+    ExpectedAnomaly(
+      "antidependencies apart are G-nonadjacent against real time",
+      // The last one misses what the first two show to be older than what it follows in time.
+      [txn("wy1 wa1", 0...9), txn("ra1 rz_", 0...9), txn("wz1", 0...1), txn("ry_", 2...3)],
+      [
+        txn("wy1", 0...9), txn("ry1 wa1", 0...9), txn("ra1 rz_", 0...9), txn("wz1", 0...1), txn("ry_", 2...3),
+      ],
+      found: [
+        .strongSnapshotIsolation: "G-nonadjacent-item-realtime",
+        .strictSerializable: "G-nonadjacent-item-realtime",
+      ],
+      validUnder: [.serializable]),
+    ExpectedAnomaly(
+      "write skew over time is G2 against process and real time",
+      [txn("wx1", 0...1, by: 1), txn("rx_ wy1", 0...9, by: 2), txn("ry_", 2...3, by: 1)],
+      [
+        txn("wx1", 0...1, by: 1), txn("ra_", 2...3, by: 1), txn("rx_ wy1", 0...9, by: 2),
+        txn("ry_", 4...5, by: 1),
+      ],
+      found: [.strictSerializable: "G2-item-realtime", .strongSessionSerializable: "G2-item-process"],
+      validUnder: [.strongSnapshotIsolation, .serializable]),
+  ]
 
-  @Test func whatIsConcurrentOrIndeterminateMayBeMissed() {
-    #expect(names(txn("wx1", 0...2), txn("rx_", 1...3)).isEmpty)
-    #expect(names(txn("wx1", 0...1, .info), txn("rx_", 2...3)).isEmpty)
-    #expect(names(txn("rx_", 0...1), txn("wx1", 0...9)).isEmpty)
-  }
-
-  @Test(arguments: [
-    [txn("wx1", 0...1, by: 1), txn("rx_", 2...3, by: 1)],
-    [txn("wx1", 0...1, by: 1), txn("rx1", 2...3, by: 2), txn("rx_", 4...5, by: 2)],
-  ])
-  func missingWhatTheProcessKnewIsGSingleAgainstItsSession(transactions: [Txn]) {
-    #expect(check([.strongSessionSnapshotIsolation], transactions).names == ["G-single-item-process"])
-    #expect(check([.strongSessionSerializable], transactions).names == ["G-single-item-process"])
-    #expect(isValid(.serializable, transactions))
+  @Test(arguments: cyclesOverTime) func cyclesAgainstProcessesAndTimeHaveTheirName(anomaly: ExpectedAnomaly) {
+    anomaly.verify { check([$0], $1) }
   }
 
   @Test func otherProcessesMayMissWhatOneKnows() {
     let transactions = [txn("wx1", 0...1, by: 1), txn("rx_ ry1", 2...3, by: 2), txn("wy1", 2...3, by: 3)]
     #expect(isValid(.strongSessionSerializable, transactions))
     #expect(check([.strictSerializable], transactions).names == ["G-single-item-realtime"])
-  }
-
-  @Test(arguments: [
-    // Reads what is written only later.
-    [txn("rx1", 0...1, by: 1), txn("wx1", 2...3, by: 1)],
-    [txn("rx1 wy1", 0...1, by: 1), txn("ry1 wz1", 0...1, by: 2), txn("wx1", 2...3, by: 2)],
-  ])
-  func readingTheFutureIsG1cAgainstProcessAndRealTime(transactions: [Txn]) {
-    #expect(check([.strongReadCommitted], transactions).names == ["G1c-realtime"])
-    #expect(check([.strongSessionReadCommitted], transactions).names == ["G1c-process"])
-    #expect(isValid(.serializable, transactions))
-    #expect(isValid(.strongReadUncommitted, transactions))
-  }
-
-  @Test(arguments: [
-    [txn("rx1 wx2", 0...1, by: 1), txn("wx1", 2...3, by: 1)],
-    [txn("rx1 wx2 wy1", 0...1, by: 1), txn("ry1 wy2", 2...3, by: 1), txn("wx1", 4...5, by: 1)],
-  ])
-  func overwritingTheFutureIsG0AgainstProcessAndRealTime(transactions: [Txn]) {
-    #expect(check([.strongReadUncommitted], transactions).names == ["G0-realtime"])
-    #expect(check([.strongSessionReadUncommitted], transactions).names == ["G0-process"])
-    #expect(isValid(.readCommitted, transactions))
-  }
-
-  @Test(arguments: [
-    [
-      txn("wx1", 0...1, by: 1), txn("wy1", 0...1, by: 2), txn("rx1", 2...3, by: 3), txn("ry_", 4...5, by: 3),
-      txn("ry1", 2...3, by: 4), txn("rx_", 4...5, by: 4),
-    ],
-    [
-      txn("wx1", 0...1, by: 1), txn("wy1", 0...1, by: 2), txn("rx1", 0...3, by: 3), txn("rz_", 3...4, by: 3),
-      txn("ry_", 4...5, by: 3), txn("ry1", 0...3, by: 4), txn("rx_", 4...5, by: 4),
-    ],
-  ])
-  func aLongForkOverSeveralTransactionsIsGNonadjacentAgainstProcesses(transactions: [Txn]) {
-    #expect(check([.strongSessionSnapshotIsolation], transactions).names == ["G-nonadjacent-item-process"])
-    #expect(isValid(.serializable, transactions))
-  }
-
-  @Test(arguments: [
-    // The last one misses what the first two show to be older than what it follows in time.
-    [txn("wy1 wa1", 0...9), txn("ra1 rz_", 0...9), txn("wz1", 0...1), txn("ry_", 2...3)],
-    [txn("wy1", 0...9), txn("ry1 wa1", 0...9), txn("ra1 rz_", 0...9), txn("wz1", 0...1), txn("ry_", 2...3)],
-  ])
-  func antidependenciesApartAreGNonadjacentAgainstRealTime(transactions: [Txn]) {
-    #expect(check([.strongSnapshotIsolation], transactions).names == ["G-nonadjacent-item-realtime"])
-    #expect(check([.strictSerializable], transactions).names == ["G-nonadjacent-item-realtime"])
-    #expect(isValid(.serializable, transactions))
-  }
-
-  @Test(arguments: [
-    [txn("wx1", 0...1, by: 1), txn("rx_ wy1", 0...9, by: 2), txn("ry_", 2...3, by: 1)],
-    [
-      txn("wx1", 0...1, by: 1), txn("ra_", 2...3, by: 1), txn("rx_ wy1", 0...9, by: 2),
-      txn("ry_", 4...5, by: 1),
-    ],
-  ])
-  func writeSkewOverTimeIsG2AgainstProcessAndRealTime(transactions: [Txn]) {
-    #expect(check([.strictSerializable], transactions).names == ["G2-item-realtime"])
-    #expect(check([.strongSessionSerializable], transactions).names == ["G2-item-process"])
-    #expect(isValid(.strongSnapshotIsolation, transactions))
-    #expect(isValid(.serializable, transactions))
   }
 
   // MARK: Transactions of unknown outcome
@@ -358,10 +343,6 @@ import Testing
     // Once seen it must not be missed.
     #expect(
       names(txn("wx1", 0...1, .info), txn("rx1", 2...3), txn("rx_", 4...5)) == ["G-single-item-realtime"])
-  }
-
-  @Test func aTransactionOfUnknownOutcomeThatNobodyReadClaimsNothing() {
-    #expect(names(txn("wx1 wy1", 0...1, .info), txn("wx2", 2...3), txn("rx2 ry_", 4...5)).isEmpty)
   }
 
   /// Under read-uncommitted a read proves no commit: it may have been dirty.

@@ -14,16 +14,49 @@ extension KafkaCheckerTests {
     #expect(result.anomalies[0].operations == [13, 11, 3, 5])
   }
 
-  @Test func anAssignDoesNotExcuseASkipInAKeyThatIsKept() {
-    let result = check {
+  /// A history that breaks one rule of order.
+  struct Disorder: Sendable, CustomTestStringConvertible {
+    var testDescription: String
+    var anomaly: String
+    var history: History
+
+    init(_ rule: String, anomaly: String, _ build: (inout KafkaScript) -> Void) {
+      (testDescription, self.anomaly, history) = (rule, anomaly, KafkaScript(build).history)
+    }
+  }
+
+  static let disorders: [Disorder] = [
+    Disorder("an assign does not excuse a skip in a key that is kept", anomaly: "poll-skip") {
       for message in 1...3 { $0.send(0, "a", message, at: message) }
       $0.assign(1, "a")
       $0.poll(1, "a", (1, 1))
       $0.assign(1, "b", "a")
       $0.poll(1, "a", (3, 3))
       $0.poll(2, "a", (1, 1), (2, 2), (3, 3))
-    }
-    #expect(result.names == ["poll-skip"])
+    },
+    Disorder("a poll must not repeat the last message", anomaly: "nonmonotonic-poll") {
+      $0.send(0, "a", 1, at: 1)
+      $0.poll(1, "a", (1, 1))
+      $0.poll(1, "a", (1, 1))
+    },
+    Disorder("polls of one transaction must join", anomaly: "int-poll-skip") {
+      for message in 1...3 { $0.send(0, "a", message, at: message) }
+      $0.ok(1, "txn", #"[["poll"],["poll"]]"#, #"[["poll",{"a":[[1,1]]}],["poll",{"a":[[3,3]]}]]"#)
+      $0.poll(2, "a", (1, 1), (2, 2), (3, 3))
+    },
+    Disorder("a poll must not repeat a message", anomaly: "int-nonmonotonic-poll") {
+      $0.send(0, "a", 1, at: 1)
+      $0.poll(1, "a", (1, 1), (1, 1))
+    },
+    Disorder("an indefinite send that was polled must stay in order too", anomaly: "nonmonotonic-send") {
+      $0.send(0, "a", 1, at: 5)
+      $0.send(0, "a", 2, .info)
+      $0.poll(1, "a", (3, 2), (5, 1))
+    },
+  ]
+
+  @Test(arguments: disorders) func aBrokenRuleOfOrderIsTheOnlyAnomaly(disorder: Disorder) {
+    #expect(KafkaChecker().check(disorder.history).names == [disorder.anomaly])
   }
 
   @Test func aPollMustNotGoBack() {
@@ -32,28 +65,10 @@ extension KafkaCheckerTests {
     #expect(result.operationsOfExamples == [[11, 9]])
   }
 
-  @Test func aPollMustNotRepeatTheLastMessage() {
-    let result = check {
-      $0.send(0, "a", 1, at: 1)
-      $0.poll(1, "a", (1, 1))
-      $0.poll(1, "a", (1, 1))
-    }
-    #expect(result.names == ["nonmonotonic-poll"])
-  }
-
   @Test func aPollMustNotSkipWithinItself() {
     let result = skipWithinPoll
     #expect(result.names == ["int-poll-skip"])
     #expect(result.operationsOfExamples == [[7, 3]])
-  }
-
-  @Test func pollsOfOneTransactionMustJoin() {
-    let result = check {
-      for message in 1...3 { $0.send(0, "a", message, at: message) }
-      $0.ok(1, "txn", #"[["poll"],["poll"]]"#, #"[["poll",{"a":[[1,1]]}],["poll",{"a":[[3,3]]}]]"#)
-      $0.poll(2, "a", (1, 1), (2, 2), (3, 3))
-    }
-    #expect(result.names == ["int-poll-skip"])
   }
 
   @Test func aPollMustBeInOrder() {
@@ -62,27 +77,10 @@ extension KafkaCheckerTests {
     #expect(result.operationsOfExamples == [[5]])
   }
 
-  @Test func aPollMustNotRepeatAMessage() {
-    let result = check {
-      $0.send(0, "a", 1, at: 1)
-      $0.poll(1, "a", (1, 1), (1, 1))
-    }
-    #expect(result.names == ["int-nonmonotonic-poll"])
-  }
-
   @Test func aClientsMessagesMustStayInOrder() {
     let result = sendsOutOfOrder
     #expect(result.names == ["nonmonotonic-send"])
     #expect(result.operationsOfExamples == [[3, 1]])
-  }
-
-  @Test func anIndefiniteSendThatWasPolledMustStayInOrderToo() {
-    let result = check {
-      $0.send(0, "a", 1, at: 5)
-      $0.send(0, "a", 2, .info)
-      $0.poll(1, "a", (3, 2), (5, 1))
-    }
-    #expect(result.names == ["nonmonotonic-send"])
   }
 
   /// A log that loses its tail gives the offsets out anew. Whoever was there first, the process's order is

@@ -30,40 +30,20 @@ import Testing
     #expect(history.contains { $0.function == "poll" && $0.isFinal && $0.kind == .ok })
   }
 
-  @Test func aCounterOnEachNodeGivesOffsetsOutTwice() throws {
-    let results = try run(.counterOnEachNode).results
-    #expect(results.workload.validity == .invalid)
-    #expect(results.workload.names.contains("inconsistent-offsets"))
-  }
+  static let wrongDesigns: [(String, ToyLog.Design, String)] = [
+    ("a counter on each node gives offsets out twice", .counterOnEachNode, "inconsistent-offsets"),
+    ("a record that is acknowledged and forgotten is lost", .forgetful, "lost-write"),
+    ("a poll that starts at the newest records skips", .newestOnly, "poll-skip"),
+    ("a send that is retried blindly is duplicated", .retrying, "duplicate"),
+    ("a poll in the order of arrival is out of order", .unsorted, "int-nonmonotonic-poll"),
+    ("a send that is refused and yet stored is aborted", .refusing, "G1a"),
+  ]
 
-  @Test func aRecordThatIsAcknowledgedAndForgottenIsLost() throws {
-    let results = try run(.forgetful).results
+  @Test(arguments: wrongDesigns)
+  func aWrongDesignIsInvalid(mistake: String, design: ToyLog.Design, anomaly: String) throws {
+    let results = try run(design).results
     #expect(results.workload.validity == .invalid)
-    #expect(results.workload.names.contains("lost-write"))
-  }
-
-  @Test func aPollThatStartsAtTheNewestRecordsSkips() throws {
-    let results = try run(.newestOnly).results
-    #expect(results.workload.validity == .invalid)
-    #expect(results.workload.names.contains("poll-skip"))
-  }
-
-  @Test func aSendThatIsRetriedBlindlyIsDuplicated() throws {
-    let results = try run(.retrying).results
-    #expect(results.workload.validity == .invalid)
-    #expect(results.workload.names.contains("duplicate"))
-  }
-
-  @Test func aPollInTheOrderOfArrivalIsOutOfOrder() throws {
-    let results = try run(.unsorted).results
-    #expect(results.workload.validity == .invalid)
-    #expect(results.workload.names.contains("int-nonmonotonic-poll"))
-  }
-
-  @Test func aSendThatIsRefusedAndYetStoredIsAborted() throws {
-    let results = try run(.refusing).results
-    #expect(results.workload.validity == .invalid)
-    #expect(results.workload.names.contains("G1a"))
+    #expect(results.workload.names.contains(anomaly))
   }
 
   /// Assignments count, too, of which a client needs one before it polls.
