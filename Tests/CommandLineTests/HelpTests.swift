@@ -13,6 +13,10 @@ import Testing
     .filter { $0.isListed || $0.name == "challenges" }
     .map { Array($0.path.dropFirst()) }
 
+  private func info(_ command: [String]) throws -> CommandInfo {
+    try #require(CommandInfo(selectedBy: command, of: EddyCommand.self))
+  }
+
   /// The description of a flag in the long help, on one line.
   private func description(of flag: String, in command: String) throws -> String {
     let lines = try eddy([command, "--help"]).text.split(separator: "\n")
@@ -30,14 +34,14 @@ import Testing
 
   @Test(arguments: commands) func theHiddenHelpHasEveryFlag(command: [String]) throws {
     let help = try eddy(command + ["--help-hidden"]).text
-    let arguments = Self.root.command(selectedBy: command[...]).arguments
+    let arguments = try info(command).arguments
     #expect(help.contains("Usage: \((["eddy"] + command).joined(separator: " "))"))
     #expect(arguments.map(\.synopsis).filter { !help.contains("\n  \($0)\n      ") } == [])
     #expect(!help.contains("--batch"))
   }
 
-  @Test(arguments: commands) func theLongHelpHasAtMost200Lines(command: [String]) {
-    let info = Self.root.command(selectedBy: command[...])
+  @Test(arguments: commands) func theLongHelpHasAtMost200Lines(command: [String]) throws {
+    let info = try info(command)
     let help: String = HelpText(command: info, detail: HelpText.Detail.long).text
     let lines = help.split(separator: "\n", omittingEmptySubsequences: false)
     #expect(lines.count <= 200)
@@ -51,10 +55,18 @@ import Testing
   }
 
   @Test(arguments: ["simulate", "test", "check"]) func everyFlagHasOneTopic(command: String) throws {
-    let flags = Self.root.command(selectedBy: [command]).arguments.compactMap(\.flag)
+    let flags = try info([command]).arguments.compactMap(\.flag)
     let listed = HelpTopic.topics(of: command).flatMap { $0.entries(.complete) }
     #expect(flags.count > 10)
     #expect(flags.filter { flag in listed.count { $0 == flag } != 1 } == [])
+  }
+
+  @Test(arguments: ["simulate", "image"]) func aCommandPrintsTheVersionOfTheProgram(command: String) throws {
+    #expect(try eddy([command, "--version"]).text == eddy(["--version"]).text)
+  }
+
+  @Test func anAliasHasTheHelpOfItsCommand() throws {
+    #expect(try info(["image", "ls"]).path == ["eddy", "image", "list"])
   }
 
   @Test func aUsageErrorShowsTheUsageOfItsCommand() throws {

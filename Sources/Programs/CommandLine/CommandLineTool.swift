@@ -49,7 +49,7 @@ public enum CommandLineTool {
     ThisProgram.arguments = CanonicalArguments.of(ThisProgram.arguments)
     do {
       try UnknownCommand.refuse(ThisProgram.arguments, of: program)
-      var command = try program.parseAsRoot(ThisProgram.arguments)
+      var command = try parse(ThisProgram.arguments, of: program)
       try command.run()
     } catch let code as ExitCode {
       program.exit(withError: code)
@@ -69,6 +69,17 @@ public enum CommandLineTool {
       ReportFlags.replaceEarlierReports(in: ThisProgram.arguments, because: program.message(for: error))
       program.exit(withError: isOfArguments ? ExitCode.badArguments : .notCarriedOut)
     }
+  }
+
+  /// Starts at the subcommand where possible. From the root, the parser would collect its flags twice as often.
+  private static func parse(_ arguments: [String], of program: any ParsableCommand.Type) throws
+    -> any ParsableCommand
+  {
+    // Only the root knows the version, and ``errorText`` corrects only the usage of listed commands.
+    guard let command = program.subcommand(named: arguments.first), !arguments.contains("--version"),
+      command.configuration.shouldDisplay, command.configuration.subcommands.isEmpty
+    else { return try program.parseAsRoot(arguments) }
+    return try command.parseAsRoot(Array(arguments.dropFirst()))
   }
 
   /// The parser's error message, with the label of Eddy's other errors and the usage of the command that was run.

@@ -15,7 +15,6 @@ struct CommandInfo {
 
   /// Such as `["eddy", "image", "import"]`.
   var path: [String]
-  var aliases: [String]
   var abstract: String
   var discussion: String
   var arguments: [Argument]
@@ -35,28 +34,37 @@ struct CommandInfo {
     let subcommand = subcommands.isEmpty ? [] : ["<command>"]
     return [path, required, options, positional, subcommand].joined().joined(separator: " ")
   }
+}
 
-  /// The command that the first words of a command line select, which is this command if they select no subcommand.
-  func command(selectedBy words: ArraySlice<String>) -> CommandInfo {
-    guard let word = words.first else { return self }
-    let subcommand = subcommands.first { $0.name == word || $0.aliases.contains(word) }
-    return subcommand?.command(selectedBy: words.dropFirst()) ?? self
+extension ParsableCommand {
+  /// The subcommand with this name or alias.
+  static func subcommand(named word: String?) -> (any ParsableCommand.Type)? {
+    guard let word else { return nil }
+    return configuration.subcommands.first {
+      $0._commandName == word || $0.configuration.aliases.contains(word)
+    }
   }
 }
 
 extension CommandInfo {
   /// The command of a program that a command line selects, or asks for help on.
   init?(selectedBy arguments: [String], of program: any ParsableCommand.Type) {
-    guard let root = CommandInfo(program) else { return nil }
-    self = root.command(selectedBy: arguments.filter { $0 != "help" && !$0.hasPrefix("-") }[...])
+    var command: any ParsableCommand.Type = program
+    var parents: [String] = []
+    for word in arguments where word != "help" && !word.hasPrefix("-") {
+      guard let subcommand = command.subcommand(named: word) else { break }
+      parents.append(command._commandName)
+      command = subcommand
+    }
+    self.init(command, parents: parents)
   }
 
   /// Returns nil if the parser's description has a format that this version does not know.
-  init?(_ program: any ParsableCommand.Type) {
-    guard let description = try? JSONValue(parsing: program._dumpHelp()),
+  init?(_ type: any ParsableCommand.Type, parents: [String] = []) {
+    guard let description = try? JSONValue(parsing: type._dumpHelp()),
       description["serializationVersion"] == 0, let command = description["command"]
     else { return nil }
-    self.init(command, parents: [])
+    self.init(command, parents: parents)
   }
 
   private init(_ json: JSONValue, parents: [String]) {
@@ -64,7 +72,7 @@ extension CommandInfo {
     let arguments = (json["arguments"]?.elements ?? []).filter { $0["shouldDisplay"] != false }
     let subcommands = (json["subcommands"]?.elements ?? []).map { CommandInfo($0, parents: path) }
     self.init(
-      path: path, aliases: json["aliases"]?.strings ?? [], abstract: json["abstract"]?.text ?? "",
+      path: path, abstract: json["abstract"]?.text ?? "",
       discussion: json["discussion"]?.text ?? "",
       arguments: arguments.map(Argument.init).filter { !["--help", "--version"].contains($0.flag) },
       subcommands: subcommands.filter { $0.name != "help" }, isListed: json["shouldDisplay"] != false)
