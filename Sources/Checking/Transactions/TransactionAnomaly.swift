@@ -65,7 +65,7 @@ package enum TransactionAnomaly: Hashable, Comparable {
   func implies(_ other: TransactionAnomaly) -> Bool {
     switch (self, other) {
     case (.cycle(let kind, let order), .cycle(let otherKind, let otherOrder)):
-      kind.implies(otherKind) && order <= otherOrder
+      order <= otherOrder && kind.implies(otherKind)
     case (.incompatibleOrder, .g1a), (.dirtyUpdate, .g1a): true
     // The reader missed an append that was acknowledged before.
     case (.lostAppend, .cycle): Self.cycle(.gSingleItem, .realtime).implies(other)
@@ -132,7 +132,14 @@ package enum CycleKind: String, Comparable, CaseIterable {
   }
 
   /// Whether every cycle of this kind is also one of the other, weaker kind.
-  func implies(_ other: CycleKind) -> Bool { self == other || weaker.contains { $0.implies(other) } }
+  func implies(_ other: CycleKind) -> Bool { Self.implied[self]?.contains(other) == true }
+
+  private static let implied: [CycleKind: Set<CycleKind>] = {
+    func implied(by kind: CycleKind) -> Set<CycleKind> {
+      kind.weaker.reduce([kind]) { $0.union(implied(by: $1)) }
+    }
+    return Dictionary(uniqueKeysWithValues: allCases.map { ($0, implied(by: $0)) })
+  }()
 
   /// The weaker kind of Elle's under which a search for it finds the cycles of this kind too; nil for Elle's own.
   ///

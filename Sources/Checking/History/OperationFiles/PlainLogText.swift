@@ -61,10 +61,11 @@ enum PlainLogText {
       .map { $0 == UInt8(ascii: "'") ? UInt8(ascii: "\"") : isLetter($0) ? $0 | 0x20 : $0 }
     let bytes = Array(squeezed)
     return bytes.indices.contains { index in
-      marks.contains { $0[0] == bytes[index] && bytes[index...].starts(with: $0) }
+      marksByFirstByte[bytes[index]]?.contains { bytes[index...].starts(with: $0) } ?? false
     }
   }
 
+  private static let marksByFirstByte: [UInt8: [[UInt8]]] = Dictionary(grouping: marks) { $0[0] }
   private static let marks: [[UInt8]] = [
     #"{"eddy"#, #"eddy_operation""#, "eddy_operation:{", "eddy_operation={", "eddy_operation{",
     "eddy_operation:map[",

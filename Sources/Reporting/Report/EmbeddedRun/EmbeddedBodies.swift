@@ -57,6 +57,7 @@ struct EmbeddedBodies {
   private static func write(
     _ new: UnsafeBufferPointer<UInt8>, after old: UnsafeBufferPointer<UInt8>, to runs: inout JSONWriter
   ) {
+    let comma = UInt8(ascii: ",")
     var (start, oldStart): (Int, Int) = (0, 0)
     var (runStart, keptCount): (Int, Int) = (0, 0)
     func endRun() {
@@ -68,13 +69,17 @@ struct EmbeddedBodies {
       (runStart, keptCount) = (start, 0)
     }
     while start <= new.count {
-      let part = new[start...].prefix { $0 != UInt8(ascii: ",") }
-      let oldPart = old.dropFirst(oldStart).prefix { $0 != UInt8(ascii: ",") }
-      let isKept: Bool = !part.isEmpty && part.elementsEqual(oldPart)
+      var (end, oldEnd): (Int, Int) = (start, oldStart)
+      while oldEnd < old.count, old[oldEnd] != comma { oldEnd += 1 }
+      var matches: Int = 0
+      while end < new.count, new[end] != comma {
+        if oldStart + matches < oldEnd, new[end] == old[oldStart + matches] { matches += 1 }
+        end += 1
+      }
+      let isKept: Bool = matches > 0 && matches == end - start && matches == oldEnd - oldStart
       if isKept != (keptCount > 0) { endRun() }
       if isKept { keptCount += 1 }
-      start += part.count + 1
-      oldStart += oldPart.count + 1
+      (start, oldStart) = (end + 1, oldEnd + 1)
     }
     endRun()
   }

@@ -26,27 +26,34 @@ enum Stylesheet {
   }
 
   /// Removes comments, and the spaces and semicolons that mean nothing. Quoted strings get no special treatment.
+  ///
+  /// Each report pays for this, so the loop avoids generic code, which is slow without optimization.
   static func minified(_ css: [UInt8]) -> String {
-    let space = UInt8(ascii: " ")
-    let punctuation = [UInt8]("{};,>".utf8)
+    let (space, slash, star) = (UInt8(ascii: " "), UInt8(ascii: "/"), UInt8(ascii: "*"))
+    let (colon, semicolon, brace) = (UInt8(ascii: ":"), UInt8(ascii: ";"), UInt8(ascii: "}"))
+    var isPunctuation = [Bool](repeating: false, count: 256)
+    for byte in "{};,>".utf8 { isPunctuation[Int(byte)] = true }
+    let count: Int = css.count
     var result: [UInt8] = []
-    var rest: ArraySlice<UInt8> = css[...]
+    var last: UInt8 = brace
     var followsSpace = false
-    while let byte = rest.popFirst() {
-      if byte == UInt8(ascii: "/"), rest.first == UInt8(ascii: "*") {
-        repeat { rest.removeFirst() } while !rest.isEmpty && !rest.starts(with: "*/".utf8)
-        rest = rest.dropFirst(2)
+    var next: Int = 0
+    while next < count {
+      let byte: UInt8 = css[next]
+      next += 1
+      if byte == slash, next < count, css[next] == star {
+        repeat { next += 1 } while next + 1 < count && !(css[next] == star && css[next + 1] == slash)
+        next += 2
       } else if byte <= space {
         followsSpace = true
       } else {
         // A space before a colon stays, because `a :hover` is not `a:hover`.
-        if followsSpace, let last = result.last, last != UInt8(ascii: ":"), !punctuation.contains(last),
-          !punctuation.contains(byte)
-        {
+        if followsSpace, last != colon, !isPunctuation[Int(last)], !isPunctuation[Int(byte)] {
           result.append(space)
         }
-        if byte == UInt8(ascii: "}"), result.last == UInt8(ascii: ";") { result.removeLast() }
+        if byte == brace, last == semicolon { result.removeLast() }
         result.append(byte)
+        last = byte
         followsSpace = false
       }
     }

@@ -45,11 +45,14 @@ struct Theme {
   private static func resolve(_ css: Substring, with values: [Substring: Substring]) -> String {
     var result = ""
     var rest = css
-    while let call = rest.firstRange(of: "var(") {
-      guard let end = rest[call.upperBound...].firstIndex(of: ")"),
-        let value = values[rest[call.upperBound..<end]]
-      else { preconditionFailure("theme.css lacks a property of \(css)") }
-      result.append(contentsOf: rest[..<call.lowerBound])
+    while let parenthesis = rest.firstIndex(of: "(") {
+      result.append(contentsOf: rest[...parenthesis])
+      rest = rest[rest.index(after: parenthesis)...]
+      guard result.hasSuffix("var(") else { continue }
+      guard let end = rest.firstIndex(of: ")"), let value = values[rest[..<end]] else {
+        preconditionFailure("theme.css lacks a property of \(css)")
+      }
+      result.removeLast("var(".count)
       result += resolve(value, with: values)
       rest = rest[rest.index(after: end)...]
     }

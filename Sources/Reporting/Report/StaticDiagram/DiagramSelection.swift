@@ -99,8 +99,8 @@ extension DiagramSelection {
   /// The messages that match the times, nodes and types of the filter. Those that it names may be of setup or routine.
   private func matchingMessages(named: Set<Int>) -> [Int] {
     var (kept, outside, elsewhere, otherType, routine) = ([Int](), 0, 0, 0, 0)
-    for index in trace.recording.messages.indices {
-      let message = trace.recording.messages[index]
+    let (earliest, latest): (Instant, Instant) = (earliest, latest)
+    for (index, message) in trace.recording.messages.enumerated() {
       let isEarly =
         (message.end < earliest || isSetup(index)) && (filter.from != nil || !named.contains(index))
       if isEarly || message.sent > latest {
@@ -135,7 +135,7 @@ extension DiagramSelection {
   /// Whether a message belongs to setup, which in virtual time may end at the instant when operations begin.
   private func isSetup(_ index: Int) -> Bool {
     let (link, message) = (trace.links[index], trace.recording.messages[index])
-    return earliest >= .zero && !trace.recording.history.isEmpty && message.sent <= .zero
+    return message.sent <= .zero && earliest >= .zero && !trace.recording.history.isEmpty
       && (trace.lanes[link.from].role == .setup || trace.lanes[link.to].role == .setup)
   }
 

@@ -1,3 +1,5 @@
+import EddyWire
+
 /// An entry in the result of getdents(2) or getdents64(2).
 package struct DirectoryEntry {
   package var inode: UInt64
@@ -13,7 +15,9 @@ package struct DirectoryEntry {
   package init(_ bytes: UnsafeRawBufferPointer) {
     inode = bytes.loadUnaligned(as: UInt64.self)
     type = bytes[18]
-    name = Array(bytes[19..<(bytes[19...].firstIndex(of: 0) ?? bytes.count)])
+    let rest = UnsafeRawBufferPointer(rebasing: bytes[19...])
+    name = Array(
+      UnsafeRawBufferPointer(start: rest.baseAddress, count: rest.firstIndex(ofByte: 0) ?? rest.count))
   }
 
   /// Appends the struct that a call returns. `next` is the file position after the entry.

@@ -21,7 +21,13 @@ extension OptionFormat<String> {
     Self(
       valueName: "name",
       parse: { (text) throws(OptionError) in
-        guard text.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9_.\-]*/) != nil else {
+        // A regular expression would be compiled again for each name.
+        func isAlphanumeric(_ character: Character) -> Bool {
+          character.isASCII && (character.isLetter || character.isNumber)
+        }
+        guard let first = text.first, isAlphanumeric(first),
+          text.allSatisfy({ isAlphanumeric($0) || "_.-".contains($0) })
+        else {
           throw OptionError(
             """
             must contain only letters, digits, "_", "." and "-", and start with a letter or digit (got \
@@ -29,7 +35,7 @@ extension OptionFormat<String> {
             """
           )
         }
-        guard text.wholeMatch(of: /c\d+/) == nil else {
+        if first == "c", text.count > 1, text.dropFirst().allSatisfy(\.isNumber) {
           throw OptionError("must not include \(text), which is reserved for a client")
         }
         let services = [LinearizableKV.name, SequentialKV.name, LastWriterWinsKV.name, TimestampService.name]

@@ -45,8 +45,9 @@ extension SimulationPlan {
       }
       giveDisks()
     }
-    for _ in 0..<1 + random.below(3) { addLastingFault(&random) }
-    for _ in 0..<64 where options.lastingFaultsOfScript.isEmpty { addLastingFault(&random) }
+    var lasting: LastingFaults = options.lastingFaultsOfScript
+    for _ in 0..<1 + random.below(3) { addLastingFault(to: &lasting, &random) }
+    for _ in 0..<64 where lasting.isEmpty { addLastingFault(to: &lasting, &random) }
   }
 
   /// Gives a few plans so many nodes that the tree of the built-in nodes has relays, or that retries can overload the network.
@@ -85,7 +86,7 @@ extension SimulationPlan {
   }
 
   /// Adds a fault without an end, unless it conflicts with the script, changes nothing or leaves nothing to check.
-  private mutating func addLastingFault(_ random: inout SeededGenerator) {
+  private mutating func addLastingFault(to lasting: inout LastingFaults, _ random: inout SeededGenerator) {
     guard options.nodes.count > 1 else { return }
     // The first node often has a special role.
     var nodes = random.shuffle(options.nodes)
@@ -103,11 +104,12 @@ extension SimulationPlan {
       default: .partition([some, others])
       }
     let start = Duration.milliseconds(random.below(max(1, options.timeLimit.nanoseconds / 1_000_000)))
-    let before = options.lastingFaultsOfScript
     options.script.append(ScriptedFault(effect, from: start))
     let after = options.lastingFaultsOfScript
-    if options.conflict != nil || after == before || !ProgressRule(options).allowsProgress(after) {
+    if options.conflict != nil || after == lasting || !ProgressRule(options).allowsProgress(after) {
       options.script.removeLast()
+    } else {
+      lasting = after
     }
   }
 }

@@ -16,7 +16,8 @@ extension Swarm {
   func drawSelfDriven() throws(OptionError) -> SimulationPlan {
     let options: TestOptions = asked.options
     let hasDisks: Bool = target.hasDataDirectories && !isGiven(.noDisk)
-    let cycle: [FaultMix] = FaultMix.cycle(where: isPossible)
+    let kinds: [Fault] = kinds
+    let cycle: [FaultMix] = FaultMix.cycle { isPossible($0, with: kinds) }
     // A search keeps the seed's turn, or it would seldom choose a mix with few faults.
     let mix: FaultMix = cycle[Int((options.seed &- 1) % UInt64(cycle.count))]
     var plan = choose { seed in
@@ -141,7 +142,7 @@ extension Swarm {
     }
   }
 
-  private func isPossible(_ mix: FaultMix) -> Bool {
+  private func isPossible(_ mix: FaultMix, with kinds: [Fault]) -> Bool {
     switch mix.extra {
     case .clockJumps? where allowsClockJumps: return true
     case .longFaults? where !allowsLongFaults: return false
