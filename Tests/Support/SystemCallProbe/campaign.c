@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include "probe.h"
+#include "tsc.h"
 
 #include <errno.h>
 #include <poll.h>

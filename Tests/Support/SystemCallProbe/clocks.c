@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include "probe.h"
+#include "tsc.h"
 
 #include <sys/syscall.h>
 #include <sys/time.h>

@@ -13,6 +13,7 @@
 
 #if defined(__x86_64__)
 #include <cpuid.h>
+#include <x86intrin.h>
 
 __attribute__((target("rdrnd,rdseed"))) void draw_numbers(void) {
   unsigned a, b, c, d, number = 0;

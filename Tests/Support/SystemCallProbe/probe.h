@@ -31,14 +31,6 @@ static inline int64_t now_of(clockid_t clock) {
   return time.tv_sec * 1000000000LL + time.tv_nsec;
 }
 
-#if defined(__x86_64__)
-#include <x86intrin.h>
-#else
-// Other CPUs have no time stamp counter.
-#define __rdtsc() ((uint64_t)now_of(CLOCK_MONOTONIC))
-#define __rdtscp(processor) ((void)(processor), __rdtsc())
-#endif
-
 /// Whether the first argument is `real`. A sleep then says nothing about how far other threads have come.
 extern bool is_real_time;
 

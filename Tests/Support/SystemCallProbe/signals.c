@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include "probe.h"
+#include "tsc.h"
 
 #include <poll.h>
 #include <pthread.h>
