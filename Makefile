@@ -65,7 +65,8 @@ test-long: test-build test-long-build
 test-build:
 	@echo "Building the tests. The first build takes a while."
 	@$(MAKE) --silent $(QUICK_DIR)/checkouts
-	@$(quick_build) --build-tests $(CHECK)
+	@$(quick_build) --product $(basename $(TEST_PROGRAM)) $(CHECK)
+	@for program in $(TESTED_PROGRAMS); do $(quick_build) --product $$program || exit; done
 
 ##@ Install
 

@@ -35,6 +35,9 @@ TEST_PROGRAM = eddyPackageTests.xctest
 release_test = env $(LONG) $(BUILD_DIR)/$(TEST_PROGRAM) --testing-library swift-testing
 quick_test   = env EDDY_TEST_BUILD=1 $(QUICK_DIR)/release/$(TEST_PROGRAM) --testing-library swift-testing
 
+# The programs that the tests start. `--build-tests` would also compile the benchmarks and ArgumentParser's plugins.
+TESTED_PROGRAMS = eddy eddy-node DurableNode MistakenHandler SystemCallProbe
+
 test_filter   = $(if $(value FILTER),--filter='$(subst ','\'',$(value FILTER))')
 with_programs = PATH="$(abspath $(BUILD_DIR)):$$PATH"
 
