@@ -45,7 +45,8 @@ func program(_ name: String, folder: String, _ dependencies: Dependencies) -> Ta
 
 func tests(_ name: String, _ dependencies: Dependencies..., exclude: [String] = []) -> Target {
   .testTarget(
-    name: name, dependencies: dependencies.joined() + ["Skipping", "TestPaths", "TestThreads"],
+    name: name,
+    dependencies: dependencies.joined() + ["Expectations", "Skipping", "TestPaths", "TestThreads"],
     exclude: exclude,
     swiftSettings: unoptimized)
 }
@@ -230,6 +231,8 @@ let package = Package(
     testHelper("HistoryScripts", histories + ["EddyCheckers", "EddyNode"]),
     // A node with a disk, for tests of disks.
     testHelper("StorageTesting", ["EddyNode", "EddyTiming"]),
+    // `expectEqual` and `expectContains`.
+    testHelper("Expectations"),
     // Skips the long tests, and those that this machine cannot run.
     testHelper("Skipping"),
     // The repository's root, and temporary paths.
@@ -300,8 +303,8 @@ let package = Package(
       exclude: ["README.md", "Runs"]),
     // Campaigns in the simulator: the built-in nodes under every fault that they survive, and nodes with planted bugs.
     tests("PropertyTests", simulator, ["EddyRegistry", "EddyReport", "EddyWorkloads"]),
-    // Drives the built executables as their users do, through pipes. SwiftPM builds them with the tests. As dependencies,
-    // they would pass their linker flags on to the tests.
+    // Drives the built executables as their users do, through pipes. As dependencies, they would pass their linker flags
+    // on to the tests, so make/swift.mk lists them.
     tests(
       "CommandLineTests", simulator, system,
       [

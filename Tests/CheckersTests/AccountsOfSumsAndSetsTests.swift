@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -21,10 +22,10 @@ import Testing
       step.matches(of: /(\d+) × (\d+)/).map { Int($0.1)! * Int($0.2)! }
         + step.matches(of: /^A client added (\d+)/).map { Int($0.1)! }
     }
-    #expect(terms.reduce(0, +) == sum)
+    expectEqual(terms.reduce(0, +), sum)
     #expect(steps.count <= 25 && steps.allSatisfy { $0.contains(/operation \d/) })
-    #expect(claim.contains("1 too high"))
-    #expect(example.operations.count == (count == 4 ? 5 : 1))
+    expectContains(claim, "1 too high")
+    expectEqual(example.operations.count, count == 4 ? 5 : 1)
   }
 
   static var impossibleSum: CheckResult {
@@ -36,10 +37,10 @@ import Testing
 
   @Test func anImpossibleSumListsTheAddsUntilThen() throws {
     let result = Self.impossibleSum
-    #expect(result.names == ["impossible-sum"])
+    expectEqual(result.names, ["impossible-sum"])
     let example = try #require(result.anomalies.first?.examples.first)
-    #expect(example.parts.steps.count == 2)
-    #expect(example.operations == [7, 1, 2])
+    expectEqual(example.parts.steps.count, 2)
+    expectEqual(example.operations, [7, 1, 2])
   }
 
   /// A final read that misses `count` adds.
@@ -55,8 +56,8 @@ import Testing
   func missingAddsAreCited(amount: String, node: String, count: Int) {
     let result = Self.missingAdds(of: amount, on: node, count: count)
     let expected: [Int] = count == 3 ? [9, 1, 3, 5, 7] : [5, 1, 3]
-    #expect(result.names == ["wrong-sum"])
-    #expect(result.operationsOfExamples == [expected])
+    expectEqual(result.names, ["wrong-sum"])
+    expectEqual(result.operationsOfExamples, [expected])
   }
 
   /// n1 has a value at the end, and n0 does not.
@@ -74,8 +75,8 @@ import Testing
   func aValueThatAnotherNodeHasIsLostOnOneNode(isLast: Bool) {
     let result = Self.lostOnOneNode(isLast: isLast)
     let expected: [Int] = isLast ? [4, 1, 0, 2] : [2, 1, 0, 4]
-    #expect(result.names == ["lost"])
-    #expect(result.operationsOfExamples == [expected])
+    expectEqual(result.names, ["lost"])
+    expectEqual(result.operationsOfExamples, [expected])
   }
 
   /// Timestamps in milliseconds, timestamps in seconds, and a counter on each node.
@@ -95,8 +96,8 @@ import Testing
   @Test(arguments: AccountsOfSumsAndSetsTests.collidingIDs)
   func idsThatCollideAcrossNodesAreDuplicates(ids: [Int]) {
     let result = Self.collisions(of: ids)
-    #expect(result.names == ["duplicated"])
-    #expect(result.countsOfAnomalies == [2])
-    #expect(result.operationsOfExamples == [[3, 1], [7, 5]])
+    expectEqual(result.names, ["duplicated"])
+    expectEqual(result.countsOfAnomalies, [2])
+    expectEqual(result.operationsOfExamples, [[3, 1], [7, 5]])
   }
 }

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
+import Expectations
 import GoldenFiles
 import HistoryScripts
 import TestThreads
@@ -13,56 +14,56 @@ import Testing
   @Test func finalReadsOfTheSumAreValid() {
     let result = check(
       add("3", 0...5), add("-1", 0...5), finalRead("2", 10...12), finalRead("2", 10...12, on: "n1"))
-    #expect(result.validity == .valid)
-    #expect(result.detail("final-reads") == "[2,2]")
-    #expect(result.detail("acceptable") == "[[2,2]]")
-    #expect(result.detail("errors") == "[]")
+    expectEqual(result.validity, .valid)
+    expectEqual(result.detail("final-reads"), "[2,2]")
+    expectEqual(result.detail("acceptable"), "[[2,2]]")
+    expectEqual(result.detail("errors"), "[]")
   }
 
   @Test func anIndefiniteAddMayHaveHappenedOrNot() {
     for sum in ["5", "15"] {
       let result = check(add("5", 0...5), add("10", 0...5000, .info), finalRead(sum, 6000...6001))
-      #expect(result.validity == .valid)
-      #expect(result.detail("acceptable") == "[[5,5],[15,15]]")
+      expectEqual(result.validity, .valid)
+      expectEqual(result.detail("acceptable"), "[[5,5],[15,15]]")
     }
-    #expect(check(add("5", 0...5), add("10", 0...5, nil), finalRead("15", 10...11)).validity == .valid)
+    expectEqual(check(add("5", 0...5), add("10", 0...5, nil), finalRead("15", 10...11)).validity, .valid)
   }
 
   @Test func neighbouringSumsMergeToOneRange() {
     let result = check(
       add("1", 0...5, .info), add("2", 0...5, .info), add("-4", 0...5, .info), finalRead("0", 10...11))
-    #expect(result.detail("acceptable") == "[[-4,3]]")
+    expectEqual(result.detail("acceptable"), "[[-4,3]]")
   }
 
   @Test func readsBeforeTheFinalOnesMayBeAnything() {
-    #expect(check(add("1", 0...5), read("0", 6...7), finalRead("1", 10...11)).validity == .valid)
+    expectEqual(check(add("1", 0...5), read("0", 6...7), finalRead("1", 10...11)).validity, .valid)
   }
 
   @Test func withoutAFinalReadNothingCanBeTold() {
     let result = noFinalRead
-    #expect(result.validity == .unknown)
+    expectEqual(result.validity, .unknown)
     #expect(result.anomalies.isEmpty && !result.needsMore)
   }
 
   @Test func theLastReadOfANodeIsFinalIfNoneIsMarked() {
-    #expect(check(add("1", 0...5), read("0", 6...7), read("1", 8...9)).validity == .valid)
+    expectEqual(check(add("1", 0...5), read("0", 6...7), read("1", 8...9)).validity, .valid)
     let result = check(add("1", 0...5), read("1", 6...7), read("0", 6...8, on: "n1"))
-    #expect(result.names == ["wrong-sum"])
-    #expect(result.detail("final-reads") == "[1,0]")
+    expectEqual(result.names, ["wrong-sum"])
+    expectEqual(result.detail("final-reads"), "[1,0]")
   }
 
   @Test func aFinalReadThatFailedLeavesNoOtherFinal() {
     var failed = finalRead("0", 10...12)
     failed.outcome = .fail
-    #expect(check(add("1", 0...5), read("1", 6...7), failed).validity == .unknown)
+    expectEqual(check(add("1", 0...5), read("1", 6...7), failed).validity, .unknown)
   }
 
   @Test func aSumThatNoAddsHaveIsWrongAtAnyTime() {
     let result = impossibleSum
-    #expect(result.names == ["impossible-sum"])
-    #expect(result.countsOfAnomalies == [1])
-    #expect(result.operationsOfExamples == [[5, 2]])
-    #expect(result.detail("errors") == #"[{"operation":5,"value":7}]"#)
+    expectEqual(result.names, ["impossible-sum"])
+    expectEqual(result.countsOfAnomalies, [1])
+    expectEqual(result.operationsOfExamples, [[5, 2]])
+    expectEqual(result.detail("errors"), #"[{"operation":5,"value":7}]"#)
   }
 
   /// Every add may be missing on a node that has not heard of it, or be there before it is acknowledged.
@@ -70,7 +71,7 @@ import Testing
     for sum in ["-3", "-2", "0", "1", "3", "4"] {
       let result = check(
         add("1", 0...5), add("-3", 0...9), add("3", 0...9), read(sum, 6...7), finalRead("1", 10...11))
-      #expect(result.validity == .valid, "\(sum)")
+      expectEqual(result.validity, .valid, "\(sum)")
     }
   }
 
@@ -78,50 +79,50 @@ import Testing
   @Test func manyAddsWithUnknownOutcomeAreJudgedSoon() {
     let adds = (0..<60).map { add("\(1 << $0)", 0...5, .info) }
     let check = { CounterChecker().check(History(adds + [finalRead($0, 10...11)])) }
-    #expect(check("\((1 << 60) - 1)").validity == .valid)
-    #expect(check("\(1 << 60)").names == ["wrong-sum"])
+    expectEqual(check("\((1 << 60) - 1)").validity, .valid)
+    expectEqual(check("\(1 << 60)").names, ["wrong-sum"])
   }
 
   @Test func aLostAddIsAWrongSum() {
     let result = lostAdd
-    #expect(result.validity == .invalid)
-    #expect(result.names == ["wrong-sum"])
-    #expect(result.detail("errors") == #"[{"operation":7,"value":3}]"#)
-    #expect(result.countsOfAnomalies == [1])
-    #expect(result.operationsOfExamples == [[7, 2, 3]])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.names, ["wrong-sum"])
+    expectEqual(result.detail("errors"), #"[{"operation":7,"value":3}]"#)
+    expectEqual(result.countsOfAnomalies, [1])
+    expectEqual(result.operationsOfExamples, [[7, 2, 3]])
   }
 
   /// Two nodes that write the whole counter over each other's, each keeping its own adds only.
   @Test func aLastWriteWinsCounterHasAWrongSum() {
     let result = lastWriteWins
-    #expect(result.names == ["wrong-sum"])
-    #expect(result.anomalies.map(\.count) == [2])
-    #expect(result.operationsOfExamples == [[6, 2, 3], [7, 2, 3]])
+    expectEqual(result.names, ["wrong-sum"])
+    expectEqual(result.anomalies.map(\.count), [2])
+    expectEqual(result.operationsOfExamples, [[6, 2, 3], [7, 2, 3]])
   }
 
   @Test func anAddCountedTwiceIsAWrongSum() {
     let result = addCountedTwice
-    #expect(result.names == ["wrong-sum"])
-    #expect(result.operationsOfExamples == [[5, 2, 1]])
-    #expect(result.detail("acceptable") == "[[1,1],[3,3]]")
+    expectEqual(result.names, ["wrong-sum"])
+    expectEqual(result.operationsOfExamples, [[5, 2, 1]])
+    expectEqual(result.detail("acceptable"), "[[1,1],[3,3]]")
   }
 
   @Test func aFailedAddMustNotCountAndTheExplanationSaysThatItDid() {
     let result = failedAddCounted
-    #expect(result.names == ["wrong-sum"])
-    #expect(result.operationsOfExamples == [[5, 2, 3]])
+    expectEqual(result.names, ["wrong-sum"])
+    expectEqual(result.operationsOfExamples, [[5, 2, 3]])
     let other = failedAddIrrelevant
-    #expect(other.operationsOfExamples == [[5, 2]])
+    expectEqual(other.operationsOfExamples, [[5, 2]])
   }
 
   @Test func whatIsNoIntegerComesBeforeTheSumsThatAreWrong() {
     let result = check(add("1", 0...5), finalRead("5", 10...12), finalRead("1.0", 10...13))
-    #expect(result.names == ["malformed-read", "wrong-sum"])
+    expectEqual(result.names, ["malformed-read", "wrong-sum"])
   }
 
   @Test func withoutAnAddNothingCanBeTold() {
     let result = noAdd
-    #expect(result.validity == .unknown)
+    expectEqual(result.validity, .unknown)
     #expect(result.anomalies.isEmpty && result.needsMore)
   }
 
@@ -136,14 +137,14 @@ import Testing
 
   @Test func aSumBetweenTheRangesIsWrong() {
     let result = check(add("0", 0...5), add("10", 0...5, .info), finalRead("5", 10...12))
-    #expect(result.names == ["wrong-sum"])
+    expectEqual(result.names, ["wrong-sum"])
   }
 
   @Test(arguments: ["1.5", "1.0", #""1""#, "null", "[1]"])
   func aReadOfNoIntegerIsMalformed(value: String) {
     let result = check(add("1", 0...5), finalRead(value, 10...12))
-    #expect(result.validity == .invalid)
-    #expect(result.names == ["malformed-read"])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.names, ["malformed-read"])
   }
 }
 
@@ -203,6 +204,6 @@ extension CounterCheckerTests {
       wording.add("Missing adds: \(count) of \(amount) on \(node)", result)
     }
     let expected = try GoldenFile.text(of: "counter", now: wording.text)
-    #expect(wording.text == expected)
+    expectEqual(wording.text, expected)
   }
 }

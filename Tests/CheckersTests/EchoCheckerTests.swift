@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
+import Expectations
 import GoldenFiles
 import HistoryScripts
 import TestThreads
@@ -19,8 +20,8 @@ import Testing
     ("null", "null"),
   ])
   func aPayloadMayComeBackInAnotherSpelling(payload: String, reply: String) {
-    #expect(echo(payload, reply).validity == .valid)
-    #expect(echo(payload, reply).detail("errors") == "[]")
+    expectEqual(echo(payload, reply).validity, .valid)
+    expectEqual(echo(payload, reply).detail("errors"), "[]")
   }
 
   static let changedPayloads: [(String, String)] = [
@@ -31,34 +32,33 @@ import Testing
   @Test(arguments: EchoCheckerTests.changedPayloads)
   func aChangedPayloadIsAnError(payload: String, reply: String) {
     let result = echo(payload, reply)
-    #expect(result.validity == .invalid)
-    #expect(result.names == ["changed"])
-    #expect(result.anomalies[0].operations == [0, 1])
-    #expect(result.countsOfAnomalies == [1])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.names, ["changed"])
+    expectEqual(result.anomalies[0].operations, [0, 1])
+    expectEqual(result.countsOfAnomalies, [1])
   }
 
   @Test func errorsSayWhatWasExpectedAndReceived() {
-    #expect(
-      echo("1", "2").detail("errors") == #"[{"operation":0,"expected":1,"received":2,"error":null}]"#)
+    expectEqual(echo("1", "2").detail("errors"), #"[{"operation":0,"expected":1,"received":2,"error":null}]"#)
   }
 
   @Test func anEchoThatIsRefusedIsAnError() {
     let result = failedEcho
-    #expect(result.validity == .invalid)
-    #expect(result.names == ["refused"])
-    #expect(result.countsOfAnomalies == [1])
-    #expect(result.operationsOfExamples == [[0, 1]])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.names, ["refused"])
+    expectEqual(result.countsOfAnomalies, [1])
+    expectEqual(result.operationsOfExamples, [[0, 1]])
   }
 
   /// As in Maelstrom, for whose checker such an echo may have come back.
   @Test(arguments: ["net-timeout", "crash", "malformed-reply"])
   func anEchoOfUnknownOutcomeIsNoError(error: String) {
     let history = History(op("echo", "1", 0...5000, .info, error: error), op("echo", "2", result: "2", 0...1))
-    #expect(EchoChecker().check(history).validity == .valid)
+    expectEqual(EchoChecker().check(history).validity, .valid)
   }
 
   @Test func anEchoThatNeverEndsIsNoError() {
-    #expect(EchoChecker().check(History(op("echo", "1", 0...5, nil))).validity == .valid)
+    expectEqual(EchoChecker().check(History(op("echo", "1", 0...5, nil))).validity, .valid)
   }
 
   @Test func everyEchoIsComparedWithItsOwnInvocation() {
@@ -66,11 +66,11 @@ import Testing
       History(
         op("echo", "1", result: "2", 0...10), op("echo", "2", result: "1", 1...9),
         op("echo", "3", result: "3", 2...8)))
-    #expect(result.anomalies.map(\.count) == [2])
-    #expect(result.anomalies[0].examples.map(\.operations) == [[0, 5], [1, 4]])
+    expectEqual(result.anomalies.map(\.count), [2])
+    expectEqual(result.anomalies[0].examples.map(\.operations), [[0, 5], [1, 4]])
   }
 
-  @Test func noEchoesAreValid() { #expect(EchoChecker().check(History()).validity == .valid) }
+  @Test func noEchoesAreValid() { expectEqual(EchoChecker().check(History()).validity, .valid) }
 }
 
 // MARK: - Wording
@@ -87,6 +87,6 @@ extension EchoCheckerTests {
       wording.add("\(payload) comes back as \(reply)", echo(payload, reply))
     }
     let expected = try GoldenFile.text(of: "echo", now: wording.text)
-    #expect(wording.text == expected)
+    expectEqual(wording.text, expected)
   }
 }

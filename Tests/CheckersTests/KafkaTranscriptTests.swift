@@ -1,5 +1,6 @@
 import EddyCheckers
 import EddyHistory
+import Expectations
 import GoldenFiles
 import HistoryScripts
 import Testing
@@ -136,6 +137,6 @@ extension KafkaCheckerTests {
     wording.add("Sends are stored out of order", sendsOutOfOrder)
     wording.add("A record comes back as a string", KafkaAccountTests.recordAsString)
     let expected = try GoldenFile.text(of: "kafka", now: wording.text)
-    #expect(wording.text == expected)
+    expectEqual(wording.text, expected)
   }
 }

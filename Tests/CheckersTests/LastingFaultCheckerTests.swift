@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
+import Expectations
 import GoldenFiles
 import HistoryScripts
 import TestThreads
@@ -24,7 +25,7 @@ import Testing
 
   @Test func aNodeWhoseFinalReadsFailMakesTheVerdictUnknown() {
     let results = failedFinalRead
-    #expect(results.validity == .unknown)
+    expectEqual(results.validity, .unknown)
     #expect(results.anomalies.isEmpty)
   }
 
@@ -39,15 +40,15 @@ import Testing
       history(
         add("1", 0...1), add("2", 0...1, on: "n2"), add("3", 0...1, on: "n3"), finalRead("[1]", 200...201),
         finalRead("[1]", 200...201, on: "n1"), finalRead("[2]", 200...201, on: "n2")))
-    #expect(result.validity == .valid, "\(result.explanations)")
+    expectEqual(result.validity, .valid, "\(result.explanations)")
   }
 
   @Test func anElementThatAConnectedNodeHasAcknowledgedOrReturnedIsRequired() {
     let result = lostInComponent
-    #expect(result.detail("lost") == "[1,3]")
-    #expect(result.names == ["lost"])
-    #expect(result.countsOfAnomalies == [2])
-    #expect(result.operationsOfExamples == [[8, 2, 0, 7], [8, 5, 1, 7]])
+    expectEqual(result.detail("lost"), "[1,3]")
+    expectEqual(result.names, ["lost"])
+    expectEqual(result.countsOfAnomalies, [2])
+    expectEqual(result.operationsOfExamples, [[8, 2, 0, 7], [8, 5, 1, 7]])
   }
 
   @Test(arguments: [(1, true), (11, true), (111, true), (110, false), (0, false)])
@@ -56,7 +57,7 @@ import Testing
       history(
         add("1", 0...1), add("10", 0...1, on: "n2"), add("100", 0...1, on: "n3"),
         finalRead("\(sum)", 200...201, on: "n1"), finalRead("10", 200...201, on: "n2")))
-    #expect(result.names == (isValid ? [] : ["wrong-sum"]))
+    expectEqual(result.names, isValid ? [] : ["wrong-sum"])
   }
 
   @Test(arguments: [("100", 1, false), ("100", 101, true), ("-100", -99, true)])
@@ -66,7 +67,7 @@ import Testing
       history(
         add("1", 0...1), add(delta, 0...1, on: "n3"), read(seen, 5...6), finalRead(seen, 200...201),
         finalRead("\(sum)", 200...201, on: "n1"), finalRead("0", 200...201, on: "n2")))
-    #expect(result.names == (isValid ? [] : ["diverged"]))
+    expectEqual(result.names, isValid ? [] : ["diverged"])
   }
 
   @Test(arguments: [4, 9]) func aNodeMayForgetWhatItHasCountedWhileItWasStopping(restart: Int) {
@@ -75,15 +76,14 @@ import Testing
       Operation.nemesis("terminate", 3, #"["n0"]"#), .nemesis("start-terminated", restart, #"["n0"]"#),
     ]
     let result = CounterChecker().check(History((reads + stop).sorted { $0.time < $1.time }))
-    #expect(result.names == (restart == 9 ? [] : ["diverged"]))
+    expectEqual(result.names, restart == 9 ? [] : ["diverged"])
   }
 
   @Test(arguments: [1, 2]) func connectedNodesMustAgreeOnRegisters(value: Int) {
     let history = history(
       finalTransaction(1, on: "n0"), finalTransaction(value, on: "n1"), finalTransaction(3, on: "n2"))
-    #expect(
-      Results(history: history, workload: NoChecker()).anomalies.map(\.name)
-        == (value == 1 ? [] : ["diverged"])
+    expectEqual(
+      Results(history: history, workload: NoChecker()).anomalies.map(\.name), (value == 1 ? [] : ["diverged"])
     )
   }
 
@@ -94,7 +94,7 @@ import Testing
 
   @Test func withoutARunningNodeTheVerdictIsUnknown() {
     let results = noRunningNode
-    #expect(results.validity == .unknown)
+    expectEqual(results.validity, .unknown)
     #expect(results.anomalies.isEmpty)
   }
 }
@@ -115,6 +115,6 @@ extension LastingFaultCheckerTests {
     wording.add("A final read fails", text: failedFinalRead.reason)
     wording.add("No node is running", text: noRunningNode.reason)
     let expected = try GoldenFile.text(of: "lasting-faults", now: wording.text)
-    #expect(wording.text == expected)
+    expectEqual(wording.text, expected)
   }
 }

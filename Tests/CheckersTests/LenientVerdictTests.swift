@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -12,11 +13,11 @@ import Testing
     let concurrent = History(add(amount, 0...4), read("0", 2...5), finalRead(amount, 8...9))
     var checker = CounterChecker()
     checker.staleReads = .counted
-    #expect(checker.check(stale).validity == .valid)
-    #expect(checker.check(stale).coverage.last?.hasPrefix("1 stale read allowed") == true)
+    expectEqual(checker.check(stale).validity, .valid)
+    expectEqual(checker.check(stale).coverage.last?.hasPrefix("1 stale read allowed"), true)
     checker.staleReads = .forbidden
-    #expect(checker.check(stale).names == ["stale-read"])
-    #expect(checker.check(concurrent).validity == .valid)
+    expectEqual(checker.check(stale).names, ["stale-read"])
+    expectEqual(checker.check(concurrent).validity, .valid)
   }
 
   @Test func aMissingKeyDoesNotExcuseMalformedReadsInAnImportedHistory() {
@@ -25,8 +26,8 @@ import Testing
     let malformed = op("read", "[0,null]", 4...5, .info, error: "malformed-reply")
     var checker = StatsChecker()
     checker.demandsSuccess = false
-    #expect(checker.check(History(missing, write)).validity == .valid)
-    #expect(checker.check(History(missing, write, malformed)).names == ["never-ok"])
+    expectEqual(checker.check(History(missing, write)).validity, .valid)
+    expectEqual(checker.check(History(missing, write, malformed)).names, ["never-ok"])
   }
 
   @Test func aStaleReadIsNotBlamedOnACorrectOne() throws {
@@ -47,6 +48,7 @@ import Testing
     }
     let result = RWRegisterChecker([.readCommitted]).check(History(spans))
     let (hasNote, isLocal) = (result.remark != nil, shift == 0)
-    #expect(result.validity == .valid && hasNote == isLocal)
+    expectEqual(result.validity, .valid)
+    expectEqual(hasNote, isLocal)
   }
 }

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyTiming
+import Expectations
 import GoldenFiles
 import HistoryScripts
 import TestThreads
@@ -30,8 +31,8 @@ import Testing
       timeOut(110...1110, on: "n0"), op("generate", 1200...2100, on: "n0"),
       op("generate", 110...120, on: "n1"),
     ])
-    #expect(result?.validity == .valid)
-    #expect(result?.details["slowest-answer"] == 2000.0)
+    expectEqual(result?.validity, .valid)
+    expectEqual(result?.details["slowest-answer"], 2000.0)
   }
 
   /// Requests of alternating types time out for six seconds, before the demand.
@@ -49,11 +50,11 @@ import Testing
   }
 
   @Test func `an outage counts across request types, unless a disk is full`() {
-    #expect(outage(fullDisks: [])?.names == ["unresponsive"])
+    expectEqual(outage(fullDisks: [])?.names, ["unresponsive"])
     let times = Instant.zero..<Instant(nanoseconds: 6_000_000_000)
-    #expect(outage(fullDisks: [FullDisk(times, excusing: nil)])?.validity == .valid)
-    #expect(outage(fullDisks: [FullDisk(times, excusing: "n0")])?.validity == .valid)
-    #expect(outage(fullDisks: [FullDisk(times, excusing: "n1")])?.names == ["unresponsive"])
+    expectEqual(outage(fullDisks: [FullDisk(times, excusing: nil)])?.validity, .valid)
+    expectEqual(outage(fullDisks: [FullDisk(times, excusing: "n0")])?.validity, .valid)
+    expectEqual(outage(fullDisks: [FullDisk(times, excusing: "n1")])?.names, ["unresponsive"])
   }
 
   /// Requests fail at the given milliseconds. The first probe fails too, at 7 s, and the second succeeds.
@@ -67,32 +68,32 @@ import Testing
   }
 
   @Test func `an outage spans gaps between requests up to the bound`() {
-    #expect(validity(failingAt: [0, 3000, 6000]) == .invalid)
-    #expect(validity(failingAt: [0, 1000, 6000]) == .valid)
+    expectEqual(validity(failingAt: [0, 3000, 6000]), .invalid)
+    expectEqual(validity(failingAt: [0, 1000, 6000]), .valid)
   }
 
   @Test func `an outage ends with the load`() {
-    #expect(validity(failingAt: [2500, 4000, 5500]) == .valid)
+    expectEqual(validity(failingAt: [2500, 4000, 5500]), .valid)
   }
 
   @Test func aNodeWhoseAttemptsTimeOutIsNamed() throws {
     let result = try timeouts()
-    #expect(result?.validity == .invalid)
-    #expect(result?.names == ["unresponsive"])
-    #expect(result?.countsOfAnomalies == [1])
-    #expect(result?.operationsOfExamples == [[4, 6]])
+    expectEqual(result?.validity, .invalid)
+    expectEqual(result?.names, ["unresponsive"])
+    expectEqual(result?.countsOfAnomalies, [1])
+    expectEqual(result?.operationsOfExamples, [[4, 6]])
   }
 
   @Test func refusalsAreQuotedAndLateAnswersCounted() throws {
     let result = try mixedFailures()
-    #expect(result?.names == ["unresponsive"])
-    #expect(result?.countsOfAnomalies == [1])
-    #expect(result?.operationsOfExamples == [[3, 6, 8]])
+    expectEqual(result?.names, ["unresponsive"])
+    expectEqual(result?.countsOfAnomalies, [1])
+    expectEqual(result?.operationsOfExamples, [[3, 6, 8]])
   }
 
   @Test func aNodeThatNobodyAskedHasNotAnswered() throws {
     let result = try check([op("generate", 110...120, on: "n1")])
-    #expect(result?.validity == .invalid)
+    expectEqual(result?.validity, .invalid)
   }
 
   @Test func aHistoryThatDemandsNothingIsNotJudged() {
@@ -128,6 +129,6 @@ extension LivenessCheckerTests {
     wording.add("Every attempt times out", try timeouts())
     wording.add("An error, a timeout and a late answer", try mixedFailures())
     let expected = try GoldenFile.text(of: "liveness", now: wording.text)
-    #expect(wording.text == expected)
+    expectEqual(wording.text, expected)
   }
 }

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyLinearizability
+import Expectations
 import GoldenFiles
 import HistoryScripts
 import TestThreads
@@ -24,7 +25,7 @@ import Testing
     transcript.add("Too many states", RegisterCases.manyStates(limit: 10))
     transcript.add("An unwritten value among too many states", RegisterCases.unwrittenValueAmongManyStates)
     let golden = try GoldenFile.text(of: "register", now: transcript.text)
-    #expect(transcript.text == golden)
+    expectEqual(transcript.text, golden)
   }
 
   @Test func stringTranscript() throws {
@@ -32,6 +33,6 @@ import Testing
     for bug in StringCases.bugs { transcript.add(bug.title, StringChecker().check(History(bug.spans))) }
     transcript.add("A search that takes too long", StringCases.searchTooLong)
     let golden = try GoldenFile.text(of: "string", now: transcript.text)
-    #expect(transcript.text == golden)
+    expectEqual(transcript.text, golden)
   }
 }

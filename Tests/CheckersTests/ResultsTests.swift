@@ -3,6 +3,7 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyRun
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -19,7 +20,7 @@ import Testing
 
   @Test func aCustomCheckersReasonsDifferByMoreThanCounts() {
     func cause(_ reason: String) -> String { CheckResult(.unknown, reason: reason).cause }
-    #expect(cause("Only 2 tickets were sold.") == cause("Only 3 tickets were sold."))
+    expectEqual(cause("Only 2 tickets were sold."), cause("Only 3 tickets were sold."))
     #expect(cause("Only 2 tickets were sold.") != cause("No ticket was returned."))
   }
 
@@ -28,13 +29,14 @@ import Testing
       Issue.record("results are an object")
       return
     }
-    #expect(
-      object.keys == [
+    expectEqual(
+      object.keys,
+      [
         "perf", "timeline", "exceptions", "stats", "availability", "net", "workload", "valid?",
       ])
-    #expect(object["valid?"] == true)
-    #expect(object["workload"]?["stable-count"] == 1)
-    #expect(object["net"]?["servers"]?["msgs-per-op"] == 0.5)
+    expectEqual(object["valid?"], true)
+    expectEqual(object["workload"]?["stable-count"], 1)
+    expectEqual(object["net"]?["servers"]?["msgs-per-op"], 0.5)
   }
 
   @Test func repliesThatMakeNoSenseAreCountedByClassWithTheFirstOfThem() throws {
@@ -43,47 +45,47 @@ import Testing
       op("add", "3", 8...9, .info, error: "net-timeout"),
       op("add", "4", 8...9, .info, error: "malformed-reply"), read("[1]", 10...12))
     let found = try #require(results.json["exceptions"])
-    #expect(found["valid?"] == true)
-    #expect(found["exceptions"]?[0]?["count"] == 2)
-    #expect(found["exceptions"]?[0]?["class"] == "malformed-reply")
-    #expect(found["exceptions"]?[0]?["example"]?["value"] == 2)
-    #expect(found["exceptions"]?[1] == nil, "a timeout is no exception")
+    expectEqual(found["valid?"], true)
+    expectEqual(found["exceptions"]?[0]?["count"], 2)
+    expectEqual(found["exceptions"]?[0]?["class"], "malformed-reply")
+    expectEqual(found["exceptions"]?[0]?["example"]?["value"], 2)
+    expectEqual(found["exceptions"]?[1], nil, "a timeout is no exception")
     let others = self.results(add("1", 0...5), read("[1]", 10...12))
-    #expect(others.json["exceptions"] == ["valid?": true])
+    expectEqual(others.json["exceptions"], ["valid?": true])
   }
 
   @Test func theTextReadsBackAsTheSameResults() throws {
     let results = results(add("1", 0...5), add("[{}, []]", 0...5), read("[1, 1]", 10...12))
-    #expect(try JSONValue(parsing: results.text) == results.json)
+    try expectEqual(JSONValue(parsing: results.text), results.json)
   }
 
   @Test func theTextIsLaidOutForPeople() {
     let text = results(add("1", 0...5), add("2", 0...5), read("[]", 10...12)).text
     #expect(text.hasPrefix("{\n  \"perf\": {\n    \"latencies\": {\n      \"add\": {\n"))
-    #expect(text.contains("\n    \"lost\": [1, 2],\n"))
+    expectContains(text, "\n    \"lost\": [1, 2],\n")
     #expect(text.hasSuffix(",\n  \"valid?\": false\n}\n"))
   }
 
   @Test func theWorstPartDecides() {
-    #expect(results(add("1", 0...5), read("[1]", 10...12)).validity == .valid)
-    #expect(results(add("1", 0...5)).validity == .unknown)
-    #expect(results(add("1", 0...5), read("[]", 10...12)).validity == .invalid)
+    expectEqual(results(add("1", 0...5), read("[1]", 10...12)).validity, .valid)
+    expectEqual(results(add("1", 0...5)).validity, .unknown)
+    expectEqual(results(add("1", 0...5), read("[]", 10...12)).validity, .invalid)
     // The workload alone would be unknown.
-    #expect(results(add("1", 0...5, .info)).validity == .invalid)
-    #expect(
+    expectEqual(results(add("1", 0...5, .info)).validity, .invalid)
+    expectEqual(
       results(add("1", 0...5), read("[1]", 10...12), read("[]", 13...14, .info), availability: .total)
-        .validity == .invalid)
+        .validity, .invalid)
   }
 
   @Test func theVerdictOfAValidRunSumsItUp() {
-    #expect(
-      results(add("1", 0...5), read("[1]", 10...12)).consoleText
-        == """
-        2 operations, 2 ok; 0.5 messages per operation between servers; stable after 0 ms (median), \
-        0 ms (longest).
-        Valid: all checks passed.
+    expectEqual(
+      results(add("1", 0...5), read("[1]", 10...12)).consoleText,
+      """
+      2 operations, 2 ok; 0.5 messages per operation between servers; stable after 0 ms (median), \
+      0 ms (longest).
+      Valid: all checks passed.
 
-        """)
+      """)
   }
 
   @Test func oneOperationIsInTheSingular() {
@@ -94,11 +96,11 @@ import Testing
     let lines = results(
       add("1", 0...5), add("2", 0...5, .fail), read("[]", 10...12), availability: .total
     ).consoleText.split(separator: "\n")
-    #expect(lines.first == "FAILED  lost: Value 1 was lost.")
-    #expect(lines.dropFirst().first?.hasPrefix("  It was acknowledged on n0 at 0.005 s") == true)
+    expectEqual(lines.first, "FAILED  lost: Value 1 was lost.")
+    expectEqual(lines.dropFirst().first?.hasPrefix("  It was acknowledged on n0 at 0.005 s"), true)
     #expect(lines.contains("FAILED  unavailable: Only 2 of 3 operations succeeded."))
     #expect(lines.contains("  The availability check requires every operation to succeed."))
-    #expect(lines.last == "Invalid: 1 lost value, 1 unsuccessful operation.")
+    expectEqual(lines.last, "Invalid: 1 lost value, 1 unsuccessful operation.")
   }
 
   @Test func theVerdictOfAnUnknownRunSaysSo() {
@@ -115,7 +117,7 @@ import Testing
     ).consoleText
     #expect(text.hasSuffix("Invalid: 3 unexpected values, 1,990 lost values.\n"))
     // Two anomalies with three examples each, a remark on Maelstrom, the statistics and the verdict.
-    #expect(text.split(separator: "\n").count == 18)
+    expectEqual(text.split(separator: "\n").count, 18)
   }
 
   @Test func aRunWithoutOperationsIsUnknownWhateverTheWorkload() {
@@ -125,18 +127,18 @@ import Testing
     ]
     for checker in checkers {
       let results = Results(history: History(), network: NetworkStatistics(), workload: checker)
-      #expect(results.validity == .unknown)
-      #expect(results.consoleText.contains("\nUnknown: no operation was invoked.\n"))
+      expectEqual(results.validity, .unknown)
+      expectContains(results.consoleText, "\nUnknown: no operation was invoked.\n")
       #expect(results.json["stats"]?["reason"] != nil)
     }
   }
 
   @Test func anomaliesAreWrittenDownWithTheirOperations() {
     let workload = results(add("1", 0...5), read("[]", 10...12)).json["workload"]
-    #expect(workload?["anomalies"]?[0]?["name"] == "lost")
-    #expect(workload?["anomalies"]?[0]?["count"] == 1)
-    #expect(workload?["anomalies"]?[0]?["operations"] == [2, 1, 0])
-    #expect(workload?["anomalies"]?[0]?["examples"]?[0]?["operations"] == [2, 1, 0])
-    #expect(results(add("1", 0...5), read("[1]", 10...12)).json["workload"]?["anomalies"] == nil)
+    expectEqual(workload?["anomalies"]?[0]?["name"], "lost")
+    expectEqual(workload?["anomalies"]?[0]?["count"], 1)
+    expectEqual(workload?["anomalies"]?[0]?["operations"], [2, 1, 0])
+    expectEqual(workload?["anomalies"]?[0]?["examples"]?[0]?["operations"], [2, 1, 0])
+    expectEqual(results(add("1", 0...5), read("[1]", 10...12)).json["workload"]?["anomalies"], nil)
   }
 }

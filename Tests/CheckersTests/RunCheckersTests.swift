@@ -4,6 +4,7 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyTiming
+import Expectations
 import GoldenFiles
 import HistoryScripts
 import TestThreads
@@ -16,27 +17,27 @@ import Testing
       History(
         add("1", 0...1), add("2", 2...3, .fail), add("3", 4...5, .info), add("4", 6...7, nil),
         read("[1]", 8...9)))
-    #expect(result.validity == .valid)
-    #expect(
-      result.json.description
-        == #"{"count":5,"ok-count":2,"fail-count":1,"info-count":2,"by-f":{"#
+    expectEqual(result.validity, .valid)
+    expectEqual(
+      result.json.description,
+      #"{"count":5,"ok-count":2,"fail-count":1,"info-count":2,"by-f":{"#
         + #""add":{"count":4,"ok-count":1,"fail-count":1,"info-count":2,"valid?":true},"#
         + #""read":{"count":1,"ok-count":1,"fail-count":0,"info-count":0,"valid?":true}},"valid?":true}"#)
   }
 
-  @Test func anEmptyHistoryIsUnknown() { #expect(StatsChecker().check(History()).validity == .unknown) }
+  @Test func anEmptyHistoryIsUnknown() { expectEqual(StatsChecker().check(History()).validity, .unknown) }
 
   @Test func whatWasNotAnsweredWhenTheHistoryEndsIsNoMistake() {
     let result = unansweredAtEnd
-    #expect(result.validity == .valid)
-    #expect(result.details["by-f"]?["read"]?["info-count"] == 1)
+    expectEqual(result.validity, .valid)
+    expectEqual(result.details["by-f"]?["read"]?["info-count"], 1)
     #expect(result.anomalies.isEmpty && result.remark != nil)
   }
 
   @Test func malformedRepliesAreCalledSo() {
     let result = mixedFailures
-    #expect(result.names == ["never-ok"])
-    #expect(result.operationsOfExamples == [[3, 4, 5]])
+    expectEqual(result.names, ["never-ok"])
+    expectEqual(result.operationsOfExamples, [[3, 4, 5]])
   }
 
   private func cas(_ error: String, _ time: ClosedRange<Int> = 0...1) -> Span {
@@ -55,11 +56,10 @@ import Testing
     #expect(alone.reason != nil && alone.remark == nil)
     let beside = legalFailuresAndAWrite
     #expect(beside.validity == .valid && beside.remark != nil)
-    #expect(StatsChecker().check(History(failures + [cas("not-supported")])).names == ["never-ok"])
-    #expect(
+    expectEqual(StatsChecker().check(History(failures + [cas("not-supported")])).names, ["never-ok"])
+    expectEqual(
       StatsChecker().check(History(add("1", 0...1), op("read", 0...1, .fail, error: "key-does-not-exist")))
-        .names
-        == ["never-ok"], "a counter has no keys")
+        .names, ["never-ok"], "a counter has no keys")
   }
 
   /// What a correct node may answer, or leave unanswered, depends on when it was asked.
@@ -83,13 +83,13 @@ import Testing
       checker.latency = latency
       return checker.check(history).validity
     }
-    #expect(verdict("net-timeout", at: 20_000) == .invalid)
-    #expect(verdict("net-timeout", at: 20_000, latency: 500) == .valid)
-    #expect(verdict("net-timeout", at: 20_000, fault: 12_000...15_000) == .valid)
-    #expect(verdict("net-timeout", at: 20_000, fault: 2_000...5_000) == .invalid)
-    #expect(verdict("temporarily-unavailable", at: 2_000) == .valid, "no leader yet")
-    #expect(verdict("temporarily-unavailable", at: 12_000) == .invalid)
-    #expect(verdict("not-supported", at: 20_000, fault: 12_000...15_000) == .invalid)
+    expectEqual(verdict("net-timeout", at: 20_000), .invalid)
+    expectEqual(verdict("net-timeout", at: 20_000, latency: 500), .valid)
+    expectEqual(verdict("net-timeout", at: 20_000, fault: 12_000...15_000), .valid)
+    expectEqual(verdict("net-timeout", at: 20_000, fault: 2_000...5_000), .invalid)
+    expectEqual(verdict("temporarily-unavailable", at: 2_000), .valid, "no leader yet")
+    expectEqual(verdict("temporarily-unavailable", at: 12_000), .invalid)
+    expectEqual(verdict("not-supported", at: 20_000, fault: 12_000...15_000), .invalid)
   }
 
   @Test func aTimeoutIsExcusedOnlyBeforeTheFirstAnswerOfItsNode() {
@@ -98,9 +98,9 @@ import Testing
       let missing = op("cas", "[0,[1,2]]", answer, on: node, .fail, error: "key-does-not-exist")
       return StatsChecker().check(History(timeout, missing)).validity
     }
-    #expect(verdict(answer: 1_200...1_600, on: "n1") == .unknown)
-    #expect(verdict(answer: 0...50, on: "n1") == .invalid)
-    #expect(verdict(answer: 1_200...1_600, on: "n0") == .invalid)
+    expectEqual(verdict(answer: 1_200...1_600, on: "n1"), .unknown)
+    expectEqual(verdict(answer: 0...50, on: "n1"), .invalid)
+    expectEqual(verdict(answer: 1_200...1_600, on: "n0"), .invalid)
   }
 
   /// The place of a defect in a poll's JSON says little without the shape that the reply must have.
@@ -109,25 +109,25 @@ import Testing
     var poll = op(function, #"[["poll"]]"#, 0...1, .info)
     poll.error = OperationError(name: "malformed-reply", text: "expected an array at byte 71")
     let text = Results(history: History(poll), network: nil, workload: EchoChecker()).consoleText
-    #expect(text.contains("expected an array at byte 71.\n\(isTold ? "  The `msgs` field" : "\n")"))
-    #expect(text.contains("arrays of [offset, message]") == isTold)
+    expectContains(text, "expected an array at byte 71.\n\(isTold ? "  The `msgs` field" : "\n")")
+    expectEqual(text.contains("arrays of [offset, message]"), isTold)
   }
 
   @Test func aValidRunTellsOfItsMalformedReplies() throws {
     let results = twoMalformedReplies
-    #expect(results.validity == .valid)
+    expectEqual(results.validity, .valid)
     let lines = results.consoleText.split(separator: "\n")
     let remark = try #require(results.malformedReplies)
     let block = remark.replacing(". ", with: ".\n  ")
     #expect(results.consoleText.hasPrefix("note: \(block)\n"))
-    #expect(results.exceptions.details["exceptions"]?[0]?["count"] == 2)
-    #expect(lines.last == "Valid: all checks passed.")
+    expectEqual(results.exceptions.details["exceptions"]?[0]?["count"], 2)
+    expectEqual(lines.last, "Valid: all checks passed.")
   }
 
   @Test func theNemesisDoesNotCount() {
     var history = History(add("1", 0...1))
     history.append(Operation(time: 5.ms, process: .nemesis, kind: .info, function: "start-partition"))
-    #expect(StatsChecker().check(history).detail("count") == "1")
+    expectEqual(StatsChecker().check(history).detail("count"), "1")
   }
 
   private func readTimesOut(_ outcome: Operation.Kind) -> CheckResult {
@@ -137,20 +137,20 @@ import Testing
   @Test(arguments: [Operation.Kind.fail, .info])
   func aFunctionThatNeverSucceedsIsInvalid(outcome: Operation.Kind) {
     let result = readTimesOut(outcome)
-    #expect(result.validity == .invalid)
-    #expect(result.names == ["never-ok"])
-    #expect(result.details["by-f"]?["read"]?["valid?"] == false)
-    #expect(result.details["by-f"]?["add"]?["valid?"] == true)
-    #expect(result.countsOfAnomalies == [1])
-    #expect(result.anomalies[0].operations == [3])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.names, ["never-ok"])
+    expectEqual(result.details["by-f"]?["read"]?["valid?"], false)
+    expectEqual(result.details["by-f"]?["add"]?["valid?"], true)
+    expectEqual(result.countsOfAnomalies, [1])
+    expectEqual(result.anomalies[0].operations, [3])
   }
 
   @Test(arguments: ["crash", "debug-topic-partitions"])
   func whatExistsToFailMayAlwaysFail(function: String) {
     let history = History(op("send", "1", 0...1), op(function, 2...3, .info))
-    #expect(StatsChecker().check(history).validity == .valid)
-    #expect(StatsChecker().check(history).details["by-f"]?[function]?["valid?"] == false)
-    #expect(StatsChecker(exempt: []).check(history).names == ["never-ok"])
+    expectEqual(StatsChecker().check(history).validity, .valid)
+    expectEqual(StatsChecker().check(history).details["by-f"]?[function]?["valid?"], false)
+    expectEqual(StatsChecker(exempt: []).check(history).names, ["never-ok"])
   }
 }
 
@@ -160,36 +160,36 @@ import Testing
 
   @Test func withoutADemandEveryHistoryIsValid() {
     let result = AvailabilityChecker().check(history)
-    #expect(result.validity == .valid)
-    #expect(result.detail("ok-fraction") == "0.5")
+    expectEqual(result.validity, .valid)
+    expectEqual(result.detail("ok-fraction"), "0.5")
   }
 
   @Test func aFractionIsALowerBound() {
-    #expect(AvailabilityChecker(.fraction(0.4)).check(history).validity == .valid)
-    #expect(AvailabilityChecker(.fraction(0.5)).check(history).validity == .valid)
+    expectEqual(AvailabilityChecker(.fraction(0.4)).check(history).validity, .valid)
+    expectEqual(AvailabilityChecker(.fraction(0.5)).check(history).validity, .valid)
     let result = fraction
-    #expect(result.validity == .invalid)
-    #expect(result.names == ["unavailable"])
-    #expect(result.anomalies[0].count == 2)
-    #expect(result.anomalies[0].examples.map(\.operations) == [[2, 3], [6, 7]])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.names, ["unavailable"])
+    expectEqual(result.anomalies[0].count, 2)
+    expectEqual(result.anomalies[0].examples.map(\.operations), [[2, 3], [6, 7]])
   }
 
   @Test func totalAvailabilityMeansEveryOperation() {
     let result = total
-    #expect(result.validity == .invalid)
-    #expect(result.names == ["unavailable"])
-    #expect(result.countsOfAnomalies == [2])
-    #expect(result.operationsOfExamples == [[2, 3], [6, 7]])
-    #expect(AvailabilityChecker(.total).check(History(add("1", 0...1))).validity == .valid)
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.names, ["unavailable"])
+    expectEqual(result.countsOfAnomalies, [2])
+    expectEqual(result.operationsOfExamples, [[2, 3], [6, 7]])
+    expectEqual(AvailabilityChecker(.total).check(History(add("1", 0...1))).validity, .valid)
   }
 
   @Test func anOperationThatNeverEndsDidNotSucceed() {
-    #expect(AvailabilityChecker(.total).check(History(add("1", 0...1, nil))).names == ["unavailable"])
+    expectEqual(AvailabilityChecker(.total).check(History(add("1", 0...1, nil))).names, ["unavailable"])
   }
 
   @Test func anEmptyHistoryIsFullyAvailable() {
-    #expect(AvailabilityChecker(.total).check(History()).validity == .valid)
-    #expect(AvailabilityChecker(.total).check(History()).detail("ok-fraction") == "1.0")
+    expectEqual(AvailabilityChecker(.total).check(History()).validity, .valid)
+    expectEqual(AvailabilityChecker(.total).check(History()).detail("ok-fraction"), "1.0")
   }
 }
 
@@ -198,34 +198,34 @@ import Testing
     let adds = (1...20).map { add("\($0)", 0...$0 * 10) }
     let result = LatencyChecker().check(
       History(adds + [add("0", 0...5000, .info), read("[]", 0...3), read("[]", 1...9, nil)]))
-    #expect(result.validity == .valid)
+    expectEqual(result.validity, .valid)
     let latencies = result.details["latencies"]?["add"]
-    #expect(
-      latencies?["ok"]?.description
-        == #"{"count":20,"quantiles":{"0":10.0,"0.5":110.0,"0.95":200.0,"0.99":200.0,"1":200.0}}"#)
-    #expect(latencies?["info"]?["count"] == 1)
-    #expect(latencies?["info"]?["quantiles"]?["0.5"] == 5000.0)
-    #expect(latencies?["fail"] == nil)
-    #expect(result.details["latencies"]?["read"]?["ok"]?["count"] == 1)
+    expectEqual(
+      latencies?["ok"]?.description,
+      #"{"count":20,"quantiles":{"0":10.0,"0.5":110.0,"0.95":200.0,"0.99":200.0,"1":200.0}}"#)
+    expectEqual(latencies?["info"]?["count"], 1)
+    expectEqual(latencies?["info"]?["quantiles"]?["0.5"], 5000.0)
+    expectEqual(latencies?["fail"], nil)
+    expectEqual(result.details["latencies"]?["read"]?["ok"]?["count"], 1)
   }
 }
 
 @Suite(.threaded) struct QuantilesTests {
   @Test func eachIsAMeasuredValueAtTheRankBelow() {
     let quantiles = Quantiles((0..<100).reversed())
-    #expect(quantiles?.minimum == 0)
-    #expect(quantiles?.median == 50)
-    #expect(quantiles?.p95 == 95)
-    #expect(quantiles?.p99 == 99)
-    #expect(quantiles?.maximum == 99)
+    expectEqual(quantiles?.minimum, 0)
+    expectEqual(quantiles?.median, 50)
+    expectEqual(quantiles?.p95, 95)
+    expectEqual(quantiles?.p99, 99)
+    expectEqual(quantiles?.maximum, 99)
   }
 
   @Test func oneValueIsEveryQuantile() {
     let quantiles = Quantiles([7])
-    #expect([quantiles?.minimum, quantiles?.median, quantiles?.p99, quantiles?.maximum] == [7, 7, 7, 7])
+    expectEqual([quantiles?.minimum, quantiles?.median, quantiles?.p99, quantiles?.maximum], [7, 7, 7, 7])
   }
 
-  @Test func nothingHasNoQuantiles() { #expect(Quantiles([Int]()) == nil as Quantiles<Int>?) }
+  @Test func nothingHasNoQuantiles() { expectEqual(Quantiles([Int]()), nil as Quantiles<Int>?) }
 }
 
 @Suite(.threaded) struct NetworkCheckerTests {
@@ -237,17 +237,17 @@ import Testing
     for _ in 0..<7 { statistics.received(involvingClient: false) }
     var history = History(add("1", 0...1), read("[1]", 2...3, .info), read("[]", 2...3, nil))
     history.append(Operation(time: 5.ms, process: .nemesis, kind: .info, function: "start-partition"))
-    #expect(
-      NetworkChecker(statistics).check(history).json.description
-        == #"{"all":{"send-count":15,"recv-count":13,"msg-count":15,"msgs-per-op":5.0},"#
+    expectEqual(
+      NetworkChecker(statistics).check(history).json.description,
+      #"{"all":{"send-count":15,"recv-count":13,"msg-count":15,"msgs-per-op":5.0},"#
         + #""clients":{"send-count":6,"recv-count":6,"msg-count":6},"#
         + #""servers":{"send-count":9,"recv-count":7,"msg-count":9,"msgs-per-op":3.0},"valid?":true}"#)
   }
 
   @Test func withoutOperationsThereIsNoRatio() {
     let result = NetworkChecker(NetworkStatistics()).check(History())
-    #expect(result.details["all"]?["msgs-per-op"] == nil)
-    #expect(result.validity == .valid)
+    expectEqual(result.details["all"]?["msgs-per-op"], nil)
+    expectEqual(result.validity, .valid)
   }
 }
 
@@ -293,7 +293,7 @@ extension StatsCheckerTests {
     wording.add("The only read fails", readTimesOut(.fail))
     wording.add("The only read has an unknown outcome", readTimesOut(.info))
     let expected = try GoldenFile.text(of: "stats", now: wording.text)
-    #expect(wording.text == expected)
+    expectEqual(wording.text, expected)
   }
 }
 
@@ -311,6 +311,6 @@ extension AvailabilityCheckerTests {
     wording.add("Total availability", total)
     wording.add("A required fraction", fraction)
     let expected = try GoldenFile.text(of: "availability", now: wording.text)
-    #expect(wording.text == expected)
+    expectEqual(wording.text, expected)
   }
 }

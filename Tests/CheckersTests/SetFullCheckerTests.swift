@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyTiming
+import Expectations
 import GoldenFiles
 import HistoryScripts
 import TestThreads
@@ -15,11 +16,11 @@ import Testing
 
   @Test func anElementThatEveryLaterReadHasIsStable() {
     let result = check(add("1", 0...5), add("2", 6...9), read("[1,2]", 10...12), read("[2,1]", 20...22))
-    #expect(result.validity == .valid)
-    #expect(result.detail("stable-count") == "2")
-    #expect(result.detail("attempt-count") == "2")
-    #expect(result.detail("stable-latencies") == #"{"0":0,"0.5":0,"0.95":0,"0.99":0,"1":0}"#)
-    #expect(result.detail("lost-latencies") == "absent")
+    expectEqual(result.validity, .valid)
+    expectEqual(result.detail("stable-count"), "2")
+    expectEqual(result.detail("attempt-count"), "2")
+    expectEqual(result.detail("stable-latencies"), #"{"0":0,"0.5":0,"0.95":0,"0.99":0,"1":0}"#)
+    expectEqual(result.detail("lost-latencies"), "absent")
     #expect(result.anomalies.isEmpty)
   }
 
@@ -77,8 +78,8 @@ import Testing
 
   @Test(arguments: rightHistories) func aRightHistoryIsValid(row: RightHistory) {
     let result = SetFullChecker(add: "add").check(row.history)
-    #expect(result.validity == .valid)
-    for (key, value) in row.details { #expect(result.detail(key) == value, "\(key)") }
+    expectEqual(result.validity, .valid)
+    for (key, value) in row.details { expectEqual(result.detail(key), value, "\(key)") }
   }
 
   /// An element is stable a nanosecond after the last invocation that missed it.
@@ -104,15 +105,15 @@ import Testing
   @Test func anAddOfWhichNobodyKnowsIsKnownFromItsFirstRead() {
     let result = check(
       add("1", 0...5000, .info), read("[1]", 100...200), read("[]", 300...310), read("[1]", 400...410))
-    #expect(result.validity == .valid)
+    expectEqual(result.validity, .valid)
     #expect(result.detail("stable-latencies").hasPrefix(#"{"0":100,"#))
   }
 
   @Test func withoutAnythingStableNothingCanBeTold() {
-    #expect(check().validity == .unknown)
-    #expect(check(add("1", 0...5)).validity == .unknown)
-    #expect(check(read("[]", 0...5)).validity == .unknown)
-    #expect(check(add("1", 0...5), read("[1]", 10...5000, .info)).validity == .unknown)
+    expectEqual(check().validity, .unknown)
+    expectEqual(check(add("1", 0...5)).validity, .unknown)
+    expectEqual(check(read("[]", 0...5)).validity, .unknown)
+    expectEqual(check(add("1", 0...5), read("[1]", 10...5000, .info)).validity, .unknown)
   }
 
   @Test func theWorstStaleAreTheEightSlowestSlowestFirst() {
@@ -126,76 +127,76 @@ import Testing
       Issue.record("no worst-stale")
       return
     }
-    #expect(worst.map { $0["element"] } == [0, 1, 2, 3, 4, 5, 6, 7])
-    #expect(worst.map { $0["stable-latency"] } == [99, 98, 97, 96, 95, 94, 93, 92])
+    expectEqual(worst.map { $0["element"] }, [0, 1, 2, 3, 4, 5, 6, 7])
+    expectEqual(worst.map { $0["stable-latency"] }, [99, 98, 97, 96, 95, 94, 93, 92])
   }
 
   // MARK: Wrong
 
   @Test func anAcknowledgedElementThatNoReadHasIsLost() {
     let result = neverRead
-    #expect(result.validity == .invalid)
-    #expect(result.names == ["lost"])
-    #expect(result.detail("lost") == "[1]")
-    #expect(result.detail("lost-latencies") == #"{"0":0,"0.5":0,"0.95":0,"0.99":0,"1":0}"#)
-    #expect(result.countsOfAnomalies == [1])
-    #expect(result.anomalies[0].operations == [6, 2, 0])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.names, ["lost"])
+    expectEqual(result.detail("lost"), "[1]")
+    expectEqual(result.detail("lost-latencies"), #"{"0":0,"0.5":0,"0.95":0,"0.99":0,"1":0}"#)
+    expectEqual(result.countsOfAnomalies, [1])
+    expectEqual(result.anomalies[0].operations, [6, 2, 0])
   }
 
   @Test func anElementThatIsReadAndThenNeverAgainIsLost() {
     let result = readOnce
-    #expect(result.validity == .invalid)
-    #expect(result.names == ["lost"])
-    #expect(result.countsOfAnomalies == [1])
-    #expect(result.operationsOfExamples == [[5, 4, 0, 3]])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.names, ["lost"])
+    expectEqual(result.countsOfAnomalies, [1])
+    expectEqual(result.operationsOfExamples, [[5, 4, 0, 3]])
   }
 
   @Test func anElementThatTheLastReadMissesIsLostThoughEarlierOnesHadIt() {
     let result = check(
       add("1", 0...5), read("[1]", 10...20), read("[1]", 400...450), read("[]", 500...510))
-    #expect(result.names == ["lost"])
+    expectEqual(result.names, ["lost"])
     // From when it was known to the last invocation that saw it.
     #expect(result.detail("lost-latencies").hasPrefix(#"{"0":395,"#))
   }
 
   @Test func aDuplicateInOneReadIsAnError() {
     let result = duplicate
-    #expect(result.validity == .invalid)
-    #expect(result.names == ["duplicated"])
-    #expect(result.detail("duplicated-count") == "1")
-    #expect(result.detail("duplicated") == #"[{"element":1,"copies":3}]"#)
-    #expect(result.operationsOfExamples == [[5, 0]])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.names, ["duplicated"])
+    expectEqual(result.detail("duplicated-count"), "1")
+    expectEqual(result.detail("duplicated"), #"[{"element":1,"copies":3}]"#)
+    expectEqual(result.operationsOfExamples, [[5, 0]])
   }
 
   @Test func aDuplicateInAnotherSpellingIsAnError() {
     let result = check(add(#""a""#, 0...5), read(#"["a","\u0061"]"#, 10...12))
-    #expect(result.names == ["duplicated"])
+    expectEqual(result.names, ["duplicated"])
   }
 
   @Test func anElementNobodyAddedIsUnexpected() {
     let result = neverAdded
-    #expect(result.validity == .invalid)
-    #expect(result.names == ["unexpected"])
-    #expect(result.detail("unexpected") == "[99]")
-    #expect(result.operationsOfExamples == [[3]])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.names, ["unexpected"])
+    expectEqual(result.detail("unexpected"), "[99]")
+    expectEqual(result.operationsOfExamples, [[3]])
   }
 
   @Test func anElementReadBeforeItsAddIsUnexpected() {
     let result = addedLater
-    #expect(result.names == ["unexpected"])
-    #expect(result.operationsOfExamples == [[3, 4]])
+    expectEqual(result.names, ["unexpected"])
+    expectEqual(result.operationsOfExamples, [[3, 4]])
   }
 
   @Test func anElementChangedOnItsWayIsBothUnexpectedAndLost() {
     let result = check(add("1", 0...5), add("2", 0...5), read("[1.0,2]", 10...12))
-    #expect(result.names == ["unexpected", "lost"])
+    expectEqual(result.names, ["unexpected", "lost"])
   }
 
   /// The cause comes first, and says what it is like.
   @Test func aNumberThatBecameAStringIsCalledSoBeforeItIsCalledLost() {
     let result = numberAsString
-    #expect(result.names == ["unexpected", "lost"])
-    #expect(result.operationsOfExamples == [[3], [2, 1, 0]])
+    expectEqual(result.names, ["unexpected", "lost"])
+    expectEqual(result.operationsOfExamples, [[3], [2, 1, 0]])
   }
 
   static let changedTypes: [(String, String)] = [("0", "0.0"), (#""7""#, "7")]
@@ -207,8 +208,8 @@ import Testing
   @Test(arguments: SetFullCheckerTests.changedTypes)
   func anElementInAnotherTypeIsUnexpected(added: String, returned: String) {
     let result = changedType(added: added, returned: returned)
-    #expect(result.names == ["unexpected", "lost"])
-    #expect(result.anomalies[0].operations == [3])
+    expectEqual(result.names, ["unexpected", "lost"])
+    expectEqual(result.anomalies[0].operations, [3])
   }
 
   /// A read before the adds of 2 and 3.
@@ -224,9 +225,9 @@ import Testing
   @Test(arguments: SetFullCheckerTests.earlyReads)
   func unexpectedValuesAreToldApartByWhetherTheyWereAddedLater(returned: String, cited: [[Int]]) {
     let result = earlyRead(returned)
-    #expect(result.names == ["unexpected"])
-    #expect(result.countsOfAnomalies == [2])
-    #expect(result.operationsOfExamples == cited)
+    expectEqual(result.names, ["unexpected"])
+    expectEqual(result.countsOfAnomalies, [2])
+    expectEqual(result.operationsOfExamples, cited)
   }
 
   static let nonArrays: [String] = [#"{"1":true}"#, "7", "false"]
@@ -238,8 +239,8 @@ import Testing
   @Test(arguments: SetFullCheckerTests.nonArrays)
   func aReadOfSomethingElseThanAnArrayIsMalformed(value: String) {
     let result = malformedRead(value)
-    #expect(result.names == ["malformed-read"])
-    #expect(result.operationsOfExamples == [[5]])
+    expectEqual(result.names, ["malformed-read"])
+    expectEqual(result.operationsOfExamples, [[5]])
   }
 
   private var manyLosses: CheckResult {
@@ -249,17 +250,17 @@ import Testing
 
   @Test func manyLossesAreOneAnomalyWithACountAndFewExamples() {
     let result = manyLosses
-    #expect(result.detail("lost-count") == "1999")
-    #expect(result.names == ["lost"])
-    #expect(result.countsOfAnomalies == [1999])
-    #expect(result.anomalies[0].examples.count == 3)
+    expectEqual(result.detail("lost-count"), "1999")
+    expectEqual(result.names, ["lost"])
+    expectEqual(result.countsOfAnomalies, [1999])
+    expectEqual(result.anomalies[0].examples.count, 3)
   }
 
   @Test func lostValuesAreToldApartByHowFarTheyCame() {
     let result = lostAtThreeStages
-    #expect(result.names == ["lost"])
-    #expect(result.countsOfAnomalies == [3])
-    #expect(result.detail("lost") == "[0,1,2]")
+    expectEqual(result.names, ["lost"])
+    expectEqual(result.countsOfAnomalies, [3])
+    expectEqual(result.detail("lost"), "[0,1,2]")
   }
 
   // MARK: Final reads
@@ -267,19 +268,19 @@ import Testing
   /// The last read of all has the element, which is enough for Jepsen's checker.
   @Test func whatTheFinalReadOfOneNodeLacksIsLostThere() {
     let result = lostOnOneNode
-    #expect(result.validity == .invalid)
-    #expect(result.names == ["lost"])
-    #expect(result.detail("lost") == "[1]")
-    #expect(result.detail("stable-count") == "1")
-    #expect(result.countsOfAnomalies == [1])
-    #expect(result.anomalies[0].operations == [4, 2, 0, 5])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.names, ["lost"])
+    expectEqual(result.detail("lost"), "[1]")
+    expectEqual(result.detail("stable-count"), "1")
+    expectEqual(result.countsOfAnomalies, [1])
+    expectEqual(result.anomalies[0].operations, [4, 2, 0, 5])
   }
 
   @Test func theDiagnosisNamesTheNodesWhoseFinalReadsLackValues() {
     let result = lostOnTwoNodes
-    #expect(result.names == ["lost"])
-    #expect(result.countsOfAnomalies == [2])
-    #expect(result.detail("lost") == "[1,2]")
+    expectEqual(result.names, ["lost"])
+    expectEqual(result.countsOfAnomalies, [2])
+    expectEqual(result.detail("lost"), "[1,2]")
   }
 
   /// Nobody acknowledged it, but a node had it at the end and another did not.
@@ -288,7 +289,7 @@ import Testing
       add("1", 0...5), add("2", 0...5, on: "n1", .info), finalRead("[1]", 10...12),
       finalRead("[1,2]", 10...12, on: "n1")
     )
-    #expect(result.detail("lost") == "[2]")
+    expectEqual(result.detail("lost"), "[2]")
   }
 
   @Test(arguments: [Operation.Kind.fail, .info])
@@ -296,13 +297,13 @@ import Testing
     var last = read("null", 10_000...15_000, outcome)
     last.isFinal = true
     let result = check(add("1", 0...5), add("2", 0...5), read("[1]", 6...7), last)
-    #expect(result.validity == .unknown)
-    #expect(result.detail("lost-count") == "0")
+    expectEqual(result.validity, .unknown)
+    expectEqual(result.detail("lost-count"), "0")
   }
 
   @Test func theLastFinalReadOfANodeCounts() {
     let result = check(add("1", 0...5), finalRead("[]", 10...12), finalRead("[1]", 13...14))
-    #expect(result.validity == .valid)
+    expectEqual(result.validity, .valid)
   }
 
   /// Maelstrom marks no read of a g-set, and waits for 10 s before the last ones.
@@ -310,13 +311,13 @@ import Testing
   func readsAfterARestAreFinalIfNoneIsMarked(time: Int, verdict: Validity) {
     let result = check(
       add("1", 0...5), read("[]", time...time + 1, on: "n1"), read("[1]", time + 2...time + 3, on: "n2"))
-    #expect(result.validity == verdict)
+    expectEqual(result.validity, verdict)
   }
 
   @Test func theFunctionThatAddsHasAnyName() {
     let history = History(op("broadcast", "1", 0...5), read("[]", 10...12))
-    #expect(SetFullChecker(add: "broadcast").check(history).names == ["lost"])
-    #expect(SetFullChecker(add: "add").check(history).validity == .unknown)
+    expectEqual(SetFullChecker(add: "broadcast").check(history).names, ["lost"])
+    expectEqual(SetFullChecker(add: "add").check(history).validity, .unknown)
   }
 }
 
@@ -393,6 +394,6 @@ extension SetFullCheckerTests {
       "The node without the value reads last", AccountsOfSumsAndSetsTests.lostOnOneNode(isLast: true))
     wording.add("The node with the value reads last", AccountsOfSumsAndSetsTests.lostOnOneNode(isLast: false))
     let expected = try GoldenFile.text(of: "set-full", now: wording.text)
-    #expect(wording.text == expected)
+    expectEqual(wording.text, expected)
   }
 }

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyTiming
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -84,23 +85,23 @@ import Testing
     func list(_ elements: some Sequence<Int>) -> String {
       JSONValue.array(elements.sorted().map { .integer($0) }).description
     }
-    #expect(result.detail("stable-count") == "\(expected.stable.count)")
-    #expect(result.detail("lost") == list(expected.lost.keys))
-    #expect(result.detail("never-read") == list(expected.neverRead))
-    #expect(result.detail("stale") == list(expected.stable.filter { $0.value > 0 }.keys))
+    expectEqual(result.detail("stable-count"), "\(expected.stable.count)")
+    expectEqual(result.detail("lost"), list(expected.lost.keys))
+    expectEqual(result.detail("never-read"), list(expected.neverRead))
+    expectEqual(result.detail("stale"), list(expected.stable.filter { $0.value > 0 }.keys))
     if let most = expected.stable.values.max() {
-      #expect(result.details["stable-latencies"]?["1"] == .integer(most))
+      expectEqual(result.details["stable-latencies"]?["1"], .integer(most))
     }
     if let most = expected.lost.values.max() {
-      #expect(result.details["lost-latencies"]?["1"] == .integer(most))
+      expectEqual(result.details["lost-latencies"]?["1"], .integer(most))
     }
     // Jepsen accepts an element whose add failed.
     let failed = history.filter { $0.kind == .fail }.compactMap { $0.value?.decoded().integer }
     let read = Set(
       history.filter { $0.function == "read" }.flatMap { $0.value?.decoded().elements ?? [] }.map(\.integer))
     let unexpected = failed.filter(read.contains)
-    #expect(result.detail("unexpected") == list(unexpected))
+    expectEqual(result.detail("unexpected"), list(unexpected))
     let isInvalid = !expected.lost.isEmpty || !unexpected.isEmpty
-    #expect(result.validity == (isInvalid ? .invalid : expected.stable.isEmpty ? .unknown : .valid))
+    expectEqual(result.validity, isInvalid ? .invalid : expected.stable.isEmpty ? .unknown : .valid)
   }
 }

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyRun
+import Expectations
 import GoldenFiles
 import HistoryScripts
 import TestThreads
@@ -34,15 +35,15 @@ import Testing
 
   @Test func aRunWithoutAnyFinalReadIsNotValid() {
     let results = noFinalRead
-    #expect(results.workload.validity == .valid)
-    #expect(results.validity == .unknown)
-    #expect(silentNodes(results) == ["n0", "n1"])
+    expectEqual(results.workload.validity, .valid)
+    expectEqual(results.validity, .unknown)
+    expectEqual(silentNodes(results), ["n0", "n1"])
   }
 
   @Test func aNodeWhoseFinalReadGotNoAnswerIsNotJudged() {
     let results = oneFinalReadMissing
-    #expect(results.validity == .unknown)
-    #expect(silentNodes(results) == ["n1"])
+    expectEqual(results.validity, .unknown)
+    expectEqual(silentNodes(results), ["n1"])
   }
 
   private var failedFinalRead: Results {
@@ -53,17 +54,17 @@ import Testing
 
   @Test func aFinalReadThatFailsLeavesTheVerdictUnknown() {
     let results = failedFinalRead
-    #expect(results.validity == .unknown)
-    #expect(silentNodes(results) == ["n0"])
+    expectEqual(results.validity, .unknown)
+    expectEqual(silentNodes(results), ["n0"])
   }
 
   @Test func withoutFinalOperationsTheClusterMustAnswerAtTheEnd() {
     let right = [add("1", 0...5), read("[1]", 10...20)]
-    #expect(results(right + [unanswered(30...5030), unanswered(40...5040)]).validity == .unknown)
+    expectEqual(results(right + [unanswered(30...5030), unanswered(40...5040)]).validity, .unknown)
     // One slow answer proves nothing, nor does a request that is older than the last answer.
-    #expect(results(right + [unanswered(30...5030)]).validity == .valid)
-    #expect(results(right + [unanswered(11...5030), unanswered(12...5040)]).validity == .valid)
-    #expect(results(right + [unanswered(30...5030), read("[1]", 40...6000)]).validity == .valid)
+    expectEqual(results(right + [unanswered(30...5030)]).validity, .valid)
+    expectEqual(results(right + [unanswered(11...5030), unanswered(12...5040)]).validity, .valid)
+    expectEqual(results(right + [unanswered(30...5030), read("[1]", 40...6000)]).validity, .valid)
   }
 
   @Test func aFaultThatIsInForceExplainsSilence() {
@@ -71,15 +72,15 @@ import Testing
       add("1", 0...5), read("[1]", 10...20), unanswered(1000...6000), unanswered(1000...6000, on: "n0"),
     ]
     let pause = Operation.nemesis("pause", 500, #"["n0"]"#)
-    #expect(results(spans, nemesis: [pause]).validity == .valid)
-    #expect(results(spans, nemesis: [pause, .nemesis("resume", 800)]).validity == .unknown)
-    #expect(results(spans, nemesis: [pause, .nemesis("resume", 2000)]).validity == .valid)
+    expectEqual(results(spans, nemesis: [pause]).validity, .valid)
+    expectEqual(results(spans, nemesis: [pause, .nemesis("resume", 800)]).validity, .unknown)
+    expectEqual(results(spans, nemesis: [pause, .nemesis("resume", 2000)]).validity, .valid)
   }
 
   @Test func oneSilentNodeOfAWorkloadWithoutFinalOperationsGetsANote() {
     let results = oneSilentNode
-    #expect(results.validity == .valid)
-    #expect(silentNodes(results) == ["n1"])
+    expectEqual(results.validity, .valid)
+    expectEqual(silentNodes(results), ["n1"])
   }
 }
 
@@ -114,6 +115,6 @@ extension SilenceCheckerTests {
     wording.add("One node stops answering", text: oneSilentNode.consoleText)
     wording.add("A final read fails", text: failedFinalRead.conclusion)
     let expected = try GoldenFile.text(of: "silence", now: wording.text)
-    #expect(wording.text == expected)
+    expectEqual(wording.text, expected)
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -33,7 +34,7 @@ import Testing
           node.names = [f"n{number}" for number in range(count)]
           node.check()
       """
-    #expect(try python(code) == "3\n5\n5\n")
+    try expectEqual(python(code), "3\n5\n5\n")
   }
 
   @Test func aRequestWithoutAMethodIsNotSupported() throws {
@@ -41,7 +42,7 @@ import Testing
       import server
       server.Adapter()._answer({"src": "c1", "dest": "n0", "body": {"type": "cas", "msg_id": 1}})
       """
-    #expect(try python(code).contains(#""code": 10, "text": "the adapter has no method cas""#))
+    try expectContains(python(code), #""code": 10, "text": "the adapter has no method cas""#)
   }
 
   /// Eddy's limit counts from the start of the process.
@@ -55,7 +56,7 @@ import Testing
       threading.Event.wait = lambda event, seconds: print(500 < seconds <= 598.9) or True
       server.Adapter().init({"node_id": "n0", "node_ids": ["n0"]})
       """
-    #expect(try python(code) == "True\n")
+    try expectEqual(python(code), "True\n")
   }
 
   @Test(.needsPtrace, arguments: ["test", "simulate"])
@@ -65,7 +66,7 @@ import Testing
     let flags = ["-w", "echo", "--node-count", "1", "--init-timeout", "60", "--store", store]
     let run = try eddy(
       [command] + flags + ["--bin", "/bin/sh", "--", "-c", "echo $EDDY_INIT_TIMEOUT s left >&2; exit 1"])
-    #expect(run.text.contains("60 s left"), "\(run.text)")
+    expectContains(run.text, "60 s left")
   }
 
   /// PostgreSQL's adapter on the primary, with shell scripts as its programs. A second attempt ends Python.
@@ -102,7 +103,7 @@ import Testing
       node.start()
       """
     let text = try python(Self.postgreSQL, code)
-    #expect(text.contains("ChildProcessError: No space left"), "\(text)")
+    expectContains(text, "ChildProcessError: No space left")
   }
 
   /// A socket's lock would be copied to the replicas, and files in `/dev/shm` would outlive the run.
@@ -113,7 +114,8 @@ import Testing
       node.start()
       """
     let text = try python(Self.postgreSQL, code)
-    #expect(text.contains("'-k', ''") && text.contains("dynamic_shared_memory_type=mmap"), "\(text)")
+    expectContains(text, "'-k', ''")
+    expectContains(text, "dynamic_shared_memory_type=mmap")
   }
 
   @Test func aReplicaThatEndedWhileItCopiedCopiesAnew() throws {

@@ -1,4 +1,5 @@
 import EddyNode
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -60,62 +61,64 @@ import Testing
       try Data(lines.joined(separator: "\n").utf8).write(to: directory.appending(path: "\(name)"))
     }
     let lines = table(try run("summary 0 1 --junit junit.xml").text)
-    #expect(lines == ["failed always 2 2 a", "never seen reachable 0 0 b"])
-    #expect(try text("junit.xml").contains("replay: replay 2"))
-    #expect(try run("summary 0 1 --junit ./1").code == 254)
+    expectEqual(lines, ["failed always 2 2 a", "never seen reachable 0 0 b"])
+    try expectContains(text("junit.xml"), "replay: replay 2")
+    try expectEqual(run("summary 0 1 --junit ./1").code, 254)
     #expect(try text("1").hasPrefix(title))
   }
 
   @Test(.needsNamespaces) func aSweepHasTheSameTableInPartsContinuedAndWithMoreJobs() throws {
     let sweep = "\(echo) --seeds 1..4"
     let whole = try run("\(sweep) --jobs 2 --junit junit.xml --sarif out/log.sarif --findings all 6")
-    #expect(whole.code == 1 && whole.text.contains(#": assertion "few requests": "#), "\(whole.text)")
+    expectEqual(whole.code, 1, "\(whole.text)")
+    expectContains(whole.text, #": assertion "few requests": "#)
     #expect(
       table(whole.text).first?.wholeMatch(of: /failed always [1-3] [1-3] few requests/) != nil,
       "\(whole.text)")
-    #expect(whole.text.matches(of: /outcome +kind/).count == 1, "the replay prints no second table")
-    #expect(try cases() == ["always failure", "sometimes skipped", "judge"])
+    expectEqual(whole.text.matches(of: /outcome +kind/).count, 1, "the replay prints no second table")
+    try expectEqual(cases(), ["always failure", "sometimes skipped", "judge"])
     let result = try JSONValue(parsing: text("out/log.sarif"))["runs"]?[0]?["results"]?[0]
-    #expect(
-      result?["locations"]?[0]?["physicalLocation"] == [
+    expectEqual(
+      result?["locations"]?[0]?["physicalLocation"],
+      [
         "artifactLocation": ["uri": "a%20node.py"], "region": ["startLine": 7],
       ])
     let page = try #require(whole.text.firstMatch(of: /Sweep report: (.*)/))
-    #expect(try text(String(page.1)).contains("never ␁&lt;so&gt;"))
+    try expectContains(text(String(page.1)), "never ␁&lt;so&gt;")
     // The last batch was run, but is not marked as done.
     let results = try text("all").split(separator: "\n").filter { !$0.contains(#""explained""#) }
     let cut = results.dropLast().joined(separator: "\n")
     try Data(cut.utf8).write(to: directory.appending(path: "all"))
-    #expect(table(try run("\(sweep) --jobs 1 --findings all 6").text) == table(whole.text))
+    expectEqual(table(try run("\(sweep) --jobs 1 --findings all 6").text), table(whole.text))
     for part in 1...2 { _ = try run("\(sweep) --jobs 1 --part \(part)/2 --findings \(part) 6") }
-    #expect(table(try run("summary 2 1").text) == table(whole.text))
+    expectEqual(table(try run("summary 2 1").text), table(whole.text))
   }
 
   @Test(.needsNamespaces) func whatWasNeverSeenFailsASweepOnlyOnDemand() throws {
     let calm = try run("\(echo) --seeds 1 --findings all --verbose 100")
-    #expect(
-      calm.code == 0 && calm.text.contains("1 assertion was never seen. This is common"), "\(calm.text)")
-    #expect(try run("\(echo) --seeds 1 --findings all --require-seen --junit junit.xml 100").code == 1)
-    #expect(try cases() == ["always", "sometimes failure", "judge"])
+    expectEqual(calm.code, 0, "\(calm.text)")
+    expectContains(calm.text, "1 assertion was never seen. This is common")
+    try expectEqual(run("\(echo) --seeds 1 --findings all --require-seen --junit junit.xml 100").code, 1)
+    try expectEqual(cases(), ["always", "sometimes failure", "judge"])
     #expect(try run("summary all").code == 0 && run("summary all --require-seen").code == 1)
   }
 
   @Test func runsAndSweepsWithoutAssertionsHaveACaseForTheirJudge() throws {
     let valid = try run("simulate -w echo --time-limit 1 --seeds 1..2 --jobs 1 --junit junit.xml")
-    #expect(valid.text.contains("echo.\n2 seeds, 0 failing\nValid: no failures in 2 seeds.\nSweep report: "))
-    #expect(try cases() == ["judge"])
+    expectContains(valid.text, "echo.\n2 seeds, 0 failing\nValid: no failures in 2 seeds.\nSweep report: ")
+    try expectEqual(cases(), ["judge"])
     let lossy = "simulate -w broadcast --time-limit 3 --node-count 1 --fault kill_n0_2..2.5 --junit junit.xml"
     for seeds in ["--seed 2", "--seeds 2..3 --jobs 1"] {
-      #expect(try run("\(lossy) \(seeds)").code == 1)
-      #expect(try cases() == ["judge failure"])
+      try expectEqual(run("\(lossy) \(seeds)").code, 1)
+      try expectEqual(cases(), ["judge failure"])
       #expect(try text("junit.xml").contains(/Seed 2: lost(?s:.*)replay: eddy simulate .*--seed 2/))
     }
-    #expect(try run("simulate -w echo --operations 0 --junit junit.xml").code == 2)
-    #expect(try cases() == ["judge error"])
+    try expectEqual(run("simulate -w echo --operations 0 --junit junit.xml").code, 2)
+    try expectEqual(cases(), ["judge error"])
     let real = "test -w echo --time-limit 0.2 --rate 100 --node-count 1 --init-timeout \(hangLimit)"
-    #expect(try run("\(real) --junit junit.xml").code == 0)
-    #expect(try cases() == ["judge"])
-    #expect(try run("simulate -w echo --junit junit.xml/below").code == 254)
+    try expectEqual(run("\(real) --junit junit.xml").code, 0)
+    try expectEqual(cases(), ["judge"])
+    try expectEqual(run("simulate -w echo --junit junit.xml/below").code, 254)
   }
 
   @Suite(.long) struct Long {
@@ -134,7 +137,7 @@ import Testing
       let taker = try #require(lines.first { $0["plan"] != nil })
       let giver = try #require(lines.first { $0["seed"] == taker["plan"] })
       let commands = [taker, giver].map { "\($0["command"] ?? "")".replacing(/--seed \d+/, with: "") }
-      #expect(commands[0] == commands[1])
+      expectEqual(commands[0], commands[1])
     }
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -56,7 +57,8 @@ import Testing
     flags: String, code: Int32, words: String
   ) throws {
     let end = try run("simulate --node-count 1 " + flags)
-    #expect(end.code == code && end.text.contains(words), "\(end.text)")
+    expectEqual(end.code, code, "\(end.text)")
+    expectContains(end.text, words)
   }
 
   @Test func seedsWhosePlansDoNotFitTheFlagsAreCounted() throws {
@@ -97,7 +99,8 @@ import Testing
       for _ in $(seq \(hangLimit * 10)); do [ -e started ] && break; sleep 0.1; done; kill $!; wait $!
       """
     let end = try output(of: "/bin/bash", ["-c", script, Files.executable("eddy")], in: directory)
-    #expect(end.code == 143 && end.text.contains("The run was interrupted by signal 15"), "\(end.text)")
+    expectEqual(end.code, 143, "\(end.text)")
+    expectContains(end.text, "The run was interrupted by signal 15")
   }
 
   // MARK: Histories
@@ -113,18 +116,18 @@ import Testing
 
   @Test func timesAgainstTheOrderOfLinesAreNamed() throws {
     let end = try check("-w lin-kv", [":f :write :value 1 :time 5", ":f :read :value nil :time 0"])
-    #expect(end.text.contains("warning: history.edn: timestamps are out of order"), "\(end.text)")
+    expectContains(end.text, "warning: history.edn: timestamps are out of order")
   }
 
   @Test func transactionsMayBeNamedByWhatTheyDo() throws {
     let end = try check("-w txn-rw-register", [":f :write :value [[:w 1 1]]", ":f :read :value [[:r 1 1]]"])
-    #expect(end.code == 0, "\(end.text)")
+    expectEqual(end.code, 0, "\(end.text)")
   }
 
   @Test func aReadOfNullIsTheEmptySet() throws {
     let end = try check(
       "-w g-set", [":f :read :value nil", ":f :add :value 1", ":f :read :value [1] :final? true"])
-    #expect(end.code == 0, "\(end.text)")
+    expectEqual(end.code, 0, "\(end.text)")
   }
 
   @Test func aCheckAdvisesNoFlagThatItLacks() throws {
@@ -152,17 +155,17 @@ import Testing
   @Test(.needsPtrace) func aGradeQuotesALogThatIsJSON() throws {
     try write(#"{"challenges": [{"challenge": "1", "points": 1, "runs": 1}]}"#, to: "plan")
     try write(#"echo '{"cause": "hunger"}' >&2; exit 3"#, to: "node.sh")
-    #expect(try run("grade plan --bin sh -- node.sh").code == 1)
+    try expectEqual(run("grade plan --bin sh -- node.sh").code, 1)
     let grades = try String(contentsOf: directory.appending(path: "grades/grades.json"), encoding: .utf8)
-    #expect(grades.contains(#"\n| {\"cause\": \"hunger\"}"#), "\(grades)")
+    expectContains(grades, #"\n| {\"cause\": \"hunger\"}"#)
   }
 
   @Test func aRunWithoutAHistoryIsNotToBeChecked() throws {
     _ = try run("simulate -w echo --time-limit 1")
     try FileManager.default.removeItem(at: directory.appending(path: "store/latest/index.html"))
-    #expect(try run("open").text.contains("eddy check"))
+    try expectContains(run("open").text, "eddy check")
     try write("", to: "store/latest/history.jsonl")
-    #expect(try run("open").text.contains("Run the test again"))
+    try expectContains(run("open").text, "Run the test again")
   }
 
   @Suite(.long) struct Long {
@@ -186,9 +189,8 @@ import Testing
       let end = try suite.check(
         "-w txn-list-append --consistency-models \(model)",
         (ring + ["[[:r 0 [1]]]"]).map { ":f :txn :value \($0)" })
-      #expect(
-        end.code == 0 && end.text.contains("did not try all their possible orders") == isGivenUp,
-        "\(end.text)")
+      expectEqual(end.code, 0, "\(end.text)")
+      expectEqual(end.text.contains("did not try all their possible orders"), isGivenUp, "\(end.text)")
     }
   }
 }

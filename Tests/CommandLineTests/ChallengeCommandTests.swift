@@ -1,4 +1,5 @@
 import EddyNode
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -20,11 +21,11 @@ import Testing
   @Test(.needsPtrace) func aSolvedChallengeNamesTheNextAndStandsInTheTable() throws {
     let node = Files.node("echo")
     let result = try challenge("1", "--bin", node, "--simulate", "--seeds", "1..2")
-    #expect(result.code == 0, "\(result.text)")
-    #expect(result.text.contains("Challenge 1 is solved.\nNext: run 'eddy new unique-ids'"))
-    #expect(result.text.contains("--language.\nThen: eddy challenge 2 --bin unique-ids/node.py --simulate"))
+    expectEqual(result.code, 0, "\(result.text)")
+    expectContains(result.text, "Challenge 1 is solved.\nNext: run 'eddy new unique-ids'")
+    expectContains(result.text, "--language.\nThen: eddy challenge 2 --bin unique-ids/node.py --simulate")
     let table = try challenge()
-    #expect(table.code == 0)
+    expectEqual(table.code, 0)
     #expect(table.text.contains(/\n1 +echo +valid/))
     #expect(table.text.hasSuffix("Next: eddy challenge 2 --bin ./node.py\n"))
   }
@@ -39,8 +40,9 @@ import Testing
       parsing: String(contentsOf: store.appending(path: "latest/results.json"), encoding: .utf8))
     let row = ChallengeTable.Row(Challenge.named("3e")[0], RunFigures(results: results))
     let advice = ChallengeVerdict(row: row, command: { $0.word }).text
-    #expect(run.code == 1 && advice.contains("survive partitions") == needsThem, "\(run.text)")
-    #expect(run.text.contains("Maelstrom does not check for this anomaly") == !needsThem, "\(run.text)")
+    expectEqual(run.code, 1, "\(run.text)")
+    expectEqual(advice.contains("survive partitions"), needsThem, "\(run.text)")
+    expectEqual(run.text.contains("Maelstrom does not check for this anomaly"), !needsThem, "\(run.text)")
   }
 
   /// Each process has begun one seed when the first fails.
@@ -49,7 +51,7 @@ import Testing
       "simulate", "-w", "echo", "--node-count", "1", "--time-limit", "1", "--seeds", "1..100", "--jobs", "1",
       "--until-failure", "--store", store.path, "--bin", "/bin/false",
     ])
-    #expect(result.text.contains("\n1 of 100 seeds, 1 failing"), "\(result.text)")
+    expectContains(result.text, "\n1 of 100 seeds, 1 failing")
   }
 
   @Test(
@@ -61,20 +63,20 @@ import Testing
     ])
   func whatIsMissingIsNamed(arguments: [String], reason: String) throws {
     let result = try eddy(["challenge"] + arguments)
-    #expect(result.code == 254)
-    #expect(result.text.contains(reason), "\(result.text)")
+    expectEqual(result.code, 254)
+    expectContains(result.text, reason)
   }
 
   @Test(.needsPtrace) func aCrashIsAFailedChallenge() throws {
     let result = try challenge("1", "--bin", "/bin/false", "--simulate")
-    #expect(result.code == 255)
-    #expect(result.text.contains("\nChallenge 1 is not solved: the run was aborted."), "\(result.text)")
+    expectEqual(result.code, 255)
+    expectContains(result.text, "\nChallenge 1 is not solved: the run was aborted.")
   }
 
   @Test func aProgramThatDoesNotExistIsNoFailedChallenge() throws {
     let result = try challenge("1", "--bin", "./missing")
-    #expect(result.code == 254)
-    #expect(result.text.contains("there is no program ./missing"))
+    expectEqual(result.code, 254)
+    expectContains(result.text, "there is no program ./missing")
     #expect(!result.text.contains("is not solved"))
   }
 
@@ -84,9 +86,8 @@ import Testing
     @Test(.needsPtrace) func theNextChallengeOfTheSameWorkloadHasTheSameProgram() throws {
       let daemon = Files.executable("eddy-node")
       let result = try suite.challenge("3a", "--bin", daemon, "--simulate", "--seeds", "7", "--", "broadcast")
-      #expect(
-        result.text.contains("--seeds 7..7 ") && result.text.contains("\n1 seed, 0 failing"), "\(result.text)"
-      )
+      expectContains(result.text, "--seeds 7..7 ")
+      expectContains(result.text, "\n1 seed, 0 failing")
       #expect(
         result.text.contains("Next: eddy challenge 3b --bin \(daemon) ") && !result.text.contains("eddy new"))
     }
@@ -95,9 +96,9 @@ import Testing
       let daemon = Files.executable("eddy-node")
       let result = try suite.challenge(
         "3A", "--bin", daemon, "--simulate", "--seeds", "1..1", "--", "{workload}")
-      #expect(result.code == 0, "\(result.text)")
-      #expect(result.text.contains("Next: eddy challenge 3b "))
-      #expect(result.text.contains("-- '{workload}'"))
+      expectEqual(result.code, 0, "\(result.text)")
+      expectContains(result.text, "Next: eddy challenge 3b ")
+      expectContains(result.text, "-- '{workload}'")
     }
   }
 }
@@ -116,7 +117,8 @@ import Testing
         "challenge", "4", "--bin", Self.examples + "/Wrong/counter.py", "--simulate", "--seeds", "1..1000",
         "--store", store.path,
       ])
-      #expect(result.code == 1 && result.text.contains("Challenge 4 is not solved"), "\(result.text)")
+      expectEqual(result.code, 1, "\(result.text)")
+      expectContains(result.text, "Challenge 4 is not solved")
     }
 
     @Test func aRunWithDrawnLatenciesCanBeReplayed() throws {
@@ -142,7 +144,7 @@ import Testing
         "simulate", "-w", "broadcast", "--latency", "77", "--time-limit", "1", "--draw-timing", "--store",
         store.path,
       ])
-      #expect(given.text.contains("--latency 77 "))
+      expectContains(given.text, "--latency 77 ")
     }
   }
 }
@@ -163,28 +165,28 @@ import Testing
   }
 
   @Test func figuresAreComparedWithTheirLimits() throws {
-    #expect(
-      try text() == """
-        Challenge 3d is solved.
-          18.20 messages per operation, the limit is 30
-          376 ms median latency, the limit is 400 ms
-          581 ms maximum latency, the limit is 600 ms
-        Next: eddy challenge 3e
-        """)
+    try expectEqual(
+      text(),
+      """
+      Challenge 3d is solved.
+        18.20 messages per operation, the limit is 30
+        376 ms median latency, the limit is 400 ms
+        581 ms maximum latency, the limit is 600 ms
+      Next: eddy challenge 3e
+      """)
   }
 
   @Test func aMissedLimitIsNamedWithAdvice() throws {
     let slow = try text(longest: 1712)
     #expect(slow.hasPrefix("Challenge 3d is not solved: the run missed a limit.\n"))
-    #expect(
-      slow.contains(
-        "\n  1712 ms maximum latency, over the limit of 600 ms\nNext: run 'eddy open', find a value"))
-    #expect(try text(messages: 31.2).contains("over the limit of 30"))
+    expectContains(
+      slow, "\n  1712 ms maximum latency, over the limit of 600 ms\nNext: run 'eddy open', find a value")
+    try expectContains(text(messages: 31.2), "over the limit of 30")
   }
 
   @Test func anInvalidRunPointsToItsAccount() throws {
     let invalid = try text(valid: false)
     #expect(invalid.hasPrefix("Challenge 3d is not solved: the run is invalid.\n"))
-    #expect(invalid.contains("Next: read the explanation above"))
+    expectContains(invalid, "Next: read the explanation above")
   }
 }

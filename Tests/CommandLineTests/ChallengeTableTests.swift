@@ -1,4 +1,5 @@
 import EddyNode
+import Expectations
 import TestThreads
 import Testing
 
@@ -32,8 +33,9 @@ import Testing
     let row = try row("broadcast-3d", results())
     #expect(row.isSolved)
     let words = line(row).split(separator: "  ").map { $0.drop { $0 == " " } }
-    #expect(
-      words == [
+    expectEqual(
+      words,
+      [
         "3d", "broadcast-3d", "valid", "1.15 < 30", "376 < 400 ms", "581 < 600 ms", "100.00 %", "met",
       ])
   }
@@ -58,14 +60,14 @@ import Testing
   @Test func oneFailedOperationMissesTotalAvailabilityAndLooksSo() throws {
     let row = try row("txn-6c", results(ok: 0.99999))
     #expect(!row.isSolved)
-    #expect(line(row).contains("99.99 < 100 %"))
+    expectContains(line(row), "99.99 < 100 %")
   }
 
   @Test(arguments: [(false, "invalid"), ("unknown", "unknown"), (nil, "unknown")] as [(JSONValue, String)])
   func aRunThatIsNotValidSolvesNothing(valid: JSONValue, word: String) throws {
     let row = try row("g-counter", results(valid))
     #expect(!row.isSolved)
-    #expect(line(row).contains(" \(word) "))
+    expectContains(line(row), " \(word) ")
   }
 
   @Test func aRunWithoutResultsToSpeakOfIsNotValid() throws {
@@ -97,6 +99,6 @@ import Testing
     ])
     let lines = table.text.split(separator: "\n").prefix(4)
     let columns = lines.map { line in line.firstRange(of: /verdict|valid/)?.lowerBound.utf16Offset(in: line) }
-    #expect(Set(columns).count == 1)
+    expectEqual(Set(columns).count, 1)
   }
 }

@@ -1,4 +1,5 @@
 import EddyNode
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -23,7 +24,7 @@ import Testing
     let inherited = ["-u", "MAKEFLAGS", "-u", "MAKELEVEL", "-u", "MFLAGS"]
     let result = try output(
       of: "/usr/bin/env", inherited + ["make", "-n", "MAELSTROM="] + arguments, in: Self.root)
-    #expect(result.code == 0, "\(result.text)")
+    expectEqual(result.code, 0, "\(result.text)")
     return result.text
   }
 
@@ -41,7 +42,7 @@ import Testing
   @Test func allGoodRunsAreSolved() throws {
     for challenge in Challenge.all { try write(Self.good, of: challenge.name) }
     let result = try challenges()
-    #expect(result.code == 0)
+    expectEqual(result.code, 0)
     #expect(result.text.hasSuffix("All \(Challenge.all.count) runs are valid and meet their limits.\n"))
   }
 
@@ -54,14 +55,14 @@ import Testing
       """
     try write(slow, of: "broadcast-3d", to: "results.edn")
     let result = try challenges()
-    #expect(result.code == 1)
-    #expect(result.text.contains("600 ≥ 600 ms"))
+    expectEqual(result.code, 1)
+    expectContains(result.text, "600 ≥ 600 ms")
   }
 
   @Test func whatWasNotRunIsNotSolved() throws {
     try write(Self.good, of: "echo")
     let result = try challenges()
-    #expect(result.code == 1)
+    expectEqual(result.code, 1)
     #expect(result.text.hasSuffix("Of \(Challenge.all.count) runs: \(Challenge.all.count - 1) not run.\n"))
   }
 
@@ -72,14 +73,14 @@ import Testing
 
   @Test func theMakefileRunsEveryChallengeInOrder() throws {
     let list = try make("--eval", "list: ; @echo $(CHALLENGES)", "list")
-    #expect(
-      list.split(whereSeparator: \.isWhitespace).dropFirst().map(String.init)
-        == (Challenge.all + Challenge.further).map(\.name))
+    expectEqual(
+      list.split(whereSeparator: \.isWhitespace).dropFirst().map(String.init),
+      (Challenge.all + Challenge.further).map(\.name))
     for challenge in Challenge.all + Challenge.further {
       let line = try #require(
         make("maelstrom-\(challenge.name)").split(separator: "\n").last { $0.contains("eddy test -w ") })
       let words = line.split(separator: " ").drop { $0 != "-w" }.prefix { $0 != "--" }.map(String.init)
-      #expect(Self.pairs(words).filter { $0.key != "--bin" } == Self.pairs(challenge.flags))
+      expectEqual(Self.pairs(words).filter { $0.key != "--bin" }, Self.pairs(challenge.flags))
     }
   }
 
@@ -91,9 +92,9 @@ import Testing
   }
 
   @Test func whatIsSetTakesThePlaceOfTheChallengesOwn() throws {
-    #expect(try make("maelstrom-broadcast-3c").contains("--rate 10  --time-limit 20 --nemesis partition "))
+    try expectContains(make("maelstrom-broadcast-3c"), "--rate 10  --time-limit 20 --nemesis partition ")
     let changed = try make("maelstrom-broadcast-3c", "NEMESIS=kill,pause", "RATE=7")
-    #expect(changed.contains("--rate 7  --time-limit 20 --nemesis kill,pause "))
+    expectContains(changed, "--rate 7  --time-limit 20 --nemesis kill,pause ")
   }
 
   @Test func aChallengesFaultCanBeTurnedOff() throws {

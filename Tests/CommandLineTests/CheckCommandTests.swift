@@ -1,4 +1,5 @@
 import EddyNode
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -38,9 +39,9 @@ import Testing
   func aHistoryThatMaelstromRecordedIsJudged(name: String, code: Int32) throws {
     let workload = name.split(separator: "-").dropLast().joined(separator: "-")
     let result = try check(recorded(name), "-w", workload, "--output", output)
-    #expect(result.code == code, "\(result.text)")
-    #expect(text("out/index.html").contains("Messages are not shown"))
-    #expect(try JSONValue(parsing: text("out/results.json"))["valid?"] == .bool(code == 0))
+    expectEqual(result.code, code, "\(result.text)")
+    expectContains(text("out/index.html"), "Messages are not shown")
+    try expectEqual(JSONValue(parsing: text("out/results.json"))["valid?"], .bool(code == 0))
   }
 
   @Test func aDirectoryOfMaelstromsIsJudgedAndDrawn() throws {
@@ -52,10 +53,11 @@ import Testing
     try Data("{:valid? false}\n".utf8).write(to: run.appending(path: "results.edn"))
     for node in 0..<3 { try Data("started\n".utf8).write(to: run.appending(path: "node-logs/n\(node).log")) }
     let result = try check(run.path, "--output", output)
-    #expect(result.code == 1, "the path names the workload: \(result.text)")
-    #expect(text("out/index.html").contains("3 nodes"))
+    expectEqual(result.code, 1, "the path names the workload: \(result.text)")
+    expectContains(text("out/index.html"), "3 nodes")
     let drawing = try eddy(["diagram", run.path])
-    #expect(drawing.code == 0 && drawing.text.contains("Messages are not shown"), "\(drawing.text)")
+    expectEqual(drawing.code, 0, "\(drawing.text)")
+    expectContains(drawing.text, "Messages are not shown")
   }
 
   @Test func aRunOfOursIsJudgedAnewWithOtherModels() throws {
@@ -67,14 +69,13 @@ import Testing
         store,
       ]
         + arguments)
-    #expect(run.code == 0, "\(run.text)")
+    expectEqual(run.code, 0, "\(run.text)")
     let latest = "\(store)/latest"
     let results = text("store/latest/results.json")
-    #expect(try check(latest).code == 0)
-    #expect(text("store/latest/results.json") == results)
-    #expect(try check("\(latest)/history.edn", "-w", "txn-rw-register", "--output", output).code == 1)
-    #expect(
-      try check(latest, "--consistency-models", "strict-serializable", "--output", output).code == 1)
+    try expectEqual(check(latest).code, 0)
+    expectEqual(text("store/latest/results.json"), results)
+    try expectEqual(check("\(latest)/history.edn", "-w", "txn-rw-register", "--output", output).code, 1)
+    try expectEqual(check(latest, "--consistency-models", "strict-serializable", "--output", output).code, 1)
     #expect(text("store/latest/results.edn").hasPrefix("{:perf {"))
   }
 
@@ -88,11 +89,11 @@ import Testing
     func files() -> [String] { [text("store/latest/index.html"), text("store/latest/results.json")] }
     let original = files()
     let result = try eddy(["check", "latest", "--store", store] + flags)
-    #expect(files() == original)
+    expectEqual(files(), original)
     let path = try #require(result.text.firstMatch(of: /Page: (.*)/)).1
     let isOriginal = try String(contentsOfFile: String(path), encoding: .utf8) == original[0]
     let writesEDN = flags == ["--edn"]
-    #expect(isOriginal == writesEDN)
+    expectEqual(isOriginal, writesEDN)
     #expect(text("store/latest/history.edn").isEmpty != writesEDN)
   }
 
@@ -103,8 +104,8 @@ import Testing
     try results.write(toFile: "\(store)/latest/results.json", atomically: false, encoding: .utf8)
     let report = text("store/latest/index.html")
     let result = try check("latest", "--store", store, "--edn")
-    #expect(text("store/latest/index.html") == report)
-    #expect(text("store/latest/results.json") == results)
+    expectEqual(text("store/latest/index.html"), report)
+    expectEqual(text("store/latest/results.json"), results)
     let other = try #require(result.text.firstMatch(of: /Page: (.*)index\.html/)).1
     #expect(FileManager.default.fileExists(atPath: "\(other)results.edn"))
   }
@@ -112,27 +113,27 @@ import Testing
   @Test func aRunIsFoundByItsName() throws {
     let store = directory.appending(path: "named").path
     let flags = ["-w", "echo", "--time-limit", "1", "--store", store]
-    #expect(try eddy(["simulate"] + flags).code == 0)
+    try expectEqual(eddy(["simulate"] + flags).code, 0)
     for name in ["latest", "echo"] {
       let result = try check(name, "--store", store)
-      #expect(result.code == 0 && result.text.contains("Page: \(store)/"), "\(result.text)")
+      expectEqual(result.code, 0, "\(result.text)")
+      expectContains(result.text, "Page: \(store)/")
     }
-    #expect(try check("none", "--store", store).text.contains("cannot find the run none"))
+    try expectContains(check("none", "--store", store).text, "cannot find the run none")
   }
 
   @Test func theVerdictComesBeforeAComplaintAboutFiles() throws {
     let result = try check(recorded("kafka-shift"), "-w", "kafka", "--output", "/dev/null/x")
-    #expect(result.code == 1)
+    expectEqual(result.code, 1)
     let lines = result.text.split(separator: "\n").suffix(2)
-    #expect(lines.first?.hasPrefix("Invalid: ") == true, "\(result.text)")
-    #expect(
-      lines.last?.hasPrefix("error: the files of this check are incomplete: cannot write /dev/null/x") == true
-    )
+    expectEqual(lines.first?.hasPrefix("Invalid: "), true, "\(result.text)")
+    expectEqual(
+      lines.last?.hasPrefix("error: the files of this check are incomplete: cannot write /dev/null/x"), true)
   }
 
   @Test func aHistoryWithoutOperationsIsSaidToBeEmpty() throws {
     let result = try check("/dev/null", "-w", "echo", "--output", output)
-    #expect(result.code == 2)
+    expectEqual(result.code, 2)
     #expect(result.text.contains("/dev/null has no client operations") && !result.text.contains("--rate"))
   }
 
@@ -144,10 +145,10 @@ import Testing
     let (text, run) = (
       try Data(contentsOf: page), try FileManager.default.destinationOfSymbolicLink(atPath: "\(store)/latest")
     )
-    #expect(try check("\(store)/latest", "--store", store).code == 0)
-    #expect(try Data(contentsOf: page) == text)
-    #expect(try check("\(store)/latest/history.jsonl", "-w", "echo", "--store", store).code == 0)
-    #expect(try FileManager.default.destinationOfSymbolicLink(atPath: "\(store)/latest") == run)
+    try expectEqual(check("\(store)/latest", "--store", store).code, 0)
+    try expectEqual(Data(contentsOf: page), text)
+    try expectEqual(check("\(store)/latest/history.jsonl", "-w", "echo", "--store", store).code, 0)
+    try expectEqual(FileManager.default.destinationOfSymbolicLink(atPath: "\(store)/latest"), run)
   }
 
   /// Nodes that are right are never invalid because a run was cut off: what they lack they may still have learnt.
@@ -174,8 +175,8 @@ import Testing
     // The first check writes results, which must not make the run look finished.
     for _ in 1...2 {
       let result = try check("\(store)/latest", "--store", store)
-      #expect(result.code == 2)
-      #expect(result.text.contains("Unknown: the run ended before its final operations"), "\(result.text)")
+      expectEqual(result.code, 2)
+      expectContains(result.text, "Unknown: the run ended before its final operations")
     }
   }
 
@@ -183,16 +184,16 @@ import Testing
     let path = directory.appending(path: "notes.txt").path
     try Data("hello\n".utf8).write(to: URL(filePath: path))
     let result = try check(path, "-w", "echo")
-    #expect(result.code == 255)
-    #expect(result.text.contains("notes.txt, line 1: expected an operation"))
-    #expect(try check("/nowhere", "-w", "echo").text.contains("/nowhere: No such file"))
+    expectEqual(result.code, 255)
+    expectContains(result.text, "notes.txt, line 1: expected an operation")
+    try expectContains(check("/nowhere", "-w", "echo").text, "/nowhere: No such file")
   }
 
   @Test func aHistoryOfAnotherWorkloadIsABadArgument() throws {
     let result = try check(recorded("echo-own"), "-w", "kafka", "--output", output)
-    #expect(result.code == 254)
-    #expect(result.text.contains("it contains echo"))
-    #expect(try check(recorded("echo-own")).code == 254)
+    expectEqual(result.code, 254)
+    expectContains(result.text, "it contains echo")
+    try expectEqual(check(recorded("echo-own")).code, 254)
   }
 
   @Test func aHistoryThatIsOnlyInPartOfTheWorkloadIsABadArgument() throws {
@@ -203,8 +204,8 @@ import Testing
     let path = directory.appending(path: "history.edn").path
     try Data(lines.joined(separator: "\n").utf8).write(to: URL(filePath: path))
     let result = try check(path, "-w", "g-set", "--output", output)
-    #expect(result.code == 254)
-    #expect(result.text.contains("it contains cas, write"), "\(result.text)")
+    expectEqual(result.code, 254)
+    expectContains(result.text, "it contains cas, write")
   }
 
   @Test func aHistoryOfListsIsNotTakenForOneOfRegisters() throws {
@@ -215,14 +216,14 @@ import Testing
     let path = directory.appending(path: "history.edn").path
     try Data(lines.joined(separator: "\n").utf8).write(to: URL(filePath: path))
     let result = try check(path, "-w", "txn-rw-register", "--output", output)
-    #expect(result.code == 254)
-    #expect(result.text.contains("which belongs to txn-list-append"), "\(result.text)")
+    expectEqual(result.code, 254)
+    expectContains(result.text, "which belongs to txn-list-append")
   }
 
   @Test func aHistoryOfRegistersIsNotTakenForOneOfLists() throws {
     let result = try check(recorded("txn-rw-register-hat-clj"), "-w", "txn-list-append", "--output", output)
-    #expect(result.code == 254)
-    #expect(result.text.contains("which belongs to txn-rw-register"), "\(result.text)")
+    expectEqual(result.code, 254)
+    expectContains(result.text, "which belongs to txn-rw-register")
   }
 
   @Test func aRunOfAWorkloadThatIsNotEddysIsCalledSo() throws {
@@ -232,11 +233,9 @@ import Testing
       .write(to: run.appending(path: "options.json"))
     try Data("{:process 0, :type :invoke, :f :buy}\n".utf8).write(to: run.appending(path: "history.edn"))
     let result = try check(run.path, "--output", output)
-    #expect(result.code == 254)
-    #expect(
-      result.text.contains(
-        "is a history of tickets, which Eddy cannot check. Supported workloads: broadcast"),
-      "\(result.text)")
+    expectEqual(result.code, 254)
+    expectContains(
+      result.text, "is a history of tickets, which Eddy cannot check. Supported workloads: broadcast")
   }
 
   @Test func aCompressedHistoryThatIsCutIsNotValid() throws {
@@ -244,8 +243,8 @@ import Testing
     let whole = try Data(contentsOf: URL(filePath: recorded("unique-ids-list")))
     try whole.prefix(whole.count / 2).write(to: URL(filePath: path))
     let result = try check(path, "-w", "unique-ids", "--output", output)
-    #expect(result.code == 2, "\(result.text)")
-    #expect(result.text.contains("is truncated at line"))
+    expectEqual(result.code, 2, "\(result.text)")
+    expectContains(result.text, "is truncated at line")
   }
 
   @Suite(.long) struct Long {
@@ -289,7 +288,7 @@ import Testing
     @Test(arguments: [("txn-list-append-ok-1", 0 as Int32), ("txn-list-append-psi-strict-serializable", 1)])
     func aHistoryOfListsThatJepsenRecordedIsJudged(run: String, code: Int32) throws {
       let result = try suite.check(suite.recorded(run), "-w", "txn-list-append", "--output", suite.output)
-      #expect(result.code == code)
+      expectEqual(result.code, code)
       #expect(result.text.contains(code == 0 ? "Valid" : "G-nonadjacent-item"), "\(result.text)")
     }
   }

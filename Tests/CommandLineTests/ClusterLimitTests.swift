@@ -1,6 +1,7 @@
 import EddyEventLoop
 import EddyProcess
 import EddyRun
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -35,7 +36,7 @@ import Testing
     var limits = ResourceLimits()
     limits.logFiles = 1 << 20
     let (report, log) = try broken("logs_too_much", limits: limits)
-    #expect(report?.description.contains("exit status 3") == true, "the node has logged everything")
+    expectEqual(report?.description.contains("exit status 3"), true, "the node has logged everything")
     #expect(log.count > 1 << 19 && log.count < 4 << 20)
     #expect(!log.contains(0), "the gap is closed")
     let notes = String(decoding: log, as: UTF8.self).split(separator: "\n").filter { $0.hasPrefix("… ") }
@@ -47,7 +48,7 @@ import Testing
     var limits = ResourceLimits()
     limits.nodeMemory = 1 << 20
     let words = try #require(try broken("reads_nothing", limits: limits).report).description
-    #expect(words.contains("MiB of memory. The limit is 1 MiB"), "\(words)")
+    expectContains(words, "MiB of memory. The limit is 1 MiB")
   }
 
   @Test func inputThatIsNotReadEndsTheRun() throws {
@@ -55,7 +56,7 @@ import Testing
     limits.unreadInput = 1 << 20
     let (report, _) = try broken("reads_nothing", limits: limits)
     let words = try #require(report).description
-    #expect(words.contains("node n0 has 1 MiB of unread messages"), "\(words)")
-    #expect(words.contains(#"of them "noise" to n0"#), "\(words)")
+    expectContains(words, "node n0 has 1 MiB of unread messages")
+    expectContains(words, #"of them "noise" to n0"#)
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -36,20 +37,21 @@ import Testing
   }
 
   @Test func aRunIsComparedWithTheSameRunWithoutAMessage() throws {
-    #expect(try simulate([]).code == 0)
+    try expectEqual(simulate([]).code, 0)
     let number = try gossip()
-    #expect(try simulate(["--drop", "\(number)"]).text.contains("--drop \(number)"))
+    try expectContains(simulate(["--drop", "\(number)"]).text, "--drop \(number)")
     let names = try runs()
     let result = try eddy(["compare", names[0], names[1], "--store", store.path])
-    #expect(result.code == 0, "\(result.text)")
-    #expect(result.text.contains("receives gossip (message \(number)) from"))
-    #expect(result.text.contains("is dropped (requested with --drop)."))
+    expectEqual(result.code, 0, "\(result.text)")
+    expectContains(result.text, "receives gossip (message \(number)) from")
+    expectContains(result.text, "is dropped (requested with --drop).")
     let page = try String(contentsOf: store.appending(path: "compare.html"), encoding: .utf8)
-    #expect(page.matches(of: /class="difference"/).count == 2)
+    expectEqual(page.matches(of: /class="difference"/).count, 2)
     let same = try eddy([
       "compare", names[0], names[0], "--store", store.path, "-o", store.appending(path: "x.html").path,
     ])
-    #expect(same.code == 0 && same.text.contains("The runs are identical ("))
+    expectEqual(same.code, 0)
+    expectContains(same.text, "The runs are identical (")
   }
 
   @Test func aNumberOfNoMessageGetsAWarning() throws {
@@ -57,12 +59,12 @@ import Testing
       "--drop", "999999", "--deliver", "999997", "--delay", "999998:5", "--without-faults", "3", "--without",
       "1,5000",
     ])
-    #expect(result.code == 0)
-    #expect(result.text.contains("warning: --drop 999999 has no effect: the run has "))
-    #expect(result.text.contains("warning: --deliver 999997 has no effect: the run has "))
-    #expect(result.text.contains("warning: --delay 999998 has no effect: the run has "))
-    #expect(result.text.contains("warning: --without 5000 has no effect: only "))
-    #expect(result.text.contains("warning: --without-faults 3 has no effect: 0 faults would have started"))
+    expectEqual(result.code, 0)
+    expectContains(result.text, "warning: --drop 999999 has no effect: the run has ")
+    expectContains(result.text, "warning: --deliver 999997 has no effect: the run has ")
+    expectContains(result.text, "warning: --delay 999998 has no effect: the run has ")
+    expectContains(result.text, "warning: --without 5000 has no effect: only ")
+    expectContains(result.text, "warning: --without-faults 3 has no effect: 0 faults would have started")
   }
 
   @Test(arguments: [
@@ -83,21 +85,21 @@ import Testing
     if arguments[0] == "compare" { _ = try simulate([]) }
     let result = try eddy(arguments + ["--store", store.path])
     // As for other commands: what cannot be read is not a bad argument.
-    #expect(result.code == (arguments.contains("none") ? 255 : 254))
-    #expect(result.text.contains(reason), "\(result.text)")
+    expectEqual(result.code, arguments.contains("none") ? 255 : 254)
+    expectContains(result.text, reason)
   }
 
   @Test func faultsOfAScriptAreInTheFilesAndInTheCommand() throws {
     let result = try simulate([
       "--fault", "partition n0,n1|n2 0.5..1", "--fault", "kill n2 at 1, restart at 1.5", "--nemesis", "loss",
     ])
-    #expect(result.text.contains(" --fault 'partition n0,n1|n2 0.5..1; kill n2 1..1.5'"), "\(result.text)")
+    expectContains(result.text, " --fault 'partition n0,n1|n2 0.5..1; kill n2 1..1.5'")
     let options = try String(contentsOf: store.appending(path: "latest/options.json"), encoding: .utf8)
-    #expect(options.contains(#""partition n0,n1|n2 0.5..1""#) && options.contains(#""kill n2 1..1.5""#))
+    expectContains(options, #""partition n0,n1|n2 0.5..1""#)
+    expectContains(options, #""kill n2 1..1.5""#)
     let history = try String(contentsOf: store.appending(path: "latest/history.jsonl"), encoding: .utf8)
-    #expect(history.contains(#""kind":"scripted","isolated":{"n0":["n2"],"n1":["n2"],"n2":["n0","n1"]}"#))
-    #expect(
-      try String(contentsOf: store.appending(path: "latest/index.html"), encoding: .utf8).contains(
-        "partition (scripted)"))
+    expectContains(history, #""kind":"scripted","isolated":{"n0":["n2"],"n1":["n2"],"n2":["n0","n1"]}"#)
+    try expectContains(
+      String(contentsOf: store.appending(path: "latest/index.html"), encoding: .utf8), "partition (scripted)")
   }
 }

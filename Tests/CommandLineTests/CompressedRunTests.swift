@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -38,8 +39,8 @@ import Testing
       eddy compare plain plain --store . | sed 's/^Run B: plain/Run B: packed/' > same
       eddy compare plain packed --store . | cmp - same
       """)
-    #expect(result.code == 0, "\(result.text)")
-    #expect(try shell("eddy open packed").text.contains("Run 'eddy check packed'"))
+    expectEqual(result.code, 0, "\(result.text)")
+    try expectContains(shell("eddy open packed").text, "Run 'eddy check packed'")
   }
 
   @Test func theListOfRunsSaysTheSameOfACompressedRun() throws {
@@ -47,20 +48,21 @@ import Testing
       """
       mv index.html before && gzip latest/*.json* && eddy check plain --output again --store . && cmp before index.html
       """)
-    #expect(result.code == 0, "\(result.text)")
+    expectEqual(result.code, 0, "\(result.text)")
   }
 
   @Test func aCompressedHistoryAloneIsARun() throws {
     let result = try shell(
       "mkdir alone && cp packed/history.jsonl.gz alone && eddy diagram alone && eddy compare alone plain --store ."
     )
-    #expect(result.code == 0, "\(result.text)")
+    expectEqual(result.code, 0, "\(result.text)")
   }
 
   @Test func compressedFilesThatAreCutOffAreNamed() throws {
     let messages = try shell("truncate -s -4 packed/messages.jsonl.gz; eddy diagram packed")
-    #expect(messages.code == 0 && messages.text.contains("messages.jsonl is truncated"), "\(messages.text)")
+    expectEqual(messages.code, 0, "\(messages.text)")
+    expectContains(messages.text, "messages.jsonl is truncated")
     let options = try shell("truncate -s -4 packed/options.json.gz; eddy diagram packed")
-    #expect(options.text.contains("packed/options.json.gz is truncated or corrupt"), "\(options.text)")
+    expectContains(options.text, "packed/options.json.gz is truncated or corrupt")
   }
 }

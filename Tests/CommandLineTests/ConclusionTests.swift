@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -22,7 +23,7 @@ import Testing
 
   @Test func theLastLineNamesThePage() throws {
     let result = try shell("$EDDY simulate -w echo --time-limit 1 --store $STORE")
-    #expect(result.code == 0)
+    expectEqual(result.code, 0)
     let page = try #require(
       result.text.split(separator: "\n").last?.wholeMatch(of: /Page: (.+\/index\.html)/))
     #expect(FileManager.default.fileExists(atPath: String(page.1)))
@@ -36,8 +37,8 @@ import Testing
   func aFullDiskKeepsTheVerdictFromNobody(command: String, code: Int32) throws {
     let result = try shell(
       "ulimit -f 4; exec $EDDY \(command) --rate 100 --store $STORE")
-    #expect(result.code == code, "\(result.text)")
-    #expect(result.text.contains("operations, "))
+    expectEqual(result.code, code, "\(result.text)")
+    expectContains(result.text, "operations, ")
     let last = result.text.split(separator: "\n").last ?? ""
     #expect(
       last.hasPrefix("error: the files of this run are incomplete: cannot write \(store.path)"), "\(last)")
@@ -46,11 +47,10 @@ import Testing
 
   @Test func aStoreThatCannotBeWrittenKeepsTheVerdictFromNobody() throws {
     let result = try shell("$EDDY simulate -w echo --time-limit 1 --store /dev/null/x")
-    #expect(result.code == 0)
+    expectEqual(result.code, 0)
     let lines = result.text.split(separator: "\n")
     #expect(lines.contains("Valid: all checks passed."), "\(result.text)")
-    #expect(
-      lines.last?.hasPrefix("error: this run was not stored: cannot write /dev/null/x") == true)
+    expectEqual(lines.last?.hasPrefix("error: this run was not stored: cannot write /dev/null/x"), true)
   }
 
   @Test(arguments: [
@@ -62,7 +62,7 @@ import Testing
     let beforeVerdict = result.text.split(separator: "\n").prefix { !$0.hasPrefix("Valid") }
     #expect(beforeVerdict.contains { $0.hasPrefix(sentence) }, "\(result.text)")
     let page = try String(contentsOf: store.appending(path: "latest/index.html"), encoding: .utf8)
-    #expect(page.contains(sentence))
+    expectContains(page, sentence)
   }
 
   @Suite(.long) struct Long {
@@ -76,7 +76,7 @@ import Testing
         $EDDY check $STORE/latest --output $STORE/again
         for name in messages message-types message-links; do cmp $STORE/latest/$name.svg $STORE/again/$name.svg || exit 9; done
         """)
-      #expect(result.code == 0, "\(result.text)")
+      expectEqual(result.code, 0, "\(result.text)")
     }
 
     @Test(
@@ -101,11 +101,11 @@ import Testing
 
     @Test func shrinkingSaysWhatItRemoved() throws {
       let passing = try suite.shell("$EDDY simulate -w echo --time-limit 1 --shrink --store $STORE")
-      #expect(passing.text.contains("note: --shrink has nothing to shrink"))
+      expectContains(passing.text, "note: --shrink has nothing to shrink")
       let failing = try suite.shell(
         "$EDDY simulate -w txn-rw-register --swarm --seed 1 --shrink --consistency-models strict-serializable --store $STORE"
       )
-      #expect(failing.code == 1)
+      expectEqual(failing.code, 1)
       #expect(failing.text.contains(/shrunk: .* the same failure: .*G-/), "\(failing.text)")
       #expect(
         failing.text.contains(
@@ -130,7 +130,7 @@ import Testing
     try tracer.run()
     defer { kill(tracer.processIdentifier, SIGKILL) }
     run.end()
-    #expect(run.process.terminationStatus == 0)
+    expectEqual(run.process.terminationStatus, 0)
     #expect(
       run.errors.contains(/Still running 5 s after SIGKILL: n0 \(process \d+\)/)
     )

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -33,9 +34,10 @@ import Testing
     let lines = try piped(Self.failingRun).split(separator: "\n")
     let labels = ["FAILED  lost: ", "  Value ", "note: ", "Invalid: ", "replay: ", "digest: ", "Page: "]
     let places = labels.compactMap { label in lines.firstIndex { $0.hasPrefix(label) } }
-    #expect(places.count == labels.count && places == places.sorted(), "\(lines)")
+    expectEqual(places.count, labels.count, "\(lines)")
+    expectEqual(places, places.sorted(), "\(lines)")
     #expect(lines.contains { $0.wholeMatch(of: /Invalid: \d+ lost values\./) != nil })
-    #expect(lines.filter { $0.hasPrefix("  ") && $0.contains(". ") } == [])
+    expectEqual(lines.filter { $0.hasPrefix("  ") && $0.contains(". ") }, [])
   }
 
   @Test(.needsNamespaces) func aTestCommandShowsEachOfItsDifferentFailures() throws {
@@ -46,10 +48,9 @@ import Testing
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}", commands: ["serial_driver_a": script])
     let text = try project.eddy("simulate --test client:test --time-limit 10").text
-    #expect(
-      text.contains("\nFAILED  Test command serial_driver_a (service client) exited with code 1 "), "\(text)")
-    #expect(text.contains("\n  | HTTP 500. Retry\n"))
-    #expect(text.ranges(of: "\n  | HTTP 4").count == 1)
+    expectContains(text, "\nFAILED  Test command serial_driver_a (service client) exited with code 1 ")
+    expectContains(text, "\n  | HTTP 500. Retry\n")
+    expectEqual(text.ranges(of: "\n  | HTTP 4").count, 1)
   }
 
   @Test(.needsNamespaces) func aPassingRunPrintsAtMostEightLines() throws {
@@ -59,8 +60,8 @@ import Testing
       let count: Int = text.count(where: { $0 == "\n" })
       #expect(code == 0 && count <= 8 && !text.contains("note:"), "\(text)")
     }
-    #expect(try project.text(of: "store/latest/index.html").contains("ignored keys: ports"))
-    #expect(try project.eddy("replay --verbose").text.contains("ignored keys: ports"))
+    try expectContains(project.text(of: "store/latest/index.html"), "ignored keys: ports")
+    try expectContains(project.eddy("replay --verbose").text, "ignored keys: ports")
   }
 
   @Test(.needsNamespaces) func aFailedSuiteIsShownByItsNameAndWithoutColors() throws {
@@ -79,15 +80,15 @@ import Testing
 
   @Test func aTerminalGetsColorsAndProgress() throws {
     let text = try onTerminal(Self.failingRun)
-    #expect(text.contains("\u{1B}[1;31mFAILED\u{1B}[0m  lost: "), "\(text)")
-    #expect(text.contains("\u{1B}[1;31mInvalid:\u{1B}[0m "))
-    #expect(text.contains("simulating seed 0"))
-    #expect(try onTerminal(["-h"]).contains("\u{1B}[1mUsage:\u{1B}[0m"))
+    expectContains(text, "\u{1B}[1;31mFAILED\u{1B}[0m  lost: ")
+    expectContains(text, "\u{1B}[1;31mInvalid:\u{1B}[0m ")
+    expectContains(text, "simulating seed 0")
+    try expectContains(onTerminal(["-h"]), "\u{1B}[1mUsage:\u{1B}[0m")
   }
 
   @Test(arguments: ["NO_COLOR=1", "TERM=dumb"]) func colorsCanBeTurnedOff(variable: String) throws {
     let text = try onTerminal(Self.failingRun, environment: [variable])
-    #expect(text.contains("FAILED  lost: "), "\(text)")
+    expectContains(text, "FAILED  lost: ")
     #expect(!text.contains("\u{1B}[0m"))
   }
 
@@ -96,21 +97,21 @@ import Testing
   }
 
   @Test func quotedOutputGetsNoColor() {
-    #expect(LineStyle.colored("  | Valid: all checks passed.") == "  | Valid: all checks passed.")
+    expectEqual(LineStyle.colored("  | Valid: all checks passed."), "  | Valid: all checks passed.")
   }
 
   @Test func aSweepThatStopsEarlySaysHowManySeedsWereNotRun() throws {
     let text = try piped(Self.failingRun + ["--seeds", "1..1000", "--until-failure", "--jobs", "1"])
     let summary = "\n1 of 1000 seeds, 1 failing (stopped at the first failure; 999 seeds were not run)\n"
-    #expect(text.contains(summary), "\(text)")
+    expectContains(text, summary)
   }
 
   @Test func aSweepThatStoppedEarlyResumesWithTheSeedsThatWereNotRun() throws {
     let sweep = Self.failingRun + ["--seeds", "1..40", "--jobs", "1"]
     let resumable = sweep + ["--until-failure", "--findings", "found.jsonl"]
-    #expect(try piped(resumable).contains("\n1 of 40 seeds, 1 failing"))
-    #expect(try piped(["summary", "found.jsonl"]).contains("not run: 2..40"))
-    #expect(try piped(resumable).contains("\n2 of 40 seeds, 2 failing (stopped after a failure; 38 seeds"))
+    try expectContains(piped(resumable), "\n1 of 40 seeds, 1 failing")
+    try expectContains(piped(["summary", "found.jsonl"]), "not run: 2..40")
+    try expectContains(piped(resumable), "\n2 of 40 seeds, 2 failing (stopped after a failure; 38 seeds")
   }
 
   @Suite(.long) struct Long {
@@ -120,7 +121,7 @@ import Testing
 
     @Test func aSweepShowsItsProgressUnlessItIsQuiet() throws {
       let sweep = ["simulate", "-w", "echo", "--time-limit", "1", "--seeds", "1..8"]
-      #expect(try suite.onTerminal(sweep).contains("sweeping: 0/8 seeds done"))
+      try expectContains(suite.onTerminal(sweep), "sweeping: 0/8 seeds done")
       #expect(try !suite.onTerminal(sweep + ["--quiet"]).contains("sweeping"))
     }
   }

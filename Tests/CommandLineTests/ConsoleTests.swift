@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -24,20 +25,20 @@ import Testing
     ("a\u{202E}b\u{2066}c", #"a\u{202e}b\u{2066}c"#),
   ])
   func whatNodesSayDoesNotCommandTheTerminal(text: String, shown: String) {
-    #expect(Console.printable(text) == shown)
+    expectEqual(Console.printable(text), shown)
   }
 
   @Test(arguments: [nil, 200])
   func aWideTerminalShowsAll(width: Int?) {
-    #expect(
-      ProgressReport.text(Self.parts, fitting: width)
-        == "running, 12 s left · 98.7 op/s · 1.07 msgs/op · 1234 ok, 0 fail, 2 info · partition")
+    expectEqual(
+      ProgressReport.text(Self.parts, fitting: width),
+      "running, 12 s left · 98.7 op/s · 1.07 msgs/op · 1234 ok, 0 fail, 2 info · partition")
   }
 
   @Test func aNarrowTerminalKeepsTheFault() {
-    #expect(
-      ProgressReport.text(Self.parts, fitting: 59)
-        == "running, 12 s left · 1234 ok, 0 fail, 2 info · partition")
+    expectEqual(
+      ProgressReport.text(Self.parts, fitting: 59), "running, 12 s left · 1234 ok, 0 fail, 2 info · partition"
+    )
     for width in 30..<90 {
       let text = ProgressReport.text(Self.parts, fitting: width)
       #expect(text.count <= width)
@@ -49,11 +50,11 @@ import Testing
     var progress = Progress()
     progress.ok = 7
     progress.indeterminate = 5
-    #expect(ProgressReport.counts(progress) == "7 ok, 0 fail, 5 info")
+    expectEqual(ProgressReport.counts(progress), "7 ok, 0 fail, 5 info")
     progress.crashed = 4
-    #expect(
-      ProgressReport.counts(progress)
-        == "7 ok, 0 fail, 5 info (4 of these are client crashes that the workload asks for)")
+    expectEqual(
+      ProgressReport.counts(progress),
+      "7 ok, 0 fail, 5 info (4 of these are client crashes that the workload asks for)")
   }
 }
 
@@ -64,8 +65,8 @@ import Testing
       time: .zero + .milliseconds(1_234), process: .client(3), kind: .info, function: "txn",
       value: RawJSON(encoding: JSONValue.string(String(repeating: "x", count: 200))),
       error: OperationError(name: "crash", text: "no room"))
-    #expect(
-      OperationLog.line(operation)
-        == "1.234 s  process 3  info  txn  \"\(String(repeating: "x", count: 78))…  crash: no room")
+    expectEqual(
+      OperationLog.line(operation),
+      "1.234 s  process 3  info  txn  \"\(String(repeating: "x", count: 78))…  crash: no room")
   }
 }

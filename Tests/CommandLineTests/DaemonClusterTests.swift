@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -28,7 +29,7 @@ import Testing
     let words = "-w \(workload) --seed 1 \(flags) \(model(of: workload))".split(separator: " ").map(
       String.init)
     let run = try WorkbenchRun(words + ["--bin", DaemonProcess.path], nodeArguments: [workload])
-    #expect(try run.exitCode() == 0, "\(run.output)")
+    try expectEqual(run.exitCode(), 0, "\(run.output)")
   }
 
   @Suite(.long) struct Long {
@@ -44,7 +45,8 @@ import Testing
       let (code, text) = try ProjectFolder(services: "").eddy(
         "simulate -w \(workload) --bin '\(DaemonProcess.path)' --swarm --seeds 1..3 \(suite.model(of: workload)) -- \(workload)"
       )
-      #expect(code == 0 && text.contains("3 seeds, 0 failing"), "\(text)")
+      expectEqual(code, 0, "\(text)")
+      expectContains(text, "3 seeds, 0 failing")
     }
   }
 }

@@ -1,6 +1,7 @@
 import EddyEventLoop
 import EddyNode
 import EddyProcess
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -36,8 +37,8 @@ import Testing
   }
 
   @Test func `the end of input flushes the batch`() throws {
-    #expect(
-      try start(["--window", "60000"], values: 7..<10).finish().output.last?.contains("7,8,9]") == true)
+    try expectEqual(
+      start(["--window", "60000"], values: 7..<10).finish().output.last?.contains("7,8,9]"), true)
   }
 
   @Test(arguments: [1, 2]) func `a stop waits for the peer until a timeout or a second signal`(signals: Int)
@@ -51,7 +52,7 @@ import Testing
     if signals == 2 { daemon.child.signal(.interrupt) }
     daemon.child.signal(.continue)
     let outcome = try daemon.waitForEnd()
-    #expect(outcome.exit == .code(1))
+    expectEqual(outcome.exit, .code(1))
     #expect(outcome.log.contains { $0.contains("neither stored nor handed over") })
   }
 
@@ -68,7 +69,7 @@ import Testing
 
   @Test(arguments: [["--direct"], ["--ack", "local"], ["--topology", "given"], ["--data-dir", "/nowhere"]])
   func `the simple node rejects flags that it does not support`(flags: [String]) throws {
-    #expect(try DaemonProcess.run(["broadcast", "--simple"] + flags, on: []).exit == .code(64))
+    try expectEqual(DaemonProcess.run(["broadcast", "--simple"] + flags, on: []).exit, .code(64))
   }
 
   @Test(
@@ -80,7 +81,8 @@ import Testing
   {
     let (code, text) = try ProjectFolder(services: "").eddy(
       "challenge \(challenge) --simulate --seeds 1..1 --bin '\(DaemonProcess.path)' \(arguments)")
-    #expect(code == 0 && text.contains("is solved"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "is solved")
   }
 
   /// The challenges themselves send a thousand requests per second.
@@ -91,7 +93,7 @@ import Testing
     let (code, text) = try ProjectFolder(services: "").eddy(
       "simulate -w \(workload) --node-count 2 --rate 50 --time-limit 3 --seed 1 --bin '\(DaemonProcess.path)'"
     )
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
   }
 
   @Suite(.long) struct Long {
@@ -162,7 +164,7 @@ import Testing
       ])
     func `hard swarm seeds pass`(flags: String) throws {
       let (code, text) = try ProjectFolder(services: "").eddy("simulate -w \(flags)")
-      #expect(code == 0, "\(text)")
+      expectEqual(code, 0, "\(text)")
     }
 
     @Test(

@@ -1,4 +1,5 @@
 import EddyNode
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -23,8 +24,8 @@ import Testing
   @Test func theWorkloadsAreGrouped() throws {
     let help = try DaemonProcess.run(["--help"], on: []).output
     let groups = help.filter { $0.hasSuffix(" SUBCOMMANDS:") }
-    #expect(
-      groups == ["BASIC", "SET", "COUNTER", "LOG AND TRANSACTION", "CONSENSUS"].map { "\($0) SUBCOMMANDS:" })
+    expectEqual(
+      groups, ["BASIC", "SET", "COUNTER", "LOG AND TRANSACTION", "CONSENSUS"].map { "\($0) SUBCOMMANDS:" })
   }
 
   @Test func aDefaultIsTheWorkloadsOwn() throws {
@@ -41,13 +42,13 @@ import Testing
   @Test(arguments: ["eddy", "eddy-node"])
   func bothProgramsPrintThePackagesVersion(program: String) throws {
     let result = try output(of: Files.executable(program), ["--version"])
-    #expect(result.code == 0)
+    expectEqual(result.code, 0)
     #if DEBUG
       let isOptimized = false
     #else
       let isQuickBuild = ProcessInfo.processInfo.environment["EDDY_TEST_BUILD"] != nil
       let isOptimized = optimizedPrograms != nil || program == "eddy-node" || !isQuickBuild
     #endif
-    #expect(result.text == EddyVersion.current + (isOptimized ? "\n" : " (not optimized)\n"))
+    expectEqual(result.text, EddyVersion.current + (isOptimized ? "\n" : " (not optimized)\n"))
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -23,9 +24,10 @@ import Testing
     let (code, text) = try simulate(
       "durable", "--concurrency 60 --time-limit 12 --rate 15 --nemesis power-loss --nemesis-interval 0.7",
       "--disk-latency", "10", "--disk-faults", faults, "--seed", "3")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
     let history = try String(contentsOf: store.appending(path: "latest/history.jsonl"), encoding: .utf8)
-    #expect(history.contains("cut-power") && history.contains("give-up"))
+    expectContains(history, "cut-power")
+    expectContains(history, "give-up")
   }
 
   @Suite(.long) struct Long {
@@ -39,8 +41,8 @@ import Testing
     @Test func aShrunkRunSaysThatKillsAloneLoseNothing() throws {
       let (code, text) = try suite.simulate(
         "early", "--time-limit 1 --rate 5 --seed 4 --shrink", "--fault", "power-loss n0 0.8..0.9")
-      #expect(
-        code == 1 && text.contains("With crashes instead of power losses, the run passes"), "\(text)")
+      expectEqual(code, 1, "\(text)")
+      expectContains(text, "With crashes instead of power losses, the run passes")
     }
   }
 }

@@ -1,5 +1,6 @@
 import EddyEventLoop
 import EddyProcess
+import Expectations
 import Glibc
 import Skipping
 import Testing
@@ -98,7 +99,7 @@ final class DaemonProcess {
     case .line(let bytes): self[keyPath: lines].append(String(decoding: bytes, as: UTF8.self))
     case .overlong(let length): Issue.record("a line of \(length) bytes")
     case .end(let error):
-      #expect(error == nil)
+      expectEqual(error, nil)
       openStreams -= 1
     }
   }

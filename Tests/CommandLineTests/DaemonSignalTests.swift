@@ -1,6 +1,7 @@
 import EddyEventLoop
 import EddyProcess
 import EddyTiming
+import Expectations
 import Glibc
 import TestThreads
 import Testing
@@ -12,7 +13,7 @@ import Testing
     let daemon = try DaemonProcess()
     _ = try daemon.ask(Line.initialize)
     daemon.child.signal(signal)
-    #expect(try daemon.waitForEnd().exit == .code(0))
+    try expectEqual(daemon.waitForEnd().exit, .code(0))
   }
 
   @Test func aSignalWhileOutputIsQueuedLosesNone() throws {
@@ -27,8 +28,8 @@ import Testing
     daemon.child.signal(.terminate)
     daemon.outputReader?.resume()
     let outcome = try daemon.waitForEnd()
-    #expect(outcome.exit == .code(0))
-    #expect(outcome.output.dropFirst() == ids.map { Line.echoReply($0, payload) }[...])
+    expectEqual(outcome.exit, .code(0))
+    expectEqual(outcome.output.dropFirst(), ids.map { Line.echoReply($0, payload) }[...])
   }
 
   @Test func aSecondSignalEndsADaemonThatNobodyReads() throws {
@@ -46,7 +47,7 @@ import Testing
     while try field("ShdPnd", of: "/proc/\(daemon.child.id)/status") != none {}
     daemon.child.signal(.terminate)
     try daemon.run { exit != nil }
-    #expect(exit == .code(0))
+    expectEqual(exit, .code(0))
   }
 
   @Test func beingStoppedAndContinuedGoesUnnoticed() throws {
@@ -57,16 +58,16 @@ import Testing
       daemon.child.signal(.stop)
       while try !field("State", of: "/proc/\(daemon.child.id)/status").hasPrefix("T") {}
       daemon.child.signal(.continue)
-      #expect(try daemon.ask(Line.echo(id)) == Line.echoReply(id))
+      try expectEqual(daemon.ask(Line.echo(id)), Line.echoReply(id))
     }
-    #expect(try daemon.finish().log == [])
+    try expectEqual(daemon.finish().log, [])
   }
 
   @Test func theDaemonHasOneThread() throws {
     let daemon = try DaemonProcess()
     _ = try daemon.ask(Line.initialize)
     _ = try daemon.ask(Line.echo(2))
-    #expect(try field("Threads", of: "/proc/\(daemon.child.id)/status") == "1")
+    try expectEqual(field("Threads", of: "/proc/\(daemon.child.id)/status"), "1")
   }
 
   @Test func aSharedInputBlocksAgainAfterTheEnd() throws {
@@ -79,7 +80,7 @@ import Testing
     _ = try daemon.ask(Line.initialize)
     #expect(try isNonBlocking(daemon.sharedInput))
     daemon.child.signal(.terminate)
-    #expect(try daemon.waitForEnd().exit == .code(0))
+    try expectEqual(daemon.waitForEnd().exit, .code(0))
     #expect(try !isNonBlocking(daemon.sharedInput))
   }
 }

@@ -1,5 +1,6 @@
 import EddyEventLoop
 import EddyProcess
+import Expectations
 import Glibc
 import TestThreads
 import Testing
@@ -49,18 +50,18 @@ import Testing
     let (piped, signaled) = (try unreadNode(), try unreadNode())
     try endInput(of: piped)
     // Once this stop has run into its deadline, the earlier one has lasted at least as long.
-    #expect(try stop(signaled, by: .terminate) == .code(0))
+    try expectEqual(stop(signaled, by: .terminate), .code(0))
     piped.outputReader?.resume()
-    #expect(try stop(piped, by: nil) == .code(0))
+    try expectEqual(stop(piped, by: nil), .code(0))
     try piped.run { piped.output.count == 2 }
-    #expect(piped.output.last == Line.echoReply(2, Self.longText))
+    expectEqual(piped.output.last, Line.echoReply(2, Self.longText))
   }
 
   @Test func `a signal after the end of input ends the stop, and reports the dropped hand-over`() throws {
     let daemon = try isolatedNode(["broadcast"])
     daemon.outputReader?.pause()
     try endInput(of: daemon)
-    #expect(try stop(daemon, by: .terminate) == .code(1))
+    try expectEqual(stop(daemon, by: .terminate), .code(1))
     try daemon.run { daemon.log.contains { $0.contains("neither stored nor handed over") } }
   }
 
@@ -70,20 +71,20 @@ import Testing
     // Less than PIPE_BUF, so that the daemon gets all requests in one read.
     for id in 3..<53 { daemon.write(Line.request(#""type":"read","msg_id":\#(id)"#)) }
     try daemon.run { daemon.input.count == 0 && daemon.inputIsRead }
-    #expect(try stop(daemon, by: .interrupt) == .code(1))
+    try expectEqual(stop(daemon, by: .interrupt), .code(1))
     for text in ["drops unread output", "neither stored nor handed over"] {
       try daemon.run { daemon.log.contains { $0.contains(text) } }
     }
   }
 
   @Test func `the end of input is no failure`() throws {
-    #expect(try stop(isolatedNode(["broadcast"]), by: nil) == .code(0))
+    try expectEqual(stop(isolatedNode(["broadcast"]), by: nil), .code(0))
   }
 
   @Test func `the end of input after a signal does not hide a loss`() throws {
     let daemon = try isolatedNode(["broadcast"])
     daemon.child.signal(.terminate)
     while try field("ShdPnd", of: "/proc/\(daemon.child.id)/status").contains(where: { $0 != "0" }) {}
-    #expect(try stop(daemon, by: nil) == .code(1))
+    try expectEqual(stop(daemon, by: nil), .code(1))
   }
 }

@@ -1,6 +1,7 @@
 import EddyEventLoop
 import EddyProcess
 import EddyTiming
+import Expectations
 import Glibc
 import TestThreads
 import Testing
@@ -39,9 +40,9 @@ import Testing
     let ids = 2..<5000
     try withFile("file", [Line.initialize] + ids.map { Line.echo($0) }) { path in
       let (output, exit) = try shell("< \(path)")
-      #expect(exit == .code(0))
-      #expect(
-        output == ([Line.initializeReply] + ids.map { Line.echoReply($0) } + [""]).joined(separator: "\n"))
+      expectEqual(exit, .code(0))
+      expectEqual(
+        output, ([Line.initializeReply] + ids.map { Line.echoReply($0) } + [""]).joined(separator: "\n"))
     }
   }
 
@@ -50,8 +51,8 @@ import Testing
       try withFile("to", []) { to in
         let (_, exit) = try shell("< \(from) > \(to)")
         let answers = try contents(to)
-        #expect(exit == .code(0))
-        #expect(answers == Line.initializeReply + "\n")
+        expectEqual(exit, .code(0))
+        expectEqual(answers, Line.initializeReply + "\n")
       }
     }
   }
@@ -59,41 +60,41 @@ import Testing
   @Test func noInputIsAnEnd() throws {
     for redirection in ["< /dev/null", "<&-"] {
       let (output, exit) = try shell(redirection)
-      #expect(output == "")
-      #expect(exit == .code(0))
+      expectEqual(output, "")
+      expectEqual(exit, .code(0))
     }
   }
 
   @Test func aFullDeviceIsAFailureThatIsLogged() throws {
     try withFile("full", [Line.initialize]) { path in
       let (output, exit) = try shell("< \(path) > /dev/full")
-      #expect(output.contains(#"cannot write standard output reason="No space left on device (ENOSPC)""#))
-      #expect(exit == .code(1))
+      expectContains(output, #"cannot write standard output reason="No space left on device (ENOSPC)""#)
+      expectEqual(exit, .code(1))
     }
   }
 
   @Test func anUnreadableInputIsAFailureThatIsLogged() throws {
     let (output, exit) = try shell("< /tmp")
-    #expect(output.contains(#"cannot read standard input reason="Is a directory (EISDIR)""#))
-    #expect(exit == .code(1))
+    expectContains(output, #"cannot read standard input reason="Is a directory (EISDIR)""#)
+    expectEqual(exit, .code(1))
   }
 
   @Test func theNullDeviceAndClosedStreamsTakeAll() throws {
     try withFile("null", [Line.initialize, "bad line"]) { path in
       for redirections in ["> /dev/null 2> /dev/null", ">&- 2>&-"] {
         let (_, exit) = try shell("< \(path) \(redirections)")
-        #expect(exit == .code(0))
+        expectEqual(exit, .code(0))
       }
       #expect(try !shell("< \(path) 2>&1 >&-").0.contains("init_ok"))
       let (output, exit) = try shell("< \(path) 2>&-")
-      #expect(output == Line.initializeReply + "\n")
-      #expect(exit == .code(0))
+      expectEqual(output, Line.initializeReply + "\n")
+      expectEqual(exit, .code(0))
     }
   }
 
   @Test func aReaderThatHasGoneAwayIsAQuietEnd() throws {
     let daemon = try DaemonProcess()
-    #expect(try daemon.ask(Line.initialize) == Line.initializeReply)
+    try expectEqual(daemon.ask(Line.initialize), Line.initializeReply)
     daemon.outputReader?.close()
     var exit: ChildProcess.Exit?
     try daemon.child.onExit(on: daemon.loop) { exit = $0 }
@@ -101,8 +102,8 @@ import Testing
     // for a process that another test is just starting may hold its reading end open for a moment.
     daemon.loop.schedule(every: .milliseconds(1)) { daemon.write(Line.echo(2)) }
     try daemon.run { exit != nil }
-    #expect(exit == .code(0))
-    #expect(daemon.log == [])
+    expectEqual(exit, .code(0))
+    expectEqual(daemon.log, [])
   }
 
   @Test func aSlowReaderGetsAllAndTheDaemonsMemoryStaysBounded() throws {
@@ -128,8 +129,8 @@ import Testing
     let after = try #require(Int(try field("VmHWM", of: status).split(separator: " ")[0]))
     #expect(after - before < 8_000)
     let outcome = try daemon.finish()
-    #expect(outcome.exit == .code(0))
-    #expect(outcome.output.dropFirst() == ids.map { Line.echoReply($0, payload) }[...])
+    expectEqual(outcome.exit, .code(0))
+    expectEqual(outcome.output.dropFirst(), ids.map { Line.echoReply($0, payload) }[...])
   }
 
   /// Whoever should read them may be a node that waits until this one reads.
@@ -143,7 +144,7 @@ import Testing
     for _ in 0..<500 { try daemon.loop.runOnce(maximumWait: .milliseconds(1)) }
     #expect(daemon.input.count > 10_000_000)
     daemon.outputReader?.resume()
-    #expect(try daemon.finish().output.count == 31)
+    try expectEqual(daemon.finish().output.count, 31)
   }
 
   @Test func aLogThatNobodyReadsIsDroppedAndCounted() throws {
@@ -152,16 +153,16 @@ import Testing
     let count = 20_000
     for _ in 0..<count { daemon.write("no message") }
     // The answer comes although nobody reads the log.
-    #expect(try daemon.ask(Line.initialize) == Line.initializeReply)
+    try expectEqual(daemon.ask(Line.initialize), Line.initializeReply)
     daemon.logReader?.resume()
     // A daemon that exits waits only three seconds for the reader of its log.
     try daemon.run { daemon.log.last?.hasPrefix("warning - - dropped ") == true }
     let outcome = try daemon.finish()
-    #expect(outcome.exit == .code(0))
+    expectEqual(outcome.exit, .code(0))
     let notices = outcome.log.filter { $0.hasPrefix("warning - - dropped ") }
-    #expect(notices.count == 1)
+    expectEqual(notices.count, 1)
     let notice = try #require(notices.first)
     let dropped = try #require(Int(notice.split(separator: " ")[4]))
-    #expect(dropped + outcome.log.count - notices.count == count)
+    expectEqual(dropped + outcome.log.count - notices.count, count)
   }
 }

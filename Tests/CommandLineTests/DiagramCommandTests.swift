@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -27,11 +28,11 @@ import Testing
   @Test func itDrawsWhatTheRunItselfDrew() throws {
     try simulate()
     let drawn = try svg("messages.svg")
-    #expect(try svg("index.html").contains("eddy simulate"))
+    try expectContains(svg("index.html"), "eddy simulate")
     let result = try eddy(["diagram", run])
-    #expect(result.code == 0)
-    #expect(result.text.contains("messages.svg: "))
-    #expect(try svg("messages.svg") == drawn)
+    expectEqual(result.code, 0)
+    expectContains(result.text, "messages.svg: ")
+    try expectEqual(svg("messages.svg"), drawn)
   }
 
   @Test func flagsNarrowThePictureAndItSaysWhatIsMissing() throws {
@@ -41,11 +42,11 @@ import Testing
       "diagram", run, "--around", "3", "--from", "0.1", "--to", "1.5", "--nodes", "n0,n1", "--types",
       "gossip,read", "--output", output,
     ])
-    #expect(result.code == 0)
-    #expect(result.text.contains("outside the selected time"))
-    #expect(result.text.contains("of types that were not selected"))
+    expectEqual(result.code, 0)
+    expectContains(result.text, "outside the selected time")
+    expectContains(result.text, "of types that were not selected")
     let drawn = try svg("few.svg")
-    #expect(drawn.contains("gossip"))
+    expectContains(drawn, "gossip")
     #expect(!drawn.contains("read_ok"))
   }
 
@@ -54,19 +55,21 @@ import Testing
     let mermaid = try eddy([
       "diagram", "broadcast", "--store", store.path, "--format", "mermaid", "--limit", "20",
     ])
-    #expect(mermaid.code == 0 && mermaid.text.contains("messages.mmd: 20 messages"), "\(mermaid.text)")
+    expectEqual(mermaid.code, 0, "\(mermaid.text)")
+    expectContains(mermaid.text, "messages.mmd: 20 messages")
     let text = try svg("messages.mmd")
     #expect(text.hasPrefix("sequenceDiagram\n") && text.contains("Note over p0,p"))
-    #expect(text.matches(of: /p\d+->>p\d+:/).count == 20)
+    expectEqual(text.matches(of: /p\d+->>p\d+:/).count, 20)
     let large = try eddy(["diagram", run, "--format", "mermaid", "--limit", "5000", "-o", "/dev/null"])
-    #expect(large.code == 0)
+    expectEqual(large.code, 0)
     let perfetto = try eddy(["diagram", run, "--format", "perfetto"])
-    #expect(perfetto.code == 0 && perfetto.text.contains("trace.json: "))
+    expectEqual(perfetto.code, 0)
+    expectContains(perfetto.text, "trace.json: ")
     let object = try JSONSerialization.jsonObject(
       with: Data(contentsOf: store.appending(path: "latest/trace.json")))
     let events = try #require((object as? [String: Any])?["traceEvents"] as? [[String: Any]])
     #expect(events.count { $0["cat"] as? String == "operation" } > 10)
-    #expect(try eddy(["diagram", run, "--format", "png"]).code == 254)
+    try expectEqual(eddy(["diagram", run, "--format", "png"]).code, 254)
   }
 
   @Test func aDiagramGoesToStandardOutput() throws {
@@ -81,17 +84,16 @@ import Testing
     #expect(result.code == 0 && result.text.hasPrefix("sequenceDiagram\n"), "\(result.text)")
     #expect(!result.text.contains("standard output"))
     #expect(!FileManager.default.fileExists(atPath: store.appending(path: "-").path))
-    #expect(
-      try eddy(["diagram", run, "--format", "mermaid", "--limit", "1", "-o", "-"]).text.contains(
-        "standard output: 1 message\n"))
+    try expectContains(
+      eddy(["diagram", run, "--format", "mermaid", "--limit", "1", "-o", "-"]).text,
+      "standard output: 1 message\n")
   }
 
   @Test func aDirectoryWithoutARunIsNamed() throws {
     let result = try eddy(["diagram", "/nowhere"])
     #expect(result.code != 0)
-    #expect(
-      result.text.contains("cannot find the run /nowhere, either as a path or in the results directory store")
-    )
+    expectContains(
+      result.text, "cannot find the run /nowhere, either as a path or in the results directory store")
   }
 
   @Suite(.long) struct Long {
@@ -114,8 +116,8 @@ import Testing
     func whatTheRunDoesNotHaveIsRefused(arguments: [String], reason: String) throws {
       try suite.simulate()
       let result = try eddy(["diagram", suite.run] + arguments)
-      #expect(result.code == 254)
-      #expect(result.text.contains(reason))
+      expectEqual(result.code, 254)
+      expectContains(result.text, reason)
     }
   }
 }

@@ -1,5 +1,6 @@
 import EddyNode
 import EddyProcess
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -29,27 +30,29 @@ import Testing
   @Test func aKilledNodeFindsWhatItAcknowledgedAtOnce() throws {
     for last in [10, 20, 30] {
       let node = try start()
-      #expect(try node.ask(Line.initialize) == Line.initializeReply)
-      if last > 10 { #expect(try node.ask(Self.read) == readReply(1...(last - 10))) }
-      for element in (last - 9)...last { #expect(try node.ask(add(element)).contains("add_ok")) }
+      try expectEqual(node.ask(Line.initialize), Line.initializeReply)
+      if last > 10 { try expectEqual(node.ask(Self.read), readReply(1...(last - 10))) }
+      for element in (last - 9)...last { try expectContains(node.ask(add(element)), "add_ok") }
       kill(node.child.id, SIGKILL)
     }
     let node = try start()
-    #expect(try node.ask(Line.initialize) == Line.initializeReply)
-    #expect(try node.ask(Self.read) == readReply(1...30))
+    try expectEqual(node.ask(Line.initialize), Line.initializeReply)
+    try expectEqual(node.ask(Self.read), readReply(1...30))
   }
 
   @Test func theLastAcknowledgementsOfAnEndingInputAreWritten() throws {
     let node = try start()
     for line in [Line.initialize] + (1...5).map(add) + [Self.read] { node.write(line) }
     let outcome = try node.finish()
-    #expect(outcome.exit == .code(0) && outcome.output.count == 7 && outcome.output.last == readReply(1...5))
+    expectEqual(outcome.exit, .code(0))
+    expectEqual(outcome.output.count, 7)
+    expectEqual(outcome.output.last, readReply(1...5))
   }
 
   /// Both lines come in one read: the second must not start the node that the first could not.
   @Test func aNodeWhoseDirectoryIsInUseRefusesEveryInitAndExits() throws {
     let first = try start()
-    #expect(try first.ask(Line.initialize) == Line.initializeReply)
+    try expectEqual(first.ask(Line.initialize), Line.initializeReply)
     let second = try start()
     second.write(Line.initialize)
     second.write(Line.initialize)
@@ -58,26 +61,27 @@ import Testing
     let refusal = Line.reply(
       #""type":"error","in_reply_to":1,"code":13,"text":"another process uses the data directory \#(directory.path)""#
     )
-    #expect(outcome.output == [refusal, refusal] && outcome.exit == .code(1))
+    expectEqual(outcome.output, [refusal, refusal])
+    expectEqual(outcome.exit, .code(1))
     #expect(outcome.log.contains { $0.contains("another process uses the data directory") })
-    #expect(try first.ask(add(1)).contains("add_ok"))
+    try expectContains(first.ask(add(1)), "add_ok")
   }
 
   @Test func theDirectoryOfAProcessThatEndsMeanwhileIsWaitedFor() throws {
     let first = try start()
-    #expect(try first.ask(Line.initialize) == Line.initializeReply)
+    try expectEqual(first.ask(Line.initialize), Line.initializeReply)
     let second = try start()
     second.write(Line.initialize)
     kill(first.child.id, SIGKILL)
     try second.run { !second.output.isEmpty }
-    #expect(second.output == [Line.initializeReply])
+    expectEqual(second.output, [Line.initializeReply])
   }
 
   @Test func aDamagedLogStopsTheNodeWithWords() throws {
     let node = try start()
-    #expect(try node.ask(Line.initialize) == Line.initializeReply)
-    for element in 1...3 { #expect(try node.ask(add(element)).contains("add_ok")) }
-    #expect(try node.finish().exit == .code(0))
+    try expectEqual(node.ask(Line.initialize), Line.initializeReply)
+    for element in 1...3 { try expectContains(node.ask(add(element)), "add_ok") }
+    try expectEqual(node.finish().exit, .code(0))
     let file = directory.appending(path: "log")
     var bytes = try Data(contentsOf: file)
     bytes[RecordLog.headerLength + RecordLog.entryHeaderLength] ^= 1
@@ -85,7 +89,7 @@ import Testing
     let damaged = try start()
     damaged.write(Line.initialize)
     let outcome = try damaged.waitForEnd()
-    #expect(outcome.exit == .code(1))
+    expectEqual(outcome.exit, .code(1))
     #expect(outcome.output.count == 1 && outcome.output[0].contains("the entry at byte 20 is damaged"))
     #expect(outcome.log.contains { $0.hasPrefix("error ") && $0.contains("is damaged") })
   }
@@ -104,13 +108,13 @@ import Testing
     try #require(Data(base64Encoded: Self.diskWithoutMarks)).write(to: file)
     for value in 8...9 {
       let node = try DaemonProcess(["lin-kv", "--data-dir", directory.path])
-      #expect(try node.ask(Line.initialize) == Line.initializeReply)
-      #expect(
-        try node.ask(Line.request(#""type":"read","msg_id":2,"key":"k""#))
-          == Line.reply(#""type":"read_ok","in_reply_to":2,"value":\#(value)"#))
+      try expectEqual(node.ask(Line.initialize), Line.initializeReply)
+      try expectEqual(
+        node.ask(Line.request(#""type":"read","msg_id":2,"key":"k""#)),
+        Line.reply(#""type":"read_ok","in_reply_to":2,"value":\#(value)"#))
       let write = Line.request(#""type":"cas","msg_id":3,"key":"k","from":\#(value),"to":\#(value + 1)"#)
-      #expect(try node.ask(write).contains("cas_ok"))
-      #expect(try node.finish().exit == .code(0))
+      try expectContains(node.ask(write), "cas_ok")
+      try expectEqual(node.finish().exit, .code(0))
     }
     #expect(try RecordLog.read(Array(Data(contentsOf: file))).log.hasMarks)
   }
@@ -128,7 +132,7 @@ import Testing
     let node = try DaemonProcess(["lin-kv", "--data-dir", directory.path])
     node.write(Line.initialize)
     let outcome = try node.waitForEnd()
-    #expect(outcome.exit == .code(1))
+    expectEqual(outcome.exit, .code(1))
     #expect(
       outcome.log.contains { $0.contains("cannot read the committed command [") && $0.contains("frobnicate") }
     )
@@ -142,11 +146,11 @@ import Testing
     let read = Line.request(#""type":"read","msg_id":3,"key":"k""#)
     for request in [write, read] {
       let node = try DaemonProcess(arguments)
-      #expect(try node.ask(Line.initialize) == Line.initializeReply)
+      try expectEqual(node.ask(Line.initialize), Line.initializeReply)
       #expect(try node.ask(request).contains(request == write ? "write_ok" : #""value":7"#))
       kill(node.child.id, SIGKILL)
     }
-    #expect(try FileManager.default.contentsOfDirectory(atPath: directory.path) == ["n1-data"])
+    try expectEqual(FileManager.default.contentsOfDirectory(atPath: directory.path), ["n1-data"])
   }
 
   @Test func aNameThatLeadsElsewhereIsRefused() throws {
@@ -155,8 +159,8 @@ import Testing
     node.write(
       #"{"src":"c0","dest":"x","body":{"type":"init","msg_id":1,"node_id":"../x","node_ids":["../x"]}}"#)
     let outcome = try node.waitForEnd()
-    #expect(outcome.exit == .code(1))
-    #expect(outcome.output.first?.contains("is not a valid name for a data directory") == true)
+    expectEqual(outcome.exit, .code(1))
+    expectEqual(outcome.output.first?.contains("is not a valid name for a data directory"), true)
   }
 
   @Test func aWorkloadThatStoresNothingRefusesADirectory() throws {
@@ -184,10 +188,10 @@ import Testing
     try forgetful.start()
     durable.end()
     forgetful.end()
-    #expect(durable.process.terminationStatus == 0, "\(durable.errors)")
-    #expect(forgetful.process.terminationStatus == 1, "\(forgetful.errors)")
+    expectEqual(durable.process.terminationStatus, 0, "\(durable.errors)")
+    expectEqual(forgetful.process.terminationStatus, 1, "\(forgetful.errors)")
     let log = durable.directory.appending(path: "latest/node-data/n0/log")
     #expect(try RecordLog.read(Array(Data(contentsOf: log))).recovered.snapshot != nil)
-    #expect(durable.stored("messages.jsonl").contains(#""restarted":true"#))
+    expectContains(durable.stored("messages.jsonl"), #""restarted":true"#)
   }
 }

@@ -1,4 +1,5 @@
 import EddyProcess
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -24,24 +25,24 @@ import Testing
   ])
   func anAcknowledgedValueSurvivesAKill(workload: String, write: String, read: String, value: String) throws {
     let first = try start(workload)
-    #expect(try first.ask(Line.initialize) == Line.initializeReply)
-    #expect(try first.ask(Line.request(write + #","msg_id":2"#)).contains("_ok"))
+    try expectEqual(first.ask(Line.initialize), Line.initializeReply)
+    try expectContains(first.ask(Line.request(write + #","msg_id":2"#)), "_ok")
     kill(first.child.id, SIGKILL)
     first.child.wait()
     let second = try start(workload)
-    #expect(try second.ask(Line.initialize) == Line.initializeReply)
+    try expectEqual(second.ask(Line.initialize), Line.initializeReply)
     #expect(try second.ask(Line.request(read + #","msg_id":3"#)).contains(value))
   }
 
   @Test func theDirectoryOfAnotherWorkloadStopsTheNode() throws {
     let first = try start("g-set")
-    #expect(try first.ask(Line.initialize) == Line.initializeReply)
-    #expect(try first.ask(Line.request(#""type":"add","element":1,"msg_id":2"#)).contains("add_ok"))
-    #expect(try first.finish().exit == .code(0))
+    try expectEqual(first.ask(Line.initialize), Line.initializeReply)
+    try expectContains(first.ask(Line.request(#""type":"add","element":1,"msg_id":2"#)), "add_ok")
+    try expectEqual(first.finish().exit, .code(0))
     let second = try start("txn-rw-register")
     second.write(Line.initialize)
     let outcome = try second.waitForEnd()
-    #expect(outcome.exit == .code(1))
+    expectEqual(outcome.exit, .code(1))
     #expect(outcome.log.contains { $0.contains("it holds the data of another workload") }, "\(outcome.log)")
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -13,7 +14,7 @@ import Testing
   /// The replies of a node that starts on the disk.
   private func ask(_ workload: String, _ requests: [String]) throws -> [String] {
     let node = try DaemonProcess([workload, "--data-dir", directory.path])
-    #expect(try node.ask(Line.initialize) == Line.initializeReply)
+    try expectEqual(node.ask(Line.initialize), Line.initializeReply)
     let replies = try requests.map { try node.ask(Line.request(#""msg_id":2,\#($0)"#)) }
     _ = try node.finish()
     return replies
@@ -28,9 +29,9 @@ import Testing
   @Test(arguments: [1, 2, 3]) func registersAreKeptAndWrittenFurther(format: Int) throws {
     try copy("lin-kv-\(format)")
     _ = try ask("lin-kv", [#""type":"write","key":5,"value":40"#])
-    #expect(
-      try ask("lin-kv", (0...5).map { #""type":"read","key":\#($0)"# })
-        == (35...40).map { Line.reply(#""type":"read_ok","in_reply_to":2,"value":\#($0)"#) })
+    try expectEqual(
+      ask("lin-kv", (0...5).map { #""type":"read","key":\#($0)"# }),
+      (35...40).map { Line.reply(#""type":"read_ok","in_reply_to":2,"value":\#($0)"#) })
   }
 
   @Test(arguments: [1, 2, 3]) func listsAreKeptAndAppendedTo(format: Int) throws {
@@ -39,7 +40,7 @@ import Testing
     let replies = try ask("txn-list-append", (0..<5).map { #""type":"txn","txn":[["r",\#($0),null]]"# })
     for (key, reply) in replies.enumerated() {
       let list = stride(from: key, to: 45, by: 5).map(String.init).joined(separator: ",")
-      #expect(reply == Line.reply(#""type":"txn_ok","in_reply_to":2,"txn":[["r",\#(key),[\#(list)]]]"#))
+      expectEqual(reply, Line.reply(#""type":"txn_ok","in_reply_to":2,"txn":[["r",\#(key),[\#(list)]]]"#))
     }
   }
 }

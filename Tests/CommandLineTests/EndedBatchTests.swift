@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -26,10 +27,10 @@ import Testing
     let text = String(decoding: pipe.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
     sweep.waitUntilExit()
     #expect(sweep.terminationStatus != 0)
-    for seed in 1...16 { #expect(text.contains("seed \(seed): "), "\(text)") }
-    #expect(text.contains("\n16 seeds, 16 failing"), "\(text)")
+    for seed in 1...16 { expectContains(text, "seed \(seed): ") }
+    expectContains(text, "\n16 seeds, 16 failing")
     // The commands that a batch prints for a workload of one's own begin with this word.
-    #expect(batch?.words.first == "eddy")
+    expectEqual(batch?.words.first, "eddy")
   }
 
   private static func batch(of sweep: Int32) -> (id: Int32, words: [Substring])? {

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -43,7 +44,7 @@ import Testing
     ])
   func aNodeInPythonIsRightUnderAllFaults(workload: String, node: String) throws {
     let swept = try Self.sweep(workload, Files.example("Nodes/Python/\(node).py"), seeds: "1")
-    #expect(swept.code == 0, "\(swept.text)")
+    expectEqual(swept.code, 0, "\(swept.text)")
   }
 
   private static func duplicating(_ flags: String, _ node: String) throws -> (code: Int32, text: String) {
@@ -60,7 +61,7 @@ import Testing
     ])
   func aWrongNodeHasNoOtherMistake(flags: String, node: String) throws {
     let run = try Self.duplicating("\(flags) --seed 1", node)
-    #expect(run.code == 0, "\(run.text)")
+    expectEqual(run.code, 0, "\(run.text)")
   }
 
   @Test func theWrongRegisterExecutesAForwardedWriteOnce() throws {
@@ -70,7 +71,7 @@ import Testing
     let run = try output(
       of: "/bin/sh",
       ["-c", #"printf '%s\n' "$@" | "$0""#, Files.example("BuggyNodes/linkv.py"), start, write, write])
-    #expect(run.text.ranges(of: "write_ok").count == 1, "\(run.text)")
+    expectEqual(run.text.ranges(of: "write_ok").count, 1, "\(run.text)")
   }
 
   /// A tick of its timer falls between the pieces.
@@ -80,7 +81,7 @@ import Testing
       of: "/bin/sh",
       ["-c", #"(printf %s "$1"; sleep 0.7; echo "$2") | "$0""#, Files.example("Nodes/Shell/node.sh")] + pieces
     )
-    #expect(run.text.contains(#""type":"echo_ok","in_reply_to":1,"echo":"whole""#), "\(run.text)")
+    expectContains(run.text, #""type":"echo_ok","in_reply_to":1,"echo":"whole""#)
   }
 
   @Suite(.long) struct Long {
@@ -117,9 +118,9 @@ import Testing
       let words = ["test", "-w", "echo", "--node-count", "1", "--rate", "20", "--time-limit", "0.6"]
       let paused = try eddy(
         words + ["--store", store.path, "--bin", program, "--fault", "pause n0 0.2..0.4"])
-      #expect(paused.code == 0, "\(paused.text)")
+      expectEqual(paused.code, 0, "\(paused.text)")
       let swept = try ExampleNodeTests.sweep("broadcast", program, seeds: "1")
-      #expect(swept.code == 0, "\(swept.text)")
+      expectEqual(swept.code, 0, "\(swept.text)")
     }
 
     @Test(.needs("cc"), .needsPtrace) func theNodeWithThreadsInCIsRightUnderAllFaults() throws {
@@ -129,7 +130,7 @@ import Testing
         of: "/usr/bin/env", ["cc", "-pthread", "-o", program.path, Files.example("Nodes/C/threads.c")])
       try #require(built.code == 0, "\(built.text)")
       let swept = try ExampleNodeTests.sweep("broadcast", program.path, seeds: "1")
-      #expect(swept.code == 0, "\(swept.text)")
+      expectEqual(swept.code, 0, "\(swept.text)")
     }
 
     /// The refusal of a second copy overtakes the answer to the first, or a late copy undoes a later write.
@@ -138,7 +139,7 @@ import Testing
       let run = try ExampleNodeTests.duplicating(
         "-w \(workload) --key-count 1 --receivers independent --rate 100 --seed 1",
         "Nodes/Python/\(workload).py")
-      #expect(run.code == 0, "\(run.text)")
+      expectEqual(run.code, 0, "\(run.text)")
     }
 
     /// Calls one after the other would take longer than a client waits, and old requests would keep new ones waiting.
@@ -149,7 +150,7 @@ import Testing
         -w \(workload) --node-count 9 --concurrency 3n --rate 50 --time-limit 5 --latency 200 \
         --latency-dist exponential --liveness 12 --nemesis loss --seeds 2
         """, ["--bin", Files.example("Nodes/Python/\(workload).py")])
-      #expect(run.code == 0, "\(run.text)")
+      expectEqual(run.code, 0, "\(run.text)")
     }
 
     @Test(

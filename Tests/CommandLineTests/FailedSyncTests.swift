@@ -1,6 +1,7 @@
 import EddyEventLoop
 import EddyNode
 import EddyProcess
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -34,7 +35,7 @@ final class FailedSyncTests {
     node.write(Line.initialize)
     for element in elements { node.write(Line.request(#""type":"add","msg_id":2,"element":\#(element)"#)) }
     let outcome = try node.finish()
-    #expect(outcome.exit == exit, "\(outcome.log)")
+    expectEqual(outcome.exit, exit, "\(outcome.log)")
     return outcome.output.count { $0.contains("add_ok") }
   }
 
@@ -44,32 +45,32 @@ final class FailedSyncTests {
 
   /// The first sync is that of the opening.
   @Test(arguments: [EIO, ENOSPC]) func theNextProcessWritesTheLogAnew(code: Int32) throws {
-    #expect(try run(adding: [1]) == 1)
-    #expect(try run("FAILING_DATA_SYNC=2 \(code)", adding: [2], exit: .code(1)) == 0)
+    try expectEqual(run(adding: [1]), 1)
+    try expectEqual(run("FAILING_DATA_SYNC=2 \(code)", adding: [2], exit: .code(1)), 0)
     let before = try log()
-    #expect(try run(adding: [3]) == 1)
-    #expect(try log().log.generation == before.log.generation + 1)
-    #expect(try log().recovered.records == ["1", "2", "3"].map { Array($0.utf8) })
+    try expectEqual(run(adding: [3]), 1)
+    try expectEqual(log().log.generation, before.log.generation + 1)
+    try expectEqual(log().recovered.records, ["1", "2", "3"].map { Array($0.utf8) })
   }
 
   @Test(arguments: [EIO, ENOSPC]) func aSyncThatFailsAtTheOpeningWritesTheLogAnew(code: Int32) throws {
-    #expect(try run(adding: [1]) == 1)
-    #expect(try run("FAILING_DATA_SYNC=1 \(code)", adding: [2]) == 1)
+    try expectEqual(run(adding: [1]), 1)
+    try expectEqual(run("FAILING_DATA_SYNC=1 \(code)", adding: [2]), 1)
     #expect(try log().log.generation == 2 && log().recovered.records.count == 2)
   }
 
   @Test func withoutRoomForASecondFileTheLogIsWrittenInItsPlace() throws {
-    #expect(try run(adding: [1]) == 1)
-    #expect(try run("FAILING_DATA_SYNC=2 \(EIO)", adding: [2], exit: .code(1)) == 0)
-    #expect(try run("FAILING_DATA_SYNC=1 \(ENOSPC)") == 0)
+    try expectEqual(run(adding: [1]), 1)
+    try expectEqual(run("FAILING_DATA_SYNC=2 \(EIO)", adding: [2], exit: .code(1)), 0)
+    try expectEqual(run("FAILING_DATA_SYNC=1 \(ENOSPC)"), 0)
     let log = try log()
     #expect(log.log.generation == 1 && log.isDurable && log.recovered.records.count == 2)
   }
 
   /// The fourth addition brings a snapshot.
   @Test func aFileSystemThatCannotSyncDirectoriesIsUsed() throws {
-    #expect(try run("FAILING_DIRECTORY_SYNC=\(EINVAL)", adding: [1, 2, 3, 4, 5]) == 5)
+    try expectEqual(run("FAILING_DIRECTORY_SYNC=\(EINVAL)", adding: [1, 2, 3, 4, 5]), 5)
     #expect(try log().recovered.snapshot != nil)
-    #expect(try run("FAILING_DIRECTORY_SYNC=\(EIO)", adding: [6], exit: .code(1)) == 0)
+    try expectEqual(run("FAILING_DIRECTORY_SYNC=\(EIO)", adding: [6], exit: .code(1)), 0)
   }
 }

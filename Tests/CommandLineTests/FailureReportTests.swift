@@ -1,5 +1,6 @@
 import EddyEventLoop
 import EddyRun
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -24,7 +25,7 @@ import Testing
     try file.seekToEnd()
     try file.write(contentsOf: Data((0..<30).map { "line \($0)\n" }.joined().utf8))
     let deadline = ContinuousClock.now + .seconds(120)
-    #expect(report(log).logTail == (10..<30).map { "line \($0)" })
+    expectEqual(report(log).logTail, (10..<30).map { "line \($0)" })
     #expect(.now < deadline)
   }
 
@@ -33,14 +34,14 @@ import Testing
     let report = FailureReport(
       RunFailure(.ended, node: "n0"), unfinishedLine: [], log: ["short", line], logPath: "n0.log")
     #expect(report.description.hasSuffix("\n| short\n| \(line.prefix(199))… (10,000 bytes)"))
-    #expect(report.logTail[1] == line)
+    expectEqual(report.logTail[1], line)
   }
 
   @Test func aShortLogIsShownWhole() throws {
     let log = TestPath.temporary("log-")
     defer { try? FileManager.default.removeItem(at: log) }
     try "first\nlast".write(to: log, atomically: true, encoding: .utf8)
-    #expect(report(log).logTail == ["first", "last"])
+    expectEqual(report(log).logTail, ["first", "last"])
   }
 
   @Test func theErrorInTheLogIsTheFirstQuote() {
@@ -48,7 +49,8 @@ import Testing
       RunFailure(.crashed(status: "exit status 1"), node: "n0"), unfinishedLine: Array("{half".utf8),
       log: ["panic: boom"], logPath: "n0.log")
     let quotes = report.description.split(separator: "\n").filter { $0.hasPrefix("| ") }
-    #expect(quotes.first == "| panic: boom" && quotes.last == "| {half")
+    expectEqual(quotes.first, "| panic: boom")
+    expectEqual(quotes.last, "| {half")
   }
 
   @Suite(.long) struct Long {
@@ -66,10 +68,10 @@ import Testing
         FailureReport(failure, unfinishedLine: [], log: inMemory, logPath: log.path),
       ] {
         let text = report.description.split(separator: "\n")
-        #expect(text[0] == "node n0 crashed: exit status 2")
-        #expect(text[1] == "The error in its log:")
-        #expect(text[2] == "| fatal error: concurrent map writes")
-        #expect(text[3] == "Its log, starting at the error (\(log.path)):")
+        expectEqual(text[0], "node n0 crashed: exit status 2")
+        expectEqual(text[1], "The error in its log:")
+        expectEqual(text[2], "| fatal error: concurrent map writes")
+        expectEqual(text[3], "Its log, starting at the error (\(log.path)):")
         #expect(text[4] == "| fatal error: concurrent map writes" && text.count <= 24)
       }
     }

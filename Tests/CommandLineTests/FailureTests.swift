@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyNode
+import Expectations
 import TestThreads
 import Testing
 
@@ -10,37 +11,37 @@ import Testing
     let run = try WorkbenchRun(
       "echo", on: "broken", faults: [fault], "--node-count", "1", "--concurrency", "2", "--rate", "50",
       "--time-limit", "\(hangLimit)", "--init-timeout", "\(initTimeout)", "--quiet")
-    #expect(try run.exitCode() == 255)
-    #expect(try run.results()["valid?"] == "unknown")
+    try expectEqual(run.exitCode(), 255)
+    try expectEqual(run.results()["valid?"], "unknown")
     return run
   }
 
   @Test func aCrashIsExplainedByExitStatusAndLog() throws {
     let run = try broken("exits")
-    #expect(run.errors.contains("node n0 crashed: exit status 3"))
-    #expect(run.errors.contains("I am about to exit"))
-    #expect(run.errors.contains("node-logs/n0.log"))
+    expectContains(run.errors, "node n0 crashed: exit status 3")
+    expectContains(run.errors, "I am about to exit")
+    expectContains(run.errors, "node-logs/n0.log")
     #expect(try run.history().operations.count >= 5, "what happened before is kept")
   }
 
   @Test func aCrashThatIsReportedLateIsNoClosedStream() throws {
     let errors = try broken("exits_unnoticed").errors
-    #expect(errors.contains("node n0 crashed: exit status 3"), "\(errors)")
+    expectContains(errors, "node n0 crashed: exit status 3")
   }
 
   @Test func aNodeThatEndsByItselfHasNotCrashed() throws {
     let errors = try broken("ends").errors
-    #expect(errors.contains("node n0 exited with code 0 before the run was over."))
+    expectContains(errors, "node n0 exited with code 0 before the run was over.")
     #expect(!errors.contains("crash"))
   }
 
   @Test func aCrashIsExplainedBySignal() throws {
-    #expect(try broken("segfaults").errors.contains("killed by signal 11 (SIGSEGV)"))
+    try expectContains(broken("segfaults").errors, "killed by signal 11 (SIGSEGV)")
   }
 
   @Test func aKillThatWasNotTheRunsIsExplained() throws {
     let errors = try broken("is_killed").errors
-    #expect(errors.contains("killed by signal 9 (SIGKILL), which was not sent by this run"))
+    expectContains(errors, "killed by signal 9 (SIGKILL), which was not sent by this run")
   }
 
   /// What such a node prints under Maelstrom is not read any more, and the run goes on.
@@ -50,16 +51,16 @@ import Testing
       "--time-limit", "2", "--quiet")
     let code = try run.exitCode()
     #expect(code == 0 || code == 2)
-    #expect(run.output.contains("stopped reading the output of n0"))
-    #expect(run.stored("index.html").contains("stopped reading the output of n0"))
+    expectContains(run.output, "stopped reading the output of n0")
+    expectContains(run.stored("index.html"), "stopped reading the output of n0")
     return run.output
   }
 
   @Test func garbageOnStandardOutputIsShown() throws {
     let output = try odd("prints_garbage")
-    #expect(output.contains("not a message"))
-    #expect(output.contains("\n    Hello, I am a debugging aid\n    ^\n"))
-    #expect(output.contains("standard error"))
+    expectContains(output, "not a message")
+    expectContains(output, "\n    Hello, I am a debugging aid\n    ^\n")
+    expectContains(output, "standard error")
   }
 
   @Test func aLineBeyondTheCapIsAFailure() throws {
@@ -70,38 +71,38 @@ import Testing
   }
 
   @Test func aMessageToNobodyIsShown() throws {
-    #expect(try odd("writes_to_nobody").contains("sent a message to \"n99\""))
+    try expectContains(odd("writes_to_nobody"), "sent a message to \"n99\"")
   }
 
   @Test func aMessageFromNobodyIsShown() throws {
-    #expect(try odd("writes_as_nobody").contains("sent a message from \"n98\""))
+    try expectContains(odd("writes_as_nobody"), "sent a message from \"n98\"")
   }
 
   @Test(arguments: [("closes_output", "standard output"), ("closes_input", "standard input")])
   func aNodeThatClosesAStreamAndRunsOnIsExplained(fault: String, stream: String) throws {
-    #expect(try broken(fault).errors.contains("node n0 closed its \(stream). It is still running"))
+    try expectContains(broken(fault).errors, "node n0 closed its \(stream). It is still running")
   }
 
   @Test func silenceIsExplained() throws {
-    #expect(try broken("is_silent", initTimeout: 1).errors.contains("did not answer \"init\" in time"))
+    try expectContains(broken("is_silent", initTimeout: 1).errors, "did not answer \"init\" in time")
   }
 
   // jepsen-io/maelstrom issue 59.
   @Test func aForgottenNewlineIsExplained() throws {
     let errors = try broken("forgets_newline", initTimeout: 10).errors
-    #expect(errors.contains("does not end with a newline"))
-    #expect(errors.contains(#"{"src":"n0","dest":"c0","body":{"type":"init_ok"}}"#))
+    expectContains(errors, "does not end with a newline")
+    expectContains(errors, #"{"src":"n0","dest":"c0","body":{"type":"init_ok"}}"#)
   }
 
   @Test func aLineWithoutEndIsExplainedBeforeItEnds() throws {
-    #expect(try broken("prints_line_without_end").errors.contains("The limit is 67108864"))
+    try expectContains(broken("prints_line_without_end").errors, "The limit is 67108864")
   }
 
   /// It is found before anything runs.
   @Test func aScriptWithoutItsInterpreterIsExplained() throws {
     let run = try WorkbenchRun("echo", on: "uninterpretable", "--time-limit", "1")
-    #expect(try run.exitCode() == 254)
-    #expect(run.errors.contains("is a script for /no/such/interpreter, which does not exist"))
+    try expectEqual(run.exitCode(), 254)
+    expectContains(run.errors, "is a script for /no/such/interpreter, which does not exist")
   }
 }
 
@@ -132,7 +133,7 @@ import Testing
   ])
   func badArgumentsAreRejected(_ arguments: [String]) throws {
     let run = try WorkbenchRun(arguments)
-    #expect(try run.exitCode() == 254)
+    try expectEqual(run.exitCode(), 254)
     #expect(run.errors.hasPrefix("error: "))
     #expect(run.stored("options.json").isEmpty, "nothing was run")
   }
@@ -140,24 +141,24 @@ import Testing
   @Test func aMissingProgramIsNamed() throws {
     let run = try WorkbenchRun(["-w", "echo", "--bin", "/no/such/program"])
     _ = try run.exitCode()
-    #expect(run.errors.contains("there is no program /no/such/program"))
+    expectContains(run.errors, "there is no program /no/such/program")
   }
 
   @Test func aProgramThatIsNotExecutableIsNamed() throws {
     let run = try WorkbenchRun(["-w", "echo", "--bin", Files.node("node")])
     _ = try run.exitCode()
-    #expect(run.errors.contains("node.py is not executable"))
+    expectContains(run.errors, "node.py is not executable")
   }
 
   @Test func valuesToChooseFromAreNamed() throws {
     let run = try WorkbenchRun(Self.echo + ["--nemesis", "partition,earthquake"])
     _ = try run.exitCode()
-    for fault in Fault.allCases { #expect(run.errors.contains(fault.rawValue)) }
+    for fault in Fault.allCases { expectContains(run.errors, fault.rawValue) }
   }
 
   @Test func helpIsNoError() throws {
     let run = try WorkbenchRun(["--help"])
-    #expect(try run.exitCode() == 0)
-    #expect(run.output.contains("--node-count"))
+    try expectEqual(run.exitCode(), 0)
+    expectContains(run.output, "--node-count")
   }
 }

@@ -1,5 +1,6 @@
 import EddyEventLoop
 import EddyNode
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -20,7 +21,7 @@ import Testing
   private func write(_ operations: [StorageOperation], sync: Bool = true) throws -> RecoveredStorage {
     waitUntilUnlocked(path)
     let disk = try FileStorage(path)
-    #expect(try disk.carryOut(StorageWork(operations: operations, sync: sync ? 1 : nil)) == nil)
+    try expectEqual(disk.carryOut(StorageWork(operations: operations, sync: sync ? 1 : nil)), nil)
     return disk.recovered
   }
 
@@ -42,10 +43,10 @@ import Testing
   }
 
   @Test func whatIsWrittenIsFoundAfterwards() throws {
-    #expect(try write(append([1], [], [2, 3])) == RecoveredStorage())
-    #expect(try write(append([4]), sync: false) == RecoveredStorage(records: [[1], [], [2, 3]]))
-    #expect(try write([]) == RecoveredStorage(records: [[1], [], [2, 3], [4]]))
-    #expect(try files() == ["log"])
+    try expectEqual(write(append([1], [], [2, 3])), RecoveredStorage())
+    try expectEqual(write(append([4]), sync: false), RecoveredStorage(records: [[1], [], [2, 3]]))
+    try expectEqual(write([]), RecoveredStorage(records: [[1], [], [2, 3], [4]]))
+    try expectEqual(files(), ["log"])
   }
 
   @Test func aSyncWithNothingToWriteCostsNoCallAndManyRecordsShareOne() throws {
@@ -55,14 +56,14 @@ import Testing
       _ = try disk.carryOut(StorageWork(operations: operations, sync: sync ? 1 : nil))
       return disk.syncCount - before
     }
-    #expect(try syncs([]) == 0)
-    #expect(try syncs((0..<100).map { .append([$0]) }) == 1)
-    #expect(try syncs([]) == 0)
-    #expect(try syncs(append([1]), sync: false) == 0)
-    #expect(try syncs([]) == 1)
+    try expectEqual(syncs([]), 0)
+    try expectEqual(syncs((0..<100).map { .append([$0]) }), 1)
+    try expectEqual(syncs([]), 0)
+    try expectEqual(syncs(append([1]), sync: false), 0)
+    try expectEqual(syncs([]), 1)
     // The new file is durable before it takes its name.
-    #expect(try syncs([.replaceAll(snapshot: [1], records: [])], sync: false) == 1)
-    #expect(try syncs([]) == 0)
+    try expectEqual(syncs([.replaceAll(snapshot: [1], records: [])], sync: false), 1)
+    try expectEqual(syncs([]), 0)
   }
 
   @Test func aSnapshotReplacesTheFile() throws {
@@ -72,17 +73,17 @@ import Testing
       append([4]) + [.replaceAll(snapshot: [1, 2, 3], records: [[4]])] + append([5])
     _ = try write(work)
     let expected = RecoveredStorage(snapshot: [1, 2, 3], records: [[4], [5]])
-    #expect(try write([.replaceAll(snapshot: [], records: [])] + append([6])) == expected)
-    #expect(try write([]) == RecoveredStorage(snapshot: [], records: [[6]]))
-    #expect(try files() == ["log"])
+    try expectEqual(write([.replaceAll(snapshot: [], records: [])] + append([6])), expected)
+    try expectEqual(write([]), RecoveredStorage(snapshot: [], records: [[6]]))
+    try expectEqual(files(), ["log"])
     #expect(try RecordLog.read(before).log.generation == 1 && RecordLog.read(log()).log.generation == 3)
   }
 
   @Test func theRestOfAnInterruptedReplacementIsRemoved() throws {
     _ = try write(append([1]))
     try Data([1, 2, 3]).write(to: directory.appending(path: "log.new"))
-    #expect(try write([]) == RecoveredStorage(records: [[1]]))
-    #expect(try files() == ["log"])
+    try expectEqual(write([]), RecoveredStorage(records: [[1]]))
+    try expectEqual(files(), ["log"])
   }
 
   @Test func anInterruptedWriteIsCutAndTheLogGoesOn() throws {
@@ -93,11 +94,11 @@ import Testing
       try write(log: Array(whole.dropLast(missing)))
       waitUntilUnlocked(path)
       let disk = try FileStorage(path)
-      #expect(disk.recovered.records == [[1], [2]])
-      #expect(disk.tornBytes == RecordLog.entryHeaderLength + 1 - missing)
+      expectEqual(disk.recovered.records, [[1], [2]])
+      expectEqual(disk.tornBytes, RecordLog.entryHeaderLength + 1 - missing)
     }
-    #expect(try write(append([9])) == RecoveredStorage(records: [[1], [2]]))
-    #expect(try write([]) == RecoveredStorage(records: [[1], [2], [9]]))
+    try expectEqual(write(append([9])), RecoveredStorage(records: [[1], [2]]))
+    try expectEqual(write([]), RecoveredStorage(records: [[1], [2], [9]]))
   }
 
   @Test func aDamagedFileIsAnErrorInWordsAndIsLeftAsItIs() throws {
@@ -106,19 +107,18 @@ import Testing
     bytes[RecordLog.headerLength] ^= 1
     try write(log: bytes)
     waitUntilUnlocked(path)
-    #expect(
-      failure()
-        == "cannot use \(path)/log: the entry at byte 20 is damaged, and all before byte 54 was durable"
+    expectEqual(
+      failure(), "cannot use \(path)/log: the entry at byte 20 is damaged, and all before byte 54 was durable"
     )
-    #expect(try log() == bytes)
+    try expectEqual(log(), bytes)
     try write(log: [])
     waitUntilUnlocked(path)
-    #expect(failure() == "cannot use \(path)/log: it is empty")
+    expectEqual(failure(), "cannot use \(path)/log: it is empty")
   }
 
   @Test func aDirectoryHasOneUser() throws {
     let disk = try FileStorage(path)
-    #expect(failure() == "another process uses the data directory \(path)")
+    expectEqual(failure(), "another process uses the data directory \(path)")
     _ = try disk.carryOut(StorageWork(operations: append([1]), sync: 1))
   }
 
@@ -144,7 +144,7 @@ import Testing
       _ = try disk.carryOut(StorageWork(operations: [.replaceAll(snapshot: [1], records: [])], sync: 1))
       Issue.record("it was written")
     } catch {
-      #expect(error.reason == "cannot write \(path)/log: No such file or directory (ENOENT)")
+      expectEqual(error.reason, "cannot write \(path)/log: No such file or directory (ENOENT)")
     }
   }
 }

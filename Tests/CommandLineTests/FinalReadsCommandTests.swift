@@ -1,4 +1,5 @@
 import EddyNode
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -17,7 +18,7 @@ import Testing
       "--nemesis", "partition", "--nemesis-interval", "1", "--seed", "5", "--store", store.path,
     ]
     let result = try eddy(arguments + flags)
-    #expect(result.code == 0, "\(result.text)")
+    expectEqual(result.code, 0, "\(result.text)")
     let text = try String(contentsOf: store.appending(path: "latest/history.jsonl"), encoding: .utf8)
     var steps: (final: [JSONValue], others: [JSONValue]) = ([], [])
     for line in text.split(separator: "\n") {
@@ -39,7 +40,7 @@ import Testing
         Issue.record("\(read) lacks \(append)")
         continue
       }
-      #expect(append[2].map(elements.contains) == true, "\(read) lacks \(append)")
+      expectEqual(append[2].map(elements.contains), true, "\(read) lacks \(append)")
     }
   }
 

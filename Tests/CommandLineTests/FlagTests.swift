@@ -4,6 +4,7 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddySimulation
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -33,7 +34,8 @@ import Testing
   ])
   func anUnknownCommandIsNamed(arguments: [String], answer: String) throws {
     let result = try eddy(arguments)
-    #expect(result.code == 254 && result.text.contains(answer), "\(result.text)")
+    expectEqual(result.code, 254, "\(result.text)")
+    expectContains(result.text, answer)
   }
 
   @Test func theTableOfParityNamesTheFlagsThatThereAre() throws {
@@ -44,10 +46,10 @@ import Testing
     let named = flags(in: table)
     let taken = flags(in: EddyCommand.helpMessage(for: TestCommand.self, includeHidden: true)[...])
     let simulated = flags(in: EddyCommand.helpMessage(for: SimulateCommand.self, includeHidden: true)[...])
-    #expect(named.subtracting(taken).subtracting(simulated) == [])
-    #expect(taken.subtracting(named) == ["--batch", "--batch-files", "--help", "--node-flag", "--version"])
+    expectEqual(named.subtracting(taken).subtracting(simulated), [])
+    expectEqual(taken.subtracting(named), ["--batch", "--batch-files", "--help", "--node-flag", "--version"])
     // Rows elsewhere name flags of these commands.
-    #expect(flags(in: document[...]).subtracting(taken).subtracting(simulated) == [])
+    expectEqual(flags(in: document[...]).subtracting(taken).subtracting(simulated), [])
   }
 
   @Test(arguments: [
@@ -55,7 +57,7 @@ import Testing
     ["compare", "latest", "latest"],
   ])
   func aStoreWithoutANameIsRefused(arguments: [String]) {
-    #expect(refusal(arguments + ["--store", ""]).contains("must not be empty"))
+    expectContains(refusal(arguments + ["--store", ""]), "must not be empty")
   }
 
   @Test(arguments: [
@@ -68,21 +70,21 @@ import Testing
   }
 
   @Test func anUnknownFlagWithAValueIsNamed() {
-    #expect(
-      refusal(["simulate", "-w", "echo", "--test-counts", "3"]).contains("Unknown option '--test-counts'"))
+    expectContains(
+      refusal(["simulate", "-w", "echo", "--test-counts", "3"]), "Unknown option '--test-counts'")
   }
 
   /// A command line for one works with the other, but for `--bin`, which Eddy's own nodes do without.
   @Test func simulateTakesEveryFlagOfTest() {
     let taken = flags(in: EddyCommand.helpMessage(for: TestCommand.self, includeHidden: true)[...])
     let simulated = flags(in: EddyCommand.helpMessage(for: SimulateCommand.self, includeHidden: true)[...])
-    #expect(taken.subtracting(simulated) == ["--node-flag"])
+    expectEqual(taken.subtracting(simulated), ["--node-flag"])
   }
 
   @Test func oneSeedAndARangeOfThemExcludeEachOther() {
-    #expect(
-      refusal(["simulate", "-w", "echo", "--seeds", "1..3", "--seed", "4"]).contains(
-        "--seed and --seeds cannot be used together"))
+    expectContains(
+      refusal(["simulate", "-w", "echo", "--seeds", "1..3", "--seed", "4"]),
+      "--seed and --seeds cannot be used together")
   }
 
   /// What is printed of arguments that are refused.
@@ -104,19 +106,17 @@ import Testing
     let file = TestPath.temporary("nodes-")
     defer { try? FileManager.default.removeItem(at: file) }
     try "f1\nf2\n".write(to: file, atomically: true, encoding: .utf8)
-    #expect(try nodes([]) == ["n1", "n2", "n3", "n4", "n5"])
-    #expect(try nodes(["-n", "a", "--node", "b"]) == ["a", "b"])
-    #expect(try nodes(["--nodes-file", file.path]) == ["f1", "f2"])
-    #expect(
-      try nodes(["-n", "c", "--nodes", "a,b", "--nodes-file", file.path]) == ["f1", "f2", "a", "b", "c"])
-    #expect(try nodes(["-n", "a", "--node-count", "2"]) == ["n0", "n1"])
-    #expect(
-      refusal(["test"] + Self.echo + ["-n", "a", "-n", "a"]).contains("the node name a is given twice"))
-    #expect(
-      refusal(["test"] + Self.echo + ["--nodes-file", "/none"]).contains("cannot read /none: No such file"))
-    #expect(
-      refusal(["test"] + Self.echo + ["--nodes-file", "/dev/null"]).contains(
-        "/dev/null contains no node names"))
+    try expectEqual(nodes([]), ["n1", "n2", "n3", "n4", "n5"])
+    try expectEqual(nodes(["-n", "a", "--node", "b"]), ["a", "b"])
+    try expectEqual(nodes(["--nodes-file", file.path]), ["f1", "f2"])
+    try expectEqual(
+      nodes(["-n", "c", "--nodes", "a,b", "--nodes-file", file.path]), ["f1", "f2", "a", "b", "c"])
+    try expectEqual(nodes(["-n", "a", "--node-count", "2"]), ["n0", "n1"])
+    expectContains(refusal(["test"] + Self.echo + ["-n", "a", "-n", "a"]), "the node name a is given twice")
+    expectContains(
+      refusal(["test"] + Self.echo + ["--nodes-file", "/none"]), "cannot read /none: No such file")
+    expectContains(
+      refusal(["test"] + Self.echo + ["--nodes-file", "/dev/null"]), "/dev/null contains no node names")
   }
 
   @Test(arguments: [
@@ -124,10 +124,9 @@ import Testing
     ["--strict-host-key-checking"], ["--leave-db-running"], ["--logging-json"],
   ])
   func aFlagOfJepsensThatMeansNothingHereIsTakenAndSaysSo(flag: [String]) throws {
-    #expect(
-      try parse(Self.echo + flag).ignored.remark?.line.hasPrefix("warning: ignored flags: \(flag[0]).")
-        == true)
-    #expect(try parse(Self.echo).ignored.remark == nil)
+    try expectEqual(
+      parse(Self.echo + flag).ignored.remark?.line.hasPrefix("warning: ignored flags: \(flag[0])."), true)
+    try expectEqual(parse(Self.echo).ignored.remark, nil)
   }
 
   @Test func severalThatDoNothingSaySoInOneLine() throws {
@@ -136,12 +135,12 @@ import Testing
   }
 
   @Test func theProgramsArgumentsNeedNoDashes() throws {
-    #expect(try parse(["--bin", "/bin/cat", "a", "-w", "echo", "b"]).arguments == ["a", "b"])
-    #expect(try parse(Self.echo + ["a", "--", "-x", "--", ""]).arguments == ["a", "-x", "--", ""])
+    try expectEqual(parse(["--bin", "/bin/cat", "a", "-w", "echo", "b"]).arguments, ["a", "b"])
+    try expectEqual(parse(Self.echo + ["a", "--", "-x", "--", ""]).arguments, ["a", "-x", "--", ""])
   }
 
   @Test func aRunThatNamesNoWorkloadHasOne() throws {
-    #expect(try parse(["--bin", "/bin/cat"]).flags.plan().options.workload == WorkloadRegistry.standard)
+    try expectEqual(parse(["--bin", "/bin/cat"]).flags.plan().options.workload, WorkloadRegistry.standard)
   }
 
   @Test(arguments: [
@@ -149,8 +148,8 @@ import Testing
   ])
   func aCommandOfMaelstromsIsToldWhatToDoInstead(name: String, advice: String) throws {
     let result = try eddy([name, "-w", "echo", "--port", "8080"])
-    #expect(result.code == 254)
-    #expect(result.text.contains(advice))
+    expectEqual(result.code, 254)
+    expectContains(result.text, advice)
   }
 
   @Test(arguments: [
@@ -161,8 +160,8 @@ import Testing
   ])
   func aValueThatIsRefusedIsToldWhy(flags: [String], reason: String) {
     let text = refusal(["test"] + Self.echo + flags)
-    #expect(text.contains("The value '\(flags[1])' is invalid for '\(flags[0])"))
-    #expect(text.contains(reason))
+    expectContains(text, "The value '\(flags[1])' is invalid for '\(flags[0])")
+    expectContains(text, reason)
   }
 
   @Test(arguments: [
@@ -172,9 +171,8 @@ import Testing
     (["--ack", "--window", "3"], "Missing value for '--ack <when>'"),
   ])
   func theNodesOwnFlagsSayWhatIsWrong(flags: [String], reason: String) {
-    #expect(
-      refusal(["simulate", "-w", "broadcast", "--"] + flags).contains(
-        "flags for the built-in nodes: \(reason)"))
+    expectContains(
+      refusal(["simulate", "-w", "broadcast", "--"] + flags), "flags for the built-in nodes: \(reason)")
   }
 
   @Test(
@@ -197,7 +195,7 @@ import Testing
     ])
   func flagsOfProgramsInVirtualTimeSayWhatIsWrong(flags: [String], reason: String) {
     let text = refusal(["simulate", "-w", "broadcast"] + flags)
-    #expect(text.contains(reason), "\(text)")
+    expectContains(text, reason)
   }
 
   @Test func inASwarmWhatFlagsSayIsNotDrawn() throws {
@@ -205,15 +203,17 @@ import Testing
     let planner = try Planner(SimulateCommand.parse(words).flags)
     for seed in 1...5 as ClosedRange<UInt64> {
       let plan = try planner.plan(seed: seed)
-      #expect(plan.options.nodes.count == 4 && plan.options.concurrency % 4 == 0)
-      #expect(plan.options.latency.mean == 7 && plan.options.faults == [.kill])
+      expectEqual(plan.options.nodes.count, 4)
+      expectEqual(plan.options.concurrency % 4, 0)
+      expectEqual(plan.options.latency.mean, 7)
+      expectEqual(plan.options.faults, [.kill])
     }
   }
 
   @Test(arguments: ["test", "simulate", "diagram", "challenges"])
   func helpExplainsEveryFlagInWords(command: String) throws {
     let help = try eddy([command, "--help-hidden"]).text
-    #expect(help.contains("Usage: eddy \(command)"), "this is the help of another command")
+    expectContains(help, "Usage: eddy \(command)", "this is the help of another command")
     #expect(!help.contains("\(Int.max)"))
     #expect(!help.contains("- \n"))
     #expect(help.split(separator: "\n").allSatisfy { $0.count <= 80 })

@@ -1,4 +1,5 @@
 import EddyNode
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -34,7 +35,8 @@ import Testing
         "{:process 2, :type :invoke, :f :txn, :value [[:append :x 1]]}",
         "{:process 2, :type :ok, :f :txn, :value [[:append :x 1]]}",
       ], "-w", "txn-list-append")
-    #expect(result.code == 1 && result.text.contains("G1c-realtime"), "\(result.text)")
+    expectEqual(result.code, 1, "\(result.text)")
+    expectContains(result.text, "G1c-realtime")
   }
 
   @Test(arguments: [
@@ -63,7 +65,8 @@ import Testing
         "{:type :ok :value [[:r 2 [2 3 8]] [:append 3 4]]}",
         "{:type :invoke :value [[:r 2 nil] [:r 3 nil]]}", "{:type :ok :value [[:r 2 [2 3]] [:r 3 [4]]]}",
       ], "-w", "txn-list-append", "--consistency-models", "serializable")
-    #expect(result.code == 1 && result.text.contains("G-single-item"), "\(result.text)")
+    expectEqual(result.code, 1, "\(result.text)")
+    expectContains(result.text, "G-single-item")
   }
 
   @Test func aCompletionWithoutProcessMustBelongToTheOneOpenOperation() throws {
@@ -72,9 +75,8 @@ import Testing
         "{:type :invoke :value [[:append 1 1]]}", "{:type :invoke :value [[:append 1 2]]}",
         "{:type :ok :value [[:append 1 1]]}",
       ], "-w", "txn-list-append")
-    #expect(
-      result.code == 255 && result.text.contains("this completion matches 2 open operations"),
-      "\(result.text)")
+    expectEqual(result.code, 255, "\(result.text)")
+    expectContains(result.text, "this completion matches 2 open operations")
   }
 
   // MARK: Verdicts
@@ -87,11 +89,12 @@ import Testing
       "{:process 0, :type :fail, :f :cas, :value [1 [7 8]]}",
     ]
     let read = ["{:process 0, :type :invoke, :f :read}", "{:process 0, :type :ok, :f :read, :value [1 5]}"]
-    #expect(try check(lines, "-w", "lin-kv").code == 2)
+    try expectEqual(check(lines, "-w", "lin-kv").code, 2)
     let result = try check(lines + read, "-w", "lin-kv")
-    #expect(result.code == 0 && result.text.contains("No `cas` ever succeeded."), "\(result.text)")
+    expectEqual(result.code, 0, "\(result.text)")
+    expectContains(result.text, "No `cas` ever succeeded.")
     let failed = try check(Array(lines[2...]), "-w", "lin-kv")
-    #expect(failed.code == 2, "\(failed.text)")
+    expectEqual(failed.code, 2, "\(failed.text)")
   }
 
   @Suite(.long) struct Long {
@@ -112,11 +115,11 @@ import Testing
         at: ForeignHistoryTests.runs.appending(path: "txn-rw-register-hat-clj.edn.gz"),
         to: run.appending(path: "history.edn.gz"))
       let arguments = ["check", run.path, "--output", suite.directory.appending(path: "out").path]
-      #expect(try eddy(arguments + ["-w", "txn-rw-register"]).code == 1)
+      try expectEqual(eddy(arguments + ["-w", "txn-rw-register"]).code, 1)
       try Data("2026-01-01 INFO [main] jepsen.core: \(log)".utf8).write(to: run.appending(path: "jepsen.log"))
       let result = try eddy(arguments)
-      #expect(result.code == 0, "\(result.text)")
-      #expect(try eddy(arguments + ["--consistency-models", "strict-serializable"]).code == 1)
+      expectEqual(result.code, 0, "\(result.text)")
+      try expectEqual(eddy(arguments + ["--consistency-models", "strict-serializable"]).code, 1)
     }
   }
 }

@@ -1,6 +1,7 @@
 import EddyEventLoop
 import EddyNode
 import EddyProcess
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -58,7 +59,7 @@ import Testing
   @Test(.enabled(if: mayMount, "no mount namespaces on this machine"))
   func aWriteThatFindsTheDiskFullIsAcknowledgedOnceThereIsRoom() throws {
     let node = try start(ballast: 48, DaemonProcess.path, "lin-kv", "--data-dir")
-    #expect(try node.ask(Line.initialize) == Line.initializeReply)
+    try expectEqual(node.ask(Line.initialize), Line.initializeReply)
     var acknowledged = 0
     while !node.log.contains(where: { $0.contains("cannot write to the disk") }) {
       node.write(Self.write(acknowledged + 1))
@@ -70,20 +71,20 @@ import Testing
       node.log.contains {
         $0.hasPrefix("error ") && $0.contains("cannot write \(path)/data/log: \(Self.full)")
       })
-    #expect(try node.ask(Self.write(acknowledged + 2)).contains(#""code":11"#))
+    try expectContains(node.ask(Self.write(acknowledged + 2)), #""code":11"#)
     try makeRoom(node)
     try node.run { node.output.count == acknowledged + 3 }
-    #expect(node.output.count { $0.contains("write_ok") } == acknowledged + 1)
-    for key in 1...(acknowledged + 1) { #expect(try node.ask(Self.read(key)).contains("read_ok")) }
-    #expect(try node.ask(Self.read(acknowledged + 2)).contains(#""code":20"#))
-    #expect(try node.finish().exit == .code(0))
+    expectEqual(node.output.count { $0.contains("write_ok") }, acknowledged + 1)
+    for key in 1...(acknowledged + 1) { try expectContains(node.ask(Self.read(key)), "read_ok") }
+    try expectContains(node.ask(Self.read(acknowledged + 2)), #""code":20"#)
+    try expectEqual(node.finish().exit, .code(0))
   }
 
   /// A snapshot needs room for a second file.
   @Test(.enabled(if: mayMount, "no mount namespaces on this machine"))
   func aSnapshotThatFindsTheDiskFullLeavesTheOldFileAndIsWrittenOnceThereIsRoom() throws {
     let node = try start(ballast: 24, Files.executable("DurableNode"), "durable")
-    #expect(try node.ask(Line.initialize) == Line.initializeReply)
+    try expectEqual(node.ask(Line.initialize), Line.initializeReply)
     var added = 0
     while !node.log.contains(where: { $0.contains(Self.full) }) {
       added += 1
@@ -91,16 +92,17 @@ import Testing
       try node.run { node.output.count > added || node.log.contains { $0.contains(Self.full) } }
     }
     let acknowledged = node.output.count - 1
-    #expect(added % 4 == 0 && acknowledged == added - 1)
+    expectEqual(added % 4, 0)
+    expectEqual(acknowledged, added - 1)
     let data = "/proc/\(node.child.id)/root\(path)/data"
-    #expect(try FileManager.default.contentsOfDirectory(atPath: data) == ["log"])
+    try expectEqual(FileManager.default.contentsOfDirectory(atPath: data), ["log"])
     let stored = try RecordLog.read(Array(Data(contentsOf: URL(filePath: data + "/log")))).recovered
-    #expect(stored.records.count == 3)
+    expectEqual(stored.records.count, 3)
     try makeRoom(node)
     try node.run { node.output.count == added + 1 }
     let whole = try RecordLog.read(Array(Data(contentsOf: URL(filePath: data + "/log")))).recovered
     #expect(whole.snapshot != nil && whole.records.isEmpty)
-    #expect(try node.finish().exit == .code(0))
+    try expectEqual(node.finish().exit, .code(0))
   }
 
   @Test(.enabled(if: mayMount, "no mount namespaces on this machine"))
@@ -108,9 +110,9 @@ import Testing
     let node = try start(ballast: 64, DaemonProcess.path, "lin-kv", "--data-dir")
     node.write(Line.initialize)
     let outcome = try node.waitForEnd()
-    #expect(outcome.exit == .code(1))
+    expectEqual(outcome.exit, .code(1))
     #expect(outcome.output.count == 1 && outcome.output[0].contains(#""code":13"#))
-    #expect(outcome.output.first?.contains(Self.full) == true)
+    expectEqual(outcome.output.first?.contains(Self.full), true)
     #expect(outcome.log.contains { $0.hasPrefix("error ") && $0.contains(Self.full) })
   }
 
@@ -122,13 +124,13 @@ import Testing
     let script = #"trap '' XFSZ; ulimit -f 20; exec "$@""#
     let node = try DaemonProcess(
       ["-c", script, "sh", DaemonProcess.path, "lin-kv", "--data-dir", path], program: "/bin/sh")
-    #expect(try node.ask(Line.initialize) == Line.initializeReply)
+    try expectEqual(node.ask(Line.initialize), Line.initializeReply)
     for key in 1...40 {
       node.write(Self.write(key))
       try node.run { node.output.count > key || node.log.contains { $0.contains("cannot use the disk") } }
     }
     let outcome = try node.waitForEnd()
-    #expect(outcome.exit == .code(1))
+    expectEqual(outcome.exit, .code(1))
     let words = "cannot write \(path)/log: File too large (EFBIG)"
     #expect(
       outcome.log.contains {
@@ -138,12 +140,12 @@ import Testing
     #expect(
       outcome.output.dropFirst().allSatisfy { $0.contains("write_ok") } && (1..<40).contains(acknowledged))
     let next = try DaemonProcess(["lin-kv", "--data-dir", path])
-    #expect(try next.ask(Line.initialize) == Line.initializeReply)
+    try expectEqual(next.ask(Line.initialize), Line.initializeReply)
     for key in 1...40 {
       let reply = try next.ask(Self.read(key))
-      if key <= acknowledged { #expect(reply.contains("read_ok"), "key \(key) was acknowledged") }
+      if key <= acknowledged { expectContains(reply, "read_ok", "key \(key) was acknowledged") }
     }
-    #expect(try next.finish().exit == .code(0))
+    try expectEqual(next.finish().exit, .code(0))
   }
 
   private static let filler = String(repeating: "x", count: 1000)

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -38,7 +39,7 @@ import Testing
       for flags in ["--bin ./node", "--bin ./wrapper", "--bin ./node --random-schedule"] {
         // An empty value hides the variable of the shell that runs the tests.
         let count: Int = try delayedCount("--env GOMAXPROCS= \(flags)", in: folder)
-        #expect(count == 0, "\(flags)")
+        expectEqual(count, 0, "\(flags)")
       }
       let overridden: Int = try delayedCount("--env GOMAXPROCS=1 --bin ./node", in: folder)
       #expect(overridden > 0, "the user's setting wins")

@@ -2,6 +2,7 @@ import EddyEventLoop
 import EddyHistory
 import EddyNode
 import EddyProcess
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -80,23 +81,23 @@ import Testing
     let graded = try eddy(
       ["grade", plan, "--output", directory.appending(path: "grades").path, "--bin", "{submission}/node.py"]
         + submissions)
-    #expect(graded.code == 1)
+    expectEqual(graded.code, 1)
     let grades = try JSONValue(parsing: result("grades.json"))
     func member(_ name: String) -> [JSONValue?] { (0..<4).map { grades["submissions"]?[$0]?[name] } }
-    #expect(member("submission") == ["right", "wrong", "greedy", "forking"])
-    #expect(member("points") == [3.0, 0.0, 0.0, 0.0])
+    expectEqual(member("submission"), ["right", "wrong", "greedy", "forking"])
+    expectEqual(member("points"), [3.0, 0.0, 0.0, 0.0])
     let problems = (0..<4).map { grades["submissions"]?[$0]?["runs"]?[0]?["problem"]?.description ?? "" }
-    #expect(problems[0] == "")
-    #expect(problems[1].contains("echo"), "\(problems[1])")
-    #expect(problems[2].contains("more than 300 MB"))
-    #expect(problems[3].contains("more than 20 processes"))
+    expectEqual(problems[0], "")
+    expectContains(problems[1], "echo")
+    expectContains(problems[2], "more than 300 MB")
+    expectContains(problems[3], "more than 20 processes")
     let junit = try XMLDocumentCheck(result("junit.xml"))
-    #expect(junit.counts == ["testsuite": 4, "testcase": 8, "failure": 6])
+    expectEqual(junit.counts, ["testsuite": 4, "testcase": 8, "failure": 6])
     #expect(
       try result("summary.md").hasPrefix(
         "| submission | points | one |\n| --- | --- | --- |\n| right | 3 of 3 |"))
-    #expect(try result("index.html").contains("href=\"./wrong/grade.html\""))
-    #expect(try result("wrong/grade.html").contains("report for this run"))
+    try expectContains(result("index.html"), "href=\"./wrong/grade.html\"")
+    try expectContains(result("wrong/grade.html"), "report for this run")
   }
 
   private static let quickPlan = plan.replacing("\"runs\": 2", with: "\"runs\": 1")
@@ -110,7 +111,7 @@ import Testing
     let file = try write("grades/grades.json", Data(text.utf8))
     let graded = try grade(write("plan.json", Data(Self.quickPlan.utf8)), "--bin", Files.node("echo"))
     #expect(graded.code == 254 && graded.text.hasPrefix("error: \(file): "), "\(graded.text)")
-    #expect(try result("grades.json") == text)
+    try expectEqual(result("grades.json"), text)
   }
 
   @Test(arguments: [
@@ -121,12 +122,12 @@ import Testing
   ])
   func eachSubmissionHasANameOfItsOwn(paths: String, names: String) {
     let named = Submission.named(paths.split(separator: " ").map(String.init), reserved: GradeFolder.files)
-    #expect(named.map(\.name).joined(separator: " ") == names)
+    expectEqual(named.map(\.name).joined(separator: " "), names)
   }
 
   @Test func aNewPathDoesNotTakeTheNameOfAnother() throws {
     let earlier = [Submission(name: "src", path: Submission.place(of: try submission("alice/src", "")))]
-    #expect(Submission.named([try submission("bob/src", "")], after: earlier).map(\.name) == ["bob-src"])
+    expectEqual(Submission.named([try submission("bob/src", "")], after: earlier).map(\.name), ["bob-src"])
   }
 
   @Test(.needsPtrace, arguments: [true])
@@ -144,7 +145,7 @@ import Testing
       """
     try gradeInTurn(runs: 2, submission("caching", program))
     let size = (try? Data(contentsOf: directory.appending(path: "cache")))?.count ?? 0
-    #expect((size > 2_000_000) == isUsers)
+    expectEqual((size > 2_000_000), isUsers)
   }
 
   @Test(.needsPtrace, arguments: [true], ["log", "logs"])
@@ -167,15 +168,16 @@ import Testing
       FileManager.default.fileExists(atPath: "\(directory.path)/\(path)")
     }
     #expect(exists("renamed") && !exists("big"))
-    #expect(exists(isDirectory ? "old/log" : "old") == isUsers)
+    expectEqual(exists(isDirectory ? "old/log" : "old"), isUsers)
   }
 
   @Test(.needsPtrace, arguments: ["grades.csv", "submission/results.json", "submission/grade.html"])
   func aUsersFileIsNotOverwritten(name: String) throws {
     _ = try write("grades/\(name)", Data("{mine}".utf8))
     let graded = try grade(write("plan.json", Data(Self.quickPlan.utf8)), "--bin", Files.node("echo"))
-    #expect(graded.code == 254 && graded.text.contains("does not overwrite"), "\(graded.text)")
-    #expect(try result(name) == "{mine}")
+    expectEqual(graded.code, 254, "\(graded.text)")
+    expectContains(graded.text, "does not overwrite")
+    try expectEqual(result(name), "{mine}")
   }
 
   @Test(.needsNamespaces) func eachRepetitionHasItsOwnTime() throws {
@@ -185,7 +187,7 @@ import Testing
       "--store", directory.path + "/store", "--bin", submission("wrong", Self.wrongEcho) + "/node.py",
     ])
     let stages = run.text.split(separator: "\n").compactMap { JSONFields($0.utf8)?.text("stage") }
-    #expect(stages == ["started", "ended", "repeating", "started", "ended"], "\(run.text)")
+    expectEqual(stages, ["started", "ended", "repeating", "started", "ended"], "\(run.text)")
   }
 
   @Test(
@@ -212,7 +214,8 @@ import Testing
         {"challenge": "1", "points": 4}, {"challenge": "2", "points": 4, "runs": 1}]}
       """
     let tasks = try GradePlan(text).tasks
-    #expect(tasks.map(\.seeds) == [[7, 8], [7]] && tasks.map(\.pointsPerRun) == [2, 4])
+    expectEqual(tasks.map(\.seeds), [[7, 8], [7]])
+    expectEqual(tasks.map(\.pointsPerRun), [2, 4])
   }
 
   @Test func aSecretDrawsTheSeeds() throws {
@@ -222,10 +225,10 @@ import Testing
       return try GradePlan(text).tasks.map(\.seeds)
     }
     let first = try seeds("a")
-    #expect(try seeds("a") == first)
+    try expectEqual(seeds("a"), first)
     // 6b has two runs, each with seeds of its own.
-    #expect(first.map(\.count) == [3, 3, 3])
-    #expect(Set(first.joined()).count == 9)
+    expectEqual(first.map(\.count), [3, 3, 3])
+    expectEqual(Set(first.joined()).count, 9)
     #expect(try Set(seeds("b").joined()).isDisjoint(with: first.joined()))
   }
 
@@ -257,7 +260,7 @@ import Testing
   ])
   func aPlanWithAMistakeIsRefused(text: String, reason: String) throws {
     let error = #expect(throws: GradePlan.Problem.self) { try GradePlan(text) }
-    #expect(error?.description.contains(reason) == true, "\(error?.description ?? "")")
+    expectEqual(error?.description.contains(reason), true, "\(error?.description ?? "")")
   }
 
   @Test(arguments: [
@@ -276,7 +279,7 @@ import Testing
   func aPlanThatNobodyCanPassIsRejected(outer: String, inner: String, reason: String) {
     let text = #"{\#(outer), "challenges": [{"challenge": "2", "points": 5, \#(inner)}]}"#
     let error = #expect(throws: GradePlan.Problem.self) { try GradePlan(text, isRealTime: true) }
-    #expect(error?.description.contains(reason) == true, "\(error?.description ?? "")")
+    expectEqual(error?.description.contains(reason), true, "\(error?.description ?? "")")
   }
 
   @Test(arguments: [
@@ -288,7 +291,7 @@ import Testing
     let text = #"{"challenges": [{"challenge": "\#(challenge)", "points": 1, "flags": ["\#(flag)"]}]}"#
     let plan = try GradePlan(text)
     let plain = try GradePlan(text.replacing(flag, with: "--rate=20"))
-    #expect(plan.warnings.first?.text.contains(warning) == true)
+    expectEqual(plan.warnings.first?.text.contains(warning), true)
     #expect(plain.warnings.isEmpty)
   }
 
@@ -316,17 +319,17 @@ import Testing
   @Test(.needsPtrace) func aBrokenPlanKeepsAnEarlierGrade() throws {
     let broken = try write("broken.json", Data("{".utf8))
     _ = try grade(broken, "--bin", "/bin/false")
-    #expect(try result("submission/results.json").contains("Not graded"))
+    try expectContains(result("submission/results.json"), "Not graded")
     _ = try grade(write("plan.json", Data(Self.quickPlan.utf8)), "--bin", "/bin/false")
     let finished = try result("submission/results.json")
     #expect(try grade(broken, "--bin", "/bin/false").code != 0)
-    #expect(try result("submission/results.json") == finished)
+    try expectEqual(result("submission/results.json"), finished)
   }
 
   @Test(.needsPtrace) func aKilledGraderLeavesResults() throws {
     let text = Self.quickPlan.replacing("\"time\"", with: #""build": "kill -9 $PPID", "time""#)
     _ = try grade(write("plan.json", Data(text.utf8)), "--bin", "/bin/false")
-    #expect(try result("submission/results.json").contains("one: not graded"))
+    try expectContains(result("submission/results.json"), "one: not graded")
   }
 
   /// The plan of docs/guides/grade-a-course.md is one, and the commands of its workflows can be given so.
@@ -335,17 +338,17 @@ import Testing
     let manual = try String(
       contentsOf: root.appending(path: "docs/guides/grade-a-course.md"), encoding: .utf8)
     let plan = try #require(manual.firstMatch(of: /```json\n([^`]*)```/))
-    #expect(try GradePlan(String(plan.1)).tasks.map(\.name) == ["3b", "3d", "a node is killed"])
+    try expectEqual(GradePlan(String(plan.1)).tasks.map(\.name), ["3b", "3d", "a node is killed"])
     let last = try #require(manual.matches(of: /```json\n([^`]*)```/).last)
     #expect(try GradePlan(String(last.1)).bounds.memory < 768_000_000)
     let commands = manual.matches(
       of: /(?:^|- run: |- |timeout 540 )eddy (grade [^\n#]*)/.anchorsMatchLineEndings())
-    #expect(commands.count == 7)
+    expectEqual(commands.count, 7)
     for command in commands {
       let words = command.1.replacing("'", with: "").split(separator: " ").map(String.init)
       // All flags are there, and only the file is not.
       let refused = try eddy(words + ["--output", directory.path]).text
-      #expect(refused.contains("error: \(words[1]): "), "\(refused)")
+      expectContains(refused, "error: \(words[1]): ")
     }
   }
 
@@ -362,35 +365,33 @@ import Testing
       ]
       let plan = try suite.write("plan.json", Data(GradeCommandTests.quickPlan.utf8))
       let bin = "{submission}/node.py"
-      #expect(try suite.grade(plan, "--bin", bin, paths[0], paths[1], paths[2]).code == 1)
+      try expectEqual(suite.grade(plan, "--bin", bin, paths[0], paths[1], paths[2]).code, 1)
       let others = try suite.grades("runs")
       _ = try suite.submission("y/a", GradeCommandTests.echo)
       let again = try suite.grade(plan, "--bin", bin, paths[1] + "/")
-      #expect(
-        again.code == 0 && again.text.contains("also include 2 submissions graded earlier."), "\(again.text)")
-      #expect(try suite.grades("submission") == ["x-a", "y-a", "z-b"])
-      #expect(try suite.grades("points") == [0.0, 3.0, 3.0])
-      #expect(try suite.grades("runs")[0] == others[0])
-      #expect(try suite.result("index.html").contains("./x-a/grade.html"))
-      #expect(
-        try XMLDocumentCheck(suite.result("junit.xml")).counts == [
+      expectEqual(again.code, 0, "\(again.text)")
+      expectContains(again.text, "also include 2 submissions graded earlier.")
+      try expectEqual(suite.grades("submission"), ["x-a", "y-a", "z-b"])
+      try expectEqual(suite.grades("points"), [0.0, 3.0, 3.0])
+      try expectEqual(suite.grades("runs")[0], others[0])
+      try expectContains(suite.result("index.html"), "./x-a/grade.html")
+      try expectEqual(
+        XMLDocumentCheck(suite.result("junit.xml")).counts,
+        [
           "testsuite": 3, "testcase": 3, "failure": 1,
         ])
       let other = try suite.write(
         "other.json", Data(GradeCommandTests.quickPlan.replacing("\"one\"", with: "\"two\"").utf8))
-      #expect(try suite.grade(other, "--bin", bin, paths[2]).text.contains("2 of them with a different plan"))
+      try expectContains(suite.grade(other, "--bin", bin, paths[2]).text, "2 of them with a different plan")
       let summary = try suite.result("summary.md")
-      #expect(
-        summary.contains("| y-a | 3 of 3, graded with a different plan | 1 of 1 runs | not run |"),
-        "\(summary)"
-      )
-      #expect(summary.contains("| z-b | 3 of 3 | not run | 1 of 1 runs |"))
+      expectContains(summary, "| y-a | 3 of 3, graded with a different plan | 1 of 1 runs | not run |")
+      expectContains(summary, "| z-b | 3 of 3 | not run | 1 of 1 runs |")
     }
 
     @Test(.needsPtrace) func aFailureOfJUnitBeginsWithItsReason() throws {
       let plan = try suite.write("plan.json", Data(GradeCommandTests.quickPlan.utf8))
       let paths = [try suite.submission("crashing", "1 / 0"), suite.directory.appending(path: "absent").path]
-      #expect(try suite.grade(plan, "--bin", "{submission}/node.py", paths[0], paths[1]).code == 1)
+      try expectEqual(suite.grade(plan, "--bin", "{submission}/node.py", paths[0], paths[1]).code, 1)
       let messages = try suite.result("junit.xml").matches(of: /<failure message="([^"]*)"/).map(\.1)
       try #require(messages.count == 2)
       #expect(
@@ -422,7 +423,7 @@ import Testing
         suite.submission("filling", program) + "/node.py",
         "--", place == "shared" ? shared : place,
       ])
-      #expect(graded.text.contains("more than 2 MB of disk space"), "\(graded.text)")
+      expectContains(graded.text, "more than 2 MB of disk space")
       // The run may be stopped between a rename and its report.
       let left = try FileManager.default.contentsOfDirectory(atPath: shared)
       #expect(left.contains("kept") && left.count <= 2, "\(left)")
@@ -441,8 +442,8 @@ import Testing
       let plan = #"{"runs": 1, "disk": 2, "challenges": [{"challenge": "1", "points": 1}]}"#
       _ = try suite.grade(
         suite.write("plan.json", Data(plan.utf8)), "--bin", suite.submission("caching", program) + "/node.py")
-      #expect(
-        FileManager.default.fileExists(atPath: suite.directory.path + "/cache/data") == (megabytes == 1))
+      expectEqual(
+        FileManager.default.fileExists(atPath: suite.directory.path + "/cache/data"), (megabytes == 1))
     }
 
     @Test(.needsPtrace, arguments: [false])
@@ -482,12 +483,11 @@ import Testing
       let flags = #""--time-limit", "1", "--fault", "pause n0 0.1..0.2""#
       let plan = try suite.write(
         "plan.json", Data(GradeCommandTests.quickPlan.replacing(#""--time-limit", "1""#, with: flags).utf8))
-      #expect(try suite.grade(plan, "--bin", suite.submission("wrong", program) + "/node.py").code == 1)
+      try expectEqual(suite.grade(plan, "--bin", suite.submission("wrong", program) + "/node.py").code, 1)
       let problem = try suite.grades("runs")[0]?[0]?["problem"]?.text ?? ""
       let lines = problem.split(separator: "\n")
-      #expect(
-        lines.first?.contains("echo") == true && lines.last?.contains("more than 300 MB") == true,
-        "\(problem)")
+      expectEqual(lines.first?.contains("echo"), true, "\(problem)")
+      expectEqual(lines.last?.contains("more than 300 MB"), true, "\(problem)")
     }
 
     @Test(.needsPtrace) func aHangNamesTheNodeAndItsLastMessage() throws {
@@ -501,8 +501,9 @@ import Testing
         let plan = #"{"runs": 1, "time": \#(seconds), "challenges": [\#(challenge)]}"#
         text = try suite.grade(suite.write("plan.json", Data(plan.utf8)), "--bin", node).text
       }
-      #expect(text.contains("node was n0") && text.contains(#""type":"echo""#), "\(text)")
-      #expect(try suite.result("grades.csv").contains("timed out"))
+      expectContains(text, "node was n0")
+      expectContains(text, #""type":"echo""#)
+      try expectContains(suite.result("grades.csv"), "timed out")
     }
 
     /// The nodes of one cluster may be different programs, in virtual and in real time.
@@ -515,16 +516,16 @@ import Testing
         suite.directory.appending(path: "store").path,
       ]
       let mixed = try eddy(flags + ["--bin", "n0,n2=\(Files.node("echo"))", "--bin", "n1=\(wrong)/node.py"])
-      #expect(mixed.code == 1)
-      #expect(mixed.text.contains("n1"))
+      expectEqual(mixed.code, 1)
+      expectContains(mixed.text, "n1")
       let pure = try eddy(flags + ["--bin", "n1=\(Files.node("echo"))", "--bin", Files.node("echo")])
-      #expect(pure.code == 0, "\(pure.text)")
+      expectEqual(pure.code, 0, "\(pure.text)")
       // Of two programs for all nodes the last one counts, as with any flag.
       let last = try eddy(flags + ["--bin", "./not-there", "--bin", Files.node("echo")])
-      #expect(last.code == 0, "\(last.text)")
+      expectEqual(last.code, 0, "\(last.text)")
       let part = try eddy(flags + ["--bin", "n0=\(Files.node("echo"))"])
-      #expect(part.code == 254)
-      #expect(part.text.contains("no program is specified for n1"))
+      expectEqual(part.code, 254)
+      expectContains(part.text, "no program is specified for n1")
     }
   }
 }

@@ -1,4 +1,5 @@
 import EddyRun
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -27,16 +28,16 @@ import Testing
   @Test(arguments: commands) func theShortHelpFitsOnAScreen(command: [String]) throws {
     let help = try eddy(command + ["-h"])
     let lines = help.text.split(separator: "\n", omittingEmptySubsequences: false).dropLast()
-    #expect(help.code == 0)
+    expectEqual(help.code, 0)
     #expect((5...60).contains(lines.count))
-    #expect(lines.filter { $0.count > 80 } == [])
+    expectEqual(lines.filter { $0.count > 80 }, [])
   }
 
   @Test(arguments: commands) func theHiddenHelpHasEveryFlag(command: [String]) throws {
     let help = try eddy(command + ["--help-hidden"]).text
     let arguments = try info(command).arguments
-    #expect(help.contains("Usage: \((["eddy"] + command).joined(separator: " "))"))
-    #expect(arguments.map(\.synopsis).filter { !help.contains("\n  \($0)\n      ") } == [])
+    expectContains(help, "Usage: \((["eddy"] + command).joined(separator: " "))")
+    expectEqual(arguments.map(\.synopsis).filter { !help.contains("\n  \($0)\n      ") }, [])
     #expect(!help.contains("--batch"))
   }
 
@@ -45,38 +46,34 @@ import Testing
     let help: String = HelpText(command: info, detail: HelpText.Detail.long).text
     let lines = help.split(separator: "\n", omittingEmptySubsequences: false)
     #expect(lines.count <= 200)
-    #expect(lines.filter { $0.count > 80 } == [])
+    expectEqual(lines.filter { $0.count > 80 }, [])
     let isComplete: Bool = help == HelpText(command: info, detail: .complete).text
     #expect(help.contains("--help-hidden") != isComplete)
   }
 
   @Test func theHelpCommandPrintsTheLongHelp() throws {
-    #expect(try eddy(["help", "test"]).text == eddy(["test", "--help"]).text)
+    try expectEqual(eddy(["help", "test"]).text, eddy(["test", "--help"]).text)
   }
 
   @Test(arguments: ["simulate", "test", "check"]) func everyFlagHasOneTopic(command: String) throws {
     let flags = try info([command]).arguments.compactMap(\.flag)
     let listed = HelpTopic.topics(of: command).flatMap { $0.entries(.complete) }
     #expect(flags.count > 10)
-    #expect(flags.filter { flag in listed.count { $0 == flag } != 1 } == [])
+    expectEqual(flags.filter { flag in listed.count { $0 == flag } != 1 }, [])
   }
 
   @Test(arguments: ["simulate", "image"]) func aCommandPrintsTheVersionOfTheProgram(command: String) throws {
-    #expect(try eddy([command, "--version"]).text == eddy(["--version"]).text)
-  }
-
-  @Test func anAliasHasTheHelpOfItsCommand() throws {
-    #expect(try info(["image", "ls"]).path == ["eddy", "image", "list"])
+    try expectEqual(eddy([command, "--version"]).text, eddy(["--version"]).text)
   }
 
   @Test func aUsageErrorShowsTheUsageOfItsCommand() throws {
     let result = try eddy(["test"])
-    #expect(result.code == 254)
+    expectEqual(result.code, 254)
     #expect(result.text.hasPrefix("error: ") && result.text.contains("\nUsage: eddy test [options]"))
   }
 
   @Test func anErrorKeepsTextThatLooksLikeAUsage() throws {
-    #expect(try eddy(["check", "a\nUsage: b/c", "--check", "register"]).text.contains("No such file"))
+    try expectContains(eddy(["check", "a\nUsage: b/c", "--check", "register"]).text, "No such file")
   }
 
   @Test func anAliasHasTheHelpOfItsCommand() throws {
@@ -84,7 +81,7 @@ import Testing
   }
 
   @Test func helpAfterOtherFlagsIsThatOfTheCommand() throws {
-    #expect(try eddy(["simulate", "-w", "echo", "-h"]).text == eddy(["simulate", "-h"]).text)
+    try expectEqual(eddy(["simulate", "-w", "echo", "-h"]).text, eddy(["simulate", "-h"]).text)
   }
 
   @Test(
@@ -93,13 +90,13 @@ import Testing
     ])
   func defaultsAreGivenForEachKindOfTarget(flag: String, usual: String, ofCompose: String) throws {
     let simulated = try description(of: flag, in: "simulate")
-    #expect(simulated.contains("(default: \(usual); in a Compose test"))
+    expectContains(simulated, "(default: \(usual); in a Compose test")
     #expect(simulated.hasSuffix(": \(ofCompose))"))
     #expect(try description(of: flag, in: "test").hasSuffix("(default: \(usual))"))
   }
 
   @Test func aFlagSaysWhichTargetsItIsNotFor() throws {
-    #expect(try description(of: "--node-count", in: "simulate").contains("Not for Compose tests."))
+    try expectContains(description(of: "--node-count", in: "simulate"), "Not for Compose tests.")
     #expect(try !description(of: "--node-count", in: "test").contains("Compose"))
   }
 

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -39,9 +40,11 @@ import Testing
     ])
   func `every way gives the same verdict`(command: String) throws {
     let valid = try run("\(command) --check register", register(firstRead: 0))
-    #expect(valid.code == 0 && valid.text.contains("1,502 operations checked"), "\(valid.text)")
+    expectEqual(valid.code, 0, "\(valid.text)")
+    expectContains(valid.text, "1,502 operations checked")
     let invalid = try run("\(command) --check register", register(firstRead: 7))
-    #expect(invalid.code == 1 && invalid.text.contains("by process alice, invoke at "), "\(invalid.text)")
+    expectEqual(invalid.code, 1, "\(invalid.text)")
+    expectContains(invalid.text, "by process alice, invoke at ")
   }
 
   @Test(arguments: [
@@ -62,7 +65,8 @@ import Testing
       "cp h d/h.jsonl; \(setup); eddy check d --check register", Array(register(firstRead: 0).prefix(20)))
     let again = try run("eddy check store/*/2*", [])
     for result in [first, again] {
-      #expect(result.code == code && result.text.contains(" d/"), "\(result.text)")
+      expectEqual(result.code, code, "\(result.text)")
+      expectContains(result.text, " d/")
     }
   }
 
@@ -72,7 +76,8 @@ import Testing
       ("'f': 'read', 'final': true, 'time': 3", "'value': 1, 'time': 4"),
     ]
     let result = try run("head -2 h > d/h.log.1; cp h d/h.log; eddy check d --check counter", operations)
-    #expect(result.code == 2 && result.text.contains("h.log, line 1 repeats"), "\(result.text)")
+    expectEqual(result.code, 2, "\(result.text)")
+    expectContains(result.text, "h.log, line 1 repeats")
   }
 
   @Test func `an exported history does not hide a log that has grown`() throws {
@@ -110,24 +115,26 @@ import Testing
   @Test func `a copied part without times does not count twice`() throws {
     let operations = (1...3).map { ("'f': 'generate'", "'value': \($0)") }
     let result = try run("head -4 h > d/h.log.1; cp h d/h.log; eddy check d --check unique-ids", operations)
-    #expect(result.code == 2, "\(result.text)")
+    expectEqual(result.code, 2, "\(result.text)")
   }
 
   @Test func `a truncated file is not valid, also in the stored run`() throws {
     let first = try run("head -c -9 h | eddy check - --check register", register(firstRead: 0))
-    #expect(first.code == 2 && first.text.contains("stdin is truncated at line 3004"), "\(first.text)")
-    #expect(try run("eddy check store/*/2*", []).code == 2)
+    expectEqual(first.code, 2, "\(first.text)")
+    expectContains(first.text, "stdin is truncated at line 3004")
+    try expectEqual(run("eddy check store/*/2*", []).code, 2)
   }
 
   @Test func `the stored run keeps the names and lines`() throws {
     _ = try run("eddy check h --check register", register(firstRead: 7))
     let again = try run("eddy check store/*/2* --initial-value 3", [])
-    #expect(again.text.contains("by process alice, invoke at h:3 (operation 2), ok at h:4"), "\(again.text)")
+    expectContains(again.text, "by process alice, invoke at h:3 (operation 2), ok at h:4")
   }
 
   @Test(arguments: ["register", "lin-kv", "kv"]) func `writes alone are not valid`(checker: String) throws {
     let result = try run("eddy check h --check \(checker)", [("'f': 'put', 'value': ['x', 'a']", "")])
-    #expect(result.code == 2 && result.text.contains("no read succeeded"), "\(result.text)")
+    expectEqual(result.code, 2, "\(result.text)")
+    expectContains(result.text, "no read succeeded")
   }
 
   @Test(arguments: ["-w", "--check"]) func `both flags reject a Jepsen history whose reads all fail`(
@@ -137,9 +144,9 @@ import Testing
       {:process 0 :type :invoke :f :write :value [0 1]} {:process 0 :type :ok :f :write :value [0 1]}
       {:process 0 :type :invoke :f :read :value [0 nil]} {:process 0 :type :info :f :read :error :refused}
       """
-    #expect(try run("echo '\(edn)' | eddy check - \(flag) lin-kv", []).code == 1)
+    try expectEqual(run("echo '\(edn)' | eddy check - \(flag) lin-kv", []).code, 1)
     let fault = "{:process :nemesis :type :info :f :shake}"
-    #expect(try run("echo '\(fault) \(edn)' | eddy check - \(flag) lin-kv", []).code == 2)
+    try expectEqual(run("echo '\(fault) \(edn)' | eddy check - \(flag) lin-kv", []).code, 2)
   }
 
   @Test(arguments: [("", 2), ("--time-unit ms", 0), ("--time-unit us", 1), ("--time-unit hours", 64)])

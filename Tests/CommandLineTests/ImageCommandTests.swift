@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -23,8 +24,9 @@ import Testing
       eddy image remove a:1; eddy image list | cut -d ' ' -f 1 | xargs; eddy image remove a:1
       """)
     #expect(text.hasPrefix("Added root:latest: 2 files, 1 kB, sha256:"))
-    #expect(text.contains("Removed a:1\nname b:2 c:latest root:latest\n"))
-    #expect(code == 254 && text.contains("image a:1 not found"))
+    expectContains(text, "Removed a:1\nname b:2 c:latest root:latest\n")
+    expectEqual(code, 254)
+    expectContains(text, "image a:1 not found")
   }
 
   @Test func `a sync without an engine names the image and the engines`() throws {
@@ -33,14 +35,15 @@ import Testing
       echo 'services: {a: {image: "x:1"}}' > compose.yaml
       PATH=\(Files.executable("")) eddy image sync
       """)
-    #expect(code == 255 && text.contains("x:1: no container engine works: docker is not installed"))
+    expectEqual(code, 255)
+    expectContains(text, "x:1: no container engine works: docker is not installed")
   }
 
   @Test func addsAtTheSameTimeAllCount() throws {
     let result = try run(
       "for n in 1 2 3 4 5 6; do eddy image add root.tar a:$n > /dev/null & done; wait; eddy image list | wc -l"
     )
-    #expect(result.text == "7\n")
+    expectEqual(result.text, "7\n")
   }
 
   @Test func aKilledAddLeavesNothing() throws {
@@ -50,6 +53,6 @@ import Testing
       head -c 2048 root.tar >&3; until [ -e images/.eddy-work/1 ]; do sleep 0.01; done; kill -9 $!; wait 2> /dev/null
       eddy image add root.tar > /dev/null; eddy image remove root > /dev/null; ls -A images
       """)
-    #expect(result.text == "catalogue.json\n")
+    expectEqual(result.text, "catalogue.json\n")
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -32,7 +33,7 @@ import Testing
   func aShortenedHistoryIsUnknown(workload: String, filter: String) throws {
     try copyRun(of: workload, filter: filter)
     let result = try shell("eddy check copy")
-    #expect(result.code == 2, "\(result.text)")
+    expectEqual(result.code, 2, "\(result.text)")
     #expect(result.text.contains(/Unknown: .*The run's history is truncated/), "\(result.text)")
   }
 
@@ -41,13 +42,13 @@ import Testing
     let page = try #require(try shell("eddy check copy").text.firstMatch(of: /Page: (\S+)\/index.html/)).1
     let comparison = try shell(
       "cmp store/latest/results.json copy/results.json && cmp store/latest/index.html copy/index.html")
-    #expect(comparison.code == 0, "\(comparison.text)")
-    #expect(try shell("eddy check \(page)").code == 2)
+    expectEqual(comparison.code, 0, "\(comparison.text)")
+    try expectEqual(shell("eddy check \(page)").code, 2)
   }
 
   @Test func replacingTheResultsDoesNotHideTheTruncation() throws {
     try copyRun(of: "lin-kv", filter: "head -n 100")
-    #expect(try shell("eddy check copy --output copy; eddy check copy").code == 2)
+    try expectEqual(shell("eddy check copy --output copy; eddy check copy").code, 2)
   }
 
   @Test func aCheckWithMoreFilesKeepsTheOriginalResults() throws {
@@ -59,18 +60,19 @@ import Testing
       done > more.log
       eddy check copy more.log --check lin-kv && cmp store/latest/results.json copy/results.json && eddy check copy
       """)
-    #expect(result.code == 0, "\(result.text)")
+    expectEqual(result.code, 0, "\(result.text)")
   }
 
   @Test func moreFilesDoNotHideTheTruncation() throws {
     try copyRun(of: "lin-kv", filter: "head -n 100")
     let result = try shell("touch more.log; eddy check copy more.log --check lin-kv")
-    #expect(result.code == 2 && result.text.contains("it has 100 of"), "\(result.text)")
+    expectEqual(result.code, 2, "\(result.text)")
+    expectContains(result.text, "it has 100 of")
   }
 
   @Test func theShortenedFileCanBeCheckedAlone() throws {
     try copyRun(of: "lin-kv", filter: "head -n 100")
-    #expect(try shell("eddy check copy/history.jsonl -w lin-kv").code == 0)
+    try expectEqual(shell("eddy check copy/history.jsonl -w lin-kv").code, 0)
   }
 
   @Suite(.long) struct Long {

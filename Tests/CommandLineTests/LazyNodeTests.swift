@@ -3,6 +3,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddySimulation
+import Expectations
 import TestThreads
 import Testing
 
@@ -76,14 +77,14 @@ import Testing
     let row = ChallengeTable.Row(challenge, RunFigures(results: results.json))
     let names = results.anomalies.map(\.name)
     let isCorrect = attempt.anomaly == nil
-    #expect(row.isSolved == isCorrect, "\(results.consoleText)")
+    expectEqual(row.isSolved, isCorrect, "\(results.consoleText)")
     if let anomaly = attempt.anomaly { #expect(names.contains(anomaly)) }
   }
 
   @Test(arguments: ["3d", "3e"]) func anEfficientBroadcastMustSurvivePartitions(number: String) throws {
     let challenge = try #require(Challenge.named(number).first)
     let flags = challenge.flags + challenge.faultFlags + ["--node-count", "5"]
-    #expect(try run(challenge, flags, .sendsOnce).validity == .invalid)
+    try expectEqual(run(challenge, flags, .sendsOnce).validity, .invalid)
   }
 
   @Test(arguments: [true, false]) func consensusMustSurviveTheLossOfAnyNode(hasFixedLeader: Bool) throws {
@@ -91,7 +92,7 @@ import Testing
     let flags = challenge.flags + challenge.faultFlags
     let results = try run(challenge, flags, hasFixedLeader ? .asksFirst : .nothing)
     let expected: [String] = hasFixedLeader ? ["stuck-majority"] : []
-    #expect(results.anomalies.map(\.name) == expected)
+    expectEqual(results.anomalies.map(\.name), expected)
   }
 
   @Test(arguments: [
@@ -101,13 +102,13 @@ import Testing
   func aRuleWithTooFewOperationsIsNamed(attempt: Attempt) throws {
     let rule = try #require(attempt.anomaly)
     let result = try checkRules(afterPlainRunOf: attempt.challenge, attempt.shortcut)
-    #expect(result.validity == .valid)
-    #expect(result.remark?.contains("\(rule) was not fully checked") == true)
+    expectEqual(result.validity, .valid)
+    expectEqual(result.remark?.contains("\(rule) was not fully checked"), true)
   }
 
   @Test func replicationIsUnknownWithoutFinalReads() throws {
     let result = try checkRules(afterPlainRunOf: "txn-rw-register", .local)
-    #expect(result.reason?.contains("no final read") == true)
+    expectEqual(result.reason?.contains("no final read"), true)
   }
 
   @Test func aNodeThatFailsAllFinalReadsIsUnknown() throws {
@@ -120,8 +121,8 @@ import Testing
     let outcome = plan.run(makeHandler: { _ in LazyNode("txn-rw-register", shortcut, shared) })
     let history = try #require(outcome).run.history
     let result = CheckResult(.valid).includingChallengeRules(history, plan.options)
-    #expect(result.validity == .unknown)
-    #expect(result.reason?.contains("no final `txn` succeeded on n1") == true)
+    expectEqual(result.validity, .unknown)
+    expectEqual(result.reason?.contains("no final `txn` succeeded on n1"), true)
   }
 
   /// Applies the rules to a short history that has none of their final operations.

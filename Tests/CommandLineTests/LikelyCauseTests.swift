@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyNode
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -59,7 +60,7 @@ import Testing
     #expect(cause.contains(try Regex(pattern)), "\(cause)")
     let results = try JSONValue(
       parsing: String(contentsOf: store.appending(path: "latest/results.json"), encoding: .utf8))
-    #expect(results["likely-causes"]?[0]?.text?.replacing("\n", with: " ") == cause)
+    expectEqual(results["likely-causes"]?[0]?.text?.replacing("\n", with: " "), cause)
     let page = try String(contentsOf: store.appending(path: "latest/index.html"), encoding: .utf8)
     let header = page.firstMatch(of: /(?s)<header.*?<\/header>/)?.0.replacing(/<[^>]*>/, with: "") ?? ""
     #expect(header.contains("Likely cause: \(cause.prefix { !"`\"".contains($0) })"))
@@ -70,14 +71,14 @@ import Testing
 
   @Test(.needsPtrace) func commitsThatAreNeverListedAreNamed() throws {
     let lines = try report("-w kafka --node-count 1 --time-limit 10 --rate 100", "no-commits")
-    #expect(
-      block(after: "note: ", in: lines)?.contains("Committed offsets seem to be ignored") == true, "\(lines)")
+    expectEqual(
+      block(after: "note: ", in: lines)?.contains("Committed offsets seem to be ignored"), true, "\(lines)")
   }
 
   @Test(.needsPtrace) func aNodeThatDoesNotReplicateIsNotToldToWait() throws {
     let flags = "-w txn-rw-register --node-count 2 --time-limit 2 --consistency-models read-committed"
     let lines = try report(flags + " --challenge-rules", "local")
-    #expect(block(after: "Likely cause: ", in: lines)?.contains("never learned about") == true, "\(lines)")
+    expectEqual(block(after: "Likely cause: ", in: lines)?.contains("never learned about"), true, "\(lines)")
   }
 
   @Test(.needsPtrace) func aGradeSaysWhyARunMadeNoProgress() throws {
@@ -92,7 +93,7 @@ import Testing
     ]).text
     for file in ["submission/grade.html", "grades.json"] {
       let content = try String(contentsOf: grades.appending(path: file), encoding: .utf8)
-      #expect(content.contains("passes an error from lin-kv on"), "\(text)")
+      expectContains(content, "passes an error from lin-kv on", "\(text)")
     }
   }
 
@@ -231,7 +232,7 @@ import Testing
       ])
     func aMistakeWithCommittedOffsetsIsNamedInAValidRun(mistake: String, words: String) throws {
       let lines = try suite.report("-w kafka --time-limit 10 --rate 100", mistake)
-      #expect(suite.block(after: "note: ", in: lines)?.contains(words) == true, "\(lines.prefix(3))")
+      expectEqual(suite.block(after: "note: ", in: lines)?.contains(words), true, "\(lines.prefix(3))")
     }
 
     @Test(arguments: ["g-counter", "kafka", "lin-kv"])
@@ -267,7 +268,7 @@ import Testing
       let flags = ["-w", "echo", "--time-limit", "1", "--store", suite.store.path]
       let (code, text) = try eddy(["simulate"] + flags + ["--bin", "python3", "--", file.path])
       #expect(code == 1 && !text.contains("ValueError: init"), "\(text)")
-      #expect(text.contains("ValueError: echo") == failingTypes.contains("echo"), "\(text)")
+      expectEqual(text.contains("ValueError: echo"), failingTypes.contains("echo"), "\(text)")
     }
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -17,6 +18,6 @@ import Testing
     ])
     try #require(run.text.contains("Page: "), "\(run.text)")
     let names = String(decoding: events.availableData, as: UTF8.self).split(separator: "\0")
-    #expect(names.count { $0 == "index.html" } == 1)
+    expectEqual(names.count { $0 == "index.html" }, 1)
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -17,15 +18,15 @@ import Testing
       "100",
       "--store", store.path, "--log-stderr",
     ])
-    #expect(code == 0)
-    #expect(text.contains("more than the limit of 696"))
+    expectEqual(code, 0)
+    expectContains(text, "more than the limit of 696")
   }
 
   @Test(.needsPtrace, arguments: ["simulate", "test"]) func theLimitIsNotForOtherPrograms(command: String)
     throws
   {
     let (code, text) = try eddy([command, "-w", "echo", "--bin", "/bin/cat", "--max-line", "4096"])
-    #expect(code == 254)
-    #expect(text.contains("--max-line applies only to built-in nodes"))
+    expectEqual(code, 254)
+    expectContains(text, "--max-line applies only to built-in nodes")
   }
 }

@@ -1,4 +1,5 @@
 import EddyProcess
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -26,7 +27,7 @@ import Testing
 
   @Test func aStepThatDoesNotEndIsNamedAndFailsTheRun() throws {
     let (code, text) = try simulate("--seed 7 --step-timeout 5 -- block")
-    #expect(code == 255)
+    expectEqual(code, 255)
     #expect(
       text.contains(/Seed 7: the code of n0 has not returned for 3 s .* in the phase "running"/), "\(text)")
     #expect(text.contains(/node n0 crashed: its code did not return within --step-timeout, at \d/), "\(text)")
@@ -35,7 +36,7 @@ import Testing
 
   @Test func aReplyFromAnotherThreadIsNamedInVirtualTime() throws {
     let (code, text) = try simulate("--seed 1 -- thread")
-    #expect(code == 255)
+    expectEqual(code, 255)
     #expect(text.contains(/node n0 crashed: .*a node was used from another thread.*node\.task/), "\(text)")
   }
 
@@ -43,36 +44,36 @@ import Testing
     let daemon = try daemon("thread")
     // The input stays open: at its end the daemon could exit before the task runs.
     try daemon.run { !daemon.log.isEmpty || daemon.output.count > 3 }
-    #expect(daemon.log.first?.contains("a node was used from another thread") == true)
+    expectEqual(daemon.log.first?.contains("a node was used from another thread"), true)
     #expect(try daemon.waitForEnd().exit != .code(0))
   }
 
   @Test func aTaskThatWaitsForTheMachinesClockIsNamedInVirtualTime() throws {
     let text = try simulate("--seed 1 -- clock").text
-    #expect(text.contains("n0 has 1 task waiting for something other than the node"), "\(text)")
+    expectContains(text, "n0 has 1 task waiting for something other than the node")
   }
 
   @Test func aTaskThatWouldUseTheNodeAfterTheRunIsTheLikelyCauseOfAFailure() throws {
     let (code, text) = try simulate("--seed 1 --availability total -- later")
-    #expect(code == 1)
-    #expect(text.contains("Likely cause: n0 has started a task on another thread"), "\(text)")
+    expectEqual(code, 1)
+    expectContains(text, "Likely cause: n0 has started a task on another thread")
   }
 
   @Test func whatAHandlerPrintsIsItsLog() throws {
     let outcome = try daemon("print").finish()
-    #expect(outcome.log == ["request 3"])
+    expectEqual(outcome.log, ["request 3"])
     #expect(outcome.output.allSatisfy { $0.hasPrefix("{") })
     let (code, text) = try simulate("--seed 1 -- print")
     #expect(code == 0 && !text.contains("request 3"), "\(text)")
-    #expect(
-      try String(contentsOf: store.appending(path: "latest/node-logs/n0.log"), encoding: .utf8).contains(
-        "request 3\n"))
+    try expectContains(
+      String(contentsOf: store.appending(path: "latest/node-logs/n0.log"), encoding: .utf8), "request 3\n")
   }
 
   @Test func aHandlerIsStoppedAtTheEndOfItsInput() throws {
     let output = try daemon("none").finish().output
-    #expect(
-      output.suffix(2) == [
+    expectEqual(
+      output.suffix(2),
+      [
         Line.reply(#""type":"ping_ok","in_reply_to":4"#), Line.reply(#""type":"goodbye""#),
       ])
   }
@@ -87,14 +88,14 @@ import Testing
       let (code, text) = try output(
         of: "/usr/bin/taskset",
         ["-c", String(cpu), program] + flags + ["--store", suite.store.path, "--", "crowded"])
-      #expect(code == 0, "\(text)")
+      expectEqual(code, 0, "\(text)")
     }
 
     @Test func aSweepGoesOnAfterAStepThatDoesNotEnd() throws {
       let (code, text) = try suite.simulate("--seeds 1..2 --jobs 1 --step-timeout 1 -- loop")
-      #expect(code == 255)
-      #expect(
-        text.contains("2 seeds, 2 failing") && text.contains("seed 2: ended early (crashed)"), "\(text)")
+      expectEqual(code, 255)
+      expectContains(text, "2 seeds, 2 failing")
+      expectContains(text, "seed 2: ended early (crashed)")
     }
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -33,7 +34,7 @@ import Testing
     #expect(result.text.hasSuffix("Next: cd '\(folder.path)' && ./test.sh\n"))
     #expect(result.text.contains("Fill in the handlers") != isSolved)
     let tested = try test("1..1")
-    #expect((tested.code == 0) == isSolved, "\(tested.text)")
+    expectEqual((tested.code == 0), isSolved, "\(tested.text)")
     #expect(
       tested.text.contains(isSolved ? "Challenge 1 is solved" : "topology is not implemented"),
       "\(tested.text)")
@@ -44,18 +45,18 @@ import Testing
     let language = try #require(TemplateLanguage(argument: name))
     for challenge in Challenge.all + Challenge.further where challenge.workload != "echo" {
       let files = try #require(NodeTemplate(challenge.word, in: language)).files
-      #expect(files[0].text.contains("Request: {"))
+      expectContains(files[0].text, "Request: {")
       #expect(!files[0].text.contains("echo"))
       #expect(files.contains { $0.text.contains("${2:-\(challenge.word)}") })
     }
   }
 
   @Test func aSwiftPackageDependsOnThisClone() throws {
-    #expect(try new("4", "-l", "swift").code == 0)
+    try expectEqual(new("4", "-l", "swift").code, 0)
     let manifest = try String(contentsOf: folder.appending(path: "Package.swift"), encoding: .utf8)
     #expect(manifest.contains(TestPath.root.resolvingSymlinksInPath().path.debugDescription))
     let main = try String(contentsOf: folder.appending(path: "Sources/Starter/Main.swift"), encoding: .utf8)
-    #expect(main.contains("Daemon.run(CounterNode())"))
+    expectContains(main, "Daemon.run(CounterNode())")
   }
 
   @Test(arguments: [true, false])
@@ -67,7 +68,7 @@ import Testing
     let result = try output(of: "/usr/bin/env", words)
     #expect(result.text.contains("Set EDDY_SOURCE") != isClone)
     let manifest = try String(contentsOf: folder.appending(path: "Package.swift"), encoding: .utf8)
-    #expect(manifest.contains("/my-clone") == isClone)
+    expectEqual(manifest.contains("/my-clone"), isClone)
   }
 
   @Test(arguments: [("3a", "n0"), ("3b", "n1")])
@@ -84,22 +85,22 @@ import Testing
   func theSwiftLibraryIsFound(program: String, library: String) throws {
     let root = directory.path
     let (path, file) = ("\(root)/\(program)", "\(root)/clone/Sources/Programs/A.swift")
-    #expect(SwiftStarter.findLibrary(of: path, builtFrom: file) == nil)
+    expectEqual(SwiftStarter.findLibrary(of: path, builtFrom: file), nil)
     for name in ["clone", library] {
       try FileManager.default.createDirectory(
         atPath: "\(root)/\(name)/Sources/Eddy", withIntermediateDirectories: true)
     }
-    #expect(SwiftStarter.findLibrary(of: path, builtFrom: file) == "\(root)/\(library)")
+    expectEqual(SwiftStarter.findLibrary(of: path, builtFrom: file), "\(root)/\(library)")
   }
 
   @Test func aFolderWithFilesIsNotTouched() throws {
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     try "mine".write(to: folder.appending(path: "node.py"), atomically: false, encoding: .utf8)
     let result = try new("3c", "-l", "go")
-    #expect(result.code == 254)
-    #expect(result.text.contains("eddy new 3c --language go DIRECTORY"))
-    #expect(result.text.contains("is not empty"))
-    #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path) == ["node.py"])
+    expectEqual(result.code, 254)
+    expectContains(result.text, "eddy new 3c --language go DIRECTORY")
+    expectContains(result.text, "is not empty")
+    try expectEqual(FileManager.default.contentsOfDirectory(atPath: folder.path), ["node.py"])
   }
 
   @Test(
@@ -111,8 +112,8 @@ import Testing
     ])
   func whatThereIsNotIsNamed(arguments: [String], reason: String) throws {
     let result = try eddy(["new"] + arguments)
-    #expect(result.code == 254)
-    #expect(result.text.contains(reason), "\(result.text)")
+    expectEqual(result.code, 254)
+    expectContains(result.text, reason)
   }
 
   @Suite(.long) struct Long {
@@ -124,7 +125,7 @@ import Testing
       let lines: [String] = ([start] + bodies).map { #"{"src":"c1","dest":"n0","body":{"msg_id":1,\#($0)}}"# }
       let script = "set -e\n\(language.build ?? "")\nprintf '%s\\n' \"$@\" | ./\(language.program)"
       let result = try output(of: "/bin/sh", ["-c", script, "sh"] + lines, in: suite.folder)
-      #expect(result.code == 0, "\(result.text)")
+      expectEqual(result.code, 0, "\(result.text)")
       return result.text
     }
 
@@ -141,7 +142,7 @@ import Testing
     func eachLanguageAnswersOnlyEcho(name: String, tool: String) throws {
       guard canRun(tool) else { return try skip("\(tool) is not installed") }
       let language = try #require(TemplateLanguage(argument: name))
-      #expect(try suite.new("1", "-l", name).code == 0)
+      try expectEqual(suite.new("1", "-l", name).code, 0)
       if language == .go {
         // The build must include the files that a user adds.
         let main = suite.folder.appending(path: "node.go")
@@ -153,12 +154,12 @@ import Testing
       let sent = hasRuntime ? #"[-1, 2.5, {"a": null}, [], "\"\\\ud83d\ude00é"]"# : #""a b""#
       let expected = hasRuntime ? #"[-1,2.5,{"a":null},[],"\"\\😀é"]"# : sent
       let echoed = try answers(of: language, to: [#""type":"echo","echo":"# + sent])
-      #expect(echoed.contains("\"echo\":\(expected)"))
+      expectContains(echoed, "\"echo\":\(expected)")
       try FileManager.default.removeItem(at: suite.folder)
-      #expect(try suite.new("3a", "-l", name).code == 0)
+      try expectEqual(suite.new("3a", "-l", name).code, 0)
       let types = ["topology", "broadcast", "read"]
       let rejected = try answers(of: language, to: types.map { "\"type\":\"\($0)\"" })
-      for type in types { #expect(rejected.contains("\"text\":\"\(type) is not implemented")) }
+      for type in types { expectContains(rejected, "\"text\":\"\(type) is not implemented") }
     }
 
     @Test(
@@ -176,7 +177,7 @@ import Testing
           "challenge", challenge, "--bin", program, "--simulate", "--seeds", "1..1", "--", "{workload}",
         ]
         let result = try output(of: Files.executable("eddy"), words, in: suite.folder)
-        #expect(result.code == 0, "\(result.text)")
+        expectEqual(result.code, 0, "\(result.text)")
       }
     }
   }

@@ -1,4 +1,5 @@
 import EddyHistory
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -83,8 +84,8 @@ import Testing
 
   @Test func childrenEndWithANodeThatEndsByItself() throws {
     let run = try family([], ["ends"])
-    #expect(try run.exitCode() == 255)
-    #expect(run.errors.contains("exit status 3"), "\(run.errors)")
+    try expectEqual(run.exitCode(), 255)
+    expectContains(run.errors, "exit status 3")
     #expect(isGone)
   }
 
@@ -113,7 +114,7 @@ import Testing
       let flags = ["-w", "echo", "--node-count", "2", "--rate", "50", "--time-limit", "0.3", "--seed", "1"]
       let run = try eddy(
         command + flags + ["--store", suite.directory.path, "--bin", "\(folder)/sharing.py", file])
-      #expect(run.code == 0, "\(run.text)")
+      expectEqual(run.code, 0, "\(run.text)")
       #expect(!FileManager.default.fileExists(atPath: file))
     }
   }

@@ -1,4 +1,5 @@
 import EddyNode
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -90,14 +91,14 @@ import Testing
         if promise == .right { #expect(alone.code != 1, title) }
         if promise == .refuses { #expect(alone.code != 0, title) }
         let sweep = try eddy(["simulate"] + flags + ["--seeds", "\(seed)..\(seed)"] + other)
-        #expect(sweep.code == alone.code, title)
+        expectEqual(sweep.code, alone.code, title)
         let replay = try #require(alone.text.firstMatch(of: /\nreplay: eddy (.*)\n|^replay: eddy (.*)\n/))
         let words = String(replay.1 ?? replay.2 ?? "").split(separator: " ").map {
           $0.trimmingCharacters(in: CharacterSet(charactersIn: "'"))
         }
-        #expect(try eddy(words + other).code == alone.code, title)
+        try expectEqual(eddy(words + other).code, alone.code, title)
         let check = try eddy(["check", store[1] + "/latest"] + store)
-        #expect(check.code == alone.code, "\(title) \(check.text)")
+        expectEqual(check.code, alone.code, "\(title) \(check.text)")
         try? FileManager.default.removeItem(atPath: store[1])
         try? FileManager.default.removeItem(atPath: other[1])
       }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -50,52 +51,54 @@ import Testing
   func aRunIsFoundByItsNames(arguments: [String], run: String) throws {
     try makeStore()
     let result = try open(arguments, ["BROWSER=/bin/echo opened %s"])
-    #expect(result.code == 0)
+    expectEqual(result.code, 0)
     let real = URL(filePath: store).resolvingSymlinksInPath().path
-    #expect(result.text == "Page: \(real)/\(run)/index.html\nopened \(real)/\(run)/index.html\n")
+    expectEqual(result.text, "Page: \(real)/\(run)/index.html\nopened \(real)/\(run)/index.html\n")
   }
 
   @Test func aDirectoryElsewhereIsFound() throws {
     try makeStore()
     let result = try open(["\(store)/broadcast"], ["BROWSER=/bin/echo"])
-    #expect(result.text.contains("broadcast/20261123T011700.000+0000/index.html\n/"))
+    expectContains(result.text, "broadcast/20261123T011700.000+0000/index.html\n/")
   }
 
   @Test func withoutADisplayItSaysHowToSeeThePage() throws {
     try makeStore()
     let result = try open([], [])
-    #expect(result.code == 0)
-    #expect(result.text.contains("No browser is available"))
-    #expect(result.text.contains("python3 -m http.server 8080 --bind 127.0.0.1 -d "))
-    #expect(result.text.contains("ssh -N -L 8080:127.0.0.1:8080 HOST"))
+    expectEqual(result.code, 0)
+    expectContains(result.text, "No browser is available")
+    expectContains(result.text, "python3 -m http.server 8080 --bind 127.0.0.1 -d ")
+    expectContains(result.text, "ssh -N -L 8080:127.0.0.1:8080 HOST")
   }
 
   @Test func whatIsNoRunIsSaid() throws {
     let empty = try open(["latest"], [])
-    #expect(empty.code == 255)
-    #expect(empty.text.contains("cannot find the run latest") && empty.text.contains("contains no runs"))
-    #expect(empty.text.contains("--store"))
+    expectEqual(empty.code, 255)
+    expectContains(empty.text, "cannot find the run latest")
+    expectContains(empty.text, "contains no runs")
+    expectContains(empty.text, "--store")
     try makeStore()
     let result = try open(["kafka"], [])
-    #expect(result.code == 255)
-    #expect(result.text.contains("workloads: broadcast, echo"))
+    expectEqual(result.code, 255)
+    expectContains(result.text, "workloads: broadcast, echo")
     try make("kafka/20261123T011500.123+0000", hasPage: false)
     let pageless = try open(["kafka/20261123T011500.123+0000"], [])
-    #expect(pageless.code == 254)
-    #expect(pageless.text.contains("has no HTML report: No such file or directory (ENOENT)"))
-    #expect(pageless.text.contains("The run has no history"))
-    #expect(try open([""], []).text.contains("the name of a run must not be empty"))
+    expectEqual(pageless.code, 254)
+    expectContains(pageless.text, "has no HTML report: No such file or directory (ENOENT)")
+    expectContains(pageless.text, "The run has no history")
+    try expectContains(open([""], []).text, "the name of a run must not be empty")
   }
 
   @Test func aBrowserThatDoesNotExistIsSaid() throws {
     try makeStore()
     let result = try open([], ["BROWSER=/no/such/browser"])
-    #expect(result.code == 127 && result.text.contains("/no/such/browser"))
+    expectEqual(result.code, 127)
+    expectContains(result.text, "/no/such/browser")
   }
 
   @Test func theVariableComesBeforeTheDisplay() {
-    #expect(OpenCommand.browser([:]) == nil)
-    #expect(OpenCommand.browser(["BROWSER": "", "PATH": "/none", "DISPLAY": ":0"]) == nil)
-    #expect(OpenCommand.browser(["BROWSER": "w3m -M %s:lynx"]) == ["w3m", "-M"])
+    expectEqual(OpenCommand.browser([:]), nil)
+    expectEqual(OpenCommand.browser(["BROWSER": "", "PATH": "/none", "DISPLAY": ":0"]), nil)
+    expectEqual(OpenCommand.browser(["BROWSER": "w3m -M %s:lynx"]), ["w3m", "-M"])
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -45,12 +46,12 @@ import Testing
   @Test func `a file is judged, and its stored run again by the same judge`() throws {
     let first = try check(
       file("sdk.jsonl", stale, encoding: .utf16), "--check", "lin-kv", "--initial-value", "0")
-    #expect(
-      first.code == 1 && first.text.contains("operation 1 had already written 1"), "\(first.text)")
+    expectEqual(first.code, 1, "\(first.text)")
+    expectContains(first.text, "operation 1 had already written 1")
     let page = try #require(first.text.firstMatch(of: /Page: (.*)\/index.html/)?.1)
     let again = try check(String(page))
-    #expect(
-      again.code == 1 && again.text.contains("operation 1 had already written 1"), "\(again.text)")
+    expectEqual(again.code, 1, "\(again.text)")
+    expectContains(again.text, "operation 1 had already written 1")
   }
 
   @Test func `the assertions of a file are judged without a judge, also in its stored run`() throws {
@@ -58,7 +59,8 @@ import Testing
       "{'antithesis_assert': {'assert_type': 'always', 'id': 'sum', 'hit': true, 'must_hit': true, 'condition': false}}"
     let first = try check(file("sdk.jsonl", ["starting", failure]))
     #expect(first.code == 1 && !first.text.contains("starting"), "\(first.text)")
-    #expect(try check(String(try #require(first.text.firstMatch(of: /Page: (.*)\/index.html/)?.1))).code == 1)
+    try expectEqual(
+      check(String(try #require(first.text.firstMatch(of: /Page: (.*)\/index.html/)?.1))).code, 1)
   }
 
   @Test func `clients that do not overlap share a column of the page`() throws {
@@ -67,26 +69,27 @@ import Testing
     }
     let output = directory.appending(path: "out")
     let path = try file("a.jsonl", ["'type': 'invoke', 'f': 'read', 'process': 0"] + lines)
-    #expect(
-      try check(path, "--check", "register", "--initial-value", "null", "--output", output.path).code == 0)
+    try expectEqual(
+      check(path, "--check", "register", "--initial-value", "null", "--output", output.path).code, 0)
     let page = try String(contentsOf: output.appending(path: "index.html"), encoding: .utf8)
-    #expect(Set(page.matches(of: /"thread":(\d+)/).map(\.1)) == ["0", "1"])
+    expectEqual(Set(page.matches(of: /"thread":(\d+)/).map(\.1)), ["0", "1"])
   }
 
   @Test func `flags that name no judge, or do not fit it, are refused`() throws {
     let path = try file("sdk.jsonl", stale)
-    #expect(try check(path).text.contains("Its operations fit kv, lin-kv and register"))
-    #expect(try check(path, "-w", "lin-kv").code == 1)
-    #expect(
-      try check(path, "--check", "lin-kv", "--total", "5").text.contains("--total requires --check bank"))
+    try expectContains(check(path).text, "Its operations fit kv, lin-kv and register")
+    try expectEqual(check(path, "-w", "lin-kv").code, 1)
+    try expectContains(check(path, "--check", "lin-kv", "--total", "5").text, "--total requires --check bank")
   }
 
   @Test func `a damaged line is named, and a last one that is cut off is left out`() throws {
     let cut = "{'eddy_operation': {'type': 'inv"
     let damaged = try check(file("a.jsonl", [cut] + stale), "--check", "lin-kv")
-    #expect(damaged.code == 2 && damaged.text.contains("a.jsonl, line 1"), "\(damaged.text)")
+    expectEqual(damaged.code, 2, "\(damaged.text)")
+    expectContains(damaged.text, "a.jsonl, line 1")
     let short = try check(file("a.jsonl", stale + [cut]), "--check", "lin-kv")
-    #expect(short.code == 1 && short.text.contains("truncated at line 7"), "\(short.text)")
+    expectEqual(short.code, 1, "\(short.text)")
+    expectContains(short.text, "truncated at line 7")
   }
 
   @Test(arguments: [("1798000001.5", 0), ("1798000002", 0), ("1798000002.5", 1)])
@@ -94,12 +97,12 @@ import Testing
     let writer = try file(
       "a.jsonl", Self.operation("'f': 'write', 'value': 1", "1798000001.25", "1798000002"))
     let reader = try file("b.jsonl", Self.operation("'f': 'read'", start, "1798000003", result: "null"))
-    #expect(try check(writer, reader, "--check", "register").code == code)
-    #expect(try check(directory.appending(path: "in").path, "--check", "register").code == code)
+    try expectEqual(check(writer, reader, "--check", "register").code, code)
+    try expectEqual(check(directory.appending(path: "in").path, "--check", "register").code, code)
     try file("c.jsonl", stale)
-    #expect(
-      try check(directory.appending(path: "in").path, "--check", "register").text.contains(
-        #"line 3: missing field "time""#))
+    try expectContains(
+      check(directory.appending(path: "in").path, "--check", "register").text,
+      #"line 3: missing field "time""#)
   }
 
   @Test func `an order that a coarse clock leaves open proves nothing`() throws {
@@ -109,7 +112,8 @@ import Testing
         + Self.operation("'f': 'read'", "2", "3", result: "1"))
     try file("b.jsonl", Self.operation("'f': 'read'", "1", "2") + Self.operation("'f': 'read'", "2", "3"))
     let result = try check(directory.appending(path: "in").path, "--check", "register")
-    #expect(result.code == 2 && result.text.contains("higher resolution"), "\(result.text)")
+    expectEqual(result.code, 2, "\(result.text)")
+    expectContains(result.text, "higher resolution")
   }
 
   @Test func `other formats have the new judges, and keys beside values`() throws {
@@ -121,8 +125,8 @@ import Testing
         "{:process 1, :type :invoke, :f :get, :key '0', :value nil}",
         "{:process 1, :type :ok, :f :get, :key '0', :value 'ax'}",
       ])
-    #expect(try check(path, "--check", "kv").code == 1)
-    #expect(try check(path, "--check", "kv", "--initial-value", #""a""#).code == 0)
+    try expectEqual(check(path, "--check", "kv").code, 1)
+    try expectEqual(check(path, "--check", "kv", "--initial-value", #""a""#).code, 0)
   }
 
   @Test(arguments: [
@@ -134,6 +138,6 @@ import Testing
     try file("b.jsonl", Self.operation(members, "3", "4", result: result))
     let arguments = ["check", directory.appending(path: "in").path, "--store", directory.path, "--check"]
     let found = try eddy(arguments + flags.split(separator: " ").map(String.init))
-    #expect(found.code == 1, "\(found.text)")
+    expectEqual(found.code, 1, "\(found.text)")
   }
 }

@@ -1,6 +1,7 @@
 import EddyEventLoop
 import EddyNode
 import EddyProcess
+import Expectations
 import TestThreads
 import Testing
 
@@ -15,7 +16,7 @@ import Testing
     let child = try ChildProcess(
       Files.executable("eddy"), run.arguments, standardInput: null, standardOutput: unread.write!,
       standardError: unread.write!)
-    #expect(child.wait() == .code(0))
-    #expect(try run.results()["valid?"] == true)
+    expectEqual(child.wait(), .code(0))
+    try expectEqual(run.results()["valid?"], true)
   }
 }

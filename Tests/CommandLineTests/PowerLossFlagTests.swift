@@ -1,6 +1,7 @@
 import ArgumentParser
 import EddyHistory
 import EddyRun
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -46,7 +47,8 @@ import Testing
 
   @Test func aScriptedLossInRealTimeIsAUsageError() throws {
     let (code, text) = try eddy(["test", "-w", "lin-kv", "--fault", "power-loss n1 1..2"])
-    #expect(code == 254 && text.contains("'eddy simulate'"), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, "'eddy simulate'")
   }
 
   @Test(
@@ -59,15 +61,15 @@ import Testing
   func aRunWithDisksIsRepeatedByItsCommandAndByItsFile(flags: String) throws {
     let plan = try plans(flags, seeds: 1...1)[0]
     #expect(plan.disks != nil && plan.losesPower)
-    #expect(try Planner(SimulateCommand.parse(plan.arguments).flags).plan() == plan)
-    #expect(try SimulationPlan(json: plan.json) == plan)
+    try expectEqual(Planner(SimulateCommand.parse(plan.arguments).flags).plan(), plan)
+    try expectEqual(SimulationPlan(json: plan.json), plan)
   }
 
   @Test(.needsPtrace) func aSwarmDrawsForProgramsOnlyWhatEveryRightServerSurvives() throws {
     let plans = try plans("\(Self.program) --swarm -- {dir}", seeds: 1...40)
     #expect((8...25).contains(plans.count { $0.losesPower }))
     for plan in plans {
-      #expect((plan.disks != nil) == plan.options.has(.powerLoss))
+      expectEqual((plan.disks != nil), plan.options.has(.powerLoss))
       #expect(plan.disks?.faultNames.allSatisfy { $0 == "slow" } ?? true)
     }
   }
@@ -78,7 +80,7 @@ import Testing
       "\(program) --swarm"
     ])
   func aSwarmOfNodesWithoutDisksHasNoLossOfPower(flags: String) throws {
-    for plan in try plans(flags, seeds: 1...15) { #expect(plan.disks == nil) }
+    for plan in try plans(flags, seeds: 1...15) { expectEqual(plan.disks, nil) }
   }
 
   @Test(.needsPtrace) func aStrictSwarmAlwaysLosesPower() throws {
@@ -129,7 +131,7 @@ import Testing
       let flags = "--nemesis power-loss,partition,kill --disk-faults tear,fail --time-limit 3 --rate 20"
       let (code, text) = try eddy(
         suite.words("simulate -w \(workload) --swarm --seeds 1..8 --batch \(flags)"))
-      #expect(code == 0, "\(text)")
+      expectEqual(code, 0, "\(text)")
     }
   }
 }

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyTiming
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -18,7 +19,7 @@ import Testing
   }
 
   private func expectNoneRuns(_ nodes: [Int32], after run: WorkbenchRun) throws {
-    #expect(nodes.count == 3)
+    expectEqual(nodes.count, 3)
     try run.wait(for: "the nodes' end") { !nodes.contains(where: isRunning) }
   }
 
@@ -53,19 +54,19 @@ import Testing
     let nodes = run.nodeProcesses(3)
     kill(run.process.processIdentifier, signal)
     run.end()
-    #expect(run.process.terminationReason == .exit)
-    #expect(run.process.terminationStatus == exitCode)
+    expectEqual(run.process.terminationReason, .exit)
+    expectEqual(run.process.terminationStatus, exitCode)
     try expectNoneRuns(nodes, after: run)
     #expect(try !run.history().operations.isEmpty)
-    #expect(try run.results()["valid?"] == "unknown")
-    #expect(run.errors.contains("interrupted by signal \(signal)"))
+    try expectEqual(run.results()["valid?"], "unknown")
+    expectContains(run.errors, "interrupted by signal \(signal)")
   }
 
   @Test func nodesAreGoneWhenARunHasEnded() throws {
     let run = try WorkbenchRun("echo", on: "echo", "--node-count", "3", "--rate", "20", "--time-limit", "1")
-    #expect(try run.exitCode() == 0)
+    try expectEqual(run.exitCode(), 0)
     let nodes = run.nodeProcesses(3)
-    #expect(nodes.count == 3)
+    expectEqual(nodes.count, 3)
     #expect(!nodes.contains(where: isRunning))
   }
 
@@ -73,7 +74,7 @@ import Testing
     let run = try longRun()
     let threads = try FileManager.default.contentsOfDirectory(
       atPath: "/proc/\(run.process.processIdentifier)/task")
-    #expect(threads.count == 1)
+    expectEqual(threads.count, 1)
     kill(run.process.processIdentifier, SIGKILL)
     run.end()
   }
@@ -83,7 +84,7 @@ import Testing
       "unique-ids", on: "unique_ids", "--node-count", "3", "--concurrency", "10n", "--rate", "20",
       "--time-limit", "6", "--nemesis", "pause", "--nemesis-interval", "0.2", "--fault",
       "kill n0 at 1, restart at 1.5", "--liveness", "\(hangLimit)")
-    #expect(try run.exitCode() == 0)
+    try expectEqual(run.exitCode(), 0)
     let functions = Set(try run.history().operations.map(\.function))
     #expect(functions.isSuperset(of: ["kill", "start", "pause", "resume"]))
     let starts = run.stored("node-logs/n0.log").split(separator: "\n").filter { $0.hasPrefix("pid") }
@@ -95,33 +96,33 @@ import Testing
     for _ in 0..<2 {
       let run = try WorkbenchRun(
         "echo", on: "echo", "--node-count", "2", "--rate", "100", "--time-limit", "1", "--seed", "42")
-      #expect(try run.exitCode() == 0)
+      try expectEqual(run.exitCode(), 0)
       let invocations = try run.history().operations.filter { $0.kind == .invoke }
       sequences.append(invocations.map { "\($0.function) \($0.value?.description ?? "")" })
     }
     let length = try #require(sequences.map(\.count).min())
     #expect(length > 20)
-    #expect(sequences[0].prefix(length) == sequences[1].prefix(length))
+    expectEqual(sequences[0].prefix(length), sequences[1].prefix(length))
   }
 
   @Test func theSeedIsTheFirstThingPrinted() throws {
     let run = try WorkbenchRun("echo", on: "echo", "--time-limit", "0.2")
     _ = try run.exitCode()
     let seed = try #require(run.output.firstMatch(of: /^Seed: (\d+)\n/))
-    #expect(try JSONValue(parsing: run.stored("options.json"))["seed"] == .string(String(seed.1)))
+    try expectEqual(JSONValue(parsing: run.stored("options.json"))["seed"], .string(String(seed.1)))
   }
 
   @Test func aCorrectBroadcastNodeIsValidAndEveryMessageIsOnRecord() throws {
     let run = try WorkbenchRun(
       "broadcast", on: "broadcast", "--node-count", "5", "--rate", "50", "--time-limit", "1", "--latency",
       "30")
-    #expect(try run.exitCode() == 0)
-    #expect(try run.results()["workload"]?["lost-count"] == 0)
+    try expectEqual(run.exitCode(), 0)
+    try expectEqual(run.results()["workload"]?["lost-count"], 0)
     let gossip = try run.messages().filter { $0.type == "gossip" }
     #expect(!gossip.isEmpty)
     #expect(gossip.allSatisfy { $0.received.count == 1 })
     #expect(gossip.allSatisfy { $0.received[0] - $0.sent >= .milliseconds(30) })
-    #expect(try run.results()["net"]?["servers"]?["msg-count"] == .integer(gossip.count))
+    try expectEqual(run.results()["net"]?["servers"]?["msg-count"], .integer(gossip.count))
   }
 
   @Test func runsAreRepeatedUntilOneIsNotValid() throws {
@@ -141,12 +142,12 @@ import Testing
     let run = try WorkbenchRun(
       "echo", on: "echo", "--node-count", "1", "--time-limit", "0.2", "--log-stderr", "--log-net-send",
       "--log-net-recv", "--log-ops", "--rate", "50", "--nemesis", "partition", "--nemesis-interval", "0.01")
-    #expect(try run.exitCode() == 0)
+    try expectEqual(run.exitCode(), 0)
     #expect(run.errors.contains(/n0: pid \d+\n/))
     #expect(run.errors.contains(/sent +\{"src":"c0","dest":"n0","body":\{"type":"init"/))
     #expect(run.errors.contains(/received +.*init_ok/))
     #expect(run.errors.contains(/\n0\.\d{3} s  process 0  invoke  echo  "Please echo \d+"\n/))
     #expect(run.errors.contains(/\n\d+\.\d{3} s  nemesis  info  start-partition  \{/))
-    #expect(run.nodeProcesses(1).count == 1, "the log's file gets it too")
+    expectEqual(run.nodeProcesses(1).count, 1, "the log's file gets it too")
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -28,12 +29,12 @@ import Testing
 
   @Test func aNameIsLookedUpOnPathAndItsScriptIsTheFileHere() throws {
     let (code, text) = try test(["--bin", "python3", "--", "node.py"])
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
   }
 
   @Test func argumentsWithinTheNameAreExplained() throws {
     let (code, text) = try test(["--bin", "python3 node.py"])
-    #expect(code == 254)
-    #expect(text.contains("Put its arguments last: --bin python3 -- node.py"), "\(text)")
+    expectEqual(code, 254)
+    expectContains(text, "Put its arguments last: --bin python3 -- node.py")
   }
 }

@@ -1,6 +1,7 @@
 import EddyEventLoop
 import EddyProcess
 import EddyTiming
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -47,12 +48,12 @@ import Testing
         "echo", Files.node("echo"), flags[0], flags[1], flags[2], flags[3], flags[4], flags[5], flags[6],
         flags[7])
     }
-    #expect(runs[0].code == 0, "\(runs[0].lines)")
-    #expect(runs[0].lines.last == "reproducible: yes")
-    #expect(line("digest", runs[0].lines) == line("digest", runs[1].lines))
-    #expect(try file("results.json").contains("\"certain\": true"))
-    #expect(try file("index.html").contains("# reproducible: yes"))
-    #expect(try #require(line("replay", runs[0].lines)).contains("--bin \(Files.node("echo"))"))
+    expectEqual(runs[0].code, 0, "\(runs[0].lines)")
+    expectEqual(runs[0].lines.last, "reproducible: yes")
+    expectEqual(line("digest", runs[0].lines), line("digest", runs[1].lines))
+    try expectContains(file("results.json"), "\"certain\": true")
+    try expectContains(file("index.html"), "# reproducible: yes")
+    try expectContains(#require(line("replay", runs[0].lines)), "--bin \(Files.node("echo"))")
   }
 
   @Test(.needsPtrace, arguments: ["n0", "n4"]) func aFailureIsToldOfEachNode(_ name: String) throws {
@@ -69,7 +70,7 @@ import Testing
     #expect(
       run.code != 0 && run.lines.contains { $0.contains("node \(name) crashed: exit status 3") },
       "\(run.lines)")
-    #expect(try file("node-logs/\(name).log").contains("broken"))
+    try expectContains(file("node-logs/\(name).log"), "broken")
   }
 
   /// Only the handler's thread ends; the node reads on and answers nothing.
@@ -113,7 +114,7 @@ import Testing
     ]
     let run = try output(of: "/usr/bin/unshare", command)
     // Without the right to mount there is nothing to test.
-    if run.code != 99, !run.text.contains("unshare:") { #expect(run.code == 0, "\(run.text)") }
+    if run.code != 99, !run.text.contains("unshare:") { expectEqual(run.code, 0, "\(run.text)") }
   }
 
   /// Writes a program. Returns its path.
@@ -146,9 +147,11 @@ import Testing
     let run = try simulate(
       "echo", program, "--node-count", "1", "--time-limit", "1", "--rate", "5", "--verify")
     let text = run.lines.joined(separator: "\n")
-    #expect(
-      text.contains("reproducible: no: a second run with the same seed printed different output, at line 2"))
-    #expect(text.contains("first run:  ") && text.contains("second run: ") && text.contains(", n0 after "))
+    expectContains(
+      text, "reproducible: no: a second run with the same seed printed different output, at line 2")
+    expectContains(text, "first run:  ")
+    expectContains(text, "second run: ")
+    expectContains(text, ", n0 after ")
   }
 
   @Test(.needsNamespaces, arguments: ["wrong", "exit"]) func aFailureOfOnlyTheSecondRunCounts(failure: String)
@@ -171,7 +174,7 @@ import Testing
               os._exit(3)
       """)
     let run = try simulate("echo", program, "--node-count", "1", "--operations", "1", "--verify")
-    #expect(run.code == (failure == "exit" ? 255 : 1))
+    expectEqual(run.code, failure == "exit" ? 255 : 1)
     #expect(line("reproducible: no", run.lines) != nil, "\(run.lines)")
   }
 
@@ -179,7 +182,7 @@ import Testing
     defer { remove() }
     let program = try write("ending.sh", "#!/bin/sh\nread line\nexit 3\n")
     let run = try simulate("echo", program, "--node-count", "1", "--time-limit", "1")
-    #expect(run.code == 255)
+    expectEqual(run.code, 255)
     #expect(run.lines.contains("reproducible: yes") && line("digest", run.lines) != nil, "\(run.lines)")
   }
 
@@ -187,12 +190,14 @@ import Testing
     defer { remove() }
     let script = try write("script", "#!/no/such/interpreter\n")
     let run = try simulate("echo", script, "--node-count", "1")
-    #expect(run.lines.first == "error: \(script) is a script for /no/such/interpreter, which does not exist")
+    expectEqual(
+      run.lines.first, "error: \(script) is a script for /no/such/interpreter, which does not exist")
     // The kernel finds no program in it.
     let empty = try write("empty", "")
     let other = try simulate("echo", empty, "--node-count", "1")
-    #expect(other.code == 255)
-    #expect(line("replay", other.lines) == nil && line("digest", other.lines) == nil, "\(other.lines)")
+    expectEqual(other.code, 255)
+    expectEqual(line("replay", other.lines), nil, "\(other.lines)")
+    expectEqual(line("digest", other.lines), nil, "\(other.lines)")
     let reason = "(ENOEXEC): the first line of a script must be #! and its interpreter"
     #expect(other.lines.contains { $0.contains(reason) }, "\(other.lines)")
   }
@@ -201,7 +206,7 @@ import Testing
     defer { remove() }
     for entry in ["=x", "EDDY_NO_SUCH_VARIABLE"] {
       let run = try simulate("echo", Files.node("echo"), "--env", entry)
-      #expect(run.lines.first?.hasPrefix("error: --env \(entry)") == true, "\(run.lines)")
+      expectEqual(run.lines.first?.hasPrefix("error: --env \(entry)"), true, "\(run.lines)")
     }
   }
 
@@ -214,7 +219,7 @@ import Testing
     withExtendedLifetime(DataDirectory(isNeeded: true, prefix: prefix)) { paths.append(pathOfNextRun()) }
     paths.append(pathOfNextRun())
     let expected: [String] = ["000", "001", "000"].map { prefix + $0 }
-    #expect(paths == expected)
+    expectEqual(paths, expected)
   }
 
   @Test(.needsNamespaces) func theDirectoryOfANodeDependsOnlyOnTheNumberOfItsRun() throws {
@@ -285,10 +290,10 @@ import Testing
         let text = try eddy(arguments + processor).text
         return (text: text, log: try suite.file("node-logs/n0.log") + suite.file("node-logs/n4.log"))
       }
-      #expect(runs[0].text.contains("reproducible: yes"))
+      expectContains(runs[0].text, "reproducible: yes")
       let digests = runs.map { $0.text.split(separator: "\n").first { $0.hasPrefix("digest") } }
       #expect(digests[0] != nil && digests[0] == digests[1])
-      #expect(runs[0].log == runs[1].log)
+      expectEqual(runs[0].log, runs[1].log)
     }
 
     /// Python's start reads files and the clock and draws random numbers, and does more of each if more is installed.
@@ -316,7 +321,7 @@ import Testing
             suite.directory.path, "--node-count", "3", "--rate", "10", "--latency", "30", "--time-limit", "5",
             "--seed", "7",
           ])
-        #expect(run.code == 0, "\(run.text)")
+        expectEqual(run.code, 0, "\(run.text)")
         return run.text.split(separator: "\n").first { $0.hasPrefix("digest") }
       }
       #expect(digests[0] != nil && digests.allSatisfy { $0 == digests[0] }, "\(digests)")
@@ -328,14 +333,14 @@ import Testing
       let sweep = try suite.simulate(
         "broadcast", flood, "--node-count", "3", "--time-limit", "4", "--rate", "5", "--nemesis", "partition",
         "--nemesis-interval", "1", "--latency", "50", "--seeds", "1..3")
-      #expect(sweep.code == 1)
+      expectEqual(sweep.code, 1)
       #expect(suite.line("3 seeds", sweep.lines) != nil, "\(sweep.lines)")
       let replay = try #require(suite.line("replay: eddy simulate ", sweep.lines)).dropFirst(
         "replay: eddy ".count)
       let again = try eddy(replay.split(separator: " ").map(String.init) + ["--store", suite.directory.path])
-      #expect(again.code == 1)
+      expectEqual(again.code, 1)
       #expect(again.text.contains(try #require(suite.line("digest", sweep.lines))))
-      #expect(again.text.contains("reproducible: yes"))
+      expectContains(again.text, "reproducible: yes")
     }
 
     @Test(.needsNamespaces) func aSweepNamesTheSeedsThatAreInDoubt() throws {
@@ -347,7 +352,7 @@ import Testing
       for seed in 1...2 {
         #expect(suite.line("not reproducible: seed \(seed): a second run", run.lines) != nil, "\(run.lines)")
       }
-      #expect(suite.line("2 seeds, ", run.lines)?.hasSuffix(", 2 not reproducible") == true, "\(run.lines)")
+      expectEqual(suite.line("2 seeds, ", run.lines)?.hasSuffix(", 2 not reproducible"), true, "\(run.lines)")
     }
   }
 }

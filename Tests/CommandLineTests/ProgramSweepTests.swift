@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -39,11 +40,11 @@ import Testing
   /// Nobody knows whether they are right. A single run says so too, and ends in the same way.
   @Test func silentNodesAreNoSuccess() throws {
     let (code, text) = try sweep("start = time.monotonic()\nis_silent = lambda: time.monotonic() > start + 2")
-    #expect(code == 2)
+    expectEqual(code, 2)
     #expect(
       text.contains(/unknown seed 2: n0 has not responded since 1\.\d+ s\. Replay: eddy simulate .*--seed 2/),
       "\(text)")
-    #expect(text.contains("2 seeds, 0 failing, 2 unknown"))
+    expectContains(text, "2 seeds, 0 failing, 2 unknown")
     #expect(text.contains(/Unknown: in .*n0 has not responded since/))
   }
 
@@ -56,8 +57,8 @@ import Testing
           open("\(marker)", "w").close()
           sys.exit(1)
       """)
-    #expect(code == 1)
-    #expect(text.contains("2 seeds, 1 failing"), "\(text)")
-    #expect(text.contains("warning: seed 1 failed in the sweep, but passed when it was replayed."))
+    expectEqual(code, 1)
+    expectContains(text, "2 seeds, 1 failing")
+    expectContains(text, "warning: seed 1 failed in the sweep, but passed when it was replayed.")
   }
 }

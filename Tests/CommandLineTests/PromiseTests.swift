@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -33,7 +34,7 @@ import Testing
   @Test(arguments: ["--seed 1"])
   func staleRestartsWithoutKillsAreReported(seeds: String) throws {
     let run = "-w g-counter --time-limit 2 --stale-seq-kv \(seeds)"
-    #expect(try simulate("\(run) --nemesis pause").contains("--stale-seq-kv had no effect"))
+    try expectContains(simulate("\(run) --nemesis pause"), "--stale-seq-kv had no effect")
     #expect(try !simulate("\(run) --nemesis kill").contains("had no effect"))
   }
 
@@ -49,7 +50,7 @@ import Testing
     #expect(try page().contains(note))
     let replicated = try simulate("\(run) -- --ack replicated")
     #expect(!unwrapped(replicated).contains(note))
-    #expect(replicated.contains("--ack replicated, \(workload) keeps each acknowledged value"))
+    expectContains(replicated, "--ack replicated, \(workload) keeps each acknowledged value")
   }
 
   @Test(arguments: [
@@ -76,18 +77,18 @@ import Testing
         "note: Transactions are checked for read-atomic, which the built-in nodes guarantee. "
         + "Use --consistency-models to check other models."
       #expect(suite.isSaidBeforeTheVerdict(note, standard), "\(standard)")
-      #expect(standard.contains("\nValid: "))
+      expectContains(standard, "\nValid: ")
       #expect(standard.contains(/replay: .*--consistency-models read-atomic/))
       let strict = try suite.simulate("\(run) --consistency-models read-committed,strict-serializable")
       let warning =
         "note: The built-in nodes guarantee only read-atomic, but this run also checks strict-serializable."
       #expect(suite.isSaidBeforeTheVerdict(warning, strict), "\(strict)")
-      #expect(strict.contains("\nInvalid: "))
+      expectContains(strict, "\nInvalid: ")
       #expect(strict.contains(/replay: .*--consistency-models read-committed,strict-serializable/))
       #expect(try suite.page().contains(warning))
       let swarm = ["simulate", "-w", "txn-rw-register", "--swarm", "--seeds", "1..10", "--batch"]
-      #expect(try eddy(swarm).code == 0)
-      #expect(try eddy(swarm + ["--consistency-models", "strict-serializable"]).code == 1)
+      try expectEqual(eddy(swarm).code, 0)
+      try expectEqual(eddy(swarm + ["--consistency-models", "strict-serializable"]).code, 1)
     }
 
     /// The flag alone decides: what a replay says is what it was checked for.
@@ -103,7 +104,7 @@ import Testing
         ).text
       }
       let standard = try test([])
-      #expect(standard.contains("\nInvalid: "))
+      expectContains(standard, "\nInvalid: ")
       let note = try #require(
         suite.unwrapped(standard).firstMatch(
           of:

@@ -1,4 +1,5 @@
 import EddyRaftLab
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -22,7 +23,8 @@ import Testing
   @Test(.needsPtrace) func theStarterFailsTheFirstStep() throws {
     #expect(try run("new raft-1").text.hasPrefix("raft: node.py, runtime.py, README.md\n"))
     let result = try run("challenge raft --bin raft/node.py")
-    #expect(result.code == 1 && result.text.contains("\nChallenge raft-1 is not solved"), "\(result.text)")
+    expectEqual(result.code, 1, "\(result.text)")
+    expectContains(result.text, "\nChallenge raft-1 is not solved")
     #expect(result.text.contains("\nPage: ") && !result.text.contains("raft-2"))
   }
 
@@ -31,15 +33,16 @@ import Testing
     arguments: [("empty-entry", 0, "Valid")])
   func aRunWithoutClientsCanBeCheckedAgain(variant: String, code: Int32, words: String) throws {
     let flags = "-w lin-kv --node-count 3 --rate 0 --time-limit 4 --raft elections --election-timeout 300"
-    #expect(try run("simulate \(flags) --seed 1 --bin", Self.reference, "--", variant).code == code)
+    try expectEqual(run("simulate \(flags) --seed 1 --bin", Self.reference, "--", variant).code, code)
     let again = try run("check latest")
-    #expect(again.code == code && again.text.contains(words), "\(again.text)")
+    expectEqual(again.code, code, "\(again.text)")
+    expectContains(again.text, words)
   }
 
   @Test func theListHasALineForEachSchedule() throws {
     let rows = try run("challenge raft-5 --list --election-timeout 600").text.split(separator: "\n")
     let schedules = RaftStep.all[4].schedules
-    #expect(rows.count == schedules.count)
+    expectEqual(rows.count, schedules.count)
     for (row, schedule) in zip(rows, schedules) {
       #expect(row.hasPrefix("\(schedule.name)\t\(schedule.seedCount)\teddy simulate "))
       #expect(row.contains("--election-timeout 600"))
@@ -57,7 +60,8 @@ import Testing
   ])
   func aUsageErrorSaysWhatToChange(command: String, reason: String) throws {
     let result = try run(command)
-    #expect(result.code == 254 && result.text.contains(reason), "\(result.text)")
+    expectEqual(result.code, 254, "\(result.text)")
+    expectContains(result.text, reason)
   }
 
   @Suite(.long) struct Long {
@@ -68,14 +72,17 @@ import Testing
     @Test(.needsPtrace) func onlyAWholeStepCountsAsSolved() throws {
       let node = "--bin \(Files.executable("eddy-node")) -- lin-kv"
       let few = try suite.run("challenge raft-2 --seeds 1 \(node)")
-      #expect(few.code == 0 && few.text.contains("\nAll seeds passed."), "\(few.text)")
+      expectEqual(few.code, 0, "\(few.text)")
+      expectContains(few.text, "\nAll seeds passed.")
       let part = try suite.run(
         "challenge raft-2 --seeds 1 --schedule healthy --bin", RaftChallengeTests.reference)
-      #expect(part.code == 0 && part.text.contains("\nSchedule healthy passed."), "\(part.text)")
+      expectEqual(part.code, 0, "\(part.text)")
+      expectContains(part.text, "\nSchedule healthy passed.")
       #expect(try suite.run("challenge").text.contains(/\nraft-2 .*  not run\n/))
       let whole = try suite.run("challenge raft-2 \(node)")
-      #expect(whole.code == 0 && whole.text.contains("\nChallenge raft-2 is solved.\n"), "\(whole.text)")
-      #expect(whole.text.contains("\nNext: eddy challenge raft-3 "))
+      expectEqual(whole.code, 0, "\(whole.text)")
+      expectContains(whole.text, "\nChallenge raft-2 is solved.\n")
+      expectContains(whole.text, "\nNext: eddy challenge raft-3 ")
       #expect(try suite.run("challenge").text.contains(/\nraft-2 .*  solved\n/))
     }
 
@@ -84,7 +91,8 @@ import Testing
       let plan = #"{"secret": "a", "challenges": [{"challenge": "raft-1", "points": 3}]}"#
       try Data("\u{FEFF}\(plan)\r\n".utf8).write(to: suite.directory.appending(path: "plan.json"))
       let result = try suite.run("grade plan.json --bin {submission}/node.py raft")
-      #expect(result.code == 1 && result.text.contains("| raft | 0 of 3 | failed |"), "\(result.text)")
+      expectEqual(result.code, 1, "\(result.text)")
+      expectContains(result.text, "| raft | 0 of 3 | failed |")
       let page = try String(
         contentsOf: suite.directory.appending(path: "grades/raft/grade.html"), encoding: .utf8)
       let link = try #require(page.firstMatch(of: /href="([^"]*)">report/))
@@ -100,11 +108,12 @@ import Testing
 
     @Test(.needsPtrace) func aRunIsCheckedAgainWithItsRequirements() throws {
       let flags = "-w lin-kv --node-count 3 --concurrency 2n --rate 30 --time-limit 4 --raft log-free-reads"
-      #expect(
-        try suite.run("simulate \(flags) --seed 1 --bin", RaftChallengeTests.reference, "--", "reads-in-log")
-          .code == 1)
+      try expectEqual(
+        suite.run("simulate \(flags) --seed 1 --bin", RaftChallengeTests.reference, "--", "reads-in-log")
+          .code, 1)
       let again = try suite.run("check latest")
-      #expect(again.code == 1 && again.text.contains("FAILED  reads-in-log: "), "\(again.text)")
+      expectEqual(again.code, 1, "\(again.text)")
+      expectContains(again.text, "FAILED  reads-in-log: ")
     }
 
     /// The grader gives the points of a step to a node whose only symptoms are missed limits.
@@ -113,7 +122,7 @@ import Testing
       let result = try suite.run(
         "simulate \(flags) --raft replication,log-free-reads --availability total --seeds 1..1 --batch --bin",
         RaftChallengeTests.reference, "--", "reads-in-log")
-      #expect(result.text.contains(#""text":"reads-in-log, unavailable"#), "\(result.text)")
+      expectContains(result.text, #""text":"reads-in-log, unavailable"#)
     }
   }
 }

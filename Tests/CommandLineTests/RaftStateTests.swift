@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -21,13 +22,14 @@ import Testing
     let text = try ProjectFolder(services: "").eddy(
       "simulate \(flags) --operations 15 --time-limit 3 --fault 'kill n0,n1,n2 0..1' --disk --seeds 1 --batch"
     ).text
-    #expect(text.contains(#""kind":"incomplete","text":"no read saw"#), "\(text)")
+    expectContains(text, #""kind":"incomplete","text":"no read saw"#)
   }
 
   private func expect(_ command: String, _ code: Int32, _ words: String) throws {
     let result = try output(
       of: Files.executable("eddy"), command.split(separator: " ").map(String.init), in: directory)
-    #expect(result.code == code && result.text.contains(words), "\(command): \(result.text)")
+    expectEqual(result.code, code, "\(command): \(result.text)")
+    expectContains(result.text, words, "\(command): \(result.text)")
   }
 
   @Test(.needsPtrace, arguments: ["simulate", "test"])
@@ -48,8 +50,8 @@ import Testing
   @Test(.needsPtrace, arguments: ["simulate", "test"])
   func theRuleComesBeforeALaterCrash(command: String) throws {
     try expect("\(command) \(Self.flags) --junit junit.xml -- crash", 1, "FAILED  two-leaders: ")
-    #expect(
-      try String(contentsOf: directory.appending(path: "junit.xml"), encoding: .utf8).contains("two-leaders"))
+    try expectContains(
+      String(contentsOf: directory.appending(path: "junit.xml"), encoding: .utf8), "two-leaders")
     try expect("check latest", 1, "FAILED  two-leaders: ")
   }
 

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -32,15 +33,17 @@ import Testing
       (["grade", "plan.json"], "with --real-time"),
     ] {
       let (code, text) = try inContainer(forbidding: ",101", arguments)
-      #expect(code == 255 && text.split(separator: "\n").count == 1, "\(text)")
-      #expect(text.contains("requires ptrace") && text.contains("--cap-add SYS_PTRACE"), "\(text)")
+      expectEqual(code, 255, "\(text)")
+      expectEqual(text.split(separator: "\n").count, 1, "\(text)")
+      expectContains(text, "requires ptrace")
+      expectContains(text, "--cap-add SYS_PTRACE")
       #expect(text.lowercased().contains(way), "\(text)")
     }
-    #expect(
-      try FileManager.default.contentsOfDirectory(atPath: directory.path).sorted() == ["grades", "plan.json"])
+    try expectEqual(
+      FileManager.default.contentsOfDirectory(atPath: directory.path).sorted(), ["grades", "plan.json"])
     let results = try String(
       contentsOf: directory.appending(path: "grades/submission/results.json"), encoding: .utf8)
-    #expect(results.contains("requires ptrace"))
+    expectContains(results, "requires ptrace")
   }
 
   /// The daemon uses epoll, a timerfd and a signalfd, none of which can be opened through /proc.
@@ -67,7 +70,7 @@ import Testing
     words += flags.split(separator: " ").map(String.init)
     words += [script, Files.executable("eddy-node"), "echo"]
     let (code, text) = try output(of: Files.node("forbid"), words, in: directory)
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
   }
 
   @Test func theDoctorAnswersForProgramsAndForComposeTests() throws {
@@ -79,14 +82,17 @@ import Testing
       return try output(of: Files.node("forbid"), words + flags, in: directory)
     }
     let (code, text) = try doctor("272,438")
-    #expect(code == 1 && text.contains("can run programs") && text.contains("cannot run Compose"), "\(text)")
-    #expect(try doctor("272,438", "--bin").code == 0)
-    #expect(try doctor("101", "--bin").code == 1)
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "can run programs")
+    expectContains(text, "cannot run Compose")
+    try expectEqual(doctor("272,438", "--bin").code, 0)
+    try expectEqual(doctor("101", "--bin").code, 1)
   }
 
   @Test func aProgramRunsWithRandomAddressesWhereNoOthersArePermitted() throws {
     let (code, text) = try inContainer(simulate + ["--seed", "1"])
-    #expect(code == 0 && text.contains("memory addresses are randomized"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "memory addresses are randomized")
   }
 
   @Test(arguments: [["--seed", "1"], ["--seeds", "1..1"]])
@@ -95,6 +101,6 @@ import Testing
       "--bin", "python3", "--", "-c", "import ctypes; assert ctypes.CDLL(None).syscall(206, 1, 0) == 0",
     ]
     let (_, text) = try output(of: Files.executable("eddy"), simulate + seeds + program, in: directory)
-    #expect(text.contains("is not supported, so io_setup failed"), "\(text)")
+    expectContains(text, "is not supported, so io_setup failed")
   }
 }

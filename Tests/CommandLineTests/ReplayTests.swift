@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -38,8 +39,8 @@ import Testing
           + ["--", "--window", "300"]
       ).text)
     let second = try replay(first.command)
-    #expect(first.digest == second.digest)
-    #expect(first.command == second.command)
+    expectEqual(first.digest, second.digest)
+    expectEqual(first.command, second.command)
     #expect(first.command.hasSuffix(" -- --window 300"))
   }
 
@@ -48,7 +49,7 @@ import Testing
     let first = try take(
       eddy(["simulate", "-w", workload, "--store", store.path, "--swarm", "--seed", "\(seed)"]).text)
     let command = first.command
-    #expect(try replay(command).digest == first.digest)
+    try expectEqual(replay(command).digest, first.digest)
     #expect(!command.contains("--topology") && (workload == "kafka" || !command.contains("--kafka-start")))
     #expect(command.contains("--slow-nodes") || !command.contains("--processing-delay"))
     #expect(command.contains(/--nemesis \S*partition/) || !command.contains("--partitions"))

@@ -1,5 +1,6 @@
 import ArgumentParser
 import EddySweeps
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -13,12 +14,12 @@ import Testing
   ])
   func aThousandsSeparatorIsRejected(text: String, suggestion: String) {
     let error = #expect(throws: ValidationError.self) { try SeedList.argument(text) }
-    #expect(error?.message.hasSuffix("as in \(suggestion)") == true)
+    expectEqual(error?.message.hasSuffix("as in \(suggestion)"), true)
   }
 
   @Test(arguments: ["1,0", "7,500", "001,002"])
   func aListIsNoNumberWithThousands(text: String) throws {
-    #expect(try SeedList.argument(text).seeds.count == 2)
+    try expectEqual(SeedList.argument(text).seeds.count, 2)
   }
 
   @Test(arguments: [
@@ -27,14 +28,15 @@ import Testing
   ])
   func aRangeThatMayHaveThousandsGetsAWarning(text: String, isAmbiguous: Bool) throws {
     let warns = try SeedList.argument(text).warning != nil
-    #expect(warns == isAmbiguous)
+    expectEqual(warns, isAmbiguous)
   }
 
   @Test(.needsPtrace) func aChallengePassesOnItsEnvironmentAndJobs() throws {
     let flags = ["--bin", "/no/such/node", "--env", "A=b", "--jobs", "1"]
     let text = try eddy(["challenge", "1", "--simulate"] + flags).text
-    #expect(text.contains("--until-failure --jobs 1") && text.contains("A=b"), "\(text)")
-    #expect(try eddy(["challenge", "raft-1", "--list"] + flags).text.contains("A=b"))
-    #expect(try eddy(["challenge", "1"] + flags).text.contains("--jobs requires --simulate"))
+    expectContains(text, "--until-failure --jobs 1")
+    expectContains(text, "A=b")
+    try expectContains(eddy(["challenge", "raft-1", "--list"] + flags).text, "A=b")
+    try expectContains(eddy(["challenge", "1"] + flags).text, "--jobs requires --simulate")
   }
 }

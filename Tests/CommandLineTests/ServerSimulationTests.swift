@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -110,10 +111,10 @@ import Testing
     defer { remove() }
     let run = try simulate(
       "echo", script("java.py", Self.virtualMachine), ["--rate", "2", "--time-limit", "1"])
-    #expect(run.code == 0, "\(run.text)")
+    expectEqual(run.code, 0, "\(run.text)")
     for node in ["n0", "n1", "n2"] {
       let log = directory.appending(path: "latest/node-logs/\(node).log")
-      #expect(try String(contentsOf: log, encoding: .utf8) == "files ['\(node)']\n")
+      try expectEqual(String(contentsOf: log, encoding: .utf8), "files ['\(node)']\n")
     }
   }
 
@@ -139,12 +140,12 @@ import Testing
     for _ in 0..<2 {
       let run = try simulate(
         "echo", program, ["--rate", "2", "--time-limit", "3", "--fault", "kill n1 1..2"])
-      #expect(run.code == 0, "\(run.text)")
+      expectEqual(run.code, 0, "\(run.text)")
       let logs = try ["n0", "n1"].map { node in
         try String(contentsOf: directory.appending(path: "latest/node-logs/\(node).log"), encoding: .utf8)
           .split(separator: "\n")
       }
-      #expect(logs == [["/tmp/eddy-node []"], ["/tmp/eddy-node []", "/tmp/eddy-node ['n1']"]])
+      expectEqual(logs, [["/tmp/eddy-node []"], ["/tmp/eddy-node []", "/tmp/eddy-node ['n1']"]])
     }
   }
 
@@ -172,22 +173,25 @@ import Testing
   @Test func aServerThatEndsIsStartedAgainASecondLaterIfItsAdapterSaysSo() throws {
     defer { remove() }
     let run = try simulateMortal(["RESTARTS=yes"])
-    #expect(run.code == 0 && run.text.contains("reproducible: yes"), "\(run.text)")
+    expectEqual(run.code, 0, "\(run.text)")
+    expectContains(run.text, "reproducible: yes")
     let log = try String(contentsOf: directory.appending(path: "latest/node-logs/n0.log"), encoding: .utf8)
     let starts = log.split(separator: "\n").filter { $0.hasPrefix("start") }
-    #expect(starts == ["start at 0 s", "start at 2 s", "start at 4 s"])
+    expectEqual(starts, ["start at 0 s", "start at 2 s", "start at 4 s"])
   }
 
   @Test func aServerThatCannotBeStartedAgainEndsTheRun() throws {
     defer { remove() }
     let run = try simulateMortal(["RESTARTS=yes", "VANISHES=yes"])
-    #expect(run.code == 255 && run.text.contains("cannot be started again"), "\(run.text)")
+    expectEqual(run.code, 255, "\(run.text)")
+    expectContains(run.text, "cannot be started again")
   }
 
   @Test func aServerThatEndsEndsTheRunAndItsFilesAreKept() throws {
     defer { remove() }
     let run = try simulateMortal([])
-    #expect(run.code == 255 && run.text.contains("has ended with status 7"), "\(run.text)")
+    expectEqual(run.code, 255, "\(run.text)")
+    expectContains(run.text, "has ended with status 7")
     let data = try #require(run.text.firstMatch(of: /\ndata: (\S+\/node-data)\s/)?.1, "\(run.text)")
     #expect(FileManager.default.fileExists(atPath: "\(data)/n0/server"))
   }
@@ -206,12 +210,13 @@ import Testing
       "--init-timeout", "\(hangLimit)", "--liveness", "\(hangLimit)", "--quiet",
       "--env", "DAEMON=\(daemon)",
     ])
-    #expect(run.code == 0, "\(run.text)")
+    expectEqual(run.code, 0, "\(run.text)")
     let messages = try String(
       contentsOf: directory.appending(path: "latest/messages.jsonl"), encoding: .utf8)
-    #expect(messages.contains("\"partition\"") && messages.contains("\"tcp\":\"data\""))
+    expectContains(messages, "\"partition\"")
+    expectContains(messages, "\"tcp\":\"data\"")
     // What has left its node's process group ends with the host.
-    #expect(try output(of: "/usr/bin/pgrep", ["-f", daemon]).text == "")
+    try expectEqual(output(of: "/usr/bin/pgrep", ["-f", daemon]).text, "")
   }
 
   @Suite(.long) struct Long {
@@ -224,13 +229,16 @@ import Testing
       let program = try suite.script("ring.py", ServerSimulationTests.ring)
       let flags = ["--rate", "5", "--time-limit", "5", "--latency", "10", "--seed", "2", "--verify"]
       let calm = try suite.simulate("echo", program, flags)
-      #expect(calm.code == 0 && calm.text.contains("reproducible: yes"), "\(calm.text)")
+      expectEqual(calm.code, 0, "\(calm.text)")
+      expectContains(calm.text, "reproducible: yes")
       // Programs notice no more of a partition than that their data is late.
       let cut = try suite.simulate("echo", program, flags + ["--fault", "partition n0|n1,n2 1..2.5"])
-      #expect(cut.code == 0 && cut.text.contains("reproducible: yes"), "\(cut.text)")
+      expectEqual(cut.code, 0, "\(cut.text)")
+      expectContains(cut.text, "reproducible: yes")
       let messages = try String(
         contentsOf: suite.directory.appending(path: "latest/messages.jsonl"), encoding: .utf8)
-      #expect(messages.contains("\"partition\"") && messages.contains("\"tcp\":\"data\""))
+      expectContains(messages, "\"partition\"")
+      expectContains(messages, "\"tcp\":\"data\"")
     }
 
     /// A lost packet comes again, and the receiver never has too much at a time.
@@ -239,7 +247,8 @@ import Testing
       let program = try suite.script("transfer.py", ServerSimulationTests.transfer)
       let run = try suite.simulate(
         "echo", program, ["--rate", "2", "--time-limit", "8", "--latency", "2", "--fault", "loss 5% 1..2"])
-      #expect(run.code == 0 && run.text.contains("reproducible: yes"), "\(run.text)")
+      expectEqual(run.code, 0, "\(run.text)")
+      expectContains(run.text, "reproducible: yes")
       let digests = try ["n0", "n1"].map { node in
         try String(
           contentsOf: suite.directory.appending(path: "latest/node-logs/\(node).log"), encoding: .utf8)
@@ -256,8 +265,8 @@ import Testing
       }
       let flags = ["--rate", "20", "--time-limit", "4", "--latency", "5", "--seed", "1", "--verify"]
       let run = try suite.simulate("lin-kv", ServerSimulationTests.adapter(name), flags, ["{dir}"])
-      #expect(run.code == 0, "\(run.text)")
-      #expect(run.text.contains("reproducible: yes"))
+      expectEqual(run.code, 0, "\(run.text)")
+      expectContains(run.text, "reproducible: yes")
     }
 
     /// The adapter's start takes another course with each environment, and etcd's garbage collector would run at other times
@@ -278,7 +287,7 @@ import Testing
             "--latency",
             "5", "--time-limit", "3", "--seed", "1", "--", "{dir}",
           ])
-        #expect(run.code == 0, "\(run.text)")
+        expectEqual(run.code, 0, "\(run.text)")
         return run.text.split(separator: "\n").first { $0.hasPrefix("digest") }
       }
       #expect(digests[0] != nil && digests[0] == digests[1], "\(digests)")
@@ -293,8 +302,8 @@ import Testing
         "--time-limit", "60", "--seed", "1", "--verify", "--store", suite.directory.path,
       ]
       let run = try output(of: Files.executable("eddy"), arguments)
-      #expect(run.code == 0, "\(run.text)")
-      #expect(run.text.contains("reproducible: yes"))
+      expectEqual(run.code, 0, "\(run.text)")
+      expectContains(run.text, "reproducible: yes")
     }
 
     /// A run of docs/explanation/real-server-bugs.md: the leader was paused, and answers a read as if nobody had written meanwhile.
@@ -310,7 +319,8 @@ import Testing
       ]
       let run = try suite.simulate(
         "txn-list-append", ServerSimulationTests.adapter("etcd_proxy"), flags, ["{dir}"])
-      #expect(run.code == 1 && run.text.contains("G-single-item-realtime"), "\(run.text)")
+      expectEqual(run.code, 1, "\(run.text)")
+      expectContains(run.text, "G-single-item-realtime")
     }
   }
 }

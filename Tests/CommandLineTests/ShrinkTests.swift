@@ -4,6 +4,7 @@ import EddyNode
 import EddyRun
 import EddyRunner
 import EddySimulation
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -58,7 +59,7 @@ import Testing
 
   @Test func aRunThatFailsForAnotherCauseIsNoSmallerOne() throws {
     let (lostUpdate, oldRead) = (try failure(compares: false), try failure(compares: true))
-    #expect(lostUpdate.symptom == oldRead.symptom)
+    expectEqual(lostUpdate.symptom, oldRead.symptom)
     let shrinker = FailureShrinker(lostUpdate, Runner(.builtIn { Counter(compares: false) }))
     #expect(shrinker.hasSameFailure(lostUpdate) && !shrinker.hasSameFailure(oldRead))
   }
@@ -83,13 +84,15 @@ import Testing
       {
         progress += String(decoding: more, as: UTF8.self)
       }
-      #expect(progress.contains("\nshrinking: looking for a smaller run"))
+      expectContains(progress, "\nshrinking: looking for a smaller run")
       kill(process.processIdentifier, SIGINT)
       let text = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
       process.waitUntilExit()
-      #expect(text.contains("  before: 5 nodes, ") && text.contains("\n  after:  "), "\(text)")
-      #expect(text.contains("interrupted by signal 2 (SIGINT). This is the smallest run so far."))
-      #expect(text.contains("\nInvalid: ") && process.terminationStatus == 1)
+      expectContains(text, "  before: 5 nodes, ")
+      expectContains(text, "\n  after:  ")
+      expectContains(text, "interrupted by signal 2 (SIGINT). This is the smallest run so far.")
+      expectContains(text, "\nInvalid: ")
+      expectEqual(process.terminationStatus, 1)
     }
   }
 }

@@ -4,6 +4,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -75,15 +76,15 @@ import Testing
     var plan = try plan(workload, ["latency": "0"])
     plan.drawTiming()
     try plan.apply(["latency": "20", "slow-nodes": "1", "processing-delay": "20"])
-    #expect(plan.command.contains(" --final-latency 0 "))
+    expectContains(plan.command, " --final-latency 0 ")
     let results = try run(plan, trips: longFinalReads)
-    #expect(results.validity == .valid, "\(results.consoleText)")
+    expectEqual(results.validity, .valid, "\(results.consoleText)")
   }
 
   @Test func aGivenLatencyDoesNotEnd() throws {
     var plan = try plan("broadcast", ["latency": "100"])
     plan.drawTiming()
-    #expect(try run(plan, trips: longFinalReads).validity == .unknown)
+    try expectEqual(run(plan, trips: longFinalReads).validity, .unknown)
   }
 
   @Test(arguments: ["broadcast", "g-counter", "kafka", "txn-rw-register"])
@@ -102,7 +103,7 @@ import Testing
       $0.type == "list_committed_offsets" ? longFinalReads($0, $1) : 0
     }
     let reason = try #require(results.reason, "\(results.consoleText)")
-    #expect(reason.contains("no final `list_committed_offsets` succeeded on n0 (crash: deadline exceeded)"))
+    expectContains(reason, "no final `list_committed_offsets` succeeded on n0 (crash: deadline exceeded)")
   }
 
   /// The slowest success takes 300 ms. `failures` are latencies in ascending order.
@@ -122,15 +123,15 @@ import Testing
       "liveness": ["valid?": true],
     ]
     if hangs { results["silence"] = ["valid?": true] }
-    #expect(RunFigures(results: .object(results)).mayOnlyBeSlow == earnsIt)
+    expectEqual(RunFigures(results: .object(results)).mayOnlyBeSlow, earnsIt)
   }
 
   /// The other requests take no time, as those of a client that wins every race for a key.
   @Test(arguments: [true, false]) func aTimeoutEarnsARerunOnlyIfTheReplyWasLate(replies: Bool) throws {
     let plan = try plan("unique-ids", ["availability": "total", "final-latency": "0"])
     let results = try #require(plan.run(makeHandler: { _ in StarvedNode(replies: replies) })).results
-    #expect(results.anomalies.map(\.name) == ["unavailable"])
-    #expect(RunFigures(results: results.json).mayOnlyBeSlow == replies)
+    expectEqual(results.anomalies.map(\.name), ["unavailable"])
+    expectEqual(RunFigures(results: results.json).mayOnlyBeSlow, replies)
   }
 
   /// Without any success, a cluster that needs a majority has not elected a leader.
@@ -140,7 +141,7 @@ import Testing
     let results = try run(plan(workload, flags)) { _, node in node.now < Instant.zero + .seconds(20) ? 100 : 0
     }
     #expect(results.anomalies.map(\.name).contains("rarely-ok"), "\(results.consoleText)")
-    #expect(RunFigures(results: results.json).mayOnlyBeSlow == (workload == "txn-rw-register"))
+    expectEqual(RunFigures(results: results.json).mayOnlyBeSlow, (workload == "txn-rw-register"))
   }
 
   /// With a deadline of -1, the node fails at any latency. With `stays-broken`, it fails after its first late reply.
@@ -153,7 +154,7 @@ import Testing
       "plan.json", #"{"runs": 1, "time": \#(hangLimit), "challenges": [{"challenge": "3a", "points": 1}]}"#)
     let (code, text) = try project.eddy("\(command) --bin '\(Files.node("impatient"))' -- \(deadline)")
     let hasPassed = command.hasPrefix("grade") ? text.contains("1 of 1") : code == 0
-    #expect(hasPassed == (deadline == "0.001"), "\(text)")
+    expectEqual(hasPassed, (deadline == "0.001"), "\(text)")
   }
 
   @Test func aNodeThatPollsWithoutPauseDoesNotStopTheClock() throws {
@@ -166,8 +167,8 @@ import Testing
       isPolling = true
       return 0
     }
-    #expect(results.validity == .valid, "\(results.consoleText)")
+    expectEqual(results.validity, .valid, "\(results.consoleText)")
     let warnings = results.warnings.filter { $0.text.hasPrefix("--final-latency was undone") }
-    #expect(warnings.count == 1)
+    expectEqual(warnings.count, 1)
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -21,9 +22,9 @@ import Testing
       let text = try run(command, "\(fault) n0 1..1.005", "linger")
       #expect(text.contains("Valid: ") && text.hasSuffix("\n\(lines)\n"), "\(text)")
     }
-    #expect(try run(command, "stop n0 0.1..1", "crash").contains("SIGABRT"))
-    #expect(try run(command, "stop n0 0.1..1", "fail").contains("n0 failed while it shut down"))
-    #expect(try run(command, "stop n0 0.1..1", "default").contains("SIGTERM killed n0"))
+    try expectContains(run(command, "stop n0 0.1..1", "crash"), "SIGABRT")
+    try expectContains(run(command, "stop n0 0.1..1", "fail"), "n0 failed while it shut down")
+    try expectContains(run(command, "stop n0 0.1..1", "default"), "SIGTERM killed n0")
   }
 
   @Test func `a node exits before it restarts, and a wipe empties its directory`() throws {
@@ -53,12 +54,14 @@ import Testing
   @Test func `a stop of a dead node has no effect`() throws {
     let text = try ProjectFolder(services: "").eddy("simulate -w echo --fault 'kill n1 1..4; stop n1 2..3'")
       .text
-    #expect(text.contains("Unknown") && text.contains("another fault had already killed n1"), "\(text)")
+    expectContains(text, "Unknown")
+    expectContains(text, "another fault had already killed n1")
   }
 
   @Test(arguments: ["test", "simulate"]) func `a wipe without a directory is rejected`(command: String) throws
   {
     let (code, text) = try ProjectFolder(services: "").eddy("\(command) -w kafka --nemesis wipe")
-    #expect(code == 254 && text.contains("wipe would be the same as kill"), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, "wipe would be the same as kill")
   }
 }

@@ -1,5 +1,6 @@
 import EddyEventLoop
 import EddyProcess
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -13,7 +14,7 @@ import Testing
     // Some time after it is elected a leader answers reads itself.
     try cluster.write(1, at: 0)
     let old = try #require(cluster.leaders.last)
-    #expect(try cluster.read(at: old) == 1)
+    try expectEqual(cluster.read(at: old), 1)
 
     cluster.stop(old)
     // The others elect another, after the lease of the old one. Until then they give up requests with an error.

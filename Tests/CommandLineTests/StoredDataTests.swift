@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -27,37 +28,37 @@ import Testing
   {
     let history = try text("runs/\(name)/history.jsonl")
     let result = try run("check", "runs/\(name)")
-    #expect(result.code == 0, "\(result.text)")
-    #expect(try text("runs/\(name)/history.jsonl") == history)
+    expectEqual(result.code, 0, "\(result.text)")
+    try expectEqual(text("runs/\(name)/history.jsonl"), history)
   }
 
   @Test func theComposeRunFailsByItsCommand() throws {
     let result = try run("check", "runs/compose")
-    #expect(result.code == 1)
+    expectEqual(result.code, 1)
     #expect(result.text.contains(/Invalid: .*eventually_all_there/), "\(result.text)")
     // Only the stored results know what the reruns showed, and their explanation has the wording of that version.
-    #expect(result.text.contains("without fault 3 does not fail"), "\(result.text)")
+    expectContains(result.text, "without fault 3 does not fail")
   }
 
   @Test(arguments: ["broadcast", "compose", "kafka", "lin-kv-power-loss"]) func aRunIsDrawn(name: String)
     throws
   {
     let result = try run("diagram", "runs/\(name)")
-    #expect(result.code == 0)
+    expectEqual(result.code, 0)
     #expect(result.text.contains(/messages.svg: [1-9]\d* messages/), "\(result.text)")
-    #expect(try text("runs/\(name)/messages.svg").contains("</svg>"))
+    try expectContains(text("runs/\(name)/messages.svg"), "</svg>")
   }
 
   @Test func theFindingsAreSummarized() throws {
     let result = try run("summary", "findings.jsonl")
-    #expect(result.code == 1)
-    #expect(result.text.contains("12 seeds, 3 failing"), "\(result.text)")
+    expectEqual(result.code, 1)
+    expectContains(result.text, "12 seeds, 3 failing")
   }
 
   @Test func theImageStoreIsListed() throws {
     try #require(try output(of: "/usr/bin/env", ["tar", "xzf", "images.tar.gz"], in: directory).code == 0)
     let result = try run("image", "list")
-    #expect(result.code == 0)
+    expectEqual(result.code, 0)
     #expect(result.text.contains(/small:1 +0a240af0e469\b/), "\(result.text)")
   }
 }

@@ -1,4 +1,5 @@
 import EddyNode
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -22,7 +23,8 @@ import Testing
     let check = try project.eddy("check old/runs/\(name)")
     #expect(try check.code == code && check.text.contains(Regex(verdict)), "\(check.text)")
     let logs = try project.eddy("logs old/runs/\(name)")
-    #expect(logs.code == 0 && logs.text.contains(line), "\(logs.text)")
+    expectEqual(logs.code, 0, "\(logs.text)")
+    expectContains(logs.text, line)
   }
 
   @Test(arguments: ["broadcast-no-heal", "raft-lab"])
@@ -30,7 +32,8 @@ import Testing
     let diagram = try project.eddy("diagram old/runs/\(name)")
     #expect(diagram.code == 0 && diagram.text.contains(/messages.svg: [1-9]\d* messages/), "\(diagram.text)")
     let (code, text) = try project.eddy("replay --directory . old/runs/\(name)")
-    #expect(code == 0 && text.contains("version is \(EddyVersion.current), and was 0.2.0"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "version is \(EddyVersion.current), and was 0.2.0")
   }
 
   @Test func `a replay tells two builds of one version apart`() throws {
@@ -38,18 +41,19 @@ import Testing
     let same = try project.eddy("replay").text
     #expect(same.contains("The replay matches") && !same.contains("differs:"), "\(same)")
     let other = try project.shell(#"sed -i 's/"build": "/&1/' store/latest/replay.json; eddy replay"#).text
-    #expect(other.contains("differs: another build of Eddy"), "\(other)")
+    expectContains(other, "differs: another build of Eddy")
   }
 
   @Test func `the findings are summarized`() throws {
     let (code, text) = try project.eddy("summary old/findings.jsonl")
-    #expect(code == 1 && text.contains("8 seeds, 3 failing"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "8 seeds, 3 failing")
   }
 
   /// The body of the last reply of a node that starts on the workload's disk.
   private func ask(_ workload: String, _ requests: String...) throws -> JSONValue? {
     let node = try DaemonProcess([workload, "--data-dir", "\(project.url.path)/old/disks/\(workload)"])
-    #expect(try node.ask(Line.initialize) == Line.initializeReply)
+    try expectEqual(node.ask(Line.initialize), Line.initializeReply)
     let replies = try requests.map { try node.ask(Line.request(#""msg_id":2,\#($0)"#)) }
     _ = try node.finish()
     #expect(replies.allSatisfy { $0.contains(#"_ok""#) }, "\(replies)")
@@ -60,19 +64,19 @@ import Testing
   func `a set keeps its elements`(workload: String, field: String) throws {
     let value = try ask(workload, #""type":"read""#)?[field]
     let elements: [JSONValue] = if case .array(let elements)? = value { elements } else { [] }
-    #expect(Set(elements) == Set((0..<40).map(JSONValue.integer)))
+    expectEqual(Set(elements), Set((0..<40).map(JSONValue.integer)))
   }
 
   private let readKey = #""type":"txn","txn":[["r",3,null]]"#
 
   @Test func `registers keep their values`() throws {
-    #expect(try ask("lin-kv", #""type":"read","key":3"#)?["value"] == 38)
-    #expect(try ask("txn-rw-register", readKey)?["txn"] == [["r", 3, 38]])
+    try expectEqual(ask("lin-kv", #""type":"read","key":3"#)?["value"], 38)
+    try expectEqual(ask("txn-rw-register", readKey)?["txn"], [["r", 3, 38]])
   }
 
   @Test func `a stored session recognizes a retried append`() throws {
     let retry = #""type":"txn","client":"a","seq":39,"txn":[["append",3,38]]"#
     let expected: JSONValue = [["r", 3, [3, 8, 13, 18, 23, 28, 33, 38]]]
-    #expect(try ask("txn-list-append", retry, readKey)?["txn"] == expected)
+    try expectEqual(ask("txn-list-append", retry, readKey)?["txn"], expected)
   }
 }

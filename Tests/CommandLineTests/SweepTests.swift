@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -34,16 +35,18 @@ import Testing
     #expect(whole.code == 1 && findings(whole.text).count > 5)
     let files = (1...3).map { "\(directory)/\($0).jsonl" }
     let parts = try files.enumerated().map { try run(["--part", "\($0 + 1)/3", "--findings", $1]) }
-    #expect(parts.flatMap { findings($0.text) } == findings(whole.text))
+    expectEqual(parts.flatMap { findings($0.text) }, findings(whole.text))
 
     let summary = try eddy(["summary"] + files)
-    #expect(summary.code == 1 && summary.text.contains("  40 seeds, \(findings(whole.text).count) failing"))
+    expectEqual(summary.code, 1)
+    expectContains(summary.text, "  40 seeds, \(findings(whole.text).count) failing")
     let digest = try #require(whole.text.firstMatch(of: /digest: (\d+)/))
-    #expect(summary.text.contains("  digests: \(digest.1) (seed "), "\(summary.text)")
+    expectContains(summary.text, "  digests: \(digest.1) (seed ")
     let groups = [whole.text, summary.text].map { $0.matches(of: /\n  \d+ seeds?: .*/).map(\.output) }
     #expect(!groups[0].isEmpty && groups[0] == groups[1], "\(summary.text)")
     let some = try eddy(["summary", files[0], files[2]])
-    #expect(some.text.contains("  27 of 40 seeds") && some.text.contains("not run: 15..27"), "\(some.text)")
+    expectContains(some.text, "  27 of 40 seeds")
+    expectContains(some.text, "not run: 15..27")
   }
 
   @Test func theShortCommandReplaysTheRunAndOpenFollowsTheLastCommand() throws {
@@ -53,14 +56,14 @@ import Testing
       ).text
     }
     let sweep = try run(["--until-failure", "--jobs=1"]).text
-    #expect(try opened().contains("/sweeps/"))
-    #expect(
-      try String(contentsOfFile: "\(directory)/sweeps/latest", encoding: .utf8).contains("Report of seed"))
+    try expectContains(opened(), "/sweeps/")
+    try expectContains(
+      String(contentsOfFile: "\(directory)/sweeps/latest", encoding: .utf8), "Report of seed")
     let short = try #require(sweep.firstMatch(of: /\n  1 seed: .*: eddy (.* --node-count 2 --seed \d+)\n/))
     let words: [String] = short.1.split(separator: " ").map(String.init)
     let digest = try #require(sweep.firstMatch(of: /digest: \d+/))
     #expect(try eddy(words + ["--store", directory]).text.contains(digest.output))
-    #expect(try opened().contains("/index.html"))
+    try expectContains(opened(), "/index.html")
   }
 
   /// Whatever ended it: the last line may be cut off, and findings of a batch that was not finished come again.
@@ -73,10 +76,11 @@ import Testing
       lines.prefix(lines.count / 2).joined(separator: "\n") + "\n" + lines[lines.count / 2].prefix(20)
     try kept.write(toFile: file, atomically: true, encoding: .utf8)
     let rest = try run(["--findings", file])
-    #expect(findings(rest.text) == findings(whole.text) && rest.code == whole.code)
-    #expect(try SweepFile(path: file).findings == SweepFile(path: file).findings)
+    expectEqual(findings(rest.text), findings(whole.text))
+    expectEqual(rest.code, whole.code)
+    try expectEqual(SweepFile(path: file).findings, SweepFile(path: file).findings)
     let again = try run(["--findings", file, "--no-reruns"])
-    #expect(findings(again.text) == findings(whole.text))
+    expectEqual(findings(again.text), findings(whole.text))
     let grown = try String(contentsOfFile: file, encoding: .utf8).split(separator: "\n").count {
       $0.contains("done")
     }
@@ -88,15 +92,16 @@ import Testing
     let file = "\(directory)/findings.jsonl"
     _ = try run(["--findings", file, "--part", "1/40"])
     let other = try run(["--findings", file, "--part", "2/40"])
-    #expect(other.code == 254 && other.text.contains("for other seeds (1..1). Use another file"))
-    #expect(
-      try run(["--findings", file, "--part", "1/40", "--rate", "5"]).text.contains(
-        "findings for another command (eddy simulate"))
+    expectEqual(other.code, 254)
+    expectContains(other.text, "for other seeds (1..1). Use another file")
+    try expectContains(
+      run(["--findings", file, "--part", "1/40", "--rate", "5"]).text,
+      "findings for another command (eddy simulate")
     try "{}\n".write(toFile: file, atomically: true, encoding: .utf8)
-    #expect(try run(["--findings", file]).text.contains("is not a findings file"))
-    #expect(try eddy(["summary", file]).code == 254)
-    #expect(try run(["--part", "41/41"]).text.contains("41/41 is empty, because there are only 40 seeds"))
-    #expect(try eddy(["simulate", "-w", "echo", "--part", "1/2"]).code == 254)
+    try expectContains(run(["--findings", file]).text, "is not a findings file")
+    try expectEqual(eddy(["summary", file]).code, 254)
+    try expectContains(run(["--part", "41/41"]).text, "41/41 is empty, because there are only 40 seeds")
+    try expectEqual(eddy(["simulate", "-w", "echo", "--part", "1/2"]).code, 254)
   }
 
   /// A machine may have been switched off, or be still at work.
@@ -112,13 +117,15 @@ import Testing
     }
     for encoding in [String.Encoding.utf8, .utf16] {
       let started = try summary(title, found, ended, encoding: encoding)
-      #expect(started.code == 1 && started.text.contains("0 of 40 seeds, 2 failing"), "\(started.text)")
+      expectEqual(started.code, 1, "\(started.text)")
+      expectContains(started.text, "0 of 40 seeds, 2 failing")
     }
     let later = try summary(title, ended, found, found, #"{"done":[1,40]}"#)
-    #expect(later.code == 1 && later.text.contains("  40 seeds, 1 failing"), "\(later.text)")
+    expectEqual(later.code, 1, "\(later.text)")
+    expectContains(later.text, "  40 seeds, 1 failing")
     let clean = try summary(title, ended, #"{"done":[1,40]}"#)
-    #expect(clean.code == 0, "the seeds of a process that ended were run later: \(clean.text)")
-    #expect(try summary(title, #"{"done":[0,18446744073709551615]}"#).code == 0)
+    expectEqual(clean.code, 0, "the seeds of a process that ended were run later: \(clean.text)")
+    try expectEqual(summary(title, #"{"done":[0,18446744073709551615]}"#).code, 0)
   }
 
   @Test func theBudgetIsNoPartOfASweep() throws {
@@ -126,17 +133,20 @@ import Testing
     let echo: [String] = ["simulate", "-w", "echo", "--time-limit", "1", "--store", directory]
     let sweep: [String] = echo + ["--seeds", "100", "--findings", file]
     let cut = try eddy(sweep + ["--budget", "1ms", "-j1", "--verbose"])
-    #expect(cut.code == 2 && cut.text.contains("Unknown: no seed finished within --budget."), "\(cut.text)")
+    expectEqual(cut.code, 2, "\(cut.text)")
+    expectContains(cut.text, "Unknown: no seed finished within --budget.")
     let rest = try eddy(sweep + ["--budget=10m", "-j", "2"])
-    #expect(rest.code == 0 && rest.text.contains("use --seeds 1..100."), "\(rest.text)")
-    #expect(try eddy(echo + ["--budget", "10m"]).code == 254)
+    expectEqual(rest.code, 0, "\(rest.text)")
+    expectContains(rest.text, "use --seeds 1..100.")
+    try expectEqual(eddy(echo + ["--budget", "10m"]).code, 254)
   }
 
   @Test func anUnknownSweepHasOneVerdict() throws {
     let text: String = try eddy([
       "simulate", "-w", "lin-kv", "--time-limit", "0.1", "--seeds", "1..2", "--store", directory,
     ]).text
-    #expect(text.ranges(of: "\nUnknown: ").count == 1 && text.contains("\nreplay: "), "\(text)")
+    expectEqual(text.ranges(of: "\nUnknown: ").count, 1, "\(text)")
+    expectContains(text, "\nreplay: ")
   }
 
   @Test func anotherStoreMakesNoOtherSweep() throws {
@@ -148,10 +158,10 @@ import Testing
         "simulate", "-w", "echo", "--time-limit", "1", "--seeds", "1..3", "--findings", file, "--store",
         "\(directory)/\(store)",
       ])
-      #expect(run.code == 0, "\(run.text)")
+      expectEqual(run.code, 0, "\(run.text)")
     }
-    #expect(try SweepFile(path: file).done.ranges == [1...3])
-    #expect(try SweepFile(path: file).title.command == "eddy simulate -w echo --time-limit 1")
+    try expectEqual(SweepFile(path: file).done.ranges, [1...3])
+    try expectEqual(SweepFile(path: file).title.command, "eddy simulate -w echo --time-limit 1")
   }
 
   @Suite(.long) struct Long {
@@ -173,7 +183,7 @@ import Testing
       try shell.run()
       shell.waitUntilExit()
       let summary = try eddy(["summary"] + (1...4).map { "\(suite.directory)/\($0).jsonl" })
-      #expect(summary.text.contains("  40 seeds, "), "\(summary.text)")
+      expectContains(summary.text, "  40 seeds, ")
     }
   }
 }
@@ -215,20 +225,20 @@ import Testing
     sweep.terminate()
     text += String(decoding: pipe.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
     sweep.waitUntilExit()
-    #expect(sweep.terminationStatus == 128 + SIGTERM)
+    expectEqual(sweep.terminationStatus, 128 + SIGTERM)
     #expect(
       text.contains(
         /\n\d+ of 1000000 seeds, [1-9]\d* failing(, \d+ unknown)? \([\d,]+ seeds were not run\)\n/), "\(text)"
     )
-    #expect(text.contains("interrupted by signal 15 (SIGTERM)"))
+    expectContains(text, "interrupted by signal 15 (SIGTERM)")
     #expect(!text.contains("killed by signal"), "an interrupted batch has not crashed")
     for process in processes { #expect(!isRunning(process)) }
   }
 
   @Test func flagsForTheFirstFailingRunAreNotIgnoredInSilence() throws {
     let result = try eddy(["simulate", "-w", "echo", "--time-limit", "1", "--seeds", "1..2", "--edn"])
-    #expect(result.code == 0)
-    #expect(result.text.contains("2 seeds, 0 failing\nnote: --edn had no effect"), "\(result.text)")
+    expectEqual(result.code, 0)
+    expectContains(result.text, "2 seeds, 0 failing\nnote: --edn had no effect")
   }
 
   @Suite(.long) struct Long {
@@ -248,10 +258,11 @@ import Testing
       while victim == nil, sweep.isRunning { victim = try suite.batches(of: sweep.processIdentifier).first }
       kill(try #require(victim), SIGKILL)
       sweep.waitUntilExit()
-      #expect(sweep.terminationStatus == 1)
+      expectEqual(sweep.terminationStatus, 1)
       let first = try SweepFile(path: file)
-      #expect(first.findings.map(\.kind) == [.ended] && first.done.count == 30)
-      #expect(try eddy(arguments).code == 0)
+      expectEqual(first.findings.map(\.kind), [.ended])
+      expectEqual(first.done.count, 30)
+      try expectEqual(eddy(arguments).code, 0)
       #expect(try SweepFile(path: file).done.count == 40 && SweepFile(path: file).findings == [])
     }
   }

@@ -2,6 +2,7 @@ import EddyProcess
 import EddyRaftLab
 import EddyReport
 import EddySimulation
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -57,26 +58,26 @@ import Testing
       }
       return try grade(step(#", "limit-points": 2"#), inLimits: true, findings).map(\.status)
     }
-    #expect(try statuses([]) == ["passed", "passed"])
-    #expect(try statuses([.anomalies(["needless-election", "too-slow"])]) == ["passed", "failed"])
-    #expect(try statuses([.anomalies(["too-slow", "two-leaders"])]) == ["failed", "failed"])
-    #expect(try statuses([.anomalies(["too-slow"]), .anomalies(["two-leaders"])]) == ["failed", "failed"])
-    #expect(try statuses([.failure(kind: "crashed")]) == ["failed", "failed"])
-    #expect(try statuses([nil]) == ["failed", "failed"])
+    try expectEqual(statuses([]), ["passed", "passed"])
+    try expectEqual(statuses([.anomalies(["needless-election", "too-slow"])]), ["passed", "failed"])
+    try expectEqual(statuses([.anomalies(["too-slow", "two-leaders"])]), ["failed", "failed"])
+    try expectEqual(statuses([.anomalies(["too-slow"]), .anomalies(["two-leaders"])]), ["failed", "failed"])
+    try expectEqual(statuses([.failure(kind: "crashed")]), ["failed", "failed"])
+    try expectEqual(statuses([nil]), ["failed", "failed"])
   }
 
   @Test func withoutLimitPointsAMissedLimitCostsTheStep() throws {
-    #expect(try grade(step(), inLimits: true, failures(["too-slow"])).map(\.problem) == ["explanation"])
+    try expectEqual(grade(step(), inLimits: true, failures(["too-slow"])).map(\.problem), ["explanation"])
   }
 
   @Test func theFirstFailureDoesNotDependOnWhichJobEndsFirst() throws {
     let step = try step(#", "limit-points": 2"#)
     let results = try grade(step, inLimits: false, failures(["two-votes", "two-leaders"]))
     let first = try #require(step.lab.schedules.first { !$0.isLimit })
-    #expect(
-      results[0].figures.filter { $0.hasPrefix("failed") } == ["failed   \(first.name) (seed 1): two-votes"])
+    expectEqual(
+      results[0].figures.filter { $0.hasPrefix("failed") }, ["failed   \(first.name) (seed 1): two-votes"])
     #expect(results[0].command.hasSuffix("--bin ./lin-kv"))
-    #expect(results[1].problem == results[0].problem)
+    expectEqual(results[1].problem, results[0].problem)
   }
 
   @Test func anUncheckedLimitScheduleCostsTheStep() throws {
@@ -100,7 +101,7 @@ import Testing
 
   @Test func oneSeedCanSupplyTheEvidenceOfASchedule() throws {
     let gaps = [1, 2].map { SweepFinding(seed: $0, kind: .incomplete, text: "no rivals.") }
-    #expect(try grade(step(), inLimits: false, [gaps[0]])[0].problem == nil)
+    try expectEqual(grade(step(), inLimits: false, [gaps[0]])[0].problem, nil)
     let problem = try #require(try grade(step(), inLimits: false, gaps)[0].problem)
     #expect(problem.hasPrefix("The result is unknown: ") && problem.ranges(of: "no rivals").count == 1)
   }
@@ -129,8 +130,8 @@ import Testing
         count += 1
         job.ended(Self.timeout)
       }
-      #expect(count == expected)
-      #expect(grader.results?.allSatisfy { $0.problem != nil } == true)
+      expectEqual(count, expected)
+      expectEqual(grader.results?.allSatisfy { $0.problem != nil }, true)
     }
   }
 
@@ -151,8 +152,8 @@ import Testing
     }
     let runs = try #require(grader.results)
     let problem: String? = survives ? nil : "In a second run, with added partitions: lost"
-    #expect(runs.map(\.points) == [4])
-    #expect(runs.map(\.problem) == [problem])
+    expectEqual(runs.map(\.points), [4])
+    expectEqual(runs.map(\.problem), [problem])
   }
 
   /// Ends a job after two seconds, with too few successful requests.
@@ -170,11 +171,11 @@ import Testing
     let grader = ChallengeGrader(task, Self.setup)
     for drawsTiming in [true, false] {
       let job = try #require(grader.nextJob(in: 0))
-      #expect(job.arguments.contains("--draw-timing") == drawsTiming)
+      expectEqual(job.arguments.contains("--draw-timing"), drawsTiming)
       try endAsSlow(job)
     }
     let runs = try #require(grader.results)
-    #expect(runs.map(\.seconds) == [4])
+    expectEqual(runs.map(\.seconds), [4])
   }
 
   @Test func aSlowSeedHasNoRerunIfEarlierSeedsHang() throws {
@@ -183,14 +184,14 @@ import Testing
     let jobs: [Job] = task.seeds.compactMap { _ in grader.nextJob(in: 0) }
     try endAsSlow(jobs[2])
     for job in jobs.prefix(2) { job.ended(Self.timeout) }
-    #expect(grader.nextJob(in: 0)?.arguments == nil)
+    expectEqual(grader.nextJob(in: 0)?.arguments, nil)
   }
 
   @Test func aSecretGivesEachScheduleOtherSeeds() throws {
     let steps = try ["a", "b"].map { try step(plan: #""secret": "\#($0)""#) }
-    #expect(steps[0].seeds.map(\.count) == steps[0].lab.schedules.map(\.seedCount))
+    expectEqual(steps[0].seeds.map(\.count), steps[0].lab.schedules.map(\.seedCount))
     let seeds = steps.flatMap(\.seeds).joined()
-    #expect(Set(seeds).count == seeds.count)
+    expectEqual(Set(seeds).count, seeds.count)
   }
 
   @Test(arguments: [
@@ -203,20 +204,20 @@ import Testing
     let error = #expect(throws: GradePlan.Problem.self) {
       try GradePlan(#"{"challenges": [{"points": 1, "challenge": \#(fields)}]}"#)
     }
-    #expect(error?.description.contains(reason) == true)
+    expectEqual(error?.description.contains(reason), true)
   }
 
   @Test func theExamplePlanHasAllSteps() throws {
     let plan = try GradePlan(String(contentsOfFile: Files.example("Raft/plan.json"), encoding: .utf8))
-    #expect(plan.steps.map(\.name) == RaftStep.all.map(\.name))
+    expectEqual(plan.steps.map(\.name), RaftStep.all.map(\.name))
     #expect(plan.hasExampleSecret)
   }
 
   @Test func linKVForbidsServicesAndSoIsAnotherPlan() throws {
     let plan = try GradePlan(
       #"{"runs":1,"challenges":[{"challenge":"lin-kv","points":2},{"challenge":"3d","points":1}]}"#)
-    #expect(
-      plan.tasks.map { $0.command(seed: 1, isRealTime: false).contains("--no-services") } == [true, false])
+    expectEqual(
+      plan.tasks.map { $0.command(seed: 1, isRealTime: false).contains("--no-services") }, [true, false])
     #expect(plan.digest != "91c41f84aea28ec6", "the digest of this plan when services were allowed")
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -23,7 +24,7 @@ import Testing
 
   @Test func aTrapIsAFailureWithTheNodeTheInstantAndTheCommand() throws {
     let (code, text) = try simulate("--node-count 2 --rate 50 --seed 3 --planted-trap 60")
-    #expect(code == 255)
+    expectEqual(code, 255)
     #expect(text.contains(Self.failure), "\(text)")
     #expect(text.contains(/replay: eddy simulate -w echo .*--seed 3/))
     let page = try String(contentsOf: store.appending(path: "latest/index.html"), encoding: .utf8)
@@ -34,22 +35,22 @@ import Testing
     let (code, text) = try simulate(
       "--node-count 2 --rate 50 --seeds 1..40 --jobs 1 --until-failure --planted-trap 60")
     #expect(code != 0)
-    #expect(text.contains("1 of 40 seeds, 1 failing (stopped at the first failure"), "\(text)")
+    expectContains(text, "1 of 40 seeds, 1 failing (stopped at the first failure")
   }
 
   @Test func aSweepGoesOnAfterATrapAndRepeatsTheFirst() throws {
     let (code, text) = try simulate("--node-count 2 --rate 50 --seeds 1..3 --jobs 1 --planted-trap 60")
-    #expect(code == 255)
+    expectEqual(code, 255)
     for seed in 1...3 {
-      #expect(text.contains("seed \(seed): ended early (crashed): eddy simulate -w echo"), "\(text)")
+      expectContains(text, "seed \(seed): ended early (crashed): eddy simulate -w echo")
     }
-    #expect(text.contains("3 seeds, 3 failing"))
+    expectContains(text, "3 seeds, 3 failing")
     #expect(text.contains(Self.failure))
   }
 
   @Test func aRunWithATrapIsShrunk() throws {
     let (code, text) = try simulate("--node-count 5 --rate 50 --shrink --planted-trap 20")
-    #expect(code == 255)
+    expectEqual(code, 255)
     #expect(
       text.contains(/shrunk: .*ended early \(crashed\).*\n +before: 5 nodes, .*\n +after: +1 node,/),
       "\(text)")
@@ -74,7 +75,7 @@ import Testing
         ] + nodeFlags
       ).text
     }
-    #expect(try start([]).contains("--data-dir {dir}"))
+    try expectContains(start([]), "--data-dir {dir}")
     #expect(try !start(["--data-dir", "{dir}"]).contains("--data-dir {dir}"))
   }
 
@@ -84,11 +85,11 @@ import Testing
     @Test func durableNodesThatAreKilledHaveDisksUnlessToldOtherwise() throws {
       for workload in ["lin-kv", "txn-list-append"] {
         let killed = "-w \(workload) --node-count 3 --nemesis kill"
-        #expect(try suite.replay(killed)?.contains("--disk ") == true)
-        #expect(try suite.replay("\(killed) --no-disk")?.contains("--no-disk ") == true)
-        #expect(try suite.replay("-w \(workload) --node-count 3")?.contains("disk") == false)
+        try expectEqual(suite.replay(killed)?.contains("--disk "), true)
+        try expectEqual(suite.replay("\(killed) --no-disk")?.contains("--no-disk "), true)
+        try expectEqual(suite.replay("-w \(workload) --node-count 3")?.contains("disk"), false)
       }
-      #expect(try suite.replay("-w kafka --node-count 3 --nemesis kill")?.contains("disk") == false)
+      try expectEqual(suite.replay("-w kafka --node-count 3 --nemesis kill")?.contains("disk"), false)
     }
   }
 }

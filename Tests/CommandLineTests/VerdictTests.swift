@@ -1,4 +1,5 @@
 import EddyNode
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -11,38 +12,38 @@ import Testing
     python.arguments = ["python3", "-c", ""]
     try python.run()
     python.waitUntilExit()
-    #expect(python.terminationStatus == 0, "the nodes of these tests need python3 on PATH")
+    expectEqual(python.terminationStatus, 0, "the nodes of these tests need python3 on PATH")
   }
 
   @Test func aRightEchoNodeInPythonIsValid() throws {
     let run = try WorkbenchRun("echo", on: "echo", "--node-count", "2", "--rate", "50", "--time-limit", "1")
-    #expect(try run.exitCode() == 0)
-    #expect(try run.results()["valid?"] == true)
-    #expect(run.output.contains("\nValid: all checks passed.\n"))
+    try expectEqual(run.exitCode(), 0)
+    try expectEqual(run.results()["valid?"], true)
+    expectContains(run.output, "\nValid: all checks passed.\n")
   }
 
   @Test func aRightGeneratorInPythonIsValid() throws {
     let run = try WorkbenchRun(
       "unique-ids", on: "unique_ids", "--node-count", "3", "--rate", "100", "--time-limit", "1",
       "--nemesis", "partition", "--nemesis-interval", "0.2", "--availability", "total")
-    #expect(try run.exitCode() == 0)
-    #expect(try run.results()["availability"]?["ok-fraction"] == 1.0)
+    try expectEqual(run.exitCode(), 0)
+    try expectEqual(run.results()["availability"]?["ok-fraction"], 1.0)
   }
 
   @Test func anEchoThatChangesThePayloadIsInvalid() throws {
     let run = try WorkbenchRun(
       "echo", on: "echo", faults: ["changes"], "--node-count", "1", "--rate", "50", "--time-limit", "1")
-    #expect(try run.exitCode() == 1)
-    #expect(try run.anomalies() == ["changed"])
-    #expect(run.output.contains("PLEASE ECHO"))
+    try expectEqual(run.exitCode(), 1)
+    try expectEqual(run.anomalies(), ["changed"])
+    expectContains(run.output, "PLEASE ECHO")
   }
 
   @Test func aGeneratorThatRepeatsAnIDIsInvalid() throws {
     let run = try WorkbenchRun(
       "unique-ids", on: "unique_ids", faults: ["repeats"], "--node-count", "1", "--rate", "50",
       "--time-limit", "1")
-    #expect(try run.exitCode() == 1)
-    #expect(try run.anomalies() == ["duplicated"])
+    try expectEqual(run.exitCode(), 1)
+    try expectEqual(run.anomalies(), ["duplicated"])
     #expect(run.output.contains(/"n0-\d+-9" was returned/))
   }
 
@@ -50,7 +51,7 @@ import Testing
     let run = try WorkbenchRun(
       "broadcast", on: "broadcast", faults: ["drops"], "--node-count", "3", "--rate", "50",
       "--time-limit", "2", "--seed", "1")
-    #expect(try run.exitCode() == 1)
+    try expectEqual(run.exitCode(), 1)
     #expect(try run.anomalies().contains("lost"))
   }
 
@@ -58,15 +59,15 @@ import Testing
     let run = try WorkbenchRun(
       "broadcast", on: "broadcast", faults: ["duplicates"], "--node-count", "2", "--rate", "50",
       "--time-limit", "1")
-    #expect(try run.exitCode() == 1)
-    #expect(try run.anomalies() == ["duplicated"])
+    try expectEqual(run.exitCode(), 1)
+    try expectEqual(run.anomalies(), ["duplicated"])
   }
 
   @Test func nobodyCanTellWhenNothingHappened() throws {
     let run = try WorkbenchRun(
       "broadcast", on: "broadcast", "--node-count", "2", "--rate", "0", "--time-limit", "0.5")
-    #expect(try run.exitCode() == 2)
-    #expect(try run.results()["valid?"] == "unknown")
+    try expectEqual(run.exitCode(), 2)
+    try expectEqual(run.results()["valid?"], "unknown")
   }
 }
 

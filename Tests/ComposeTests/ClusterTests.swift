@@ -1,6 +1,7 @@
 import EddyCompose
 import EddyServices
 import EddyText
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -22,21 +23,21 @@ import Testing
           "hostname: h, domainname: d, container_name: box, networks: {n: {aliases: [x], ipv4_address: 10.1.2.3}}",
       ], then: "networks: {n: }")
     let services = try project.read().services
-    #expect(services.map(\.host.name) == ["b", "h"])
-    #expect(services.map(\.host.aliases) == [["shop-b-1"], ["box", "h.d", "x", "linked"]])
-    #expect(services.map(\.host.address) == [nil, 0x0A01_0203])
-    #expect(services[0].dependencies == [.init(on: "a", .started)])
-    #expect(
-      try project.notes().map { $0.hasPrefix("Eddy puts all services on one network: b and a") } == [true])
+    expectEqual(services.map(\.host.name), ["b", "h"])
+    expectEqual(services.map(\.host.aliases), [["shop-b-1"], ["box", "h.d", "x", "linked"]])
+    expectEqual(services.map(\.host.address), [nil, 0x0A01_0203])
+    expectEqual(services[0].dependencies, [.init(on: "a", .started)])
+    try expectEqual(
+      project.notes().map { $0.hasPrefix("Eddy puts all services on one network: b and a") }, [true])
   }
 
   @Test func `names with a network are left to the DNS server`() throws {
     let project = try project(
       ["a": "environment: {URL: 'http://x.lan:80'}", "b": "networks: {n: {aliases: [x]}, e: {}}"],
       then: "networks: {n: {name: lan}, e: {external: true}}")
-    #expect(try project.service("a").host.aliases == ["shop-a-1"])
+    try expectEqual(project.service("a").host.aliases, ["shop-a-1"])
     let names: [String] = try project.service("b").host.qualifiedNames
-    #expect(names == ["b.e", "b.lan", "shop-b-1.e", "shop-b-1.lan", "x.lan"])
+    expectEqual(names, ["b.e", "b.lan", "shop-b-1.e", "shop-b-1.lan", "x.lan"])
   }
 
   @Test func aServiceWaitsForEachReplicaAndNotForWhatIsLeftOut() throws {
@@ -46,30 +47,32 @@ import Testing
       "b": "deploy: {replicas: 2}, healthcheck: {test: x}", "c": "", "d": "profiles: [debug]",
       "e": "scale: 0",
     ])
-    #expect(try project.read().services.map(\.name) == ["a", "b-1", "b-2", "c"])
-    #expect(try project.service("b-2").host.aliases == ["b", "shop-b-2"])
-    #expect(
-      try project.service().dependencies == [
+    try expectEqual(project.read().services.map(\.name), ["a", "b-1", "b-2", "c"])
+    try expectEqual(project.service("b-2").host.aliases, ["b", "shop-b-2"])
+    try expectEqual(
+      project.service().dependencies,
+      [
         .init(on: "b-1", .healthy), .init(on: "b-2", .healthy), .init(on: "c", .completedSuccessfully),
       ])
     project.file.variables["COMPOSE_PROFILES"] = "other,debug"
-    #expect(try project.service().dependencies.last == .init(on: "d", .started, isRequired: false))
+    try expectEqual(project.service().dependencies.last, .init(on: "d", .started, isRequired: false))
   }
 
   @Test func `the flag for profiles overrides the variable`() throws {
     let project = try project(["a": "", "b": "profiles: [debug]", "c": "profiles: [tools]"])
     project.file.variables["COMPOSE_PROFILES"] = "debug"
     project.file.profiles = ["tools", "debgu"]
-    #expect(try project.read().services.map(\.name) == ["a", "c"])
-    #expect(try project.warnings().joined().contains("no service has the profile"))
+    try expectEqual(project.read().services.map(\.name), ["a", "c"])
+    try expectContains(project.warnings().joined(), "no service has the profile")
   }
 
   @Test func `a service declares what it may lose`() throws {
     let keys = "scale: 2, x-eddy: {recreate: false, disposable_volumes: [/d]}"
     let replica = try project(["a": "\(keys), volumes: [/d, /e]"]).service("a-2")
-    #expect(replica.disposableVolumes == ["a-2@d"] && replica.sparedFrom == .recreate)
+    expectEqual(replica.disposableVolumes, ["a-2@d"])
+    expectEqual(replica.sparedFrom, .recreate)
     let shared = try project(["a": "\(keys), volumes: ['v:/d']"], then: "volumes: {v: }")
-    #expect(shared.refusal.contains("a-1 must be the only service that writes to /d"))
+    expectContains(shared.refusal, "a-1 must be the only service that writes to /d")
   }
 
   @Test(arguments: [
@@ -88,14 +91,14 @@ import Testing
     ])
     project.file.run = "a: sh /tests/run.sh"
     try project.write("tests/run.sh", "eddy-ctl up -d b")
-    #expect(try project.read().services.map(\.name) == ["a"])
+    try expectEqual(project.read().services.map(\.name), ["a"])
     project.file.readsInactiveServices = true
     let composition = try project.read()
-    #expect(composition.services.map(\.name) == ["a", "b", "d"])
-    #expect(composition.onDemand == [1, 2])
+    expectEqual(composition.services.map(\.name), ["a", "b", "d"])
+    expectEqual(composition.onDemand, [1, 2])
     #expect(composition.notes.contains { $0.text.hasSuffix("their profiles: c") })
     #expect(composition.services[0].dependencies.isEmpty)
-    #expect(composition.groups[2].problem?.contains("image missing not found") == true)
+    expectEqual(composition.groups[2].problem?.contains("image missing not found"), true)
   }
 
   @Test func servicesThatCannotRunTogetherAreRefused() throws {
@@ -135,19 +138,21 @@ import Testing
         tmpfs: !reset []
         """, ["sub/base.yaml": base, "sub/b.env": "C=3"])
     let service = try project.service()
-    #expect(try project.environment() == ["A=1", "B=2", "C=3"])
-    #expect(service.program.arguments == ["run"] && service.program.user == "u")
-    #expect(service.healthCheck?.arguments == ["b"] && service.healthCheck?.retries == 9)
-    #expect(service.files.mounts.map(\.source) == [.path(project.path + "/sub"), .path(project.path)])
+    try expectEqual(project.environment(), ["A=1", "B=2", "C=3"])
+    expectEqual(service.program.arguments, ["run"])
+    expectEqual(service.program.user, "u")
+    expectEqual(service.healthCheck?.arguments, ["b"])
+    expectEqual(service.healthCheck?.retries, 9)
+    expectEqual(service.files.mounts.map(\.source), [.path(project.path + "/sub"), .path(project.path)])
   }
 
   @Test func anIncludedFileHasItsOwnVariables() throws {
     let project = try ProjectFolder(
       "include: [sub/c.yaml]\nservices: {a: {command: run$V, depends_on: [b], volumes: ['v:/v']}}",
       ["sub/c.yaml": "services: {b: {command: run$V}}\nvolumes: {v: }", "sub/.env": "V=1"])
-    #expect(try project.read().services.map(\.program.arguments) == [["run1"], ["run"]])
+    try expectEqual(project.read().services.map(\.program.arguments), [["run1"], ["run"]])
     try project.write("sub/c.yaml", "include: [../compose.yaml]")
-    #expect(project.refusal == "sub/c.yaml:1: compose.yaml includes itself")
+    expectEqual(project.refusal, "sub/c.yaml:1: compose.yaml includes itself")
   }
 
   @Test func aFolderStandsForItsFileAndTheOneThatOverridesIt() throws {
@@ -159,9 +164,9 @@ import Testing
         "empty/x": "",
       ])
     project.file.path = project.path + "/My App/"
-    #expect(try project.read().name == "myapp")
-    #expect(try project.service().program.arguments == ["new"])
-    #expect(try project.environment() == ["A=1", "B=2"])
+    try expectEqual(project.read().name, "myapp")
+    try expectEqual(project.service().program.arguments, ["new"])
+    try expectEqual(project.environment(), ["A=1", "B=2"])
     project.file.path = project.path + "/empty"
     #expect(
       project.refusal.hasPrefix(
@@ -177,7 +182,7 @@ import Testing
     let project = try ProjectFolder(
       "services: {a: {command: run, scale: 2, \(keys)}, b: {command: run, scale: 2}}")
     let expected: [String] = restarts ? ["b-1", "b-2"] : []
-    #expect(try project.service("a-2").restartsWith == expected)
+    try expectEqual(project.service("a-2").restartsWith, expected)
   }
 
   @Test func anExternalVolumeIsMarked() throws {
@@ -187,6 +192,6 @@ import Testing
       volumes: {kept: {external: true, name: other}, own: {}}
       """)
     let marks: [Bool] = try project.service("a").files.mounts.map(\.isExternal)
-    #expect(marks == [true, false])
+    expectEqual(marks, [true, false])
   }
 }

@@ -1,5 +1,6 @@
 import EddyCompose
 import EddyServices
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -63,16 +64,16 @@ import Testing
         .map { "\(directory)/\($0)" }.joined(separator: ",")
       let composition = try file.read { _ in Image(root: directory) }
       let outlines = try file.outline().services
-      #expect(composition.name == expected.name, "\(directory)")
-      #expect(composition.services.map(\.name).sorted() == expected.services.keys.sorted(), "\(directory)")
+      expectEqual(composition.name, expected.name, "\(directory)")
+      expectEqual(composition.services.map(\.name).sorted(), expected.services.keys.sorted(), "\(directory)")
       for definition in composition.services {
         let image = try #require(outlines.first { $0.name == definition.name }?.image)
         let fields = try [service(definition, image), #require(expected.services[definition.name])].map {
           Mirror(reflecting: try withoutKnownDifferences($0, in: directory)).children
         }
         for (ours, docker) in zip(fields[0], fields[1]) {
-          #expect(
-            "\(ours.value)" == "\(docker.value)", "\(ours.label ?? "") of \(definition.name) in \(directory)")
+          expectEqual(
+            "\(ours.value)", "\(docker.value)", "\(ours.label ?? "") of \(definition.name) in \(directory)")
         }
       }
     }

@@ -1,5 +1,6 @@
 import EddyCompose
 import EddyServices
+import Expectations
 import TestThreads
 import Testing
 
@@ -14,20 +15,20 @@ import Testing
     let service = try project.service("a-2")
     let old: ServiceProgram = service.beforeUpgrade.program
     let variables: [String] = old.environment.filter { !$0.hasPrefix("PATH=") }
-    #expect(old.arguments == ["old"])
-    #expect(variables == ["HOSTNAME=a-2", "MODE=fast", "VERSION=1"])
-    #expect(service.program.arguments == ["run"])
-    #expect(service.previous?.allowsRollback == true)
+    expectEqual(old.arguments, ["old"])
+    expectEqual(variables, ["HOSTNAME=a-2", "MODE=fast", "VERSION=1"])
+    expectEqual(service.program.arguments, ["run"])
+    expectEqual(service.previous?.allowsRollback, true)
   }
 
   @Test func thePreviousImageIsPulledAndNotBuilt() throws {
     let project = try ProjectFolder(service: "build: .\npull_policy: build\nx-eddy: {previous: {image: old}}")
     let outline = try project.file.outline().services[0]
     let request = try #require(outline.previousImage)
-    #expect(request.name == "old")
-    #expect(request.build == nil)
-    #expect(request.pullPolicy == .ifMissing)
-    #expect(project.refusal.contains("image old not found"))
+    expectEqual(request.name, "old")
+    expectEqual(request.build, nil)
+    expectEqual(request.pullPolicy, .ifMissing)
+    expectContains(project.refusal, "image old not found")
   }
 
   @Test(arguments: [
@@ -58,8 +59,8 @@ import Testing
     let service = try project.service()
     let old: [String] = service.beforeUpgrade.files.mounts.map(\.target)
     let new: [String] = service.files.mounts.map(\.target)
-    #expect(old.dropLast().joined(separator: " ") == expected)
-    #expect(new.dropLast().joined(separator: " ") == "/app /lent")
-    #expect(old.last == new.last)
+    expectEqual(old.dropLast().joined(separator: " "), expected)
+    expectEqual(new.dropLast().joined(separator: " "), "/app /lent")
+    expectEqual(old.last, new.last)
   }
 }

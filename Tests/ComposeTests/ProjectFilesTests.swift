@@ -1,5 +1,6 @@
 import EddyCompose
 import EddyServices
+import Expectations
 import TestThreads
 import Testing
 
@@ -21,7 +22,7 @@ import Testing
     let project = try ProjectFolder(
       "", Dictionary(uniqueKeysWithValues: files.map { ("p/" + $0, service($1)) }))
     project.file.path = project.path + "/p"
-    #expect(try project.service().program.arguments == [command])
+    try expectEqual(project.service().program.arguments, [command])
   }
 
   @Test func `COMPOSE_FILE and env files select the files and their variables`() throws {
@@ -32,13 +33,13 @@ import Testing
         "ci.env": "V=ci",
       ])
     project.file.path = project.path
-    #expect(try project.service().program.arguments == ["default"])
+    try expectEqual(project.service().program.arguments, ["default"])
     project.file.environmentFiles = [project.path + "/ci.env"]
-    #expect(try project.service().program.arguments == ["base"])
+    try expectEqual(project.service().program.arguments, ["base"])
     (project.file.path, project.file.overrides) = (
       project.path + "/compose.yaml", [project.path + "/test.yaml"]
     )
-    #expect(try project.service().program.arguments == ["ci"])
+    try expectEqual(project.service().program.arguments, ["ci"])
   }
 
   @Test func `all problems are reported at once, without their consequences`() throws {
@@ -61,8 +62,9 @@ import Testing
     let lines = project.refusal.split(separator: "\n").map {
       $0.split(separator: " ").prefix(3).joined(separator: " ")
     }
-    #expect(
-      lines == [
+    expectEqual(
+      lines,
+      [
         "the Compose project", "compose.yaml:3: image shop-web", "compose.yaml:4: privileged is",
         "compose.yaml:5: devices is",
         "compose.yaml:6: unknown service", "compose.yaml:8: image postgres:16", "compose.yaml:9: unknown key",
@@ -78,7 +80,7 @@ import Testing
       services: {a: {command: run, environment: *common.env}}
       """)
     project.file.variables["HOME"] = "/h"
-    #expect(try project.environment() == ["A=&a.b {c:}", "HOME=/h"])
+    try expectEqual(project.environment(), ["A=&a.b {c:}", "HOME=/h"])
   }
 
   @Test func `reset removes an entry, after extends has been resolved`() throws {
@@ -89,7 +91,7 @@ import Testing
           "services: {a: {environment: {A: !reset null}, depends_on: {c: !reset null}}, c: !reset null}"
       ])
     (project.file.path, project.file.variables["A"]) = (project.path, "shell")
-    #expect(try project.read().services.map(\.dependencies) == [[], []])
+    try expectEqual(project.read().services.map(\.dependencies), [[], []])
     #expect(try project.environment("a") == ["B=1"] && project.environment("b") == ["A=1", "B=1"])
   }
 
@@ -103,9 +105,10 @@ import Testing
       """)
     var borrowed = ServiceFiles.Mount(.volume("data"), at: "/data", isReadOnly: true)
     borrowed.isExternal = true
-    #expect(try project.service().files.mounts == [borrowed, .init(.volume("own"), at: "/own")])
-    #expect(
-      try project.warnings() == [
+    try expectEqual(project.service().files.mounts, [borrowed, .init(.volume("own"), at: "/own")])
+    try expectEqual(
+      project.warnings(),
+      [
         "compose.yaml:4: the external volume data starts as a new volume in each run."
       ])
   }

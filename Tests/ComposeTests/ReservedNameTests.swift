@@ -1,4 +1,5 @@
 import EddyNetwork
+import Expectations
 import TestThreads
 import Testing
 
@@ -9,6 +10,6 @@ import Testing
     let names: [String] = [
       LinearizableKV.name, SequentialKV.name, LastWriterWinsKV.name, TimestampService.name,
     ]
-    #expect(Cluster.reserved.sorted() == names.sorted())
+    expectEqual(Cluster.reserved.sorted(), names.sorted())
   }
 }

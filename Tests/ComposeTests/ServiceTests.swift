@@ -1,5 +1,6 @@
 import EddyCompose
 import EddyServices
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -29,7 +30,7 @@ import Testing
     (#"command: 'a\ b "c \"d\" \e;" ''\f''g ""'"#, ["enter", "a b", #"c "d" e;"#, #"\fg"#, ""]),
   ])
   func theCommandIsMergedWithThatOfTheImage(keys: String, arguments: [String]) throws {
-    #expect(try withImage(keys).service().program.arguments == arguments)
+    try expectEqual(withImage(keys).service().program.arguments, arguments)
   }
 
   @Test func theEnvironmentIsThatOfTheImageThenOfFilesThenOfTheService() throws {
@@ -37,7 +38,7 @@ import Testing
     project.file.machineEnvironment = ["M=1"]
     let program = try project.service().program
     let path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-    #expect(program.environment == ["A=image", "B=file", "C=own=1", "HOSTNAME=h", path])
+    expectEqual(program.environment, ["A=image", "B=file", "C=own=1", "HOSTNAME=h", path])
     #expect(program.user == "db" && program.workingDirectory == "/srv" && !program.keepsInputOpen)
   }
 
@@ -46,8 +47,10 @@ import Testing
       "x-eddy: {image: host}, command: x, user: '1:2', working_dir: /a/../b/, tty: true")
     project.file.machineEnvironment = ["PATH=/opt"]
     let service = try project.service()
-    #expect(service.files == ServiceFiles() && service.program.environment == ["HOSTNAME=a", "PATH=/opt"])
-    #expect(service.program.user == "1:2" && service.program.workingDirectory == "/b")
+    expectEqual(service.files, ServiceFiles())
+    expectEqual(service.program.environment, ["HOSTNAME=a", "PATH=/opt"])
+    expectEqual(service.program.user, "1:2")
+    expectEqual(service.program.workingDirectory, "/b")
     #expect(service.program.keepsInputOpen)
   }
 
@@ -59,12 +62,12 @@ import Testing
     (expected.retries, expected.interval, expected.startPeriod) = (
       7, .milliseconds(90_500), .milliseconds(20)
     )
-    #expect(try check("interval: 1m30.5s, start_period: 20ms, timeout: 0s") == expected)
-    #expect(try check("test: a || b")?.arguments == ["/bin/sh", "-c", "a || b"])
-    #expect(try check("test: [CMD-SHELL, a b]")?.arguments == ["/bin/sh", "-c", "a b"])
-    #expect(try check("test: [CMD, a, b], retries: 2")?.retries == 2)
-    #expect(try check("test: [NONE]") == nil)
-    #expect(try check("disable: true") == nil)
+    try expectEqual(check("interval: 1m30.5s, start_period: 20ms, timeout: 0s"), expected)
+    try expectEqual(check("test: a || b")?.arguments, ["/bin/sh", "-c", "a || b"])
+    try expectEqual(check("test: [CMD-SHELL, a b]")?.arguments, ["/bin/sh", "-c", "a b"])
+    try expectEqual(check("test: [CMD, a, b], retries: 2")?.retries, 2)
+    try expectEqual(check("test: [NONE]"), nil)
+    try expectEqual(check("disable: true"), nil)
   }
 
   @Test func mountsAreSortedAndTheVolumesOfTheImageAreAdded() throws {
@@ -82,8 +85,9 @@ import Testing
     let mounts = try project.service().files.mounts
     var run = ServiceFiles.Mount(.memory, at: "/run")
     run.tmpfs.size = 1 << 20
-    #expect(
-      mounts.filter { $0.target != "/none" } == [
+    expectEqual(
+      mounts.filter { $0.target != "/none" },
+      [
         .init(.volume("a@a-b.1"), at: "/a-b"), .init(.volume("a@a-b"), at: "/a/b"),
         .init(.path(project.path), at: "/b", isReadOnly: true), .init(.volume("a@data"), at: "/data"),
         .init(file, at: "/etc/key", isReadOnly: true), .init(.volume("kept"), at: "/logs"),
@@ -91,7 +95,7 @@ import Testing
         .init(file, at: "/run/secrets/key", isReadOnly: true), .init(.memory, at: "/t"),
       ])
     #expect(mounts.contains { $0.target == "/none" })
-    #expect(try project.notes() == ["missing bind mount sources were replaced with new volumes: ./none"])
+    try expectEqual(project.notes(), ["missing bind mount sources were replaced with new volumes: ./none"])
   }
 
   static let labels: [(String, ServiceDefinition.FaultKinds)] = [
@@ -106,7 +110,7 @@ import Testing
 
   @Test(arguments: labels)
   func labelsKeepFaultsAway(keys: String, kinds: ServiceDefinition.FaultKinds) throws {
-    #expect(try ProjectFolder(service: keys).service().sparedFrom == kinds)
+    try expectEqual(ProjectFolder(service: keys).service().sparedFrom, kinds)
   }
 
   static let signals: [(String, Int32)] = [
@@ -116,7 +120,7 @@ import Testing
   @Test(arguments: signals) func `stop_signal overrides the image`(keys: String, signal: Int32) throws {
     let project = try withImage(keys)
     project.images["db"]?.stopSignal = "SIGQUIT"
-    #expect(try project.service().stop.signal == signal)
+    try expectEqual(project.service().stop.signal, signal)
   }
 
   @Test(arguments: ["stop_signal: SIGNOPE", "stop_signal: '65'", "stop_grace_period: soon"])
@@ -128,7 +132,7 @@ import Testing
   @Test(arguments: ["mem_limit: 512m", "mem_limit: 0, deploy: {resources: {limits: {memory: 0.5G}}}"])
   func `a memory limit is read without a note`(keys: String) throws {
     let project = try withImage(keys)
-    #expect(try project.service().memoryLimit == 536_870_912)
+    try expectEqual(project.service().memoryLimit, 536_870_912)
     #expect(try project.notes().isEmpty)
   }
 
@@ -142,28 +146,29 @@ import Testing
 
   @Test func `the ignored parts of deploy are named`() throws {
     let project = try withImage("deploy: {mode: replicated, resources: {limits: {memory: 1g, cpus: '2'}}}")
-    #expect(try project.notes() == ["compose.yaml: ignored keys: deploy.mode, deploy.resources.limits.cpus"])
+    try expectEqual(
+      project.notes(), ["compose.yaml: ignored keys: deploy.mode, deploy.resources.limits.cpus"])
   }
 
   @Test func keysThatArePassedOverGiveOneNote() throws {
     let project = try withImage(
       "ports: ['1:1'], build: ., expose: [1], privileged: false, user: root, group_add: [g], x-own: 1")
-    #expect(try project.notes() == ["compose.yaml: ignored keys: expose, ports"])
+    try expectEqual(project.notes(), ["compose.yaml: ignored keys: expose, ports"])
   }
 
   @Test func `keys that only restrict a service are ignored with a warning`() throws {
     let project = try withImage(
       "read_only: true, cap_drop: [ALL], cap_add: [CAP_CHOWN], security_opt: [no-new-privileges]")
-    #expect(
-      try project.warnings().map {
+    try expectEqual(
+      project.warnings().map {
         $0.hasPrefix("compose.yaml: ignored keys: cap_add, cap_drop, read_only, security_opt.")
-      } == [true])
+      }, [true])
   }
 
   @Test func `a command ends at a shell operator, with a warning`() throws {
     let project = try withImage("command: a 2>b && c")
-    #expect(try project.service().program.arguments == ["enter", "a"])
-    #expect(try project.warnings().map { $0.contains("command ends at its unquoted >") } == [true])
+    try expectEqual(project.service().program.arguments, ["enter", "a"])
+    try expectEqual(project.warnings().map { $0.contains("command ends at its unquoted >") }, [true])
   }
 
   static let policies: [(String, RestartPolicy)] = [

@@ -1,5 +1,6 @@
 import EddyCompose
 import EddyServices
+import Expectations
 import TestThreads
 import Testing
 
@@ -18,8 +19,9 @@ import Testing
   ])
   func `the suite replaces an idle command or a test command`(keys: String) throws {
     let composition = try read(keys)
-    #expect(composition.suite?.service == 0 && composition.suite?.name == "sh")
-    #expect(composition.services.map(\.program.arguments.last) == ["--idle", "serve"])
+    expectEqual(composition.suite?.service, 0)
+    expectEqual(composition.suite?.name, "sh")
+    expectEqual(composition.services.map(\.program.arguments.last), ["--idle", "serve"])
   }
 
   @Test func `a command that prepares the container still runs`() throws {
@@ -38,7 +40,9 @@ import Testing
     let composition = try read("\(keys), volumes: [/data]")
     let suite = try #require(composition.suite)
     let (original, copy) = (composition.services[0], composition.services[suite.service])
-    #expect(copy.name == "a-suite" && copy.files == original.files && copy.host.localhost == 0)
+    expectEqual(copy.name, "a-suite")
+    expectEqual(copy.files, original.files)
+    expectEqual(copy.host.localhost, 0)
     #expect(copy.healthCheck == nil && copy.host.aliases.isEmpty && copy.host.publishedPorts.isEmpty)
     #expect(original.sparedFrom.isEmpty && original.previous == nil)
   }
@@ -47,8 +51,8 @@ import Testing
     let composition = try read(
       "profiles: [ci], depends_on: [b], network_mode: 'service:b'",
       others: "b: {command: serve, profiles: [ci]}, lint: {command: lint, profiles: [ci]}")
-    #expect(composition.services.map(\.name) == ["a", "b"])
-    #expect(composition.services[0].host.localhost == 1)
+    expectEqual(composition.services.map(\.name), ["a", "b"])
+    expectEqual(composition.services[0].host.localhost, 1)
   }
 
   @Test func `published ports in each syntax`() throws {
@@ -56,6 +60,6 @@ import Testing
       "'1:11', '[::1]:2-3:12-13/tcp', {published: 4, target: 14}, '5-6:15', '7:17/udp', 18, '127.0.0.1::19'"
     let composition = try read("user: root", others: "b: {command: serve, scale: 2, ports: [\(ports)]}")
     let expected: [[UInt16: UInt16]] = [[:], [1: 11, 2: 12, 3: 13, 4: 14, 5: 15], [6: 15]]
-    #expect(composition.services.map(\.host.publishedPorts) == expected)
+    expectEqual(composition.services.map(\.host.publishedPorts), expected)
   }
 }

@@ -1,5 +1,6 @@
 import EddyCompose
 import EddyServices
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -33,38 +34,39 @@ import Testing
       try project.write("v1/" + name, "")
     }
     let main = ["main 0 finally_check", "main 0 first_fill", "main 1 parallel_driver_put"]
-    #expect(try names(project) == main + ["other 1 anytime_look"])
-    #expect(
-      try project.read().templates[0].commands[0]
-        == .init(.finally, service: 0, path: root + "/main/finally_check"))
+    try expectEqual(names(project), main + ["other 1 anytime_look"])
+    try expectEqual(
+      project.read().templates[0].commands[0], .init(.finally, service: 0, path: root + "/main/finally_check")
+    )
     try project.write("v1/other/wrong", "")
     project.file.template = "main"
-    #expect(try names(project) == main)
+    try expectEqual(names(project), main)
     project.file.template = "mian"
-    #expect(project.refusal == "--template mian: unknown template. Templates: main, other")
+    expectEqual(project.refusal, "--template mian: unknown template. Templates: main, other")
   }
 
   @Test func aNamedFolderIsMountedAndIsTheOnlyTemplate() throws {
     let project = try project()
     project.file.tests = ["a:v1/other"]
-    #expect(try names(project) == ["other 0 anytime_look"])
+    try expectEqual(names(project), ["other 0 anytime_look"])
     let mount = ServiceFiles.Mount(.path(project.path + "/v1/other"), at: root + "/other", isReadOnly: true)
-    #expect(try project.service().files.mounts == [mount])
+    try expectEqual(project.service().files.mounts, [mount])
     project.file.tests.append("b:\(project.path)/v1/main/")
-    #expect(try names(project) == ["other 0 anytime_look", "other 1 parallel_driver_put"])
+    try expectEqual(names(project), ["other 0 anytime_look", "other 1 parallel_driver_put"])
     project.file.tests = ["a:v1"]
-    #expect(try names(project) == ["main 0 parallel_driver_put", "other 0 anytime_look"])
+    try expectEqual(names(project), ["main 0 parallel_driver_put", "other 0 anytime_look"])
   }
 
   @Test func aNamedFolderMayBeInTheService() throws {
     let project = try project()
     try project.scripts("root/only-in-the-image/first_a")
     project.file.tests = ["a:/only-in-the-image"]
-    #expect(
-      try project.read().templates.map(\.commands) == [
+    try expectEqual(
+      project.read().templates.map(\.commands),
+      [
         [.init(.first, service: 0, path: "/only-in-the-image/first_a")]
       ])
-    #expect(try project.notes().map { $0.contains("has no driver") } == [true])
+    try expectEqual(project.notes().map { $0.contains("has no driver") }, [true])
   }
 
   @Test(arguments: [
@@ -92,10 +94,10 @@ import Testing
   @Test func aFolderInATemplateIsPassedOverUnlessItIsNamedAsACommand() throws {
     let project = try project()
     try project.write("v1/main/resources/a", "")
-    #expect(
-      try project.notes().map { $0.hasPrefix("ignored directory resources in template main") } == [true])
+    try expectEqual(
+      project.notes().map { $0.hasPrefix("ignored directory resources in template main") }, [true])
     try project.write("v1/main/first_a/a", "")
-    #expect(project.refusal.contains("must be an executable file"))
+    expectContains(project.refusal, "must be an executable file")
   }
 
   @Test func aLinkInACircleIsNamed() throws {

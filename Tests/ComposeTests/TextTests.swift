@@ -1,5 +1,6 @@
 import EddyCompose
 import EddyServices
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -9,8 +10,8 @@ import Testing
   @Test func scalarsAreTakenAsWritten() throws {
     let project = try ProjectFolder(
       service: "environment: {A: 0, B: yes, C: 1.10, D: 0755, E: 22:22, F: 'null', G: 1e3, H: '', I: null}")
-    #expect(
-      try project.environment() == ["A=0", "B=yes", "C=1.10", "D=0755", "E=22:22", "F=null", "G=1e3", "H="])
+    try expectEqual(
+      project.environment(), ["A=0", "B=yes", "C=1.10", "D=0755", "E=22:22", "F=null", "G=1e3", "H="])
   }
 
   @Test func ownKeysCountBeforeMergedOnesAndOfThoseTheFirst() throws {
@@ -21,7 +22,7 @@ import Testing
       services:
         a: {command: run, environment: {A: 0, <<: [*one, *two]}}
       """)
-    #expect(try project.environment() == ["A=0", "B=1", "C=2"])
+    try expectEqual(project.environment(), ["A=0", "B=1", "C=2"])
   }
 
   @Test(arguments: [
@@ -35,7 +36,7 @@ import Testing
   func variablesAreSubstituted(written: String, meant: String) throws {
     let project = try ProjectFolder(service: "environment: ['V=\(written)']")
     project.file.variables = ["S": "s", "E": "", "D": "$S"]
-    #expect(try project.environment() == ["V=" + meant])
+    try expectEqual(project.environment(), ["V=" + meant])
     #expect(try project.notes().isEmpty)
   }
 
@@ -44,9 +45,9 @@ import Testing
       service: "environment: [X=$A$B$C, B, NONE, P=$COMPOSE_PROJECT_NAME]",
       [".env": "A=file\nB=<$A>\nCOMPOSE_PROJECT_NAME=My.Shop"])
     project.file.variables = ["A": "own"]
-    #expect(try project.environment() == ["B=<own>", "P=myshop", "X=own<own>"])
-    #expect(
-      try project.notes() == ["unset environment variables default to an empty string: C (compose.yaml:3)"])
+    try expectEqual(project.environment(), ["B=<own>", "P=myshop", "X=own<own>"])
+    try expectEqual(
+      project.notes(), ["unset environment variables default to an empty string: C (compose.yaml:3)"])
   }
 
   @Test func anEnvironmentFileHasQuotesCommentsAndVariables() throws {
@@ -66,8 +67,9 @@ import Testing
       service: "env_file: [a.env, {path: none.env, required: false}, {path: raw.env, format: raw}]",
       ["a.env": text, "raw.env": "R=\"$A\" # r\n"])
     project.file.variables = ["F": "f"]
-    #expect(
-      try project.environment() == [
+    try expectEqual(
+      project.environment(),
+      [
         "A=one", "B=x#y", "C=one\t\"q\" $A # kept", "D=$A\\t'\ntwo", "E=", "F=f", "G=g", "R=\"$A\" # r",
       ])
   }
@@ -93,7 +95,7 @@ import Testing
       let saved = "\u{FEFF}" + text.replacingOccurrences(of: "\n", with: "\r\n")
       try project.write(name, bytes: #require(saved.data(using: encoding)))
     }
-    #expect(try project.read() == clean)
+    try expectEqual(project.read(), clean)
     try project.write(".env", bytes: Data("A=1\nB=".utf8) + [0xE9])
     #expect(project.refusal.hasPrefix(".env:2: this line is not valid UTF-8 text"))
   }
@@ -117,24 +119,23 @@ import Testing
   }
 
   @Test func whatComesAlongFromAWebPageIsNamed() throws {
-    #expect(try ProjectFolder("name:\u{A0}a\nservices: {}").refusal.contains("no-break space"))
-    #expect(try ProjectFolder("```yaml\nservices: {}\n```").refusal.contains("Markdown"))
+    try expectContains(ProjectFolder("name:\u{A0}a\nservices: {}").refusal, "no-break space")
+    try expectContains(ProjectFolder("```yaml\nservices: {}\n```").refusal, "Markdown")
   }
 
   @Suite(.long) struct Long {
     @Test func whatMultipliesItselfIsRefused() throws {
       func lines(_ line: (Int) -> String) -> String { (1...60).map(line).joined(separator: "\n") }
       let aliases = "x-0: &a0 x\n" + lines { "x-\($0): &a\($0) [*a\($0 - 1), *a\($0 - 1), *a\($0 - 1)]" }
-      #expect(try ProjectFolder(aliases).refusal.contains("exceeds 16 MiB"))
+      try expectContains(ProjectFolder(aliases).refusal, "exceeds 16 MiB")
       let chain = "x-0: &a0 x\n" + lines { "x-\($0): &a\($0) [*a\($0 - 1)]" }
-      #expect(
-        try ProjectFolder("x: " + String(repeating: "[", count: 100_000)).refusal.contains(
-          "more than 32 levels deep"))
-      #expect(try ProjectFolder(chain).refusal.contains("more than 32 levels deep"))
-      #expect(
-        try ProjectFolder("", [".env": "A=x\n" + lines { _ in "A=$A$A" }]).refusal.contains("exceeds 16 MiB"))
+      try expectContains(
+        ProjectFolder("x: " + String(repeating: "[", count: 100_000)).refusal, "more than 32 levels deep")
+      try expectContains(ProjectFolder(chain).refusal, "more than 32 levels deep")
+      try expectContains(
+        ProjectFolder("", [".env": "A=x\n" + lines { _ in "A=$A$A" }]).refusal, "exceeds 16 MiB")
       let large = try ProjectFolder(String(repeating: "#", count: 1 << 20 + 1))
-      #expect(large.refusal == "cannot read compose.yaml: the file is larger than 1 MiB")
+      expectEqual(large.refusal, "cannot read compose.yaml: the file is larger than 1 MiB")
     }
   }
 }

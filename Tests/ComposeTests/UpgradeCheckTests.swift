@@ -1,5 +1,6 @@
 import EddyCompose
 import EddyServices
+import Expectations
 import TestThreads
 import Testing
 
@@ -42,16 +43,16 @@ import Testing
   ])
   func hiddenCodeIsUntestedAlthoughOtherFilesDiffer(_ keys: String) throws {
     let composition = try check(keys, changed: ["app/main.py", "lib/dep.py", "bin/server"])
-    #expect(reason(composition).contains(" hides /"))
+    expectContains(reason(composition), " hides /")
   }
 
   @Test func aHiddenConfigurationIsAWarningUnlessNothingElseDiffers() throws {
     let keys = "command: server -c app.conf, working_dir: /app, volumes: ['./src/main.py:/app/app.conf']"
     let real = try check(keys, changed: ["app/app.conf", "bin/server"])
     #expect(reason(real).isEmpty)
-    #expect(real.warnings.count == 1)
+    expectEqual(real.warnings.count, 1)
     let unchanged = try check(keys, changed: ["app/app.conf"])
-    #expect(reason(unchanged).contains("hides /app/app.conf"))
+    expectContains(reason(unchanged), "hides /app/app.conf")
   }
 
   @Test(arguments: ["", ", volumes: ['./copy:/app']"])

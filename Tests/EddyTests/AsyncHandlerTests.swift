@@ -1,6 +1,7 @@
 import Eddy
 import EddyNetwork
 import EddySimulation
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -51,7 +52,7 @@ extension Simulation {
       }
     ])
     let reply = try cluster.request("n0", "ask")
-    #expect(reply["name"] == "n2")
+    expectEqual(reply["name"], "n2")
   }
 
   @Test func anErrorThatIsThrownIsTheReply() {
@@ -61,10 +62,10 @@ extension Simulation {
       "surprise": { _, _, _ in throw Surprise() },
       "passOn": { _, node, _ in _ = try await node.call("n1", type: "refuse") },
     ])
-    #expect(cluster.error("refuse")?.code == 22)
-    #expect(cluster.error("surprise") == .crash("Surprise()"))
-    #expect(cluster.error("passOn") == .preconditionFailed("not now"))
-    #expect(cluster.error("unheard")?.code == 10)
+    expectEqual(cluster.error("refuse")?.code, 22)
+    expectEqual(cluster.error("surprise"), .crash("Surprise()"))
+    expectEqual(cluster.error("passOn"), .preconditionFailed("not now"))
+    expectEqual(cluster.error("unheard")?.code, 10)
   }
 
   @Test func aCallEndsAfterItsTimeout() {
@@ -73,7 +74,7 @@ extension Simulation {
     ])
     cluster.advance(by: .seconds(1))
     let start = cluster.now
-    #expect(cluster.error("ask")?.code == 0)
+    expectEqual(cluster.error("ask")?.code, 0)
     #expect(cluster.now - start >= .milliseconds(300))
     #expect(cluster.now - start < .milliseconds(400))
   }
@@ -103,11 +104,11 @@ extension Simulation {
     cluster.advance(by: .seconds(1))
     let start = cluster.now
     let group = try cluster.request("n0", "group")
-    #expect(group["names"] == ["n1", "n2", "n3", "n4"])
+    expectEqual(group["names"], ["n1", "n2", "n3", "n4"])
     // One way after the other would take 80 ms.
     #expect(cluster.now - start < .milliseconds(30))
     let pair = try cluster.request("n0", "pair")
-    #expect(pair["names"] == ["n1", "n2"])
+    expectEqual(pair["names"], ["n1", "n2"])
   }
 
   @Test func enoughRepliesAreEnough() throws {
@@ -123,9 +124,9 @@ extension Simulation {
     cluster.kill(3)
     cluster.kill(4)
     let reply = try cluster.request("n0", "majority")
-    #expect(reply["count"] == 2)
+    expectEqual(reply["count"], 2)
     cluster.kill(2)
-    #expect(cluster.error("majority")?.code == 0)
+    expectEqual(cluster.error("majority")?.code, 0)
   }
 
   @Test func aCancelledTaskGoesOnWithAnError() throws {
@@ -167,7 +168,7 @@ extension Simulation {
     cluster.kill(0)
     cluster.advance(by: .seconds(1))
     let reply = try cluster.request("n1", "name")
-    #expect(reply["name"] == "n1")
+    expectEqual(reply["name"], "n1")
   }
 
   @Test func aContinuationOfTheHandlersOwnMayBeResumedOutsideOfATask() throws {
@@ -187,7 +188,7 @@ extension Simulation {
     #expect(cluster.reply(to: entering) == nil)
     cluster.post("n0", "open")
     cluster.advance(by: .milliseconds(1))
-    #expect(cluster.reply(to: entering)?.type == "enter_ok")
+    expectEqual(cluster.reply(to: entering)?.type, "enter_ok")
   }
 
   @Test func servicesAndTheDiskAreWaitedFor() throws {
@@ -212,8 +213,8 @@ extension Simulation {
     }
     try cluster.request("n0", "count")
     let reply = try cluster.request("n0", "count")
-    #expect(reply["count"] == 2)
-    #expect(reply["rises"] == true)
+    expectEqual(reply["count"], 2)
+    expectEqual(reply["rises"], true)
   }
 
   /// Each of ten nodes asks all others whenever it is asked, in many tasks at once.
@@ -243,7 +244,7 @@ extension Simulation {
     }
     let first = transcript()
     #expect(first.count > 10_000)
-    #expect(first == transcript())
+    expectEqual(first, transcript())
   }
 
   @Test func aTaskThatLeavesTheThreadEndsTheProcessWithTheReason() async throws {
@@ -256,13 +257,13 @@ extension Simulation {
       usleep(300_000_000)
     }
     let first = String(decoding: sleeping?.standardErrorContent ?? [], as: UTF8.self)
-    #expect(first.contains("wait with `node.sleep(for:)`"), "\(first)")
+    expectContains(first, "wait with `node.sleep(for:)`")
     let foreign = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
       let node = Node(Scripted([:]), seed: 1)
       _ = try await node.call("n1", type: "name")
     }
     let second = String(decoding: foreign?.standardErrorContent ?? [], as: UTF8.self)
-    #expect(second.contains("only a task of this node can wait"), "\(second)")
+    expectContains(second, "only a task of this node can wait")
   }
 
   /// What waits in a node that is killed would otherwise keep the node, its handler and itself forever.
@@ -286,9 +287,9 @@ extension Simulation {
       }
       for type in ["call", "sleep", "enough"] { cluster.post("n0", type) }
       cluster.advance(by: .seconds(1))
-      #expect(made.count { $0.handler != nil } == 2)
+      expectEqual(made.count { $0.handler != nil }, 2)
       cluster.restart(0)
-      #expect(made.count == 3)
+      expectEqual(made.count, 3)
       #expect(made[0].handler == nil)
     }
     #expect(made.allSatisfy { $0.handler == nil })

@@ -2,6 +2,7 @@ import Eddy
 import EddyHistory
 import EddyNetwork
 import EddySimulation
+import Expectations
 import TestThreads
 import Testing
 
@@ -55,7 +56,7 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
       return try replies.map { try $0.string("name") + "\(try $0.optionalInteger("of") ?? 0)" }.joined(
         separator: " ")
     })
-    #expect(try cluster.request("n0", "go")["text"] == "n10 n21 n32 n10")
+    try expectEqual(cluster.request("n0", "go")["text"], "n10 n21 n32 n10")
   }
 
   @Test func callsWithoutTheLabelStillWork() throws {
@@ -68,7 +69,7 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
       replies += try await node.call(["n2"], "name", enough: 1) { $0.field("of", 3) }
       return try replies.map { "\(try $0.optionalInteger("of") ?? 0)" }.joined()
     })
-    #expect(try cluster.request("n0", "go")["text"] == "01203")
+    try expectEqual(cluster.request("n0", "go")["text"], "01203")
   }
 
   /// With a closure as a default argument this crashes the compiler.
@@ -80,7 +81,7 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
       return node.now.description
     }
     let cluster = makeCluster(awaiting: catching)
-    #expect(try cluster.request("n0", "go")["text"] == .string("\(Instant.zero + .seconds(3))"))
+    try expectEqual(cluster.request("n0", "go")["text"], .string("\(Instant.zero + .seconds(3))"))
   }
 
   @Test(arguments: [("name", 2, "2"), ("name", 0, "0"), ("refuse", 1, "22"), ("silent", 3, "0")])
@@ -96,18 +97,19 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
     }
     cluster.post("n0", "go")
     cluster.advance(by: .seconds(3))
-    #expect(outcomes == [outcome])
+    expectEqual(outcomes, [outcome])
   }
 
   @Test func aRequestIsForwardedAndItsAnswerPassedBack() throws {
     let cluster = makeCluster { request, node in node.forward(request, to: "n2") }
     let reply = try cluster.request("n0", "name", ["of": ["type": 1, "msg_id": [2.5, nil]]])
-    #expect(reply["type"] == "name_ok" && reply["name"] == "n2")
-    #expect(reply["of"] == ["type": 1, "msg_id": [2.5, nil]])
+    expectEqual(reply["type"], "name_ok")
+    expectEqual(reply["name"], "n2")
+    expectEqual(reply["of"], ["type": 1, "msg_id": [2.5, nil]])
     #expect(throws: RPCError.preconditionFailed("not now")) { try cluster.request("n0", "refuse") }
     let start = cluster.now
-    #expect(#expect(throws: RPCError.self) { try cluster.request("n0", "silent") }?.isTimeout == true)
-    #expect(cluster.now - start == .seconds(1))
+    expectEqual(#expect(throws: RPCError.self) { try cluster.request("n0", "silent") }?.isTimeout, true)
+    expectEqual(cluster.now - start, .seconds(1))
   }
 
   @Test func aMessageThatAsksForNoReplyIsForwardedAsOne() {
@@ -117,8 +119,8 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
     node.receive(#"{"src":"c0","dest":"n0","body":{"type":"note","a":[1]}}"#, at: .zero)
     var output = ""
     node.drainOutput { output = String(decoding: $0, as: UTF8.self) }
-    #expect(output == #"{"src":"n0","dest":"n1","body":{"type":"note","a":[1]}}"# + "\n")
-    #expect(node.nextDeadline == nil)
+    expectEqual(output, #"{"src":"n0","dest":"n1","body":{"type":"note","a":[1]}}"# + "\n")
+    expectEqual(node.nextDeadline, nil)
   }
 
   @Test func fieldsOfTheLogHaveAnyType() {
@@ -127,8 +129,8 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
       node.log(.info, "elected", ["term": 3, "leader": leader, "vote": vote, "all": true, "by": [1, 2]])
     }
     cluster.post("n0", "go")
-    #expect(
-      cluster.log.last?.text.hasSuffix(#"elected term=3 leader=n2 vote=nil all=true by="[1, 2]""#) == true)
+    expectEqual(
+      cluster.log.last?.text.hasSuffix(#"elected term=3 leader=n2 vote=nil all=true by="[1, 2]""#), true)
   }
 
   @Test func theSleepOfATaskTakesVirtualTime() throws {
@@ -146,7 +148,7 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
       }
       return "\(node.now - start == .seconds(3_601)) \(cancelled == true)"
     })
-    #expect(try cluster.request("n0", "go", timeout: .seconds(4_000))["text"] == "true true")
+    try expectEqual(cluster.request("n0", "go", timeout: .seconds(4_000))["text"], "true true")
   }
 
   @Test func theSleepOfAnyOtherTaskTakesRealTime() async throws {
@@ -166,9 +168,9 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
     let cluster = makeCluster { _, _ in }
     let line = #line + 1
     let error = #expect(throws: RPCError.timeout()) { try cluster.request("n0", "take") }
-    #expect(
-      error?.description
-        == "0 timeout: the operation timed out. n0 did not answer the `take` sent at 0.000 s within 5 s, although it arrived. "
+    expectEqual(
+      error?.description,
+      "0 timeout: the operation timed out. n0 did not answer the `take` sent at 0.000 s within 5 s, although it arrived. "
         + "It sent nothing in the meantime.\nThe request was made at \(#fileID):\(line).")
   }
 
@@ -176,26 +178,24 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
     let cluster = makeCluster { request, node in
       node.call("n1", type: request.type, timeout: .seconds(60)) { _, _ in }
     }
-    #expect(
-      complaint(cluster, "silent").contains(
-        "The node's `silent` request to n1 at 0.000 s arrived but got no reply."))
-    #expect(complaint(cluster, "name").contains("It sent 1 other message in the meantime."))
+    expectContains(
+      complaint(cluster, "silent"), "The node's `silent` request to n1 at 0.000 s arrived but got no reply.")
+    expectContains(complaint(cluster, "name"), "It sent 1 other message in the meantime.")
     cluster.drop(from: 1, to: 0)
-    #expect(complaint(cluster, "name").contains("arrived, but the reply was lost (partition)."))
+    expectContains(complaint(cluster, "name"), "arrived, but the reply was lost (partition).")
     cluster.partition([[0]])
-    #expect(complaint(cluster, "name").contains("`name` request to n1 at 15.000 s was lost (partition)."))
-    #expect(
-      complaint(cluster, "refuse", to: "n2").contains(
-        "not now. n2 answered `refuse` with this error at 20.000 s."))
+    expectContains(complaint(cluster, "name"), "`name` request to n1 at 15.000 s was lost (partition).")
+    expectContains(
+      complaint(cluster, "refuse", to: "n2"), "not now. n2 answered `refuse` with this error at 20.000 s.")
     cluster.pause(0)
-    #expect(complaint(cluster).contains("it is paused."))
+    expectContains(complaint(cluster), "it is paused.")
     cluster.kill(0)
-    #expect(complaint(cluster).contains("it is down."))
+    expectContains(complaint(cluster), "it is down.")
   }
 
   @Test func anAnswerThatIsNoReplyIsNamed() {
     let cluster = makeCluster { request, node in node.send(to: request.source, type: "go_ok") }
-    #expect(complaint(cluster).contains("It sent the client `go_ok` without an in_reply_to"))
+    expectContains(complaint(cluster), "It sent the client `go_ok` without an in_reply_to")
   }
 
   @Test func aTaskThatWaitsForTheMachinesClockIsNamed() {
@@ -203,7 +203,7 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
       try await ContinuousClock().sleep(for: .seconds(600))
       return ""
     })
-    #expect(complaint(cluster).contains("n0 has 1 task waiting for something other than the node."))
+    expectContains(complaint(cluster), "n0 has 1 task waiting for something other than the node.")
   }
 
   @Test func aTaskThatLeavesTheNodeAloneRunsAndIsNamed() async {
@@ -214,7 +214,7 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
         continuation.yield(7)
       }
     }
-    #expect(complaint(cluster).contains("n0 has started a task on another thread"))
+    expectContains(complaint(cluster), "n0 has started a task on another thread")
     #expect(await stream.first { _ in true } == 7)
   }
 
@@ -222,9 +222,10 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
     let cluster = makeCluster { request, node in
       for count in 1...2 { node.reply(to: request, type: "go_ok") { $0.field("count", count) } }
     }
-    #expect(try cluster.request("n0", "go")["count"] == 1)
-    #expect(
-      cluster.remarks == [
+    try expectEqual(cluster.request("n0", "go")["count"], 1)
+    expectEqual(
+      cluster.remarks,
+      [
         "n0 replied more than once to a request from c0. The extra reply was `go_ok` at 0.000 s. "
           + "Only the first reply counts."
       ])

@@ -1,5 +1,6 @@
 import Eddy
 import EddySimulation
+import Expectations
 import TestThreads
 import Testing
 
@@ -42,8 +43,8 @@ import Testing
       reads.append(try await store.read("k", as: Cart.self, on: node))
       try await store.compareAndSet("k", from: old, to: new, on: node)
     }
-    #expect(reads == [nil, new])
-    #expect(error?.code == 22)
+    expectEqual(reads, [nil, new])
+    expectEqual(error?.code, 22)
   }
 
   @Test func closuresTakeCodableValuesToo() {
@@ -56,8 +57,8 @@ import Testing
       try await node.sleep(for: .seconds(1))
       read = try await store.read("k", as: [Cart].self, on: node)
     }
-    #expect(error == nil)
-    #expect(read == carts)
+    expectEqual(error, nil)
+    expectEqual(read, carts)
   }
 
   @Test func aValueOfAnotherTypeIsAnErrorThatNamesTheKey() {
@@ -65,8 +66,8 @@ import Testing
       try await store.write("k", 1, on: node)
       _ = try await store.read("k", as: Cart.self, on: node)
     }
-    #expect(error?.code == 13)
-    #expect(error?.text.contains("key k in lin-kv is not of type Cart") == true)
+    expectEqual(error?.code, 13)
+    expectEqual(error?.text.contains("key k in lin-kv is not of type Cart"), true)
   }
 
   @Test func aTypeWithBothEncodingsKeepsItsJSONEncoding() {
@@ -75,7 +76,7 @@ import Testing
       try await store.write("k", Both(), on: node)
       read = try await store.read("k", as: Int.self, on: node)
     }
-    #expect(error == nil)
-    #expect(read == 7)
+    expectEqual(error, nil)
+    expectEqual(read, 7)
   }
 }

@@ -1,6 +1,7 @@
 import Eddy
 import EddyHistory
 import EddySimulation
+import Expectations
 import Logging
 import TestThreads
 import Testing
@@ -24,9 +25,10 @@ import Testing
     try cluster.request("n0", "talk")
     // Level, time in milliseconds, and the rest.
     let lines = cluster.log.map { line in line.text.split(separator: " ", maxSplits: 3).map(String.init) }
-    #expect(lines.map(\.first) == ["info", "error", "warning"])
-    #expect(
-      lines.map(\.last) == [
+    expectEqual(lines.map(\.first), ["info", "error", "warning"])
+    expectEqual(
+      lines.map(\.last),
+      [
         #"n0 took over epoch=7 from=n2 zone="a b""#, #"n0 lost zone="a b""#, "n0 as before reason=none",
       ])
   }

@@ -1,5 +1,6 @@
 import Eddy
 import EddySimulation
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -21,25 +22,25 @@ import Testing
 
   @Test func whatIsEncodedIsDecodedAgain() throws {
     let object = try JSONObject(encoding: Self.item)
-    #expect(try object.decode(Item.self) == Self.item)
+    try expectEqual(object.decode(Item.self), Self.item)
     // Through text, and as Foundation has it.
     let text = JSONValue.object(object).description
-    #expect(try JSONValue(parsing: text).decode(Item.self) == Self.item)
-    #expect(try JSONDecoder().decode(Item.self, from: Data(text.utf8)) == Self.item)
+    try expectEqual(JSONValue(parsing: text).decode(Item.self), Self.item)
+    try expectEqual(JSONDecoder().decode(Item.self, from: Data(text.utf8)), Self.item)
     let foundations = try JSONValue(parsing: String(decoding: JSONEncoder().encode(Self.item), as: UTF8.self))
-    #expect(try foundations.decode(Item.self) == Self.item)
+    try expectEqual(foundations.decode(Item.self), Self.item)
   }
 
   @Test func whatHasNoOrderIsSorted() throws {
     let object = try JSONObject(encoding: Self.item)
-    #expect(object["tags"]?.description == #"["x","y","z"]"#)
-    #expect(object["counts"]?.description == #"{"k1":[1,2],"k2":[3],"k3":[]}"#)
-    #expect(object.keys == ["name", "price", "tags", "counts", "byNumber", "small", "parts"])
+    expectEqual(object["tags"]?.description, #"["x","y","z"]"#)
+    expectEqual(object["counts"]?.description, #"{"k1":[1,2],"k2":[3],"k3":[]}"#)
+    expectEqual(object.keys, ["name", "price", "tags", "counts", "byNumber", "small", "parts"])
     struct Point: Codable, Hashable { var x: Int }
     let pairs = try JSONObject(encoding: ["pairs": [Point(x: 10): 1, Point(x: 2): 2]])
-    #expect(pairs["pairs"]?.description == #"[{"x":10},1,{"x":2},2]"#)
+    expectEqual(pairs["pairs"]?.description, #"[{"x":10},1,{"x":2},2]"#)
     let numbers = try JSONObject(encoding: ["set": Set([10, 9, 100])])
-    #expect(numbers["set"] == [9, 10, 100])
+    expectEqual(numbers["set"], [9, 10, 100])
   }
 
   @Test(arguments: [
@@ -56,8 +57,8 @@ import Testing
   ])
   func anErrorNamesTheField(text: String, reason: String) throws {
     let error = #expect(throws: RPCError.self) { try JSONValue(parsing: text).decode(Item.self) }
-    #expect(error?.code == 12)
-    #expect(error?.text.hasPrefix(reason) == true, "\(error?.text ?? "")")
+    expectEqual(error?.code, 12)
+    expectEqual(error?.text.hasPrefix(reason), true, "\(error?.text ?? "")")
   }
 
   @Test func aValueThatIsNoObjectIsNoBody() {
@@ -78,19 +79,19 @@ import Testing
         try 3.encode(to: outer.superEncoder())
       }
     }
-    #expect(try JSONObject(encoding: Odd()) == ["list": [["nothing": nil], 2], "one": 1, "super": 3])
+    try expectEqual(JSONObject(encoding: Odd()), ["list": [["nothing": nil], 2], "one": 1, "super": 3])
   }
 
   @Test func aFieldMayBeOfAnyKind() throws {
     struct Transaction: Codable { var txn: [[JSONValue]] }
     let body = try JSONValue(parsing: #"{"txn": [["r", 1, null], ["append", 2, 3.5]]}"#)
     let transaction = try body.decode(Transaction.self)
-    #expect(transaction.txn == [["r", 1, nil], ["append", 2, 3.5]])
-    #expect(try JSONValue.object(JSONObject(encoding: transaction)) == body)
+    expectEqual(transaction.txn, [["r", 1, nil], ["append", 2, 3.5]])
+    try expectEqual(JSONValue.object(JSONObject(encoding: transaction)), body)
     let foundations = try JSONDecoder().decode(Transaction.self, from: Data(body.description.utf8))
-    #expect(foundations.txn == transaction.txn)
-    #expect(
-      try JSONValue(parsing: String(decoding: JSONEncoder().encode(transaction), as: UTF8.self)) == body)
+    expectEqual(foundations.txn, transaction.txn)
+    try expectEqual(
+      JSONValue(parsing: String(decoding: JSONEncoder().encode(transaction), as: UTF8.self)), body)
   }
 
   @Test func nodesTalkInTypes() throws {
@@ -105,7 +106,7 @@ import Testing
     }
     let cluster = Simulation(nodes: 2, seed: 1) { Log() }
     let reply = try cluster.request("n0", "add", ["offsets": ["a": 1, "b": 2]])
-    #expect(reply["offsets"] == ["a": 2, "b": 3])
+    expectEqual(reply["offsets"], ["a": 2, "b": 3])
     #expect(throws: RPCError.self) { try cluster.request("n0", "add", ["offsets": ["a": "x"]]) }
   }
 }

@@ -3,6 +3,7 @@ import EddyNode
 import EddyRun
 import EddyStore
 import EddyTiming
+import Expectations
 import Foundation
 import HistoryScripts
 import Skipping
@@ -30,7 +31,7 @@ import Testing
   /// A history has shares in whole per cent.
   private func expectSame(_ record: FaultRecord, _ other: FaultRecord) {
     let share = record.share.map { ($0 * 100).rounded() / 100 }
-    #expect(other == FaultRecord(record.fault, links: record.links, victims: record.victims, share: share))
+    expectEqual(other, FaultRecord(record.fault, links: record.links, victims: record.victims, share: share))
   }
 
   @Test(arguments: Fault.recorded) func aFaultIsReadAsItWasWritten(fault: Fault) {
@@ -42,7 +43,7 @@ import Testing
         Issue.record("\(entries[0].function) starts nothing")
       }
       if case .stop(let read, _) = codec.decode(entries[1]) {
-        #expect(read == fault)
+        expectEqual(read, fault)
       } else {
         Issue.record("\(entries[1].function) ends nothing")
       }
@@ -52,10 +53,10 @@ import Testing
   @Test(arguments: Fault.recorded) func aHistoryHasEveryFaultFromItsStartToItsEnd(fault: Fault) {
     let drawn = drawn(fault)
     let faults = History(drawn.flatMap(\.entries)).faults
-    #expect(faults.count == drawn.count)
+    expectEqual(faults.count, drawn.count)
     for (read, (record, entries)) in zip(faults, drawn) {
       expectSame(record, read.record)
-      #expect(read.fault == fault)
+      expectEqual(read.fault, fault)
       #expect((read.start, read.end) == (entries[0].time, entries[1].time))
     }
   }
@@ -77,8 +78,8 @@ import Testing
     func text(_ entry: EddyHistory.Operation) -> String {
       ([entry.function] + (entry.value.map { [$0.description] } ?? [])).joined(separator: " ")
     }
-    #expect(text(FaultCodec.start(of: record, at: .zero)) == start)
-    #expect(text(FaultCodec.stop(of: record, at: .zero)) == stop)
+    expectEqual(text(FaultCodec.start(of: record, at: .zero)), start)
+    expectEqual(text(FaultCodec.stop(of: record, at: .zero)), stop)
   }
 
   /// Of two kills in force each start names the nodes whose kill it ends; one of the same nodes replaces another.
@@ -94,16 +95,16 @@ import Testing
         "\($0.record.label) \($0.start.nanoseconds / 1_000_000)..\(($0.end?.nanoseconds ?? 0) / 1_000_000)"
       }
     }
-    #expect(
-      intervals([start("n0", at: 1), start("n1", at: 2), stop("n0", at: 3), stop("n1", at: 4)])
-        == ["kill n0 1..3", "kill n1 2..4"])
-    #expect(
-      intervals([start("n0", at: 1), start("n0", "n1", at: 2), stop("n0", "n1", at: 3)])
-        == ["kill n0 1..2", "kill n0 n1 2..3"])
+    expectEqual(
+      intervals([start("n0", at: 1), start("n1", at: 2), stop("n0", at: 3), stop("n1", at: 4)]),
+      ["kill n0 1..3", "kill n1 2..4"])
+    expectEqual(
+      intervals([start("n0", at: 1), start("n0", "n1", at: 2), stop("n0", "n1", at: 3)]),
+      ["kill n0 1..2", "kill n0 n1 2..3"])
     // Jepsen's entry does not name them as the start did.
-    #expect(
-      intervals([start("n0", at: 1), start("n1", at: 2), stop("n0", "n1", at: 3)])
-        == ["kill n0 1..3", "kill n1 2..3"])
+    expectEqual(
+      intervals([start("n0", at: 1), start("n1", at: 2), stop("n0", "n1", at: 3)]),
+      ["kill n0 1..3", "kill n1 2..3"])
   }
 
   /// Jepsen's nemeses write what was ordered, and then what came of it.
@@ -127,7 +128,7 @@ import Testing
     let faults = History([
       .nemesis(function, 1, order), .nemesis(function, 2, outcome), .nemesis(stop, 3), .nemesis(stop, 4),
     ]).faults
-    #expect(faults.count == 1)
+    expectEqual(faults.count, 1)
     let fault = try #require(faults.first)
     expectSame(record, fault.record)
     #expect((fault.start, fault.end) == (1.ms, 3.ms))
@@ -135,8 +136,8 @@ import Testing
 
   @Test func aFaultThatStartsAgainTakesTheOthersPlace() {
     let faults = History([.nemesis("kill", 1, #"["n0"]"#), .nemesis("kill", 2, #"["n0","n1"]"#)]).faults
-    #expect(faults.map(\.record.label) == ["kill n0", "kill n0 n1"])
-    #expect(faults.map(\.end) == [2.ms, nil])
+    expectEqual(faults.map(\.record.label), ["kill n0", "kill n0 n1"])
+    expectEqual(faults.map(\.end), [2.ms, nil])
   }
 
   @Test(arguments: [
@@ -145,8 +146,8 @@ import Testing
   ])
   func whatAnEntryDoesNotSayStaysEmpty(function: String, value: String) throws {
     let fault = try #require(History([.nemesis(function, 1, value)]).faults.first)
-    #expect(fault.record.title == fault.fault.rawValue)
-    #expect(fault.record.label == fault.record.title)
+    expectEqual(fault.record.title, fault.fault.rawValue)
+    expectEqual(fault.record.label, fault.record.title)
   }
 
   @Test func clientsStartNoFaults() {
@@ -156,9 +157,9 @@ import Testing
   /// An entry is found by its function alone.
   @Test func noTwoFaultsShareANameOrAFunction() {
     let faults = Fault.recorded
-    #expect(Set(faults.map { $0.rawValue }).count == faults.count)
-    #expect(Set(faults.flatMap { [$0.entries.start, $0.entries.stop] }).count == 2 * faults.count)
-    for fault in Fault.allWithDisks { #expect(Fault(rawValue: fault.rawValue) == fault) }
+    expectEqual(Set(faults.map { $0.rawValue }).count, faults.count)
+    expectEqual(Set(faults.flatMap { [$0.entries.start, $0.entries.stop] }).count, 2 * faults.count)
+    for fault in Fault.allWithDisks { expectEqual(Fault(rawValue: fault.rawValue), fault) }
   }
 
   @Suite(.long) struct Long {
@@ -173,8 +174,8 @@ import Testing
       defer { try? FileManager.default.removeItem(at: file) }
       try Data(text).write(to: file)
       let history = try HistoryReader(path: file.path).history
-      #expect(history.operations.count == 4 * drawn.count)
-      #expect(history.faults.count == drawn.count)
+      expectEqual(history.operations.count, 4 * drawn.count)
+      expectEqual(history.faults.count, drawn.count)
       for (read, (record, entries)) in zip(history.faults, drawn) {
         suite.expectSame(record, read.record)
         #expect((read.start, read.end) == (entries[0].time, entries[1].time))

@@ -1,4 +1,5 @@
 import EddyHistory
+import Expectations
 import TestThreads
 import Testing
 
@@ -18,7 +19,7 @@ import Testing
       #"{"process":0,"type":"ok","f":"\#(name)","value":[["w",1,1]]}"#,
       #"{"process":0,"type":"invoke","f":"\#(name)","value":[["r",1,null]]}"#,
       #"{"process":0,"type":"info","f":"\#(name)","value":null}"#)
-    #expect(imported.history.clientFunctions == ["txn"])
+    expectEqual(imported.history.clientFunctions, ["txn"])
   }
 
   @Test(arguments: [
@@ -26,7 +27,7 @@ import Testing
   ])
   func otherOperationsKeepTheirNames(name: String, value: String) throws {
     let imported = try history(#"{"process":0,"type":"invoke","f":"\#(name)","value":\#(value)}"#)
-    #expect(imported.history.clientFunctions == [name])
+    expectEqual(imported.history.clientFunctions, [name])
   }
 
   @Test func timesAgainstTheOrderOfEntriesAreCounted() throws {
@@ -35,6 +36,6 @@ import Testing
       #"{"time":5,"process":1,"type":"ok","f":"write","value":1}"#,
       #"{"time":0,"process":0,"type":"invoke","f":"read","value":null}"#,
       #"{"time":9,"process":0,"type":"ok","f":"read","value":null}"#)
-    #expect(imported.backwardsCount == 1)
+    expectEqual(imported.backwardsCount, 1)
   }
 }

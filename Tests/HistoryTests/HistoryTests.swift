@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyTiming
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -13,8 +14,8 @@ import Testing
     }
     let history = History([entry(.invoke), entry(.ok), entry(.invoke), entry(.info)])
     for invocation in [0, 2] {
-      #expect(history.completion(of: history.operations[invocation])?.index == invocation + 1)
-      #expect(history.invocation(of: history.operations[invocation + 1])?.index == invocation)
+      expectEqual(history.completion(of: history.operations[invocation])?.index, invocation + 1)
+      expectEqual(history.invocation(of: history.operations[invocation + 1])?.index, invocation)
     }
   }
 
@@ -44,12 +45,12 @@ import Testing
         ))
     }
     let history = History(operations)
-    #expect(history.count == operations.count)
+    expectEqual(history.count, operations.count)
     for entries in [Array(history), history.operations] {
       let wrong = zip(entries, operations).first { $0.text != $1.text }
       #expect(wrong == nil)
     }
-    #expect(history.clientEntries.count { $0.kind == .invoke } == history.invocationCount)
+    expectEqual(history.clientEntries.count { $0.kind == .invoke }, history.invocationCount)
   }
 
   /// Copies share the list of their operations until one of them grows.
@@ -58,14 +59,14 @@ import Testing
       Operation(time: .zero, process: .nemesis, kind: .info, function: function)
     }
     var one = History([entry("a")])
-    #expect(one.operations.map(\.function) == ["a"])
+    expectEqual(one.operations.map(\.function), ["a"])
     var other = one
     one.append(entry("b"))
     other.append(entry("c"))
-    #expect(one.operations.map(\.function) == ["a", "b"])
-    #expect(other.operations.map(\.function) == ["a", "c"])
+    expectEqual(one.operations.map(\.function), ["a", "b"])
+    expectEqual(other.operations.map(\.function), ["a", "c"])
     other.append(entry("d"))
-    #expect(other.operations.map(\.function) == ["a", "c", "d"])
+    expectEqual(other.operations.map(\.function), ["a", "c", "d"])
   }
 }
 

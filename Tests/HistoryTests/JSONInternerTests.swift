@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyNode
+import Expectations
 import TestThreads
 import Testing
 
@@ -11,9 +12,9 @@ import Testing
 
   @Test func spellingsOfAnArrayMakeNoDifference() throws {
     let spellings = try ids("[10,2,10]", "[10, 2, 10]", "[ 10 , 2 , 10 ]")
-    #expect(spellings == Array(repeating: [0, 1, 0], count: 3))
+    expectEqual(spellings, Array(repeating: [0, 1, 0], count: 3))
     let others = try ids("[]", "[ ]", "[1, [2]]", "12")
-    #expect(others == [[], [], [0, 1], nil])
+    expectEqual(others, [[], [], [0, 1], nil])
   }
 
   /// Whatever stood in the list before, it has the ids that the array has alone.
@@ -28,7 +29,7 @@ import Testing
         var (interner, list) = (JSONInterner(), ElementList())
         for array in [first, second, first] {
           #expect(interner.read(array, into: &list))
-          #expect(list.ids == interner.ids(ofElements: array), "\(first), then \(second)")
+          expectEqual(list.ids, interner.ids(ofElements: array), "\(first), then \(second)")
         }
         #expect(!interner.read(RawJSON(12), into: &list))
       }

@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyNode
+import Expectations
 import TestThreads
 import Testing
 
@@ -8,7 +9,7 @@ import Testing
   @Test(arguments: ["5", #""5""#]) func aKeyIsTheSameInASendAndInAPoll(key: String) throws {
     let value = try RawJSON(parsing: #"[["send", \#(key), [0, 7]], ["poll", {"5": [[0, 7]]}]]"#)
     let operations = KafkaMicroOperation.list(value)
-    #expect(KafkaMicroOperation.highestOffsets(operations, where: \.isSend) == ["5": 0])
-    #expect(KafkaMicroOperation.highestOffsets(operations) == ["5": 0])
+    expectEqual(KafkaMicroOperation.highestOffsets(operations, where: \.isSend), ["5": 0])
+    expectEqual(KafkaMicroOperation.highestOffsets(operations), ["5": 0])
   }
 }

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyTiming
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -49,7 +50,8 @@ import Testing
   ])
   func `an operation is found in a line of any logger`(line: String) throws {
     let outcome = try read(line + "\n")
-    #expect(outcome.values == [#"[1,"a b"]"#] && outcome.history.count == 1)
+    expectEqual(outcome.values, [#"[1,"a b"]"#])
+    expectEqual(outcome.history.count, 1)
     #expect(outcome.report.warnings.isEmpty && outcome.report.gaps.isEmpty)
   }
 
@@ -71,8 +73,9 @@ import Testing
       "starting\n\n{'type': 'info', 'message': 'up'}\n\(Self.invocation.replacing("'f'", with: "'host': 1, 'f'"))\n"
     )
     #expect(outcome.history.count == 1 && outcome.report.gaps.isEmpty)
-    #expect(
-      outcome.report.warnings == [
+    expectEqual(
+      outcome.report.warnings,
+      [
         "f0: ignored 2 lines without an operation (lines 1, 3)",
         #"ignored unknown field of operations: "host" (first at f0:4)"#,
       ])
@@ -81,8 +84,8 @@ import Testing
   @Test func `a line that Docker has split is joined`() throws {
     let long = Self.escaped.replacing("a b", with: String(repeating: "a", count: 20_000)) + #"\n"#
     let lines = [long.prefix(16_384), long.dropFirst(16_384)].map { "{'log': '\($0)', 'stream': 'stdout'}\n" }
-    #expect(try read(lines.joined(), chunk: 4_096).values.map(\.count) == [20_006])
-    #expect(try read(lines[0], chunk: 4_096).report.gaps.count == 1)
+    try expectEqual(read(lines.joined(), chunk: 4_096).values.map(\.count), [20_006])
+    try expectEqual(read(lines[0], chunk: 4_096).report.gaps.count, 1)
   }
 
   @Test func `a cut line leaves a gap, and missing operations if other files continue`() throws {
@@ -93,13 +96,13 @@ import Testing
 
   @Test func `zeros in place of lines are missing operations`() throws {
     #expect(try read(String(repeating: "\0", count: 100) + Self.invocation).has(.missingInput))
-    #expect(try read("\0\0" + Self.invocation).report.warnings.count == 1)
+    try expectEqual(read("\0\0" + Self.invocation).report.warnings.count, 1)
   }
 
   @Test func `a line that Kubernetes has split is joined`() throws {
     let lines = [("P", Self.invocation.prefix(30)), ("F", Self.invocation.dropFirst(30))]
-    #expect(
-      try read(lines.map { "2026-01-01T10:00:00Z stdout \($0) \($1)\n" }.joined()).values == [#"[1,"a b"]"#])
+    try expectEqual(
+      read(lines.map { "2026-01-01T10:00:00Z stdout \($0) \($1)\n" }.joined()).values, [#"[1,"a b"]"#])
   }
 
   @Test(arguments: ["%-1 | ", "[pod/%/app] ", "%.1.abc@host    | "])
@@ -138,19 +141,19 @@ import Testing
       }.joined()
       let quick = try read(lines).history
       let general = try read(lines + "{'eddy_operation': {'type': 'ok', 'process': 'stray'}}\n").history
-      #expect(HistoryFile.encode(quick) == HistoryFile.encode(History(general.dropLast())), "\(lines)")
-      #expect(quick.source.clientNames == general.source.clientNames)
+      expectEqual(HistoryFile.encode(quick), HistoryFile.encode(History(general.dropLast())), "\(lines)")
+      expectEqual(quick.source.clientNames, general.source.clientNames)
       var writer = JSONWriter()
       quick.write(from: 0, into: &writer)
-      #expect(writer.bytes == HistoryFile.encode(quick))
+      expectEqual(writer.bytes, HistoryFile.encode(quick))
     }
   }
 
   @Test func `containers have separate processes, under their own names`() throws {
     let line = Self.invocation.replacing("'f'", with: "'process': 'w', 'f'")
     let history = try read("a-1 | \(line)\nb-1 | \(line)\n").history
-    #expect((0..<2).map(history.clientName) == ["process w", "process w in b-1"])
-    #expect((0..<2).map(history.place) == ["f0:1", "f0:2"])
+    expectEqual((0..<2).map(history.clientName), ["process w", "process w in b-1"])
+    expectEqual((0..<2).map(history.place), ["f0:1", "f0:2"])
   }
 
   @Test(arguments: [
@@ -163,22 +166,24 @@ import Testing
   ])
   func `dates and Unix times tell their unit`(start: String, end: String) throws {
     let outcome = try read(write(at: start, end))
-    #expect(outcome.milliseconds == [0, 2_000] && outcome.history.source.assumedTimeUnit == nil)
+    expectEqual(outcome.milliseconds, [0, 2_000])
+    expectEqual(outcome.history.source.assumedTimeUnit, nil)
   }
 
   @Test func `other numbers have a default unit, or the given unit`() throws {
-    #expect(try read(write(at: "1", "2.5")).milliseconds == [1_000, 2_500])
+    try expectEqual(read(write(at: "1", "2.5")).milliseconds, [1_000, 2_500])
     // As Unix times these would be 15 years apart.
     let relative = try read(write(at: "1500000000", "2000000000"))
-    #expect(
-      relative.milliseconds == [1_500, 2_000] && relative.history.source.assumedTimeUnit == .nanoseconds)
+    expectEqual(relative.milliseconds, [1_500, 2_000])
+    expectEqual(relative.history.source.assumedTimeUnit, .nanoseconds)
     let given = try read(write(at: "1", "2.5"), unit: .milliseconds)
-    #expect(given.milliseconds == [1, 2] && given.history.source.assumedTimeUnit == nil)
+    expectEqual(given.milliseconds, [1, 2])
+    expectEqual(given.history.source.assumedTimeUnit, nil)
   }
 
   @Test func `a clock of whole seconds overlaps a finer clock`() throws {
     let outcome = try read(write(at: "1766000000500", "1766000000600"), write(at: "1766000000", "1766000000"))
-    #expect(outcome.history.map(\.kind) == [.invoke, .invoke, .ok, .ok])
+    expectEqual(outcome.history.map(\.kind), [.invoke, .invoke, .ok, .ok])
   }
 
   @Test(arguments: [

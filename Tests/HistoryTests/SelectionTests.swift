@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -10,7 +11,7 @@ import Testing
     let sorted = values.sorted()
     var previous = 0
     for index in stride(from: 0, to: count, by: 7) {
-      #expect(values.select(at: index, from: previous) == sorted[index])
+      expectEqual(values.select(at: index, from: previous), sorted[index])
       previous = index
     }
   }

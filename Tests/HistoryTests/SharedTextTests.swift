@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -35,13 +36,13 @@ import Testing
   func whatLooksLikeNoArrayReadsBackToo(text: String) {
     var sharing = TextSharing()
     let text = Array((String(repeating: " ", count: TextSharing.leastLength) + text).utf8)
-    for _ in 0..<2 { #expect(sharing.share(text) { Self.reads }.bytes == text) }
+    for _ in 0..<2 { expectEqual(sharing.share(text) { Self.reads }.bytes, text) }
   }
 
   @Test func aReadKeepsNothingOfWhatTheOneBeforeItReturned() {
     var sharing = TextSharing()
     for length in 500..<1_500 {
-      #expect(sharing.share(reply(0..<length)) { Self.reads }.ownCount == reply([]).count - 1)
+      expectEqual(sharing.share(reply(0..<length)) { Self.reads }.ownCount, reply([]).count - 1)
     }
   }
 
@@ -70,6 +71,6 @@ import Testing
       history.append(Operation(time: .zero, process: .client(0), kind: .invoke, function: "read"))
       history.append(Operation(time: .zero, process: .client(0), kind: .ok, function: "read", value: value))
     }
-    #expect(history.operations.filter { $0.kind == .ok }.map(\.value) == values)
+    expectEqual(history.operations.filter { $0.kind == .ok }.map(\.value), values)
   }
 }

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -25,8 +26,8 @@ import Testing
   @Test func aSetThatGrowsByOneCostsAFewBytes() throws {
     func state(_ count: Int) -> String { "{\"values\":\(Array(0..<count)),\"role\":\"root\"}" }
     let record = try Self.difference(state(2000), state(2001))
-    #expect(record.middle == ", 2000")
-    #expect(Self.text(record, after: state(2000)) == state(2001))
+    expectEqual(record.middle, ", 2000")
+    expectEqual(Self.text(record, after: state(2000)), state(2001))
   }
 
   /// Characters whose bytes overlap at the start or at the end, and text of which one part occurs twice.
@@ -36,7 +37,7 @@ import Testing
   ])
   func cutsAreBetweenCharacters(old: String, new: String) throws {
     let record = try Self.difference(old, new)
-    #expect(Self.text(record, after: old) == new)
+    expectEqual(Self.text(record, after: old), new)
     #expect(String(validating: Array(old.utf8).prefix(record.prefix), as: UTF8.self) != nil)
     #expect(String(validating: Array(old.utf8).suffix(record.suffix), as: UTF8.self) != nil)
   }
@@ -52,9 +53,9 @@ import Testing
       let new = (0..<random.below(6)).map { _ in alphabet[random.below(alphabet.count)] }
       let next = kept.0 + String(new) + kept.1
       let change = Self.optionalDifference(previous, String(next))
-      #expect((change == nil) == (previous == next))
+      expectEqual((change == nil), (previous == next))
       guard let record = change else { continue }
-      #expect(Self.text(record, after: previous) == String(next))
+      expectEqual(Self.text(record, after: previous), String(next))
       previous = String(next)
     }
   }
@@ -64,7 +65,7 @@ import Testing
       [UInt8]("ab".utf8).withUnsafeBytes { StateRecord(time: .zero, node: 0, from: $0, to: new) }
     }
     let record = try #require(difference)
-    #expect(Self.text(record, after: "ab") == "a\u{fffd}b")
+    expectEqual(Self.text(record, after: "ab"), "a\u{fffd}b")
   }
 
   @Test(arguments: ["", "</script>", "\u{0}\u{1f}\u{7f}", "\u{202e}\u{2028}", "\"\\", "{\"a\":[1]}"])
@@ -74,11 +75,11 @@ import Testing
     var writer = JSONWriter()
     writer.value(record)
     #expect(!writer.bytes.contains(UInt8(ascii: "\n")))
-    #expect(try StateRecord(parsing: writer.bytes) == record)
+    try expectEqual(StateRecord(parsing: writer.bytes), record)
     record.skippedSteps = 7
     writer.removeAll()
     record.encode(into: &writer)
-    #expect(try StateRecord(parsing: writer.bytes) == record)
+    try expectEqual(StateRecord(parsing: writer.bytes), record)
   }
 
   @Test(arguments: [
@@ -108,6 +109,6 @@ import Testing
     let size = MemoryLayout<StateRecord>.stride + 3
     var chain = StateChain(nodes: 1, limit: 2 * size)
     let record = StateRecord(time: .zero, node: 0, prefix: 0, suffix: 0, middle: "abc")
-    #expect(try [chain.take(record), chain.take(record), chain.take(record)] == [true, true, false])
+    try expectEqual([chain.take(record), chain.take(record), chain.take(record)], [true, true, false])
   }
 }

@@ -1,4 +1,5 @@
 import EddyHistory
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -21,7 +22,7 @@ import Testing
   }
 
   @Test(arguments: files) func everyEncodingIsReadInPiecesOfAnyLength(name: String, file: [UInt8]) {
-    #expect(String(decoding: TextDecoder.utf8(file), as: UTF8.self) == Self.text)
+    expectEqual(String(decoding: TextDecoder.utf8(file), as: UTF8.self), Self.text)
     for length in 1...7 {
       var decoder = TextDecoder()
       var read: [UInt8] = []
@@ -31,16 +32,16 @@ import Testing
         }
       }
       decoder.decode(UnsafeRawBufferPointer(start: nil, count: 0), isLast: true) { read += $0 }
-      #expect(String(decoding: read, as: UTF8.self) == Self.text, "\(length)")
+      expectEqual(String(decoding: read, as: UTF8.self), Self.text, "\(length)")
     }
   }
 
   @Test(arguments: [[], [0x41], [0xEF, 0xBB, 0xBF]] as [[UInt8]]) func shortFilesAreRead(file: [UInt8]) {
-    #expect(TextDecoder.utf8(file) == file.filter { $0 == 0x41 })
+    expectEqual(TextDecoder.utf8(file), file.filter { $0 == 0x41 })
   }
 
   @Test func halfACharacterIsReplaced() {
-    #expect(TextDecoder.utf8([0xFF, 0xFE, 0x41, 0, 0x34, 0xD8]) == Array("A\u{FFFD}".utf8))
-    #expect(TextDecoder.utf8([0xFF, 0xFE, 0x34, 0xD8, 0x41, 0, 0x42]) == Array("\u{FFFD}A\u{FFFD}".utf8))
+    expectEqual(TextDecoder.utf8([0xFF, 0xFE, 0x41, 0, 0x34, 0xD8]), Array("A\u{FFFD}".utf8))
+    expectEqual(TextDecoder.utf8([0xFF, 0xFE, 0x34, 0xD8, 0x41, 0, 0x42]), Array("\u{FFFD}A\u{FFFD}".utf8))
   }
 }

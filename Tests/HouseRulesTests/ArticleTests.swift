@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -13,6 +14,6 @@ import Testing
     let blocks = try Pattern("(?s)```swift\n(.*?)```").matches(in: article, group: 1).map(unindented)
     let sources = try SourceTree.files(["Examples/Bank/Sources"]).map { unindented($0.text) }
     #expect(blocks.count >= 5)
-    #expect(blocks.filter { block in !sources.contains { $0.contains(block) } } == [])
+    expectEqual(blocks.filter { block in !sources.contains { $0.contains(block) } }, [])
   }
 }

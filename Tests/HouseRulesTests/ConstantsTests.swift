@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -61,11 +62,11 @@ import Testing
     @Test(.needs("clang")) func theConstantsMatchTheHeaders() throws {
       let all = try assertions()
       #expect(all.count > 300)
-      #expect(try compile(all) == "")
+      try expectEqual(compile(all), "")
     }
   #endif
 
   @Test(.needs("clang")) func aWrongConstantIsFound() throws {
-    #expect(try compile(["EAGAIN == 12"]).contains("EAGAIN == 12"))
+    try expectContains(compile(["EAGAIN == 12"]), "EAGAIN == 12")
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -23,7 +24,7 @@ import Testing
     #expect(files.count > 50)
     let rules = try Determinism()
     let found = try files.flatMap(rules.violations)
-    #expect(found == [])
+    expectEqual(found, [])
   }
 
   @Test(arguments: [
@@ -32,7 +33,7 @@ import Testing
     "var random = SystemRandomNumberGenerator()", "let seed = name.hashValue",
   ])
   func aPlantedClockOrUnseededChoiceIsFound(line: String) throws {
-    #expect(try violations(line).count == 1)
+    try expectEqual(violations(line).count, 1)
   }
 
   @Test(arguments: [
@@ -46,7 +47,7 @@ import Testing
     "let values: [Int: [Int]]\n// In no order.\nfor value in values { write(value) }",
   ])
   func aPlantedIterationInNoOrderIsFound(text: String) throws {
-    #expect(try violations(text).count == 1)
+    try expectEqual(violations(text).count, 1)
   }
 
   @Test(arguments: [
@@ -61,6 +62,6 @@ import Testing
     "// Any thread: all compute the same.\nlet known = Mutex<[Int]>([])",
   ])
   func whatIsDeterministicIsNotBlamed(text: String) throws {
-    #expect(try violations(text) == [])
+    try expectEqual(violations(text), [])
   }
 }

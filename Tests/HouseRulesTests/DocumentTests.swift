@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -24,7 +25,7 @@ import Testing
       let code = try document.blocks("sh") + Pattern("`make [^`]*`").matches(in: document.text)
       let shown = target.matches(in: code.joined(separator: "\n"), group: 1)
       let missing = shown.filter { !rules.contains("\n\($0):") }
-      #expect(missing == [], "\(document.path)")
+      expectEqual(missing, [], "\(document.path)")
     }
   }
 
@@ -38,7 +39,7 @@ import Testing
       let missing = paths.filter {
         !FileManager.default.fileExists(atPath: SourceTree.root.appending(path: $0).path)
       }
-      #expect(missing == [], "\(document.path)")
+      expectEqual(missing, [], "\(document.path)")
     }
   }
 
@@ -49,9 +50,9 @@ import Testing
     let changelog = try SourceTree.text("CHANGELOG.md")
     let released = try #require(changelog.firstMatch(of: /## \[([\d.]+)\] –/)).1
     let isReleased = !changelog.contains("## [Unreleased]")
-    #expect((version.2 == nil) == isReleased)
-    #expect(
-      version.1.compare(released, options: .numeric) == (isReleased ? .orderedSame : .orderedDescending))
+    expectEqual((version.2 == nil), isReleased)
+    expectEqual(
+      version.1.compare(released, options: .numeric), isReleased ? .orderedSame : .orderedDescending)
   }
 
   /// Each step of "The path of a message" links `Type.function` to its file. Labels distinguish overloads.
@@ -66,7 +67,7 @@ import Testing
       let function = try Pattern("func \(step.2)\\(\\s*" + labels.joined(separator: ",\\s*"))
       return !type.isFound(in: text) || !function.isFound(in: text)
     }
-    #expect(missing.map(\.0) == [])
+    expectEqual(missing.map(\.0), [])
   }
 
   @Test(arguments: ["docs/reference/workloads.md", "docs/internals/node-protocols.md"])
@@ -90,7 +91,7 @@ import Testing
     let untested = try SourceTree.modules().map { $0.split(separator: "/").last! }.filter {
       !tests.contains("\($0)Tests") && !elsewhere.contains("`\($0)`")
     }
-    #expect(untested == [])
+    expectEqual(untested, [])
   }
 
   @Test func thePictureOfTheLayersNamesEveryDirectory() throws {
@@ -110,6 +111,6 @@ import Testing
     let missing = try SourceTree.modules().filter {
       !design.contains("\n| `\($0)`") && !design.contains("\n| `\($0)/")
     }
-    #expect(missing == [])
+    expectEqual(missing, [])
   }
 }

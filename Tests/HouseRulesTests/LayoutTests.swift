@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -17,7 +18,7 @@ import Testing
       let named = try Pattern("\\b(?:struct|class|enum|protocol|extension) (?:\\w+\\.)*\(type)\\b")
       return declaration.isFound(in: file.text) && !named.isFound(in: file.text)
     }
-    #expect(misnamed.map(\.path) == [])
+    expectEqual(misnamed.map(\.path), [])
   }
 
   /// Only the C modules make system calls, so that errno is read in one place. Without Foundation the daemon
@@ -27,7 +28,7 @@ import Testing
     let files = try SourceTree.files(["Sources", "Examples"]).filter {
       !$0.path.contains("/Tests/") && !$0.path.hasPrefix("Examples/Nodes/")
     }
-    #expect(files.filter { system.isFound(in: $0.text) }.map(\.path) == [])
+    expectEqual(files.filter { system.isFound(in: $0.text) }.map(\.path), [])
   }
 
   @Test(arguments: [
@@ -37,7 +38,7 @@ import Testing
   ])
   func fewModulesImportTheCModules(module: String, importers: [String]) throws {
     let found = try SourceTree.files(["Sources"]).filter { $0.text.contains("import \(module)\n") }
-    #expect(Set(found.map(\.module)) == Set(importers))
+    expectEqual(Set(found.map(\.module)), Set(importers))
   }
 
   /// The daemon starts no process, and opens no files but those of a node's disk: it does not link the module for
@@ -47,20 +48,20 @@ import Testing
       "Daemon", "EventLoop", "Node", "Timing", "Workloads", "Programs/Registry", "Programs/eddy-node",
     ]
     let files = try SourceTree.files(daemon.map { "Sources/\($0)" })
-    #expect(files.filter { $0.text.contains("import EddyProcess\n") }.map(\.path) == [])
+    expectEqual(files.filter { $0.text.contains("import EddyProcess\n") }.map(\.path), [])
   }
 
   /// A `_read` accessor of a large value crashes in debug builds, where a conditional expression reads through it:
   /// a copy is destroyed that was not made. A getter copies instead.
   @Test func noAccessorYieldsForReading() throws {
     let files = try SourceTree.files(["Sources", "Examples"])
-    #expect(files.filter { $0.code.contains { $0.contains("_read" + " {") } }.map(\.path) == [])
+    expectEqual(files.filter { $0.code.contains { $0.contains("_read" + " {") } }.map(\.path), [])
   }
 
   @Test func nothingIsLeftForLater() throws {
     // The words are split so that this file does not match.
     let leftover = try Pattern("(?i)\\b(?:TO" + "DO|FIX" + "ME|X" + "XX)\\b|place" + "holder")
     let files = try SourceTree.files(Self.everything, extensions: ["swift", "c", "h", "py", "js", "mjs"])
-    #expect(files.filter { leftover.isFound(in: $0.text) }.map(\.path) == [])
+    expectEqual(files.filter { leftover.isFound(in: $0.text) }.map(\.path), [])
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -10,7 +11,7 @@ import Testing
       let missing = paths.filter {
         !FileManager.default.fileExists(atPath: SourceTree.root.appending(path: $0).path)
       }
-      #expect(missing == [], "\(document.path)")
+      expectEqual(missing, [], "\(document.path)")
     }
   }
 
@@ -35,6 +36,6 @@ import Testing
     let pages = try Document.pages().map(\.path)
     let unlinked = pages.filter { !linked.contains($0) && !exempt.isFound(in: $0) }
     #expect(pages.count > 30)
-    #expect(unlinked == [])
+    expectEqual(unlinked, [])
   }
 }

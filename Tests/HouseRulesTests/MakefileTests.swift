@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -9,7 +10,7 @@ import Testing
     let targets = makefile.matches(of: /^\.PHONY: (.+)$/.anchorsMatchLineEndings()).map(\.1)
     #expect(targets.count > 10)
     // `runner` is only a prerequisite of other targets.
-    #expect(targets.filter { $0 != "runner" && !makefile.contains("\n## \($0): ") } == [])
+    expectEqual(targets.filter { $0 != "runner" && !makefile.contains("\n## \($0): ") }, [])
   }
 
   @Test func aChallengeSaysFirstWhoRunsIt() throws {
@@ -17,6 +18,6 @@ import Testing
     let challenges = makefile.matches(of: /^maelstrom-.+: (.*)$/.anchorsMatchLineEndings()).map(\.1)
     #expect(challenges.count >= 8)
     // A target may be a second name of another.
-    #expect(challenges.filter { !$0.hasPrefix("runner ") && !$0.hasPrefix("maelstrom-") } == [])
+    expectEqual(challenges.filter { !$0.hasPrefix("runner ") && !$0.hasPrefix("maelstrom-") }, [])
   }
 }

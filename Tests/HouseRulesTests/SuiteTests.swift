@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Synchronization
 import TestThreads
@@ -18,14 +19,14 @@ import Testing
 
   @Test func everyTopLevelSuiteIsThreaded() throws {
     let bareType = #"(?<!\)\n)(?:struct|enum|(?:final )?class) (?=.*\n(?:(?: .*)?\n)*? +@Test)"#
-    #expect(try lines(matching: #"@Test|@Suite(?!\(\s*\.threaded)|"# + bareType) == [])
+    try expectEqual(lines(matching: #"@Test|@Suite(?!\(\s*\.threaded)|"# + bareType), [])
   }
 
   /// With only the trait a test would never run, and with only the name it would run twice.
   @Test func theTraitAndTheNameOfLongSuitesGoTogether() throws {
     let named = try lines(matching: #".*(?:struct|class) Long \{"#)
     #expect(!named.isEmpty)
-    #expect(try lines(matching: #".*[( ]\.long[,)]"#) == named)
+    try expectEqual(lines(matching: #".*[( ]\.long[,)]"#), named)
   }
 
   @Test(arguments: 0..<3 * ThreadPool.size) func onlyAFewCasesRunAtATime(_: Int) async throws {
@@ -38,6 +39,6 @@ import Testing
   @Test(arguments: 0..<ThreadPool.size) func blockedTestsLeaveTheCooperativeThreadsFree(_: Int) {
     let hasRun = DispatchSemaphore(value: 0)
     Task.detached { hasRun.signal() }
-    #expect(hasRun.wait(timeout: .now() + 300) == .success)
+    expectEqual(hasRun.wait(timeout: .now() + 300), .success)
   }
 }

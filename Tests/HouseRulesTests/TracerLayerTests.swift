@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -40,14 +41,14 @@ import Testing
 
   @Test func everyFileIsInALayer() throws {
     let strays = try Self.files().filter { Self.layer(of: $0) < 0 }
-    #expect(strays.map(\.path) == [])
+    expectEqual(strays.map(\.path), [])
   }
 
   /// Without this check, a pattern that finds nothing would pass the next test.
   @Test func theFunctionsOfEveryLayerAreFound() throws {
     let definitions = try Self.definitions()
     #expect(definitions.count > 120)
-    #expect(Set(definitions.values).count == Self.layers.count)
+    expectEqual(Set(definitions.values).count, Self.layers.count)
   }
 
   @Test func noFileUsesAFunctionOfAHigherLayer() throws {
@@ -60,6 +61,6 @@ import Testing
         if let other = definitions[name], other > layer { violations.append("\(file.path) uses \(name)") }
       }
     }
-    #expect(violations == [])
+    expectEqual(violations, [])
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -37,7 +38,7 @@ import Testing
       let prose = try document.prose()
       for word in Self.retired {
         let found = try phrase(word.pattern).matches(in: prose)
-        #expect(found == [], "\(document.path): write \(word.replacement)")
+        expectEqual(found, [], "\(document.path): write \(word.replacement)")
       }
     }
   }
@@ -46,7 +47,7 @@ import Testing
     let pages = try Document.pages().filter { !$0.path.hasPrefix("docs/internals/") }
     let text = pages.map(\.text).joined(separator: "\n")
     let missing = try Self.searchedFor.filter { word in try !phrase(word + "s?").isFound(in: text) }
-    #expect(missing == [])
+    expectEqual(missing, [])
   }
 
   @Test func everyTermIsDefinedOnce() throws {
@@ -57,12 +58,12 @@ import Testing
       "verdict",
     ]
     for term in forUsers {
-      #expect(glossary.components(separatedBy: "\n| \(term) | ").count == 2, "\(term)")
-      #expect(design.components(separatedBy: "\n| \(term) | ").count == 1, "\(term)")
+      expectEqual(glossary.components(separatedBy: "\n| \(term) | ").count, 2, "\(term)")
+      expectEqual(design.components(separatedBy: "\n| \(term) | ").count, 1, "\(term)")
     }
     for term in ["plan", "round", "window", "journal", "recording"] {
-      #expect(glossary.components(separatedBy: "\n| \(term) | ").count == 1, "\(term)")
-      #expect(design.components(separatedBy: "\n| \(term) | ").count == 2, "\(term)")
+      expectEqual(glossary.components(separatedBy: "\n| \(term) | ").count, 1, "\(term)")
+      expectEqual(design.components(separatedBy: "\n| \(term) | ").count, 2, "\(term)")
     }
   }
 }

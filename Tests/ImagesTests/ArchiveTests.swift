@@ -1,5 +1,6 @@
 import EddyServices
 import EddyWire
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -30,21 +31,22 @@ import Testing
     (expected.environment, expected.workingDirectory, expected.user) = (["A=1"], "/data", "app:app")
     (expected.volumes, expected.healthCheck) = (["/data", "/z"], HealthCheck(["/bin/sh", "-c", "ping"]))
     expected.healthCheck?.interval = .seconds(2)
-    #expect(found == expected)
-    #expect(try scene.find(digest(image.configuration)) == expected)
+    expectEqual(found, expected)
+    try expectEqual(scene.find(digest(image.configuration)), expected)
     let plain = Image(root: "", digest: "", configuration: ["User": "", "Healthcheck": ["Test": ["NONE"]]])
-    #expect(plain.user == nil && plain.healthCheck == nil)
+    expectEqual(plain.user, nil)
+    expectEqual(plain.healthCheck, nil)
   }
 
   @Test func eachImageOfAnArchiveGetsItsTagsUnlessOneIsNamed() throws {
     let (scene, other) = (try Scene(), TestImage(layers: [[.file("c")]], tags: ["b:1", "ghcr.io/x/b:2"]))
     let archive = TestImage.saved(app, other, arm).archive
-    #expect(scene.refusal(archive, as: "new").contains("Specify one of: app:latest, b:1"))
-    #expect(scene.refusal(archive, as: "arm:1").contains("linux/arm64"))
-    #expect(try scene.add(archive, as: "b:1") == ["b:1"])
+    expectContains(scene.refusal(archive, as: "new"), "Specify one of: app:latest, b:1")
+    expectContains(scene.refusal(archive, as: "arm:1"), "linux/arm64")
+    try expectEqual(scene.add(archive, as: "b:1"), ["b:1"])
     let added = try scene.store.add(scene.write("all.tar", archive))
-    #expect(added.entries.map(\.name) == ["app:latest", "b:1", "ghcr.io/x/b:2"])
-    #expect(added.notes == ["ignored image arm:1: its platform linux/arm64 is not supported"])
+    expectEqual(added.entries.map(\.name), ["app:latest", "b:1", "ghcr.io/x/b:2"])
+    expectEqual(added.notes, ["ignored image arm:1: its platform linux/arm64 is not supported"])
   }
 
   @Test func aLayerThatIsThereTwiceIsALink() throws {
@@ -53,7 +55,7 @@ import Testing
     archive[3] = .json(
       "manifest.json",
       [["Config": .string(archive[0].path), "Layers": [.string(archive[1].path), "twice/layer.tar"]]])
-    #expect(try Scene().add(archive.archive) == ["source:latest"])
+    try expectEqual(Scene().add(archive.archive), ["source:latest"])
   }
 
   @Test(arguments: ["gzip", "zstd", "xz", "bzip2"]) func layersAndArchivesMayBeCompressed(program: String)
@@ -70,11 +72,11 @@ import Testing
     let layer = try scene.compressed(image.layers[0].archive, by: program)
     let manifest = layout.add(image, Layout.named("app:1"), packed: [layer])
     let packed = try scene.compressed(layout.with(index: manifest).archive, by: program)
-    #expect(scene.refusal(packed.dropLast(4)).contains("truncated or corrupt ("))
-    #expect(try scene.add(packed) == ["app:1"])
-    #expect(try listing(scene.find("app:1").root) == ["long=\(long)"])
+    expectContains(scene.refusal(packed.dropLast(4)), "truncated or corrupt (")
+    try expectEqual(scene.add(packed), ["app:1"])
+    try expectEqual(listing(scene.find("app:1").root), ["long=\(long)"])
     scene.store = ImageStore(variables: ["EDDY_IMAGES": "\(scene.folder)/store", "PATH": scene.folder])
-    #expect(scene.refusal(packed).contains("cannot decompress: \(program) is not installed"))
+    expectContains(scene.refusal(packed), "cannot decompress: \(program) is not installed")
   }
 
   @Test func ofSeveralPlatformsTheSupportedOneIsTaken() throws {
@@ -85,14 +87,14 @@ import Testing
     var absent = Layout()
     let missing = absent.add(app, Layout.platform("linux", "amd64"))
     let only = layout.add(list: [missing, foreign, attestation])
-    #expect(scene.refusal(layout.with(index: only).archive).contains("the image is for linux/arm64, but"))
+    expectContains(scene.refusal(layout.with(index: only).archive), "the image is for linux/arm64, but")
     let own = layout.add(app, Layout.platform("linux", "amd64"))
     let list = layout.add(list: [foreign, attestation, own], Layout.named("v2"))
     for file in layout.with(index: list) { try scene.write("layout/\(file.path)", file.content) }
-    #expect(try scene.store.add("\(scene.folder)/layout").entries.map(\.name) == ["layout:v2"])
+    try expectEqual(scene.store.add("\(scene.folder)/layout").entries.map(\.name), ["layout:v2"])
     let digest: String? = if case .string(let text)? = list["digest"] { text } else { nil }
     let pinned = try #require(digest)
-    #expect(try listing(scene.find("layout:v2@\(pinned)").root) == files)
+    try expectEqual(listing(scene.find("layout:v2@\(pinned)").root), files)
   }
 
   @Test func theNewFormOfDockerHasBothLists() throws {
@@ -102,8 +104,8 @@ import Testing
     let paths = layout.files.map { JSONValue.string($0.path) }
     let saved = Tar.json(
       "manifest.json", [["Config": paths[3], "RepoTags": ["new:1"], "Layers": [paths[1], paths[2]]]])
-    #expect(try scene.add((layout.with(index: manifest) + [saved]).archive) == ["new:1"])
-    #expect(try listing(scene.find("new@\(digest(layout.files[4].content))").root) == files)
+    try expectEqual(scene.add((layout.with(index: manifest) + [saved]).archive), ["new:1"])
+    try expectEqual(listing(scene.find("new@\(digest(layout.files[4].content))").root), files)
   }
 
   @Test(arguments: [false, true]) func aChangedByteIsFound(isKnown: Bool) throws {
@@ -125,23 +127,23 @@ import Testing
     let scene = try Scene()
     for archive in [TestImage.saved(app).archive, app.layers.flatMap { $0 }.archive] {
       for length in stride(from: 512, through: archive.count - 768, by: 256) {
-        #expect(scene.refusal(Array(archive[..<length])).contains("truncated"), "\(length)")
+        expectContains(scene.refusal(Array(archive[..<length])), "truncated", "\(length)")
       }
     }
-    #expect(scene.refusal([]).contains("the archive is empty"))
-    #expect(scene.refusal(Array("services:\n".utf8)).contains("not a tar archive"))
+    expectContains(scene.refusal([]), "the archive is empty")
+    expectContains(scene.refusal(Array("services:\n".utf8)), "not a tar archive")
     var damaged = app.layers.flatMap { $0 }.archive
     damaged[1030] ^= 1
-    #expect(scene.refusal(damaged).contains("corrupt at byte 1024"))
+    expectContains(scene.refusal(damaged), "corrupt at byte 1024")
     damaged.replaceSubrange(1024..<1536, with: [UInt8](repeating: 0, count: 512))
-    #expect(scene.refusal(damaged).contains("corrupt at byte 1024"))
+    expectContains(scene.refusal(damaged), "corrupt at byte 1024")
   }
 
   @Test func aManifestCannotNameAFileOutsideItsFolder() throws {
     let scene = try Scene()
     try scene.write("secret.json", app.configuration)
     try scene.write("saved/manifest.json", Array(#"[{"Config": "../secret.json"}]"#.utf8))
-    #expect(problem { try scene.store.add("\(scene.folder)/saved") }.contains("the path escapes the archive"))
+    expectContains(problem { try scene.store.add("\(scene.folder)/saved") }, "the path escapes the archive")
   }
 
   /// Runs keep the digest, so it must never change.
@@ -161,6 +163,6 @@ import Testing
     #expect(
       digests[0] == "sha256:fc3173df7b9e70c90a2a7c3fec7a06227df1d353c62dfbe42b02b3176e794a2c"
         && digests[1] == digests[0])
-    #expect(Set(digests).count == 4)
+    expectEqual(Set(digests).count, 4)
   }
 }

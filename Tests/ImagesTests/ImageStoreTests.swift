@@ -1,5 +1,6 @@
 import EddyServices
 import EddyWire
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -19,17 +20,17 @@ import Testing
       ("docker.io/a.b/c", "docker.io/a.b/c:latest"), ("a:1@\(digest([]))", "a@\(digest([]))"),
       ("", nil), ("Redis", nil), ("a:", nil), ("a//b", nil), ("../a", nil), ("a b", nil), ("a@sha256:1", nil),
     ] as [(String, String?)])
-  func namesAreCompletedAsInDocker(typed: String, name: String?) { #expect(ImageName(typed)?.text == name) }
+  func namesAreCompletedAsInDocker(typed: String, name: String?) { expectEqual(ImageName(typed)?.text, name) }
 
   @Test func variablesSayWhereTheStoreIs() throws {
     func folder(_ variables: [String: String]) throws -> String {
       try ImageStore(variables: variables).folder
     }
-    #expect(try folder(["EDDY_IMAGES": "/no/a", "XDG_DATA_HOME": "/no/b"]) == "/no/a")
-    #expect(
-      try folder(["EDDY_IMAGES": "", "XDG_DATA_HOME": "/no/b", "HOME": "/no/c"]) == "/no/b/eddy/images")
-    #expect(try folder(["HOME": "/no/c"]) == "/no/c/.local/share/eddy/images")
-    #expect(problem { try folder([:]) }.contains("Set the environment variable EDDY_IMAGES"))
+    try expectEqual(folder(["EDDY_IMAGES": "/no/a", "XDG_DATA_HOME": "/no/b"]), "/no/a")
+    try expectEqual(
+      folder(["EDDY_IMAGES": "", "XDG_DATA_HOME": "/no/b", "HOME": "/no/c"]), "/no/b/eddy/images")
+    try expectEqual(folder(["HOME": "/no/c"]), "/no/c/.local/share/eddy/images")
+    expectContains(problem { try folder([:]) }, "Set the environment variable EDDY_IMAGES")
   }
 
   @Test func filesGoWithTheirLastName() throws {
@@ -37,11 +38,11 @@ import Testing
     try scene.add(archive("1", "a", "b", "c"))
     let old = try scene.store.list()[0]
     try scene.add(archive("2", "a"))
-    #expect(try scene.store.remove("docker.io/library/b") == ["b:latest"])
-    #expect(try listing(old.root) == ["f=1"])
-    #expect(try scene.store.remove(String(old.digest.suffix(64).prefix(12))) == ["c:latest"])
-    #expect(scene.storedNames.count == 2)
-    #expect(problem { try scene.store.remove("c") } == "image c not found. Available images: a:latest")
+    try expectEqual(scene.store.remove("docker.io/library/b"), ["b:latest"])
+    try expectEqual(listing(old.root), ["f=1"])
+    try expectEqual(scene.store.remove(String(old.digest.suffix(64).prefix(12))), ["c:latest"])
+    expectEqual(scene.storedNames.count, 2)
+    expectEqual(problem { try scene.store.remove("c") }, "image c not found. Available images: a:latest")
   }
 
   @Test func theFilesOfARunStay() throws {
@@ -60,10 +61,10 @@ import Testing
     let label = #"{"digest":"\#(name)","platform":null,"names":[],"manifests":[]}"#
     try scene.write(
       "store/catalogue.json", Array(#"{"format":1,"names":{"a:1":\#(label)},"archives":{}}"#.utf8))
-    #expect(try scene.find("a:1").command == ["x"])
-    #expect(try scene.find("a:1").root == "\(scene.folder)/store/\(name.suffix(64))/root")
+    try expectEqual(scene.find("a:1").command, ["x"])
+    try expectEqual(scene.find("a:1").root, "\(scene.folder)/store/\(name.suffix(64))/root")
     try scene.write("store/catalogue.json", Array(#"{"format":2}"#.utf8))
-    #expect(scene.refusal(archive("1", "a")).contains("from a newer version"))
+    expectContains(scene.refusal(archive("1", "a")), "from a newer version")
   }
 
   @Test func aFolderIsUsedInPlaceUnlessItOnlyHasTheName() throws {
@@ -72,19 +73,19 @@ import Testing
       try scene.write(path, [])
     }
     for name in ["rootfs", "./rootfs/", "\(scene.folder)/rootfs"] {
-      #expect(try scene.find(name) == Image(root: "\(scene.folder)/rootfs"))
+      try expectEqual(scene.find(name), Image(root: "\(scene.folder)/rootfs"))
     }
-    for name in ["redis", "app"] { #expect(problem { try scene.find(name) }.contains("write ./\(name)")) }
-    #expect(problem { try scene.find("./gone") }.contains("gone: No such file"))
-    #expect(problem { try scene.find("gone.tar") }.contains("gone.tar not found"))
-    #expect(scene.storedNames == [])
+    for name in ["redis", "app"] { expectContains(problem { try scene.find(name) }, "write ./\(name)") }
+    expectContains(problem { try scene.find("./gone") }, "gone: No such file")
+    expectContains(problem { try scene.find("gone.tar") }, "gone.tar not found")
+    expectEqual(scene.storedNames, [])
   }
 
   @Test func aFolderWithTheStoreInItIsCopiedWithoutIt() throws {
     let scene = try Scene()
     try scene.write("bin/sh", [])
-    #expect(
-      try listing(scene.store.add(scene.folder, as: "all").entries[0].root) == ["bin/", "bin/sh=", "store/"])
+    try expectEqual(
+      listing(scene.store.add(scene.folder, as: "all").entries[0].root), ["bin/", "bin/sh=", "store/"])
   }
 
   @Test func anArchiveIsReadAgainOnlyWhenItHasChanged() throws {
@@ -92,10 +93,10 @@ import Testing
     try scene.write("x.tgz", scene.compressed([Tar.file("f", "1")].archive, by: "gzip"))
     let first = try scene.find("x.tgz")
     let withoutGzip = ImageStore(variables: ["EDDY_IMAGES": "\(scene.folder)/store", "PATH": scene.folder])
-    #expect(try withoutGzip.find("x", from: scene.folder) == first)
+    try expectEqual(withoutGzip.find("x", from: scene.folder), first)
     try scene.write("x.tgz", archive("2"))
-    #expect(try listing(scene.find("./x.tgz").root) == ["f=2"])
-    #expect(try scene.store.list().map(\.name) == ["\(scene.folder)/x.tgz"])
+    try expectEqual(listing(scene.find("./x.tgz").root), ["f=2"])
+    try expectEqual(scene.store.list().map(\.name), ["\(scene.folder)/x.tgz"])
     #expect(try scene.store.remove("\(scene.folder)/x.tgz").count == 1 && scene.store.list() == [])
   }
 
@@ -111,8 +112,8 @@ import Testing
       for _ in 0..<4 { group.addTask { try store.find("x.tgz", from: folder).root } }
       return try await group.reduce(into: Set<String>()) { $0.insert($1) }
     }
-    #expect(try roots.map { try listing($0) } == [["f=1"]])
-    #expect(status("\(scene.folder)/calls").st_size == 1)
+    try expectEqual(roots.map { try listing($0) }, [["f=1"]])
+    expectEqual(status("\(scene.folder)/calls").st_size, 1)
   }
 
   @Test func `the exact name comes before the name that Podman would give`() throws {
@@ -121,8 +122,8 @@ import Testing
       TestImage(layers: [[.file("f", $0)]], tags: [$0])
     }
     try scene.write("images.tar", TestImage.saved(images[0], images[1], images[2]).archive)
-    #expect(try listing(scene.find("redis:7").root) == ["f=redis:7"])
-    #expect(try listing(scene.find("app:1").root) == ["f=localhost/app:1"])
+    try expectEqual(listing(scene.find("redis:7").root), ["f=redis:7"])
+    try expectEqual(listing(scene.find("app:1").root), ["f=localhost/app:1"])
   }
 
   @Test func anArchiveBesideTheFileIsFoundByTagOrElseByName() throws {
@@ -132,10 +133,10 @@ import Testing
     try scene.write("owner_app-1.oci", archive("app"))
     try scene.write("notes.tar", Array("text".utf8))
     for (name, text) in [("redis:7", "7"), ("redis:6", "6"), ("redis", "6"), ("owner/app:1", "app")] {
-      #expect(try listing(scene.find(name).root) == ["f=\(text)"])
+      try expectEqual(listing(scene.find(name).root), ["f=\(text)"])
     }
     try scene.add(archive("stored", "redis:7", "etcd:3"))
-    #expect(try listing(scene.find("redis:7").root) == ["f=stored"])
+    try expectEqual(listing(scene.find("redis:7").root), ["f=stored"])
     let advice = problem { try scene.find("redis:8") }
     for words in [
       "image redis:8 not found",

@@ -1,4 +1,5 @@
 import EddyWire
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -15,19 +16,21 @@ import Testing
     let lower: [Tar] = [.file("a/old"), .file("a/sub/old"), .file("b/old"), .file("c"), .file("kept")]
     let whiteouts: [Tar] = [.file("a/.wh..wh..opq"), .file(".wh.b"), .file(".wh.c"), .file("no/.wh.such")]
     let new: [Tar] = [.file("a/sub/new"), .file("b/new")]
-    #expect(
-      try files(lower, comeLast ? new + whiteouts : whiteouts + new) == [
+    try expectEqual(
+      files(lower, comeLast ? new + whiteouts : whiteouts + new),
+      [
         "a/", "a/sub/", "a/sub/new=", "b/", "b/new=", "kept=",
       ])
   }
 
   @Test func anOpaqueFolderInThePlaceOfALinkLeavesItsTarget() throws {
     let lower: [Tar] = [.file("usr/lib/c"), .symbolic("lib", to: "usr/lib")]
-    #expect(
-      try files(lower, [.folder("lib"), .file("lib/.wh..wh..opq")]) == [
+    try expectEqual(
+      files(lower, [.folder("lib"), .file("lib/.wh..wh..opq")]),
+      [
         "lib/", "usr/", "usr/lib/", "usr/lib/c=",
       ])
-    #expect(try files(lower, [.file("lib/.wh.c")]) == ["lib->usr/lib", "usr/", "usr/lib/"])
+    try expectEqual(files(lower, [.file("lib/.wh.c")]), ["lib->usr/lib", "usr/", "usr/lib/"])
   }
 
   @Test func aFileReplacesAnyOtherKind() throws {
@@ -37,7 +40,7 @@ import Testing
     let upper: [Tar] = [
       .file("a", "now"), .folder("b"), .file("c", "c"), Tar(path: "e", type: "3"), Tar(path: "f", type: "6"),
     ]
-    #expect(try files(lower, upper) == ["a=now", "b/", "c=c", "d=d", "f|"])
+    try expectEqual(files(lower, upper), ["a=now", "b/", "c=c", "d=d", "f|"])
   }
 
   @Test func aHardLinkReachesALowerLayerAndKeepsItsContent() throws {
@@ -46,9 +49,9 @@ import Testing
       [.file("a", "old"), .hard("b", to: "./a"), .file("x", "moved")],
       [.hard("c", to: "/b"), .file("a", "new"), .hard("y", to: "x"), .file(".wh.x")],
     ])
-    #expect(try listing(root) == ["a=new", "b=old", "c=old", "y=moved"])
-    #expect(status("\(root)/b").st_ino == status("\(root)/c").st_ino)
-    #expect(["a", "b", "y"].map { status("\(root)/\($0)").st_nlink } == [1, 2, 1])
+    try expectEqual(listing(root), ["a=new", "b=old", "c=old", "y=moved"])
+    expectEqual(status("\(root)/b").st_ino, status("\(root)/c").st_ino)
+    expectEqual(["a", "b", "y"].map { status("\(root)/\($0)").st_nlink }, [1, 2, 1])
   }
 
   @Test func symbolicLinksLeadIntoTheRoot() throws {
@@ -59,8 +62,8 @@ import Testing
       [.extended("linkpath=\(outside)"), .symbolic("d/out", to: "x"), .symbolic("d/up", to: "../../../..")],
       [.file("d/out/new", "1"), .file("d/out/.wh.kept"), .file("d/up/top", "2"), .file("/absolute", "3")],
     ])
-    #expect(try listing(outside) == ["kept="])
-    #expect(try listing(root + outside) == ["new=1"])
+    try expectEqual(listing(outside), ["kept="])
+    try expectEqual(listing(root + outside), ["new=1"])
     #expect(Set(try listing(root)).isSuperset(of: ["top=2", "absolute=3"]))
   }
 
@@ -104,12 +107,12 @@ import Testing
     let scene = try Scene()
     let root = try scene.unpack(Self.owned)
     let files = ["", "tmp", "shut", "su", "shadow", "link", "shut/late"].map { status("\(root)/\($0)") }
-    #expect(files.map { $0.st_mode & 0o7777 } == [0o755, 0o1777, 0o555, 0o6755, 0, 0o777, 0o644])
-    #expect(files.map(\.st_uid) == [0, 0, 7, 3_000_000, 0, 9, 8])
-    #expect(files[3].st_gid == 3_000_000)
-    #expect([2, 5, 6].map { files[$0].st_mtim.tv_sec } == [1_700_000_000, -5, 12])
-    #expect(files[6].st_mtim.tv_nsec == 250_000_000)
-    #expect(status("\(root)/..").st_mode & 0o777 == 0o700)
+    expectEqual(files.map { $0.st_mode & 0o7777 }, [0o755, 0o1777, 0o555, 0o6755, 0, 0o777, 0o644])
+    expectEqual(files.map(\.st_uid), [0, 0, 7, 3_000_000, 0, 9, 8])
+    expectEqual(files[3].st_gid, 3_000_000)
+    expectEqual([2, 5, 6].map { files[$0].st_mtim.tv_sec }, [1_700_000_000, -5, 12])
+    expectEqual(files[6].st_mtim.tv_nsec, 250_000_000)
+    expectEqual(status("\(root)/..").st_mode & 0o777, 0o700)
   }
 
   @Test func anotherUserCanReadAndRemoveAllFiles() throws {
@@ -117,7 +120,7 @@ import Testing
     scene.store.setsOwners = false
     let root = try scene.unpack(Self.owned)
     let files = ["shut", "shadow", "su"].map { status("\(root)/\($0)") }
-    #expect(files.map { $0.st_mode & 0o7777 } == [0o755, 0o400, 0o6755])
+    expectEqual(files.map { $0.st_mode & 0o7777 }, [0o755, 0o400, 0o6755])
     #expect(files.allSatisfy { $0.st_uid == getuid() })
   }
 
@@ -131,9 +134,9 @@ import Testing
       mkfifo fifo; touch "$(printf 'latin\\351')"; tar --format=\(format) -cf ../root.tar .; cd ..
       """)
     let packed = try scene.store.add("\(scene.folder)/root.tar", as: "packed").entries[0]
-    #expect(status("\(packed.root)/hard").st_nlink == 2)
+    expectEqual(status("\(packed.root)/hard").st_nlink, 2)
     try scene.run("diff -r --no-dereference -x fifo root \(packed.root); test -p \(packed.root)/fifo")
-    #expect(try scene.store.add("\(scene.folder)/root", as: "copied").entries[0].digest == packed.digest)
+    try expectEqual(scene.store.add("\(scene.folder)/root", as: "copied").entries[0].digest, packed.digest)
   }
 
   /// Paths by their text, with the number of their file; 0 for a folder.
@@ -181,11 +184,10 @@ import Testing
     }
     let scene = try Scene()
     let root = try scene.unpack(layers)
-    #expect(
-      try listing(root).sorted()
-        == model.files.map { $0.key + ($0.value == 0 ? "/" : "=\($0.value)") }.sorted())
+    try expectEqual(
+      listing(root).sorted(), model.files.map { $0.key + ($0.value == 0 ? "/" : "=\($0.value)") }.sorted())
     for (path, file) in model.files where file != 0 {
-      #expect(Int(status("\(root)/\(path)").st_nlink) == model.files.values.count { $0 == file })
+      expectEqual(Int(status("\(root)/\(path)").st_nlink), model.files.values.count { $0 == file })
     }
   }
 }

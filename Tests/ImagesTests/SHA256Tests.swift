@@ -1,5 +1,6 @@
 import CEddyDigest
 import EddyDigest
+import Expectations
 import TestThreads
 import Testing
 
@@ -19,13 +20,13 @@ import Testing
     ),
   ]) func sha256(message: String, digest: String) {
     let bytes = [UInt8](message.utf8)
-    #expect(SHA256(bytes).hexadecimal == digest)
+    expectEqual(SHA256(bytes).hexadecimal, digest)
     for length in [1, 7, 63, 64, 65, 200] {
       var hash = SHA256()
       for start in stride(from: 0, to: bytes.count, by: length) {
         bytes[start...].prefix(length).withUnsafeBytes { hash.add($0) }
       }
-      #expect(hash.hexadecimal == digest)
+      expectEqual(hash.hexadecimal, digest)
     }
   }
 
@@ -34,6 +35,6 @@ import Testing
     var (first, second) = ([UInt32](1...8), [UInt32](1...8))
     eddy_sha256_add(&first, blocks, 10)
     eddy_sha256_add_portably(&second, blocks, 10)
-    #expect(first == second)
+    expectEqual(first, second)
   }
 }

@@ -1,4 +1,5 @@
 import EddyServices
+import Expectations
 import Foundation
 import TestPaths
 import Testing
@@ -61,7 +62,7 @@ final class Scene {
   /// Why an archive is refused. It must leave nothing behind.
   func refusal(_ archive: [UInt8], as name: String? = nil) -> String {
     let before = storedNames
-    defer { #expect(storedNames == before) }
+    defer { expectEqual(storedNames, before) }
     return problem { try add(archive, as: name) }
   }
 }
@@ -72,7 +73,7 @@ func problem(_ body: () throws -> Any) -> String {
 
 func status(_ path: String) -> stat {
   var status = stat()
-  #expect(lstat(path, &status) == 0, "\(path)")
+  expectEqual(lstat(path, &status), 0, "\(path)")
   return status
 }
 

@@ -3,6 +3,7 @@ import EddyJudges
 import EddyTiming
 import EddyVerdicts
 import EddyWire
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -56,9 +57,9 @@ struct Bank: System {
       var ops = bank.run(seed: seed, count: 120, clients: seed < 4 ? 40 : 4)
       var checker = fifty
       checker.demandsFreshReads = !bank.isStale
-      #expect(checker.check(ops: ops).validity == .valid, "seed \(seed)")
+      expectEqual(checker.check(ops: ops).validity, .valid, "seed \(seed)")
       bank.finish(&ops, with: "read")
-      #expect(checker.check(ops: ops).validity == .valid, "seed \(seed)")
+      expectEqual(checker.check(ops: ops).validity, .valid, "seed \(seed)")
     }
   }
 
@@ -73,20 +74,21 @@ struct Bank: System {
       let result = fifty.check(history)
       let name =
         mistake == .tornRead ? "wrong-total" : mistake == .overdraws ? "negative-balance" : "wrong-balance"
-      #expect(result.names.first == name, "seed \(seed)")
+      expectEqual(result.names.first, name, "seed \(seed)")
       guard let victim = bank.victim else { continue }
       let cited = history[try #require(result.cited.last)]
       if mistake == .tornRead {
-        #expect(history.invocation(of: cited)?.time.nanoseconds == victim.start * 1_000_000)
+        expectEqual(history.invocation(of: cited)?.time.nanoseconds, victim.start * 1_000_000)
       } else if !result.account.contains("Other transfers") {
-        #expect(cited.value == victim.argument.map(json), "seed \(seed): \(result.account)")
+        expectEqual(cited.value, victim.argument.map(json), "seed \(seed): \(result.account)")
       }
     }
   }
 
   @Test func aLostTransferIsExplained() {
     let result = Cases.lostTransfer
-    #expect(result.names == ["wrong-balance"] && result.counts == [1])
+    expectEqual(result.names, ["wrong-balance"])
+    expectEqual(result.counts, [1])
     #expect(result.cited == [9, 3, 1] && result.anomalies.first?.examples[0].figure != nil)
   }
 
@@ -106,7 +108,8 @@ struct Bank: System {
       op(0, "transfer", #"{"from":1,"to":"2","amount":5}"#)
       op(0, "read", returns: read)
     }
-    #expect(result.names.first == anomaly && result.validity == (anomaly == nil ? .valid : .invalid))
+    expectEqual(result.names.first, anomaly)
+    expectEqual(result.validity, anomaly == nil ? .valid : .invalid)
     #expect(anomaly == nil || result.cited.first == 5)
   }
 
@@ -116,17 +119,18 @@ struct Bank: System {
       op(1, "read", returns: "[50,50]", isFinal: true)
       op(1, "read", returns: "[45,55]", isFinal: true)
     }
-    #expect(result.validity == .valid)
+    expectEqual(result.validity, .valid)
   }
 
   @Test func withoutParametersTheTotalIsThatOfTheFirstRead() {
     let ops = Cases.noInitialRead
     let result = BankChecker().check(ops: ops)
-    #expect(result.validity == .valid && result.details["total"]?.integer == 99)
-    #expect(result.remark?.contains("(operation 3)") == true)
-    #expect(BankChecker(total: 100).check(ops: ops).names == ["wrong-total"])
-    #expect(BankChecker(initialBalances: json(#""x""#)).check(ops: ops).validity == .unknown)
-    #expect(BankChecker(total: 7, initialBalances: json("[1,2]")).check(ops: ops).validity == .unknown)
+    expectEqual(result.validity, .valid)
+    expectEqual(result.details["total"]?.integer, 99)
+    expectEqual(result.remark?.contains("(operation 3)"), true)
+    expectEqual(BankChecker(total: 100).check(ops: ops).names, ["wrong-total"])
+    expectEqual(BankChecker(initialBalances: json(#""x""#)).check(ops: ops).validity, .unknown)
+    expectEqual(BankChecker(total: 7, initialBalances: json("[1,2]")).check(ops: ops).validity, .unknown)
   }
 
   @Suite(.long) struct Long {
@@ -163,7 +167,7 @@ struct Bank: System {
         #expect(isLast ? isAccepted == isSnapshot : isAccepted || !isSnapshot, "\(ops)")
         if round % 2 == 0 { ops[reader].isFinal = true } else { checker.demandsFreshReads = true }
         let isFresh = isPossible(from: ops[reader].start, to: ops[reader].end)
-        #expect((checker.check(ops: ops).validity != .invalid) == isFresh, "\(ops)")
+        expectEqual((checker.check(ops: ops).validity != .invalid), isFresh, "\(ops)")
         if !isFresh { invalid += 1 }
       }
       #expect(400..<1_600 ~= invalid)

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyJudges
 import EddyVerdicts
 import EddyWire
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -98,8 +99,8 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
         op(1, "acquire")
       }.remark
     }
-    #expect(remark(releasesFirst: true)?.contains("(operation 1)") == true)
-    #expect(remark(releasesFirst: false) == nil)
+    expectEqual(remark(releasesFirst: true)?.contains("(operation 1)"), true)
+    expectEqual(remark(releasesFirst: false), nil)
   }
 
   @Test func `a lease that only an old renewal can have shortened gets a remark`() {
@@ -108,16 +109,16 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
       Op(process: 0, function: "acquire", argument: #"{"ttl_ms":50}"#, start: 10, end: 11),
       Op(process: 1, function: "acquire", argument: #"{"ttl_ms":50}"#, start: 12, end: 13),
     ])
-    #expect(result.remark?.contains("the `renew` by process 0") == true)
+    expectEqual(result.remark?.contains("the `renew` by process 0"), true)
   }
 
   @Test func `leases that expired before their replies are no evidence`() {
     let waiters = (0..<2).map { Op(process: $0, function: "acquire", start: $0, end: 20 + $0) }
     let checker = LeaseChecker(duration: .milliseconds(10))
-    #expect(checker.check(ops: waiters).validity == .unknown)
+    expectEqual(checker.check(ops: waiters).validity, .unknown)
     let result = checker.check(ops: waiters + [Op(process: 2, function: "acquire", start: 30, end: 31)])
-    #expect(result.validity == .valid)
-    #expect(result.remark?.contains("2 leases had expired before the reply") == true)
+    expectEqual(result.validity, .valid)
+    expectEqual(result.remark?.contains("2 leases had expired before the reply"), true)
   }
 
   @Test func `a renewal that timed out does not excuse a release without an acquire`() {
@@ -126,7 +127,7 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
       Op(process: 1, function: "release", start: 10, end: 11),
       Op(process: 0, function: "acquire", start: 12, end: 13),
     ])
-    #expect(result.names == ["release-without-hold"])
+    expectEqual(result.names, ["release-without-hold"])
   }
 
   @Test func `the cases of a proof name the token that blocks them`() {
@@ -138,7 +139,7 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
       Op(process: 0, function: "acquire", result: "2", start: 6, end: 7),
       Op(process: 0, function: "release", start: 8, end: 9),
     ])
-    #expect(repeated.contains("has received token 1, which rules out token 1"))
+    expectContains(repeated, "has received token 1, which rules out token 1")
     let blocked = proof([
       Op(process: 0, function: "acquire", argument: #"{"owner":"a"}"#, result: "2", start: 1, end: 6),
       Op(process: 1, function: "acquire", argument: #"{"owner":"b"}"#, result: "1", start: 2, end: 7),
@@ -155,7 +156,7 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
   ])
   func `an unused field is reported`(_ argument: String, _ result: String, _ validity: Validity) {
     let found = MutexChecker().check { $0(0, "acquire", argument, returns: result) }
-    #expect(found.validity == validity)
+    expectEqual(found.validity, validity)
     #expect(validity == .unknown || found.remark?.contains(#""attempt""#) == true)
   }
 
@@ -165,7 +166,7 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
       op(0, "release")
       op(1, "acquire", returns: #"{"token":18446744073709551614}"#)
     }
-    #expect(result.names == ["token-order"])
+    expectEqual(result.names, ["token-order"])
   }
 
   @Suite(.long) struct Long {
@@ -201,13 +202,13 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
       let checker = LockServer(duration: lease).checker
       for seed in 0..<2 as Range<UInt64> {
         var ops = waitingClients(seed: seed, count: 2_000, clients: 20, hasTokens: hasTokens, lease: lease)
-        #expect(checker.check(ops: ops).validity == .valid, "seed \(seed)")
+        expectEqual(checker.check(ops: ops).validity, .valid, "seed \(seed)")
         // Two new clients get the lock at once.
         let end = ops.map(\.end).max()!
         ops += [1, 2].map {
           Op(process: 100 + $0, function: "acquire", start: end + 2 * $0, end: end + 2 * $0 + 1)
         }
-        #expect(checker.check(ops: ops).names == ["two-holders"], "seed \(seed)")
+        expectEqual(checker.check(ops: ops).names, ["two-holders"], "seed \(seed)")
       }
     }
 

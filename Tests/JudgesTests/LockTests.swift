@@ -2,6 +2,7 @@ import EddyHistory
 import EddyJudges
 import EddyVerdicts
 import EddyWire
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -105,7 +106,7 @@ private struct Orders {
     for seed in 0..<20 {
       var server = LockServer(duration: duration, namesOwners: seed % 2 == 0)
       let ops = server.run(seed: seed, count: 200, clients: seed < 4 ? 12 : 4, timeouts: 0.2)
-      #expect(server.checker.check(ops: ops).validity == .valid, "seed \(seed)")
+      expectEqual(server.checker.check(ops: ops).validity, .valid, "seed \(seed)")
     }
   }
 
@@ -114,22 +115,23 @@ private struct Orders {
       var server = LockServer(duration: mistake == .renewsForAnyone ? 500 : nil, mistake: mistake)
       let history = History(ops: server.run(seed: seed, count: 400, timeouts: 0))
       let result = server.checker.check(history)
-      #expect(result.names == [mistake.rawValue], "seed \(seed): \(result.account)")
+      expectEqual(result.names, [mistake.rawValue], "seed \(seed): \(result.account)")
       let function =
         mistake == .releasesForAnyone ? "release" : mistake == .renewsForAnyone ? "renew" : "acquire"
-      #expect(history[try #require(result.cited.first)].function == function)
+      expectEqual(history[try #require(result.cited.first)].function, function)
     }
   }
 
   @Test func aLongHistoryWithManyTimeoutsIsValid() {
     var server = LockServer(duration: 20)
-    #expect(server.checker.check(ops: server.run(seed: 1, count: 3_000, timeouts: 0.3)).validity == .valid)
+    expectEqual(server.checker.check(ops: server.run(seed: 1, count: 3_000, timeouts: 0.3)).validity, .valid)
   }
 
   @Test func twoHoldersAreExplained() {
     let result = Cases.twoHolders
-    #expect(result.names == ["two-holders"] && result.counts == [1])
-    #expect(result.cited == [5, 1, 7])
+    expectEqual(result.names, ["two-holders"])
+    expectEqual(result.counts, [1])
+    expectEqual(result.cited, [5, 1, 7])
   }
 
   @Test func oneReleaseOfUnknownOutcomeEndsOneHold() {
@@ -143,8 +145,9 @@ private struct Orders {
         }
       }
     }
-    #expect(result(holds: 1).validity == .valid)
-    #expect(result(holds: 2).names == ["two-holders"] && result(holds: 2).cited == [11, 9, 7, 1, 5])
+    expectEqual(result(holds: 1).validity, .valid)
+    expectEqual(result(holds: 2).names, ["two-holders"])
+    expectEqual(result(holds: 2).cited, [11, 9, 7, 1, 5])
   }
 
   @Test(arguments: [
@@ -157,15 +160,18 @@ private struct Orders {
       op(0, "release", argument)
       op(1, "acquire", argument, returns: second)
     }
-    #expect(result.names == ["token-order"] && result.cited == [5, 1])
+    expectEqual(result.names, ["token-order"])
+    expectEqual(result.cited, [5, 1])
   }
 
   @Test func aLeaseEndsAfterTheDurationOfItsLastRenewal() {
     let early = Cases.lease(takenAt: 1_498, then: "release")
-    #expect(early.names == ["two-holders"] && early.cited == [5, 3, 7])
-    #expect(Cases.lease(takenAt: 1_499, then: "release").validity == .valid)
+    expectEqual(early.names, ["two-holders"])
+    expectEqual(early.cited, [5, 3, 7])
+    expectEqual(Cases.lease(takenAt: 1_499, then: "release").validity, .valid)
     let late = Cases.lease(takenAt: 1_499, then: "renew")
-    #expect(late.names == ["renewal-without-hold"] && late.cited == [7, 5, 1])
+    expectEqual(late.names, ["renewal-without-hold"])
+    expectEqual(late.cited, [7, 5, 1])
   }
 
   @Test func aProgramThatGoesOnAsANewProcessIsTheSameOwner() {
@@ -173,13 +179,13 @@ private struct Orders {
       op(0, "acquire", nil, .info)
       op(1, "release")
     }.ops
-    #expect(MutexChecker().check(ops: ops).names == ["release-without-hold"])
+    expectEqual(MutexChecker().check(ops: ops).names, ["release-without-hold"])
     let entries = History(ops: ops).map { entry in
       var entry = entry
       entry.client = "process 0"
       return entry
     }
-    #expect(MutexChecker().check(History(entries)).names == [])
+    expectEqual(MutexChecker().check(History(entries)).names, [])
   }
 
   @Test func manyWaitersAreJudged() {
@@ -215,7 +221,7 @@ private struct Orders {
         let isAllowed = Orders(ops: ops, owners: owners, duration: duration).exist(
           ops.indices.filter { ops[$0].outcome != .fail })
         let result = checker.check(ops: ops)
-        #expect((result.validity != .invalid) == isAllowed, "\(ops)")
+        expectEqual((result.validity != .invalid), isAllowed, "\(ops)")
         if !isAllowed { invalid += 1 }
       }
       #expect(400..<2_100 ~= invalid)

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyJudges
 import EddyVerdicts
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -72,7 +73,7 @@ struct Replicas: System {
           op(1, "txn", #"[["r",0,null]]"#, returns: "[\(steps.joined(separator: ","))]")
         }
       }
-      #expect((result.validity != .invalid) == isAllowed(reads), "\(writers) \(reads)")
+      expectEqual((result.validity != .invalid), isAllowed(reads), "\(writers) \(reads)")
       guard result.validity == .invalid else { continue }
       invalid += 1
       let cited = result.cited.map { $0 / 2 - writers.uniqued().count }.filter { $0 >= 0 }
@@ -91,8 +92,9 @@ struct Replicas: System {
 
   @Test func aForkIsExplained() {
     let result = Cases.longFork
-    #expect(result.names == ["long-fork"] && result.counts == [1])
-    #expect(result.cited == [7, 5, 1, 3])
+    expectEqual(result.names, ["long-fork"])
+    expectEqual(result.counts, [1])
+    expectEqual(result.cited, [7, 5, 1, 3])
   }
 
   @Test(arguments: [(1, 1, .fail), (1, 2, .ok), (2, 1, .ok)] as [(Int, Int, Operation.Kind)])
@@ -101,6 +103,7 @@ struct Replicas: System {
       op(0, "txn", #"[["w",\#(key),\#(value)]]"#, outcome)
       op(0, "txn", #"[["r",1,null]]"#, returns: #"[["r",1,1]]"#)
     }
-    #expect(result.names == ["unexpected"] && result.cited.first == 3)
+    expectEqual(result.names, ["unexpected"])
+    expectEqual(result.cited.first, 3)
   }
 }

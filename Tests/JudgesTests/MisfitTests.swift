@@ -2,6 +2,7 @@ import EddyHistory
 import EddyJudges
 import EddyVerdicts
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -15,12 +16,14 @@ import Testing
 
   @Test func aHistoryWithoutOperationsOrOfAnotherKindIsUnknown() {
     for (checker, functions) in Self.judges {
-      #expect(checker.check(History()).validity == .unknown)
+      expectEqual(checker.check(History()).validity, .unknown)
       let other = Cases.unsupportedFunction(checker)
-      #expect(other.validity == .unknown && other.account.contains("(operation 1)"))
-      #expect(other.account.contains("`\(functions[0])`"))
+      expectEqual(other.validity, .unknown)
+      expectContains(other.account, "(operation 1)")
+      expectContains(other.account, "`\(functions[0])`")
       let lone = Cases.completionWithoutInvocation(checker, functions[0])
-      #expect(lone.validity == .unknown && lone.account.contains("(operation 0)"))
+      expectEqual(lone.validity, .unknown)
+      expectContains(lone.account, "(operation 0)")
     }
   }
 
@@ -34,14 +37,16 @@ import Testing
     (4, "dequeue", "[1,null]"),
   ]) func aValueOfAnotherFormIsUnknownWithTheExpectedOne(_ judge: Int, _ function: String, _ value: String) {
     let result = Self.judges[judge].checker.check { $0(0, function, value) }
-    #expect(result.validity == .unknown && result.account.contains("(operation 1)"))
-    #expect(result.account.contains("Expected: "))
+    expectEqual(result.validity, .unknown)
+    expectContains(result.account, "(operation 1)")
+    expectContains(result.account, "Expected: ")
   }
 
   @Test func aReleaseThatDoesNotNameTheOwnerOfItsAcquireIsUnknown() {
     let result = Cases.releaseWithoutOwner
-    #expect(result.validity == .unknown)
-    #expect(result.account.contains("(operation 1)") && result.account.contains("(operation 3)"))
+    expectEqual(result.validity, .unknown)
+    expectContains(result.account, "(operation 1)")
+    expectContains(result.account, "(operation 3)")
   }
 
   @Test func anyValuesGiveAVerdictWithItsGrounds() {

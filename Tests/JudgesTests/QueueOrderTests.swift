@@ -2,6 +2,7 @@ import EddyHistory
 import EddyJudges
 import EddyVerdicts
 import EddyWire
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -50,9 +51,10 @@ private struct QueueModel {
         for message in [3, 1, 2, 4, 5] { op(1, "dequeue", returns: "\(message)") }
       }
     }
-    #expect(result(timeouts: 1).names == ["reordered"] && result(timeouts: 1).counts == [1])
-    #expect(result(timeouts: 2).validity == .valid)
-    #expect(result(timeouts: 2).coverage.last == "FIFO order compared for 60% of the messages")
+    expectEqual(result(timeouts: 1).names, ["reordered"])
+    expectEqual(result(timeouts: 1).counts, [1])
+    expectEqual(result(timeouts: 2).validity, .valid)
+    expectEqual(result(timeouts: 2).coverage.last, "FIFO order compared for 60% of the messages")
   }
 
   @Test(arguments: [("[1,2,3]", Validity.valid), ("[3,2,1]", .unknown), ("[1,3,2]", .unknown)])
@@ -63,7 +65,7 @@ private struct QueueModel {
       for message in 1...3 { op(0, "enqueue", "\(message)") }
       op(1, "drain", returns: drained)
     }
-    #expect(result.validity == validity)
+    expectEqual(result.validity, validity)
   }
 
   @Test func `an empty poll proves a loss only at the end of the test`() {
@@ -75,16 +77,16 @@ private struct QueueModel {
         rest(&op)
       }.validity
     }
-    #expect(validity { $0(2, "dequeue") } == .invalid)
-    #expect(validity { $0(2, "drain", nil, .info) } == .unknown)
-    #expect(validity { $0(2, "dequeue", nil, .info) } == .unknown)
-    #expect(validity { $0(0, "enqueue", "3") } == .unknown)
+    expectEqual(validity { $0(2, "dequeue") }, .invalid)
+    expectEqual(validity { $0(2, "drain", nil, .info) }, .unknown)
+    expectEqual(validity { $0(2, "dequeue", nil, .info) }, .unknown)
+    expectEqual(validity { $0(0, "enqueue", "3") }, .unknown)
     // Nobody knows what the drain took.
-    #expect(
+    expectEqual(
       validity { op in
         op(2, "drain", nil, .info)
         op(3, "drain", returns: "[]")
-      } == .unknown)
+      }, .unknown)
   }
 
   @Test func `a final dequeue that timed out after an empty one leaves a loss open`() {
@@ -95,7 +97,7 @@ private struct QueueModel {
       Op(process: 1, function: "dequeue", start: 6, end: 7, isFinal: true),
       Op(process: 1, function: "dequeue", start: 8, end: 9, outcome: .info, isFinal: true),
     ])
-    #expect(result.validity == .unknown)
+    expectEqual(result.validity, .unknown)
   }
 
   @Test func `one timeout does not explain both a late message and a missing message`() {
@@ -111,7 +113,7 @@ private struct QueueModel {
       Op(process: 1, function: "dequeue", start: 32, end: 33, outcome: .info, isFinal: true),
     ]
     let checker = QueueChecker(.atLeastOnce, demandsOrder: true)
-    #expect(checker.check(ops: enqueues + deliveries + others).validity == .unknown)
+    expectEqual(checker.check(ops: enqueues + deliveries + others).validity, .unknown)
   }
 
   @Test func `a repeated drain that timed out may have received the rest`() {
@@ -120,7 +122,7 @@ private struct QueueModel {
       op(1, "drain", returns: "[1]")
       op(1, "drain", nil, .info)
     }
-    #expect(result.validity == .unknown)
+    expectEqual(result.validity, .unknown)
   }
 
   @Suite(.long) struct Long {
@@ -154,7 +156,7 @@ private struct QueueModel {
         let ops = operations(&random)
         let result = QueueChecker(guarantee, demandsOrder: true).check(ops: ops)
         let isAllowed = QueueModel(isOrdered: true, redelivers: guarantee == .atLeastOnce).allows(ops)
-        #expect((result.validity != .invalid) == isAllowed, "\(ops)")
+        expectEqual((result.validity != .invalid), isAllowed, "\(ops)")
         if result.names == ["reordered"] { reordered += 1 }
         if result.validity == .valid { valid += 1 }
       }
@@ -175,9 +177,8 @@ private struct QueueModel {
         guard !acks.isEmpty, ops.count + acks.count < 10 else { continue }
         ops += acks
         let result = QueueChecker(.atLeastOnce).check(ops: ops)
-        #expect(
-          (result.validity != .invalid)
-            == QueueModel(hasAcks: true).allows(ops.filter { $0.outcome != .fail }),
+        expectEqual(
+          (result.validity != .invalid), QueueModel(hasAcks: true).allows(ops.filter { $0.outcome != .fail }),
           "\(ops)")
         if result.names == ["lost"] { lost += 1 }
         if result.validity == .valid { valid += 1 }

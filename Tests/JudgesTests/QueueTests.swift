@@ -2,6 +2,7 @@ import EddyHistory
 import EddyJudges
 import EddyVerdicts
 import EddyWire
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -90,8 +91,8 @@ private func canHappen(
       var ops = broker.run(seed: seed, count: 150)
       #expect(QueueChecker(.exactlyOnce).check(ops: ops).validity != .invalid, "seed \(seed)")
       broker.finish(&ops, with: "drain")
-      #expect(
-        QueueChecker(.exactlyOnce, demandsOrder: true).check(ops: ops).validity == .valid, "seed \(seed)")
+      expectEqual(
+        QueueChecker(.exactlyOnce, demandsOrder: true).check(ops: ops).validity, .valid, "seed \(seed)")
     }
   }
 
@@ -103,11 +104,11 @@ private func canHappen(
     broker.finish(&ops, with: "drain")
     let history = History(ops: ops)
     let result = QueueChecker(.exactlyOnce).check(history)
-    #expect(result.names == [mistake.rawValue])
-    #expect(result.cited.last.map { history[$0].value } == json(Broker.victim))
-    #expect(
-      QueueChecker(.atLeastOnce).check(history).validity == (mistake == .duplicated ? .valid : .invalid))
-    #expect(QueueChecker(.atMostOnce).check(history).validity == (mistake == .lost ? .valid : .invalid))
+    expectEqual(result.names, [mistake.rawValue])
+    expectEqual(result.cited.last.map { history[$0].value }, json(Broker.victim))
+    expectEqual(
+      QueueChecker(.atLeastOnce).check(history).validity, mistake == .duplicated ? .valid : .invalid)
+    expectEqual(QueueChecker(.atMostOnce).check(history).validity, mistake == .lost ? .valid : .invalid)
   }
 
   @Test(
@@ -129,17 +130,19 @@ private func canHappen(
       op(2, "dequeue", nil, .info)
       for message in ["2", "1"] { op(1, "dequeue", returns: message) }
     }.ops
-    #expect(QueueChecker(.exactlyOnce).check(ops: ops).validity == .valid)
+    expectEqual(QueueChecker(.exactlyOnce).check(ops: ops).validity, .valid)
     let result = QueueChecker(.exactlyOnce, demandsOrder: true).check(ops: ops)
-    #expect(result.names == ["reordered"] && result.cited == [7, 9, 1, 3])
+    expectEqual(result.names, ["reordered"])
+    expectEqual(result.cited, [7, 9, 1, 3])
     // The dequeue of unknown outcome may have had the first message, which then came again. That leaves nothing to compare.
-    #expect(QueueChecker(.atLeastOnce, demandsOrder: true).check(ops: ops).validity == .unknown)
+    expectEqual(QueueChecker(.atLeastOnce, demandsOrder: true).check(ops: ops).validity, .unknown)
   }
 
   @Test func anEmptyDequeueBeforeAnOlderMessageProvesNothing() {
     let result = Cases.emptyDequeueBeforeOlderMessage
-    #expect(result.validity == .unknown)
-    #expect(result.account.contains("(operation 5)") && result.account.contains("(operation 7)"))
+    expectEqual(result.validity, .unknown)
+    expectContains(result.account, "(operation 5)")
+    expectContains(result.account, "(operation 7)")
   }
 
   @Test func aJobThatIsTakenAndNotAcknowledgedMustComeAgain() {
@@ -153,18 +156,21 @@ private func canHappen(
         rest(&op)
       }
     }
-    #expect(result { $0(2, "drain", returns: "[2]") }.validity == .valid)
-    #expect(result { $0(2, "dequeue") }.validity == .unknown)
+    expectEqual(result { $0(2, "drain", returns: "[2]") }.validity, .valid)
+    expectEqual(result { $0(2, "dequeue") }.validity, .unknown)
     let lost = result { $0(2, "dequeue", isFinal: true) }
-    #expect(lost.names == ["lost"] && lost.cited == [11, 5, 7])
+    expectEqual(lost.names, ["lost"])
+    expectEqual(lost.cited, [11, 5, 7])
     let again = result { $0(2, "drain", returns: "[2,1]") }
-    #expect(again.names == ["duplicated"] && again.cited == [11, 9, 1])
+    expectEqual(again.names, ["duplicated"])
+    expectEqual(again.cited, [11, 9, 1])
     let twice = result { op in
       op(2, "dequeue", returns: "2")
       op(1, "ack", "2")
       op(2, "ack", "2")
     }
-    #expect(twice.names == ["duplicated"] && twice.cited == [15, 13, 7, 11, 5])
+    expectEqual(twice.names, ["duplicated"])
+    expectEqual(twice.cited, [15, 13, 7, 11, 5])
   }
 
   @Suite(.long) struct Long {

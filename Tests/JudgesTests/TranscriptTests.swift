@@ -1,5 +1,6 @@
 import EddyJudges
 import EddyVerdicts
+import Expectations
 import GoldenFiles
 import TestThreads
 import Testing
@@ -37,7 +38,7 @@ private struct Transcript {
     transcript.add("A wrong total", BankChecker(total: 100).check(ops: Cases.noInitialRead))
     transcript.addErrors(of: BankChecker(), "transfer")
     let golden = try GoldenFile.text(of: "bank", now: transcript.text)
-    #expect(transcript.text == golden)
+    expectEqual(transcript.text, golden)
   }
 
   @Test func mutexTranscript() throws {
@@ -47,7 +48,7 @@ private struct Transcript {
     transcript.add("A release without the owner", Cases.releaseWithoutOwner)
     transcript.addErrors(of: MutexChecker(), "acquire")
     let golden = try GoldenFile.text(of: "mutex", now: transcript.text)
-    #expect(transcript.text == golden)
+    expectEqual(transcript.text, golden)
   }
 
   @Test func leaseTranscript() throws {
@@ -56,7 +57,7 @@ private struct Transcript {
     transcript.add("A renewal after another owner's acquire", Cases.lease(takenAt: 1_499, then: "renew"))
     transcript.addErrors(of: LeaseChecker(), "acquire")
     let golden = try GoldenFile.text(of: "lease", now: transcript.text)
-    #expect(transcript.text == golden)
+    expectEqual(transcript.text, golden)
   }
 
   @Test func longForkTranscript() throws {
@@ -64,7 +65,7 @@ private struct Transcript {
     transcript.add("A long fork", Cases.longFork)
     transcript.addErrors(of: LongForkChecker(), "txn")
     let golden = try GoldenFile.text(of: "long-fork", now: transcript.text)
-    #expect(transcript.text == golden)
+    expectEqual(transcript.text, golden)
   }
 
   @Test func queueTranscript() throws {
@@ -72,6 +73,6 @@ private struct Transcript {
     transcript.add("An empty dequeue before an older message", Cases.emptyDequeueBeforeOlderMessage)
     transcript.addErrors(of: QueueChecker(.exactlyOnce), "enqueue")
     let golden = try GoldenFile.text(of: "queue", now: transcript.text)
-    #expect(transcript.text == golden)
+    expectEqual(transcript.text, golden)
   }
 }

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -35,15 +36,15 @@ import Testing
   @Test func aRequestWaitsBehindTheMessageThatWasTaken() throws {
     var network = try network(.blocking)
     try send("request", from: .client(0), to: .node(1), at: 20, in: &network)
-    #expect(delivered(at: 99, in: &network) == [])
-    #expect(delivered(at: 100, in: &network) == ["slow", "request"])
+    expectEqual(delivered(at: 99, in: &network), [])
+    expectEqual(delivered(at: 100, in: &network), ["slow", "request"])
   }
 
   @Test func aRequestPassesAMessageInFlightIfReceiversAreIndependent() throws {
     var network = try network(.independent)
     try send("request", from: .client(0), to: .node(1), at: 20, in: &network)
-    #expect(delivered(at: 20, in: &network) == ["request"])
-    #expect(delivered(at: 100, in: &network) == ["slow"])
+    expectEqual(delivered(at: 20, in: &network), ["request"])
+    expectEqual(delivered(at: 100, in: &network), ["slow"])
   }
 
   @Test func aReceiverTakesWhatIsDueFirst() throws {
@@ -51,30 +52,30 @@ import Testing
     try send("later", from: .node(0), to: .node(1), at: 50, in: &network)
     network.latency = Latency(mean: 5)
     try send("sooner", from: .node(0), to: .node(1), at: 60, in: &network)
-    #expect(delivered(at: 100, in: &network) == ["slow", "sooner"])
-    #expect(delivered(at: 150, in: &network) == ["later"])
+    expectEqual(delivered(at: 100, in: &network), ["slow", "sooner"])
+    expectEqual(delivered(at: 150, in: &network), ["later"])
   }
 
   @Test func receiversDoNotWaitForEachOther() throws {
     var network = try network(.blocking)
     try send("request", from: .client(0), to: .node(0), at: 20, in: &network)
-    #expect(delivered(at: 20, in: &network) == ["request"])
+    expectEqual(delivered(at: 20, in: &network), ["request"])
   }
 
   @Test func aPartitionDropsWhatIsTakenDuringIt() throws {
     var network = try network(.blocking)
     try send("behind", from: .node(0), to: .node(1), at: 10, in: &network)
     network.partition = Partition(components: [[0], [1]], nodes: 2)
-    #expect(delivered(at: 200, in: &network) == ["slow"], "it was taken before")
+    expectEqual(delivered(at: 200, in: &network), ["slow"], "it was taken before")
     network.partition = Partition(nodes: 2)
-    #expect(network.nextDeadline == nil)
+    expectEqual(network.nextDeadline, nil)
     try send("after", from: .node(0), to: .node(1), at: 300, in: &network)
-    #expect(delivered(at: 400, in: &network) == ["after"])
+    expectEqual(delivered(at: 400, in: &network), ["after"])
   }
 
   @Test func aPartitionDropsWhatIsDueDuringItIfReceiversAreIndependent() throws {
     var network = try network(.independent)
     network.partition = Partition(components: [[0], [1]], nodes: 2)
-    #expect(delivered(at: 200, in: &network) == [])
+    expectEqual(delivered(at: 200, in: &network), [])
   }
 }

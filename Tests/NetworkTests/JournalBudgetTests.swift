@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -26,10 +27,10 @@ import Testing
 
   @Test func aRunWithinTheBudgetIsKeptWhole() {
     let journal = journal(100, budget: .init(messages: 200))
-    #expect(journal.messages.map(\.id) == Array(0..<100))
-    #expect(journal.events.count == 200)
-    #expect(journal.omitted.count == 0)
-    #expect(journal.omission(nodes: ["n0", "n1", "n2"], operations: 1) == nil)
+    expectEqual(journal.messages.map(\.id), Array(0..<100))
+    expectEqual(journal.events.count, 200)
+    expectEqual(journal.omitted.count, 0)
+    expectEqual(journal.omission(nodes: ["n0", "n1", "n2"], operations: 1), nil)
   }
 
   @Test(arguments: [0, 1, 7, 39, 40, 41, 80, 99, 100, 101, 1000, 5003], [1, 10, 45])
@@ -37,13 +38,13 @@ import Testing
     let journal = journal(count, budget: .init(messages: 80), delay: delay)
     let ids = journal.messages.map(\.id)
     #expect(ids.count <= 80)
-    #expect(ids.count + journal.omitted.count == count)
-    #expect(journal.messageCount == count)
+    expectEqual(ids.count + journal.omitted.count, count)
+    expectEqual(journal.messageCount, count)
     let head = ids.prefix(40)
-    #expect(Array(head) == Array(0..<min(40, count)))
+    expectEqual(Array(head), Array(0..<min(40, count)))
     // Without a gap but one.
-    #expect(Array(ids.dropFirst(head.count)) == Array((count - ids.count + head.count)..<count))
-    #expect(journal.omitted.kinds.reduce(0) { $0 + $1.count } == journal.omitted.count)
+    expectEqual(Array(ids.dropFirst(head.count)), Array((count - ids.count + head.count)..<count))
+    expectEqual(journal.omitted.kinds.reduce(0) { $0 + $1.count }, journal.omitted.count)
   }
 
   /// The history has them too.
@@ -55,8 +56,9 @@ import Testing
     }
     let ids = journal.messages.map(\.id)
     #expect(ids.count <= 20 && ids.count >= 15)
-    #expect(Array(ids.prefix(10)) == Array(0..<10) && ids.last == 999)
-    #expect(ids.count + journal.omitted.count == 1000)
+    expectEqual(Array(ids.prefix(10)), Array(0..<10))
+    expectEqual(ids.last, 999)
+    expectEqual(ids.count + journal.omitted.count, 1000)
   }
 
   @Test(arguments: [30, 100, 1000], [1, 10, 45])
@@ -64,16 +66,16 @@ import Testing
     let journal = journal(count, budget: .init(messages: 80), delay: delay)
     let records = Array(journal.records(since: .zero))
     for record in records {
-      #expect(record.sent == Self.at(record.id))
-      #expect(record.received == [Self.at(record.id + delay)])
-      #expect(
-        record.line
-          == Array(
-            #"{"src":"\#(record.source)","dest":"\#(record.destination)","body":{"type":"gossip","n":\#(record.id)}}"#
-              .utf8))
+      expectEqual(record.sent, Self.at(record.id))
+      expectEqual(record.received, [Self.at(record.id + delay)])
+      expectEqual(
+        record.line,
+        Array(
+          #"{"src":"\#(record.source)","dest":"\#(record.destination)","body":{"type":"gossip","n":\#(record.id)}}"#
+            .utf8))
     }
     let times = journal.events.map(\.time)
-    #expect(times == times.sorted())
+    expectEqual(times, times.sorted())
   }
 
   @Test func whoSentTheLastMessagesIsKnownOfAStreamedJournalToo() {
@@ -83,7 +85,7 @@ import Testing
       journal.received(Self.envelope(id), at: Self.at(id))
       _ = journal.takeRecords(since: .zero)
     }
-    #expect(journal.last(900).kinds.map(\.count) == [300, 300, 300])
+    expectEqual(journal.last(900).kinds.map(\.count), [300, 300, 300])
   }
 
   /// What is streamed, what is left at the end, and what is in memory.
@@ -105,18 +107,18 @@ import Testing
         encoded.value(record)
         encoded.endLine()
       }
-      #expect(lines.bytes == encoded.bytes)
+      expectEqual(lines.bytes, encoded.bytes)
       taken += records
       #expect(journal.messages.count <= 40)
     }
     taken += journal.records(since: Self.at(5))
     let whole = self.journal(count, budget: .init(messages: 80), delay: delay)
-    #expect(taken.map(\.id).sorted() == whole.messages.map(\.id))
+    expectEqual(taken.map(\.id).sorted(), whole.messages.map(\.id))
     for record in taken {
       let copies = record.id + delay < count ? 2 : 1
-      #expect(record.sent == Self.at(record.id - 5))
-      #expect(record.received == Array(repeating: Self.at(record.id + delay - 5), count: copies))
-      #expect(record.line == Self.envelope(record.id).line)
+      expectEqual(record.sent, Self.at(record.id - 5))
+      expectEqual(record.received, Array(repeating: Self.at(record.id + delay - 5), count: copies))
+      expectEqual(record.line, Self.envelope(record.id).line)
     }
   }
 
@@ -133,8 +135,8 @@ import Testing
       let line = Array(#"{"src":"n0","dest":"n1","body":{"type":"gossip","n":\#(id)}}"#.utf8)
       journal.sent(.init(id: id, line: line, source: .node(0), destination: .node(1)), at: Self.at(id))
       let new = journal.takeRecentEvents()
-      #expect(new.map(\.event.message) == [id])
-      #expect(new.map(\.line) == [line])
+      expectEqual(new.map(\.event.message), [id])
+      expectEqual(new.map(\.line), [line])
     }
   }
 
@@ -148,14 +150,15 @@ import Testing
     let sentence = try #require(journal.omission(nodes: ["n0", "n1", "n2"], operations: 4))
     let omitted = journal.omitted.count
     let worst = journal.omitted.kinds[0].count
-    #expect(
-      sentence == """
-        The nodes sent 1,000 messages for 4 operations: n0 sent 900 (225 per operation), n1 sent 100 (25 per \
-        operation). To limit memory and file size, Eddy keeps at most 80 messages or 256 MiB per run (a client \
-        message counts as four). It kept \(1000 - omitted) of 1,000 messages (including client and service \
-        messages), from the start and the end of the run. The other \(omitted) are omitted. Of the omitted \
-        messages, n0 sent \(worst), all of them "gossip" to n2. The counts in the results are exact.
-        """)
+    expectEqual(
+      sentence,
+      """
+      The nodes sent 1,000 messages for 4 operations: n0 sent 900 (225 per operation), n1 sent 100 (25 per \
+      operation). To limit memory and file size, Eddy keeps at most 80 messages or 256 MiB per run (a client \
+      message counts as four). It kept \(1000 - omitted) of 1,000 messages (including client and service \
+      messages), from the start and the end of the run. The other \(omitted) are omitted. Of the omitted \
+      messages, n0 sent \(worst), all of them "gossip" to n2. The counts in the results are exact.
+      """)
   }
 
   @Test func namesThatANodeInventsDoNotFillMemory() {
@@ -164,7 +167,7 @@ import Testing
       let line = Array(#"{"src":"n0","dest":"n1","body":{"type":"t\#(id)"}}"#.utf8)
       omitted.add(Message(accepted: line))
     }
-    #expect(omitted.count == 5000)
-    #expect(omitted.kinds.count == 1001)
+    expectEqual(omitted.count, 5000)
+    expectEqual(omitted.kinds.count, 1001)
   }
 }

@@ -1,6 +1,7 @@
 import EddyNetwork
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -30,7 +31,7 @@ struct Bench<S: Service> {
   }
 
   mutating func write(_ key: String, _ value: Int, from client: String = "n1") throws {
-    #expect(try ask(#"{"type":"write","key":"\#(key)","value":\#(value)}"#, from: client) == .write)
+    try expectEqual(ask(#"{"type":"write","key":"\#(key)","value":\#(value)}"#, from: client), .write)
   }
 
   /// The value of a key that exists.
@@ -48,47 +49,48 @@ struct Bench<S: Service> {
     var bench = Bench(LinearizableKV())
     for value in 0..<200 {
       try bench.write("x", value, from: "n\(value % 3)")
-      #expect(try bench.read("x", from: "n\((value + 1) % 3)") == value)
+      try expectEqual(bench.read("x", from: "n\((value + 1) % 3)"), value)
     }
   }
 
   @Test func aKeyThatWasNeverWrittenDoesNotExist() {
     var bench = Bench(LinearizableKV())
-    #expect(bench.errorCode(#"{"type":"read","key":"x"}"#) == 20)
-    #expect(bench.errorCode(#"{"type":"cas","key":"x","from":1,"to":2}"#) == 20)
-    #expect(bench.errorCode(#"{"type":"read","key":"x"}"#) == 20)
+    expectEqual(bench.errorCode(#"{"type":"read","key":"x"}"#), 20)
+    expectEqual(bench.errorCode(#"{"type":"cas","key":"x","from":1,"to":2}"#), 20)
+    expectEqual(bench.errorCode(#"{"type":"read","key":"x"}"#), 20)
   }
 
   @Test func compareAndSetSucceedsOnlyOnTheExpectedValue() throws {
     var bench = Bench(LinearizableKV())
     try bench.write("x", 1)
-    #expect(bench.errorCode(#"{"type":"cas","key":"x","from":2,"to":3}"#) == 22)
-    #expect(try bench.read("x") == 1)
-    #expect(try bench.ask(#"{"type":"cas","key":"x","from":1,"to":3}"#) == .compareAndSet)
-    #expect(try bench.read("x") == 3)
+    expectEqual(bench.errorCode(#"{"type":"cas","key":"x","from":2,"to":3}"#), 22)
+    try expectEqual(bench.read("x"), 1)
+    try expectEqual(bench.ask(#"{"type":"cas","key":"x","from":1,"to":3}"#), .compareAndSet)
+    try expectEqual(bench.read("x"), 3)
   }
 
   @Test func compareAndSetCreatesAKeyWhenAsked() throws {
     var bench = Bench(LinearizableKV())
     let request = #"{"type":"cas","key":"x","from":1,"to":2,"create_if_not_exists":true}"#
-    #expect(try bench.ask(request) == .compareAndSet)
-    #expect(try bench.read("x") == 2)
-    #expect(bench.errorCode(request) == 22)
-    #expect(bench.errorCode(#"{"type":"cas","key":"y","from":1,"to":2,"create_if_not_exists":false}"#) == 20)
+    try expectEqual(bench.ask(request), .compareAndSet)
+    try expectEqual(bench.read("x"), 2)
+    expectEqual(bench.errorCode(request), 22)
+    expectEqual(
+      bench.errorCode(#"{"type":"cas","key":"y","from":1,"to":2,"create_if_not_exists":false}"#), 20)
   }
 
   @Test func valuesAreComparedByWhatTheyMean() throws {
     var bench = Bench(LinearizableKV())
     _ = try bench.ask(#"{"type":"write","key":"x","value":{"a":1,"b":[2]}}"#)
-    #expect(bench.errorCode(#"{"type":"cas","key":"x","from":{"a":1.0,"b":[2]},"to":0}"#) == 22)
-    #expect(try bench.ask(#"{"type":"cas","key":"x","from":{"b":[2], "a":1},"to":0}"#) == .compareAndSet)
+    expectEqual(bench.errorCode(#"{"type":"cas","key":"x","from":{"a":1.0,"b":[2]},"to":0}"#), 22)
+    try expectEqual(bench.ask(#"{"type":"cas","key":"x","from":{"b":[2], "a":1},"to":0}"#), .compareAndSet)
   }
 
   @Test func keysAreAnyJSON() throws {
     var bench = Bench(LinearizableKV())
     _ = try bench.ask(#"{"type":"write","key":[1,"a"],"value":7}"#)
-    #expect(try bench.ask(#"{"type":"read","key":[1, "\u0061"]}"#) == .read(RawJSON(7)))
-    #expect(bench.errorCode(#"{"type":"read","key":"[1,\"a\"]"}"#) == 20)
+    try expectEqual(bench.ask(#"{"type":"read","key":[1, "\u0061"]}"#), .read(RawJSON(7)))
+    expectEqual(bench.errorCode(#"{"type":"read","key":"[1,\"a\"]"}"#), 20)
   }
 
   @Test(arguments: [
@@ -97,8 +99,8 @@ struct Bench<S: Service> {
   ])
   func whatItDoesNotUnderstandIsRefused(body: String, code: Int) {
     var bench = Bench(LinearizableKV())
-    #expect(bench.errorCode(body) == code)
-    #expect(bench.errorCode(#"{"type":"read","key":"x"}"#) == 20)
+    expectEqual(bench.errorCode(body), code)
+    expectEqual(bench.errorCode(#"{"type":"read","key":"x"}"#), 20)
   }
 }
 
@@ -106,24 +108,24 @@ struct Bench<S: Service> {
 @Suite(.threaded) struct IncompleteRequestTests {
   @Test func whatIsMissingIsNull() throws {
     var bench = Bench(LinearizableKV())
-    #expect(bench.errorCode(#"{"type":"read"}"#) == 20)
-    #expect(try bench.ask(#"{"type":"write","value":5}"#) == .write)
-    #expect(try bench.ask(#"{"type":"read","key":null}"#) == .read(RawJSON(5)))
-    #expect(try bench.ask(#"{"type":"write","key":"x"}"#) == .write)
-    #expect(try bench.ask(#"{"type":"cas","key":"x","to":1}"#) == .compareAndSet)
-    #expect(bench.errorCode(#"{"type":"cas","key":"x","to":5}"#) == 22)
-    #expect(try bench.ask(#"{"type":"cas","key":"x","from":1}"#) == .compareAndSet)
-    #expect(try bench.ask(#"{"type":"read","key":"x"}"#) == .read(.null))
+    expectEqual(bench.errorCode(#"{"type":"read"}"#), 20)
+    try expectEqual(bench.ask(#"{"type":"write","value":5}"#), .write)
+    try expectEqual(bench.ask(#"{"type":"read","key":null}"#), .read(RawJSON(5)))
+    try expectEqual(bench.ask(#"{"type":"write","key":"x"}"#), .write)
+    try expectEqual(bench.ask(#"{"type":"cas","key":"x","to":1}"#), .compareAndSet)
+    expectEqual(bench.errorCode(#"{"type":"cas","key":"x","to":5}"#), 22)
+    try expectEqual(bench.ask(#"{"type":"cas","key":"x","from":1}"#), .compareAndSet)
+    try expectEqual(bench.ask(#"{"type":"read","key":"x"}"#), .read(.null))
   }
 
   @Test func aKeyIsCreatedWithoutAValueToCompareWith() throws {
     var bench = Bench(LinearizableKV())
-    #expect(try bench.ask(#"{"type":"cas","key":"x","to":2,"create_if_not_exists":true}"#) == .compareAndSet)
-    #expect(try bench.read("x") == 2)
+    try expectEqual(
+      bench.ask(#"{"type":"cas","key":"x","to":2,"create_if_not_exists":true}"#), .compareAndSet)
+    try expectEqual(bench.read("x"), 2)
     for creates in ["null", "false"] {
-      #expect(
-        bench.errorCode(#"{"type":"cas","key":"y","from":0,"to":2,"create_if_not_exists":\#(creates)}"#) == 20
-      )
+      expectEqual(
+        bench.errorCode(#"{"type":"cas","key":"y","from":0,"to":2,"create_if_not_exists":\#(creates)}"#), 20)
     }
   }
 
@@ -139,16 +141,16 @@ struct Bench<S: Service> {
   }
 
   @Test func aRequestWithoutANumberIsAnswered() throws {
-    #expect(try answer("write", #","msg_id":7"#) == #"{"type":"write_ok","in_reply_to":7}"#)
-    #expect(try answer("write", "") == #"{"type":"write_ok","in_reply_to":null}"#)
-    #expect(try answer("write", #","msg_id":null"#) == #"{"type":"write_ok","in_reply_to":null}"#)
-    #expect(try answer("write", #","msg_id":"a""#) == #"{"type":"write_ok","in_reply_to":"a"}"#)
+    try expectEqual(answer("write", #","msg_id":7"#), #"{"type":"write_ok","in_reply_to":7}"#)
+    try expectEqual(answer("write", ""), #"{"type":"write_ok","in_reply_to":null}"#)
+    try expectEqual(answer("write", #","msg_id":null"#), #"{"type":"write_ok","in_reply_to":null}"#)
+    try expectEqual(answer("write", #","msg_id":"a""#), #"{"type":"write_ok","in_reply_to":"a"}"#)
   }
 
   /// A node may refuse an answer that it did not expect with an error, which is itself a request of an unknown type.
   @Test func whatMayBeAnAnswerIsNotRefused() throws {
-    #expect(try answer("error", "") == nil)
-    #expect(try answer("error", #","msg_id":7"#)?.contains(#""code":10"#) == true)
+    try expectEqual(answer("error", ""), nil)
+    try expectEqual(answer("error", #","msg_id":7"#)?.contains(#""code":10"#), true)
   }
 }
 
@@ -181,14 +183,14 @@ struct Bench<S: Service> {
       let isCurrent =
         bench.errorCode(#"{"type":"read","key":"x"}"#, from: reader) == nil
         ? try bench.read("x", from: reader) == value : nil
-      if let isCurrent { #expect(bench.service.hasAnsweredFromOldState == !isCurrent) }
+      if let isCurrent { expectEqual(bench.service.hasAnsweredFromOldState, !isCurrent) }
       // Nothing has changed this key, so that an older state gives the same answer.
-      #expect(bench.errorCode(#"{"type":"read","key":"y"}"#, from: reader) == 20)
+      expectEqual(bench.errorCode(#"{"type":"read","key":"y"}"#, from: reader), 20)
       #expect(!bench.service.hasAnsweredFromOldState)
       // A refusal that the newest state would not give.
       let swap = bench.errorCode(
         #"{"type":"cas","key":"x","from":\#(value),"to":\#(value)}"#, from: "s\(value)")
-      #expect(bench.service.hasAnsweredFromOldState == (swap != nil))
+      expectEqual(bench.service.hasAnsweredFromOldState, (swap != nil))
       if bench.service.hasAnsweredFromOldState { marked += 1 }
     }
     #expect(marked > 100)
@@ -201,7 +203,7 @@ struct Bench<S: Service> {
     for value in 0..<200 {
       try bench.write("x", value, from: "n1")
       try bench.write("y", value, from: "n2")
-      #expect(try bench.read("x", from: "n1") == value)
+      try expectEqual(bench.read("x", from: "n1"), value)
     }
   }
 
@@ -224,11 +226,11 @@ struct Bench<S: Service> {
       var bench = Bench(SequentialKV(), seed: UInt64(seed))
       try bench.write("x", 1, from: "n1")
       try bench.write("y", 1, from: "n2")  // so that n2 knows of x
-      #expect(try bench.ask(#"{"type":"cas","key":"x","from":1,"to":2}"#, from: "n2") == .compareAndSet)
+      try expectEqual(bench.ask(#"{"type":"cas","key":"x","from":1,"to":2}"#, from: "n2"), .compareAndSet)
       try bench.write("x", 1, from: "n1")
       return try bench.read("x", from: "n2")
     }
-    #expect(Set(finals) == [1, 2])
+    expectEqual(Set(finals), [1, 2])
   }
 
   @Test func aWriteThatChangesSomethingHappensOnTheNewestState() throws {
@@ -237,8 +239,8 @@ struct Bench<S: Service> {
       try bench.write("x", 1, from: "n1")
       try bench.write("x", 2, from: "n2")
       try bench.write("x", 3, from: "n1")
-      #expect(try bench.ask(#"{"type":"cas","key":"x","from":3,"to":4}"#, from: "n1") == .compareAndSet)
-      #expect(try bench.read("x", from: "n1") == 4)
+      try expectEqual(bench.ask(#"{"type":"cas","key":"x","from":3,"to":4}"#, from: "n1"), .compareAndSet)
+      try expectEqual(bench.read("x", from: "n1"), 4)
     }
   }
 
@@ -249,7 +251,7 @@ struct Bench<S: Service> {
       try bench.write("x", 2, from: "n1")
       return bench.errorCode(#"{"type":"cas","key":"x","from":2,"to":3}"#, from: "n2")
     }
-    #expect(Set(codes) == [nil, 20, 22])
+    expectEqual(Set(codes), [nil, 20, 22])
   }
 
   @Test func anotherKeysWriteOrdersAClient() throws {
@@ -259,7 +261,7 @@ struct Bench<S: Service> {
       try bench.write("x", 2, from: "n1")
       // n2's write is after both of them in the one order, and so are its reads from then on.
       try bench.write("y", 1, from: "n2")
-      #expect(try bench.read("x", from: "n2") == 2)
+      try expectEqual(bench.read("x", from: "n2"), 2)
     }
   }
 }
@@ -302,13 +304,13 @@ struct Bench<S: Service> {
       for value in 1...20 { try bench.write("x", value) }
       for _ in 0..<300 { _ = bench.errorCode(#"{"type":"read","key":"x"}"#) }
       let reads = try (0..<50).map { _ in try bench.read("x") }
-      #expect(Set(reads).count == 1)
+      expectEqual(Set(reads).count, 1)
     }
   }
 
   @Test func compareAndSetNeverCreatesAKey() {
     var bench = Bench(LastWriterWinsKV())
-    #expect(bench.errorCode(#"{"type":"cas","key":"x","from":1,"to":2,"create_if_not_exists":true}"#) == 20)
+    expectEqual(bench.errorCode(#"{"type":"cas","key":"x","from":1,"to":2,"create_if_not_exists":true}"#), 20)
   }
 }
 
@@ -316,7 +318,7 @@ struct Bench<S: Service> {
   @Test func timestampsCountUpFromZero() throws {
     var bench = Bench(TimestampService())
     let stamps = try (0..<5).map { try bench.ask(#"{"type":"ts"}"#, from: "n\($0)") }
-    #expect(stamps == (0..<5).map { .timestamp($0) })
-    #expect(bench.errorCode(#"{"type":"read","key":"x"}"#) == 10)
+    expectEqual(stamps, (0..<5).map { .timestamp($0) })
+    expectEqual(bench.errorCode(#"{"type":"read","key":"x"}"#), 10)
   }
 }

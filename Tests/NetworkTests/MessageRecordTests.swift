@@ -2,6 +2,7 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -27,11 +28,11 @@ import Testing
     try send(Self.hello, at: Self.at(95))
     deliverAll(at: Self.at(105))
     let record = try #require(records.first)
-    #expect(record.sent == Instant(nanoseconds: -5_000_000), "before operations began")
-    #expect(record.received == [Self.at(5)])
+    expectEqual(record.sent, Instant(nanoseconds: -5_000_000), "before operations began")
+    expectEqual(record.received, [Self.at(5)])
     #expect(record.dropped.isEmpty)
     #expect((record.source, record.destination, record.type) == ("n0", "n1", "hello"))
-    #expect(record.line == Array(Self.hello.utf8))
+    expectEqual(record.line, Array(Self.hello.utf8))
   }
 
   @Test mutating func aMessageUnderWayIsNeitherReceivedNorDropped() throws {
@@ -44,7 +45,7 @@ import Testing
     network.duplication = 1
     try send(Self.hello, at: Self.at(100))
     deliverAll(at: Self.at(110))
-    #expect(records[0].received == [Self.at(10), Self.at(10)])
+    expectEqual(records[0].received, [Self.at(10), Self.at(10)])
   }
 
   @Test mutating func aDropIsRecordedWithItsReason() throws {
@@ -54,8 +55,8 @@ import Testing
     network.partition = Partition(components: [[0], [1]], nodes: 2)
     try send(Self.hello, at: Self.at(101))
     deliverAll(at: Self.at(111))
-    #expect(records.map { $0.dropped.map(\.reason) } == [[.loss], [.partition]])
-    #expect(records.map { $0.dropped.map(\.time) } == [[Self.at(0)], [Self.at(11)]])
+    expectEqual(records.map { $0.dropped.map(\.reason) }, [[.loss], [.partition]])
+    expectEqual(records.map { $0.dropped.map(\.time) }, [[Self.at(0)], [Self.at(11)]])
     #expect(!records.contains { !$0.received.isEmpty })
   }
 
@@ -75,10 +76,10 @@ import Testing
       record.isFromOldState = index % 2 == 0
       writer.removeAll()
       writer.value(record)
-      #expect(try MessageRecord(parsing: writer.bytes) == record)
+      try expectEqual(MessageRecord(parsing: writer.bytes), record)
     }
-    #expect(records.count == 200)
-    #expect(Set(records.flatMap(\.dropped).map(\.reason)) == [.loss, .partition])
+    expectEqual(records.count, 200)
+    expectEqual(Set(records.flatMap(\.dropped).map(\.reason)), [.loss, .partition])
     #expect(records.contains { $0.received.count == 2 })
   }
 

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -23,7 +24,7 @@ import Testing
   private mutating func deliveries() -> [Network.Endpoint] {
     var found: [Network.Endpoint] = []
     while let next = network.nextDeadline {
-      #expect(next == Self.at(10))
+      expectEqual(next, Self.at(10))
       while let envelope = network.deliver(at: next) { found.append(envelope.destination) }
     }
     return found
@@ -32,19 +33,19 @@ import Testing
   @Test mutating func aSegmentThatIsLostComesBackToItsSender() {
     cut()
     transmit()
-    #expect(deliveries() == [.node(0)])
+    expectEqual(deliveries(), [.node(0)])
   }
 
   @Test mutating func soDoesOneWhoseAcknowledgementIsLost() {
     network.partition.drop(from: 1, to: 0)
     transmit()
-    #expect(deliveries() == [.node(1), .node(0)])
+    expectEqual(deliveries(), [.node(1), .node(0)])
   }
 
   @Test mutating func aDatagramIsLostSilently() {
     cut()
     transmit(isLossy: true)
-    #expect(deliveries() == [])
+    expectEqual(deliveries(), [])
   }
 
   /// Otherwise each of two copies that are lost would lead to two more.
@@ -52,13 +53,13 @@ import Testing
     cut()
     network.duplication = 1
     transmit()
-    #expect(deliveries() == [.node(0)])
+    expectEqual(deliveries(), [.node(0)])
   }
 
   /// The host of a killed program stays up.
   @Test mutating func aHostReceivesWhileItsNodeIsDown() {
     network.kill(1, at: .zero)
     transmit()
-    #expect(deliveries() == [.node(1)])
+    expectEqual(deliveries(), [.node(1)])
   }
 }

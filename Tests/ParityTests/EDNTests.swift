@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyStore
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -22,7 +23,7 @@ import Testing
   func aHistoryIsWrittenAsMaelstromWroteIt(run: RecordedRun) throws {
     let recorded = try run.recordedLines()
     let written = text(try run.history())
-    #expect(written.count == recorded.count)
+    expectEqual(written.count, recorded.count)
     let different = zip(written, recorded).filter { written, recorded in
       // A map of more than eight entries has them in no order, and a reply more than its payload.
       if recorded.contains(":exception") || recorded.contains("echo_ok") { return false }
@@ -41,7 +42,7 @@ import Testing
     try Data(text(history).joined(separator: "\n").utf8).write(to: URL(filePath: path))
     let again = try HistoryReader(path: path)
     #expect(again.warnings.isEmpty)
-    #expect(HistoryFile.encode(again.history) == HistoryFile.encode(history))
+    expectEqual(HistoryFile.encode(again.history), HistoryFile.encode(history))
   }
 
   @Suite(.long) struct Long {

@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyStore
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -10,10 +11,10 @@ import Testing
     let run = try #require(RecordedRun.all.first { $0.name == "g-set-own" })
     let history = try run.history()
     let fault = try #require(history.faults.first)
-    #expect(fault.record.title == "partition (majority)")
-    #expect(fault.record.scope(among: ["n0", "n1", "n2", "n3", "n4"]) == "n0 n4 | n1 n2 n3")
-    #expect(fault.start == history.operations[0].time)
-    #expect(fault.end == history.operations[3143].time)
+    expectEqual(fault.record.title, "partition (majority)")
+    expectEqual(fault.record.scope(among: ["n0", "n1", "n2", "n3", "n4"]), "n0 n4 | n1 n2 n3")
+    expectEqual(fault.start, history.operations[0].time)
+    expectEqual(fault.end, history.operations[3143].time)
   }
 
   /// The runs whose last partition the history does not see the end of: lin-kv has no final operations.
@@ -24,12 +25,12 @@ import Testing
     @Test(arguments: RecordedRun.all) func everyPartitionIsEffectiveAndEnds(run: RecordedRun) throws {
       let history = try run.history()
       let starts = history.operations.count { $0.function == "start-partition" }
-      #expect(history.faults.count == starts / 2)
+      expectEqual(history.faults.count, starts / 2)
       for (index, fault) in history.faults.enumerated() {
         #expect(fault.record.isEffective)
         #expect(fault.record.links.kind != nil)
         let isOpen = FaultTests.cutOff.contains(run.name) && index == history.faults.count - 1
-        #expect(fault.end.map { fault.start < $0 } == (isOpen ? nil : true))
+        expectEqual(fault.end.map { fault.start < $0 }, isOpen ? nil : true)
       }
     }
   }

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyNetwork
 import EddyNode
 import EddyRun
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -82,7 +83,7 @@ import Testing
   func theVerdictIsMaelstromsButForWhatIsListed(run: RecordedRun) throws {
     let results = try results(run)
     let difference = Self.differences[run.name]
-    #expect(results.validity.json == difference?.verdict ?? run.verdict, "\(run.node)")
+    expectEqual(results.validity.json, difference?.verdict ?? run.verdict, "\(run.node)")
     let names = results.names(of: run.options.workload)
     // A cycle that is found may stand for others: whatever we name in addition is judged by the verdict.
     if run.options.workload.hasPrefix("txn-"), !run.anomalies.isEmpty {
@@ -91,12 +92,12 @@ import Testing
       return
     }
     let expected = run.anomalies.union(difference?.more ?? []).subtracting(difference?.fewer ?? [])
-    #expect(names == expected, "\(run.node)")
+    expectEqual(names, expected, "\(run.node)")
   }
 
   @Test func everyRunThatIsListedIsThere() {
     let names = Set(RecordedRun.all.map(\.name))
-    #expect(names.count == 143)
+    expectEqual(names.count, 143)
     #expect(Self.differences.keys.allSatisfy(names.contains))
   }
 

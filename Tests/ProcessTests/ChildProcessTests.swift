@@ -2,6 +2,7 @@ import CEddyProcess
 import EddyEventLoop
 import EddyProcess
 import EddyTiming
+import Expectations
 import Glibc
 import PipeTesting
 import TestThreads
@@ -32,28 +33,28 @@ import Testing
     let descriptors = (0..<40).map { _ in fcntl(0, F_DUPFD, 980) }
     defer { for descriptor in descriptors { close(descriptor) } }
     #expect(descriptors.allSatisfy { $0 >= 980 && fcntl($0, F_GETFD) == 0 })
-    #expect(eddy_close_one_by_one(981, true) == 0)
-    #expect(fcntl(descriptors[0], F_GETFD) == 0)
+    expectEqual(eddy_close_one_by_one(981, true), 0)
+    expectEqual(fcntl(descriptors[0], F_GETFD), 0)
     #expect(descriptors.dropFirst().allSatisfy { fcntl($0, F_GETFD) == FD_CLOEXEC })
-    #expect(eddy_close_one_by_one(981, false) == 0)
-    #expect(descriptors.map { fcntl($0, F_GETFD) } == [0] + Array(repeating: -1, count: 39))
+    expectEqual(eddy_close_one_by_one(981, false), 0)
+    expectEqual(descriptors.map { fcntl($0, F_GETFD) }, [0] + Array(repeating: -1, count: 39))
   }
 
   @Test func anExitCodeIsReported() throws {
-    #expect(try shell("exit 7", into: TestPipe()).wait() == .code(7))
+    try expectEqual(shell("exit 7", into: TestPipe()).wait(), .code(7))
   }
 
   @Test func oneThatDoesNotEndIsAwaitedForALimitedTime() throws {
     let pipe = try TestPipe()
     let child = try shell("sleep 600", into: pipe)
-    #expect(child.wait(until: System.monotonicNow + .milliseconds(20)) == nil)
-    #expect(child.wait(until: .zero) == nil, "a deadline in the past is no mistake")
+    expectEqual(child.wait(until: System.monotonicNow + .milliseconds(20)), nil)
+    expectEqual(child.wait(until: .zero), nil, "a deadline in the past is no mistake")
     child.signalGroup(.kill)
-    #expect(child.wait(until: System.monotonicNow + .seconds(60)) == .signal(.kill))
+    expectEqual(child.wait(until: System.monotonicNow + .seconds(60)), .signal(.kill))
   }
 
   @Test func theSignalThatEndedAProcessIsReported() throws {
-    #expect(try shell("kill -TERM $$", into: TestPipe()).wait() == .signal(.terminate))
+    try expectEqual(shell("kill -TERM $$", into: TestPipe()).wait(), .signal(.terminate))
   }
 
   @Test func streamsArgumentsAndDirectoryReachTheProgram() throws {
@@ -65,8 +66,8 @@ import Testing
       "/bin/sh", ["-c", "cat; pwd; echo \"$1\" >&2", "name", "a b"], workingDirectory: "/usr",
       standardInput: input.readEnd!, standardOutput: pipe.writeEnd!, standardError: pipe.writeEnd!)
     pipe.writeEnd = nil
-    #expect(try pipe.readAll() == "given/usr\na b\n")
-    #expect(child.wait() == .code(0))
+    try expectEqual(pipe.readAll(), "given/usr\na b\n")
+    expectEqual(child.wait(), .code(0))
   }
 
   @Test func aProgramThatCannotBeExecutedSaysWhy() throws {
@@ -81,9 +82,9 @@ import Testing
         return error
       }
     }
-    #expect(reason("/nowhere/at/all") == .noSuchFile)
-    #expect(reason("/dev/null") == .permissionDenied)
-    #expect(reason("/bin/sh", in: "/nowhere/at/all") == .noSuchFile)
+    expectEqual(reason("/nowhere/at/all"), .noSuchFile)
+    expectEqual(reason("/dev/null"), .permissionDenied)
+    expectEqual(reason("/bin/sh", in: "/nowhere/at/all"), .noSuchFile)
   }
 
   @Test func aChildStartsWithTheStandardDescriptorsAlone() throws {
@@ -92,7 +93,7 @@ import Testing
     let leak = fcntl(pipe.reading, F_DUPFD, 3)
     defer { close(leak) }
     let child = try shell("ls /proc/$$/fd", into: pipe)
-    #expect(try pipe.readAll() == "0\n1\n2\n")
+    try expectEqual(pipe.readAll(), "0\n1\n2\n")
     child.wait()
   }
 
@@ -103,7 +104,7 @@ import Testing
     let blocked = try loop.onSignals([Signal(rawValue: SIGUSR2)]) { _ in }
     let child = try shell("exec grep -E 'Sig(Ign|Blk)' /proc/self/status", into: pipe)
     let status = try pipe.readAll()
-    #expect(status == "SigBlk:\t0000000000000000\nSigIgn:\t0000000000000000\n")
+    expectEqual(status, "SigBlk:\t0000000000000000\nSigIgn:\t0000000000000000\n")
     child.wait()
     loop.remove(blocked)
   }
@@ -111,27 +112,27 @@ import Testing
   @Test func killingTheGroupKillsGrandchildren() throws {
     let pipe = try TestPipe()
     let child = try shell("sleep 1000 & echo started; wait", into: pipe)
-    #expect(try pipe.read() == "started\n")
+    try expectEqual(pipe.read(), "started\n")
     child.signalGroup(.kill)
-    #expect(child.wait() == .signal(.kill))
+    expectEqual(child.wait(), .signal(.kill))
     // Ends only when the last holder of the pipe, the grandchild, is gone.
-    #expect(try pipe.readAll() == "")
+    try expectEqual(pipe.readAll(), "")
   }
 
   @Test func aGrandchildDoesNotOutliveTheChild() throws {
     let pipe = try TestPipe()
     let child = try shell("sleep 1000 & exit 3", into: pipe)
-    #expect(child.wait() == .code(3))
-    #expect(try pipe.readAll() == "")
+    expectEqual(child.wait(), .code(3))
+    try expectEqual(pipe.readAll(), "")
   }
 
   @Test func aReleasedChildIsKilled() throws {
     let pipe = try TestPipe()
     var child: ChildProcess? = try shell("echo started; exec sleep 1000", into: pipe)
-    #expect(try pipe.read() == "started\n")
-    #expect(child?.exit == nil)
+    try expectEqual(pipe.read(), "started\n")
+    expectEqual(child?.exit, nil)
     child = nil
-    #expect(try pipe.readAll() == "")
+    try expectEqual(pipe.readAll(), "")
   }
 
   @Test func aChildDiesWithTheThreadThatSpawnedIt() throws {
@@ -154,9 +155,9 @@ import Testing
         }
         return nil
       }, Unmanaged.passUnretained(spawner).toOpaque())
-    #expect(start == 0)
+    expectEqual(start, 0)
     pthread_join(thread, nil)
-    #expect(try #require(spawner.child).get().wait() == .signal(.kill))
+    try expectEqual(#require(spawner.child).get().wait(), .signal(.kill))
   }
 
   @Test func aStoppedChildGoesOn() throws {
@@ -170,7 +171,7 @@ import Testing
       child.signal(.continue)
       if let text = try pipe.read() { output += text }
     }
-    #expect(child.wait() == .code(0))
+    expectEqual(child.wait(), .code(0))
   }
 
   @Test func theLoopIsToldOfAnExit() throws {
@@ -180,6 +181,6 @@ import Testing
       try shell("exit \(code)", into: TestPipe()).onExit(on: loop) { exits.append($0) }
     }
     try loop.run()
-    #expect(Set(exits) == [.code(0), .code(1), .code(2)])
+    expectEqual(Set(exits), [.code(0), .code(1), .code(2)])
   }
 }

@@ -1,5 +1,6 @@
 import EddyEventLoop
 import EddyProcess
+import Expectations
 import Glibc
 import PipeTesting
 import TestThreads
@@ -24,7 +25,7 @@ import Testing
     try write("first", to: path, .append)
     try write("second", to: path, .replace)
     try write(" third", to: path, .append)
-    #expect(try contents(path) == "second third")
+    try expectEqual(contents(path), "second third")
   }
 
   @Test func aFileIsReadFromAPlaceBeforeItsEnd() throws {
@@ -34,8 +35,8 @@ import Testing
     for (count, place) in [(3, 7), (10, 0), (50, 0), (0, 10)] {
       let pipe = try TestPipe()
       pipe.readEnd = try FileSystem.open(path, for: .read)
-      #expect(try pipe.readEnd?.seek(backFromEnd: count) == place)
-      #expect(try pipe.readAll() == String("0123456789".dropFirst(place)))
+      try expectEqual(pipe.readEnd?.seek(backFromEnd: count), place)
+      try expectEqual(pipe.readAll(), String("0123456789".dropFirst(place)))
     }
   }
 
@@ -46,7 +47,7 @@ import Testing
     try FileSystem.makeDirectories(top + "/a/b/")
     let file = top + "/a/b/file"
     try write("x", to: file, .replace)
-    #expect(try contents(file) == "x")
+    try expectEqual(contents(file), "x")
     try FileSystem.remove(file)
   }
 
@@ -54,16 +55,16 @@ import Testing
     let top = temporaryPath("listing")
     defer { try? FileSystem.removeTree(top) }
     try FileSystem.makeDirectories(top + "/c")
-    #expect(try FileSystem.entries(of: top) == ["c"])
+    try expectEqual(FileSystem.entries(of: top), ["c"])
     try FileSystem.replace(top + "/b", with: "first")
     try FileSystem.replace(top + "/b", with: "second")
     try FileSystem.link(top + "/a", to: "nowhere")
-    #expect(try FileSystem.entries(of: top) == ["a", "b", "c"])
-    #expect(try contents(top + "/b") == "second")
+    try expectEqual(FileSystem.entries(of: top), ["a", "b", "c"])
+    try expectEqual(contents(top + "/b"), "second")
     #expect(throws: Errno.noSuchFile) { try FileSystem.entries(of: top + "/none") }
     // What cannot be written leaves nothing behind.
     #expect(throws: Errno.self) { try FileSystem.replace(top + "/c", with: "x") }
-    #expect(try FileSystem.entries(of: top) == ["a", "b", "c"])
+    try expectEqual(FileSystem.entries(of: top), ["a", "b", "c"])
   }
 
   @Test func aLinkIsReplacedInOneStep() throws {
@@ -71,7 +72,7 @@ import Testing
     defer { try? FileSystem.remove(path) }
     try FileSystem.link(path, to: "first")
     try FileSystem.link(path, to: "second")
-    #expect(try FileSystem.targetOfLink(path) == "second")
+    try expectEqual(FileSystem.targetOfLink(path), "second")
   }
 
   @Test func aMissingFileIsAnError() throws {
@@ -88,6 +89,6 @@ import Testing
   @Test func theWorkingDirectoryIsARealPath() throws {
     let path = try FileSystem.workingDirectory()
     #expect(path.hasPrefix("/"))
-    #expect(try FileSystem.realPath(".") == path)
+    try expectEqual(FileSystem.realPath("."), path)
   }
 }

@@ -3,6 +3,7 @@ import EddyNode
 import EddyRegistry
 import EddySimulation
 import EddyTiming
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -46,8 +47,8 @@ import Testing
         guard case .array(let known)? = try cluster.request(node, "read")[values] else {
           throw RPCError.malformedRequest("\(values) is no array")
         }
-        #expect(acknowledged.subtracting(known) == [], "seed \(seed): lost on \(node)")
-        #expect(Set(known).count == known.count)
+        expectEqual(acknowledged.subtracting(known), [], "seed \(seed): lost on \(node)")
+        expectEqual(Set(known).count, known.count)
       }
 
       func publish(for duration: Duration, except dead: Int?) {

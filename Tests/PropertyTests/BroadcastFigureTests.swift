@@ -6,6 +6,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -38,7 +39,7 @@ import Testing
     conditions.longestStall = stalls
     let plan = SimulationPlan(options, conditions: conditions)
     let results = try #require(plan.run { _ in makeHandler() }).results
-    #expect(results.workload.validity == .valid)
+    expectEqual(results.workload.validity, .valid)
     let stable = try #require(results.workload.details["stable-latencies"])
     return Figures(
       messagesAnOperation: try #require(Self.double(results.net.details["servers"]?["msgs-per-op"])),

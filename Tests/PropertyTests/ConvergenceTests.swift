@@ -4,6 +4,7 @@ import EddyRegistry
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -24,7 +25,7 @@ import Testing
   private func expectConvergence(_ scene: Scene, seeds: some Sequence<UInt64>, line: Int? = nil) throws {
     for seed in seeds {
       let difference = try scene.difference(seed: seed, quietTime: Self.quietTime, line: line)
-      #expect(difference == nil, "seed \(seed)")
+      expectEqual(difference, nil, "seed \(seed)")
     }
   }
 

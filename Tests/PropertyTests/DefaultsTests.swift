@@ -5,6 +5,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -18,7 +19,7 @@ import Testing
     ]
     let makeHandler = try #require(try HandlerRegistry.factory(words[0], arguments: Array(words.dropFirst())))
     let outcome = try #require(try SimulationPlan(standard.merging(flags) { $1 }).run { _ in makeHandler() })
-    #expect(outcome.results.validity == .valid, "\(outcome.results.consoleText)")
+    expectEqual(outcome.results.validity, .valid, "\(outcome.results.consoleText)")
     #expect(!outcome.run.history.operations.contains { $0.error?.name == "net-timeout" })
     return outcome
   }

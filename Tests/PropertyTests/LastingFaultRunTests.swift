@@ -6,6 +6,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -54,7 +55,7 @@ import Testing
     let outcome = try run("g-set", ["fault": fault].merging(lasts ? ["no-heal": "yes"] : [:]) { $1 }) {
       DirectSender()
     }
-    #expect(outcome.results.validity == (isValid ? .valid : .invalid), "\(outcome.results.consoleText)")
+    expectEqual(outcome.results.validity, isValid ? .valid : .invalid, "\(outcome.results.consoleText)")
   }
 
   @Test(arguments: [
@@ -63,13 +64,13 @@ import Testing
   ])
   func withoutALastingFaultTheVerdictIsUnknown(flags: [String: String]) throws {
     let results = try run("g-set", flags.merging(["no-heal": "yes"]) { $1 }) { DirectSender() }.results
-    #expect(results.validity == .unknown)
-    #expect(results.reason?.contains("no fault was left active for --no-heal") == true)
+    expectEqual(results.validity, .unknown)
+    expectEqual(results.reason?.contains("no fault was left active for --no-heal"), true)
   }
 
   @Test func aNodeWithoutClientsIsReadAtTheEnd() throws {
     let flags = ["fault": "partition n0|n2 2..", "no-heal": "yes", "concurrency": "1"]
-    #expect(try run("g-set", flags) { DirectSender() }.results.validity == .invalid)
+    try expectEqual(run("g-set", flags) { DirectSender() }.results.validity, .invalid)
   }
 
   /// Final polls begin with a crash, which usually moves a client to another node.
@@ -77,15 +78,15 @@ import Testing
     let flags = ["fault": "kill n1 2..", "no-heal": "yes", "node-count": "5", "concurrency": concurrency]
     let outcome = try run("kafka", flags)
     let polls = outcome.run.history.operations.filter { $0.isFinal && $0.function == "poll" }
-    #expect(Set(polls.compactMap(\.node)) == ["n0", "n2", "n3", "n4"])
-    #expect(outcome.results.validity == .valid)
+    expectEqual(Set(polls.compactMap(\.node)), ["n0", "n2", "n3", "n4"])
+    expectEqual(outcome.results.validity, .valid)
   }
 
   /// A third of three nodes, rounded down, is no node.
   @Test func aPartitionThatCutsNothingIsReplaced() throws {
     for seed in 1...20 {
       let flags = ["nemesis": "partition", "no-heal": "yes", "seed": "\(seed)"]
-      #expect(try LastingFaults(run("echo", flags).run.history)?.isEmpty == false, "seed \(seed)")
+      try expectEqual(LastingFaults(run("echo", flags).run.history)?.isEmpty, false, "seed \(seed)")
     }
   }
 
@@ -103,10 +104,10 @@ import Testing
 
   @Test func onlyNodesThatReachAMajorityMustAnswerUnderConsensus() throws {
     let outcome = try run("lin-kv", ["fault": "partition n0,n1|n2 2..", "no-heal": "yes"])
-    #expect(outcome.results.liveness?.validity == .valid)
+    expectEqual(outcome.results.liveness?.validity, .valid)
     let operations = outcome.run.history.operations
     let probes = operations[try #require(operations.firstIndex { $0.function == "liveness" })...]
-    #expect(Set(probes.compactMap(\.node)) == ["n0", "n1"])
+    expectEqual(Set(probes.compactMap(\.node)), ["n0", "n1"])
   }
 
   /// Five of nine nodes run, and only n7 reaches them all. Most relays that a candidate could choose are dead.
@@ -118,14 +119,14 @@ import Testing
         "no-heal": "yes",
         "liveness": "6", "seed": "\(seed)",
       ]
-      #expect(try run("lin-kv", flags).results.liveness?.validity == .valid, "seed \(seed)")
+      try expectEqual(run("lin-kv", flags).results.liveness?.validity, .valid, "seed \(seed)")
     }
   }
 
   @Test func withoutAMajorityTheVerdictOfConsensusIsUnknown() throws {
     let results = try run("lin-kv", ["fault": "kill n0,n1 5..", "no-heal": "yes"]).results
-    #expect(results.validity == .unknown)
-    #expect(results.reason?.contains("no node with direct links to a majority") == true)
+    expectEqual(results.validity, .unknown)
+    expectEqual(results.reason?.contains("no node with direct links to a majority"), true)
   }
 
   @Test func theProbesOfKafkaAreFunctionsOfItsHistory() throws {
@@ -155,9 +156,9 @@ import Testing
       ["broadcast", "add", "send", "write", "cas"].contains($0.function)
         || "\($0.value ?? .null)".contains("append")
     }
-    #expect(Set(writes.compactMap(\.node)) == ["n0", "n1"])
+    expectEqual(Set(writes.compactMap(\.node)), ["n0", "n1"])
     #expect(invocations.count { $0.node == "n2" } > 20)
-    #expect(outcome.results.validity == .valid)
+    expectEqual(outcome.results.validity, .valid)
   }
 
   @Test func aNetworkCarriesNoMoreThanItsCapacity() throws {
@@ -167,15 +168,15 @@ import Testing
       \.received)
     #expect(
       arrivals.count > 70 && zip(arrivals, arrivals.dropFirst()).allSatisfy { $1 - $0 == .milliseconds(250) })
-    #expect(outcome.results.validity == .invalid)
+    expectEqual(outcome.results.validity, .invalid)
     #expect(outcome.run.remarks.contains { $0.contains("still overloaded") })
   }
 
   @Test(arguments: [true, false]) func seqKVForgetsARestartedNodeOnRequest(isStale: Bool) throws {
     let flags = ["node-count": "1", "nemesis": "kill", "nemesis-interval": "0.5", "concurrency": "20"]
     let outcome = try run("g-counter", flags.merging(isStale ? ["stale-seq-kv": "yes"] : [:]) { $1 })
-    #expect(outcome.run.network.journal.records(since: .zero).contains(where: \.isFromOldState) == isStale)
-    #expect(outcome.results.validity == .valid)
+    expectEqual(outcome.run.network.journal.records(since: .zero).contains(where: \.isFromOldState), isStale)
+    expectEqual(outcome.results.validity, .valid)
   }
 
   @Test(arguments: HandlerRegistry.all.map { $0.workload }, [UInt64(1)...1])
@@ -184,8 +185,8 @@ import Testing
     for seed in seeds {
       let plan = try SimulationPlan.drawn(workload, ["no-heal": "yes"], seed: seed)
       let outcome = try #require(plan.run { _ in makeHandler() })
-      #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")
-      #expect(LastingFaults(outcome.run.history)?.isEmpty == false, "seed \(seed)")
+      expectEqual(outcome.symptom, nil, "seed \(seed): \(outcome.results.consoleText)")
+      expectEqual(LastingFaults(outcome.run.history)?.isEmpty, false, "seed \(seed)")
     }
   }
 
@@ -208,7 +209,7 @@ import Testing
         let outcome = try suite.run(workload, flags)
         let lasting = try #require(LastingFaults(outcome.run.history))
         #expect(!lasting.isEmpty && lasting.allowsProgress, "seed \(seed)")
-        #expect(outcome.results.liveness?.validity == .valid, "seed \(seed)")
+        expectEqual(outcome.results.liveness?.validity, .valid, "seed \(seed)")
       }
     }
 
@@ -216,7 +217,7 @@ import Testing
     @Test func aHealthyClusterNearTheCapacityStartsNoStorm() throws {
       let outcome = try suite.run(
         "broadcast", ["node-count": "50", "capacity": "200", "time-limit": "100"], handler: batching())
-      #expect(outcome.results.validity == .valid)
+      expectEqual(outcome.results.validity, .valid)
       #expect(
         outcome.run.network.journal.records(since: .zero).count {
           !$0.source.hasPrefix("c") && !$0.destination.hasPrefix("c")

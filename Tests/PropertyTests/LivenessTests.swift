@@ -5,6 +5,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -64,7 +65,7 @@ import Testing
       Absent(for: run.1, sendsErrors: sendsErrors)
     }
     let results = try #require(outcome).results
-    #expect(results.liveness?.validity == (run.2 ? .valid : .invalid))
+    expectEqual(results.liveness?.validity, run.2 ? .valid : .invalid)
     #expect(
       run.2
         || results.consoleText.contains(
@@ -81,16 +82,16 @@ import Testing
       found = try run(plan, trigger).results.liveness?.anomalies.first
     }
     let anomaly = try #require(found, "no seed found it")
-    #expect(anomaly.name == "unresponsive")
+    expectEqual(anomaly.name, "unresponsive")
     let example = try #require(anomaly.examples.first).explanation
     let said = try #require(
       example.firstMatch(
         of: /(n\d) completed no `(\w+)` request successfully within (\d+) s after all faults had healed/))
-    #expect(Int(said.3).map { .seconds($0) } == bound)
+    expectEqual(Int(said.3).map { .seconds($0) }, bound)
     // Of several unanswered requests the summary names nodes, functions and the bound as well.
     #expect(anomaly.explanation.contains(said.1))
-    #expect(anomaly.explanation.contains("`\(said.2)`"))
-    #expect(anomaly.explanation.contains("within \(said.3) s after all faults had healed"))
+    expectContains(anomaly.explanation, "`\(said.2)`")
+    expectContains(anomaly.explanation, "within \(said.3) s after all faults had healed")
   }
 
   /// The nodes of a plan with a planted bug.
@@ -117,7 +118,7 @@ import Testing
       let plan = try SimulationPlan.promised(workload, faults: [], seed: seed)
       let outcome = try #require(plan.run { _ in Deaf() })
       #expect(outcome.symptom != nil, "seed \(seed)")
-      #expect(outcome.results.validity == .invalid)
+      expectEqual(outcome.results.validity, .invalid)
       let functions = Set(outcome.run.history.operations.filter(\.isClient).map(\.function))
       let unanswered = outcome.results.liveness?.anomalies.count ?? 0
       #expect(unanswered > 0 && functions.isEmpty == false)
@@ -134,21 +135,21 @@ import Testing
     options.consistencyModels = [.readAtomic]
     options.livenessBound = .seconds(3)
     let outcome = try #require(SimulationPlan(options).run { _ in makeHandler() })
-    #expect(outcome.results.liveness?.validity == .valid)
-    #expect(outcome.symptom == nil)
+    expectEqual(outcome.results.liveness?.validity, .valid)
+    expectEqual(outcome.symptom, nil)
     let operations = outcome.run.history.operations
     let start = try #require(operations.firstIndex { $0.function == "liveness" })
-    #expect(operations[start - 1].function == "stop-partition", "all faults have healed")
+    expectEqual(operations[start - 1].function, "stop-partition", "all faults have healed")
     let asked = operations[start...].filter { $0.kind == .ok && !$0.isFinal }
     for function in try #require(WorkloadRegistry.workload(options)).probedFunctions.joined() {
-      #expect(Set(asked.filter { $0.function == function }.compactMap(\.node)) == Set(options.nodes))
+      expectEqual(Set(asked.filter { $0.function == function }.compactMap(\.node)), Set(options.nodes))
     }
     let invoked = operations.filter { $0.kind == .invoke }.map(\.process)
     let crashed = operations.filter { $0.isClient && $0.kind == .info }
     for crash in crashed {
       #expect(operations[(crash.index + 1)...].allSatisfy { $0.process != crash.process })
     }
-    #expect(invoked.count == operations.filter { $0.isClient && $0.kind != .invoke }.count)
+    expectEqual(invoked.count, operations.filter { $0.isClient && $0.kind != .invoke }.count)
   }
 
   @Suite(.long) struct Long {

@@ -5,6 +5,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyWorkloads
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -28,7 +29,7 @@ import Testing
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
     let outcome = try #require(try plan(workload, seed: seed).run { _ in makeHandler() })
     #expect(outcome.run.history.operations.contains { $0.error?.name == "too-long" })
-    #expect(outcome.symptom == nil)
+    expectEqual(outcome.symptom, nil)
   }
 
   @Test func aQuarterOfThePlansHaveLongValuesAndAreOtherwiseTheSame() throws {
@@ -39,9 +40,9 @@ import Testing
       plan.drawLongValues()
       guard let line = plan.options.maximumLineLength, let size = plan.options.valueSize else { continue }
       count += 1
-      #expect(plan.command.contains("--value-size \(size) --max-line \(line)"))
+      expectContains(plan.command, "--value-size \(size) --max-line \(line)")
       (plan.options.maximumLineLength, plan.options.valueSize) = (nil, nil)
-      #expect(plan == plain)
+      expectEqual(plan, plain)
     }
     #expect((30...70).contains(count))
   }
@@ -56,8 +57,8 @@ import Testing
     let plain = try #require(SimulationPlan(options).run { _ in makeHandler() })
     options.valueSize = 3000
     let padded = try #require(SimulationPlan(options).run { _ in makeHandler() })
-    #expect(padded.run.history.operations.map(\.value) == plain.run.history.operations.map(\.value))
-    #expect(padded.symptom == nil)
+    expectEqual(padded.run.history.operations.map(\.value), plain.run.history.operations.map(\.value))
+    expectEqual(padded.symptom, nil)
   }
 
   /// Cuts long payloads short.
@@ -72,7 +73,7 @@ import Testing
     var options = TestOptions(workload: "echo", nodes: ["n0"], timeLimit: .seconds(3), rate: 50)
     options.valueSize = 3000
     let outcome = try #require(SimulationPlan(options).run { _ in Truncating() })
-    #expect(outcome.results.validity == .invalid)
+    expectEqual(outcome.results.validity, .invalid)
   }
 
   @Suite(.long) struct Long {
@@ -84,10 +85,10 @@ import Testing
       // Registers have few values. With the last seed one of them is beyond the limit.
       for seed in Array(1...12) + [1076] as [UInt64] {
         let outcome = try #require(try suite.plan(workload, seed: seed).run { _ in makeHandler() })
-        #expect(outcome.symptom == nil, "\(outcome.plan.command)")
+        expectEqual(outcome.symptom, nil, "\(outcome.plan.command)")
         // A compare-and-set with two long values is longer than a line itself.
         if workload != "lin-kv" {
-          #expect(outcome.log.count { $0.text.contains("dropped a line") } == 0, "\(outcome.plan.command)")
+          expectEqual(outcome.log.count { $0.text.contains("dropped a line") }, 0, "\(outcome.plan.command)")
         }
         refused += outcome.run.history.operations.count { $0.error?.text?.contains("limit") == true }
       }

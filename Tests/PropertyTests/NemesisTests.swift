@@ -4,6 +4,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -22,7 +23,7 @@ import Testing
       guard case .string(let kind)? = history.operations[0].value?.decoded()["kind"] else { continue }
       kinds[kind, default: 0] += 1
     }
-    #expect(Set(kinds.keys) == Set(Partition.Kind.maelstrom.map(\.rawValue)))
+    expectEqual(Set(kinds.keys), Set(Partition.Kind.maelstrom.map(\.rawValue)))
     #expect(kinds.values.allSatisfy { (70...130).contains($0) })
   }
 
@@ -35,9 +36,9 @@ import Testing
           workload: "echo", nodes: TestOptions.nodeNames(3), timeLimit: .seconds(20), rate: 0,
           faults: [fault], nemesisInterval: .seconds(10), seed: seed)
         let outcome = try #require(SimulationPlan(options).run { _ in makeHandler() })
-        #expect(outcome.failure == nil)
+        expectEqual(outcome.failure, nil)
         let acts = outcome.run.history.operations.filter { $0.process == .nemesis }.map(\.time)
-        #expect(acts.first == .zero, "the first fault starts with the operations")
+        expectEqual(acts.first, .zero, "the first fault starts with the operations")
         var (seconds, since) = (0.0, Instant?.none)
         for time in acts + [.zero + .seconds(20)] {
           if let start = since.take() {

@@ -5,6 +5,7 @@ import EddyRaftLab
 import EddyRun
 import EddySimulation
 import EddyWorkloads
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -29,7 +30,7 @@ import Testing
       for (seed, timeout) in [(UInt64(1), 300), (2, 2000)] {
         var plan = try plan(schedule, electionTimeout: timeout)
         plan.options.seed = seed
-        #expect(plan.options.conflict == nil)
+        expectEqual(plan.options.conflict, nil)
         let outcome = try #require(
           plan.run { _ in schedule.workload == "lin-kv" ? LinKV() as any Handler : TxnListAppend() })
         #expect(
@@ -47,7 +48,7 @@ import Testing
     let outcome = try #require(plan.run { _ in TxnListAppend() })
     let reads = outcome.run.history.filter { $0.isFinal && $0.kind == .invoke }
     let nodes: [String] = reads.compactMap { $0.node }
-    #expect(nodes.sorted() == ["n0", "n1", "n2"])
+    expectEqual(nodes.sorted(), ["n0", "n1", "n2"])
   }
 
   @Test func aRetriedAppendTakesEffectOnce() throws {
@@ -60,7 +61,7 @@ import Testing
     ])
     let outcome = try #require(plan.run { _ in TxnListAppend() })
     let history = outcome.run.history
-    #expect(outcome.results.validity == .valid, "\(outcome.results.consoleText)")
+    expectEqual(outcome.results.validity, .valid, "\(outcome.results.consoleText)")
     #expect(
       history.contains { $0.kind == .ok && $0.node == "n2" && history.invocation(of: $0)?.node == "n1" })
   }

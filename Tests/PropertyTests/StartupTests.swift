@@ -5,6 +5,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -23,7 +24,7 @@ import Testing
       plan.options.timeLimit = .seconds(3)
       let run = try #require(plan.run { _ in makeHandler() }).run
       restarts += run.history.operations.count { $0.function == "start" }
-      #expect(Self.earlyMessages(of: run) == [], "seed \(seed)")
+      expectEqual(Self.earlyMessages(of: run), [], "seed \(seed)")
     }
     #expect(restarts > 50)
   }
@@ -35,7 +36,7 @@ import Testing
       "workload": "lin-kv", "node-count": "3", "time-limit": "14", "disk-latency": "50",
       "fault": "wipe n1 1..2; pause n1 1.5..11.99",
     ])
-    #expect(try #require(plan.run { _ in makeHandler() }).failure == nil)
+    try expectEqual(#require(plan.run { _ in makeHandler() }).failure, nil)
   }
 
   private final class MuteAfterRestart: Handler {

@@ -4,6 +4,7 @@ import EddyNode
 import EddyRegistry
 import EddyRun
 import EddySimulation
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -59,11 +60,11 @@ import Testing
       let notes = Witness.Notes()
       let outcome = try #require(plan.run(recordsStates: true) { _ in Witness(makeHandler(), notes) })
       let plain = try #require(plan.run { _ in makeHandler() })
-      #expect(outcome.digest == plain.digest)
-      #expect(outcome.run.network.journal.transcript() == plain.run.network.journal.transcript())
+      expectEqual(outcome.digest, plain.digest)
+      expectEqual(outcome.run.network.journal.transcript(), plain.run.network.journal.transcript())
       #expect(plain.states.records.isEmpty)
       let records = outcome.states.records
-      #expect(records.isEmpty == (workload == "echo"))
+      expectEqual(records.isEmpty, (workload == "echo"))
       let kept = Set(records.map(\.node))
       restarts += records.count { $0.prefix == 0 && $0.suffix == 0 } - kept.count
       for (node, name) in plan.options.nodes.enumerated() {
@@ -72,7 +73,7 @@ import Testing
           record.apply(to: &state)
           return String(decoding: state, as: UTF8.self)
         }
-        #expect(made == Self.changes(notes.states.filter { $0.node == name }), "seed \(seed)")
+        expectEqual(made, Self.changes(notes.states.filter { $0.node == name }), "seed \(seed)")
         for text in made.suffix(3) { #expect(throws: Never.self) { try RawJSON(parsing: text) } }
       }
     }

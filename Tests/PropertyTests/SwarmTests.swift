@@ -6,6 +6,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -20,7 +21,7 @@ import Testing
     for seed in seeds {
       let plan = try SimulationPlan.drawn(workload, seed: seed)
       let outcome = try #require(plan.run { _ in makeHandler() })
-      #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")
+      expectEqual(outcome.symptom, nil, "seed \(seed): \(outcome.results.consoleText)")
     }
   }
 
@@ -35,7 +36,7 @@ import Testing
       }
     }
     #expect(try count([:]) > 0)
-    #expect(try count(["exclude-faults": name]) == 0)
+    try expectEqual(count(["exclude-faults": name]), 0)
   }
 
   @Test(arguments: ["broadcast", "lin-kv"]) func drawnFaultsStartWithinAGivenTimeLimit(workload: String)
@@ -55,7 +56,7 @@ import Testing
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
     let outcome = try #require(try SimulationPlan.drawn(workload, seed: seed).run { _ in makeHandler() })
     #expect(outcome.plan.kills && outcome.plan.disks == nil)
-    #expect(outcome.results.validity == .valid, "\(outcome.results.conclusion)")
+    expectEqual(outcome.results.validity, .valid, "\(outcome.results.conclusion)")
   }
 
   /// Without a warm-up, all clients of these seeds wait for killed nodes before any add has succeeded.
@@ -64,7 +65,7 @@ import Testing
     let makeHandler = try #require(try HandlerRegistry.factory("g-counter", arguments: []))
     let plan = try SimulationPlan.drawn("g-counter", ["no-heal": "yes"], seed: seed)
     let outcome = try #require(plan.run { _ in makeHandler() })
-    #expect(outcome.results.validity == .valid, "\(outcome.results.conclusion)")
+    expectEqual(outcome.results.validity, .valid, "\(outcome.results.conclusion)")
   }
 
   @Test(arguments: [
@@ -74,7 +75,7 @@ import Testing
     let large = try SimulationPlan.drawn("broadcast", flags, seed: 232).options
     #expect(large.timeLimit - (large.nemesisDelay ?? .zero) > .seconds(1))
     guard flags["nemesis"] == nil else { return }
-    #expect(try SimulationPlan.drawn("txn-list-append", flags, seed: 9).options.nemesisDelay == nil)
+    try expectEqual(SimulationPlan.drawn("txn-list-append", flags, seed: 9).options.nemesisDelay, nil)
   }
 
   @Test func aSwarmLeavesTimeForFaultsAfterAGivenDelay() throws {
@@ -115,7 +116,7 @@ import Testing
   {
     let makeHandler = try #require(try HandlerRegistry.factory("lin-kv", arguments: []))
     let outcome = try #require(try SimulationPlan.promised("lin-kv", seed: seed).run { _ in makeHandler() })
-    #expect(outcome.symptom == nil, "\(outcome.results.consoleText)")
+    expectEqual(outcome.symptom, nil, "\(outcome.results.consoleText)")
   }
 
   /// Only slow messages give nodes more time to answer.
@@ -145,15 +146,15 @@ import Testing
       count += 1
       plan.options.livenessBound = .seconds(10)
       let outcome = try #require(plan.run { _ in makeHandler() })
-      #expect(outcome.failure == nil, "seed \(seed)")
+      expectEqual(outcome.failure, nil, "seed \(seed)")
       #expect(outcome.results.workload.validity != .invalid, "seed \(seed): \(outcome.results.consoleText)")
       let end = outcome.run.history.operations.lastIndex { $0.function == "liveness" } ?? 0
       let answers = outcome.run.history.operations[end...].filter {
         $0.isClient && $0.kind != .invoke && $0.error?.name != "net-timeout"
       }
-      #expect(Set(answers.compactMap(\.node)) == Set(plan.options.nodes), "seed \(seed)")
+      expectEqual(Set(answers.compactMap(\.node)), Set(plan.options.nodes), "seed \(seed)")
     }
-    #expect(count == 12)
+    expectEqual(count, 12)
   }
 
   /// On any machine and in any build: what this digest is of must not change by accident.
@@ -164,7 +165,7 @@ import Testing
       nemesisInterval: .seconds(1), seed: 42)
     let makeHandler = try #require(try HandlerRegistry.factory("broadcast", arguments: []))
     let outcome = try #require(SimulationPlan(options).run { _ in makeHandler() })
-    #expect(outcome.digest == 5_341_345_851_216_253_583)
+    expectEqual(outcome.digest, 5_341_345_851_216_253_583)
   }
 
   @Test(arguments: HandlerRegistry.all.map { $0.workload }.prefix(3))
@@ -172,8 +173,8 @@ import Testing
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
     let plan = try SimulationPlan.drawn(workload, seed: 4711)
     let digests = (0..<2).compactMap { _ in plan.run { _ in makeHandler() }?.digest }
-    #expect(digests.count == 2)
-    #expect(Set(digests).count == 1)
+    expectEqual(digests.count, 2)
+    expectEqual(Set(digests).count, 1)
   }
 
   @Suite(.long) struct Long {

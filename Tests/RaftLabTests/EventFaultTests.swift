@@ -6,6 +6,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -36,7 +37,7 @@ import Testing
     "on commit: late 50% 0..1 for 2",
   ])
   func aFaultPrintsAsItIsWritten(text: String) throws {
-    #expect(try ScriptedFault(parsing: text).description == text)
+    try expectEqual(ScriptedFault(parsing: text).description, text)
   }
 
   @Test(arguments: [
@@ -49,17 +50,18 @@ import Testing
   ])
   func aWrongFaultIsRejected(text: String, reason: String) {
     let error = #expect(throws: ScriptedFault.Refusal.self) { try ScriptedFault(parsing: text) }
-    #expect(error?.description.contains(reason) == true)
+    expectEqual(error?.description.contains(reason), true)
   }
 
   @Test func aFaultHitsTheNodeOfItsEvent() throws {
     let outcome = try run("on leader#1..2 after 0.25: kill it for 1")
     let (faults, elections) = (outcome.run.history.faults, elections(outcome).prefix(2))
-    #expect(faults.map(\.record.victims) == elections.map { ["n\($0.node)"] } && faults.count == 2)
-    #expect(faults.map(\.start) == elections.map { $0.time + .milliseconds(250) })
-    #expect(faults.map(\.end) == faults.map { $0.start + .seconds(1) })
-    #expect(outcome.run.history.count { $0.function == "trigger" } == 2)
-    #expect(outcome.results.validity == .valid)
+    expectEqual(faults.map(\.record.victims), elections.map { ["n\($0.node)"] })
+    expectEqual(faults.count, 2)
+    expectEqual(faults.map(\.start), elections.map { $0.time + .milliseconds(250) })
+    expectEqual(faults.map(\.end), faults.map { $0.start + .seconds(1) })
+    expectEqual(outcome.run.history.count { $0.function == "trigger" }, 2)
+    expectEqual(outcome.results.validity, .valid)
   }
 
   @Test func eachPartitionEndsThePreviousPartition() throws {
@@ -69,7 +71,7 @@ import Testing
 
   @Test func faultsCanBeLeftOut() throws {
     let rule = "on commit: pause follower for 1"
-    #expect(try run(rule, ["faults": "2"]).run.faultNumbers == [0, 1])
+    try expectEqual(run(rule, ["faults": "2"]).run.faultNumbers, [0, 1])
     #expect(try run(rule, ["without-faults": "1"]).run.faultNumbers.starts(with: [0, 2]))
     let outcome = try run(rule)
     var rerunFaults: Int?
@@ -79,12 +81,12 @@ import Testing
       return rerun
     }
     _ = trials.results(without: Set(outcome.run.history.faults.indices))
-    #expect(rerunFaults == 0)
+    expectEqual(rerunFaults, 0)
   }
 
   @Test func aRuleThatNeverFiresMakesTheVerdictUnknown() throws {
-    #expect(
-      try run("on snapshot: kill it for 1").results.reason?.contains("no snapshot event occurred") == true)
+    try expectEqual(
+      run("on snapshot: kill it for 1").results.reason?.contains("no snapshot event occurred"), true)
   }
 
   private func messages(_ outcome: SimulationOutcome) -> [MessageRecord] {
@@ -97,7 +99,7 @@ import Testing
     let delays = messages(try run("late 50% 0.01; late 50% 0.02")).map {
       ($0.received[0] - $0.sent).milliseconds
     }
-    #expect(Set(delays) == [5, 15, 25, 35])
+    expectEqual(Set(delays), [5, 15, 25, 35])
   }
 
   @Test func heldMessagesArriveAtTheEndOrAtTheirEvent() throws {
@@ -106,9 +108,9 @@ import Testing
         messages(try run(fault)).filter { $0.destination == "n1" && (2..<2.2).contains($0.sent.inSeconds) }
           .map(\.received[0].inSeconds))
     }
-    #expect(try arrivals("hold n1 2..4") == [4])
+    try expectEqual(arrivals("hold n1 2..4"), [4])
     let released = try arrivals("hold n1 until candidate 2..4")
-    #expect(released.first.map { (2.1..<3).contains($0) } == true)
-    #expect(try arrivals("hold n1 until snapshot 2..4").first.map { $0 >= 6 } == true)
+    expectEqual(released.first.map { (2.1..<3).contains($0) }, true)
+    try expectEqual(arrivals("hold n1 until snapshot 2..4").first.map { $0 >= 6 }, true)
   }
 }

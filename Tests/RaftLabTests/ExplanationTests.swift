@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyRun
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -32,30 +33,31 @@ import Testing
   ])
   func aDebuggingLineChangesNothing(line: String) {
     let script = TraceScript(Self.complete + line)
-    #expect(script.trace.changes.count == 6)
-    #expect(script.trace.gap == nil)
-    #expect(script.recorder.leader == 0)
+    expectEqual(script.trace.changes.count, 6)
+    expectEqual(script.trace.gap, nil)
+    expectEqual(script.recorder.leader, 0)
   }
 
   @Test func theVerdictQuotesAnIgnoredLineThatContradictsTheState() {
     let harmless = Self.complete + "n1 granted vote=n0\n"
-    #expect(TraceScript(harmless).trace.ignoredChange == nil)
+    expectEqual(TraceScript(harmless).trace.ignoredChange, nil)
     let line = "stepping down role=follower term=1"
     let script = TraceScript(harmless + "n1 asked for vote=n2\nn1 \(line)")
-    #expect(script.results().validity == .valid)
-    #expect(script.results().raft?.remark?.contains(line) == true)
-    #expect(RaftTrace(header: script.trace.header, changes: [], nodes: []).ignoredChange == line)
+    expectEqual(script.results().validity, .valid)
+    expectEqual(script.results().raft?.remark?.contains(line), true)
+    expectEqual(RaftTrace(header: script.trace.header, changes: [], nodes: []).ignoredChange, line)
   }
 
   @Test func stateLinesMayHaveWords() {
     let events = "n0 role=follower term=0 vote=-\nn0 timeout role=candidate term=1\nn0 won role=leader"
-    #expect(TraceScript(events).lastState?.leads(1) == true)
-    #expect(TraceScript(Self.complete + "n2 role=follower term=2 vote=- leader=n0").trace.changes.count == 7)
+    expectEqual(TraceScript(events).lastState?.leads(1), true)
+    expectEqual(
+      TraceScript(Self.complete + "n2 role=follower term=2 vote=- leader=n0").trace.changes.count, 7)
   }
 
   @Test func theNextStateLineCorrectsAnEarlyDebuggingLine() {
     let line = "n0 role=follower term=0 vote=-\n"
-    #expect(TraceScript(line + "n0 pre-vote term=1 role=follower\n" + line).violation?.name == nil)
+    expectEqual(TraceScript(line + "n0 pre-vote term=1 role=follower\n" + line).violation?.name, nil)
   }
 
   @Test func aFindingQuotesItsLines() {
@@ -77,7 +79,7 @@ import Testing
 
   @Test func omittedAndBufferedLinesAreNamed() {
     let rounds: [String] = (1...30).map { "n0 log=\($0 + 1):1 commit=\($0)\nn1 log=\($0):1 commit=\($0)\n" }
-    #expect(text(TraceScript.election + "n1 sends\n" + rounds.joined()).contains("only its log has grown"))
+    expectContains(text(TraceScript.election + "n1 sends\n" + rounds.joined()), "only its log has grown")
     let burst: [String] = (1...30).map { "100 n0 role=leader term=1 vote=n0 log=\($0):1\n" }
     let voters = "n1 role=follower term=1 vote=n0\nn2 role=follower term=1 vote=n0"
     #expect(text(burst.joined() + voters).hasPrefix("The standard error of n0 seems to be buffered"))
@@ -106,7 +108,7 @@ import Testing
     let anomaly = causes.explaining(Anomaly("nonlinearizable", "It was stale.", operations: [1]))
     #expect(anomaly.explanation.hasPrefix("\(node) answered a read") && anomaly.explanation.contains(words))
     let other = causes.explaining(Anomaly("incompatible-order", "The lists differ.", operations: [1]))
-    #expect(other.explanation == "The lists differ.")
+    expectEqual(other.explanation, "The lists differ.")
   }
 
   @Test func aLeaderThatStepsDownDuringAStaleReadIsNamed() {
@@ -114,12 +116,12 @@ import Testing
     let history = History(op("read", "[0,null]", 200...210, on: "n0"))
     let causes = ReadCauses(trace: TraceScript(TraceScript.election + lines).trace, history: history)
     let anomaly = causes.explaining(Anomaly("nonlinearizable", "It was stale.", operations: [1]))
-    #expect(anomaly.explanation.contains("whose leader n0 was deposed"))
+    expectContains(anomaly.explanation, "whose leader n0 was deposed")
   }
 
   @Test func periodicLinesAreNamedWhenAFollowerPrintsFirst() {
     let rounds: [String] = (1...30).map { "n1 log=\($0):1 commit=\($0)\nn0 log=\($0):1 commit=\($0)\n" }
-    #expect(text(TraceScript.election + rounds.joined()).contains("only at intervals"))
+    expectContains(text(TraceScript.election + rounds.joined()), "only at intervals")
   }
 
   @Test func theOptionsOfAScheduleNameItsStep() throws {
@@ -127,10 +129,10 @@ import Testing
       let schedule = try #require(step.schedules.last)
       var texts = schedule.optionTexts(electionTimeout: 600)
       let stored = try TestOptions(json: SimulationPlan(texts).options.json)
-      #expect(stored.raftStepTitle == "\(step.name) (\(schedule.name))")
+      expectEqual(stored.raftStepTitle, "\(step.name) (\(schedule.name))")
       texts["time-limit"] = "777"
       let changed = try SimulationPlan(texts).options
-      #expect(changed.raftStepTitle == nil)
+      expectEqual(changed.raftStepTitle, nil)
     }
   }
 }

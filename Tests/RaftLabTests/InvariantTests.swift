@@ -1,5 +1,6 @@
 import EddyCheckers
 import EddyText
+import Expectations
 import TestThreads
 import Testing
 
@@ -90,15 +91,15 @@ import Testing
     "n1 snapshot=3:1 log=\nn0 log=5:1\nn1 log=5:1\nn0 commit=5 snapshot=5:1",
   ])
   func correctBehaviorBreaksNoRule(script: String) {
-    #expect(TraceScript(Self.committed + script).violation?.facts == nil)
+    expectEqual(TraceScript(Self.committed + script).violation?.facts, nil)
   }
 
   @Test(arguments: ["1:0", ""])
   func aLogMayStartWithASentinel(first: String) {
     let start = (0..<3).map { "n\($0) role=follower term=0 log=\(first) commit=1\n" }.joined()
     let script = start + "n0 role=leader term=1 log=\(first),2:1\n"
-    #expect(TraceScript(script).violation?.facts == nil)
-    #expect(TraceScript(script + "n0 commit=2").violation?.name == "committed-without-majority")
+    expectEqual(TraceScript(script).violation?.facts, nil)
+    expectEqual(TraceScript(script + "n0 commit=2").violation?.name, "committed-without-majority")
   }
 
   @Test func inRealTimeTheOrderOfNodesDoesNotCount() {
@@ -108,18 +109,19 @@ import Testing
     #expect(
       TraceScript(script, isOrdered: false).results().conclusion.hasPrefix(
         "Valid: all checks passed. Only eddy simulate"))
-    #expect(TraceScript(script + "n0 role=leader term=2", isOrdered: false).violation?.name == "two-leaders")
+    expectEqual(
+      TraceScript(script + "n0 role=leader term=2", isOrdered: false).violation?.name, "two-leaders")
   }
 
   @Test func servicesThatLogNoVotesOnlyGetAWarning() {
     let results = TraceScript("n0 role=leader term=1\nn1 role=leader term=1").results {
       $0.hasServices = true
     }
-    #expect(results.validity == .valid && results.warnings.first?.text.contains("two-leaders") == true)
+    expectEqual(results.validity, .valid)
+    expectEqual(results.warnings.first?.text.contains("two-leaders"), true)
     // The other services do not count for the majority.
-    #expect(TraceScript(Self.committed, nodes: 7).results { $0.hasServices = true }.validity == .valid)
-    #expect(
-      TraceScript(Self.committed + "n1 log=", nodes: 7).results { $0.hasServices = true }.validity == .invalid
-    )
+    expectEqual(TraceScript(Self.committed, nodes: 7).results { $0.hasServices = true }.validity, .valid)
+    expectEqual(
+      TraceScript(Self.committed + "n1 log=", nodes: 7).results { $0.hasServices = true }.validity, .invalid)
   }
 }

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyTiming
 import EddyWire
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -38,7 +39,7 @@ import Testing
         #expect(cluster.mistake < 10 || broken.isEmpty, "seed \(seed) has no mistake")
       }
       let expected = RaftRule.allCases.filter { $0 != .snapshotWentBack && $0 != .acknowledgedWithoutCommit }
-      #expect(Set(found.keys) == Set(expected.map(\.rawValue) + ["none"]), "\(found)")
+      expectEqual(Set(found.keys), Set(expected.map(\.rawValue) + ["none"]), "\(found)")
     }
   }
 }

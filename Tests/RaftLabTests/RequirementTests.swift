@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyTiming
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -17,10 +18,10 @@ import Testing
   private func names(_ results: Results) -> [String] { results.anomalies.map(\.name) }
 
   @Test func aConnectedMajorityNeedsALeaderWithinTenTimeouts() {
-    #expect(names(TraceScript(Self.followers, end: 3001).results(.elections)) == ["no-leader"])
-    #expect(names(TraceScript(Self.followers, end: 3000).results(.elections)) == [])
+    expectEqual(names(TraceScript(Self.followers, end: 3001).results(.elections)), ["no-leader"])
+    expectEqual(names(TraceScript(Self.followers, end: 3000).results(.elections)), [])
     let stale = TraceScript(TraceScript.election, end: 4000)
-    #expect(stale.results(.elections).validity == .valid)
+    expectEqual(stale.results(.elections).validity, .valid)
     #expect(
       stale.results(.elections, history: Self.isolation).consoleText.hasPrefix(
         "FAILED  no-leader: n1 and n2 had no common leader from 0.100 s"))
@@ -31,21 +32,21 @@ import Testing
     ("start-partition", #"{"kind":"one","isolated":{"n0":["n1"]}}"#),
   ])
   func noLeaderIsRequiredWhileRaftCannotGuaranteeOne(function: String, value: String) {
-    #expect(
+    expectEqual(
       names(
         TraceScript(Self.followers, end: 9000).results(
-          .elections, history: History([.nemesis(function, 0, value)]))) == [])
+          .elections, history: History([.nemesis(function, 0, value)]))), [])
   }
 
   @Test func aMinorityCannotGetVotes() {
     let script = TraceScript(Self.followers + "1000 n1 term=1 vote=n0\nn0 role=leader term=1")
-    #expect(names(script.results(.elections, history: Self.isolation)) == ["leader-in-minority"])
+    expectEqual(names(script.results(.elections, history: Self.isolation)), ["leader-in-minority"])
   }
 
   @Test func aFollowerMustCatchUp() {
     let script = TraceScript.election + "n0 log=3:1\nn1 log=3:1\n"
-    #expect(names(TraceScript(script + "3100 n2 log=3:1").results(.replication)) == ["follower-behind"])
-    #expect(TraceScript(script + "3000 n2 log=3:1", end: 9000).results(.replication).validity == .valid)
+    expectEqual(names(TraceScript(script + "3100 n2 log=3:1").results(.replication)), ["follower-behind"])
+    expectEqual(TraceScript(script + "3000 n2 log=3:1", end: 9000).results(.replication).validity, .valid)
   }
 
   @Test(arguments: ["3:1", "0:0"])
@@ -59,20 +60,21 @@ import Testing
       n2 role=follower term=1 vote=- log= commit=0 snapshot=0:0
       """
     let results = TraceScript(TraceScript.election + script, end: 9000).results(.replication)
-    #expect(names(results) == ["follower-behind"])
-    #expect(results.consoleText.contains("n2 lost one in a restart") == (snapshot == "3:1"))
+    expectEqual(names(results), ["follower-behind"])
+    expectEqual(results.consoleText.contains("n2 lost one in a restart"), (snapshot == "3:1"))
   }
 
   @Test func aSlowFollowerDoesNotHideAMissingLeader() {
     let script = TraceScript(TraceScript.election + "n0 log=3:1\n4000 n0 role=follower", end: 9000)
-    #expect(names(script.results(.replication)) == ["no-leader", "follower-behind"])
+    expectEqual(names(script.results(.replication)), ["no-leader", "follower-behind"])
   }
 
   @Test func unansweredRequestsComeBeforeASlowFollower() {
     let script = TraceScript(TraceScript.election + "n0 log=3:1\nn1 log=3:1\n3100 n2 log=3:1")
     let history = History(op("read", "[0,null]", 1000...1900, .fail, error: "net-timeout"))
-    #expect(
-      names(script.results(.replication, .answers, history: history)) == [
+    expectEqual(
+      names(script.results(.replication, .answers, history: history)),
+      [
         "requests-unanswered", "follower-behind",
       ])
   }
@@ -80,7 +82,7 @@ import Testing
   @Test func aMalformedReplyComesFirst() {
     let history = History(op("read", "[0,null]", 1000...1010, .info, error: "malformed-reply"))
     let results = TraceScript(TraceScript.election, end: 2000).results(.answers, history: history)
-    #expect(results.anomalies.first?.explanation.hasPrefix("n0 sent a malformed reply to a `read`") == true)
+    expectEqual(results.anomalies.first?.explanation.hasPrefix("n0 sent a malformed reply to a `read`"), true)
   }
 
   @Test func timeoutsMustVary() {
@@ -94,18 +96,18 @@ import Testing
       }
       return names(TraceScript(script).results(.elections))
     }
-    #expect(findings([310, 320, 330]) == ["constant-timeout"])
+    expectEqual(findings([310, 320, 330]), ["constant-timeout"])
     #expect(findings([310, 320, 330], lastDelay: 20).isEmpty)
     #expect(findings([310, 310, 330]).isEmpty)
   }
 
   @Test func missingFieldsAndSituationsMakeTheVerdictUnknown() {
-    #expect(TraceScript("").results(.elections).reason?.contains("logged no state line") == true)
-    #expect(TraceScript(Self.followers).results(.replication).reason?.contains("logged no log=") == true)
+    expectEqual(TraceScript("").results(.elections).reason?.contains("logged no state line"), true)
+    expectEqual(TraceScript(Self.followers).results(.replication).reason?.contains("logged no log="), true)
     for requirement in RaftSituations.all.map(\.situation) + [
       .snapshots, .answers, .smallDirectory, .logFreeReads,
     ] {
-      #expect(TraceScript(TraceScript.election).results(requirement).validity == .unknown, "\(requirement)")
+      expectEqual(TraceScript(TraceScript.election).results(requirement).validity, .unknown, "\(requirement)")
     }
   }
 
@@ -116,50 +118,53 @@ import Testing
     (.installation, "n1 log=2:1\nn0 log=2:1\nn0 snapshot=2:1\nn2 snapshot=2:1"),
   ])
   func aSituationIsRecognized(situation: RaftRequirement, script: String) {
-    #expect(TraceScript(TraceScript.election + script).results(situation).validity == .valid)
+    expectEqual(TraceScript(TraceScript.election + script).results(situation).validity, .valid)
   }
 
   @Test func limitsAreEnforced() {
     let script = TraceScript(TraceScript.election, end: 2000)
     let reads = History((0..<50).map { op("read", "[0,null]", 1000 + $0...1010 + $0) })
-    #expect(
+    expectEqual(
       script.results(.quiet, .efficient, .logFreeReads, .answers, history: reads) {
         $0.usage.busiestLink = 40
-      }.validity == .valid)
-    #expect(names(script.results(.quiet) { $0.usage.busiestLink = 41 }) == ["too-many-messages"])
-    #expect(
-      names(script.results(.efficient, history: reads) { $0.usage.messages = 500 }) == ["too-many-messages"])
-    #expect(
-      names(script.results(.efficient, history: reads) { $0.usage.bytes = 500_000 }) == ["too-many-bytes"])
-    #expect(
-      names(script.results(.efficient, history: History(op("read", "[0,null]", 1000...1200)))) == ["too-slow"]
-    )
-    #expect(
+      }.validity, .valid)
+    expectEqual(names(script.results(.quiet) { $0.usage.busiestLink = 41 }), ["too-many-messages"])
+    expectEqual(
+      names(script.results(.efficient, history: reads) { $0.usage.messages = 500 }), ["too-many-messages"])
+    expectEqual(
+      names(script.results(.efficient, history: reads) { $0.usage.bytes = 500_000 }), ["too-many-bytes"])
+    expectEqual(
+      names(script.results(.efficient, history: History(op("read", "[0,null]", 1000...1200)))), ["too-slow"])
+    expectEqual(
       names(
         script.results(
-          .answers, history: History(op("read", "[0,null]", 1000...1900, .fail, error: "net-timeout")))) == [
-          "requests-unanswered"
-        ])
-    #expect(
-      names(script.results(.smallDirectory) { $0.usage.directorySize = 40_000 }) == ["directory-too-large"])
-    #expect(
-      names(TraceScript(TraceScript.election + "n0 log=50:1").results(.logFreeReads, history: reads)) == [
+          .answers, history: History(op("read", "[0,null]", 1000...1900, .fail, error: "net-timeout")))),
+      [
+        "requests-unanswered"
+      ])
+    expectEqual(
+      names(script.results(.smallDirectory) { $0.usage.directorySize = 40_000 }), ["directory-too-large"])
+    expectEqual(
+      names(TraceScript(TraceScript.election + "n0 log=50:1").results(.logFreeReads, history: reads)),
+      [
         "reads-in-log"
       ])
-    #expect(
-      names(TraceScript(TraceScript.election + "1500 n1 role=candidate term=2 vote=n1").results(.quiet)) == [
+    expectEqual(
+      names(TraceScript(TraceScript.election + "1500 n1 role=candidate term=2 vote=n1").results(.quiet)),
+      [
         "needless-election"
       ])
   }
 
   @Test func anAcknowledgedWriteNeedsACommit() {
     let script = TraceScript(TraceScript.election + "n1 log=1:1\n200 n0 log=1:1 commit=1", end: 1000)
-    #expect(
+    expectEqual(
       names(
-        script.results(history: History(op("write", "[0,1]", 100...200), op("write", "[0,1]", 300...400))))
-        == [])
-    #expect(
-      names(script.results(history: History(op("write", "[0,1]", 300...350)))) == [
+        script.results(history: History(op("write", "[0,1]", 100...200), op("write", "[0,1]", 300...400)))),
+      [])
+    expectEqual(
+      names(script.results(history: History(op("write", "[0,1]", 300...350)))),
+      [
         "acknowledged-without-commit"
       ])
   }
@@ -178,18 +183,18 @@ import Testing
       return names(script.results(history: history, disks: disks))
     }
     let late = ["acknowledged-without-commit"]
-    #expect(findings(after: "390 n0 commit=2") == late)
-    #expect(findings(after: "390 n0 snapshot=2:1 log=- commit=2") == [])
-    #expect(findings(after: "500 n0 snapshot=2:1 log=- commit=2") == late)
-    #expect(findings(after: "600 n0 commit=2", fsyncs: 340...450, 455...595) == [])
-    #expect(findings(after: "600 n0 commit=2", fsyncs: 0...340, 400...600) == late)
+    expectEqual(findings(after: "390 n0 commit=2"), late)
+    expectEqual(findings(after: "390 n0 snapshot=2:1 log=- commit=2"), [])
+    expectEqual(findings(after: "500 n0 snapshot=2:1 log=- commit=2"), late)
+    expectEqual(findings(after: "600 n0 commit=2", fsyncs: 340...450, 455...595), [])
+    expectEqual(findings(after: "600 n0 commit=2", fsyncs: 0...340, 400...600), late)
   }
 
   @Test func onlyTheFirstWriteMayBeAtIndexZero() {
     let script = TraceScript(TraceScript.election, end: 1000)
     let writes = [op("write", "[0,1]", 100...200), op("write", "[0,2]", 300...400)]
-    #expect(names(script.results(history: History([writes[0]]))) == [])
-    #expect(names(script.results(history: History(writes))) == ["acknowledged-without-commit"])
+    expectEqual(names(script.results(history: History([writes[0]]))), [])
+    expectEqual(names(script.results(history: History(writes))), ["acknowledged-without-commit"])
   }
 
   @Test func aFailedCASMustAgreeWithTheWrites() throws {

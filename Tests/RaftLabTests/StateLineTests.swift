@@ -1,4 +1,5 @@
 import EddyCheckers
+import Expectations
 import TestThreads
 import Testing
 
@@ -10,7 +11,7 @@ import Testing
   @Test func aLineGivesTheState() throws {
     let state = try #require(TraceScript(Self.plain).lastState)
     #expect(state.leads(3) && state.vote == .node(1) && state.commit == 7)
-    #expect([5, 6, 9, 10].map { state.log?.term(at: $0) } == [1, 3, 3, nil])
+    expectEqual([5, 6, 9, 10].map { state.log?.term(at: $0) }, [1, 3, 3, nil])
   }
 
   @Test(arguments: [
@@ -24,15 +25,15 @@ import Testing
     "\u{1B}[32mrole\u{1B}[0m=leader term=3 vote=n1 log=\"5:1,9:3\" commit=7 last_term=9 prev-term=8 m.term=1",
   ])
   func theStyleOfALoggerDoesNotMatter(line: String) {
-    #expect(TraceScript("n0 \(line)").lastState == TraceScript(Self.plain).lastState)
+    expectEqual(TraceScript("n0 \(line)").lastState, TraceScript(Self.plain).lastState)
   }
 
   @Test(arguments: ["}", #","node":"n0"}"#, ""])
   func theLastFieldOfAQuotedMessageMayBeEmpty(end: String) {
     for fields in ["vote=- log=", "log=- vote="] {
-      #expect(
-        TraceScript(#"n0 {"msg":"role=follower term=1 \#(fields)"\#(end)"#).lastState
-          == TraceScript("n0 role=follower term=1 vote=- log=-").lastState)
+      expectEqual(
+        TraceScript(#"n0 {"msg":"role=follower term=1 \#(fields)"\#(end)"#).lastState,
+        TraceScript("n0 role=follower term=1 vote=- log=-").lastState)
     }
   }
 
@@ -49,7 +50,8 @@ import Testing
       }
       return TraceScript(TraceScript.election + lines.joined()).violation?.name
     }
-    #expect(violation("7") == nil && violation("8") == "applied-differs")
+    expectEqual(violation("7"), nil)
+    expectEqual(violation("8"), "applied-differs")
   }
 
   @Test(arguments: [true, false])
@@ -63,7 +65,8 @@ import Testing
       }
       return TraceScript(TraceScript.election + script.joined()).violation?.name
     }
-    #expect(violation(lastState: "c") == nil && violation(lastState: "d") == "applied-differs")
+    expectEqual(violation(lastState: "c"), nil)
+    expectEqual(violation(lastState: "d"), "applied-differs")
   }
 
   @Test(arguments: [
@@ -83,34 +86,34 @@ import Testing
   @Test func inRealTimeSeparateLinesAreNotPaired() {
     let lines = "100 n0 applied=1\n110 n0 state=a\n110 n0 applied=2\n120 n0 state=b\n"
     let script = TraceScript(TraceScript.election + lines, isOrdered: false)
-    #expect(script.results().validity == .valid)
-    #expect(script.results().conclusion.contains("state= was not compared"))
+    expectEqual(script.results().validity, .valid)
+    expectContains(script.results().conclusion, "state= was not compared")
     let trace = script.trace
-    #expect(RaftTrace(header: trace.header, changes: trace.changes, nodes: trace.nodes) == trace)
+    expectEqual(RaftTrace(header: trace.header, changes: trace.changes, nodes: trace.nodes), trace)
   }
 
   @Test func aVerdictSaysThatInferredLogsWereNotCompared() {
     let script = TraceScript.election + "n0 log=1:1"
     let inferred = TraceScript(script.replacing("log=", with: "last="))
-    #expect(inferred.results().conclusion.contains("logs-do-not-match was not checked"))
+    expectContains(inferred.results().conclusion, "logs-do-not-match was not checked")
     #expect(!TraceScript(script).results().conclusion.contains("logs-do-not-match"))
     let trace = inferred.trace
-    #expect(RaftTrace(header: trace.header, changes: trace.changes, nodes: trace.nodes) == trace)
+    expectEqual(RaftTrace(header: trace.header, changes: trace.changes, nodes: trace.nodes), trace)
   }
 
   @Test func aFieldKeepsItsValueUntilARestart() {
     let script = Self.plain + " [main]\nn0 12:00:01 INFO [main] n0 commit=8"
-    #expect(TraceScript(script).lastState.map { $0.leads(3) && $0.commit == 8 } == true)
-    #expect(TraceScript(script + "\nn0 restarts\nn0 role=follower term=3").lastState?.log == nil)
+    expectEqual(TraceScript(script).lastState.map { $0.leads(3) && $0.commit == 8 }, true)
+    expectEqual(TraceScript(script + "\nn0 restarts\nn0 role=follower term=3").lastState?.log, nil)
   }
 
   @Test func anyThreadMayLogAField() {
-    #expect(TraceScript(Self.plain + "\nn0 INFO [Thread-2] commit=8").lastState?.commit == 8)
-    #expect(TraceScript(Self.plain + "\nn0 [apply] commit=8").trace.ignoredLine == "[apply] commit=8")
+    expectEqual(TraceScript(Self.plain + "\nn0 INFO [Thread-2] commit=8").lastState?.commit, 8)
+    expectEqual(TraceScript(Self.plain + "\nn0 [apply] commit=8").trace.ignoredLine, "[apply] commit=8")
   }
 
   @Test func theFirstLineMayHaveAnotherRole() {
-    #expect(TraceScript("n0 role=recovering term=3 vote=n1").lastState?.term == 3)
+    expectEqual(TraceScript("n0 role=recovering term=3 vote=n1").lastState?.term, 3)
   }
 
   @Test func otherLinesAreNotStates() {
@@ -118,7 +121,7 @@ import Testing
       "rejected a request, term=2", "[append from n1] term=1", "过期 term=1",
       "[role=leader term=3] stale term=1",
     ] {
-      #expect(TraceScript(Self.plain + "\nn0 \(line)").trace.changes.count == 1, "\(line)")
+      expectEqual(TraceScript(Self.plain + "\nn0 \(line)").trace.changes.count, 1, "\(line)")
     }
     #expect(TraceScript("n0 role=admin term=xterm\nn0 commit=ab12f\nn0 role=leader").trace.isEmpty)
   }
@@ -130,30 +133,32 @@ import Testing
   ])
   func anUnreadableValueMakesTheVerdictUnknown(field: String) {
     let results = TraceScript("\(TraceScript.election)n0 role=leader \(field)").results()
-    #expect(
-      results.validity == .unknown && results.reason?.contains("n0 logged `role=leader \(field)`") == true)
+    expectEqual(results.validity, .unknown)
+    expectEqual(results.reason?.contains("n0 logged `role=leader \(field)`"), true)
   }
 
   @Test func aLogThatNeverHasTheCommittedEntriesMakesTheVerdictUnknown() {
-    #expect(TraceScript(TraceScript.election + "n0 commit=9").results().reason?.contains("commit=9") == true)
+    expectEqual(
+      TraceScript(TraceScript.election + "n0 commit=9").results().reason?.contains("commit=9"), true)
   }
 
   @Test func tooManyStatesMakeTheVerdictUnknown() {
-    #expect(TraceScript(TraceScript.election, stateLimit: 3).results().validity == .unknown)
-    #expect(TraceScript(TraceScript.election, stateLimit: 4).results().validity == .valid)
+    expectEqual(TraceScript(TraceScript.election, stateLimit: 3).results().validity, .unknown)
+    expectEqual(TraceScript(TraceScript.election, stateLimit: 4).results().validity, .valid)
   }
 
   @Test func theLeaderHasTheHighestTerm() {
-    #expect(TraceScript("n1 role=leader term=2\nn0 role=leader term=1").recorder.leader == 1)
-    #expect(TraceScript("n1 role=leader\nn0 role=leader").recorder.leader == 0)
-    #expect(TraceScript("n1 role=leader term=2\nn1 restarts").recorder.leader == nil)
+    expectEqual(TraceScript("n1 role=leader term=2\nn0 role=leader term=1").recorder.leader, 1)
+    expectEqual(TraceScript("n1 role=leader\nn0 role=leader").recorder.leader, 0)
+    expectEqual(TraceScript("n1 role=leader term=2\nn1 restarts").recorder.leader, nil)
   }
 
   @Test func changesAreEvents() {
     let script =
       "n2 vote=n0\nn0 log=2:1 commit=1\nn1 log=2:1 commit=1\nn1 snapshot=1:1\nn2 restarts\nn2 role=follower term=1 vote=n0"
-    #expect(
-      TraceScript(TraceScript.election + script).events.suffix(4) == [
+    expectEqual(
+      TraceScript(TraceScript.election + script).events.suffix(4),
+      [
         "leader n0", "vote n2", "commit n0", "snapshot n1",
       ])
   }
@@ -166,7 +171,7 @@ import Testing
     let changes = trace.changes.compactMap {
       RaftTrace.Change($0.json(nodes: trace.nodes), nodes: trace.nodes)
     }
-    #expect(RaftTrace(header: trace.header, changes: changes, nodes: trace.nodes) == trace)
+    expectEqual(RaftTrace(header: trace.header, changes: changes, nodes: trace.nodes), trace)
     #expect(RaftTrace(header: trace.header, changes: changes.dropLast(), nodes: trace.nodes).gap != nil)
   }
 }

@@ -1,4 +1,5 @@
 import EddyRaft
+import Expectations
 import TestThreads
 import Testing
 
@@ -29,8 +30,8 @@ import Testing
     write(cluster, at: leader, from: 1_000, to: 2_000)
     cluster.at(4_000) { cluster.heal() }
     cluster.run(untilMilliseconds: 8_000)
-    #expect(cluster.violation == nil)
-    #expect(cluster.completedCount == 200)
+    expectEqual(cluster.violation, nil)
+    expectEqual(cluster.completedCount, 200)
   }
 
   /// They are about 30 messages, and a window is 200 ms.
@@ -38,8 +39,8 @@ import Testing
     let (cluster, leader) = try cluster()
     for number in 0..<200 { cluster.write(number % 4, at: (leader + distance) % 3) }
     cluster.run(untilMilliseconds: 2_600)
-    #expect(cluster.violation == nil)
-    #expect(cluster.completedCount == 200)
+    expectEqual(cluster.violation, nil)
+    expectEqual(cluster.completedCount, 200)
   }
 
   @Test func appendsThatOvertakeEachOtherAreNotSentAgainAndAgain() throws {
@@ -53,7 +54,8 @@ import Testing
     }
     for number in 0..<400 { cluster.write(number % 4, at: leader) }
     cluster.run(untilMilliseconds: 4_000)
-    #expect(cluster.completedCount == 400 && cluster.violation == nil)
+    expectEqual(cluster.completedCount, 400)
+    expectEqual(cluster.violation, nil)
     #expect(sent < 2 * 400 * 3 / 2)
   }
 
@@ -106,8 +108,9 @@ import Testing
       cluster.schedule(after: 1, .run { cluster.start(other) })
     }
     cluster.run(untilMilliseconds: 27_000)
-    #expect(restarts == 1 && cluster.violation == nil)
-    #expect(cluster.processes[other]!.lists == cluster.processes[leader]!.lists)
+    expectEqual(restarts, 1)
+    expectEqual(cluster.violation, nil)
+    expectEqual(cluster.processes[other]!.lists, cluster.processes[leader]!.lists)
   }
 
   /// Each snapshot has all commands so far. At a fixed interval these would be a hundred times the commands.
@@ -128,7 +131,7 @@ import Testing
         raft.noteDurable(.max, at: .zero)
       }
     }
-    #expect(state.count == 200_000)
+    expectEqual(state.count, 200_000)
     #expect((100_000...400_000).contains(written))
   }
 
@@ -140,6 +143,7 @@ import Testing
       cluster.onSend = { message, _, _ in if case .snapshot = message.body { pieces += 1 } }
     }
     cluster.run(untilMilliseconds: 10_000)
-    #expect(cluster.completedCount == 1_600 && pieces == 0)
+    expectEqual(cluster.completedCount, 1_600)
+    expectEqual(pieces, 0)
   }
 }

@@ -1,5 +1,6 @@
 import EddyRaft
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -26,7 +27,7 @@ import Testing
     // The client is answered, and may ask again soon: the answer waits for that.
     node.append([Entry(term: 1, batch: batch)], after: .zero, commit: 1)
     #expect(reports(node.pass(milliseconds: 90)).isEmpty)
-    #expect(reports(node.pass(milliseconds: 10)).map(\.isComplete) == [false])
+    expectEqual(reports(node.pass(milliseconds: 10)).map(\.isComplete), [false])
   }
 
   /// Once the read is confirmed, the client is free to bring a command.
@@ -38,10 +39,10 @@ import Testing
     _ = node.raft.propose([1], token: 1, at: node.now)
     let number = node.raft.requestRead(at: node.now)
     node.raft.flush(isComplete: true, at: node.now)
-    #expect(reports(node.pass(milliseconds: 0)).map(\.read) == [number])
+    expectEqual(reports(node.pass(milliseconds: 0)).map(\.read), [number])
     node.append([], after: Position(term: 1, index: 1), commit: 1, confirmedRead: number)
     #expect(reports(node.pass(milliseconds: 90)).isEmpty)
-    #expect(reports(node.pass(milliseconds: 10)).map(\.isComplete) == [false])
+    expectEqual(reports(node.pass(milliseconds: 10)).map(\.isComplete), [false])
   }
 
   /// The client that was answered asks for a read.
@@ -56,7 +57,7 @@ import Testing
     #expect(reports(node.pass(milliseconds: 10)).isEmpty)
     _ = node.raft.requestRead(at: node.now)
     node.raft.flush(isComplete: true, at: node.now)
-    #expect(reports(node.pass(milliseconds: 0)).map(\.outcome) == [.matches(2)])
+    expectEqual(reports(node.pass(milliseconds: 0)).map(\.outcome), [.matches(2)])
   }
 
   @Test func aLeaderDoesNotCountAFollowersClientThatItHasToldTheOutcome() throws {

@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -8,9 +9,9 @@ import Testing
   @Test func entriesThatReplaceDurableOnesAreNotDurableUntilTheyAreSynced() {
     var durability = Durability(durableIndex: 10)
     durability.write(keeping: 6, lastIndex: 12)
-    #expect(durability.durableIndex == 6)
+    expectEqual(durability.durableIndex, 6)
     _ = durability.note(1)
-    #expect(durability.durableIndex == 12)
+    expectEqual(durability.durableIndex, 12)
   }
 
   @Test func aRecordOfEntriesThatWereReplacedMakesOnlyTheOthersDurable() {
@@ -18,8 +19,8 @@ import Testing
     durability.write(keeping: 0, lastIndex: 8)
     durability.write(keeping: 3, lastIndex: 9)
     _ = durability.note(1)
-    #expect(durability.durableIndex == 3)
+    expectEqual(durability.durableIndex, 3)
     _ = durability.note(2)
-    #expect(durability.durableIndex == 9)
+    expectEqual(durability.durableIndex, 9)
   }
 }

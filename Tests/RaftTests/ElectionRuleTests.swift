@@ -1,5 +1,6 @@
 import EddyRaft
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -32,10 +33,10 @@ import Testing
     var node = RaftNode(.recovered([.vote(term: 1, candidate: nil)]), count: 5)
     _ = node.pass(milliseconds: 500)
     node.receive(request(isPreliminary: false), term: 2, from: 1)
-    #expect(supported(node.pass(milliseconds: 0)) == [1])
+    expectEqual(supported(node.pass(milliseconds: 0)), [1])
     node.receive(request(), term: 3, from: 2)
-    #expect(supported(node.pass(milliseconds: 900)) == [])
-    #expect(supported(node.pass(milliseconds: 1_700)) == [2])
+    expectEqual(supported(node.pass(milliseconds: 900)), [])
+    expectEqual(supported(node.pass(milliseconds: 1_700)), [2])
   }
 
   @Test func ofThoseThatAskAtOnceTheFirstInOrderHasTheFirstChance() {
@@ -47,15 +48,15 @@ import Testing
         .voteRequest(.init(last: last, isPreliminary: true, isTransfer: false)), term: 2, from: candidate)
     }
     // The leader is node 1, so that node 2 comes first.
-    #expect(supported(node.pass(milliseconds: 900)) == [2])
-    #expect(supported(node.pass(milliseconds: 700)) == [3])
+    expectEqual(supported(node.pass(milliseconds: 900)), [2])
+    expectEqual(supported(node.pass(milliseconds: 700)), [3])
   }
 
   @Test func whoIsRefusedAsTheTermIsTakenAsksForTheNextAtOnce() {
     var node = RaftNode(.new, count: 5)
-    #expect(termAskedFor(node.pass(milliseconds: 100)) == 1)
+    expectEqual(termAskedFor(node.pass(milliseconds: 100)), 1)
     node.receive(vote(isPreliminary: false, isGranted: false), term: 1, from: 1)
-    #expect(termAskedFor(node.pass(milliseconds: 0)) == 2)
+    expectEqual(termAskedFor(node.pass(milliseconds: 0)), 2)
   }
 
   @Test func aPauseIsNotTakenForASlowNetwork() {
@@ -67,7 +68,7 @@ import Testing
     node.now = node.now + .milliseconds(4_000)
     node.append([], after: .zero, commit: 0)
     // Node 0 is the last in order.
-    #expect(termAskedFor(node.pass(milliseconds: 1_500)) == 2)
+    expectEqual(termAskedFor(node.pass(milliseconds: 1_500)), 2)
   }
 
   /// Swarm seed 8890 of lin-kv: the network is silent for most of a second every few seconds, and leaders are replaced
@@ -79,8 +80,8 @@ import Testing
       _ = node.pass(milliseconds: gap)
     }
     node.append([], after: .zero, commit: 0)
-    #expect(termAskedFor(node.pass(milliseconds: 700)) == nil)
-    #expect(termAskedFor(node.pass(milliseconds: 400)) == 2)
+    expectEqual(termAskedFor(node.pass(milliseconds: 700)), nil)
+    expectEqual(termAskedFor(node.pass(milliseconds: 400)), 2)
   }
 
   /// The first candidate's election takes one round trip if all doubt the leader, as with three nodes.

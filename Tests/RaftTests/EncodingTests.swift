@@ -1,5 +1,6 @@
 // No other import: `Instant` comes with this one.
 import EddyRaft
+import Expectations
 import TestThreads
 import Testing
 
@@ -68,18 +69,18 @@ import Testing
 
   @Test func theBytesStayAsTheyAre() throws {
     for (message, bytes) in Self.messages {
-      #expect(message.encoded == bytes)
-      #expect(try RaftMessage(decoding: bytes) == message)
+      expectEqual(message.encoded, bytes)
+      try expectEqual(RaftMessage(decoding: bytes), message)
     }
     for (record, bytes) in Self.records {
-      #expect(record.encoded == bytes)
-      #expect(try RaftRecord(decoding: bytes) == record)
+      expectEqual(record.encoded, bytes)
+      try expectEqual(RaftRecord(decoding: bytes), record)
     }
   }
 
   @Test func `an append with the read lease of an earlier version can be decoded`() throws {
     let bytes: [UInt8] = [1, 1, 0, 0, 0, 2, 5, 1, 4, 1, 7, 0, 3, 0, 0]
-    #expect(try RaftMessage(decoding: bytes).encoded == bytes)
+    try expectEqual(RaftMessage(decoding: bytes).encoded, bytes)
   }
 
   @Test(
@@ -95,7 +96,8 @@ import Testing
       ([1, 1, 0, 0, 255, 255, 255, 127], "a length of 268435455 exceeds the bytes that are left, at byte 7"),
     ] as [([UInt8], String)])
   func badBytesAreRefusedWithThePlaceAndTheCause(bytes: [UInt8], text: String) {
-    #expect(#expect(throws: RaftDecodingError.self) { try RaftMessage(decoding: bytes) }?.description == text)
+    expectEqual(
+      #expect(throws: RaftDecodingError.self) { try RaftMessage(decoding: bytes) }?.description, text)
   }
 
   /// The bytes cut off, with another byte, and with the greatest number, at each place.
@@ -114,7 +116,7 @@ import Testing
     #expect(leader.raft.isLeader && leader.raft.term == 3)
     for bytes in Self.messages.flatMap({ damaged($0.1) }) {
       guard let message = try? RaftMessage(decoding: bytes) else { continue }
-      #expect(message.encoded == bytes)
+      expectEqual(message.encoded, bytes)
       for var node in [RaftNode(.new), leader] {
         node.raft.receive(message, from: 1, at: node.now)
         node.pass(milliseconds: 1_000)
@@ -128,7 +130,7 @@ import Testing
     for place in whole.indices {
       for bytes in damaged(Self.records[place].1) {
         guard let record = try? RaftRecord(decoding: bytes) else { continue }
-        #expect(record.encoded == bytes)
+        expectEqual(record.encoded, bytes)
         var records = whole
         records[place] = record
         guard RaftRecord.areWellFormed(records, count: 3) else { continue }
@@ -146,6 +148,6 @@ import Testing
 
   @Test func theModuleBringsItsInstant() {
     let raft = Raft(id: 0, count: 1, session: 1, start: .new, at: Instant(nanoseconds: 5) + .seconds(1))
-    #expect(raft.nextDeadline?.nanoseconds == 1_000_000_005)
+    expectEqual(raft.nextDeadline?.nanoseconds, 1_000_000_005)
   }
 }

@@ -1,5 +1,6 @@
 import EddyRaft
 import EddyTiming
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -42,7 +43,7 @@ import Testing
       cluster.run(untilMilliseconds: time)
       try #require(time < moment + 5_000)
     }
-    #expect(cluster.violation == nil)
+    expectEqual(cluster.violation, nil)
     return time - moment
   }
 
@@ -68,7 +69,7 @@ import Testing
         try #require(time < 30_000)
       }
       longest = max(longest, time - 7_800)
-      #expect(cluster.violation == nil)
+      expectEqual(cluster.violation, nil)
     }
     // An election takes up to 2 s here, and one may fail. Without an order of candidates several do.
     #expect(longest <= 6_000, "\(longest) ms")
@@ -93,7 +94,8 @@ import Testing
     cluster.kill(leader)
     cluster.write(0, at: follower)
     cluster.run(untilMilliseconds: 16_000)
-    #expect(cluster.pendingCount == 0 && cluster.violation == nil)
+    expectEqual(cluster.pendingCount, 0)
+    expectEqual(cluster.violation, nil)
   }
 
   private func isCommitted(after term: Int, in cluster: RaftCluster) -> Bool {

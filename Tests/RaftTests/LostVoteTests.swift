@@ -1,5 +1,6 @@
 import EddyRaft
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -16,12 +17,12 @@ import Testing
     var node = RaftNode(.new, count: count)
     node.becomeLeader()
     for other in 1..<count {
-      #expect(node.raft.canHaveLeader == (count - other + 1 > count / 2))
+      expectEqual(node.raft.canHaveLeader, (count - other + 1 > count / 2))
       node.receive(learner(), term: node.raft.term, from: other)
     }
     #expect(!node.raft.isLeader && !node.raft.canHaveLeader)
-    #expect(node.raft.nodesWithoutVote == Array(1..<count))
-    #expect(node.raft.readability(at: node.now) == .nothing)
+    expectEqual(node.raft.nodesWithoutVote, Array(1..<count))
+    expectEqual(node.raft.readability(at: node.now), .nothing)
   }
 
   @Test func aLearnerTellsACandidateThatItHasNoVote() {
@@ -31,7 +32,7 @@ import Testing
     let reports = node.sent(in: node.raft.takeDirectives()).compactMap {
       if case .report(let report) = $0.body { report.isLearner } else { nil }
     }
-    #expect(reports == [true])
+    expectEqual(reports, [true])
   }
 
   /// Random kills, after which nodes remember nothing: no invariant breaks, and no read is wrong.
@@ -52,7 +53,7 @@ import Testing
         cluster.at(time + random.within(1...1_000)) { cluster.start(node, lost: true) }
       }
       cluster.run(untilMilliseconds: 15_000)
-      #expect(cluster.violation == nil, "seed \(seed)")
+      expectEqual(cluster.violation, nil, "seed \(seed)")
     }
   }
 }

@@ -1,4 +1,5 @@
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -14,7 +15,8 @@ import Testing
     progress.probe(at: 16)
     progress.toldCommit = 15
     progress.noteMatch(14)
-    #expect(progress.next == 15 && progress.toldCommit == 14)
+    expectEqual(progress.next, 15)
+    expectEqual(progress.toldCommit, 14)
     #expect(progress.isInOrder(upTo: 20))
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -18,7 +19,7 @@ import Testing
   /// follower of a commit, sent rounds without end at one instant.
   @Test(arguments: [(14, false), (2, true)])
   func aSeedThatHasFailedOncePasses(seed: Int, hasEventFaults: Bool) {
-    #expect(RaftCampaign(seed: seed, hasEventFaults: hasEventFaults).run() == nil)
+    expectEqual(RaftCampaign(seed: seed, hasEventFaults: hasEventFaults).run(), nil)
   }
 
   /// For `make raft-campaign` and `mistakes.py`: the seeds of `RAFT_SEEDS`, such as `0..1999`, up to the first that

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -15,7 +16,7 @@ import Testing
     try process.run()
     let text = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
     process.waitUntilExit()
-    #expect(process.terminationStatus == 0, "\(text)")
-    #expect(text.contains("21 mistakes can be planted"))
+    expectEqual(process.terminationStatus, 0, "\(text)")
+    expectContains(text, "21 mistakes can be planted")
   }
 }

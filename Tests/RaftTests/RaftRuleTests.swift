@@ -1,5 +1,6 @@
 import EddyRaft
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -32,7 +33,7 @@ import Testing
         if case .vote(let vote) = $0.body { vote.isGranted } else { false }
       }
     }
-    #expect(answers == [true, false, true])
+    expectEqual(answers, [true, false, true])
   }
 
   /// Paper, section 5.4.2 and figure 8.
@@ -40,9 +41,9 @@ import Testing
     var node = RaftNode(.recovered([.vote(term: 1, candidate: nil), .entries(after: 0, [Entry(term: 1)])]))
     node.becomeLeader()
     node.report(.matches(1), term: node.raft.term)
-    #expect(node.raft.commit == 0)
+    expectEqual(node.raft.commit, 0)
     node.report(.matches(2), term: node.raft.term)
-    #expect(node.raft.commit == 2)
+    expectEqual(node.raft.commit, 2)
   }
 
   /// A follower's log may have lost since what it reported to a leader of an earlier term.
@@ -50,9 +51,9 @@ import Testing
     var node = RaftNode(.recovered([.vote(term: 1, candidate: nil), .entries(after: 0, [Entry(term: 1)])]))
     node.becomeLeader()
     node.report(.matches(2), term: node.raft.term - 1)
-    #expect(node.raft.commit == 0)
+    expectEqual(node.raft.commit, 0)
     node.report(.matches(2), term: node.raft.term)
-    #expect(node.raft.commit == 2)
+    expectEqual(node.raft.commit, 2)
   }
 
   /// Seeds 892 and 908 of lin-kv's swarm: two nodes that asked within a message's way voted for each other, three times.
@@ -71,7 +72,7 @@ import Testing
     let given = (node.sent(in: directives) + node.sent(in: node.raft.takeDirectives())).count {
       if case .vote(let vote) = $0.body { vote.isGranted && $0.route == nil } else { false }
     }
-    #expect(given == votes)
+    expectEqual(given, votes)
   }
 
   /// Thesis, section 6.4.1: the process before may have promised itself to a leader that relies on it.
@@ -81,7 +82,7 @@ import Testing
     node.now = node.now + .milliseconds(milliseconds)
     let request = RaftMessage.VoteRequest(last: .zero, isPreliminary: false, isTransfer: false)
     node.raft.receive(RaftMessage(term: 2, .voteRequest(request)), from: 1, at: node.now)
-    #expect(node.raft.takeDirectives().contains(.persist(.vote(term: 2, candidate: 1))) == isGiven)
+    expectEqual(node.raft.takeDirectives().contains(.persist(.vote(term: 2, candidate: 1))), isGiven)
   }
 
   /// Thesis, section 3.10: the follower that is to be the leader may be elected at any time.
@@ -89,9 +90,9 @@ import Testing
     var node = RaftNode(.recovered([.vote(term: 1, candidate: nil), .entries(after: 0, [Entry(term: 1)])]))
     node.becomeLeader()
     node.report(.matches(2), term: node.raft.term, echo: node.lastStamp)
-    #expect(node.raft.readability(at: node.now) == .everything)
+    expectEqual(node.raft.readability(at: node.now), .everything)
     node.raft.transferLeadership(at: node.now)
-    #expect(node.raft.readability(at: node.now) == .nothing)
+    expectEqual(node.raft.readability(at: node.now), .nothing)
   }
 
   /// Thesis, section 6.4. The leader's commit index stays ahead of this follower's log.
@@ -102,17 +103,17 @@ import Testing
     #expect(!first.contains(.serveReads(through: number)))
     let second = node.append([Entry(term: 1)], after: Position(term: 1, index: 1), commit: 3)
     #expect(second.contains(.serveReads(through: number)))
-    #expect(node.raft.readability(at: node.now) == .nothing)
+    expectEqual(node.raft.readability(at: node.now), .nothing)
   }
 
   /// Paper, section 7.
   @Test func aSnapshotOfWhatIsAppliedIsRefused() {
     var node = RaftNode(.new)
     node.append([Entry(term: 1), Entry(term: 1)], after: .zero, commit: 2)
-    #expect(node.raft.commit == 2)
+    expectEqual(node.raft.commit, 2)
     let directives = node.snapshot(at: Position(term: 1, index: 1), sessions: [0, 0, 0])
     #expect(!directives.contains { if case .restore = $0 { true } else { false } })
-    #expect(node.raft.commit == 2)
+    expectEqual(node.raft.commit, 2)
   }
 
   /// Thesis, section 6.3: which commands were executed is part of the state.
@@ -126,6 +127,6 @@ import Testing
     let applied = node.append(entries, after: position, commit: 7).compactMap { directive -> Batch? in
       if case .apply(_, let batch, _) = directive { batch } else { nil }
     }
-    #expect(applied == [new])
+    expectEqual(applied, [new])
   }
 }

@@ -1,5 +1,6 @@
 import EddyRaft
 import EddyTiming
+import Expectations
 import GoldenFiles
 import TestThreads
 import Testing
@@ -23,8 +24,8 @@ import Testing
 
   private func check(_ cluster: RaftCluster, _ name: String) throws {
     let text = (cluster.transcript ?? []).joined(separator: "\n") + "\n"
-    #expect(cluster.violation == nil)
-    #expect(try GoldenFile.text(of: name, now: text) == text, "\(name) differs from its golden file")
+    expectEqual(cluster.violation, nil)
+    try expectEqual(GoldenFile.text(of: name, now: text), text, "\(name) differs from its golden file")
   }
 
   /// Section 5.2 of the paper, and silence after it.
@@ -121,10 +122,10 @@ import Testing
     // The vote is given at 1,830 and durable at 1,880.
     cluster.run(untilMilliseconds: 1_850)
     let voter = (leader + 2) % 3
-    #expect(cluster.processes[voter]!.raft.term == 2)
+    expectEqual(cluster.processes[voter]!.raft.term, 2)
     cluster.kill(voter, losesAll: true)
     cluster.start(voter)
-    #expect(cluster.processes[voter]!.raft.term == 1)
+    expectEqual(cluster.processes[voter]!.raft.term, 1)
     cluster.run(untilMilliseconds: 3_500)
     try check(cluster, "a-vote-is-lost")
   }

@@ -1,5 +1,6 @@
 import EddyRaft
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -21,9 +22,9 @@ import Testing
     let term = node.raft.term
     node.receive(report(.matches(2), stamp: 20, isLearner: true), term: term, from: 1)
     node.receive(report(.none, stamp: 10, isLearner: false), term: term, from: 1)
-    #expect(node.raft.commit == 0)
+    expectEqual(node.raft.commit, 0)
     node.receive(report(.matches(2), stamp: 10, isLearner: false), term: term, from: 2)
-    #expect(node.raft.commit == 2)
+    expectEqual(node.raft.commit, 2)
   }
 
   /// It would be a voter after the next restart if its disk had a log again.
@@ -32,9 +33,9 @@ import Testing
     let directives =
       node.append([Entry(term: 1)], after: .zero, commit: 1)
       + node.snapshot(at: Position(term: 1, index: 5), sessions: [0, 0, 0])
-    #expect(node.raft.commit == 5)
-    #expect(RaftNode.records(in: directives) == 0)
-    #expect(node.sent(in: directives).count == 2)
+    expectEqual(node.raft.commit, 5)
+    expectEqual(RaftNode.records(in: directives), 0)
+    expectEqual(node.sent(in: directives).count, 2)
   }
 
   /// The clock of a machine begins anew when it starts. A command that has a number of an earlier process's is taken

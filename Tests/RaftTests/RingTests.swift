@@ -1,5 +1,6 @@
 import EddyRaft
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -21,9 +22,10 @@ import Testing
     let leader = try #require(cluster.leader)
     for node in 0..<3 { cluster.write(node, at: node) }
     cluster.run(untilMilliseconds: 8_000)
-    #expect(cluster.pendingCount == 0 && cluster.completedCount == 3)
-    #expect(cluster.leader == leader)
-    #expect(cluster.violation == nil)
+    expectEqual(cluster.pendingCount, 0)
+    expectEqual(cluster.completedCount, 3)
+    expectEqual(cluster.leader, leader)
+    expectEqual(cluster.violation, nil)
   }
 
   @Test func aLeaderKeepsItsFollowersWhenTheNetworkBecomesARing() throws {
@@ -36,7 +38,8 @@ import Testing
     }
     cluster.at(2_000) { cut(cluster) }
     cluster.run(untilMilliseconds: 16_000)
-    #expect(cluster.pendingCount == 0 && cluster.completedCount == 33)
-    #expect(cluster.violation == nil)
+    expectEqual(cluster.pendingCount, 0)
+    expectEqual(cluster.completedCount, 33)
+    expectEqual(cluster.violation, nil)
   }
 }

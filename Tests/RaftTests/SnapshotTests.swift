@@ -1,5 +1,6 @@
 import EddyRaft
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -20,8 +21,8 @@ import Testing
       raft.receive(RaftMessage(term: 1, .append(append)), from: 1, at: .zero)
     }
     let directives = raft.takeDirectives()
-    #expect(directives.count { $0 == .takeSnapshot } == 1)
-    #expect(directives.last == .takeSnapshot)
+    expectEqual(directives.count { $0 == .takeSnapshot }, 1)
+    expectEqual(directives.last, .takeSnapshot)
   }
 
   /// The transfer takes longer than it takes until the leader has a later snapshot.
@@ -49,6 +50,6 @@ import Testing
     cluster.run(untilMilliseconds: 12_000)
     let commits = cluster.processes.map { $0!.raft.commit }
     #expect(commits[leader] - commits[other] < 10, "\(commits)")
-    #expect(cluster.violation == nil)
+    expectEqual(cluster.violation, nil)
   }
 }

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNetwork
 import EddyRun
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -27,20 +28,24 @@ import Testing
 
   @Test func theMessageThatCouldHaveToldIsNamed() {
     let could = "operation 0 when it answered operation 3: "
-    #expect(
-      account([]) == [
+    expectEqual(
+      account([]),
+      [
         "n1 could not have known about \(could)no message had been sent to it since that operation."
       ])
-    #expect(
-      account([message("n0", "n1", "update", 15, 55)]) == [
+    expectEqual(
+      account([message("n0", "n1", "update", 15, 55)]),
+      [
         "n1 could not have known about \(could)message 1 (`update`) arrived at 0.055 s."
       ])
-    #expect(
-      account([lost("n0", "n1", "update", 15, at: 16, .partition)]) == [
+    expectEqual(
+      account([lost("n0", "n1", "update", 15, at: 16, .partition)]),
+      [
         "n1 could not have known about \(could)message 1 (`update`) was lost (partition)."
       ])
-    #expect(
-      account([message("n0", "n1", "update", 15, 35)]) == [
+    expectEqual(
+      account([message("n0", "n1", "update", 15, 35)]),
+      [
         "n1 could have known about operation 0 when it answered operation 3, so the network is probably not "
           + "the cause: message 1 (`update`) arrived at 0.035 s."
       ])
@@ -58,7 +63,7 @@ import Testing
   @Test func aReplyThatWasSentBeforeAnOperationIsNotItsAnswer() {
     let trips = [message("n0", "c0", "read_ok", 5, 15), message("c0", "n0", "read", 10, 10)]
     let trace = Trace(Recording(nodes: ["n0"], [op("read", 10...20, .fail, error: "net-timeout")], trips))
-    #expect(trace.exchange(of: 0).map { $0.answer == nil } == true)
+    expectEqual(trace.exchange(of: 0).map { $0.answer == nil }, true)
   }
 
   /// A checker of one's own may use the name, and cite no operation of a client.
@@ -71,7 +76,7 @@ import Testing
     let recording = Recording(
       nodes: ["n0"], [add("1", 10...20)], [], nemesis: [.nemesis("kill", 1, #"["n0"]"#)])
     let results = Results(history: recording.history, workload: Blaming()).explained(by: recording)
-    #expect(results.anomalies.first?.explanation == "It is wrong.")
+    expectEqual(results.anomalies.first?.explanation, "It is wrong.")
   }
 
   @Test(arguments: [3, 4])
@@ -87,11 +92,11 @@ import Testing
       [op("write", "1", 10...20), op("cas", "[0,2]", 30...40, on: "n1")], trips)
     let headline = CausalKnowledge(Trace(recording)).account(of: Anomaly.Example("", operations: [3, 0]))
       .headline
-    #expect((headline?.contains("from only n2 (2 of 4 nodes is not a majority)") ?? false) == (count == 4))
+    expectEqual((headline?.contains("from only n2 (2 of 4 nodes is not a majority)") ?? false), (count == 4))
     // If the second has asked a majority, the first should have.
-    #expect(
-      (headline?.hasPrefix("n0 acknowledged the `write` request (operation 0) from its local state") ?? false)
-        == (count == 3))
+    expectEqual(
+      (headline?.hasPrefix("n0 acknowledged the `write` request (operation 0) from its local state") ?? false),
+      (count == 3))
   }
 
   @Test(arguments: ["error", "tcp reset", "tcp accept"])
@@ -102,11 +107,11 @@ import Testing
   }
 
   @Test func ofOperationsAtTheSameTimeTheWrongOnesIgnoranceIsTold() {
-    #expect(
-      account([], second: 15...25).map { $0.prefix(42) } == ["n1 could not have known about operation 0 "])
+    expectEqual(
+      account([], second: 15...25).map { $0.prefix(42) }, ["n1 could not have known about operation 0 "])
     let both = [message("n0", "n1", "ask", 16, 17), message("n1", "n0", "ask", 16, 17)]
-    #expect(
-      account(both, second: 15...25) == ["From 0.015 s to 0.020 s, operation 0 and operation 3 overlapped."])
+    expectEqual(
+      account(both, second: 15...25), ["From 0.015 s to 0.020 s, operation 0 and operation 3 overlapped."])
   }
 
   @Test func anOperationWithAGreaterNumberIsSaidToHaveBegunBeforeTheAnswer() {
@@ -118,8 +123,9 @@ import Testing
       ])
     let sentences = CausalKnowledge(Trace(recording)).account(of: Anomaly.Example("", operations: [2, 3]))
       .sentences
-    #expect(
-      sentences.map { $0.prefix { $0 != ":" } } == [
+    expectEqual(
+      sentences.map { $0.prefix { $0 != ":" } },
+      [
         "n1 could not have known about operation 3, which started at 0.015 s, when it answered operation 2"
       ])
   }
@@ -161,10 +167,9 @@ import Testing
       clients)
     let results = Results(
       history: recording.history, network: NetworkStatistics(), workload: CounterChecker())
-    #expect(
-      results.explained(by: recording).anomalies.first?.examples.first?.circumstances.last
-        == "n1 received a message after each of the other adds, but its total for those adds is still short by 2."
-    )
+    expectEqual(
+      results.explained(by: recording).anomalies.first?.examples.first?.circumstances.last,
+      "n1 received a message after each of the other adds, but its total for those adds is still short by 2.")
   }
 
   /// A counter without a service: n1 reads 0 after 3 was added on n0.
@@ -192,6 +197,6 @@ import Testing
       (clients + trips).sorted { $0.sent < $1.sent })
     let results = Results(
       history: recording.history, network: NetworkStatistics(), workload: CounterChecker())
-    #expect(results.explained(by: recording).anomalies.first?.examples.first?.circumstances == [sentence])
+    expectEqual(results.explained(by: recording).anomalies.first?.examples.first?.circumstances, [sentence])
   }
 }

@@ -5,6 +5,7 @@ import EddyReport
 import EddyRun
 import EddyTiming
 import EddyWire
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -57,25 +58,24 @@ import Testing
 
   @Test(arguments: [(0, 6), (37, 11), (99, 10)]) func oneFaultTakesFewRerunsToFind(fault: Int, limit: Int) {
     let found = cause { $0.faults.contains(fault) }
-    #expect(found?.faults == [fault])
+    expectEqual(found?.faults, [fault])
     #expect(reruns.count <= limit)
   }
 
   @Test func twoFaultsAreNamedOnlyIfBothAreNeeded() {
     let either = cause { !$0.faults.isDisjoint(with: [3, 70]) }
-    #expect(either?.line == "Cause: db was down (killed) from 3.000 s to 3.500 s (fault 3).")
+    expectEqual(either?.line, "Cause: db was down (killed) from 3.000 s to 3.500 s (fault 3).")
     let both = cause { $0.faults.isSuperset(of: [3, 70]) }
-    #expect(both?.faults == [3, 70])
+    expectEqual(both?.faults, [3, 70])
   }
 
   @Test func faultsThatNoRerunHasClearedAreMentioned() {
     let results = explain { $0.faults == Set(0..<$0.faults.count) ? $0.faults.contains(40) : nil }
-    #expect(
-      results.consoleText.contains("Cause: db was down (killed) from 40.000 s to 40.500 s (fault 40).\n"))
-    #expect(results.consoleText.contains("only affect the timing: fault 39, "))
+    expectContains(results.consoleText, "Cause: db was down (killed) from 40.000 s to 40.500 s (fault 40).\n")
+    expectContains(results.consoleText, "only affect the timing: fault 39, ")
     let pair = cause { $0.faults == Set(0..<$0.faults.count) ? $0.faults.contains(1) : nil }
-    #expect(pair?.faults == [0, 1])
-    #expect(pair?.sentence.contains("(fault 1). Before that, db was down (killed) from") == true)
+    expectEqual(pair?.faults, [0, 1])
+    expectEqual(pair?.sentence.contains("(fault 1). Before that, db was down (killed) from"), true)
   }
 
   @Test func anUntestedPauseBeforeACrashIsNoPartOfTheCause() {
@@ -85,7 +85,7 @@ import Testing
     }
     recording = Recording(nodes: recording.nodes, [], [], nemesis: entries)
     recording.testRecord = record
-    #expect(cause { $0.faults == [1] ? nil : $0.faults.count == 2 }?.faults == [1])
+    expectEqual(cause { $0.faults == [1] ? nil : $0.faults.count == 2 }?.faults, [1])
   }
 
   /// Forty faults. Each odd one starts during the one before it.
@@ -101,35 +101,36 @@ import Testing
     useOverlappingFaults()
     for harmless in stride(from: 0, to: 30, by: 2) {
       let found = cause { $0.faults.max() == harmless || $0.faults.contains(harmless + 4) }
-      #expect(found?.faults == [harmless + 4])
+      expectEqual(found?.faults, [harmless + 4])
     }
   }
 
   @Test func anOverlappingFaultIsTriedBeforeTheEarlierOnes() {
     useOverlappingFaults()
-    #expect(cause { $0.faults.isSuperset(of: [30, 31]) }?.faults == [30, 31])
+    expectEqual(cause { $0.faults.isSuperset(of: [30, 31]) }?.faults, [30, 31])
     let withGaps = reruns.map(\.faults).filter { $0 != Set(0..<$0.count) }
-    #expect(Set(withGaps) == [[31], [30, 31]])
-    #expect(cause { $0.faults.isSuperset(of: [3, 31]) }?.faults == [3, 31])
+    expectEqual(Set(withGaps), [[31], [30, 31]])
+    expectEqual(cause { $0.faults.isSuperset(of: [3, 31]) }?.faults, [3, 31])
   }
 
   @Test func aLaterFaultThatWouldBeEnoughIsNotBlamed() {
     lose(.write, .unsynced)
-    #expect(cause { !$0.faults.isDisjoint(with: [1, 2]) }?.faults == [1])
+    expectEqual(cause { !$0.faults.isDisjoint(with: [1, 2]) }?.faults, [1])
   }
 
   @Test func damageThatARestartHasRepairedIsNotBlamed() {
     let found = cause { $0.faults.contains(95) || $0.faults.contains(3) && !$0.faults.contains(90) }
-    #expect(found?.faults == [95])
+    expectEqual(found?.faults, [95])
   }
 
   @Test(arguments: 1...2) func aFaultThatMayOnlyShiftTheTimingIsAGuess(timing: Int) {
     let missing = explain { $0.faults.contains(3) && $0.timing?.number != timing }
-    #expect(missing.consoleText.contains("Likely cause: db was down"))
-    #expect(missing.consoleText.contains("may only shift the timing"))
+    expectContains(missing.consoleText, "Likely cause: db was down")
+    expectContains(missing.consoleText, "may only shift the timing")
     let needless = cause { $0.faults.contains(3) || $0.timing?.number == timing }
-    #expect(needless?.line == "Likely cause: The failure needs no fault. Fault 3 may only shift the timing.")
-    #expect(cause { $0.timing?.number == timing ? nil : $0.faults.contains(3) }?.isConfirmed == false)
+    expectEqual(
+      needless?.line, "Likely cause: The failure needs no fault. Fault 3 may only shift the timing.")
+    expectEqual(cause { $0.timing?.number == timing ? nil : $0.faults.contains(3) }?.isConfirmed, false)
   }
 
   @Test func whatOnlyBringsAFaultToItsMomentIsNoPartOfTheCause() {
@@ -137,15 +138,16 @@ import Testing
       $0.faults.isSuperset(of: [3, 7]) && $0.removedConditions.isEmpty
         && ($0.timing == nil || $0.timing?.fault == 7)
     }
-    #expect(found?.line == "Cause: db was down (killed) from 7.000 s to 7.500 s (fault 7).")
+    expectEqual(found?.line, "Cause: db was down (killed) from 7.000 s to 7.500 s (fault 7).")
   }
 
   @Test func anotherFailureOfTheCommandDoesNotClearTheFaults() {
     otherwise = recording.testRecord
     otherwise.commands[0].output = ["the page is ugly"]
     let text = explain { $0.faults.contains(3) }.consoleText
-    #expect(text.contains("Cause: db was down (killed) from 3.000 s"))
-    #expect(text.contains("fails in another way:") && text.contains("the page is ugly"))
+    expectContains(text, "Cause: db was down (killed) from 3.000 s")
+    expectContains(text, "fails in another way:")
+    expectContains(text, "the page is ugly")
   }
 
   @Test func aTestThatAlwaysFailsDoesNotHideTheCauseOfAnother() {
@@ -153,60 +155,59 @@ import Testing
     otherwise = recording.testRecord
     recording.testRecord.commands[0].output.append("FAILED t.py::test_b")
     let found = cause { $0.faults.contains(3) }
-    #expect(found?.line.hasSuffix("(fault 3). This explains `test t.py::test_b failed`.") == true)
+    expectEqual(found?.line.hasSuffix("(fault 3). This explains `test t.py::test_b failed`."), true)
   }
 
   @Test func theLastOfManyFaultsComesFirst() {
     let cutShort = cause { self.reruns.count > 20 ? nil : $0.faults.isSuperset(of: Set(0...32)) }
-    #expect(cutShort?.faults == [32])
+    expectEqual(cutShort?.faults, [32])
     let three = cause { $0.faults.isSuperset(of: [7, 9, 36]) }
-    #expect(three?.faults == [7, 9, 36])
-    #expect(three?.sentence.contains("(fault 36). Before that, db was down (killed) from 7.000 s") == true)
+    expectEqual(three?.faults, [7, 9, 36])
+    expectEqual(three?.sentence.contains("(fault 36). Before that, db was down (killed) from 7.000 s"), true)
   }
 
   @Test func aFaultThatLostDataIsTriedFirst() {
     lose(.write, .unsynced)
     let file = cause { $0.faults.contains(2) && !$0.keepsPower }
-    #expect(
-      file?.line
-        == "Likely cause: db did not fsync `/data/orders` before the power loss at 2.000 s (fault 2).")
-    #expect(reruns.count == 6)
+    expectEqual(
+      file?.line, "Likely cause: db did not fsync `/data/orders` before the power loss at 2.000 s (fault 2).")
+    expectEqual(reruns.count, 6)
     lose(.renaming, .directoryUnsynced)
     let name = cause { $0.faults.contains(2) && !$0.keepsPower }
-    #expect(name?.sentence.hasPrefix("db did not fsync the directory `/data`") == true)
+    expectEqual(name?.sentence.hasPrefix("db did not fsync the directory `/data`"), true)
   }
 
   @Test func noFsyncIsMissingIfACrashIsEnoughOrOneWasRunning() {
     lose(.write, .unsynced)
     let crash = cause { $0.faults.contains(2) }
-    #expect(crash?.line.hasPrefix("Cause: db was down") == true)
+    expectEqual(crash?.line.hasPrefix("Cause: db was down"), true)
     lose(.write, .syncRunning)
     let running = cause { $0.faults.contains(2) && !$0.keepsPower }
-    #expect(running == crash)
+    expectEqual(running, crash)
   }
 
   @Test func aConditionIsNamedIfItIsNeeded() {
     let all = ["slow nodes", "clock jumps"]
     let alone = cause(conditions: all) { !$0.removedConditions.contains(1) }
-    #expect(alone?.line == "Cause: The failure needs no fault, only clock jumps.")
+    expectEqual(alone?.line, "Cause: The failure needs no fault, only clock jumps.")
     let both = cause(conditions: all) { !$0.removedConditions.contains(1) && $0.faults.contains(5) }
-    #expect(both?.sentence.hasSuffix("(fault 5), together with clock jumps.") == true)
+    expectEqual(both?.sentence.hasSuffix("(fault 5), together with clock jumps."), true)
     let nothing = cause(conditions: all) { _ in true }
-    #expect(nothing?.line == "Cause: The failure needs no fault.")
+    expectEqual(nothing?.line, "Cause: The failure needs no fault.")
     let unknown = cause(conditions: all) { $0.removedConditions.isEmpty ? true : nil }
-    #expect(
-      unknown?.line == "Likely cause: The failure needs no fault, but may need slow nodes or clock jumps.")
+    expectEqual(
+      unknown?.line, "Likely cause: The failure needs no fault, but may need slow nodes or clock jumps.")
   }
 
   @Test func theCauseComesFirstAndItsFaultStandsOut() throws {
     let results = explain { $0.faults.contains(3) }
-    #expect(results.consoleText.contains("(fault 3).\n\nFAILED"))
+    expectContains(results.consoleText, "(fault 3).\n\nFAILED")
     let files = Report(recording, results: results, options: [:], command: "").files
     let page = try #require(files.first(where: { $0.name == "index.html" })).text
     let header = try #require(page.split(separator: "</header>").first)
     #expect(header.contains("Cause: "))
     #expect(header.contains("99 other faults"))
     #expect(header.contains("<rect class=\"fault deciding\""))
-    #expect(page.contains("<div class=\"fault deciding\""))
+    expectContains(page, "<div class=\"fault deciding\"")
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -7,9 +8,9 @@ import Testing
 @Suite(.threaded) struct ContentSecurityPolicyTests {
   @Test func aPolicyNamesWhatMayRun() {
     let policy = PageShell(title: "", stylesheet: "p{}", script: "alert(1)").text { _ in }
-    #expect(policy.contains("default-src 'none'"))
-    #expect(policy.contains("style-src 'sha256-"))
-    #expect(policy.contains("script-src 'sha256-bhHHL3z2vDgxUt0W3dWQOrprscmda2Y5pLsLg4GF+pI='"))
+    expectContains(policy, "default-src 'none'")
+    expectContains(policy, "style-src 'sha256-")
+    expectContains(policy, "script-src 'sha256-bhHHL3z2vDgxUt0W3dWQOrprscmda2Y5pLsLg4GF+pI='")
     #expect(!PageShell(title: "", stylesheet: "p{}").text { _ in }.contains("script-src"))
     #expect(!policy.contains("unsafe"))
   }

@@ -4,6 +4,7 @@ import EddyNetwork
 import EddyNode
 import EddyReport
 import EddyRun
+import Expectations
 import Foundation
 import HistoryScripts
 import TestThreads
@@ -41,8 +42,8 @@ import Testing
     }
     #expect(texts.contains("key 7: read without 2"))
     #expect(texts.contains("key 8: 1, then read"))
-    #expect(picture.elements("path", style: "rw").filter { $0.style.contains("edge") }.count == 1)
-    #expect(picture.elements("path", style: "wr").filter { $0.style.contains("edge") }.count == 1)
+    expectEqual(picture.elements("path", style: "rw").filter { $0.style.contains("edge") }.count, 1)
+    expectEqual(picture.elements("path", style: "wr").filter { $0.style.contains("edge") }.count, 1)
   }
 
   @Test func aCycleOverRegistersIsDrawnToo() throws {
@@ -75,8 +76,8 @@ import Testing
       return op("txn", steps("null"), result: steps("null"), 0...9)
     }
     let picture = try picture(ring, ListAppendChecker([.serializable]))
-    #expect(picture.elements("rect", style: "box").count == 100)
-    #expect(picture.elements("path", style: "rw").filter { $0.style.contains("edge") }.count == 100)
+    expectEqual(picture.elements("rect", style: "box").count, 100)
+    expectEqual(picture.elements("path", style: "rw").filter { $0.style.contains("edge") }.count, 100)
   }
 
   @Test func ordersOfTimeAndProcessesHaveArrowsWithoutKeys() throws {
@@ -86,7 +87,7 @@ import Testing
         op("txn", #"[["r",1,null]]"#, result: #"[["r",1,[1]]]"#, 0...9),
         op("txn", #"[["r",1,null]]"#, result: #"[["r",1,null]]"#, 3...4),
       ], ListAppendChecker([.strongSnapshotIsolation]))
-    #expect(picture.elements("path", style: "realtime").filter { $0.style.contains("edge") }.count == 1)
+    expectEqual(picture.elements("path", style: "realtime").filter { $0.style.contains("edge") }.count, 1)
     #expect(texts(picture).contains("completed before the next began"))
   }
 
@@ -116,7 +117,7 @@ import Testing
         op("txn", #"[["r",10,null],["r",30,null]]"#, result: #"[["r",10,null],["r",30,[1]]]"#, 0...9),
         op("txn", "[\(appends)]", 0...9),
       ], ListAppendChecker([.serializable]))
-    #expect(texts(picture).joined(separator: "|").contains("9 more|append 10 1|19 more|append 30 1|10 more"))
+    expectContains(texts(picture).joined(separator: "|"), "9 more|append 10 1|19 more|append 30 1|10 more")
     #expect(try #require(Double(picture.attributes["width"] ?? "")) <= 900)
   }
 

@@ -7,6 +7,7 @@ import EddySimulation
 import EddyStore
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -51,7 +52,7 @@ import Testing
         message("c0", "n0", "read", 0, 0), message("c0", "n0", "write", 1000, 1000),
         message("n0", "c0", "write_ok", 1000, 1000),
       ])
-    #expect(try boxes(recording) == [["read"], ["write", "write_ok"]])
+    try expectEqual(boxes(recording), [["read"], ["write", "write_ok"]])
   }
 
   @Test func anOperationThatSendsNothingHasAnEmptyBox() throws {
@@ -61,7 +62,8 @@ import Testing
         [message("c0", "n0", $0, 5, 5), message("n0", "c0", "\($0)_ok", 5, 5)]
       }
     )
-    #expect(try boxes(recording) == [[], ["poll", "poll_ok", "commit", "commit_ok"], ["send", "send_ok"]])
+    try expectEqual(
+      boxes(recording), [[], ["poll", "poll_ok", "commit", "commit_ok"], ["send", "send_ok"]])
   }
 
   @Test func aClientHasItsOwnNameAfterATimeOut() throws {
@@ -69,8 +71,8 @@ import Testing
       [("c12", op("write", "1", 0...1000, .info, error: "net-timeout")), ("c29", op("read", 1000...1010))],
       [message("c12", "n0", "write", 0, 0), message("c29", "n0", "read", 1000, 1000)])
     #expect(try parse(xml: LamportDiagram(recording).svg).texts.contains("c29"))
-    #expect(MermaidDiagram(recording).text.contains("participant p1 as c29\n"))
-    #expect(String(decoding: TraceEventFile(recording).json, as: UTF8.self).contains(#"{"name":"c29"}"#))
+    expectContains(MermaidDiagram(recording).text, "participant p1 as c29\n")
+    expectContains(String(decoding: TraceEventFile(recording).json, as: UTF8.self), #"{"name":"c29"}"#)
   }
 
   @Test func theRequestsOfAUnitTestAtTimeZeroAreInTheirBoxes() throws {
@@ -78,7 +80,7 @@ import Testing
     try cluster.request("n0", "broadcast", ["message": 1])
     cluster.restart(1)
     try cluster.request("n1", "read")
-    #expect(try boxes(recording(cluster)) == [["broadcast", "broadcast_ok"], ["read", "read_ok"]])
+    try expectEqual(boxes(recording(cluster)), [["broadcast", "broadcast_ok"], ["read", "read_ok"]])
   }
 
   private func recording(_ cluster: Simulation) -> Recording {
@@ -104,14 +106,15 @@ import Testing
     try cluster.request("n0", "read")
     let svg = try parse(xml: LamportDiagram(recording(cluster)).svg)
     let bars = svg.elements("g", style: "faults").flatMap(\.children).filter { $0.name == "g" }
-    #expect(
-      bars.map { $0.title?.prefix { $0 != "\n" } } == [
+    expectEqual(
+      bars.map { $0.title?.prefix { $0 != "\n" } },
+      [
         "partition, 0.000 s to 2.000 s", "pause n1, 0.000 s to 1.000 s", "pause n2, 0.000 s to the end",
         "loss 50 %, 1.000 s to the end", "kill n0, 2.000 s to 3.000 s",
       ])
     // Two pauses at once do not share a bar.
-    #expect(Set(bars.flatMap { $0.elements("rect", style: "bar") }.map { $0.attributes["x"] }).count == 5)
-    #expect(svg.operations.first?.contains("info 1.000 s") == true)
+    expectEqual(Set(bars.flatMap { $0.elements("rect", style: "bar") }.map { $0.attributes["x"] }).count, 5)
+    expectEqual(svg.operations.first?.contains("info 1.000 s"), true)
   }
 
   @Test func theAxisTruncatesTimesAsAccountsDo() throws {
@@ -130,7 +133,7 @@ import Testing
     let files = Report(recording, results: nil, options: [:], command: "").files
     for (name, element) in [("messages.svg", "g"), ("rate.svg", "path")] {
       let svg = try parse(xml: try #require(files.first { $0.name == name }).text)
-      #expect(["legal", "fail"].filter { !svg.elements(element, style: $0).isEmpty } == [style])
+      expectEqual(["legal", "fail"].filter { !svg.elements(element, style: $0).isEmpty }, [style])
     }
   }
 
@@ -138,9 +141,8 @@ import Testing
     let steps = op(
       "txn", #"[["append",3,12],["r",3,null]]"#, result: #"[["append", 3, 12], ["r", 3, [10, 11]]]"#, 0...5)
     let recording = Recording(nodes: ["n0"], [steps], [])
-    #expect(
-      LamportDiagram(recording, filter: DiagramFilter(around: [0])).svg.contains(
-        "append 3 12, r 3 [10,11]</text>"))
+    expectContains(
+      LamportDiagram(recording, filter: DiagramFilter(around: [0])).svg, "append 3 12, r 3 [10,11]</text>")
   }
 
   @Test func aTalkativeNodeKeepsItsWarningsAndItsLastWords() throws {
@@ -148,8 +150,8 @@ import Testing
     let recording = Recording(
       nodes: ["n0", "n1"], [message("n0", "n1", "gossip", 0, 60)], logs: [lines, []])
     let diagram = LamportDiagram(recording)
-    #expect(try parse(xml: diagram.svg).texts.filter { $0.hasPrefix("line ") } == ["line 9", "line 49"])
-    #expect(diagram.omissions.map(\.count) == [48])
+    try expectEqual(parse(xml: diagram.svg).texts.filter { $0.hasPrefix("line ") }, ["line 9", "line 49"])
+    expectEqual(diagram.omissions.map(\.count), [48])
   }
 
   @Test func thePictureOfAnAbortedRunEndsWithItsLastMessagesAndTheReason() throws {
@@ -158,7 +160,7 @@ import Testing
       Recording(nodes: ["n0", "n1"], trips), results: nil, failure: "node n1 crashed\nIts log", options: [:],
       command: "")
     let svg = try parse(xml: try #require(report.files.first { $0.name == "messages.svg" }).text)
-    #expect(svg.messageNames.last == "last  n0 → n1")
+    expectEqual(svg.messageNames.last, "last  n0 → n1")
     #expect(svg.texts.contains("0.100 s, aborted: node n1 crashed"))
   }
 
@@ -168,6 +170,6 @@ import Testing
     let run = TestRun(options, workload: BroadcastWorkload(options))
     run.begin(at: 5_237_863.ms)
     run.fail(RunFailure(.ended, node: "n0"))
-    #expect(Recording(run, log: []).messages.map(\.sent) == [.zero])
+    expectEqual(Recording(run, log: []).messages.map(\.sent), [.zero])
   }
 }

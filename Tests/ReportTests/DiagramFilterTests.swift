@@ -2,6 +2,7 @@ import EddyHistory
 import EddyNetwork
 import EddyReport
 import EddyTiming
+import Expectations
 import HistoryScripts
 import Skipping
 import TestThreads
@@ -54,7 +55,7 @@ import Testing
   @Test func aroundACompletionIsAroundItsOperation() throws {
     let read = try read()
     let completion = try #require(chain.history.completion(of: chain.history.operations[read])).index
-    #expect(try names(DiagramFilter(around: [read])) == names(DiagramFilter(around: [completion])))
+    try expectEqual(names(DiagramFilter(around: [read])), names(DiagramFilter(around: [completion])))
   }
 
   @Test func theFutureOfAWriteHasWhatItBroughtAbout() throws {
@@ -65,37 +66,38 @@ import Testing
   }
 
   @Test func timesNarrowToWhatIsUnderWayBetweenThem() throws {
-    #expect(
-      try names(DiagramFilter(from: 51.ms)) == ["ping  n3 → n2", "pong  n2 → n3"])
-    #expect(try names(DiagramFilter(to: 4.ms)) == ["write  c1 → n0", "write_ok  n0 → c1"])
+    try expectEqual(names(DiagramFilter(from: 51.ms)), ["ping  n3 → n2", "pong  n2 → n3"])
+    try expectEqual(names(DiagramFilter(to: 4.ms)), ["write  c1 → n0", "write_ok  n0 → c1"])
     #expect(try names(DiagramFilter(from: 23.ms, to: 29.ms)).isEmpty)
   }
 
   @Test func nodesNarrowToThemAndTheirClients() throws {
-    #expect(
-      try names(DiagramFilter(nodes: ["n2", "n3"])) == [
+    try expectEqual(
+      names(DiagramFilter(nodes: ["n2", "n3"])),
+      [
         "read  c0 → n2", "read_ok  n2 → c0", "ping  n3 → n2", "pong  n2 → n3",
       ])
   }
 
   @Test func typesNarrowToMessagesOfThem() throws {
-    #expect(
-      try names(DiagramFilter(types: ["gossip"])) == [
+    try expectEqual(
+      names(DiagramFilter(types: ["gossip"])),
+      [
         "gossip  n0 → n1", "gossip  n1 → n3", "gossip  n1 → n2",
       ])
   }
 
   @Test func aLimitKeepsTheFirstMessages() throws {
     let diagram = LamportDiagram(chain, filter: DiagramFilter(limit: 2))
-    #expect(diagram.messageCount == 2)
-    #expect(try names(DiagramFilter(limit: 2)) == ["write  c1 → n0", "write_ok  n0 → c1"])
-    #expect(
-      "\(try #require(diagram.omissions.first))"
-        == "8 messages sent from 0.005 s on, because at most 2 are drawn")
+    expectEqual(diagram.messageCount, 2)
+    try expectEqual(names(DiagramFilter(limit: 2)), ["write  c1 → n0", "write_ok  n0 → c1"])
+    expectEqual(
+      "\(try #require(diagram.omissions.first))",
+      "8 messages sent from 0.005 s on, because at most 2 are drawn")
   }
 
   @Test func aLimitRoundAnOperationKeepsWhatIsNearest() throws {
-    #expect(try names(DiagramFilter(around: [read()], limit: 2)) == ["read  c0 → n2", "read_ok  n2 → c0"])
+    try expectEqual(names(DiagramFilter(around: [read()], limit: 2)), ["read  c0 → n2", "read_ok  n2 → c0"])
     #expect(
       try names(DiagramFilter(around: [read()], limit: 5)).isDisjoint(with: [
         "write  c1 → n0", "gossip  n0 → n1",
@@ -107,14 +109,15 @@ import Testing
     let lostGossip = try #require(chain.messages.first { !$0.dropped.isEmpty }).id
     var filter = try DiagramFilter(around: [read()], messages: [lostGossip])
     filter.isNarrow = true
-    #expect(try names(filter) == ["gossip  n1 → n3", "read  c0 → n2", "read_ok  n2 → c0"])
+    try expectEqual(names(filter), ["gossip  n1 → n3", "read  c0 → n2", "read_ok  n2 → c0"])
   }
 
   @Test func aLimitKeepsTheMessagesThatMatter() throws {
     let first = try #require(chain.messages.first { $0.type == "gossip" }).id
     #expect(try names(DiagramFilter(around: [read()], limit: 3)).isDisjoint(with: ["gossip  n0 → n1"]))
-    #expect(
-      try names(DiagramFilter(around: [read()], messages: [first], limit: 3)) == [
+    try expectEqual(
+      names(DiagramFilter(around: [read()], messages: [first], limit: 3)),
+      [
         "gossip  n0 → n1", "read  c0 → n2", "read_ok  n2 → c0",
       ])
   }
@@ -127,7 +130,7 @@ import Testing
         message("n0", "c0", "read_ok", 10, 10),
       ])
     let svg = try parse(xml: LamportDiagram(instant, filter: DiagramFilter(around: [0])).svg)
-    #expect(svg.messageNames == ["news  n1 → n0", "read  c0 → n0", "read_ok  n0 → c0"])
+    expectEqual(svg.messageNames, ["news  n1 → n0", "read  c0 → n0", "read_ok  n0 → c0"])
   }
 
   @Suite(.long) struct Long {
@@ -148,12 +151,12 @@ import Testing
                 func omitted(_ subject: LamportDiagram.Omission.Subject) -> Int {
                   diagram.omissions.filter { $0.subject == subject }.reduce(0) { $0 + $1.count }
                 }
-                #expect(svg.messages.count == diagram.messageCount)
+                expectEqual(svg.messages.count, diagram.messageCount)
                 #expect(diagram.messageCount <= limit || !around.isEmpty)
-                #expect(diagram.messageCount + omitted(.message) == recording.messages.count)
-                #expect(svg.operations.count + omitted(.operation) == invocations.count)
+                expectEqual(diagram.messageCount + omitted(.message), recording.messages.count)
+                expectEqual(svg.operations.count + omitted(.operation), invocations.count)
                 let head = svg.texts.joined(separator: " ")
-                for omission in diagram.omissions { #expect(head.contains("\(omission)")) }
+                for omission in diagram.omissions { expectContains(head, "\(omission)") }
               }
             }
           }

@@ -4,6 +4,7 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyTiming
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -51,7 +52,7 @@ extension Recording {
     -> Results
   {
     let results = Results(history: recording.history, workload: checker).explained(by: recording)
-    #expect(results.validity == .invalid)
+    expectEqual(results.validity, .invalid)
     return results
   }
 
@@ -73,15 +74,16 @@ extension Recording {
       `wal/0001` but did not fsync the file. On n0, power was lost at 4.900 s.
       """
     let block = cause.replacing(". ", with: ".\n  ")
-    #expect(results.consoleText.contains("\nLikely cause: \(block)\n"))
-    #expect(results.summary.likelyCauses == [cause])
-    #expect(
-      results.anomalies[0].examples[0].circumstances == [
+    expectContains(results.consoleText, "\nLikely cause: \(block)\n")
+    expectEqual(results.summary.likelyCauses, [cause])
+    expectEqual(
+      results.anomalies[0].examples[0].circumstances,
+      [
         sentence, "n0 had not fsynced a file with that name since the workload started.",
       ])
-    #expect(
-      results.briefCause(in: recording.disks, recording.history, nodes: recording.nodes)
-        == "n0 did not fsync wal/0001")
+    expectEqual(
+      results.briefCause(in: recording.disks, recording.history, nodes: recording.nodes),
+      "n0 did not fsync wal/0001")
   }
 
   static let variants: [([DiskEvent], String)] = [
@@ -162,13 +164,13 @@ extension Recording {
   @Test(arguments: variants.indices) func eachWayToLoseAValueHasItsWords(variant: Int) {
     let (events, words) = Self.variants[variant]
     let text = explained(Recording(Self.lostElement, disks: events)).anomalies[0].examples[0].text
-    #expect(text.contains(words), "\(text)")
+    expectContains(text, words)
   }
 
   @Test func sharedMemoryAndTablesBehindALogOfWritesAreNotBlamed() {
     let map = LostChange(.mappedWrite, .unsynced, start: 0.ms, time: 4900.ms, file: "shm", bytes: [1])
     let lost = powerLoss(map, change("table", 4300))
-    #expect(sentences(lost)[0].contains("probably wrote the data to `shm`"))
+    expectContains(sentences(lost)[0], "probably wrote the data to `shm`")
     let text = sentences(sync("wal", 3000...3001), sync("wal", 3200...3201), sync("wal", 3400...3401), lost)[
       0]
     #expect(
@@ -193,9 +195,9 @@ extension Recording {
     let (synced, lost) = (
       sync("wal", 4160...4170), powerLoss(change("wal", 10, "17", .creation, .directoryUnsynced))
     )
-    #expect(
-      sentences(synced, lost, isStrict: true).last
-        == "POSIX allows losing this change, but ext4 would have kept it.")
+    expectEqual(
+      sentences(synced, lost, isStrict: true).last,
+      "POSIX allows losing this change, but ext4 would have kept it.")
     #expect(!sentences(powerLoss(change("wal", 4150, "17")), isStrict: true).joined().contains("POSIX"))
   }
 
@@ -208,13 +210,13 @@ extension Recording {
       cut("n2", ["n0", "n1"], 3000), cut("n1", ["n0", "n2"], 5000), .nemesis("stop-partition", 8000),
     ]
     let lost = powerLoss(change("wal", 4150, "17"))
-    #expect(
-      sentences(lost, nemesis: nemesis)[1]
-        == """
-        n2 had been partitioned away or down since before the operation. n0 and n2 formed a majority \
-        without the data. n1, which may still have had the data, was partitioned away from 5.000 s to \
-        8.000 s.
-        """)
+    expectEqual(
+      sentences(lost, nemesis: nemesis)[1],
+      """
+      n2 had been partitioned away or down since before the operation. n0 and n2 formed a majority \
+      without the data. n1, which may still have had the data, was partitioned away from 5.000 s to \
+      8.000 s.
+      """)
     #expect(!sentences(lost, nemesis: Array(nemesis[1...])).joined().contains("majority"))
   }
 
@@ -282,8 +284,8 @@ extension Recording {
   @Test(arguments: [true, false]) func aValueThatNobodyAddedPointsToATornFileOrToZeros(isTorn: Bool) {
     let recording = Recording(
       [finalRead("[0]", 9000...9010)], disks: [powerLoss(change("wal", 4150, isTorn: isTorn))])
-    #expect(
-      explained(recording).consoleText.contains("power was lost at 4.900 s, which may have corrupted `wal`"))
+    expectContains(
+      explained(recording).consoleText, "power was lost at 4.900 s, which may have corrupted `wal`")
   }
 
   @Test func theTroublesOfANodeAreToldInTheOrderOfTime() {
@@ -293,15 +295,16 @@ extension Recording {
         change("a.log", 1, "12:00:00 up"), change("wal", 5, "", .creation), change("wal", 4150), on: 1),
     ]
     let recording = Recording([], disks: events)
-    #expect(recording.disks.troubles(of: ["n0"], among: recording.nodes) == nil)
-    #expect(
-      recording.disks.troubles(of: ["n0", "n1"], among: recording.nodes) == """
-        The disk of n1 was full from 0.100 s to 0.200 s.
-        On n1, an fsync of `wal` failed at 0.301 s.
-        On n1, power was lost at 4.900 s, and its disk lost 3 changes:
-          wal: its creation and 1 write (2 bytes), from 0.005 s to 4.150 s; the data directory was not fsynced; the file was not fsynced
-          a.log: 1 write (11 bytes), at 0.001 s; the file was not fsynced
-        """)
+    expectEqual(recording.disks.troubles(of: ["n0"], among: recording.nodes), nil)
+    expectEqual(
+      recording.disks.troubles(of: ["n0", "n1"], among: recording.nodes),
+      """
+      The disk of n1 was full from 0.100 s to 0.200 s.
+      On n1, an fsync of `wal` failed at 0.301 s.
+      On n1, power was lost at 4.900 s, and its disk lost 3 changes:
+        wal: its creation and 1 write (2 bytes), from 0.005 s to 4.150 s; the data directory was not fsynced; the file was not fsynced
+        a.log: 1 write (11 bytes), at 0.001 s; the file was not fsynced
+      """)
   }
 
   @Test func aNodeThatStopsAnsweringHasItsDiskAmongTheCauses() {
@@ -310,7 +313,7 @@ extension Recording {
     let recording = Recording([add("1", 10...20), read], disks: [powerLoss(change("wal", 4150))])
     let results = Results(history: recording.history, workload: SetFullChecker(add: "add")).explained(
       by: recording)
-    #expect(results.consoleText.contains("perhaps because of its disk.\n  On n0, power was lost at 4.900 s"))
+    expectContains(results.consoleText, "perhaps because of its disk.\n  On n0, power was lost at 4.900 s")
   }
 
   @Test func thePageAndTheDiagramShowTheDisks() throws {
@@ -322,9 +325,9 @@ extension Recording {
     }
     let dense = (0..<2000).map { sync("db", 4300 + $0 / 10...4301 + $0 / 10) }
     let shown = files(dense + [sync("<b>", 4800...4801, .failed), powerLoss(change("<b>", 4150, "17"))])
-    #expect(shown[0].contains(##"<a href="#loss-4.900">power was lost at 4.900 s</a>"##))
+    expectContains(shown[0], ##"<a href="#loss-4.900">power was lost at 4.900 s</a>"##)
     #expect(shown[0].contains(#"<tr id="loss-4.900">"#) && shown[0].contains("<code>&lt;b&gt;</code>"))
-    #expect(shown[1].contains("fsync of db, 4.300 s to 4.500 s, 2,000 times"))
+    expectContains(shown[1], "fsync of db, 4.300 s to 4.500 s, 2,000 times")
     #expect(shown[1].contains("failed fsync of &lt;b&gt;") && shown[1].contains("power loss, 1 change lost"))
     #expect(!files([])[0].contains(#"id="disks""#) && !files([])[0].contains(#""disks":"#))
   }

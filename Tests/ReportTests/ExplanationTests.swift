@@ -3,6 +3,7 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyRun
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -26,7 +27,7 @@ import Testing
     let results = Results(
       history: recording.history, network: NetworkStatistics(), workload: SetFullChecker(add: "broadcast")
     ).explained(by: recording)
-    #expect(results.validity == .invalid)
+    expectEqual(results.validity, .invalid)
     return results.anomalies.first?.examples.first?.circumstances ?? []
   }
 
@@ -47,14 +48,15 @@ import Testing
     func scope(_ isolated: [CutLinks.Isolation]) -> String {
       FaultRecord(.partition, links: CutLinks(isolated: isolated)).scope(among: ["a", "b", "c"])
     }
-    #expect(
-      scope([.init(node: "b", unheard: ["a"]), .init(node: "c", unheard: ["a"])]) == "a → b, c blocked")
-    #expect(scope([.init(node: "a", unheard: ["b"]), .init(node: "b", unheard: ["a"])]) == "a | b")
+    expectEqual(
+      scope([.init(node: "b", unheard: ["a"]), .init(node: "c", unheard: ["a"])]), "a → b, c blocked")
+    expectEqual(scope([.init(node: "a", unheard: ["b"]), .init(node: "b", unheard: ["a"])]), "a | b")
   }
 
   @Test func thePartitionAndTheLostMessagesAreNamed() {
-    #expect(
-      circumstances([gossip(30), gossip(40), gossip(50, to: "n2")], nemesis: cutOff) == [
+    expectEqual(
+      circumstances([gossip(30), gossip(40), gossip(50, to: "n2")], nemesis: cutOff),
+      [
         "From 0.005 s to 0.100 s, n0 was cut off from n1 and n2 by a partition (fault 0).",
         "3 messages that contained value 29 were lost: message 0 from n0 to n1 at 0.031 s (partition), message 1 from n0 to n1 at 0.041 s "
           + "(partition), message 2 from n0 to n2 at 0.051 s (partition). The value was not sent again.",
@@ -62,8 +64,9 @@ import Testing
   }
 
   @Test func whatWasNeverSentIsSaidToBe() {
-    #expect(
-      circumstances([gossip(30, "[30]")], nemesis: []) == [
+    expectEqual(
+      circumstances([gossip(30, "[30]")], nemesis: []),
+      [
         "No message between nodes contained value 29 as a separate number or string."
       ])
   }
@@ -73,8 +76,9 @@ import Testing
     #expect(circumstances([]).isEmpty)
     #expect(circumstances([gossip(30, "[30]")], omitted: 1).isEmpty)
     #expect(circumstances([message("n0", "n2", "gossip", 30, 35, payload: "29")], omitted: 1).isEmpty)
-    #expect(
-      circumstances([gossip(30)], omitted: 1) == [
+    expectEqual(
+      circumstances([gossip(30)], omitted: 1),
+      [
         "1 message that contained value 29 was lost: message 1 from n0 to n1 at 0.031 s (partition)."
       ])
   }
@@ -87,12 +91,12 @@ import Testing
   }
 
   @Test func whatArrivedAndWasForgottenIsSaidToHaveArrived() {
-    #expect(
-      circumstances([message("n0", "n1", "gossip", 30, 35, payload: #"{"x":[1,{"29":true}]}"#)])
-        == ["n1 received value 29 from n0 at 0.035 s (message 0)."])
-    #expect(
-      circumstances([message("n0", "n2", "gossip", 30, 35, payload: #"["29"]"#)])
-        == ["No message that contained value 29 reached n1."])
+    expectEqual(
+      circumstances([message("n0", "n1", "gossip", 30, 35, payload: #"{"x":[1,{"29":true}]}"#)]),
+      ["n1 received value 29 from n0 at 0.035 s (message 0)."])
+    expectEqual(
+      circumstances([message("n0", "n2", "gossip", 30, 35, payload: #"["29"]"#)]),
+      ["No message that contained value 29 reached n1."])
   }
 
   /// The protocol has three names in the envelope and three in the body. Elsewhere they are names as any other.
@@ -103,7 +107,7 @@ import Testing
   func aValueUnderANameOfTheProtocolIsSeen(field: String) {
     var trip = message("n0", "n1", "gossip", 30, 35)
     trip.body = #"{"type":"gossip",\#(field)}"#
-    #expect(circumstances([trip]) == ["n1 received value 29 from n0 at 0.035 s (message 0)."])
+    expectEqual(circumstances([trip]), ["n1 received value 29 from n0 at 0.035 s (message 0)."])
   }
 
   /// Numbers of messages are not what they carry, and clients' messages are no gossip. What was sent before
@@ -111,13 +115,12 @@ import Testing
   @Test func whatCannotBeTheValueIsNotTakenForIt() {
     var trip = message("n0", "n1", "gossip", 30, 35)
     trip.body = #"{"type":"gossip","msg_id":29,"in_reply_to":29}"#
-    #expect(
-      circumstances([trip]) == ["No message between nodes contained value 29 as a separate number or string."]
-    )
+    expectEqual(
+      circumstances([trip]), ["No message between nodes contained value 29 as a separate number or string."])
     #expect(circumstances([message("n0", "n1", "gossip", 3, 4, payload: "29"), gossip(30)]).isEmpty)
-    #expect(
-      circumstances([message("c0", "n0", "broadcast", 11, 12, payload: "29")])
-        == ["No message between nodes contained value 29 as a separate number or string."])
+    expectEqual(
+      circumstances([message("c0", "n0", "broadcast", 11, 12, payload: "29")]),
+      ["No message between nodes contained value 29 as a separate number or string."])
   }
 
   @Test(arguments: [
@@ -129,7 +132,7 @@ import Testing
     ),
   ])
   func otherFaultsAreNamed(start: Operation, effect: String) {
-    #expect(circumstances([], nemesis: [start]).first == "From 0.050 s to the end, \(effect).")
+    expectEqual(circumstances([], nemesis: [start]).first, "From 0.050 s to the end, \(effect).")
   }
 
   /// Two nodes that say nothing to each other return the same id, one of them twice.
@@ -146,8 +149,9 @@ import Testing
     let results = Results(
       history: recording.history, network: NetworkStatistics(), workload: UniqueIDsChecker()
     ).explained(by: recording)
-    #expect(
-      results.anomalies.first?.examples.first?.circumstances == [
+    expectEqual(
+      results.anomalies.first?.examples.first?.circumstances,
+      [
         """
         n1 could not have known about operation 2 when it answered operation 4: no message had been \
         sent to it since that operation.
@@ -184,14 +188,11 @@ import Testing
   @Test func aFaultIsNamedIfTheAnomalyGoesWithIt() {
     let (partition, pause) = ("by a partition (fault 0).", ", n1 was paused (fault 1).")
     func named(_ sentences: String...) -> [String] { sentences.map { String($0.suffix(24)) } }
-    #expect(faultsNamed { _ in nil } == named(partition, loss), "what took the message")
-    #expect(faultsNamed { !$0.contains(0) } == named(partition, loss))
-    #expect(faultsNamed { !$0.contains(1) } == named(pause, loss))
-    #expect(
-      faultsNamed { $0.count < 2 }
-        == named(partition, loss),
-      "each suffices")
-    #expect(faultsNamed { _ in true } == named("This failure also occurs without faults."))
+    expectEqual(faultsNamed { _ in nil }, named(partition, loss), "what took the message")
+    expectEqual(faultsNamed { !$0.contains(0) }, named(partition, loss))
+    expectEqual(faultsNamed { !$0.contains(1) }, named(pause, loss))
+    expectEqual(faultsNamed { $0.count < 2 }, named(partition, loss), "each suffices")
+    expectEqual(faultsNamed { _ in true }, named("This failure also occurs without faults."))
   }
 
   @Test func anExampleWithoutAValueNamesTheFaultOfItsOwnTime() {
@@ -206,7 +207,8 @@ import Testing
     let (valid, invalid) = (results(CheckResult(.valid)), results(CheckResult(.invalid, anomalies: [stale])))
     let text = invalid.explained(by: recording, reruns: FakeReruns { $0.faults.isEmpty ? valid : invalid })
       .consoleText
-    #expect(text.contains("(killed, fault 1)") && text.contains("also with only the later faults"), "\(text)")
+    expectContains(text, "(killed, fault 1)")
+    expectContains(text, "also with only the later faults")
   }
 
   /// The leader, for example, which no operation of the anomaly asked.
@@ -216,7 +218,7 @@ import Testing
     ]
     let named = faultsNamed(more: other) { !$0.contains(1) && !$0.contains(2) }
     let sentences = [", n2 was paused (fault 2).", ", n1 was paused (fault 1)."]
-    #expect(Array(named.prefix(2)) == sentences.map { String($0.suffix(24)) })
+    expectEqual(Array(named.prefix(2)), sentences.map { String($0.suffix(24)) })
   }
 
   /// Fault 3 starts during fault 2, which loses the value only in a rerun that ends with it.
@@ -227,7 +229,7 @@ import Testing
       .nemesis("pause", 170, #"["n0"]"#), .nemesis("resume", 180, #"["n0"]"#),
     ]
     let named = faultsNamed(more: later) { !$0.contains(4) || !$0.contains(2) && $0.contains(3) }
-    #expect(named.first?.hasSuffix("(fault 4).") == true, "\(named)")
+    expectEqual(named.first?.hasSuffix("(fault 4)."), true, "\(named)")
   }
 
   @Test func aLossIsNamedIfTheAnomalyGoesWhenTheMessageArrives() {
@@ -236,16 +238,17 @@ import Testing
     func faults(_ whenDelivered: Bool?) -> [String] {
       faultsNamed(whenDelivered: whenDelivered) { !$0.contains(0) }
     }
-    #expect(faults(nil) == named(partition, loss))
-    #expect(
-      faults(false) == named(partition, loss, "The failure disappears in a rerun that delivers message 0."))
-    #expect(faults(true) == named(partition))
+    expectEqual(faults(nil), named(partition, loss))
+    expectEqual(
+      faults(false), named(partition, loss, "The failure disappears in a rerun that delivers message 0."))
+    expectEqual(faults(true), named(partition))
   }
 
   /// The number is that of `--without-faults`, which counts those that were left out.
   @Test(arguments: [([0], 1), ([1], 0), ([0, 1, 3], 2), ([0, 2], 1)] as [(Set<Int>, Int)])
   func aFaultKeepsItsNumberWhenOthersAreLeftOut(skipped: Set<Int>, number: Int) {
-    #expect(faultsNamed(skipped: skipped) { !$0.contains(0) }.first?.hasSuffix("(fault \(number)).") == true)
+    expectEqual(
+      faultsNamed(skipped: skipped) { !$0.contains(0) }.first?.hasSuffix("(fault \(number))."), true)
   }
 
   /// Each message has a number of its own, which may be that of a value.
@@ -268,8 +271,9 @@ import Testing
     let results = Results(
       history: recording.history, network: NetworkStatistics(), workload: SetFullChecker(add: "broadcast")
     ).explained(by: recording)
-    #expect(
-      results.anomalies.first?.examples.first?.circumstances == [
+    expectEqual(
+      results.anomalies.first?.examples.first?.circumstances,
+      [
         "1 message that contained value 3 was lost: message 3 from n1 to n0 at 0.042 s (packet loss). The value was not sent again."
       ])
   }
@@ -302,11 +306,11 @@ import Testing
     }
     let recording = Recording(nodes: ["n0", "n1", "n2"], [counter], trips)
     let sentences = LostUpdates(Trace(recording), ServiceCalls(recording)).sentences
-    #expect(sentences.count == lost)
+    expectEqual(sentences.count, lost)
     if lost > 0 {
-      #expect(
-        sentences[0]
-          == "n1 wrote 1 to \"sum\" in seq-kv at 0.030 s (message 8), but the last value it had seen was 0. "
+      expectEqual(
+        sentences[0],
+        "n1 wrote 1 to \"sum\" in seq-kv at 0.030 s (message 8), but the last value it had seen was 0. "
           + "The write overwrote 1, written by n0 at 0.020 s (message 6).")
     }
   }
@@ -332,7 +336,7 @@ import Testing
 
   @Test func aValidRunIsLeftAsItIs() {
     let run = Recording.broadcast(faults: [])
-    #expect(run.results.explained(by: run.recording).json == run.results.json)
+    expectEqual(run.results.explained(by: run.recording).json, run.results.json)
   }
 
   @Test func circumstancesAreInTheFileAndOnTheConsole() {
@@ -344,13 +348,13 @@ import Testing
       history: recording.history, network: NetworkStatistics(), workload: SetFullChecker(add: "broadcast")
     ).explained(by: recording)
     let example = results.json["workload"]?["anomalies"]?[0]?["examples"]?[0]
-    #expect(
-      example?["circumstances"] == [
+    expectEqual(
+      example?["circumstances"],
+      [
         "No message between nodes contained value 29 as a separate number or string."
-      ]
-    )
-    #expect(
-      results.consoleText.contains(
-        "No read ever returned it.\n  No message between nodes contained value 29 as a separate number"))
+      ])
+    expectContains(
+      results.consoleText,
+      "No read ever returned it.\n  No message between nodes contained value 29 as a separate number")
   }
 }

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyNetwork
 import EddyReport
 import EddyTiming
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -28,15 +29,15 @@ import Testing
   func `files are ranked by the output, without noise`(printed: String, words: String) {
     let paths: [String] = ["/tmp/a", "/run/db.pid", "/empty/", "/data/log/", "/data/log/1", "/data/log/2"]
     let found: FaultChange? = change(printed: printed) { $0.discardedPaths = paths }
-    #expect(
-      found?.clause
-        == "db got a new container at 2.000 s (fault 0), which discarded \(words) (outside its volumes)")
+    expectEqual(
+      found?.clause,
+      "db got a new container at 2.000 s (fault 0), which discarded \(words) (outside its volumes)")
   }
 
   @Test func `only its own dependents restart with a service`() {
     let (own, other) = (change { $0.followers = [1] }, change { _ in })
-    #expect(own?.advice == ["api restarted with db (`restart: true`)."])
-    #expect(other?.advice.isEmpty == true)
+    expectEqual(own?.advice, ["api restarted with db (`restart: true`)."])
+    expectEqual(other?.advice.isEmpty, true)
   }
 
   @Test func `a rollback names the services in the other version`() {
@@ -44,7 +45,8 @@ import Testing
       $0.versions = (from: "v2", to: "v1")
       $0.otherVersions = [(node: 1, version: "v2")]
     }
-    #expect(found?.clause == "db was rolled back from v2 to v1 at 2.000 s (fault 0), while api still ran v2")
+    expectEqual(
+      found?.clause, "db was rolled back from v2 to v1 at 2.000 s (fault 0), while api still ran v2")
   }
 
   @Test(arguments: [false, true])
@@ -56,12 +58,12 @@ import Testing
       $0.discardedPaths = ["/srv/shop.db"]
     }
     let words: FaultChange = try #require(found)
-    #expect(words.clause.contains("shop.db") == isMentioned)
+    expectEqual(words.clause.contains("shop.db"), isMentioned)
     #expect(words.advice[0].contains("shop.db") != isMentioned)
   }
 
   @Test func `a kill changes no container`() {
     let found: FaultChange? = change("kill", "start") { _ in }
-    #expect(found?.clause == nil)
+    expectEqual(found?.clause, nil)
   }
 }

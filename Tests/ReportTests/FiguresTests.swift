@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyTiming
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -11,26 +12,26 @@ import Testing
     (123_456.789, 1, "123456.8"), (1e300, 1, "1e+300"),
   ])
   func decimalsAreFixed(number: Double, decimals: Int, text: String) {
-    #expect(number.fixed(decimals) == text)
+    expectEqual(number.fixed(decimals), text)
   }
 
   @Test(arguments: [
     (2.50, "2.5"), (3.0, "3"), (-0.001, "0"), (0.125, "0.13"), (1000.0, "1000"), (1.5e20, "1.5e+20"),
   ])
-  func zerosAtTheEndAreDropped(number: Double, text: String) { #expect(number.short(2) == text) }
+  func zerosAtTheEndAreDropped(number: Double, text: String) { expectEqual(number.short(2), text) }
 
   @Test(arguments: [(0, "0"), (999, "999"), (1000, "1,000"), (-1_234_567, "-1,234,567")])
-  func digitsAreGrouped(number: Int, text: String) { #expect(number.grouped == text) }
+  func digitsAreGrouped(number: Int, text: String) { expectEqual(number.grouped, text) }
 
   @Test(arguments: [
     (0.25, "0.25"), (9999, "9999"), (20_000, "20,000"), (-20_000, "-20,000"), (1e19, "1e+19"),
     (-1e300, "-1e+300"),
   ])
-  func anAxisHasRoomForAnyNumber(number: Double, text: String) { #expect(number.axisLabel == text) }
+  func anAxisHasRoomForAnyNumber(number: Double, text: String) { expectEqual(number.axisLabel, text) }
 
   @Test func nounsAgree() {
-    #expect(1.counted("message") == "1 message")
-    #expect(2000.counted("message") == "2,000 messages")
+    expectEqual(1.counted("message"), "1 message")
+    expectEqual(2000.counted("message"), "2,000 messages")
   }
 
   @Test(arguments: [
@@ -41,19 +42,19 @@ import Testing
     (-345_600_000, "-346 ms"),
   ])
   func durationsHaveTheUnitThatSuitsThem(nanoseconds: Int, text: String) {
-    #expect(Duration.nanoseconds(nanoseconds).short == text)
+    expectEqual(Duration.nanoseconds(nanoseconds).short, text)
   }
 
   @Test func timesAreAsFineAsTheyNeedToBe() {
-    #expect(1204.ms.clock == "1.204 s")
-    #expect(Instant(nanoseconds: 1_204_031_000).clock == "1.204031 s")
-    #expect((-5).ms.clock == "-0.005 s")
+    expectEqual(1204.ms.clock, "1.204 s")
+    expectEqual(Instant(nanoseconds: 1_204_031_000).clock, "1.204031 s")
+    expectEqual((-5).ms.clock, "-0.005 s")
   }
 
   @Test func whatIsCutSaysSo() {
-    #expect("abcdef".shortened(to: 6) == "abcdef")
-    #expect("abcdefg".shortened(to: 6) == "abcde…")
-    #expect("👩‍👩‍👧👩‍👩‍👧👩‍👩‍👧".shortened(to: 2) == "👩‍👩‍👧…")
+    expectEqual("abcdef".shortened(to: 6), "abcdef")
+    expectEqual("abcdefg".shortened(to: 6), "abcde…")
+    expectEqual("👩‍👩‍👧👩‍👩‍👧👩‍👩‍👧".shortened(to: 2), "👩‍👩‍👧…")
     #expect("".shortened(to: 1).isEmpty)
   }
 }

@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -30,8 +31,8 @@ import Testing
   }
 
   @Test func aNameStaysInItsCell() {
-    #expect(
-      [grade(#"a|b\|@c"#)].markdown.contains(#"| `a\|b\x5c\|@c` | 12.5 of 12.5 | 1 of 1 runs | passed |"#))
+    expectContains(
+      [grade(#"a|b\|@c"#)].markdown, #"| `a\|b\x5c\|@c` | 12.5 of 12.5 | 1 of 1 runs | passed |"#)
   }
 
   @Test func theConsoleHasNoMarkdownEscapes() {
@@ -43,9 +44,9 @@ import Testing
     ("a,\"b\"\n=1", #""a,""b"" =1""#), ("a;=1", #""a;=1""#),
   ])
   func aNameIsNoFormula(name: String, cell: String) {
-    #expect(
-      [grade(name, problem: "x")].csv
-        == "submission,points,possible,3b,raft-1,note\r\n\(cell),2.5,12.5,2.5,0,\r\n")
+    expectEqual(
+      [grade(name, problem: "x")].csv,
+      "submission,points,possible,3b,raft-1,note\r\n\(cell),2.5,12.5,2.5,0,\r\n")
   }
 
   @Test func thePagesEscapeNamesAndOutput() {
@@ -56,15 +57,15 @@ import Testing
 
   @Test func gradescopeGetsATestForEachChallenge() throws {
     let json = try JSONValue(parsing: grade(problem: "<b>\0").gradescope(title: "Lab"))
-    #expect(json["score"]?.number == 2.5)
+    expectEqual(json["score"]?.number, 2.5)
     let test = try #require(json["tests"]?[1])
-    #expect([test["score"]?.number, test["max_score"]?.number] == [0, 10])
-    #expect(["name", "status", "output_format"].map { test[$0]?.text } == ["raft-1", "failed", "text"])
-    #expect(test["output"]?.text == "raft-1: failed\n<b>\\u{0}\nreplay: eddy b")
+    expectEqual([test["score"]?.number, test["max_score"]?.number], [0, 10])
+    expectEqual(["name", "status", "output_format"].map { test[$0]?.text }, ["raft-1", "failed", "text"])
+    expectEqual(test["output"]?.text, "raft-1: failed\n<b>\\u{0}\nreplay: eddy b")
   }
 
   @Test func aStepIsReadBackFromJSON() {
     let json = grade(problem: "x").json
-    #expect(Grade(.object(json))?.json == json)
+    expectEqual(Grade(.object(json))?.json, json)
   }
 }

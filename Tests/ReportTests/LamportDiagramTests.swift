@@ -3,6 +3,7 @@ import EddyNetwork
 import EddyNode
 import EddyReport
 import EddyTiming
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -17,13 +18,14 @@ import Testing
 
   @Test func everyMessageAndOperationIsDrawnWithItsTooltip() throws {
     let svg = try parse(xml: LamportDiagram(pair).svg)
-    #expect(
-      svg.messageNames == [
+    expectEqual(
+      svg.messageNames,
+      [
         "write  c0 → n0", "replicate  n0 → n1", "replicate_ok  n1 → n0", "write_ok  n0 → c0",
       ])
-    #expect(svg.messages[1].contains("sent 0.015 s\nreceived 0.025 s, after 10 ms\n"))
+    expectContains(svg.messages[1], "sent 0.015 s\nreceived 0.025 s, after 10 ms\n")
     #expect(svg.messages[1].hasSuffix(#"{"src":"n0","dest":"n1","body":{"type":"replicate","payload":{}}}"#))
-    #expect(svg.operations.count == 1)
+    expectEqual(svg.operations.count, 1)
     #expect(
       svg.operations[0].hasPrefix(
         "operation 0: write 7\nby process 0 on n0, as c0\ninvoked 0.010 s\nok 0.040 s, after 30 ms"))
@@ -55,9 +57,9 @@ import Testing
           [lost("n0", "n1", "gossip", 0, at: 0, .loss), lost("n1", "n0", "gossip", 5, at: 9, .partition)])
       ).svg)
     let messages = svg.elements("g", style: "m").filter { $0.title != nil }
-    #expect(messages.map { $0.elements("path", style: "cross").count } == [1, 1])
-    #expect(svg.messages[0].contains("lost 0.000 s: random packet loss"))
-    #expect(svg.messages[1].contains("lost 0.009 s: the receiver was cut off by a partition"))
+    expectEqual(messages.map { $0.elements("path", style: "cross").count }, [1, 1])
+    expectContains(svg.messages[0], "lost 0.000 s: random packet loss")
+    expectContains(svg.messages[1], "lost 0.009 s: the receiver was cut off by a partition")
     #expect(svg.texts.contains("lost"))
   }
 
@@ -65,14 +67,14 @@ import Testing
     let svg = try parse(
       xml: LamportDiagram(Recording(nodes: ["n0", "n1"], [message("n0", "n1", "gossip", 0, 10, 30)])).svg)
     let message = try #require(svg.elements("g", style: "m").first { $0.title != nil })
-    #expect(message.elements("path", style: "dup").count == 1)
-    #expect(svg.messages[0].contains("received 0.010 s, after 10 ms\nreceived 0.030 s, after 30 ms"))
+    expectEqual(message.elements("path", style: "dup").count, 1)
+    expectContains(svg.messages[0], "received 0.010 s, after 10 ms\nreceived 0.030 s, after 30 ms")
   }
 
   @Test func aMessageUnderWayAtTheEndIsDrawnAsSuch() throws {
     let svg = try parse(
       xml: LamportDiagram(Recording(nodes: ["n0", "n1"], [message("n0", "n1", "gossip", 0)])).svg)
-    #expect(svg.messages[0].contains("never received"))
+    expectContains(svg.messages[0], "never received")
     #expect(svg.texts.contains("in flight at the end"))
   }
 
@@ -83,8 +85,8 @@ import Testing
           nodes: ["n0", "n1"], [op("read", 90...95)], [lost("n0", "n1", "gossip", 5, at: 15, .down)],
           nemesis: [.nemesis("kill", 10, #"["n1"]"#), .nemesis("start", 20, #"["n1"]"#)])
       ).svg)
-    #expect(svg.messages[0].contains("lost 0.015 s: the receiver was down"))
-    #expect(svg.elements("rect", style: "down").compactMap(\.title) == ["n1 is down"])
+    expectContains(svg.messages[0], "lost 0.015 s: the receiver was down")
+    expectEqual(svg.elements("rect", style: "down").compactMap(\.title), ["n1 is down"])
   }
 
   @Test func aPartitionShowsItsSides() throws {
@@ -96,10 +98,11 @@ import Testing
           [message("n0", "n1", "gossip", 5, 15), message("n1", "n2", "gossip", 30, 45)],
           nemesis: [.nemesis("start-partition", 10, isolated), .nemesis("stop-partition", 40)])
       ).svg)
-    #expect(
-      svg.elements("rect", style: "side0").compactMap(\.title) == ["n0 is cut off from all other nodes"])
-    #expect(
-      svg.elements("rect", style: "side1").compactMap(\.title) == [
+    expectEqual(
+      svg.elements("rect", style: "side0").compactMap(\.title), ["n0 is cut off from all other nodes"])
+    expectEqual(
+      svg.elements("rect", style: "side1").compactMap(\.title),
+      [
         "n1 is connected only to n2", "n2 is connected only to n1",
       ])
     #expect(svg.all.contains { $0.title?.hasPrefix("partition (majority), 0.010 s to 0.040 s") == true })
@@ -119,9 +122,9 @@ import Testing
     let tints = ["deaf", "down", "bar"].map { style in
       svg.elements("rect", style: style).contains { $0.attributes["width"] == "16" }
     }
-    #expect(tints == [true, true, true])
+    expectEqual(tints, [true, true, true])
     let entries = ["some incoming links blocked", "killed", "messages lost or duplicated at random"]
-    #expect(svg.texts.filter(entries.contains) == entries)
+    expectEqual(svg.texts.filter(entries.contains), entries)
     #expect(!svg.texts.contains("one side of a partition"))
   }
 
@@ -131,7 +134,7 @@ import Testing
       logs: [["free text", "warning 4.500 ms n0 suspects its parent parent=n1"], []])
     let svg = try parse(xml: LamportDiagram(recording).svg)
     let marks = svg.elements("g", style: "warning").compactMap(\.title)
-    #expect(marks == ["0.004500 s\nwarning 4.500 ms n0 suspects its parent parent=n1"])
+    expectEqual(marks, ["0.004500 s\nwarning 4.500 ms n0 suspects its parent parent=n1"])
     #expect(svg.texts.contains("suspects its parent"))
   }
 
@@ -151,7 +154,7 @@ import Testing
       [message("n0", "n1", text, 0, 5, payload: "\(RawJSON(string: text))")],
       logs: [["info 1.000 ms n0 \(text)"]])
     let svg = try parse(xml: LamportDiagram(recording).svg)
-    #expect(svg.messages.count == 1)
+    expectEqual(svg.messages.count, 1)
     let printable = text.unicodeScalars.filter {
       $0.value >= 0x20 && !(0x7F...0x9F).contains($0.value) && $0 != "\u{FFFE}"
     }
@@ -163,13 +166,13 @@ import Testing
     let recording = Recording(nodes: ["n0", "n1"], [message("n0", "n1", "\u{202E}evil\u{2066}", 0, 5)])
     let svg = LamportDiagram(recording).svg
     #expect(svg.unicodeScalars.filter { $0.changesDirection }.isEmpty)
-    #expect(svg.contains(#"\u{202e}evil\u{2066}"#))
+    expectContains(svg, #"\u{202e}evil\u{2066}"#)
   }
 
   @Test func theSameRecordingMakesTheSameBytes() {
     let first = LamportDiagram(.broadcast().recording).svg
     let second = LamportDiagram(.broadcast().recording).svg
-    #expect(first == second)
+    expectEqual(first, second)
     #expect(first.utf8.count > 10_000)
   }
 
@@ -184,7 +187,7 @@ import Testing
     #expect(lines.count > 100)
     for line in lines where !line.contains("C") {
       let numbers = line.split { "ML ".contains($0) }.compactMap { Double($0) }
-      #expect(numbers.count == 4)
+      expectEqual(numbers.count, 4)
       #expect(numbers[3] > numbers[1])
     }
   }

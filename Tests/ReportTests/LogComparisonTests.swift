@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -37,47 +38,49 @@ import Testing
 
   @Test func anErrorThatOutlastsTheFaultsIsQuoted() {
     let found = compare(log("timeout #", at: 6, 20, 50, 90), with: [log("timeout #", at: 2), []])
-    #expect(
-      found == [
+    expectEqual(
+      found,
+      [
         "app kept logging this, unlike in a passing rerun (3 times from 20.000 s to 90.000 s):\n| timeout 20"
       ])
   }
 
   @Test func aRecurringExceptionIsQuotedWithItsFrames() {
     let found = compare(log("request failed\nError: closed\n  at send (/a/app.js:3:1)", at: 20, 50, 90))
-    #expect(found.map { $0.hasSuffix("in send at app.js:3:\n| Error: closed") } == [true])
+    expectEqual(found.map { $0.hasSuffix("in send at app.js:3:\n| Error: closed") }, [true])
   }
 
   @Test func noiseIsNotQuoted() {
-    #expect(compare(log("reconnecting", at: 6, 11, 12, 13)) == [])
-    #expect(compare(log("checkpoint", at: 45, 70, 95)) == [])
-    #expect(compare(log("GET /health", at: 1, 30, 60, 90), with: [log("GET /health", at: 1)]) == [])
-    #expect(compare(log("[sh] lost 123456", at: 20, 50, 100)) == [])
-    #expect(compare(log("job #", at: 1), with: [log("job #", at: 1, 6, 7, 8)]) == [])
+    expectEqual(compare(log("reconnecting", at: 6, 11, 12, 13)), [])
+    expectEqual(compare(log("checkpoint", at: 45, 70, 95)), [])
+    expectEqual(compare(log("GET /health", at: 1, 30, 60, 90), with: [log("GET /health", at: 1)]), [])
+    expectEqual(compare(log("[sh] lost 123456", at: 20, 50, 100)), [])
+    expectEqual(compare(log("job #", at: 1), with: [log("job #", at: 1, 6, 7, 8)]), [])
   }
 
   @Test func aRoutineThatStopsIsQuotedWithTheLastLine() {
     let found = compare(log("job #", at: 1) + log("connected", at: 11), with: [log("job #", at: 1, 6, 8, 12)])
-    #expect(
-      found == [
+    expectEqual(
+      found,
+      [
         "app stopped logging this at 1.000 s, but a passing rerun has 3 more:\n| job 1",
         "app logged this at 11.000 s, and then nothing until the failure:\n| connected",
       ])
   }
 
   @Test func aLastLineCountsIfTheNodeAlsoStopsSending() {
-    #expect(compare(log("giving up", at: 8), lastSend: 7000).count == 1)
-    #expect(compare(log("giving up", at: 8)) == [])
+    expectEqual(compare(log("giving up", at: 8), lastSend: 7000).count, 1)
+    expectEqual(compare(log("giving up", at: 8)), [])
   }
 
   @Test func anIdentifierOfTheFailureIsLookedUp() {
     let found = compare(log("took 123456", at: 4) + log("took 1234567", at: 12), with: [])
-    #expect(found == ["app was the last to log 123456, at 4.000 s:\n| took 123456"])
+    expectEqual(found, ["app was the last to log 123456, at 4.000 s:\n| took 123456"])
   }
 
   @Test func anExceptionBeforeARestartComesLast() {
     let trace = "Exception in thread \"a\" a.Down\n\tat a.Node.run(Node.java:3)"
-    #expect(recording(log(trace, at: 2, 12, node: 1)).exception?.sentence.contains("at 12.000 s") == true)
-    #expect(recording(log(trace, at: 2, node: 1)).exception?.sentence.contains("restarted later") == true)
+    expectEqual(recording(log(trace, at: 2, 12, node: 1)).exception?.sentence.contains("at 12.000 s"), true)
+    expectEqual(recording(log(trace, at: 2, node: 1)).exception?.sentence.contains("restarted later"), true)
   }
 }

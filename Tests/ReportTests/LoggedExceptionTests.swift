@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -110,9 +111,9 @@ import Testing
     let found = try #require(
       LoggedException.all(in: ["started"] + log.split(separator: "\n").map(String.init) + ["received 7"]).last
     )
-    #expect(found.text == text)
-    #expect(found.frames.map(\.text) == places)
-    #expect(found.isUncaught == isUncaught)
+    expectEqual(found.text, text)
+    expectEqual(found.frames.map(\.text), places)
+    expectEqual(found.isUncaught, isUncaught)
   }
 
   @Test(arguments: [

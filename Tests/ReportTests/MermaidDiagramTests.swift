@@ -2,6 +2,7 @@ import EddyNetwork
 import EddyNode
 import EddyReport
 import EddyTiming
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -83,17 +84,19 @@ private struct SequenceDiagram {
           .nemesis("start-partition", 21, #"{"kind":"one","isolated":{"n0":["n1"],"n1":["n0"]}}"#),
           .nemesis("stop-partition", 28),
         ]))
-    #expect(diagram.participants.values.sorted() == ["c0", "n0", "n1"])
-    #expect(
-      diagram.lines.map { "\($0.from)\($0.arrow)\($0.to) \($0.label)" } == [
+    expectEqual(diagram.participants.values.sorted(), ["c0", "n0", "n1"])
+    expectEqual(
+      diagram.lines.map { "\($0.from)\($0.arrow)\($0.to) \($0.label)" },
+      [
         "c0->>n0 write 0.010 s", "n0->>n1 fast 0.015 s to 0.020 s",
         "n1-xn0 gossip 0.022 s, lost 0.025 s by partition",
         "n0->>n1 slow 0.012 s to 0.030 s", "n0-->>n1 slow 0.012 s to 0.035 s, again",
         "n0->>c0 write_ok 0.040 s",
         "n1--xn0 late 0.041 s, never received",
       ])
-    #expect(
-      diagram.notes == [
+    expectEqual(
+      diagram.notes,
+      [
         "partition (one): n0 | n1 begins 0.021 s", "partition (one): n0 | n1 ends 0.028 s",
         "write 7: ok after 30 ms",
       ])
@@ -103,11 +106,11 @@ private struct SequenceDiagram {
     let recording = Recording(
       nodes: ["n0", "n1"], (0..<20).map { message("n0", "n1", "gossip", $0, $0 + 1) })
     let diagram = MermaidDiagram(recording, filter: DiagramFilter(limit: 5))
-    #expect(diagram.messageCount == 5)
+    expectEqual(diagram.messageCount, 5)
     let read = try SequenceDiagram(diagram.text)
-    #expect(read.lines.count == 5)
-    #expect(read.notes == diagram.omissions.map { "not shown: \($0)" })
-    #expect(read.notes.first?.contains("15 messages sent from") == true)
+    expectEqual(read.lines.count, 5)
+    expectEqual(read.notes, diagram.omissions.map { "not shown: \($0)" })
+    expectEqual(read.notes.first?.contains("15 messages sent from"), true)
     #expect(try SequenceDiagram(MermaidDiagram(Recording(nodes: ["n0"], [])).text).lines.isEmpty)
   }
 
@@ -127,7 +130,7 @@ private struct SequenceDiagram {
       nodes: ["n0", "n1"], [op("write", RawJSON(string: text).description, 1...9)],
       [Trip(source: "n0", destination: "n1", type: type, sent: 2, received: [3])])
     let diagram = try read(recording)
-    #expect(diagram.lines.count == 1)
+    expectEqual(diagram.lines.count, 1)
     #expect(diagram.participants.values.allSatisfy { ["c0", "n0", "n1"].contains($0) })
     let all = MermaidDiagram(recording).text
     #expect(all.unicodeScalars.allSatisfy { $0 == "\n" || $0.properties.generalCategory != .control })

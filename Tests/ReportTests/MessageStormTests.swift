@@ -1,4 +1,5 @@
 import EddyReport
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -16,16 +17,17 @@ import Testing
   }
 
   @Test func whoSendsWhatHowOftenIsSaid() {
-    #expect(
-      storm(900) { _ in "5" } == """
-        Nodes keep sending each other the same messages: n0 sent `broadcast` with 5 to n1 600 times, n1 sent \
-        `broadcast` with 5 to n0 300 times. Of 900 messages between nodes, only 2 are distinct. Check whether a node \
-        forwards or answers messages that it has already seen.
-        """)
+    expectEqual(
+      storm(900) { _ in "5" },
+      """
+      Nodes keep sending each other the same messages: n0 sent `broadcast` with 5 to n1 600 times, n1 sent \
+      `broadcast` with 5 to n0 300 times. Of 900 messages between nodes, only 2 are distinct. Check whether a node \
+      forwards or answers messages that it has already seen.
+      """)
   }
 
   @Test func manyDifferentMessagesAndAFewEqualOnesAreNone() {
-    #expect(storm(900) { "\($0)" } == nil)
-    #expect(storm(90) { _ in "5" } == nil, "heartbeats")
+    expectEqual(storm(900) { "\($0)" }, nil)
+    expectEqual(storm(90) { _ in "5" }, nil, "heartbeats")
   }
 }

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyReport
 import EddyTiming
 import EddyWire
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -13,6 +14,6 @@ import Testing
     var recording = Recording(nodes: ["n0"], [], logs: [lines])
     recording.marks = zip([-1500, 1000], lines).map { LogLine(time: $0.ms, node: 0, text: $1) }
     let page = try #require(Report(recording, results: nil, options: [:], command: "eddy").files.first).text
-    #expect(page.contains("[-1.500 s] 00:00:00.5 listening\n[1.000 s] 00:00:03.0 elected\n"))
+    expectContains(page, "[-1.500 s] 00:00:00.5 listening\n[1.000 s] 00:00:03.0 elected\n")
   }
 }

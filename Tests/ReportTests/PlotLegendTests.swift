@@ -1,4 +1,5 @@
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -22,16 +23,16 @@ import Testing
 
   @Test func aShortLegendStandsBesideTheTitle() throws {
     let (height, keys) = try keys(2)
-    #expect(keys.map(\.y) == [14, 14])
-    #expect(height == PlotFrame.height)
+    expectEqual(keys.map(\.y), [14, 14])
+    expectEqual(height, PlotFrame.height)
   }
 
   @Test func aLongLegendHasRowsAndNothingOfItIsCutOff() throws {
     let (height, keys) = try keys(12)
-    #expect(keys.count == 12)
+    expectEqual(keys.count, 12)
     #expect(keys.allSatisfy { $0.x + 14 + textWidth($0.text, size: 12) <= PlotFrame.width })
     let rows = Set(keys.map(\.y)).sorted()
     #expect(rows.count > 1)
-    #expect(height == PlotFrame.height + (rows.last ?? 0) - 14)
+    expectEqual(height, PlotFrame.height + (rows.last ?? 0) - 14)
   }
 }

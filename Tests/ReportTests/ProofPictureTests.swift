@@ -5,6 +5,7 @@ import EddyNode
 import EddyReport
 import EddyRun
 import EddyTiming
+import Expectations
 import Foundation
 import HistoryScripts
 import Skipping
@@ -52,9 +53,9 @@ import Testing
       ]
     }
     let recording = recording(calls)
-    #expect(try ownTypes(recording) == calls.map(\.type))
+    try expectEqual(ownTypes(recording), calls.map(\.type))
     let around = try parse(xml: LamportDiagram(recording, filter: DiagramFilter(around: [0], limit: 5)).svg)
-    #expect(around.messages.count == 82)
+    expectEqual(around.messages.count, 82)
     #expect(around.texts.contains { $0.hasPrefix("82 of 182 messages and 1 operation shown") })
   }
 
@@ -64,7 +65,7 @@ import Testing
       call("n0", "n1", "ask", 200, nil, #""msg_id":2,"key":4"#),
       call("n0", "n1", "ask", 250, 260, #""msg_id":3,"key":5"#),
     ]
-    #expect(try ownTypes(recording(trips)) == ["ask", "ask"])
+    try expectEqual(ownTypes(recording(trips)), ["ask", "ask"])
   }
 
   @Test func whatTheAnswerWaitedForIsShownThoughATimerBeganIt() throws {
@@ -72,7 +73,7 @@ import Testing
       call("n0", "n1", "tick", 300, 310, #""msg_id":1"#), call("n0", "n1", "flush", 880, 890, #""msg_id":2"#),
       call("n1", "n0", "flush_ok", 890, 900, #""in_reply_to":2"#),
     ]
-    #expect(try ownTypes(recording(trips)) == ["flush", "flush_ok"])
+    try expectEqual(ownTypes(recording(trips)), ["flush", "flush_ok"])
   }
 
   @Test func ofTwoRequestsAtOneInstantEachHasItsOwnForward() throws {
@@ -81,7 +82,7 @@ import Testing
       call("n0", "n1", "mine", 100, 110, #""key":4"#),
       call("n0", "n1", "theirs", 100, 110, #""key":7,"to":8"#),
     ]
-    #expect(try ownTypes(recording(trips, [op("write", "8", 100...950)])) == ["mine"])
+    try expectEqual(ownTypes(recording(trips, [op("write", "8", 100...950)])), ["mine"])
   }
 
   @Test func aMessageThatAnAccountNamesComesWithItsReplyAndTheCallBeforeIt() throws {
@@ -93,7 +94,7 @@ import Testing
     ]
     let recording = recording(trips)
     let put = try #require(recording.messages.first { $0.type == "put" }).id
-    #expect(try ownTypes(recording, named: [put]) == trips.map(\.type))
+    try expectEqual(ownTypes(recording, named: [put]), trips.map(\.type))
   }
 
   private struct Citing: Checker {
@@ -134,11 +135,12 @@ import Testing
       let run = try JSONValue(parsing: data)
       let embedded = Set(run["operations"]?.elements.compactMap { $0["end"]?.integer } ?? [])
       #expect(embedded.count < count && embedded.isSuperset(of: cited.map { 2 * $0 + 1 } + [12001]))
-      #expect(run["messages"]?["count"]?.integer == trips.count)
+      expectEqual(run["messages"]?["count"]?.integer, trips.count)
 
       let picture = try parse(xml: try #require(files.first { $0.name == "messages.svg" }).text)
-      #expect(picture.operations.count == cited.count && picture.messages.count == trips.count)
-      #expect(picture.elements("g", style: "wrong").map { $0.title?.prefix(15) } == ["operation 49998"])
+      expectEqual(picture.operations.count, cited.count)
+      expectEqual(picture.messages.count, trips.count)
+      expectEqual(picture.elements("g", style: "wrong").map { $0.title?.prefix(15) }, ["operation 49998"])
       #expect(picture.texts.contains("wrong answer"))
     }
   }

@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyWire
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -17,31 +18,31 @@ import Testing
       <p><b>Cause: </b>n0 crashed (<a href="#op-1">operation 1</a>). Its last output:</p>\
       <pre class="quote">&lt;b&gt; operation 2\n\n  `x`</pre><p>See &lt;log&gt;.</p>
       """
-    #expect(markup.string == expected)
+    expectEqual(markup.string, expected)
   }
 
   @Test func aListItemHasNoParagraphs() {
     var markup = Markup()
     markup.lines("a | b\nc\n| d", hasLinks: true)
-    #expect(markup.string == "a | b\nc<pre class=\"quote\">d</pre>")
+    expectEqual(markup.string, "a | b\nc<pre class=\"quote\">d</pre>")
   }
 
   @Test func aQuotedLineMayStartWithACombiningMark() {
-    #expect(TextBlock.all(in: "| \u{301}x") == [TextBlock(text: "\u{301}x", isQuote: true)])
+    expectEqual(TextBlock.all(in: "| \u{301}x"), [TextBlock(text: "\u{301}x", isQuote: true)])
   }
 
   @Test func oneLineHasNoQuotedOutput() {
-    #expect(failure.firstUnquotedLine == "n0 crashed (operation 1).")
-    #expect("| a\nb\nc".firstUnquotedLine == "b")
-    #expect("a. b:".firstUnquotedLine == "a. b:")
-    #expect("a\n| b\nc".withoutQuotedLines == "a\nc")
+    expectEqual(failure.firstUnquotedLine, "n0 crashed (operation 1).")
+    expectEqual("| a\nb\nc".firstUnquotedLine, "b")
+    expectEqual("a. b:".firstUnquotedLine, "a. b:")
+    expectEqual("a\n| b\nc".withoutQuotedLines, "a\nc")
   }
 
   @Test func aSummaryKeepsTheReasonThatTheOutputGives() {
     let crash = "n0 crashed. Its error:\n| Traceback\n|   ValueError: boom\nIts log:\n| last\nFix it."
-    #expect(crash.headline == "n0 crashed. Output: ValueError: boom")
-    #expect(crash.withInlineReason == "n0 crashed. Fix it. Output: ValueError: boom")
-    #expect("a\nb".headline == "a")
+    expectEqual(crash.headline, "n0 crashed. Output: ValueError: boom")
+    expectEqual(crash.withInlineReason, "n0 crashed. Fix it. Output: ValueError: boom")
+    expectEqual("a\nb".headline, "a")
   }
 
   @Test func aDataRaceIsTheReasonOnlyIfItCausesTheExitCode() {
@@ -50,21 +51,21 @@ import Testing
       let lines = ["WARNING: ThreadSanitizer: data race (pid=2)", race, "==================", lastLine]
       return (["app exited."] + lines.map { String.quotePrefix + $0 }).joined(separator: "\n").headline
     }
-    #expect(headline(lastLine: "ThreadSanitizer: reported 1 warnings") == "app exited. Output: \(race)")
-    #expect(headline(lastLine: "no database") == "app exited. Output: no database")
+    expectEqual(headline(lastLine: "ThreadSanitizer: reported 1 warnings"), "app exited. Output: \(race)")
+    expectEqual(headline(lastLine: "no database"), "app exited. Output: no database")
   }
 
   @Test func theReportShowsTheOutputOfAFailureAsABlock() throws {
     let recording = Recording(nodes: ["n0", "n1"], [message("n0", "n1", "gossip", 10, 20)])
     let files = Report(recording, results: nil, failure: failure, options: [:], command: "eddy").files
     let page = try #require(files.first).text
-    #expect(page.contains("Its last output:</p><pre class=\"quote\">&lt;b&gt; operation 2\n"))
-    #expect(files[1].text.contains("aborted: n0 crashed (operation 1).<"))
+    expectContains(page, "Its last output:</p><pre class=\"quote\">&lt;b&gt; operation 2\n")
+    expectContains(files[1].text, "aborted: n0 crashed (operation 1).<")
   }
 
   @Test func theListOfRunsOmitsQuotedOutput() {
     var entry = StoreIndexEntry(path: ["echo", "20261123T011500"])
     entry.verdict = "aborted: " + failure
-    #expect(StoreIndexPage([entry], total: 1).html.contains(">aborted: n0 crashed (operation 1).</td>"))
+    expectContains(StoreIndexPage([entry], total: 1).html, ">aborted: n0 crashed (operation 1).</td>")
   }
 }

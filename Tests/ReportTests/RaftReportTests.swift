@@ -3,6 +3,7 @@ import EddyNetwork
 import EddyTiming
 import EddyVerdicts
 import EddyWire
+import Expectations
 import HistoryScripts
 import Skipping
 import TestThreads
@@ -66,13 +67,13 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
     #expect(svg.messages.count == 2 && svg.messageNames.allSatisfy { $0.contains("vote") })
     let labels = svg.elements("text", style: "role").map(\.text)
     #expect(Set(labels).isSuperset(of: ["leader, term 2", "candidate, term 3", "leader, term 3"]))
-    #expect(svg.elements("rect", style: "role-leader").compactMap(\.title).count == 2)
+    expectEqual(svg.elements("rect", style: "role-leader").compactMap(\.title).count, 2)
   }
 
   @Test func theLogsAreThoseOfTheChangeThatBrokeTheRule() throws {
     let rows = try diagram().elements("g", style: "member").map { $0.texts.joined(separator: " ") }
-    #expect(
-      rows == ["n0 follower, term 3 1 … 1 2 … 2 commit 88", "n1 leader, term 3 1 … 1", "<n2> down, term 2"])
+    expectEqual(
+      rows, ["n0 follower, term 3 1 … 1 2 … 2 commit 88", "n1 leader, term 3 1 … 1", "<n2> down, term 2"])
   }
 
   @Test func aVoteKeepsItsLabelIfTheNodeCrashesAtOnce() throws {
@@ -86,13 +87,13 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
   }
 
   @Test func heartbeatsAreIdleExceptForTheFirstLoss() {
-    #expect(RaftTraffic(Trace(recording)).idleHeartbeats == [true, true, false, true, false, false, false])
+    expectEqual(RaftTraffic(Trace(recording)).idleHeartbeats, [true, true, false, true, false, false, false])
   }
 
   @Test func aHeartbeatWhoseReplyChangesAStateIsNotIdle() {
     var recording = recording
     recording.raft.changes.insert(change(110, 0, state(.leader, 2, commit: 89)), at: 4)
-    #expect(RaftTraffic(Trace(recording)).idleHeartbeats.prefix(2) == [false, false])
+    expectEqual(RaftTraffic(Trace(recording)).idleHeartbeats.prefix(2), [false, false])
   }
 
   @Test func longLogsKeepTheirFirstConflictAndTheirEnds() {
@@ -109,18 +110,19 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
     var (crashed, plain) = (recording, recording)
     crashed.raft.changes.removeAll { $0.state != nil }
     plain.raft = RaftTrace()
-    #expect(page(crashed) == page(plain))
+    expectEqual(page(crashed), page(plain))
   }
 
   @Test func storedResultsLeadToTheMoment() throws {
     let example: JSONValue = ["moment": ["time": 710_000_000, "node": 1, "change": 6]]
     let raft: JSONValue = ["anomalies": [["name": "two-leaders", "examples": [example]]]]
     let summary = RunSummary(["workload": ["anomalies": [["name": "stale-read"]]], "raft": raft])
-    #expect(summary.anomalies.map(\.moment) == [moment, nil])
+    expectEqual(summary.anomalies.map(\.moment), [moment, nil])
     let failure = try #require(recording.failurePoint(operations: [], moment: moment))
-    #expect(failure.time == moment.time && failure.node == 1)
-    #expect(
-      recording.mergedLog(failure: failure).map(\.text) == ["the anomaly shows in the Raft state of n1"])
+    expectEqual(failure.time, moment.time)
+    expectEqual(failure.node, 1)
+    expectEqual(
+      recording.mergedLog(failure: failure).map(\.text), ["the anomaly shows in the Raft state of n1"])
     #expect(recording.failurePoint(operations: [], moment: Anomaly.Moment(time: .zero, node: 3)) == nil)
   }
 
@@ -133,7 +135,7 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
       recording.raft.end = 100_000.ms
       let page = suite.page(recording)
       #expect(page.utf8.count < 1_700_000)
-      #expect(page.contains(#""total":100000"#))
+      expectContains(page, #""total":100000"#)
     }
   }
 }

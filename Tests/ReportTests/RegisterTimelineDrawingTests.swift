@@ -4,6 +4,7 @@ import EddyNetwork
 import EddyNode
 import EddyReport
 import EddyRun
+import Expectations
 import Foundation
 import HistoryScripts
 import TestThreads
@@ -18,7 +19,7 @@ import Testing
     let report = Report(recording, results: results, options: [:], command: "eddy")
     let file = try #require(report.files.first { $0.name == "figure-1.svg" })
     let page = try #require(report.files.first { $0.name == "index.html" })
-    #expect(page.text.contains(") cannot be linearized"))
+    expectContains(page.text, ") cannot be linearized")
     return try parse(xml: file.text)
   }
 
@@ -34,12 +35,12 @@ import Testing
   @Test func theOffenderIsRedAndTheOthersHaveTheirPlaces() throws {
     let picture = try picture(staleRead)
     let offenders = picture.elements("rect", style: "wrong")
-    #expect(offenders.count == 1)
-    #expect(
-      offenders.first?.title
-        == "r 1, process 3 on n0, invoked at 0.004 s (operation 6), completed at 0.006 s (operation 7)")
-    #expect(picture.elements("rect", style: "known").count == 2)
-    #expect(picture.elements("text", style: "rank").map(\.text) == ["1", "2"])
+    expectEqual(offenders.count, 1)
+    expectEqual(
+      offenders.first?.title,
+      "r 1, process 3 on n0, invoked at 0.004 s (operation 6), completed at 0.006 s (operation 7)")
+    expectEqual(picture.elements("rect", style: "known").count, 2)
+    expectEqual(picture.elements("text", style: "rank").map(\.text), ["1", "2"])
     #expect(picture.texts.contains("key 7: the red operation (r 1) cannot be linearized"))
     for label in ["w 1", "w 2", "r 1"] { #expect(picture.texts.contains(label)) }
     #expect(!picture.texts.contains("w 5"))
@@ -50,7 +51,7 @@ import Testing
     let picture = try picture(staleRead)
     let circles = picture.elements("circle", style: "point").map { number($0, "cx") }
     let bars = picture.elements("rect", style: "known")
-    #expect(circles == circles.sorted())
+    expectEqual(circles, circles.sorted())
     for (circle, bar) in zip(circles, bars) {
       #expect(circle > number(bar, "x") && circle < number(bar, "x") + number(bar, "width"))
     }
@@ -59,7 +60,7 @@ import Testing
   @Test func theRegistersValuesStandBelow() throws {
     let picture = try picture(staleRead)
     let states = picture.elements("rect", style: "state")
-    #expect(states.map(\.title) == ["key 7 is null", "key 7 is 1", "key 7 is 2"])
+    expectEqual(states.map(\.title), ["key 7 is null", "key 7 is 1", "key 7 is 2"])
     // During the offender's time it is another than the one needed.
     let offender = try #require(picture.elements("rect", style: "wrong").first)
     let last = try #require(states.last)
@@ -77,15 +78,15 @@ import Testing
     let offender = try #require(picture.elements("rect", style: "wrong").first)
     #expect(
       number(unknown, "x") + number(unknown, "width") > number(offender, "x") + number(offender, "width"))
-    #expect(unknown.title?.contains("outcome unknown") == true)
+    expectEqual(unknown.title?.contains("outcome unknown"), true)
   }
 
   @Test func ofALongHistoryOnlyTheProofIsDrawn() throws {
     var spans = (0..<100).map { op("write", "[1,\($0)]", (2 * $0)...(2 * $0 + 1)) }
     spans.append(op("read", "[1,null]", result: "[1,50]", 300...301))
     let picture = try picture(spans)
-    #expect(picture.elements("rect", style: "known").count == 2)
-    #expect(picture.elements("rect", style: "state").first?.title == "key 1 is ?")
+    expectEqual(picture.elements("rect", style: "known").count, 2)
+    expectEqual(picture.elements("rect", style: "state").first?.title, "key 1 is ?")
     #expect(picture.texts.contains { $0.contains("are shown (3 of 101)") })
   }
 }

@@ -4,6 +4,7 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyTiming
+import Expectations
 import Foundation
 import HistoryScripts
 import TestThreads
@@ -45,27 +46,27 @@ import Testing
     let wrong = try #require(page.range(of: explanation))
     let diagram = try #require(page.range(of: "class=\"lamport\""))
     let plot = try #require(page.range(of: "id=\"operations-over-time\""))
-    #expect(page.contains(">Invalid</p>"))
+    expectContains(page, ">Invalid</p>")
     #expect(wrong.lowerBound < diagram.lowerBound && diagram.lowerBound < plot.lowerBound)
-    #expect(page.contains("eddy simulate -w broadcast --seed 5"))
-    #expect(page.contains("&lt;started&gt; &amp; well"))
+    expectContains(page, "eddy simulate -w broadcast --seed 5")
+    expectContains(page, "&lt;started&gt; &amp; well")
   }
 
   /// The operations that prove an anomaly stand with what they returned; of a long list with what matters of it.
   @Test func anAnomalyHasItsOperationsWithTheirResults() throws {
     let (recording, results) = failing
     let page = try #require(report(recording, results)["index.html"])
-    #expect(page.contains("<td><code>broadcast 1</code></td><td>ok</td>"))
-    #expect(page.contains("<td><code>read</code></td><td>ok <code>[]</code></td>"))
-    #expect(
-      page.contains(##"<a href="#story-0">"##) && page.contains(#""stories":[{"name":"lost","value":"1""#))
+    expectContains(page, "<td><code>broadcast 1</code></td><td>ok</td>")
+    expectContains(page, "<td><code>read</code></td><td>ok <code>[]</code></td>")
+    expectContains(page, ##"<a href="#story-0">"##)
+    expectContains(page, #""stories":[{"name":"lost","value":"1""#)
 
     let adds = (0..<20).map { op("broadcast", "\($0)", 10...20) }
     let rest = "\((0..<19).map { $0 })"
     let long = Recording(nodes: ["n0"], adds + [op("read", result: rest, 30...45)], [])
     let lost = Results(
       history: long.history, network: NetworkStatistics(), workload: SetFullChecker(add: "broadcast"))
-    #expect(try #require(report(long, lost)["index.html"]).contains("ok 19 values, without 19</td>"))
+    try expectContains(#require(report(long, lost)["index.html"]), "ok 19 values, without 19</td>")
   }
 
   @Test func manyCasesOfOneAnomalyAreOneCard() throws {
@@ -74,10 +75,10 @@ import Testing
     let results = Results(
       history: recording.history, network: NetworkStatistics(), workload: SetFullChecker(add: "broadcast"))
     let page = try #require(report(recording, results)["index.html"])
-    #expect(page.components(separatedBy: "<article class=\"anomaly\">").count == 3)
-    #expect(page.contains("Invalid: 1 unexpected value, 1,990 lost values."))
-    #expect(page.contains("<h3>lost: 1,990 lost values</h3>"))
-    #expect(page.contains("1,990 of the 1,990 values that clients submitted were lost."))
+    expectEqual(page.components(separatedBy: "<article class=\"anomaly\">").count, 3)
+    expectContains(page, "Invalid: 1 unexpected value, 1,990 lost values.")
+    expectContains(page, "<h3>lost: 1,990 lost values</h3>")
+    expectContains(page, "1,990 of the 1,990 values that clients submitted were lost.")
   }
 
   /// The values that became stable say nothing of the others.
@@ -93,17 +94,17 @@ import Testing
 
   @Test func aPassingRunSaysSo() throws {
     let (recording, results, _) = Recording.broadcast(faults: [])
-    #expect(results.validity == .valid)
+    expectEqual(results.validity, .valid)
     let page = try #require(report(recording, results)["index.html"])
-    #expect(page.contains(">Valid</p>"))
-    #expect(page.contains("Valid: all checks passed."))
+    expectContains(page, ">Valid</p>")
+    expectContains(page, "Valid: all checks passed.")
   }
 
   @Test func aRunThatBrokeOffSaysWhy() throws {
     let recording = Recording(nodes: ["n0"], [message("c0", "n0", "init", 0, 0)])
     let page = try #require(report(recording, nil, failure: "node n0 crashed: exit <1>")["index.html"])
-    #expect(page.contains(">Aborted</p>"))
-    #expect(page.contains("node n0 crashed: exit &lt;1&gt;"))
+    expectContains(page, ">Aborted</p>")
+    expectContains(page, "node n0 crashed: exit &lt;1&gt;")
   }
 
   @Test func thePageNeedsNothingBesideItself() throws {
@@ -121,9 +122,9 @@ import Testing
     let page = try #require(report(recording, results)["index.html"])
     let data = try #require(
       page.components(separatedBy: #"id="run-data">"#).last?.components(separatedBy: "</script>").first)
-    #expect(data.contains(#"\u003c/title>\u003cscript>alert(1)"#))
+    expectContains(data, #"\u003c/title>\u003cscript>alert(1)"#)
     #expect(!data.contains("<"))
-    #expect(page.components(separatedBy: "<script").count == 3)
+    expectEqual(page.components(separatedBy: "<script").count, 3)
   }
 
   /// Of a long run the page has a stretch around the first anomaly, whole messages, and says which.
@@ -137,7 +138,9 @@ import Testing
     let report = Report(recording, results: results, options: [:], command: "eddy simulate")
     let trace = Trace(recording)
     let whole = EmbeddedWindow(trace, around: 0, limit: 50)
-    #expect(whole.excerpt == nil && whole.messages.count == 50 && whole.events.count == trace.events.count)
+    expectEqual(whole.excerpt, nil)
+    expectEqual(whole.messages.count, 50)
+    expectEqual(whole.events.count, trace.events.count)
     let focus = try #require(trace.events.lastIndex { $0.kind == .complete })
     let window = EmbeddedWindow(trace, around: focus, limit: 10)
     #expect(window.messages.count < 20 && window.events.contains(focus))
@@ -148,7 +151,8 @@ import Testing
           && embedded.isSuperset(of: trace.arrivals[message].map { Int($0) }))
     }
     let json = String(decoding: EmbeddedRun(report, trace, messageLimit: 10).json, as: UTF8.self)
-    #expect(json.contains(#""excerpt":["#) && json.contains(#""messageCount":50"#))
+    expectContains(json, #""excerpt":["#)
+    expectContains(json, #""messageCount":50"#)
   }
 
   @Test func everyPictureIsWellFormed() throws {
@@ -163,7 +167,7 @@ import Testing
 
   @Test func theSameRunMakesTheSameBytes() {
     let (first, second) = (Recording.broadcast(), Recording.broadcast())
-    #expect(report(first.recording, first.results) == report(second.recording, second.results))
+    expectEqual(report(first.recording, first.results), report(second.recording, second.results))
   }
 
   @Test func faultsAreShadedAndListed() throws {
@@ -172,7 +176,7 @@ import Testing
     let faults = run.recording.history.operations.count { $0.function == "start-partition" }
     let rate = try parse(xml: try #require(files["rate.svg"]))
     #expect(faults > 0)
-    #expect(rate.elements("rect", style: "fault").filter { $0.title != nil }.count == faults)
+    expectEqual(rate.elements("rect", style: "fault").filter { $0.title != nil }.count, faults)
   }
 
   @Test func latencyPlotsShowEveryOutcome() throws {
@@ -188,7 +192,7 @@ import Testing
     let marks = plot.children.filter { $0.style.contains("dot") }.flatMap(\.children).compactMap {
       $0.attributes["class"]
     }
-    #expect(marks == ["ok", "info", "fail"])
+    expectEqual(marks, ["ok", "info", "fail"])
     #expect(plot.texts.contains("failed") && plot.texts.contains("indeterminate"))
   }
 

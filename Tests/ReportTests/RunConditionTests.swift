@@ -5,6 +5,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyStore
+import Expectations
 import TestThreads
 import Testing
 
@@ -44,12 +45,12 @@ import Testing
     let results = failed.results.explained(
       by: Recording(failed.run, log: failed.log), reruns: trials, mistakes: [])
     let line: String? = results.anomalies.first?.examples.first?.cause?.line
-    #expect(line == "Cause: The failure needs no fault, only \(condition.name(in: plan)).")
+    expectEqual(line, "Cause: The failure needs no fault, only \(condition.name(in: plan)).")
 
     var shrinker = Shrinker { condition.isSet(in: $0) }
     let smallest: SimulationPlan = shrinker.shrink(plan)
-    #expect(RunCondition.all(in: smallest) == [condition])
-    #expect(smallest.conditions.linkSpread == 0)
+    expectEqual(RunCondition.all(in: smallest), [condition])
+    expectEqual(smallest.conditions.linkSpread, 0)
   }
 
   @Test(arguments: 1...4) func theSameNodeIsSlowInARerunWithoutClockSkew(seed: Int) throws {
@@ -61,7 +62,7 @@ import Testing
     let skew: RunCondition = RunCondition.all(in: plan)[0]
     skew.remove(&plan)
     let second: UInt64? = plan.run(makeHandler: { _ in Generator(step: 1) })?.digest
-    #expect(plan.conditions.clockSkew == 0)
-    #expect(first == second)
+    expectEqual(plan.conditions.clockSkew, 0)
+    expectEqual(first, second)
   }
 }

@@ -7,6 +7,7 @@ import EddySimulation
 import EddyStore
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import Foundation
 import HistoryScripts
 import TestThreads
@@ -25,16 +26,17 @@ import Testing
   @Test func equalRunsHaveNoDifference() {
     let difference = RunDifference(recording(trips), recording(trips))
     #expect(difference.isEmpty && difference.time == nil)
-    #expect(difference.words(("A", "B")) == "The runs are identical (8 steps each).")
+    expectEqual(difference.words(("A", "B")), "The runs are identical (8 steps each).")
   }
 
   @Test func aLostMessageIsADifferenceWhereItIsLostAndNotWhereItIsSent() {
     var changed = trips
     changed[1] = lost("n0", "n1", "gossip", 12, at: 20, .request)
     let difference = RunDifference(recording(trips), recording(changed))
-    #expect(difference.time == 20.ms)
-    #expect(
-      difference.words(("A", "B")).split(separator: "\n") == [
+    expectEqual(difference.time, 20.ms)
+    expectEqual(
+      difference.words(("A", "B")).split(separator: "\n"),
+      [
         "The runs are identical for 4 steps. Last in common: 0.012 s, n0 sends n1 gossip (message 1): "
           + #"{"src":"n0","dest":"n1","body":{"type":"gossip","payload":{}}}."#,
         "Next in run A: 0.020 s, n1 receives gossip (message 1) from n0.",
@@ -45,7 +47,7 @@ import Testing
   @Test func anotherBodyIsADifference() {
     var changed = trips
     changed[1].payload = "1"
-    #expect(RunDifference(recording(trips), recording(changed)).time == 12.ms)
+    expectEqual(RunDifference(recording(trips), recording(changed)).time, 12.ms)
   }
 
   @Test func longContentIsCutAroundItsDifference() {
@@ -70,18 +72,18 @@ import Testing
     let comparison = Comparison(
       stored(first, ["replay": "", "origin": 30_000_000]),
       stored(second, ["replay": "", "origin": 33_000_000]))
-    #expect(comparison.difference.commonCount == 3)
+    expectEqual(comparison.difference.commonCount, 3)
   }
 
   @Test func anEntryIsADifference() {
     let difference = RunDifference(recording(trips), recording(trips, [op("write", "8", 10...40)]))
-    #expect(difference.time == 10.ms)
-    #expect(difference.sides[0].next == "0.010 s, process 0 invokes write 7 (history entry 0)")
+    expectEqual(difference.time, 10.ms)
+    expectEqual(difference.sides[0].next, "0.010 s, process 0 invokes write 7 (history entry 0)")
   }
 
   @Test func oneRunMayEndBeforeTheOther() {
     let difference = RunDifference(recording(trips), recording(Array(trips.dropLast())))
-    #expect(difference.words(("A", "B")).contains("Next in run A: 0.040 s, n0 sends c0 write_ok (message 2)"))
+    expectContains(difference.words(("A", "B")), "Next in run A: 0.040 s, n0 sends c0 write_ok (message 2)")
     let nothing = RunDifference(recording(trips), recording([], []))
     #expect(nothing.words(("A", "B")).hasPrefix("The runs differ from the start."))
     #expect(nothing.words(("A", "B")).hasSuffix("Run B ends there."))
@@ -99,10 +101,10 @@ import Testing
     let first = stored(recording(trips), ["origin": 0])
     let second = stored(recording(changed), ["origin": 0, "delay": .string(delay)])
     let difference = Comparison(first, second).difference
-    #expect(difference.time == 20.ms)
-    #expect(difference.sides[0].next == "0.020 s, n1 receives gossip (message 1) from n0")
+    expectEqual(difference.time, 20.ms)
+    expectEqual(difference.sides[0].next, "0.020 s, n1 receives gossip (message 1) from n0")
     let late = "0.020 s, gossip (message 1) from n0 to n1 is \(reason): it arrives at 0.045 s"
-    #expect(difference.sides[1].next == late)
+    expectEqual(difference.sides[1].next, late)
   }
 
   /// Instants and the order of messages differ each time.
@@ -118,13 +120,13 @@ import Testing
     #expect(
       same.words(("A", "B")).hasSuffix("\nThe client histories are identical (1 operation each)."))
     let different = compare("8")
-    #expect(different.difference.time == 40.ms)
+    expectEqual(different.difference.time, 40.ms)
     let next = """
       0.011 s, process 0 invokes write 7 (history entry 0); \
       0.045 s, process 0 completes write 8, ok (history entry 1)
       """
-    #expect(different.difference.sides[1].next == next)
-    #expect(different.html.contains("where the client histories diverge"))
+    expectEqual(different.difference.sides[1].next, next)
+    expectContains(different.html, "where the client histories diverge")
   }
 
   // MARK: The page
@@ -149,21 +151,22 @@ import Testing
     let message = try #require(
       messages.dropFirst(messages.count / 2).first { $0.type == "gossip" && $0.received.count == 1 })
     let comparison = Comparison(whole, try simulated([message.id]))
-    #expect(comparison.difference.time == message.received[0])
-    #expect(comparison.difference.sides[1].next?.contains("(message \(message.id))") == true)
-    #expect(comparison.difference.sides[1].next?.hasSuffix("is dropped (requested with --drop)") == true)
+    expectEqual(comparison.difference.time, message.received[0])
+    expectEqual(comparison.difference.sides[1].next?.contains("(message \(message.id))"), true)
+    expectEqual(comparison.difference.sides[1].next?.hasSuffix("is dropped (requested with --drop)"), true)
     let html = comparison.html
     let marks = html.matches(of: /<path d="M0 ([0-9.]+)H/).compactMap { Double($0.1) }
     let spaces = html.matches(of: /<svg width="1" height="([0-9.]+)"/).compactMap { Double($0.1) }
-    #expect(marks.count == 2 && spaces.count == 2)
+    expectEqual(marks.count, 2)
+    expectEqual(spaces.count, 2)
     #expect(abs(marks[0] + spaces[0] - marks[1] - spaces[1]) < 0.3)
-    #expect(html.matches(of: /<figcaption>/).count == 2)
+    expectEqual(html.matches(of: /<figcaption>/).count, 2)
     // Of the options only what was dropped differs.
     let rows = html.matches(of: /<tr><th scope="row">([^<]*)<\/th>/).map { String($0.1) }
-    #expect(
-      rows == ["directory", "verdict", "anomalies", "command", "messages", "history entries", "drop"])
+    expectEqual(
+      rows, ["directory", "verdict", "anomalies", "command", "messages", "history entries", "drop"])
     #expect(html.contains("store/&lt;b&gt;&amp;amp;") && !html.contains("<b>"))
-    #expect(html.contains("--drop \(message.id)"))
+    expectContains(html, "--drop \(message.id)")
   }
 
   @Test func equalRunsHaveAPageWithoutDiagrams() throws {

@@ -5,6 +5,7 @@ import EddyReport
 import EddyRun
 import EddyTiming
 import EddyWire
+import Expectations
 import HistoryScripts
 import Skipping
 import TestThreads
@@ -76,8 +77,9 @@ import Testing
   }
 
   @Test func anAccountHasTheFaultThatIsNeededAndWhatCameBefore() {
-    #expect(
-      account { !$0.contains(0) } == [
+    expectEqual(
+      account { !$0.contains(0) },
+      [
         "Starting at 1.100 s, 1 message between till and ledger was lost: `POST /` to ledger (message 0).",
         "At 1.600 s, till reached \"again\" (event 1).",
         "Earlier test commands: serial_driver_clean 2 times, most recently from 0.300 s to 0.400 s (command 2); "
@@ -90,14 +92,14 @@ import Testing
 
   @Test func anAccountClaimsOnlyWhatRepetitionsHaveShown() {
     let needless = account { _ in true }
-    #expect(needless.last == "This failure also occurs without faults.")
+    expectEqual(needless.last, "This failure also occurs without faults.")
     #expect(!needless.contains { $0.hasPrefix("From") || $0.hasPrefix("Starting at") })
-    #expect(account { _ in nil }.last == "It is unknown whether the failure depends on a fault.")
+    expectEqual(account { _ in nil }.last, "It is unknown whether the failure depends on a fault.")
     #expect(
       account { $0.count < 2 }.contains("It still occurs with only fault 0."))
-    #expect(
-      account { $0.count < 2 ? nil : false }.last?.hasSuffix("It is unknown which faults it depends on.")
-        == true)
+    expectEqual(
+      account { $0.count < 2 ? nil : false }.last?.hasSuffix("It is unknown which faults it depends on."),
+      true)
   }
 
   @Test func aPageHasTablesAndNothingAboutClients() throws {
@@ -111,7 +113,7 @@ import Testing
     for link in ["event-2", "event-1", "command-2", "story-0"] { #expect(text.contains("href=\"#\(link)\"")) }
     for word in [" clients", ">clients", "operation", "latency"] { #expect(!text.contains(word), "\(word)") }
     #expect(!page.contains("<once>") && !page.contains("<b>said"))
-    #expect(files.keys.sorted().filter { !$0.hasPrefix("message") } == ["index.html"])
+    expectEqual(files.keys.sorted().filter { !$0.hasPrefix("message") }, ["index.html"])
   }
 
   @Test func thePictureShowsTheFailureAndWhatItsAccountNames() throws {
@@ -125,8 +127,7 @@ import Testing
   @Test func aFailureOfTheSetUpNeedsNeitherMessagesNorFaults() throws {
     var recording = Recording(nodes: Self.nodes, [])
     recording.testRecord.commands = [command("first_fill", -900, -100, code: 1)]
-    #expect(
-      try #require(files(recording)["messages.svg"]).contains(">first_fill exited with code 1</text>"))
+    try expectContains(#require(files(recording)["messages.svg"]), ">first_fill exited with code 1</text>")
   }
 
   @Test func aRecordWithoutInstantsHasNoStory() throws {
@@ -146,9 +147,9 @@ import Testing
     var paused = Recording(
       nodes: Self.nodes, [], [message("till", "ledger", "GET /", 1100, 1101)], nemesis: pause)
     paused.testRecord = recording.testRecord
-    #expect(
-      judged(paused).explained(by: paused).anomalies[0].examples[0].circumstances[1]
-        == "Starting at 1.100 s, 1 message between till and ledger reached a paused node: `GET /` to ledger (message 0)."
+    expectEqual(
+      judged(paused).explained(by: paused).anomalies[0].examples[0].circumstances[1],
+      "Starting at 1.100 s, 1 message between till and ledger reached a paused node: `GET /` to ledger (message 0)."
     )
   }
 
@@ -161,9 +162,8 @@ import Testing
       selfDriven: recording.history, record: TestRecord(), nodes: Self.nodes, network: nil, checker: Refusal()
     ).explained(by: recording)
     #expect(results.anomalies[0].examples[0].circumstances.isEmpty && results.likelyCauses.isEmpty)
-    #expect(
-      Report(recording, results: results, options: [:], command: "").files[0].text.contains("href=\"#story-0")
-    )
+    expectContains(
+      Report(recording, results: results, options: [:], command: "").files[0].text, "href=\"#story-0")
   }
 
   private struct Refusal: Checker {
@@ -177,9 +177,9 @@ import Testing
   @Test func runsPartAtACommand() {
     var other = recording
     other.testRecord.commands[1].ending = .exited(code: 2)
-    #expect(
-      RunDifference(recording, other).sides[1].next
-        == "0.200 s, in client: serial_driver_clean exited with code 2")
+    expectEqual(
+      RunDifference(recording, other).sides[1].next,
+      "0.200 s, in client: serial_driver_clean exited with code 2")
   }
 
   @Suite(.long) struct Long {

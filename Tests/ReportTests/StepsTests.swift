@@ -1,4 +1,5 @@
 import EddyNode
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -13,5 +14,5 @@ import Testing
     (#"[["send","a ], \"\\",[0,{"x":"\u0061"}]],["poll"]]"#, #"send "a ], \"\\" [0,{"x":"\u0061"}], poll"#),
     ("[[1,2]]", nil), (#"[["read",1]]"#, nil), (#""[[\"r\"""#, nil), ("[]", nil),
   ])
-  func stepsLoseTheirBrackets(json: String, steps: String?) { #expect(json.json.steps == steps) }
+  func stepsLoseTheirBrackets(json: String, steps: String?) { expectEqual(json.json.steps, steps) }
 }

@@ -3,6 +3,7 @@ import EddyHistory
 import EddyNetwork
 import EddyReport
 import EddyRun
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -57,8 +58,9 @@ import Testing
   @Test func aReadThatTheServiceAnsweredFromAnOlderStateIsNamed() {
     let adds = swap("n0", 1, 11, 0, 3) + swap("n0", 2, 31, 3, 5)
     let spans = [add("3", 10...20), add("2", 30...40), finalRead("3", 50...60, on: "n1")]
-    #expect(
-      circumstances(spans, adds + call("n1", "read", 1, 51, value: 3, isOld: true)) == [
+    expectEqual(
+      circumstances(spans, adds + call("n1", "read", 1, 51, value: 3, isOld: true)),
+      [
         """
         seq-kv answered n1's read of \"sum\" at 0.052 s (message 10) with 3. That is a stale read, \
         which a sequentially consistent store allows. The latest value was 5, written by n0 at 0.031 s \
@@ -71,8 +73,9 @@ import Testing
   @Test func anAddThatWasAcknowledgedThoughItsSwapWasRefusedIsNamed() {
     let spans = [add("3", 10...20), add("2", 30...40), finalRead("3", 50...60, on: "n1")]
     let read = call("n1", "read", 1, 51, value: 3)
-    #expect(
-      circumstances(spans, swap("n0", 1, 11, 0, 3) + swap("n0", 2, 31, 0, 2, error: 22) + read) == [
+    expectEqual(
+      circumstances(spans, swap("n0", 1, 11, 0, 3) + swap("n0", 2, 31, 0, 2, error: 22) + read),
+      [
         """
         seq-kv rejected n0's compare-and-set of \"sum\" from 0 to 2 at 0.031 s (message 5). n0 still \
         acknowledged the add (operation 2).
@@ -86,7 +89,7 @@ import Testing
     let reads =
       call("n1", "read", 1, 51, error: 20, isOld: true) + call("n1", "read", 2, 52, value: 3)
     let circumstances = circumstances(spans, swap("n0", 1, 11, 0, 3) + reads)
-    #expect(circumstances.first?.contains("with \"key does not exist\". That is a stale read") == true)
+    expectEqual(circumstances.first?.contains("with \"key does not exist\". That is a stale read"), true)
   }
 
   /// Of two adds of 2 at a time one needs a second attempt. What is missing is not theirs.
@@ -97,6 +100,6 @@ import Testing
     let calls =
       swap("n0", 1, 12, 0, 2) + swap("n0", 2, 15, 0, 2, error: 22) + swap("n0", 3, 20, 2, 4)
       + call("n1", "read", 1, 51, value: 4)
-    #expect(circumstances(spans, calls) == [])
+    expectEqual(circumstances(spans, calls), [])
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -8,14 +9,14 @@ import Testing
     let css =
       "/* A comment. */\na :hover,\np > b {\n  height: max(1px, 9vh - 2px);\n  margin: 0\n    auto;\n}\n"
     let minified = Stylesheet.minified([UInt8](css.utf8))
-    #expect(minified == "a :hover,p>b{height:max(1px,9vh - 2px);margin:0 auto}")
+    expectEqual(minified, "a :hover,p>b{height:max(1px,9vh - 2px);margin:0 auto}")
   }
 
   @Test func darkRulesKeepTheirPrecedence() {
     let theme = Theme(":root{--a:red;--b:var(--a)}@media (prefers-color-scheme:dark){:root{--a:pink}}")
     let css = theme.inlined(into: "g{rx:3}.a{fill:var(--b)}.b{fill:none}")
-    #expect(
-      css == "g{rx:3}.a{fill:red}.b{fill:none}@media(prefers-color-scheme:dark){.a{fill:pink}.b{fill:none}}")
+    expectEqual(
+      css, "g{rx:3}.a{fill:red}.b{fill:none}@media(prefers-color-scheme:dark){.a{fill:pink}.b{fill:none}}")
   }
 
   @Test func svgFilesNeedNoCustomProperties() {

@@ -2,6 +2,7 @@ import EddyNetwork
 import EddyNode
 import EddyReport
 import EddyTiming
+import Expectations
 import Foundation
 import HistoryScripts
 import TestThreads
@@ -14,7 +15,7 @@ import Testing
   {
     let file = TraceEventFile(recording, filter: filter)
     let object = try #require(try JSONSerialization.jsonObject(with: Data(file.json)) as? [String: Any])
-    #expect(object["displayTimeUnit"] as? String == "ms")
+    expectEqual(object["displayTimeUnit"] as? String, "ms")
     return try #require(object["traceEvents"] as? [[String: Any]])
   }
 
@@ -38,20 +39,24 @@ import Testing
     let names = events.filter { $0["name"] as? String == "thread_name" }.compactMap { event in
       (event["args"] as? [String: Any])?["name"] as? String
     }
-    #expect(names.sorted() == ["c0", "n0", "n1"])
+    expectEqual(names.sorted(), ["c0", "n0", "n1"])
     let slice = try #require(events.first { $0["cat"] as? String == "operation" })
-    #expect(slice["ph"] as? String == "X" && slice["name"] as? String == "write 7")
-    #expect(number(slice, "ts") == 10_000 && number(slice, "dur") == 30_000)
+    expectEqual(slice["ph"] as? String, "X")
+    expectEqual(slice["name"] as? String, "write 7")
+    expectEqual(number(slice, "ts"), 10_000)
+    expectEqual(number(slice, "dur"), 30_000)
   }
 
   @Test func aMessageIsAFlowBetweenTwoSlices() throws {
     let events = try events(recording)
     let begins = events.filter { $0["ph"] as? String == "s" }
     let ends = events.filter { $0["ph"] as? String == "f" }
-    #expect(begins.count == 3 && ends.count == 3)
-    #expect(Set(begins.compactMap { number($0, "id") }).count == 3)
-    #expect(begins.compactMap { number($0, "id") }.sorted() == ends.compactMap { number($0, "id") }.sorted())
-    #expect(ends.compactMap { number($0, "ts") }.sorted() == [10_000, 30_000, 35_000])
+    expectEqual(begins.count, 3)
+    expectEqual(ends.count, 3)
+    expectEqual(Set(begins.compactMap { number($0, "id") }).count, 3)
+    expectEqual(
+      begins.compactMap { number($0, "id") }.sorted(), ends.compactMap { number($0, "id") }.sorted())
+    expectEqual(ends.compactMap { number($0, "ts") }.sorted(), [10_000, 30_000, 35_000])
     for flow in begins + ends {
       // A flow belongs to a slice of the same thread that is open at its time.
       #expect(
@@ -59,16 +64,17 @@ import Testing
           $0["ph"] as? String == "X" && number($0, "tid") == number(flow, "tid")
             && number($0, "ts") == number(flow, "ts")
         })
-      #expect(flow["bp"] as? String == "e")
+      expectEqual(flow["bp"] as? String, "e")
     }
     let loss = try #require(events.first { $0["ph"] as? String == "i" })
-    #expect(loss["name"] as? String == "lost gossip: partition" && number(loss, "ts") == 25_000)
+    expectEqual(loss["name"] as? String, "lost gossip: partition")
+    expectEqual(number(loss, "ts"), 25_000)
   }
 
   @Test func aFaultIsAnAsynchronousSlice() throws {
     let faults = try events(recording).filter { $0["cat"] as? String == "fault" }
-    #expect(faults.compactMap { $0["ph"] as? String } == ["b", "e"])
-    #expect(faults.compactMap { number($0, "ts") } == [21_000, 28_000])
+    expectEqual(faults.compactMap { $0["ph"] as? String }, ["b", "e"])
+    expectEqual(faults.compactMap { number($0, "ts") }, [21_000, 28_000])
     #expect(faults.allSatisfy { $0["name"] as? String == "partition (one)" && number($0, "id") == 0 })
   }
 

@@ -6,6 +6,7 @@ import EddySimulation
 import EddyStore
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import HistoryScripts
 import Skipping
 import TestThreads
@@ -61,10 +62,10 @@ import Testing
       }
       let recording = Recording(nodes: ["n0"], concurrency: 100, history: History(entries), messages: [])
       let trace = Trace(recording, around: [299_999, 120_000])
-      #expect(trace.lanes.count == 101)
+      expectEqual(trace.lanes.count, 101)
       #expect((100_000...110_000).contains(trace.events.count))
       for entry in [299_999, 299_998, 120_000, 160_000] { #expect(trace.eventOfEntry[entry] != nil) }
-      #expect(trace.eventOfEntry[0] == nil)
+      expectEqual(trace.eventOfEntry[0], nil)
       #expect(Trace(recording).eventOfEntry[0] != nil)
       #expect(suite.clientsOutOfOrder(trace).isEmpty)
     }

@@ -3,6 +3,7 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyTiming
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -35,7 +36,7 @@ import Testing
     let paths: [String] = plot.children.filter { $0.style.contains("dot") }.compactMap {
       $0.children.first?.attributes["d"]
     }
-    #expect(paths == ["M64 162h0", "M64 62h0", "M711 62m0 -5l5 9h-10z"])
+    expectEqual(paths, ["M64 162h0", "M64 62h0", "M711 62m0 -5l5 9h-10z"])
     #expect(plot.texts.contains("not seen on all nodes"))
   }
 
@@ -48,7 +49,7 @@ import Testing
         message("n0", "n1", "gossip", 30, 35, payload: "[2]"),
         message("n1", "n2", "gossip", 40, 100, payload: "[29]"),
       ])
-    #expect(try texts(recording) == [["10"], ["85"], ["200"]])
+    try expectEqual(texts(recording), [["10"], ["85"], ["200"]])
   }
 
   /// The node has the value even if its acknowledgement never comes.
@@ -56,7 +57,7 @@ import Testing
     let recording = Recording(
       nodes: ["n0", "n1"], [op("broadcast", "29", 10...20, nil), op("read", result: "[29]", 200...210)],
       [message("c0", "n0", "broadcast", 10, 15, payload: "29")])
-    #expect(try texts(recording) == [["5"], ["never"]])
+    try expectEqual(texts(recording), [["5"], ["never"]])
   }
 
   @Test func whatNeverArrivesIsMarked() throws {
@@ -64,7 +65,7 @@ import Testing
       nodes: ["n0", "n1"], [op("broadcast", "29", 10...20), op("read", result: "[]", 200...210, on: "n1")],
       [lost("n0", "n1", "gossip", 30, at: 31, .partition)])
     let matrix = try #require(ValueSpread(recording)?.losses)
-    #expect(matrix.rows[1].cells[0]?.tone == .bad)
+    expectEqual(matrix.rows[1].cells[0]?.tone, .bad)
     #expect(matrix.rows[0].cells[0]?.tone != .bad)
   }
 
@@ -79,8 +80,8 @@ import Testing
       ], [message("n0", "n1", "gossip", 20, 25, payload: "[1]")])
     let rows = try #require(ValueSpread(recording)?.losses).rows
     let cells = rows.map { $0.cells.map { $0?.tone } }
-    #expect(cells == [[.good], [.bad], [.plain]])
-    #expect(rows[1].cells.map { $0?.text } == ["lost"])
+    expectEqual(cells, [[.good], [.bad], [.plain]])
+    expectEqual(rows[1].cells.map { $0?.text }, ["lost"])
   }
 
   /// Messages may have other numbers, such as times: what nodes knew is what counts if it is recorded. A number may
@@ -100,7 +101,7 @@ import Testing
       recording.states.append(try #require(difference))
       (old, time) = (new, time + 10)
     }
-    #expect(try texts(recording)[1] == ["40", "50"])
+    try expectEqual(texts(recording)[1], ["40", "50"])
   }
 
   /// Between two states that are far apart the messages tell when a value came, and not before the first of them.
@@ -115,10 +116,10 @@ import Testing
     recording.states.append(StateRecord(time: 40.ms, node: 1, prefix: 0, suffix: 0, middle: old))
     var record = StateRecord(time: 90.ms, node: 1, prefix: old.utf8.count - 2, suffix: 2, middle: "13")
     recording.states.append(record)
-    #expect(try texts(recording)[1] == ["80"])
+    try expectEqual(texts(recording)[1], ["80"])
     record.skippedSteps = 3
     recording.states[1] = record
-    #expect(try texts(recording)[1] == ["50"])
+    try expectEqual(texts(recording)[1], ["50"])
   }
 
   @Test func otherHistoriesHaveNoSpread() {
@@ -135,7 +136,8 @@ import Testing
       nodes: ["n0"], [op("add", "5", 10...20), op("add", "-2", 15...25), op("read", result: "3", 30...40)], []
     )
     let svg = try #require(CounterPlot(recording.history)).picture.svg
-    #expect(svg.contains("counter-range") && svg.contains("class=\"dot neutral\""))
+    expectContains(svg, "counter-range")
+    expectContains(svg, "class=\"dot neutral\"")
     #expect(CounterPlot(Recording(nodes: ["n0"], [op("broadcast", "5", 10...20)], []).history) == nil)
     #expect(
       CounterPlot(
@@ -148,7 +150,7 @@ import Testing
   func aCounterMayBeAnyNumber(read: String) throws {
     let history = Recording(nodes: ["n0"], [op("add", "5", 10...20), op("read", result: read, 30...40)], [])
       .history
-    #expect(try #require(CounterPlot(history)).picture.svg.contains("dot neutral"))
+    try expectContains(#require(CounterPlot(history)).picture.svg, "dot neutral")
   }
 
   @Test func numbersWithoutAFiniteSumHaveNoPlot() {

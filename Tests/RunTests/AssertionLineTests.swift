@@ -3,6 +3,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -93,9 +94,9 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     for workload in [TestOptions.selfDriven, "echo"] {
       let test = try Observed(workload: workload)
       for condition in conditions { test.write(assertion: members(type, "a", mustHit: mustHit, condition)) }
-      #expect(test.results.checks.first?.outcome.rawValue == outcome)
-      #expect(test.results.assertions?.validity == (outcome == "failed" ? .invalid : .valid))
-      #expect((test.results.validity == .invalid) == (outcome == "failed"))
+      expectEqual(test.results.checks.first?.outcome.rawValue, outcome)
+      expectEqual(test.results.assertions?.validity, outcome == "failed" ? .invalid : .valid)
+      expectEqual((test.results.validity == .invalid), (outcome == "failed"))
     }
   }
 
@@ -109,8 +110,8 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
       Passed: 1 test command. Never seen: "retried".
       Valid: all checks passed.
       """
-    #expect(test.results.report(notes: notes, isVerbose: false) == expected)
-    #expect(test.results.report(notes: notes, isVerbose: true).contains("note: Usual."))
+    expectEqual(test.results.report(notes: notes, isVerbose: false), expected)
+    expectContains(test.results.report(notes: notes, isVerbose: true), "note: Usual.")
   }
 
   @Test func aFailureHasItsMessageInstantWriterPlaceAndDetails() throws {
@@ -120,21 +121,22 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
       #""location": {"file": "bank.py", "function": "check", "begin_line": 12}, "details": {"sum": 99}"#
     test.write(assertion: members("always", "balance", false) + ", " + place, at: 1500, command: 0)
     let anomaly = try #require(test.results.anomalies.first)
-    #expect(anomaly.examples[0].sighting == .observation(0))
-    #expect(
-      test.results.consoleText == """
-        outcome  kind     count  failures  name
-        failed   always   1      1         balance
-        passed   command  1      0         anytime_sum.py in client
+    expectEqual(anomaly.examples[0].sighting, .observation(0))
+    expectEqual(
+      test.results.consoleText,
+      """
+      outcome  kind     count  failures  name
+      failed   always   1      1         balance
+      passed   command  1      0         anytime_sum.py in client
 
-        FAILED  Assertion "balance" was false at 1.500 s in client (anytime_sum.py).
-          Location: bank.py:12, in check
-          Details: {"sum": 99}
+      FAILED  Assertion "balance" was false at 1.500 s in client (anytime_sum.py).
+        Location: bank.py:12, in check
+        Details: {"sum": 99}
 
-        Invalid: assertion "balance" failed.
+      Invalid: assertion "balance" failed.
 
-        """)
-    #expect(test.results.json["assertions"]?["checks"]?[0]?["details"] == ["sum": 99])
+      """)
+    expectEqual(test.results.json["assertions"]?["checks"]?[0]?["details"], ["sum": 99])
   }
 
   @Test func membersThatDecideNothingMayBeMissingNullOrBinary() throws {
@@ -143,7 +145,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     let start =
       #"{"antithesis_assert": {"assert_type": "always", "id": "b", "condition": false, "details": ""#
     test.write([0, 0xEF, 0xBB, 0xBF] + start.utf8 + [0xFF] + "\"}}\r".utf8)
-    #expect(test.results.anomalies.map(\.name) == [#"assertion "a""#, #"assertion "b""#])
+    expectEqual(test.results.anomalies.map(\.name), [#"assertion "a""#, #"assertion "b""#])
   }
 
   @Test(arguments: [
@@ -155,16 +157,16 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
   func aMalformedAssertionMakesTheVerdictUnknown(members: String) throws {
     let test = try Observed()
     for time in [100, 200] { test.write(assertion: members, at: time) }
-    #expect(test.results.validity == .unknown)
-    #expect(test.results.reason?.contains("could not read 2 assertion or operation lines") == true)
-    #expect(test.results.reason?.contains("at 0.100 s in client") == true)
+    expectEqual(test.results.validity, .unknown)
+    expectEqual(test.results.reason?.contains("could not read 2 assertion or operation lines"), true)
+    expectEqual(test.results.reason?.contains("at 0.100 s in client"), true)
   }
 
   @Test func otherObjectsAreEventsAndOtherLinesGetARemark() throws {
     let test = try Observed()
-    #expect(test.write(#"{"antithesis_setup": {"status": "complete"}}"#.utf8) == ["antithesis_setup"])
-    for line in ["", "hello", "[1]"] { #expect(test.write(line.utf8) == []) }
-    #expect(test.results.assertions?.validity == .valid)
+    expectEqual(test.write(#"{"antithesis_setup": {"status": "complete"}}"#.utf8), ["antithesis_setup"])
+    for line in ["", "hello", "[1]"] { expectEqual(test.write(line.utf8), []) }
+    expectEqual(test.results.assertions?.validity, .valid)
     #expect(test.run.remarks.count == 1 && test.run.remarks[0].contains("could not read 2 test output lines"))
     #expect(test.run.remarks[0].hasSuffix("hello"))
   }
@@ -176,10 +178,10 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
       test.write(#"{"tick": \#(number)}"#.utf8)
     }
     for _ in 0..<50 { test.write(assertion: members("always", "a", false)) }
-    #expect(test.run.testRecord.observations.count == 1 + 3 + 2_000 + 1 + 10)
-    #expect(test.results.checks.first.map { [$0.count, $0.passes, $0.failures] } == [2_150, 2_100, 50])
-    #expect(test.results.anomalies.map(\.count) == [50])
-    #expect(test.run.remarks.first?.contains("left out 100 lines") == true)
+    expectEqual(test.run.testRecord.observations.count, 1 + 3 + 2_000 + 1 + 10)
+    expectEqual(test.results.checks.first.map { [$0.count, $0.passes, $0.failures] }, [2_150, 2_100, 50])
+    expectEqual(test.results.anomalies.map(\.count), [50])
+    expectEqual(test.run.remarks.first?.contains("left out 100 lines"), true)
   }
 
   @Test func guidanceKeepsItsRecordInEitherDirection() throws {
@@ -192,7 +194,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
           #"{"antithesis_guidance": {\#(members), "guidance_data": {"left": \#(left), "right": 2}}}"#.utf8)
       }
     }
-    #expect(test.results.checks.compactMap(\.record) == [7, -1])
+    expectEqual(test.results.checks.compactMap(\.record), [7, -1])
   }
 
   @Test func commandsAndServicesFailByTheirEndingsEachAsAnAnomalyOfItsOwn() throws {
@@ -201,15 +203,16 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     test.add("b", .killed)
     #expect(test.results.anomalies.isEmpty)
     test.run.testRecord.knownCommands = [CommandRun(node: 1, name: "z", start: .zero)]
-    #expect(test.results.checks.prefix(3).map(\.cells[0]) == ["passed", "killed", "never ran"])
+    expectEqual(test.results.checks.prefix(3).map(\.cells[0]), ["passed", "killed", "never ran"])
     test.add("c", .exited(code: 3), output: ["trying", "no answer", ""])
     test.add("d", .broken("SIGSEGV"))
     test.add("e", .overdue)
     test.run.testRecord.endedServices = [test.run.testRecord.commands[0], test.run.testRecord.commands[3]]
     let anomalies = test.results.anomalies
-    #expect(anomalies.map(\.name) == ["c", "d", "e"].map { "command \($0) in client" } + ["service client"])
-    #expect(
-      anomalies.map(\.examples[0].sighting) == [.command(2), .command(3), .command(4), .endedService(1)])
+    expectEqual(
+      anomalies.map(\.name), ["c", "d", "e"].map { "command \($0) in client" } + ["service client"])
+    expectEqual(
+      anomalies.map(\.examples[0].sighting), [.command(2), .command(3), .command(4), .endedService(1)])
     #expect(
       anomalies[0].explanation.hasPrefix("Test command c (service client) exited with code 3 at 2.000 s"))
     #expect(anomalies[0].explanation.hasSuffix("\n| trying\n| no answer"))
@@ -219,14 +222,14 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     var test = try Observed()
     #expect(test.results.conclusion.hasPrefix("Unknown: nothing was checked"))
     test.add("a", .exited(code: 0))
-    #expect(test.results.validity == .valid)
+    expectEqual(test.results.validity, .valid)
     test.judge = StatsChecker()
     #expect(test.results.conclusion.hasPrefix("Unknown: the checker of --check had nothing to check"))
   }
 
   @Test func operationsInARunOfAWorkloadGetOneRemark() throws {
     let test = try Observed(workload: "echo")
-    #expect(test.results.json["assertions"] == nil)
+    expectEqual(test.results.json["assertions"], nil)
     for _ in 0..<2 { test.write(#"{"eddy_operation": {"type": "invoke", "f": "read"}}"#.utf8) }
     #expect(test.run.history.isEmpty)
     #expect(test.run.remarks.count == 1 && test.run.remarks[0].contains("--check"))
@@ -243,7 +246,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
       let test = try Observed()
       test.write(#"{"antithesis_sdk": {"language": {"name": "\#(language)"}}}"#.utf8)
       test.write(assertion: #""assert_type": "always", "id": "a", "condition": \#(condition)"#)
-      #expect(test.results.validity == (isTrue ? .valid : .invalid), "\(language)")
+      expectEqual(test.results.validity, isTrue ? .valid : .invalid, "\(language)")
     }
   }
 
@@ -253,7 +256,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
   func detailsMayBeWhatSDKsWrite(value: String) throws {
     let test = try Observed()
     test.write(assertion: members("always", "a", true) + #", "details": {"value": \#(value)}"#)
-    #expect(test.results.validity == .valid, "\(test.results.conclusion)")
+    expectEqual(test.results.validity, .valid, "\(test.results.conclusion)")
   }
 
   @Test func aRecordOfGuidanceHasTheTimeAtWhichItWasSet() throws {
@@ -264,7 +267,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
       if value == 4 { test.write(#"{"other": 1}"#.utf8, at: 4500) }
     }
     let times = test.run.testRecord.since(.zero).observations.map { $0.time.nanoseconds / 1_000_000 }
-    #expect(times == [1000, 2000, 4500, 6000])
+    expectEqual(times, [1000, 2000, 4500, 6000])
   }
 
   @Test func aFileOfLinesIsJudgedWithoutTimes() {
@@ -272,6 +275,6 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
       lines: Array(#"{"antithesis_assert": {\#(members("always", "a", false))}}\#n"#.utf8))
     let results = Results(
       selfDriven: History(), record: record, nodes: [], network: nil, checker: NoChecker())
-    #expect(results.anomalies.map(\.explanation) == [#"Assertion "a" was false."#])
+    expectEqual(results.anomalies.map(\.explanation), [#"Assertion "a" was false."#])
   }
 }

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyTiming
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -33,7 +34,7 @@ import Testing
     for case .record(let entry) in directives { entries.append(entry) }
     let faults = History(entries).faults
     let numbers: [Int] = injector.table.rows.compactMap(\.number)
-    #expect(faults.count == numbers.count)
+    expectEqual(faults.count, numbers.count)
     return Dictionary(uniqueKeysWithValues: zip(numbers, faults))
   }
 
@@ -45,8 +46,8 @@ import Testing
     let kept = try #require(pauses.last)
     options.skippedFaults = Set(0..<1000).subtracting([kept])
     let left = faults(options)
-    #expect(Array(left.keys) == [kept])
-    #expect(left[kept]?.record == all[kept]?.record)
+    expectEqual(Array(left.keys), [kept])
+    expectEqual(left[kept]?.record, all[kept]?.record)
   }
 
   @Test func someCrashesAreFollowedByACrashOfAPeer() {
@@ -71,7 +72,8 @@ import Testing
       injector.take(call, leader: nil, at: .zero)
       guard let next = injector.callTraps.first else { continue }
       let restart: Instant? = injector.table.rows.first?.due
-      #expect(next.node == first.node && next.period.lowerBound == restart)
+      expectEqual(next.node, first.node)
+      expectEqual(next.period.lowerBound, restart)
       recoveries += 1
     }
     #expect((1..<20).contains(recoveries))
@@ -81,13 +83,14 @@ import Testing
     let text = "on unlink#2 in db: kill it for 1..2"
     var options = makeOptions([])
     options.script = [try ScriptedFault(parsing: text)]
-    #expect(options.script[0].description == text)
+    expectEqual(options.script[0].description, text)
     let all = faults(options)
     let fault = try #require(all[0])
-    #expect(all.count == 1)
-    #expect(fault.record.victims == ["db"] && fault.record.call == "unlink /log")
-    #expect(fault.start.nanoseconds == 500_000_000)
-    #expect(fault.record.effect(on: []) == "db was down (killed) after `unlink /log`")
+    expectEqual(all.count, 1)
+    expectEqual(fault.record.victims, ["db"])
+    expectEqual(fault.record.call, "unlink /log")
+    expectEqual(fault.start.nanoseconds, 500_000_000)
+    expectEqual(fault.record.effect(on: []), "db was down (killed) after `unlink /log`")
   }
 
   @Test(arguments: ["stall db 1..2", "on restart: stall it", "on log: stall db", "on send in web: kill it"])

@@ -5,6 +5,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -48,7 +49,7 @@ import Testing
     let run = TestRun(options, workload: EvenThreads(options))
     SimulatedRun(run) { _ in Echo() }.runToEnd()
     let processes = run.history.clientEntries.filter { $0.kind == .invoke }.map(\.process)
-    #expect(processes.count { $0 == .client(0) } == 5)
+    expectEqual(processes.count { $0 == .client(0) }, 5)
     #expect(processes.count { $0 == .client(2) } > 100)
     #expect(processes.allSatisfy { $0 == .client(0) || $0 == .client(2) })
   }
@@ -58,8 +59,8 @@ import Testing
       workload: "echo", nodes: ["n0"], concurrency: 1, timeLimit: .seconds(10), rate: 20)
     let run = TestRun(options, workload: EvenThreads(options))
     SimulatedRun(run) { _ in Echo() }.runToEnd()
-    #expect(run.phase == .finished)
-    #expect(run.progress.ok == 5)
+    expectEqual(run.phase, .finished)
+    expectEqual(run.progress.ok, 5)
   }
 
   /// Maelstrom's run of four clients has five threads. What falls to the one of the faults is done by client 0.
@@ -71,6 +72,6 @@ import Testing
     let processes = run.history.clientEntries.filter { $0.kind == .invoke }.map(\.process)
     let turns = [0, 1, 2, 3, 0].map { Operation.Process.client($0) }
     #expect(processes.count > 100)
-    for (index, process) in processes.enumerated() { #expect(process == turns[index % 5]) }
+    for (index, process) in processes.enumerated() { expectEqual(process, turns[index % 5]) }
   }
 }

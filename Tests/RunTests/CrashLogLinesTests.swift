@@ -1,4 +1,5 @@
 import EddyHistory
+import Expectations
 import TestThreads
 import Testing
 
@@ -56,7 +57,7 @@ import Testing
   ])
   func theLineThatSaysWhyIsFound(log: String, lines: ClosedRange<Int>) {
     let all = log.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-    #expect(reason("started\n" + log) == Array(all[lines]))
+    expectEqual(reason("started\n" + log), Array(all[lines]))
   }
 
   @Test func aLogWithoutAReasonHasNone() {
@@ -72,8 +73,9 @@ import Testing
   @Test func anExceptionDoesNotExplainASignal() {
     let log = "Traceback (most recent call last):\n  File \"a.py\", line 3, in f\nKeyError: 'x'"
     #expect(reason(log, isKilled: true).isEmpty)
-    #expect(
-      reason(log + "\nFatal Python error: Segmentation fault", isKilled: true) == [
+    expectEqual(
+      reason(log + "\nFatal Python error: Segmentation fault", isKilled: true),
+      [
         "Fatal Python error: Segmentation fault"
       ])
   }

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyRun
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -47,9 +48,9 @@ import Testing
 
   @Test(arguments: pairs) func aTitleCoversOnlyTheSameFailure(a: String, b: String, isSame: Bool) {
     let (first, second) = (signatures(a)[0], signatures(b)[0])
-    #expect((first == second) == isSame)
-    #expect(second.matches(known: first.title) == isSame)
-    #expect(FailureSignature(json: first.json) == first)
+    expectEqual((first == second), isSame)
+    expectEqual(second.matches(known: first.title), isSame)
+    expectEqual(FailureSignature(json: first.json), first)
   }
 
   static let messages: [(String, String)] = [
@@ -72,7 +73,7 @@ import Testing
   ]
 
   @Test(arguments: messages) func theMessageSaysWhatFailed(output: String, message: String) {
-    #expect(signatures(output).map(\.message) == [message])
+    expectEqual(signatures(output).map(\.message), [message])
   }
 
   static let suites: [(String, [String])] = [
@@ -96,8 +97,8 @@ import Testing
   @Test(arguments: suites) func eachFailedTestIsAFailure(output: String, names: [String]) {
     for count in [0, 7, 8, 9, 30] {
       let found: [FailureSignature] = signatures(output + String(repeating: "\nmore", count: count))
-      #expect(found.compactMap(\.test) == names)
-      #expect(found.count == names.count)
+      expectEqual(found.compactMap(\.test), names)
+      expectEqual(found.count, names.count)
     }
   }
 
@@ -105,28 +106,28 @@ import Testing
     "ERROR app.py - cache miss", "check 66 > 300 FAILED", "___ test_ok ___\n1 passed in 0.1s",
   ])
   func otherLinesNameNoFailedTest(output: String) {
-    #expect(signatures(output + "\nmoney is lost").map(\.message) == ["money is lost"])
+    expectEqual(signatures(output + "\nmoney is lost").map(\.message), ["money is lost"])
   }
 
   @Test func aKnownTestHidesNothingElse() {
     func areKnown(_ found: [FailureSignature]) -> [Bool] { found.map { $0.matches(known: "a: test_known") } }
     let known = "FAILED t.py::test_known\n"
-    #expect(areKnown(signatures(known + "FAILED t.py::test_known_too")) == [true, false])
-    #expect(areKnown(signatures("FAIL: money is lost\nFAIL: test_known")) == [true, false])
-    #expect(areKnown(signatures("FAILED test_known.py::test_other")) == [false])
-    #expect(areKnown(signatures("FAILED t.py::test_other - see test_known")) == [false])
-    #expect(areKnown(signatures(known, .overdue)) == [true, false])
-    #expect(areKnown(signatures(known, .broken("SIGSEGV", signal: 11))) == [true, false])
-    #expect(
-      areKnown(signatures(String(repeating: known, count: FailedTests.lineLimit + 20))) == [true, false])
+    expectEqual(areKnown(signatures(known + "FAILED t.py::test_known_too")), [true, false])
+    expectEqual(areKnown(signatures("FAIL: money is lost\nFAIL: test_known")), [true, false])
+    expectEqual(areKnown(signatures("FAILED test_known.py::test_other")), [false])
+    expectEqual(areKnown(signatures("FAILED t.py::test_other - see test_known")), [false])
+    expectEqual(areKnown(signatures(known, .overdue)), [true, false])
+    expectEqual(areKnown(signatures(known, .broken("SIGSEGV", signal: 11))), [true, false])
+    expectEqual(
+      areKnown(signatures(String(repeating: known, count: FailedTests.lineLimit + 20))), [true, false])
     #expect(!signatures("", .exited(code: 4))[0].matches(known: "a: exited with code 3"))
   }
 
   @Test func aKnownSummaryCoversEachCheckBeforeIt() {
     let found: [FailureSignature] = signatures("FAIL: money is lost\nFAIL: too late\n2 checks failed")
     func areKnown(_ entry: String) -> [Bool] { found.map { $0.matches(known: entry) } }
-    #expect(areKnown("a: 1 check failed") == [true, true])
-    #expect(areKnown("a: too late") == [true, false])
+    expectEqual(areKnown("a: 1 check failed"), [true, true])
+    expectEqual(areKnown("a: too late"), [true, false])
   }
 
   @Test(arguments: [
@@ -136,8 +137,8 @@ import Testing
   ])
   func aKnownCheckHidesNoOtherFailureBeforeASummary(output: String) {
     let found: [FailureSignature] = signatures(output + "\nTests failed")
-    #expect(found.count == 2)
-    #expect(found.count { $0.matches(known: "a: too late") } == 1)
+    expectEqual(found.count, 2)
+    expectEqual(found.count { $0.matches(known: "a: too late") }, 1)
   }
 
   @Test(
@@ -147,8 +148,8 @@ import Testing
     for count in [0, 8, 9, 30] {
       let between = String(repeating: "PASS: sum\n", count: count)
       let found = signatures("\(mark) lost 1\n\(mark) lost 2\n\(between)\(mark) too late\(summary)")
-      #expect(found.count == 2)
-      #expect(found.count { $0.matches(known: "a: too late") } == 1)
+      expectEqual(found.count, 2)
+      expectEqual(found.count { $0.matches(known: "a: too late") }, 1)
     }
   }
 
@@ -157,7 +158,7 @@ import Testing
   ])
   func theLastMessageHidesNoEarlierCheck(last: String, frames: Int) {
     let stack = String(repeating: "\n    at f (a.js:1)", count: frames)
-    #expect(signatures("FAIL: lost\n\(last)\(stack)").map(\.message) == [last, "FAIL: lost"])
+    expectEqual(signatures("FAIL: lost\n\(last)\(stack)").map(\.message), [last, "FAIL: lost"])
   }
 
   @Test(arguments: [
@@ -165,25 +166,25 @@ import Testing
     "FAILOVER done\nERRORS: 0\nFAIL: too late\nTests failed",
   ])
   func anErrorThatTheCommandHasSurvivedIsNoFailure(output: String) {
-    #expect(signatures(output).map { $0.matches(known: "a: too late") } == [true])
+    expectEqual(signatures(output).map { $0.matches(known: "a: too late") }, [true])
   }
 
   @Test func aSignalHidesNoEarlierCheck() {
     let found = signatures("FAIL: lost\nFAIL: too late", .broken("SIGSEGV", signal: 11))
-    #expect(found.map(\.message) == ["FAIL: too late", "FAIL: lost"])
+    expectEqual(found.map(\.message), ["FAIL: too late", "FAIL: lost"])
   }
 
   @Test(arguments: [0, 30], [CommandRun.Ending.exited(code: 1), .overdue, .broken("SIGSEGV", signal: 11)])
   func aCheckCountsHoweverTheScriptEnds(count: Int, ending: CommandRun.Ending) {
     let found = signatures("FAIL: lost\n" + String(repeating: "more\n", count: count) + "too late", ending)
-    #expect(found.count == 2)
+    expectEqual(found.count, 2)
     #expect(found.contains { $0.message == "FAIL: lost" })
   }
 
   @Test(arguments: ["PASS: sum", "Testing invalid input\n✅ sum", "=== Done ===", "----"], [1, 30])
   func aHarmlessLastLineIsNoFailure(last: String, count: Int) {
     let found = signatures("ERROR: retrying\nFAIL: lost" + String(repeating: "\n\(last)", count: count))
-    #expect(found.map(\.message) == ["FAIL: lost"])
+    expectEqual(found.map(\.message), ["FAIL: lost"])
   }
 
   @Test(arguments: [
@@ -192,7 +193,7 @@ import Testing
   ])
   func aTerseCheckIsNoSummary(check: String) {
     for output in ["\(check)\nFAIL: too late", "FAIL: too late\n\(check)"] {
-      #expect(Set(signatures(output).map(\.message)) == [check, "FAIL: too late"])
+      expectEqual(Set(signatures(output).map(\.message)), [check, "FAIL: too late"])
     }
   }
 
@@ -201,21 +202,21 @@ import Testing
     "FAILED (failures=1)", "❌ Some tests failed", "FAILED!", "FAIL\tpkg\t0.1s",
   ])
   func aMarkedSummaryIsNoCheck(summary: String) {
-    #expect(signatures("❌ too late\n\(summary)").map { $0.matches(known: "a: too late") } == [true])
+    expectEqual(signatures("❌ too late\n\(summary)").map { $0.matches(known: "a: too late") }, [true])
   }
 
   @Test(arguments: ["KeyError: 3", "ERROR: lost"]) func aHarmlessLastLineHidesNoError(error: String) {
-    #expect(signatures("FAIL: too late\n\(error)\nDone").map(\.message) == ["FAIL: too late", error])
+    expectEqual(signatures("FAIL: too late\n\(error)\nDone").map(\.message), ["FAIL: too late", error])
   }
 
   @Test func aCheckCountsAfterAnException() {
-    #expect(signatures("KeyError: 3\n  ✗ lost").map(\.message) == ["KeyError: 3", "✗ lost"])
+    expectEqual(signatures("KeyError: 3\n  ✗ lost").map(\.message), ["KeyError: 3", "✗ lost"])
   }
 
   @Test func checksBeyondTheLimitAreNeverKnown() {
     let known: String = (0..<FailedTests.lineLimit).map { "FAIL: test_\($0) is late\n" }.joined()
     let found = signatures(known + "FAIL: lost" + String(repeating: "\nPASS: sum", count: 20))
-    #expect(found.filter { !$0.matches(known: "a: is late") }.map(\.message) == [FailedTests.overflowNote])
+    expectEqual(found.filter { !$0.matches(known: "a: is late") }.map(\.message), [FailedTests.overflowNote])
   }
 
   @Test(arguments: [
@@ -225,7 +226,7 @@ import Testing
   func aServiceHasChecksOnlyIfItEndsLikeAScript(last: String, isScript: Bool) {
     var run = CommandRun(node: 0, name: "a", start: .zero)
     (run.ending, run.output, run.lastWords) = (.exited(code: 1), ["❌ lost", last], last)
-    #expect(run.signatures(named: "a").contains { $0.matches(known: "a: lost") } == isScript)
+    expectEqual(run.signatures(named: "a").contains { $0.matches(known: "a: lost") }, isScript)
   }
 
   static let lastLines: [(String, Int, Int, Bool)] = [
@@ -236,6 +237,6 @@ import Testing
   @Test(arguments: lastLines) func aServiceMayDieSilently(line: String, delay: Int, code: Int, counts: Bool) {
     let log: [LogLine] = [LogLine(time: .zero, node: 0, text: line)]
     let end = Instant(nanoseconds: delay * 1_000_000)
-    #expect(OutputExcerpt.lastWords(in: log, before: .exited(code: code), at: end) == (counts ? line : ""))
+    expectEqual(OutputExcerpt.lastWords(in: log, before: .exited(code: code), at: end), (counts ? line : ""))
   }
 }

@@ -3,6 +3,7 @@ import EddyNetwork
 import EddyNode
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -54,7 +55,7 @@ import Testing
     options.script = try ["partition n0>n1 1..3", "partition n2>n1 2..5", "partition n0|n2 2..4"].map {
       try ScriptedFault(parsing: $0)
     }
-    #expect(options.conflict == nil)
+    expectEqual(options.conflict, nil)
     var injector = FaultInjector(options)
     var cuts: [String] = []
     for second in 1...5 {
@@ -63,8 +64,9 @@ import Testing
         cuts.append("\(second): " + pairs.map { "\($0 / 3)>\($0 % 3)" }.joined(separator: " "))
       }
     }
-    #expect(
-      cuts == [
+    expectEqual(
+      cuts,
+      [
         "1: 0>1", "2: 0>1 2>1", "2: 0>1 0>2 2>0 2>1", "3: 0>2 2>0 2>1", "4: 2>1", "5: ",
       ])
   }
@@ -72,22 +74,22 @@ import Testing
   @Test func eachPartitionHasItsOwnTimesInTheHistory() throws {
     let run = try run(["partition n0|n1 1..3", "partition n2>n1 2..5", "partition n3>n1 2..4"])
     let faults = run.history.faults.map { ($0.start.nanoseconds, $0.end?.nanoseconds) }
-    #expect(faults.map { $0.0 / 1_000_000_000 } == [1, 2, 2])
-    #expect(faults.map { ($0.1 ?? 0) / 1_000_000_000 } == [3, 5, 4])
+    expectEqual(faults.map { $0.0 / 1_000_000_000 }, [1, 2, 2])
+    expectEqual(faults.map { ($0.1 ?? 0) / 1_000_000_000 }, [3, 5, 4])
   }
 
   @Test func theLeaderIsWhoHasSaidSoLast() throws {
     let run = try run(
       ["pause leader 1.5..1.7", "kill leader 2.5..2.6", "partition leader|others 3.5..4"],
       shifts: ["n1": 1, "n2": 0])
-    #expect(intervals(run) == ["n1: 1.5 to 1.7", "n2: 2.5 to 2.6", "n0 n2 n3 | n1: 3.5 to 4.0"])
+    expectEqual(intervals(run), ["n1: 1.5 to 1.7", "n2: 2.5 to 2.6", "n0 n2 n3 | n1: 3.5 to 4.0"])
     #expect(run.faultsThatNeverStarted.isEmpty)
   }
 
   @Test func withoutALeaderNothingIsDone() throws {
     let run = try run(["pause leader 1..2", "pause n0 2..3"])
-    #expect(intervals(run) == ["n0: 2.0 to 3.0"])
-    #expect(run.faultsThatNeverStarted.first?.contains("no leader was known") == true)
+    expectEqual(intervals(run), ["n0: 2.0 to 3.0"])
+    expectEqual(run.faultsThatNeverStarted.first?.contains("no leader was known"), true)
   }
 
   /// The draws of the nemesis are the same, so the times are, too.
@@ -95,7 +97,7 @@ import Testing
     let shifts = ["n1": 1, "n2": 0]
     let aimed = try run([], faults: [.pause], target: .leader, shifts: shifts, seed: seed)
     let others = try run([], faults: [.pause], shifts: shifts, seed: seed)
-    #expect(aimed.history.faults.map(\.start) == others.history.faults.map(\.start))
+    expectEqual(aimed.history.faults.map(\.start), others.history.faults.map(\.start))
     let victims = Set(aimed.history.faults.dropFirst().map { $0.record.scope(among: []) })
     #expect(!victims.isEmpty && victims.isSubset(of: ["n1", "n2"]))
   }
@@ -104,6 +106,6 @@ import Testing
     var options = TestOptions(workload: "echo", nodes: ["leader", "others"], timeLimit: .seconds(3))
     options.script = [try ScriptedFault(parsing: "pause leader 1..2")]
     let run = try #require(SimulationPlan(options).run { _ in Leading([:]) }).run
-    #expect(run.history.faults.map { $0.record.scope(among: []) } == ["leader"])
+    expectEqual(run.history.faults.map { $0.record.scope(among: []) }, ["leader"])
   }
 }

@@ -4,6 +4,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -46,9 +47,9 @@ import Testing
       let state = ClusterState(drawn, among: names)
       var cluster = Cluster(nodes: nodes)
       cluster.take(ClusterState().directives(to: state, count: nodes))
-      #expect((cluster != Cluster(nodes: nodes)) == drawn.isEffective)
+      expectEqual((cluster != Cluster(nodes: nodes)), drawn.isEffective)
       cluster.take(state.directives(to: ClusterState(), count: nodes))
-      #expect(cluster == Cluster(nodes: nodes))
+      expectEqual(cluster, Cluster(nodes: nodes))
     }
   }
 
@@ -60,7 +61,7 @@ import Testing
       let partition = Partition.random(.majoritiesRing, nodes: count, &random)
       let numbers = Dictionary(uniqueKeysWithValues: zip(nodes, nodes.indices))
       let record = CutLinks("ring", partition, of: nodes)
-      #expect(record.partition(of: numbers) == partition)
+      expectEqual(record.partition(of: numbers), partition)
     }
   }
 
@@ -71,7 +72,7 @@ import Testing
     both.formUnion(second)
     var cluster = Cluster(nodes: 3)
     cluster.take(ClusterState().directives(to: both, count: 3) + both.directives(to: second, count: 3))
-    #expect(cluster.paused == [1, 2])
+    expectEqual(cluster.paused, [1, 2])
   }
 
   @Test func aKindOfFaultIsOneRow() throws {
@@ -80,7 +81,7 @@ import Testing
       faults: [.blackout], nemesisInterval: .seconds(2))
     let run = TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
     SimulatedRun(run) { _ in Parrot() }.runToEnd()
-    #expect(run.phase == .finished)
+    expectEqual(run.phase, .finished)
 
     let faults = run.history.faults(FaultCodec(Fault.allCases + [.blackout]))
     #expect(faults.count > 2)

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -36,7 +37,7 @@ import Testing
   func consecutiveSeedsCoverEveryMechanism(seeds: ClosedRange<UInt64>) throws {
     let drawn = try plans(seeds, ["exclude-faults": "recreate"])
     let faults = Set(drawn.flatMap(\.options.faults))
-    #expect(faults == Set(Swarm.allFaults))
+    expectEqual(faults, Set(Swarm.allFaults))
     let words = Set(drawn.flatMap(\.arguments))
     for flag in ["--at-calls", "--switch-at-locks", "--clock-jump-target", "--long-pause", "--time-limit"] {
       #expect(words.contains(flag))
@@ -55,7 +56,7 @@ import Testing
       (plan.options.excludedFaults, plan.options.optionalFaults) = (
         plain.options.excludedFaults, plain.options.optionalFaults
       )
-      #expect(plan == plain)
+      expectEqual(plan, plain)
     }
     #expect(replacedStops > 0 && scripted >= 8)
   }
@@ -75,7 +76,7 @@ import Testing
 
   @Test func aBackendIsDownInOneSeedAndCutOffInAnother() throws {
     let plans = try plans().filter { !outages(in: [$0]).isEmpty }
-    #expect(outages(in: plans).map(\.effect) == [.kill(["db"]), .partition([["db"], ["api", "client"]])])
+    expectEqual(outages(in: plans).map(\.effect), [.kill(["db"]), .partition([["db"], ["api", "client"]])])
     for plan in plans {
       let end = try #require(plan.options.script[0].end)
       #expect(end - plan.options.script[0].start <= .seconds(1_200))
@@ -113,7 +114,7 @@ import Testing
       for kind in options.faults { #expect(options.startsAtCalls(kind)) }
       for fault in options.script {
         #expect(fault.start.milliseconds < 4 * options.latency.mean)
-        #expect(try ScriptedFault(parsing: "\(fault)") == fault)
+        try expectEqual(ScriptedFault(parsing: "\(fault)"), fault)
       }
     }
     for kind in Swarm.allFaults { #expect(drawn.contains { $0.options.has(kind) }) }
@@ -122,7 +123,7 @@ import Testing
   @Test func `a long suite keeps its random faults`() throws {
     let timing = SuiteTiming(nanoseconds: [200_000_000_000, 201_000_000_000])
     let fitted = try plans(isSuite: true, edit: { $0.suiteTiming = timing })
-    #expect(try plans(isSuite: true) == fitted)
+    try expectEqual(plans(isSuite: true), fitted)
   }
 
   @Test func wipesHitOneDeclaredServicePerRun() {
@@ -134,7 +135,7 @@ import Testing
       spared.limitWipes(among: nodes, seed: seed)
       victims.insert(spared.targets(of: .wipe, among: nodes))
     }
-    #expect(victims == [[1], [2]])
+    expectEqual(victims, [[1], [2]])
   }
 
   @Test func seedsChooseOnlyAmongFaultsThatCanTakeEffect() throws {
@@ -143,7 +144,7 @@ import Testing
     let drawn = try plans(1...40, ["exclude-faults": excluded, "time-limit": "20", "clock-jump": "0"])
     let faults = Set(drawn.flatMap(\.options.faults))
     let quiet = drawn.filter { $0.options.faults.isEmpty }
-    #expect(faults == Set(possible))
+    expectEqual(faults, Set(possible))
     #expect(quiet.count <= 3)
     #expect(drawn.allSatisfy { $0.options.timeLimit == .seconds(20) && $0.options.longPause == nil })
   }
@@ -159,10 +160,10 @@ import Testing
 
   @Test func seedsVaryTheThreadOrderAndAreStoredWithIt() throws {
     let drawn = try plans(1...50)
-    #expect(Set(drawn.map(\.conditions.threadOrder)).count == ThreadOrder.allCases.count)
+    expectEqual(Set(drawn.map(\.conditions.threadOrder)).count, ThreadOrder.allCases.count)
     for var plan in drawn {
       plan.options.spared = SparedNodes()
-      #expect(try SimulationPlan(json: plan.json) == plan)
+      try expectEqual(SimulationPlan(json: plan.json), plan)
     }
   }
 }

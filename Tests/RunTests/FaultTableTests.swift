@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -50,10 +51,10 @@ import Testing
     let number: Int? = rules.source == .call || rules.source == .rollout ? 0 : nil
     for (table, expected) in zip(tables, rules.admissions) {
       _ = table.takeDirectives()
-      #expect(table.admit(record, from: rules.source, number: number, at: .zero) == expected)
-      #expect(table.takeDirectives().isEmpty == (expected != .started))
+      expectEqual(table.admit(record, from: rules.source, number: number, at: .zero), expected)
+      expectEqual(table.takeDirectives().isEmpty, (expected != .started))
     }
-    #expect((random.rows[0].end == nil) == rules.keepsRandom)
+    expectEqual((random.rows[0].end == nil), rules.keepsRandom)
   }
 
   @Test func anEffectCountsOnlyForTheFaultsThatCauseIt() {
@@ -65,6 +66,6 @@ import Testing
     table.credit(.fate(.lost), at: .zero)
     table.end(at: .zero) { _ in true }
     table.credit(.held(node: 0), at: .zero)
-    #expect(table.rows.map(\.effectCount) == [0, 1])
+    expectEqual(table.rows.map(\.effectCount), [0, 1])
   }
 }

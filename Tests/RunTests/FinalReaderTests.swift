@@ -3,6 +3,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -69,8 +70,8 @@ import Testing
           }
       }
       let expected: Validity = isStale ? .invalid : successes.isEmpty ? .unknown : .valid
-      #expect(
-        try verdicts(of: workload, on: history(of: workload, reads)) == [expected, expected], "\(reads)")
+      try expectEqual(
+        verdicts(of: workload, on: history(of: workload, reads)), [expected, expected], "\(reads)")
       if isStale { invalid += 1 }
     }
     #expect((50..<250).contains(invalid))
@@ -79,10 +80,10 @@ import Testing
   @Test(arguments: ["g-set", "pn-counter"])
   func `a failed add must not be read`(workload: String) throws {
     let reads = [Read(process: 0, node: nil, isComplete: true, succeeds: true)]
-    #expect(
-      try verdicts(of: workload, on: history(of: workload, reads, addOutcome: .fail)) == [.invalid, .invalid])
-    #expect(
-      try verdicts(of: workload, on: history(of: workload, reads, addOutcome: .info)) == [.valid, .valid])
+    try expectEqual(
+      verdicts(of: workload, on: history(of: workload, reads, addOutcome: .fail)), [.invalid, .invalid])
+    try expectEqual(
+      verdicts(of: workload, on: history(of: workload, reads, addOutcome: .info)), [.valid, .valid])
   }
 
   @Test(arguments: ["g-set", "pn-counter"])
@@ -92,6 +93,6 @@ import Testing
       history.append(
         Operation(time: history.count.ms, process: .client(9), kind: kind, function: "add", value: "4".json))
     }
-    #expect(try verdicts(of: workload, on: history) == [.invalid, .invalid])
+    try expectEqual(verdicts(of: workload, on: history), [.invalid, .invalid])
   }
 }

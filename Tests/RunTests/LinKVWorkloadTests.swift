@@ -4,6 +4,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import HistoryScripts
 import Skipping
 import TestThreads
@@ -63,7 +64,7 @@ import Testing
       case ("cas", .invoke, .array(let values)):
         guard case .integer(let from) = values[0], case .integer(let to) = values[1] else { continue }
         written.append(to)
-        #expect(known[key]?.contains(from) == true)
+        expectEqual(known[key]?.contains(from), true)
       case ("cas", .ok, .array(let values)):
         if case .integer(let value) = values[1] { known[key, default: []].insert(value) }
       case (_, .ok, .integer(let value)): known[key, default: []].insert(value)
@@ -99,12 +100,12 @@ import Testing
     function: String, value: String, request: String, reply: String, result: String
   ) throws {
     let (body, outcome) = try converse(function, value, reply: reply)
-    #expect(body == request)
+    expectEqual(body, request)
     guard case .ok(let completed)? = outcome else {
       Issue.record("\(String(describing: outcome))")
       return
     }
-    #expect(completed == result.json)
+    expectEqual(completed, result.json)
   }
 
   @Test(arguments: [
@@ -116,7 +117,7 @@ import Testing
       Issue.record("\(reply) was accepted")
       return
     }
-    #expect(error.name == "malformed-reply")
+    expectEqual(error.name, "malformed-reply")
   }
 
   // MARK: Time-out
@@ -124,7 +125,7 @@ import Testing
   @Test(arguments: [(0.0, 1000), (50, 1000), (100, 1000), (250, 2500)])
   func theTimeOutIsTenLatenciesAndASecondAtLeast(latency: Double, milliseconds: Int) {
     let options = TestOptions(workload: "lin-kv", nodes: ["n0"], latency: Latency(mean: latency))
-    #expect(LinKVWorkload(options).requestTimeout == .milliseconds(milliseconds))
+    expectEqual(LinKVWorkload(options).requestTimeout, .milliseconds(milliseconds))
   }
 
   @Test func anOperationWithoutAnAnswerTakesASecond() {
@@ -133,9 +134,9 @@ import Testing
     #expect(!ends.isEmpty)
     for end in ends {
       let start = history.invocation(of: end)?.time ?? .zero
-      #expect(end.time - start == .seconds(1))
-      #expect(end.kind == (end.function == "read" ? .fail : .info))
-      #expect(end.error?.name == "net-timeout")
+      expectEqual(end.time - start, .seconds(1))
+      expectEqual(end.kind, end.function == "read" ? .fail : .info)
+      expectEqual(end.error?.name, "net-timeout")
     }
   }
 
@@ -145,8 +146,8 @@ import Testing
     let invocations = invocations(history(nodes: 3, concurrency: 12))
     for operation in invocations {
       guard case .client(let process) = operation.process else { continue }
-      #expect((operation.function == "read") == (process < 3))
-      #expect(key(operation) == process / 6)
+      expectEqual((operation.function == "read"), (process < 3))
+      expectEqual(key(operation), process / 6)
     }
     #expect(abs(Double(invocations.count { key($0) == 0 }) / Double(invocations.count) - 0.5) < 0.03)
   }
@@ -177,9 +178,9 @@ import Testing
 
   @Test(arguments: [1]) func anyNumberOfClientsIsEnough(concurrency: Int) {
     let invocations = invocations(history(nodes: 3, concurrency: concurrency, seconds: 20))
-    #expect(Set(invocations.map(\.function)) == ["read", "write", "cas"])
-    #expect(Set(invocations.map(\.process)).count == concurrency)
-    #expect(Set(invocations.map(key)).count == max(1, concurrency / 6))
+    expectEqual(Set(invocations.map(\.function)), ["read", "write", "cas"])
+    expectEqual(Set(invocations.map(\.process)).count, concurrency)
+    expectEqual(Set(invocations.map(key)).count, max(1, concurrency / 6))
   }
 
   @Suite(.long) struct Long {
@@ -206,7 +207,7 @@ import Testing
 
     @Test func keysInUseCanBeGivenByNumber() {
       let one = suite.invocations(suite.history(nodes: 3, concurrency: 12, keyCount: 1))
-      #expect(Set(one.map(suite.key)) == [0])
+      expectEqual(Set(one.map(suite.key)), [0])
       #expect(abs(share("read", of: one) - 0.5) < 0.03)
       let many = suite.invocations(suite.history(nodes: 3, concurrency: 12, keyCount: 1000))
       #expect(Set(many.map(suite.key)).count > 900)

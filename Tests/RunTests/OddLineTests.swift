@@ -2,6 +2,7 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -60,8 +61,8 @@ import Testing
   func whatFollowsAMessageIsNotRead(before: String, behind: String) throws {
     let echo = try start()[0]
     try answer(echo, { before + $0 + behind }, at: 2)
-    #expect(run.progress.ok == 1)
-    #expect(run.remarks.count == (behind.contains("\r") ? 0 : 1))
+    expectEqual(run.progress.ok, 1)
+    expectEqual(run.remarks.count, behind.contains("\r") ? 0 : 1)
     #expect(run.remarks.first?.contains("more after the end of the value, at byte") ?? true)
   }
 
@@ -72,13 +73,14 @@ import Testing
         Array(#"{"src":"n0","dest":"n1","body":{"type":"x","v":""#.utf8) + bytes + Array(#""}}"#.utf8), 0, 2)
     }
     try answer(echo, at: 3)
-    #expect(run.progress.ok == 1)
+    expectEqual(run.progress.ok, 1)
     let lines = try requests().map(\.line).filter { $0.contains(#""type":"x""#) }
-    #expect(
-      lines.map { $0.drop { $0 != "v" } } == [
+    expectEqual(
+      lines.map { $0.drop { $0 != "v" } },
+      [
         "v\":\"\u{FFFD}\u{FFFD}\"}}", #"v":"\u0001"}}"#, #"v":"\u0009"}}"#,
       ])
-    #expect(run.remarks.count == 2)
+    expectEqual(run.remarks.count, 2)
   }
 
   /// Between nodes the fields of the protocol may be anything.
@@ -93,8 +95,8 @@ import Testing
     let actions = run.takeActions()
     guard case .deliver(let line, 1)? = actions.last else { return #expect(Bool(false), "\(actions)") }
     #expect(String(decoding: line, as: UTF8.self).hasSuffix(#""body":\#(body == "null" ? "{}" : body)}"#))
-    #expect(run.network.journal.messages.last?.message.type == type)
-    #expect(run.phase == .running)
+    expectEqual(run.network.journal.messages.last?.message.type, type)
+    expectEqual(run.phase, .running)
   }
 
   @Test(arguments: [
@@ -105,7 +107,8 @@ import Testing
     let echo = try start()[0]
     say(
       #"{"src":"n0","dest":"\#(echo.source)","body":{"echo":\#(try echo.raw("echo")),\#(fields)}}"#, at: 2)
-    #expect(run.phase == .running && run.progress.ok == 0)
+    expectEqual(run.phase, .running)
+    expectEqual(run.progress.ok, 0)
     run.advance(to: Self.at(6_000))
     #expect(run.progress.indeterminate > 0)
   }
@@ -124,11 +127,11 @@ import Testing
     try answer(echoes[1], at: 2)
     say(line, at: 3)
     try answer(echoes[0], at: 4)
-    #expect(run.phase == .running)
-    #expect(run.progress.ok == 1, "nobody reads n0")
+    expectEqual(run.phase, .running)
+    expectEqual(run.progress.ok, 1, "nobody reads n0")
     for (_, request) in try requests() where request.destination == "n1" { try answer(request, at: 5) }
     #expect(run.progress.ok > 1, "n1 is read")
-    #expect(run.remarks.count == 1)
+    expectEqual(run.remarks.count, 1)
     #expect(run.remarks[0].hasPrefix("node n0 "))
     #expect(
       run.remarks[0].hasSuffix("Eddy stopped reading the output of n0 at 0.002 s, as Maelstrom does."))
@@ -138,29 +141,29 @@ import Testing
   @Test(arguments: refused) func aRunWithoutAnyAnswerEndsWhenNoNodeIsRead(line: String) throws {
     _ = try start()
     say(line, at: 2)
-    #expect(run.phase == .running)
+    expectEqual(run.phase, .running)
     say("debug", from: 1, at: 3)
     guard case .failed(let failure) = run.phase else { return #expect(Bool(false), "\(run.phase)") }
-    #expect(failure.node == "n0")
+    expectEqual(failure.node, "n0")
   }
 
   @Test(arguments: refused) func aNodeThatHasNotAnsweredItsInitEndsTheRunAtOnce(line: String) {
     say(line, at: 1)
     guard case .failed(let failure) = run.phase else { return #expect(Bool(false), "\(run.phase)") }
-    #expect(failure.node == "n0")
+    expectEqual(failure.node, "n0")
   }
 
   @Test func anInitAnsweredWithATextForItsNumberEndsTheRunAtOnce() throws {
     say(#"{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":"1"}}"#, at: 1)
     guard case .failed(let failure) = run.phase else { return #expect(Bool(false), "\(run.phase)") }
-    #expect("\(failure)".contains("expected an integer"))
+    expectContains("\(failure)", "expected an integer")
   }
 
   // MARK: Numbers
 
   @Test func messagesHaveTheirNumberAsID() throws {
     let start = try requests()
-    #expect(start.map { $0.line.prefix(16) } == [#"{"id":0,"src":"c"#, #"{"id":1,"src":"c"#])
+    expectEqual(start.map { $0.line.prefix(16) }, [#"{"id":0,"src":"c"#, #"{"id":1,"src":"c"#])
     for (_, request) in start { try answer(request, at: 1) }
     _ = try requests()
     for line in [
@@ -174,7 +177,7 @@ import Testing
       let id = try #require(run.network.journal.messages.last { $0.message.type == "x" }?.id)
       #expect(
         told.line.hasPrefix(#"{"id":\#(id),"src":"n0""#) || told.line.hasPrefix(#"{"id":\#(id),"src": "n0""#))
-      #expect(told.line.split(separator: #""id""#).count == 2, "\(told.line)")
+      expectEqual(told.line.split(separator: #""id""#).count, 2, "\(told.line)")
     }
   }
 }

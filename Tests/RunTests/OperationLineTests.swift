@@ -3,6 +3,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
+import Expectations
 import HistoryScripts
 import Skipping
 import TestThreads
@@ -60,12 +61,13 @@ private struct Written {
     written.add("'type': 'invoke', 'f': 'a', 'value': 5")
     written.add("'type': 'invoke', 'f': 'a'", command: 1, process: 2)
     written.lines.abandon(where: { $0.command == 0 }, at: 9.ms, in: &written.history)
-    #expect(written.processes == [0, 0, 1, 2])
+    expectEqual(written.processes, [0, 0, 1, 2])
     let last = written.history[6]
-    #expect(
-      last.kind == .info && last.process == .client(1) && last.value == "5".json && last.client == "process 0"
-    )
-    #expect(written.history.count == 7)
+    expectEqual(last.kind, .info)
+    expectEqual(last.process, .client(1))
+    expectEqual(last.value, "5".json)
+    expectEqual(last.client, "process 0")
+    expectEqual(written.history.count, 7)
   }
 
   @Test func `a script whose children write its lines is one client`() {
@@ -73,7 +75,8 @@ private struct Written {
     for child in 0..<6 {
       written.add("'type': '\(child % 2 == 0 ? "invoke" : "ok")', 'f': 'a'", process: child)
     }
-    #expect(written.processes == [0, 0, 0] && written.history.count == 6)
+    expectEqual(written.processes, [0, 0, 0])
+    expectEqual(written.history.count, 6)
   }
 
   @Test(arguments: [
@@ -83,11 +86,11 @@ private struct Written {
   ])
   func `a line that cannot be used makes even a stored history unknown`(line: String, words: String) throws {
     var written = Written(operations: ["'f': 'read', 'value': [1, null] => 'value': [1, 5]"])
-    #expect(try written.judged(by: "lin-kv").validity == .invalid)
+    try expectEqual(written.judged(by: "lin-kv").validity, .invalid)
     written.add(line)
     written.history = try HistoryFile.decode(HistoryFile.encode(written.history))
-    #expect(try written.judged(by: "lin-kv").reason?.contains(words) == true)
-    #expect(written.lines.problems.count == 1)
+    try expectEqual(written.judged(by: "lin-kv").reason?.contains(words), true)
+    expectEqual(written.lines.problems.count, 1)
   }
 
   @Test func `a judge of sessions does not guess who shares a thread`() throws {
@@ -96,10 +99,10 @@ private struct Written {
       "'type': 'invoke', 'f': 'txn', 'value': [['r', 1, null]]",
       "'type': 'ok', 'value': [['append', 1, 1]]", "'type': 'ok', 'value': [['r', 1, [1]]]",
     ])
-    #expect(try written.judged(by: "txn-list-append").validity == .valid)
+    try expectEqual(written.judged(by: "txn-list-append").validity, .valid)
     let sessions = try written.judged(
       by: "txn-list-append", ["consistency-models": "strong-session-serializable"])
-    #expect(sessions.reason?.contains("\"process\"") == true)
+    expectEqual(sessions.reason?.contains("\"process\""), true)
   }
 
   /// In each case `#` is what was written, or else a wrong result.
@@ -145,7 +148,7 @@ private struct Written {
     for (result, expected) in [("5", Validity.valid), ("6", .invalid)] {
       let found = try Written(operations: operations.map { $0.replacing("#", with: result) }).judged(
         by: judge)
-      #expect(found.validity == expected, "\(found.json)")
+      expectEqual(found.validity, expected, "\(found.json)")
     }
   }
 
@@ -160,24 +163,25 @@ private struct Written {
   ])
   func `an entry that does not fit is named with the form`(judge: String, operation: String) throws {
     let reason = try #require(Written(operations: [operation]).judged(by: judge).reason)
-    #expect(reason.contains("(operation ") && reason.contains("does not fit the \(judge) checker"))
-    #expect(reason.contains("The checker expects `"))
+    expectContains(reason, "(operation ")
+    expectContains(reason, "does not fit the \(judge) checker")
+    expectContains(reason, "The checker expects `")
   }
 
   @Test func `a judge without operations says how to write them`() throws {
     for name in CheckerRegistry.names where name != "none" {
-      #expect(try Written().judged(by: name).reason?.contains("{\"eddy_operation\"") == true)
+      try expectEqual(Written().judged(by: name).reason?.contains("{\"eddy_operation\""), true)
     }
-    #expect(try Written().judged(by: "none").validity == .valid)
+    try expectEqual(Written().judged(by: "none").validity, .valid)
   }
 
   @Test func `what a set lacks is lost only after final reads`() throws {
     let add = "'f': 'add', 'value': 1"
-    #expect(
-      try Written(operations: [add, "'f': 'read' => 'value': []"]).judged(by: "g-set").validity == .unknown)
-    #expect(
-      try Written(operations: [add, "'f': 'read', 'final': true => 'value': []"]).judged(by: "g-set").names
-        == ["lost"])
+    try expectEqual(
+      Written(operations: [add, "'f': 'read' => 'value': []"]).judged(by: "g-set").validity, .unknown)
+    try expectEqual(
+      Written(operations: [add, "'f': 'read', 'final': true => 'value': []"]).judged(by: "g-set").names,
+      ["lost"])
   }
 
   @Test(arguments: [
@@ -187,19 +191,19 @@ private struct Written {
   func `registers begin with the given values`(judge: String, operations: [String]) throws {
     let written = Written(operations: operations)
     for byKey in [#"{"7": 1}"#, "[[7, 1]]"] {
-      #expect(
-        try written.judged(by: judge, ["initial-value": "0", "initial-values": byKey]).validity == .valid)
+      try expectEqual(
+        written.judged(by: judge, ["initial-value": "0", "initial-values": byKey]).validity, .valid)
     }
-    #expect(try written.judged(by: judge, ["initial-value": "0"]).validity == .invalid)
+    try expectEqual(written.judged(by: judge, ["initial-value": "0"]).validity, .invalid)
   }
 
   @Test func `the judge is in files and commands only if it is given`() throws {
     let plan = try SimulationPlan([
       "workload": TestOptions.selfDriven, "check": "strings", "initial-value": #""a b""#,
     ])
-    #expect(try SimulationPlan(json: plan.json) == plan)
-    #expect(plan.command.contains(#"--check kv --initial-value '"a b"'"#))
-    #expect(try SimulationPlan([:]).json["check"] == nil)
+    try expectEqual(SimulationPlan(json: plan.json), plan)
+    expectContains(plan.command, #"--check kv --initial-value '"a b"'"#)
+    try expectEqual(SimulationPlan([:]).json["check"], nil)
     #expect(throws: OptionError.self) { try PlanOption.workload.check(TestOptions.selfDriven) }
   }
 

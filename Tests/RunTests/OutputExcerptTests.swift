@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyRun
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -21,7 +22,7 @@ import Testing
 
   @Test func aCaughtExceptionLendsNoFrameToALaterPanic() {
     let caught = ["Traceback (most recent call last):", #"  File "t.py", line 3, in f"#, "OSError: again"]
-    #expect(excerpt(caught + ["panic: nil"] + steps).first == "panic: nil")
+    expectEqual(excerpt(caught + ["panic: nil"] + steps).first, "panic: nil")
   }
 
   @Test func aDataRaceIsQuotedFromItsFirstLine() {
@@ -36,6 +37,6 @@ import Testing
     let shadow =
       ["Shadow bytes around the buggy address:", "  0x0c04: fa fa", "=>0x0c05:[fd]fa", "Shadow byte legend:"]
       + steps.map { "  \($0)" }
-    #expect(excerpt(report + shadow + ["==2==ABORTING"]) == report + ["==2==ABORTING"])
+    expectEqual(excerpt(report + shadow + ["==2==ABORTING"]), report + ["==2==ABORTING"])
   }
 }

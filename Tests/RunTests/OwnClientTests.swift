@@ -4,6 +4,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -95,9 +96,9 @@ import Testing
   @Test func anErrorThatFollowsFromTheDataIsAnAnswer() {
     let live = { (_: inout Jobs, options: inout TestOptions) in options.livenessBound = .seconds(5) }
     let empty = run(live) { _, _, _ throws(RPCError) in throw .keyDoesNotExist("no job waits") }
-    #expect(empty.results.validity == .valid)
+    expectEqual(empty.results.validity, .valid)
     let broken = run(live) { _, _, _ throws(RPCError) in throw .temporarilyUnavailable() }
-    #expect(broken.symptom == .anomalies(["never-ok", "unresponsive"]))
+    expectEqual(broken.symptom, .anomalies(["never-ok", "unresponsive"]))
   }
 
   @Test func aClientSaysWhatAnErrorMeans() {
@@ -107,7 +108,7 @@ import Testing
       _, _, count throws(RPCError) in
       throw RPCError(code: count == 3 ? 1001 : 1000, text: "")
     }
-    #expect(takes(outcome).prefix(4).map(\.kind) == [.ok, .ok, .info, .ok])
+    expectEqual(takes(outcome).prefix(4).map(\.kind), [.ok, .ok, .info, .ok])
   }
 
   @Test func aClientWaitsBetweenTwoRequestsForLongerThanItsTimeout() throws {
@@ -120,8 +121,8 @@ import Testing
       if count == 1 { node.reply(to: request, error: .abort()) }
       if count > 2 { node.reply(to: request, type: "take_ok") }
     }
-    #expect(zip(times, times.dropFirst()).prefix(2).map { $1 - $0 } == [.seconds(6), .seconds(11)])
-    #expect(try #require(takes(outcome).first).kind == .ok)
+    expectEqual(zip(times, times.dropFirst()).prefix(2).map { $1 - $0 }, [.seconds(6), .seconds(11)])
+    try expectEqual(#require(takes(outcome).first).kind, .ok)
   }
 
   @Test func aSecondReplyIsMentioned() {
@@ -130,26 +131,26 @@ import Testing
       node.reply(to: request, type: "take_ok")
       if count <= 2 { node.after(.seconds(count - 1)) { $0.reply(to: request, type: "take_ok") } }
     }
-    #expect(outcome.results.validity == .valid)
-    #expect(outcome.run.remarks.count == 1)
-    #expect(
+    expectEqual(outcome.results.validity, .valid)
+    expectEqual(outcome.run.remarks.count, 1)
+    expectEqual(
       outcome.run.remarks.first?.contains(
-        /n0 replied more than once to a request from c1.* 2 such replies arrived/) == true)
+        /n0 replied more than once to a request from c1.* 2 such replies arrived/), true)
   }
 
   @Test func aForgottenRequestIsMentionedAndALateReplyIsNot() {
     let forgotten = run(take: { request, node, count in
       if count != 2 { node.reply(to: request, type: "take_ok") }
     })
-    #expect(
+    expectEqual(
       forgotten.run.remarks.first?.hasPrefix(
         "1 request arrived but got no reply, although no fault had been injected. The first was the `take` request on n0"
-      ) == true)
+      ), true)
     let late = run(take: { request, node, count in
       node.after(.seconds(count == 2 ? 6 : 0)) { $0.reply(to: request, type: "take_ok") }
     })
-    #expect(late.run.progress.indeterminate == 1)
-    #expect(late.run.remarks == [])
+    expectEqual(late.run.progress.indeterminate, 1)
+    expectEqual(late.run.remarks, [])
   }
 
   @Test func anOperationWithoutEndIsGivenUp() {
@@ -162,13 +163,13 @@ import Testing
         node.reply(to: request, error: .abort())
       }
     }
-    #expect(outcome.results.text.contains("waiting for outstanding operations"))
-    #expect(outcome.results.validity == .unknown)
+    expectContains(outcome.results.text, "waiting for outstanding operations")
+    expectEqual(outcome.results.validity, .unknown)
   }
 
   @Test(arguments: [(Duration.seconds(3_600), 5), (.milliseconds(10), 5_000)])
   func finalOperationsThatAreFewOrQuickComeToTheirEnd(pause: Duration, count: Int) {
-    #expect(run { jobs, _ in jobs.final = Repeated(pause: pause, count: count) }.results.validity == .valid)
+    expectEqual(run { jobs, _ in jobs.final = Repeated(pause: pause, count: count) }.results.validity, .valid)
   }
 
   @Suite(.long) struct Long {
@@ -177,10 +178,10 @@ import Testing
     @Test(arguments: [Duration.zero, .milliseconds(100)])
     func finalOperationsWithoutEndAreGivenUp(pause: Duration) {
       let outcome = suite.run { jobs, _ in jobs.final = Repeated(pause: pause) }
-      #expect(outcome.results.validity == .unknown)
-      #expect(outcome.results.text.contains(#"Eddy stopped the run in the phase \"final operations\""#))
+      expectEqual(outcome.results.validity, .unknown)
+      expectContains(outcome.results.text, #"Eddy stopped the run in the phase \"final operations\""#)
       // Whoever judges the history alone finds the same.
-      #expect(Results(history: outcome.run.history, workload: outcome.checker).validity == .unknown)
+      expectEqual(Results(history: outcome.run.history, workload: outcome.checker).validity, .unknown)
     }
 
     @Test func finalOperationsWithoutRequestsAreGivenUpToo() {
@@ -189,9 +190,9 @@ import Testing
         func receive(_ reply: Message) -> ClientStep { .complete(.ok(nil)) }
         func isIdempotent(_ invocation: Invocation) -> Bool { true }
       }
-      #expect(
-        suite.run { jobs, _ in (jobs.client, jobs.final) = (Idle(), Repeated(pause: .zero)) }.results.validity
-          == .unknown)
+      expectEqual(
+        suite.run { jobs, _ in (jobs.client, jobs.final) = (Idle(), Repeated(pause: .zero)) }.results
+          .validity, .unknown)
     }
   }
 }

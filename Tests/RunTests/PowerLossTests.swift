@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyTiming
 import EddyWire
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -60,7 +61,8 @@ import Testing
   func aNodeStartsWhenNoFaultHoldsItDown(script: [String], orders: [String]) throws {
     let bench = Bench(try options(script: script))
     let faults = bench.run(for: 5, leader: 1)
-    #expect(bench.orders == orders && faults.count == script.count)
+    expectEqual(bench.orders, orders)
+    expectEqual(faults.count, script.count)
   }
 
   @Test func aNodeThatHasGivenUpNeedsNoKillAndWaitsForOtherFaults() throws {
@@ -76,13 +78,15 @@ import Testing
     #expect(table.takeDirectives().isEmpty)
     table.endDue(at: .zero + .seconds(2)) { $0 == .diskError }
     bench.take(table.takeDirectives())
-    #expect(bench.orders == ["cutPower 1", "start 0"])
+    expectEqual(bench.orders, ["cutPower 1", "start 0"])
     giveUp("n2", at: 2, until: 9)
     bench.injector.stopAll(at: .zero + .seconds(2))
     bench.take(table.takeDirectives())
-    #expect(bench.orders.suffix(2) == ["start 1", "start 2"] && bench.injector.table.nextNumber == 1)
-    #expect(
-      bench.history.faults.prefix(3).map { $0.record.effect(on: []) } == [
+    expectEqual(bench.orders.suffix(2), ["start 1", "start 2"])
+    expectEqual(bench.injector.table.nextNumber, 1)
+    expectEqual(
+      bench.history.faults.prefix(3).map { $0.record.effect(on: []) },
+      [
         "n0 was down (exited after a disk error)",
         "n1 was down (exited after a disk error)",
         "n1 was without power",
@@ -91,8 +95,9 @@ import Testing
 
   @Test func swiftScriptsTheSameFaultAsAText() throws {
     let fault = ScriptedFault.powerLoss(["n0", "n1"], from: .seconds(8), to: .seconds(9))
-    #expect(try fault == ScriptedFault(parsing: "power-loss n0,n1 8..9"))
-    #expect(fault.fault == .powerLoss && fault.effect == .kill(["n0", "n1"]))
+    try expectEqual(fault, ScriptedFault(parsing: "power-loss n0,n1 8..9"))
+    expectEqual(fault.fault, .powerLoss)
+    expectEqual(fault.effect, .kill(["n0", "n1"]))
   }
 
   @Test func halfOfTheLossesHitARunningSync() throws {
@@ -127,7 +132,7 @@ import Testing
     var expected = idle.map { "\($0.fault) \($0.end ?? .zero)" }
     expected.remove(at: 2)
     let busy = Bench(options, activity: Self.syncing).run(for: 30)
-    #expect(busy.prefix(25).map { "\($0.fault) \($0.end ?? .zero)" } == Array(expected.prefix(25)))
+    expectEqual(busy.prefix(25).map { "\($0.fault) \($0.end ?? .zero)" }, Array(expected.prefix(25)))
   }
 
   @Test func theLimitOfFaultsCountsLossesOfPower() throws {
@@ -135,7 +140,7 @@ import Testing
     options.faultLimit = 4
     for seed in 1...4 as ClosedRange<UInt64> {
       options.seed = seed
-      #expect(Bench(options).run(for: 30).count == 4)
+      expectEqual(Bench(options).run(for: 30).count, 4)
     }
   }
 

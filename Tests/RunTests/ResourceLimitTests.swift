@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -59,11 +60,11 @@ import Testing
       Storm()
     }
     let words = try #require(failure).description
-    #expect(run.network.load.messages == 2_001)
-    #expect(words.contains("sent the last of 2,001 messages (0 MiB) that are in flight at once"), "\(words)")
-    #expect(words.contains("The limit is 2,000 messages or 1024 MiB"))
-    #expect(words.contains("per operation), n"), "\(words)")
-    #expect(words.contains(#" of them "rumour" to n"#), "\(words)")
+    expectEqual(run.network.load.messages, 2_001)
+    expectContains(words, "sent the last of 2,001 messages (0 MiB) that are in flight at once")
+    expectContains(words, "The limit is 2,000 messages or 1024 MiB")
+    expectContains(words, "per operation), n")
+    expectContains(words, #" of them "rumour" to n"#)
   }
 
   @Test func bytesInFlightAreBoundedToo() {
@@ -86,8 +87,8 @@ import Testing
       return
     }
     let words = "\(failure)"
-    #expect(words.contains("The nodes sent 2,"), "\(words)")
-    #expect(words.contains("Of the last 1,000 messages, n"), "\(words)")
+    expectContains(words, "The nodes sent 2,")
+    expectContains(words, "Of the last 1,000 messages, n")
   }
 
   /// A node that logs much may be a correct one.
@@ -99,7 +100,7 @@ import Testing
     run.limits = limits
     let cluster = SimulatedRun(run) { _ in Chatterer() }
     cluster.runToEnd()
-    #expect(run.phase == .finished)
+    expectEqual(run.phase, .finished)
     for (node, log) in cluster.log.byNode(of: 2).enumerated() {
       #expect(log.reduce(0) { $0 + $1.utf8.count } < 5_000)
       // The beginning, a note, and the end.
@@ -124,11 +125,11 @@ import Testing
     host.pause(0)
     let line = [UInt8](repeating: UInt8(ascii: " "), count: 300)
     for _ in 0..<4 { host.deliver(line, to: 0, at: .zero) }
-    #expect(unread == [1_200])
+    expectEqual(unread, [1_200])
     host.resume(0, at: .zero)
     host.pause(0)
     for _ in 0..<3 { host.deliver(line, to: 0, at: .zero) }
-    #expect(unread == [1_200], "what it has read counts no more")
+    expectEqual(unread, [1_200], "what it has read counts no more")
   }
 
   /// Whatever becomes of messages, what is counted as in flight is what is there.
@@ -165,6 +166,6 @@ import Testing
     }
     for node in 0..<3 { network.kill(node, at: now) }
     while network.deliver(at: now + .seconds(60)) != nil {}
-    #expect(network.load == NetworkLoad())
+    expectEqual(network.load, NetworkLoad())
   }
 }

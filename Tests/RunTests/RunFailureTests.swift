@@ -5,6 +5,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -24,25 +25,26 @@ import Testing
   }
 
   @Test func aMessageIsNoFailure() {
-    #expect(failure(#"{"src":"n0","dest":"n1","body":{"type":"hello"}}"#) == nil)
+    expectEqual(failure(#"{"src":"n0","dest":"n1","body":{"type":"hello"}}"#), nil)
   }
 
   @Test func aMessageToNobodyIsShown() {
     let line = #"{"src":"n0","dest":"n7","body":{"type":"hello"}}"#
-    #expect(
-      failure(line) == """
-        node n0 sent a message to "n7", which is not a node, client or Maelstrom service of this run.
-          \(line)
-        """)
+    expectEqual(
+      failure(line),
+      """
+      node n0 sent a message to "n7", which is not a node, client or Maelstrom service of this run.
+        \(line)
+      """)
   }
 
   /// Clients are c0 and c1 here; each name has one spelling.
   @Test(arguments: ["c+1", "c01", "c-0", "c2", "c", "C1", "c1 ", "c９"])
   func whatOnlyReadsLikeAClientIsNobody(name: String) {
     let words = failure(#"{"src":"n0","dest":"\#(name)","body":{"type":"hello"}}"#)
-    #expect(
-      words?.contains(#"sent a message to "\#(name)", which is not a node, client or Maelstrom service"#)
-        == true)
+    expectEqual(
+      words?.contains(#"sent a message to "\#(name)", which is not a node, client or Maelstrom service"#),
+      true)
   }
 
   /// Maelstrom's network takes src, dest, body and id, and nothing else.
@@ -50,34 +52,36 @@ import Testing
   func aKeyThatNoMessageHasIsAFailure(member: String) {
     let words = failure(#"{"src":"n0",\#(member),"dest":"n1","body":{"type":"hello"}}"#)
     let key = member.prefix { $0 != ":" }
-    #expect(
-      words?.hasPrefix("node n0 sent a message with the unexpected top-level field \(key), at byte 13.")
-        == true)
+    expectEqual(
+      words?.hasPrefix("node n0 sent a message with the unexpected top-level field \(key), at byte 13."), true
+    )
   }
 
   @Test(arguments: [0, -7, Int.max]) func anIDIsNone(id: Int) {
-    #expect(failure(#"{"id":\#(id),"src":"n0","dest":"n1","body":{"type":"hello","time":7}}"#) == nil)
+    expectEqual(failure(#"{"id":\#(id),"src":"n0","dest":"n1","body":{"type":"hello","time":7}}"#), nil)
   }
 
   // Maelstrom's net.clj asserts it: replies to such a message could never be delivered.
   @Test func aMessageFromNobodyIsShown() {
     let line = #"{"src":"n7","dest":"n1","body":{"type":"hello"}}"#
-    #expect(
-      failure(line) == """
-        node n0 sent a message from "n7", which is not a node, client or Maelstrom service of this run.
-          \(line)
-        """)
+    expectEqual(
+      failure(line),
+      """
+      node n0 sent a message from "n7", which is not a node, client or Maelstrom service of this run.
+        \(line)
+      """)
   }
 
   @Test func aMalformedLineIsShownWithItsBytesAndTheOffendingOne() {
-    #expect(
-      failure(#"{"src":"n0"; "\#u{1}é"}"#) == """
-        node n0 printed a line on standard output that is not a message: expected a comma or } in an object, \
-        at byte 11.
-          {"src":"n0"; "\\x01\\xc3\\xa9"}
-                     ^
-        Standard output is only for messages, one JSON object per line. Print debugging output to standard error.
-        """)
+    expectEqual(
+      failure(#"{"src":"n0"; "\#u{1}é"}"#),
+      """
+      node n0 printed a line on standard output that is not a message: expected a comma or } in an object, \
+      at byte 11.
+        {"src":"n0"; "\\x01\\xc3\\xa9"}
+                   ^
+      Standard output is only for messages, one JSON object per line. Print debugging output to standard error.
+      """)
   }
 
   /// Under Maelstrom, too, `1.0` is no reply to 1: its client waits in vain.
@@ -85,7 +89,7 @@ import Testing
   func aFractionWhereTheProtocolHasAnIntegerIsNoMessage(field: String) throws {
     let words = try #require(
       failure(#"{"src":"n0","dest":"c0","body":{"type":"init_ok","\#(field)":1.0}}"#))
-    #expect(words.contains("expected an integer, without fraction and exponent"))
+    expectContains(words, "expected an integer, without fraction and exponent")
   }
 
   @Test func onlyTheSurroundingsOfAnErrorAreShown() throws {
@@ -110,7 +114,7 @@ import Testing
       Issue.record("the run ended as \(run.phase)")
       return
     }
-    #expect(failure.cause == .endlessExchange(count: 5_000))
+    expectEqual(failure.cause, .endlessExchange(count: 5_000))
   }
 
   @Test func nodesThatQuarrelInTimeDoNot() {
@@ -119,7 +123,7 @@ import Testing
     let run = TestRun(options, workload: EchoWorkload(options))
     run.limits.messagesPerInstant = 500
     SimulatedRun(run) { _ in Quarreller() }.runToEnd()
-    #expect(run.phase == .finished)
+    expectEqual(run.phase, .finished)
   }
 
   @Test func anErrorWithoutATextIsNamedAlone() throws {
@@ -134,6 +138,6 @@ import Testing
         + #"{"type":"error","code":11,"in_reply_to":\#(request.id!)}}"#
       Array(reply.utf8).withUnsafeBytes { run.receive($0, from: node, at: run.now) }
     }
-    #expect(run.history.operations.compactMap(\.error).map(\.description) == ["temporarily-unavailable"])
+    expectEqual(run.history.operations.compactMap(\.error).map(\.description), ["temporarily-unavailable"])
   }
 }

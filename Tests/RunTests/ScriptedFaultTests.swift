@@ -5,6 +5,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -24,8 +25,8 @@ import Testing
   ])
   func whatIsReadIsWrittenInOneWay(text: String, short: String) throws {
     let fault = try ScriptedFault(parsing: text)
-    #expect(fault.description == short)
-    #expect(try ScriptedFault(parsing: short) == fault)
+    expectEqual(fault.description, short)
+    try expectEqual(ScriptedFault(parsing: short), fault)
   }
 
   @Test(arguments: [
@@ -55,7 +56,7 @@ import Testing
   ])
   func whatIsNoFaultIsToldWhichPartIsWrong(text: String, reason: String) {
     let error = #expect(throws: ScriptedFault.Refusal.self) { try ScriptedFault(parsing: text) }
-    #expect(error?.description.contains(reason) == true, "\(String(describing: error))")
+    expectEqual(error?.description.contains(reason), true, "\(String(describing: error))")
   }
 
   @Test(arguments: [
@@ -69,7 +70,7 @@ import Testing
     (["partition n0|n0 1..2"], "\"partition n0|n0 1..2\" lists n0 twice"),
   ])
   func whatTheClusterCannotHaveIsRefused(script: [String], reason: String) throws {
-    #expect(try options(script).conflict?.contains(reason) == true)
+    try expectEqual(options(script).conflict?.contains(reason), true)
   }
 
   @Test func whatFollowsOrConcernsOthersIsTaken() throws {
@@ -79,7 +80,7 @@ import Testing
       "pause n0 1..2",
       "loss 1..2", "duplicate 1..2",
     ]
-    #expect(try options(script).conflict == nil)
+    try expectEqual(options(script).conflict, nil)
   }
 
   // MARK: In a run
@@ -109,8 +110,9 @@ import Testing
       "loss 30% 1..3", "duplicate 1..1.5", "kill n3 3.5..4.5",
     ])
     let written = entries(run)
-    #expect(
-      written.dropLast() == [
+    expectEqual(
+      written.dropLast(),
+      [
         #"1000 pause ["n1"]"#, #"1000 start-loss "30 %""#, #"1000 start-duplicate "20 %""#,
         "1500 stop-duplicate -",
         #"2000 resume ["n1"]"#,
@@ -120,10 +122,10 @@ import Testing
         #"5500 start-partition {"kind":"scripted","isolated":{"n0":["n3"]}}"#,
       ])
     // The last one has no end: it is ended with all others when operations have ended.
-    #expect(written.last?.hasSuffix(" stop-partition -") == true)
+    expectEqual(written.last?.hasSuffix(" stop-partition -"), true)
     let kills = run.history.faults.filter { $0.fault == .kill }
-    #expect(kills.map { $0.start.nanoseconds / 1_000_000 } == [3000, 3500])
-    #expect(kills.map { ($0.end?.nanoseconds ?? 0) / 1_000_000 } == [4000, 4500])
+    expectEqual(kills.map { $0.start.nanoseconds / 1_000_000 }, [3000, 3500])
+    expectEqual(kills.map { ($0.end?.nanoseconds ?? 0) / 1_000_000 }, [4000, 4500])
   }
 
   @Test func theyDoWhatTheySay() throws {
@@ -154,8 +156,8 @@ import Testing
     let alone = try run([], faults: [.partition, .kill], seed: seed)
     let both = try run(["partition n0|n1 2..4"], faults: [.partition, .kill], seed: seed)
     let scripted = both.history.faults.filter { $0.record.label == "partition (scripted)" }
-    #expect(scripted.map { $0.start.nanoseconds } == [2_000_000_000])
-    #expect(scripted.map { $0.end?.nanoseconds } == [4_000_000_000])
+    expectEqual(scripted.map { $0.start.nanoseconds }, [2_000_000_000])
+    expectEqual(scripted.map { $0.end?.nanoseconds }, [4_000_000_000])
     for interval in both.history.faults
     where interval.fault == .partition && interval.record.label != "partition (scripted)" {
       #expect((interval.end ?? .zero) <= .zero + .seconds(2) || interval.start >= .zero + .seconds(4))
@@ -165,13 +167,13 @@ import Testing
         $0.fault == .kill || ($0.end ?? .zero) < .zero + .seconds(2) || $0.start > .zero + .seconds(4)
       }.map { "\($0.record.label) \($0.start.nanoseconds)" }
     }
-    #expect(outside(alone) == outside(both))
+    expectEqual(outside(alone), outside(both))
   }
 
   @Test func oneOfTheScriptCanBeLeftOut() throws {
     var options = try options(["kill n1 1..2", "pause n2 2..3", "kill n3 3..4"])
     options.skippedFaults = [1]
     let run = try #require(SimulationPlan(options).run { _ in Broadcast() }).run
-    #expect(run.history.faults.map(\.record.label) == ["kill n1", "kill n3"])
+    expectEqual(run.history.faults.map(\.record.label), ["kill n1", "kill n3"])
   }
 }

@@ -1,6 +1,7 @@
 import EddyNode
 import EddyRun
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -24,7 +25,7 @@ import Testing
     }
     run.begin(at: .zero)
     try take()
-    #expect(started == Array(0..<64))
+    expectEqual(started, Array(0..<64))
     var mostAwaited = 0
     while run.phase != .running {
       mostAwaited = max(mostAwaited, requests.count)
@@ -36,7 +37,7 @@ import Testing
       Array(reply.utf8).withUnsafeBytes { run.receive($0, from: node, at: .zero) }
       try take()
     }
-    #expect(started == Array(0..<200))
-    #expect(mostAwaited == 64)
+    expectEqual(started, Array(0..<200))
+    expectEqual(mostAwaited, 64)
   }
 }

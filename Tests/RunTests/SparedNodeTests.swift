@@ -2,6 +2,7 @@ import EddyHistory
 import EddyNetwork
 import EddyTiming
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -43,13 +44,15 @@ import Testing
         }
       }
     }
-    #expect(ended == [1, 2, 4] && paused == [2, 3, 4] && cut == [1, 2, 4])
+    expectEqual(ended, [1, 2, 4])
+    expectEqual(paused, [2, 3, 4])
+    expectEqual(cut, [1, 2, 4])
   }
 
   @Test func aFaultWithoutAnyTargetNeverBegins() {
     var options = options([.kill, .powerLoss], seed: 1)
     options.spared.byKills = Set(options.nodes)
-    #expect(FaultInjector(options).nextDeadline == nil)
+    expectEqual(FaultInjector(options).nextDeadline, nil)
   }
 
   @Test func driversBeginBeforeTheFirstFault() throws {
@@ -88,7 +91,7 @@ import Testing
       network.send(line, from: .node(sender), to: .node(receiver), at: .zero)
       return network.deliver(at: .zero) != nil
     }
-    #expect(arrivals == [true, true, false])
+    expectEqual(arrivals, [true, true, false])
   }
 
   @Test func noFaultIsInForceWhileFaultsAreSuspended() throws {
@@ -96,7 +99,7 @@ import Testing
     options.script = [try ScriptedFault(parsing: "pause n1 3..15")]
     var injector = FaultInjector(options)
     injector.step(at: .zero)
-    #expect(injector.activeFaults == [.partition, .kill])
+    expectEqual(injector.activeFaults, [.partition, .kill])
     injector.table.suspend(at: .zero, until: .zero + .seconds(10))
     #expect(
       injector.table.takeDirectives().contains { if case .order(.start, _) = $0 { true } else { false } })

@@ -1,6 +1,7 @@
 import EddyNode
 import EddyRun
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -35,19 +36,19 @@ import Testing
 
   @Test func nothingIsDueWhileAllClientsWaitForAnswers() throws {
     try answer(#require(requests().first), at: Self.at(1))
-    #expect(try requests().map(\.type) == ["echo"])
+    try expectEqual(requests().map(\.type), ["echo"])
     // The operation due within two microseconds has no client; the next event is a time-out.
-    #expect(run.nextDeadline == Self.at(1) + TestOptions.requestTimeout)
+    expectEqual(run.nextDeadline, Self.at(1) + TestOptions.requestTimeout)
   }
 
   @Test func aClientThatHasItsAnswerIsGivenAnOverdueOperationAtOnce() throws {
     try answer(#require(requests().first), at: Self.at(1))
     for millisecond in 2..<100 {
       let echo = try requests()
-      #expect(echo.count == 1)
+      expectEqual(echo.count, 1)
       try answer(echo[0], #","echo":\#(echo[0].raw("echo"))"#, at: Self.at(millisecond))
     }
-    #expect(run.progress.ok == 98)
+    expectEqual(run.progress.ok, 98)
   }
 
   @Test func anOperationThatIsNotDueYetWaitsThoughAClientIsFree() throws {
@@ -58,7 +59,7 @@ import Testing
     let due = try #require(run.nextDeadline)
     #expect(due > Self.at(1))
     run.advance(to: due)
-    #expect(try requests().map(\.type) == ["echo"])
+    try expectEqual(requests().map(\.type), ["echo"])
   }
 
   // MARK: Remarks
@@ -68,9 +69,9 @@ import Testing
     let echo = try #require(requests().first)
     let line = #"{"src":"n0","dest":"\#(echo.source)","body":{"type":"echo_ok","in_reply_to":7,"echo":"x"}}"#
     Array(line.utf8).withUnsafeBytes { run.receive($0, from: 0, at: Self.at(2)) }
-    #expect(run.progress.completed == 0)
-    #expect(run.remarks.count == 1)
-    #expect(run.remarks.first?.contains(#"a message "echo_ok" with in_reply_to 7"#) == true)
+    expectEqual(run.progress.completed, 0)
+    expectEqual(run.remarks.count, 1)
+    expectEqual(run.remarks.first?.contains(#"a message "echo_ok" with in_reply_to 7"#), true)
   }
 
   /// A node that answers twice breaks no rule.
@@ -78,8 +79,8 @@ import Testing
     try answer(#require(requests().first), at: Self.at(1))
     let echo = try #require(requests().first)
     for _ in 0..<2 { try answer(echo, #","echo":\#(echo.raw("echo"))"#, at: Self.at(2)) }
-    #expect(run.mistakes == [])
-    #expect(run.remarks.count == 1)
+    expectEqual(run.mistakes, [])
+    expectEqual(run.remarks.count, 1)
   }
 
   @Test func anInitThatIsAnsweredWithAWrongNumberIsExplained() throws {
@@ -88,20 +89,20 @@ import Testing
     Array(line.utf8).withUnsafeBytes { run.receive($0, from: 0, at: Self.at(1)) }
     run.advance(to: Self.at(1) + TestOptions.initTimeout)
     guard case .failed(let failure) = run.phase else { return #expect(Bool(false), "it has not failed") }
-    #expect(failure.description.contains(#"a message "init_ok" with no in_reply_to"#))
+    expectContains(failure.description, #"a message "init_ok" with no in_reply_to"#)
   }
 
   @Test func aReplyWithoutItsNewlineIsShownIfAnOperationWasNotAnswered() throws {
     try answer(#require(requests().first), at: Self.at(1))
     run.noteUnfinishedLine(Array(#"{"body":{"in_reply_to":1}}"#.utf8), of: 0)
-    #expect(run.remarks == [])
+    expectEqual(run.remarks, [])
     run.advance(to: Self.at(1) + TestOptions.requestTimeout)
-    #expect(run.remarks.first?.contains("does not end with a newline") == true)
+    expectEqual(run.remarks.first?.contains("does not end with a newline"), true)
   }
 
   @Test func clientsThatWaitAllTheTimeAreMentioned() throws {
     try answer(#require(requests().first), at: Self.at(1))
     run.advance(to: Self.at(40_000))
-    #expect(run.remarks.last?.contains("all clients were waiting for replies") == true)
+    expectEqual(run.remarks.last?.contains("all clients were waiting for replies"), true)
   }
 }

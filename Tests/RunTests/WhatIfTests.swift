@@ -5,6 +5,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -60,15 +61,16 @@ import Testing
     #expect(first.element.0.contains(" ─▶ "))
     #expect(String(first.element.0).replacing(" ─▶ ", with: " ─✕ ") == first.element.1)
     #expect(first.element.0.hasPrefix("\(message.received[0]) \(message.source)"))
-    #expect(log(whole, before: message.received[0]) == log(changed, before: message.received[0]))
+    expectEqual(log(whole, before: message.received[0]), log(changed, before: message.received[0]))
     let record = records(changed)[message.id]
-    #expect(record.dropped.map(\.time) == message.received && record.dropped.map(\.reason) == [.request])
+    expectEqual(record.dropped.map(\.time), message.received)
+    expectEqual(record.dropped.map(\.reason), [.request])
     #expect(record.received.isEmpty)
     // The file of messages has the reason, and reads it back.
     var writer = JSONWriter()
     writer.value(record)
-    #expect(String(decoding: writer.bytes, as: UTF8.self).contains(#","request"]]"#))
-    #expect(try MessageRecord(parsing: writer.bytes) == record)
+    expectContains(String(decoding: writer.bytes, as: UTF8.self), #","request"]]"#)
+    try expectEqual(MessageRecord(parsing: writer.bytes), record)
   }
 
   @Test(arguments: DeliveryOrder.allCases, [1, 2, 3] as [UInt64])
@@ -82,7 +84,7 @@ import Testing
     let (old, new) = (lines(whole), lines(changed))
     let first = try #require(zip(old, new).first { $0 != $1 })
     #expect(first.0.hasPrefix("\(message.received[0]) \(message.source) ─▶ \(message.destination) "))
-    #expect(records(changed)[message.id].received == [message.received[0] + .milliseconds(250)])
+    expectEqual(records(changed)[message.id].received, [message.received[0] + .milliseconds(250)])
     #expect(!changed.run.network.journal.events.contains { $0.kind == .dropped(.request) })
   }
 
@@ -120,26 +122,26 @@ import Testing
     let twice = try #require(records(try outcome(plan)).first { $0.received.count == 2 })
     var without = plan
     without.options.messageChanges.drops = [twice.id]
-    #expect(records(try outcome(without))[twice.id].dropped.map(\.time) == twice.received)
+    expectEqual(records(try outcome(without))[twice.id].dropped.map(\.time), twice.received)
   }
 
   @Test func aNumberThatNoMessageHasIsSaid() throws {
     var plan = plan(.blocking, seed: 1)
-    #expect(try outcome(plan).unusedChanges == [])
+    try expectEqual(outcome(plan).unusedChanges, [])
     let before = try outcome(plan)
     plan.options.messageChanges = MessageChanges(
       drops: [1_000_000, 1_000_001], delays: [2_000_000: .seconds(1)])
     plan.options.skippedFaults = [1000]
     plan.options.script = [try ScriptedFault(parsing: "pause n1 at 9")]
     let after = try outcome(plan)
-    #expect(lines(after) == lines(before))
+    expectEqual(lines(after), lines(before))
     let notes = after.unusedChanges
-    #expect(notes.count == 4)
+    expectEqual(notes.count, 4)
     #expect(notes[0].hasPrefix("--drop 1000000-1000001 has no effect: the run has "))
     #expect(notes[1].hasPrefix("--delay 2000000 has no effect"))
     #expect(notes[2].hasPrefix("--without-faults 1000 has no effect"))
-    #expect(
-      notes[3] == "the fault \"pause n1 9..\" never started: operations ended after 4 s. Raise --time-limit.")
+    expectEqual(
+      notes[3], "the fault \"pause n1 9..\" never started: operations ended after 4 s. Raise --time-limit.")
   }
 
   // MARK: Faults
@@ -160,7 +162,7 @@ import Testing
     for numbers in [[0], [1, 3], Set(all.indices)] as [Set<Int>] {
       var without = plan
       without.options.skippedFaults = numbers
-      #expect(faults(try outcome(without)) == all.indices.filter { !numbers.contains($0) }.map { all[$0] })
+      expectEqual(faults(try outcome(without)), all.indices.filter { !numbers.contains($0) }.map { all[$0] })
     }
   }
 }

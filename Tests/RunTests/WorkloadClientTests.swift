@@ -2,6 +2,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -48,7 +49,7 @@ import Testing
       Issue.record("\(String(describing: outcome))")
       return
     }
-    #expect(result == value.json)
+    expectEqual(result, value.json)
   }
 
   // MARK: Requests and replies
@@ -57,11 +58,11 @@ import Testing
   func addsAndReadsHaveMaelstromsFields(name: String) throws {
     let field = name == "g-set" ? "element" : "delta"
     let (add, added) = try converse(name, Invocation("add", "3".json), reply: #"{"type":"add_ok"}"#)
-    #expect(add == #"{"type":"add","\#(field)":3}"#)
+    expectEqual(add, #"{"type":"add","\#(field)":3}"#)
     expectOK(added, "3")
     let value = name == "g-set" ? "[1,2]" : "-7"
     let (read, seen) = try converse(name, Invocation("read"), reply: #"{"type":"read_ok","value":\#(value)}"#)
-    #expect(read == #"{"type":"read"}"#)
+    expectEqual(read, #"{"type":"read"}"#)
     expectOK(seen, value)
   }
 
@@ -70,7 +71,7 @@ import Testing
     let (body, outcome) = try converse(
       name, Invocation("txn", #"[["r",1,null],["\#(write)",1,6]]"#.json),
       reply: #"{"type":"txn_ok","txn":[["r",1,\#(seen)],["\#(write)",1,6]]}"#)
-    #expect(body == #"{"type":"txn","txn":[["r",1,null],["\#(write)",1,6]]}"#)
+    expectEqual(body, #"{"type":"txn","txn":[["r",1,null],["\#(write)",1,6]]}"#)
     expectOK(outcome, #"[["r",1,\#(seen)],["\#(write)",1,6]]"#)
   }
 
@@ -111,7 +112,7 @@ import Testing
       Issue.record("\(reply) was accepted")
       return
     }
-    #expect(error.name == "malformed-reply")
+    expectEqual(error.name, "malformed-reply")
   }
 
   @Test(arguments: ["g-set", "g-counter", "pn-counter"])
@@ -131,7 +132,7 @@ import Testing
 
   @Test func setsAreGivenEachElementOnce() {
     let adds = invocations(2000, of: "g-set").filter { $0.function == "add" }.map(\.value)
-    #expect(adds == adds.indices.map { RawJSON($0) })
+    expectEqual(adds, adds.indices.map { RawJSON($0) })
     #expect((900...1100).contains(adds.count))
   }
 
@@ -162,14 +163,14 @@ import Testing
         if step[0] == write {
           written[step[1]!, default: []].append(step[2]!)
         } else {
-          #expect(step[2] == .null)
+          expectEqual(step[2], .null)
         }
       }
     }
-    #expect(lengths == Set(1...6))
+    expectEqual(lengths, Set(1...6))
     #expect(written.count > 100)
     for (_, values) in written {
-      #expect(values == [1, 2, 3].prefix(values.count).map { JSONValue.integer($0) })
+      expectEqual(values, [1, 2, 3].prefix(values.count).map { JSONValue.integer($0) })
     }
   }
 
@@ -206,7 +207,7 @@ import Testing
       }
     }
     // A key may be in the pool and not have been drawn yet.
-    #expect(keys.sorted() == Array(0..<keys.count))
+    expectEqual(keys.sorted(), Array(0..<keys.count))
     #expect(highest > 20 && (highest + 1...highest + 5).contains(keys.count))
     #expect(self.workload(name).makeFinalOperations(for: threads[0]) == nil)
   }

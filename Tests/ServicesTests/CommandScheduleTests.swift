@@ -1,6 +1,7 @@
 import EddyServices
 import EddyTiming
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -52,7 +53,7 @@ import Testing
       }
     }
     let withAnytime = repeated.flatMap { [[$0, .anytime], [.anytime, $0]] }
-    #expect(pairs == Set(withAnytime + [[.parallelDriver, .parallelDriver]]))
+    expectEqual(pairs, Set(withAnytime + [[.parallelDriver, .parallelDriver]]))
   }
 
   @Test func theRateIsKeptAndEachCommandRunsEarly() {
@@ -73,15 +74,15 @@ import Testing
     let all = starts(schedule([.anytime], seed: 5), longest: .nanoseconds(1))
     let some = starts(
       schedule([.anytime], seed: 5) { ($0.limit, $0.skipped) = (5, [0, 3]) }, longest: .nanoseconds(1))
-    #expect(some.map(\.time) == [1, 2, 4].map { all[$0].time })
+    expectEqual(some.map(\.time), [1, 2, 4].map { all[$0].time })
   }
 
   @Test func aSingletonIsTheOnlyDriverAndEachRunHasOneEnd() {
     let schedules = (UInt64(1)...40).map { schedule(CommandKind.allCases, seed: $0) }
-    #expect(Set(schedules.map(\.last?.kind)) == [.eventually, .finally])
-    #expect(Set(schedules.map(\.singleton?.kind)) == [nil, .singletonDriver])
+    expectEqual(Set(schedules.map(\.last?.kind)), [.eventually, .finally])
+    expectEqual(Set(schedules.map(\.singleton?.kind)), [nil, .singletonDriver])
     for schedule in schedules where schedule.singleton != nil {
-      #expect(Set(starts(schedule, longest: .seconds(1)).map(\.kind)) == [.anytime])
+      expectEqual(Set(starts(schedule, longest: .seconds(1)).map(\.kind)), [.anytime])
     }
     #expect((UInt64(1)...10).allSatisfy { schedule([.singletonDriver], seed: $0).singleton != nil })
   }

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyServices
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -20,7 +21,7 @@ import Testing
       service.healthCheck = health
     }
     var state = ServiceLifecycle(service, isActive: true)
-    #expect(state.handle(.start, at: .zero) == [.endpoint(.attached), .host(.start)])
+    expectEqual(state.handle(.start, at: .zero), [.endpoint(.attached), .host(.start)])
     _ = state.handle(.started, at: .zero)
     _ = state.handle(.checkHealth(.verdict, since: .zero), at: .zero)
     return state
@@ -44,19 +45,19 @@ import Testing
   }
 
   @Test func `the delay doubles up to a minute, and starts over after ten seconds of uptime`() {
-    #expect(delays(.always, uptimes: [0, 0, 9, 10, 0]) == [100, 200, 400, 100, 200])
-    #expect(delays(.always, uptimes: Array(repeating: 0, count: 12)).suffix(3) == [51_200, 60_000, 60_000])
+    expectEqual(delays(.always, uptimes: [0, 0, 9, 10, 0]), [100, 200, 400, 100, 200])
+    expectEqual(delays(.always, uptimes: Array(repeating: 0, count: 12)).suffix(3), [51_200, 60_000, 60_000])
   }
 
   @Test func `the policy decides which exits are followed by a restart`() {
-    #expect(delays(.no, uptimes: [0]) == [nil])
-    #expect(delays(.onFailure(limit: 2), uptimes: [0, 20, 0]) == [100, 100, nil])
-    #expect(delays(.onFailure(limit: nil), code: 0, uptimes: [0]) == [nil])
-    #expect(delays(.always, code: 0, uptimes: [0]) == [100])
+    expectEqual(delays(.no, uptimes: [0]), [nil])
+    expectEqual(delays(.onFailure(limit: 2), uptimes: [0, 20, 0]), [100, 100, nil])
+    expectEqual(delays(.onFailure(limit: nil), code: 0, uptimes: [0]), [nil])
+    expectEqual(delays(.always, code: 0, uptimes: [0]), [100])
   }
 
   @Test func aManualStartResetsTheLimitAndTheDelay() {
-    #expect(delays(.onFailure(limit: 2), uptimes: [0, 0, 0], restart: .start) == [100, 100, 100])
+    expectEqual(delays(.onFailure(limit: 2), uptimes: [0, 0, 0], restart: .start), [100, 100, 100])
   }
 
   @Test func failuresCountOnlyAfterTheStartPeriod() throws {
@@ -70,27 +71,27 @@ import Testing
       checks.append(time)
       _ = state.handle(.checked(Self.failure), at: time)
     }
-    #expect(checks == [1, 2, 3, 13].map(second))
-    #expect(state.health.isHealthy(since: .zero) == false)
+    expectEqual(checks, [1, 2, 3, 13].map(second))
+    expectEqual(state.health.isHealthy(since: .zero), false)
   }
 
   @Test func aCheckThatTakesTooLongIsKilledAndFails() {
     var state = running { ($0.interval, $0.timeout, $0.retries) = (.seconds(1), .seconds(3), 1) }
     _ = state.handle(.deadline, at: second(1))
-    #expect(state.handle(.deadline, at: second(4)) == [.killCheck])
+    expectEqual(state.handle(.deadline, at: second(4)), [.killCheck])
     _ = state.handle(.checked(Self.pass), at: second(4))
-    #expect(state.health.isHealthy(since: .zero) == false)
+    expectEqual(state.health.isHealthy(since: .zero), false)
   }
 
   @Test func aPauseFailsNoCheckAndAnOldVerdictDoesNotCount() {
     var state = running { ($0.interval, $0.retries) = (.seconds(1), 1) }
     _ = state.handle(.deadline, at: second(1))
-    #expect(state.handle(.held(.pausedByFault), at: second(1)) == [.killCheck, .host(.pause)])
-    #expect(state.nextDeadline == nil)
+    expectEqual(state.handle(.held(.pausedByFault), at: second(1)), [.killCheck, .host(.pause)])
+    expectEqual(state.nextDeadline, nil)
     _ = state.handle(.held([]), at: second(90))
-    #expect(state.handle(.deadline, at: second(90)) == [.check(["check"])])
+    expectEqual(state.handle(.deadline, at: second(90)), [.check(["check"])])
     _ = state.handle(.checked(Self.pass), at: second(90))
-    #expect([90, 91].map { state.health.isHealthy(since: second($0)) } == [true, nil])
+    expectEqual([90, 91].map { state.health.isHealthy(since: second($0)) }, [true, nil])
   }
 
   @Test func anExitDuringAnIgnoredStopCancelsTheKill() {
@@ -102,6 +103,7 @@ import Testing
     }
     _ = state.handle(.deadline, at: second(1))
     _ = state.handle(.started, at: second(1))
-    #expect(state.phase == .running && state.nextDeadline == nil)
+    expectEqual(state.phase, .running)
+    expectEqual(state.nextDeadline, nil)
   }
 }

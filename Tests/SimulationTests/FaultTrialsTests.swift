@@ -5,6 +5,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -48,11 +49,11 @@ import Testing
   @Test func aRunIsRepeatedWithoutTheFaultsThatItsHistoryNumbers() throws {
     for skipped in [[], [0]] as [Set<Int>] {
       let outcome = try #require(carryOut(plan(skipping: skipped)))
-      #expect(outcome.results.validity == .invalid)
+      expectEqual(outcome.results.validity, .invalid)
       let trials = FaultTrials(of: outcome, carryOut: carryOut)
       let partition = 1 - skipped.count
-      #expect(trials.results(without: [partition])?.validity == .valid)
-      #expect(trials.results(without: [partition + 1])?.validity == .invalid)
+      expectEqual(trials.results(without: [partition])?.validity, .valid)
+      expectEqual(trials.results(without: [partition + 1])?.validity, .invalid)
     }
   }
 
@@ -65,12 +66,12 @@ import Testing
       skews.append(changed.conditions.clockSkew)
       return carryOut(changed)
     }
-    #expect(trials.conditionNames == ["clock skew (--clock-skew)"])
-    #expect(trials.rerun(RunVariant(faults: [0, 2]), next: [])?.signatures.isEmpty == true)
+    expectEqual(trials.conditionNames, ["clock skew (--clock-skew)"])
+    expectEqual(trials.rerun(RunVariant(faults: [0, 2]), next: [])?.signatures.isEmpty, true)
     var variant = RunVariant(faults: [1])
     variant.removedConditions = [0]
-    #expect(trials.rerun(variant, next: [])?.signatures.isEmpty == false)
-    #expect(skews == [5, 0])
+    expectEqual(trials.rerun(variant, next: [])?.signatures.isEmpty, false)
+    expectEqual(skews, [5, 0])
     let withOtherFaults = FaultTrials(of: outcome) { _ in outcome }
     #expect(withOtherFaults.rerun(variant, next: []) == nil)
   }
@@ -83,7 +84,7 @@ import Testing
       moved.options.script[1] = later
       return carryOut(moved)
     }
-    #expect(trials.rerun(RunVariant(faults: [1]), next: [])?.signatures.isEmpty == false)
+    expectEqual(trials.rerun(RunVariant(faults: [1]), next: [])?.signatures.isEmpty, false)
   }
 
   @Test func aRunIsRepeatedWithMessagesThatWereLost() throws {
@@ -92,8 +93,9 @@ import Testing
     let lost = outcome.run.network.journal.records(since: .zero).filter { !$0.dropped.isEmpty }
       .map(\.id)
     try #require(lost.count > 1)
-    #expect(trials.results(delivering: Set(lost))?.validity == .valid)
-    #expect(trials.results(delivering: [lost[0]])?.validity == .invalid, "the other values are still missing")
+    expectEqual(trials.results(delivering: Set(lost))?.validity, .valid)
+    expectEqual(
+      trials.results(delivering: [lost[0]])?.validity, .invalid, "the other values are still missing")
   }
 
   /// The budget suffices for two of the three runs, which have fewer messages than the whole one or as many.
@@ -110,6 +112,6 @@ import Testing
     #expect(!trials.isCutShort)
     #expect(trials.results(without: [2]) == nil && trials.isCutShort)
     #expect(trials.results(without: [1]) != nil, "known already")
-    #expect(runs == 2)
+    expectEqual(runs, 2)
   }
 }

@@ -1,4 +1,5 @@
 import EddyRunner
+import Expectations
 import TestThreads
 import Testing
 
@@ -24,8 +25,8 @@ import Testing
       "the hard limit on open files is 2048, and was 4096",
       "the file system of /tmp is tmpfs, and was ext4",
     ]
-    #expect(other.differences(from: facts()) == expected)
-    #expect(other.values["cpu"] == "Haswell (family 6, model 60)")
+    expectEqual(other.differences(from: facts()), expected)
+    expectEqual(other.values["cpu"], "Haswell (family 6, model 60)")
     #expect(other.hasOtherCPU(than: facts()) && !facts(limit: 2048).hasOtherCPU(than: facts()))
   }
 

@@ -4,6 +4,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -23,7 +24,7 @@ import Testing
       let allowed: ClosedRange<Int> = old <= instant.nanoseconds ? 0...0 : 1...1_000_000
       #expect(allowed.contains(new - old))
     }
-    #expect(varied == starts(plan.withOtherTiming(1, from: instant)))
+    expectEqual(varied, starts(plan.withOtherTiming(1, from: instant)))
     #expect(varied != starts(plan.withOtherTiming(2, from: instant)))
     #expect(original[1] != starts(plan.withOtherTiming(1, from: nil))[1])
   }
@@ -37,8 +38,8 @@ import Testing
         plan.withOtherTiming($0, from: start).conditions.otherTiming?.clockOffset.components.seconds
       }
     }
-    #expect(seconds(from: nil) == [1, 2, 3])
-    #expect(seconds(from: Instant.zero) == [0, 0, 0])
+    expectEqual(seconds(from: nil), [1, 2, 3])
+    expectEqual(seconds(from: Instant.zero), [0, 0, 0])
   }
 
   @Test func messagesWithoutLatencyAreDelayedInOrder() {
@@ -50,6 +51,6 @@ import Testing
     #expect(due != Instant.zero)
     var received: [[UInt8]] = []
     while let envelope = network.deliver(at: Instant(nanoseconds: 100_000)) { received.append(envelope.line) }
-    #expect(received == lines)
+    expectEqual(received, lines)
   }
 }

@@ -4,6 +4,7 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyTiming
+import Expectations
 import Skipping
 import StorageTesting
 import TestThreads
@@ -29,20 +30,23 @@ import Testing
     disk.observe = { kind, _ in events.append(kind) }
     _ = disk.take(work("a"), at: time(0))
     disk.endSync(failed: false)
-    #expect(disk.activity == DiskActivity())
+    expectEqual(disk.activity, DiskActivity())
     let length = disk.fileLength
     _ = disk.take(work("b"), at: time(5))
     _ = disk.take(work("c", sync: false), at: time(6))
-    #expect(disk.activity == DiskActivity(hasUnsynced: true, syncEnd: time(7)))
+    expectEqual(disk.activity, DiskActivity(hasUnsynced: true, syncEnd: time(7)))
     disk.losePower(at: time(6))
-    #expect(texts(disk.recover().records) == ["a"])
-    #expect(
-      events.prefix(2) == [
+    expectEqual(texts(disk.recover().records), ["a"])
+    expectEqual(
+      events.prefix(2),
+      [
         .sync(file: "log", start: time(0), outcome: .done), .sync(file: "log", start: time(5), outcome: .cut),
       ])
     guard case .loss(let changes, omitted: 0)? = events.last else { return #expect(Bool(false), "\(events)") }
-    #expect(texts(changes.map(\.bytes)) == ["b", "c"] && changes.map(\.cause) == [.syncRunning, .unsynced])
-    #expect(changes.map(\.time) == [time(5), time(6)] && changes.first?.range.lowerBound == length)
+    expectEqual(texts(changes.map(\.bytes)), ["b", "c"])
+    expectEqual(changes.map(\.cause), [.syncRunning, .unsynced])
+    expectEqual(changes.map(\.time), [time(5), time(6)])
+    expectEqual(changes.first?.range.lowerBound, length)
   }
 
   @Test(arguments: [false, true]) func whatAFailedSyncCoveredIsReadUntilThePowerIsLost(isLost: Bool) {
@@ -75,8 +79,8 @@ import Testing
     if kills { cluster.kill(0) }
     if cuts { cluster.cutPower(0) }
     cluster.restart(0)
-    #expect(try cluster.request("n0", "read")["value"] == .array((0..<kept).map { .integer($0) }))
-    #expect(cluster.history.faults.count == (kills && cuts ? 2 : 1))
+    try expectEqual(cluster.request("n0", "read")["value"], .array((0..<kept).map { .integer($0) }))
+    expectEqual(cluster.history.faults.count, kills && cuts ? 2 : 1)
     #expect(cluster.history.faults.allSatisfy { $0.end != nil })
   }
 
@@ -99,16 +103,16 @@ import Testing
   @Test func aLossOfPowerLosesWhatAKillAtTheSameInstantKeeps() throws {
     let plan = plan([.powerLoss])
     #expect(!plan.command.contains("disk"))
-    #expect(try run(plan, .earlyAcknowledgement).symptom == .anomalies(["lost"]))
+    try expectEqual(run(plan, .earlyAcknowledgement).symptom, .anomalies(["lost"]))
     let killed = try run(plan.keepingPower, .earlyAcknowledgement)
     #expect(killed.symptom == nil && killed.run.history.faults.count > 3)
   }
 
   @Test func besideLossesOfPowerAKillLosesNothing() throws {
     var plan = plan([.kill], "lose")
-    #expect(try run(plan, .earlyAcknowledgement).symptom == .anomalies(["lost"]))
+    try expectEqual(run(plan, .earlyAcknowledgement).symptom, .anomalies(["lost"]))
     plan.options.script = [.powerLoss(["n0"], from: .zero, to: .milliseconds(1))]
-    #expect(try run(plan, .earlyAcknowledgement).symptom == nil)
+    try expectEqual(run(plan, .earlyAcknowledgement).symptom, nil)
   }
 
   @Test(arguments: 1...4 as ClosedRange<UInt64>) func aDurableSetSurvivesAllFaultsOfItsDisk(seed: UInt64)
@@ -116,8 +120,8 @@ import Testing
   {
     let plan = plan([.powerLoss, .kill, .pause], "tear", "fail", "slow", seed: seed)
     let outcome = try run(plan, .whenDurable)
-    #expect(outcome.symptom == nil, "\(outcome.results.consoleText)")
-    #expect(try outcome.digest == run(plan, .whenDurable).digest)
+    expectEqual(outcome.symptom, nil, "\(outcome.results.consoleText)")
+    try expectEqual(outcome.digest, run(plan, .whenDurable).digest)
   }
 
   @Test func aNodeWhoseSyncFailsGivesUpAndIsStartedAgainAfterASecond() throws {
@@ -135,7 +139,7 @@ import Testing
       return nil
     }
     _ = trials.results(without: [try #require(faults.firstIndex { $0.fault == .loss })])
-    #expect(skipped == [0])
+    expectEqual(skipped, [0])
   }
 
   // MARK: A majority that forgets
@@ -207,20 +211,20 @@ import Testing
     plan.options.script = [.powerLoss(["n0"], from: .seconds(1))]
     var shrinker = Shrinker { $0.kills && !$0.options.faults.isEmpty && !$0.options.script.isEmpty }
     let smallest = shrinker.shrink(plan)
-    #expect(
-      smallest.options.faults == [.kill] && smallest.options.script.map(\.description) == ["kill n0 1.."])
-    #expect(smallest.disks == nil)
+    expectEqual(smallest.options.faults, [.kill])
+    expectEqual(smallest.options.script.map(\.description), ["kill n0 1.."])
+    expectEqual(smallest.disks, nil)
   }
 
   @Test func theShrinkerDoesNotTakeTheDisksAwayWithTheLossesOfPower() {
     var shrinker = Shrinker { $0.options.has(.powerLoss) || $0.kills && $0.disks == nil }
-    #expect(shrinker.shrink(plan([.powerLoss, .kill])).options.faults == [.powerLoss])
+    expectEqual(shrinker.shrink(plan([.powerLoss, .kill])).options.faults, [.powerLoss])
   }
 
   @Test func theShrinkerDropsEachFaultOfADiskThatIsNotNeeded() {
     let plan = plan([.powerLoss], "tear", "slow", "fail", "strict")
     var shrinker = Shrinker { $0.options.has(.powerLoss) && $0.disks?.isStrict == true }
-    #expect(shrinker.shrink(plan).disks?.faultNames == ["strict"])
+    expectEqual(shrinker.shrink(plan).disks?.faultNames, ["strict"])
     // Without losses of power a command line would refuse `strict`.
     shrinker = Shrinker { $0.disks?.syncsFail == true && $0.disks?.isStrict == true }
     #expect(shrinker.shrink(plan).losesPower)

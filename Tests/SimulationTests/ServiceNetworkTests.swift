@@ -2,6 +2,7 @@ import EddyNetwork
 import EddyNode
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -51,17 +52,17 @@ import Testing
   @Test func requestsAndRepliesTakeTheLatencyBetweenNodes() throws {
     let cluster = cluster()
     try cluster.request("n0", "write", ["value": 7])
-    #expect(cluster.now == .zero + .milliseconds(200))
+    expectEqual(cluster.now, .zero + .milliseconds(200))
     let reply = try cluster.request("n1", "read")
-    #expect(reply["reply"]?["value"] == 7)
-    #expect(cluster.now == .zero + .milliseconds(400))
+    expectEqual(reply["reply"]?["value"], 7)
+    expectEqual(cluster.now, .zero + .milliseconds(400))
   }
 
   @Test func noPartitionCutsAServiceOff() throws {
     let cluster = cluster()
     cluster.partition([[0], [1]])
     try cluster.request("n0", "write", ["value": 7])
-    #expect(try cluster.request("n1", "read")["reply"]?["value"] == 7)
+    try expectEqual(cluster.request("n1", "read")["reply"]?["value"], 7)
   }
 
   @Test func errorsAreAnsweredLikeAnyOther() {
@@ -72,7 +73,7 @@ import Testing
   @Test func trafficWithServicesCountsAsTrafficBetweenServers() {
     let cluster = cluster()
     _ = try? cluster.request("n0", "write", ["value": 7])
-    #expect(cluster.messages(ofType: "write").map(\.destination) == ["lin-kv"])
-    #expect(cluster.messages(ofType: "write_ok").map(\.source) == ["lin-kv"])
+    expectEqual(cluster.messages(ofType: "write").map(\.destination), ["lin-kv"])
+    expectEqual(cluster.messages(ofType: "write_ok").map(\.source), ["lin-kv"])
   }
 }

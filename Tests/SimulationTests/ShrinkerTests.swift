@@ -2,6 +2,7 @@ import EddyHistory
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -27,15 +28,15 @@ import Testing
         && options.faults.contains(.partition) && options.partitions.contains(.oneWay)
     }
     let options = shrinker.shrink(Self.large).options
-    #expect(options.nodes == ["n0", "n1"])
-    #expect(options.timeLimit == .milliseconds(2_300))
-    #expect(options.rate == 20)
-    #expect(options.keyCount == 2)
+    expectEqual(options.nodes, ["n0", "n1"])
+    expectEqual(options.timeLimit, .milliseconds(2_300))
+    expectEqual(options.rate, 20)
+    expectEqual(options.keyCount, 2)
     #expect(!options.finalReads)
-    #expect(options.maxTxnLength == 3)
-    #expect(options.maxWritesPerKey == 5)
-    #expect(options.faults == [.partition])
-    #expect(options.partitions == [.oneWay])
+    expectEqual(options.maxTxnLength, 3)
+    expectEqual(options.maxWritesPerKey, 5)
+    expectEqual(options.faults, [.partition])
+    expectEqual(options.partitions, [.oneWay])
   }
 
   @Test func disksThatAreNeededKeepOnlyWhatIsNeeded() {
@@ -44,9 +45,10 @@ import Testing
     plan.conditions.disks = DiskConditions(latency: .milliseconds(50), faults: DiskFault.allCases)
     var shrinker = Shrinker { $0.conditions.disks?.faults.contains(.tear) == true }
     let conditions = shrinker.shrink(plan).conditions
-    #expect(conditions.disks == DiskConditions(faults: [.tear]) && conditions.clockSkew == 0)
+    expectEqual(conditions.disks, DiskConditions(faults: [.tear]))
+    expectEqual(conditions.clockSkew, 0)
     shrinker = Shrinker { _ in true }
-    #expect(shrinker.shrink(plan).conditions == Conditions())
+    expectEqual(shrinker.shrink(plan).conditions, Conditions())
   }
 
   @Test func theThreadOrderAndLockSwitchesAreRemovedSeparately() {
@@ -54,9 +56,9 @@ import Testing
     plan.conditions.threadOrder = .random
     plan.conditions.switchesAtLocks = true
     var shrinker = Shrinker { $0.conditions.switchesAtLocks }
-    #expect(shrinker.shrink(plan).conditions.threadOrder == .fair)
+    expectEqual(shrinker.shrink(plan).conditions.threadOrder, .fair)
     shrinker = Shrinker { $0.conditions.threadOrder == .random }
-    #expect(shrinker.shrink(plan).conditions.switchesAtLocks == false)
+    expectEqual(shrinker.shrink(plan).conditions.switchesAtLocks, false)
   }
 
   @Test func whatMattersToNoneOfItsWorkloadsIsLeftAlone() {
@@ -65,13 +67,14 @@ import Testing
     plan.options.keyCount = nil
     var shrinker = Shrinker { _ in true }
     let smallest = shrinker.shrink(plan)
-    #expect(smallest.options.keyCount == nil && smallest.options.maxTxnLength == 8)
-    #expect(smallest.options.partitions == Partition.Kind.maelstrom, "of a fault that is gone")
+    expectEqual(smallest.options.keyCount, nil)
+    expectEqual(smallest.options.maxTxnLength, 8)
+    expectEqual(smallest.options.partitions, Partition.Kind.maelstrom, "of a fault that is gone")
   }
 
   @Test func aSymptomIsTheWholeSetOfNamesOrTheKindOfCause() {
     #expect(Symptom.anomalies(["lost", "stale"]) != .anomalies(["lost"]))
-    #expect(Symptom.anomalies(["lost", "stale"]).description == "lost, stale")
-    #expect(Symptom.failure(kind: "crashed").description == "ended early (crashed)")
+    expectEqual(Symptom.anomalies(["lost", "stale"]).description, "lost, stale")
+    expectEqual(Symptom.failure(kind: "crashed").description, "ended early (crashed)")
   }
 }

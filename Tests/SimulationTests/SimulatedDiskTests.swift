@@ -4,6 +4,7 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyTiming
+import Expectations
 import Skipping
 import StorageTesting
 import TestThreads
@@ -31,10 +32,11 @@ import Testing
     #expect(disk.take(work(1...2, sync: false), at: zero) == nil)
     let taken = disk.take(work(3...3), at: zero)
     let first = try #require(taken)
-    #expect(first.end == zero + .milliseconds(2) && first.error == nil)
+    expectEqual(first.end, zero + .milliseconds(2))
+    expectEqual(first.error, nil)
     disk.endSync(failed: false)
-    #expect(disk.take(StorageWork(operations: [], sync: 3), at: zero)?.end == zero)
-    #expect(disk.recover().records == [record(1), record(2), record(3)])
+    expectEqual(disk.take(StorageWork(operations: [], sync: 3), at: zero)?.end, zero)
+    expectEqual(disk.recover().records, [record(1), record(2), record(3)])
   }
 
   @Test func aKillLosesWhatWasNotSyncedAndNothingElse() {
@@ -43,14 +45,14 @@ import Testing
     disk.endSync(failed: false)
     _ = disk.take(work(4...6), at: zero)
     disk.kill(at: zero)
-    #expect(disk.recover().records == (1...3).map(record))
+    expectEqual(disk.recover().records, (1...3).map(record))
   }
 
   @Test func withoutFaultsAKillLosesNothing() {
     var disk = disk()
     _ = disk.take(work(1...3, sync: false), at: zero)
     disk.kill(at: zero)
-    #expect(disk.recover().records == (1...3).map(record))
+    expectEqual(disk.recover().records, (1...3).map(record))
   }
 
   @Test func aTornWriteLeavesAPrefix() {
@@ -62,15 +64,15 @@ import Testing
       _ = disk.take(work(3...6), at: zero)
       disk.kill(at: zero)
       let records = disk.recover().records
-      #expect(records == (1...6).map(record).prefix(records.count).map { $0 })
+      expectEqual(records, (1...6).map(record).prefix(records.count).map { $0 })
       counts[records.count, default: 0] += 1
       // What is written later follows what is left.
       _ = disk.take(work(9...9), at: zero)
       disk.endSync(failed: false)
-      #expect(disk.recover().records == records + [record(9)])
+      expectEqual(disk.recover().records, records + [record(9)])
     }
     // From nothing of the four to all but the last.
-    #expect(counts.keys.sorted() == [2, 3, 4, 5])
+    expectEqual(counts.keys.sorted(), [2, 3, 4, 5])
   }
 
   /// Entries may reach the device without those before them. What was synced is there in any case, and nothing is called
@@ -93,7 +95,7 @@ import Testing
     _ = whole.take(work(3...9), at: zero)
     whole.kill(at: zero)
     _ = whole.recover()
-    #expect(lengths.max() == whole.fileLength)
+    expectEqual(lengths.max(), whole.fileLength)
   }
 
   @Test func aSnapshotIsThereAsAWholeOrNotAtAll() {
@@ -109,7 +111,7 @@ import Testing
       disk.kill(at: zero)
       outcomes[disk.recover(), default: 0] += 1
     }
-    #expect(outcomes.count == 2)
+    expectEqual(outcomes.count, 2)
     #expect(outcomes[RecoveredStorage(records: [record(1), record(2)])] ?? 0 > 50)
     #expect(outcomes[RecoveredStorage(snapshot: [1], records: [record(2)])] ?? 0 > 50)
   }
@@ -122,7 +124,7 @@ import Testing
       disk.endSync(failed: false)
       times[end - zero, default: 0] += 1
     }
-    #expect(times.keys.sorted() == [.milliseconds(2), .milliseconds(20)])
+    expectEqual(times.keys.sorted(), [.milliseconds(2), .milliseconds(20)])
     #expect((10...60).contains(times[.milliseconds(20)]!))
   }
 
@@ -142,7 +144,7 @@ import Testing
       now = end + .milliseconds(50)
     }
     disk.endSync(failed: false)
-    #expect(disk.recover().records == (1...300).map(record))
+    expectEqual(disk.recover().records, (1...300).map(record))
   }
 
   // MARK: Nodes
@@ -153,8 +155,8 @@ import Testing
     cluster.post("n0", "add", ["element": 99])
     cluster.restart(0)
     let elements = try cluster.request("n0", "read")["value"]
-    #expect(elements == .array((0..<50).map { .integer($0) }))
-    #expect(cluster.transcript().contains(#""restarted":true"#))
+    expectEqual(elements, .array((0..<50).map { .integer($0) }))
+    expectContains(cluster.transcript(), #""restarted":true"#)
   }
 
   @Test func aPausedNodeLearnsOfASyncWhenItIsResumed() throws {
@@ -168,7 +170,7 @@ import Testing
     #expect(cluster.reply(to: id) == nil)
     cluster.resume(0)
     cluster.advance(by: .milliseconds(1))
-    #expect(cluster.reply(to: id)?.type == "add_ok")
+    expectEqual(cluster.reply(to: id)?.type, "add_ok")
   }
 
   @Test func syncsShareAndTakeVirtualTime() throws {
@@ -180,7 +182,7 @@ import Testing
     let ids = (0..<10).map { cluster.post("n0", "add", ["element": .integer($0)]) }
     cluster.advance(until: { ids.allSatisfy { cluster.reply(to: $0) != nil } })
     // The first has one of its own, the other nine the next.
-    #expect(cluster.now - start == .milliseconds(20))
+    expectEqual(cluster.now - start, .milliseconds(20))
   }
 
   private func run(
@@ -200,7 +202,7 @@ import Testing
   func aSetThatSyncsBeforeItAcknowledgesSurvivesEveryKill(faults: [DiskFault]) throws {
     for seed in 1...20 as ClosedRange<UInt64> {
       let outcome = try run(.whenDurable, DiskConditions(faults: faults), seed: seed)
-      #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")
+      expectEqual(outcome.symptom, nil, "seed \(seed): \(outcome.results.consoleText)")
     }
   }
 
@@ -219,7 +221,7 @@ import Testing
   @Test func theSameSeedGivesTheSameHistoryToTheByte() throws {
     let disks = DiskConditions(faults: DiskFault.allCases)
     let digests = try (0..<3).map { _ in try run(.whenDurable, disks, seed: 7).digest }
-    #expect(Set(digests).count == 1)
+    expectEqual(Set(digests).count, 1)
   }
 
   // MARK: Swarms
@@ -239,9 +241,9 @@ import Testing
       }
       var without = plan
       without.conditions.disks = nil
-      #expect(without == swarm(seed, isDurable: false))
+      expectEqual(without, swarm(seed, isDurable: false))
     }
-    #expect(disks == [true, false])
+    expectEqual(disks, [true, false])
   }
 
   private func run(_ plan: SimulationPlan, _ rule: DurableSet.Rule) throws -> SimulationOutcome {
@@ -262,9 +264,9 @@ import Testing
     var shrinker = Shrinker(attempts: 200, fails: isLost)
     let smallest = shrinker.shrink(plan)
     // Only a disk that loses or tears loses.
-    #expect(smallest.conditions.disks?.faults.isEmpty == false)
-    #expect(smallest.options.faults == [.kill])
-    #expect(smallest.command.contains("--disk --disk"))
+    expectEqual(smallest.conditions.disks?.faults.isEmpty, false)
+    expectEqual(smallest.options.faults, [.kill])
+    expectContains(smallest.command, "--disk --disk")
   }
 
   @Suite(.long) struct Long {
@@ -278,7 +280,7 @@ import Testing
     @Test func noSeedOfASwarmLosesWhatADurableSetHasAcknowledged() throws {
       for seed in 1...40 as ClosedRange<UInt64> {
         let outcome = try suite.run(suite.swarm(seed), .whenDurable)
-        #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")
+        expectEqual(outcome.symptom, nil, "seed \(seed): \(outcome.results.consoleText)")
       }
     }
   }

@@ -2,6 +2,7 @@ import EddyNetwork
 import EddyNode
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -29,12 +30,12 @@ import Testing
 
   @Test func messagesTakeTheirLatencyAndRequestsNone() throws {
     try cluster.request("n0", "put")
-    #expect(cluster.now == .zero)
+    expectEqual(cluster.now, .zero)
     cluster.advance(by: .milliseconds(99))
-    #expect(try count("n1") == 0)
+    try expectEqual(count("n1"), 0)
     cluster.advance(by: .milliseconds(1))
-    #expect(try count("n1") == 1)
-    #expect(cluster.messages(ofType: "heard").count == 2)
+    try expectEqual(count("n1"), 1)
+    expectEqual(cluster.messages(ofType: "heard").count, 2)
   }
 
   @Test func aPartitionDropsAndHealingDoesNotBringBack() throws {
@@ -43,10 +44,10 @@ import Testing
     cluster.advance(by: .seconds(1))
     cluster.heal()
     cluster.advance(by: .seconds(1))
-    #expect(try count("n1") == 0)
+    try expectEqual(count("n1"), 0)
     try cluster.request("n0", "put")
     cluster.advance(by: .seconds(1))
-    #expect(try count("n1") == 1)
+    try expectEqual(count("n1"), 1)
   }
 
   @Test func oneDirectionCanBeCut() throws {
@@ -54,8 +55,8 @@ import Testing
     try cluster.request("n0", "put")
     try cluster.request("n1", "put")
     cluster.advance(by: .seconds(1))
-    #expect(try count("n1") == 0)
-    #expect(try count("n0") == 1)
+    try expectEqual(count("n1"), 0)
+    try expectEqual(count("n0"), 1)
   }
 
   @Test func whatReachesANodeThatIsDownIsLost() throws {
@@ -65,15 +66,15 @@ import Testing
     #expect(cluster.journal.events.contains { $0.kind == .dropped(.down) })
     #expect(throws: RPCError.timeout()) { try cluster.request("n1", "count") }
     cluster.restart(1)
-    #expect(try count("n1") == 0)
+    try expectEqual(count("n1"), 0)
   }
 
   @Test func aRestartedNodeHasForgotten() throws {
     try cluster.request("n0", "put")
     cluster.advance(by: .seconds(1))
     cluster.restart(1)
-    #expect(try count("n1") == 0)
-    #expect(try count("n2") == 1)
+    try expectEqual(count("n1"), 0)
+    try expectEqual(count("n2"), 1)
   }
 
   /// Receivers are independent: what is on its way is not in the dead node's hands.
@@ -82,7 +83,7 @@ import Testing
     cluster.advance(by: .milliseconds(50))
     cluster.restart(1)
     cluster.advance(by: .milliseconds(50))
-    #expect(try count("n1") == 1)
+    try expectEqual(count("n1"), 1)
   }
 
   @Test func aPausedNodeFindsItsInputWhenItGoesOn() throws {
@@ -91,16 +92,16 @@ import Testing
     cluster.advance(by: .seconds(1))
     #expect(throws: RPCError.timeout()) { try cluster.request("n1", "count") }
     cluster.resume(1)
-    #expect(try count("n1") == 1)
+    try expectEqual(count("n1"), 1)
   }
 
   @Test func advancingUntilAConditionStopsThere() {
     cluster.post("n0", "put")
     let isThere = cluster.advance(until: { cluster.journal.events.last?.time ?? .zero > .zero })
     #expect(isThere)
-    #expect(cluster.now == .zero + .milliseconds(100))
+    expectEqual(cluster.now, .zero + .milliseconds(100))
     #expect(!cluster.advance(until: { false }, limit: .seconds(1)))
-    #expect(cluster.now == .zero + .milliseconds(1100))
+    expectEqual(cluster.now, .zero + .milliseconds(1100))
   }
 
   @Test func errorsAreThrown() {
@@ -117,7 +118,7 @@ import Testing
       cluster.advance(by: .seconds(1))
       return cluster.transcript()
     }
-    #expect(try transcript(seed: 3) == transcript(seed: 3))
+    try expectEqual(transcript(seed: 3), transcript(seed: 3))
     #expect(try transcript(seed: 3) != transcript(seed: 4))
   }
 }

@@ -4,6 +4,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -65,7 +66,7 @@ import Testing
   @Test func eachStepOfAHandlerOfAUsersOwnIsRecorded() throws {
     let cluster = try Self.cluster(Self.options()) { Counting() }
     let records = cluster.states.records
-    #expect(cluster.states.end == nil)
+    expectEqual(cluster.states.end, nil)
     #expect(zip(records, records.dropFirst()).allSatisfy { $0.time <= $1.time })
     for node in 0...1 {
       let states = try Self.states(records).filter { $0.node == node }.map(\.state)
@@ -78,10 +79,10 @@ import Testing
       }
       #expect(received > 10)
       #expect(counts.count { $0.0 == counts[0].0 } >= 1)
-      #expect(states.last?["requests"] == .integer(received))
-      #expect(Set(counts.map { "\($0.0 ?? .null)/\($0.1 ?? .null)" }).count == counts.count)
+      expectEqual(states.last?["requests"], .integer(received))
+      expectEqual(Set(counts.map { "\($0.0 ?? .null)/\($0.1 ?? .null)" }).count, counts.count)
       let ticks = (states.last?["ticks"]).flatMap { if case .integer(let count) = $0 { count } else { nil } }
-      #expect(states.count == 1 + received + Int(ticks ?? -1))
+      expectEqual(states.count, 1 + received + Int(ticks ?? -1))
     }
   }
 
@@ -92,20 +93,20 @@ import Testing
       $0.1.state["requests"] == 0 && $0.1.state["ticks"] == 0
     }
     #expect(starts > 3)
-    #expect(fresh.count == starts)
+    expectEqual(fresh.count, starts)
     #expect(fresh.allSatisfy { $0.0.prefix == 0 && $0.0.suffix == 0 })
   }
 
   @Test func aHandlerWithoutStateHasNoRecords() throws {
     let states = try Self.cluster(Self.options([.kill, .pause])) { Silent() }.states
-    #expect(states.records == [])
-    #expect(states.end == nil)
+    expectEqual(states.records, [])
+    expectEqual(states.end, nil)
   }
 
   @Test func nothingIsRecordedUnlessAsked() throws {
-    #expect(try Self.cluster(Self.options(), records: false) { Counting() }.states.records == [])
+    try expectEqual(Self.cluster(Self.options(), records: false) { Counting() }.states.records, [])
     let plan = SimulationPlan(Self.options())
-    #expect(plan.run { _ in Counting() }?.states.records == [])
+    expectEqual(plan.run { _ in Counting() }?.states.records, [])
     #expect(plan.run(recordsStates: true) { _ in Counting() }?.states.records != [])
   }
 
@@ -118,9 +119,9 @@ import Testing
     }.states
     let end = try #require(cut.end)
     #expect(!cut.records.isEmpty)
-    #expect(cut.records == Array(whole.records.prefix(cut.records.count)))
-    #expect(end == whole.records[cut.records.count].time)
-    #expect(cut.omission(since: .zero)?.contains("only before \(end)") == true)
+    expectEqual(cut.records, Array(whole.records.prefix(cut.records.count)))
+    expectEqual(end, whole.records[cut.records.count].time)
+    expectEqual(cut.omission(since: .zero)?.contains("only before \(end)"), true)
   }
 }
 
@@ -183,11 +184,11 @@ import Testing
   func sampledStatesAreThoseOfTheirInstantsUpToTheEnd(faults: [Fault]) throws {
     let whole = try Self.run(operations: 1000, .init(), faults: faults, budget: .max / 2).states
     let sampled = try Self.run(operations: 1000, .init(), faults: faults).states
-    #expect(whole.omissions(since: .zero) == [])
-    #expect(sampled.end == nil)
+    expectEqual(whole.omissions(since: .zero), [])
+    expectEqual(sampled.end, nil)
     #expect(sampled.records.count < whole.records.count / 2)
     for (all, some) in zip(Self.states(whole.records), Self.states(sampled.records)) {
-      #expect(some.last?.text == all.last?.text)
+      expectEqual(some.last?.text, all.last?.text)
       for state in some {
         // A node that goes on after a pause takes many steps at one instant.
         let next = zip(all, all.dropFirst().map(\.time) + [state.time])
@@ -209,9 +210,8 @@ import Testing
     let states = try Self.run(operations: 1000, .init()).states
     let first = try #require(states.records.firstIndex { $0.skippedSteps > 0 })
     let time = states.records[first - 1].time
-    #expect(states.omissions(since: .zero).count == 1)
-    #expect(
-      states.omissions(since: .zero).first?.hasPrefix("From \(time) on, node states are sampled ")
-        == true)
+    expectEqual(states.omissions(since: .zero).count, 1)
+    expectEqual(
+      states.omissions(since: .zero).first?.hasPrefix("From \(time) on, node states are sampled "), true)
   }
 }

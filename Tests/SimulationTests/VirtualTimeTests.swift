@@ -4,6 +4,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import HistoryScripts
 import Skipping
 import TestThreads
@@ -44,16 +45,16 @@ import Testing
       Issue.record("the run did not fail")
       return
     }
-    #expect(failure.cause == .endlessTimers(count: 10_000))
-    #expect(failure.description.contains("Check for a timer that reschedules itself with no delay."))
+    expectEqual(failure.cause, .endlessTimers(count: 10_000))
+    expectContains(failure.description, "Check for a timer that reschedules itself with no delay.")
   }
 
   @Test func aTimerThatSetsItselfAgainALittleLaterDoesNot() {
-    #expect(run(options(timeLimit: .milliseconds(1)), delay: .nanoseconds(100)).phase == .finished)
+    expectEqual(run(options(timeLimit: .milliseconds(1)), delay: .nanoseconds(100)).phase, .finished)
   }
 
   @Test(arguments: [0, 500_000]) func aTimerThatIsNeverDueDoesNoHarm(drift: Int) {
-    #expect(run(options(), delay: .nanoseconds(.max / 4 * 3), drift: drift).phase == .finished)
+    expectEqual(run(options(), delay: .nanoseconds(.max / 4 * 3), drift: drift).phase, .finished)
   }
 
   /// Intervals are of whole nanoseconds: what is cut off must not add up to another rate.
@@ -69,7 +70,7 @@ import Testing
 
   @Test(arguments: [0, .leastNonzeroMagnitude, 1e-12]) func hardlyAnyOperationsAreNoneOrOne(rate: Double) {
     let run = run(options(rate: rate), delay: .seconds(1))
-    #expect(run.phase == .finished)
+    expectEqual(run.phase, .finished)
     #expect(run.progress.invoked <= 1)
   }
 
@@ -82,8 +83,8 @@ import Testing
     options.livenessBound = .seconds(1)
     let run = TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
     SimulatedRun(run) { _ in Silent() }.runToEnd()
-    #expect(run.phase == .finished)
-    #expect(LivenessChecker().check(run.history)?.validity == .invalid)
+    expectEqual(run.phase, .finished)
+    expectEqual(LivenessChecker().check(run.history)?.validity, .invalid)
   }
 
   private final class Silent: Handler {

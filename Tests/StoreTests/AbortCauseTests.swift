@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyReport
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -17,14 +18,14 @@ import Testing
     recording.abortReason = reason
     recording.abortCause = AbortCause.stored(cause.json, reason: reason, nodes: nodes)
     let point = recording.failurePoint(operations: [])
-    #expect(point?.node == 1)
-    #expect(point?.kind == FailurePoint.Kind.exit(code: 3, signal: nil))
+    expectEqual(point?.node, 1)
+    expectEqual(point?.kind, FailurePoint.Kind.exit(code: 3, signal: nil))
   }
 
   @Test func anOldRunHasItsCauseInItsReason() {
     let cause = AbortCause.stored(nil, reason: reason, nodes: nodes)
-    #expect(cause == AbortCause(node: "n0", code: nil, signal: 11))
-    #expect(OldExitText("node n0 crashed: exit status 139").code == 139)
+    expectEqual(cause, AbortCause(node: "n0", code: nil, signal: 11))
+    expectEqual(OldExitText("node n0 crashed: exit status 139").code, 139)
   }
 
   @Test func aSignalDoesNotChangeTheDigest() {
@@ -33,8 +34,8 @@ import Testing
       case other
     }
     let words = "it's \"killed\"\n"
-    #expect(
-      CommandRun.Ending.broken(words, signal: 11).digestText == String(describing: Earlier.broken(words)))
-    #expect(CommandRun.Ending.exited(code: 3).digestText == "exited(code: 3)")
+    expectEqual(
+      CommandRun.Ending.broken(words, signal: 11).digestText, String(describing: Earlier.broken(words)))
+    expectEqual(CommandRun.Ending.exited(code: 3).digestText, "exited(code: 3)")
   }
 }

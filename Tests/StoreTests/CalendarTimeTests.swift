@@ -1,5 +1,6 @@
 import EddyStore
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -15,13 +16,13 @@ import Testing
     (4_107_542_400_000, "21000301T000000.000+0000"),
   ])
   func aTimeIsNamedAsMaelstromNamesIt(milliseconds: Int, name: String) {
-    #expect(CalendarTime(.milliseconds(milliseconds)).description == name)
+    expectEqual(CalendarTime(.milliseconds(milliseconds)).description, name)
   }
 
   @Test func namesSortAsTheirTimesDo() {
     // Steps of some seven hours over twelve years.
     let names = (0..<15_000).map { CalendarTime(.seconds($0 * 25_001)).description }
-    #expect(names == names.sorted())
-    #expect(Set(names).count == names.count)
+    expectEqual(names, names.sorted())
+    expectEqual(Set(names).count, names.count)
   }
 }

@@ -6,6 +6,7 @@ import EddySimulation
 import EddyStore
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -49,8 +50,8 @@ import Testing
 
   @Test func aStoredRunHasTheEventsOfTheLiveOneSinceOperationsBegan() throws {
     let live = try storeRun()
-    #expect(live.disks.events.map(\.time.nanoseconds) == [5_000_000, 9_000_000, 9_000_000])
-    #expect(try StoredRun(path: store).recording.disks == live.disks)
+    expectEqual(live.disks.events.map(\.time.nanoseconds), [5_000_000, 9_000_000, 9_000_000])
+    try expectEqual(StoredRun(path: store).recording.disks, live.disks)
   }
 
   @Test func aRunWithoutEventsHasNoFile() throws {
@@ -72,14 +73,14 @@ import Testing
     let text = try String(contentsOfFile: path, encoding: .utf8)
     try text.replacing(whole, with: damaged).write(toFile: path, atomically: false, encoding: .utf8)
     let error = #expect(throws: StoredRunError.self) { try StoredRun(path: store) }
-    #expect(error?.description.contains("disks.jsonl, \(message)") == true, "\(String(describing: error))")
+    expectEqual(error?.description.contains("disks.jsonl, \(message)"), true, "\(String(describing: error))")
   }
 
   @Test func aFileThatIsCutOffIsReadAsFarAsItGoes() throws {
     try storeRun()
     try Data(contentsOf: URL(filePath: path)).dropLast(9).write(to: URL(filePath: path))
     let recording = try StoredRun(path: store).recording
-    #expect(recording.disks.events.count == 2)
+    expectEqual(recording.disks.events.count, 2)
     #expect(recording.notes.contains { $0.hasPrefix("disks.jsonl is truncated") })
   }
 
@@ -88,8 +89,8 @@ import Testing
     limits.syncs = 6
     var record = DiskRecord(limits: limits)
     for time in 0...6 { record.append(sync(time, time == 1 ? .failed : .done)) }
-    #expect(record.events.map(\.time.nanoseconds) == [1, 4, 5, 6])
-    #expect(record.lastDroppedSync?.nanoseconds == 3)
+    expectEqual(record.events.map(\.time.nanoseconds), [1, 4, 5, 6])
+    expectEqual(record.lastDroppedSync?.nanoseconds, 3)
     for time in 7...99 { record.append(sync(time, .failed)) }
     #expect(record.events.count <= 6)
   }
@@ -102,6 +103,6 @@ import Testing
     record.append(DiskEvent(node: 0, time: .zero, .loss([change, change, change], omitted: 1)))
     var bare = change
     bare.bytes = []
-    #expect(record.events.map(\.kind) == [.loss([change, bare], omitted: 2)])
+    expectEqual(record.events.map(\.kind), [.loss([change, bare], omitted: 2)])
   }
 }

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyNode
 import EddyReport
 import EddyStore
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -21,10 +22,10 @@ import Testing
       try String(contentsOf: directory.appending(path: file), encoding: .utf8).split(separator: "\n").count
     }
     let run = try StoredRun(directory: directory.path)
-    #expect(run.workload == workload)
-    #expect(run.verdict == true)
-    #expect(run.recording.history.operations.count == (try lines("history.jsonl")))
-    #expect(run.recording.messages.count == (try lines("messages.jsonl")))
-    #expect(run.recording.states.count == ((try? lines("states.jsonl")) ?? 0))
+    expectEqual(run.workload, workload)
+    expectEqual(run.verdict, true)
+    expectEqual(run.recording.history.operations.count, (try lines("history.jsonl")))
+    expectEqual(run.recording.messages.count, (try lines("messages.jsonl")))
+    expectEqual(run.recording.states.count, ((try? lines("states.jsonl")) ?? 0))
   }
 }

@@ -4,6 +4,7 @@ import EddyNode
 import EddyRun
 import EddyStore
 import EddyTiming
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -44,8 +45,8 @@ import Testing
 
   @Test func bothNotationsSayTheSame() throws {
     let (edn, json) = (try read(Self.edn), try read(Self.json))
-    #expect(HistoryFile.encode(edn.history) == HistoryFile.encode(json.history))
-    #expect(String(decoding: HistoryFile.encode(edn.history), as: UTF8.self) == Self.json)
+    expectEqual(HistoryFile.encode(edn.history), HistoryFile.encode(json.history))
+    expectEqual(String(decoding: HistoryFile.encode(edn.history), as: UTF8.self), Self.json)
     #expect(edn.warnings.isEmpty && json.warnings.isEmpty)
   }
 
@@ -56,52 +57,52 @@ import Testing
         + #""f":"echo","value":"a \#(number / 2)","node":"n\#(number % 3)","client":"c1"}"#
     }
     let plain = try read(lines.joined(separator: "\n") + "\n").history
-    #expect(
-      String(decoding: HistoryFile.encode(plain), as: UTF8.self) == lines.joined(separator: "\n") + "\n")
+    expectEqual(
+      String(decoding: HistoryFile.encode(plain), as: UTF8.self), lines.joined(separator: "\n") + "\n")
     let split = lines.enumerated().map { $0 % 7 == 3 ? $1.replacing(",", with: ",\n") : $1 }
     for text in [
       "[" + lines.joined(separator: ",\n") + "]", split.joined(separator: "\n"), lines.joined(separator: " "),
     ] {
-      #expect(HistoryFile.encode(try read(text).history) == HistoryFile.encode(plain))
+      expectEqual(HistoryFile.encode(try read(text).history), HistoryFile.encode(plain))
     }
     #expect(message(lines[0] + "\n\n" + lines[1].dropLast() + "\n" + lines[2]).hasPrefix("PATH, line 3: "))
-    #expect(
-      message(lines[0] + "\n" + lines[2].replacing(#""f""#, with: #""g""#))
-        == #"PATH, line 2: missing field "f""#)
+    expectEqual(
+      message(lines[0] + "\n" + lines[2].replacing(#""f""#, with: #""g""#)),
+      #"PATH, line 2: missing field "f""#)
   }
 
   @Test(arguments: [edn, json])
   func textInOtherEncodingsIsRead(text: String) throws {
     let expected = HistoryFile.encode(try read(text).history)
     let mark: [UInt8] = [0xEF, 0xBB, 0xBF]
-    #expect(HistoryFile.encode(try read(mark + text.utf8).history) == expected)
-    #expect(HistoryFile.encode(try read(text.data(using: .utf16) ?? Data()).history) == expected)
+    expectEqual(HistoryFile.encode(try read(mark + text.utf8).history), expected)
+    expectEqual(HistoryFile.encode(try read(text.data(using: .utf16) ?? Data()).history), expected)
     // Two files that were joined.
     let lines = text.split(separator: "\n", maxSplits: 1)
     let joined = try read(mark + lines[0].utf8 + "\n".utf8 + mark + lines[1].utf8)
-    #expect(HistoryFile.encode(joined.history) == expected)
+    expectEqual(HistoryFile.encode(joined.history), expected)
   }
 
   /// What a loss of power leaves.
   @Test func zerosAtTheEndAreACut() throws {
     let reader = try read(Self.json.utf8 + Array(repeating: 0, count: 5000))
-    #expect(reader.history.operations.count == 3)
-    #expect(reader.warnings.first?.contains("is truncated at line 4") == true)
-    #expect(message("\0\0" + Self.json).contains("part of the file was lost"))
+    expectEqual(reader.history.operations.count, 3)
+    expectEqual(reader.warnings.first?.contains("is truncated at line 4"), true)
+    expectContains(message("\0\0" + Self.json), "part of the file was lost")
   }
 
   @Test(arguments: [edn, json])
   func howOperationsAreLaidOutDoesNotMatter(text: String) throws {
     let expected = HistoryFile.encode(try read(text).history)
     let lines = text.split(separator: "\n")
-    let layouts = [
-      "[" + lines.joined(separator: ",\n") + "]", "(" + lines.joined(separator: " ") + ")\n",
+    let layouts: [String] = [
+      "[\(lines.joined(separator: ",\n"))]", "(\(lines.joined(separator: " ")))\n",
       lines.joined(), lines.joined(separator: "\n\n\n"),
       lines.map { $0.replacing(", ", with: ",\n  ") }.joined(separator: "\n"),
       "; a comment {\n" + lines.joined(separator: "\r\n"),
       lines.map { $0.hasPrefix("{:") ? "#jepsen.history.Op\($0)" : "\($0)" }.joined(separator: "\n"),
     ]
-    for layout in layouts { #expect(HistoryFile.encode(try read(layout).history) == expected, "\(layout)") }
+    for layout in layouts { expectEqual(HistoryFile.encode(try read(layout).history), expected, "\(layout)") }
   }
 
   @Test(arguments: [
@@ -116,7 +117,7 @@ import Testing
   ])
   func valuesOfEveryKindAreKept(edn: String, json: String) throws {
     let history = try read("{:type :invoke, :process 1, :f :x, :value \(edn)}").history
-    #expect(history.operations[0].value?.description == json)
+    expectEqual(history.operations[0].value?.description, json)
   }
 
   @Test(
@@ -128,21 +129,21 @@ import Testing
     ] as [(String, String, String?)])
   func errorsOfEveryShapeAreKept(edn: String, name: String, text: String?) throws {
     let history = try read("{:type :info, :process 1, :f :x, :value nil, :error \(edn)}").history
-    #expect(history.operations[0].error == OperationError(name: name, text: text))
+    expectEqual(history.operations[0].error, OperationError(name: name, text: text))
   }
 
   @Test func whatIsLeftOutIsFilledIn() throws {
     let history = try read("{:type :invoke, :process 1, :f :x}{:type :ok, :process 1, :f :x, :time 9}")
       .history
-    #expect(history.operations.map(\.index) == [0, 1])
-    #expect(history.operations.map(\.time.nanoseconds) == [0, 9])
-    #expect(history.completion(of: history.operations[0])?.index == 1)
+    expectEqual(history.operations.map(\.index), [0, 1])
+    expectEqual(history.operations.map(\.time.nanoseconds), [0, 9])
+    expectEqual(history.completion(of: history.operations[0])?.index, 1)
   }
 
   @Test func entriesThatAreNumberedOtherwiseAreNumberedAnewWithAWarning() throws {
     let reader = try read("{:index 4, :type :invoke, :process 1, :f :x}")
-    #expect(reader.history.operations[0].index == 0)
-    #expect(reader.warnings.count == 1)
+    expectEqual(reader.history.operations[0].index, 0)
+    expectEqual(reader.warnings.count, 1)
   }
 
   @Test(arguments: [
@@ -192,8 +193,8 @@ import Testing
     for length in ends[0].utf16Offset(in: text)..<text.utf8.count {
       let reader = try read(text.utf8.prefix(length))
       let count = ends.count { $0.utf16Offset(in: text) <= length }
-      #expect(reader.history.operations.count == count)
-      #expect(reader.history.operations.map(\.value) == whole.operations.prefix(count).map(\.value))
+      expectEqual(reader.history.operations.count, count)
+      expectEqual(reader.history.operations.map(\.value), whole.operations.prefix(count).map(\.value))
       let isCut = length > 0 && !ends.contains { [0, 1].contains(length - $0.utf16Offset(in: text)) }
       #expect(reader.warnings.isEmpty != isCut)
     }
@@ -240,7 +241,7 @@ import Testing
 
     @Test func aFileWithoutOperationsIsRefusedSoon() throws {
       let error = #expect(throws: StoredRunError.self) { try HistoryReader(path: "/dev/zero") }
-      #expect(error?.description == "/dev/zero, line 1: no operation found in 16 MiB of input")
+      expectEqual(error?.description, "/dev/zero, line 1: no operation found in 16 MiB of input")
     }
 
     @Test func noFileWhateverIsInItIsATrap() throws {

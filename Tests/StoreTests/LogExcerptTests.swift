@@ -1,6 +1,7 @@
 import EddyEventLoop
 import EddyStore
 import EddyTiming
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -22,20 +23,20 @@ import Testing
     let all = (0..<count).map { "line \(String(1_000_000 + $0)) " + String(repeating: "x", count: 36) }
     let lines = try excerpt(of: all.map { $0 + "\n" }.joined())
     guard let gap = lines.firstIndex(where: { $0.hasPrefix("… ") }) else {
-      #expect(lines == all)
+      expectEqual(lines, all)
       #expect(count < 21_000, "512 KiB and what is read at a time are kept")
       return
     }
     let omitted = try #require(Int(lines[gap].dropFirst(2).prefix { $0 != " " }))
-    #expect(lines[gap] == "… \(omitted) lines omitted. See the log file.")
+    expectEqual(lines[gap], "… \(omitted) lines omitted. See the log file.")
     let (head, tail) = (lines[..<gap], lines[(gap + 1)...])
-    #expect(Array(head) == Array(all.prefix(head.count)))
-    #expect(Array(tail) == Array(all.suffix(tail.count)))
-    #expect(head.count + omitted + tail.count == count)
+    expectEqual(Array(head), Array(all.prefix(head.count)))
+    expectEqual(Array(tail), Array(all.suffix(tail.count)))
+    expectEqual(head.count + omitted + tail.count, count)
     #expect(head.count >= 5_000 && tail.count >= 5_000 && head.count + tail.count < 16_000)
   }
 
   @Test func aLastLineWithoutItsEndIsALine() throws {
-    #expect(try excerpt(of: "one\ntwo") == ["one", "two"])
+    try expectEqual(excerpt(of: "one\ntwo"), ["one", "two"])
   }
 }

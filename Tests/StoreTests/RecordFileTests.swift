@@ -6,6 +6,7 @@ import EddyStore
 import EddyTiming
 import EddyWire
 import EddyWorkloads
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -61,7 +62,7 @@ import Testing
     let written = try storeRun()
     let read = try StoredRun(directory: store).recording.testRecord
     #expect(written.commands[0].start < .zero)
-    #expect("\(read)" == "\(written)")
+    expectEqual("\(read)", "\(written)")
   }
 
   @Test func theListOfRunsNamesAProjectAndItsFile() throws {
@@ -69,9 +70,8 @@ import Testing
     try directory.write(
       #"{"workload":"own-test","project":"shop","program":["a/compose.yaml","--test"]}"#, to: "options.json")
     try StoreIndex.update(store)
-    #expect(
-      try String(contentsOfFile: "\(store)/index.html", encoding: .utf8).contains(
-        "<td>shop</td><td>compose.yaml</td>"))
+    try expectContains(
+      String(contentsOfFile: "\(store)/index.html", encoding: .utf8), "<td>shop</td><td>compose.yaml</td>")
   }
 
   @Test func anEmptyRecordLeavesNoFile() throws {
@@ -89,14 +89,14 @@ import Testing
     try storeRun()
     try String(contentsOfFile: path, encoding: .utf8).replacing(text, with: damaged)
       .write(toFile: path, atomically: false, encoding: .utf8)
-    #expect(problem() == "\(path), \(message)")
+    expectEqual(problem(), "\(path), \(message)")
   }
 
   @Test func aFileWithoutItsFailuresGivesNoVerdict() throws {
     try storeRun()
     let lines = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n")
     try (lines[0] + "\n").write(toFile: path, atomically: false, encoding: .utf8)
-    #expect(problem() == "\(path) is truncated at line 2. The run wrote 9 lines")
+    expectEqual(problem(), "\(path) is truncated at line 2. The run wrote 9 lines")
     try FileManager.default.removeItem(atPath: path)
     #expect(problem().hasPrefix("\(path) is missing"))
   }

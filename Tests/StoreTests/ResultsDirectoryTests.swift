@@ -1,4 +1,5 @@
 import EddyStore
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -23,6 +24,6 @@ import Testing
       let text: String = name.hasSuffix(".jsonl") ? #"{"sweep":[]}"# : "text"
       try text.write(to: file, atomically: false, encoding: .utf8)
     }
-    #expect(ResultsDirectory.name(in: directory.path) == expected)
+    expectEqual(ResultsDirectory.name(in: directory.path), expected)
   }
 }

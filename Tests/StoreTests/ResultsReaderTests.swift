@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNode
 import EddyStore
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -36,18 +37,18 @@ import Testing
 
   @Test func eddysResultsAreRead() throws {
     try write(#"{"valid?": true, "net": {"servers": {"msgs-per-op": 0.5}}}"#, to: "results.json")
-    #expect(try read() == ["valid?": true, "net": ["servers": ["msgs-per-op": 0.5]]])
+    try expectEqual(read(), ["valid?": true, "net": ["servers": ["msgs-per-op": 0.5]]])
   }
 
   @Test func maelstromsResultsHaveTheSameKeys() throws {
     try write(Self.edn, to: "results.edn")
     let results = try #require(try read())
-    #expect(results["net"]?["servers"]?["msgs-per-op"] == 1.15)
-    #expect(results["workload"]?["stable-latencies"] == ["0": 0, "0.5": 376, "0.95": 520, "1": 581])
-    #expect(results["workload"]?["worst-stale"] == [])
-    #expect(results["workload"]?["attempt-count"] == 7)
-    #expect(results["availability"]?["ok-fraction"] == 0.99)
-    #expect(results["valid?"] == "unknown")
+    expectEqual(results["net"]?["servers"]?["msgs-per-op"], 1.15)
+    expectEqual(results["workload"]?["stable-latencies"], ["0": 0, "0.5": 376, "0.95": 520, "1": 581])
+    expectEqual(results["workload"]?["worst-stale"], [])
+    expectEqual(results["workload"]?["attempt-count"], 7)
+    expectEqual(results["availability"]?["ok-fraction"], 0.99)
+    expectEqual(results["valid?"], "unknown")
   }
 
   @Test(
@@ -58,7 +59,7 @@ import Testing
       ("##NaN", "##NaN"), ("(true false nil)", [true, false, nil]),
     ] as [(String, JSONValue)])
   func whatElseClojureWritesIsRead(text: String, value: JSONValue) throws {
-    #expect(try EDNReader.read(Array(text.utf8)) == value)
+    try expectEqual(EDNReader.read(Array(text.utf8)), value)
   }
 
   @Test(arguments: [
@@ -69,13 +70,13 @@ import Testing
   }
 
   @Test func aDirectoryWithoutResultsHasNone() throws {
-    #expect(try read() == nil)
-    #expect(try ResultsReader.read("/nowhere") == nil)
+    try expectEqual(read(), nil)
+    try expectEqual(ResultsReader.read("/nowhere"), nil)
   }
 
   /// A disk may have been full.
   @Test(arguments: ["results.edn", "results.json"]) func aDamagedFileCountsAsNone(name: String) throws {
     try write("{", to: name)
-    #expect(try read() == nil)
+    try expectEqual(read(), nil)
   }
 }

@@ -8,6 +8,7 @@ import EddySimulation
 import EddyStore
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -27,10 +28,10 @@ import Testing
   @Test func latestPointsAtTheRunThatBeganLast() throws {
     let first = try RunDirectory(store: store, workload: "echo", time: time)
     let second = try RunDirectory(store: store, workload: "broadcast", time: time)
-    #expect(first.path == "\(store)/echo/20261123T011500.123+0000")
-    #expect(try FileSystem.realPath("\(store)/latest") == FileSystem.realPath(second.path))
-    #expect(try FileSystem.realPath("\(store)/echo/latest") == FileSystem.realPath(first.path))
-    #expect(try FileSystem.targetOfLink("\(store)/echo/latest") == "20261123T011500.123+0000")
+    expectEqual(first.path, "\(store)/echo/20261123T011500.123+0000")
+    try expectEqual(FileSystem.realPath("\(store)/latest"), FileSystem.realPath(second.path))
+    try expectEqual(FileSystem.realPath("\(store)/echo/latest"), FileSystem.realPath(first.path))
+    try expectEqual(FileSystem.targetOfLink("\(store)/echo/latest"), "20261123T011500.123+0000")
   }
 
   @Test func twoRunsOfOneMillisecondDoNotShareADirectory() throws {
@@ -44,7 +45,7 @@ import Testing
     let error = #expect(throws: StoreError.self) {
       try RunDirectory(store: self.store, workload: "echo", time: self.time)
     }
-    #expect(error?.description.contains("cannot write \(store)/echo") == true)
+    expectEqual(error?.description.contains("cannot write \(store)/echo"), true)
   }
 
   /// Whoever reads a file while it is written, or after the disk was full, finds the old one.
@@ -58,8 +59,8 @@ import Testing
         throw .noSpace
       }
     }
-    #expect(try text("file") == "old")
-    #expect(try FileManager.default.contentsOfDirectory(atPath: store) == ["file"])
+    try expectEqual(text("file"), "old")
+    try expectEqual(FileManager.default.contentsOfDirectory(atPath: store), ["file"])
   }
 
   @Test func aHistoryIsInItsFileAsItHappens() throws {
@@ -72,8 +73,8 @@ import Testing
           time: .zero, process: .client(index), kind: .invoke, function: "echo", value: RawJSON(index)))
       stream.append(newEntriesOf: history)
       stream.flush()
-      #expect(
-        try text("latest/history.jsonl") == String(decoding: HistoryFile.encode(history), as: UTF8.self))
+      try expectEqual(
+        text("latest/history.jsonl"), String(decoding: HistoryFile.encode(history), as: UTF8.self))
     }
   }
 
@@ -89,7 +90,7 @@ import Testing
     }
     try directory.write(history)
     let read = try HistoryFile.decode(Array(text("latest/history.jsonl").utf8))
-    #expect(read.operations.count == 1000)
+    expectEqual(read.operations.count, 1000)
     #expect(read.operations.allSatisfy { $0.value == value })
   }
 
@@ -99,17 +100,17 @@ import Testing
       workload: "echo", nodes: ["n0"], timeLimit: .milliseconds(2500), availability: .total, seed: .max)
     try directory.write(options, with: ["bin": "/bin/cat"])
     let json = try JSONValue(parsing: text("latest/options.json"))
-    #expect(json["time-limit"] == 2.5)
-    #expect(json["availability"] == "total")
-    #expect(json["seed"] == "18446744073709551615")
+    expectEqual(json["time-limit"], 2.5)
+    expectEqual(json["availability"], "total")
+    expectEqual(json["seed"], "18446744073709551615")
   }
 
   @Test func aRunThatWasNotJudgedIsUnknown() throws {
     let directory = try RunDirectory(store: store, workload: "echo", time: time)
     try directory.write(withoutResultsBecause: "node n0 crashed")
     let json = try JSONValue(parsing: text("latest/results.json"))
-    #expect(json["valid?"] == "unknown")
-    #expect(json["failure"] == "node n0 crashed")
+    expectEqual(json["valid?"], "unknown")
+    expectEqual(json["failure"], "node n0 crashed")
   }
 
   /// A run with its results, as its simulation judged it.
@@ -122,12 +123,12 @@ import Testing
     let outcome = try finishedRun()
     let directory = try RunDirectory(store: store, workload: "echo", time: time)
     let results = try directory.conclude(outcome.run, checker: outcome.checker, command: "eddy test --seed 1")
-    #expect(results.text == outcome.results.text)
-    #expect(try text("latest/results.json") == results.text)
-    #expect(try text("latest/index.html").contains("eddy test --seed 1"))
+    expectEqual(results.text, outcome.results.text)
+    try expectEqual(text("latest/results.json"), results.text)
+    try expectContains(text("latest/index.html"), "eddy test --seed 1")
     let read = try HistoryFile.decode(Array(text("latest/history.jsonl").utf8))
-    #expect(read.operations.count == outcome.run.history.operations.count)
-    #expect(try directory.readMessages()?.isEmpty == false)
+    expectEqual(read.operations.count, outcome.run.history.operations.count)
+    try expectEqual(directory.readMessages()?.isEmpty, false)
   }
 
   @Test func aFileThatCannotBeWrittenKeepsNoOtherFromBeingWritten() throws {
@@ -137,8 +138,8 @@ import Testing
     let error = #expect(throws: StoreError.self) {
       try directory.conclude(outcome.run, checker: outcome.checker)
     }
-    #expect(error?.path == "\(directory.path)/history.jsonl")
-    #expect(try text("latest/results.json") == outcome.results.text)
+    expectEqual(error?.path, "\(directory.path)/history.jsonl")
+    try expectEqual(text("latest/results.json"), outcome.results.text)
     // Without a command of its own, the page has the one that started this process.
     #expect(try text("latest/index.html").contains(CommandLine.arguments[0]))
   }

@@ -1,4 +1,5 @@
 import EddyStore
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -32,20 +33,20 @@ import Testing
       if damage == "copy" { try make(link) }
     }
     for name in ["latest", store, "\(store)/latest"] {
-      #expect(try RunName.directory(of: name, in: store) == newest)
+      try expectEqual(RunName.directory(of: name, in: store), newest)
     }
     for name in ["b", "b/latest", "\(store)/b/"] {
-      #expect(try RunName.directory(of: name, in: store) == ofWorkload)
+      try expectEqual(RunName.directory(of: name, in: store), ofWorkload)
     }
 
     let next = try RunDirectory(store: store, workload: "b", time: Duration.seconds(2_000_000_000))
     try next.write("[]", to: "options.json")
     let latest: String = try RunName.directory(of: "latest", in: store)
-    #expect(try String(contentsOfFile: "\(latest)/options.json", encoding: .utf8) == "[]")
+    try expectEqual(String(contentsOfFile: "\(latest)/options.json", encoding: .utf8), "[]")
   }
 
   @Test func `a copy of latest is a run if it came alone`() throws {
     let copy: String = try make("latest")
-    #expect(try RunName.directory(of: "latest", in: store) == copy)
+    try expectEqual(RunName.directory(of: "latest", in: store), copy)
   }
 }

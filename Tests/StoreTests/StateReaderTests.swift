@@ -7,6 +7,7 @@ import EddySimulation
 import EddyStore
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -28,7 +29,7 @@ import Testing
     let directory = try RunDirectory(store: store, workload: "broadcast", time: .seconds(1_795_396_500))
     var files = RunFiles(of: run, in: directory)
     let recording = files.writeRun(.inMemory(log: cluster.log, states: cluster.states))
-    #expect(files.problem == nil)
+    expectEqual(files.problem, nil)
     return (recording, directory)
   }
 
@@ -45,33 +46,33 @@ import Testing
     let (recording, directory) = try run()
     #expect(recording.states.count > 10)
     #expect(recording.states[0].time < Instant(nanoseconds: 1))
-    #expect(recording.states[0].middle.contains("</script>\\u0000\u{202e}"))
+    expectContains(recording.states[0].middle, "</script>\\u0000\u{202e}")
     let stored = try StoredRun(directory: directory.path)
-    #expect(stored.recording.states == recording.states)
-    #expect(stored.recording.notes == recording.notes)
-    #expect(stored.warnings == [])
+    expectEqual(stored.recording.states, recording.states)
+    expectEqual(stored.recording.notes, recording.notes)
+    expectEqual(stored.warnings, [])
   }
 
   @Test func aRunWithoutStatesIsReadAllTheSame() throws {
     let directory = try run().directory
     try FileManager.default.removeItem(atPath: path)
-    #expect(try StoredRun(directory: directory.path).recording.states == [])
+    try expectEqual(StoredRun(directory: directory.path).recording.states, [])
   }
 
   @Test func recordingThatStoppedSaysSinceWhen() throws {
     let (recording, directory) = try run(limit: 1500)
     let stored = try StoredRun(directory: directory.path)
-    #expect(recording.notes.count == 1)
-    #expect(recording.notes.first?.contains("states are recorded only before") == true)
-    #expect(stored.recording.states == recording.states)
-    #expect(stored.recording.notes == recording.notes)
+    expectEqual(recording.notes.count, 1)
+    expectEqual(recording.notes.first?.contains("states are recorded only before"), true)
+    expectEqual(stored.recording.states, recording.states)
+    expectEqual(stored.recording.notes, recording.notes)
   }
 
   @Test func aFileThatIsCutOffIsReadAsFarAsItGoes() throws {
     let (recording, directory) = try run()
     try rewrite({ $0[$0.count - 1] = $0[$0.count - 1].dropLast(3) }, end: "")
     let stored = try StoredRun(directory: directory.path).recording
-    #expect(stored.states == Array(recording.states.dropLast()))
+    expectEqual(stored.states, Array(recording.states.dropLast()))
     #expect(stored.notes.contains { $0.contains("states.jsonl is truncated") })
   }
 
@@ -85,8 +86,8 @@ import Testing
     let directory = try run().directory
     try rewrite { $0[3] = Substring(line) }
     let error = #expect(throws: StoredRunError.self) { try StoredRun(directory: directory.path) }
-    #expect(error?.description.contains("states.jsonl, line 4") == true)
-    #expect(error?.description.contains(reason) == true)
+    expectEqual(error?.description.contains("states.jsonl, line 4"), true)
+    expectEqual(error?.description.contains(reason), true)
   }
 }
 

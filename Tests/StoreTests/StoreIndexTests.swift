@@ -3,6 +3,7 @@ import EddyRun
 import EddySimulation
 import EddyStore
 import EddyTiming
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -54,8 +55,9 @@ import Testing
       hasPage: false)
     try make("lin-kv/20261123T011300.000+0000", options: "{\"workload\":", results: "")
     let page = try page()
-    #expect(
-      rows(page) == [
+    expectEqual(
+      rows(page),
+      [
         [
           "invalid: lost-write", "kafka", "log.py", "–", "18446744073709551615", "", "–", "–",
           "2026-11-23 01:16:00",
@@ -66,12 +68,13 @@ import Testing
         ["aborted: n0 crashed", "kafka", "–", "–", "–", "", "–", "–", "2026-11-23 01:14:00"],
         ["no results", "lin-kv", "–", "–", "–", "", "–", "–", "2026-11-23 01:13:00"],
       ])
-    #expect(
-      page.matches(of: /<a href="([^"]*)"/).map { String($0.1) } == [
+    expectEqual(
+      page.matches(of: /<a href="([^"]*)"/).map { String($0.1) },
+      [
         "./kafka/20261123T011600.000%2B0000/index.html", "./echo/20261123T011500.123%2B0000/index.html",
         "./lin-kv/20261123T011300.000%2B0000/index.html",
       ])
-    #expect(page.contains("4 runs, newest first: 1 valid, 1 invalid, 0 unknown, 1 aborted."))
+    expectContains(page, "4 runs, newest first: 1 valid, 1 invalid, 0 unknown, 1 aborted.")
   }
 
   @Test func linksAndOtherFilesAreNoRuns() throws {
@@ -80,7 +83,7 @@ import Testing
     try make("challenges/broadcast-3d")
     try FileSystem.link("\(store)/latest", to: "echo/20261123T011500.123+0000")
     try FileSystem.link("\(store)/echo/latest", to: "20261123T011500.123+0000")
-    #expect(rows(try page()).count == 1)
+    expectEqual(rows(try page()).count, 1)
   }
 
   @Test func aStoreWithoutRunsHasNoList() throws {
@@ -102,9 +105,10 @@ import Testing
     let page = try page()
     #expect(!page.contains("<script>alert") && !page.contains("<img") && !page.contains("<b>"))
     #expect(!page.contains("</td></table><"))
-    #expect(page.matches(of: /<script>/).count == 1)
-    #expect(
-      page.matches(of: /<a href="([^"]*)"/).map { String($0.1) } == [
+    expectEqual(page.matches(of: /<script>/).count, 1)
+    expectEqual(
+      page.matches(of: /<a href="([^"]*)"/).map { String($0.1) },
+      [
         "./javascript%3Aalert%281%29/20261123T011500.000%2B0000/index.html",
         "./a%22%20onclick%3D%22x/20261123T011400.000%2B0000/index.html",
       ])
@@ -113,9 +117,10 @@ import Testing
   @Test func headersAreButtonsAndSayTheOrder() throws {
     try make("echo/20261123T011500.123+0000")
     let page = try page()
-    #expect(page.matches(of: /<th scope="col"[^>]*><button type="button">/).count == 9)
-    #expect(page.matches(of: /aria-sort="descending"/).count == 1)
-    #expect(page.contains("Content-Security-Policy") && page.contains("default-src 'none'"))
+    expectEqual(page.matches(of: /<th scope="col"[^>]*><button type="button">/).count, 9)
+    expectEqual(page.matches(of: /aria-sort="descending"/).count, 1)
+    expectContains(page, "Content-Security-Policy")
+    expectContains(page, "default-src 'none'")
     #expect(!page.contains("unsafe-inline") && page.contains("script-src 'sha256-"))
   }
 
@@ -123,7 +128,7 @@ import Testing
     try make("echo/20261123T011500.123+0000")
     try StoreIndex.update(store)
     try StoreIndex.update(store)
-    #expect(try FileSystem.entries(of: store) == ["echo", "index.html"])
+    try expectEqual(FileSystem.entries(of: store), ["echo", "index.html"])
   }
 
   @Suite(.long) struct Long {
@@ -134,9 +139,10 @@ import Testing
         try suite.make("echo/20261123T01\(10 + number / 60)\(10 + number % 60).000+0000")
       }
       let page = try suite.page()
-      #expect(suite.rows(page).count == 500)
-      #expect(page.contains("510 runs, newest first") && page.contains("Showing the newest 500 of 510."))
-      #expect(suite.rows(page).first?.last == "2026-11-23 01:18:39")
+      expectEqual(suite.rows(page).count, 500)
+      expectContains(page, "510 runs, newest first")
+      expectContains(page, "Showing the newest 500 of 510.")
+      expectEqual(suite.rows(page).first?.last, "2026-11-23 01:18:39")
     }
   }
 }

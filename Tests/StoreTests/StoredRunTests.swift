@@ -8,6 +8,7 @@ import EddySimulation
 import EddyStore
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -45,33 +46,33 @@ import Testing
     #expect(!recording.marks.isEmpty)
     // Logs tell times to the microsecond only.
     let marks = recording.marks.sorted { ($0.node, $0.time) < ($1.node, $1.time) }
-    #expect(stored.recording.marks.map(\.text) == marks.map(\.text))
+    expectEqual(stored.recording.marks.map(\.text), marks.map(\.text))
     for (mark, original) in zip(stored.recording.marks, marks) {
       #expect((0..<1000).contains((mark.time - original.time).nanoseconds))
     }
     let (unmarked, original) = (stored.recording.unmarked, recording.unmarked)
-    #expect(LamportDiagram(unmarked).svg == LamportDiagram(original).svg)
-    #expect(stored.anomalies == results.anomalies.map(\.operations).filter { !$0.isEmpty })
+    expectEqual(LamportDiagram(unmarked).svg, LamportDiagram(original).svg)
+    expectEqual(stored.anomalies, results.anomalies.map(\.operations).filter { !$0.isEmpty })
   }
 
   @Test func aRunWhoseLogsAreMissingIsReadAllTheSame() throws {
     let directory = try run().directory
     try FileManager.default.removeItem(atPath: directory.nodeLogs)
     let stored = try StoredRun(directory: directory.path)
-    #expect(stored.recording.logs == [[], [], []])
+    expectEqual(stored.recording.logs, [[], [], []])
     #expect(stored.recording.marks.isEmpty)
   }
 
   @Test func aDirectoryThatIsNoRunsIsNamed() throws {
     let error = #expect(throws: StoredRunError.self) { try StoredRun(directory: "/nowhere") }
-    #expect(error?.description.hasPrefix("/nowhere: ") == true)
+    expectEqual(error?.description.hasPrefix("/nowhere: "), true)
   }
 
   @Test func aDamagedFileIsNamed() throws {
     let directory = try run().directory
     try Data("{\n{}\n".utf8).write(to: URL(filePath: "\(directory.path)/messages.jsonl"))
     let error = #expect(throws: StoredRunError.self) { try StoredRun(directory: directory.path) }
-    #expect(error?.description.hasPrefix("\(directory.path)/messages.jsonl: ") == true)
+    expectEqual(error?.description.hasPrefix("\(directory.path)/messages.jsonl: "), true)
   }
 
   /// As after a loss of power, which may leave zeros where nothing had been written.
@@ -84,9 +85,10 @@ import Testing
     try (whole.dropLast(20) + rest).write(to: file)
     let stored = try StoredRun(directory: directory.path)
     let count = recording.messages.count
-    #expect(stored.recording.messages.count == count - 1)
-    #expect(
-      stored.recording.notes == [
+    expectEqual(stored.recording.messages.count, count - 1)
+    expectEqual(
+      stored.recording.notes,
+      [
         "messages.jsonl is truncated at line \(count). Later messages are not shown."
       ])
   }
@@ -100,7 +102,8 @@ import Testing
       [Data(lines[0]), lines[1] + Data(count: 5)] + lines.dropFirst(2).map { Data($0) }
     try Data(damaged.joined(separator: Data("\n".utf8))).write(to: file)
     let error = #expect(throws: StoredRunError.self) { try StoredRun(directory: directory.path) }
-    #expect(error?.description.hasPrefix("\(file.path()): line 2: ") == true, "\(String(describing: error))")
+    expectEqual(
+      error?.description.hasPrefix("\(file.path()): line 2: "), true, "\(String(describing: error))")
   }
 
   @Test func resultsThatCannotBeReadAreMissingWithAWarning() throws {
@@ -108,8 +111,8 @@ import Testing
     try Data("{".utf8).write(to: URL(filePath: "\(directory.path)/results.json"))
     let stored = try StoredRun(directory: directory.path)
     #expect(stored.anomalies.isEmpty)
-    #expect(stored.warnings.count == 1)
-    #expect(stored.warnings.first?.hasSuffix(". The run is treated as unchecked") == true)
+    expectEqual(stored.warnings.count, 1)
+    expectEqual(stored.warnings.first?.hasSuffix(". The run is treated as unchecked"), true)
   }
 
   @Test func theReportLiesBesideTheRecords() throws {

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddySimulation
+import Expectations
 import TestThreads
 import Testing
 
@@ -25,9 +26,9 @@ import Testing
   }
 
   @Test func aLineBeginsWithTheSeverity() {
-    #expect(Diagnostic.error(.badArguments, "no").line == "error: no")
-    #expect(Diagnostic.warning(.earlyExit, "no").line(scope: "2 seeds") == "warning (2 seeds): no")
-    #expect(Diagnostic.note(.remark, "One. Two.").block == ["note: One.", "  Two."])
+    expectEqual(Diagnostic.error(.badArguments, "no").line, "error: no")
+    expectEqual(Diagnostic.warning(.earlyExit, "no").line(scope: "2 seeds"), "warning (2 seeds): no")
+    expectEqual(Diagnostic.note(.remark, "One. Two.").block, ["note: One.", "  Two."])
   }
 
   @Test func warningsMergeByCodeAndSubjectWhateverTheirWording() throws {
@@ -37,9 +38,9 @@ import Testing
       line(3, .warning(.earlyExit, "some words", about: "n1")),
       line(4, .warning(.lateSetup, "some words", about: "n0")),
     ])
-    #expect(lines.map(\.firstSeed) == [1, 3, 4])
-    #expect(lines.map(\.seedCount) == [2, 1, 1])
-    #expect(lines.first?.text == "some words")
+    expectEqual(lines.map(\.firstSeed), [1, 3, 4])
+    expectEqual(lines.map(\.seedCount), [2, 1, 1])
+    expectEqual(lines.first?.text, "some words")
   }
 
   @Test func oldAndNewFindingsMergeInAnyOrder() throws {
@@ -54,24 +55,24 @@ import Testing
     ]
     let lines = try merged(file)
     let backwards = try merged(file.reversed())
-    #expect(lines.map(\.text) == ["n0 exited at 1 s", "n1 exited at 1 s", "waited 5 ms"])
-    #expect(lines.map(\.seedCount) == [2, 1, 3])
-    #expect(backwards == lines)
+    expectEqual(lines.map(\.text), ["n0 exited at 1 s", "n1 exited at 1 s", "waited 5 ms"])
+    expectEqual(lines.map(\.seedCount), [2, 1, 3])
+    expectEqual(backwards, lines)
   }
 
   @Test func warningsOfOldFilesMergeIfOnlyTheirNumbersDiffer() throws {
     let texts = ["n0 lost 3 writes in 1.5 s", "n0 lost 1 write in 20 ms", "n1 lost 3 writes in 1.5 s"]
     let file = texts.indices.map { #"{"seed":\#($0),"evidence":{"items":[],"warnings":["\#(texts[$0])"]}}"# }
     let lines = try merged(file)
-    #expect(lines.map(\.text) == [texts[0], texts[2]])
-    #expect(lines.map(\.seedCount) == [2, 1])
+    expectEqual(lines.map(\.text), [texts[0], texts[2]])
+    expectEqual(lines.map(\.seedCount), [2, 1])
   }
 
   @Test func theKeyOfAGapDoesNotDependOnItsWording() {
     func key(_ gap: String, cause: String? = nil) -> Diagnostic.Key? {
       Evidence.Item(.command, "a", count: 0, need: .run, gap: gap, cause: cause).warning?.key
     }
-    #expect(key("some words") == key("another wording"))
+    expectEqual(key("some words"), key("another wording"))
     #expect(key("some words") != key("some words", cause: "killed"))
   }
 
@@ -80,7 +81,7 @@ import Testing
     audit.add(remark: "option 1", about: "a")
     audit.add(remark: "another wording", about: "a")
     audit.add(remark: "option 2", about: "b")
-    #expect(audit.notes[0].key == audit.notes[1].key)
+    expectEqual(audit.notes[0].key, audit.notes[1].key)
     #expect(audit.notes[0].key != audit.notes[2].key)
   }
 }

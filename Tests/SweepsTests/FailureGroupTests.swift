@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyReport
 import EddySimulation
+import Expectations
 import TestThreads
 import Testing
 
@@ -36,12 +37,13 @@ import Testing
     let conclusion = try conclude(
       (1...count).map { .finding(SweepFinding(seed: $0, kind: kind, text: "no fault.")) })
     let reason = "3 of 5 seeds tested too little. In seed 1, no fault."
-    #expect(conclusion.verdict == (count == 3 ? .unknown : .valid))
-    #expect(
-      conclusion.report.lines(rest: "") == [
+    expectEqual(conclusion.verdict, count == 3 ? .unknown : .valid)
+    expectEqual(
+      conclusion.report.lines(rest: ""),
+      [
         count == 3 ? "Unknown: \(reason)" : "Valid: no failures in 5 seeds."
       ])
-    #expect([conclusion.table].junit.contains("<error message=\"\(reason)") == (count == 3))
+    expectEqual([conclusion.table].junit.contains("<error message=\"\(reason)"), (count == 3))
   }
 
   @Test func seedsAreGroupedByNameWithTheCauseOfTheFirst() throws {
@@ -49,14 +51,14 @@ import Testing
     let sweep = try conclude([failure(4, ["lost", "stale"]), failure(2, ["lost"]), cause])
     let table = sweep.table
     let seeds: [[UInt64]] = table.failures.map(\.seeds)
-    #expect(seeds == [[2, 4], [4]])
+    expectEqual(seeds, [[2, 4], [4]])
     let expected = [
       "Invalid: 2 distinct failures in 2 of 5 seeds.", "  2 seeds: lost: replay 2", "    Cause: <kill>",
       "  1 seed: stale: replay 4",
     ]
-    #expect(sweep.report.lines(rest: "") == expected)
-    #expect(sweep.report.html.contains("Cause: &lt;kill&gt;"))
-    #expect([table].junit.contains("Cause: &lt;kill&gt;"))
+    expectEqual(sweep.report.lines(rest: ""), expected)
+    expectContains(sweep.report.html, "Cause: &lt;kill&gt;")
+    expectContains([table].junit, "Cause: &lt;kill&gt;")
   }
 
   /// A seed in which a driver has failed with a message.
@@ -75,25 +77,27 @@ import Testing
 
   @Test func messagesTellTheFailuresOfOneCommandApart() throws {
     let late: [JobMessage] = driver(3, "job 71 is late") + driver(1, "job 5 is late")
-    #expect(try [conclude(late).table].junit.contains("name=\"serial_driver_a in c\""))
+    try expectContains([conclude(late).table].junit, "name=\"serial_driver_a in c\"")
     let sweep = try conclude(late + driver(2, "stuck"))
     let expected: [String] = [
       "Invalid: 2 distinct failures in 3 of 5 seeds.",
       "  2 seeds: command serial_driver_a in c: job 5 is late: short 1",
       "  1 seed: command serial_driver_a in c: stuck: short 2",
     ]
-    #expect(sweep.report.lines(rest: "") == expected)
+    expectEqual(sweep.report.lines(rest: ""), expected)
     let junit: String = [sweep.table].junit
-    #expect(junit.contains("failures=\"2\"") && junit.contains("name=\"serial_driver_a in c: stuck\""))
+    expectContains(junit, "failures=\"2\"")
+    expectContains(junit, "name=\"serial_driver_a in c: stuck\"")
     let sarif = SARIFLog(version: "1", quote: { $0 }, locate: { $0 }).text(of: [sweep.table])
-    #expect(sarif.contains("stuck") && sarif.contains("\"long 2\""))
+    expectContains(sarif, "stuck")
+    expectContains(sarif, "\"long 2\"")
   }
 
   @Test func anExitCodeIsShownIfNothingElseDiffers() throws {
     var finding = SweepFinding(seed: 1, kind: .failing, text: "", command: "replay")
     finding.signatures = ["2", "3"].map { FailureSignature(name: "a", status: $0, message: "late") }
     let lines: [String] = try conclude([.finding(finding)]).report.lines(rest: "")
-    #expect(lines.last == "  1 seed (exit code 3): a: late: replay")
+    expectEqual(lines.last, "  1 seed (exit code 3): a: late: replay")
   }
 
   @Test func manyFailuresFitOneScreenAndHideNoOtherName() throws {
@@ -101,14 +105,14 @@ import Testing
       driver(UInt64(count), String(repeating: "z", count: count))
     }
     let lines: [String] = try conclude(many + [failure(41, ["lost"])]).report.lines(rest: "it")
-    #expect(lines.count == 12)
-    #expect(Array(lines.suffix(2)) == ["  1 seed: lost: replay 41", "  … and 31 more failures. See it."])
+    expectEqual(lines.count, 12)
+    expectEqual(Array(lines.suffix(2)), ["  1 seed: lost: replay 41", "  … and 31 more failures. See it."])
   }
 
   @Test(arguments: [0, 1], [true, false]) func aDriverMustPassOnce(passes: Int, isWhole: Bool) throws {
     let sweep = try conclude(driver(1, "old", isKnown: true, passes: passes), isWhole: isWhole)
     let expected: Validity = passes == 0 && isWhole ? .unknown : .valid
-    #expect(sweep.verdict == expected)
+    expectEqual(sweep.verdict, expected)
   }
 
   @Test func aFaultCountsOncePerSeed() throws {
@@ -116,15 +120,15 @@ import Testing
       .evidence(SeedEvidence(seed: seed, evidence: Evidence(), notes: [], faults: faults))
     }
     let runs: [JobMessage] = [run(1, ["kill"]), run(1, ["kill"]), run(2, ["kill", "pause"]), run(3, [])]
-    #expect(try conclude(runs).report.faults == ["kill": 2, "pause": 1])
-    #expect(try conclude([run(4, nil)] + runs).report.faults == nil)
+    try expectEqual(conclude(runs).report.faults, ["kill": 2, "pause": 1])
+    try expectEqual(conclude([run(4, nil)] + runs).report.faults, nil)
   }
 
   @Test func aKnownFailureIsReportedAndPasses() throws {
     let sweep = try conclude([failure(1, [], known: ["lost"])], known: ["lost"])
-    #expect(sweep.verdict == .valid)
+    expectEqual(sweep.verdict, .valid)
     #expect(sweep.warnings.isEmpty)
-    #expect([sweep.table].junit.contains("<skipped message=\"Known failure."))
+    expectContains([sweep.table].junit, "<skipped message=\"Known failure.")
     let sarif = SARIFLog(version: "1", quote: { $0 }, locate: { $0 }).text(of: [sweep.table])
     #expect(sarif.contains("Known failure.") && !sarif.contains("\"error\""))
   }
@@ -132,13 +136,13 @@ import Testing
   @Test func aKnownFailureHidesNoOtherOfTheSameChecker() throws {
     let sweep = try conclude(
       [failure(1, [], known: ["lost"]), failure(3, ["stale"], known: ["lost"])], known: ["lost"])
-    #expect(sweep.verdict == .invalid)
-    #expect([sweep.table].junit.contains("<failure message=\"Seed 3"))
+    expectEqual(sweep.verdict, .invalid)
+    expectContains([sweep.table].junit, "<failure message=\"Seed 3")
   }
 
   @Test(arguments: [true, false]) func onlyAWholeSweepPointsOutAnUnusedEntry(isWhole: Bool) throws {
     let sweep = try conclude([], known: ["lost"], isWhole: isWhole)
-    #expect(sweep.verdict == .valid)
-    #expect(sweep.warnings.joined().contains("lost did not occur in 5 seeds") == isWhole)
+    expectEqual(sweep.verdict, .valid)
+    expectEqual(sweep.warnings.joined().contains("lost did not occur in 5 seeds"), isWhole)
   }
 }

@@ -1,4 +1,5 @@
 import EddyCheckers
+import Expectations
 import TestThreads
 import Testing
 
@@ -19,14 +20,14 @@ import Testing
   @Test func findingsAreShownInTheOrderOfTheSeedsAndAsEarlyAsThatAllows() {
     var findings = FindingQueue(from: 1)
     findings.add(failing(7), of: 6...10)
-    #expect(findings.take() == [], "seeds before it still run")
+    expectEqual(findings.take(), [], "seeds before it still run")
     findings.add(failing(2), of: 1...5)
-    #expect(findings.take() == [failing(2)], "its batch still runs")
+    expectEqual(findings.take(), [failing(2)], "its batch still runs")
     findings.end(6...10)
     findings.add(doubtful(12), of: 11...15)
-    #expect(findings.take() == [])
+    expectEqual(findings.take(), [])
     findings.end(1...5)
-    #expect(findings.take() == [failing(7), doubtful(12)])
+    expectEqual(findings.take(), [failing(7), doubtful(12)])
   }
 
   @Test func anInterruptedSweepShowsAllThatWasFound() {
@@ -34,23 +35,23 @@ import Testing
     findings.add(failing(12), of: 11...15)
     findings.add(doubtful(7), of: 6...10)
     findings.add(failing(8), of: 6...10)
-    #expect(findings.take() == [])
-    #expect(findings.takeRest() == [doubtful(7), failing(8), failing(12)])
-    #expect(findings.takeRest() == [])
+    expectEqual(findings.take(), [])
+    expectEqual(findings.takeRest(), [doubtful(7), failing(8), failing(12)])
+    expectEqual(findings.takeRest(), [])
   }
 
   /// The verdict of a sweep is that of its worst seed, as that of a run is that of its worst checker.
   @Test func undecidedSeedsAreCountedAndNoSuccess() {
     var tally = SweepTally()
     tally.add(.finding(doubtful(1)))
-    #expect(tally.verdict(on: 2, areDrawn: false) == .valid, "the verdict on the run is valid")
+    expectEqual(tally.verdict(on: 2, areDrawn: false), .valid, "the verdict on the run is valid")
     tally.add(.finding(undecided(2)))
-    #expect(tally.verdict(on: 2, areDrawn: false) == .unknown)
-    #expect(tally.summary == "0 failing, 1 unknown, 1 not reproducible")
-    #expect(tally.verdict(on: 2, areDrawn: true) == .valid, "a drawn plan may be too small")
-    #expect(tally.verdict(on: 1, areDrawn: true) == .unknown, "nothing was tested")
+    expectEqual(tally.verdict(on: 2, areDrawn: false), .unknown)
+    expectEqual(tally.summary, "0 failing, 1 unknown, 1 not reproducible")
+    expectEqual(tally.verdict(on: 2, areDrawn: true), .valid, "a drawn plan may be too small")
+    expectEqual(tally.verdict(on: 1, areDrawn: true), .unknown, "nothing was tested")
     tally.add(.finding(failing(3)))
-    #expect(tally.verdict(on: 3, areDrawn: true) == .invalid)
+    expectEqual(tally.verdict(on: 3, areDrawn: true), .invalid)
   }
 
   @Test func theLastSeedMayBeTheLargestNumber() {
@@ -58,6 +59,6 @@ import Testing
     var findings = FindingQueue(from: last.lowerBound)
     findings.add(failing(.max), of: last)
     findings.end(last)
-    #expect(findings.take().count == 1)
+    expectEqual(findings.take().count, 1)
   }
 }

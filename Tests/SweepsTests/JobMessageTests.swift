@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -17,12 +18,12 @@ import Testing
   ])
   func aMessageIsWrittenAsItWasRead(line: String) throws {
     let fields = try #require(JSONFields(line.utf8))
-    #expect(JobMessage(fields)?.json == line)
+    expectEqual(JobMessage(fields)?.json, line)
   }
 
   @Test(arguments: ["{}", #"{"ran":-1}"#, #"{"done":[2,1]}"#, #"{"seed":1,"kind":"new","text":""}"#])
   func otherObjectsAreRejected(line: String) throws {
     let fields = try #require(JSONFields(line.utf8))
-    #expect(JobMessage(fields)?.json == nil)
+    expectEqual(JobMessage(fields)?.json, nil)
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -11,25 +12,31 @@ import Testing
       let ranges = try (1...parts).compactMap {
         try #require(SweepPart("\($0)/\(parts)")).seeds(of: SeedRanges([all]))?.contiguous
       }
-      #expect(ranges.flatMap(\.self) == Array(all))
-      #expect((ranges.map(\.count).max() ?? 0) - (ranges.map(\.count).min() ?? 0) <= 1)
+      expectEqual(ranges.flatMap(\.self), Array(all))
+      let (fewest, most): (Int, Int) = (ranges.map(\.count).min() ?? 0, ranges.map(\.count).max() ?? 0)
+      #expect(most - fewest <= 1)
     }
     for text in ["0/3", "4/3", "1/0", "1", "1/2/3", "a/2", "-1/2", ""] {
-      #expect(SweepPart(text) == nil, "\(text)")
+      expectEqual(SweepPart(text), nil, "\(text)")
     }
   }
 
   @Test func whatIsDoneIsNotRunAgain() {
     let done = SeedRanges([7...9, 2...3, 4...4, 12...20])
-    #expect(done.ranges == [2...4, 7...9, 12...20] && done.count == 15)
+    expectEqual(done.ranges, [2...4, 7...9, 12...20])
+    expectEqual(done.count, 15)
     var missing = done.missing(from: 1...15)
-    #expect(missing.ranges == [1...1, 5...6, 10...11])
-    #expect(missing.takeFirst(5) == 1...1 && missing.takeFirst(1) == 5...5 && missing.takeFirst(1) == 6...6)
-    #expect(missing.takeFirst(2) == 10...11 && missing.takeFirst(2) == nil)
-    #expect(
-      SeedRanges([0...UInt64.max - 1]).missing(from: 5...UInt64.max).ranges == [UInt64.max...UInt64.max])
-    #expect(
-      SeedRanges([0...UInt64.max - 1, UInt64.max...UInt64.max]).missing(from: 5...UInt64.max).ranges == [])
-    #expect(SeedRanges([0...UInt64.max]).count == .max && SeedRanges([0...5, 7...UInt64.max]).count == .max)
+    expectEqual(missing.ranges, [1...1, 5...6, 10...11])
+    expectEqual(missing.takeFirst(5), 1...1)
+    expectEqual(missing.takeFirst(1), 5...5)
+    expectEqual(missing.takeFirst(1), 6...6)
+    expectEqual(missing.takeFirst(2), 10...11)
+    expectEqual(missing.takeFirst(2), nil)
+    expectEqual(
+      SeedRanges([0...UInt64.max - 1]).missing(from: 5...UInt64.max).ranges, [UInt64.max...UInt64.max])
+    expectEqual(
+      SeedRanges([0...UInt64.max - 1, UInt64.max...UInt64.max]).missing(from: 5...UInt64.max).ranges, [])
+    expectEqual(SeedRanges([0...UInt64.max]).count, .max)
+    expectEqual(SeedRanges([0...5, 7...UInt64.max]).count, .max)
   }
 }

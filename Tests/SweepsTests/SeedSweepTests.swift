@@ -4,6 +4,7 @@ import EddyReport
 import EddyRunner
 import EddySimulation
 import EddyTiming
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -65,11 +66,11 @@ import Testing
       play(jobs[index], failing: [2, 7, 12], text: text)
       shown += takeSeeds(from: sweep)
     }
-    #expect(shown == [2, 7, 12])
-    #expect(sweep.first == 2)
-    #expect(sweep.summary == "12 seeds, 3 failing")
-    #expect(verdict(of: sweep) == .invalid)
-    #expect(try summary().lines.first == "12 seeds, 3 failing")
+    expectEqual(shown, [2, 7, 12])
+    expectEqual(sweep.first, 2)
+    expectEqual(sweep.summary, "12 seeds, 3 failing")
+    expectEqual(verdict(of: sweep), .invalid)
+    try expectEqual(summary().lines.first, "12 seeds, 3 failing")
   }
 
   @Test func aCrashedBatchFailsOneSeedAndIsRetriedOnResuming() throws {
@@ -78,18 +79,18 @@ import Testing
     jobs[0].reported(.ran(1))
     jobs[0].ended(Job.End(exit: .code(9)))
     let rest = startJobs(of: sweep)
-    #expect(ranges(of: rest) == ["3..3"])
+    expectEqual(ranges(of: rest), ["3..3"])
     for job in jobs.dropFirst() { play(job) }
     for job in rest { play(job) }
-    #expect(takeSeeds(from: sweep) == [2])
-    #expect(sweep.summary == "12 seeds, 1 failing")
+    expectEqual(takeSeeds(from: sweep), [2])
+    expectEqual(sweep.summary, "12 seeds, 1 failing")
 
     let resumed = try makeSweep()
     let retries = startJobs(of: resumed)
-    #expect(ranges(of: retries) == ["1..3"])
+    expectEqual(ranges(of: retries), ["1..3"])
     for job in retries { play(job) }
-    #expect(verdict(of: resumed) == .valid)
-    #expect(try summary().lines == ["12 seeds, 0 failing"])
+    expectEqual(verdict(of: resumed), .valid)
+    try expectEqual(summary().lines, ["12 seeds, 0 failing"])
   }
 
   @Test func aResumedSweepCountsEachFindingOnce() throws {
@@ -101,11 +102,11 @@ import Testing
 
     let resumed = try makeSweep()
     let rest = startJobs(of: resumed)
-    #expect(ranges(of: rest) == ["1..3", "7..9", "10..12"])
+    expectEqual(ranges(of: rest), ["1..3", "7..9", "10..12"])
     for job in rest { play(job, failing: [1]) }
-    #expect(takeSeeds(from: resumed) == [1, 5])
-    #expect(resumed.summary == "12 seeds, 2 failing")
-    #expect(try summary().lines.first == "12 seeds, 2 failing")
+    expectEqual(takeSeeds(from: resumed), [1, 5])
+    expectEqual(resumed.summary, "12 seeds, 2 failing")
+    try expectEqual(summary().lines.first, "12 seeds, 2 failing")
   }
 
   @Test func anArgumentOfTheNodesDoesNotMakeASwarm() throws {
@@ -114,9 +115,9 @@ import Testing
     jobs[0].reported(.finding(SweepFinding(seed: 1, kind: .undecided, text: "")))
     for job in jobs { play(job) }
     let conclusion = try summary().conclusion(requiresSeen: false)
-    #expect(conclusion.verdict == .unknown)
+    expectEqual(conclusion.verdict, .unknown)
     let log = SARIFLog(version: "1", quote: { $0 }, locate: { $0 == "my node" ? $0 : nil })
-    #expect(log.text(of: [conclusion.table]).contains("my%20node"))
+    expectContains(log.text(of: [conclusion.table]), "my%20node")
   }
 
   @Test func anOldFileGetsItsOptionsFromItsCommand() throws {
@@ -126,20 +127,20 @@ import Testing
       {"done":[1,2]}
       """
     try text.write(toFile: path, atomically: true, encoding: .utf8)
-    #expect(try summary().lines == ["2 seeds, 0 failing, 1 unknown", "1 × unknown seed 1: no answer"])
+    try expectEqual(summary().lines, ["2 seeds, 0 failing, 1 unknown", "1 × unknown seed 1: no answer"])
     let conclusion = try summary().conclusion(requiresSeen: false)
-    #expect(conclusion.verdict == .valid)
-    #expect(conclusion.table.arguments == ["simulate", "--bin", "my node", "--swarm"])
+    expectEqual(conclusion.verdict, .valid)
+    expectEqual(conclusion.table.arguments, ["simulate", "--bin", "my node", "--swarm"])
   }
 
   @Test func urgentSeedsRunFirstAndOnce() throws {
     let sweep = try makeSweep()
     sweep.urgent = SeedRanges([8...8, 99...99])
     let jobs: [Job] = startJobs(of: sweep)
-    #expect(ranges(of: jobs) == ["8..8", "1..3", "4..6", "7..7", "9..11", "12..12"])
+    expectEqual(ranges(of: jobs), ["8..8", "1..3", "4..6", "7..7", "9..11", "12..12"])
     for job in jobs { play(job, failing: [2, 8]) }
     #expect(sweep.isComplete)
-    #expect(takeSeeds(from: sweep) == [2, 8])
+    expectEqual(takeSeeds(from: sweep), [2, 8])
   }
 
   @Test(arguments: [false, true]) func batchesStaySmallUntilTheBudgetEnds(runsPrograms: Bool) {
@@ -153,14 +154,14 @@ import Testing
       if let job = sweep.nextBatch(of: (many.bounds, []), in: 0) { jobs.append(job) }
     }
     let expected: [String] = runsPrograms ? ["1..5", "6..10"] : ["1..50", "51..100"]
-    #expect(ranges(of: jobs) == expected)
+    expectEqual(ranges(of: jobs), expected)
   }
 
   @Test func theProgressShowsTheTimeLeft() throws {
     let sweep = try makeSweep()
     seconds = 60
     play(startJobs(of: sweep)[0])
-    #expect(sweep.progress == "3/12 seeds done, 0 failing; about 3 min left")
+    expectEqual(sweep.progress, "3/12 seeds done, 0 failing; about 3 min left")
     sweep.pace.deadline = Instant(nanoseconds: 80_000_000_000)
     #expect(sweep.progress.hasSuffix("about 20 s left"))
   }
@@ -179,16 +180,17 @@ import Testing
     #expect(sweep.isComplete && sweep.summary.contains("of 12 seeds, 0 failing (stopped by --budget; "))
     let expected: Validity = budget == 15 ? .valid : .unknown
     let merged: SweepConclusion = try summary().conclusion(requiresSeen: false)
-    #expect(verdict(of: sweep) == expected && merged.verdict == expected)
+    expectEqual(verdict(of: sweep), expected)
+    expectEqual(merged.verdict, expected)
     let hasError: Bool = merged.table.doubt != nil
-    #expect(hasError == (expected == .unknown))
+    expectEqual(hasError, (expected == .unknown))
 
     let rest: [Job] = startJobs(of: try makeSweep())
-    #expect(ranges(of: rest)[0] == (budget > 10 ? "2..4" : "1..3"))
+    expectEqual(ranges(of: rest)[0], budget > 10 ? "2..4" : "1..3")
     play(rest[0])
     #expect(try !summary().isComplete)
     for job in rest.dropFirst() { play(job) }
-    #expect(try summary().conclusion(requiresSeen: false).verdict == .valid)
+    try expectEqual(summary().conclusion(requiresSeen: false).verdict, .valid)
   }
 
   @Test func theProgressNamesASlowSeedUntilItEnds() throws {
@@ -196,10 +198,10 @@ import Testing
     let jobs = startJobs(of: sweep)
     jobs[1].reported(.stage(.slow(progress: "seed 4: waiting for cache")))
     jobs[0].reported(.stage(.slow(progress: "seed 1: waiting for db")))
-    #expect(sweep.progress == "0/12 seeds done, 0 failing; seed 1: waiting for db")
+    expectEqual(sweep.progress, "0/12 seeds done, 0 failing; seed 1: waiting for db")
     play(jobs[0])
-    #expect(sweep.progress == "3/12 seeds done, 0 failing; seed 4: waiting for cache")
+    expectEqual(sweep.progress, "3/12 seeds done, 0 failing; seed 4: waiting for cache")
     jobs[1].reported(.ran(4))
-    #expect(sweep.progress == "4/12 seeds done, 0 failing")
+    expectEqual(sweep.progress, "4/12 seeds done, 0 failing")
   }
 }

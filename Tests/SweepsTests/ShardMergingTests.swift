@@ -1,4 +1,5 @@
 import EddyRunner
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -28,10 +29,10 @@ import Testing
   @Test(arguments: ["the image of db", "the command"])
   func shardsThatDifferAreRejectedButWholeSweepsAreNot(input: String) throws {
     let rejection: String = try merge(input, [(1, "a"), (2, "b")])[0].rejection ?? ""
-    #expect(rejection.contains("differ in \(input)."))
+    expectContains(rejection, "differ in \(input).")
     let whole: [SweepSummary] = try merge(input, [(1, "a"), (2, "b"), (1, "b"), (2, "a"), (2, "a")])
     let areAccepted: [Bool] = whole.map { $0.isComplete && $0.rejection == nil }
-    #expect(areAccepted == [true, true])
+    expectEqual(areAccepted, [true, true])
   }
 
   @Test(arguments: [("the built image of db", "identity"), ("./compose.yaml", "inputs")])

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyStore
+import Expectations
 import Foundation
 import HistoryScripts
 import Skipping
@@ -83,7 +84,7 @@ import Testing
     tally.audit(History(transactions), isList: true, [.snapshotIsolation], "two cases")
     tally.expect(atLeast: 1)
     let result = checkLists([.snapshotIsolation], transactions)
-    #expect(result.proofOutlines == [ProofOutline("G-nonadjacent-item", citing: [7, 6, 4, 5])])
+    expectEqual(result.proofOutlines, [ProofOutline("G-nonadjacent-item", citing: [7, 6, 4, 5])])
   }
 
   @Test func accountsOfWhatDefinesTheModelsAreProofs() {

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyTiming
+import Expectations
 import HistoryScripts
 import Skipping
 import TestThreads
@@ -111,8 +112,8 @@ import Testing
       for model in ConsistencyModel.allCases {
         let result = isList ? checkLists([model], history) : check([model], history)
         let isForbidden = phenomenon.forbidden.contains { $0.isImplied(by: model) }
-        #expect(
-          (result.validity == .invalid) == isForbidden,
+        expectEqual(
+          (result.validity == .invalid), isForbidden,
           "\(model.rawValue): \(history.map(\.steps)) \(result.names)")
       }
     }
@@ -127,10 +128,10 @@ import Testing
   func aFurtherModelOnlyForbidsMore(transactions: [Txn]) {
     let judge = transactions.contains(where: \.isOverLists) ? checkLists : check
     for model in [ConsistencyModel.strongSessionSerializable, .strongSessionSnapshotIsolation] {
-      #expect(judge([model], transactions).names == ["G-single-item-process"])
+      expectEqual(judge([model], transactions).names, ["G-single-item-process"])
       for other in ConsistencyModel.allCases {
-        #expect(judge([model, other], transactions).validity == .invalid, "\(model) and \(other)")
-        #expect(judge([other, model], transactions).validity == .invalid, "\(other) and \(model)")
+        expectEqual(judge([model, other], transactions).validity, .invalid, "\(model) and \(other)")
+        expectEqual(judge([other, model], transactions).validity, .invalid, "\(other) and \(model)")
       }
     }
   }
@@ -148,8 +149,8 @@ import Testing
         $0.explanation.hasSuffix("Maelstrom does not check for this anomaly.")
       }
     }
-    #expect(remarks(model) == [true])
-    #expect(remarks(.serializable) == [false])
+    expectEqual(remarks(model), [true])
+    expectEqual(remarks(.serializable), [false])
   }
 
   @Test func everyModelForbidsSomethingThatAWeakerOneAllows() {
@@ -158,8 +159,8 @@ import Testing
     #expect(named.count >= 21)
     for model in [ConsistencyModel.monotonicView, .monotonicSnapshotRead] {
       let result = checkLists([model], [txn("ax1"), txn("lx1")])
-      #expect(result.validity == .valid)
-      #expect(result.remark?.contains(model.rawValue) == true)
+      expectEqual(result.validity, .valid)
+      expectEqual(result.remark?.contains(model.rawValue), true)
     }
   }
 
@@ -185,7 +186,7 @@ import Testing
         let result = check([model], transactions)
         let script = "\(model.rawValue): \(transactions.map(\.steps)) \(result.names)"
         if isSatisfied { #expect(result.validity != .invalid, "\(script)") }
-        if !isSatisfied, model == .readAtomic { #expect(result.validity == .invalid, "\(script)") }
+        if !isSatisfied, model == .readAtomic { expectEqual(result.validity, .invalid, "\(script)") }
         // What is not found is not called proven.
         if !isSatisfied { #expect(result.validity != .valid || result.remark != nil, "\(script)") }
         wrong += isSatisfied ? 0 : 1

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
+import Expectations
 import HistoryScripts
 import Skipping
 import TestThreads
@@ -46,7 +47,7 @@ import Testing
         // Stronger models imply an order of versions that the definitions leave open.
         if model.impliesVersionOrder { continue }
         #expect(found.isEmpty || isCyclic, "\(model): \(script(transactions))")
-        for name in found { #expect(expected[name] == true, "\(name): \(script(transactions))") }
+        for name in found { expectEqual(expected[name], true, "\(name): \(script(transactions))") }
       }
     }
     #expect(cyclic > 20)
@@ -116,9 +117,9 @@ import Testing
   @Test func aCycleOfThousandsOfAntidependenciesIsG2() {
     let transactions = ring(of: 2000).map { txn("\($0.reads) \($0.writes)") }
     let result = check([.serializable], transactions)
-    #expect(result.names == ["G2-item"])
-    #expect(result.anomalies[0].operations.count == 2000)
-    #expect(result.anomalies[0].examples[0].parts.steps.count == 2000)
+    expectEqual(result.names, ["G2-item"])
+    expectEqual(result.anomalies[0].operations.count, 2000)
+    expectEqual(result.anomalies[0].examples[0].parts.steps.count, 2000)
   }
 
   @Test(arguments: [0, 1000, 1998])
@@ -127,8 +128,8 @@ import Testing
     transactions[place + 1].steps += " wz1"
     transactions[place].steps += " rz1"
     let result = check([.serializable], transactions)
-    #expect(result.names == ["G-single-item"])
-    #expect(result.anomalies[0].operations.count == 2)
+    expectEqual(result.names, ["G-single-item"])
+    expectEqual(result.anomalies[0].operations.count, 2)
   }
 
   // MARK: Random histories
@@ -182,8 +183,8 @@ import Testing
     /// As a node does that never stores anything: the dependencies are a hundred million.
     @Test func manyReadersAndManyWritersOfOneVersionAreNoSquare() {
       let transactions = (1...10_000).map { txn("rx_ wx\($0)") }
-      #expect(check([.cursorStability], transactions).names == ["lost-update"])
-      #expect(check([.serializable], transactions).names == ["lost-update", "G2-item"])
+      expectEqual(check([.cursorStability], transactions).names, ["lost-update"])
+      expectEqual(check([.serializable], transactions).names, ["lost-update", "G2-item"])
     }
   }
 }

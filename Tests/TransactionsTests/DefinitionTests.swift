@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
+import Expectations
 import Foundation
 import HistoryScripts
 import Skipping
@@ -74,7 +75,7 @@ import Testing
           let (first, second) = (
             suite.judge([model], transactions, isList), suite.judge([model], shuffled, isList)
           )
-          #expect(first.validity == second.validity, "\(model.rawValue): \(suite.script(transactions))")
+          expectEqual(first.validity, second.validity, "\(model.rawValue): \(suite.script(transactions))")
         }
       }
     }

@@ -1,4 +1,5 @@
 import EddyCheckers
+import Expectations
 import HistoryScripts
 import Testing
 
@@ -20,10 +21,10 @@ struct ExpectedAnomaly: Sendable, CustomTestStringConvertible {
     for history in histories {
       let steps: [String] = history.map(\.steps)
       for (model, name) in found {
-        #expect(check(model, history).names == [name], "\(steps) under \(model)")
+        expectEqual(check(model, history).names, [name], "\(steps) under \(model)")
       }
       for model in validUnder {
-        #expect(check(model, history).validity == .valid, "\(steps) under \(model)")
+        expectEqual(check(model, history).validity, .valid, "\(steps) under \(model)")
       }
     }
   }

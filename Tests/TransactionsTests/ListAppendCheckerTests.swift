@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -20,8 +21,8 @@ import Testing
         txn("lx_ ax1 ay1", 0...1), txn("lx1 ly1 ax2", 2...3), txn("ly1 ay2 lx12 ly12", 4...5),
         txn("ax3 ax4 lx1234", 6...7), txn("lx1234 lz_", 8...9),
       ])
-    #expect(result.validity == .valid)
-    #expect(result.detail("anomaly-types") == "[]")
+    expectEqual(result.validity, .valid)
+    expectEqual(result.detail("anomaly-types"), "[]")
   }
 
   @Test(arguments: ["lx_", "lx"]) func anEmptyListAndNullAreTheSame(read: String) {
@@ -40,8 +41,8 @@ import Testing
   func anElementThatNobodyAppendedIsGarbage(transactions: [Txn]) {
     let result = checkLists([.readUncommitted], transactions)
     let reader = 2 * transactions.count - 1
-    #expect(result.validity == .invalid)
-    #expect(result.proofOutlines == [ProofOutline("garbage-read", citing: [reader])])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.proofOutlines, [ProofOutline("garbage-read", citing: [reader])])
   }
 
   @Test(arguments: [
@@ -50,13 +51,13 @@ import Testing
     [txn("ax1"), txn("ax2"), txn("lx12"), txn("lx22")],
   ])
   func anElementThatWasAppendedOnceMustNotBeThereTwice(transactions: [Txn]) {
-    #expect(checkLists([.readUncommitted], transactions).names == ["duplicate-elements"])
+    expectEqual(checkLists([.readUncommitted], transactions).names, ["duplicate-elements"])
     #expect(checkLists([.strictSerializable], transactions).names.contains("duplicate-elements"))
   }
 
   @Test func eachReadOfAListWithDuplicatesCounts() {
     let result = checkLists([.readUncommitted], [txn("ax1"), txn("lx1"), txn("lx11"), txn("lx11")])
-    #expect(result.anomalies.map(\.count) == [2])
+    expectEqual(result.anomalies.map(\.count), [2])
   }
 
   @Test(arguments: [
@@ -72,7 +73,7 @@ import Testing
   ])
   func listsThatContradictEachOtherHaveIncompatibleOrders(transactions: [Txn]) {
     let result = checkLists([.readCommitted], transactions)
-    #expect(result.names.first == "incompatible-order")
+    expectEqual(result.names.first, "incompatible-order")
     #expect(checkLists([.readUncommitted], transactions).names.filter { !$0.hasPrefix("G0") }.isEmpty)
   }
 
@@ -93,11 +94,11 @@ import Testing
     [txn("ax1", .fail), txn("ax2", .info), txn("ax3"), txn("lx123")],
   ])
   func appendingToWhatAnAbortedTransactionLeftIsADirtyUpdate(transactions: [Txn]) {
-    #expect(checkLists([.readCommitted], transactions).names == ["dirty-update", "G1a"])
+    expectEqual(checkLists([.readCommitted], transactions).names, ["dirty-update", "G1a"])
   }
 
   @Test func anAbortedAppendAtTheEndIsNoDirtyUpdate() {
-    #expect(checkLists([.readCommitted], [txn("ax1"), txn("ax2", .fail), txn("lx12")]).names == ["G1a"])
+    expectEqual(checkLists([.readCommitted], [txn("ax1"), txn("ax2", .fail), txn("lx12")]).names, ["G1a"])
   }
 
   @Test(arguments: [
@@ -105,7 +106,7 @@ import Testing
     [txn("ax1 ay1 ax2"), txn("ax3"), txn("lx31"), txn("lx312 ly1")],
   ])
   func readingBetweenTwoAppendsOfATransactionIsG1b(transactions: [Txn]) {
-    #expect(checkLists([.readCommitted], transactions).names == ["G1b"])
+    expectEqual(checkLists([.readCommitted], transactions).names, ["G1b"])
     #expect(checkLists([.readUncommitted], transactions).validity != .invalid)
   }
 
@@ -129,7 +130,7 @@ import Testing
 
   @Test(arguments: [[txn("lx1 ax1")], [txn("ax1"), txn("lx12 ay1 ax2")], [txn("lx1 lx1 ax1")]])
   func readingWhatItAppendsLaterIsAFutureRead(transactions: [Txn]) {
-    #expect(checkLists([.readCommitted], transactions).names == ["future-read"])
+    expectEqual(checkLists([.readCommitted], transactions).names, ["future-read"])
     #expect(checkLists([.readUncommitted], transactions).validity != .invalid)
   }
 
@@ -142,15 +143,13 @@ import Testing
     [txn("ax1", 0...9), txn("ax2", 0...4), txn("lx12", 1...3), txn("lx1", 5...6)],
   ])
   func anAcknowledgedAppendThatNoLaterReadShowsIsLost(transactions: [Txn]) {
-    #expect(
-      Set(checkLists([.strictSerializable], transactions).names)
-        == ["lost-append", "G-single-item-realtime"])
+    expectEqual(
+      Set(checkLists([.strictSerializable], transactions).names), ["lost-append", "G-single-item-realtime"])
     #expect(!checkLists([.serializable], transactions).names.contains("lost-append"))
   }
 
   @Test func anAppendThatOneLaterReadShowsIsNotLostButMissed() {
-    #expect(
-      names(txn("ax1", 0...1), txn("lx1", 2...3), txn("lx_", 4...5)) == ["G-single-item-realtime"])
+    expectEqual(names(txn("ax1", 0...1), txn("lx1", 2...3), txn("lx_", 4...5)), ["G-single-item-realtime"])
   }
 
   @Test func anAppendOfUnknownOutcomeOrWithoutALaterReadIsNotLost() {
@@ -164,7 +163,7 @@ import Testing
     [txn("ax1"), txn("lx1 ax2"), txn("lx1 ly_ ax3"), txn("lx123")],
   ])
   func appendingAfterTheSameReadIsALostUpdate(transactions: [Txn]) {
-    #expect(checkLists([.cursorStability], transactions).names == ["lost-update"])
+    expectEqual(checkLists([.cursorStability], transactions).names, ["lost-update"])
     #expect(checkLists([.snapshotIsolation], transactions).names.contains("lost-update"))
     #expect(checkLists([.readAtomic], transactions).validity != .invalid)
   }
@@ -179,15 +178,15 @@ import Testing
   ])
   func appendsInOppositeOrdersAreG0(transactions: [Txn]) {
     let result = checkLists([.readUncommitted], transactions)
-    #expect(result.names == ["G0"])
-    #expect(result.detail("not") == #"["read-uncommitted"]"#)
+    expectEqual(result.names, ["G0"])
+    expectEqual(result.detail("not"), #"["read-uncommitted"]"#)
   }
 
   @Test func committedVersionsAreOrderedAcrossAbortedOnes() {
-    #expect(
+    expectEqual(
       checkLists(
         [.readUncommitted], [txn("ax1 ay2"), txn("ax3 ay1"), txn("ax2", .fail), txn("lx123 ly12")]
-      ).names == ["G0"])
+      ).names, ["G0"])
   }
 
   static let cycles: [ExpectedAnomaly] = [
@@ -255,10 +254,10 @@ import Testing
     ),
   ])
   func cyclesAgainstProcessesHaveTheirName(transactions: [Txn], kind: String) {
-    #expect(checkLists([.strongSessionSerializable], transactions).names == ["\(kind)-process"])
+    expectEqual(checkLists([.strongSessionSerializable], transactions).names, ["\(kind)-process"])
     #expect(checkLists([.serializable], transactions).validity != .invalid)
     // Whatever contradicts a process contradicts time; the strongest of what is found may be another one.
-    #expect(checkLists([.strictSerializable], transactions).validity == .invalid)
+    expectEqual(checkLists([.strictSerializable], transactions).validity, .invalid)
   }
 
   @Test(arguments: [
@@ -291,7 +290,7 @@ import Testing
     ),
   ])
   func cyclesAgainstTimeHaveTheirName(transactions: [Txn], model: ConsistencyModel, kind: String) {
-    #expect(checkLists([model], transactions).names == ["\(kind)-realtime"])
+    expectEqual(checkLists([model], transactions).names, ["\(kind)-realtime"])
     #expect(checkLists([.strongSessionSerializable], transactions).validity != .invalid)
   }
 
@@ -300,10 +299,10 @@ import Testing
   @Test(arguments: [Operation.Kind.info, nil])
   func aTransactionOfUnknownOutcomeThatWasReadHasItsPlaceInTheOrder(outcome: Operation.Kind?) {
     // Sees one of its appends and not the other.
-    #expect(names(txn("ax1 ay1", 0...1, outcome), txn("lx1 ly_", 2...3)) == ["G-single-item"])
+    expectEqual(names(txn("ax1 ay1", 0...1, outcome), txn("lx1 ly_", 2...3)), ["G-single-item"])
     // Its element is not the last one of any list.
-    #expect(
-      names(txn("ax1 ay1", 0...1, outcome), txn("ax2", 0...3), txn("lx12 ly_", 4...5)) == ["G-single-item"])
+    expectEqual(
+      names(txn("ax1 ay1", 0...1, outcome), txn("ax2", 0...3), txn("lx12 ly_", 4...5)), ["G-single-item"])
     #expect(names(txn("ax1 ay1", 0...1, outcome), txn("lx_ ly_", 2...3), txn("ax2", 4...5)).isEmpty)
   }
 
@@ -311,15 +310,15 @@ import Testing
 
   @Test func aReplyToAnotherTransactionIsAltered() {
     let history = History(op("txn", #"[["append",1,2]]"#, result: #"[["append",1,3]]"#, 0...1))
-    #expect(ListAppendChecker([.readUncommitted]).check(history).names == ["altered"])
+    expectEqual(ListAppendChecker([.readUncommitted]).check(history).names, ["altered"])
     let short = History(op("txn", #"[["r",1,null],["append",1,2]]"#, result: #"[["r",1,null]]"#, 0...1))
-    #expect(ListAppendChecker([.readUncommitted]).check(short).names == ["altered"])
+    expectEqual(ListAppendChecker([.readUncommitted]).check(short).names, ["altered"])
   }
 
   @Test(arguments: ["2", #""12""#, #"{"1":2}"#, "true"])
   func whateverIsNoListInPlaceOfAListIsMalformed(value: String) {
-    #expect(
-      ListAppendCases.read(returning: value).proofOutlines == [ProofOutline("malformed-reply", citing: [3])])
+    expectEqual(
+      ListAppendCases.read(returning: value).proofOutlines, [ProofOutline("malformed-reply", citing: [3])])
   }
 
   @Test(arguments: ["malformed-reply", "indeterminate: Malformed RPC response. Maelstrom sent"])
@@ -327,7 +326,7 @@ import Testing
     let parts = error.split(separator: ": ", maxSplits: 1).map(String.init)
     var operation = History(op("txn", #"[["r",1,null]]"#, 0...1, .info)).operations
     operation[1].error = OperationError(name: parts[0], text: parts.count > 1 ? parts[1] : nil)
-    #expect(ListAppendChecker([.readUncommitted]).check(History(operation)).names == ["malformed-reply"])
+    expectEqual(ListAppendChecker([.readUncommitted]).check(History(operation)).names, ["malformed-reply"])
   }
 
   /// Keys and elements of all types, with white space, and big numbers.
@@ -339,7 +338,7 @@ import Testing
         "txn", #"[["r",{"a":1},null],["r",-1,null]]"#,
         result: #"[["r",{"a": 1},["x",[1]]],["r",-1,[5000000]]]"#, 4...5))
     let result = ListAppendChecker([.strictSerializable]).check(history)
-    #expect(result.validity == .valid, "\(result.explanations)")
+    expectEqual(result.validity, .valid, "\(result.explanations)")
   }
 
   @Test func anElementThatTwoTransactionsAppendedTellsNothing() {

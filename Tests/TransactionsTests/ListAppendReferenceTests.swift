@@ -1,5 +1,6 @@
 import EddyCheckers
 import EddyHistory
+import Expectations
 import Foundation
 import HistoryScripts
 import Skipping
@@ -42,8 +43,8 @@ import Testing
 
     private static func expect(_ model: ConsistencyModel, _ isSatisfied: Bool, _ transactions: [Txn]) {
       let result = checkLists([model], transactions)
-      #expect(
-        (result.validity != .invalid) == isSatisfied, "\(model): \(script(transactions)) \(result.names)")
+      expectEqual(
+        (result.validity != .invalid), isSatisfied, "\(model): \(script(transactions)) \(result.names)")
     }
 
     // MARK: Cycles
@@ -62,9 +63,9 @@ import Testing
         let found = checkLists([model], transactions).names.filter {
           $0.hasPrefix("G") && $0 != "G1a" && $0 != "G1b"
         }
-        #expect(
-          !found.isEmpty == cycles.contains { expected[$0] == true }, "\(model): \(script(transactions))")
-        for name in found { #expect(expected[name] == true, "\(name): \(script(transactions))") }
+        expectEqual(
+          !found.isEmpty, cycles.contains { expected[$0] == true }, "\(model): \(script(transactions))")
+        for name in found { expectEqual(expected[name], true, "\(name): \(script(transactions))") }
         cyclic += found.isEmpty ? 0 : 1
       }
       return cyclic

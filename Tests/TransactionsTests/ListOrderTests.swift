@@ -1,4 +1,5 @@
 import EddyCheckers
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -13,9 +14,9 @@ import Testing
   @Test(arguments: [["lx1", "lx2"], ["lx2", "lx1"]])
   func nothingFollowsFromAKeyWhoseListsContradictEachOther(reads: [String]) {
     let transactions = [txn("ax1 ay1"), txn("ax2 ay2"), txn(reads[0]), txn("\(reads[1]) ly12")]
-    #expect(checkLists([.readUncommitted], transactions).validity == .valid)
-    #expect(checkLists([.readCommitted], transactions).names == ["incompatible-order"])
-    #expect(checkLists([.serializable], transactions).names == ["incompatible-order"])
+    expectEqual(checkLists([.readUncommitted], transactions).validity, .valid)
+    expectEqual(checkLists([.readCommitted], transactions).names, ["incompatible-order"])
+    expectEqual(checkLists([.serializable], transactions).names, ["incompatible-order"])
   }
 
   /// Whichever append came first, the other transaction missed something of the one that it followed.
@@ -25,16 +26,16 @@ import Testing
     let writers: [Int] = transactions.count == 2 ? [3, 2] : [5, 4]
     for model in [ConsistencyModel.snapshotIsolation, .consistentView, .parallelSnapshotIsolation] {
       let result = checkLists([model], transactions)
-      #expect(result.proofOutlines == [ProofOutline("G-single-item", citing: writers)], "\(model)")
+      expectEqual(result.proofOutlines, [ProofOutline("G-single-item", citing: writers)], "\(model)")
     }
-    #expect(checkLists([.updateAtomic], transactions).names == ["missed-conflict"])
+    expectEqual(checkLists([.updateAtomic], transactions).names, ["missed-conflict"])
     #expect(isValid(.causalCerone, transactions))
   }
 
   /// The second transaction saw the first, so it appended later, and had read the key before.
   @Test func anAppendThatNoReadShowsMayBeALostUpdate() {
     let result = checkLists([.cursorStability], [txn("ay1 ax2"), txn("lx_ ly1 ax1")])
-    #expect(result.names == ["lost-update"])
+    expectEqual(result.names, ["lost-update"])
     #expect(isValid(.cursorStability, [txn("ay1 ax2"), txn("lx_ ax1"), txn("ly1")]))
   }
 
@@ -46,7 +47,7 @@ import Testing
     [txn("ax1"), txn("ax2"), txn("lx12 ay3"), txn("ly3 lx_ ax4"), txn("lx124")],
   ])
   func anEffectWithoutItsCauseIsFoundHoweverMuchIsMissing(transactions: [Txn]) {
-    #expect(checkLists([.causalCerone], transactions).names == ["causality-violation"])
+    expectEqual(checkLists([.causalCerone], transactions).names, ["causality-violation"])
     #expect(isValid(.readAtomic, transactions))
   }
 }

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -23,9 +24,9 @@ import Testing
         txn("rx_ wx1 wy1", 0...1), txn("rx1 ry1 wx2", 2...3), txn("ry1 wy2 rx2", 4...5),
         txn("rx2 ry2", 6...7),
       ])
-    #expect(result.validity == .valid)
-    #expect(result.detail("anomaly-types") == "[]")
-    #expect(result.detail("not") == "absent")
+    expectEqual(result.validity, .valid)
+    expectEqual(result.detail("anomaly-types"), "[]")
+    expectEqual(result.detail("not"), "absent")
   }
 
   static let rightHistories: [(String, [Txn])] = [
@@ -55,8 +56,8 @@ import Testing
   }
 
   @Test func whatNobodyDependsOnIsUnknown() {
-    #expect(check([.serializable], [txn("wx1 wy2"), txn("wx2 wy1")]).validity == .unknown)
-    #expect(check([.serializable], []).validity == .unknown)
+    expectEqual(check([.serializable], [txn("wx1 wy2"), txn("wx2 wy1")]).validity, .unknown)
+    expectEqual(check([.serializable], []).validity, .unknown)
   }
 
   // MARK: Single reads
@@ -66,7 +67,7 @@ import Testing
     [txn("rx_ wx1 wy1", 0...9, .fail), txn("ry1 wy2"), txn("ry2")],
   ])
   func readingOfAnAbortedTransactionIsG1a(transactions: [Txn]) {
-    #expect(check([.readCommitted], transactions).names == ["G1a"])
+    expectEqual(check([.readCommitted], transactions).names, ["G1a"])
     #expect(check([.readUncommitted], transactions).names.isEmpty)
   }
 
@@ -76,7 +77,7 @@ import Testing
     [txn("wx1 wx2", 0...9, nil), txn("rx1 wx3"), txn("rx3")],
   ])
   func readingWhatItsWriterOverwroteIsG1b(transactions: [Txn]) {
-    #expect(check([.readCommitted], transactions).names == ["G1b"])
+    expectEqual(check([.readCommitted], transactions).names, ["G1b"])
     #expect(check([.readUncommitted], transactions).names.isEmpty)
   }
 
@@ -89,13 +90,13 @@ import Testing
 
   @Test(arguments: ["rx5", "wx1 rx1 ry5"])
   func readingWhatNobodyWroteIsAGarbageRead(steps: String) {
-    #expect(check([.readUncommitted], [txn(steps), txn("wz5")]).names == ["garbage-read"])
+    expectEqual(check([.readUncommitted], [txn(steps), txn("wz5")]).names, ["garbage-read"])
   }
 
   /// A node that carries out all writes of a transaction before its reads.
   @Test(arguments: [[txn("rx1 wx1"), txn("rx1")], [txn("wy1 rx2 wx2"), txn("ry1")]])
   func readingOnesOwnFutureIsCalledSo(transactions: [Txn]) {
-    #expect(check([.readCommitted], transactions).names == ["future-read"])
+    expectEqual(check([.readCommitted], transactions).names, ["future-read"])
     #expect(check([.readUncommitted], transactions).names.isEmpty)
   }
 
@@ -103,7 +104,7 @@ import Testing
     for answer in [#"[["w","x",2]]"#, "[]", #"[["r","x",1]]"#, #"[["w","y",1]]"#] {
       let history = History(
         op("txn", #"[["w","x",1]]"#, result: answer, 0...1), op("txn", #"[["r","x",null]]"#, 2...3))
-      #expect(RWRegisterChecker([.readUncommitted]).check(history).names == ["altered"], "\(answer)")
+      expectEqual(RWRegisterChecker([.readUncommitted]).check(history).names, ["altered"], "\(answer)")
     }
     let respelled = History(op("txn", #"[["w","x",1]]"#, result: #"[ ["w", "\u0078", 1] ]"#, 0...1))
     #expect(RWRegisterChecker([.readUncommitted]).check(respelled).names.isEmpty)
@@ -116,9 +117,9 @@ import Testing
     [txn("rx_ wx1"), txn("ry_ rx_ wx2"), txn("rx2")],
   ])
   func twoUpdatesOfOneVersionAreALostUpdate(transactions: [Txn]) {
-    #expect(check([.cursorStability], transactions).names == ["lost-update"])
-    #expect(check([.updateAtomic], transactions).names == ["lost-update"])
-    #expect(check([.repeatableRead], transactions).names == ["lost-update", "G2-item"])
+    expectEqual(check([.cursorStability], transactions).names, ["lost-update"])
+    expectEqual(check([.updateAtomic], transactions).names, ["lost-update"])
+    expectEqual(check([.repeatableRead], transactions).names, ["lost-update", "G2-item"])
     #expect(isValid(.readAtomic, transactions))
   }
 
@@ -128,8 +129,8 @@ import Testing
   ])
   func versionsThatPrecedeEachOtherAreCyclic(transactions: [Txn]) {
     let result = check([.readUncommitted], transactions)
-    #expect(result.names == ["cyclic-versions"])
-    #expect(result.detail("not") == #"["read-uncommitted"]"#)
+    expectEqual(result.names, ["cyclic-versions"])
+    expectEqual(result.detail("not"), #"["read-uncommitted"]"#)
   }
 
   // MARK: Cycles
@@ -140,18 +141,18 @@ import Testing
     [txn("rz3 wz4 wx1"), txn("rx1 wx2 wy1"), txn("ry1 wy2 wz3")],
   ])
   func aCycleOfWritesIsG0(transactions: [Txn]) {
-    #expect(check([.readUncommitted], transactions).names == ["G0"])
+    expectEqual(check([.readUncommitted], transactions).names, ["G0"])
     #expect(check([.strictSerializable], transactions).names.contains("G0"))
   }
 
   /// Maelstrom's issue 56: both transactions wrote between writes of the other.
   @Test func writesBetweenEachOthersWritesAreG0() {
-    #expect(RWRegisterCases.interleavedWrites.proofOutlines == [ProofOutline("G0", citing: [3, 2])])
-    #expect(check([.readUncommitted], [txn("rx1 wx2 rx3 wx4"), txn("wx1 rx2 wx3")]).names == ["G0"])
+    expectEqual(RWRegisterCases.interleavedWrites.proofOutlines, [ProofOutline("G0", citing: [3, 2])])
+    expectEqual(check([.readUncommitted], [txn("rx1 wx2 rx3 wx4"), txn("wx1 rx2 wx3")]).names, ["G0"])
   }
 
   @Test func writesWithoutReadsTellNoOrder() {
-    #expect(check([.readUncommitted], [txn("wx1 wy2"), txn("wx2 wy1"), txn("rx1 ry1")]).validity == .valid)
+    expectEqual(check([.readUncommitted], [txn("wx1 wy2"), txn("wx2 wy1"), txn("rx1 ry1")]).validity, .valid)
   }
 
   static let cycles: [ExpectedAnomaly] = [
@@ -198,11 +199,10 @@ import Testing
   ])
   func aCycleWithOneAntidependencyIsGSingle(transactions: [Txn]) {
     let result = check([.consistentView], transactions)
-    #expect(result.names == ["G-single-item"])
-    #expect(
-      result.detail("not") == #"["parallel-snapshot-isolation","consistent-view","repeatable-read"]"#)
-    #expect(check([.snapshotIsolation], transactions).names == ["G-single-item"])
-    #expect(check([.readAtomic], transactions).names == ["fractured-read"])
+    expectEqual(result.names, ["G-single-item"])
+    expectEqual(result.detail("not"), #"["parallel-snapshot-isolation","consistent-view","repeatable-read"]"#)
+    expectEqual(check([.snapshotIsolation], transactions).names, ["G-single-item"])
+    expectEqual(check([.readAtomic], transactions).names, ["fractured-read"])
     #expect(isValid(.readCommitted, transactions))
   }
 
@@ -219,20 +219,21 @@ import Testing
     for model in [
       ConsistencyModel.repeatableRead, .consistentView, .forwardConsistentView, .updateSerializable,
     ] {
-      #expect(check([model], transactions).names == ["G-single-item"], "\(model)")
+      expectEqual(check([model], transactions).names, ["G-single-item"], "\(model)")
     }
     #expect(isValid(.cursorStability, transactions))
   }
 
   @Test func twoValuesOfOneKeyAreExplainedWithoutTheirOrder() {
-    #expect(
-      RWRegisterCases.nonrepeatableRead.proofOutlines == [ProofOutline("G-single-item", citing: [5, 4, 3])])
+    expectEqual(
+      RWRegisterCases.nonrepeatableRead.proofOutlines, [ProofOutline("G-single-item", citing: [5, 4, 3])])
   }
 
   /// Once a transaction has seen a write, an older version of the same key is as much a step back as one of another key.
   @Test func goingBackToAnOlderVersionIsNoMonotonicView() {
-    #expect(
-      RWRegisterCases.vanishingWrite.proofOutlines == [
+    expectEqual(
+      RWRegisterCases.vanishingWrite.proofOutlines,
+      [
         ProofOutline("observed-transaction-vanishes", citing: [3, 2])
       ])
     #expect(isValid(.monotonicAtomicView, [txn("wx1"), txn("rx_ rx1")]))
@@ -315,7 +316,7 @@ import Testing
   @Test func otherProcessesMayMissWhatOneKnows() {
     let transactions = [txn("wx1", 0...1, by: 1), txn("rx_ ry1", 2...3, by: 2), txn("wy1", 2...3, by: 3)]
     #expect(isValid(.strongSessionSerializable, transactions))
-    #expect(check([.strictSerializable], transactions).names == ["G-single-item-realtime"])
+    expectEqual(check([.strictSerializable], transactions).names, ["G-single-item-realtime"])
   }
 
   // MARK: Transactions of unknown outcome
@@ -324,15 +325,15 @@ import Testing
   @Test(arguments: [Operation.Kind.info, nil])
   func aTransactionOfUnknownOutcomeThatWasReadHasItsPlaceInTheOrder(outcome: Operation.Kind?) {
     // Sees one of its writes and not the other.
-    #expect(names(txn("wx1 wy1", 0...1, outcome), txn("rx1 ry_", 2...3)) == ["G-single-item"])
+    expectEqual(names(txn("wx1 wy1", 0...1, outcome), txn("rx1 ry_", 2...3)), ["G-single-item"])
     // It was read before it was invoked.
-    #expect(names(txn("rx1", 0...1), txn("wx1", 2...3, outcome)) == ["G1c-realtime"])
+    expectEqual(names(txn("rx1", 0...1), txn("wx1", 2...3, outcome)), ["G1c-realtime"])
     // Two see it and another write in different orders.
-    #expect(
+    expectEqual(
       check(
         [.snapshotIsolation],
         [txn("wx1", 0...9, outcome), txn("wy1"), txn("rx1 ry_"), txn("rx_ ry1")]
-      ).names == ["G-nonadjacent-item"])
+      ).names, ["G-nonadjacent-item"])
     // It missed what was there before: nobody knows, for what it read is unknown.
     #expect(names(txn("wx1", 0...1), txn("rx_ wy1", 2...3, outcome), txn("ry1", 4...5)).isEmpty)
   }
@@ -341,29 +342,30 @@ import Testing
     #expect(
       names(txn("wx1", 0...1, .info), txn("rx_", 2...3), txn("rx1", 4...5), txn("rx1 wx2", 6...7)).isEmpty)
     // Once seen it must not be missed.
-    #expect(
-      names(txn("wx1", 0...1, .info), txn("rx1", 2...3), txn("rx_", 4...5)) == ["G-single-item-realtime"])
+    expectEqual(
+      names(txn("wx1", 0...1, .info), txn("rx1", 2...3), txn("rx_", 4...5)), ["G-single-item-realtime"])
   }
 
   /// Under read-uncommitted a read proves no commit: it may have been dirty.
   @Test func whereDirtyReadsAreAllowedAReadProvesNothing() {
     let overwritten = [txn("rx1 wx2", 0...1), txn("wx1", 2...3, .info)]
     #expect(check([.strongReadUncommitted], overwritten).names.isEmpty)
-    #expect(check([.strongReadCommitted], overwritten).names == ["G0-realtime"])
+    expectEqual(check([.strongReadCommitted], overwritten).names, ["G0-realtime"])
   }
 
   @Test func aTransactionOfUnknownOutcomeIsCited() {
-    #expect(RWRegisterCases.unknownOutcome.proofOutlines == [ProofOutline("G-single-item", citing: [3, 1])])
+    expectEqual(
+      RWRegisterCases.unknownOutcome.proofOutlines, [ProofOutline("G-single-item", citing: [3, 1])])
   }
 
   // MARK: Cited operations
 
   @Test func aCycleIsExplainedWithItsOperations() {
-    #expect(RWRegisterCases.readSkew.proofOutlines == [ProofOutline("G-single-item", citing: [3, 2])])
+    expectEqual(RWRegisterCases.readSkew.proofOutlines, [ProofOutline("G-single-item", citing: [3, 2])])
   }
 
   @Test func aRealTimeEdgeCitesBothTransactions() {
-    #expect(
-      RWRegisterCases.staleRead.proofOutlines == [ProofOutline("G-single-item-realtime", citing: [3, 1])])
+    expectEqual(
+      RWRegisterCases.staleRead.proofOutlines, [ProofOutline("G-single-item-realtime", citing: [3, 1])])
   }
 }

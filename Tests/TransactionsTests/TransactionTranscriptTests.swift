@@ -1,4 +1,5 @@
 import EddyCheckers
+import Expectations
 import GoldenFiles
 import HistoryScripts
 import TestThreads
@@ -31,7 +32,7 @@ import Testing
     transcript.add("No dependencies", ListAppendCases.noDependencies)
     transcript.add("An element that is appended twice", ListAppendCases.elementAppendedTwice)
     let golden = try GoldenFile.text(of: "list-append", now: transcript.text)
-    #expect(transcript.text == golden)
+    expectEqual(transcript.text, golden)
   }
 
   @Test func rwRegisterTranscript() throws {
@@ -43,6 +44,6 @@ import Testing
     transcript.add("Read skew", RWRegisterCases.readSkew)
     transcript.add("A stale read", RWRegisterCases.staleRead)
     let golden = try GoldenFile.text(of: "rw-register", now: transcript.text)
-    #expect(transcript.text == golden)
+    expectEqual(transcript.text, golden)
   }
 }

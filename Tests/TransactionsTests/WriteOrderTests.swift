@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
+import Expectations
 import HistoryScripts
 import Skipping
 import TestThreads
@@ -36,15 +37,15 @@ import Testing
     ]
     let transactions = others(from: 0) + stale + others(from: padding / 2 + 1)
     let result = check([.strictSerializable], transactions)
-    #expect(result.names == ["G-single-item-realtime"])
-    #expect(result.anomalies.first?.operations.sorted() == [2, 3, 5].map { $0 + padding })
-    #expect(check([.serializable], transactions).validity == .valid)
+    expectEqual(result.names, ["G-single-item-realtime"])
+    expectEqual(result.anomalies.first?.operations.sorted(), [2, 3, 5].map { $0 + padding })
+    expectEqual(check([.serializable], transactions).validity, .valid)
   }
 
   @Test func aTransactionMayRestoreAValueThatItHasOverwritten() {
     let restoring = txn("wx2 rx2 wx1 wx2", 0...1)
-    #expect(check([.serializable], [restoring, txn("rx2", 2...3)]).validity == .valid)
-    #expect(check([.serializable], [restoring, txn("rx1", 2...3)]).validity == .invalid)
+    expectEqual(check([.serializable], [restoring, txn("rx2", 2...3)]).validity, .valid)
+    expectEqual(check([.serializable], [restoring, txn("rx1", 2...3)]).validity, .invalid)
   }
 
   @Suite(.long) struct Long {
@@ -64,7 +65,8 @@ import Testing
           let result = check([model], transactions)
           let isSatisfied = VisibilityReference(transactions, isOrdered: isOrdered).isSatisfied(axioms)
           let script = transactions.map { "\($0.steps) \($0.milliseconds)" }
-          #expect((result.validity != .invalid) == isSatisfied && result.remark == nil, "\(model): \(script)")
+          expectEqual((result.validity != .invalid), isSatisfied, "\(model): \(script)")
+          expectEqual(result.remark, nil, "\(model): \(script)")
           if result.anomalies.first?.explanation.hasPrefix("No read shows the order") == true {
             byOrders += 1
           }

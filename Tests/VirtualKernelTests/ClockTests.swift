@@ -1,4 +1,5 @@
 import EddyTiming
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -15,13 +16,13 @@ import Testing
 
   @Test func clocksShowVirtualTime() {
     fixture.advance(to: 1500)
-    #expect(time(1) == 1_500_000_000)
-    #expect(time(0)! / 1_000_000_000 == NodeClock.defaultDate / 1_000_000_000 + 1)
+    expectEqual(time(1), 1_500_000_000)
+    expectEqual(time(0)! / 1_000_000_000, NodeClock.defaultDate / 1_000_000_000 + 1)
   }
 
   @Test func aReadOfTheClockTakesAMoment() {
     let first = time(1)!
-    #expect(time(1) == first + ClockPage.step)
+    expectEqual(time(1), first + ClockPage.step)
   }
 
   @Test func aLoopThatReadsTheClockWaitsForTheOthers() {
@@ -30,17 +31,18 @@ import Testing
     while let reading = time(1) { (last, reads) = (reading, reads + 1) }
     let longReads =
       (ClockPage.maximumLead - ClockPage.loopThreshold + ClockPage.loopStep - 1) / ClockPage.loopStep
-    #expect(reads == ClockPage.loopThreshold / ClockPage.step + longReads)
-    #expect(fixture.kernel.nextDeadline == Instant(nanoseconds: last + ClockPage.loopStep))
+    expectEqual(reads, ClockPage.loopThreshold / ClockPage.step + longReads)
+    expectEqual(fixture.kernel.nextDeadline, Instant(nanoseconds: last + ClockPage.loopStep))
     // It goes on with long reads, so that it comes to its end soon.
     fixture.kernel.advance(to: Instant(nanoseconds: last + ClockPage.loopStep))
-    #expect(fixture.takeWoken().map(\.resumption) == [.decide])
-    #expect(fixture.again() == .emulate(0))
+    expectEqual(fixture.takeWoken().map(\.resumption), [.decide])
+    expectEqual(fixture.again(), .emulate(0))
     let first = time(1)!
-    #expect(time(1) == first + ClockPage.loopStep)
+    expectEqual(time(1), first + ClockPage.loopStep)
     // After a wait for something else, reads are short again.
     fixture.advance(to: 5)
-    #expect(time(1) == 5_000_000 && time(1) == 5_000_000 + ClockPage.step)
+    expectEqual(time(1), 5_000_000)
+    expectEqual(time(1), 5_000_000 + ClockPage.step)
   }
 
   /// Python's start reads the clock some hundred times, and more often if more packages are installed.
@@ -57,22 +59,22 @@ import Testing
       for _ in 0..<reads { _ = read() }
       // A deadline, and a length of time.
       fixture.setTime(0, read() + 20_000_000, at: 0x3000)
-      #expect(fixture.call(.clock_nanosleep, 1, 1, 0x3000) == .block)
+      expectEqual(fixture.call(.clock_nanosleep, 1, 1, 0x3000), .block)
       let first = fixture.kernel.nextDeadline
       fixture.setTime(0, 10_000_000, at: 0x3000)
-      #expect(fixture.call(.nanosleep, 0x3000, by: thread) == .block)
+      expectEqual(fixture.call(.nanosleep, 0x3000, by: thread), .block)
       return [first, fixture.kernel.nextDeadline]
     }
-    if few > 0 { #expect(ends[0] == ends[1]) }
+    if few > 0 { expectEqual(ends[0], ends[1]) }
     let expected: [Instant?] = [Instant(nanoseconds: 23_050_000), Instant(nanoseconds: 13_050_000)]
-    #expect(ends[1] == expected)
+    expectEqual(ends[1], expected)
   }
 
   @Test(arguments: [-100, 100]) func aWaitUntilTheEndOfTimeBlocksUnderClockDrift(drift: Int) {
     fixture.kernel.clock.monotonic.drift = drift
     fixture.setTime(.max, 0, at: 0x3000)
-    #expect(fixture.call(.clock_nanosleep, 1, 1, 0x3000) == .block)
-    #expect(fixture.call(.clock_nanosleep, 0, 1, 0x3000, by: fixture.addThread(1)) == .block)
+    expectEqual(fixture.call(.clock_nanosleep, 1, 1, 0x3000), .block)
+    expectEqual(fixture.call(.clock_nanosleep, 0, 1, 0x3000, by: fixture.addThread(1)), .block)
     fixture.advance(to: 1_000_000)
     #expect(fixture.takeWoken().isEmpty)
   }
@@ -83,29 +85,29 @@ import Testing
     fixture.setTime(0, 400_000_000, at: 0x3100)
     fixture.set(UInt32(0), at: 0x2000)
     let threads = (1...3).map { fixture.addThread($0) }
-    #expect(fixture.call(.clock_nanosleep, 0, 1, 0x3000, by: threads[0]) == .block)
+    expectEqual(fixture.call(.clock_nanosleep, 0, 1, 0x3000, by: threads[0]), .block)
     // FUTEX_WAIT_BITSET with FUTEX_CLOCK_REALTIME.
-    #expect(fixture.call(.futex, 0x2000, 9 | 256, 0, 0x3000, 0, 1, by: threads[1]) == .block)
-    #expect(fixture.call(.clock_nanosleep, 0, 0, 0x3100, by: threads[2]) == .block)
+    expectEqual(fixture.call(.futex, 0x2000, 9 | 256, 0, 0x3000, 0, 1, by: threads[1]), .block)
+    expectEqual(fixture.call(.clock_nanosleep, 0, 0, 0x3100, by: threads[2]), .block)
     fixture.kernel.moveWallClock(by: 200_000_000, of: [fixture.process])
     fixture.advance(to: 99)
     #expect(fixture.takeWoken().isEmpty)
     fixture.advance(to: 100)
-    #expect(fixture.takeWoken().map(\.thread) == [1, 2])
-    #expect(fixture.again(threads[0]) == .emulate(0))
+    expectEqual(fixture.takeWoken().map(\.thread), [1, 2])
+    expectEqual(fixture.again(threads[0]), .emulate(0))
     fixture.kernel.moveWallClock(by: -100_000_000, of: [fixture.process])
     fixture.advance(to: 399)
     #expect(fixture.takeWoken().isEmpty)
     fixture.advance(to: 400)
-    #expect(fixture.takeWoken().map(\.thread) == [3])
+    expectEqual(fixture.takeWoken().map(\.thread), [3])
   }
 
   @Test func aNodesClockHasAnOffsetAndADrift() {
     fixture.kernel.clock.monotonic = SkewedClock(offset: .seconds(2), drift: 1000)
     fixture.advance(to: 1000)
-    #expect(time(1) == 3_001_000_000)
+    expectEqual(time(1), 3_001_000_000)
     fixture.setTime(1, 0, at: 0x3000)
-    #expect(fixture.call(.nanosleep, 0x3000) == .block)
+    expectEqual(fixture.call(.nanosleep, 0x3000), .block)
     // A fast clock's second is shorter.
     let end = fixture.kernel.nextDeadline!
     #expect(end > .zero + .milliseconds(1998) && end < .zero + .milliseconds(2000))
@@ -113,10 +115,11 @@ import Testing
 
   @Test func theWallClockMayBeAhead() {
     fixture.kernel.clock.wall = 5_000_000_000
-    #expect(fixture.call(.time, 0) == .emulate(5))
-    #expect(fixture.call(.gettimeofday, 0x3000) == .emulate(0))
-    #expect(fixture.get(Int.self, at: 0x3000) == 5 && fixture.get(Int.self, at: 0x3008) == 0)
-    #expect(fixture.call(.clock_settime, 0, 0x3000) == .emulate(-1))
+    expectEqual(fixture.call(.time, 0), .emulate(5))
+    expectEqual(fixture.call(.gettimeofday, 0x3000), .emulate(0))
+    expectEqual(fixture.get(Int.self, at: 0x3000), 5)
+    expectEqual(fixture.get(Int.self, at: 0x3008), 0)
+    expectEqual(fixture.call(.clock_settime, 0, 0x3000), .emulate(-1))
   }
 
   @Test func aSharedClockIsReadAndSetWithoutTheMachine() {
@@ -128,12 +131,13 @@ import Testing
     fixture.process.sharedClock = SharedClock(page) { isFree = true }
     fixture.advance(to: 1500)
     fixture.kernel.updateClock(of: fixture.process)
-    #expect(page.pointee.now == 1_500_000_000)
+    expectEqual(page.pointee.now, 1_500_000_000)
     // The program reads it itself.
     page.pointee.now += 700
-    #expect(time(1) == 1_500_000_700)
-    #expect(page.pointee.now == 1_500_000_700 + ClockPage.step && page.pointee.step == ClockPage.step)
-    #expect(fixture.get(Int.self, at: ClockPage.address) == nil)
+    expectEqual(time(1), 1_500_000_700)
+    expectEqual(page.pointee.now, 1_500_000_700 + ClockPage.step)
+    expectEqual(page.pointee.step, ClockPage.step)
+    expectEqual(fixture.get(Int.self, at: ClockPage.address), nil)
     let child = fixture.kernel.addChild(id: 200, innerID: 3, createdBy: fixture.main, isVFork: false)
     #expect(child.sharedClock === fixture.process.sharedClock, "a child has its parent's memory of the clock")
     _ = fixture.kernel.executed(fixture.process, by: fixture.main)
@@ -143,9 +147,9 @@ import Testing
   }
 
   @Test func aClockThatIsNoneIsAnError() {
-    #expect(fixture.call(.clock_gettime, 99, 0x2000) == .emulate(-22))
-    #expect(fixture.call(.clock_getres, 99, 0x2000) == .emulate(-22))
-    #expect(fixture.call(.clock_getres, 1, 0x2000) == .emulate(0))
+    expectEqual(fixture.call(.clock_gettime, 99, 0x2000), .emulate(-22))
+    expectEqual(fixture.call(.clock_getres, 99, 0x2000), .emulate(-22))
+    expectEqual(fixture.call(.clock_getres, 1, 0x2000), .emulate(0))
   }
 
   @Test func processorTimeIsInvented() {
@@ -155,41 +159,41 @@ import Testing
 
   @Test func aSleepEndsInTime() {
     fixture.setTime(0, 250_000_000, at: 0x3000)
-    #expect(fixture.call(.nanosleep, 0x3000) == .block)
+    expectEqual(fixture.call(.nanosleep, 0x3000), .block)
     fixture.advance(to: 249)
     #expect(fixture.takeWoken().isEmpty)
     fixture.advance(to: 250)
-    #expect(fixture.takeWoken().map(\.resumption) == [.decide])
-    #expect(fixture.again() == .emulate(0))
-    #expect(fixture.kernel.nextDeadline == nil)
+    expectEqual(fixture.takeWoken().map(\.resumption), [.decide])
+    expectEqual(fixture.again(), .emulate(0))
+    expectEqual(fixture.kernel.nextDeadline, nil)
   }
 
   /// Go's monitor looks for work each 20 µs.
   @Test func aShortSleepLastsATick() {
     fixture.setTime(0, 20_000, at: 0x3000)
-    #expect(fixture.call(.nanosleep, 0x3000) == .block)
-    #expect(fixture.kernel.nextDeadline == .zero + .milliseconds(1))
+    expectEqual(fixture.call(.nanosleep, 0x3000), .block)
+    expectEqual(fixture.kernel.nextDeadline, .zero + .milliseconds(1))
   }
 
   @Test(arguments: [(UInt64(1), 300), (0, 300)]) func aSleepMayEndAtATime(_ clock: UInt64, _ end: Int) {
     fixture.advance(to: 100)
     let wall = clock == 0 ? NodeClock.defaultDate / 1_000_000_000 : 0
     fixture.setTime(wall, 300_000_000, at: 0x3000)
-    #expect(fixture.call(.clock_nanosleep, clock, 1, 0x3000) == .block)
-    #expect(fixture.kernel.nextDeadline == .zero + .milliseconds(end))
+    expectEqual(fixture.call(.clock_nanosleep, clock, 1, 0x3000), .block)
+    expectEqual(fixture.kernel.nextDeadline, .zero + .milliseconds(end))
   }
 
   @Test func aSleepOfNothingLetsOthersRun() {
     fixture.setTime(0, 0, at: 0x3000)
-    #expect(fixture.call(.nanosleep, 0x3000) == .yield(0))
+    expectEqual(fixture.call(.nanosleep, 0x3000), .yield(0))
     fixture.setTime(0, 1_000_000_000, at: 0x3000)
-    #expect(fixture.call(.nanosleep, 0x3000) == .emulate(-22))
-    #expect(fixture.call(.nanosleep, 0x10) == .emulate(-14))
+    expectEqual(fixture.call(.nanosleep, 0x3000), .emulate(-22))
+    expectEqual(fixture.call(.nanosleep, 0x10), .emulate(-14))
   }
 
   @Test func aSleepWithoutEndIsNotTooLong() {
     fixture.setTime(.max, 0, at: 0x3000)
-    #expect(fixture.call(.nanosleep, 0x3000) == .block)
+    expectEqual(fixture.call(.nanosleep, 0x3000), .block)
     fixture.advance(to: 1_000_000)
     #expect(fixture.takeWoken().isEmpty)
   }
@@ -197,12 +201,12 @@ import Testing
   @Test func yieldingForEverLetsTimeGoOn() {
     var yields = 0
     while fixture.call(.sched_yield) == .yield(0) { yields += 1 }
-    #expect(yields == 50)
-    #expect(fixture.kernel.nextDeadline == .zero + .milliseconds(1))
+    expectEqual(yields, 50)
+    expectEqual(fixture.kernel.nextDeadline, .zero + .milliseconds(1))
     fixture.advance(to: 1)
-    #expect(fixture.takeWoken().map(\.resumption) == [.emulate(0)])
-    #expect(fixture.call(.getcpu) == .emulate(0))
-    #expect(fixture.call(.sched_yield) == .yield(0))
+    expectEqual(fixture.takeWoken().map(\.resumption), [.emulate(0)])
+    expectEqual(fixture.call(.getcpu), .emulate(0))
+    expectEqual(fixture.call(.sched_yield), .yield(0))
   }
 
   @Suite(.long) struct Long {

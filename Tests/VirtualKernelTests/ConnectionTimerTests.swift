@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -18,23 +19,23 @@ import Testing
   private func set(_ options: Options) {
     for (level, name, value) in options {
       client.set(value, at: 0x7000)
-      #expect(client.call(.setsockopt, 7, level, name, 0x7000, 4) == .emulate(0))
+      expectEqual(client.call(.setsockopt, 7, level, name, 0x7000, 4), .emulate(0))
     }
   }
 
   private func write() {
     client.set(UInt8(7), at: 0x7000)
-    #expect(client.call(.write, 7, 0x7000, 1) == .emulate(1))
+    expectEqual(client.call(.write, 7, 0x7000, 1), .emulate(1))
     client.kernel.net.flush()
   }
 
   /// Expects that a partition ends the connection at that time, in milliseconds; nil for never.
   private func expectEnd(at end: Int?) {
     two.run(until: (end ?? 2_000_000) - 1, isCut: true)
-    #expect(two.error(of: 7, on: 0) == 0)
+    expectEqual(two.error(of: 7, on: 0), 0)
     guard let end else { return }
     two.run(until: end, isCut: true)
-    #expect(two.error(of: 7, on: 0) == 110)
+    expectEqual(two.error(of: 7, on: 0), 110)
   }
 
   @Test(
@@ -75,11 +76,11 @@ import Testing
     try two.connect()
     set(Self.userTimeout + Self.keepAlive)
     write()
-    #expect(two.run(until: 1000, isCut: true).map(\.time) == [0, 200, 600])
-    #expect(two.run(until: 1500).map(\.time) == [1400])
-    #expect(two.hosts[1].machine.sockets.links[0]?.received == [7])
+    expectEqual(two.run(until: 1000, isCut: true).map(\.time), [0, 200, 600])
+    expectEqual(two.run(until: 1500).map(\.time), [1400])
+    expectEqual(two.hosts[1].machine.sockets.links[0]?.received, [7])
     two.run(until: 60_000)
-    #expect(two.error(of: 7, on: 0) == 0)
+    expectEqual(two.error(of: 7, on: 0), 0)
   }
 
   @Test func dataOfAConnectionThatWasGivenUpNeverArrives() throws {
@@ -113,7 +114,7 @@ import Testing
     two.socket(7, on: 0, isNonBlocking: true)
     set(options)
     try two.call(.connect, 7, "10.0.0.2:80", on: 0)
-    #expect(two.run(until: end - 1, isCut: true).map(\.time) == seconds.map { 1000 * $0 })
+    expectEqual(two.run(until: end - 1, isCut: true).map(\.time), seconds.map { 1000 * $0 })
     expectEnd(at: end)
   }
 
@@ -132,20 +133,20 @@ import Testing
     two.socket(7, on: 0)
     client.machine.descriptors[7]?.file.timeout = 300_000_000
     for (end, result) in [(400, -115), (800, -114), (1000, 0)] {
-      #expect(try two.call(.connect, 7, "10.0.0.2:80", on: 0) == .block)
+      try expectEqual(two.call(.connect, 7, "10.0.0.2:80", on: 0), .block)
       // For other threads the socket is neither readable, writable nor hung up.
-      #expect(client.machine.sockets.links[0]?.isConfirmed == false)
+      expectEqual(client.machine.sockets.links[0]?.isConfirmed, false)
       two.run(until: end, isCut: result != 0)
-      #expect(client.takeWoken().count == 1)
-      #expect(client.again() == .emulate(result))
+      expectEqual(client.takeWoken().count, 1)
+      expectEqual(client.again(), .emulate(result))
     }
   }
 
   @Test func shutdownEndsTheWaitOfConnect() throws {
     two.socket(7, on: 0)
-    #expect(try two.call(.connect, 7, "10.0.0.2:80", on: 0) == .block)
-    #expect(client.call(.shutdown, 7, 2, by: client.addThread(101)) == .emulate(0))
-    #expect(client.takeWoken().map(\.thread) == [100])
-    #expect(client.again() == .emulate(-104))
+    try expectEqual(two.call(.connect, 7, "10.0.0.2:80", on: 0), .block)
+    expectEqual(client.call(.shutdown, 7, 2, by: client.addThread(101)), .emulate(0))
+    expectEqual(client.takeWoken().map(\.thread), [100])
+    expectEqual(client.again(), .emulate(-104))
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -30,34 +31,35 @@ import Testing
   init() { two.socket(6, on: 0, isStream: false) }
 
   @Test func aDatagramToTheOutsideIsRefusedWithARemark() throws {
-    #expect(try send(to: "192.0.2.1:53") == .emulate(-101))
-    #expect(try two.call(.connect, 6, "10.0.0.9:53", on: 0) == .emulate(-101))
-    #expect(two.hosts[0].remarks.map { $0.prefix { $0 != " " } } == ["192.0.2.1:53", "10.0.0.9:53"])
+    try expectEqual(send(to: "192.0.2.1:53"), .emulate(-101))
+    try expectEqual(two.call(.connect, 6, "10.0.0.9:53", on: 0), .emulate(-101))
+    expectEqual(two.hosts[0].remarks.map { $0.prefix { $0 != " " } }, ["192.0.2.1:53", "10.0.0.9:53"])
     for port in 1...100 { _ = try send(to: "192.0.2.1:\(port)") }
-    #expect(two.hosts[0].remarks.count == 9)
+    expectEqual(two.hosts[0].remarks.count, 9)
   }
 
   @Test func aRawSocketIsNamedAndRefusedWhereItsPacketsWouldLeave() {
-    #expect(two.hosts[0].call(.socket, 2, 3, 1) == .passThrough)
+    expectEqual(two.hosts[0].call(.socket, 2, 3, 1), .passThrough)
     two.hosts[0].kernel.net.hasNetworkNamespace = false
-    #expect(two.hosts[0].call(.socket, 17, 2, 0) == .emulate(-1))
-    #expect(two.hosts[0].remarks.map { $0.contains("raw socket") } == [true, true])
+    expectEqual(two.hosts[0].call(.socket, 17, 2, 0), .emulate(-1))
+    expectEqual(two.hosts[0].remarks.map { $0.contains("raw socket") }, [true, true])
   }
 
   @Test func multicastAndBroadcastReachOtherNodes() throws {
     two.socket(5, on: 1, isStream: false)
     try two.call(.bind, 5, "0.0.0.0:53", on: 1)
-    #expect(try send(to: "233.252.0.1:53") == .emulate(1))
+    try expectEqual(send(to: "233.252.0.1:53"), .emulate(1))
     set(0, 35, UInt64(0x0100_FCE9), of: 5, on: 1)
-    #expect(try send(to: "233.252.0.1:53") == .emulate(1))
-    #expect(try send(to: "10.255.255.255:53") == .emulate(-13))
+    try expectEqual(send(to: "233.252.0.1:53"), .emulate(1))
+    try expectEqual(send(to: "10.255.255.255:53"), .emulate(-13))
     set(1, 6, Int32(1), of: 6, on: 0)
-    #expect(try send(to: "10.255.255.255:53") == .emulate(1))
-    #expect(
-      unread(5, on: 1).map { "\($0.to) \($0.marks.hopLimit)" } == [
+    try expectEqual(send(to: "10.255.255.255:53"), .emulate(1))
+    expectEqual(
+      unread(5, on: 1).map { "\($0.to) \($0.marks.hopLimit)" },
+      [
         "233.252.0.1:53 1", "10.255.255.255:53 64",
       ])
-    #expect(two.hosts[0].remarks.count == 2)
+    expectEqual(two.hosts[0].remarks.count, 2)
   }
 
   /// As after a kill of a server that has not read all.
@@ -66,12 +68,13 @@ import Testing
       two.socket(socket, on: 1, isStream: false)
       set(1, 2, Int32(1), of: UInt64(socket), on: 1)
       set(1, 8, Int32(0), of: UInt64(socket), on: 1)
-      #expect(try two.call(.bind, socket, "0.0.0.0:53", on: 1) == .emulate(0))
+      try expectEqual(two.call(.bind, socket, "0.0.0.0:53", on: 1), .emulate(0))
     }
     for _ in 0..<5 { _ = try send(to: "10.0.0.2:53") }
-    #expect(unread(4, on: 1).count == 0 && unread(5, on: 1).count == 2)
+    expectEqual(unread(4, on: 1).count, 0)
+    expectEqual(unread(5, on: 1).count, 2)
     two.hosts[1].machine.sockets.closed.insert(5)
     _ = try send(to: "10.0.0.2:53")
-    #expect(unread(4, on: 1).count == 1)
+    expectEqual(unread(4, on: 1).count, 1)
   }
 }

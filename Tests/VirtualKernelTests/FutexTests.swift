@@ -1,4 +1,5 @@
 import EddyVirtualKernel
+import Expectations
 import TestThreads
 import Testing
 
@@ -19,18 +20,18 @@ import Testing
     fixture.set(UInt32(5), at: word)
     return (1...count).map { id in
       let thread = fixture.addThread(id)
-      #expect(wait(5, by: thread) == .block)
+      expectEqual(wait(5, by: thread), .block)
       return thread
     }
   }
 
   @Test func aWaitForAnotherValueReturnsAtOnce() {
     fixture.set(UInt32(6), at: word)
-    #expect(wait(5, by: fixture.main) == .emulate(-11))
+    expectEqual(wait(5, by: fixture.main), .emulate(-11))
   }
 
   @Test func aWaitAtAnAddressThatIsNotMappedIsAnError() {
-    #expect(wait(5, by: fixture.main) == .emulate(-14))
+    expectEqual(wait(5, by: fixture.main), .emulate(-14))
   }
 
   /// The real kernel writes this when the owner of a robust lock ends.
@@ -39,7 +40,7 @@ import Testing
     let owner = fixture.addThread(9)
     fixture.set(mark, at: word)
     fixture.kernel.threadExited(owner)
-    #expect(fixture.takeWoken().map(\.thread) == [1])
+    expectEqual(fixture.takeWoken().map(\.thread), [1])
     fixture.set(UInt32(5), at: word)
     fixture.kernel.threadExited(fixture.addThread(10))
     #expect(fixture.takeWoken().isEmpty)
@@ -47,22 +48,22 @@ import Testing
 
   @Test func aWakeFindsTheOnesThatWaitedLongest() {
     _ = waiters(3)
-    #expect(wake(2) == .emulate(2))
-    #expect(fixture.takeWoken().map(\.thread) == [1, 2])
-    #expect(wake(5) == .emulate(1))
-    #expect(fixture.takeWoken().map(\.thread) == [3])
-    #expect(wake(1) == .emulate(0))
+    expectEqual(wake(2), .emulate(2))
+    expectEqual(fixture.takeWoken().map(\.thread), [1, 2])
+    expectEqual(wake(5), .emulate(1))
+    expectEqual(fixture.takeWoken().map(\.thread), [3])
+    expectEqual(wake(1), .emulate(0))
   }
 
   @Test func aWokenThreadsCallReturnsZero() {
     _ = waiters(1)
     _ = wake(1)
-    #expect(fixture.takeWoken().map(\.resumption) == [.emulate(0)])
+    expectEqual(fixture.takeWoken().map(\.resumption), [.emulate(0)])
   }
 
   @Test func theFlagPrivateMakesNoDifference() {
     _ = waiters(1)
-    #expect(fixture.call(.futex, word, 1, 1) == .emulate(1))
+    expectEqual(fixture.call(.futex, word, 1, 1), .emulate(1))
   }
 
   @Test func aWakeReachesAnotherProcessThroughSharedMemory() {
@@ -71,71 +72,71 @@ import Testing
     fixture.machine.shared[word] = SharedLocation(device: 1, inode: 2, offset: 0)
     let child = fixture.kernel.addChild(id: 200, innerID: 3, createdBy: fixture.main, isVFork: false)
     let wait = fixture.call(.futex, word, 0, 5, by: child.threads[0])
-    #expect(wait == .block)
-    #expect(wake(1) == .emulate(0), "a private wake reaches nobody else")
-    #expect(fixture.call(.futex, word, 1, 1) == .emulate(1))
-    #expect(fixture.takeWoken().map(\.thread) == [200])
+    expectEqual(wait, .block)
+    expectEqual(wake(1), .emulate(0), "a private wake reaches nobody else")
+    expectEqual(fixture.call(.futex, word, 1, 1), .emulate(1))
+    expectEqual(fixture.takeWoken().map(\.thread), [200])
   }
 
   @Test func aWakeDoesNotReachMemoryThatIsNotShared() {
     fixture.set(UInt32(5), at: word)
     let child = fixture.kernel.addChild(id: 200, innerID: 3, createdBy: fixture.main, isVFork: false)
-    #expect(fixture.call(.futex, word, 0, 5, by: child.threads[0]) == .block)
-    #expect(fixture.call(.futex, word, 1, 1) == .emulate(0))
+    expectEqual(fixture.call(.futex, word, 0, 5, by: child.threads[0]), .block)
+    expectEqual(fixture.call(.futex, word, 1, 1), .emulate(0))
   }
 
   @Test func aWaitEndsAtItsTimeout() {
     fixture.set(UInt32(5), at: word)
     fixture.setTime(0, 20_000_000, at: 0x4000)
-    #expect(wait(5, by: fixture.main, timeout: 0x4000) == .block)
+    expectEqual(wait(5, by: fixture.main, timeout: 0x4000), .block)
     fixture.advance(to: 19)
     #expect(fixture.takeWoken().isEmpty)
     fixture.advance(to: 20)
-    #expect(fixture.takeWoken().map(\.resumption) == [.emulate(-110)])
-    #expect(wake(1) == .emulate(0))
+    expectEqual(fixture.takeWoken().map(\.resumption), [.emulate(-110)])
+    expectEqual(wake(1), .emulate(0))
   }
 
   @Test func aWaitWithBitsHasAnAbsoluteTimeout() {
     fixture.advance(to: 30)
     fixture.set(UInt32(5), at: word)
     fixture.setTime(0, 40_000_000, at: 0x4000)
-    #expect(fixture.call(.futex, word, 9 | isPrivate, 5, 0x4000, 0, 0b10) == .block)
-    #expect(
-      fixture.call(.futex, word, 10 | isPrivate, 1, 0, 0, 0b01, by: fixture.addThread(7)) == .emulate(0))
+    expectEqual(fixture.call(.futex, word, 9 | isPrivate, 5, 0x4000, 0, 0b10), .block)
+    expectEqual(
+      fixture.call(.futex, word, 10 | isPrivate, 1, 0, 0, 0b01, by: fixture.addThread(7)), .emulate(0))
     fixture.advance(to: 40)
-    #expect(fixture.takeWoken().map(\.resumption) == [.emulate(-110)])
+    expectEqual(fixture.takeWoken().map(\.resumption), [.emulate(-110)])
   }
 
   @Test func aWakeWithBitsFindsOnlyThoseWithOneOfThem() {
     fixture.set(UInt32(5), at: word)
     let (first, second) = (fixture.addThread(1), fixture.addThread(2))
-    #expect(fixture.call(.futex, word, 9, 5, 0, 0, 0b01, by: first) == .block)
-    #expect(fixture.call(.futex, word, 9, 5, 0, 0, 0b10, by: second) == .block)
-    #expect(fixture.call(.futex, word, 10, 9, 0, 0, 0b10) == .emulate(1))
-    #expect(fixture.takeWoken().map(\.thread) == [2])
-    #expect(fixture.call(.futex, word, 10, 9, 0, 0, 0) == .emulate(-22))
+    expectEqual(fixture.call(.futex, word, 9, 5, 0, 0, 0b01, by: first), .block)
+    expectEqual(fixture.call(.futex, word, 9, 5, 0, 0, 0b10, by: second), .block)
+    expectEqual(fixture.call(.futex, word, 10, 9, 0, 0, 0b10), .emulate(1))
+    expectEqual(fixture.takeWoken().map(\.thread), [2])
+    expectEqual(fixture.call(.futex, word, 10, 9, 0, 0, 0), .emulate(-22))
   }
 
   @Test func aRequeueMovesTheRestToAnotherAddress() {
     _ = waiters(4)
     // Wakes one, moves two; the word must be as expected.
-    #expect(fixture.call(.futex, word, 4, 1, 2, other, 6) == .emulate(-11))
-    #expect(fixture.call(.futex, word, 4, 1, 2, other, 5) == .emulate(3))
-    #expect(fixture.takeWoken().map(\.thread) == [1])
-    #expect(fixture.call(.futex, other, 1, 9) == .emulate(2))
-    #expect(fixture.takeWoken().map(\.thread) == [2, 3])
-    #expect(wake(9) == .emulate(1))
+    expectEqual(fixture.call(.futex, word, 4, 1, 2, other, 6), .emulate(-11))
+    expectEqual(fixture.call(.futex, word, 4, 1, 2, other, 5), .emulate(3))
+    expectEqual(fixture.takeWoken().map(\.thread), [1])
+    expectEqual(fixture.call(.futex, other, 1, 9), .emulate(2))
+    expectEqual(fixture.takeWoken().map(\.thread), [2, 3])
+    expectEqual(wake(9), .emulate(1))
   }
 
   @Test func aRequeuedThreadsTimeoutLeavesTheOtherQueue() {
     fixture.set(UInt32(5), at: word)
     fixture.setTime(0, 20_000_000, at: 0x4000)
     let thread = fixture.addThread(1)
-    #expect(wait(5, by: thread, timeout: 0x4000) == .block)
-    #expect(fixture.call(.futex, word, 3, 0, 1, other) == .emulate(1))
+    expectEqual(wait(5, by: thread, timeout: 0x4000), .block)
+    expectEqual(fixture.call(.futex, word, 3, 0, 1, other), .emulate(1))
     fixture.advance(to: 20)
-    #expect(fixture.takeWoken().map(\.resumption) == [.emulate(-110)])
-    #expect(fixture.call(.futex, other, 1, 9) == .emulate(0))
+    expectEqual(fixture.takeWoken().map(\.resumption), [.emulate(-110)])
+    expectEqual(fixture.call(.futex, other, 1, 9), .emulate(0))
   }
 
   /// Operation, comparison, operand and comparand in one word, as FUTEX_OP makes it.
@@ -157,27 +158,27 @@ import Testing
     _ = waiters(1)
     fixture.set(Int32(12), at: other)
     let second = fixture.addThread(9)
-    #expect(fixture.call(.futex, other, 0, 12, by: second) == .block)
+    expectEqual(fixture.call(.futex, other, 0, 12, by: second), .block)
     let encoded = change(operation, operand, comparison, comparand)
-    #expect(fixture.call(.futex, word, 5, 1, 1, other, encoded) == .emulate(woken))
-    #expect(fixture.get(Int32.self, at: other) == after)
+    expectEqual(fixture.call(.futex, word, 5, 1, 1, other, encoded), .emulate(woken))
+    expectEqual(fixture.get(Int32.self, at: other), after)
   }
 
   @Test func theEndOfAThreadWakesWhoWaitsForIt() {
     let clearsID: UInt64 = 0x20_0000
     let isThread: UInt64 = 0x1_0000
-    #expect(fixture.call(.clone, clearsID | isThread, 0, 0, word) == .passThrough)
+    expectEqual(fixture.call(.clone, clearsID | isThread, 0, 0, word), .passThrough)
     #expect(fixture.kernel.isCreatingThread(fixture.main))
     let thread = fixture.addThread(5)
     fixture.set(UInt32(5), at: word)
-    #expect(wait(5, by: fixture.main) == .block)
-    #expect(fixture.call(.exit, by: thread) == .exit)
+    expectEqual(wait(5, by: fixture.main), .block)
+    expectEqual(fixture.call(.exit, by: thread), .exit)
     fixture.kernel.threadExited(thread)
-    #expect(fixture.takeWoken().map(\.thread) == [100])
+    expectEqual(fixture.takeWoken().map(\.thread), [100])
   }
 
   @Test func priorityInheritanceIsRefusedInWords() {
-    #expect(fixture.call(.futex, word, 6) == .emulate(-38))
-    #expect(fixture.remarks.count == 1)
+    expectEqual(fixture.call(.futex, word, 6), .emulate(-38))
+    expectEqual(fixture.remarks.count, 1)
   }
 }

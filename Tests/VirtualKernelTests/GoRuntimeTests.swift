@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -22,21 +23,21 @@ import Testing
   }
 
   @Test func aGoNodeHasTwoCPUsAndStealsWithoutSleeping() {
-    #expect(start() == 0b11)
-    #expect(sleep(nanoseconds: 3_000) == .yield(0))
-    #expect(sleep(nanoseconds: 20_000) == .block)
+    expectEqual(start(), 0b11)
+    expectEqual(sleep(nanoseconds: 3_000), .yield(0))
+    expectEqual(sleep(nanoseconds: 20_000), .block)
   }
 
   @Test func otherProgramsHaveOneCPUAndSleep() {
-    #expect(start(maskSize: 128) == 1, "another language")
-    #expect(start(isNode: false) == 1, "a Compose service")
-    #expect(start(hasPipe: false) == 1, "a server that a node has started")
-    #expect(sleep(nanoseconds: 3_000) == .block)
+    expectEqual(start(maskSize: 128), 1, "another language")
+    expectEqual(start(isNode: false), 1, "a Compose service")
+    expectEqual(start(hasPipe: false), 1, "a server that a node has started")
+    expectEqual(sleep(nanoseconds: 3_000), .block)
   }
 
   @Test func aProgramThatReplacesAGoNodeHasOneCPU() {
-    #expect(start() == 0b11)
+    expectEqual(start(), 0b11)
     _ = fixture.kernel.executed(fixture.process, by: fixture.main)
-    #expect(start(maskSize: 128) == 1)
+    expectEqual(start(maskSize: 128), 1)
   }
 }

@@ -1,5 +1,6 @@
 import EddyNode
 import EddyVirtualKernel
+import Expectations
 import TestThreads
 import Testing
 
@@ -20,7 +21,7 @@ import Testing
       return (0..<3).map { hosts.number(of: $0) & 0xFF }
     }
     let found: [[UInt32]] = [deploy([2, 0, 1]), deploy([2, 0, 1]), deploy([0, 2])]
-    #expect(found == [[1, 2, 3], [1, 2, 3], [3, 2, 1]])
+    expectEqual(found, [[1, 2, 3], [1, 2, 3], [3, 2, 1]])
   }
 
   @Test(arguments: [true, false]) func `attached services never share an address`(hasStatic: Bool) {
@@ -37,8 +38,9 @@ import Testing
       }
       if action < 3 { attached.remove(node) } else { attached.insert(node) }
       let addresses: Set<UInt32> = Set(attached.map { hosts.number(of: $0) })
-      #expect(hosts.resolve("all") == attached.sorted() && addresses.count == attached.count)
-      if let fixed { #expect(hosts.number(of: 0) == fixed) }
+      expectEqual(hosts.resolve("all"), attached.sorted())
+      expectEqual(addresses.count, attached.count)
+      if let fixed { expectEqual(hosts.number(of: 0), fixed) }
     }
   }
 }

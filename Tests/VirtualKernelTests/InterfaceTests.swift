@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -26,23 +27,23 @@ import Testing
     for (request, address) in zip([0x8915, 0x8919, 0x891B] as [UInt64], expected) {
       #expect(ask(request, of: name) == (.emulate(0), address))
     }
-    #expect(ask(0x8915, of: "eth7").0 == .emulate(-19), "no such device")
-    #expect(ask(0x8916, of: name).0 == .emulate(-1), "it cannot be changed")
+    expectEqual(ask(0x8915, of: "eth7").0, .emulate(-19), "no such device")
+    expectEqual(ask(0x8916, of: name).0, .emulate(-1), "it cannot be changed")
   }
 
   @Test func aNetlinkSocketOfTheHostIsReported() {
     let fixture = Fixture()
     var reasons: [String] = []
     fixture.kernel.didFindNondeterminism = { reasons.append($0) }
-    #expect(fixture.call(.socket, 16, 3, 0) == .rewrite(Syscall(.socket, [1, 3, 0, 0, 0, 0])))
-    #expect(fixture.call(.socket, 16, 3, 9) == .fail(.EPROTONOSUPPORT))
-    #expect(fixture.call(.socket, 16, 3, 16) == .passThrough)
-    #expect(reasons.count == 1)
+    expectEqual(fixture.call(.socket, 16, 3, 0), .rewrite(Syscall(.socket, [1, 3, 0, 0, 0, 0])))
+    expectEqual(fixture.call(.socket, 16, 3, 9), .fail(.EPROTONOSUPPORT))
+    expectEqual(fixture.call(.socket, 16, 3, 16), .passThrough)
+    expectEqual(reasons.count, 1)
   }
 
   @Test func theGatewayIsTheLastAddressThatIsNotTheHosts() {
     let hosts = Hosts(names: ["a"], services: [Hosts.Service(name: "a", aliases: [], address: 0xAC14_FFFE)])
-    #expect(hosts.routes(of: 0)[0].gateway == [172, 20, 255, 253])
+    expectEqual(hosts.routes(of: 0)[0].gateway, [172, 20, 255, 253])
   }
 
   /// Reads of /proc/net/tcp, in parts.
@@ -63,7 +64,7 @@ import Testing
     #expect(lines.count == 2 && lines.allSatisfy { $0.utf8.count == 149 })
     #expect(lines[0].hasPrefix("  sl  local_address rem_address   st "))
     #expect(lines[1].hasPrefix("   0: 00000000:1F90 00000000:0000 0A 00000000:00000000 "))
-    #expect(lines[1].split(separator: " ")[9] == "7", "the socket by which a process has it")
+    expectEqual(lines[1].split(separator: " ")[9], "7", "the socket by which a process has it")
   }
 
   /// The real kernel's list may be unreadable. Then no socket is known to be closed.
@@ -74,8 +75,8 @@ import Testing
     try two.listen(7, "0.0.0.0:8080", on: 0)
     fixture.machine.sockets.isListed = false
     fixture.machine.descriptors[3] = .init(file: OpenFile(.procfs("2/net/tcp")))
-    #expect(fixture.call(.read, 3, 0x9000, 1000) == .emulate(300), "titles and the socket")
-    #expect(two.address(.getsockname, 7, on: 0) == "0.0.0.0:8080")
+    expectEqual(fixture.call(.read, 3, 0x9000, 1000), .emulate(300), "titles and the socket")
+    expectEqual(two.address(.getsockname, 7, on: 0), "0.0.0.0:8080")
   }
 
   @Test func theListOfUnixSocketsHasNoneOfTheInternet() {
@@ -84,7 +85,7 @@ import Testing
     two.socket(7, on: 0)
     fixture.machine.descriptors[5] = .init(file: OpenFile(.stream))
     fixture.machine.descriptors[3] = .init(file: OpenFile(.procfs("2/net/unix")))
-    #expect(fixture.call(.read, 3, 0x9000, 100) == .emulate(11), "titles, 3 and 5")
-    #expect(fixture.get(UInt8.self, at: 0x9009) == UInt8(ascii: "5"))
+    expectEqual(fixture.call(.read, 3, 0x9000, 100), .emulate(11), "titles, 3 and 5")
+    expectEqual(fixture.get(UInt8.self, at: 0x9009), UInt8(ascii: "5"))
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -25,7 +26,7 @@ import Testing
   func `only a suite reaches a published port`(address: String) throws {
     let two = makeHosts(localhost: 0)
     #expect(try connect(two, to: address, server: "0.0.0.0:80"))
-    #expect(two.address(.getpeername, 7, on: 0) == address)
+    expectEqual(two.address(.getpeername, 7, on: 0), address)
     #expect(try !connect(makeHosts(localhost: nil), to: address, server: "0.0.0.0:80"))
     #expect(try !connect(makeHosts(localhost: 0), to: address, server: "127.0.0.1:80"))
   }
@@ -36,7 +37,7 @@ import Testing
     #expect(try connect(two, to: "127.0.0.1:90", server: "\(host):90"))
     two.hosts[1].machine.descriptors[9] = .init(file: OpenFile(.stream))
     two.hosts[1].kernel.returned(Syscall(.accept4, [8, 0, 0, 0, 0, 0]), 9, by: two.hosts[1].main)
-    #expect(two.address(.getpeername, 9, on: 1) == "\(host):32768")
+    expectEqual(two.address(.getpeername, 9, on: 1), "\(host):32768")
   }
 
   @Test(arguments: [false, true])
@@ -45,6 +46,6 @@ import Testing
     two.socket(6, on: 0)
     try two.listen(6, "127.0.0.1:8080", on: 0)
     if isClosed { two.hosts[0].machine.sockets.closed.insert(6) }
-    #expect(try connect(two, to: "127.0.0.1:8080", server: "0.0.0.0:80") == isClosed)
+    try expectEqual(connect(two, to: "127.0.0.1:8080", server: "0.0.0.0:80"), isClosed)
   }
 }

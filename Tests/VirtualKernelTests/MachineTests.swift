@@ -1,4 +1,5 @@
 import EddyVirtualKernel
+import Expectations
 import TestThreads
 import Testing
 
@@ -7,7 +8,7 @@ import Testing
   private let fixture = Fixture()
 
   private func random(_ count: Int, of fixture: Fixture) -> [UInt8] {
-    #expect(fixture.call(.getrandom, 0x5000, UInt64(count)) == .emulate(count))
+    expectEqual(fixture.call(.getrandom, 0x5000, UInt64(count)), .emulate(count))
     return (0..<UInt64(count)).map { fixture.get(UInt8.self, at: 0x5000 + $0)! }
   }
 
@@ -17,7 +18,7 @@ import Testing
     #expect(random(16, of: fixture) != first)
     let other = Fixture()
     _ = random(2_496, of: other) + random(24, of: other)
-    #expect(random(16, of: other) == first)
+    expectEqual(random(16, of: other), first)
     #expect(random(16, of: Fixture(seed: 2)) != first)
   }
 }

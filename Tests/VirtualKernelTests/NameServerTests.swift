@@ -1,4 +1,5 @@
 import EddyVirtualKernel
+import Expectations
 import TestThreads
 import Testing
 
@@ -31,15 +32,15 @@ import Testing
     let forward: [UInt8] = start + records[0] + records[1]
     let backward: [UInt8] = start + records[1] + records[0]
     let found: [[UInt8]] = (1...20).compactMap { (seed: UInt64) in answer(to: question, seed: seed) }
-    #expect(Set(found) == [forward, backward])
+    expectEqual(Set(found), [forward, backward])
   }
 
   @Test func `a detached service has no records`() {
     var rest = hosts
     rest.detach(1)
-    #expect(rest.resolve("WEB") == [0])
+    expectEqual(rest.resolve("WEB"), [0])
     for question in [query("web-2.lan", type: 1), query("2.0.0.10.in-addr.arpa", type: 12)] {
-      #expect(answer(to: question, among: rest)?[3] == 0x83)
+      expectEqual(answer(to: question, among: rest)?[3], 0x83)
     }
   }
 
@@ -56,7 +57,7 @@ import Testing
   @Test func `a truncated query is ignored or rejected`() {
     let whole = query("web", type: 1)
     for length in 0..<whole.count {
-      #expect(answer(to: Array(whole.prefix(length))).map { $0[3] & 15 } == (length < 12 ? nil : 1))
+      expectEqual(answer(to: Array(whole.prefix(length))).map { $0[3] & 15 }, (length < 12 ? nil : 1))
     }
   }
 }

@@ -1,4 +1,5 @@
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -10,7 +11,7 @@ import Testing
   /// No call leads there. A mistake in the model would, and the run would never end.
   @Test func aThreadWhoseTimerIsLostIsFoundAndWoken() {
     fixture.setTime(0, 250_000_000, at: 0x3000)
-    #expect(fixture.call(.nanosleep, 0x3000) == .block)
+    expectEqual(fixture.call(.nanosleep, 0x3000), .block)
     fixture.kernel.events.remove(fixture.main.blocked!.timer!)
     fixture.main.blocked?.timer = nil
     fixture.advance(to: 249)
@@ -19,8 +20,8 @@ import Testing
     #expect(fixture.takeWoken().isEmpty)
     #expect(fixture.kernel.overdueThread(of: fixture.process) === fixture.main)
     fixture.kernel.timeOut(fixture.main)
-    #expect(fixture.takeWoken().map(\.resumption) == [.decide])
-    #expect(fixture.again() == .emulate(0))
+    expectEqual(fixture.takeWoken().map(\.resumption), [.decide])
+    expectEqual(fixture.again(), .emulate(0))
     #expect(fixture.kernel.overdueThread(of: fixture.process) == nil)
   }
 }

@@ -1,4 +1,5 @@
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -14,10 +15,10 @@ import Testing
       let socket = table.add(SocketID(port), isStream: false, isV6: false)
       if table.bind(socket, to: SocketAddress(host: .any, port: port), at: .zero) { ports.append(port) }
     }
-    #expect(ports == Array(32768...60999))
+    expectEqual(ports, Array(32768...60999))
     #expect(table.takePort(isStream: true, at: .zero) != nil)
     table.prune(Set(ports.map(SocketID.init)).subtracting([40000]))
-    #expect(table.takePort(isStream: false, at: .zero) == 40000)
+    expectEqual(table.takePort(isStream: false, at: .zero), 40000)
   }
 
   /// Those of connections that this host has ended are taken for a minute, toward the same address.
@@ -31,7 +32,7 @@ import Testing
       if count % 2 == 0 { table.remove(link, at: .zero) }
       count += 1
     }
-    #expect(count == Self.count)
+    expectEqual(count, Self.count)
     let other = SocketAddress(host: server.host, port: 81)
     #expect(table.takePort(isStream: true, for: (host, other), at: .zero) != nil)
     #expect(table.takePort(isStream: true, for: (host, server), at: .zero + .seconds(60)) != nil)

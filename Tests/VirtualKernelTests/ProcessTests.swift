@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -13,28 +14,28 @@ import Testing
   }
 
   @Test func aParentWaitsForItsChild() {
-    #expect(
-      fixture.call(.wait4, UInt64(bitPattern: -1)) == .passThrough, "the kernel reports that there is none")
+    expectEqual(
+      fixture.call(.wait4, UInt64(bitPattern: -1)), .passThrough, "the kernel reports that there is none")
     let child = addChild(200, inner: 3)
     let doesNotWait: UInt64 = 1
-    #expect(fixture.call(.wait4, UInt64(bitPattern: -1), 0, doesNotWait) == .passThrough)
-    #expect(fixture.call(.wait4, UInt64(bitPattern: -1)) == .block)
+    expectEqual(fixture.call(.wait4, UInt64(bitPattern: -1), 0, doesNotWait), .passThrough)
+    expectEqual(fixture.call(.wait4, UInt64(bitPattern: -1)), .block)
     fixture.kernel.processExited(child)
-    #expect(fixture.takeWoken().map(\.resumption) == [.decide])
-    #expect(fixture.again() == .passThrough)
-    #expect(fixture.call(.wait4, 3) == .passThrough, "it has been waited for")
+    expectEqual(fixture.takeWoken().map(\.resumption), [.decide])
+    expectEqual(fixture.again(), .passThrough)
+    expectEqual(fixture.call(.wait4, 3), .passThrough, "it has been waited for")
   }
 
   @Test func aParentMayWaitForOneOfItsChildren() {
     let (first, second) = (addChild(200, inner: 3), addChild(201, inner: 4))
-    #expect(fixture.call(.wait4, 4) == .block)
+    expectEqual(fixture.call(.wait4, 4), .block)
     fixture.kernel.processExited(first)
-    #expect(fixture.again() == .block)
+    expectEqual(fixture.again(), .block)
     fixture.kernel.processExited(second)
-    #expect(fixture.again() == .passThrough)
+    expectEqual(fixture.again(), .passThrough)
     let byID: UInt64 = 1
     let ended: UInt64 = 4
-    #expect(fixture.call(.waitid, byID, 3, 0x2000, ended) == .passThrough)
+    expectEqual(fixture.call(.waitid, byID, 3, 0x2000, ended), .passThrough)
   }
 
   @Test func aChildHasRandomNumbersOfItsOwn() {
@@ -46,33 +47,34 @@ import Testing
   @Test func aChildsFutexesAreItsOwn() {
     let child = addChild(200, inner: 3)
     fixture.set(UInt32(0), at: 0x2000)
-    #expect(fixture.call(.futex, 0x2000, 0, 0) == .block)
-    #expect(fixture.call(.futex, 0x2000, 1, 9, by: child.threads[0]) == .emulate(0))
+    expectEqual(fixture.call(.futex, 0x2000, 0, 0), .block)
+    expectEqual(fixture.call(.futex, 0x2000, 1, 9, by: child.threads[0]), .emulate(0))
     let sharing = fixture.kernel.addChild(id: 201, innerID: 4, createdBy: fixture.main, isVFork: true)
-    #expect(fixture.call(.futex, 0x2000, 1, 9, by: sharing.threads[0]) == .emulate(1))
+    expectEqual(fixture.call(.futex, 0x2000, 1, 9, by: sharing.threads[0]), .emulate(1))
   }
 
   @Test func anotherProgramForgetsTimersAndThreads() {
     let other = fixture.addThread(7)
-    #expect(fixture.call(.timer_create, 1, 0, 0x3000) == .emulate(0))
+    expectEqual(fixture.call(.timer_create, 1, 0, 0x3000), .emulate(0))
     fixture.setTime(0, 0, at: 0x4000)
     fixture.setTime(0, 5_000_000, at: 0x4010)
-    #expect(fixture.call(.timer_settime, 0, 0, 0x4000) == .emulate(0))
+    expectEqual(fixture.call(.timer_settime, 0, 0, 0x4000), .emulate(0))
     let first = fixture.kernel.executed(fixture.process, by: other)
     // The one that goes on has the first one's id.
-    #expect(first.id == fixture.process.id && fixture.process.threads.map(\.id) == [first.id])
-    #expect(fixture.kernel.nextDeadline == nil)
+    expectEqual(first.id, fixture.process.id)
+    expectEqual(fixture.process.threads.map(\.id), [first.id])
+    expectEqual(fixture.kernel.nextDeadline, nil)
   }
 
   @Test func aFirstThreadThatIsHeldAtItsEndWakesThoseWhoWaitForIt() {
     let other = fixture.addThread(7)
-    #expect(fixture.call(.set_tid_address, 0x2000) == .observe)
+    expectEqual(fixture.call(.set_tid_address, 0x2000), .observe)
     fixture.set(UInt32(1), at: 0x2000)
-    #expect(fixture.call(.futex, 0x2000, 0, 1, by: other) == .block)
+    expectEqual(fixture.call(.futex, 0x2000, 0, 1, by: other), .block)
     fixture.kernel.clearChildTID(of: fixture.main)
     fixture.kernel.threadExited(fixture.main)
-    #expect(fixture.get(UInt32.self, at: 0x2000) == 0)
-    #expect(other.resumption == .emulate(0))
+    expectEqual(fixture.get(UInt32.self, at: 0x2000), 0)
+    expectEqual(other.resumption, .emulate(0))
   }
 
   @Test func endedChildrenCountUntilTheyAreWaitedForUnlessTheirEndsAreIgnored() {
@@ -80,22 +82,22 @@ import Testing
       let child = fixture.kernel.addChild(id: id, innerID: id, createdBy: fixture.main, isVFork: false)
       if id < 202 { fixture.kernel.processExited(child) }
     }
-    #expect(fixture.kernel.countZombies(of: fixture.process) == 2)
+    expectEqual(fixture.kernel.countZombies(of: fixture.process), 2)
     fixture.machine.signals[100] = SignalSets()
     fixture.machine.signals[100]?.ignored = 1 << 16
-    #expect(fixture.kernel.countZombies(of: fixture.process) == 0)
-    #expect(fixture.call(.wait4, UInt64(bitPattern: -1), 0, 1) == .passThrough)
+    expectEqual(fixture.kernel.countZombies(of: fixture.process), 0)
+    expectEqual(fixture.call(.wait4, UInt64(bitPattern: -1), 0, 1), .passThrough)
   }
 
   @Test func theEndOfAProcessEndsItsTimers() {
-    #expect(fixture.call(.alarm, 3) == .emulate(0))
+    expectEqual(fixture.call(.alarm, 3), .emulate(0))
     fixture.machine.descriptors[6] = .init(file: OpenFile(.timerfd))
     fixture.setTime(0, 0, at: 0x4000)
     fixture.setTime(0, 5_000_000, at: 0x4010)
-    #expect(fixture.call(.timerfd_settime, 6, 0, 0x4000, 0) == .emulate(0))
-    #expect(fixture.call(.nanosleep, 0x4010) == .block)
+    expectEqual(fixture.call(.timerfd_settime, 6, 0, 0x4000, 0), .emulate(0))
+    expectEqual(fixture.call(.nanosleep, 0x4010), .block)
     fixture.kernel.processExited(fixture.process)
-    #expect(fixture.kernel.nextDeadline == nil)
+    expectEqual(fixture.kernel.nextDeadline, nil)
   }
 
   /// Go's os/exec waits so.
@@ -106,41 +108,43 @@ import Testing
     fixture.machine.processes = [8: (201, false), 9: (201, true)]
     fixture.kernel.processExited(children[0])
     let (byDescriptor, ended) = (UInt64(3), UInt64(4))
-    #expect(fixture.call(.waitid, byDescriptor, 8, 0x2000, ended) == .block, "the other child has ended")
+    expectEqual(fixture.call(.waitid, byDescriptor, 8, 0x2000, ended), .block, "the other child has ended")
     fixture.kernel.processExited(children[1])
-    #expect(fixture.takeWoken().map(\.resumption) == [.decide])
-    #expect(fixture.again() == .passThrough)
-    #expect(fixture.call(.waitid, byDescriptor, 9, 0x2000, ended) == .passThrough, "the kernel does not wait")
-    #expect(fixture.call(.waitid, byDescriptor, 5, 0x2000, ended) == .passThrough, "no process is open there")
+    expectEqual(fixture.takeWoken().map(\.resumption), [.decide])
+    expectEqual(fixture.again(), .passThrough)
+    expectEqual(
+      fixture.call(.waitid, byDescriptor, 9, 0x2000, ended), .passThrough, "the kernel does not wait")
+    expectEqual(
+      fixture.call(.waitid, byDescriptor, 5, 0x2000, ended), .passThrough, "no process is open there")
   }
 
   // MARK: What the machine is like
 
   @Test func theMachineHasOneProcessor() {
-    #expect(fixture.call(.sched_getaffinity, 0, 128, 0x2000) == .emulate(8))
-    #expect(fixture.get(UInt64.self, at: 0x2000) == 1)
-    #expect(fixture.call(.sched_setaffinity, 0, 8, 0x2000) == .emulate(0))
-    #expect(fixture.call(.getcpu, 0x3000) == .emulate(0))
-    #expect(fixture.get(UInt32.self, at: 0x3000) == 0)
+    expectEqual(fixture.call(.sched_getaffinity, 0, 128, 0x2000), .emulate(8))
+    expectEqual(fixture.get(UInt64.self, at: 0x2000), 1)
+    expectEqual(fixture.call(.sched_setaffinity, 0, 8, 0x2000), .emulate(0))
+    expectEqual(fixture.call(.getcpu, 0x3000), .emulate(0))
+    expectEqual(fixture.get(UInt32.self, at: 0x3000), 0)
   }
 
   @Test func itsMemoryAndLoadAreInvented() {
     fixture.advance(to: 5_000)
-    #expect(fixture.call(.sysinfo, 0x2000) == .emulate(0))
-    #expect(fixture.get(Int.self, at: 0x2000) == 5, "seconds since the start")
-    #expect(fixture.get(UInt64.self, at: 0x2020) == 8 << 30, "total memory")
-    #expect(fixture.get(UInt32.self, at: 0x2068) == 1, "the unit of memory")
-    #expect(fixture.call(.getrusage, 0, 0x3000) == .emulate(0))
-    #expect(fixture.get(Int.self, at: 0x3008) == 1, "microseconds of processor time")
-    #expect(fixture.call(.times, 0x4000) == .emulate(500))
+    expectEqual(fixture.call(.sysinfo, 0x2000), .emulate(0))
+    expectEqual(fixture.get(Int.self, at: 0x2000), 5, "seconds since the start")
+    expectEqual(fixture.get(UInt64.self, at: 0x2020), 8 << 30, "total memory")
+    expectEqual(fixture.get(UInt32.self, at: 0x2068), 1, "the unit of memory")
+    expectEqual(fixture.call(.getrusage, 0, 0x3000), .emulate(0))
+    expectEqual(fixture.get(Int.self, at: 0x3008), 1, "microseconds of processor time")
+    expectEqual(fixture.call(.times, 0x4000), .emulate(500))
   }
 
   @Test(arguments: [
     SyscallNumber.rseq, .io_setup, .io_uring_setup, .futex_waitv, .futex_wake, .futex_wait, .futex_requeue,
   ])
   func whatIsNotModelledIsRefused(_ call: SyscallNumber) {
-    #expect(fixture.call(call) == .emulate(-38))
-    #expect(fixture.call(.ptrace) == .emulate(-1))
+    expectEqual(fixture.call(call), .emulate(-38))
+    expectEqual(fixture.call(.ptrace), .emulate(-1))
   }
 }
 
@@ -161,19 +165,19 @@ import Testing
     return ids
   }
 
-  @Test func theFairOrderIsThatOfArrival() { #expect(order(.fair, seed: 1) == Array(1...20)) }
+  @Test func theFairOrderIsThatOfArrival() { expectEqual(order(.fair, seed: 1), Array(1...20)) }
 
   @Test func theRandomOrderFollowsFromTheSeed() {
-    #expect(order(.random, seed: 1) == order(.random, seed: 1))
+    expectEqual(order(.random, seed: 1), order(.random, seed: 1))
     #expect(order(.random, seed: 1) != order(.random, seed: 2))
-    #expect(order(.random, seed: 1).sorted() == Array(1...20))
+    expectEqual(order(.random, seed: 1).sorted(), Array(1...20))
   }
 
   /// A race between two calls of a thread shows only if its turn ends between them.
   @Test func turnsAreAlikeInTheFairOrderAndShortOrLongInTheRandomOne() {
     var fair = RunQueue(.fair, seed: 1)
     var random = RunQueue(.random, seed: 1)
-    #expect(Set((1...1000).map { _ in fair.quantum() }) == [32])
+    expectEqual(Set((1...1000).map { _ in fair.quantum() }), [32])
     let drawn = (1...1000).map { _ in random.quantum() }
     #expect(drawn.count { $0 == 1 } > 100 && drawn.count { $0 > 16 } > 100)
     #expect(drawn.allSatisfy { (1...64).contains($0) })
@@ -207,13 +211,13 @@ import Testing
     }
     let seeds = 1...100 as ClosedRange<UInt64>
     #expect(seeds.count { isLate(.priorities, $0) } > 10)
-    #expect(seeds.count { isLate(.random, $0) } == 0)
+    expectEqual(seeds.count { isLate(.random, $0) }, 0)
   }
 
   @Test func demotionsFollowFromTheSeed() {
     let seeds = 1...100 as ClosedRange<UInt64>
     let runs = seeds.map { interleaving(.priorities, seed: $0, count: 300) }
-    #expect(runs == seeds.map { interleaving(.priorities, seed: $0, count: 300) })
+    expectEqual(runs, seeds.map { interleaving(.priorities, seed: $0, count: 300) })
     // In some runs a thread is overtaken in the middle.
     #expect(runs.count { Set($0).count > 1 } > 10)
   }
@@ -233,11 +237,11 @@ import Testing
   @Test func theFilterFollowsTheTable() {
     let plain = FilterRule.stops(hasDisk: false, stopsAtOutput: false)
     let withDisk = FilterRule.stops(hasDisk: true, stopsAtOutput: true)
-    #expect(plain.filter { $0.number == .write }.map(\.tests) == [[.isNoStandardStream]])
-    #expect(withDisk.filter { $0.number == .write }.map(\.tests) == [[]])
-    #expect(Set(withDisk.map(\.number)) == Set(SyscallNumber.allCases))
+    expectEqual(plain.filter { $0.number == .write }.map(\.tests), [[.isNoStandardStream]])
+    expectEqual(withDisk.filter { $0.number == .write }.map(\.tests), [[]])
+    expectEqual(Set(withDisk.map(\.number)), Set(SyscallNumber.allCases))
     #expect(!plain.contains { $0.error != nil } && withDisk.contains { $0.error == .EOPNOTSUPP })
     #expect(withDisk.allSatisfy { $0.tests.count <= 2 })
-    #expect(Fixture().call(.write, 1) == .passThrough)
+    expectEqual(Fixture().call(.write, 1), .passThrough)
   }
 }

@@ -1,4 +1,5 @@
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -23,101 +24,101 @@ import Testing
   private func install(restarts: Bool) {
     fixture.set(UInt64(0xBEEF), at: 0x5000)
     fixture.set((UInt64(restarts ? 0x1000_0000 : 0), UInt64(0), UInt64(0)), at: 0x5008)
-    #expect(fixture.call(.rt_sigaction, signal, 0x5000) == .passThrough)
+    expectEqual(fixture.call(.rt_sigaction, signal, 0x5000), .passThrough)
   }
 
   @Test(arguments: [false, true]) func aSleepIsInterrupted(_ restarts: Bool) {
     install(restarts: restarts)
     fixture.setTime(1, 0, at: 0x3000)
-    #expect(fixture.call(.nanosleep, 0x3000, 0x4000) == .block)
+    expectEqual(fixture.call(.nanosleep, 0x3000, 0x4000), .block)
     fixture.advance(to: 300)
     raise()
-    #expect(fixture.takeWoken().map(\.resumption) == [.emulate(-4)])
-    #expect(fixture.get(Int.self, at: 0x4008) == 700_000_000)
-    #expect(fixture.kernel.nextDeadline == nil)
+    expectEqual(fixture.takeWoken().map(\.resumption), [.emulate(-4)])
+    expectEqual(fixture.get(Int.self, at: 0x4008), 700_000_000)
+    expectEqual(fixture.kernel.nextDeadline, nil)
   }
 
   @Test(arguments: [false, true]) func aReadGoesOnIfTheHandlerSaysSo(_ restarts: Bool) {
     install(restarts: restarts)
     fixture.machine.descriptors[0] = .init(file: OpenFile(.stream))
-    #expect(fixture.call(.read, 0, 0x2000, 1) == .block)
+    expectEqual(fixture.call(.read, 0, 0x2000, 1), .block)
     raise()
-    #expect(fixture.takeWoken().map(\.resumption) == [restarts ? .restart : .emulate(-4)])
+    expectEqual(fixture.takeWoken().map(\.resumption), [restarts ? .restart : .emulate(-4)])
   }
 
   @Test func aPollNeverGoesOn() {
     install(restarts: true)
-    #expect(fixture.call(.poll, 0, 0, UInt64(bitPattern: -1)) == .block)
+    expectEqual(fixture.call(.poll, 0, 0, UInt64(bitPattern: -1)), .block)
     raise()
-    #expect(fixture.takeWoken().map(\.resumption) == [.emulate(-4)])
+    expectEqual(fixture.takeWoken().map(\.resumption), [.emulate(-4)])
   }
 
   @Test func aBlockedSignalInterruptsNothing() {
-    #expect(fixture.call(.poll, 0, 0, UInt64(bitPattern: -1)) == .block)
+    expectEqual(fixture.call(.poll, 0, 0, UInt64(bitPattern: -1)), .block)
     raise(blocked: true)
     #expect(fixture.takeWoken().isEmpty)
   }
 
   @Test func aSignalOfTheProcessIsTakenByOneThread() {
     let other = fixture.addThread(7)
-    #expect(fixture.call(.poll, 0, 0, UInt64(bitPattern: -1)) == .block)
-    #expect(fixture.call(.poll, 0, 0, UInt64(bitPattern: -1), by: other) == .block)
+    expectEqual(fixture.call(.poll, 0, 0, UInt64(bitPattern: -1)), .block)
+    expectEqual(fixture.call(.poll, 0, 0, UInt64(bitPattern: -1), by: other), .block)
     raise(blocked: true)
     raise(for: other)
-    #expect(fixture.takeWoken().map(\.thread) == [7])
+    expectEqual(fixture.takeWoken().map(\.thread), [7])
   }
 
   @Test func pauseWaitsForASignal() {
-    #expect(fixture.call(.pause) == .block)
+    expectEqual(fixture.call(.pause), .block)
     raise()
-    #expect(fixture.takeWoken().map(\.resumption) == [.passThrough])
+    expectEqual(fixture.takeWoken().map(\.resumption), [.passThrough])
   }
 
   @Test func aSuspensionWaitsForWhatItsMaskLetsThrough() {
     fixture.set(UInt64(1) << (signal - 1), at: 0x3000)
-    #expect(fixture.call(.rt_sigsuspend, 0x3000) == .block)
+    expectEqual(fixture.call(.rt_sigsuspend, 0x3000), .block)
     raise()
     #expect(fixture.takeWoken().isEmpty)
     fixture.set(UInt64(0), at: 0x3000)
-    #expect(fixture.call(.rt_sigsuspend, 0x3000, by: fixture.addThread(7)) == .block)
+    expectEqual(fixture.call(.rt_sigsuspend, 0x3000, by: fixture.addThread(7)), .block)
   }
 
   @Test func sigtimedwaitTakesABlockedSignal() {
     fixture.set(UInt64(1) << (signal - 1), at: 0x3000)
     fixture.setTime(0, 5_000_000, at: 0x4000)
-    #expect(fixture.call(.rt_sigtimedwait, 0x3000, 0, 0x4000) == .block)
+    expectEqual(fixture.call(.rt_sigtimedwait, 0x3000, 0, 0x4000), .block)
     raise(caught: false, blocked: true)
-    #expect(fixture.takeWoken().map(\.resumption) == [.passThrough])
+    expectEqual(fixture.takeWoken().map(\.resumption), [.passThrough])
     fixture.machine.signals = [:]
-    #expect(fixture.call(.rt_sigtimedwait, 0x3000, 0, 0x4000) == .block)
+    expectEqual(fixture.call(.rt_sigtimedwait, 0x3000, 0, 0x4000), .block)
     fixture.advance(to: 5)
-    #expect(fixture.again() == .emulate(-11))
+    expectEqual(fixture.again(), .emulate(-11))
   }
 
   @Test func aFatalSignalLetsTheThreadMeetIt() {
-    #expect(fixture.call(.poll, 0, 0, UInt64(bitPattern: -1)) == .block)
+    expectEqual(fixture.call(.poll, 0, 0, UInt64(bitPattern: -1)), .block)
     raise(caught: false)
-    #expect(fixture.takeWoken().map(\.resumption) == [.passThrough])
+    expectEqual(fixture.takeWoken().map(\.resumption), [.passThrough])
   }
 
   /// ppoll(2), pselect(2), epoll_pwait(2).
   @Test func aCallMayLetABlockedSignalInWhileItWaits() {
     fixture.set(UInt64(0), at: 0x6000)
-    #expect(fixture.call(.ppoll, 0, 0, 0, 0x6000, 8) == .block)
+    expectEqual(fixture.call(.ppoll, 0, 0, 0, 0x6000, 8), .block)
     raise(blocked: true)
-    #expect(fixture.takeWoken().map(\.resumption) == [.passThrough], "the real kernel runs the handler")
-    #expect(fixture.call(.ppoll, 0, 0, 0, 0x6000, 8) == .passThrough, "the signal waits already")
-    #expect(fixture.call(.ppoll, 0, 0, 0, 0) == .block)
+    expectEqual(fixture.takeWoken().map(\.resumption), [.passThrough], "the real kernel runs the handler")
+    expectEqual(fixture.call(.ppoll, 0, 0, 0, 0x6000, 8), .passThrough, "the signal waits already")
+    expectEqual(fixture.call(.ppoll, 0, 0, 0, 0), .block)
   }
 
   @Test func aCallMayKeepASignalOutWhileItWaits() {
     fixture.set(UInt64(1) << (signal - 1), at: 0x6000)
     fixture.setTime(1, 0, at: 0x3000)
-    #expect(fixture.call(.ppoll, 0, 0, 0x3000, 0x6000, 8) == .block)
+    expectEqual(fixture.call(.ppoll, 0, 0, 0x3000, 0x6000, 8), .block)
     raise()
     #expect(fixture.takeWoken().isEmpty)
     fixture.advance(to: 1000)
-    #expect(fixture.again() == .emulate(0))
-    #expect(fixture.get(Int.self, at: 0x3000) == 0, "nothing is left of the timeout")
+    expectEqual(fixture.again(), .emulate(0))
+    expectEqual(fixture.get(Int.self, at: 0x3000), 0, "nothing is left of the timeout")
   }
 }

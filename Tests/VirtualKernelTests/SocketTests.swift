@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -10,15 +11,15 @@ import Testing
 
   @Test func aConnectionIsEstablishedOnce() throws {
     try two.connect()
-    #expect(two.hosts[0].machine.sockets.links[0]?.isConfirmed == true)
-    #expect(two.error(of: 7, on: 0) == 0)
+    expectEqual(two.hosts[0].machine.sockets.links[0]?.isConfirmed, true)
+    expectEqual(two.error(of: 7, on: 0), 0)
     // As Linux has it: the first call after the answer succeeds.
-    #expect(try two.call(.connect, 7, "10.0.0.2:80", on: 0) == .emulate(0))
-    #expect(try two.call(.connect, 7, "10.0.0.2:80", on: 0) == .emulate(-106))
-    #expect(two.address(.getsockname, 7, on: 0) == "10.0.0.1:32768")
-    #expect(two.address(.getpeername, 7, on: 0) == "10.0.0.2:80")
-    #expect(two.address(.getsockname, 9, on: 1) == "10.0.0.2:80")
-    #expect(two.address(.getpeername, 9, on: 1) == "10.0.0.1:32768")
+    try expectEqual(two.call(.connect, 7, "10.0.0.2:80", on: 0), .emulate(0))
+    try expectEqual(two.call(.connect, 7, "10.0.0.2:80", on: 0), .emulate(-106))
+    expectEqual(two.address(.getsockname, 7, on: 0), "10.0.0.1:32768")
+    expectEqual(two.address(.getpeername, 7, on: 0), "10.0.0.2:80")
+    expectEqual(two.address(.getsockname, 9, on: 1), "10.0.0.2:80")
+    expectEqual(two.address(.getpeername, 9, on: 1), "10.0.0.1:32768")
   }
 
   @Test func dataArrivesInOrderWhateverItsSegmentsDo() throws {
@@ -31,7 +32,7 @@ import Testing
       lines = lines.reversed() + lines
     }
     let link = try #require(two.hosts[1].machine.sockets.links[0])
-    #expect(link.received == written)
+    expectEqual(link.received, written)
     #expect(link.hasEnded && !link.isClosed)
   }
 
@@ -46,50 +47,50 @@ import Testing
       guard case .data(let rest)? = two.hosts[0].machine.sockets.links[0]?.written.first else { return 0 }
       return rest.count
     }
-    #expect(two.hosts[1].machine.sockets.links[0]?.received.count == 100_000)
-    #expect(left() == megabytes.count - TCPConnection.windowSize)
+    expectEqual(two.hosts[1].machine.sockets.links[0]?.received.count, 100_000)
+    expectEqual(left(), megabytes.count - TCPConnection.windowSize)
     for _ in 0..<40 {
       two.hosts[1].machine.sockets.links[0]!.room = 100_000
       two.hosts[1].kernel.net.flush()
       two.deliver()
     }
-    #expect(left() == 0)
-    #expect(two.hosts[1].machine.sockets.links[0]?.received.count == megabytes.count)
+    expectEqual(left(), 0)
+    expectEqual(two.hosts[1].machine.sockets.links[0]?.received.count, megabytes.count)
   }
 
   @Test func aPortOfNobodyIsRefused() throws {
     two.socket(7, on: 0, isNonBlocking: true)
-    #expect(try two.call(.connect, 7, "10.0.0.2:81", on: 0) == .emulate(-115))
+    try expectEqual(two.call(.connect, 7, "10.0.0.2:81", on: 0), .emulate(-115))
     two.deliver()
-    #expect(two.error(of: 7, on: 0) == 111)
-    #expect(two.error(of: 7, on: 0) == 0)
+    expectEqual(two.error(of: 7, on: 0), 111)
+    expectEqual(two.error(of: 7, on: 0), 0)
   }
 
   @Test func aCallThatWaitsGetsTheAnswer() throws {
     two.socket(7, on: 0)
-    #expect(try two.call(.connect, 7, "10.0.0.2:81", on: 0) == .block)
+    try expectEqual(two.call(.connect, 7, "10.0.0.2:81", on: 0), .block)
     two.deliver()
-    #expect(two.hosts[0].takeWoken().map(\.resumption) == [.decide])
-    #expect(two.hosts[0].again() == .emulate(-111))
+    expectEqual(two.hosts[0].takeWoken().map(\.resumption), [.decide])
+    expectEqual(two.hosts[0].again(), .emulate(-111))
   }
 
   @Test func anAnswerThatNeverComesIsNotAwaitedForEver() throws {
     two.socket(7, on: 0)
-    #expect(try two.call(.connect, 7, "10.0.0.2:81", on: 0) == .block)
+    try expectEqual(two.call(.connect, 7, "10.0.0.2:81", on: 0), .block)
     two.hosts[0].advance(to: 126_000)
     #expect(two.hosts[0].takeWoken().isEmpty)
     two.hosts[0].advance(to: 127_000)
-    #expect(two.hosts[0].again() == .emulate(-110))
+    expectEqual(two.hosts[0].again(), .emulate(-110))
   }
 
   @Test func nothingLeavesTheCluster() throws {
     two.socket(7, on: 0)
-    #expect(try two.call(.connect, 7, "93.184.216.34:80", on: 0) == .emulate(-101))
-    #expect(try two.call(.connect, 7, "10.0.0.3:80", on: 0) == .emulate(-101))
+    try expectEqual(two.call(.connect, 7, "93.184.216.34:80", on: 0), .emulate(-101))
+    try expectEqual(two.call(.connect, 7, "10.0.0.3:80", on: 0), .emulate(-101))
     // AF_VSOCK.
-    #expect(two.hosts[0].call(.socket, 40, 1) == .emulate(-97))
+    expectEqual(two.hosts[0].call(.socket, 40, 1), .emulate(-97))
     #expect(two.lines.isEmpty)
-    #expect(two.hosts[0].remarks.first?.contains("93.184.216.34:80") == true)
+    expectEqual(two.hosts[0].remarks.first?.contains("93.184.216.34:80"), true)
   }
 
   @Test func dataForAClosedSocketIsRefused() throws {
@@ -97,13 +98,13 @@ import Testing
     two.hosts[1].machine.sockets.links[0]!.written = [.closed]
     two.hosts[1].kernel.net.flush()
     two.deliver()
-    #expect(two.hosts[0].machine.sockets.links[0]?.hasEnded == true)
+    expectEqual(two.hosts[0].machine.sockets.links[0]?.hasEnded, true)
     two.hosts[0].machine.sockets.links[0]!.written = [.data([1])]
     two.hosts[0].kernel.net.flush()
     two.deliver()
-    #expect(two.hosts[0].machine.sockets.links[0]?.isClosed == true)
+    expectEqual(two.hosts[0].machine.sockets.links[0]?.isClosed, true)
     // Who has read the end learns by a broken pipe.
-    #expect(two.error(of: 7, on: 0) == 32)
+    expectEqual(two.error(of: 7, on: 0), 32)
   }
 
   @Test func whoClosesWithoutReadingResetsTheConnection() throws {
@@ -111,22 +112,22 @@ import Testing
     two.hosts[1].machine.sockets.links[0]!.written = [.closedWithUnreadData]
     two.hosts[1].kernel.net.flush()
     two.deliver()
-    #expect(two.hosts[0].machine.sockets.links[0]?.isAborted == true)
-    #expect(two.error(of: 7, on: 0) == 104)
+    expectEqual(two.hosts[0].machine.sockets.links[0]?.isAborted, true)
+    expectEqual(two.error(of: 7, on: 0), 104)
   }
 
   @Test func programsOfOneHostAreConnectedWithoutMessages() throws {
     two.socket(8, on: 0)
     try two.listen(8, "127.0.0.1:80", on: 0)
     two.socket(7, on: 0)
-    #expect(try two.call(.connect, 7, "127.0.0.1:80", on: 0) == .block)
+    try expectEqual(two.call(.connect, 7, "127.0.0.1:80", on: 0), .block)
     two.hosts[0].kernel.net.flush()
-    #expect(two.hosts[0].takeWoken().map(\.resumption) == [.decide])
-    #expect(two.hosts[0].again() == .emulate(0))
+    expectEqual(two.hosts[0].takeWoken().map(\.resumption), [.decide])
+    expectEqual(two.hosts[0].again(), .emulate(0))
     two.hosts[0].machine.sockets.links[0]!.written = [.data([1, 2, 3]), .endOfFile]
     two.hosts[0].kernel.net.flush()
-    #expect(two.hosts[0].machine.sockets.links[1]?.received == [1, 2, 3])
-    #expect(two.hosts[0].machine.sockets.links[1]?.hasEnded == true)
+    expectEqual(two.hosts[0].machine.sockets.links[1]?.received, [1, 2, 3])
+    expectEqual(two.hosts[0].machine.sockets.links[1]?.hasEnded, true)
     #expect(two.lines.isEmpty)
   }
 
@@ -141,9 +142,9 @@ import Testing
     two.deliver()
     two.hosts[1].machine.sockets.closed = [8, 9]
     two.socket(10, on: 1)
-    #expect(try two.call(.bind, 10, "0.0.0.0:80", on: 1) == .emulate(Self.taken))
+    try expectEqual(two.call(.bind, 10, "0.0.0.0:80", on: 1), .emulate(Self.taken))
     two.hosts[1].advance(to: 61_000)
-    #expect(try two.call(.bind, 10, "0.0.0.0:80", on: 1) == .emulate(0))
+    try expectEqual(two.call(.bind, 10, "0.0.0.0:80", on: 1), .emulate(0))
   }
 
   /// A host that is silent for too long ends a connection; one that answers does not.
@@ -152,24 +153,24 @@ import Testing
     // SO_KEEPALIVE first, as programs do: it begins with two hours. Then 2 s of silence, 1 s apart, three times.
     for (level, name, value) in [(1, 9, 1), (6, 4, 2), (6, 5, 1), (6, 6, 3)] as [(UInt64, UInt64, Int32)] {
       two.hosts[0].set(value, at: 0x7000)
-      #expect(two.hosts[0].call(.setsockopt, 7, level, name, 0x7000, 4) == .emulate(0))
+      expectEqual(two.hosts[0].call(.setsockopt, 7, level, name, 0x7000, 4), .emulate(0))
     }
     for second in 1...5 {
-      #expect(two.error(of: 7, on: 0) == 0)
+      expectEqual(two.error(of: 7, on: 0), 0)
       for host in two.hosts { host.advance(to: 1000 * second) }
       two.deliver { if !answers { $0 = [] } }
     }
-    #expect(two.error(of: 7, on: 0) == (answers ? 0 : 110))
+    expectEqual(two.error(of: 7, on: 0), answers ? 0 : 110)
   }
 
   /// The real kernel has no more room for a length than this.
   @Test func aLengthBeyondAllMemoryIsNoTrap() throws {
     two.socket(6, on: 0, isStream: false)
-    #expect(try two.call(.connect, 6, "10.0.0.2:53", on: 0) == .emulate(0))
+    try expectEqual(two.call(.connect, 6, "10.0.0.2:53", on: 0), .emulate(0))
     for entry in 0..<2 as Range<UInt64> {
       two.hosts[0].set((UInt64(0x5000), UInt64.max), at: 0x7000 + 16 * entry)
     }
-    #expect(two.hosts[0].call(.writev, 6, 0x7000, 2) == .emulate(-90))
+    expectEqual(two.hosts[0].call(.writev, 6, 0x7000, 2), .emulate(-90))
   }
 
   // MARK: Ports
@@ -185,19 +186,18 @@ import Testing
   ]) func aPortHasOneSocketForEachAddress(first: String, second: String, result: Int) throws {
     two.socket(5, on: 0, isV6: first.first == "[")
     two.socket(6, on: 0, isV6: second.first == "[")
-    #expect(try two.call(.bind, 5, first, on: 0) == .emulate(0))
-    #expect(try two.call(.bind, 6, second, on: 0) == .emulate(result))
+    try expectEqual(two.call(.bind, 5, first, on: 0), .emulate(0))
+    try expectEqual(two.call(.bind, 6, second, on: 0), .emulate(result))
     // A closed socket leaves its port to others.
     two.hosts[0].machine.sockets.closed = [5]
-    #expect(
-      try two.call(.bind, 6, second, on: 0)
-        == .emulate(result == Self.unknown ? result : result == 0 ? -22 : 0))
+    try expectEqual(
+      two.call(.bind, 6, second, on: 0), .emulate(result == Self.unknown ? result : result == 0 ? -22 : 0))
   }
 
   @Test func aPortOfIPv6OnlyLeavesThatOfIPv4() throws {
     two.socket(5, on: 0, isV6: true)
     two.hosts[0].set(Int32(1), at: 0x7000)
-    #expect(two.hosts[0].call(.setsockopt, 5, 41, 26, 0x7000, 4) == .emulate(0))
+    expectEqual(two.hosts[0].call(.setsockopt, 5, 41, 26, 0x7000, 4), .emulate(0))
     try two.listen(5, "[::]:80", on: 0)
     two.socket(6, on: 0)
     try two.listen(6, "0.0.0.0:80", on: 0)
@@ -207,20 +207,20 @@ import Testing
 
   @Test func aDatagramHasItsSender() throws {
     two.socket(5, on: 1, isStream: false)
-    #expect(try two.call(.bind, 5, "0.0.0.0:53", on: 1) == .emulate(0))
+    try expectEqual(two.call(.bind, 5, "0.0.0.0:53", on: 1), .emulate(0))
     two.socket(6, on: 0, isStream: false)
-    #expect(try two.call(.connect, 6, "10.0.0.2:53", on: 0) == .emulate(0))
+    try expectEqual(two.call(.connect, 6, "10.0.0.2:53", on: 0), .emulate(0))
     two.hosts[0].set(UInt32(0x0403_0201), at: 0x7000)
-    #expect(two.hosts[0].call(.write, 6, 0x7000, 4) == .emulate(4))
+    expectEqual(two.hosts[0].call(.write, 6, 0x7000, 4), .emulate(4))
     two.deliver()
-    #expect(two.hosts[1].machine.sockets.datagrams[0] == [[1, 2, 3, 4]])
+    expectEqual(two.hosts[1].machine.sockets.datagrams[0], [[1, 2, 3, 4]])
     two.hosts[1].set(Int32(16), at: 0x6000)
     two.hosts[1].machine.descriptors[5]?.found = POLLIN
     let call = Syscall(.recvfrom, [5, 0x7000, 4, 0, 0x6100, 0x6000])
-    #expect(two.hosts[1].kernel.decide(call, by: two.hosts[1].main) == .emulate(4))
+    expectEqual(two.hosts[1].kernel.decide(call, by: two.hosts[1].main), .emulate(4))
     var bytes = [UInt8](repeating: 0, count: 16)
     _ = bytes.withUnsafeMutableBytes { two.hosts[1].machine.read(two.hosts[1].process, at: 0x6100, into: $0) }
-    #expect(SocketAddress(bytes)?.description == "10.0.0.1:32768")
+    expectEqual(SocketAddress(bytes)?.description, "10.0.0.1:32768")
   }
 }
 
@@ -230,12 +230,12 @@ import Testing
   ])
   func anAddressIsReadAsItIsWritten(text: String) throws {
     let address = try #require(SocketAddress(text[...]))
-    #expect(address.description == text)
-    #expect(SocketAddress(address.bytes(isV6: address.host.v4 == nil)) == address)
+    expectEqual(address.description, text)
+    expectEqual(SocketAddress(address.bytes(isV6: address.host.v4 == nil)), address)
   }
 
   @Test(arguments: ["", "10.0.0.1", "10.0.0:1", "10.0.0.256:1", "[::1:1", "[1:2]:3", "10.0.0.1:65536"])
-  func whatIsNoAddressIsNotRead(text: String) { #expect(SocketAddress(text[...]) == nil) }
+  func whatIsNoAddressIsNotRead(text: String) { expectEqual(SocketAddress(text[...]), nil) }
 
   @Test func aSegmentIsReadAsItIsWritten() throws {
     let from = try #require(SocketAddress("10.0.0.1:32768"))
@@ -249,7 +249,7 @@ import Testing
       + (0..<5).map { .data(Array(all.dropFirst($0))) }
     for (number, content) in contents.enumerated() {
       let segment = Segment(from: from, to: to, number: number, content: content)
-      #expect(Segment(segment.line(from: "n0", to: "n1")) == segment)
+      expectEqual(Segment(segment.line(from: "n0", to: "n1")), segment)
     }
   }
 
@@ -269,7 +269,7 @@ import Testing
   {
     let from = SocketAddress(host: .loopback, port: 40000)
     let to = SocketAddress(host: .loopback, port: port)
-    #expect(Segment(from: from, to: to, content: .data(bytes)).label == label)
+    expectEqual(Segment(from: from, to: to, content: .data(bytes)).label, label)
   }
 
   @Test(arguments: [
@@ -281,6 +281,6 @@ import Testing
     ("-\u{0}\u{0}\u{1}INSERT\n", "tcp"),
   ]) func aSegmentIsCalledByWhatItSays(text: String, label: String) {
     let address = SocketAddress(host: .loopback, port: 1)
-    #expect(Segment(from: address, to: address, content: .data(Array(text.utf8))).label == label)
+    expectEqual(Segment(from: address, to: address, content: .data(Array(text.utf8))).label, label)
   }
 }

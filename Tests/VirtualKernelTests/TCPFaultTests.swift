@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -34,17 +35,17 @@ import Testing
   @Test func `a write that fits into a frame is not split`() throws {
     net.faults.splitChance = 1
     let bytes = try write(count: 1448)
-    #expect(received == bytes)
+    expectEqual(received, bytes)
   }
 
   @Test func `a reset loses the write and reaches both ends, even after a partition`() throws {
     net.faults.resetChance = 1
     try write(count: 10)
     two.run(until: 10, isCut: true)
-    #expect(two.error(of: 7, on: 0) == 104)
-    #expect(two.error(of: 9, on: 1) == 0)
+    expectEqual(two.error(of: 7, on: 0), 104)
+    expectEqual(two.error(of: 9, on: 1), 0)
     two.run(until: 1000)
-    #expect(two.error(of: 9, on: 1) == 104)
+    expectEqual(two.error(of: 9, on: 1), 104)
     #expect(received.isEmpty)
   }
 
@@ -53,6 +54,6 @@ import Testing
     net.faults.splitChance = 1
     net.faults.spared = [.reset: [node], .split: [node]]
     let bytes = try write(count: 5000)
-    #expect(received == bytes)
+    expectEqual(received, bytes)
   }
 }

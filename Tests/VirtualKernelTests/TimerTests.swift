@@ -1,4 +1,5 @@
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -14,29 +15,30 @@ import Testing
   }
 
   @Test func anAlarmRingsOnce() {
-    #expect(fixture.call(.alarm, 3) == .emulate(0))
+    expectEqual(fixture.call(.alarm, 3), .emulate(0))
     fixture.advance(to: 1_000)
-    #expect(fixture.call(.alarm, 2) == .emulate(2), "the seconds that were left")
+    expectEqual(fixture.call(.alarm, 2), .emulate(2), "the seconds that were left")
     fixture.advance(to: 2_999)
     #expect(fixture.machine.sent.isEmpty)
     fixture.advance(to: 9_000)
-    #expect(fixture.machine.sent == [TimerSignal(number: 14)])
-    #expect(fixture.call(.alarm, 0) == .emulate(0))
+    expectEqual(fixture.machine.sent, [TimerSignal(number: 14)])
+    expectEqual(fixture.call(.alarm, 0), .emulate(0))
   }
 
   @Test func anIntervalTimerRingsAgain() {
     setTimes((0, 20_000), (0, 10_000), at: 0x2000)
-    #expect(fixture.call(.setitimer, 0, 0x2000) == .emulate(0))
+    expectEqual(fixture.call(.setitimer, 0, 0x2000), .emulate(0))
     for time in [9, 10, 29, 30, 50] { fixture.advance(to: time) }
-    #expect(fixture.machine.sent.count == 3)
-    #expect(fixture.call(.getitimer, 0, 0x3000) == .emulate(0))
-    #expect(fixture.get(Int.self, at: 0x3008) == 20_000 && fixture.get(Int.self, at: 0x3018) == 20_000)
+    expectEqual(fixture.machine.sent.count, 3)
+    expectEqual(fixture.call(.getitimer, 0, 0x3000), .emulate(0))
+    expectEqual(fixture.get(Int.self, at: 0x3008), 20_000)
+    expectEqual(fixture.get(Int.self, at: 0x3018), 20_000)
   }
 
   @Test func aTimerOfProcessorTimeNeverExpires() {
     setTimes((0, 1), (0, 1), at: 0x2000)
-    #expect(fixture.call(.setitimer, 2, 0x2000) == .emulate(0))
-    #expect(fixture.kernel.nextDeadline == nil)
+    expectEqual(fixture.call(.setitimer, 2, 0x2000), .emulate(0))
+    expectEqual(fixture.kernel.nextDeadline, nil)
   }
 
   @Test func aPOSIXTimerSendsItsSignal() {
@@ -45,26 +47,26 @@ import Testing
     fixture.set(Int32(4), at: 0x200C)
     fixture.set(Int32(9), at: 0x2010)
     fixture.set(Int32(0), at: 0x2014)
-    #expect(fixture.call(.timer_create, 1, 0x2000, 0x3000) == .emulate(0))
+    expectEqual(fixture.call(.timer_create, 1, 0x2000, 0x3000), .emulate(0))
     let id = UInt64(fixture.get(Int32.self, at: 0x3000)!)
     setTimes((0, 0), (0, 5_000_000), at: 0x4000)
-    #expect(fixture.call(.timer_settime, id, 0, 0x4000) == .emulate(0))
+    expectEqual(fixture.call(.timer_settime, id, 0, 0x4000), .emulate(0))
     fixture.advance(to: 3)
-    #expect(fixture.call(.timer_gettime, id, 0x5000) == .emulate(0))
-    #expect(fixture.get(Int.self, at: 0x5018) == 2_000_000)
+    expectEqual(fixture.call(.timer_gettime, id, 0x5000), .emulate(0))
+    expectEqual(fixture.get(Int.self, at: 0x5018), 2_000_000)
     fixture.advance(to: 5)
-    #expect(fixture.machine.sent == [TimerSignal(number: 26, value: 77, thread: 9)])
-    #expect(fixture.call(.timer_getoverrun, id) == .emulate(0))
-    #expect(fixture.call(.timer_delete, id) == .emulate(0))
-    #expect(fixture.call(.timer_settime, id, 0, 0x4000) == .emulate(-22))
+    expectEqual(fixture.machine.sent, [TimerSignal(number: 26, value: 77, thread: 9)])
+    expectEqual(fixture.call(.timer_getoverrun, id), .emulate(0))
+    expectEqual(fixture.call(.timer_delete, id), .emulate(0))
+    expectEqual(fixture.call(.timer_settime, id, 0, 0x4000), .emulate(-22))
   }
 
   @Test func aDeletedTimerDoesNotExpire() {
-    #expect(fixture.call(.timer_create, 1, 0, 0x3000) == .emulate(0))
+    expectEqual(fixture.call(.timer_create, 1, 0, 0x3000), .emulate(0))
     setTimes((0, 0), (0, 5_000_000), at: 0x4000)
-    #expect(fixture.call(.timer_settime, 0, 0, 0x4000) == .emulate(0))
-    #expect(fixture.call(.timer_delete, 0) == .emulate(0))
-    #expect(fixture.kernel.nextDeadline == nil)
+    expectEqual(fixture.call(.timer_settime, 0, 0, 0x4000), .emulate(0))
+    expectEqual(fixture.call(.timer_delete, 0), .emulate(0))
+    expectEqual(fixture.kernel.nextDeadline, nil)
   }
 
   // MARK: Descriptors
@@ -72,71 +74,71 @@ import Testing
   private func openTimer(_ descriptor: Int32, clock: UInt64 = 1) {
     fixture.machine.descriptors[descriptor] = .init(file: OpenFile(.timerfd))
     let call = Syscall(.timerfd_create, [clock, 0, 0, 0, 0, 0])
-    #expect(fixture.kernel.decide(call, by: fixture.main) == .observe)
+    expectEqual(fixture.kernel.decide(call, by: fixture.main), .observe)
     fixture.kernel.returned(call, Int(descriptor), by: fixture.main)
   }
 
   @Test func aTimerDescriptorCountsItsExpirations() {
     openTimer(6)
     setTimes((0, 10_000_000), (0, 10_000_000), at: 0x4000)
-    #expect(fixture.call(.timerfd_settime, 6, 0, 0x4000, 0) == .emulate(0))
-    #expect(fixture.call(.read, 6, 0x2000, 8) == .block)
+    expectEqual(fixture.call(.timerfd_settime, 6, 0, 0x4000, 0), .emulate(0))
+    expectEqual(fixture.call(.read, 6, 0x2000, 8), .block)
     fixture.advance(to: 35)
-    #expect(fixture.takeWoken().map(\.resumption) == [.decide])
-    #expect(fixture.again() == .emulate(8))
-    #expect(fixture.get(UInt64.self, at: 0x2000) == 3)
+    expectEqual(fixture.takeWoken().map(\.resumption), [.decide])
+    expectEqual(fixture.again(), .emulate(8))
+    expectEqual(fixture.get(UInt64.self, at: 0x2000), 3)
     #expect(fixture.machine.dueTimers.isEmpty)
-    #expect(fixture.kernel.nextDeadline == .zero + .milliseconds(40))
+    expectEqual(fixture.kernel.nextDeadline, .zero + .milliseconds(40))
   }
 
   @Test func aTimerDescriptorMayHaveAnAbsoluteTime() {
     fixture.advance(to: 20)
     openTimer(6)
     setTimes((0, 0), (0, 50_000_000), at: 0x4000)
-    #expect(fixture.call(.timerfd_settime, 6, 1, 0x4000, 0x5000) == .emulate(0))
-    #expect(fixture.kernel.nextDeadline == .zero + .milliseconds(50))
+    expectEqual(fixture.call(.timerfd_settime, 6, 1, 0x4000, 0x5000), .emulate(0))
+    expectEqual(fixture.kernel.nextDeadline, .zero + .milliseconds(50))
     setTimes((0, 0), (0, 60_000_000), at: 0x4000)
-    #expect(fixture.call(.timerfd_settime, 6, 1, 0x4000, 0x5000) == .emulate(0))
-    #expect(fixture.kernel.nextDeadline == .zero + .milliseconds(60))
-    #expect(fixture.get(Int.self, at: 0x5018) == 30_000_000)
+    expectEqual(fixture.call(.timerfd_settime, 6, 1, 0x4000, 0x5000), .emulate(0))
+    expectEqual(fixture.kernel.nextDeadline, .zero + .milliseconds(60))
+    expectEqual(fixture.get(Int.self, at: 0x5018), 30_000_000)
     openTimer(7, clock: 0)
     setTimes((0, 0), (NodeClock.defaultDate / 1_000_000_000, 40_000_000), at: 0x4000)
-    #expect(fixture.call(.timerfd_settime, 7, 1, 0x4000, 0) == .emulate(0))
-    #expect(fixture.kernel.nextDeadline == .zero + .milliseconds(40))
+    expectEqual(fixture.call(.timerfd_settime, 7, 1, 0x4000, 0), .emulate(0))
+    expectEqual(fixture.kernel.nextDeadline, .zero + .milliseconds(40))
   }
 
   @Test func aTimerOfTheWallClockMovesWithItsJumps() {
     openTimer(7, clock: 0)
     setTimes((0, 100_000_000), (NodeClock.defaultDate / 1_000_000_000, 200_000_000), at: 0x4000)
-    #expect(fixture.call(.timerfd_settime, 7, 1, 0x4000, 0) == .emulate(0))
+    expectEqual(fixture.call(.timerfd_settime, 7, 1, 0x4000, 0), .emulate(0))
     fixture.kernel.moveWallClock(by: 50_000_000, of: [fixture.process])
-    #expect(fixture.kernel.nextDeadline == .zero + .milliseconds(150))
+    expectEqual(fixture.kernel.nextDeadline, .zero + .milliseconds(150))
     fixture.advance(to: 150)
-    #expect(fixture.kernel.nextDeadline == .zero + .milliseconds(250))
+    expectEqual(fixture.kernel.nextDeadline, .zero + .milliseconds(250))
     fixture.kernel.moveWallClock(by: -50_000_000, of: [fixture.process])
-    #expect(fixture.kernel.nextDeadline == .zero + .milliseconds(300))
+    expectEqual(fixture.kernel.nextDeadline, .zero + .milliseconds(300))
   }
 
   @Test func aNewTimerDescriptorKnowsNothingOfAClosedOne() {
     openTimer(6)
     setTimes((0, 10_000_000), (0, 10_000_000), at: 0x4000)
-    #expect(fixture.call(.timerfd_settime, 6, 0, 0x4000, 0) == .emulate(0))
+    expectEqual(fixture.call(.timerfd_settime, 6, 0, 0x4000, 0), .emulate(0))
     fixture.advance(to: 10)
     openTimer(6)
-    #expect(fixture.kernel.nextDeadline == nil)
-    #expect(fixture.call(.read, 6, 0x2000, 8) == .block)
+    expectEqual(fixture.kernel.nextDeadline, nil)
+    expectEqual(fixture.call(.read, 6, 0x2000, 8), .block)
   }
 
   @Test func aTimerDescriptorThatIsSetAnewForgetsWhatItCounted() {
     openTimer(6)
     setTimes((0, 0), (0, 1), at: 0x4000)
-    #expect(fixture.call(.timerfd_settime, 6, 0, 0x4000, 0) == .emulate(0))
+    expectEqual(fixture.call(.timerfd_settime, 6, 0, 0x4000, 0), .emulate(0))
     fixture.advance(to: 1)
-    #expect(fixture.machine.dueTimers == [6])
+    expectEqual(fixture.machine.dueTimers, [6])
     setTimes((0, 0), (0, 0), at: 0x4000)
-    #expect(fixture.call(.timerfd_settime, 6, 0, 0x4000, 0) == .emulate(0))
+    expectEqual(fixture.call(.timerfd_settime, 6, 0, 0x4000, 0), .emulate(0))
     #expect(fixture.machine.dueTimers.isEmpty)
-    #expect(fixture.call(.read, 6, 0x2000, 8) == .block)
-    #expect(fixture.call(.timerfd_settime, 7, 0, 0x4000, 0) == .passThrough)
+    expectEqual(fixture.call(.read, 6, 0x2000, 8), .block)
+    expectEqual(fixture.call(.timerfd_settime, 7, 0, 0x4000, 0), .passThrough)
   }
 }

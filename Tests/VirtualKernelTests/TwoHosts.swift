@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import Testing
 
 @testable import EddyVirtualKernel
@@ -49,8 +50,8 @@ final class TwoHosts {
     socket(8, on: 1)
     try listen(8, "0.0.0.0:80", on: 1)
     socket(7, on: 0, isNonBlocking: true)
-    #expect(try call(.connect, 7, "10.0.0.2:80", on: 0) == .emulate(-115))
-    #expect(try call(.connect, 7, "10.0.0.2:80", on: 0) == .emulate(-114))
+    try expectEqual(call(.connect, 7, "10.0.0.2:80", on: 0), .emulate(-115))
+    try expectEqual(call(.connect, 7, "10.0.0.2:80", on: 0), .emulate(-114))
     deliver()
     hosts[1].machine.descriptors[9] = .init(file: OpenFile(.stream))
     hosts[1].kernel.returned(Syscall(.accept4, [8, 0, 0, 0, 0, 0]), 9, by: hosts[1].main)
@@ -63,9 +64,9 @@ final class TwoHosts {
     let fixture = hosts[host]
     fixture.machine.descriptors[number] = .init(file: OpenFile(.stream, isNonBlocking: isNonBlocking))
     let call = Syscall(.socket, [isV6 ? 10 : 2, isStream ? 1 : 2, 0, 0, 0, 0])
-    #expect(
-      fixture.kernel.decide(call, by: fixture.main)
-        == .rewrite(Syscall(.socket, [1, isStream ? 1 : 2, 0, 0, 0, 0])))
+    expectEqual(
+      fixture.kernel.decide(call, by: fixture.main),
+      .rewrite(Syscall(.socket, [1, isStream ? 1 : 2, 0, 0, 0, 0])))
     fixture.kernel.returned(call, Int(number), by: fixture.main)
   }
 
@@ -80,10 +81,10 @@ final class TwoHosts {
   }
 
   func listen(_ number: Int32, _ address: String, on host: Int) throws {
-    #expect(try call(.bind, number, address, on: host) == .emulate(0))
-    #expect(
-      hosts[host].call(.listen, UInt64(number), 5)
-        == .rewrite(Syscall(.listen, [UInt64(number), 4096, 0, 0, 0, 0])))
+    try expectEqual(call(.bind, number, address, on: host), .emulate(0))
+    expectEqual(
+      hosts[host].call(.listen, UInt64(number), 5),
+      .rewrite(Syscall(.listen, [UInt64(number), 4096, 0, 0, 0, 0])))
   }
 
   /// The address that a call tells.

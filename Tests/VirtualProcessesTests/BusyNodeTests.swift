@@ -1,5 +1,6 @@
 import EddyTiming
 import EddyVirtualKernel
+import Expectations
 import TestThreads
 import Testing
 
@@ -37,7 +38,7 @@ import Testing
     #expect((4_000_000...5_500_000).contains(spin(&budget, from: &now)))
     #expect(budget.slowdown(at: now) > 20)
     budget.charge(1_000, at: now + .seconds(1))
-    #expect(budget.slowdown(at: now + .seconds(1)) == 1)
+    expectEqual(budget.slowdown(at: now + .seconds(1)), 1)
   }
 
   @Test func aNodeThatComputesWithoutEndComputesLittleInTheEnd() {
@@ -48,6 +49,6 @@ import Testing
       now = now + backoff.countComputation(at: now)
     }
     #expect(computed < .seconds(4))
-    #expect(backoff.computationLimit(at: now + .seconds(2)) == .milliseconds(500))
+    expectEqual(backoff.computationLimit(at: now + .seconds(2)), .milliseconds(500))
   }
 }

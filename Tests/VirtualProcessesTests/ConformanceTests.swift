@@ -4,6 +4,7 @@ import EddyRun
 import EddySimulation
 import EddyVirtualKernel
 import EddyVirtualProcesses
+import Expectations
 import Foundation
 import Skipping
 import Testing
@@ -29,7 +30,7 @@ extension ProgramTests {
       let child = try ChildProcess(
         Self.path, ["real"] + arguments, standardInput: input, standardOutput: pipe.writeEnd,
         standardError: errors)
-      #expect(child.wait() == .code(0))
+      expectEqual(child.wait(), .code(0))
       // It prints less than the pipe holds.
       var bytes = [UInt8](repeating: 0, count: 1 << 16)
       let count =
@@ -76,15 +77,16 @@ extension ProgramTests {
       let run = ProgramRun(Self.path, arguments, order: order)
       run.runToEnd()
       let expected = try native(nativeArguments ?? arguments)
-      #expect(run.failure == .ended)
+      expectEqual(run.failure, .ended)
       #expect(expected.count > 5)
       for (index, line) in expected.enumerated() {
         #expect(
           index < run.lines.count && run.lines[index] == line,
           "line \(index + 1): \(line), not \(run.lines.dropFirst(index).first ?? "nothing")")
       }
-      #expect(run.lines.count == expected.count)
-      #expect(run.host.reproducibility?.isCertain == true, "\(String(describing: run.host.reproducibility))")
+      expectEqual(run.lines.count, expected.count)
+      expectEqual(
+        run.host.reproducibility?.isCertain, true, "\(String(describing: run.host.reproducibility))")
     }
 
     /// Whether the processor lets the answers of cpuid be replaced.

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyRun
 import EddyTiming
+import Expectations
 import Foundation
 import Skipping
 import Testing
@@ -26,17 +27,17 @@ extension ProgramTests {
       let results = run.run(
         "pwrite(f, b'new', 4096); print(*[result(fsync, file) for file in (f, f, g, g)], result(flush, 'a'), pread(f, 3, 4096))"
       )
-      #expect(results == ["EIO None EIO None None b'new'"])
+      expectEqual(results, ["EIO None EIO None None b'new'"])
       run.program.host.endDiskFaults()
       run.run("pwrite(f, b'n', 0); fsync(f)", for: .seconds(60))
       run.order(.cutPower)
       #expect(run.tree.hasPrefix("a=no") && run.tree.hasSuffix("oold"))
-      #expect(run.lost.map(\.cause) == [.syncFailed])
+      expectEqual(run.lost.map(\.cause), [.syncFailed])
     }
 
     @Test func aLaterWriteToThePageWritesAllOfIt() throws {
       let run = try failingRun()
-      #expect(run.run("pwrite(f, b'new', 4096); print(result(fsync, f))") == ["EIO"])
+      expectEqual(run.run("pwrite(f, b'new', 4096); print(result(fsync, f))"), ["EIO"])
       run.program.host.endDiskFaults()
       run.run("pwrite(f, b'!', 4099); fsync(f)")
       run.order(.cutPower)
@@ -45,8 +46,9 @@ extension ProgramTests {
 
     @Test func anAppendWhoseSyncFailedIsZerosAfterTheNextOne() throws {
       let run = try failingRun()
-      #expect(
-        run.run("print(result(put, 'a', b'new', O_APPEND | O_DSYNC), result(fsync, open('a', O_RDWR)))") == [
+      expectEqual(
+        run.run("print(result(put, 'a', b'new', O_APPEND | O_DSYNC), result(fsync, open('a', O_RDWR)))"),
+        [
           "EIO None"
         ])
       run.order(.cutPower)
@@ -58,9 +60,9 @@ extension ProgramTests {
       run.run("system('sleep 100 &'); write(f, b'n'); fsync(f)")
       #expect(run.hasGivenUp && run.program.failure == nil)
       run.order(.start)
-      #expect(run.run("print(1)") == ["1"])
+      expectEqual(run.run("print(1)"), ["1"])
       run.run("1 / 0")
-      #expect(run.program.failure == .crashed(status: "exit status 1"))
+      expectEqual(run.program.failure, .crashed(status: "exit status 1"))
     }
 
     @Test func aFullDiskTakesOnlyWhatHasItsBlocks() throws {
@@ -78,7 +80,7 @@ extension ProgramTests {
         while result(pwrite, f, b'n', 4096) != 1: time.sleep(0.1)
         print(fstat(f).st_size)
         """, for: .seconds(30))
-      #expect(results == ["3996 ENOSPC 1", "9000 ENOSPC None", "4097"])
+      expectEqual(results, ["3996 ENOSPC 1", "9000 ENOSPC None", "4097"])
       #expect(run.events.contains { if case .full = $0.kind { true } else { false } })
     }
 
@@ -87,12 +89,13 @@ extension ProgramTests {
         DiskConditions(latency: .seconds(1), .full, fails: true, isStrict: true),
         setup: "for n in range(50): put('a', b'o' * 4096, sync=True)")
       run.order(.cutPower)
-      #expect(run.bytes("a")?.count == 50 * 4096 && run.events.count == 1)
+      expectEqual(run.bytes("a")?.count, 50 * 4096)
+      expectEqual(run.events.count, 1)
     }
 
     @Test func theMountsOfANodeWithADiskAreNotTheMachines() throws {
       let lines = try DiskRun().run("system('cut -d\" \" -f1,5 /proc/self/mountinfo')")
-      #expect(lines == ["1 /", "2 /proc", "3 /dev/shm"])
+      expectEqual(lines, ["1 /", "2 /proc", "3 /dev/shm"])
     }
 
     @Test func oldDataBeyondTheMemoryComesBackFromAFile() throws {
@@ -101,20 +104,22 @@ extension ProgramTests {
       run.run("put('a', b'n' * \(count), 0); truncate('a', 5)")
       run.order(.cutPower)
       let file = try RealFile(run.folder + "/n0/a")
-      #expect(file.size == 1 << 40)
-      #expect(file.read(count / 255 * 255 - 3..<count / 255 * 255 + 1) == [253, 254, 255, 0])
-      #expect(file.read(0..<255) == Array(1...255))
+      expectEqual(file.size, 1 << 40)
+      expectEqual(file.read(count / 255 * 255 - 3..<count / 255 * 255 + 1), [253, 254, 255, 0])
+      expectEqual(file.read(0..<255), Array(1...255))
       run.program.host.end()
-      #expect(try FileManager.default.contentsOfDirectory(atPath: run.folder) == ["n0"])
+      try expectEqual(FileManager.default.contentsOfDirectory(atPath: run.folder), ["n0"])
     }
 
     @Test func theUndoStoreHoldsLittleInMemoryAndGivesItsSpaceBack() throws {
       let run = try DiskRun(setup: "put('a', b'o' * \(3 * UndoStore.memoryLimit))")
       let attic = UndoStore(run.folder + "/attic")
       var kept = try attic.keep(.everything, of: RealFile(run.folder + "/n0/a"))
-      #expect(attic.bytesInMemory == UndoStore.memoryLimit && attic.bytesInFile == 2 * UndoStore.memoryLimit)
+      expectEqual(attic.bytesInMemory, UndoStore.memoryLimit)
+      expectEqual(attic.bytesInFile, 2 * UndoStore.memoryLimit)
       kept.removeAll()
-      #expect(attic.bytesInMemory == 0 && attic.bytesInFile == 0)
+      expectEqual(attic.bytesInMemory, 0)
+      expectEqual(attic.bytesInFile, 0)
     }
   }
 }

@@ -2,6 +2,7 @@ import EddyRun
 import EddyTiming
 import EddyVirtualKernel
 import EddyVirtualProcesses
+import Expectations
 import Testing
 
 extension ProgramTests {
@@ -19,10 +20,10 @@ extension ProgramTests {
       ])
       run.wait(.seconds(1))
       let printed: [String] = isForStall ? [] : ["one"]
-      #expect(run.lines == printed)
+      expectEqual(run.lines, printed)
       run.wait(.seconds(2))
-      #expect(run.lines == ["one", "two"])
-      #expect(calls == ["send"])
+      expectEqual(run.lines, ["one", "two"])
+      expectEqual(calls, ["send"])
     }
   }
 }

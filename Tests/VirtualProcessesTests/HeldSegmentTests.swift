@@ -1,5 +1,6 @@
 import EddyVirtualProcesses
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -15,13 +16,13 @@ import Testing
     let expected: [UInt8] = line(encoding: "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\nx")
     let text: [UInt8] = line("text", #"HTTP/1.1 200 OK\r\n\r\nx"#)
     let binary: [UInt8] = line(encoding: "HTTP/1.1 200 OK\r\n\r\nx")
-    #expect(HeldSegment.endingKeepAlive(text) == expected)
-    #expect(HeldSegment.endingKeepAlive(binary) == expected)
+    expectEqual(HeldSegment.endingKeepAlive(text), expected)
+    expectEqual(HeldSegment.endingKeepAlive(binary), expected)
   }
 
   @Test(arguments: ["HTTP/1.1 101 Switching\r\n\r\n", "GET / HTTP/1.1\r\n\r\n", "+OK\r\n", "HTTP/1.1 2"])
   func otherDataIsUnchanged(data: String) {
     let original: [UInt8] = line(encoding: data)
-    #expect(HeldSegment.endingKeepAlive(original) == original)
+    expectEqual(HeldSegment.endingKeepAlive(original), original)
   }
 }

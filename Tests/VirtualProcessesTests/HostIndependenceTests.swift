@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import Testing
 
@@ -26,7 +27,7 @@ extension ProgramTests {
         old = ctypes.create_string_buffer(99)
         print(ctypes.CDLL(None).syscall(78, os.open('.', 0), old, 99), old.raw[66:68].hex(), old.raw[71])
         """
-      #expect(output(of: script) == ["True ['0']", "True ['0']", "72 3000 8"])
+      expectEqual(output(of: script), ["True ['0']", "True ['0']", "72 3000 8"])
     }
 
     @Test func listingsOfTheKernelsDirectoriesEndAndAreTheNodesOwn() {
@@ -36,7 +37,7 @@ extension ProgramTests {
             for entry in os.scandir(path): entry.stat()
         print('ended')
         """
-      #expect(output(of: script) == ["ended"])
+      expectEqual(output(of: script), ["ended"])
     }
 
     @Test func everyCallThatRaisesALimitSucceeds() {
@@ -46,7 +47,7 @@ extension ProgramTests {
         print(resource.prlimit(0, 7, (99999, 99999)) == old)
         print(ctypes.CDLL(None).syscall(160, 7, struct.pack('QQ', 99999, 99999)))
         """
-      #expect(output(of: script) == ["True", "0"])
+      expectEqual(output(of: script), ["True", "0"])
     }
 
     @Test func netlinkRepliesComeInFixedPieces() {
@@ -68,7 +69,7 @@ extension ProgramTests {
         "[440, 220, 20] 0", "[276, 20] 0", "[288, 20] 0", "[20] 0", "[52] -19", "[52] -1",
         "1 1 lo", "2 2 eth0-peer", "3 3 eth0",
       ]
-      #expect(output(of: script) == expected)
+      expectEqual(output(of: script), expected)
     }
   }
 }

@@ -3,6 +3,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyVirtualProcesses
+import Expectations
 import Foundation
 import Skipping
 import Testing
@@ -29,11 +30,11 @@ extension ProgramTests {
     // MARK: Ends
 
     @Test func aProgramThatEndsIsReportedWithItsStatus() {
-      #expect(shell("exit 0").failure == .ended)
-      #expect(shell("sleep 1; exit 3").failure == .crashed(status: "exit status 3"))
-      #expect(shell("kill -SEGV $$").failure == .crashed(status: "killed by signal 11 (SIGSEGV)"))
+      expectEqual(shell("exit 0").failure, .ended)
+      expectEqual(shell("sleep 1; exit 3").failure, .crashed(status: "exit status 3"))
+      expectEqual(shell("kill -SEGV $$").failure, .crashed(status: "killed by signal 11 (SIGSEGV)"))
       let reason = "which was not sent by this run; the kernel sends it when memory runs out"
-      #expect(shell("kill -KILL $$").failure == .crashed(status: "killed by signal 9 (SIGKILL), \(reason)"))
+      expectEqual(shell("kill -KILL $$").failure, .crashed(status: "killed by signal 9 (SIGKILL), \(reason)"))
     }
 
     @Test func aProgramThatCannotBeExecutedIsNamed() {
@@ -48,7 +49,7 @@ extension ProgramTests {
     }
 
     @Test func aProgramThatClosesItsOutputAndRunsOnIsReported() {
-      #expect(shell("exec >&-; sleep 100").failure == .closed(stream: "standard output"))
+      expectEqual(shell("exec >&-; sleep 100").failure, .closed(stream: "standard output"))
     }
 
     // MARK: Programs without end
@@ -57,7 +58,7 @@ extension ProgramTests {
     func timePassesForAProgramThatWaitsInTheKernel() {
       // preadv2 is not modelled, and nobody writes.
       let run = python("import os; os.preadv(os.pipe()[0], [bytearray(1)], -1)", until: .seconds(5))
-      #expect(run.failure == nil)
+      expectEqual(run.failure, nil)
       let probes = run.host.reproducibility?.reasons.map(\.count) ?? []
       #expect(probes.count == 1 && (1...40).contains(probes[0]))
     }
@@ -78,8 +79,8 @@ extension ProgramTests {
     @Test func timePassesForAProgramThatLogsWithoutEnd() {
       let run = ProgramRun("/bin/sh", ["-c", "echo first >&2; yes $(printf %01000d 0) >&2"])
       run.host.limits.logsInMemory = 1 << 20
-      #expect(finished(run, until: .seconds(1)).failure == nil)
-      #expect(run.host.log.first?.text == "first")
+      expectEqual(finished(run, until: .seconds(1)).failure, nil)
+      expectEqual(run.host.log.first?.text, "first")
       #expect(
         run.host.log.contains { $0.text.hasPrefix("… ") })
       #expect(run.host.log.reduce(0) { $0 + $1.text.utf8.count } <= 1 << 20)
@@ -89,7 +90,7 @@ extension ProgramTests {
     @Test func aProgramThatPrintsWithoutEndIsStopped() {
       let run = ProgramRun("/bin/sh", ["-c", "exec yes"])
       run.host.limits.messagesPerInstant = 1000
-      #expect(finished(run, until: .seconds(30)).lines == Array(repeating: "y", count: 1001))
+      expectEqual(finished(run, until: .seconds(30)).lines, Array(repeating: "y", count: 1001))
     }
 
     // MARK: Threads
@@ -106,8 +107,8 @@ extension ProgramTests {
         threading.Thread(target=other).start()
         ctypes.CDLL(None).syscall(60, 5)
         """)
-      #expect(run.lines == ["b'x' True"])
-      #expect(run.host.reproducibility?.isCertain == true)
+      expectEqual(run.lines, ["b'x' True"])
+      expectEqual(run.host.reproducibility?.isCertain, true)
     }
 
     @Test(.needs("/usr/bin/python3"))
@@ -121,7 +122,7 @@ extension ProgramTests {
         threading.Thread(target=other).start()
         ctypes.CDLL(None).syscall(60, 5)
         """)
-      #expect(run.failure == .crashed(status: "killed by signal 11 (SIGSEGV)"))
+      expectEqual(run.failure, .crashed(status: "killed by signal 11 (SIGSEGV)"))
     }
 
     @Test(.needsNamespaces, .needs("/usr/bin/python3")) func anyThreadMayExecuteAProgram() {
@@ -132,9 +133,10 @@ extension ProgramTests {
         threading.Thread(target=lambda: os.execv("/bin/sh", ["sh", "-c", "sleep 7; echo $$"])).start()
         time.sleep(10)
         """)
-      #expect(run.lines == ["2"] && run.failure == .ended)
+      expectEqual(run.lines, ["2"])
+      expectEqual(run.failure, .ended)
       #expect(run.now >= .zero + .seconds(7) && run.now < .zero + .seconds(8))
-      #expect(run.host.reproducibility?.isCertain == true)
+      expectEqual(run.host.reproducibility?.isCertain, true)
     }
 
     @Suite(.long) struct Long {
@@ -143,12 +145,12 @@ extension ProgramTests {
       @Test func timePassesForAProgramThatComputesWithoutEnd() {
         let run = ProgramRun("/bin/sh", ["-c", "while :; do :; done"], computation: .milliseconds(500))
         run.run(until: .seconds(1))
-        #expect(run.failure == nil)
-        #expect(run.host.reproducibility?.isCertain == false)
+        expectEqual(run.failure, nil)
+        expectEqual(run.host.reproducibility?.isCertain, false)
       }
 
       @Test(.needsNamespaces) func aProgramThatStartsProcessesWithoutEndIsReported() {
-        #expect(suite.shell("while :; do sleep 1000 & done").failure == .processes(count: 1000))
+        expectEqual(suite.shell("while :; do sleep 1000 & done").failure, .processes(count: 1000))
       }
 
       @Test(.needs("/usr/bin/python3"))
@@ -159,7 +161,7 @@ extension ProgramTests {
           while True:
             if os.fork() == 0: os._exit(0)
           """)
-        #expect(run.failure == .processes(count: 1000))
+        expectEqual(run.failure, .processes(count: 1000))
       }
 
       @Test(.needsNamespaces) func aLineWithoutEndIsReported() {
@@ -171,8 +173,9 @@ extension ProgramTests {
         }
         #expect(length > limit && length < limit + limit / 10)
         let log = suite.shell("head -c 70000000 /dev/zero >&2; echo >&2; sleep 5; echo end; sleep 100")
-        #expect(log.failure == nil && log.lines == ["end"])
-        #expect(log.host.log.map(\.text) == ["… a line of 70000000 bytes is left out here."])
+        expectEqual(log.failure, nil)
+        expectEqual(log.lines, ["end"])
+        expectEqual(log.host.log.map(\.text), ["… a line of 70000000 bytes is left out here."])
       }
     }
   }

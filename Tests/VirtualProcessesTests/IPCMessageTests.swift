@@ -2,6 +2,7 @@ import EddyHistory
 import EddyRun
 import EddyTiming
 import EddyVirtualKernel
+import Expectations
 import TestThreads
 import Testing
 
@@ -19,7 +20,7 @@ import Testing
       time: Instant(nanoseconds: 9),
       steps: [NodeStep(node: 1, commands: []), NodeStep(node: 4, commands: commands)])
     var packet = IPCMessage(IPCMessage(step).bytes)
-    #expect("\(packet.takeStep())" == "\(step)")
+    expectEqual("\(packet.takeStep())", "\(step)")
   }
 
   @Test func theEventsOfADiskAreReadAsTheyWereWritten() {
@@ -35,7 +36,7 @@ import Testing
       .loss(changes, omitted: 7),
     ] {
       var packet = IPCMessage(IPCMessage(DiskEvent(node: 3, time: second, kind)).bytes)
-      #expect(packet.takeDiskEvent() == DiskEvent(node: 3, time: second, kind))
+      expectEqual(packet.takeDiskEvent(), DiskEvent(node: 3, time: second, kind))
     }
   }
 
@@ -59,7 +60,7 @@ import Testing
       ])
     var packet = IPCMessage(IPCMessage(report).bytes)
     let read = packet.takeReport()
-    #expect("\(read)" == "\(report)")
-    #expect(read.reports.compactMap(\.event.failure) == causes)
+    expectEqual("\(read)", "\(report)")
+    expectEqual(read.reports.compactMap(\.event.failure), causes)
   }
 }

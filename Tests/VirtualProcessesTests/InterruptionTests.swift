@@ -4,6 +4,7 @@ import EddySimulation
 import EddyTiming
 import EddyVirtualKernel
 import EddyVirtualProcesses
+import Expectations
 import Foundation
 import Skipping
 import Testing
@@ -34,10 +35,11 @@ extension ProgramTests {
       run.run(until: .seconds(1))
       run.host.carryOut(.pause, on: 0, at: run.now)
       run.run(until: .seconds(2))
-      #expect(run.lines == [])
+      expectEqual(run.lines, [])
       run.host.carryOut(.resume, on: 0, at: run.now)
       run.run(until: .seconds(20))
-      #expect(run.lines == ["epoll_wait EINTR", "sigtimedwait EINTR", "recv EINTR", "poll 0", "nanosleep 0"])
+      expectEqual(
+        run.lines, ["epoll_wait EINTR", "sigtimedwait EINTR", "recv EINTR", "poll 0", "nanosleep 0"])
     }
 
     /// One that lets others run between its look and its call may find that they have taken the data.
@@ -54,7 +56,8 @@ extension ProgramTests {
         """
       let run = ProgramRun("/usr/bin/python3", ["-c", script], order: .random)
       run.runToEnd()
-      #expect(run.failure == .ended && run.host.reproducibility?.isCertain == true)
+      expectEqual(run.failure, .ended)
+      expectEqual(run.host.reproducibility?.isCertain, true)
     }
   }
 }

@@ -5,6 +5,7 @@ import EddyRun
 import EddySimulation
 import EddyVirtualKernel
 import EddyVirtualProcesses
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -73,12 +74,12 @@ extension ProgramTests {
     @Test(arguments: all.prefix(1)) func theSameSeedGivesTheSameRun(_ language: Language) throws {
       guard language.isInstalled else { return try skip("\(language.program) is not installed or not built") }
       let runs = [try run(language, "broadcast"), try run(language, "broadcast")]
-      #expect(runs[0].failure == nil, "\(runs[0].failure.map { "\($0)" } ?? "")")
-      #expect(runs[0].results.validity == .valid)
-      #expect(runs[0].reproducibility?.description == "yes")
-      #expect(runs[0].digest == runs[1].digest)
+      expectEqual(runs[0].failure, nil, "\(runs[0].failure.map { "\($0)" } ?? "")")
+      expectEqual(runs[0].results.validity, .valid)
+      expectEqual(runs[0].reproducibility?.description, "yes")
+      expectEqual(runs[0].digest, runs[1].digest)
       #expect(runs[0].run.history.operations.count > 40)
-      #expect(runs[0].log.map(\.text) == runs[1].log.map(\.text))
+      expectEqual(runs[0].log.map(\.text), runs[1].log.map(\.text))
     }
 
     @Suite(.long) struct Long {

@@ -1,6 +1,7 @@
 import EddySimulation
 import EddyVirtualKernel
 import EddyVirtualProcesses
+import Expectations
 import Skipping
 import Testing
 
@@ -12,14 +13,14 @@ extension ProgramTests {
       run.host.switchesAtLocks = switches
       run.host.callsBeforeNotifications = notifiesAfter
       run.runToEnd()
-      #expect(run.host.hasHookedLocks == switches)
-      #expect(run.host.reproducibility?.isCertain == true)
+      expectEqual(run.host.hasHookedLocks, switches)
+      expectEqual(run.host.reproducibility?.isCertain, true)
       let number: Int? = run.lines.last.flatMap { Int($0) }
       return try #require(number)
     }
 
     @Test func oppositeLockOrdersDeadlock() throws {
-      #expect(try count("invert", switches: false) == 0)
+      try expectEqual(count("invert", switches: false), 0)
       #expect(try count("invert") > 0)
     }
 
@@ -28,11 +29,11 @@ extension ProgramTests {
       #expect(try (19...25).contains(count("alternate", switches: false)))
       let switches = try count("alternate")
       #expect((100...2_500).contains(switches))
-      #expect(try count("alternate", notifiesAfter: 0) == switches)
+      try expectEqual(count("alternate", notifiesAfter: 0), switches)
     }
 
     @Test func aLoopThatOnlyTakesLocksLetsTimeAdvance() throws {
-      #expect(try count("poll") == 1)
+      try expectEqual(count("poll"), 1)
     }
   }
 }

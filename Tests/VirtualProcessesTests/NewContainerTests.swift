@@ -3,6 +3,7 @@ import EddyRun
 import EddyServices
 import EddyTiming
 import EddyVirtualProcesses
+import Expectations
 import Foundation
 import Skipping
 import Testing
@@ -19,7 +20,7 @@ extension ProgramTests {
       let run = ServiceRun([.shell("a", ServiceFiles.Mount(.volume("v"), at: "/srv/state"))])
       run.run("echo layer > /etc/note; echo volume > /srv/state/note; chmod 700 /srv/state")
       recreate(in: run)
-      #expect(run.run("cat /etc/note /srv/state/note 2>/dev/null; stat -c %a /srv/state") == "volume|700")
+      expectEqual(run.run("cat /etc/note /srv/state/note 2>/dev/null; stat -c %a /srv/state"), "volume|700")
     }
 
     @Test func `names lead to the new address, and the old one is unreachable`() {
@@ -27,13 +28,13 @@ extension ProgramTests {
       service.host.qualifiedNames = ["a.lan"]
       let run = ServiceRun([service, .shell("b")])
       let lookup = "getent hosts a a.lan | cut -d' ' -f1"
-      #expect(run.run(lookup, on: 1) == "10.0.0.1|10.0.0.1")
+      expectEqual(run.run(lookup, on: 1), "10.0.0.1|10.0.0.1")
       recreate(in: run)
-      #expect(run.run(lookup, on: 1) == "10.0.0.3|10.0.0.3")
-      #expect(run.run("bash -c ': </dev/tcp/a/1'", on: 1).contains("Connection refused"))
-      #expect(run.run("bash -c ': </dev/tcp/10.0.0.1/1'", on: 1) == "")
+      expectEqual(run.run(lookup, on: 1), "10.0.0.3|10.0.0.3")
+      expectContains(run.run("bash -c ': </dev/tcp/a/1'", on: 1), "Connection refused")
+      expectEqual(run.run("bash -c ': </dev/tcp/10.0.0.1/1'", on: 1), "")
       run.wait(.seconds(3))
-      #expect(run.lines[1].last?.contains("No route to host") == true)
+      expectEqual(run.lines[1].last?.contains("No route to host"), true)
     }
 
     @Test(.needs("/usr/bin/python3"), arguments: [true, false])
@@ -41,7 +42,7 @@ extension ProgramTests {
       let run = ServiceRun([.shell("a"), .shell("b"), .shell("c")])
       let server = #"from socket import *; create_server(("", 80)).accept()[0].recv(1)"#
       run.run("\(DiskRun.interpreter) -ISc '\(server)'")
-      #expect(run.run("bash -c 'cat </dev/tcp/a/80; echo closed'", on: 2) == "")
+      expectEqual(run.run("bash -c 'cat </dev/tcp/a/80; echo closed'", on: 2), "")
       #expect(run.host.hasAcceptedConnection(0) && !run.host.hasAcceptedConnection(2))
       run.host.carryOut(.kill, on: 0, at: .zero)
       run.host.setEndpoint(.removed, of: 0)
@@ -52,10 +53,10 @@ extension ProgramTests {
         run.restart(1)
       }
       run.wait(.seconds(1))
-      #expect(run.lines[2] == ["closed"])
+      expectEqual(run.lines[2], ["closed"])
       run.run("bash -c ': </dev/tcp/10.0.0.1/80'", on: 2)
       run.wait(.seconds(3))
-      #expect(run.lines[2].last?.contains(moves ? "Connection refused" : "No route to host") == true)
+      expectEqual(run.lines[2].last?.contains(moves ? "Connection refused" : "No route to host"), true)
     }
 
     @Test func `a volume is wiped and filled before any of its services starts`() throws {
@@ -73,8 +74,8 @@ extension ProgramTests {
         run.host.carryOut(.start, on: node, at: .zero)
       }
       run.wait(.seconds(1))
-      #expect(run.run("cat /srv/state/note", on: 1) == "image|start")
-      #expect(covered.text("note") == "image\n")
+      expectEqual(run.run("cat /srv/state/note", on: 1), "image|start")
+      expectEqual(covered.text("note"), "image\n")
     }
 
     @Test func `a static address stays across versions`() {
@@ -84,11 +85,11 @@ extension ProgramTests {
       service.program.environment = ["VERSION=new"]
       let run = ServiceRun([service])
       let line = "echo ${VERSION:-old} $(getent hosts a)"
-      #expect(run.run(line) == "old 10.1.2.3 a")
+      expectEqual(run.run(line), "old 10.1.2.3 a")
       run.host.setVersion(1, of: 0)
       run.host.setEndpoint(.attachedAtNewAddress, of: 0)
       run.restart()
-      #expect(run.run(line) == "new 10.1.2.3 a")
+      expectEqual(run.run(line), "new 10.1.2.3 a")
     }
 
     @Test(arguments: [true, false]) func `a wipe empties the declared volumes, or else all`(isDeclared: Bool)
@@ -101,7 +102,7 @@ extension ProgramTests {
       run.run("echo outer > /srv/state/note; echo inner > /srv/state/in/note")
       run.restart(by: .wipe)
       let text = run.run("echo new >> /srv/state/note; cat /srv/state/note /srv/state/in/note 2>/dev/null")
-      #expect(text == (isDeclared ? "new|inner" : "new"))
+      expectEqual(text, isDeclared ? "new|inner" : "new")
     }
   }
 }

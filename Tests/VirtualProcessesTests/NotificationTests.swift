@@ -4,6 +4,7 @@ import EddySimulation
 import EddyTiming
 import EddyVirtualKernel
 import EddyVirtualProcesses
+import Expectations
 import Foundation
 import Skipping
 import Testing
@@ -37,14 +38,15 @@ extension ProgramTests {
 
     /// The last line of a scene is the number of its filters, of which the one that notifies is one.
     private func compare(_ traced: ProgramRun, _ notified: ProgramRun) throws {
-      #expect(traced.failure == .ended && notified.failure == .ended)
+      expectEqual(traced.failure, .ended)
+      expectEqual(notified.failure, .ended)
       #expect(traced.lines.count > 500 && traced.now == notified.now)
       let difference = zip(traced.lines, notified.lines).dropLast().enumerated().first { $1.0 != $1.1 }
       #expect(difference == nil && traced.lines.count == notified.lines.count)
       #expect(!notified.lines.contains { $0.contains("changed register") })
       guard Self.isAvailable, notified.host.reproducibility?.isCertain == true else { return }
-      #expect(
-        notified.lines.last.flatMap { Int($0) } == (try #require(traced.lines.last.flatMap { Int($0) })) + 1)
+      expectEqual(
+        notified.lines.last.flatMap { Int($0) }, (try #require(traced.lines.last.flatMap { Int($0) })) + 1)
     }
 
     @Test(arguments: scenes.prefix(1), [RunQueue.Order.fair, .random, .priorities])

@@ -3,6 +3,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyVirtualProcesses
+import Expectations
 import Foundation
 import Skipping
 import Testing
@@ -61,8 +62,8 @@ extension ProgramTests {
         let run = try DiskRun(DiskConditions(isStrict: isStrict), setup: Self.setup)
         run.run(calls, for: .seconds(wait) + .milliseconds(100))
         run.order(.cutPower)
-        #expect(run.program.failure == nil)
-        #expect(run.tree == expected, "strict: \(isStrict)")
+        expectEqual(run.program.failure, nil)
+        expectEqual(run.tree, expected, "strict: \(isStrict)")
       }
     }
 
@@ -73,33 +74,33 @@ extension ProgramTests {
         let run = try DiskRun(conditions, setup: Self.setup)
         run.run("put('a', b'1')")
         run.order(.kill)
-        #expect(run.tree == expected)
+        expectEqual(run.tree, expected)
         // What a killed program has not synced is still unsynced.
         run.order(.cutPower)
-        #expect(run.tree == "a=old d/")
+        expectEqual(run.tree, "a=old d/")
       }
     }
 
     @Test(arguments: [(NodeOrder.cutPower, "a=old d/"), (.kill, "a=old1 d/")])
     func aSyncCountsFromItsEndAndOutlivesItsProgram(order: NodeOrder, expected: String) throws {
       let run = try DiskRun(DiskConditions(latency: .milliseconds(40)), setup: Self.setup)
-      #expect(run.run("put('a', b'1', sync=True); print('synced')", for: .milliseconds(10)) == [])
+      expectEqual(run.run("put('a', b'1', sync=True); print('synced')", for: .milliseconds(10)), [])
       let activity = run.program.host.diskActivity(of: 0)
       #expect(activity.hasUnsynced && (activity.syncEnd ?? .zero) > run.program.now)
       run.order(order)
-      #expect(run.lost.map(\.cause) == (order == .kill ? [] : [.syncRunning]))
+      expectEqual(run.lost.map(\.cause), order == .kill ? [] : [.syncRunning])
       run.program.wait(.seconds(1))
       run.order(.cutPower)
-      #expect(run.tree == expected)
-      #expect(run.program.host.diskActivity(of: 0) == DiskActivity())
+      expectEqual(run.tree, expected)
+      expectEqual(run.program.host.diskActivity(of: 0), DiskActivity())
     }
 
     @Test func aSyncDoesNotCoverWhatIsWrittenWhileItRuns() throws {
       let run = try DiskRun(DiskConditions(latency: .milliseconds(40), isStrict: true), setup: Self.setup)
       run.run("put('a', b'1')\nif fork() == 0: time.sleep(0.01); put('a', b'2'); _exit(0)\nflush('a')")
-      #expect(run.tree == "a=old12 d/")
+      expectEqual(run.tree, "a=old12 d/")
       run.order(.cutPower)
-      #expect(run.tree == "a=old1 d/")
+      expectEqual(run.tree, "a=old1 d/")
     }
 
     @Test func aLossTellsEachChangeWithItsFileAndItsBytes() throws {
@@ -110,8 +111,9 @@ extension ProgramTests {
       let told = run.lost.map {
         "\($0.kind) \($0.cause) \($0.formerName ?? "-") \($0.file) \($0.range) \(String(decoding: $0.bytes, as: UTF8.self))"
       }
-      #expect(
-        told == [
+      expectEqual(
+        told,
+        [
           "renaming directoryUnsynced d/t d/b 0..<0 17", "write unsynced - a 3..<7 1819",
           "resizing unsynced - a 1..<7 ", "removal unsynced - a 0..<0 ",
         ])
@@ -129,9 +131,8 @@ extension ProgramTests {
         let run = try DiskRun(setup: Self.setup)
         run.run(calls)
         run.order(.cutPower)
-        #expect(
-          run.lost.contains(where: \.leavesZeros) == expected && run.tree.contains("_") == expected,
-          "\(calls)")
+        expectEqual(run.lost.contains(where: \.leavesZeros), expected, "\(calls)")
+        expectEqual(run.tree.contains("_"), expected, "\(calls)")
       }
     }
 
@@ -181,7 +182,7 @@ extension ProgramTests {
           try #require(
             run.tree.split(separator: " ").map(String.init).sorted() == expected.sorted(), "seed \(seed)")
         }
-        #expect(run.program.host.reproducibility?.remarks == [])
+        expectEqual(run.program.host.reproducibility?.remarks, [])
       }
 
       @Test(arguments: [false, true])
@@ -197,7 +198,7 @@ extension ProgramTests {
           #expect(sectors.allSatisfy { $0.count == 1 })
           let shape = String(decoding: sectors.compactMap(\.first).map { $0 == 0 ? 95 : $0 }, as: UTF8.self)
           #expect(shape.wholeMatch(of: /o{4}[on]{4}[n_]{0,4}/) != nil, "\(shape)")
-          #expect(run.lost.isEmpty == (shape == "oooonnnnnnnn"))
+          expectEqual(run.lost.isEmpty, (shape == "oooonnnnnnnn"))
           #expect(run.lost.allSatisfy { $0.isTorn == shape.contains("n") })
           shapes.insert(shape)
         }

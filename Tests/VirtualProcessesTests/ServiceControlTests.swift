@@ -2,6 +2,7 @@ import EddyRun
 import EddyServices
 import EddySimulation
 import EddyVirtualProcesses
+import Expectations
 import Skipping
 import Testing
 
@@ -27,13 +28,13 @@ extension ProgramTests {
     @Test func theProgramPassesItsArgumentsAndWaitsForTheReply() throws {
       let run = ServiceRun([.shell()])
       let log = ControlLog(run)
-      #expect(run.run("eddy-ctl fault 'a b' '' é >/dev/shm/out 2>/dev/shm/err; code=$?; echo done") == "")
-      #expect(log.arguments == [["fault", "a b", "", "é"]])
+      expectEqual(run.run("eddy-ctl fault 'a b' '' é >/dev/shm/out 2>/dev/shm/err; code=$?; echo done"), "")
+      expectEqual(log.arguments, [["fault", "a b", "", "é"]])
       let id = try #require(log.ids.first)
       let long = String(repeating: "x", count: 10_000)
       run.host.reply(ControlReply(code: 7, stdout: long, stderr: "no\n"), to: id, on: 0)
-      #expect(run.run("echo $code $(wc -c </dev/shm/out) $(cat /dev/shm/err)") == "done|7 10000 no")
-      #expect(run.host.reproducibility?.isCertain == true)
+      expectEqual(run.run("echo $code $(wc -c </dev/shm/out) $(cat /dev/shm/err)"), "done|7 10000 no")
+      expectEqual(run.host.reproducibility?.isCertain, true)
     }
 
     @Test func theReplyToAKilledCallerReachesNoOtherCaller() throws {
@@ -42,9 +43,9 @@ extension ProgramTests {
       run.run("eddy-ctl stop & sleep 0.1; kill $!; wait; eddy-ctl; echo $?")
       try #require(log.arguments == [["stop"], []])
       run.host.reply(ControlReply(code: 1), to: log.ids[0], on: 0)
-      #expect(run.run("") == "")
+      expectEqual(run.run(""), "")
       run.host.reply(ControlReply(code: 2), to: log.ids[1], on: 0)
-      #expect(run.run("") == "2")
+      expectEqual(run.run(""), "2")
     }
 
     @Test func aTestCommandFindsTheProgramWithAnyPath() {
@@ -54,8 +55,8 @@ extension ProgramTests {
       let run = ServiceRun([service])
       let log = ControlLog(run)
       run.host.start(SideProgram(.command(0), ["eddy-ctl", "ps"]), on: 0)
-      #expect(run.run("echo $PATH") == "/nowhere")
-      #expect(log.arguments == [["ps"]])
+      expectEqual(run.run("echo $PATH"), "/nowhere")
+      expectEqual(log.arguments, [["ps"]])
     }
 
     @Test func theMainProgramGetsSignalsAsPID1() {
@@ -65,19 +66,19 @@ extension ProgramTests {
       run.run("trap 'echo reloaded' HUP")
       run.host.send(signal: user, to: 0)
       run.host.send(signal: hangUp, to: 0)
-      #expect(run.run(":") == "reloaded")
+      expectEqual(run.run(":"), "reloaded")
       run.host.send(signal: stop, to: 0)
-      #expect(run.run("echo late") == "")
+      expectEqual(run.run("echo late"), "")
       run.host.send(signal: resume, to: 0)
-      #expect(run.run("") == "late")
-      #expect(log.ignoredSignals == [user])
+      expectEqual(run.run(""), "late")
+      expectEqual(log.ignoredSignals, [user])
     }
 
     @Test func aSleepKeepsItsDeadlineWhileItsProcessIsStopped() {
       let run = ServiceRun([.shell()])
-      #expect(run.run("sleep 1.9 & sleep 0.4; kill -STOP $!; grep -c stopped /proc/$!/status") == "1")
-      #expect(run.run("kill -CONT $!; wait $!; echo $?") == "0")
-      #expect(run.host.reproducibility?.isCertain == true)
+      expectEqual(run.run("sleep 1.9 & sleep 0.4; kill -STOP $!; grep -c stopped /proc/$!/status"), "1")
+      expectEqual(run.run("kill -CONT $!; wait $!; echo $?"), "0")
+      expectEqual(run.host.reproducibility?.isCertain, true)
     }
   }
 }

@@ -6,6 +6,7 @@ import EddyServices
 import EddySimulation
 import EddyTiming
 import EddyVirtualProcesses
+import Expectations
 import Foundation
 import Skipping
 import Testing
@@ -33,11 +34,11 @@ extension ProgramTests {
       let show = "cd '\(machine.path)'; cat *; cat /new /var/lib/new"
       run.run("cd '\(machine.path)'; echo a > file; rm gone; echo b > /new; echo c > /var/lib/new")
       run.restart()
-      #expect(run.run(show) == "a|b|c")
-      #expect(run.run(show + " 2>/dev/null", on: 1) == "old|old")
-      #expect([machine.text("file"), machine.text("gone")] == ["old\n", "old\n"])
-      #expect(FileManager.default.contents(atPath: run.folder + "/a/files/new") == Data("b\n".utf8))
-      #expect(run.run("test -e \(run.folder) || echo hidden") == "hidden")
+      expectEqual(run.run(show), "a|b|c")
+      expectEqual(run.run(show + " 2>/dev/null", on: 1), "old|old")
+      expectEqual([machine.text("file"), machine.text("gone")], ["old\n", "old\n"])
+      expectEqual(FileManager.default.contents(atPath: run.folder + "/a/files/new"), Data("b\n".utf8))
+      expectEqual(run.run("test -e \(run.folder) || echo hidden"), "hidden")
       run.run("mkdir -p /locked/in; chmod 0 /locked/in /locked")
       run.host.end()
       try FileSystem.removeTree(run.folder)
@@ -45,16 +46,15 @@ extension ProgramTests {
 
     @Test func aServiceHasDevicesAndCannotChangeTheKernel() {
       let run = ServiceRun([.shell(user: "nobody")])
-      #expect(
-        run.run("echo $(ls /dev)") == "fd full null ptmx pts random shm stderr stdin stdout tty urandom zero")
-      #expect(run.run("echo a > /dev/stdout; echo b > /tmp/eddy-output/x; cat /tmp/eddy-output/x") == "a|b")
-      #expect(run.run("echo c > /dev/stderr") == "c")
-      #expect(run.run("cat /proc/1/comm; xargs -0 < /proc/1/cmdline") == "init|init")
-      #expect(run.run("grep -c '^550000000000-.*eddy-clocks' /proc/self/maps") == "1")
-      #expect(
+      expectEqual(
+        run.run("echo $(ls /dev)"), "fd full null ptmx pts random shm stderr stdin stdout tty urandom zero")
+      expectEqual(run.run("echo a > /dev/stdout; echo b > /tmp/eddy-output/x; cat /tmp/eddy-output/x"), "a|b")
+      expectEqual(run.run("echo c > /dev/stderr"), "c")
+      expectEqual(run.run("cat /proc/1/comm; xargs -0 < /proc/1/cmdline"), "init|init")
+      expectEqual(run.run("grep -c '^550000000000-.*eddy-clocks' /proc/self/maps"), "1")
+      expectEqual(
         run.run(
-          "touch -c /proc/sys /sys /dev/null 2>&1 | grep -c Read-only")
-          == "3")
+          "touch -c /proc/sys /sys /dev/null 2>&1 | grep -c Read-only"), "3")
     }
 
     @Test func aListingHasTheNumberOfAMountedFile() throws {
@@ -64,7 +64,7 @@ extension ProgramTests {
         .shell("a", .init(.path(project.path + "/in"), at: "/in", isReadOnly: true), over)
       ])
       let script = "import os; print(*[e.inode() == e.stat().st_ino for e in os.scandir()])"
-      #expect(run.run("cd /in/d; /usr/bin/python3 -Sc '\(script)'") == "True True")
+      expectEqual(run.run("cd /in/d; /usr/bin/python3 -Sc '\(script)'"), "True True")
     }
 
     @Test func mountedFilesAreCopiesThatServicesShare() throws {
@@ -77,20 +77,19 @@ extension ProgramTests {
           "b", .init(.path(project.path + "/in"), at: "/in", isReadOnly: true),
           .init(.memory, at: "/in/made"), single),
       ])
-      #expect(
-        run.run("echo a > /srv/in/file; echo b > /etc/app/single; echo c > /fixed").contains("Read-only"))
-      #expect(run.run("echo c > /in/made/x; cat /in/file /etc/app/single /in/made/x", on: 1) == "a|b|c")
-      #expect(run.run("echo d > /in/file", on: 1).contains("Read-only"))
-      #expect(["in/file", "single", "fixed"].map(project.text) == ["old\n", "old\n", "old\n"])
-      #expect(try FileSystem.entries(of: project.path + "/in") == ["file"])
+      expectContains(run.run("echo a > /srv/in/file; echo b > /etc/app/single; echo c > /fixed"), "Read-only")
+      expectEqual(run.run("echo c > /in/made/x; cat /in/file /etc/app/single /in/made/x", on: 1), "a|b|c")
+      expectContains(run.run("echo d > /in/file", on: 1), "Read-only")
+      expectEqual(["in/file", "single", "fixed"].map(project.text), ["old\n", "old\n", "old\n"])
+      try expectEqual(FileSystem.entries(of: project.path + "/in"), ["file"])
     }
 
     @Test func memoryIsEmptyAtEachStart() {
       let run = ServiceRun([.shell("a", .init(.memory, at: "/tmp"), .init(.volume("v"), at: "/tmp/in/v"))])
       run.run("touch /tmp/a /tmp/in/b /tmp/in/v/c /dev/shm/d /tmp/eddy-output/e")
       run.restart()
-      #expect(
-        run.run("find /tmp/eddy-output/ /tmp /dev/shm -type f -name '?'") == "/tmp/eddy-output/e|/tmp/in/v/c")
+      expectEqual(
+        run.run("find /tmp/eddy-output/ /tmp /dev/shm -type f -name '?'"), "/tmp/eddy-output/e|/tmp/in/v/c")
     }
 
     @Test func anImageHasItsOwnUsersAndLinks() throws {
@@ -102,19 +101,19 @@ extension ProgramTests {
       for index in services.indices { services[index].files.image = image.path }
       services[0].program.workingDirectory = "/var/run/work"
       let run = ServiceRun(services)
-      #expect(
-        run.run("id -un; id -g; echo $HOME; pwd -P; umask; ls /run")
-          == "app|1001|/home/app|/run/work|0022|app|work")
-      #expect(run.run("id -G") == (ServiceRun.isRoot ? "1001 7" : "1001"))
+      expectEqual(
+        run.run("id -un; id -g; echo $HOME; pwd -P; umask; ls /run"),
+        "app|1001|/home/app|/run/work|0022|app|work")
+      expectEqual(run.run("id -G"), ServiceRun.isRoot ? "1001 7" : "1001")
       #expect(
         run.run("cat /var/lib/app/seed; echo second > /state/seed; ls -ld /var/lib/app").hasPrefix(
           "first|drwxr-x--- 2 app"))
-      #expect(
-        run.run("id -u; id -gn; echo $HOME; cat /etc/hostname; echo > /tmp/x", on: 1) == "4000|logs|/|b")
+      expectEqual(
+        run.run("id -u; id -gn; echo $HOME; cat /etc/hostname; echo > /tmp/x", on: 1), "4000|logs|/|b")
       #expect(run.run("cat /etc/hosts").hasSuffix("localhost|10.0.0.1 a"))
-      #expect(
-        FileManager.default.contents(atPath: run.folder + "/a/volumes/state/seed") == Data("second\n".utf8))
-      #expect(image.text("var/lib/app/seed") == "first\n")
+      expectEqual(
+        FileManager.default.contents(atPath: run.folder + "/a/volumes/state/seed"), Data("second\n".utf8))
+      expectEqual(image.text("var/lib/app/seed"), "first\n")
     }
 
     @Test func anEntrypointDropsFromRoot() {
@@ -122,10 +121,10 @@ extension ProgramTests {
         .shell("a", .init(.volume("v"), at: "/data")), .shell("b", .init(.volume("v"), at: "/v")),
       ])
       let drop = "setpriv --reuid=daemon --regid=daemon --clear-groups --bounding-set=-all --inh-caps=-all"
-      #expect(run.run("id -un; chown daemon /data; exec \(drop) sh") == "root")
-      #expect(run.run("id -un; id -gn; stat -c %U /data; echo a > /data/x") == "daemon|daemon|daemon")
-      #expect(run.run("setpriv --reuid=0 true 2>/dev/null || echo refused") == "refused")
-      #expect(run.run("cat /v/x", on: 1) == "a")
+      expectEqual(run.run("id -un; chown daemon /data; exec \(drop) sh"), "root")
+      expectEqual(run.run("id -un; id -gn; stat -c %U /data; echo a > /data/x"), "daemon|daemon|daemon")
+      expectEqual(run.run("setpriv --reuid=0 true 2>/dev/null || echo refused"), "refused")
+      expectEqual(run.run("cat /v/x", on: 1), "a")
     }
 
     /// The C library tells each thread by a signal, as Go does for gosu.
@@ -137,7 +136,7 @@ extension ProgramTests {
         [threading.Thread(target=show).start() for _ in range(3)]; \
         time.sleep(0.1); os.setuid(7); print(time.time() % 1 < 0.2, flush=True)
         """
-      #expect(ServiceRun([.shell()]).run("\(DiskRun.interpreter) -ISc '\(program)'") == "True|7|7|7")
+      expectEqual(ServiceRun([.shell()]).run("\(DiskRun.interpreter) -ISc '\(program)'"), "True|7|7|7")
     }
 
     @Test(.needs("/usr/bin/python3"))
@@ -147,12 +146,12 @@ extension ProgramTests {
       (services[1].host.aliases, services[2].host.aliases) = (["db"], ["db"])
       let run = ServiceRun(services)
       func python(_ text: String) -> String { "\(DiskRun.interpreter) -ISc 'from socket import *; \(text)'" }
-      #expect(run.run("hostname; hostname -i; hostname -I") == "first|172.20.0.3|172.20.0.3 fd00::1 ")
+      expectEqual(run.run("hostname; hostname -i; hostname -I"), "first|172.20.0.3|172.20.0.3 fd00::1 ")
       run.run(python(#"print(create_server(("172.20.0.2", 80)).accept()[1][0])"#), on: 1)
       let client =
         #"print(*sorted(gethostbyname_ex("db")[2]), create_connection(("b", 80)).getpeername()[0])"#
-      #expect(run.run(python(client)) == "172.20.0.2 172.20.0.4 172.20.0.2")
-      #expect(run.lines[1] == ["172.20.0.3"])
+      expectEqual(run.run(python(client)), "172.20.0.2 172.20.0.4 172.20.0.2")
+      expectEqual(run.lines[1], ["172.20.0.3"])
     }
 
     @Test func aLossOfPowerTakesWhatIsUnsyncedInVolumes() throws {
@@ -166,11 +165,11 @@ extension ProgramTests {
       )
       run.run("echo layer > /etc/group; sync /etc/group; echo new > /new; mv /new /state/new")
       run.restart(by: .cutPower)
-      #expect(run.run("ls /state/; cat /state/* /etc/group") == "kept|seed|kept|first|layer")
+      expectEqual(run.run("ls /state/; cat /state/* /etc/group"), "kept|seed|kept|first|layer")
       var lost: [String] = []
       for case .loss(let changes, _) in run.events.map(\.kind) { lost += changes.map(\.file) }
-      #expect(Set(lost) == ["/var/lib/app/seed", "/var/lib/app/moved", "/var/lib/app/new"])
-      #expect(run.host.reproducibility?.remarks.contains { $0.contains("a syncs /etc/group") } == true)
+      expectEqual(Set(lost), ["/var/lib/app/seed", "/var/lib/app/moved", "/var/lib/app/new"])
+      expectEqual(run.host.reproducibility?.remarks.contains { $0.contains("a syncs /etc/group") }, true)
     }
 
     @Test func twoRunsSeeTheSameMounts() {
@@ -202,8 +201,8 @@ extension ProgramTests {
       let failures = [("/no/such", "/x"), ("/etc/passwd", "/usr")].map {
         "\(ServiceRun([.shell("a", .init(.path($0), at: $1))]).failure as Any)"
       }
-      #expect(failures[0].contains("/no/such cannot be mounted at /x: No such file"))
-      #expect(failures[1].contains("the mount point is already a directory"))
+      expectContains(failures[0], "/no/such cannot be mounted at /x: No such file")
+      expectContains(failures[1], "the mount point is already a directory")
     }
 
     private static let asNobody = ["/usr/bin/setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
@@ -226,7 +225,8 @@ extension ProgramTests {
         let status = try ServiceRun.status(
           of: ["/bin/sh", "-c", #""$@" > "$0/log" 2>&1"#, log.path] + ServiceRootTests.asNobody + command)
         let text = try #require(log.text("log"))
-        #expect(status == 0 && text.contains("Suite \(suite) passed"), "\(text)")
+        expectEqual(status, 0, "\(text)")
+        expectContains(text, "Suite \(suite) passed")
       }
     }
   }

@@ -1,6 +1,7 @@
 import EddySimulation
 import EddyVirtualKernel
 import EddyVirtualProcesses
+import Expectations
 import Foundation
 import Skipping
 import Testing
@@ -22,14 +23,14 @@ extension ProgramTests {
     ])
     func aLoopEndsSoonAndReproducibly(_ scene: String) throws {
       let first = try run(scene)
-      #expect(first.reproducible == "yes")
+      expectEqual(first.reproducible, "yes")
       #expect(first.nanoseconds < 50_000_000)
       #expect(try run(scene) == first)
     }
 
     @Test func aPreemptionNamesTheNodeTheTimeAndTheFunction() throws {
       let result = try run("counter", computation: .milliseconds(500))
-      #expect(result.reproducible.contains("first in n0, 0 ms after the run began, in count_while_waiting ("))
+      expectContains(result.reproducible, "first in n0, 0 ms after the run began, in count_while_waiting (")
       #expect(result.nanoseconds < 50_000_000)
     }
 
@@ -43,8 +44,9 @@ extension ProgramTests {
     @Test func aLongWaitUnderALockEndsWithoutAWarning() {
       let run = ProgramRun(ConformanceTests.path, ["spins", "long-wait"])
       run.runToEnd()
-      #expect(run.host.reproducibility?.isCertain == true && run.host.reproducibility?.notes.isEmpty == true)
-      #expect(run.lines.compactMap { Int($0) }.map { $0 / 1_000_000_000 } == [30])
+      expectEqual(run.host.reproducibility?.isCertain, true)
+      expectEqual(run.host.reproducibility?.notes.isEmpty, true)
+      expectEqual(run.lines.compactMap { Int($0) }.map { $0 / 1_000_000_000 }, [30])
     }
 
     @Suite(.long) struct Long {
@@ -56,7 +58,7 @@ extension ProgramTests {
         let factor = Int(Duration.seconds(6) / (ContinuousClock.now - start))
         let run = ProgramRun("/usr/bin/python3", ["-Sc", "sum(range(\(factor) * 10**7))"])
         run.runToEnd()
-        #expect(run.host.reproducibility?.isCertain == true)
+        expectEqual(run.host.reproducibility?.isCertain, true)
       }
     }
 
@@ -71,7 +73,7 @@ extension ProgramTests {
       let numbers = [1, 1, 2].map { (seed: UInt64) in
         let run = ProgramRun(path, seed: seed)
         run.runToEnd()
-        #expect(run.host.reproducibility?.isCertain == true)
+        expectEqual(run.host.reproducibility?.isCertain, true)
         return run.lines
       }
       #expect(numbers[0] == numbers[1] && numbers[0] != numbers[2])

@@ -1,6 +1,7 @@
 import EddySimulation
 import EddyTiming
 import EddyVirtualProcesses
+import Expectations
 import Foundation
 import Skipping
 import Testing
@@ -57,7 +58,7 @@ extension ProgramTests {
         for _ in range(150000): os.fstat(0)
         print(round(time.time() - start, 1))
         """
-      #expect(lines(of: script) == ["0.1"])
+      expectEqual(lines(of: script), ["0.1"])
     }
 
     @Test func theCacheAddsLittleToTheMappedMemory() {
@@ -65,12 +66,13 @@ extension ProgramTests {
         ranges = [line.split()[0].split('-') for line in open('/proc/self/maps') if 'eddy-clocks' in line]
         print(sum(int(end, 16) - int(start, 16) for start, end in ranges) // 1024)
         """
-      #expect(lines(of: script) == ["520"])
+      expectEqual(lines(of: script), ["520"])
     }
 
     @Test func injectedCallsLeaveSIGTRAPAsItIs() {
-      #expect(
-        lines(of: #"os.system("trap '' TRAP; sh -c 'test -e /; kill -TRAP $$; echo ignored'")"#) == [
+      expectEqual(
+        lines(of: #"os.system("trap '' TRAP; sh -c 'test -e /; kill -TRAP $$; echo ignored'")"#),
+        [
           "ignored"
         ])
     }

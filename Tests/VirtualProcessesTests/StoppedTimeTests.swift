@@ -2,6 +2,7 @@ import EddyServices
 import EddySimulation
 import EddyTiming
 import EddyVirtualProcesses
+import Expectations
 import Skipping
 import Testing
 
@@ -29,8 +30,8 @@ extension ProgramTests {
       }
       #expect(lines(.stopped, for: 30).isEmpty)
       #expect(lines(.behind, for: 1).isEmpty)
-      #expect(lines(.behind, for: 3) == ["select 3 3", "alarm 4 4"])
-      #expect(lines(.normal, for: 1).last == "sleep 35 35")
+      expectEqual(lines(.behind, for: 3), ["select 3 3", "alarm 4 4"])
+      expectEqual(lines(.normal, for: 1).last, "sleep 35 35")
     }
   }
 }

@@ -1,4 +1,5 @@
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -22,7 +23,7 @@ import Testing
     let message = try Message(parsing: #"{"src":"c1","dest":"n1","body":{"type":"t","msg_id":1\#(fields)}}"#)
     let direct = Result { () throws(RPCError) in try message.decode(type) }
     let tree = Result { () throws(RPCError) in try message.body.decode(type) }
-    #expect(direct == tree, "\(fields)")
+    expectEqual(direct, tree, "\(fields)")
   }
 
   private static let values = [

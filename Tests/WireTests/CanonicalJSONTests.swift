@@ -1,4 +1,5 @@
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -17,7 +18,7 @@ import Testing
   ])
   func spellingMakesNoDifference(spellings: [String]) throws {
     let values = try spellings.map { CanonicalJSON(try RawJSON(parsing: $0)) }
-    #expect(Set(values).count == 1, "\(values.map(\.json))")
+    expectEqual(Set(values).count, 1, "\(values.map(\.json))")
     #expect(!(values[0] < values[1]) && !(values[1] < values[0]))
   }
 
@@ -31,7 +32,7 @@ import Testing
   ])
   func otherValuesDiffer(texts: [String]) throws {
     let values = try texts.map { CanonicalJSON(try RawJSON(parsing: $0)) }
-    #expect(Set(values).count == texts.count)
+    expectEqual(Set(values).count, texts.count)
     let sorted = values.sorted()
     for (index, value) in sorted.enumerated() {
       for later in sorted[(index + 1)...] { #expect(value < later && !(later < value)) }
@@ -40,7 +41,7 @@ import Testing
 
   @Test func mostValuesKeepTheirText() throws {
     for text in ["17", "-5", #""abc""#, #"[1,"a b",[true,false,null]]"#, "true", "12345678901234567890123"] {
-      #expect(CanonicalJSON(try RawJSON(parsing: text)).json.description == text)
+      expectEqual(CanonicalJSON(try RawJSON(parsing: text)).json.description, text)
     }
   }
 
@@ -50,8 +51,8 @@ import Testing
     for _ in 0..<3_000 {
       let text = String(decoding: generator.text(depth: 4), as: UTF8.self)
       let value = CanonicalJSON(try RawJSON(parsing: text))
-      #expect(CanonicalJSON(value.json) == value, "\(text)")
-      #expect(try RawJSON(parsing: value.json.description) == value.json, "\(text)")
+      expectEqual(CanonicalJSON(value.json), value, "\(text)")
+      try expectEqual(RawJSON(parsing: value.json.description), value.json, "\(text)")
     }
   }
 }

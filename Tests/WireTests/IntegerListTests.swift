@@ -1,4 +1,5 @@
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -12,7 +13,7 @@ import Testing
   private func parse(_ text: String) -> Outcome {
     do {
       let list = try RawJSON(parsing: text)
-      #expect(list.description == text)
+      expectEqual(list.description, text)
       return Outcome()
     } catch {
       return Outcome(reason: error.reason, offset: error.offset)
@@ -32,8 +33,8 @@ import Testing
         rest.insert("0123456789,,, -]e.x\u{e9}".randomElement(using: &random) ?? "0", at: place)
       }
       let (fast, plain) = (parse("[1,\(rest)]"), parse("[-1,\(rest)]"))
-      #expect(fast.reason == plain.reason, "\(rest)")
-      #expect(fast.offset.map { $0 + 1 } == plain.offset, "\(rest)")
+      expectEqual(fast.reason, plain.reason, "\(rest)")
+      expectEqual(fast.offset.map { $0 + 1 }, plain.offset, "\(rest)")
       accepted += fast.reason == nil ? 1 : 0
     }
     #expect((400..<3_600).contains(accepted))

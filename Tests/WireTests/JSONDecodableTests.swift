@@ -1,4 +1,5 @@
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -21,7 +22,7 @@ import Testing
 
   @Test func everyTypeReadsWhatItWrites() throws {
     func roundTrip<Value: JSONDecodable & JSONEncodable & Equatable>(_ value: Value) throws {
-      #expect(try RawJSON(encoding: value).decoded(as: Value.self) == value)
+      try expectEqual(RawJSON(encoding: value).decoded(as: Value.self), value)
     }
     try roundTrip([Int.min, 0, Int.max])
     try roundTrip([[true], [], [false, true]])
@@ -38,8 +39,8 @@ import Testing
   }
 
   @Test func aNullIsNilOnlyWhereThatIsAskedFor() throws {
-    #expect(try decode("null", as: Int?.self) == nil)
-    #expect(try decode("[null, 2]", as: [Int?].self) == [nil, 2])
+    try expectEqual(decode("null", as: Int?.self), nil)
+    try expectEqual(decode("[null, 2]", as: [Int?].self), [nil, 2])
     #expect(throws: JSONError.self) { try decode("[null, 2]", as: [Int].self) }
     #expect(throws: JSONError.self) { try decode("\"x\"", as: Int?.self) }
   }
@@ -47,9 +48,9 @@ import Testing
   @Test func typesOfOnesOwnAreReadFromMessages() throws {
     let message = try Message(
       parsing: #"{"src":"c1","dest":"n1","body":{"type":"draw","points":[[1,2],[3,4]],"key":"k"}}"#)
-    #expect(try message.value("points", as: [Point].self) == [Point(x: 1, y: 2), Point(x: 3, y: 4)])
-    #expect(try message.value("points") == [[1, 2], [3, 4]])
-    #expect(try message.value("key", as: String.self) == "k")
+    try expectEqual(message.value("points", as: [Point].self), [Point(x: 1, y: 2), Point(x: 3, y: 4)])
+    try expectEqual(message.value("points"), [[1, 2], [3, 4]])
+    try expectEqual(message.value("key", as: String.self), "k")
     #expect(throws: RPCError.malformedRequest(#"the field "colour" is missing"#)) {
       try message.value("colour", as: String.self)
     }

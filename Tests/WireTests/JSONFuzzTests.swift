@@ -1,4 +1,5 @@
 import EddyWire
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -31,11 +32,11 @@ import Testing
     for _ in 0..<1_000 {
       let text = String(decoding: generator.text(depth: 4), as: UTF8.self)
       let value = try JSONValue(parsing: text)
-      #expect(try JSONValue(parsing: value.description) == value)
-      #expect(try RawJSON(parsing: text).decoded() == value)
+      try expectEqual(JSONValue(parsing: value.description), value)
+      try expectEqual(RawJSON(parsing: text).decoded(), value)
       let message = try Message(parsing: #"{"src":"a","dest":"b","body":{"type":"t","x":\#(text),"y":0}}"#)
-      #expect(try message.value("x") == value)
-      #expect(message.body["x"] == value)
+      try expectEqual(message.value("x"), value)
+      expectEqual(message.body["x"], value)
     }
   }
 
@@ -43,7 +44,7 @@ import Testing
     var reader = JSONReader(text)
     let ours = try? reader.readValue()
     let value = (try? reader.finish()) == nil ? nil : ours
-    #expect(isAccepted(text) == (value != nil), "skipping and reading accept the same")
+    expectEqual(isAccepted(text), (value != nil), "skipping and reading accept the same")
     let theirs = try? JSONSerialization.jsonObject(with: Data(text), options: .fragmentsAllowed)
     let agree =
       if let value, let theirs { value.isSame(as: theirs) } else { (value == nil) == (theirs == nil) }

@@ -1,4 +1,5 @@
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -103,7 +104,7 @@ import Testing
       for count in 0..<9 {
         let text = String(repeating: "a", count: count) + String(scalar)
         var reader = JSONReader(Array("\"\(text)\"".utf8))
-        #expect(try reader.readString() == text)
+        try expectEqual(reader.readString(), text)
       }
     }
   }
@@ -114,14 +115,14 @@ import Testing
         let bytes = [0x22] + [UInt8](repeating: 0x61, count: before) + [control, 0x61, 0x61, 0x61, 0x22]
         var reader = JSONReader(bytes)
         let error = #expect(throws: JSONError.self) { try reader.skip() }
-        #expect(error?.offset == before + 1)
+        expectEqual(error?.offset, before + 1)
       }
     }
   }
 
   @Test func everyByteIsAcceptedAsAStartExactlyIfAValueCanStartWithIt() {
     for byte in UInt8.min...UInt8.max {
-      #expect(isAccepted([byte]) == (0x30...0x39).contains(byte), "\(byte)")
+      expectEqual(isAccepted([byte]), (0x30...0x39).contains(byte), "\(byte)")
     }
   }
 
@@ -146,8 +147,8 @@ import Testing
     for count in 0..<bytes.count {
       var reader = JSONReader(bytes[..<count])
       let error = #expect(throws: JSONError.self) { try reader.skip() }
-      #expect(error?.reason == "the input ends too soon")
-      #expect(isAccepted(Array(bytes[..<count])) == false)
+      expectEqual(error?.reason, "the input ends too soon")
+      expectEqual(isAccepted(Array(bytes[..<count])), false)
     }
   }
 
@@ -166,9 +167,9 @@ import Testing
       ("", 0, "the input ends too soon"),
     ] {
       let error = #expect(throws: JSONError.self) { try JSONValue(parsing: text) }
-      #expect(error?.offset == offset, "\(text)")
-      #expect(error?.reason == reason, "\(text)")
-      #expect(error?.description == "\(reason) at byte \(offset)")
+      expectEqual(error?.offset, offset, "\(text)")
+      expectEqual(error?.reason, reason, "\(text)")
+      expectEqual(error?.description, "\(reason) at byte \(offset)")
     }
   }
 }

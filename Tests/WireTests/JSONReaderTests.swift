@@ -1,4 +1,5 @@
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -9,28 +10,28 @@ import Testing
     var reader = reader(
       #" { "n" : [ 1 , 2 , [ ] , { } ] , "s" : "x" , "b" : true , "z" : null , "d" : 1.5 } "#)
     try reader.beginObject()
-    #expect(try reader.nextKey() == "n")
+    try expectEqual(reader.nextKey(), "n")
     try reader.beginArray()
     #expect(try reader.nextElement())
-    #expect(try reader.readInt() == 1)
+    try expectEqual(reader.readInt(), 1)
     #expect(try reader.nextElement())
-    #expect(try reader.readInt() == 2)
+    try expectEqual(reader.readInt(), 2)
     #expect(try reader.nextElement())
     try reader.beginArray()
     #expect(try !reader.nextElement())
     #expect(try reader.nextElement())
     try reader.beginObject()
-    #expect(try reader.nextKey() == nil)
+    try expectEqual(reader.nextKey(), nil)
     #expect(try !reader.nextElement())
-    #expect(try reader.nextKey() == "s")
-    #expect(try reader.readString() == "x")
-    #expect(try reader.nextKey() == "b")
+    try expectEqual(reader.nextKey(), "s")
+    try expectEqual(reader.readString(), "x")
+    try expectEqual(reader.nextKey(), "b")
     #expect(try reader.readBool())
-    #expect(try reader.nextKey() == "z")
+    try expectEqual(reader.nextKey(), "z")
     try reader.readNull()
-    #expect(try reader.nextKey() == "d")
-    #expect(try reader.readDouble() == 1.5)
-    #expect(try reader.nextKey() == nil)
+    try expectEqual(reader.nextKey(), "d")
+    try expectEqual(reader.readDouble(), 1.5)
+    try expectEqual(reader.nextKey(), nil)
     try reader.finish()
   }
 
@@ -39,10 +40,10 @@ import Testing
       (" null", .null), ("true", .bool), ("false", .bool), ("-1", .number), ("0", .number), ("\"\"", .string),
       ("[", .array), ("{", .object), ("]", nil), ("", nil), ("x", nil),
     ]
-    for (text, kind) in kinds { #expect(reader(text).peek() == kind) }
+    for (text, kind) in kinds { expectEqual(reader(text).peek(), kind) }
     var reader = reader(" 7")
     _ = reader.peek()
-    #expect(try reader.readInt() == 7)
+    try expectEqual(reader.readInt(), 7)
   }
 
   @Test(arguments: [
@@ -53,7 +54,7 @@ import Testing
   ])
   func integersAreExact(text: String, expected: Int) throws {
     var reader = reader(text)
-    #expect(try reader.readInt() == expected)
+    try expectEqual(reader.readInt(), expected)
     try reader.finish()
   }
 
@@ -77,8 +78,8 @@ import Testing
   private func expectNoInteger(_ text: String, _ reason: String) {
     var reader = reader(text)
     let error = #expect(throws: JSONError.self) { try reader.readInt() }
-    #expect(error == reader.errorOfReadingAnInteger)
-    #expect(error?.reason == reason)
+    expectEqual(error, reader.errorOfReadingAnInteger)
+    expectEqual(error?.reason, reason)
     #expect(throws: Never.self, "still a number") { try reader.readDouble() }
   }
 
@@ -100,11 +101,11 @@ import Testing
       ("0.1000000000000000055511151231257827021181583404541015625", 0.1),
     ] {
       var reader = reader(text)
-      #expect(try reader.readDouble() == expected)
+      try expectEqual(reader.readDouble(), expected)
       try reader.finish()
     }
     var minusZero = reader("-0")
-    #expect(try minusZero.readDouble().sign == .minus)
+    try expectEqual(minusZero.readDouble().sign, .minus)
   }
 
   @Test(arguments: [
@@ -119,7 +120,7 @@ import Testing
   ])
   func escapesAreDecoded(text: String, expected: String) throws {
     var reader = reader(text)
-    #expect(try Array(reader.readString().utf8) == Array(expected.utf8))
+    try expectEqual(Array(reader.readString().utf8), Array(expected.utf8))
     try reader.finish()
   }
 
@@ -134,7 +135,7 @@ import Testing
     #expect(throws: JSONError.self) { try reader.beginArray() }
     #expect(throws: JSONError.self) { try reader.beginObject() }
     #expect(throws: JSONError.self) { try reader.finish() }
-    #expect(try reader.readDouble() == 1.5)
+    try expectEqual(reader.readDouble(), 1.5)
     _ = try reader.nextElement()
     #expect(throws: JSONError.self) { try reader.readValue() }
     #expect(throws: JSONError.self) { try reader.readRaw() }
@@ -199,11 +200,11 @@ import Testing
     let line = Array("xx [1, 22] yy".utf8)
     var reader = JSONReader(line[2..<11])
     let value = try reader.readSlice()
-    #expect(value.indices == 3..<10)
+    expectEqual(value.indices, 3..<10)
     try reader.finish()
     var broken = JSONReader(line[2..<8])
     let error = #expect(throws: JSONError.self) { try broken.skip() }
-    #expect(error?.offset == 8)
+    expectEqual(error?.offset, 8)
   }
 
   @Test func nothingBeyondTheSliceIsRead() {
@@ -212,13 +213,13 @@ import Testing
     ] {
       var reader = JSONReader(Array(text.utf8)[..<count])
       let isNumber = text == "12345"
-      #expect((try? reader.readRaw())?.description == (isNumber ? "123" : nil))
+      expectEqual((try? reader.readRaw())?.description, (isNumber ? "123" : nil))
     }
   }
 
   @Test func theEmptySliceHasNoValue() {
     var reader = JSONReader([])
-    #expect(reader.peek() == nil)
+    expectEqual(reader.peek(), nil)
     #expect(throws: JSONError.self) { try reader.skip() }
     #expect(throws: JSONError.self) { try reader.readInt() }
     #expect(throws: JSONError.self) { try reader.beginArray() }
@@ -227,20 +228,20 @@ import Testing
   @Test func keysAreDecodedAndDuplicatesAreGivenTwice() throws {
     var reader = reader(#"{"\u0061":1,"a":2}"#)
     try reader.beginObject()
-    #expect(try reader.nextKey() == "a")
+    try expectEqual(reader.nextKey(), "a")
     try reader.skip()
-    #expect(try reader.nextKey() == "a")
+    try expectEqual(reader.nextKey(), "a")
     try reader.skip()
-    #expect(try reader.nextKey() == nil)
+    try expectEqual(reader.nextKey(), nil)
   }
 
   @Test func integersByKeyKeepTheirOrderAndTheirRange() throws {
     let text = #"{"b":2,"a":1,"b":3}"#
     var reader = JSONReader(Array(text.utf8))
     let members = try reader.readIntegersByKey()
-    #expect(members.map(\.key) == ["b", "a", "b"])
-    #expect(members.map(\.value) == [2, 1, 3])
-    #expect([String: Int](lastOf: members) == ["a": 1, "b": 3])
+    expectEqual(members.map(\.key), ["b", "a", "b"])
+    expectEqual(members.map(\.value), [2, 1, 3])
+    expectEqual([String: Int](lastOf: members), ["a": 1, "b": 3])
     var limited = JSONReader(Array(text.utf8))
     #expect(throws: JSONError.self) { try limited.readIntegersByKey(in: 0..<3) }
   }

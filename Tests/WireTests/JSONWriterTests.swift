@@ -1,4 +1,5 @@
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -26,7 +27,7 @@ import Testing
         $0.field("last", true)
       }
     }
-    #expect(text == #"{"empty":[],"none":{},"list":[1,[2],{"a":3},null,"x"],"last":true}"#)
+    expectEqual(text, #"{"empty":[],"none":{},"list":[1,[2],{"a":3},null,"x"],"last":true}"#)
   }
 
   @Test func everyKindOfFieldIsWritten() throws {
@@ -47,9 +48,9 @@ import Testing
         $0.field(key: "nested") { $0.null() }
       }
     }
-    #expect(
-      text
-        == #"{"int":1,"int64":-9223372036854775808,"bool":false,"double":0.5,"string":"s","literal":"li\"teral","raw":[1.50, 2],"#
+    expectEqual(
+      text,
+      #"{"int":1,"int64":-9223372036854775808,"bool":false,"double":0.5,"string":"s","literal":"li\"teral","raw":[1.50, 2],"#
         + #""value":{"k":null},"optional":null,"array":[1,2],"dyn\"amic":7,"nested":null}"#)
   }
 
@@ -66,8 +67,8 @@ import Testing
             $0.value("")
           }
         }
-        #expect(try JSONValue(parsing: json) == [.string(text), ""])
-        #expect("[\(RawJSON(string: text)),\"\"]" == json)
+        try expectEqual(JSONValue(parsing: json), [.string(text), ""])
+        expectEqual("[\(RawJSON(string: text)),\"\"]", json)
       }
     }
   }
@@ -79,7 +80,7 @@ import Testing
       integers += [power, power - 1, power + 1, -power, -power + 1, -power - 1]
       power &*= 10
     }
-    for integer in integers { #expect(written { $0.value(integer) } == String(integer)) }
+    for integer in integers { expectEqual(written { $0.value(integer) }, String(integer)) }
   }
 
   @Test func doublesReadBackAsTheSameNumber() throws {
@@ -88,15 +89,16 @@ import Testing
       -.infinity,
     ] {
       var reader = JSONReader(Array(written { $0.value(double) }.utf8))
-      #expect(try reader.readDouble().bitPattern == double.bitPattern)
+      try expectEqual(reader.readDouble().bitPattern, double.bitPattern)
       try reader.finish()
     }
-    #expect(written { $0.value(Double.nan) } == "null")
+    expectEqual(written { $0.value(Double.nan) }, "null")
   }
 
   @Test func onlyWhatMustBeEscapedIs() {
-    #expect(
-      written { $0.value("\"\\/\u{8}\u{C}\n\r\t\0\u{1F}\u{7F}é😀") } == #""\"\\/\b\f\n\r\t\u0000\u001f"#
+    expectEqual(
+      written { $0.value("\"\\/\u{8}\u{C}\n\r\t\0\u{1F}\u{7F}é😀") },
+      #""\"\\/\b\f\n\r\t\u0000\u001f"#
         + "\u{7F}é😀\"")
   }
 
@@ -108,9 +110,9 @@ import Testing
           let text = String(repeating: "a", count: before) + character + String(repeating: "z", count: after)
           let json = written { $0.value(text) }
           var reader = JSONReader(Array(json.utf8))
-          #expect(try reader.readString() == text)
+          try expectEqual(reader.readString(), text)
           try reader.finish()
-          #expect(written { $0.object { $0.field(key: text, 1) } } == "{\(json):1}")
+          expectEqual(written { $0.object { $0.field(key: text, 1) } }, "{\(json):1}")
         }
       }
     }
@@ -120,7 +122,7 @@ import Testing
     let text = String(repeating: "0123456789\n", count: 100_000)
     let json = written { $0.array { for _ in 0..<3 { $0.value(text) } } }
     let quoted = "\"" + String(repeating: #"0123456789\n"#, count: 100_000) + "\""
-    #expect(json == "[\(quoted),\(quoted),\(quoted)]")
+    expectEqual(json, "[\(quoted),\(quoted),\(quoted)]")
   }
 
   @Test func encodedBytesAreCopiedAsValues() {
@@ -134,7 +136,7 @@ import Testing
         $0.value(3)
       }
     }
-    #expect(text == "[1,2,2,{},3]")
+    expectEqual(text, "[1,2,2,{},3]")
   }
 
   @Test func linesAreSeparatedByLineFeedsOnly() {
@@ -144,16 +146,16 @@ import Testing
       writer.endLine()
     }
     let first = writer.count / 2
-    #expect(String(decoding: writer.bytes, as: UTF8.self) == "{\"line\":1}\n{\"line\":2}\n")
+    expectEqual(String(decoding: writer.bytes, as: UTF8.self), "{\"line\":1}\n{\"line\":2}\n")
     writer.object { $0.field("line", 3) }
     writer.truncate(to: first)
     writer.object { $0.field("line", 4) }
-    #expect(String(decoding: writer.bytes, as: UTF8.self) == "{\"line\":1}\n{\"line\":4}")
+    expectEqual(String(decoding: writer.bytes, as: UTF8.self), "{\"line\":1}\n{\"line\":4}")
     writer.removeAll(keepingCapacity: true)
     writer.value(5)
-    #expect(writer.bytes == Array("5".utf8))
+    expectEqual(writer.bytes, Array("5".utf8))
     writer.removeAll()
-    #expect(writer.count == 0)
+    expectEqual(writer.count, 0)
   }
 
   @Test func errorsPassThroughNestedWriters() {

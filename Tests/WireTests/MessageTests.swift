@@ -1,4 +1,5 @@
 import EddyWire
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -12,14 +13,14 @@ import Testing
 
   @Test func envelopeAndHeaderAreRead() throws {
     let message = try Message(parsing: line + "\n")
-    #expect(message.source == "c1")
-    #expect(message.destination == "n1")
-    #expect(message.type == "echo")
-    #expect(message.id == 7)
-    #expect(message.inReplyTo == nil)
-    #expect(message.description == line + "\n")
-    #expect(message.rawBody.description == #"{"type":"echo","msg_id":7,"echo":"Please echo 35"}"#)
-    #expect(message.body == ["type": "echo", "msg_id": 7, "echo": "Please echo 35"])
+    expectEqual(message.source, "c1")
+    expectEqual(message.destination, "n1")
+    expectEqual(message.type, "echo")
+    expectEqual(message.id, 7)
+    expectEqual(message.inReplyTo, nil)
+    expectEqual(message.description, line + "\n")
+    expectEqual(message.rawBody.description, #"{"type":"echo","msg_id":7,"echo":"Please echo 35"}"#)
+    expectEqual(message.body, ["type": "echo", "msg_id": 7, "echo": "Please echo 35"])
   }
 
   @Test func unknownFieldsAndAnyOrderAndWhiteSpaceAreAccepted() throws {
@@ -28,11 +29,11 @@ import Testing
       \t"src" : "a" } \r
       """
     let message = try Message(parsing: text)
-    #expect(message.source == "a")
-    #expect(message.destination == "b")
-    #expect(message.type == "t")
-    #expect(message.id == nil)
-    #expect(message.inReplyTo == 9)
+    expectEqual(message.source, "a")
+    expectEqual(message.destination, "b")
+    expectEqual(message.type, "t")
+    expectEqual(message.id, nil)
+    expectEqual(message.inReplyTo, 9)
   }
 
   @Test func keysAndNamesMayBeEscaped() throws {
@@ -40,17 +41,17 @@ import Testing
       parsing:
         #"{"\u0073rc":"\u0063\"1","d\u0065st":"n\n","bod\u0079":{"ty\u0070e":"ech\u006f","msg\u005fid":1,"\u00e9":2}}"#
     )
-    #expect(message.source == "c\"1")
-    #expect(message.destination == "n\n")
-    #expect(message.type == "echo")
-    #expect(message.id == 1)
-    #expect(try message.integer("é") == 2)
+    expectEqual(message.source, "c\"1")
+    expectEqual(message.destination, "n\n")
+    expectEqual(message.type, "echo")
+    expectEqual(message.id, 1)
+    try expectEqual(message.integer("é"), 2)
     var writer = JSONWriter()
     writer.array {
       message.writeSource(into: &$0)
       message.writeDestination(into: &$0)
     }
-    #expect(String(decoding: writer.bytes, as: UTF8.self) == #"["\u0063\"1","n\n"]"#)
+    expectEqual(String(decoding: writer.bytes, as: UTF8.self), #"["\u0063\"1","n\n"]"#)
   }
 
   @Test func theLastOfEqualKeysCounts() throws {
@@ -58,17 +59,17 @@ import Testing
       parsing:
         #"{"src":"a","body":{"type":"x","msg_id":9,"old":1},"dest":"b","src":"c","body":{"type":"y","type":"z","v":1,"v":2}}"#
     )
-    #expect(message.source == "c")
-    #expect(message.type == "z")
-    #expect(message.id == nil)
+    expectEqual(message.source, "c")
+    expectEqual(message.type, "z")
+    expectEqual(message.id, nil)
     #expect(!message.contains("old"))
-    #expect(try message.integer("v") == 2)
+    try expectEqual(message.integer("v"), 2)
   }
 
   @Test func headerIntegersCoverAll64BitsAndNullIsAbsence() throws {
-    #expect(try message(body: #"{"type":"t","msg_id":9223372036854775807}"#).id == .max)
-    #expect(try message(body: #"{"type":"t","in_reply_to":-9223372036854775808}"#).inReplyTo == .min)
-    #expect(try message(body: #"{"type":"t","msg_id":null}"#).id == nil)
+    try expectEqual(message(body: #"{"type":"t","msg_id":9223372036854775807}"#).id, .max)
+    try expectEqual(message(body: #"{"type":"t","in_reply_to":-9223372036854775808}"#).inReplyTo, .min)
+    try expectEqual(message(body: #"{"type":"t","msg_id":null}"#).id, nil)
   }
 
   /// Some programs number their messages from a hash of 64 bits.
@@ -80,16 +81,16 @@ import Testing
     let request = try message(body: #"{"type":"t","msg_id":\#(number)}"#)
     let reply = try message(body: #"{"type":"t_ok","in_reply_to":\#(number)}"#)
     #expect(request.id != nil)
-    #expect(request.id == reply.inReplyTo)
+    expectEqual(request.id, reply.inReplyTo)
     var writer = JSONWriter()
     request.writeID(into: &writer)
-    #expect(String(decoding: writer.bytes, as: UTF8.self) == number)
+    expectEqual(String(decoding: writer.bytes, as: UTF8.self), number)
   }
 
   @Test(arguments: ["msg_id", "in_reply_to"], ["1.0", "1e0", "1.5", "0.0", "1E2"])
   func aHeaderNumberWithAFractionOrAnExponentMakesNoMessage(field: String, number: String) {
     let error = #expect(throws: JSONError.self) { try message(body: #"{"type":"t","\#(field)":\#(number)}"#) }
-    #expect(error?.reason == "expected an integer, without fraction and exponent")
+    expectEqual(error?.reason, "expected an integer, without fraction and exponent")
   }
 
   @Test(arguments: [
@@ -113,8 +114,8 @@ import Testing
   ])
   func malformedMessagesAreRejectedWithOffsetAndReason(line: String, offset: Int, reason: String) {
     let error = #expect(throws: JSONError.self) { try Message(parsing: line) }
-    #expect(error?.offset == offset)
-    #expect(error?.reason == reason)
+    expectEqual(error?.offset, offset)
+    expectEqual(error?.reason, reason)
   }
 
   @Test func everyPrefixOfALineIsRejected() {
@@ -150,29 +151,29 @@ import Testing
   }
 
   @Test func fieldsAreReadByType() throws {
-    #expect(try message.string("s") == "x\n")
-    #expect(try message.integer("i") == -3)
-    #expect(try message.double("d") == 1.5)
-    #expect(try message.double("i") == -3)
+    try expectEqual(message.string("s"), "x\n")
+    try expectEqual(message.integer("i"), -3)
+    try expectEqual(message.double("d"), 1.5)
+    try expectEqual(message.double("i"), -3)
     #expect(try message.bool("b"))
-    #expect(try message.raw("a").description == "[1, 2.0]")
-    #expect(try message.value("a") == [1, 2.0])
-    #expect(try message.value("n") == nil)
-    #expect(try message.integer("") == 0)
+    try expectEqual(message.raw("a").description, "[1, 2.0]")
+    try expectEqual(message.value("a"), [1, 2.0])
+    try expectEqual(message.value("n"), nil)
+    try expectEqual(message.integer(""), 0)
     var slices = try message.reader("a")
-    #expect(try Array(slices.readSlice()) == Array("[1, 2.0]".utf8))
+    try expectEqual(Array(slices.readSlice()), Array("[1, 2.0]".utf8))
     var reader = try message.reader("a")
     try reader.beginArray()
     #expect(try reader.nextElement())
-    #expect(try reader.readInt() == 1)
+    try expectEqual(reader.readInt(), 1)
   }
 
   @Test func optionalFieldsMayBeMissingOrNull() throws {
-    #expect(try message.optionalInteger("i") == -3)
-    #expect(try message.optionalInteger("n") == nil)
-    #expect(try message.optionalInteger("none") == nil)
-    #expect(try message.optionalString("s") == "x\n")
-    #expect(try message.optionalString("n") == nil)
+    try expectEqual(message.optionalInteger("i"), -3)
+    try expectEqual(message.optionalInteger("n"), nil)
+    try expectEqual(message.optionalInteger("none"), nil)
+    try expectEqual(message.optionalString("s"), "x\n")
+    try expectEqual(message.optionalString("n"), nil)
     #expect(throws: RPCError.self) { try message.optionalInteger("s") }
     #expect(throws: RPCError.self) { try message.optionalString("i") }
   }
@@ -214,7 +215,7 @@ import Testing
     var writer = JSONWriter()
     let field = try message.field("a")
     writer.object { $0.field("copy", field) }
-    #expect(String(decoding: writer.bytes, as: UTF8.self) == #"{"copy":[1, 2.0]}"#)
+    expectEqual(String(decoding: writer.bytes, as: UTF8.self), #"{"copy":[1, 2.0]}"#)
     #expect(throws: RPCError.malformedRequest(#"the field "none" is missing"#)) {
       _ = try message.field("none")
     }
@@ -223,7 +224,7 @@ import Testing
   @Test func aPayloadIsCopiedAsWritten() throws {
     var writer = JSONWriter()
     try writer.object { try $0.field("copy") { try message.writeValue(of: "a", into: &$0) } }
-    #expect(String(decoding: writer.bytes, as: UTF8.self) == #"{"copy":[1, 2.0]}"#)
+    expectEqual(String(decoding: writer.bytes, as: UTF8.self), #"{"copy":[1, 2.0]}"#)
     #expect(throws: RPCError.malformedRequest(#"the field "none" is missing"#)) {
       try message.writeValue(of: "none", into: &writer)
     }
@@ -246,9 +247,9 @@ import Testing
     let first = try #require(pool.map(ObjectIdentifier.init))
     for number in 1..<100 {
       let message = try parse(line(number), &pool)
-      #expect(message.source == "c\(number)")
-      #expect(try message.integer("n") == number)
-      #expect(pool.map(ObjectIdentifier.init) == first)
+      expectEqual(message.source, "c\(number)")
+      try expectEqual(message.integer("n"), number)
+      expectEqual(pool.map(ObjectIdentifier.init), first)
     }
   }
 
@@ -257,8 +258,8 @@ import Testing
     var kept: [Message] = []
     for number in 0..<10 { kept.append(try parse(line(number), &pool)) }
     for (number, message) in kept.enumerated() {
-      #expect(message.source == "c\(number)")
-      #expect(try message.integer("n") == number)
+      expectEqual(message.source, "c\(number)")
+      try expectEqual(message.integer("n"), number)
     }
   }
 
@@ -266,7 +267,7 @@ import Testing
     var pool: MessageStorage?
     var reader = try parse(line(1), &pool).reader("n")
     _ = try parse(line(2), &pool)
-    #expect(try reader.readInt() == 1)
+    try expectEqual(reader.readInt(), 1)
   }
 
   @Test func aMalformedLineLeavesThePoolUsable() throws {
@@ -274,16 +275,16 @@ import Testing
     _ = try parse(line(1), &pool)
     #expect(throws: JSONError.self) { _ = try parse(#"{"src":"c9","dest":"n1","body":{"msg_id":4}}"#, &pool) }
     let message = try parse(line(2), &pool)
-    #expect(message.source == "c2")
-    #expect(message.id == nil)
+    expectEqual(message.source, "c2")
+    expectEqual(message.id, nil)
   }
 
   @Test func linesOfAnyLengthFollowEachOther() throws {
     var pool: MessageStorage?
     for (number, padding) in [0, 400, 500, 5_000, 10, 3_000_000, 20].enumerated() {
       let message = try parse(line(number, padding: padding), &pool)
-      #expect(try message.integer("n") == number)
-      #expect(try message.string("padding").utf8.count == padding)
+      try expectEqual(message.integer("n"), number)
+      try expectEqual(message.string("padding").utf8.count, padding)
     }
   }
 
@@ -335,7 +336,7 @@ import Testing
   func integersOfAnyLengthAreRead(digits: Int) throws {
     let number = String("12345678901234567890".prefix(digits))
     let line = #"{"src":"c1","dest":"n1","body":{"type":"t","msg_id":\#(number),"n":0}}"#
-    #expect(try Message(parsing: line).id == Int(number))
+    try expectEqual(Message(parsing: line).id, Int(number))
     for bad in ["0\(number)", "\(number).0", "\(number)e1", "-", "+\(number)"] {
       #expect(throws: JSONError.self) { _ = try Message(parsing: line.replacing(number, with: bad)) }
     }

@@ -1,4 +1,5 @@
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -18,28 +19,28 @@ import Testing
     (.transactionConflict(), 30, "txn-conflict", true),
   ])
   func codesAreMaelstroms(error: RPCError, code: Int, name: String, isDefinite: Bool) {
-    #expect(error.code == code)
-    #expect(error.name == name)
-    #expect(error.isDefinite == isDefinite)
-    #expect(error.description == "\(code) \(name): \(error.text)")
+    expectEqual(error.code, code)
+    expectEqual(error.name, name)
+    expectEqual(error.isDefinite, isDefinite)
+    expectEqual(error.description, "\(code) \(name): \(error.text)")
   }
 
   @Test(arguments: [-1, 2, 15, 23, 31, 999, 1000, 4711])
   func unknownAndCustomCodesAreIndefinite(code: Int) {
     let error = RPCError(code: code, text: "why")
     #expect(!error.isDefinite)
-    #expect(error.name == nil)
-    #expect(error.description == "\(code): why")
+    expectEqual(error.name, nil)
+    expectEqual(error.description, "\(code): why")
   }
 
   @Test(arguments: ["20.0", "2e1", #""20""#, "null", "20.5"])
   func aReplyWhoseCodeIsNoIntegerIsIndefinite(code: String) throws {
     let reply = try Message(
       parsing: #"{"src":"lin-kv","dest":"n0","body":{"type":"error","code":\#(code),"text":"why"}}"#)
-    #expect(RPCError(reply: reply) == RPCError(code: 13, text: "why"))
+    expectEqual(RPCError(reply: reply), RPCError(code: 13, text: "why"))
   }
 
   @Test func textCanBeGiven() {
-    #expect(RPCError.abort("no quorum") == RPCError(code: 14, text: "no quorum"))
+    expectEqual(RPCError.abort("no quorum"), RPCError(code: 14, text: "no quorum"))
   }
 }

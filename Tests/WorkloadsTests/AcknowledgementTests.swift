@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -46,7 +47,7 @@ import Testing
     for node in ["n0", "n2"] {
       let cluster = cluster(workload, 3)
       try add(1, at: node, cluster, workload)
-      #expect(cluster.now == .zero + .milliseconds(200), "one round trip")
+      expectEqual(cluster.now, .zero + .milliseconds(200), "one round trip")
       #expect(try cluster.nodes.count { try read(cluster, $0, workload) == [1] } >= 2)
     }
   }
@@ -66,14 +67,14 @@ import Testing
     hear(at: 2, [1, 5, 9, 0, JSONValue(incarnation - 1), 9])
     #expect(node.take(workload.add + "_ok") == nil)
     hear(at: 3, [0, JSONValue(incarnation), 1])
-    #expect(node.take(workload.add + "_ok")?.inReplyTo == request)
+    expectEqual(node.take(workload.add + "_ok")?.inReplyTo, request)
   }
 
   @Test(arguments: workloads)
   func aNodeOnItsOwnAcknowledgesAtOnce(workload: SetWorkload) throws {
     let cluster = cluster(workload, 1)
     try add(1, at: "n0", cluster, workload)
-    #expect(cluster.now == .zero)
+    expectEqual(cluster.now, .zero)
   }
 
   @Test(arguments: workloads)
@@ -81,8 +82,8 @@ import Testing
     let cluster = cluster(workload, 3)
     cluster.partition([[1]])
     let error = #expect(throws: RPCError.self) { try add(1, at: "n1", cluster, workload) }
-    #expect(error?.code == 0)
-    #expect(try read(cluster, "n1", workload) == [1], "it is known here all the same")
+    expectEqual(error?.code, 0)
+    try expectEqual(read(cluster, "n1", workload), [1], "it is known here all the same")
   }
 
   /// A client that got no answer asks again: the same node, which waits still, and another, which has
@@ -96,17 +97,17 @@ import Testing
       cluster.journal.messages.map(\.message).filter { $0.type == workload.add + "_ok" }.compactMap(
         \.inReplyTo)
     }
-    #expect(acknowledged() == [])
+    expectEqual(acknowledged(), [])
     cluster.advance(by: .seconds(2))
-    #expect(acknowledged() == ids)
+    expectEqual(acknowledged(), ids)
     cluster.advance(by: .seconds(10))
     let sent = cluster.messages(ofType: "gossip").count
     let start = cluster.now
     for node in cluster.nodes { try add(1, at: node, cluster, workload) }
-    #expect(cluster.now == start, "it is known to be elsewhere")
-    for node in cluster.nodes { #expect(try read(cluster, node, workload) == [1]) }
+    expectEqual(cluster.now, start, "it is known to be elsewhere")
+    for node in cluster.nodes { try expectEqual(read(cluster, node, workload), [1]) }
     cluster.advance(by: .seconds(2))
-    #expect(cluster.messages(ofType: "gossip").count == sent)
+    expectEqual(cluster.messages(ofType: "gossip").count, sent)
   }
 
   /// A restarted node numbers its values anew: what was acknowledged of its former life says nothing of
@@ -153,8 +154,8 @@ import Testing
           cluster.restart(victim)
           cluster.advance(by: .seconds(8))
           for node in cluster.nodes {
-            #expect(
-              Set(try suite.read(cluster, node, workload)) == ["before", "acknowledged"],
+            expectEqual(
+              Set(try suite.read(cluster, node, workload)), ["before", "acknowledged"],
               "n\(victim) was killed")
           }
         }

@@ -1,6 +1,7 @@
 import EddyNode
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import GoldenFiles
 import TestThreads
 import Testing
@@ -78,7 +79,7 @@ import Testing
       }
     }
     let text = table.joined(separator: "\n") + "\n"
-    #expect(try GoldenFile.text(of: "bad-input", now: text) == text)
+    try expectEqual(GoldenFile.text(of: "bad-input", now: text), text)
   }
 
   /// The line, and behind arrows what a node prints and logs when it is sent it.

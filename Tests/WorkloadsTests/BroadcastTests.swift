@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -16,7 +17,7 @@ import Testing
     guard case .array(let values)? = try cluster.request(cluster.nodes[node], "read")["messages"] else {
       throw RPCError.malformedRequest("messages is no array")
     }
-    #expect(Set(values).count == values.count, "a value comes twice")
+    expectEqual(Set(values).count, values.count, "a value comes twice")
     return Set(values)
   }
 
@@ -76,7 +77,7 @@ import Testing
     cluster.advance(by: .seconds(10))
     let before = cluster.messages(ofType: "gossip").count
     cluster.advance(by: .seconds(60))
-    #expect(cluster.messages(ofType: "gossip").count == before)
+    expectEqual(cluster.messages(ofType: "gossip").count, before)
   }
 
   @Test func componentWithoutTheRootSpreadsValuesWithinASecond() throws {
@@ -111,7 +112,7 @@ import Testing
     cluster.advance(by: .seconds(2))
     for part in [[0, 2], [1, 3, 4, 5, 6, 7, 8]] {
       let values = Set((0..<200).filter { part.contains($0 % 9) }.map { JSONValue.integer($0) })
-      for node in part { #expect(try read(cluster, node) == values, "n\(node)") }
+      for node in part { try expectEqual(read(cluster, node), values, "n\(node)") }
     }
   }
 
@@ -187,7 +188,7 @@ import Testing
       cluster.advance(by: .milliseconds(300))
     }
     cluster.advance(by: .seconds(2))
-    #expect(try read(cluster, 0).count == 20)
+    try expectEqual(read(cluster, 0).count, 20)
   }
 
   @Test func lossOfHalfOfAllMessagesLosesNothing() throws {
@@ -225,7 +226,7 @@ import Testing
   func malformedRequestsGetError12AndChangeNothing(type: String, fields: JSONObject) throws {
     let cluster = cluster(2)
     let error = #expect(throws: RPCError.self) { try cluster.request("n0", type, fields) }
-    #expect(error?.code == 12)
+    expectEqual(error?.code, 12)
     #expect(try read(cluster, 0).isEmpty)
   }
 }
@@ -250,7 +251,7 @@ import Testing
     cluster.heal()
     try cluster.request("n2", "broadcast", ["message": 29])
     cluster.advance(by: .seconds(8))
-    #expect(try know(13, cluster) == cluster.nodes)
+    try expectEqual(know(13, cluster), cluster.nodes)
   }
 
   @Test(arguments: [Latency(mean: 200), Latency(mean: 200, distribution: .uniform)])
@@ -271,6 +272,6 @@ import Testing
     let before = cluster.messages(ofType: "gossip").count
     publish(for: .seconds(3))
     let rounds = cluster.messages(ofType: "gossip").dropFirst(before).filter { $0.contains("round") }
-    #expect(Set(rounds.map(\.source)) == ["n1"])
+    expectEqual(Set(rounds.map(\.source)), ["n1"])
   }
 }

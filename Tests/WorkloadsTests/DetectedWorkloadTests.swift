@@ -1,6 +1,7 @@
 import EddyNode
 import EddyRegistry
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -14,7 +15,7 @@ import Testing
     while node.take("gossip") != nil {}
     ScriptedPeer("n0").say(["ask": true, "entries": [[0, 1, 0, 7]]], to: node)
     #expect(node.take("gossip") == nil)
-    #expect(node.take("which_workload")?.destination == "n0")
+    expectEqual(node.take("which_workload")?.destination, "n0")
   }
 
   @Test func `a node that stops before it knows its workload acknowledges no gossip`() {
@@ -32,7 +33,7 @@ import Testing
     ScriptedPeer("n2").say(["workload": "pn-counter"], to: node)
     while node.take("which_workload") != nil {}
     ScriptedPeer("n0").say(["ask": true, "entries": [[0, 1, 0, 7]]], to: node)
-    #expect(node.take("which_workload")?.destination == "n0")
+    expectEqual(node.take("which_workload")?.destination, "n0")
   }
 
   @Test func `a node asks other peers when the first ones are silent`() {
@@ -43,6 +44,6 @@ import Testing
       while let question = node.take("which_workload") { asked.insert(question.destination) }
       node.advance(by: .milliseconds(600))
     }
-    #expect(asked.count == 7)
+    expectEqual(asked.count, 7)
   }
 }

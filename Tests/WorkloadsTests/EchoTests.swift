@@ -2,6 +2,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -16,14 +17,15 @@ import Testing
     node.receive(#"{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":2,"echo":\#(payload)}}"#, at: .zero)
     var output = ""
     node.drainOutput { output = String(decoding: $0, as: UTF8.self) }
-    #expect(
-      output == #"{"src":"n1","dest":"c1","body":{"type":"echo_ok","in_reply_to":2,"echo":\#(payload)}}"#
+    expectEqual(
+      output,
+      #"{"src":"n1","dest":"c1","body":{"type":"echo_ok","in_reply_to":2,"echo":\#(payload)}}"#
         + "\n")
   }
 
   @Test func echoWithoutPayloadGetsError12() throws {
     let cluster = Simulation(nodes: 1, seed: 1) { Echo() }
     let error = #expect(throws: RPCError.self) { try cluster.request("n0", "echo") }
-    #expect(error?.code == 12)
+    expectEqual(error?.code, 12)
   }
 }

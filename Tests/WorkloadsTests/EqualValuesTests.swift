@@ -4,6 +4,7 @@ import EddyNetwork
 import EddyNode
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -89,9 +90,9 @@ private final class LoneNode {
       }
     }
     let values = try node.ask(#""type":"read""#).rawArray(list)
-    #expect(values.count == first.count)
+    expectEqual(values.count, first.count)
     for value in values {
-      #expect(first[CanonicalJSON(value)] == value.description, "as it was written first")
+      expectEqual(first[CanonicalJSON(value)], value.description, "as it was written first")
     }
   }
 
@@ -105,15 +106,15 @@ private final class LoneNode {
     let node = try LoneNode(TxnRegister())
     for (index, (one, other)) in Self.pairs.enumerated() {
       let written = try node.ask(#""type":"txn","txn":[["w",\#(one),\#(index)],["r",\#(other),null]]"#)
-      #expect(try written.value("txn")[1]?[2] == JSONValue(index), "\(one) \(other)")
+      try expectEqual(written.value("txn")[1]?[2], JSONValue(index), "\(one) \(other)")
       let read = try node.ask(#""type":"txn","txn":[["r",\#(other),null]]"#)
-      #expect(try read.value("txn")[0]?[2] == JSONValue(index), "\(one) \(other)")
+      try expectEqual(read.value("txn")[0]?[2], JSONValue(index), "\(one) \(other)")
       #expect(try read.rawArray("txn")[0].description.contains(other), "keys come back as they were sent")
     }
     _ = try node.ask(#""type":"txn","txn":[["w",\#(Self.composed),-1],["w",\#(Self.decomposed),-2]]"#)
     let read = try node.ask(
       #""type":"txn","txn":[["r",\#(Self.composed),null],["r",\#(Self.decomposed),null]]"#)
-    #expect(try [read.value("txn")[0]?[2], read.value("txn")[1]?[2]] == [-1, -2])
+    try expectEqual([read.value("txn")[0]?[2], read.value("txn")[1]?[2]], [-1, -2])
   }
 
   @Test func aListHasOneKey() throws {
@@ -122,7 +123,7 @@ private final class LoneNode {
       _ = try node.ask(#""type":"txn","txn":[["append",\#(one),\#(index)]]"#)
       let read = try node.ask(#""type":"txn","txn":[["append",\#(other),-1],["r",\#(one),null]]"#)
       guard case .array(let list)? = try read.value("txn")[1]?[2] else { throw RPCError.crash("no list") }
-      #expect(Array(list.suffix(2)) == [JSONValue(index), -1], "\(one) \(other)")
+      expectEqual(Array(list.suffix(2)), [JSONValue(index), -1], "\(one) \(other)")
     }
   }
 
@@ -131,7 +132,7 @@ private final class LoneNode {
     for (one, other) in Self.pairs.prefix(50) {
       _ = try node.ask(#""type":"write","key":\#(one),"value":\#(other)"#)
       let swap = #""type":"cas","key":\#(other),"from":\#(one),"to":0,"create_if_not_exists":null"#
-      #expect(try node.ask(swap).type == "cas_ok", "\(one) \(other)")
+      try expectEqual(node.ask(swap).type, "cas_ok", "\(one) \(other)")
     }
   }
 
@@ -143,14 +144,14 @@ private final class LoneNode {
       for key in [one, other] {
         let reply = try node.ask(#""type":"send","key":\#(key),"msg":1"#)
         let meaning = CanonicalJSON(try json(key))
-        #expect(try reply.integer("offset") == counts[meaning, default: 0], "\(key)")
+        try expectEqual(reply.integer("offset"), counts[meaning, default: 0], "\(key)")
         counts[meaning, default: 0] += 1
       }
     }
     _ = try node.ask(#""type":"commit_offsets","offsets":{\#(Self.composed):0}"#)
     let listed = try node.ask(
       #""type":"list_committed_offsets","keys":[\#(Self.composed),\#(Self.decomposed)]"#)
-    #expect(try listed.value("offsets") == ["\u{E9}": 0])
+    try expectEqual(listed.value("offsets"), ["\u{E9}": 0])
   }
 
   // MARK: Services
@@ -162,13 +163,13 @@ private final class LoneNode {
       return try service.handle(request, from: "n0", &random)
     }
     for (one, other) in Self.pairs {
-      #expect(try ask(#""type":"write","key":\#(one),"value":\#(one)"#) == .write)
-      #expect(try ask(#""type":"read","key":\#(other)"#) == .read(json(one)))
-      #expect(try ask(#""type":"cas","key":\#(other),"from":\#(other),"to":0"#) == .compareAndSet)
+      try expectEqual(ask(#""type":"write","key":\#(one),"value":\#(one)"#), .write)
+      try expectEqual(ask(#""type":"read","key":\#(other)"#), .read(json(one)))
+      try expectEqual(ask(#""type":"cas","key":\#(other),"from":\#(other),"to":0"#), .compareAndSet)
     }
     _ = try ask(#""type":"write","key":\#(Self.composed),"value":1"#)
     _ = try ask(#""type":"write","key":\#(Self.decomposed),"value":2"#)
-    #expect(try ask(#""type":"read","key":\#(Self.composed)"#) == .read(RawJSON(1)))
+    try expectEqual(ask(#""type":"read","key":\#(Self.composed)"#), .read(RawJSON(1)))
   }
 
   @Test func everyServiceHasOneKeyAndComparesValues() throws {

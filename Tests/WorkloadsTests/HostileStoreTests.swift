@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -49,25 +50,25 @@ import Testing
     node.answer(try #require(node.take("read")), "read_ok", ["value": stored])
     guard let write = node.take("cas") else {
       node.receive("add", ["delta": 1])
-      #expect(try code(node.take("error")) == 11)
+      try expectEqual(code(node.take("error")), 11)
       return
     }
     guard case .integer(let version)? = stored[0], case .integer(let total)? = stored[1] else {
       Issue.record("\(stored) is no state")
       return
     }
-    #expect(write.body["from"] == stored)
-    #expect(write.body["to"] == [.integer(version + 1), .integer(total)])
+    expectEqual(write.body["from"], stored)
+    expectEqual(write.body["to"], [.integer(version + 1), .integer(total)])
     node.answer(write, "cas_ok")
     node.receive("add", ["delta": 1])
     guard total < .max else {
-      #expect(try code(node.take("error")) == 22)
+      try expectEqual(code(node.take("error")), 22)
       return
     }
     node.answer(try #require(node.take("cas")), "cas_ok")
     #expect(node.take("add_ok") != nil)
     node.receive("read")
-    #expect(try node.take("read_ok")?.integer("value") == Int(total) + 1)
+    try expectEqual(node.take("read_ok")?.integer("value"), Int(total) + 1)
   }
 
   /// Whatever the slots hold, offsets have no gaps, and a record is where its acknowledgement says.
@@ -92,8 +93,8 @@ import Testing
       Issue.record("no records")
       return
     }
-    #expect(records.map { $0[0] } == records.indices.map { JSONValue($0) })
-    #expect(records[offset] == [JSONValue(offset), "mine"])
+    expectEqual(records.map { $0[0] }, records.indices.map { JSONValue($0) })
+    expectEqual(records[offset], [JSONValue(offset), "mine"])
     node.receive("list_committed_offsets", ["keys": ["a", "b"]])
     guard case .object(let committed)? = try node.take("list_committed_offsets_ok")?.value("offsets") else {
       Issue.record("no offsets")
@@ -128,6 +129,6 @@ import Testing
       node.receive("poll", ["offsets": [:]])
     }
     #expect(kafka.store.isCatchingUp)
-    #expect(kafka.store.waiters?.count == 0)
+    expectEqual(kafka.store.waiters?.count, 0)
   }
 }

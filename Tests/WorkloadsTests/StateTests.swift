@@ -1,12 +1,13 @@
 import EddyNode
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
 /// What nodes offer of their state, for people who look at a run.
 @Suite(.threaded) struct StateTests {
-  @Test func echoOffersNothing() { #expect(ScriptedNode(Echo()).state == "{}") }
+  @Test func echoOffersNothing() { expectEqual(ScriptedNode(Echo()).state, "{}") }
 
   @Test func uniqueIDsOffersTheNextID() throws {
     let node = ScriptedNode(UniqueIDs(countBits: 1))
@@ -14,11 +15,11 @@ import Testing
       let state = try JSONValue(parsing: node.state)
       node.receive("generate")
       #expect(state["next"] != .null)
-      #expect(state["next"] == (try node.take("generate_ok")?.value("id")))
-      #expect(state["count"] == .integer(number))
+      expectEqual(state["next"], (try node.take("generate_ok")?.value("id")))
+      expectEqual(state["count"], .integer(number))
     }
     // The next one has a prefix that is not drawn yet.
-    #expect(try JSONValue(parsing: node.state)["next"] == .null)
+    try expectEqual(JSONValue(parsing: node.state)["next"], .null)
   }
 
   @Test func broadcastOffersItsValuesInOrder() {
@@ -27,14 +28,14 @@ import Testing
       node.receive("broadcast", ["message": value])
       _ = node.state
     }
-    #expect(node.state == #"{"values":[-1,2.5,9,10,100,"a","b",[2]],"role":"child","parent":"n0"}"#)
-    #expect(ScriptedNode(Broadcast()).state == #"{"values":[],"role":"root","parent":null}"#)
+    expectEqual(node.state, #"{"values":[-1,2.5,9,10,100,"a","b",[2]],"role":"child","parent":"n0"}"#)
+    expectEqual(ScriptedNode(Broadcast()).state, #"{"values":[],"role":"root","parent":null}"#)
   }
 
   @Test func gSetOffersItsElements() {
     let node = ScriptedNode(GSet(), of: 1)
     for element in [3, 20, 1] as [JSONValue] { node.receive("add", ["element": element]) }
-    #expect(node.state == #"{"elements":[1,3,20],"role":"root","parent":null}"#)
+    expectEqual(node.state, #"{"elements":[1,3,20],"role":"root","parent":null}"#)
   }
 
   @Test func theCounterOffersWhatIsStoredAndWhatWaits() throws {
@@ -42,11 +43,11 @@ import Testing
     node.answer(try #require(node.take("read")), error: 20)
     node.receive("add", ["delta": 5])
     node.receive("add", ["delta": -2])
-    #expect(node.state == #"{"value":0,"parts":{},"pending":[5,-2],"role":"root","parent":null}"#)
+    expectEqual(node.state, #"{"value":0,"parts":{},"pending":[5,-2],"role":"root","parent":null}"#)
     node.answer(try #require(node.take("cas")), "cas_ok")
     node.advance(by: .milliseconds(600))
     while let write = node.take("cas") { node.answer(write, "cas_ok") }
-    #expect(node.state == #"{"value":3,"parts":{"n0":3},"pending":[],"role":"root","parent":null}"#)
+    expectEqual(node.state, #"{"value":3,"parts":{"n0":3},"pending":[],"role":"root","parent":null}"#)
   }
 
   @Test func kafkaOffersLogsWithOffsetsAndCommittedOffsets() throws {
@@ -55,7 +56,7 @@ import Testing
     for (key, message) in [("10", 7), ("9", 8), ("10", 9)] {
       node.receive("send", ["key": .string(key), "msg": .integer(message)])
     }
-    #expect(try JSONValue(parsing: node.state)["pending"] == [["10", 7], ["9", 8], ["10", 9]])
+    try expectEqual(JSONValue(parsing: node.state)["pending"], [["10", 7], ["9", 8], ["10", 9]])
     node.advance(by: .milliseconds(200))
     while let write = node.take("cas") {
       node.answer(write, "cas_ok")
@@ -63,7 +64,7 @@ import Testing
     }
     node.receive("commit_offsets", ["offsets": ["10": 1, "9": 0]])
     let logs = #""logs":{"9":[[0,8]],"10":[[0,7],[1,9]]},"committed":{"9":0,"10":1}"#
-    #expect(node.state == "{\(logs),\"pending\":[],\"owner\":\"n0\"}")
+    expectEqual(node.state, "{\(logs),\"pending\":[],\"owner\":\"n0\"}")
   }
 
   @Test func registersOfferTheirVersions() throws {
@@ -75,9 +76,9 @@ import Testing
       Issue.record("\(node.state)")
       return
     }
-    #expect(members.map(\.key) == ["9", "10"])
-    #expect(registers?["9"]?["value"] == [2])
-    #expect(registers?["10"]?["value"] == 3)
+    expectEqual(members.map(\.key), ["9", "10"])
+    expectEqual(registers?["9"]?["value"], [2])
+    expectEqual(registers?["10"]?["value"], 3)
     let stamps = ["9", "10"].compactMap { registers?[$0]?["stamp"]?[0] }
     guard case .integer(let first)? = stamps.first, case .integer(let last)? = stamps.last else {
       Issue.record("no stamps")

@@ -3,6 +3,7 @@ import EddySimulation
 import EddySimulationTesting
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import Foundation
 import GoldenFiles
 import Synchronization
@@ -16,7 +17,7 @@ import Testing
 @Suite(.threaded) struct TranscriptTests {
   private func check(_ cluster: Simulation, _ name: String, from start: Instant = .zero) throws {
     let text = cluster.transcript { $0.type != "init" && $0.type != "init_ok" }
-    #expect(try GoldenFile.text(of: name, now: text) == text, "\(name) differs from its golden file")
+    try expectEqual(GoldenFile.text(of: name, now: text), text, "\(name) differs from its golden file")
   }
 
   private func broadcast(_ cluster: Simulation, _ node: String, _ value: JSONValue) {
@@ -139,17 +140,17 @@ import Testing
       let failure = #expect(throws: DrawnFailure.self) {
         try cluster.drawingFailures("scene", in: directory) { throw RPCError.abort("as planned") }
       }
-      #expect(failure?.diagram == "\(directory)/scene.svg")
-      #expect(failure?.description.hasSuffix("\nDiagram of the messages: \(directory)/scene.svg") == true)
+      expectEqual(failure?.diagram, "\(directory)/scene.svg")
+      expectEqual(failure?.description.hasSuffix("\nDiagram of the messages: \(directory)/scene.svg"), true)
       let picture = try String(contentsOfFile: "\(directory)/scene.svg", encoding: .utf8)
       #expect(picture.hasPrefix("<svg") || picture.hasPrefix("<?xml"))
-      #expect(picture.contains("gossip"))
+      expectContains(picture, "gossip")
     }
   }
 
   @Test func aFailingExpectationIsDrawnToo() throws {
     try withCluster { cluster, directory in
-      withKnownIssue { try cluster.drawingFailures("scene", in: directory) { #expect(1 == 2) } }
+      withKnownIssue { try cluster.drawingFailures("scene", in: directory) { expectEqual(1, 2) } }
       #expect(FileManager.default.fileExists(atPath: "\(directory)/scene.svg"))
     }
   }
@@ -159,7 +160,7 @@ import Testing
       let comments = Mutex<[String]>([])
       try withKnownIssue {
         try cluster.drawingFailures("scene", in: directory) { () throws in
-          #expect(try cluster.request("n0", "read")["messages"] == [42])
+          try expectEqual(cluster.request("n0", "read")["messages"], [42])
         }
       } matching: { issue in
         comments.withLock { $0 += issue.comments.map(\.rawValue) }
@@ -173,7 +174,7 @@ import Testing
   @Test func aTestThatHoldsDrawsNothing() throws {
     try withCluster { cluster, directory in
       let value = try cluster.drawingFailures("scene", in: directory) { 7 }
-      #expect(value == 7)
+      expectEqual(value, 7)
       #expect(!FileManager.default.fileExists(atPath: directory))
     }
   }
@@ -181,8 +182,8 @@ import Testing
   @Test func requestsOfATestAreDrawnAsTheClients() throws {
     try withCluster { cluster, directory in
       let picture = try String(contentsOfFile: cluster.draw("scene", in: directory), encoding: .utf8)
-      #expect(picture.contains(">c0<"))
-      #expect(picture.contains("broadcast 1"))
+      expectContains(picture, ">c0<")
+      expectContains(picture, "broadcast 1")
       #expect(!picture.contains(">setup<"))
     }
   }

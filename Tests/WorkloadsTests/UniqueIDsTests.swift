@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -21,8 +22,8 @@ import Testing
       for node in cluster.nodes { for _ in 0..<50 { ids.append(try generate(cluster, node)) } }
       cluster.restart(round % 3)
     }
-    #expect(ids.count == 600)
-    #expect(Set(ids).count == 600)
+    expectEqual(ids.count, 600)
+    expectEqual(Set(ids).count, 600)
     #expect(ids.allSatisfy { $0 >= 0 })
   }
 

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
+import Expectations
 import HistoryScripts
 import Skipping
 import TestThreads
@@ -100,8 +101,8 @@ import Testing
           count += 1
           let text = example.explanation
           #expect(isProof(anomaly.name, example, history), "\(anomaly.name): \(text)")
-          #expect(
-            Set(text.matches(of: /operation (\d+)/).compactMap { Int($0.1) }) == Set(example.operations),
+          expectEqual(
+            Set(text.matches(of: /operation (\d+)/).compactMap { Int($0.1) }), Set(example.operations),
             "\(text)")
           let seen = example.operations.flatMap { records(history[$0]) }
           for pair in text.matches(of: /offset (\d+) \(record (-?\d+)\)/) {
@@ -121,7 +122,7 @@ import Testing
       $0.send(0, "a", 2, at: 2)
       $0.poll(1, "a", (0, 1), (1, 1), (2, 2))
     }
-    #expect(KafkaChecker().check(script.history).names == ["duplicate"])
+    expectEqual(KafkaChecker().check(script.history).names, ["duplicate"])
   }
 
   @Test func aPollOutOfOrderSkipsNothingThatItReturned() {
@@ -130,7 +131,7 @@ import Testing
       $0.poll(1, "a", (0, 0), (2, 2), (1, 1))
       $0.poll(1, "a", (3, 3))
     }
-    #expect(KafkaChecker().check(script.history).names == ["int-nonmonotonic-poll"])
+    expectEqual(KafkaChecker().check(script.history).names, ["int-nonmonotonic-poll"])
   }
 
   static var recordAsString: CheckResult {
@@ -143,8 +144,8 @@ import Testing
 
   @Test func aRecordThatComesBackAsAStringWasNeverSent() {
     let result = Self.recordAsString
-    #expect(result.names.first == "unwritten-read")
-    #expect(result.anomalies.first?.operations == [3])
+    expectEqual(result.names.first, "unwritten-read")
+    expectEqual(result.anomalies.first?.operations, [3])
   }
 
   @Suite(.long) struct Long {

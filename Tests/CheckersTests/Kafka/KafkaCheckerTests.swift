@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyTiming
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -15,9 +16,9 @@ import Testing
   // MARK: - Right histories
 
   @Test func whereNothingWasSentNothingCanBeTold() {
-    #expect(check { _ in }.validity == .unknown)
+    expectEqual(check { _ in }.validity, .unknown)
     let result = nothingSent
-    #expect(result.validity == .unknown)
+    expectEqual(result.validity, .unknown)
     #expect(result.anomalies.isEmpty && result.needsMore)
   }
 
@@ -28,15 +29,15 @@ import Testing
       $0.send(0, "a", 2, at: 1)
       $0.poll(1, "a", (0, 77), (1, 2))
     }
-    #expect(result.names.first == "unwritten-read")
+    expectEqual(result.names.first, "unwritten-read")
     #expect(result.names.contains("lost-write"))
   }
 
   @Test func unseenMessagesAreCountedOneByOne() {
     let result = manyUnseen
-    #expect(result.names == ["unseen"])
-    #expect(result.countsOfAnomalies == [20])
-    #expect(result.anomalies[0].examples.count == 2)
+    expectEqual(result.names, ["unseen"])
+    expectEqual(result.countsOfAnomalies, [20])
+    expectEqual(result.anomalies[0].examples.count, 2)
   }
 
   @Test func logsReadInOrderAreValid() {
@@ -50,9 +51,9 @@ import Testing
       $0.poll(1, "b", (10, 1), (20, 2), (30, 3), (40, 4), (50, 5))
       $0.poll(1, "a", (2, 3), (3, 4), (4, 5))
     }
-    #expect(result.validity == .valid)
+    expectEqual(result.validity, .valid)
     #expect(result.anomalies.isEmpty)
-    #expect(result.detail("error-types") == "[]")
+    expectEqual(result.detail("error-types"), "[]")
   }
 
   @Test func offsetsMayHaveGaps() {
@@ -63,7 +64,7 @@ import Testing
       $0.poll(1, "a", (3, 1))
       $0.poll(1, "a", (7, 2))
     }
-    #expect(result.validity == .valid)
+    expectEqual(result.validity, .valid)
   }
 
   @Test func anAssignMayStartAnywhere() {
@@ -78,7 +79,7 @@ import Testing
       $0.assign(1, "a")
       $0.poll(1, "a", (4, 4))
     }
-    #expect(result.validity == .valid)
+    expectEqual(result.validity, .valid)
   }
 
   @Test func whatNobodyKnowsMayBeThereOrNot() {
@@ -89,8 +90,8 @@ import Testing
       $0.send(3, "a", 3, at: 2)
       $0.poll(1, "a", (0, 1), (2, 3))
     }
-    #expect(result.validity == .valid)
-    #expect(result.detail("info-txn-causes") == #"["net-timeout"]"#)
+    expectEqual(result.validity, .valid)
+    expectEqual(result.detail("info-txn-causes"), #"["net-timeout"]"#)
   }
 
   @Test func otherClientsMessagesMayComeBetweenATransactionsOwn() {
@@ -101,19 +102,19 @@ import Testing
       $0.send(2, "a", 2, at: 1)
       $0.poll(1, "a", (0, 1), (1, 2), (2, 3))
     }
-    #expect(result.validity == .valid)
-    #expect(result.detail("error-types") == #"["int-send-skip"]"#)
-    #expect(result.detail("bad-error-types") == "[]")
+    expectEqual(result.validity, .valid)
+    expectEqual(result.detail("error-types"), #"["int-send-skip"]"#)
+    expectEqual(result.detail("bad-error-types"), "[]")
   }
 
   // MARK: - Wrong logs
 
   @Test func twoSendsAtOneOffsetAreInconsistent() {
     let result = sharedOffset
-    #expect(result.validity == .invalid)
-    #expect(result.names == ["inconsistent-offsets"])
-    #expect(result.countsOfAnomalies == [1])
-    #expect(result.anomalies[0].operations == [5, 3])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.names, ["inconsistent-offsets"])
+    expectEqual(result.countsOfAnomalies, [1])
+    expectEqual(result.anomalies[0].operations, [5, 3])
   }
 
   @Test func aPollThatContradictsAnotherIsInconsistent() {
@@ -123,14 +124,14 @@ import Testing
       $0.poll(1, "a", (5, 1))
       $0.poll(3, "a", (5, 2))
     }
-    #expect(result.names == ["inconsistent-offsets"])
-    #expect(result.detail("bad-error-types") == #"["inconsistent-offsets"]"#)
+    expectEqual(result.names, ["inconsistent-offsets"])
+    expectEqual(result.detail("bad-error-types"), #"["inconsistent-offsets"]"#)
   }
 
   @Test func aMessageAtTwoOffsetsIsDuplicated() {
     let result = duplicate
-    #expect(result.anomalies.first?.operations == [7, 3])
-    #expect(result.names.first == "duplicate")
+    expectEqual(result.anomalies.first?.operations, [7, 3])
+    expectEqual(result.names.first, "duplicate")
   }
 
   @Test func aRetryThatIsAppendedAgainIsDuplicated() {
@@ -139,14 +140,14 @@ import Testing
       $0.send(2, "a", 2, at: 4)
       $0.poll(1, "a", (2, 1), (3, 1), (4, 2))
     }
-    #expect(result.names.first == "duplicate")
+    expectEqual(result.names.first, "duplicate")
   }
 
   @Test func whatIsNeverPolledThoughALaterMessageIsWasLost() {
     let result = lostWrite
-    #expect(result.names == ["lost-write", "unseen"])
-    #expect(result.countsOfAnomalies == [1, 1])
-    #expect(result.operationsOfExamples == [[7, 3, 1], [7, 3, 1]])
+    expectEqual(result.names, ["lost-write", "unseen"])
+    expectEqual(result.countsOfAnomalies, [1, 1])
+    expectEqual(result.operationsOfExamples, [[7, 3, 1], [7, 3, 1]])
   }
 
   @Test func messagesLostInTheMiddleAreAllCounted() {
@@ -156,25 +157,25 @@ import Testing
       $0.poll(1, "a", (1, 1), (2, 2))
       $0.poll(1, "a", (5, 5), (6, 6))
     }
-    #expect(result.names == ["lost-write", "poll-skip", "unseen"])
-    #expect(result.details["lost-write"]?["count"] == 2)
+    expectEqual(result.names, ["lost-write", "poll-skip", "unseen"])
+    expectEqual(result.details["lost-write"]?["count"], 2)
   }
 
   @Test func messagesBeyondThoseReadAreNotLostButUnseen() {
     let result = unseenTail
-    #expect(result.validity == .invalid)
-    #expect(result.names == ["unseen"])
-    #expect(result.detail("unseen") == #"{"unseen":{"a":1,"b":1},"messages":{"a":[2],"b":[1]}}"#)
-    #expect(result.countsOfAnomalies == [2])
-    #expect(result.operationsOfExamples == [[9, 3], [5]])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.names, ["unseen"])
+    expectEqual(result.detail("unseen"), #"{"unseen":{"a":1,"b":1},"messages":{"a":[2],"b":[1]}}"#)
+    expectEqual(result.countsOfAnomalies, [2])
+    expectEqual(result.operationsOfExamples, [[9, 3], [5]])
   }
 
   // MARK: - Wrong reads
 
   @Test func aMessageWhoseSendFailedMustNotBePolled() {
     let result = abortedRead
-    #expect(result.names == ["G1a"])
-    #expect(result.operationsOfExamples == [[5, 1]])
+    expectEqual(result.names, ["G1a"])
+    expectEqual(result.operationsOfExamples, [[5, 1]])
   }
 
   @Test func everyAbortedMessageIsReportedOnce() {
@@ -184,14 +185,14 @@ import Testing
       for process in 1...3 { $0.poll(process, "a", (0, 1)) }
       $0.poll(4, "b", (0, 1))
     }
-    #expect(result.names == ["G1a"])
-    #expect(result.details["G1a"]?["count"] == 2)
+    expectEqual(result.names, ["G1a"])
+    expectEqual(result.details["G1a"]?["count"], 2)
   }
 
   @Test func aMessageThatNobodySentMustNotBePolled() {
     let result = unwrittenRead
-    #expect(result.names == ["unwritten-read"])
-    #expect(result.operationsOfExamples == [[1]])
+    expectEqual(result.names, ["unwritten-read"])
+    expectEqual(result.operationsOfExamples, [[1]])
   }
 
   @Test func aMessageOfAnotherKeyMustNotBePolled() {
@@ -200,13 +201,13 @@ import Testing
       $0.poll(1, "a", (0, 1))
       $0.poll(1, "b", (0, 1))
     }
-    #expect(result.names == ["unwritten-read"])
+    expectEqual(result.names, ["unwritten-read"])
   }
 
   @Test func aMessageMustNotBePolledBeforeItIsSent() {
     let result = prematureRead
-    #expect(result.names == ["G1c-realtime"])
-    #expect(result.operationsOfExamples == [[1, 3]])
+    expectEqual(result.names, ["G1c-realtime"])
+    expectEqual(result.operationsOfExamples, [[1, 3]])
   }
 
   @Test func aClientMustNotPollItsOwnMessageBeforeItSendsIt() {
@@ -214,7 +215,7 @@ import Testing
       $0.poll(0, "a", (0, 1))
       $0.send(0, "a", 1, .info)
     }
-    #expect(result.names == ["G1c-realtime"])
+    expectEqual(result.names, ["G1c-realtime"])
   }
 
   @Test(arguments: [
@@ -224,7 +225,7 @@ import Testing
     let argument =
       result.hasPrefix(#"[["send""#) ? #"[["send","a",1],["poll"]]"# : #"[["poll"],["send","a",1]]"#
     let result = check { $0.ok(0, "txn", argument, result) }
-    #expect(result.names == ["precommitted-read"])
+    expectEqual(result.names, ["precommitted-read"])
   }
 
   // MARK: - Lag and size
@@ -237,7 +238,7 @@ import Testing
         $0.assign(1, "a")
         $0.poll(1, "a", (.max, 1))
       }.history)
-    #expect(result.detail("worst-realtime-lag").contains(#""lag":0"#))
+    expectContains(result.detail("worst-realtime-lag"), #""lag":0"#)
   }
 
   @Test func lagIsTheAgeOfTheFirstMessageMissed() {
@@ -250,8 +251,7 @@ import Testing
       $0.poll(1, "a", (1, 2))
     }
     // Known at 8 ms, missed by the poll invoked at 27 ms.
-    #expect(
-      result.detail("worst-realtime-lag") == #"{"time":0.027,"lag":0.019,"key":"a","process":1}"#)
+    expectEqual(result.detail("worst-realtime-lag"), #"{"time":0.027,"lag":0.019,"key":"a","process":1}"#)
   }
 
   @Test func everySayingCanBeCheckedAgainstTheHistory() {
@@ -260,10 +260,10 @@ import Testing
       $0.poll(1, "a", (9, 18), (3, 7), (30, 1))
     }
     let result = KafkaChecker().check(script.history)
-    #expect(result.validity == .invalid)
+    expectEqual(result.validity, .invalid)
     for anomaly in result.anomalies {
       #expect(anomaly.operations.allSatisfy { script.history.operations.indices.contains($0) })
-      #expect(anomaly.explanation.last == ".")
+      expectEqual(anomaly.explanation.last, ".")
     }
   }
 }

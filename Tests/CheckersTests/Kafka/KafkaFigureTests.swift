@@ -1,5 +1,6 @@
 import EddyCheckers
 import EddyHistory
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -24,10 +25,10 @@ import Testing
       $0.send(2, "a", 3, at: 1)
       $0.poll(1, "a", (0, 1), (1, 2))
     }
-    #expect(matrix.columns == ["0", "1"])
-    #expect(matrix.rows[0].cells.map { $0?.text } == ["1", "2 | 3"])
-    #expect(matrix.rows[0].cells.map { $0?.tone } == [.plain, .bad])
-    #expect(matrix.rows.dropFirst().compactMap { $0.cells[1]?.text } == ["2", "3"])
+    expectEqual(matrix.columns, ["0", "1"])
+    expectEqual(matrix.rows[0].cells.map { $0?.text }, ["1", "2 | 3"])
+    expectEqual(matrix.rows[0].cells.map { $0?.tone }, [.plain, .bad])
+    expectEqual(matrix.rows.dropFirst().compactMap { $0.cells[1]?.text }, ["2", "3"])
   }
 
   @Test func whatAPollPassedOverIsMarked() throws {
@@ -39,7 +40,7 @@ import Testing
       $0.poll(1, "a", (0, 1), (2, 3))
     }
     let poll = try #require(matrix.rows.first { $0.cells.contains { $0?.tone == .late } })
-    #expect(poll.cells.map { $0?.text } == ["1", "–", "3"])
+    expectEqual(poll.cells.map { $0?.text }, ["1", "–", "3"])
   }
 
   @Test func farOffsetsAreLeftOut() throws {
@@ -49,6 +50,6 @@ import Testing
       $0.assign(1, "a")
       $0.poll(1, "a", (20, 20))
     }
-    #expect(matrix.columns == (17...23).map(String.init))
+    expectEqual(matrix.columns, (17...23).map(String.init))
   }
 }

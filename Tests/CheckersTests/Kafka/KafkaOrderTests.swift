@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyTiming
+import Expectations
 import HistoryScripts
 import Testing
 
@@ -9,9 +10,9 @@ import Testing
 extension KafkaCheckerTests {
   @Test func aPollMustGoOnWhereTheLastOneEnded() {
     let result = pollSkip
-    #expect(result.names == ["poll-skip"])
-    #expect(result.countsOfAnomalies == [1])
-    #expect(result.anomalies[0].operations == [13, 11, 3, 5])
+    expectEqual(result.names, ["poll-skip"])
+    expectEqual(result.countsOfAnomalies, [1])
+    expectEqual(result.anomalies[0].operations, [13, 11, 3, 5])
   }
 
   /// A history that breaks one rule of order.
@@ -56,31 +57,31 @@ extension KafkaCheckerTests {
   ]
 
   @Test(arguments: disorders) func aBrokenRuleOfOrderIsTheOnlyAnomaly(disorder: Disorder) {
-    #expect(KafkaChecker().check(disorder.history).names == [disorder.anomaly])
+    expectEqual(KafkaChecker().check(disorder.history).names, [disorder.anomaly])
   }
 
   @Test func aPollMustNotGoBack() {
     let result = pollGoesBack
-    #expect(result.names == ["nonmonotonic-poll"])
-    #expect(result.operationsOfExamples == [[11, 9]])
+    expectEqual(result.names, ["nonmonotonic-poll"])
+    expectEqual(result.operationsOfExamples, [[11, 9]])
   }
 
   @Test func aPollMustNotSkipWithinItself() {
     let result = skipWithinPoll
-    #expect(result.names == ["int-poll-skip"])
-    #expect(result.operationsOfExamples == [[7, 3]])
+    expectEqual(result.names, ["int-poll-skip"])
+    expectEqual(result.operationsOfExamples, [[7, 3]])
   }
 
   @Test func aPollMustBeInOrder() {
     let result = pollOutOfOrder
-    #expect(result.names == ["int-nonmonotonic-poll"])
-    #expect(result.operationsOfExamples == [[5]])
+    expectEqual(result.names, ["int-nonmonotonic-poll"])
+    expectEqual(result.operationsOfExamples, [[5]])
   }
 
   @Test func aClientsMessagesMustStayInOrder() {
     let result = sendsOutOfOrder
-    #expect(result.names == ["nonmonotonic-send"])
-    #expect(result.operationsOfExamples == [[3, 1]])
+    expectEqual(result.names, ["nonmonotonic-send"])
+    expectEqual(result.operationsOfExamples, [[3, 1]])
   }
 
   /// A log that loses its tail gives the offsets out anew. Whoever was there first, the process's order is
@@ -93,7 +94,7 @@ extension KafkaCheckerTests {
       $0.send(0, "a", 3, at: 0)
       $0.poll(2, "a", (0, 3), (1, 2))
     }
-    #expect(result.names == ["inconsistent-offsets", "lost-write", "nonmonotonic-send", "unseen"])
+    expectEqual(result.names, ["inconsistent-offsets", "lost-write", "nonmonotonic-send", "unseen"])
   }
 
   /// A node that tells the offset after the true one makes two messages share an offset. That is wrong by
@@ -110,7 +111,7 @@ extension KafkaCheckerTests {
           $0.poll(1, "a", (1, 2))
         }
       }
-      #expect(result.names == ["inconsistent-offsets", "duplicate"])
+      expectEqual(result.names, ["inconsistent-offsets", "duplicate"])
     }
   }
 
@@ -124,7 +125,7 @@ extension KafkaCheckerTests {
         $0.poll(1, "a", (offset, message))
       }
     }
-    #expect(result.names == ["int-nonmonotonic-send"])
-    #expect(result.details["int-nonmonotonic-send"]?["count"] == 1)
+    expectEqual(result.names, ["int-nonmonotonic-send"])
+    expectEqual(result.details["int-nonmonotonic-send"]?["count"], 1)
   }
 }

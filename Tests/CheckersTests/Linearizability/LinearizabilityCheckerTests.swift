@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -21,70 +22,70 @@ import Testing
       op("write", "[1,2]", 0...1), op("read", "[1,null]", result: "[1,2]", 2...3),
       op("cas", "[1,[2,3]]", 4...5),
       op("read", "[1,null]", result: "[1,3]", 6...7), op("read", "[2,null]", result: "[2,null]", 8...9))
-    #expect(result.validity == .valid)
-    #expect(result.detail("failures") == "[]")
-    #expect(result.detail("key-count") == "2")
+    expectEqual(result.validity, .valid)
+    expectEqual(result.detail("failures"), "[]")
+    expectEqual(result.detail("key-count"), "2")
   }
 
   @Test func overlappingOperationsTakeEffectInEitherOrder() {
-    #expect(
+    expectEqual(
       check(
         op("write", "[1,1]", 0...10), op("write", "[1,2]", 1...9),
         op("read", "[1,null]", result: "[1,1]", 11...12)
-      ).validity == .valid)
-    #expect(
+      ).validity, .valid)
+    expectEqual(
       check(
         op("write", "[1,1]", 0...10), op("write", "[1,2]", 1...9),
         op("read", "[1,null]", result: "[1,2]", 11...12)
-      ).validity == .valid)
+      ).validity, .valid)
   }
 
   @Test func aStaleReadIsNamedWithTheWriteThatItMissed() {
     let result = RegisterCases.staleRead
-    #expect(result.validity == .invalid)
-    #expect(result.detail("failures") == "[7]")
-    #expect(result.proofOutlines == [ProofOutline("nonlinearizable", citing: [5, 4, 3, 1])])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.detail("failures"), "[7]")
+    expectEqual(result.proofOutlines, [ProofOutline("nonlinearizable", citing: [5, 4, 3, 1])])
   }
 
   @Test func aReadOfNullAfterAWriteIsStale() {
-    #expect(RegisterCases.staleNull.proofOutlines == [ProofOutline("nonlinearizable", citing: [3, 2, 1])])
+    expectEqual(RegisterCases.staleNull.proofOutlines, [ProofOutline("nonlinearizable", citing: [3, 2, 1])])
   }
 
   @Test func aReadThatFindsNoKeyAfterAWriteIsStale() {
     let absent = op("read", "[1,null]", 2...3, .fail, error: "key-does-not-exist")
-    #expect(RegisterCases.missingKey.proofOutlines == [ProofOutline("nonlinearizable", citing: [3, 2, 1])])
+    expectEqual(RegisterCases.missingKey.proofOutlines, [ProofOutline("nonlinearizable", citing: [3, 2, 1])])
     #expect(check(op("write", "[1,4]", 0...3), absent).validity != .invalid)
     #expect(check(op("write", "[1,4]", 4...5), absent).validity != .invalid)
   }
 
   @Test func aReadOfNullDuringTheFirstWriteIsRight() {
-    #expect(
-      check(op("write", "[1,4]", 0...3), op("read", "[1,null]", result: "[1,null]", 1...2)).validity == .valid
-    )
+    expectEqual(
+      check(op("write", "[1,4]", 0...3), op("read", "[1,null]", result: "[1,null]", 1...2)).validity, .valid)
   }
 
   @Test func aCompareAndSetThatLosesAnUpdateIsNamed() {
-    #expect(
-      RegisterCases.lostUpdate.proofOutlines == [ProofOutline("nonlinearizable", citing: [5, 3, 4, 1])])
+    expectEqual(
+      RegisterCases.lostUpdate.proofOutlines, [ProofOutline("nonlinearizable", citing: [5, 3, 4, 1])])
   }
 
   @Test func aReadOfAValueThatNobodyWroteIsNamed() {
     let result = RegisterCases.unwrittenValues
-    #expect(result.detail("failures") == "[1,2]")
-    #expect(result.proofOutlines == [ProofOutline("nonlinearizable", count: 2, citing: [3, 2], [6, 4])])
+    expectEqual(result.detail("failures"), "[1,2]")
+    expectEqual(result.proofOutlines, [ProofOutline("nonlinearizable", count: 2, citing: [3, 2], [6, 4])])
   }
 
   @Test func aReadOfAWriteThatFailedIsNamed() {
-    #expect(RegisterCases.failedWrite.proofOutlines == [ProofOutline("nonlinearizable", citing: [5, 4, 3])])
+    expectEqual(
+      RegisterCases.failedWrite.proofOutlines, [ProofOutline("nonlinearizable", citing: [5, 4, 3])])
   }
 
   @Test func aReadThatFailedClaimsNothing() {
-    #expect(
+    expectEqual(
       check(
         op("write", "[1,3]", 0...1), op("read", "[1,null]", result: "[1,3]", 4...5),
         op("read", "[1,null]", 2...3, .fail, error: "net-timeout"),
         op("read", "[1,null]", 2...3, .fail, error: "temporarily-unavailable")
-      ).validity == .valid)
+      ).validity, .valid)
   }
 
   @Test func aSplitBrainIsNotLinearizable() {
@@ -94,7 +95,7 @@ import Testing
       op("read", "[1,null]", result: "[1,2]", 4...5, on: "n1"),
       op("read", "[1,null]", result: "[1,1]", 6...7, on: "n0"),
       op("read", "[1,null]", result: "[1,2]", 8...9, on: "n1"))
-    #expect(offender(result) == [7, 6])
+    expectEqual(offender(result), [7, 6])
   }
 
   // MARK: Unknown outcomes
@@ -104,45 +105,46 @@ import Testing
       op("write", "[1,1]", 0...1), op("write", "[1,2]", 2...3, .info, error: "net-timeout"),
       op("read", "[1,null]", result: "[1,1]", 4...5), op("write", "[1,3]", 6...7),
       op("read", "[1,null]", result: "[1,2]", 8...9))
-    #expect(result.validity == .valid)
+    expectEqual(result.validity, .valid)
   }
 
   /// The write of 2 takes effect first, then the one of unknown outcome, whose value the compare-and-set needs.
   @Test func anIndefiniteWriteOfTheSameValueMayHideAnotherWrite() {
-    #expect(
+    expectEqual(
       check(
         op("write", "[1,1]", 0...1), op("write", "[1,2]", 2...7),
         op("write", "[1,1]", 3...3, .info, error: "net-timeout"), op("cas", "[1,[1,3]]", 4...6),
         op("read", "[1,null]", result: "[1,3]", 8...9)
-      ).validity == .valid)
+      ).validity, .valid)
   }
 
   @Test func anIndefiniteWriteMayNeverTakeEffect() {
-    #expect(
+    expectEqual(
       check(
         op("write", "[1,1]", 0...1), op("write", "[1,2]", 2...3, nil),
         op("read", "[1,null]", result: "[1,1]", 4...5)
-      ).validity == .valid)
+      ).validity, .valid)
   }
 
   @Test func anIndefiniteWriteTakesEffectAtMostOnce() {
-    #expect(
-      RegisterCases.indefiniteWriteSeenTwice.proofOutlines == [
+    expectEqual(
+      RegisterCases.indefiniteWriteSeenTwice.proofOutlines,
+      [
         ProofOutline("nonlinearizable", citing: [7, 6, 5, 3, 0])
       ])
   }
 
   @Test func anIndefiniteCompareAndSetTakesEffectOnlyOnItsValue() {
-    #expect(RegisterCases.indefiniteCompareAndSet(after: 1).validity == .valid)
+    expectEqual(RegisterCases.indefiniteCompareAndSet(after: 1).validity, .valid)
     let result = RegisterCases.indefiniteCompareAndSet(after: 3)
-    #expect(result.proofOutlines == [ProofOutline("nonlinearizable", citing: [5, 4, 2, 1])])
+    expectEqual(result.proofOutlines, [ProofOutline("nonlinearizable", citing: [5, 4, 2, 1])])
   }
 
   @Test func anIndefiniteWriteDoesNotTakeEffectBeforeItsInvocation() {
     let result = check(
       op("write", "[1,1]", 0...1), op("read", "[1,null]", result: "[1,2]", 2...3),
       op("write", "[1,2]", 4...5, .info, error: "net-timeout"))
-    #expect(offender(result) == [3, 2])
+    expectEqual(offender(result), [3, 2])
   }
 
   @Test func hundredsOfIndefiniteOperationsThatNobodySawCostNothing() {
@@ -154,61 +156,61 @@ import Testing
       spans.append(op("write", "[1,\(time)]", (at + 2)...(at + 3)))
       spans.append(op("read", "[1,null]", result: "[1,\(time)]", (at + 4)...(at + 5)))
     }
-    #expect(LinearizabilityChecker(configurationLimit: 2000).check(History(spans)).validity == .valid)
+    expectEqual(LinearizabilityChecker(configurationLimit: 2000).check(History(spans)).validity, .valid)
   }
 
   // MARK: Limits and forms
 
   @Test func tooManyPossibleStatesAreUnknownWithTheReason() {
-    #expect(RegisterCases.manyStates(limit: nil).validity == .invalid)
+    expectEqual(RegisterCases.manyStates(limit: nil).validity, .invalid)
     let result = RegisterCases.manyStates(limit: 10)
     #expect(result.validity == .unknown && result.reason != nil)
-    #expect(result.detail("undecided") == "[1]")
+    expectEqual(result.detail("undecided"), "[1]")
   }
 
   @Test func aValueThatNobodyHadWrittenIsFoundAmongTooManyPossibleStates() {
     let result = RegisterCases.unwrittenValueAmongManyStates
-    #expect(result.validity == .invalid)
-    #expect(result.proofOutlines == [ProofOutline("nonlinearizable", citing: [39, 38, 40])])
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.proofOutlines, [ProofOutline("nonlinearizable", citing: [39, 38, 40])])
   }
 
   @Test func aKeyThatIsInvalidCountsMoreThanOneThatIsUndecided() {
     var spans = [op("read", "[2,null]", result: "[2,5]", 0...1)]
     for value in 1...6 { spans.append(op("cas", "[1,[null,\(min(value, 5))]]", 2...100)) }
     let result = LinearizabilityChecker(configurationLimit: 3).check(History(spans))
-    #expect(result.validity == .invalid)
-    #expect(result.detail("failures") == "[2]")
-    #expect(result.detail("undecided") == "[1]")
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.detail("failures"), "[2]")
+    expectEqual(result.detail("undecided"), "[1]")
   }
 
   @Test func aHistoryWithoutOperationsIsUnknown() {
-    #expect(check().validity == .unknown)
-    #expect(check(op("read", "[1,null]", 2...3, .fail, error: "abort")).validity == .unknown)
+    expectEqual(check().validity, .unknown)
+    expectEqual(check(op("read", "[1,null]", 2...3, .fail, error: "abort")).validity, .unknown)
   }
 
   @Test func aSingleRegisterNeedsNoKeys() {
-    #expect(
-      check(op("write", "3", 0...1), op("cas", "[3,4]", 2...3), op("read", result: "4", 4...5)).validity
-        == .valid)
-    #expect(RegisterCases.singleRegister.proofOutlines == [ProofOutline("nonlinearizable", citing: [3, 2])])
+    expectEqual(
+      check(op("write", "3", 0...1), op("cas", "[3,4]", 2...3), op("read", result: "4", 4...5)).validity,
+      .valid)
+    expectEqual(
+      RegisterCases.singleRegister.proofOutlines, [ProofOutline("nonlinearizable", citing: [3, 2])])
   }
 
   @Test func keysAndValuesAreComparedAsJSON() {
-    #expect(
+    expectEqual(
       check(
         op("write", #"["a",{"x":1,"y":[ 2 ]}]"#, 0...1),
         op("read", #"["a",null]"#, result: #"["\u0061",{"y":[2],"x":1}]"#, 2...3)
-      ).validity == .valid)
-    #expect(
-      check(op("write", "[1,1]", 0...1), op("read", "[1,null]", result: "[1,1.0]", 2...3)).validity
-        == .invalid)
+      ).validity, .valid)
+    expectEqual(
+      check(op("write", "[1,1]", 0...1), op("read", "[1,null]", result: "[1,1.0]", 2...3)).validity, .invalid)
   }
 
   @Test func anAcknowledgedOperationWithoutAKeyIsMalformed() {
     let result = check(
       op("write", "[1,3]", 0...1), op("read", "[1,null]", result: "3", 2...3), op("cas", "[1,3]", 4...5))
-    #expect(result.names == ["malformed-value"])
-    #expect(result.anomalies[0].count == 2)
+    expectEqual(result.names, ["malformed-value"])
+    expectEqual(result.anomalies[0].count, 2)
   }
 
   /// A write that could not be read may explain any read of its key, and of no other.
@@ -218,10 +220,10 @@ import Testing
       op("write", #"["k",1]"#, 0...1), op("cas", #"["k",1,2]"#, 2...3, outcome),
       op("read", #"["k",null]"#, result: #"["k",2]"#, 4...5),
     ]
-    #expect(LinearizabilityChecker().check(History(malformed)).names == ["malformed-value"])
+    expectEqual(LinearizabilityChecker().check(History(malformed)).names, ["malformed-value"])
     let other = [op("write", #"["j",1]"#, 6...7), op("read", #"["j",null]"#, result: #"["j",3]"#, 8...9)]
-    #expect(
-      LinearizabilityChecker().check(History(malformed + other)).names
-        == ["malformed-value", "nonlinearizable"])
+    expectEqual(
+      LinearizabilityChecker().check(History(malformed + other)).names,
+      ["malformed-value", "nonlinearizable"])
   }
 }

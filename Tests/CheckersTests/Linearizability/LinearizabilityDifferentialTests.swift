@@ -1,5 +1,6 @@
 import EddyCheckers
 import EddyNode
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -163,13 +164,13 @@ import Testing
   func moreThan64OperationsAtATimeAreJudged(count: Int32) {
     var operations = (0..<count).map { RegisterOperation.write($0 % 5 + 1, $0, 1000 + $0) }
     operations.append(.read(3, 500, 2000))
-    #expect(RegisterVerdict(searching: RegisterTrace(operations, initial: 0)) == .linearizable)
+    expectEqual(RegisterVerdict(searching: RegisterTrace(operations, initial: 0)), .linearizable)
     operations.append(.read(6, 600, 2001))
     guard case .impossible(let offender) = RegisterVerdict(RegisterTrace(operations, initial: 0)) else {
       Issue.record("a value that nobody wrote was placed")
       return
     }
-    #expect(offender == Int(count) + 1)
+    expectEqual(offender, Int(count) + 1)
   }
 
   @Suite(.long) struct Long {
@@ -213,7 +214,7 @@ import Testing
         }
         let trace = RegisterTrace(operations, initial: 0)
         suite.compare(trace, &tally)
-        #expect(RegisterVerdict(trace, limit: 0) == RegisterVerdict(searching: trace), "\(operations)")
+        expectEqual(RegisterVerdict(trace, limit: 0), RegisterVerdict(searching: trace), "\(operations)")
       }
       #expect(tally.linearizable > 500 && tally.impossible > 500)
     }
@@ -224,7 +225,7 @@ import Testing
     func aWrongReadAmongManyUnknownOutcomesIsFound(seed: UInt64) throws {
       var random = SeededGenerator(seed: seed)
       let right = RegisterTraces.clients(10, operations: 2000, lost: 64, values: 100, &random)
-      #expect(RegisterVerdict(searching: right, limit: 100_000) == .linearizable)
+      expectEqual(RegisterVerdict(searching: right, limit: 100_000), .linearizable)
       random = SeededGenerator(seed: seed)
       let wrong = RegisterTraces.clients(
         10, operations: 2000, lost: 64, values: 100, wrongReadAt: 1500, &random)

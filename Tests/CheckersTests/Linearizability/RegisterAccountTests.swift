@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
+import Expectations
 import HistoryScripts
 import Skipping
 import TestThreads
@@ -11,15 +12,17 @@ import Testing
 /// The accounts of registers against the definition: what they cite has no legal order.
 @Suite(.threaded) struct RegisterAccountTests {
   @Test func aReadThatGoesBackBehindAnotherCitesThatOne() {
-    #expect(
-      RegisterCases.readOlderThanEarlierRead.proofOutlines == [
+    expectEqual(
+      RegisterCases.readOlderThanEarlierRead.proofOutlines,
+      [
         ProofOutline("nonlinearizable", citing: [8, 7, 6, 3, 9])
       ])
   }
 
   @Test func aWriteThatFailedIsNamedIfItWouldExplainTheAnswer() {
-    #expect(
-      RegisterCases.failedWriteOfOldValue.proofOutlines == [
+    expectEqual(
+      RegisterCases.failedWriteOfOldValue.proofOutlines,
+      [
         ProofOutline("nonlinearizable", citing: [9, 8, 3, 1, 5])
       ])
   }
@@ -28,7 +31,7 @@ import Testing
     var operations = (0..<Int32(100_000)).map { RegisterOperation.write($0 % 5 + 1, 4 * $0, 4 * $0 + 1) }
     operations.append(.read(2, 400_002, 400_003))
     let proof = RegisterProof(RegisterTrace(operations, initial: 0), offender: 100_000, limit: 1000)
-    #expect(proof.members.map(\.index) == [99_996, 99_999, 100_000])
+    expectEqual(proof.members.map(\.index), [99_996, 99_999, 100_000])
   }
 
   @Suite(.long) struct Long {
@@ -70,7 +73,7 @@ import Testing
         try #require(cited.operations.count < 24, "\(example.explanation)")
         #expect(!LinearizabilityReference.isLinearizable(cited), "\(example.explanation)")
         let named = example.explanation.matches(of: /operation (\d+)/).compactMap { Int($0.1) }
-        #expect(trace(named, history).operations == cited.operations, "\(example.explanation)")
+        expectEqual(trace(named, history).operations, cited.operations, "\(example.explanation)")
         sizes.append(cited.operations.count)
       }
       #expect(sizes.sorted()[50] <= 4)

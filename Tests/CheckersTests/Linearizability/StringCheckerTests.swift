@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
+import Expectations
 import HistoryScripts
 import Skipping
 import TestThreads
@@ -77,38 +78,40 @@ private func hasOrder(_ operations: [StringOperation], from value: [UInt8] = [])
   @Test func `texts of their own need no search, however many clients overlap`() throws {
     var random = SeededGenerator(seed: 1)
     var script = Script(count: 3_000, clients: 100, texts: nil, &random)
-    #expect(StringVerdict(StringTrace(script.operations, initial: []), limit: 0) == .linearizable)
+    expectEqual(StringVerdict(StringTrace(script.operations, initial: []), limit: 0), .linearizable)
     let gets = script.operations.indices.filter { script.operations[$0].function == .get }
     script.operations[gets[gets.count - 1]].text = script.operations[gets[gets.count / 2]].text
     let trace = StringTrace(script.operations, initial: [])
-    #expect(StringVerdict(trace, limit: 0) == .impossible)
+    expectEqual(StringVerdict(trace, limit: 0), .impossible)
     #expect(StringVerdict.proof(of: trace, limit: StringVerdict.workLimit).count <= 4)
   }
 
   @Test func `a long history of repeated texts is searched`() {
     var random = SeededGenerator(seed: 2)
     let script = Script(count: 1_000, clients: 4, texts: ["a", "b", "c", "d", "e"], &random)
-    #expect(StringVerdict(StringTrace(script.operations, initial: [])) == .linearizable)
+    expectEqual(StringVerdict(StringTrace(script.operations, initial: [])), .linearizable)
   }
 
   @Test func `each mistake is told by its operations`() {
     for bug in StringCases.bugs {
       let result = StringChecker().check(History(bug.spans))
-      #expect(result.proofOutlines == [ProofOutline("nonlinearizable", citing: bug.cited)], "\(bug.title)")
+      expectEqual(result.proofOutlines, [ProofOutline("nonlinearizable", citing: bug.cited)], "\(bug.title)")
     }
   }
 
   @Test func `a string begins with its initial value`() {
     let history = History(StringCases.write("append", "a", 0...1), StringCases.read("0a", 2...3))
-    #expect(StringChecker().check(history).validity == .invalid)
+    expectEqual(StringChecker().check(history).validity, .invalid)
     let initial = InitialValues(common: #""1""#.json, byKey: #"{"k": "0"}"#.json)
-    #expect(StringChecker(initialValues: initial).check(history).validity == .valid)
-    #expect(StringChecker(initialValues: InitialValues(common: "0".json)).check(history).validity == .unknown)
+    expectEqual(StringChecker(initialValues: initial).check(history).validity, .valid)
+    expectEqual(
+      StringChecker(initialValues: InitialValues(common: "0".json)).check(history).validity, .unknown)
   }
 
   @Test func `a search that takes too long ends as unknown`() {
     let result = StringCases.searchTooLong
-    #expect(result.validity == .unknown && result.detail("undecided") == #"["k"]"#)
+    expectEqual(result.validity, .unknown)
+    expectEqual(result.detail("undecided"), #"["k"]"#)
   }
 
   @Suite(.long) struct Long {
@@ -121,9 +124,9 @@ private func hasOrder(_ operations: [StringOperation], from value: [UInt8] = [])
           count: 2 + random.below(6), clients: 1 + random.below(4), texts: texts, puts: 0.35, &random)
         if random.chance(0.7) { script.spoil(&random) }
         let (trace, expected) = (StringTrace(script.operations, initial: []), hasOrder(script.operations))
-        #expect(StringVerdict(trace) == (expected ? .linearizable : .impossible), "\(script.operations)")
+        expectEqual(StringVerdict(trace), expected ? .linearizable : .impossible, "\(script.operations)")
         var search = StringSearch(Array(trace.operations.indices.dropFirst()), of: trace)
-        #expect(search.run(limit: .max) == expected, "\(script.operations)")
+        expectEqual(search.run(limit: .max), expected, "\(script.operations)")
         var relaxed = StringSearch(Array(trace.operations.indices.dropFirst()), of: trace, countsUses: false)
         #expect(relaxed.run(limit: .max) == true || !expected, "\(script.operations)")
         guard !expected else { continue }

@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -8,7 +9,7 @@ import Testing
   private func expectDone(_ script: String, in project: ProjectFolder) throws {
     try project.write("script", script)
     let (code, text) = try project.shell("timeout \(hangLimit) eddy simulate . --until app")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
     let log = try project.lines("node-logs/app.log")
     #expect(log.contains { $0.hasSuffix("done") }, "\(log)")
   }
@@ -73,7 +74,7 @@ import Testing
       func failingSeeds(verbose: Int) throws -> Set<String> {
         let (code, text) = try project.shell(
           "VERBOSE=\(verbose) eddy simulate . --random-schedule --seeds 1..20")
-        #expect(code == 1, "\(text)")
+        expectEqual(code, 1, "\(text)")
         var seeds: Set<String> = []
         for line in text.split(separator: "\n") where line.hasPrefix("seed ") {
           seeds.insert(String(line.prefix { $0 != ":" }))
@@ -83,7 +84,7 @@ import Testing
       let quiet = try failingSeeds(verbose: 0)
       let verbose = try failingSeeds(verbose: 1)
       #expect(!quiet.isEmpty && quiet.count < 20, "\(quiet)")
-      #expect(quiet == verbose)
+      expectEqual(quiet, verbose)
     }
 
     @Test func `a shell loop over 50000 lines ends within its timeout`() throws {
@@ -103,7 +104,7 @@ import Testing
           """)
       try project.write("script", "while :; do echo $((++count)); done")
       let (code, text) = try project.shell("timeout \(hangLimit) eddy simulate . --until app --disk")
-      #expect(code == 0, "\(text)")
+      expectEqual(code, 0, "\(text)")
       let counts = try project.lines("node-logs/loop.log").compactMap {
         Int($0.split(separator: " ").last ?? "")
       }

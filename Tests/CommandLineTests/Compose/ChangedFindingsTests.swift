@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -20,20 +21,21 @@ import Testing
     let sweep =
       "eddy simulate --test client:test --time-limit 3 --seeds 1..2 --findings found.jsonl --junit out.xml"
     let again = try project.shell("mkdir lib; touch lib/helper; \(sweep) > first.log 2>&1 && \(sweep)")
-    #expect(
-      again.code == 0 && again.text.contains("resuming from found.jsonl, which has the results of 2 seeds"),
-      "\(again.text)")
+    expectEqual(again.code, 0, "\(again.text)")
+    expectContains(again.text, "resuming from found.jsonl, which has the results of 2 seeds")
     let changed = try project.shell("\(change); \(sweep)")
-    #expect(changed.code == 254 && changed.text.contains(input), "\(changed.text)")
+    expectEqual(changed.code, 254, "\(changed.text)")
+    expectContains(changed.text, input)
   }
 
   @Test func findingsOfAnEarlierProgramAreNotReused() throws {
     let project = try ProjectFolder(services: idle)
     try project.write("node.sh", "#!/bin/sh\n. \(project.url.path)/library.sh\n")
     let sweep = "eddy simulate --bin ./node.sh --check none --seeds 1..1 --findings found.jsonl"
-    #expect(try project.shell("echo true > library.sh; \(sweep)").code == 0)
+    try expectEqual(project.shell("echo true > library.sh; \(sweep)").code, 0)
     let (code, text) = try project.shell("echo false > library.sh; \(sweep)")
-    #expect(code == 254 && text.contains("before ./library.sh changed"), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, "before ./library.sh changed")
   }
 
   @Test(.needsNamespaces, arguments: ["old new"])
@@ -43,7 +45,9 @@ import Testing
       "eddy simulate --test client:test --swarm --nemesis pause --time-limit 20 --seeds 1..2 --findings"
     try project.shell("\(sweep) old; echo 'sleep infinity' >> test/serial_driver_a; \(sweep) new")
     let (code, text) = try project.eddy("summary \(files)")
-    #expect(code == 2 && text.contains("2 seeds, 0 failing\n") && text.contains("2 unknown"), "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "2 seeds, 0 failing\n")
+    expectContains(text, "2 unknown")
   }
 
   @Test func aSummaryRejectsPartsWithDifferentComposeFiles() throws {
@@ -54,7 +58,8 @@ import Testing
       \(sweep) --part 1/2 --findings a; sed -i s/sample/other/ compose.yaml; \(sweep) --part 2/2 --findings b
       eddy summary a b
       """)
-    #expect(code == 254 && text.contains("a and b differ in ./compose.yaml"), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, "a and b differ in ./compose.yaml")
   }
 
   @Test(.needsNamespaces) func shardsMergeAndResumeInAnotherCheckout() throws {
@@ -83,12 +88,13 @@ import Testing
       for file in installed + installed.map({ "api/.venv/\($0)" }) {
         try project.write(file, "#!/\(place)/bin/python")
       }
-      #expect(try project.eddy(sweep).code == 0)
+      try expectEqual(project.eddy(sweep).code, 0)
     }
     try project.write("bin/serve", "exit 1")
     try project.write("lib/python3/site-packages/library.py", "upgraded")
     let (code, text) = try project.eddy(sweep)
-    #expect(code == 254 && text.contains("before ./bin and ./lib changed"), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, "before ./bin and ./lib changed")
   }
 
   /// Removes what earlier versions did not write.
@@ -102,8 +108,9 @@ import Testing
     try project.shell("\(sweep); \(downgrade)")
     for command in ["eddy summary found.jsonl", sweep] {
       let (code, text) = try project.shell("\(command) --junit out.xml")
-      #expect(code == 2 && text.contains("singleton_driver_a in client was killed"), "\(text)")
-      #expect(try project.text(of: "out.xml").contains("from an earlier version"))
+      expectEqual(code, 2, "\(text)")
+      expectContains(text, "singleton_driver_a in client was killed")
+      try expectContains(project.text(of: "out.xml"), "from an earlier version")
     }
   }
 
@@ -129,9 +136,10 @@ import Testing
       try project.write("node.py", "#!/usr/bin/python3\nimport lib.core\n")
       try project.write("lib/core.py", "")
       let sweep = "PATH=$PWD/bin:$PATH eddy simulate \(target) --seeds 1..1 --findings found.jsonl"
-      #expect(try project.shell("\(sweep) && \(sweep)").code == 0)
+      try expectEqual(project.shell("\(sweep) && \(sweep)").code, 0)
       let (code, text) = try project.shell("echo false >> \(changed); \(sweep)")
-      #expect(code == 254 && text.contains("before ./\(changed) changed"), "\(text)")
+      expectEqual(code, 254, "\(text)")
+      expectContains(text, "before ./\(changed) changed")
     }
 
     @Test(.needsNamespaces, arguments: ["new old"])

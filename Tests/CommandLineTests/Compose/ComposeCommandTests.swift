@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -16,15 +17,17 @@ import Testing
         "finally_c": "printf 'drivers: %s' $(wc -l < count)",
       ])
     let (code, text) = try project.simulate("--operations 7 --time-limit 1000")
-    #expect(code == 0, "\(text)")
-    #expect(try project.log() == ["[first_a] hello /srv/place client", "[finally_c] drivers: 7"])
+    expectEqual(code, 0, "\(text)")
+    try expectEqual(project.log(), ["[first_a] hello /srv/place client", "[finally_c] drivers: 7"])
   }
 
   @Test(arguments: [("echo the reason; exit 3", "the reason"), ("kill -SEGV $$", "SIGSEGV")])
   func aCommandThatFailsFailsTheRun(script: String, words: String) throws {
     let project = try ProjectFolder(services: client, commands: ["serial_driver_a": script])
     let (code, text) = try project.simulate("--time-limit 3")
-    #expect(code == 1 && text.contains(words) && text.contains("serial_driver_a"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, words)
+    expectContains(text, "serial_driver_a")
   }
 
   @Test func whatIsKilledByAFaultOrByTheEndIsExcused() throws {
@@ -36,8 +39,8 @@ import Testing
         "eventually_b": "sleep 100; echo end",
       ])
     let (code, text) = try project.simulate("--time-limit 10 --fault 'kill client 6..8'")
-    #expect(code == 0, "\(text)")
-    #expect(Set(try project.log()) == ["[parallel_driver_a] begun", "[eventually_b] end"])
+    expectEqual(code, 0, "\(text)")
+    expectEqual(Set(try project.log()), ["[parallel_driver_a] begun", "[eventually_b] end"])
   }
 
   @Test func theEndOfAServiceCanBeThatOfTheDrivers() throws {
@@ -45,8 +48,8 @@ import Testing
       services: "\(client)\njob: {command: sleep 8, healthcheck: {test: 'true', interval: 1s}}",
       commands: ["anytime_a": "true", "finally_b": "date +%S"])
     let (code, text) = try project.simulate("--until job")
-    #expect(code == 0, "\(text)")
-    #expect(try project.log() == ["[finally_b] 08"])
+    expectEqual(code, 0, "\(text)")
+    try expectEqual(project.log(), ["[finally_b] 08"])
   }
 
   @Test(arguments: [(6, 0), (4, 1)]) func aLeaseOfTheSetUpEndsInTime(wait: Int, expected: Int32) throws {
@@ -57,22 +60,24 @@ import Testing
       services: client,
       commands: ["first_a": "\(acquire("a")); sleep \(wait)", "singleton_driver_b": acquire("b")])
     let (code, text) = try project.simulate("--check lease --lease-duration 5")
-    #expect(code == expected, "\(text)")
-    #expect(try project.eddy("check store/latest").code == expected)
+    expectEqual(code, expected, "\(text)")
+    try expectEqual(project.eddy("check store/latest").code, expected)
   }
 
   @Test func finallyDoesNotRunBesideADriverThatNeverEnds() throws {
     let project = try ProjectFolder(
       services: client, commands: ["parallel_driver_a": "sleep infinity", "finally_b": "exit 1"])
     let (code, text) = try project.simulate()
-    #expect(code == 2 && text.contains("finally_b in client did not run"), "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "finally_b in client did not run")
   }
 
   @Test(arguments: ["first_b", "eventually_b"]) func aCommandThatTheRunWaitsForMustEnd(name: String) throws {
     let project = try ProjectFolder(
       services: client, commands: ["anytime_a": "true", name: "sleep infinity"])
     let (code, text) = try project.simulate("--time-limit 2")
-    #expect(code == 1 && text.contains(name), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, name)
   }
 
   /// The SDKs for Go and Rust empty the file when they start, and write at their own positions.
@@ -87,9 +92,10 @@ import Testing
         """#, "finally_b": "operation invoke read '[1, null]'; operation ok read '[1, null]'",
       ])
     let (code, text) = try project.simulate("--check lin-kv --initial-value null --rate 20 --operations 4")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
     let history = try project.lines("history.jsonl")
-    #expect(history.count { $0.contains("\"invoke\"") } == 5 && history.count { $0.contains("\"ok\"") } == 5)
+    expectEqual(history.count { $0.contains("\"invoke\"") }, 5)
+    expectEqual(history.count { $0.contains("\"ok\"") }, 5)
   }
 
   @Test func aStaleReadOfScriptsIsFoundAndTheReplayFindsItAgain() throws {
@@ -100,12 +106,12 @@ import Testing
         "finally_b": "operation invoke read '[1, null]'; operation ok read '[1, null]'",
       ])
     let (code, text) = try project.simulate("--check lin-kv --time-limit 60 --rate 5 --operations 3 --seed 4")
-    #expect(code == 1, "\(text)")
+    expectEqual(code, 1, "\(text)")
     let replay = try #require(text.firstMatch(of: /replay: eddy (.*)/)).1
     let again = try project.eddy(String(replay))
-    #expect(
-      again.text.firstMatch(of: /digest: \d+/)?.0 == text.firstMatch(of: /digest: \d+/)?.0, "\(again.text)")
-    #expect(try project.eddy("check store/latest").code == 1)
+    expectEqual(
+      again.text.firstMatch(of: /digest: \d+/)?.0, text.firstMatch(of: /digest: \d+/)?.0, "\(again.text)")
+    try expectEqual(project.eddy("check store/latest").code, 1)
   }
 
   @Test func aCommandCanStopFaults() throws {
@@ -113,17 +119,18 @@ import Testing
       services: "\(client)\nserver: {command: [sh, -c, 'echo [start; sleep infinity']}",
       commands: ["singleton_driver_a": "sleep 2; $ANTITHESIS_STOP_FAULTS 5; sleep 1"])
     let (code, text) = try project.simulate("--fault 'kill server 1..19'")
-    #expect(code == 0, "\(text)")
-    #expect(try project.lines("history.jsonl").last?.contains(/"time":20\d{8},.*"start"/) == true)
-    #expect(try project.log("server").count == 2)
+    expectEqual(code, 0, "\(text)")
+    try expectEqual(project.lines("history.jsonl").last?.contains(/"time":20\d{8},.*"start"/), true)
+    try expectEqual(project.log("server").count, 2)
   }
 
   @Test func anAssertionIsNamedWithItsFileOnTheMachine() throws {
     let project = try ProjectFolder(services: client, commands: ["singleton_driver_a": "always wrong false"])
     let (code, text) = try project.simulate("--sarif found.sarif")
-    #expect(code == 1 && text.contains(" test/singleton_driver_a:7"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, " test/singleton_driver_a:7")
     let report = try String(contentsOf: project.url.appending(path: "found.sarif"), encoding: .utf8)
-    #expect(report.contains("\"test/singleton_driver_a\""), "\(report)")
+    expectContains(report, "\"test/singleton_driver_a\"")
   }
 
   @Test(arguments: [
@@ -137,7 +144,8 @@ import Testing
     ("missing.yaml", "missing.yaml"),
   ]) func flagsThatDoNotFitAreRefused(flags: String, words: String) throws {
     let (code, text) = try ProjectFolder(services: client).eddy("simulate \(flags)")
-    #expect(code == 254 && text.contains(words), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, words)
   }
 
   @Suite(.long) struct Long {
@@ -156,7 +164,8 @@ import Testing
           """,
         commands: ["parallel_driver_a": "sleep 1", name: "sleep 50; exit 1"])
       let (code, text) = try project.simulate("--swarm --time-limit 4 --seeds 1..12 --jobs 1")
-      #expect(code == 1 && text.contains("12 seeds, 12 failing"), "\(text)")
+      expectEqual(code, 1, "\(text)")
+      expectContains(text, "12 seeds, 12 failing")
     }
 
     @Test func shrinkingLeavesOutCommandsAndFaults() throws {

@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -32,9 +33,9 @@ import Testing
     let text = try project.shell("eddy simulate compose.yaml --run 'client: /run.sh' --log-stderr").text
     let starts: [Substring] = text.split(separator: "\n").filter { $0.hasPrefix("db: found") }
     let expected: [Substring] = ["db: found []", "db: found [file]", "db: found []"]
-    #expect(starts == expected, "\(text)")
+    expectEqual(starts, expected, "\(text)")
     for words in ["code 7 at 4.0", "listed=0", "by eddy-ctl", "the test ran `eddy-ctl down -v -t 0 db`"] {
-      #expect(text.contains(words), "\(text)")
+      expectContains(text, words)
     }
   }
 
@@ -57,7 +58,8 @@ import Testing
       exit 7
       """)
     let text = try project.shell("eddy simulate compose.yaml --run 'client: /run.sh'").text
-    #expect(text.contains("running=db") && text.contains("depends on:"), "\(text)")
+    expectContains(text, "running=db")
+    expectContains(text, "depends on:")
     for words in ["sick is unhealthy", "No faults were requested", "/eddy-ctl ("] {
       #expect(!text.contains(words), "\(text)")
     }
@@ -72,6 +74,7 @@ import Testing
     let result = try project.eddy("simulate compose.yaml --run 'client: /run.sh' --no-disk")
     #expect(result.code != 0 && result.text.contains("Remove --no-disk"), "\(result.text)")
     let replay = try project.eddy("replay").text
-    #expect(replay.contains("Remove --no-disk") && replay.contains("The replay matches"), "\(replay)")
+    expectContains(replay, "Remove --no-disk")
+    expectContains(replay, "The replay matches")
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -19,7 +20,7 @@ import Testing
         client: {command: sleep infinity, volumes: [data:/data], depends_on: {job: {condition: service_completed_successfully}}}
         """, commands: durability)
     let (code, text) = try project.simulate(powerLoss)
-    #expect(code == 1, "\(text)")
+    expectEqual(code, 1, "\(text)")
   }
 
   @Test func whatAJobSyncsNextToARunningServiceIsNeverLost() throws {
@@ -30,7 +31,8 @@ import Testing
         client: {command: sleep infinity, volumes: ['data:/data:ro'], depends_on: {job: {condition: service_completed_successfully}}}
         """, commands: ["parallel_driver_a": "true", "eventually_b": "grep kept /data/log"])
     let (code, text) = try project.simulate("--init-timeout 1 --fault 'power-loss db 8..9'")
-    #expect(code == 2 && text.contains("because job and db can write to it"), "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "because job and db can write to it")
   }
 
   @Test(arguments: ["--seed 1"])
@@ -40,9 +42,8 @@ import Testing
         "client: {command: sleep infinity, labels: {com.antithesis.exclude_from_faults: 'kill,pause'}}",
       commands: ["anytime_a": "true"])
     let (code, text) = try project.simulate("--swarm --time-limit 5 \(flags)")
-    #expect(
-      code == (flags == "--seed 1" ? 0 : 2)
-        && text.contains("--swarm injected no fault: the services are exempt"), "\(text)")
+    expectEqual(code, flags == "--seed 1" ? 0 : 2, "\(text)")
+    expectContains(text, "--swarm injected no fault: the services are exempt")
   }
 
   @Test(arguments: ["--seed 10"]) func aSeedWithoutFaultsIsNormalInASweep(
@@ -51,8 +52,8 @@ import Testing
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}", commands: ["anytime_a": "true"])
     let (code, text) = try project.simulate("--swarm \(flags)")
-    #expect(
-      code == 0 && text.contains(/warning.*--swarm injected no fault/) == (flags == "--seed 10"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectEqual(text.contains(/warning.*--swarm injected no fault/), (flags == "--seed 10"), "\(text)")
   }
 
   @Test func noCheckerPassesThatHasNotRun() throws {
@@ -60,14 +61,16 @@ import Testing
       services: client,
       commands: ["singleton_driver_a": "operation invoke generate null; operation ok generate 7"])
     let (code, text) = try project.simulate("--seeds 1..2 --verbose")
-    #expect(code == 0 && text.contains("warning (2 seeds): 1 operation went unchecked"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "warning (2 seeds): 1 operation went unchecked")
     #expect(text.contains(/never seen +checker/), "\(text)")
   }
 
   @Test func diskFaultsThatMeetNoWriteLeaveTheRunUnknown() throws {
     let (code, text) = try ProjectFolder(services: client, commands: ["anytime_a": "true"]).simulate(
       "--disk-faults full")
-    #expect(code == 2 && text.contains("--disk-faults full had no effect"), "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "--disk-faults full had no effect")
   }
 
   @Suite(.long) struct Long {
@@ -81,8 +84,9 @@ import Testing
           client: {command: sleep infinity}
           """, commands: ["anytime_a": "true"])
       let (code, text) = try project.simulate("--init-timeout 1 --fault 'power-loss db \(time)'")
-      #expect(code == expected && text.contains("it affected no files") == (expected == 2), "\(text)")
-      #expect(text.contains("before the first write of db") == (expected == 2), "\(text)")
+      expectEqual(code, expected, "\(text)")
+      expectEqual(text.contains("it affected no files"), (expected == 2), "\(text)")
+      expectEqual(text.contains("before the first write of db"), (expected == 2), "\(text)")
       #expect(!text.contains("Keep the data in"), "\(text)")
     }
 
@@ -104,18 +108,21 @@ import Testing
       let warning = "warning (3 seeds): power losses and disk faults do not affect the volume data"
       let sweep = try project.simulate(
         "\(suite.powerLoss) --seeds 1..3 --findings found.jsonl --junit sweep.xml")
-      #expect(sweep.code == 2 && sweep.text.ranges(of: warning).count == 1, "\(sweep.text)")
+      expectEqual(sweep.code, 2, "\(sweep.text)")
+      expectEqual(sweep.text.ranges(of: warning).count, 1, "\(sweep.text)")
       #expect(sweep.text.contains(/\nUnknown: in .*affected no files/), "\(sweep.text)")
       let summary = try project.eddy("summary found.jsonl --junit summary.xml --sarif summary.sarif")
-      #expect(summary.code == 2 && summary.text.contains(warning), "\(summary.text)")
+      expectEqual(summary.code, 2, "\(summary.text)")
+      expectContains(summary.text, warning)
       for text in try ["sweep.xml", "summary.xml"].map(project.text) {
         #expect(text.contains(warning) && text.contains(/<error message="[^"]*affected no files/), "\(text)")
       }
       #expect(try project.text(of: "summary.sarif").contains(warning))
-      #expect(try project.shell("cat store/sweeps/*.html").text.contains(warning))
-      #expect(try project.text(of: "store/latest/index.html").contains("do not affect the volume data"))
+      try expectContains(project.shell("cat store/sweeps/*.html").text, warning)
+      try expectContains(project.text(of: "store/latest/index.html"), "do not affect the volume data")
       let stored = try project.eddy("check store/latest")
-      #expect(stored.code == 2 && stored.text.contains("affected no files"), "\(stored.text)")
+      expectEqual(stored.code, 2, "\(stored.text)")
+      expectContains(stored.text, "affected no files")
     }
 
     @Test func seedsMakeUpForEachOthersKilledCommands() throws {
@@ -146,10 +153,11 @@ import Testing
           "parallel_driver_a": "true", "finally_b": "true", "finally_c": "true", "finally_d": "true",
         ])
       let whole = try project.simulate("--time-limit 3 --seeds 1..2")
-      #expect(whole.code == 2 && whole.text.contains("did not run in any seed"), "\(whole.text)")
-      #expect(try project.simulate("--time-limit 3 --seeds 1..2 --require-seen").code == 1)
-      #expect(try project.simulate("--time-limit 3 --seeds 1..4 --part 1/2").code == 0)
-      #expect(try project.simulate("--time-limit 3 --seeds 1..1").code == 0)
+      expectEqual(whole.code, 2, "\(whole.text)")
+      expectContains(whole.text, "did not run in any seed")
+      try expectEqual(project.simulate("--time-limit 3 --seeds 1..2 --require-seen").code, 1)
+      try expectEqual(project.simulate("--time-limit 3 --seeds 1..4 --part 1/2").code, 0)
+      try expectEqual(project.simulate("--time-limit 3 --seeds 1..1").code, 0)
     }
 
     @Test(
@@ -164,9 +172,9 @@ import Testing
         "#!/bin/bash\necho [start\nwhile head -c 4096 /dev/zero >> /data/log 2>&-; do sleep 0.1; ((SECONDS < 30)) || exit 0; done\n\(reaction)\n"
       )
       let (code, text) = try project.eddy("simulate --disk-faults full \(flags)")
-      #expect(code == expected, "\(text)")
-      #expect(try project.log().count { $0 == "[start" } == 1)
-      #expect(text.contains("Only an exit within 3 s") == reaction.hasPrefix("sleep"), "\(text)")
+      expectEqual(code, expected, "\(text)")
+      try expectEqual(project.log().count { $0 == "[start" }, 1)
+      expectEqual(text.contains("Only an exit within 3 s"), reaction.hasPrefix("sleep"), "\(text)")
     }
 
     @Test func aPromptExitAfterADiskErrorIsNamed() throws {
@@ -176,7 +184,8 @@ import Testing
           client: {command: sleep infinity}
           """, commands: ["anytime_a": "true"])
       let (code, text) = try project.simulate("--disk-faults full")
-      #expect(code == 0 && text.contains("warning: db exited after a disk error"), "\(text)")
+      expectEqual(code, 0, "\(text)")
+      expectContains(text, "warning: db exited after a disk error")
     }
 
     @Test func writesThatNeedNoSpaceDoNotTestAFullDisk() throws {
@@ -186,7 +195,8 @@ import Testing
           client: {command: sleep infinity}
           """, commands: ["anytime_a": "true"])
       let (code, text) = try project.simulate("--disk-faults full")
-      #expect(code == 2 && text.contains("no write needed more space"), "\(text)")
+      expectEqual(code, 2, "\(text)")
+      expectContains(text, "no write needed more space")
     }
 
     @Test func aShrunkRunKeepsTheFaultAndTheFailure() throws {
@@ -196,7 +206,8 @@ import Testing
         code == 1 && text.contains(/replay: .*power-loss/)
           && text.contains("needs the loss of unsynced data"),
         "\(text)")
-      #expect(text.contains("cmp: EOF on /data/log") && text.contains("exited with code 1"), "\(text)")
+      expectContains(text, "cmp: EOF on /data/log")
+      expectContains(text, "exited with code 1")
     }
 
     /// Without any driver's work the check fails too, with the same exit code and no output.
@@ -222,8 +233,8 @@ import Testing
           "singleton_driver_a":
             "timeout 0.1 bash -c 'exec 3<> /dev/tcp/server/80; echo GET / >&3; echo >&3; read <&3'"
         ])
-      #expect(try project.simulate().code == 0)
-      #expect(try project.simulate("--slow-nodes 2 --processing-delay 5000").code == 1)
+      try expectEqual(project.simulate().code, 0)
+      try expectEqual(project.simulate("--slow-nodes 2 --processing-delay 5000").code, 1)
     }
 
     @Test(arguments: ["", "--seeds 1..3"]) func aFullTmpOnTheHostIsNoFailureOfAService(flags: String)

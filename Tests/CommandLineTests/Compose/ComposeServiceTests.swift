@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -15,8 +16,8 @@ import Testing
         client: {command: "date +[%S", depends_on: {job: {condition: service_completed_successfully}}}
         """)
     let (code, text) = try project.eddy("simulate compose.yaml --until client")
-    #expect(code == 0, "\(text)")
-    #expect(try project.log() == ["[09"])
+    expectEqual(code, 0, "\(text)")
+    try expectEqual(project.log(), ["[09"])
   }
 
   @Test func commandsAndFaultsWaitUntilAProgramSaysThatTheSetUpIsComplete() throws {
@@ -33,22 +34,23 @@ import Testing
       """#)
     let (code, text) = try project.simulate("--time-limit 1 --verbose")
     #expect(code == 0 && !text.contains("no service reported that setup is complete"), "\(text)")
-    #expect(try project.log() == ["[first_a] 12"])
+    try expectEqual(project.log(), ["[first_a] 12"])
   }
 
   /// It would be over before faults began, if the run waited for a word on the set-up.
   @Test func aServiceThatIsTheTestMeetsFaults() throws {
     let project = try ProjectFolder(services: "client: {command: [sh, -c, 'echo [start; sleep 5']}")
     let (code, text) = try project.eddy("simulate . --until client --fault 'kill client 1..2'")
-    #expect(code == 0, "\(text)")
-    #expect(try project.log() == ["[start", "[start"])
+    expectEqual(code, 0, "\(text)")
+    try expectEqual(project.log(), ["[start", "[start"])
   }
 
   @Test(arguments: ["sh -c 'sleep 5; echo broken; exit 2'", "sleep infinity"])
   func aServiceThatFailsOrDoesNotEndFailsTheRun(command: String) throws {
     let (code, text) = try ProjectFolder(services: "client: {command: \(command)}")
       .eddy("simulate compose.yaml --until client")
-    #expect(code == 1 && text.contains("service client"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "service client")
   }
 
   @Test(.needs("cc")) func aRunOnAnImageNamesItAndTheVariablesThatItsFileUses() throws {
@@ -63,19 +65,21 @@ import Testing
       in: project.url)
     try #require(made.code == 0, "\(made.text)")
     let (code, text) = try project.eddy("simulate compose.yaml")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
     // The console lists the dependencies only if the run is not valid.
     let report = try project.text(of: "store/latest/index.html")
     #expect(report.contains(/depends on: the environment variable HOME; the image small \(sha256:/))
-    #expect(try project.log() == ["[image"])
+    try expectEqual(project.log(), ["[image"])
   }
 
   @Test func aProgramThatOnlyAssertsIsToldHowToRun() throws {
     let project = try ProjectFolder(services: "", commands: ["node": "always wrong false; sleep 1"])
     let first = try project.eddy("simulate --bin test/node")
-    #expect(first.code == 255 && first.text.contains("or --check none"), "\(first.text)")
+    expectEqual(first.code, 255, "\(first.text)")
+    expectContains(first.text, "or --check none")
     let second = try project.eddy("simulate --bin test/node --check none")
-    #expect(second.code == 1 && second.text.contains("assertion \"wrong\" failed 5 times"), "\(second.text)")
+    expectEqual(second.code, 1, "\(second.text)")
+    expectContains(second.text, "assertion \"wrong\" failed 5 times")
   }
 
   @Test func aLossOfPowerTakesWhatAVolumeHasNotSynced() throws {
@@ -87,8 +91,8 @@ import Testing
       ])
     for (fault, lines) in [("kill", ["kept", "lost"]), ("power-loss", ["kept"])] {
       let (code, text) = try project.simulate("--operations 1 --time-limit 5 --fault '\(fault) client 3..4'")
-      #expect(code == 0, "\(text)")
-      #expect(try project.log() == lines.map { "[finally_b] \($0)" })
+      expectEqual(code, 0, "\(text)")
+      try expectEqual(project.log(), lines.map { "[finally_b] \($0)" })
     }
   }
 
@@ -127,8 +131,9 @@ import Testing
             say("invoke", "read", [1, None]); say("ok", "read", [1, value + \(error)])
         """)
       let (code, text) = try project.eddy("simulate --bin ./node.py --node-count 2 --check lin-kv --verify")
-      #expect(code == expected && text.contains("reproducible: yes"), "\(text)")
-      #expect(try project.lines("history.jsonl").count == 4)
+      expectEqual(code, expected, "\(text)")
+      expectContains(text, "reproducible: yes")
+      try expectEqual(project.lines("history.jsonl").count, 4)
     }
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -17,9 +18,10 @@ import Testing
     let project = try makeProject(check: "echo ran; [ $(date -u +%H) = 00 ]")
     let flags = "--time-limit 4 --rate 2 --long-pause 3600"
     let paused = try project.simulate(flags)
-    #expect(paused.code == 1 && paused.text.contains("--long-pause 3600"), "\(paused.text)")
+    expectEqual(paused.code, 1, "\(paused.text)")
+    expectContains(paused.text, "--long-pause 3600")
     let skipped = try project.simulate("\(flags) --without-faults 0")
-    #expect(skipped.code == 0, "\(skipped.text)")
+    expectEqual(skipped.code, 0, "\(skipped.text)")
     let commandCount = try project.log().count
     _ = try project.simulate("--time-limit 4 --rate 2")
     #expect(try project.log().count < commandCount)
@@ -38,7 +40,7 @@ import Testing
         """
       ])
     let (code, text) = try project.simulate("--disk-faults full --time-limit 60 --seed 1")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
   }
 
   @Test(arguments: [(1, false), (5, true)])
@@ -56,12 +58,14 @@ import Testing
     ("db:crash", "must be one of"), ("db", "must be one of"),
   ]) func aWrongExclusionIsRejected(value: String, words: String) throws {
     let (code, text) = try makeProject().simulate("--swarm --exclude-faults \(value)")
-    #expect(code == 254 && text.contains(words), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, words)
   }
 
   @Test func aRandomWipeRequiresADeclaration() throws {
     let (code, text) = try makeProject().simulate("--nemesis wipe")
-    #expect(code == 254 && text.contains("disposable_volumes"), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, "disposable_volumes")
   }
 
   @Test func clockJumpsCanSpareTheClients() throws {
@@ -69,7 +73,7 @@ import Testing
       db: "sleep 14; echo [db] $(date -u +%F.%H:%M); sleep infinity", check: "[ $(date -u +%H:%M) = 00:00 ]")
     let (code, text) = try project.simulate(
       "--time-limit 12 --clock-jump 100000000 --clock-jump-target servers")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
     let line = try #require(try project.log("db").first)
     #expect(line.hasPrefix("[db] 202") && line != "[db] 2026-01-01.00:00")
   }
@@ -78,11 +82,13 @@ import Testing
   @Test func anIdleServiceGetsItsFaultsWithoutACall() throws {
     let project = try makeProject()
     let (code, text) = try project.simulate("--swarm --time-limit 4 --seed 3")
-    #expect(
-      code == 0 && text.contains("--nemesis kill") && text.contains("--optional-faults at-calls"), "\(text)")
-    #expect(try project.eddy("replay").code == 0)
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "--nemesis kill")
+    expectContains(text, "--optional-faults at-calls")
+    try expectEqual(project.eddy("replay").code, 0)
     let strict = try project.simulate("--nemesis kill --at-calls 0.15 --time-limit 4 --seed 3")
-    #expect(strict.code == 2 && strict.text.contains("no system call was chosen"), "\(strict.text)")
+    expectEqual(strict.code, 2, "\(strict.text)")
+    expectContains(strict.text, "no system call was chosen")
   }
 
   /// Seed 2 chooses only stalls.
@@ -105,34 +111,38 @@ import Testing
         client: {command: sleep infinity, labels: {com.antithesis.exclude_from_faults: all}}
         """, commands: ["singleton_driver_a": "sleep infinity"])
     let (code, text) = try project.simulate("--swarm --nemesis kill,pause --seed 3 \(limit)")
-    #expect(code == 2 && text.contains("It may be hanging") && text.contains("--at-calls"), "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "It may be hanging")
+    expectContains(text, "--at-calls")
   }
 
   @Test func aProjectWithoutCommandsGetsNoFlagsForThem() throws {
     let project = try ProjectFolder(services: "client: {command: 'false'}")
     let (code, text) = try project.eddy("simulate --until client --swarm --seed 9 --time-limit 0.2 --shrink")
-    #expect(code == 1, "\(text)")
+    expectEqual(code, 1, "\(text)")
     for flag in ["--rate", "--concurrency", "--operations"] { #expect(!text.contains(flag), "\(text)") }
   }
 
   @Test func locksAreNotVariedInProgramsWithoutThreads() throws {
     let (code, text) = try makeProject().simulate(
       "--switch-at-locks --optional-faults switch-at-locks --time-limit 2 --seeds 1")
-    #expect(code == 0, "\(text)")
-    #expect(text.contains("switches at locks, thread order"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "switches at locks, thread order")
   }
 
   @Test(arguments: ["--switch-at-locks", "--nemesis reset", "--nemesis split"])
   func aRequestedFaultMustHaveAnEffect(flag: String) throws {
     let project = try ProjectFolder(services: "db: {command: sleep infinity}\nclient: {command: sleep 2}")
     let (code, text) = try project.eddy("simulate --until client --seed 1 --nemesis-interval 0.2 \(flag)")
-    #expect(code == 2 && text.contains("\(flag) had no effect"), "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "\(flag) had no effect")
   }
 
   @Test func aClockMustReallyJump() throws {
     let project = try ProjectFolder(services: "client: {command: sleep 0.01}")
     let (code, text) = try project.eddy("simulate --until client --seed 1 --clock-jump 500")
-    #expect(code == 2 && text.contains("--clock-jump had no effect"), "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "--clock-jump had no effect")
     #expect(!text.contains("No faults"), "\(text)")
   }
 
@@ -141,7 +151,7 @@ import Testing
     let sweep = try project.simulate("--swarm --time-limit 4 --seeds 1..2 --findings found")
     let summary = try project.eddy("summary found")
     for text in [sweep.text, summary.text] {
-      #expect(text.contains("Never varied: partition, power-loss, stop, pause, stall,"), "\(text)")
+      expectContains(text, "Never varied: partition, power-loss, stop, pause, stall,")
     }
   }
 }

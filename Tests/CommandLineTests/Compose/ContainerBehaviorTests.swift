@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -11,7 +12,8 @@ import Testing
       services: "\(others)\napp: {command: [bash, -ex, /p/script], volumes: ['.:/p'], \(keys)}")
     try project.write("script", script)
     let (code, text) = try project.eddy("simulate . --until app --verify")
-    #expect(code == 0 && text.contains("reproducible: yes"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "reproducible: yes")
     return project
   }
 
@@ -60,17 +62,18 @@ import Testing
       secrets: {key: {environment: KEY}}
       """)
     let (code, text) = try project.shell("KEY=hello eddy simulate")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
   }
 
   @Test(arguments: ["sample-app", "localhost/sample-app", "localhost/sample_app"])
   func `a built image is found under the name that its engine gave it`(name: String) throws {
     let project = try ProjectFolder(services: "app: {build: ., command: /bin/true}")
     let missing = try project.eddy("simulate")
-    #expect(missing.code == 254 && missing.text.contains("\n  eddy image sync\n"), "\(missing.text)")
+    expectEqual(missing.code, 254, "\(missing.text)")
+    expectContains(missing.text, "\n  eddy image sync\n")
     let (code, text) = try project.shell(
       "cp --parents -L -t $(mkdir root; echo root) /bin/true $(ldd /bin/true | grep -o '/[^ ]*') "
         + "&& eddy image add root \(name) && eddy simulate")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -35,7 +36,8 @@ import Testing
     let run: String = "eddy simulate . --until app > /dev/null && eddy logs"
     let usual: String = try project.shell(run).text
     let lowered: String = try project.shell("ulimit -Sl 0 && ulimit -St 9999 && \(run)").text
-    #expect(usual.contains("Max locked memory") && usual == lowered, "\(usual)\(lowered)")
+    expectContains(usual, "Max locked memory", "\(usual)\(lowered)")
+    expectEqual(usual, lowered, "\(usual)\(lowered)")
   }
 
   @Test func `an entrypoint that asks for higher limits gets the fixed ones`() throws {
@@ -70,7 +72,7 @@ import Testing
 
   @Test(arguments: [0, 1]) func `only a failed run suggests a date for a new certificate`(code: Int) throws {
     let (_, text) = try simulate("echo certificate is not yet valid; exit \(code)", flags: "--date 86400")
-    #expect(text.contains("1970-01-02") == (code == 1), "\(text)")
+    expectEqual(text.contains("1970-01-02"), (code == 1), "\(text)")
   }
 
   @Suite(.long) struct Long {
@@ -104,7 +106,7 @@ import Testing
         try project.write("turns.c", source)
         try project.write("script", "cd /p; ./turns > plain; ./turns cpuid > asked; cmp plain asked")
         let (code, text) = try project.shell("cc -pthread -o turns turns.c && eddy simulate . --until app")
-        #expect(code == 0, "\(text)")
+        expectEqual(code, 0, "\(text)")
       }
     #endif
 

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -14,16 +15,17 @@ import Testing
     let sweep = "\(echo) --seeds seeds.txt,1..3,41"
     let first = try project.shell(
       "\(filter) < clean > seeds.txt; \(sweep) --part 1/2 --findings 1.jsonl; eddy summary 1.jsonl")
-    #expect(
-      first.code == 255 && first.text.contains("4 of 8 seeds")
-        && first.text.contains("not run: 40..42, 1844"), "\(first.text)")
+    expectEqual(first.code, 255, "\(first.text)")
+    expectContains(first.text, "4 of 8 seeds")
+    expectContains(first.text, "not run: 40..42, 1844")
     let both = try project.shell("\(sweep) --part 2/2 --findings 2.jsonl && eddy summary ?.jsonl")
-    #expect(both.code == 0 && both.text.contains("  8 seeds, 0 failing"), "\(both.text)")
+    expectEqual(both.code, 0, "\(both.text)")
+    expectContains(both.text, "  8 seeds, 0 failing")
   }
 
   @Test func `seeds that spaces separate are not joined`() throws {
-    #expect(
-      try ProjectFolder(services: "").shell("\(echo) --seeds '1 2, 5'").text.contains("3 seeds, 0 failing"))
+    try expectContains(
+      ProjectFolder(services: "").shell("\(echo) --seeds '1 2, 5'").text, "3 seeds, 0 failing")
   }
 
   @Test(arguments: [("1\nseven", "seeds.txt:2: 'seven' is not a seed"), ("# none", "lists no seeds")])
@@ -31,7 +33,8 @@ import Testing
     let project = try ProjectFolder(services: "")
     try project.write("seeds.txt", content)
     let (code, text) = try project.shell("\(echo) --seeds seeds.txt")
-    #expect(code == 254 && text.contains(words), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, words)
   }
 
   @Test(.needsNamespaces) func `dummy values and URLs of the SDKs are not taken for paths`() throws {
@@ -44,9 +47,8 @@ import Testing
     let project = try ProjectFolder(services: "app: {command: cat /p/lines, volumes: ['.:/p']}")
     try project.write("lines", lines.map { $0 + "\n" }.joined())
     let (_, text) = try project.eddy("simulate")
-    #expect(
-      text.split(separator: "\n").filter { $0.contains("Location: ") } == ["  Location: a b.mjs:2"], "\(text)"
-    )
+    expectEqual(
+      text.split(separator: "\n").filter { $0.contains("Location: ") }, ["  Location: a b.mjs:2"], "\(text)")
   }
 
   @Suite(.long) struct Long {
@@ -73,14 +75,15 @@ import Testing
         eddy summary a.findings [0-9]*.findings --sarif out.sarif
         """)
       let log = try JSONDecoder().decode(Log.self, from: Data(project.text(of: "app/out.sarif").utf8))
-      #expect(log.runs.count == 20 && Set(log.runs.map(\.automationDetails.id)).count == 20)
+      expectEqual(log.runs.count, 20)
+      expectEqual(Set(log.runs.map(\.automationDetails.id)).count, 20)
       #expect(log.runs.flatMap(\.results).allSatisfy { $0.ruleId.utf8.count <= 255 })
       let places = log.runs.map {
         $0.results.map(\.locations[0].physicalLocation).map {
           "\($0.artifactLocation.uri):\($0.region.startLine)"
         }
       }
-      #expect(places[0] == ["app/test/first_a:7", "app/test/anytime_b:1", "app/compose.yaml:3"])
+      expectEqual(places[0], ["app/test/first_a:7", "app/test/anytime_b:1", "app/compose.yaml:3"])
       #expect(places[1] == ["app/1.findings:1"] && places[19].count == 3)
     }
   }

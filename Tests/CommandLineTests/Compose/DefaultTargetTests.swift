@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -14,7 +15,9 @@ import Testing
     let project = try project()
     let (code, text) = try project.shell(
       "mkdir sub; mv compose.yaml sub/x; cd sub; mv x \(path); eddy simulate")
-    #expect(code == 254 && text.contains("found \(path),") && text.contains("add -w lin-kv"), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, "found \(path),")
+    expectContains(text, "add -w lin-kv")
   }
 
   @Test func theBuiltInNodesAreNamedOnStandardOutput() throws {
@@ -26,7 +29,7 @@ import Testing
       grep "^Tested Eddy's built-in" run; grep "^Tested Eddy's built-in" sweep
       mv composer.yaml compose.dev.yaml; eddy replay
       """)
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
   }
 
   @Test(.needsNamespaces, arguments: ["", "--store store"]) func sourcesInStoreAreInput(flags: String) throws
@@ -38,9 +41,10 @@ import Testing
       set -e; mkdir store artifact; echo a > store/cart.sh; \(sweep); eddy simulate \(flags)
       cp \(flags.isEmpty ? ".eddy" : "store")/index.html artifact; \(sweep)
       """)
-    #expect(resumed.code == 0, "\(resumed.text)")
-    if flags.isEmpty { #expect(try project.text(of: ".eddy/.gitignore") == "*\n") }
+    expectEqual(resumed.code, 0, "\(resumed.text)")
+    if flags.isEmpty { try expectEqual(project.text(of: ".eddy/.gitignore"), "*\n") }
     let (code, text) = try project.shell("echo b > store/cart.sh; \(sweep)")
-    #expect(code == 254 && text.contains("./store"), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, "./store")
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -15,16 +16,16 @@ import Testing
     try project.writeScript("handler", "trap 'echo drained; exit 0' USR1; sleep infinity & wait")
     let (code, text) = try project.eddy(
       "simulate . --until client --fault 'stop handler 1..2; stop bare 1..2; stop wrapped 1..2'")
-    #expect(code == 0, "\(text)")
-    #expect(text.contains("bare ignored its stop signal"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "bare ignored its stop signal")
     #expect(!text.contains("shut down"), "\(text)")
     let log = try project.text(of: "store/latest/node-logs/handler.log")
-    #expect(log.contains("drained"))
+    expectContains(log, "drained")
     // The test waits for the end of the grace period, although the client has exited.
     let restarts = try project.lines("history.jsonl").filter { $0.contains("start-terminated") }
     for (service, second) in [("handler", 2), ("wrapped", 2), ("bare", 8)] {
       let line: String = restarts.first { $0.contains(service) } ?? ""
-      #expect(line.contains("\"time\":\(second)000000000"), "\(restarts)")
+      expectContains(line, "\"time\":\(second)000000000", "\(restarts)")
     }
   }
 
@@ -53,12 +54,14 @@ import Testing
 
   @Test func `a split without a long write has no effect`() throws {
     let text = try download(of: 100, fault: "split")
-    #expect(text.contains("Unknown") && text.contains("1,448"), "\(text)")
+    expectContains(text, "Unknown")
+    expectContains(text, "1,448")
   }
 
   @Test(arguments: ["simulate", "test"]) func `a reset requires simulated TCP`(command: String) throws {
     let (code, text) = try ProjectFolder(services: "").eddy("\(command) -w echo --nemesis reset")
-    #expect(code == 254 && text.contains("the fault reset"), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, "the fault reset")
   }
 
   @Suite(.long) struct Long {
@@ -68,7 +71,7 @@ import Testing
       throws
     {
       let text = try suite.download(of: 4000, fault: fault)
-      #expect(text.contains("Invalid"), "\(text)")
+      expectContains(text, "Invalid")
     }
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -35,7 +36,7 @@ import Testing
     let project = try makeProject(script)
     let (code, text) = try project.eddy(
       "simulate . --until client --fault 'on \(event) in db: kill it for 1'")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
     #expect(try project.log("db").contains("[found] /data/a /data/b /data/old"))
     #expect(try project.text(of: "store/latest/history.jsonl").contains(call))
   }
@@ -45,14 +46,15 @@ import Testing
     let (code, text) = try project.eddy(
       "simulate . --until client --fault 'kill db 1..1.5; on restart#1 after 0.5: kill it for 0.5'")
     let restarts: [String] = try project.log("db").filter { $0.hasPrefix("[found]") }
-    #expect(code == 0 && restarts.count == 2, "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectEqual(restarts.count, 2, "\(text)")
   }
 
   @Test func kindsOfPartitionDoNotApply() throws {
     let flags = "simulate . --until client --nemesis partition --partitions one --at-calls 1"
     let project = try makeProject("true")
     let text = try project.eddy(flags).text
-    #expect(text.contains("--partitions has no effect"), "\(text)")
+    expectContains(text, "--partitions has no effect")
   }
 
   static let rejections: [(String, String)] = [
@@ -66,6 +68,7 @@ import Testing
   @Test(arguments: rejections) func theyAreRejectedWhereTheyCannotWork(command: String, reason: String) throws
   {
     let (code, text) = try ProjectFolder(services: "").eddy(command)
-    #expect(code == 254 && text.contains(reason), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, reason)
   }
 }

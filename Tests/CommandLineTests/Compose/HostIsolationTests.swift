@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -15,7 +16,8 @@ import Testing
   /// Runs the project, expects a valid and reproducible run, and returns the log of `app`.
   private func run(_ project: ProjectFolder, _ flags: String = "") throws -> [String] {
     let (code, text) = try project.eddy("simulate . --until app \(flags)")
-    #expect(code == 0 && text.contains("reproducible: yes"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "reproducible: yes")
     return try project.lines("node-logs/app.log")
   }
 
@@ -45,7 +47,7 @@ import Testing
           print(f"connected={number}")
       END
       """#
-    #expect(values("connected", in: try run(makeProject(script))) == ["0", "1", "2"])
+    expectEqual(values("connected", in: try run(makeProject(script))), ["0", "1", "2"])
   }
 
   @Test func `timestamps follow unusual ways to change a file`() throws {
@@ -71,7 +73,7 @@ import Testing
       END
       """#
     let log = try run(makeProject(script))
-    #expect(["link", "late", "age"].flatMap { values($0, in: log) } == ["1000", "2200000000", "0"])
+    expectEqual(["link", "late", "age"].flatMap { values($0, in: log) }, ["1000", "2200000000", "0"])
   }
 
   @Test func `random UUIDs and the boot ID follow the seed`() throws {
@@ -86,11 +88,12 @@ import Testing
     let first = try run(project, "--seed 1")
     let again = try run(project, "--seed 1")
     let other = try run(project, "--seed 2")
-    #expect(first == again)
+    expectEqual(first, again)
     let uuids = values("uuid", in: first)
     let bootIDs = values("boot_id", in: first)
-    #expect(Set(uuids).count == 2)
-    #expect(bootIDs.count == 2 && Set(bootIDs).count == 1)
+    expectEqual(Set(uuids).count, 2)
+    expectEqual(bootIDs.count, 2)
+    expectEqual(Set(bootIDs).count, 1)
     #expect(Set(uuids).isDisjoint(with: values("uuid", in: other)))
     #expect(Set(bootIDs).isDisjoint(with: values("boot_id", in: other)))
   }
@@ -103,7 +106,7 @@ import Testing
       echo "elapsed=$(((10#${after/./} - 10#${before/./} + 50) / 100))"
       """#
     let log = try run(makeProject(script))
-    #expect(values("elapsed", in: log) == ["10"], "\(log)")
+    expectEqual(values("elapsed", in: log), ["10"], "\(log)")
   }
 
   @Test(
@@ -114,7 +117,7 @@ import Testing
     let project = try makeProject("sleep 1; grep . /proc/\(name)")
     let first = try run(project)
     let again = try run(project)
-    #expect(first == again)
+    expectEqual(first, again)
   }
 
   @Test func `the machine has one CPU, 8 GiB of memory and a fixed kernel release`() throws {
@@ -128,17 +131,18 @@ import Testing
       echo "release=$(uname -r)"
       """#
     let log = try run(makeProject(script))
-    #expect(values("online", in: log) == ["1"])
-    #expect(values("configured", in: log) == ["1"])
-    #expect(values("processors", in: log) == ["1"])
-    #expect(values("memory", in: log) == ["8388608kB"])
-    #expect(values("release", in: log) == ["5.15.0"])
+    expectEqual(values("online", in: log), ["1"])
+    expectEqual(values("configured", in: log), ["1"])
+    expectEqual(values("processors", in: log), ["1"])
+    expectEqual(values("memory", in: log), ["8388608kB"])
+    expectEqual(values("release", in: log), ["5.15.0"])
   }
 
   @Test func `reading a host file that is not modeled is reported`() throws {
     let project = try makeProject("cat /proc/interrupts > /dev/null")
     let (_, text) = try project.eddy("simulate . --until app")
-    #expect(text.contains("reproducible: no") && text.contains("app read /proc/interrupts"), "\(text)")
+    expectContains(text, "reproducible: no")
+    expectContains(text, "app read /proc/interrupts")
   }
 
   // MARK: - File timestamps
@@ -155,8 +159,8 @@ import Testing
       """#
     let project = try makeProject("cd \(directory)\n" + script)
     let log = try run(project, "--time-limit 600")
-    #expect(values("stale", in: log) == ["old"])
-    #expect(values("fresh", in: log) == ["new"])
+    expectEqual(values("stale", in: log), ["old"])
+    expectEqual(values("fresh", in: log), ["new"])
   }
 
   // MARK: - Reproducibility
@@ -184,8 +188,9 @@ import Testing
     let second = try project.shell(
       "root=$PWD; mkdir other; cd other; TZ=JST-9 LANG=C.UTF-8 taskset -c \(cpu) \(simulate)")
     let secondLog = try project.lines("node-logs/app.log")
-    #expect(first.code == 0 && second.code == 0, "\(first.text) \(second.text)")
-    #expect(firstLog == secondLog)
+    expectEqual(first.code, 0, "\(first.text) \(second.text)")
+    expectEqual(second.code, 0, "\(first.text) \(second.text)")
+    expectEqual(firstLog, secondLog)
     let firstDigest = first.text.split(separator: "\n").first { $0.hasPrefix("digest:") }
     let secondDigest = second.text.split(separator: "\n").first { $0.hasPrefix("digest:") }
     #expect(firstDigest != nil && firstDigest == secondDigest, "\(first.text) \(second.text)")
@@ -206,7 +211,7 @@ import Testing
     // The host's kernel gives each pipe a new inode number.
     let project = try makeProject("stat -L -c %i /proc/self/fd/1")
     let (_, text) = try project.eddy("simulate . --until app --verify")
-    #expect(text.contains("reproducible: no"), "\(text)")
+    expectContains(text, "reproducible: no")
   }
 
   // MARK: - Unix sockets
@@ -261,11 +266,13 @@ import Testing
     try project.write("node.py", node)
     try project.write("driver.py", driver)
     let (code, text) = try project.shell("rm compose.yaml; python3 -S driver.py \(type) '\(path)'")
-    #expect(code == 0 && text.contains("pending: 0") && text.contains("/outside.sock"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "pending: 0")
+    expectContains(text, "/outside.sock")
     let log = try project.lines("node-logs/n0.log")
-    #expect(values("outside", in: log) == ["ECONNREFUSED"])
-    #expect(values("inside", in: log) == ["sent"])
-    #expect(values("received", in: log) == ["hello"])
+    expectEqual(values("outside", in: log), ["ECONNREFUSED"])
+    expectEqual(values("inside", in: log), ["sent"])
+    expectEqual(values("received", in: log), ["hello"])
   }
 
   @Suite(.long) struct Long {
@@ -301,12 +308,12 @@ import Testing
         """#
       let project = try suite.makeProject("cd \(directory)\n" + script)
       let log = try suite.run(project, "--time-limit 600")
-      #expect(suite.values("created", in: log) == ["1,1"])
-      #expect(suite.values("appended", in: log) == ["2,2"])
-      #expect(suite.values("touched", in: log) == ["3,3"])
-      #expect(suite.values("directory", in: log) == ["4,4"])
-      #expect(suite.values("renamed", in: log) == ["3"])
-      #expect(suite.values("explicit", in: log) == ["-1,5"])
+      expectEqual(suite.values("created", in: log), ["1,1"])
+      expectEqual(suite.values("appended", in: log), ["2,2"])
+      expectEqual(suite.values("touched", in: log), ["3,3"])
+      expectEqual(suite.values("directory", in: log), ["4,4"])
+      expectEqual(suite.values("renamed", in: log), ["3"])
+      expectEqual(suite.values("explicit", in: log), ["-1,5"])
       let birth = suite.values("birth", in: log)
       #expect(birth == ["1"] || birth == ["none"])
     }
@@ -328,17 +335,16 @@ import Testing
       let first = try suite.run(project)
       // These files take the inodes that the first run has freed.
       try project.shell("mkdir filler; cd filler; touch {1..200}")
-      #expect(try suite.run(project) == first)
+      try expectEqual(suite.run(project), first)
       #expect(
         suite.values("a", in: first) == suite.values("link", in: first)
           && suite.values("a", in: first) != suite.values("c", in: first))
-      #expect(
-        suite.values("listed", in: first) == ["True"]
-          && suite.values("again", in: first) == suite.values("a", in: first))
+      expectEqual(suite.values("listed", in: first), ["True"])
+      expectEqual(suite.values("again", in: first), suite.values("a", in: first))
       let devices = (suite.values(".", in: first) + suite.values("/proc", in: first)).map {
         $0.prefix { $0 != ":" }
       }
-      #expect(Set(devices).count == 2, "\(first)")
+      expectEqual(Set(devices).count, 2, "\(first)")
     }
 
     @Test func `a seed of an image gives the same run whatever the host's settings and the user are`()
@@ -372,9 +378,10 @@ import Testing
           $run
         fi
         """#)
-      #expect(first.code == 0 && second.code == 0, "\(first.text) \(second.text)")
+      expectEqual(first.code, 0, "\(first.text) \(second.text)")
+      expectEqual(second.code, 0, "\(first.text) \(second.text)")
       #expect(firstLog.count > 10)
-      #expect(try project.lines("node-logs/app.log") == firstLog)
+      try expectEqual(project.lines("node-logs/app.log"), firstLog)
       let digests = [first, second].compactMap { $0.text.firstMatch(of: /digest: \d+/)?.output }
       #expect(digests.count == 2 && digests[0] == digests[1], "\(digests)")
     }

@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -49,7 +50,7 @@ private let hasDirectIO: Bool = {
     try project.write("server.py", Self.server)
     try project.write("client.py", Self.clientPrelude + "\n" + client + "\n")
     let (code, text) = try project.eddy("simulate . --until client --fault '\(fault) server 2..8'")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
     var results: [String] = []
     for line in try project.lines("node-logs/client.log") where line.contains("result: ") {
       results.append(String(line.split(separator: " ").last ?? ""))
@@ -65,7 +66,7 @@ private let hasDirectIO: Bool = {
       report(lambda: connection.recv(1))
       """#
     let seen = try results(of: client, fault: "power-loss")
-    #expect(seen == ["timeout", "ConnectionResetError"])
+    expectEqual(seen, ["timeout", "ConnectionResetError"])
   }
 
   @Test(
@@ -87,7 +88,8 @@ private let hasDirectIO: Bool = {
       time.sleep(99)
       """)
     let (code, text) = try project.eddy("simulate . --until client --fault 'power-loss server 2..3'")
-    #expect(code == (isState ? 2 : 0) && text.contains("it affected no files") == isState, "\(text)")
+    expectEqual(code, isState ? 2 : 0, "\(text)")
+    expectEqual(text.contains("it affected no files"), isState, "\(text)")
   }
 
   @Test func `a host without power does not refuse a connection`() throws {
@@ -98,7 +100,7 @@ private let hasDirectIO: Bool = {
       report(lambda: socket.create_connection(address, timeout=2).close())
       """#
     let seen = try results(of: client, fault: "power-loss")
-    #expect(seen == ["timeout", "None"])
+    expectEqual(seen, ["timeout", "None"])
   }
 
   @Test func `a kill closes connections at once`() throws {
@@ -109,7 +111,7 @@ private let hasDirectIO: Bool = {
       report(lambda: socket.create_connection(address, timeout=2).close())
       """#
     let seen = try results(of: client, fault: "kill")
-    #expect(seen == ["b''", "ConnectionRefusedError"])
+    expectEqual(seen, ["b''", "ConnectionRefusedError"])
   }
 
   // MARK: - The disk
@@ -133,7 +135,7 @@ private let hasDirectIO: Bool = {
 
   private func expectAfterPowerLoss(_ line: String, in project: ProjectFolder) throws {
     let (code, text) = try project.eddy("simulate . --fault 'power-loss app 2..3'")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
     let log = try project.lines("node-logs/app.log")
     #expect(log.contains { $0.hasSuffix(line) }, "\(log)")
   }
@@ -178,7 +180,7 @@ private let hasDirectIO: Bool = {
       try project.write("client", "sleep 1\n\(connects ? "exec 3<>/dev/tcp/server/9000" : "")\nsleep 3\n")
       let (_, text) = try project.eddy("simulate . --until client --fault 'power-loss server 2..3'")
       #expect(text.contains(connects ? "Valid: all checks passed" : "it affected no files"), "\(text)")
-      #expect(text.contains("only its connections were affected") == connects, "\(text)")
+      expectEqual(text.contains("only its connections were affected"), connects, "\(text)")
     }
 
     @Test(

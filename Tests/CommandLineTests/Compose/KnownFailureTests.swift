@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -21,16 +22,18 @@ import Testing
       #expect(shard.code == 0 && !shard.text.contains("did not occur"), "\(shard.text)")
     }
     let (code, text) = try project.eddy("summary 1.jsonl 2.jsonl")
-    #expect(code == 0 && text.contains("3 seeds, 0 failing, 3 with known failures"), "\(text)")
-    #expect(text.contains("service gone did not occur in 3 seeds"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "3 seeds, 0 failing, 3 with known failures")
+    expectContains(text, "service gone did not occur in 3 seeds")
   }
 
   @Test(.needsNamespaces, arguments: ["--seed 1", "--seeds 1"])
   func anotherFailureInTheSameSeedCounts(seeds: String) throws {
     let project = try makeProject("always old false; always new false", known: #"assertion "old""#)
-    #expect(try project.simulate("\(seeds) --junit out.xml").code == 1)
+    try expectEqual(project.simulate("\(seeds) --junit out.xml").code, 1)
     let report = try project.text(of: "out.xml")
-    #expect(report.contains(#"failures="1""#) && report.contains("Known failure."), "\(report)")
+    expectContains(report, #"failures="1""#)
+    expectContains(report, "Known failure.")
   }
 
   @Test(.needsNamespaces, arguments: ["test_old", "test_old_too"])
@@ -39,7 +42,7 @@ import Testing
       "echo FAILED t.py::\(other); seq 30; echo FAILED t.py::test_old; exit 1",
       known: "command singleton_driver_a in client: test_old")
     let (code, text) = try project.simulate("--seed 1 --no-reruns")
-    #expect(code == (other == "test_old" ? 0 : 1), "\(text)")
+    expectEqual(code, other == "test_old" ? 0 : 1, "\(text)")
   }
 
   @Test(.needsNamespaces) func aReplayKeepsTheFlagAndTheProfile() throws {
@@ -48,11 +51,11 @@ import Testing
       others: "db: {command: sleep infinity, profiles: [data]}")
     let flags = #"--profile data --known-failure 'assertion "new"'"#
     let (code, text) = try project.simulate("--seed 1 --no-reruns \(flags)")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
     let replay = try project.eddy("replay")
-    #expect(replay.code == 1, "a stored run stays Invalid")
+    expectEqual(replay.code, 1, "a stored run stays Invalid")
     for words in ["--profile data", "--known-failure", "The replay matches"] {
-      #expect(replay.text.contains(words), "\(replay.text)")
+      expectContains(replay.text, words)
     }
   }
 
@@ -62,15 +65,17 @@ import Testing
       others: "db: {command: [sh, -c, 'sleep 7; touch /t/ill; sleep infinity'], tmpfs: /t, "
         + "healthcheck: {test: '! test -e /t/ill', interval: 1s}}")
     let (code, text) = try project.simulate("--seed 1 --liveness 2")
-    #expect(code == 2 && text.contains("Unknown: db was unhealthy"), "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "Unknown: db was unhealthy")
   }
 
   @Test(arguments: ["--seed 2", "--seeds 2"]) func theFlagNamesAnAnomaly(seeds: String) throws {
     let project = try ProjectFolder(services: "")
     let lossy = "simulate -w broadcast --time-limit 3 --node-count 1 --fault 'kill n0 2..2.5' \(seeds)"
-    #expect(try project.eddy("\(lossy) --known-failure lost").code == 0)
+    try expectEqual(project.eddy("\(lossy) --known-failure lost").code, 0)
     let (code, text) = try project.eddy("\(lossy) --known-failure los")
-    #expect(code == 1 && text.contains("los did not occur"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "los did not occur")
     #expect(text.contains("It failed with lost") || text.contains("that occurred: lost"), "\(text)")
   }
 
@@ -80,12 +85,13 @@ import Testing
       services: "client: {command: sleep infinity}\n", commands: ["singleton_driver_a": "true"])
     try project.write("compose.yaml", project.text(of: "compose.yaml") + "x-eddy: &common {\(entry)}\n")
     let (code, text) = try project.simulate()
-    #expect(code == (isRejected ? 254 : 0), "\(text)")
+    expectEqual(code, isRejected ? 254 : 0, "\(text)")
   }
 
   @Test(arguments: [("{assertion: old}", "a string"), ("''", "the name"), ("assertion old", "like")])
   func anEntryThatCannotMatchIsRejected(entry: String, expected: String) throws {
     let (code, text) = try makeProject("true", known: entry).simulate()
-    #expect(code == 254 && text.contains("an entry of known_failures must be \(expected)"), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, "an entry of known_failures must be \(expected)")
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -8,8 +9,8 @@ import Testing
     for (word, hasTrial) in [("one", true), ("one", false), ("two", true)] {
       try project.write("db.sh", "echo \(word) # antithesis_setup\n")
       let text = try project.shell("eddy simulate compose.yaml --until db --log-stderr").text
-      #expect(text.contains("(trial run) db: \(word)") == hasTrial, "\(text)")
-      #expect(text.contains("\ndb: \(word)"), "\(text)")
+      expectEqual(text.contains("(trial run) db: \(word)"), hasTrial, "\(text)")
+      expectContains(text, "\ndb: \(word)")
     }
   }
 
@@ -24,7 +25,8 @@ import Testing
       services:
         "db: {command: sh -c 'cat /proc/interrupts > /dev/null; exit 1', healthcheck: {test: 'false'}}")
     let text = try project.shell("eddy simulate compose.yaml --run 'db: true'").text
-    #expect(text.contains("could not be started") && text.contains("db read /proc/interrupts"), "\(text)")
+    expectContains(text, "could not be started")
+    expectContains(text, "db read /proc/interrupts")
   }
 
   @Test func `a report that the search misses gives the same run`() throws {
@@ -35,7 +37,8 @@ import Testing
     let lines: [Substring] = text.split(separator: "\n")
     let digests: [Substring] = lines.filter { $0.hasPrefix("digest:") }
     let restarts: [Substring] = lines.filter { $0.contains("Starting again") }
-    #expect(digests.count == 3 && Set(digests).count == 1, "\(text)")
+    expectEqual(digests.count, 3, "\(text)")
+    expectEqual(Set(digests).count, 1, "\(text)")
     #expect(restarts.count == 1 && !text.contains("after the test had begun"), "\(text)")
   }
 
@@ -44,10 +47,10 @@ import Testing
     try project.writeScript("start", #"sleep 1; say '{"antithesis_setup": "complete"}'; sleep 1"#)
     let command = "eddy simulate compose.yaml --until db --seed 1 --awaits-setup false"
     let text = try project.shell("\(command) > out 2>&1; eddy replay").text
-    #expect(text.contains("only after the test had begun"), "\(text)")
+    expectContains(text, "only after the test had begun")
     let lines: [Substring] = try project.text(of: "out").split(separator: "\n")
     let replay: Substring? = lines.first { $0.hasPrefix("replay:") }
-    #expect(replay?.hasSuffix(" --awaits-setup false") == true, "\(lines)")
+    expectEqual(replay?.hasSuffix(" --awaits-setup false"), true, "\(lines)")
   }
 
   @Test(arguments: [false, true]) func `an image is searched for an SDK`(hasSDK: Bool) throws {
@@ -58,7 +61,7 @@ import Testing
     let text = try project.shell(
       "eddy image add ./tree db:1; eddy simulate compose.yaml --until db; echo sdk=$(cat images/*/has-sdk)"
     ).text
-    #expect(text.contains("sdk=\(hasSDK)"), "\(text)")
+    expectContains(text, "sdk=\(hasSDK)")
   }
 
   /// The variable causes a trial run.
@@ -77,7 +80,9 @@ import Testing
       for _ in $(seq \(hangLimit * 10)); do grep -q 'db: rebuilding' out && break; sleep 0.1; done
       kill -HUP $!; sleep 0.05; kill $!; wait $!; echo code=$?; eddy logs && eddy debug -- true
       """)
-    #expect(code == 0 && text.contains("code=143") && text.contains("db | rebuilding"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "code=143")
+    expectContains(text, "db | rebuilding")
   }
 
   private func neverHealthyProject() throws -> ProjectFolder {
@@ -101,7 +106,8 @@ import Testing
       kill $!; wait $!
       """
     ).text
-    #expect(text.contains("Seed 4 was still running") && text.contains("--seed 4"), "\(text)")
+    expectContains(text, "Seed 4 was still running")
+    expectContains(text, "--seed 4")
   }
 
   @Suite(.long) struct Long {
@@ -117,7 +123,7 @@ import Testing
         kill $!; wait $!
         """)
       let text = try project.text(of: "out")
-      #expect(text.contains("sweeping: 0/2 seeds done, 0 failing; seed 4: waiting for db"), "\(text)")
+      expectContains(text, "sweeping: 0/2 seeds done, 0 failing; seed 4: waiting for db")
     }
   }
 }

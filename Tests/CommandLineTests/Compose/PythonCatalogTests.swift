@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -31,7 +32,7 @@ import Testing
     #expect(
       single.code == 0 && single.text.contains(/warning: .*unreached Python assertions.*too old/),
       "\(single.text)")
-    #expect(try project.eddy("simulate --seeds 1..1 --require-seen").code == 2)
+    try expectEqual(project.eddy("simulate --seeds 1..1 --require-seen").code, 2)
   }
 
   @Test(arguments: [#"key = "antithesis_assert""#, "# Builds the images that we import into antithesis."])
@@ -49,7 +50,7 @@ import Testing
       let project = try suite.project()
       let before = try project.eddy("simulate").text.firstMatch(of: /digest: \d+/)?.0
       try project.shell("mkdir .venv data; seq 2100 | xargs -I N touch .venv/N data/N")
-      #expect(try project.eddy("simulate").text.firstMatch(of: /digest: \d+/)?.0 == before)
+      try expectEqual(project.eddy("simulate").text.firstMatch(of: /digest: \d+/)?.0, before)
       let (code, text) = try project.eddy("simulate --seeds 1..1 --require-seen")
       #expect(code == 1 && text.contains(/never seen +sometimes.*recovery/), "\(text)")
     }

@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -15,22 +16,24 @@ import Testing
   func `a policy does not hide a crash or a crash loop`(policy: String, script: String, words: String) throws
   {
     let (code, text) = try run("app: {restart: '\(policy)', command: [sh, -c, '\(script)']}")
-    #expect(code == 1 && text.contains(words), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, words)
   }
 
   @Test func `a crash loop quotes only its last attempt, and the report counts the restarts`() throws {
     let project = try ProjectFolder(
       services: "app: {restart: always, command: [sh, -c, 'echo stale lock; exit 1']}")
     let (_, text) = try project.eddy("simulate")
-    #expect(text.ranges(of: "| stale lock").count == 1, "\(text)")
-    #expect(try project.text(of: "store/latest/index.html").contains(" restarts)</td>"))
+    expectEqual(text.ranges(of: "| stale lock").count, 1, "\(text)")
+    try expectContains(project.text(of: "store/latest/index.html"), " restarts)</td>")
   }
 
   @Test func `a crash loop fails although the --until service is done at once`() throws {
     let services =
       "app: {restart: always, command: [sh, -c, 'sleep 0.1; exit 1']}\ntests: {command: sleep 0.15}"
     let (code, text) = try run(services, "--until tests")
-    #expect(code == 1 && text.contains("never stayed up"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "never stayed up")
   }
 
   @Test func `a first exit while another service is watched is no crash loop`() throws {
@@ -38,20 +41,21 @@ import Testing
       "\($0): {restart: on-failure, command: [sh, -c, 'mkdir /ran || exec sleep infinity; sleep \($1); exit 1']}"
     }
     let (code, text) = try run(services.joined(separator: "\n"), "--time-limit 600")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
   }
 
   @Test func `a service that becomes healthy late must be healthy after the faults`() throws {
     let script = "rm -f /up; mkdir /lock && sleep 5 && touch /up; sleep infinity"
     let api = "api: {command: [sh, -c, '\(script)'], healthcheck: {test: test -e /up, interval: 1s}}"
     let (code, text) = try run(api, "--fault 'kill api 8..9' --liveness 20")
-    #expect(code == 1 && text.contains("still unhealthy"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "still unhealthy")
   }
 
   @Test func `the --until service is not restarted`() throws {
     let script = "test -e /ran || { touch /ran; exit 1; }"
-    #expect(
-      try run("tests: {restart: on-failure, command: [sh, -c, '\(script)']}", "--until tests").code == 1)
+    try expectEqual(
+      run("tests: {restart: on-failure, command: [sh, -c, '\(script)']}", "--until tests").code, 1)
   }
 
   @Test(arguments: ["pause", "kill"])
@@ -61,14 +65,16 @@ import Testing
       app: {command: sleep infinity, depends_on: {extra: {condition: service_healthy, required: false}}}
       """
     let (code, text) = try run(services, "--run 'app: sleep 5' --fault '\(fault) extra 1..2'")
-    #expect(code == 2 && text.contains("extra had already exited"), "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "extra had already exited")
   }
 
   @Test func `an unhealthy service that nobody waits for does not stop the test`() throws {
     let web = "web: {command: sleep infinity, healthcheck: {test: 'false', interval: 1s}}"
     let (code, text) = try run(web, "--run 'web: true'")
-    #expect(code == 0 && text.contains("healthcheck: {disable: true}"), "\(text)")
-    #expect(try run(web, "--fault 'kill web 1..2'").code == 2)
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "healthcheck: {disable: true}")
+    try expectEqual(run(web, "--fault 'kill web 1..2'").code, 2)
   }
 
   @Suite(.long) struct Long {
@@ -84,7 +90,8 @@ import Testing
         ("simulate . --verify", 5), ("check store/latest", 5), ("simulate . --seeds 1..2 --verbose", 10),
       ] {
         let (code, text) = try project.eddy(command)
-        #expect(code == 0 && text.contains("app (\(count) restarts)"), "\(text)")
+        expectEqual(code, 0, "\(text)")
+        expectContains(text, "app (\(count) restarts)")
       }
     }
 
@@ -115,7 +122,8 @@ import Testing
           volumes: [data:/data]
         """
       let (code, text) = try suite.run(services, "--fault 'kill db 1..30' --time-limit 30 --liveness 5")
-      #expect(code == 0 && text.contains("the only check was"), "\(text)")
+      expectEqual(code, 0, "\(text)")
+      expectContains(text, "the only check was")
     }
 
     @Test(arguments: ["kill", "pause"]) func `a policy does not end a fault early`(fault: String) throws {
@@ -144,7 +152,8 @@ import Testing
         "extra: \(service)\napp: {command: 'true', depends_on: {extra: {condition: \(condition), required: \(required)}}}"
       }
       let (code, text) = try suite.run(services(required: false), "--until app")
-      #expect(code == 0 && text.contains("warning: "), "\(text)")
+      expectEqual(code, 0, "\(text)")
+      expectContains(text, "warning: ")
       #expect(try suite.run(services(required: true), "--until app").code >= 254)
     }
   }

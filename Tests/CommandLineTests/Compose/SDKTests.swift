@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestPaths
@@ -52,7 +53,8 @@ import Testing
   @Test(.needs("cc"), arguments: ["]"])
   func theLibraryReportsAtOnceForAnyUserAndReplacesAStub(keys: String) throws {
     let (code, text) = try project(keys).eddy("simulate")
-    #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "assertion \"balance\" failed")
   }
 
   @Test(.needs("cc")) func theLibraryLoadsUnderMusl() throws {
@@ -60,18 +62,21 @@ import Testing
       return try skip("musl-gcc is not installed")
     }
     let (code, text) = try project("]", compiler: "musl-gcc").eddy("simulate")
-    #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "assertion \"balance\" failed")
   }
 
   @Test(.needs("cc")) func aProgramWithoutAFreeDescriptorStillReports() throws {
     let (code, text) = try project("]", more: "exhausted").eddy("simulate")
-    #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "assertion \"balance\" failed")
   }
 
   @Test(.needs("cc")) func aMessageMayContainLineBreaks() throws {
     let (code, text) = try project("]", message: Self.falseAssertion.replacing("balance", with: "two\nlines"))
       .eddy("simulate")
-    #expect(code == 1 && text.contains("assertion \"two lines\" failed"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "assertion \"two lines\" failed")
   }
 
   @Test(.needs("cc")) func anInstrumentedProgramLinksAgainstTheLibraryInAnImageWithoutUsrLib() throws {
@@ -96,7 +101,8 @@ import Testing
       """)
     try #require(built.code == 0, "\(built.text)")
     let (code, text) = try project.shell("umask 077; eddy simulate")
-    #expect(code == 1 && text.contains("Invalid: assertion \"balance\" failed."), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "Invalid: assertion \"balance\" failed.")
   }
 
   @Test(
@@ -111,7 +117,8 @@ import Testing
           "FILE=$ANTITHESIS_SDK_LOCAL_OUTPUT; \(script); echo '\(Self.falseAssertion)' >> $FILE"
       ])
     let (code, text) = try project.simulate()
-    #expect(code == 1 && text.contains("Invalid: assertion \"balance\" failed."), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "Invalid: assertion \"balance\" failed.")
   }
 
   @Test(arguments: ["/tmp/eddy-output", "/usr/lib/libvoidstar.so"])
@@ -121,14 +128,15 @@ import Testing
       commands: ["singleton_driver_a": "echo '\(Self.falseAssertion)' >> /tmp/eddy-output/sdk.jsonl"])
     try project.write("out/old", "")
     let (code, text) = try project.simulate()
-    #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "assertion \"balance\" failed")
   }
 
   @Test func assertionsInAnotherFileAreNotIgnoredInSilence() throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}",
       commands: ["singleton_driver_a": "echo '\(Self.falseAssertion)' > $ANTITHESIS_OUTPUT_DIR/client.jsonl"])
-    #expect(try project.simulate().text.contains("client.jsonl were ignored"))
+    try expectContains(project.simulate().text, "client.jsonl were ignored")
   }
 
   @Test func aFileThatIsReplacedByALinkLeavesTheRunUnknown() throws {
@@ -136,7 +144,8 @@ import Testing
       services: "client: {command: sleep infinity}",
       commands: ["singleton_driver_a": "ln -sf /dev/null $ANTITHESIS_SDK_LOCAL_OUTPUT"])
     let (code, text) = try project.simulate()
-    #expect(code == 2 && text.contains("assertions from client may have been lost"), "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "assertions from client may have been lost")
   }
 
   @Suite(.long) struct Long {
@@ -176,7 +185,8 @@ import Testing
         "app",
         "printf %s '\(SDKTests.falseAssertion)' >> $ANTITHESIS_SDK_LOCAL_OUTPUT; while :; do sleep 9; done")
       let (code, text) = try project.simulate()
-      #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
+      expectEqual(code, 1, "\(text)")
+      expectContains(text, "assertion \"balance\" failed")
     }
   }
 }
@@ -266,7 +276,7 @@ import Testing
         time.sleep(1000)
         """#)
       try suite.expectVerdicts(of: project)
-      #expect(try project.eddy("simulate --sarif found.sarif").code == 1)
+      try expectEqual(project.eddy("simulate --sarif found.sarif").code, 1)
       #expect(try project.text(of: "found.sarif").contains(/recovery: Never seen(?s:.*)"app\/main.py"/))
     }
   }

@@ -1,4 +1,5 @@
 import EddyNode
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -139,7 +140,7 @@ import Testing
         var project = try #require(SabotageTests.projects[name])
         sabotage.apply(&project)
         let (code, text) = try project.run(hasBug: false, "--seed 1")
-        #expect(code == 0, "\(sabotage.name): \(text)")
+        expectEqual(code, 0, "\(sabotage.name): \(text)")
       }
     }
 

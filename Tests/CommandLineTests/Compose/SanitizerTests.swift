@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -33,7 +34,7 @@ import Testing
     let built = try Self.build(sanitizer)
     let project = try #require(built)
     let (code, text) = try project.shell("timeout \(hangLimit) eddy simulate . --until app")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
     let log = try project.lines("node-logs/app.log")
     #expect(log.contains { $0.hasSuffix("finished") }, "\(log)")
   }

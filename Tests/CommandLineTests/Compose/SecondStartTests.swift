@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -31,8 +32,9 @@ import Testing
     let plain = try project.shell("\(simulate) --seed 1")
     try project.writeScript("run", "# This test uses neither eddy-ctl nor a power-loss.\n\(script)")
     let commented = try project.shell("\(simulate) --seed 1 --no-disk")
-    #expect(plain.code == 0 && commented.code == 0, "\(commented.text)")
-    #expect(lines(with: "digest:", in: plain.text) == lines(with: "digest:", in: commented.text))
+    expectEqual(plain.code, 0, "\(commented.text)")
+    expectEqual(commented.code, 0, "\(commented.text)")
+    expectEqual(lines(with: "digest:", in: plain.text), lines(with: "digest:", in: commented.text))
   }
 
   @Test(arguments: [
@@ -44,8 +46,8 @@ import Testing
     let project = try makeProject(script + "\n#" + String(repeating: "x", count: padding))
     let (code, text) = try project.shell(simulate)
     #expect(code == 0 && !text.contains("No faults were requested"), "\(text)")
-    #expect(lines(with: "Starting again with --ctl-needs \(need).", in: text).count == 1, "\(text)")
-    #expect(text.contains("services not started") == (need != "profiles"), "\(text)")
+    expectEqual(lines(with: "Starting again with --ctl-needs \(need).", in: text).count, 1, "\(text)")
+    expectEqual(text.contains("services not started"), (need != "profiles"), "\(text)")
   }
 
   @Test func `a call that needs nothing changes nothing`() throws {
@@ -61,7 +63,7 @@ import Testing
     let (code, text) = try project.shell(simulate)
     #expect(code == (finding.hasPrefix("always") ? 1 : 2) && !text.contains("Starting again"), "\(text)")
     for words in ["the run ended at `eddy-ctl up -d spare`", "add --ctl-needs profiles."] {
-      #expect(text.contains(words), "\(text)")
+      expectContains(text, words)
     }
   }
 
@@ -73,7 +75,8 @@ import Testing
       c=eddy; $c-ctl up -d spare; sleep 1; read '[1]'
       """)
     let (code, text) = try project.shell("\(simulate) --check g-set")
-    #expect(code == 0 && text.contains("Starting again"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "Starting again")
   }
 
   @Test func `a known failure does not end the test at the call`() throws {
@@ -81,7 +84,8 @@ import Testing
     let known = #"x-eddy: {known_failures: ['assertion "early"']}"#
     try project.write("compose.yaml", project.text(of: "compose.yaml") + known)
     let (code, text) = try project.shell(simulate)
-    #expect(code == 0 && text.contains(#"the last start does not have: assertion "early""#), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, #"the last start does not have: assertion "early""#)
   }
 
   @Test(arguments: [true, false])
@@ -96,7 +100,8 @@ import Testing
       "sleep 20; \(isCommand ? "" : "test -e /tmp/ran && always alone false")\n\(report); sleep infinity")
     try project.writeScript("run", "touch /tmp/ran; \(check); sleep 30")
     let (code, text) = try project.shell("eddy simulate compose.yaml --run 'db: /run.sh'")
-    #expect(code == (isCommand ? 0 : 1) && text.contains("Starting again") == isCommand, "\(text)")
+    expectEqual(code, isCommand ? 0 : 1, "\(text)")
+    expectEqual(text.contains("Starting again"), isCommand, "\(text)")
     #expect(
       text.contains(isCommand ? #"does not have: assertion "ready""# : "--awaits-setup true"), "\(text)")
   }
@@ -126,7 +131,7 @@ import Testing
       for seed in 1...6 {
         let alone = try project.shell("\(simulate) --seed \(seed)").text
         let command = try #require(tests.lines(with: "replay: ", in: alone).first).dropFirst("replay: ".count)
-        #expect(found.contains("\"\(command)\""), "\(command) \(found)")
+        expectContains(found, "\"\(command)\"", "\(command) \(found)")
         guard alone.contains("Starting again") else { continue }
         needy += 1
         let again = try project.shell("eddy replay; \(command)").text
@@ -142,7 +147,7 @@ import Testing
       let sweep = "\(tests.simulate) --seeds 1..2 --jobs 1 --findings found"
       try project.shell("\(sweep); \(tests.simulate); echo '# changed' >> spare")
       let replay = try project.shell("eddy replay").text
-      #expect(replay.contains("differs: the file ./spare has changed"), "\(replay)")
+      expectContains(replay, "differs: the file ./spare has changed")
       let resumed = try project.shell(sweep)
       #expect(resumed.code != 0 && resumed.text.contains("./spare"), "\(resumed.text)")
     }
@@ -151,7 +156,7 @@ import Testing
       let project = try tests.makeProject("sleep 2")
       try project.shell("\(tests.simulate) --ctl-needs profiles")
       let options = try project.text(of: "store/latest/options.json")
-      #expect(options.contains("\"ctl-needs\""))
+      expectContains(options, "\"ctl-needs\"")
       try project.write("store/latest/options.json", options.replacing("\"ctl-needs\"", with: "\"unknown\""))
       let text = try project.shell("eddy replay").text
       #expect(text.contains("--ctl-needs profiles") && !text.contains("differs"), "\(text)")

@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -15,7 +16,8 @@ import Testing
     try project.writeScript(
       "run", "set -ex\naddresses() { getent hosts $@ | cut -d' ' -f1 | xargs; }\n\(script)")
     let (code, text) = try project.shell("\(build) && eddy simulate . --run 'client: /p/run' --verify")
-    #expect(code == 0 && text.contains("reproducible: yes"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "reproducible: yes")
   }
 
   /// - Parameters:

@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -17,7 +18,7 @@ import Testing
     try project.write("waiter", waiter)
     try project.write("waker", waker + "\nsleep infinity\n")
     let (code, text) = try project.shell("timeout \(hangLimit) eddy simulate . --until waiter --verify")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
     let log = try project.lines("node-logs/waiter.log")
     #expect(log.contains { $0.hasSuffix("received hello") }, "\(log)")
     return text
@@ -81,7 +82,7 @@ import Testing
       flock --unlock 3
       """#
     let text = try expectWakeup(waiter: waiter, waker: waker)
-    #expect(text.contains("reproducible: yes"), "\(text)")
+    expectContains(text, "reproducible: yes")
   }
 
   @Test func `tail follows a file that another service writes`() throws {

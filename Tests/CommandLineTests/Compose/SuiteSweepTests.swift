@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -55,7 +56,8 @@ import Testing
     let project = try makeProject()
     for command in ["\(simulate) --until-failure --junit out.xml", "replay", "check store/latest"] {
       let (code, text) = try project.eddy(command)
-      #expect(code == 1 && text.contains("FAILED  wrong-answer api>db PUT"), "\(text)")
+      expectEqual(code, 1, "\(text)")
+      expectContains(text, "FAILED  wrong-answer api>db PUT")
       #expect(command != "replay" || text.contains("The replay matches the stored run."), "\(text)")
       for words in [
         "Never varied", "No faults were requested", "singleton_driver", "Rerunning", "--suite-cache",
@@ -65,11 +67,13 @@ import Testing
     }
     let page: String = try project.text(of: "store/latest/index.html")
     let header: String = page.components(separatedBy: "</header>")[0]
-    #expect(header.contains("with no sign of the fault"))
+    expectContains(header, "with no sign of the fault")
     let report: String = try project.text(of: "out.xml")
-    #expect(report.contains(#"failures="1""#) && report.contains("Request:"), "\(report)")
+    expectContains(report, #"failures="1""#)
+    expectContains(report, "Request:")
     let (code, text) = try project.eddy("\(simulate) --known-failure 'wrong-answer api>db PUT /note'")
-    #expect(code == 0 && text.contains("with known failures"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "with known failures")
   }
 
   @Test(.needsNamespaces, .needs("python3")) func theFixPassesAndTheSweepEndsWithTheFaults() throws {
@@ -79,7 +83,8 @@ import Testing
       #expect(code == 0 && text.contains("tested only recovery.") && !text.contains("Left out"), "\(text)")
     }
     let (code, text) = try project.eddy("\(simulate) --seed 999")
-    #expect(code == 254 && text.contains("there is no seed 999"), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, "there is no seed 999")
   }
 
   @Test(.needsNamespaces, .needs("python3")) func theSummarySaysWhatWasLeftOut() throws {
@@ -88,19 +93,20 @@ import Testing
     for part in 1...2 {
       let shard = try project.eddy(
         "\(simulate) --env FIXED=1 --seeds 2 --part \(part)/2 --findings \(part).jsonl")
-      #expect(shard.code == 0, "\(shard.text)")
+      expectEqual(shard.code, 0, "\(shard.text)")
     }
     let (code, text) = try project.eddy("summary 2.jsonl 1.jsonl")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
     for words in ["Tried 1 fault,", "Skipped 1 fault", "--seeds 3.."] {
-      #expect(text.contains(words), "\(text)")
+      expectContains(text, words)
     }
   }
 
   @Test(.needsNamespaces) func theBudgetBoundsTheBaseline() throws {
     let project = try ProjectFolder(services: "tests: {command: sleep infinity}")
     let (code, text) = try project.eddy("simulate --suite 'tests: while sleep 0.01; do :; done' --budget 1ms")
-    #expect(code == 2 && text.contains("Unknown: --budget ran out before the first seed."), "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "Unknown: --budget ran out before the first seed.")
   }
 
   @Test(.needsNamespaces, arguments: ["false", "true"])
@@ -109,14 +115,16 @@ import Testing
     let expected: Int32 = suite == "false" ? 1 : 2
     for command in ["simulate --suite 'tests: \(suite)'", "replay", "check store/latest"] {
       let (code, text) = try project.eddy(command)
-      #expect(code == expected && text.contains("no fault was tried"), "\(text)")
+      expectEqual(code, expected, "\(text)")
+      expectContains(text, "no fault was tried")
     }
   }
 
   @Test(.needsNamespaces, .needs("python3")) func aHiddenExitCodeIsNotValid() throws {
     let suite: String = "tests: python3 -S /p/app.py tests || echo FAILED app.py::test_note"
     let (code, text) = try makeProject().eddy("simulate --suite '\(suite)' --seeds 1..2 --jobs 1")
-    #expect(code == 2 && text.contains("hides its exit code"), "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "hides its exit code")
   }
 
   @Test(.needsNamespaces, .needs("python3")) func aKnownCrashDoesNotMakeTheSweepUnknown() throws {
@@ -124,7 +132,8 @@ import Testing
     let crash: String = Self.program.replacing(#"b"FIXED" not in posix.environ"#, with: "sys.exit(3)")
     try project.write("p/app.py", crash)
     let (code, text) = try project.eddy("\(simulate) --known-failure 'service api'")
-    #expect(code == 0 && text.contains("with known failures"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "with known failures")
   }
 
   @Test(.needsNamespaces, .needs("python3")) func oneHangOfTheSuiteMakesTheSweepUnknown() throws {
@@ -132,7 +141,8 @@ import Testing
     let wait = #"call(b"api", b"GET") == 404 and __import__("time").sleep(1e6)"#
     try project.write("p/app.py", Self.program.replacing(#"call(b"api", b"GET") != 200"#, with: wait))
     let (code, text) = try project.eddy(simulate)
-    #expect(code == 2 && text.contains("the suite did not end"), "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "the suite did not end")
   }
 
   @Test(.needsNamespaces, arguments: ["Connection refused", "wrong sum"])
@@ -142,13 +152,14 @@ import Testing
     let (code, text) = try project.eddy(
       "simulate --run 'tests: sleep 1; echo \(output); false' --fault 'kill db 0..2' --no-reruns")
     let isSuggested: Bool = text.contains("use --suite instead")
-    #expect(code == 1, "\(text)")
-    #expect(isSuggested == output.hasSuffix("refused"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectEqual(isSuggested, output.hasSuffix("refused"), "\(text)")
   }
 
   @Test(arguments: ["--swarm", "--nemesis kill", "--time-limit 5", "--latency 0"])
   func otherFaultsAndLoadAreRejected(flag: String) throws {
     let (code, text) = try makeProject().eddy("\(simulate) \(flag)")
-    #expect(code == 254 && text.contains("cannot be combined with --suite"), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, "cannot be combined with --suite")
   }
 }

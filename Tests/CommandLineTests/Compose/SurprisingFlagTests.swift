@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -14,7 +15,7 @@ import Testing
     let (code, text) = try project("'false'").eddy("simulate \(flags)")
     #expect(
       code == 1 && text.hasPrefix("Testing the Compose project sample (compose.yaml): 1 service"), "\(text)")
-    #expect(text.contains("warning: --topology has no effect") == flags.contains("--topology"), "\(text)")
+    expectEqual(text.contains("warning: --topology has no effect"), flags.contains("--topology"), "\(text)")
   }
 
   @Test(
@@ -39,7 +40,8 @@ import Testing
     ]) func aFlagWithoutAnEffectGetsAWarning(target: String, flag: String) throws
   {
     let (code, text) = try project().eddy("simulate \(target) \(flag)")
-    #expect(code == 0 && text.contains("\(flag.prefix { $0 != " " }) has no effect"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "\(flag.prefix { $0 != " " }) has no effect")
   }
 
   @Test(
@@ -57,22 +59,23 @@ import Testing
       """)
     let before = try project.text(of: path)
     let (code, text) = try project.eddy("\(command) \(path)")
-    #expect(code == 254 && text.contains("\(path) exists and is not"), "\(text)")
-    #expect(try project.text(of: path) == before)
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, "\(path) exists and is not")
+    try expectEqual(project.text(of: path), before)
   }
 
   @Test(arguments: ["simulate --store site", "check latest --output site"])
   func anOutputDirectoryKeepsAnotherIndexPage(command: String) throws {
     let project = try project()
     try project.shell("eddy simulate; mkdir site; echo mine > site/index.html; eddy \(command)")
-    #expect(try project.text(of: "site/index.html") == "mine\n")
+    try expectEqual(project.text(of: "site/index.html"), "mine\n")
   }
 
   @Test(.needsNamespaces) func aReportReplacesAnEarlierOneAndSoDoesAUsageError() throws {
     let project = try project()
-    for _ in 1...2 { #expect(try project.eddy("simulate --junit out.xml --sarif out.sarif").code == 0) }
-    #expect(try project.eddy("simulate --junit out.xml --sarif=out.sarif --no-such-flag").code == 254)
-    for name in ["out.xml", "out.sarif"] { #expect(try project.text(of: name).contains("Unknown option")) }
+    for _ in 1...2 { try expectEqual(project.eddy("simulate --junit out.xml --sarif out.sarif").code, 0) }
+    try expectEqual(project.eddy("simulate --junit out.xml --sarif=out.sarif --no-such-flag").code, 254)
+    for name in ["out.xml", "out.sarif"] { try expectContains(project.text(of: name), "Unknown option") }
   }
 
   @Test(
@@ -85,21 +88,22 @@ import Testing
   {
     let project = try project()
     try project.write("out/\(name)", content)
-    #expect(try project.shell("eddy simulate && eddy \(command)").code == 254)
-    #expect(try project.text(of: "out/\(name)") == content)
+    try expectEqual(project.shell("eddy simulate && eddy \(command)").code, 254)
+    try expectEqual(project.text(of: "out/\(name)"), content)
   }
 
   @Test func checkWarnsOfAModelThatTheWorkloadLacks() throws {
     let (code, text) = try project().shell(
       "eddy simulate -w echo --time-limit 1 && eddy check latest --consistency-models serializable")
-    #expect(code == 0 && text.contains("--consistency-models has no effect"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "--consistency-models has no effect")
   }
 
   @Test(.needsPtrace) func theCaseOfAServiceThatDoesNotStartFails() throws {
     let project = try ProjectFolder(
       services: "client: {command: 'false', healthcheck: {test: 'true'}}",
       commands: ["singleton_driver_a": "true"])
-    #expect(try project.simulate("--junit out.xml").code == 255)
+    try expectEqual(project.simulate("--junit out.xml").code, 255)
     #expect(try project.text(of: "out.xml").contains(/<testcase name="client"[^>]*><failure/))
   }
 
@@ -113,7 +117,7 @@ import Testing
 
   @Test(.needsNamespaces) func aQuietRunKeepsItsData() throws {
     let project = try project("[sh, -c, 'touch /made; false']")
-    #expect(try project.eddy("simulate --quiet").text.contains("\ndata: "))
+    try expectContains(project.eddy("simulate --quiet").text, "\ndata: ")
   }
 
   @Suite(.long) struct Long {
@@ -187,7 +191,7 @@ import Testing
         try project.shell(
           "rm -f f; taskset -c \(last) eddy simulate --seeds 1..2 --jobs \(jobs) --findings f")
         let found = try project.text(of: "f").matches(of: /\| CPU=(\d+)/).map(\.1)
-        #expect(found == [last, last])
+        expectEqual(found, [last, last])
       }
     }
   }

@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -9,8 +10,8 @@ import Testing
     let text = try project.shell(
       "eddy simulate compose.yaml --seed 1; grep -o 'new version from [0-9.]* s' store/latest/index.html"
     ).text
-    #expect(text.contains("then the new one from 5.000 s"), "\(text)")
-    #expect(text.contains("new version from 5.000 s"), "\(text)")
+    expectContains(text, "then the new one from 5.000 s")
+    expectContains(text, "new version from 5.000 s")
   }
 
   @Test(arguments: [("--run 'db: true'", "would kill the command"), ("--until db", "would restart the test")])
@@ -31,8 +32,8 @@ import Testing
     let text = try project.shell(
       "eddy simulate compose.yaml --seed 1 --log-stderr --fault '\(fault) db 1..8'"
     ).text
-    #expect(
-      text.split(separator: "\n").filter { $0.hasPrefix("db: ") } == ["db: old", "db: old", "db: new"],
+    expectEqual(
+      text.split(separator: "\n").filter { $0.hasPrefix("db: ") }, ["db: old", "db: old", "db: new"],
       "\(text)")
   }
 
@@ -43,7 +44,8 @@ import Testing
     )
     for name in ["old", "new"] { try project.writeScript(name, "echo \(name); exec sleep 99") }
     let (code, text) = try project.shell("eddy simulate compose.yaml --seed 1 --log-stderr")
-    #expect(code == 0 && text.contains("db: old\ndb: new"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "db: old\ndb: new")
   }
 
   @Test func `a missing previous image must be pulled by name`() throws {
@@ -59,7 +61,7 @@ import Testing
       services: "db: {command: sleep 999, init: true, x-eddy: {previous: {environment: [V=1]}}}")
     let result = try project.eddy("simulate compose.yaml --seed 1 --env \(name)=2")
     let isUntested: Bool = result.text.contains("upgrade of db was not tested")
-    #expect(isUntested == (name == "V"), "\(result.text)")
-    if isUntested { #expect(result.code == 2) }
+    expectEqual(isUntested, (name == "V"), "\(result.text)")
+    if isUntested { expectEqual(result.code, 2) }
   }
 }

@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -43,13 +44,14 @@ import Testing
     for (time, count) in [("0.5", 0), ("2", 2), ("1999ms", 1), ("failure", 3)] {
       let (code, text) = try project.eddy(
         "debug --at \(time) --node bank -- sh -c 'cat /data/count; uname -n; exit 7'")
-      #expect(
-        code == 7 && text.contains("count=\(count)\nvault\n") && text.contains("the host's programs"),
-        "\(text)")
+      expectEqual(code, 7, "\(text)")
+      expectContains(text, "count=\(count)\nvault\n")
+      expectContains(text, "the host's programs")
     }
     let shell = try project.shell("echo 'rm /data/count; touch /lib64/x || echo protected' | eddy debug")
-    #expect(shell.code == 0 && shell.text.contains("protected"), "\(shell.text)")
-    #expect(try project.shell("diff -r before store").code == 0)
+    expectEqual(shell.code, 0, "\(shell.text)")
+    expectContains(shell.text, "protected")
+    try expectEqual(project.shell("diff -r before store").code, 0)
   }
 
   @Test(.needs("cc")) func `a shell on a terminal has job control and a prompt`() throws {
@@ -100,23 +102,24 @@ import Testing
     try #require(try project.eddy("simulate compose.yaml").code == 1)
     try project.write("p/script", "echo two; sleep 1; exit 1")
     let early = try project.eddy("debug --at 0.5 -- true").text
-    #expect(
-      early.contains("differs: the file ./p/script") && early.contains("differs from the stored log"),
-      "\(early)")
+    expectContains(early, "differs: the file ./p/script")
+    expectContains(early, "differs from the stored log")
     let late = try project.eddy("debug --at 1.5 -- true")
-    #expect(late.code == 254 && late.text.contains("ended before that time"), "\(late.text)")
+    expectEqual(late.code, 254, "\(late.text)")
+    expectContains(late.text, "ended before that time")
   }
 
   @Test func `a command in a node of --bin cannot change the stored run`() throws {
     let project = try ProjectFolder(services: "", commands: ["node": "sleep 2; exit 1"])
     try #require(try project.eddy("simulate --bin test/node --check none --node-count 1").code == 1)
     let (code, text) = try project.shell("eddy debug --at 1 -- touch $PWD/store/latest/made")
-    #expect(code == 1 && text.contains("Read-only file system"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "Read-only file system")
   }
 
   @Test(.needs("cc")) func `exec in an image without a shell rejects shell operators`() throws {
     let text = try makeRun().eddy("replay --exec '1:bank:/bank > /data/out'").text
-    #expect(text.contains("the image has no /bin/sh"), "\(text)")
+    expectContains(text, "the image has no /bin/sh")
   }
 
   @Test func `exec runs inside the simulation, with the network`() throws {
@@ -130,10 +133,10 @@ import Testing
     #expect(
       code == 0 && text.contains(/2\.\d+ s  client \| \[exec\] pong/) && text.contains("exited with code 3"),
       "\(text)")
-    #expect(text.contains("did not run: the run ended before its time"), "\(text)")
-    #expect(try project.eddy("replay").text.contains("The replay matches"))
+    expectContains(text, "did not run: the run ended before its time")
+    try expectContains(project.eddy("replay").text, "The replay matches")
     for wrong in ["1:db:true", "soon:client:true", "1:client:"] {
-      #expect(try project.eddy("simulate compose.yaml --exec '\(wrong)'").code == 254)
+      try expectEqual(project.eddy("simulate compose.yaml --exec '\(wrong)'").code, 254)
     }
   }
 
@@ -144,14 +147,14 @@ import Testing
     func `stacks and a core file show the crash`() throws {
       let project = try suite.makeRun()
       let stacks = try project.eddy("debug --stacks")
-      #expect(
-        stacks.code == 0 && stacks.text.contains("withdraw (account=0x0, amount=4242)"), "\(stacks.text)")
-      #expect(
-        stacks.text.contains("in idle (") && stacks.text.contains("blocked in clock_nanosleep"),
-        "\(stacks.text)")
+      expectEqual(stacks.code, 0, "\(stacks.text)")
+      expectContains(stacks.text, "withdraw (account=0x0, amount=4242)")
+      expectContains(stacks.text, "in idle (")
+      expectContains(stacks.text, "blocked in clock_nanosleep")
       let core = try project.shell(
         #"eval "$(eddy debug --core bank.core 2>&1 | grep '^  gdb') -batch -ex 'print amount'""#)
-      #expect(core.text.contains("SIGSEGV") && core.text.contains("$1 = 4242"), "\(core.text)")
+      expectContains(core.text, "SIGSEGV")
+      expectContains(core.text, "$1 = 4242")
     }
 
     @Test(.needs("cc"), .needs("gdb"))
@@ -159,7 +162,9 @@ import Testing
       let user = #"$([ $UID != 0 ] || echo setpriv --reuid 4321 --regid 4321 --clear-groups)"#
       let project = try suite.makeRun(eddy: #"cp "$(type -P eddy)" .; chmod 777 .; \#(user) ./eddy"#)
       let (code, text) = try project.shell("\(user) ./eddy debug --stacks --core core -- cat /data/count")
-      #expect(code == 0 && text.contains("amount=4242") && text.contains("count=3"), "\(text)")
+      expectEqual(code, 0, "\(text)")
+      expectContains(text, "amount=4242")
+      expectContains(text, "count=3")
     }
 
     @Test(
@@ -188,7 +193,8 @@ import Testing
         "services:\n  aaa: {command: sleep 9}\n  zzz: {command: sleep 9}\n  idle: {command: sleep 9}\n")
       #expect(try project.eddy("debug --at 1 --node idle -- uname -n").text.hasSuffix("\nidle\n"))
       let gone = try project.eddy("debug")
-      #expect(gone.code == 254 && gone.text.contains("no longer has the service bank"), "\(gone.text)")
+      expectEqual(gone.code, 254, "\(gone.text)")
+      expectContains(gone.text, "no longer has the service bank")
     }
 
     @Test(.needs("cc")) func `a wrong time, node, process or path is a usage error`() throws {
@@ -204,7 +210,8 @@ import Testing
       ]
       for (flags, message) in errors {
         let (code, text) = try project.eddy("debug \(flags)")
-        #expect(code == 254 && text.contains(message), "\(flags): \(text)")
+        expectEqual(code, 254, "\(flags): \(text)")
+        expectContains(text, message, "\(flags): \(text)")
       }
     }
   }

@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -28,7 +29,7 @@ import Testing
 
   @Test func `every needed fault is listed, latest first`() throws {
     let text = try explain(restartsNeeded: 2, "kill app 1..2; pause other 2..3; kill app 4..5")
-    #expect(blamed(in: text) == ["2", "0"], "\(text)")
+    expectEqual(blamed(in: text), ["2", "0"], "\(text)")
   }
 
   @Test(arguments: [true, false]) func `a panic is quoted before a long stack trace`(isService: Bool) throws {
@@ -39,10 +40,9 @@ import Testing
       commands: ["singleton_driver_crash": isService ? "sleep 5" : crash])
     try project.writeScript("crash", crash)
     let text = try project.simulate("--junit junit.xml").text
-    #expect(
-      text.contains("it started.\n  | panic: the index is damaged\n") && text.contains("frame 500"), "\(text)"
-    )
-    #expect(try project.text(of: "junit.xml").contains("Output: panic: the index is damaged"))
+    expectContains(text, "it started.\n  | panic: the index is damaged\n")
+    expectContains(text, "frame 500")
+    try expectContains(project.text(of: "junit.xml"), "Output: panic: the index is damaged")
   }
 
   @Test(arguments: ["\\n", ""]) func `an error follows the output that precedes it`(end: String) throws {
@@ -50,7 +50,7 @@ import Testing
     try project.write(
       "script", "for i in $(seq 30); do echo step $i; done; printf 'no database\(end)' >&2; exit 1")
     let text = try project.eddy("simulate compose.yaml").text
-    #expect(text.contains("  | step 30\n  | no database\n"), "\(text)")
+    expectContains(text, "  | step 30\n  | no database\n")
   }
 
   @Test(
@@ -63,7 +63,7 @@ import Testing
     let text = try project.simulate("--junit junit.xml").text
     #expect(!text.contains("OSError") && text.contains("| FAIL") == script.contains("FAIL"), "\(text)")
     let junit = try project.text(of: "junit.xml").replacing("&apos;", with: "'").replacing("&#39;", with: "'")
-    #expect(junit.contains("Output: \(reason)"), "\(junit)")
+    expectContains(junit, "Output: \(reason)")
   }
 
   @Test func `a later exception does not hide the fatal error of a killed program`() throws {
@@ -71,8 +71,8 @@ import Testing
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}", commands: ["singleton_driver_check": script])
     let text = try project.simulate("--junit junit.xml").text
-    #expect(text.contains("| Fatal Python error"), "\(text)")
-    #expect(try project.text(of: "junit.xml").contains("Output: Fatal Python error"))
+    expectContains(text, "| Fatal Python error")
+    try expectContains(project.text(of: "junit.xml"), "Output: Fatal Python error")
   }
 
   @Test func `a write that follows its fsync is pointed out`() throws {
@@ -83,7 +83,7 @@ import Testing
       "cd /data; [ -e new ] && exit 1; sleep 1; : > tmp; sync tmp; echo late >> tmp; mv tmp new; sync .; sleep 9"
     )
     let text = try project.eddy("simulate compose.yaml --fault 'power-loss app 2..3'").text
-    #expect(text.contains("came right after an fsync of `/data/tmp` had ended"), "\(text)")
+    expectContains(text, "came right after an fsync of `/data/tmp` had ended")
   }
 
   /// A lin-kv node in which n0 has the data. `forward` is what another node does with a message.
@@ -136,8 +136,8 @@ import Testing
 
     @Test func `one of two sufficient faults is blamed`() throws {
       let text = try suite.explain(restartsNeeded: 1, "kill app 1..2; pause other 2..3; kill app 4..5")
-      #expect(
-        suite.blamed(in: text) == ["0"] && text.contains("Cause: app was down"), "\(text)")
+      expectEqual(suite.blamed(in: text), ["0"], "\(text)")
+      expectContains(text, "Cause: app was down")
     }
 
     @Test(
@@ -175,7 +175,7 @@ import Testing
         echo content > db/object; printf '\\1' >> counter; echo x > other; sync other; sleep 100
         """)
       let text = try project.eddy("simulate compose.yaml --fault 'power-loss app 2..3'").text
-      #expect(text.contains("changes to /data/db/object:"), "\(text)")
+      expectContains(text, "changes to /data/db/object:")
     }
 
     @Test func `the body of an HTTP request has the request's label`() throws {
@@ -189,7 +189,7 @@ import Testing
         #"sleep 1; exec 3<>/dev/tcp/server/8000; /bin/printf 'POST /pay HTTP/1.1\r\n' >&3; sleep 1; echo 1 >&3; sleep 1"#
       )
       _ = try project.eddy("simulate compose.yaml --until client")
-      #expect(try project.lines("messages.jsonl").count { $0.contains(#""type":"POST /pay body""#) } == 1)
+      try expectEqual(project.lines("messages.jsonl").count { $0.contains(#""type":"POST /pay body""#) }, 1)
     }
 
     @Test func `a partition is not the cause of what also happens without it`() throws {
@@ -199,7 +199,7 @@ import Testing
         """
       let text = try suite.simulate(
         forward: forward, "--rate 10 --latency 5 --time-limit 3 --fault 'partition n0|n1 0..1' --liveness 3")
-      #expect(text.contains("After that reply, the node sent nothing to the client"), "\(text)")
+      expectContains(text, "After that reply, the node sent nothing to the client")
       #expect(!text.contains("(partition)") && !text.contains("`read`."), "\(text)")
     }
   }

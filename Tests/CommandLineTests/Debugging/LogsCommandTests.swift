@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -18,7 +19,7 @@ import Testing
   /// The lines of `eddy logs`, without times and padding.
   private func lines(_ flags: String, in project: ProjectFolder) throws -> [String] {
     let (code, text) = try project.eddy("logs \(flags)")
-    #expect(code == 0, "\(text)")
+    expectEqual(code, 0, "\(text)")
     return text.split(separator: "\n").map { $0.split(separator: " ").dropFirst(2).joined(separator: " ") }
   }
 
@@ -31,7 +32,7 @@ import Testing
       "client | [singleton_driver_check] checking", "client * test command singleton_driver_check finished",
     ]
     #expect(Set(all).isSuperset(of: expected), "\(all)")
-    #expect(all.filter { $0.hasSuffix("hello") } == Array(expected.prefix(2)))
+    expectEqual(all.filter { $0.hasSuffix("hello") }, Array(expected.prefix(2)))
     let failure = try #require(
       all.firstIndex { $0.hasPrefix("client ! assertion false: balanced (always, ") }, "\(all)")
     #expect(try #require(all.firstIndex(of: expected[3])) < failure)
@@ -41,26 +42,27 @@ import Testing
     let project = try makeRun()
     #expect(try lines("--service client", in: project).allSatisfy { $0.hasPrefix("client ") })
     let pause = ["* fault 0 starts: pause a", "* fault 0 ends: pause a"]
-    #expect(try lines("--node a", in: project).filter { !$0.hasPrefix("a ") } == pause)
-    #expect(
-      try lines("--since 2.5 --until 3000ms --node a", in: project).filter { $0.hasPrefix("*") } == pause)
+    try expectEqual(lines("--node a", in: project).filter { !$0.hasPrefix("a ") }, pause)
+    try expectEqual(
+      lines("--since 2.5 --until 3000ms --node a", in: project).filter { $0.hasPrefix("*") }, pause)
     #expect(try !lines("--since 2.501", in: project).contains(pause[0]))
     let json = try project.eddy("logs --json --since 2.5 --until 2.5 --node a").text
-    #expect(
-      json.contains(
-        #"{"time":2500000000,"node":null,"kind":"fault","failed":false,"text":"fault 0 starts: pause a"}"#))
+    expectContains(
+      json, #"{"time":2500000000,"node":null,"kind":"fault","failed":false,"text":"fault 0 starts: pause a"}"#
+    )
   }
 
   @Test func `a compressed run has the same log, and a run without times says so`() throws {
     let project = try makeRun()
     let before = try lines("", in: project)
     try project.shell("echo garbage >> store/latest/logs.jsonl")
-    #expect(try lines("2> /dev/null", in: project) == before)
+    try expectEqual(lines("2> /dev/null", in: project), before)
     try project.shell("gzip -r store/latest/")
-    #expect(try lines("2> /dev/null", in: project) == before)
+    try expectEqual(lines("2> /dev/null", in: project), before)
     let (code, text) = try project.shell("rm store/latest/logs.jsonl.gz; eddy logs")
-    #expect(
-      code == 0 && text.contains("4 log lines are not shown") && text.contains("fault 0 starts"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "4 log lines are not shown")
+    expectContains(text, "fault 0 starts")
   }
 
   @Test func `a wrong run, service or time is a usage error`() throws {
@@ -71,7 +73,8 @@ import Testing
     ]
     for (flags, message) in errors {
       let (code, text) = try project.eddy("logs \(flags)")
-      #expect(code == 254 && text.contains(message), "\(text)")
+      expectEqual(code, 254, "\(text)")
+      expectContains(text, message)
     }
   }
 
@@ -80,7 +83,8 @@ import Testing
 
     @Test func `a transcript has the service of each line`() throws {
       let text = try suite.makeRun().simulate("--transcript").text
-      #expect(text.contains("# a: hello") && text.contains("# client: hello"), "\(text)")
+      expectContains(text, "# a: hello")
+      expectContains(text, "# client: hello")
     }
   }
 }

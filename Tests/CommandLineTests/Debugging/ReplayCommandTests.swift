@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -44,7 +45,8 @@ import Testing
       "cd other; eddy replay ../first/store/latest", "cp -a first second; cd second; eddy replay",
     ] {
       let text = try project.shell(command).text
-      #expect(text.contains("The replay matches") && text.contains("| original"), "\(text)")
+      expectContains(text, "The replay matches")
+      expectContains(text, "| original")
     }
   }
 
@@ -55,7 +57,8 @@ import Testing
     try #require(try project.simulate().code == 1)
     try project.writeScript("test/singleton_driver_check", "sleep 1; always sum true")
     let (code, text) = try project.eddy("replay")
-    #expect(code == 0 && text.contains("does NOT match"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "does NOT match")
   }
 
   @Test func `a passing replay that diverges is unknown, and names what differs on the machine`() throws {
@@ -67,14 +70,14 @@ import Testing
     let same: String = try project.eddy("replay ci").text
     #expect(same.contains("The replay matches") && !same.contains("differs:"), "\(same)")
     let (code, text) = try project.shell("ulimit -n 512; USER=other eddy replay ci")
-    #expect(code == 2, "\(text)")
+    expectEqual(code, 2, "\(text)")
     for part in [
       "differs: the hard limit on open files is 512", "likely reason is the CPU", "app | 512",
       "differing event",
     ] {
-      #expect(text.contains(part), "\(text)")
+      expectContains(text, part)
     }
-    #expect(try project.eddy("check latest").code == 2)
+    try expectEqual(project.eddy("check latest").code, 2)
   }
 
   @Test func `a fix behind a wrapper script is a changed input`() throws {
@@ -85,7 +88,8 @@ import Testing
       try project.eddy("simulate --check none --node-count 1 --no-reruns --bin sh -- start.sh").code == 1)
     try project.write("main.bash", "exit 0")
     let (code, text) = try project.eddy("replay")
-    #expect(code == 0 && text.contains("differs: the file ./main.bash has changed"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "differs: the file ./main.bash has changed")
   }
 
   @Test func `an artifact has the same inputs in a checkout at another path`() throws {
@@ -104,7 +108,8 @@ import Testing
     let (code, text) = try makeRun().shell(
       #"sed -i '/"replay"/! s/"compose.yaml"/&, "--junit", "chosen.xml"/' store/latest/options.json; eddy replay"#
     )
-    #expect(code == 254 && text.contains("unexpected --junit"), "\(text)")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, "unexpected --junit")
   }
 
   @Test func `kept data has empty directories and inner links, but no link to the host`() throws {
@@ -115,19 +120,21 @@ import Testing
       "cd /data; mkdir empty d; echo 1 > eddy-output; ln -s ../eddy-output d/up; ln -s /etc/passwd out; exit 1"
     )
     let text = try project.eddy("simulate compose.yaml").text
-    #expect(text.contains("1 data file could not be copied: app/volumes/data/out"), "\(text)")
-    #expect(
-      try project.shell("cd store/latest/node-data/app/volumes/data; ls; cat d/up").text
-        == "d\neddy-output\nempty\n1\n")
+    expectContains(text, "1 data file could not be copied: app/volumes/data/out")
+    try expectEqual(
+      project.shell("cd store/latest/node-data/app/volumes/data; ls; cat d/up").text,
+      "d\neddy-output\nempty\n1\n")
   }
 
   @Test func `the built-in nodes are replayed, but cannot be debugged`() throws {
     let project = try ProjectFolder(services: "")
     try project.shell("rm compose.yaml; eddy simulate -w broadcast --swarm --seed 6")
     let replay = try project.eddy("replay broadcast")
-    #expect(replay.code == 0 && replay.text.contains("The replay matches"), "\(replay.text)")
+    expectEqual(replay.code, 0, "\(replay.text)")
+    expectContains(replay.text, "The replay matches")
     let debug = try project.eddy("debug --at 1 --node n0")
-    #expect(debug.code == 254 && debug.text.contains("are not processes"), "\(debug.text)")
+    expectEqual(debug.code, 254, "\(debug.text)")
+    expectContains(debug.text, "are not processes")
   }
 
   @Suite(.long) struct Long {
@@ -136,8 +143,8 @@ import Testing
     @Test func `each run keeps its own volumes, also with --quiet`() throws {
       let project = try suite.makeRun("--quiet --store first")
       try project.shell("MARK=second eddy simulate compose.yaml --fault 'kill app 2..3'")
-      #expect(try project.text(of: "first/latest/node-data/app/volumes/data/mark") == "first\n")
-      #expect(try project.text(of: "store/latest/node-data/app/volumes/data/mark") == "second\n")
+      try expectEqual(project.text(of: "first/latest/node-data/app/volumes/data/mark"), "first\n")
+      try expectEqual(project.text(of: "store/latest/node-data/app/volumes/data/mark"), "second\n")
       let files = try project.shell("cd store/latest/node-data; find . ! -type d | sort; du -sm . | cut -f1")
         .text
       #expect(
@@ -149,10 +156,8 @@ import Testing
     @Test func `a file beyond the size limit is reported`() throws {
       let project = try suite.makeRun()
       let text = try project.eddy("simulate compose.yaml --fault 'kill app 2..3' --keep-data 1").text
-      #expect(
-        text.contains("1 data file did not fit into the limit of --keep-data: app/volumes/data/large"),
-        "\(text)")
-      #expect(try project.shell("ls store/latest/node-data/app/volumes/data").text == "mark\nsparse\n")
+      expectContains(text, "1 data file did not fit into the limit of --keep-data: app/volumes/data/large")
+      try expectEqual(project.shell("ls store/latest/node-data/app/volumes/data").text, "mark\nsparse\n")
     }
 
     @Test func `a replay from another directory matches, without reruns, and leaves the run as it is`()
@@ -166,7 +171,7 @@ import Testing
         """)
       #expect(code == 1 && text.hasSuffix("The replay matches the stored run.\n"), "\(text)")
       #expect(!text.contains("differs:") && !text.contains("Rerunning"), "\(text)")
-      #expect(text.contains("The failure disappears in a rerun without faults."), "\(text)")
+      expectContains(text, "The failure disappears in a rerun without faults.")
       #expect(text.contains(/[Cc]ause: .*fault 0/), "\(text)")
     }
 
@@ -175,9 +180,10 @@ import Testing
       let (code, text) = try project.shell(
         "mkdir copy; cp -a compose.yaml p store copy; echo 'sleep 99' > copy/p/script; MARK=other eddy replay copy/store/latest"
       )
-      #expect(code == 0 && text.contains("does NOT match"), "\(text)")
-      #expect(text.contains("differs: the file ./p/script has changed"), "\(text)")
-      #expect(text.contains("differs: the environment variable MARK has changed"), "\(text)")
+      expectEqual(code, 0, "\(text)")
+      expectContains(text, "does NOT match")
+      expectContains(text, "differs: the file ./p/script has changed")
+      expectContains(text, "differs: the environment variable MARK has changed")
       #expect(try !project.text(of: "copy/store/latest/replay.json").contains("first"))
     }
 
@@ -185,18 +191,20 @@ import Testing
       let project = try suite.makeRun()
       for word in ["one", "two"] {
         let text = try project.eddy("replay --exec '1:app:echo \(word)'").text
-        #expect(text.matches(of: /\[exec\] (one|two)/).map { String($0.1) } == [word], "\(text)")
+        expectEqual(text.matches(of: /\[exec\] (one|two)/).map { String($0.1) }, [word], "\(text)")
       }
       let text = try project.shell("sed -i '2i echo added' p/script; eddy replay").text
-      #expect(text.contains("but its log differs from 0.000 s on"), "\(text)")
+      expectContains(text, "but its log differs from 0.000 s on")
     }
 
     @Test func `a run without its project asks for the directory`() throws {
       let project = try suite.makeRun()
       let missing = try project.shell("mkdir moved; mv compose.yaml p moved; eddy replay")
-      #expect(missing.code == 254 && missing.text.contains("--directory"), "\(missing.text)")
+      expectEqual(missing.code, 254, "\(missing.text)")
+      expectContains(missing.text, "--directory")
       let found = try project.shell("MARK=first eddy replay --directory moved")
-      #expect(found.code == 1 && found.text.contains("The replay matches"), "\(found.text)")
+      expectEqual(found.code, 1, "\(found.text)")
+      expectContains(found.text, "The replay matches")
     }
 
     @Test func `another version is listed, and a run of an earlier version is compared by its history`()
@@ -205,11 +213,11 @@ import Testing
       let project = try suite.makeRun()
       let version = try project.shell(
         #"sed -i 's/"version": "[^"]*"/"version": "0.0.1"/' store/latest/replay.json; eddy replay --quiet"#)
-      #expect(version.text.contains("and was 0.0.1"), "\(version.text)")
+      expectContains(version.text, "and was 0.0.1")
       let old = try project.shell("rm store/latest/replay.json; eddy replay")
-      #expect(old.text.contains("The replay matches"), "\(old.text)")
+      expectContains(old.text, "The replay matches")
       let changed = try project.shell("rm store/latest/replay.json; echo 'exit 3' > p/script; eddy replay")
-      #expect(changed.text.contains("does NOT match"), "\(changed.text)")
+      expectContains(changed.text, "does NOT match")
     }
 
     @Test func `shrinking prints each smaller command`() throws {
@@ -218,7 +226,7 @@ import Testing
       ).text
       let commands = text.split(separator: "\n").filter { $0.hasPrefix("smaller: eddy simulate") }
       let last = try #require(commands.last, "\(text)").dropFirst("smaller: ".count)
-      #expect(text.contains("\nreplay: \(last)\n"), "\(text)")
+      expectContains(text, "\nreplay: \(last)\n")
     }
 
     @Test func `a sweep's report links each failure to a stored run`() throws {
@@ -233,9 +241,9 @@ import Testing
       let links = try project.shell("cat store/sweeps/*.html").text.matches(of: /href="(\.\.\/[^"]*)"/).map(
         \.1)
       let reports = try links.map { try project.text(of: "store/sweeps/\($0)") }
-      #expect(reports.count == 2)
+      expectEqual(reports.count, 2)
       for (report, name) in zip(reports, ["even", "odd"]) {
-        #expect(report.contains("&quot;\(name)&quot; was false"))
+        expectContains(report, "&quot;\(name)&quot; was false")
       }
     }
   }

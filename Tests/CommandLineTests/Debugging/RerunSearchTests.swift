@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -12,7 +13,7 @@ import Testing
 
   @Test func `the explanation follows the verdict, and is the same with any number of jobs`() throws {
     let texts: [String] = try ["--jobs 1", "--jobs 3"].map { try simulate("\($0) | grep -v ^Page:") }
-    #expect(texts[0] == texts[1])
+    expectEqual(texts[0], texts[1])
     let parts: [Substring] = texts[0].split(separator: "\nInvalid: ")
     try #require(parts.count == 2, "\(texts[0])")
     #expect(parts[0].contains("FAILED  lost") && !parts[0].contains("fault 1"), "\(texts[0])")
@@ -37,6 +38,7 @@ import Testing
       kill $! $!; wait $!; code=$?; cat out; exit $code
       """)
     #expect(code == 1 && text.hasPrefix("early\n"), "\(text)")
-    #expect(text.contains("the reruns were interrupted by signal 15") && text.contains("\nPage: "), "\(text)")
+    expectContains(text, "the reruns were interrupted by signal 15")
+    expectContains(text, "\nPage: ")
   }
 }

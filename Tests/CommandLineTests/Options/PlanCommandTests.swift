@@ -1,5 +1,6 @@
 import ArgumentParser
 import EddySimulation
+import Expectations
 import Foundation
 import TestThreads
 import Testing
@@ -16,11 +17,11 @@ import Testing
       if !plan.nodeArguments.isEmpty { plan.nodeArguments.insert("first", at: 0) }
       do {
         var flags = try SimulateCommand.parse(plan.arguments).flags
-        #expect(flags.nodeArguments == plan.nodeArguments)
+        expectEqual(flags.nodeArguments, plan.nodeArguments)
         // No node takes these arguments.
         flags.nodeArguments = []
         plan.nodeArguments = []
-        #expect(try Planner(flags).plan() == plan, "\(plan.command)")
+        try expectEqual(Planner(flags).plan(), plan, "\(plan.command)")
       } catch {
         Issue.record("\(SimulateCommand.message(for: error)) \(plan.command)")
       }
@@ -37,13 +38,13 @@ import Testing
       script += "set -- \(plan.command); for word; do printf '%s\\037' \"$word\"; done; echo\n"
       expected += (["eddy", "simulate"] + plan.neededArguments).map { $0 + "\u{1F}" }.joined() + "\n"
     }
-    #expect(try output(of: "/bin/sh", ["-c", script]).text == expected)
+    try expectEqual(output(of: "/bin/sh", ["-c", script]).text, expected)
   }
 
   @Test func everyOptionOfTheTableIsAFlagAndTheOtherWayRound() throws {
     let flags = Set(
       try declared(RunFlags.self) + declared(SimulationFlags.self) + declared(CheckerFlags.self))
-    #expect(flags == Set(PlanOption.all.flatMap { [$0.name] + [$0.formerName].compactMap(\.self) }))
+    expectEqual(flags, Set(PlanOption.all.flatMap { [$0.name] + [$0.formerName].compactMap(\.self) }))
   }
 
   /// The names of a type's flags that are options of the table.

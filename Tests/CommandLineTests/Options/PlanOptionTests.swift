@@ -4,6 +4,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -19,8 +20,8 @@ import Testing
         Issue.record("\(text) is no object")
         continue
       }
-      #expect(try SimulationPlan(json: json) == plan, "\(text)")
-      #expect(try TestOptions(json: json) == plan.options)
+      try expectEqual(SimulationPlan(json: json), plan, "\(text)")
+      try expectEqual(TestOptions(json: json), plan.options)
     }
   }
 
@@ -28,14 +29,14 @@ import Testing
     var generator = PlanGenerator(seed: 1)
     var plan = generator.plan()
     plan.programFlags = ["--bin", "./node.py", "--env", "A=b"]
-    #expect(try SimulationPlan(json: plan.json) == plan)
+    try expectEqual(SimulationPlan(json: plan.json), plan)
   }
 
   @Test func withoutOptionsAPlanIsAsTestOptionsSays() throws {
-    #expect(
-      try SimulationPlan([:])
-        == SimulationPlan(
-          TestOptions(workload: WorkloadRegistry.standard, nodes: ["n1", "n2", "n3", "n4", "n5"])))
+    try expectEqual(
+      SimulationPlan([:]),
+      SimulationPlan(
+        TestOptions(workload: WorkloadRegistry.standard, nodes: ["n1", "n2", "n3", "n4", "n5"])))
   }
 
   @Test(arguments: ["random-schedule", "thread-priorities", "switch-at-locks"])
@@ -43,7 +44,7 @@ import Testing
     var plan = try SimulationPlan([name: "yes"])
     plan.programFlags = ["--bin", "node"]
     #expect(plan.neededArguments.contains("--" + name))
-    #expect(try SimulationPlan(json: plan.json) == plan)
+    try expectEqual(SimulationPlan(json: plan.json), plan)
   }
 
   @Test func aReplayCommandKeepsDrawnFaultsOptional() throws {
@@ -56,8 +57,8 @@ import Testing
     }
     var plan = try #require(plans.first { $0.options.faults.count > 1 })
     let kinds: String = plan.options.faults.map(\.rawValue).joined(separator: ",")
-    #expect(plan.command.contains("--optional-faults \(kinds) --"))
-    #expect(try SimulationPlan(json: plan.json) == plan)
+    expectContains(plan.command, "--optional-faults \(kinds) --")
+    try expectEqual(SimulationPlan(json: plan.json), plan)
     plan.options.faults = []
     #expect(!plan.command.contains("--optional-faults"))
   }
@@ -66,12 +67,12 @@ import Testing
     var earlier = try SimulationPlan(["seed": "1"])
     earlier.programFlags = ["--bin", "node", "--thread-priorities"]
     let plan = try SimulationPlan(json: earlier.json)
-    #expect(plan.conditions.threadOrder == .priorities)
-    #expect(plan.programFlags == ["--bin", "node"])
+    expectEqual(plan.conditions.threadOrder, .priorities)
+    expectEqual(plan.programFlags, ["--bin", "node"])
   }
 
   @Test func everyOptionHasANameOfItsOwnAndAHelp() {
-    #expect(Set(PlanOption.all.map(\.name)).count == PlanOption.all.count)
+    expectEqual(Set(PlanOption.all.map(\.name)).count, PlanOption.all.count)
     for option in PlanOption.all {
       #expect(option.help.count > 10 && !option.help.contains("\(Int.max)"))
       #expect(option.standard?.contains("\(Int.max)") != true)
@@ -84,7 +85,7 @@ import Testing
 
   @Test func otherKeysOfAFileArePassedOver() throws {
     let options = try TestOptions(json: ["workload": "kafka", "bin": "/bin/cat", "origin": 17])
-    #expect(options.workload == "kafka")
+    expectEqual(options.workload, "kafka")
   }
 
   @Test(arguments: [
@@ -122,27 +123,27 @@ import Testing
   func aBadValueIsToldWhatIsWrong(name: String, text: String, reason: String) throws {
     let option = try #require(PlanOption.all.first { $0.name == name })
     let error = #expect(throws: OptionError.self) { try option.check(text) }
-    #expect(error?.description.contains(reason) == true, "\(String(describing: error))")
+    expectEqual(error?.description.contains(reason), true, "\(String(describing: error))")
   }
 
   @Test func delaysAreGroupedByTheirLength() throws {
     var plan = try SimulationPlan(["delay": "9:20,1042:250,7-8:20,3:0.5,3:1"])
-    #expect(PlanOption.delay.text(plan) == "3:1,7-9:20,1042:250")
+    expectEqual(PlanOption.delay.text(plan), "3:1,7-9:20,1042:250")
     plan.options.messageChanges.delays = [:]
-    #expect(PlanOption.delay.text(plan) == nil)
+    expectEqual(PlanOption.delay.text(plan), nil)
   }
 
   @Test func faultsOfAScriptAreAListInTheFile() throws {
     let plan = try SimulationPlan(["fault": "partition n0,n1|n2 2..5; kill n2 at 3, restart at 4"])
-    #expect(plan.options.script.count == 2)
-    #expect(plan.json["fault"] == ["partition n0,n1|n2 2..5", "kill n2 3..4"])
-    #expect(plan.command.contains(" --fault 'partition n0,n1|n2 2..5; kill n2 3..4' "), "\(plan.command)")
+    expectEqual(plan.options.script.count, 2)
+    expectEqual(plan.json["fault"], ["partition n0,n1|n2 2..5", "kill n2 3..4"])
+    expectContains(plan.command, " --fault 'partition n0,n1|n2 2..5; kill n2 3..4' ")
   }
 
   @Test func skippedOperationsAreRanges() throws {
     var plan = try SimulationPlan([:])
     plan.options.skippedOperations = Set(0...17).union([20, 22, 23])
-    #expect(PlanOption.without.text(plan) == "0-17,20,22-23")
+    expectEqual(PlanOption.without.text(plan), "0-17,20,22-23")
   }
 
   @Suite(.long) struct Long {
@@ -154,7 +155,7 @@ import Testing
         for option in PlanOption.all { texts[option.name] = option.text(plan) }
         var copy = try SimulationPlan(texts)
         copy.nodeArguments = plan.nodeArguments
-        #expect(copy == plan)
+        expectEqual(copy, plan)
       }
     }
   }

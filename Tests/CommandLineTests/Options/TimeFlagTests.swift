@@ -1,5 +1,6 @@
 import ArgumentParser
 import EddyRun
+import Expectations
 import TestThreads
 import Testing
 
@@ -10,7 +11,7 @@ import Testing
     for option in PlanOption.all where ["seconds", "ms"].contains(option.valueName) {
       let plan = try SimulationPlan([option.name: "1s100ms"])
       let expected: String = option.valueName == "ms" ? "1100" : "1.1"
-      #expect(option.text(plan) == expected, "\(option.name)")
+      expectEqual(option.text(plan), expected, "\(option.name)")
     }
   }
 
@@ -22,13 +23,13 @@ import Testing
     ("--exec", "1m:db:sleep 1s", "60:db:sleep 1s"), ("--concurrency", "3n", "3n"), ("--latency", "3x", "3x"),
   ])
   func aCommandLineHasBareNumbers(flag: String, typed: String, bare: String) {
-    #expect(CanonicalArguments.of([flag, typed, "--", flag, typed]) == [flag, bare, "--", flag, typed])
-    #expect(CanonicalArguments.of(["\(flag)=\(typed)"]) == ["\(flag)=\(bare)"])
+    expectEqual(CanonicalArguments.of([flag, typed, "--", flag, typed]), [flag, bare, "--", flag, typed])
+    expectEqual(CanonicalArguments.of(["\(flag)=\(typed)"]), ["\(flag)=\(bare)"])
   }
 
   @Test func jobsHaveOneSpelling() {
     let words: [String] = CanonicalArguments.of(["-j4", "-j", "4", "-j=4", "-junit", "--", "-j4"])
-    #expect(words == ["--jobs", "4", "--jobs", "4", "--jobs=4", "-junit", "--", "-j4"])
+    expectEqual(words, ["--jobs", "4", "--jobs", "4", "--jobs=4", "-junit", "--", "-j4"])
   }
 
   @Test(arguments: [
@@ -40,8 +41,8 @@ import Testing
   }
 
   @Test func otherFlagsTakeUnits() throws {
-    #expect(try FlagValue.duration("10m") == Duration.seconds(600))
-    #expect(try RunTime("1m1.5s").range == RunTime("61.5").range)
+    try expectEqual(FlagValue.duration("10m"), Duration.seconds(600))
+    try expectEqual(RunTime("1m1.5s").range, RunTime("61.5").range)
     #expect(throws: ValidationError.self) { try FlagValue.wholeTime("1500ms", of: .seconds(1)) }
   }
 }

@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -24,15 +25,15 @@ import Testing
 
   @Test func aHandlerIsAskedOnceItsNodeHasStarted() {
     let node = Node(Known(), seed: 1)
-    #expect(Self.state(of: node) == "{}")
+    expectEqual(Self.state(of: node), "{}")
     node.receive(Self.initialize, at: .zero)
-    #expect(Self.state(of: node) == #"{"peers":["n0","n2"]}"#)
+    expectEqual(Self.state(of: node), #"{"peers":["n0","n2"]}"#)
   }
 
   @Test func aHandlerNeedNotOfferAnything() {
     let node = Node(Unknown(), seed: 1)
     node.receive(Self.initialize, at: .zero)
-    #expect(Self.state(of: node) == "{}")
+    expectEqual(Self.state(of: node), "{}")
   }
 
   /// A run would otherwise depend on whether it is recorded.

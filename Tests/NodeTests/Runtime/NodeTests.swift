@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -68,11 +69,11 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   @Test func initIsAnsweredAndStartsTheWorkloadOnce() {
     let subject = Subject(initialized: false)
     subject.receive(request(#""type":"init","node_id":"n1","node_ids":["n0","n1","n2"]"#))
-    #expect(subject.output() == [#"{"src":"n1","dest":"c9","body":{"type":"init_ok","in_reply_to":7}}"#])
-    #expect(subject.probe.started == 1)
-    #expect(subject.node.id == "n1")
-    #expect(subject.node.index == 1)
-    #expect(subject.node.peers == ["n0", "n2"])
+    expectEqual(subject.output(), [#"{"src":"n1","dest":"c9","body":{"type":"init_ok","in_reply_to":7}}"#])
+    expectEqual(subject.probe.started, 1)
+    expectEqual(subject.node.id, "n1")
+    expectEqual(subject.node.index, 1)
+    expectEqual(subject.node.peers, ["n0", "n2"])
   }
 
   @Test func requestBeforeInitGetsError11() {
@@ -86,8 +87,8 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   @Test func identicalSecondInitIsAnsweredButDoesNotStartAgain() {
     let subject = Subject()
     subject.receive(request(#""type":"init","node_id":"n1","node_ids":["n0","n1"]"#))
-    #expect(subject.output() == [#"{"src":"n1","dest":"c9","body":{"type":"init_ok","in_reply_to":7}}"#])
-    #expect(subject.probe.started == 1)
+    expectEqual(subject.output(), [#"{"src":"n1","dest":"c9","body":{"type":"init_ok","in_reply_to":7}}"#])
+    expectEqual(subject.probe.started, 1)
   }
 
   @Test(arguments: [
@@ -100,9 +101,9 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     let subject = Subject()
     subject.receive(request(fields))
     #expect(errorReply(12, in: subject.output()))
-    #expect(subject.probe.started == 1)
-    #expect(subject.node.id == "n1")
-    #expect(subject.node.cluster == ["n0", "n1"])
+    expectEqual(subject.probe.started, 1)
+    expectEqual(subject.node.id, "n1")
+    expectEqual(subject.node.cluster, ["n0", "n1"])
   }
 
   @Test(arguments: [
@@ -121,10 +122,10 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     subject.receive(request(fields))
     #expect(errorReply(12, in: subject.output()))
     #expect(subject.node.id.isEmpty)
-    #expect(subject.probe.started == 0)
+    expectEqual(subject.probe.started, 0)
     subject.receive(request(#""type":"init","node_id":"n1","node_ids":["n1"]"#))
-    #expect(subject.output().count == 1)
-    #expect(subject.probe.started == 1, "a good init counts all the same")
+    expectEqual(subject.output().count, 1)
+    expectEqual(subject.probe.started, 1, "a good init counts all the same")
   }
 }
 
@@ -134,7 +135,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     subject.receive(request(#""type":"frobnicate""#))
     let output = subject.output()
     #expect(errorReply(10, in: output))
-    #expect(output[0].contains(#""text":"this node has no handler for \"frobnicate\"""#))
+    expectContains(output[0], #""text":"this node has no handler for \"frobnicate\"""#)
   }
 
   @Test(arguments: [#""type":"add""#, #""type":"add","delta":"one""#, #""type":"add","delta":1.5"#])
@@ -159,16 +160,16 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     subject.receive(line)
     #expect(subject.output().isEmpty)
     let log = subject.node.takeLog()
-    #expect(log.count == 1)
-    #expect(log[0].contains("dropped a line offset="))
+    expectEqual(log.count, 1)
+    expectContains(log[0], "dropped a line offset=")
     subject.receive(request(#""type":"ping""#))
-    #expect(subject.output().count == 1)
+    expectEqual(subject.output().count, 1)
   }
 
   @Test func logShowsTheReasonAndTheOffset() {
     let subject = Subject()
     subject.receive(#"{"src":"c1","dest":"n1","body":{"type":tru}}"#, at: 12)
-    #expect(subject.node.takeLog().first?.hasPrefix("warning 12.000 ms n1 dropped a line offset=") == true)
+    expectEqual(subject.node.takeLog().first?.hasPrefix("warning 12.000 ms n1 dropped a line offset="), true)
   }
 }
 
@@ -185,13 +186,13 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     }
     let id = subject.node.nextCallID
     subject.receive(request(#""type":"tell""#, id: nil))
-    #expect(
-      subject.output() == [#"{"src":"n1","dest":"seq-kv","body":{"type":"read","msg_id":\#(id),"key":"x"}}"#])
+    expectEqual(
+      subject.output(), [#"{"src":"n1","dest":"seq-kv","body":{"type":"read","msg_id":\#(id),"key":"x"}}"#])
     let reply = #"{"src":"seq-kv","dest":"n1","body":{"type":"read_ok","in_reply_to":\#(id),"value":5}}"#
     subject.receive(reply)
     subject.receive(reply)
-    #expect(values == [5])
-    #expect(subject.node.nextDeadline == nil)
+    expectEqual(values, [5])
+    expectEqual(subject.node.nextDeadline, nil)
   }
 
   @Test func errorReplyIsAFailureWithItsCode() {
@@ -206,7 +207,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     subject.receive(request(#""type":"tell""#, id: nil))
     subject.receive(
       #"{"src":"lin-kv","dest":"n1","body":{"type":"error","in_reply_to":\#(id),"code":20,"text":"no"}}"#)
-    #expect(failure == RPCError(code: 20, text: "no"))
+    expectEqual(failure, RPCError(code: 20, text: "no"))
   }
 
   @Test func typesMayBeKnownAtRunTimeOnly() throws {
@@ -222,8 +223,8 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     }
     subject.receive(request(#""type":"tell","type-to-use":"say \"hi\"""#))
     let messages = try subject.output().map { try Message(parsing: $0) }
-    #expect(messages.map(\.type) == Array(repeating: #"say "hi""#, count: 3))
-    #expect(messages.map(\.inReplyTo) == [7, nil, nil])
+    expectEqual(messages.map(\.type), Array(repeating: #"say "hi""#, count: 3))
+    expectEqual(messages.map(\.inReplyTo), [7, nil, nil])
     #expect(messages[2].id != nil)
     #expect(try messages[0].integer("a") == 1 && messages[2].integer("b") == 2)
   }
@@ -241,15 +242,15 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     subject.fire(at: 399)
     #expect(results.isEmpty)
     subject.fire(at: 400)
-    #expect(results == [true])
+    expectEqual(results, [true])
     subject.receive(#"{"src":"lin-kv","dest":"n1","body":{"type":"read_ok","in_reply_to":\#(id)}}"#, at: 401)
-    #expect(results == [true])
+    expectEqual(results, [true])
   }
 
   /// A node that was killed comes back under its name, and a reply to its former self with it.
   @Test func incarnationsOfANodeDoNotShareTheIdsOfTheirCalls() {
     let ids = (0..<1000).map { Node(Probe(), seed: $0).nextCallID }
-    #expect(Set(ids).count == 1000)
+    expectEqual(Set(ids).count, 1000)
     #expect(ids.allSatisfy { (1...(1 << 31)).contains($0) })
   }
 
@@ -282,9 +283,9 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
       node.after(.milliseconds(10)) { _ in order.append(2) }
     }
     subject.receive(request(#""type":"tell""#, id: nil))
-    #expect(subject.node.nextDeadline == .milliseconds(10))
+    expectEqual(subject.node.nextDeadline, .milliseconds(10))
     subject.fire(at: 30)
-    #expect(order == [1, 2, 3])
+    expectEqual(order, [1, 2, 3])
   }
 
   @Test func timerCancelledByAnEarlierOneOfTheSameBatchDoesNotRun() {
@@ -298,7 +299,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     subject.receive(request(#""type":"tell""#, id: nil))
     subject.fire(at: 10)
     #expect(!ran)
-    #expect(subject.node.nextDeadline == nil)
+    expectEqual(subject.node.nextDeadline, nil)
   }
 
   @Test func timerSetWithoutDelayRunsInALaterBatch() {
@@ -311,9 +312,9 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     subject.probe.onMessage = { _, node in rearm(node) }
     subject.receive(request(#""type":"tell""#, id: nil))
     subject.fire(at: 0)
-    #expect(runs == 2)
+    expectEqual(runs, 2)
     subject.fire(at: 0)
-    #expect(runs == 3)
+    expectEqual(runs, 3)
   }
 
   @Test func repeatingTimerKeepsToMultiplesOfItsInterval() {
@@ -322,10 +323,10 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     subject.probe.onMessage = { _, node in node.every(.milliseconds(100)) { ticks.append($0.now) } }
     subject.receive(request(#""type":"tell""#, id: nil))
     subject.fire(at: 107)
-    #expect(subject.node.nextDeadline == .milliseconds(200))
+    expectEqual(subject.node.nextDeadline, .milliseconds(200))
     subject.fire(at: 555)  // The ticks at 300, 400 and 500 are not made up for.
-    #expect(subject.node.nextDeadline == .milliseconds(600))
-    #expect(ticks == [.milliseconds(107), .milliseconds(555)])
+    expectEqual(subject.node.nextDeadline, .milliseconds(600))
+    expectEqual(ticks, [.milliseconds(107), .milliseconds(555)])
   }
 
   @Test func repeatingTimerCanCancelItself() {
@@ -340,8 +341,8 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     }
     subject.receive(request(#""type":"tell""#, id: nil))
     for time in stride(from: 10, through: 50, by: 10) { subject.fire(at: time) }
-    #expect(ticks == 2)
-    #expect(subject.node.nextDeadline == nil)
+    expectEqual(ticks, 2)
+    expectEqual(subject.node.nextDeadline, nil)
   }
 }
 
@@ -351,10 +352,10 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     let (first, second, third) = (
       (0..<8).map { _ in a.next() }, (0..<8).map { _ in b.next() }, (0..<8).map { _ in c.next() }
     )
-    #expect(first == second)
+    expectEqual(first, second)
     #expect(first != third)
     // Fixed for ever: a stored seed must replay on any machine.
-    #expect(first[0] == 1_546_998_764_402_558_742)
+    expectEqual(first[0], 1_546_998_764_402_558_742)
   }
 
   @Test func belowIsUniformEnough() {
@@ -367,7 +368,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   @Test func shuffleKeepsEveryElement() {
     var random = SeededGenerator(seed: 7)
     let shuffled = random.shuffle(Array(0..<100))
-    #expect(shuffled.sorted() == Array(0..<100))
+    expectEqual(shuffled.sorted(), Array(0..<100))
     #expect(shuffled != Array(0..<100))
   }
 }

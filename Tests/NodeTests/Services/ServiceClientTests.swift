@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -32,7 +33,7 @@ final class Conversation {
   /// The one message that the node has sent since the last call.
   func request() throws -> Message {
     let messages = try sent()
-    #expect(messages.count == 1)
+    expectEqual(messages.count, 1)
     return try #require(messages.first)
   }
 
@@ -64,10 +65,10 @@ private final class Outcomes<Success> {
     let outcomes = Outcomes<RawJSON?>()
     store.read("x", on: conversation.node, then: outcomes.note)
     let request = try conversation.request()
-    #expect(request.destination == "lin-kv")
-    #expect(request.fields == ["type": "read", "key": "x"])
+    expectEqual(request.destination, "lin-kv")
+    expectEqual(request.fields, ["type": "read", "key": "x"])
     try conversation.answer(request, #"{"type":"read_ok","value":[1.50]}"#)
-    #expect(outcomes.all == [.success(try RawJSON(parsing: "[1.50]"))])
+    expectEqual(outcomes.all, [.success(try RawJSON(parsing: "[1.50]"))])
   }
 
   @Test func aReadGivesTheTypeThatIsAskedFor() throws {
@@ -77,12 +78,12 @@ private final class Outcomes<Success> {
     try conversation.answer(try conversation.request(), #"{"type":"read_ok","value":42}"#)
     store.read("sum", as: Int.self, on: conversation.node, then: sums.note)
     try conversation.answer(try conversation.request(), #"{"type":"error","code":20,"text":"no such key"}"#)
-    #expect(sums.all == [.success(42), .success(nil)])
+    expectEqual(sums.all, [.success(42), .success(nil)])
 
     let lists = Outcomes<[String]?>()
     store.read("names", as: [String].self, on: conversation.node, then: lists.note)
     try conversation.answer(try conversation.request(), #"{"type":"read_ok","value":["a","b"]}"#)
-    #expect(lists.all == [.success(["a", "b"])])
+    expectEqual(lists.all, [.success(["a", "b"])])
   }
 
   @Test func aValueOfAnotherTypeIsAnIndefiniteError() throws {
@@ -92,7 +93,7 @@ private final class Outcomes<Success> {
     try conversation.answer(try conversation.request(), #"{"type":"read_ok","value":"42"}"#)
     let error = try #require(outcomes.all.first?.failure)
     #expect(error.code == 13 && !error.isDefinite)
-    #expect(error.text.contains(#"lin-kv sent a malformed read_ok: the field "value""#))
+    expectContains(error.text, #"lin-kv sent a malformed read_ok: the field "value""#)
   }
 
   @Test func aMissingKeyIsNoError() throws {
@@ -101,7 +102,7 @@ private final class Outcomes<Success> {
     store.read("x", on: conversation.node, then: outcomes.note)
     try conversation.answer(
       try conversation.request(), #"{"type":"error","code":20,"text":"key does not exist"}"#)
-    #expect(outcomes.all == [.success(nil)])
+    expectEqual(outcomes.all, [.success(nil)])
   }
 
   @Test func aReadThatNobodyAnswersIsAskedAgain() throws {
@@ -111,11 +112,11 @@ private final class Outcomes<Success> {
     let first = try conversation.request()
     conversation.pass(store.timeout)
     let second = try conversation.request()
-    #expect(second.body["key"] == "x")
+    expectEqual(second.body["key"], "x")
     #expect(first.id != second.id)
     try conversation.answer(second, #"{"type":"read_ok","value":7}"#)
     try conversation.answer(first, #"{"type":"read_ok","value":6}"#)
-    #expect(outcomes.all == [.success(RawJSON(7))])
+    expectEqual(outcomes.all, [.success(RawJSON(7))])
   }
 
   @Test func aReadGivesUpAfterItsLastAttempt() throws {
@@ -128,7 +129,7 @@ private final class Outcomes<Success> {
       conversation.pass(store.timeout * backoff)
     }
     #expect(try conversation.sent().isEmpty)
-    #expect(outcomes.all.map { $0.failure?.isDefinite } == [false])
+    expectEqual(outcomes.all.map { $0.failure?.isDefinite }, [false])
   }
 
   /// A store may be out for days: what waits must neither pile up nor unwind in one call.
@@ -143,7 +144,7 @@ private final class Outcomes<Success> {
     }
     #expect(outcomes.all.isEmpty)
     try conversation.answer(try conversation.request(), #"{"type":"read_ok","value":7}"#)
-    #expect(outcomes.all == [.success(RawJSON(7))])
+    expectEqual(outcomes.all, [.success(RawJSON(7))])
   }
 
   /// Asked again at once, a service that answers so would be asked as fast as the network carries.
@@ -153,7 +154,7 @@ private final class Outcomes<Success> {
     store.read("x", attempts: .max, on: conversation.node, then: outcomes.note)
     try conversation.answer(try conversation.request(), #"{"type":"error","code":0,"text":"busy"}"#)
     #expect(try conversation.sent().isEmpty)
-    #expect(outcomes.all.map { $0.failure } == [.timeout("busy")])
+    expectEqual(outcomes.all.map { $0.failure }, [.timeout("busy")])
   }
 
   @Test func anAnswerWithoutAValueIsAnIndefiniteError() throws {
@@ -161,23 +162,23 @@ private final class Outcomes<Success> {
     let outcomes = Outcomes<RawJSON?>()
     store.read("x", on: conversation.node, then: outcomes.note)
     try conversation.answer(try conversation.request(), #"{"type":"read_ok"}"#)
-    #expect(outcomes.all.map { $0.failure?.code } == [13])
+    expectEqual(outcomes.all.map { $0.failure?.code }, [13])
   }
 
   @Test func aWriteIsAskedOnceUnlessTheCallerKnowsBetter() throws {
     let conversation = try Conversation()
     let outcomes = Outcomes<Void>()
     store.write("x", [1, 2], on: conversation.node, then: outcomes.note)
-    #expect(try conversation.request().fields == ["type": "write", "key": "x", "value": [1, 2]])
+    try expectEqual(conversation.request().fields, ["type": "write", "key": "x", "value": [1, 2]])
     conversation.pass(store.timeout)
     #expect(try conversation.sent().isEmpty)
-    #expect(outcomes.all.map { $0.failure?.isDefinite } == [false])
+    expectEqual(outcomes.all.map { $0.failure?.isDefinite }, [false])
 
     store.write("y", 3, attempts: 2, on: conversation.node, then: outcomes.note)
     _ = try conversation.request()
     conversation.pass(store.timeout * 2)
     try conversation.answer(try conversation.request(), #"{"type":"write_ok"}"#)
-    #expect(outcomes.all.map { $0.failure == nil } == [false, true])
+    expectEqual(outcomes.all.map { $0.failure == nil }, [false, true])
   }
 
   @Test func aDefiniteErrorAfterSilenceLeavesAWriteIndefinite() throws {
@@ -189,7 +190,7 @@ private final class Outcomes<Success> {
     try conversation.answer(try conversation.request(), #"{"type":"error","code":11,"text":"busy"}"#)
     let error = try #require(outcomes.all.first?.failure)
     #expect(!error.isDefinite)
-    #expect(error.text.contains("11 temporarily-unavailable: busy"))
+    expectContains(error.text, "11 temporarily-unavailable: busy")
   }
 
   @Test func compareAndSetTellsDefiniteFromIndefinite() throws {
@@ -197,17 +198,17 @@ private final class Outcomes<Success> {
     let outcomes = Outcomes<Void>()
     store.compareAndSet("x", from: 1, to: 2, on: conversation.node, then: outcomes.note)
     let request = try conversation.request()
-    #expect(request.fields == ["type": "cas", "key": "x", "from": 1, "to": 2])
+    expectEqual(request.fields, ["type": "cas", "key": "x", "from": 1, "to": 2])
     try conversation.answer(request, #"{"type":"error","code":22,"text":"current value 3 is not 1"}"#)
-    #expect(outcomes.all.last?.failure == .preconditionFailed("current value 3 is not 1"))
-    #expect(outcomes.all.last?.failure?.isDefinite == true)
+    expectEqual(outcomes.all.last?.failure, .preconditionFailed("current value 3 is not 1"))
+    expectEqual(outcomes.all.last?.failure?.isDefinite, true)
 
     store.compareAndSet(
       "x", from: 1, to: 2, createIfNotExists: true, on: conversation.node, then: outcomes.note)
-    #expect(try conversation.request().body["create_if_not_exists"] == true)
+    try expectEqual(conversation.request().body["create_if_not_exists"], true)
     conversation.pass(store.timeout)
     #expect(try conversation.sent().isEmpty, "asked again, it could fail because it had succeeded")
-    #expect(outcomes.all.last?.failure?.isDefinite == false)
+    expectEqual(outcomes.all.last?.failure?.isDefinite, false)
   }
 }
 
@@ -216,12 +217,12 @@ private final class Outcomes<Success> {
     let conversation = try Conversation()
     let outcomes = Outcomes<Int>()
     TimestampOracle().next(on: conversation.node, then: outcomes.note)
-    #expect(try conversation.request().destination == "lin-tso")
+    try expectEqual(conversation.request().destination, "lin-tso")
     conversation.pass(.seconds(1))
     let request = try conversation.request()
-    #expect(request.type == "ts")
+    expectEqual(request.type, "ts")
     try conversation.answer(request, #"{"type":"ts_ok","ts":123}"#)
-    #expect(outcomes.all == [.success(123)])
+    expectEqual(outcomes.all, [.success(123)])
   }
 }
 

@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -27,16 +28,16 @@ import Testing
 
   @Test func attemptsBackOffUntilAReplyComes() throws {
     let talk = try Conversation()
-    #expect(try pauses(.linearizable, attempts: 5, talk) == [1, 2, 4, 4, 4])
-    #expect(try pauses(.sequential, attempts: 1, talk) == [1], "each service has a separate timeout")
+    try expectEqual(pauses(.linearizable, attempts: 5, talk), [1, 2, 4, 4, 4])
+    try expectEqual(pauses(.sequential, attempts: 1, talk), [1], "each service has a separate timeout")
     try answerRead(after: .milliseconds(10), talk)
-    #expect(try pauses(.linearizable, attempts: 1, talk) == [1])
+    try expectEqual(pauses(.linearizable, attempts: 1, talk), [1])
   }
 
   @Test func lateRepliesTeachTheClientALongRoundTrip() throws {
     let talk = try Conversation()
     for _ in 0..<4 { try answerRead(after: .seconds(6), talk) }
-    #expect(try pauses(.linearizable, attempts: 2, talk) == [12, 12])
+    try expectEqual(pauses(.linearizable, attempts: 2, talk), [12, 12])
   }
 
   @Test func aPauseDuringARequestWithALongTimeoutRaisesOtherTimeoutsOnlyALittle() throws {
@@ -45,13 +46,14 @@ import Testing
     let request = try talk.request()
     talk.pass(.seconds(30))
     try talk.answer(request, #"{"type":"read_ok","value":1}"#)
-    #expect(try pauses(.linearizable, attempts: 1, talk) == [4])
+    try expectEqual(pauses(.linearizable, attempts: 1, talk), [4])
   }
 
   @Test func aTimeoutThatWasSetIsFixed() throws {
     var changed = KeyValueStore.linearizable
     changed.timeout = .seconds(3)
-    #expect(try pauses(changed, attempts: 2, Conversation()) == [3, 3])
-    #expect(try pauses(KeyValueStore("lin-kv", timeout: .seconds(1)), attempts: 2, Conversation()) == [1, 1])
+    try expectEqual(pauses(changed, attempts: 2, Conversation()), [3, 3])
+    try expectEqual(
+      pauses(KeyValueStore("lin-kv", timeout: .seconds(1)), attempts: 2, Conversation()), [1, 1])
   }
 }

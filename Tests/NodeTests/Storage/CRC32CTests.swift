@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -12,12 +13,12 @@ import Testing
 
   /// The examples of RFC 3720, appendix B.4, and the check value of the CRC catalogues.
   @Test func theExamplesOfTheStandardHaveItsChecksums() {
-    #expect(checksum([UInt8](repeating: 0, count: 32)) == 0x8A91_36AA)
-    #expect(checksum([UInt8](repeating: 0xFF, count: 32)) == 0x62A8_AB43)
-    #expect(checksum(Array(0..<32)) == 0x46DD_794E)
-    #expect(checksum((0..<32).reversed()) == 0x113F_DB5C)
-    #expect(checksum(Array("123456789".utf8)) == 0xE306_9283)
-    #expect(checksum([]) == 0)
+    expectEqual(checksum([UInt8](repeating: 0, count: 32)), 0x8A91_36AA)
+    expectEqual(checksum([UInt8](repeating: 0xFF, count: 32)), 0x62A8_AB43)
+    expectEqual(checksum(Array(0..<32)), 0x46DD_794E)
+    expectEqual(checksum((0..<32).reversed()), 0x113F_DB5C)
+    expectEqual(checksum(Array("123456789".utf8)), 0xE306_9283)
+    expectEqual(checksum([]), 0)
   }
 
   /// Bit by bit, as the definition has it.
@@ -34,7 +35,7 @@ import Testing
         var checksum = CRC32C()
         Array(bytes[..<cut]).withUnsafeBytes { checksum.add($0) }
         Array(bytes[cut...]).withUnsafeBytes { checksum.add($0) }
-        #expect(checksum.value == ~expected)
+        expectEqual(checksum.value, ~expected)
       }
     }
   }

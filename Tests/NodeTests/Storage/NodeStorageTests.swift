@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -44,8 +45,8 @@ private final class Keeper: Handler {
     var seen: RecoveredStorage?
     keeper.onStart = { seen = $0.storage?.recovered }
     initialize()
-    #expect(seen == RecoveredStorage(snapshot: [1], records: [[2], [3]]))
-    #expect(storage.recovered == RecoveredStorage())
+    expectEqual(seen, RecoveredStorage(snapshot: [1], records: [[2], [3]]))
+    expectEqual(storage.recovered, RecoveredStorage())
     #expect(Node(keeper, seed: 1).storage == nil)
   }
 
@@ -56,8 +57,8 @@ private final class Keeper: Handler {
     storage.append([7])
     #expect(node.hasStorageWork)
     let work = node.takeStorageWork()
-    #expect(work?.operations == [.append([4]), .replaceAll(snapshot: [5], records: [[6]]), .append([7])])
-    #expect(work?.sync == nil)
+    expectEqual(work?.operations, [.append([4]), .replaceAll(snapshot: [5], records: [[6]]), .append([7])])
+    expectEqual(work?.sync, nil)
     #expect(node.takeStorageWork() == nil && !node.hasStorageWork)
   }
 
@@ -66,22 +67,23 @@ private final class Keeper: Handler {
     var calls: [String] = []
     storage.append([1])
     storage.sync { error, node in
-      #expect(error == nil)
+      expectEqual(error, nil)
       calls.append("first")
       // Asked for within a callback: the next one.
       node.storage?.sync { _, _ in calls.append("third") }
     }
     storage.sync { _, _ in calls.append("second") }
-    #expect(calls == [])
+    expectEqual(calls, [])
     let work = node.takeStorageWork()
-    #expect(work?.sync == 1)
-    #expect(calls == [])
+    expectEqual(work?.sync, 1)
+    expectEqual(calls, [])
     node.storageDidSync(through: 1, at: zero)
-    #expect(calls == ["first", "second"])
+    expectEqual(calls, ["first", "second"])
     let next = node.takeStorageWork()
-    #expect(next?.operations == [] && next?.sync == 1)
+    expectEqual(next?.operations, [])
+    expectEqual(next?.sync, 1)
     node.storageDidSync(through: 1, at: zero)
-    #expect(calls == ["first", "second", "third"])
+    expectEqual(calls, ["first", "second", "third"])
     #expect(node.takeStorageWork() == nil)
   }
 
@@ -93,16 +95,17 @@ private final class Keeper: Handler {
       storage.sync { _, _ in durable.append(number) }
     }
     append(1)
-    #expect(node.takeStorageWork()?.sync == 1)
+    expectEqual(node.takeStorageWork()?.sync, 1)
     for number in 2...5 { append(number) }
     // The disk may have them early, but no second sync begins.
     let early = node.takeStorageWork()
-    #expect(early?.operations.count == 4 && early?.sync == nil)
+    expectEqual(early?.operations.count, 4)
+    expectEqual(early?.sync, nil)
     node.storageDidSync(through: 1, at: zero)
-    #expect(durable == [1])
-    #expect(node.takeStorageWork()?.sync == 5)
+    expectEqual(durable, [1])
+    expectEqual(node.takeStorageWork()?.sync, 5)
     node.storageDidSync(through: 5, at: zero)
-    #expect(durable == [1, 2, 3, 4, 5])
+    expectEqual(durable, [1, 2, 3, 4, 5])
   }
 
   /// What is appended between the sync's request and the turn's end is written and synced with it, but a callback
@@ -113,11 +116,11 @@ private final class Keeper: Handler {
     storage.append([1])
     storage.sync { _, _ in calls.append(1) }
     storage.append([2])
-    #expect(node.takeStorageWork()?.sync == 2)
+    expectEqual(node.takeStorageWork()?.sync, 2)
     storage.append([3])
     storage.sync { _, _ in calls.append(3) }
     node.storageDidSync(through: 2, at: zero)
-    #expect(calls == [1])
+    expectEqual(calls, [1])
   }
 
   @Test func aFullDiskTellsThoseWhoWaitForThisSyncAndNoOther() {
@@ -125,15 +128,15 @@ private final class Keeper: Handler {
     var errors: [String?] = []
     storage.append([1])
     storage.sync { error, _ in errors.append(error?.reason) }
-    #expect(node.takeStorageWork()?.sync == 1)
+    expectEqual(node.takeStorageWork()?.sync, 1)
     storage.append([2])
     storage.sync { error, _ in errors.append(error?.reason) }
     node.storageDidFail(StorageError("the disk is full"), through: 1, at: zero)
-    #expect(errors == ["the disk is full"])
+    expectEqual(errors, ["the disk is full"])
     #expect(node.takeLog().contains { $0.contains("the disk is full") })
-    #expect(node.takeStorageWork()?.sync == 2)
+    expectEqual(node.takeStorageWork()?.sync, 2)
     node.storageDidSync(through: 2, at: zero)
-    #expect(errors == ["the disk is full", nil])
+    expectEqual(errors, ["the disk is full", nil])
   }
 
   @Test func theCallbackIsReleasedWhenItHasRun() {
@@ -157,7 +160,7 @@ private final class Keeper: Handler {
     storage.sync { _, node in seen = node.now }
     _ = node.takeStorageWork()
     node.storageDidSync(through: 0, at: zero + .milliseconds(5))
-    #expect(seen == zero + .milliseconds(5))
+    expectEqual(seen, zero + .milliseconds(5))
   }
 
   @Test func aNodeWhoseDiskCannotBeOpenedRefusesEveryInitAndNeverStarts() {
@@ -165,13 +168,14 @@ private final class Keeper: Handler {
     #expect(!node.hasRefusedInit)
     initialize()
     #expect(node.hasRefusedInit)
-    #expect(
-      output()
-        == #"{"src":"n1","dest":"c0","body":{"type":"error","in_reply_to":1,"code":13,"text":"cannot open /data: Permission denied"}}"#
+    expectEqual(
+      output(),
+      #"{"src":"n1","dest":"c0","body":{"type":"error","in_reply_to":1,"code":13,"text":"cannot open /data: Permission denied"}}"#
         + "\n")
     initialize()
-    #expect(output().contains("\"code\":13"))
-    #expect(keeper.starts == 0 && node.id == "")
+    expectContains(output(), "\"code\":13")
+    expectEqual(keeper.starts, 0)
+    expectEqual(node.id, "")
   }
 
   @Test func aNodeWhoseDiskFailsFallsSilent() {
@@ -188,7 +192,9 @@ private final class Keeper: Handler {
     node.storageDidSync(through: 1, at: zero)
     node.fireTimers(at: zero + .milliseconds(10))
     node.receive(#"{"src":"c0","dest":"n1","body":{"type":"x","msg_id":9}}"#, at: zero)
-    #expect(events == [] && node.nextDeadline == nil && output() == "")
+    expectEqual(events, [])
+    expectEqual(node.nextDeadline, nil)
+    expectEqual(output(), "")
     #expect(node.takeStorageWork() == nil && !node.hasStorageWork)
   }
 

@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -21,7 +22,7 @@ import Testing
       log.append(record, to: &bytes)
       ends.append(bytes.count)
     }
-    #expect(log.length == bytes.count)
+    expectEqual(log.length, bytes.count)
     return (bytes, ends)
   }
 
@@ -38,15 +39,17 @@ import Testing
   func whatWasWrittenIsRead(snapshot: [UInt8]?) throws {
     let (bytes, _) = Self.file(snapshot: snapshot)
     let contents = try RecordLog.read(bytes)
-    #expect(contents.recovered == RecoveredStorage(snapshot: snapshot, records: Self.records))
-    #expect(contents.tornBytes == 0 && contents.log.length == bytes.count && contents.log.generation == 7)
+    expectEqual(contents.recovered, RecoveredStorage(snapshot: snapshot, records: Self.records))
+    expectEqual(contents.tornBytes, 0)
+    expectEqual(contents.log.length, bytes.count)
+    expectEqual(contents.log.generation, 7)
   }
 
   @Test func aLogThatWasReadGoesOn() throws {
     var (bytes, _) = Self.file(snapshot: [1])
     var log = try RecordLog.read(bytes).log
     log.append([9, 9], to: &bytes)
-    #expect(try RecordLog.read(bytes).recovered.records == Self.records + [[9, 9]])
+    try expectEqual(RecordLog.read(bytes).recovered.records, Self.records + [[9, 9]])
   }
 
   @Test func aTornTailIsCutAtEveryByte() throws {
@@ -54,10 +57,11 @@ import Testing
     for length in RecordLog.headerLength..<bytes.count {
       let contents = try RecordLog.read(Array(bytes[..<length]))
       let whole = ends.last { $0 <= length }!
-      #expect(contents.log.length == whole && contents.tornBytes == length - whole)
+      expectEqual(contents.log.length, whole)
+      expectEqual(contents.tornBytes, length - whole)
       // The snapshot and its mark are the first entries.
       let records = max(0, ends.firstIndex(of: whole)! - 2)
-      #expect(contents.recovered.records == Array(Self.records.prefix(records)))
+      expectEqual(contents.recovered.records, Array(Self.records.prefix(records)))
     }
   }
 
@@ -69,7 +73,7 @@ import Testing
       for tail in [[UInt8](repeating: 0, count: 64), noise] {
         let contents = try RecordLog.read(bytes[..<length] + tail)
         let count = length == bytes.count ? 4 : 3
-        #expect(contents.recovered.records == Array(Self.records.prefix(count)))
+        expectEqual(contents.recovered.records, Array(Self.records.prefix(count)))
       }
     }
   }
@@ -87,9 +91,9 @@ import Testing
         changed[offset] ^= bits
         let start = ends.last { $0 <= offset }!
         let mark = marks.first { $0 > offset }!
-        #expect(
-          damage(of: changed)
-            == "the entry at byte \(start) is damaged, and all before byte \(mark) was durable")
+        expectEqual(
+          damage(of: changed),
+          "the entry at byte \(start) is damaged, and all before byte \(mark) was durable")
       }
     }
   }
@@ -104,8 +108,9 @@ import Testing
     let start = synced + RecordLog.entryHeaderLength + Self.records[0].count
     for offset in start..<start + RecordLog.entryHeaderLength { bytes[offset] = 0 }
     let contents = try RecordLog.read(bytes)
-    #expect(contents.recovered.records == [[1], [2], Self.records[0]])
-    #expect(contents.log.length == start && contents.tornBytes == bytes.count - start)
+    expectEqual(contents.recovered.records, [[1], [2], Self.records[0]])
+    expectEqual(contents.log.length, start)
+    expectEqual(contents.tornBytes, bytes.count - start)
   }
 
   /// A file of the format without marks, which earlier versions wrote.
@@ -125,11 +130,11 @@ import Testing
     var log = contents.log
     log.markSynced(in: &file)
     log.append([9], to: &file)
-    #expect(file == bytes(Self.records + [[9]]))
+    expectEqual(file, bytes(Self.records + [[9]]))
     file[RecordLog.headerLength] ^= 1
-    #expect(damage(of: file)?.contains("is damaged, and an entry at byte 41 follows that is whole") == true)
+    expectEqual(damage(of: file)?.contains("is damaged, and an entry at byte 41 follows that is whole"), true)
     contents = try RecordLog.read(bytes([]))
-    #expect(contents.recovered == RecoveredStorage())
+    expectEqual(contents.recovered, RecoveredStorage())
   }
 
   @Test func aByteThatIsFlippedInTheLastEntryIsCutAsATornOne() throws {
@@ -137,7 +142,7 @@ import Testing
     for offset in ends[3]..<bytes.count {
       var changed = bytes
       changed[offset] ^= 0x10
-      #expect(try RecordLog.read(changed).recovered.records == Array(Self.records.dropLast()))
+      try expectEqual(RecordLog.read(changed).recovered.records, Array(Self.records.dropLast()))
     }
   }
 
@@ -145,14 +150,14 @@ import Testing
     let (bytes, ends) = Self.file()
     // A whole entry is missing: the rest is whole, but not in its place.
     let shortened = Array(bytes[..<ends[1]]) + Array(bytes[ends[2]...])
-    #expect(try RecordLog.read(shortened).recovered.records == [Self.records[0]])
+    try expectEqual(RecordLog.read(shortened).recovered.records, [Self.records[0]])
     // Zeroes in place of an entry, as from a block that was never written.
     var changed = bytes
     for offset in ends[0]..<ends[1] { changed[offset] = 0 }
     #expect(try RecordLog.read(changed).recovered.records.isEmpty)
     var log = try RecordLog.read(bytes).log
     log.markSynced(in: &changed)
-    #expect(damage(of: changed)?.contains("is damaged, and all before byte \(ends[4]) was durable") == true)
+    expectEqual(damage(of: changed)?.contains("is damaged, and all before byte \(ends[4]) was durable"), true)
   }
 
   /// A record may hold a log, as a snapshot that is sent in pieces does.
@@ -160,22 +165,24 @@ import Testing
     let (inner, _) = Self.file()
     let (bytes, ends) = Self.file([[1], inner + inner])
     for length in ends[1]..<bytes.count {
-      #expect(try RecordLog.read(Array(bytes[..<length])).recovered.records == [[1]])
+      try expectEqual(RecordLog.read(Array(bytes[..<length])).recovered.records, [[1]])
     }
     // Nor are the old bytes of an earlier generation behind the end.
     let (old, _) = Self.file(generation: 6)
     let (new, newEnds) = Self.file(Array(Self.records.prefix(1)), generation: 8)
     let contents = try RecordLog.read(new + Array(old[newEnds[1]...]))
-    #expect(contents.recovered.records == [Self.records[0]])
+    expectEqual(contents.recovered.records, [Self.records[0]])
   }
 
   @Test func aFileWithoutAValidHeaderIsAnErrorInWords() {
     let (bytes, _) = Self.file()
-    #expect(damage(of: []) == "it is empty")
-    #expect(damage(of: Array("hello, world, this is text".utf8)) == "it does not begin with EDDYLOG2")
-    for length in 1..<8 { #expect(damage(of: Array(bytes[..<length])) == "it does not begin with EDDYLOG2") }
+    expectEqual(damage(of: []), "it is empty")
+    expectEqual(damage(of: Array("hello, world, this is text".utf8)), "it does not begin with EDDYLOG2")
+    for length in 1..<8 {
+      expectEqual(damage(of: Array(bytes[..<length])), "it does not begin with EDDYLOG2")
+    }
     for length in 8..<RecordLog.headerLength {
-      #expect(damage(of: Array(bytes[..<length])) == "its header is cut off")
+      expectEqual(damage(of: Array(bytes[..<length])), "its header is cut off")
     }
     for offset in 0..<RecordLog.headerLength {
       var changed = bytes
@@ -200,18 +207,18 @@ import Testing
 
   @Test func anEntryHasTheBytesOfTheDescription() {
     let (bytes, ends) = Self.file(snapshot: [5, 6])
-    #expect(Array(bytes[ends[0]..<ends[1]]) == entry(2, [5, 6], at: ends[0], generation: 7))
-    #expect(Array(bytes[ends[1]..<ends[2]]) == entry(3, [], at: ends[1], generation: 7))
-    #expect(Array(bytes[ends[2]..<ends[3]]) == entry(1, Self.records[0], at: ends[2], generation: 7))
+    expectEqual(Array(bytes[ends[0]..<ends[1]]), entry(2, [5, 6], at: ends[0], generation: 7))
+    expectEqual(Array(bytes[ends[1]..<ends[2]]), entry(3, [], at: ends[1], generation: 7))
+    expectEqual(Array(bytes[ends[2]..<ends[3]]), entry(1, Self.records[0], at: ends[2], generation: 7))
   }
 
   @Test func aSnapshotBehindRecordsIsAnError() throws {
     let (bytes, _) = Self.file()
     let late = bytes + entry(2, [1], at: bytes.count, generation: 7)
-    #expect(damage(of: late) == "it has a snapshot at byte \(bytes.count), behind other entries")
+    expectEqual(damage(of: late), "it has a snapshot at byte \(bytes.count), behind other entries")
     // A kind that does not exist is an entry that is not whole.
     let unknown = bytes + entry(4, [1], at: bytes.count, generation: 7)
-    #expect(try RecordLog.read(unknown).recovered.records == Self.records)
+    try expectEqual(RecordLog.read(unknown).recovered.records, Self.records)
   }
 
   /// Random records, cut or changed at random: what is read is a prefix of what was written, or an error.
@@ -227,7 +234,7 @@ import Testing
         bytes[random.below(bytes.count)] ^= 1 << UInt8(random.below(8))
       }
       guard let contents = try? RecordLog.read(bytes) else { continue }
-      #expect(contents.recovered.snapshot == nil)
+      expectEqual(contents.recovered.snapshot, nil)
       #expect(records.starts(with: contents.recovered.records))
     }
   }

@@ -5,6 +5,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -30,16 +31,16 @@ import Testing
   }
 
   @Test func appendsThatAreLostAfterTheLastTransactionAreFoundByFinalReadsOnly() throws {
-    #expect(try run("txn-list-append", finalReads: false).results.validity == .valid)
+    try expectEqual(run("txn-list-append", finalReads: false).results.validity, .valid)
     let outcome = try run("txn-list-append", finalReads: true)
-    #expect(outcome.results.validity == .invalid)
+    expectEqual(outcome.results.validity, .invalid)
     #expect(outcome.results.workload.anomalies.map(\.name).contains("lost-append"))
     let finals = outcome.run.history.operations.filter { $0.isFinal && $0.kind == .ok }
     #expect(!finals.isEmpty && finals.allSatisfy { $0.time >= .zero + .seconds(15) })
   }
 
   @Test func registersThatAreLostAfterTheLastTransactionAreFoundByFinalReadsOnly() throws {
-    #expect(try run("txn-rw-register", finalReads: false).results.validity == .valid)
-    #expect(try run("txn-rw-register", finalReads: true).results.validity == .invalid)
+    try expectEqual(run("txn-rw-register", finalReads: false).results.validity, .valid)
+    try expectEqual(run("txn-rw-register", finalReads: true).results.validity, .invalid)
   }
 }

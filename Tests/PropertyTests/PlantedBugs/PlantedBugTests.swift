@@ -5,6 +5,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -160,17 +161,17 @@ import Testing
     var shrinker = Shrinker { symptom($0) == whole }
     let smallest = shrinker.shrink(plan)
     let outcome = try #require(smallest.run { _ in design.make() })
-    #expect(outcome.symptom == whole)
+    expectEqual(outcome.symptom, whole)
     #expect(smallest.options.nodes.count <= 5)
     #expect(outcome.run.progress.invoked - smallest.options.concurrency <= 10)
-    #expect(outcome.results.anomalies.first?.operations.isEmpty == false)
+    expectEqual(outcome.results.anomalies.first?.operations.isEmpty, false)
   }
 
   @Test(arguments: right.prefix(1))
   func aDesignWithoutTheMistakeIsValid(design: Design) throws {
     for seed in 1...6 as ClosedRange<UInt64> {
       let outcome = try #require(design.plan(seed: seed).run { _ in design.make() })
-      #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")
+      expectEqual(outcome.symptom, nil, "seed \(seed): \(outcome.results.consoleText)")
     }
   }
 

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -61,37 +62,38 @@ import Testing
 
   @Test func aSendIsCompletedByItsOffset() throws {
     var talk = talk()
-    #expect(talk.invoke("send", #"[["send","7",3]]"#) == #"send {"key":"7","msg":3}"#)
-    #expect(
-      try talk.receive(#"{"type":"send_ok","offset":12,"in_reply_to":1}"#) == #"ok [["send","7",[12,3]]]"#)
+    expectEqual(talk.invoke("send", #"[["send","7",3]]"#), #"send {"key":"7","msg":3}"#)
+    try expectEqual(
+      talk.receive(#"{"type":"send_ok","offset":12,"in_reply_to":1}"#), #"ok [["send","7",[12,3]]]"#)
   }
 
   /// Maelstrom's client asks as well, and does not use the answer.
   @Test(arguments: [(KafkaStart.beginning, 0), (.committed, 5)])
   func anAssignAsksForTheCommittedOffsets(start: KafkaStart, offset: Int) throws {
     var talk = talk(start)
-    #expect(talk.invoke("assign", #"["3","1"]"#) == #"list_committed_offsets {"keys":["3","1"]}"#)
-    #expect(try talk.receive(#"{"type":"list_committed_offsets_ok","offsets":{"1":5}}"#) == #"ok ["3","1"]"#)
-    #expect(talk.invoke("poll", #"[["poll"]]"#) == #"poll {"offsets":{"1":\#(offset),"3":0}}"#)
+    expectEqual(talk.invoke("assign", #"["3","1"]"#), #"list_committed_offsets {"keys":["3","1"]}"#)
+    try expectEqual(
+      talk.receive(#"{"type":"list_committed_offsets_ok","offsets":{"1":5}}"#), #"ok ["3","1"]"#)
+    expectEqual(talk.invoke("poll", #"[["poll"]]"#), #"poll {"offsets":{"1":\#(offset),"3":0}}"#)
   }
 
   /// The last offset that an integer holds: there is none to poll from next.
   @Test func aRecordThatNoneCanFollowIsIndefinite() throws {
     var talk = talk()
-    #expect(talk.invoke("poll", #"[["poll"]]"#) == #"poll {"offsets":{}}"#)
+    expectEqual(talk.invoke("poll", #"[["poll"]]"#), #"poll {"offsets":{}}"#)
     let last = "9223372036854775807"
-    #expect(try talk.receive(#"{"type":"poll_ok","msgs":{"1":[[\#(last),1]]}}"#) == "info malformed-reply")
+    try expectEqual(talk.receive(#"{"type":"poll_ok","msgs":{"1":[[\#(last),1]]}}"#), "info malformed-reply")
   }
 
   @Test func aPollIsFollowedByACommitAndMovesOn() throws {
     var talk = talk()
     _ = talk.invoke("assign", #"["1"]"#)
     _ = try talk.receive(#"{"type":"list_committed_offsets_ok","offsets":{}}"#)
-    #expect(talk.invoke("poll", #"[["poll"]]"#) == #"poll {"offsets":{"1":0}}"#)
+    expectEqual(talk.invoke("poll", #"[["poll"]]"#), #"poll {"offsets":{"1":0}}"#)
     let commit = try talk.receive(#"{"type":"poll_ok","msgs":{"1":[[0,9],[4,8]]}}"#)
-    #expect(commit == #"commit_offsets {"offsets":{"1":4}}"#)
-    #expect(try talk.receive(#"{"type":"commit_offsets_ok"}"#) == #"ok [["poll",{"1":[[0,9],[4,8]]}]]"#)
-    #expect(talk.invoke("poll", #"[["poll"]]"#) == #"poll {"offsets":{"1":5}}"#)
+    expectEqual(commit, #"commit_offsets {"offsets":{"1":4}}"#)
+    try expectEqual(talk.receive(#"{"type":"commit_offsets_ok"}"#), #"ok [["poll",{"1":[[0,9],[4,8]]}]]"#)
+    expectEqual(talk.invoke("poll", #"[["poll"]]"#), #"poll {"offsets":{"1":5}}"#)
   }
 
   /// The client does not see the error with which the operation fails.
@@ -101,18 +103,18 @@ import Testing
     _ = try talk.receive(#"{"type":"list_committed_offsets_ok","offsets":{}}"#)
     _ = talk.invoke("poll", #"[["poll"]]"#)
     #expect(try talk.receive(#"{"type":"poll_ok","msgs":{"1":[[0,9]]}}"#).hasPrefix("commit_offsets"))
-    #expect(talk.invoke("poll", #"[["poll"]]"#) == #"poll {"offsets":{"1":0}}"#)
+    expectEqual(talk.invoke("poll", #"[["poll"]]"#), #"poll {"offsets":{"1":0}}"#)
   }
 
   @Test func anEmptyPollCommitsNothing() throws {
     var talk = talk()
-    #expect(talk.invoke("poll", #"[["poll"]]"#) == #"poll {"offsets":{}}"#)
-    #expect(try talk.receive(#"{"type":"poll_ok","msgs":{}}"#) == #"ok [["poll",{}]]"#)
-    #expect(talk.invoke("poll", #"[["poll"]]"#) == #"poll {"offsets":{}}"#)
-    #expect(try talk.receive(#"{"type":"poll_ok","msgs":{"1":[]}}"#) == #"ok [["poll",{"1":[]}]]"#)
+    expectEqual(talk.invoke("poll", #"[["poll"]]"#), #"poll {"offsets":{}}"#)
+    try expectEqual(talk.receive(#"{"type":"poll_ok","msgs":{}}"#), #"ok [["poll",{}]]"#)
+    expectEqual(talk.invoke("poll", #"[["poll"]]"#), #"poll {"offsets":{}}"#)
+    try expectEqual(talk.receive(#"{"type":"poll_ok","msgs":{"1":[]}}"#), #"ok [["poll",{"1":[]}]]"#)
     // As Go writes a slice that was never assigned.
-    #expect(talk.invoke("poll", #"[["poll"]]"#) == #"poll {"offsets":{"1":0}}"#)
-    #expect(try talk.receive(#"{"type":"poll_ok","msgs":{"1":null}}"#) == #"ok [["poll",{"1":null}]]"#)
+    expectEqual(talk.invoke("poll", #"[["poll"]]"#), #"poll {"offsets":{"1":0}}"#)
+    try expectEqual(talk.receive(#"{"type":"poll_ok","msgs":{"1":null}}"#), #"ok [["poll",{"1":null}]]"#)
   }
 
   @Test func keysThatStayAssignedKeepTheirPlace() throws {
@@ -121,18 +123,18 @@ import Testing
     _ = try talk.receive(#"{"type":"list_committed_offsets_ok","offsets":{"1":7}}"#)
     _ = talk.invoke("assign", #"["1","2"]"#)
     _ = try talk.receive(#"{"type":"list_committed_offsets_ok","offsets":{"1":9,"2":9}}"#)
-    #expect(talk.invoke("poll", #"[["poll"]]"#) == #"poll {"offsets":{"1":7,"2":9}}"#)
+    expectEqual(talk.invoke("poll", #"[["poll"]]"#), #"poll {"offsets":{"1":7,"2":9}}"#)
   }
 
   @Test func afterRecoveryAnAssignStartsAtTheBeginning() {
     var talk = talk()
-    #expect(talk.invoke("assign", #"["1","2"]"#, isFinal: true) == #"ok ["1","2"]"#)
-    #expect(talk.invoke("poll", #"[["poll"]]"#, isFinal: true) == #"poll {"offsets":{"1":0,"2":0}}"#)
+    expectEqual(talk.invoke("assign", #"["1","2"]"#, isFinal: true), #"ok ["1","2"]"#)
+    expectEqual(talk.invoke("poll", #"[["poll"]]"#, isFinal: true), #"poll {"offsets":{"1":0,"2":0}}"#)
   }
 
   @Test func aCrashEndsTheProcess() {
     var talk = talk()
-    #expect(talk.invoke("crash") == "info crash")
+    expectEqual(talk.invoke("crash"), "info crash")
   }
 
   @Test func onlyAnAssignCanBeTakenAsFailed() {
@@ -162,7 +164,7 @@ import Testing
   func aReplyThatBreaksTheSchemaIsIndefinite(function: String, value: String, reply: String) throws {
     var talk = talk()
     _ = talk.invoke(function, value)
-    #expect(try talk.receive(reply) == "info malformed-reply")
+    try expectEqual(talk.receive(reply), "info malformed-reply")
   }
 }
 
@@ -172,6 +174,6 @@ import Testing
     (#"[["poll",{"1":[[],[5]]}],["poll"]]"#, 2), ("[]", 0),
   ])
   func shortOnesAreRead(_ text: String, count: Int) {
-    #expect(KafkaMicroOperation.list(text.json).count == count)
+    expectEqual(KafkaMicroOperation.list(text.json).count, count)
   }
 }

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
+import Expectations
 import HistoryScripts
 import TestThreads
 import Testing
@@ -76,9 +77,9 @@ import Testing
     }
     complete("send", #"[["send","9",[5,1]]]"#)
     complete("send", #"[["send","8",[2,1]]]"#)
-    #expect(assigns() == [#"["0"]"#, #"["8","9","0"]"#])
+    expectEqual(assigns(), [#"["0"]"#, #"["8","9","0"]"#])
     complete("poll", #"[["poll",{"9":[[4,1],[5,1]],"8":[[1,1]]}]]"#)
-    #expect(assigns() == [#"["0"]"#, #"["8","0"]"#])
+    expectEqual(assigns(), [#"["0"]"#, #"["8","0"]"#])
   }
 
   // MARK: - After recovery
@@ -110,15 +111,15 @@ import Testing
           time: now, process: .client(0), kind: .ok, function: "poll", value: #"[["poll",\#(records)]]"#.json)
       )
     }
-    #expect(next() == "crash ")
-    #expect(next() == #"assign ["9","10"]"#)
-    #expect(next() == #"poll [["poll"]]"#)
+    expectEqual(next(), "crash ")
+    expectEqual(next(), #"assign ["9","10"]"#)
+    expectEqual(next(), #"poll [["poll"]]"#)
     poll(#"{"9":[[0,1],[3,1]]}"#)
-    #expect(next() == #"poll [["poll"]]"#)
+    expectEqual(next(), #"poll [["poll"]]"#)
     poll(#"{"10":[[2,0],[4,0]]}"#)
-    #expect(next() == #"poll [["poll"]]"#)
+    expectEqual(next(), #"poll [["poll"]]"#)
     poll(#"{"10":[[5,1]]}"#)
-    #expect(next() == nil)
+    expectEqual(next(), nil)
   }
 
   @Test func pollsGoOnForTenSecondsAtMost() throws {
@@ -148,12 +149,12 @@ import Testing
       final.observe(
         Operation(time: .zero, process: .client(0), kind: kind, function: "poll", value: value.json))
     }
-    #expect((0..<3).compactMap { _ in next(at: .zero) }.last == #"poll [["poll"]]"#)
+    expectEqual((0..<3).compactMap { _ in next(at: .zero) }.last, #"poll [["poll"]]"#)
     end(.ok, #"[["poll",{"2":[[0,1]]}]]"#)
-    #expect(next(at: .zero) == #"poll [["poll"]]"#)
+    expectEqual(next(at: .zero), #"poll [["poll"]]"#)
     end(.info, #"[["poll"]]"#)
-    #expect(next(at: .zero + .seconds(5)) == #"assign ["1"]"#)
-    #expect(next(at: .zero + .seconds(5)) == #"poll [["poll"]]"#)
+    expectEqual(next(at: .zero + .seconds(5)), #"assign ["1"]"#)
+    expectEqual(next(at: .zero + .seconds(5)), #"poll [["poll"]]"#)
   }
 
   /// A slow node is not cut off, and one that makes up records is.

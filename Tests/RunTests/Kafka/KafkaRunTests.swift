@@ -5,6 +5,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import HistoryScripts
 import Skipping
 import TestThreads
@@ -17,14 +18,14 @@ import Testing
       workload: "kafka", nodes: TestOptions.nodeNames(nodes), concurrency: 2 * nodes, timeLimit: .seconds(10),
       rate: 100, latency: Latency(mean: 20, distribution: .exponential), seed: seed)
     let outcome = try #require(SimulationPlan(options).run { _ in ToyLog(design) })
-    #expect(outcome.run.phase == .finished)
+    expectEqual(outcome.run.phase, .finished)
     return outcome
   }
 
   @Test func oneNodeThatGivesOutAllOffsetsIsRight() throws {
     let outcome = try run(.leader)
-    #expect(outcome.results.validity == .valid, "\(outcome.results.consoleText)")
-    #expect(outcome.results.stats.details["by-f"]?["send"]?["valid?"] == true)
+    expectEqual(outcome.results.validity, .valid, "\(outcome.results.consoleText)")
+    expectEqual(outcome.results.stats.details["by-f"]?["send"]?["valid?"], true)
     let history = outcome.run.history.operations
     #expect(history.contains { $0.function == "assign" && $0.isFinal })
     #expect(history.contains { $0.function == "poll" && $0.isFinal && $0.kind == .ok })
@@ -42,7 +43,7 @@ import Testing
   @Test(arguments: wrongDesigns)
   func aWrongDesignIsInvalid(mistake: String, design: ToyLog.Design, anomaly: String) throws {
     let results = try run(design).results
-    #expect(results.workload.validity == .invalid)
+    expectEqual(results.workload.validity, .invalid)
     #expect(results.workload.names.contains(anomaly))
   }
 
@@ -65,7 +66,7 @@ import Testing
     var shrinker = Shrinker { shown($0) == whole }
     let smallest = shrinker.shrink(failing)
     let outcome = try #require(smallest.run { _ in ToyLog(design) })
-    #expect(outcome.symptom == whole)
+    expectEqual(outcome.symptom, whole)
     #expect(smallest.options.nodes.count <= 5)
     #expect(outcome.run.history.operations.count { $0.kind == .invoke && !$0.isFinal } <= 15)
   }
@@ -81,11 +82,11 @@ import Testing
     let run = try #require(SimulationPlan(options).run { _ in ToyLog(.leader) }).run
     let crashes = run.history.operations.count { $0.function == "crash" && $0.kind == .info }
     #expect(crashes > 0)
-    #expect(run.progress.crashed == crashes)
+    expectEqual(run.progress.crashed, crashes)
   }
 
   @Test func theSameSeedGivesTheSameRun() throws {
-    #expect(try run(.leader).digest == run(.leader).digest)
+    try expectEqual(run(.leader).digest, run(.leader).digest)
   }
 
   @Suite(.long) struct Long {

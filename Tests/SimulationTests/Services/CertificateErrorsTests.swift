@@ -1,4 +1,5 @@
 import EddyHistory
+import Expectations
 import TestThreads
 import Testing
 
@@ -23,9 +24,9 @@ import Testing
   func `the hint names the service and both dates`(line: String) throws {
     let text = try #require(hint(line))
     #expect(text.hasPrefix("web "))
-    #expect(text.contains("2026-01-01 00:00 UTC"))
-    #expect(text.contains("--date 1800000060"))
-    #expect(hint(line, date: 1_800_000_060) == nil)
+    expectContains(text, "2026-01-01 00:00 UTC")
+    expectContains(text, "--date 1800000060")
+    expectEqual(hint(line, date: 1_800_000_060), nil)
   }
 
   @Test(arguments: [
@@ -33,6 +34,6 @@ import Testing
     "The token is not yet valid", "[SSL] certificate verify failed: self-signed certificate",
   ])
   func `other errors get no hint`(line: String) {
-    #expect(hint(line) == nil)
+    expectEqual(hint(line), nil)
   }
 }

@@ -4,6 +4,7 @@ import EddyRun
 import EddyServices
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -38,21 +39,21 @@ import Testing
     var project = makeProject(call, "ps --services")
     project.test.composition.services[1].restart = .always
     let result = try run(project, faults: ["kill db 0.1..0.2", "kill db,api 3..4"])
-    #expect(starts(of: 1, in: result) == [0])
-    #expect(result.hosts.replies == [ControlReply(), ControlReply(stdout: "client\napi\n")])
-    #expect(result.outcome.results.validity == .valid)
-    #expect(result.outcome.run.faultNumbers == [0, nil, 1])
+    expectEqual(starts(of: 1, in: result), [0])
+    expectEqual(result.hosts.replies, [ControlReply(), ControlReply(stdout: "client\napi\n")])
+    expectEqual(result.outcome.results.validity, .valid)
+    expectEqual(result.outcome.run.faultNumbers, [0, nil, 1])
   }
 
   @Test func anActionAndAFaultOfTheSameKindKeepTheirOwnIntervals() throws {
     let result = try run(makeProject("kill db", "start db"), faults: ["kill db 0.5..5"])
     let faults = result.outcome.run.history.faults
     let ends: [Instant?] = [Instant.zero + .seconds(5), Instant.zero + .seconds(2)]
-    #expect(faults.map(\.record.isByTest) == [false, true])
-    #expect(faults.map(\.end) == ends)
-    #expect(starts(of: 1, in: result) == [5])
+    expectEqual(faults.map(\.record.isByTest), [false, true])
+    expectEqual(faults.map(\.end), ends)
+    expectEqual(starts(of: 1, in: result), [5])
     let actions: [String] = result.outcome.run.testRecord.observations.compactMap(\.action)
-    #expect(actions == ["eddy-ctl kill db", "eddy-ctl start db"])
+    expectEqual(actions, ["eddy-ctl kill db", "eddy-ctl start db"])
   }
 
   @Test(arguments: [("stop", "kill"), ("stop", "pause"), ("pause", "pause")])
@@ -70,8 +71,8 @@ import Testing
     }
     let result = try run(project)
     let expected: [Int] = call == "restart db" ? [2] : []
-    #expect(starts(of: 2, in: result) == expected)
-    #expect(result.hosts.replies == [ControlReply()])
+    expectEqual(starts(of: 2, in: result), expected)
+    expectEqual(result.hosts.replies, [ControlReply()])
   }
 
   @Test func aFaultOfTheTestNeedsAnEffect() throws {
@@ -82,8 +83,8 @@ import Testing
   @Test func onlyUnpauseEndsAPauseOfTheTest() throws {
     let result = try run(
       makeProject("pause", "unpause api", "ps -q --status paused"), faults: ["pause db 4..5"])
-    #expect(result.hosts.pausedNodes == [1])
-    #expect(result.hosts.replies.last == ControlReply(stdout: "db\n"))
+    expectEqual(result.hosts.pausedNodes, [1])
+    expectEqual(result.hosts.replies.last, ControlReply(stdout: "db\n"))
   }
 
   @Test func aCallProceedsIfTheStartupWaitsForItsCaller() throws {
@@ -97,7 +98,7 @@ import Testing
     let result = try run(project)
     let restart: Instant = try #require(result.hosts.startTimes[1]?.dropFirst().first)
     #expect(restart < Instant.zero + Duration.seconds(5))
-    #expect(result.outcome.results.validity == .valid)
+    expectEqual(result.outcome.results.validity, .valid)
   }
 
   @Test func aServiceThatNeverStartsGetsNoFaultAndNoResult() throws {
@@ -115,10 +116,10 @@ import Testing
     project.test.composition.onDemand = [1, 2]
     project.test.composition.services[2].dependencies = [.init(on: "db", .healthy)]
     let result = try run(project)
-    #expect(result.hosts.startTimes[1]?.count == 1)
-    #expect(starts(of: 1, in: result) == [1])
-    #expect(starts(of: 2, in: result) == [2])
-    #expect(result.hosts.replies == [ControlReply()])
+    expectEqual(result.hosts.startTimes[1]?.count, 1)
+    expectEqual(starts(of: 1, in: result), [1])
+    expectEqual(starts(of: 2, in: result), [2])
+    expectEqual(result.hosts.replies, [ControlReply()])
   }
 
   @Test(arguments: [("up --wait db", "db is unhealthy"), ("up --wait --wait-timeout 1 db", "--wait-timeout")])
@@ -136,20 +137,20 @@ import Testing
     project.programs["first_a"] = [first]
     project.test.composition.templates[0].commands.append(.init(.first, service: 0, path: "first_a"))
     let result = try run(project)
-    #expect(starts(of: 1, in: result) == [1])
-    #expect(result.outcome.run.history.faults.map(\.start) == [Instant.zero])
+    expectEqual(starts(of: 1, in: result), [1])
+    expectEqual(result.outcome.run.history.faults.map(\.start), [Instant.zero])
   }
 
   @Test func healEndsFaultsButStartsNoStoppedService() throws {
     let result = try run(makeProject("stop api", "fault partition db|client", "fault kill db", "heal"))
     let healed = Instant.zero + .seconds(4)
-    #expect(result.outcome.run.history.faults.map(\.end) == [nil, healed, healed])
-    #expect(starts(of: 1, in: result) == [4])
+    expectEqual(result.outcome.run.history.faults.map(\.end), [nil, healed, healed])
+    expectEqual(starts(of: 1, in: result), [4])
   }
 
   @Test func aKilledCommandLeavesNoServiceStopped() throws {
     let result = try run(makeProject("stop db"), faults: ["kill client 2..3"])
-    #expect(starts(of: 1, in: result) == [2])
+    expectEqual(starts(of: 1, in: result), [2])
   }
 
   @Test(arguments: [
@@ -161,7 +162,7 @@ import Testing
   ])
   func aWrongCallFailsAndChangesNothing(call: String, words: String) throws {
     let result = try run(makeProject(call))
-    #expect(result.hosts.replies.map(\.code) == [1])
+    expectEqual(result.hosts.replies.map(\.code), [1])
     #expect(result.outcome.isUnknown(because: words))
     #expect(result.outcome.run.history.faults.isEmpty)
   }
@@ -179,8 +180,8 @@ import Testing
     project.test.obtainable = ControlNeed.allCases
     project.test.composition.groups = [ServiceGroup(name: "spare", nodes: [], profiles: ["x"])]
     let result = try run(project)
-    #expect(result.outcome.unmetNeed?.need == ControlNeed(rawValue: need))
-    #expect(result.hosts.replies.count == (need.isEmpty ? 1 : 0))
+    expectEqual(result.outcome.unmetNeed?.need, ControlNeed(rawValue: need))
+    expectEqual(result.hosts.replies.count, need.isEmpty ? 1 : 0)
     #expect(need.isEmpty || result.outcome.run.history.faults.isEmpty)
   }
 
@@ -188,17 +189,17 @@ import Testing
     let result = try run(makeProject("fault kill leader", "exec db true"))
     let gaps: [Evidence.Item] = result.outcome.results.evidence.items.filter { $0.leavesRunUnknown }
     let needs: [String] = gaps.map { $0.need.rawValue }
-    #expect(needs == ["run", "every-run"])
+    expectEqual(needs, ["run", "every-run"])
   }
 
   @Test func signalsAndFlagsWithoutAnEffectGetAWarning() throws {
     let result = try run(makeProject("-f a -p b --env-file c stop db", "kill -s HUP db", "kill db"))
     let lost = ControlReply(stderr: "eddy-ctl: had no effect on db, which was not running\n")
-    #expect(result.hosts.replies == [ControlReply(), lost, lost])
+    expectEqual(result.hosts.replies, [ControlReply(), lost, lost])
     for words in ["--file has no", "--project-name has no", "--env-file has no", "HUP db` had no effect"] {
       #expect(result.outcome.warns(of: words))
     }
-    #expect(result.outcome.results.validity == .valid)
+    expectEqual(result.outcome.results.validity, .valid)
   }
 
   @Test func aSignalThatPID1IgnoresGetsAWarning() throws {
@@ -212,14 +213,14 @@ import Testing
     project.programs["api"] = [dying, .endless]
     project.test.composition.services[2].restart = .onFailure(limit: nil)
     let result = try run(project)
-    #expect(result.hosts.startTimes[2]?.count == (signal == 11 ? 1 : 2))
+    expectEqual(result.hosts.startTimes[2]?.count, signal == 11 ? 1 : 2)
   }
 
   @Test func flagsAreReadAsByDockerCompose() throws {
     let removal = try ControlCommand(["-f", "a.yaml", "--profile=x", "rm", "db", "-fsv"])
     #expect(removal.operands == ["db"] && removal.profiles == ["x"] && removal.has(.stop))
-    #expect(try ControlCommand(["stop", "-t5"]).timeout == Duration.seconds(5))
-    #expect(try ControlCommand(["up", "--help"]).verb == .help)
+    try expectEqual(ControlCommand(["stop", "-t5"]).timeout, Duration.seconds(5))
+    try expectEqual(ControlCommand(["up", "--help"]).verb, .help)
   }
 
   @Test func servicesStopBeforeTheirDependencies() throws {
@@ -228,6 +229,6 @@ import Testing
     let command = try ControlCommand(["stop"])
     let steps = composition.steps(
       of: command, on: try composition.targets(of: command, caller: 0), restartable: [])
-    #expect(steps == [ControlStep(.stop, [2]), ControlStep(.stop, [1])])
+    expectEqual(steps, [ControlStep(.stop, [2]), ControlStep(.stop, [1])])
   }
 }

@@ -5,6 +5,7 @@ import EddyServices
 import EddySimulation
 import EddyTiming
 import EddyVirtualKernel
+import Expectations
 import TestThreads
 import Testing
 
@@ -78,10 +79,11 @@ struct FakeShop {
     shop.services[api].previous?.allowsRollback = true
     let original = try shop.run("recreate db 1..2")
     let rerun = try shop.run("recreate db 1..2", keepsContainers: true)
-    #expect(rerun.outcome.run.faultNumbers == original.outcome.run.faultNumbers)
-    #expect(rerun.hosts.startTimes == original.hosts.startTimes && rerun.validity == original.validity)
+    expectEqual(rerun.outcome.run.faultNumbers, original.outcome.run.faultNumbers)
+    expectEqual(rerun.hosts.startTimes, original.hosts.startTimes)
+    expectEqual(rerun.validity, original.validity)
     #expect(rerun.hosts.versions.isEmpty && original.hosts.versions.count == 3)
-    #expect(rerun.hosts.network.number(of: db) == Hosts.number(of: db))
+    expectEqual(rerun.hosts.network.number(of: db), Hosts.number(of: db))
   }
   private static let ways = [
     "up -d --force-recreate api", "upgrade api", "fault recreate api", "fault", "rollout",
@@ -97,7 +99,7 @@ struct FakeShop {
   @Test func eachConditionHoldsItsServiceBackAtStartup() throws {
     let hosts = try FakeShop().run().hosts
     let times = [db, migrate, api, proxy].map { hosts.startTimes[$0] }
-    #expect(times == [0, 0, 1, 3].map { [Instant.zero + .seconds($0)] })
+    expectEqual(times, [0, 0, 1, 3].map { [Instant.zero + .seconds($0)] })
   }
 
   @Test(arguments: ways) func aDependentStopsBeforeANewContainerAndStartsOnceThatIsHealthy(way: String) throws
@@ -110,7 +112,7 @@ struct FakeShop {
     #expect(restart > start + 0.9 && stop.end.map { ($0 - .zero).milliseconds / 1000 } == restart)
     #expect(!stop.record.isInjected && result.validity == .valid && !result.codes.contains(1))
     let hasMoved = result.hosts.network.number(of: api) != Hosts.number(of: api)
-    #expect(hasMoved == way.hasPrefix("fault"))
+    expectEqual(hasMoved, way.hasPrefix("fault"))
   }
 
   @Test(arguments: ways, ["kill", "pause"]) func aNewContainerWaitsForItsDependency(
@@ -144,8 +146,8 @@ struct FakeShop {
     shop.declareUpgrade(of: migrate)
     shop.project.programs["migrate"] = [.exits(1), .exits()]
     let result = try shop.run(fault)
-    #expect(result.validity == verdict)
-    #expect(result.outcome.warns(of: "a fault may have disturbed it") == (verdict == .valid))
+    expectEqual(result.validity, verdict)
+    expectEqual(result.outcome.warns(of: "a fault may have disturbed it"), (verdict == .valid))
   }
 
   @Test(arguments: [("rollback", 0), ("rollback migrate", 1)])
@@ -154,7 +156,8 @@ struct FakeShop {
     shop.declareUpgrade(of: migrate, isManual: true)
     shop.project.programs["old-migrate"] = [.exits(), .exits(1)]
     let result = try shop.run()
-    #expect(result.codes == [0, 0, code] && result.validity == (code == 0 ? .valid : .invalid))
+    expectEqual(result.codes, [0, 0, code])
+    expectEqual(result.validity, code == 0 ? .valid : .invalid)
   }
 
   @Test(arguments: ["", "partition db|api 0..29"]) func waitAsksForTheCurrentHealth(
@@ -162,7 +165,7 @@ struct FakeShop {
   ) throws {
     var shop = FakeShop(["up --wait db"])
     shop.project.programs["check-db"] = [.exits(), .exits(1), .exits(1), .exits(1), .exits()]
-    #expect(try shop.run(faultWithoutEffect).codes == [1])
+    try expectEqual(shop.run(faultWithoutEffect).codes, [1])
   }
 
   @Test func aMigrationIsRetriedAfterAFaultOfAnUndeclaredPeer() throws {
@@ -171,7 +174,7 @@ struct FakeShop {
     shop.services[migrate].dependencies = []
     shop.project.programs["old-migrate"]?[0].packets = [(0.5, db)]
     shop.project.programs["migrate"] = [.exits(1), .exits()]
-    #expect(try shop.run("kill db 0.1..29").validity == .valid)
+    try expectEqual(shop.run("kill db 0.1..29").validity, .valid)
   }
 
   @Test(arguments: [
@@ -181,7 +184,7 @@ struct FakeShop {
     var shop = FakeShop()
     shop.declareUpgrade(of: migrate)
     shop.project.programs["migrate"] = [job]
-    #expect(try shop.run().validity == verdict)
+    try expectEqual(shop.run().validity, verdict)
   }
 
   @Test(arguments: ["", "recreate api 2..3"]) func aNewContainerWaitsForADependencyThatTheTestHasStopped(
@@ -191,12 +194,13 @@ struct FakeShop {
     if fault.isEmpty { shop.declareUpgrade(of: api) }
     let result = try shop.run(fault)
     #expect(try #require(result.starts(of: api).first) >= 20)
-    #expect(result.validity == .valid)
+    expectEqual(result.validity, .valid)
   }
 
   @Test func aDependentThatTheTestRestartsMeanwhileKeepsItsDependencysAddress() throws {
     let result = try FakeShop(["restart proxy"]).run("recreate api 0.5..5")
-    #expect(result.starts(of: proxy) == [1] && result.hosts.network.number(of: api) == Hosts.number(of: api))
+    expectEqual(result.starts(of: proxy), [1])
+    expectEqual(result.hosts.network.number(of: api), Hosts.number(of: api))
   }
 
   @Test(arguments: ["ps", "stop proxy"]) func theLastCommandWaitsForASlowMigration(call: String) throws {
@@ -215,13 +219,14 @@ struct FakeShop {
     shop.declareUpgrade(of: migrate)
     shop.project.programs["singleton_driver_a"]?[0].packets = [(1, proxy)]
     shop.project.programs["migrate"] = [FakeProgram(seconds: 1, code: 1, packets: [(0.5, db)]), .exits()]
-    #expect(try shop.run("partition \(sides) 0.1..29").validity == verdict)
+    try expectEqual(shop.run("partition \(sides) 0.1..29").validity, verdict)
   }
 
   @Test(arguments: [("ps", 60.0), ("up -d --no-deps api", 2)])
   func aTestCanGoOnWithoutADependencyOfARecreatedService(call: String, start: Double) throws {
     let result = try FakeShop(["stop db", call]).run("recreate api 1.2..1.5")
-    #expect(result.starts(of: api) == [start] && result.validity == .valid)
+    expectEqual(result.starts(of: api), [start])
+    expectEqual(result.validity, .valid)
   }
 
   @Test func aMigrationIsNotUpgradedWhileTheTestHasItsDatabaseStopped() throws {
@@ -237,7 +242,7 @@ struct FakeShop {
     if fault.isEmpty { shop.declareUpgrade(of: db) }
     shop.project.programs["migrate"] = [.exits(), .exits(1, after: 20), .exits()]
     shop.project.programs["migrate"]?[1].packets = [(0.5, db)]
-    #expect(try shop.run(fault).validity == .valid)
+    try expectEqual(shop.run(fault).validity, .valid)
   }
 
   @Test(arguments: ["stop", "pause", "down"], [true, false])
@@ -246,7 +251,7 @@ struct FakeShop {
     shop.declareUpgrade(of: migrate)
     if !hasFinished { shop.project.programs["migrate"] = [.endless] }
     let outcome = try shop.run().outcome
-    #expect(outcome.isUnknown(because: "migrate did not finish") == !hasFinished)
+    expectEqual(outcome.isUnknown(because: "migrate did not finish"), !hasFinished)
     #expect(outcome.run.now < outcome.run.origin + .seconds(100))
   }
 
@@ -258,7 +263,7 @@ struct FakeShop {
     for service in [db, migrate] {
       shop.services[service].files.mounts.append(.init(.memory, at: "/run"))
     }
-    #expect(try shop.run("kill db 0.1..0.2").validity == verdict)
+    try expectEqual(shop.run("kill db 0.1..0.2").validity, verdict)
   }
 
   @Test func aMigrationThatTheLastCommandStartsMustFinish() throws {
@@ -271,7 +276,7 @@ struct FakeShop {
     #expect(outcome.isUnknown(because: "migrate did not finish"))
     // The command's fault must not use up the migration's time.
     let pause = try #require(outcome.run.history.faults.last)
-    #expect(pause.end == pause.start + .seconds(1))
+    expectEqual(pause.end, pause.start + .seconds(1))
   }
 
   @Test func anEndlessMonitorDoesNotUseUpTheTimeOfAMigration() throws {
@@ -280,27 +285,28 @@ struct FakeShop {
     shop.project.programs["migrate"] = [.exits(after: 400)]
     shop.project.programs["anytime_b"] = [.endless]
     shop.project.test.composition.templates[0].commands.append(.init(.anytime, service: 0, path: "anytime_b"))
-    #expect(try shop.run().validity == .valid)
+    try expectEqual(shop.run().validity, .valid)
   }
 
   @Test func aRandomPauseShowsInPsAndDelaysAWait() throws {
     let result = try FakeShop(["ps -q --status paused", "up --wait --wait-timeout 2 db"]).run(
       "pause db 0.5..8")
-    #expect(result.hosts.replies.first?.stdout == "db\n" && result.codes == [0, 1])
+    expectEqual(result.hosts.replies.first?.stdout, "db\n")
+    expectEqual(result.codes, [0, 1])
   }
 
   @Test func aStopDoesNotUseUpTheWaitTimeout() throws {
     var shop = FakeShop(["up --force-recreate --wait --wait-timeout 3 db"])
     shop.project.programs["db"] = [FakeProgram(shutdown: 8)]
-    #expect(try shop.run().codes == [0])
+    try expectEqual(shop.run().codes, [0])
   }
 
   @Test func aPausedServiceCannotBeStarted() throws {
-    #expect(try FakeShop(["pause db", "start db", "up -d api"]).run().codes == [0, 1, 1])
+    try expectEqual(FakeShop(["pause db", "start db", "up -d api"]).run().codes, [0, 1, 1])
   }
 
   @Test func downRemovesTheDependentsToo() throws {
-    #expect(try FakeShop(["down migrate", "ps -aq"]).run().hosts.replies.last?.stdout == "client\ndb\n")
+    try expectEqual(FakeShop(["down migrate", "ps -aq"]).run().hosts.replies.last?.stdout, "client\ndb\n")
   }
 
   @Test(arguments: [
@@ -316,8 +322,9 @@ struct FakeShop {
       shop.services[node].files.mounts.append(mount)
     }
     let result = try shop.run()
-    #expect(result.hosts.wipedVolumes == wiped && result.codes == [0, 0])
-    #expect(result.outcome.warns(of: "still in use by api") == (call == "down -v proxy"))
+    expectEqual(result.hosts.wipedVolumes, wiped)
+    expectEqual(result.codes, [0, 0])
+    expectEqual(result.outcome.warns(of: "still in use by api"), (call == "down -v proxy"))
   }
 
   @Test func onlyAReplicaWhosePeersGotConnectionsCausesAWarning() throws {

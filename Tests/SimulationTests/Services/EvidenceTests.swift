@@ -4,6 +4,7 @@ import EddyRun
 import EddyServices
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -21,7 +22,7 @@ import Testing
 
   @Test func theExitOfASetupJobIsNoCheck() throws {
     var project = FakeProject(services: ["server", "job"], ["job": [.exits()]])
-    #expect(try project.run().results.validity == .valid)
+    try expectEqual(project.run().results.validity, .valid)
     project.test.composition.services[0].dependencies = [.init(on: "job", .completedSuccessfully)]
     #expect(try project.run().isUnknown(because: "nothing was checked"))
   }
@@ -38,7 +39,7 @@ import Testing
     #expect(try project.run().warns(of: "worker exited with code 0 \(time)"))
     project.test.composition.services[1].hasExplicitRestart = true
     let stillWarns: Bool = try project.run().warns(of: "worker exited")
-    #expect(stillWarns == (seconds > 0))
+    expectEqual(stillWarns, (seconds > 0))
   }
 
   @Test(arguments: [true, false]) func aServiceThatIsNeverHealthyAgainFails(hasTemplate: Bool) throws {
@@ -73,7 +74,8 @@ import Testing
   func aKillDoesNotHideADriverThatHangs(later: FakeProgram, isHidden: Bool) throws {
     let project = FakeProject(["serial_driver_a": [.exits(), later], "eventually_b": [.exits()]])
     let outcome = try project.run(["fault": "kill client 19..19.99"])
-    #expect(outcome.results.validity == .valid && outcome.warns(of: "may have hidden a hang") == isHidden)
+    expectEqual(outcome.results.validity, .valid)
+    expectEqual(outcome.warns(of: "may have hidden a hang"), isHidden)
   }
 
   @Test func oneSlowRunDoesNotExcuseALaterHang() throws {
@@ -107,7 +109,7 @@ import Testing
 
   @Test func aServiceThatCrashesAfterItsLastRestartFails() throws {
     let project = FakeProject(["client": [.endless, .exits(1, after: 1)]])
-    #expect(try project.run(["fault": "kill client 19.."]).results.validity == .invalid)
+    try expectEqual(project.run(["fault": "kill client 19.."]).results.validity, .invalid)
   }
 
   @Test(arguments: [
@@ -120,7 +122,7 @@ import Testing
     var project = FakeProject(
       services: ["client", "db", "job"], ["job": [.exits(after: 0)], "anytime_a": [.exits()]])
     for index in 0...2 { project.test.composition.services[index].sparedFrom = index == 0 ? .pause : .all }
-    #expect(try project.run().results.validity == .valid)
+    try expectEqual(project.run().results.validity, .valid)
     let outcome = try project.run(flags)
     #expect(
       outcome.isUnknown(because: words) && outcome.results.isIncomplete, "\(outcome.results.conclusion)")
@@ -129,7 +131,7 @@ import Testing
   @Test(arguments: [["without-faults": "0-99"], ["faults": "0"]])
   func faultsThatAreLeftOutOnPurposeAreNoGap(flags: [String: String]) throws {
     let project = FakeProject(["anytime_a": [.exits()]])
-    #expect(try project.run(flags.merging(["nemesis": "pause"]) { $1 }).results.validity == .valid)
+    try expectEqual(project.run(flags.merging(["nemesis": "pause"]) { $1 }).results.validity, .valid)
   }
 
   @Test func aSweepMakesUpForSomeGapsAndNotForOthers() {
@@ -145,8 +147,9 @@ import Testing
       return sum.gaps(isWhole: isWhole, needsCatalog: false).map(\.text)
     }
     #expect(gaps(.run, [0, 1]).isEmpty && gaps(.sweep, [1, 0]).isEmpty && gaps(.optional, [0, 0]).isEmpty)
-    #expect(gaps(.run, [0, 0]).count == 1 && gaps(.sweep, [0, 0]).count == 1)
-    #expect(gaps(.everyRun, [1, 0, 1]) == ["in seed 1, it is missing."])
+    expectEqual(gaps(.run, [0, 0]).count, 1)
+    expectEqual(gaps(.sweep, [0, 0]).count, 1)
+    expectEqual(gaps(.everyRun, [1, 0, 1]), ["in seed 1, it is missing."])
     #expect(gaps(.run, [0, 0], gap: nil).count == 1 && gaps(.run, [0, 0], isWhole: false, gap: nil).isEmpty)
   }
 
@@ -158,16 +161,16 @@ import Testing
   ]) func aShrunkRunMustFailWithTheSameStatusAndOutput(candidate: FakeProgram, isSame: Bool) throws {
     let original = try FakeProject(["singleton_driver_a": [.exits(1, "ok 9", "lost 7 of 4b2 orders")]]).run()
     let other = try FakeProject(["singleton_driver_a": [candidate]]).run()
-    #expect((other.signatures == original.signatures) == isSame)
+    expectEqual((other.signatures == original.signatures), isSame)
   }
 
   @Test func aFrequentFailureDoesNotHideARareOne() throws {
     let late: [FakeProgram] = (1...4).map { FakeProgram.exits(1, "job \($0) is late") }
     let runs: [FakeProgram] = late + [FakeProgram.exits(1, "stuck")]
     let outcome = try FakeProject(["parallel_driver_a": runs]).run()
-    #expect(outcome.results.anomalies.first?.examples.last?.signatures.first?.message == "stuck")
+    expectEqual(outcome.results.anomalies.first?.examples.last?.signatures.first?.message, "stuck")
     let failures = outcome.failures(known: ["command parallel_driver_a in client: job 9 is late"])
-    #expect(failures.unexpectedSignatures.map(\.message) == ["stuck"])
+    expectEqual(failures.unexpectedSignatures.map(\.message), ["stuck"])
     #expect(!failures.areAllKnown)
   }
 
@@ -177,7 +180,7 @@ import Testing
       ["db": [.exits(3, after: 4)], "singleton_driver_a": [.exits(after: 9)], "eventually_b": [.exits()]])
     let failures = try project.run().failures(known: ["service db"])
     #expect(failures.areAllKnown)
-    #expect(failures.rest.reason?.contains("eventually_b") == true)
-    #expect(failures.restInSweep.validity == .valid)
+    expectEqual(failures.rest.reason?.contains("eventually_b"), true)
+    expectEqual(failures.restInSweep.validity, .valid)
   }
 }

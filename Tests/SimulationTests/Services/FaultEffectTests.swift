@@ -4,6 +4,7 @@ import EddyRun
 import EddyServices
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -37,12 +38,12 @@ import Testing
     for times in [("1..4", "2..7"), ("1..7", "2..4")] where first != second {
       let (outcome, hosts) = try run(
         makeProject(), ["fault": "\(first) db \(times.0); \(second) db \(times.1)"])
-      #expect(outcome.run.history.faults.count == 2)
+      expectEqual(outcome.run.history.faults.count, 2)
       for second in 0..<9 {
         let time: Instant = .zero + .milliseconds(1_000 * second + 500)
         let isHeld: Bool = outcome.run.history.faults.contains { $0.overlaps(time...time) }
-        #expect(
-          hosts.runs(1, at: outcome.run.origin + (time - .zero)) == !isHeld, "\(times) at \(second).5 s")
+        expectEqual(
+          hosts.runs(1, at: outcome.run.origin + (time - .zero)), !isHeld, "\(times) at \(second).5 s")
       }
     }
   }
@@ -83,7 +84,7 @@ import Testing
     let (outcome, hosts) = try run(makeProject(quietFor: 5, from: 2), flags)
     let times: [Instant] = [1, 3, 6, 8].map { outcome.run.origin + .seconds($0) }
     for changes in [hosts.diskFaults, hosts.clockJumps] {
-      #expect(times.map { time in changes.last { $0.time <= time }?.isOn } == [true, false, false, true])
+      expectEqual(times.map { time in changes.last { $0.time <= time }?.isOn }, [true, false, false, true])
     }
   }
 
@@ -100,8 +101,8 @@ import Testing
     project.test.composition.templates[0].commands.append(
       .init(.eventually, service: 0, path: "eventually_b"))
     let outcome = try project.run(["long-pause": "3600"])
-    #expect(outcome.run.history.faults.map(\.start) == [.zero + .seconds(100)])
-    #expect(outcome.results.validity == .valid)
+    expectEqual(outcome.run.history.faults.map(\.start), [.zero + .seconds(100)])
+    expectEqual(outcome.results.validity, .valid)
     #expect(try !notVaried(project, ["long-pause": "3600"]).contains("a long pause"))
   }
 
@@ -110,9 +111,10 @@ import Testing
     project.programs["singleton_driver_a"] = [.endless]
     project.programs["db"] = [.endless, fails ? .exits(1) : .endless]
     let results = try project.run(["fault": "kill db 1..2"]).results
-    #expect(results.validity == (fails ? .invalid : .unknown))
+    expectEqual(results.validity, fails ? .invalid : .unknown)
     let fault = try #require(results.evidence.items.first { $0.kind == .fault })
-    #expect(fault.count == 1 && fault.gap == nil)
+    expectEqual(fault.count, 1)
+    expectEqual(fault.gap, nil)
   }
 
   @Test func aFaultAfterTheLastCheckIsNotTested() throws {
@@ -129,7 +131,8 @@ import Testing
       #"{"assert_type": "always", "id": "a", "message": "a", "condition": true, "hit": \#(isEvaluated)}"#
     let monitor = FakeProgram(lines: [(1, #"{"antithesis_assert": \#(assertion)}"#)])
     let project = FakeProject(services: ["client", "db"], ["db": [monitor], "first_a": [.exits()]])
-    #expect(try project.run(["fault": "pause db 5..6"]).results.validity == (isEvaluated ? .valid : .unknown))
+    try expectEqual(
+      project.run(["fault": "pause db 5..6"]).results.validity, isEvaluated ? .valid : .unknown)
     #expect(try project.run(["long-pause": "3600"]).isUnknown(because: "was not tested"))
   }
 
@@ -149,7 +152,7 @@ import Testing
   func anOptionalFaultNeedsAnotherInItsPlace(kinds: String, isValid: Bool) throws {
     let project = FakeProject(services: ["client", "db"], ["anytime_a": [.exits()]])
     let outcome = try project.run(["nemesis": kinds, "optional-faults": kinds])
-    #expect(outcome.results.validity == (isValid ? .valid : .unknown), "\(outcome.results.conclusion)")
+    expectEqual(outcome.results.validity, isValid ? .valid : .unknown, "\(outcome.results.conclusion)")
   }
 
   @Test func aLimitThatIsNeverReachedExcusesNoFault() throws {
@@ -162,7 +165,7 @@ import Testing
   ) throws {
     let project = FakeProject(services: ["client", "db"], ["anytime_a": [.exits()]])
     let flags = ["fault": "kill db 0..\(end)", "time-limit": "1000", "rate": "0.02"]
-    #expect(try notVaried(project, flags).contains("a long outage") == isListed)
+    try expectEqual(notVaried(project, flags).contains("a long outage"), isListed)
   }
 
   @Test func anExcludedFaultSparesOnlyItsService() throws {
@@ -175,8 +178,8 @@ import Testing
     func victims(of kind: Fault) -> Set<String> {
       Set(faults.filter { $0.fault == kind }.flatMap(\.record.victims))
     }
-    #expect(
-      victims(of: .kill) == ["client", "db", "cache"] && victims(of: .powerLoss) == ["client", "cache"])
+    expectEqual(victims(of: .kill), ["client", "db", "cache"])
+    expectEqual(victims(of: .powerLoss), ["client", "cache"])
     #expect(victims(of: .recreate) == ["db"] && victims(of: .pause).isEmpty)
   }
 }

@@ -1,5 +1,6 @@
 import EddyServices
 import EddySimulation
+import Expectations
 import TestThreads
 import Testing
 
@@ -28,10 +29,10 @@ import Testing
     edited.append(fingerprint { $0.host.qualifiedNames = ["db.back"] })
     edited.append(fingerprint { $0.previous = PreviousVersion(program: ServiceProgram(["old"])) })
     for other in edited {
-      #expect(other.differences(from: plain) == [Fingerprint.configuration])
+      expectEqual(other.differences(from: plain), [Fingerprint.configuration])
     }
     let changed = fingerprint { $0.program.environment = [] }
-    #expect(changed.differences(from: plain) == [Fingerprint.configuration])
+    expectEqual(changed.differences(from: plain), [Fingerprint.configuration])
   }
 
   @Test func noSettingIsForgotten() {
@@ -43,6 +44,6 @@ import Testing
     let counts: [Int] = values.map { Mirror(reflecting: $0).children.count }
     // `hasExplicitRestart` and the names of versions are left out, because they change only messages.
     // `hasUnknownVolumes` changes only the flags that a swarm chooses.
-    #expect(counts == [16, 7, 3, 9, 6], "Add the new field to Fingerprint.settings")
+    expectEqual(counts, [16, 7, 3, 9, 6], "Add the new field to Fingerprint.settings")
   }
 }

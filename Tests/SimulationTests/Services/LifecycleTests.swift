@@ -4,6 +4,7 @@ import EddyRun
 import EddyServices
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -29,15 +30,15 @@ extension SimulationOutcome {
     project.test.isOnlySetup = false
     project.test.awaitsSetup = true
     let outcome = try project.run()
-    #expect(outcome.results.validity == .valid)
-    #expect(outcome.run.testRecord.commands.map(\.start) == [.zero + .seconds(200)])
+    expectEqual(outcome.results.validity, .valid)
+    expectEqual(outcome.run.testRecord.commands.map(\.start), [.zero + .seconds(200)])
   }
 
   @Test(arguments: [["client", "db"], ["client", "db", "cache"]])
   func onlyAServerWithoutAHealthCheckGetsANoteOnSetup(services: [String]) throws {
     let project = FakeProject(services: services, ["check-db": [.exits()], "singleton_driver_a": [.exits()]])
     let hasNote = try project.run().notes.contains { $0.text.contains("for setup") }
-    #expect(hasNote == services.contains("cache"))
+    expectEqual(hasNote, services.contains("cache"))
   }
 
   @Test func aWatchLearnsWhichServiceIsAwaitedAndCanEndTheRun() throws {
@@ -49,7 +50,7 @@ extension SimulationOutcome {
     }
     let hosts = FakeHosts(project.test.composition.services, project.programs)
     _ = try project.plan().run(project.test, on: hosts, watch: watch)
-    #expect(seen == ["db to become healthy"])
+    expectEqual(seen, ["db to become healthy"])
   }
 
   @Test func aSetupThatIsAwaitedInVainLeavesTheRunUnknown() throws {
@@ -71,8 +72,8 @@ extension SimulationOutcome {
       "singleton_driver_a": [.exits(code, after: 3_000)], "eventually_b": [.exits()],
     ])
     let outcome = try project.run()
-    #expect(outcome.results.validity == verdict)
-    #expect(outcome.run.testRecord.commands.last?.start == outcome.run.origin + .seconds(3_000))
+    expectEqual(outcome.results.validity, verdict)
+    expectEqual(outcome.run.testRecord.commands.last?.start, outcome.run.origin + .seconds(3_000))
   }
 
   @Test func aSingletonThatNeverEndsLeavesTheRunUnknown() throws {
@@ -97,7 +98,7 @@ extension SimulationOutcome {
     let project = FakeProject(["parallel_driver_a": [.exits(), .exits(), .endless], last: [.exits()]])
     let outcome = try project.run()
     #expect(outcome.isUnknown(because: "It may be hanging") && !outcome.results.isIncomplete)
-    #expect(outcome.commandNames.contains(last) == last.hasPrefix("eventually"))
+    expectEqual(outcome.commandNames.contains(last), last.hasPrefix("eventually"))
   }
 
   @Test func anEventuallyKillsTheDriversThatAreNotSlow() throws {
@@ -105,12 +106,12 @@ extension SimulationOutcome {
     let outcome = try project.run(["rate": "5"])
     let commands = outcome.run.testRecord.commands
     #expect(outcome.results.validity == .valid && commands.contains { $0.ending == .killed })
-    #expect(commands.last?.start == outcome.run.origin + .seconds(20))
+    expectEqual(commands.last?.start, outcome.run.origin + .seconds(20))
   }
 
   @Test func aFinallyRunsOnlyIfNoCommandWasKilled() throws {
     let project = FakeProject(["parallel_driver_a": [.exits(after: 2)], "finally_b": [.exits(1)]])
-    #expect(try project.run(["rate": "5"]).results.validity == .invalid)
+    try expectEqual(project.run(["rate": "5"]).results.validity, .invalid)
     let outcome = try project.run(["rate": "5", "fault": "kill client 5..6"])
     #expect(outcome.isUnknown(because: "finally_b in client did not run") && outcome.results.isIncomplete)
   }

@@ -3,6 +3,7 @@ import EddyHistory
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -31,13 +32,13 @@ import Testing
 
   @Test func itEndsAtTheLastOfTheFailedAssertions() throws {
     let (commands, failures) = try rerun(of: asserting((1, "a", false), (2, "b", true), (3, "b", false)))
-    #expect(commands.map { $0.end - $0.start } == [.seconds(3)])
-    #expect(failures.count == 2)
+    expectEqual(commands.map { $0.end - $0.start }, [.seconds(3)])
+    expectEqual(failures.count, 2)
   }
 
   @Test func anotherAssertionDoesNotEndIt() throws {
     let (commands, _) = try rerun(of: asserting((1, "a", false)), as: asserting((1, "b", false)))
-    #expect(commands.map { $0.end - $0.start } == [.seconds(9)])
+    expectEqual(commands.map { $0.end - $0.start }, [.seconds(9)])
   }
 
   @Test func aCommandEndsItOnlyWithTheSameMessage() throws {
@@ -45,7 +46,7 @@ import Testing
     let changed = FakeProject(["serial_driver_a": [.exits(1, "lost"), .exits(1, "too late"), .exits()]])
     let (commands, failures) = try rerun(of: original, as: changed)
     #expect(try changed.run().run.testRecord.commands.count > 3)
-    #expect(commands.count { $0.ending != .killed } == 2)
-    #expect(failures.last?.hasSuffix("too late") == true)
+    expectEqual(commands.count { $0.ending != .killed }, 2)
+    expectEqual(failures.last?.hasSuffix("too late"), true)
   }
 }

@@ -4,6 +4,7 @@ import EddyRun
 import EddyServices
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -33,9 +34,9 @@ import Testing
     let end = try #require(faults[1].end)
     let lastStart: Instant = Instant.zero + (last.start - outcome.run.origin)
     #expect(lastStart > end)
-    #expect(outcome.results.validity == .valid)
+    expectEqual(outcome.results.validity, .valid)
     let text: String = outcome.notes.map(\.text).joined()
-    #expect(text.contains("api ran its previous version, then the new one from \(end.seconds)"))
+    expectContains(text, "api ran its previous version, then the new one from \(end.seconds)")
   }
 
   @Test(arguments: [0, 1]) func aMigrationMustSucceedBeforeItsDependentIsUpgraded(code: Int) throws {
@@ -47,7 +48,7 @@ import Testing
     let outcome = try project.run(["rate": "5"])
     let steps: [String] = code == 0 ? ["upgrade db", "upgrade api"] : ["upgrade db"]
     try #require(labels(outcome) == steps)
-    #expect(outcome.results.validity == (code == 0 ? .valid : .invalid))
+    expectEqual(outcome.results.validity, code == 0 ? .valid : .invalid)
     guard code == 0 else { return }
     let faults = outcome.run.history.faults
     let wait: Duration = faults[1].start - faults[0].start
@@ -56,14 +57,14 @@ import Testing
 
   @Test func anUnhealthyNewVersionStopsTheRolloutAndFails() throws {
     let outcome = try makeProject(["parallel_driver_a": [.exits()], "check-db": [.exits(1)]]).run()
-    #expect(labels(outcome) == ["upgrade db"])
-    #expect(outcome.results.validity == .invalid)
+    expectEqual(labels(outcome), ["upgrade db"])
+    expectEqual(outcome.results.validity, .invalid)
   }
 
   @Test func aTestThatEndsBeforeTheUpgradeIsUnknown() throws {
     let outcome = try makeProject(["singleton_driver_a": [.exits()]]).run()
     #expect(labels(outcome).isEmpty)
-    #expect(outcome.results.validity == .unknown)
+    expectEqual(outcome.results.validity, .unknown)
   }
 
   @Test func aTestUpgradesAndRollsBackWithoutFaultNumbers() throws {
@@ -75,18 +76,18 @@ import Testing
     let outcome = try project.plan().run(project.test, on: hosts)
     let steps: [String] = outcome.run.history.faults.map { "\($0.fault) \($0.record.victims[0])" }
     let codes: [Int] = hosts.replies.map(\.code)
-    #expect(steps == ["upgrade db", "upgrade api", "rollback api"])
-    #expect(codes == [0, 0])
-    #expect(outcome.run.faultNumbers == [nil, nil, nil])
-    #expect(outcome.results.validity == .valid)
+    expectEqual(steps, ["upgrade db", "upgrade api", "rollback api"])
+    expectEqual(codes, [0, 0])
+    expectEqual(outcome.run.faultNumbers, [nil, nil, nil])
+    expectEqual(outcome.results.validity, .valid)
   }
 
   @Test func anOmittedStepKeepsOtherNumbersAndOmitsItsDependents() throws {
     let project = makeProject(["parallel_driver_a": [.exits()]])
     let outcome = try project.run(["fault": "pause db 0.1..0.2", "without-faults": "0"])
-    #expect(labels(outcome) == ["pause db"])
-    #expect(outcome.run.faultNumbers == [2])
-    #expect(outcome.results.validity == .unknown)
+    expectEqual(labels(outcome), ["pause db"])
+    expectEqual(outcome.run.faultNumbers, [2])
+    expectEqual(outcome.results.validity, .unknown)
   }
 
   @Test func shrinkingKeepsOnlyTheStepThatFails() throws {
@@ -97,10 +98,10 @@ import Testing
     var plan = try project.plan()
     plan.options.finalReads = false
     let shrunk = shrinker.shrink(plan)
-    #expect(shrunk.options.skippedFaults.count == 1)
+    expectEqual(shrunk.options.skippedFaults.count, 1)
     let outcome: SimulationOutcome = project.run(shrunk)
-    #expect(labels(outcome) == ["upgrade db"])
-    #expect(outcome.size.contains("1 version change"))
+    expectEqual(labels(outcome), ["upgrade db"])
+    expectContains(outcome.size, "1 version change")
   }
 
   @Test(arguments: [false, true]) func someSeedsRollBackIfThatIsAllowed(_ isAllowed: Bool) {
@@ -113,6 +114,6 @@ import Testing
     }
     let all: [[Int]] = [[2, 1], [2, -2, 2, 1], [2, 1, -1, -2]]
     let expected = Set(all.prefix(isAllowed ? 3 : 1))
-    #expect(orders == expected)
+    expectEqual(orders, expected)
   }
 }

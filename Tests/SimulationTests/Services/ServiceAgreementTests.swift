@@ -4,6 +4,7 @@ import EddyServices
 import EddyTiming
 import EddyVirtualKernel
 import EddyWire
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -84,7 +85,7 @@ import Testing
     SimulatedRun(run, conditions: plan.conditions, nodes: hosts).runToEnd()
     #expect(problems.isEmpty && listings > 0 && run.phase == .finished, "seed \(seed): \(problems)")
     #expect(!driver.isAnyStarting && !driver.states.contains(where: \.isReserved), "seed \(seed)")
-    #expect(run.history.faults.count == run.faultNumbers.count, "seed \(seed)")
+    expectEqual(run.history.faults.count, run.faultNumbers.count, "seed \(seed)")
     let hasGivenUp = run.evidence.items.contains { $0.name.hasPrefix("deployment") }
     #expect(!hasGivenUp, "seed \(seed)")
   }

@@ -4,6 +4,7 @@ import EddyRun
 import EddyServices
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -11,12 +12,12 @@ import Testing
 @Suite(.threaded) struct ServiceClockTests {
   @Test func aServiceThatSleepsAndFailsEndsAtThatTime() throws {
     let outcome = try FakeProject(["client": [.exits(1, after: 7)]]).run()
-    #expect(outcome.run.testRecord.endedServices.map(\.end) == [.zero + .seconds(7)])
+    expectEqual(outcome.run.testRecord.endedServices.map(\.end), [.zero + .seconds(7)])
   }
 
   @Test func aCommandEndsWhenItExits() throws {
     let outcome = try FakeProject(["singleton_driver_a": [.exits(after: 7)]]).run()
-    #expect(outcome.run.testRecord.commands.map { $0.end - $0.start } == [.seconds(7)])
+    expectEqual(outcome.run.testRecord.commands.map { $0.end - $0.start }, [.seconds(7)])
   }
 
   @Test func theIntervalOfAHealthCheckCountsFromTheEndOfTheLastCheck() throws {
@@ -24,14 +25,15 @@ import Testing
       services: ["app", "user"], ["check-app": [.exits(1, after: 8), .exits(after: 8)], "user": [.exits()]])
     project.test.composition.services[0].healthCheck?.interval = .seconds(10)
     project.test.composition.services[1].dependencies = [.init(on: "app", .healthy)]
-    #expect(try project.run().run.testRecord.endedServices.map(\.start) == [.zero + .seconds(36)])
+    try expectEqual(project.run().run.testRecord.endedServices.map(\.start), [.zero + .seconds(36)])
   }
 
   @Test func aRerunLeavesOutTheFaultThatItIsAskedTo() throws {
     let project = FakeProject(["client": [.endless, .exits(1)]])
     // No node leads, so the pause has a number and no entry in the history.
     let outcome = try project.run(["fault": "pause leader 1..2; kill client 4..5"])
-    #expect(outcome.results.validity == .invalid && outcome.run.faultNumbers == [1])
+    expectEqual(outcome.results.validity, .invalid)
+    expectEqual(outcome.run.faultNumbers, [1])
     let rerun = try #require(FaultTrials(of: outcome, carryOut: project.run).results(without: [0]))
     #expect(rerun.anomalies.isEmpty)
   }

@@ -5,6 +5,7 @@ import EddyRun
 import EddyServices
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -69,7 +70,7 @@ extension SimulationOutcome {
     throws
   {
     let outcome = try FakeSuite(fault).run().outcome
-    #expect(outcome.course == course)
+    expectEqual(outcome.course, course)
     #expect(outcome.results.validity == .valid && outcome.results.warnings.isEmpty)
   }
 
@@ -77,12 +78,13 @@ extension SimulationOutcome {
     let (outcome, hosts) = try FakeSuite(.reset(message: 1)).run()
     let messages = Array(outcome.run.network.journal.records(since: .zero))
     let lost: [Int] = messages.filter { $0.received.isEmpty }.map { $0.id }
-    #expect(lost == [1] && hosts.resets.count == 1)
-    #expect(hosts.timeFlows == [.stopped, .behind, .normal])
+    expectEqual(lost, [1])
+    expectEqual(hosts.resets.count, 1)
+    expectEqual(hosts.timeFlows, [.stopped, .behind, .normal])
   }
 
   @Test func aFailedBaselineEndsAtOnce() throws {
-    #expect(try FakeSuite(nil, codes: [1]).run().outcome.course == "test 0..4")
+    try expectEqual(FakeSuite(nil, codes: [1]).run().outcome.course, "test 0..4")
   }
 
   @Test func aPassHasALimitWithoutItsHoldAndRecoveryHasThreeAttempts() throws {
@@ -90,8 +92,8 @@ extension SimulationOutcome {
     suite.scene.passLimit = .seconds(10)
     suite.scene.extraWait = .seconds(300)
     let outcome = try suite.run().outcome
-    #expect(outcome.course == "test 0..40, recovery 370..374, recovery 375..379, recovery 380..384")
-    #expect(outcome.run.testRecord.commands.first?.ending == .overdue)
+    expectEqual(outcome.course, "test 0..40, recovery 370..374, recovery 375..379, recovery 380..384")
+    expectEqual(outcome.run.testRecord.commands.first?.ending, .overdue)
   }
 
   @Test func theHoldWaitsForASlowStarterButNotForItsInterval() throws {
@@ -99,7 +101,7 @@ extension SimulationOutcome {
     let failures = [FakeProgram](repeating: .exits(1, after: 0), count: 10)
     suite.project.programs["check-db"] =
       [FakeProgram.exits(after: 0)] + failures + [FakeProgram.exits(after: 0)]
-    #expect(try suite.run().outcome.course == "kill db 2..12, test 0..62, recovery 92..96")
+    try expectEqual(suite.run().outcome.course, "kill db 2..12, test 0..62, recovery 92..96")
   }
 
   @Test(arguments: ["check-db", "db"]) func aServiceThatNeverComesBackFails(program: String) throws {
@@ -107,7 +109,7 @@ extension SimulationOutcome {
     suite.project.test.composition.services[2].restart = .always
     let first: FakeProgram = program == "db" ? .endless : .exits()
     suite.project.programs[program] = [first, .exits(1, after: 0.01)]
-    #expect(try suite.run().outcome.results.validity == .invalid)
+    try expectEqual(suite.run().outcome.results.validity, .invalid)
   }
 
   @Test(arguments: [true, false]) func anExitDuringTheFaultNeedsARestartPolicy(hasPolicy: Bool) throws {
@@ -116,7 +118,7 @@ extension SimulationOutcome {
     suite.project.programs["api"]?[0].code = 1
     if hasPolicy { suite.project.test.composition.services[1].restart = .always }
     let expected: Validity = hasPolicy ? .valid : .invalid
-    #expect(try suite.run().outcome.results.validity == expected)
+    try expectEqual(suite.run().outcome.results.validity, expected)
   }
 
   @Test func aFaultWhoseWriteNeverComesLeavesTheRunUnknown() throws {
@@ -129,6 +131,6 @@ extension SimulationOutcome {
       suite.flags = ["seed": seed, "latency-dist": "exponential", "link-spread": "50"]
       return Array(try suite.run().outcome.run.network.journal.records(since: .zero))
     }
-    #expect(try messages(seed: "2") == messages(seed: "3"))
+    try expectEqual(messages(seed: "2"), messages(seed: "3"))
   }
 }

@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyWire
+import Expectations
 import TestThreads
 import Testing
 
@@ -21,8 +22,8 @@ import Testing
       traffic.exchange(on: link, "GET / HTTP/1.1\r\n\r\n", head, "2\r\nx")
     }
     try #require(found.map(\.label) == ["GET /v1/a/:id", "PUT /a", "GET /"])
-    #expect(found.map(\.error) == [nil, nil, "half an answer"])
-    #expect(found[0].answer == found[1].answer)
+    expectEqual(found.map(\.error), [nil, nil, "half an answer"])
+    expectEqual(found[0].answer, found[1].answer)
   }
 
   @Test func aTransactionIsNamedAfterItsChange() {
@@ -40,10 +41,10 @@ import Testing
     }
     let insert = "INSERT orders"
     let effects: [SuiteCall.Effect] = [.setup, .setup, .read, .tentative, .change, .change]
-    #expect(found.map(\.label) == ["handshake", insert, "SELECT stock", insert, "COMMIT", insert])
-    #expect(found.map(\.effect) == effects)
-    #expect(Set(found.map(\.subject)) == [insert])
-    #expect(found.compactMap(\.error) == ["SQLSTATE 23505"])
+    expectEqual(found.map(\.label), ["handshake", insert, "SELECT stock", insert, "COMMIT", insert])
+    expectEqual(found.map(\.effect), effects)
+    expectEqual(Set(found.map(\.subject)), [insert])
+    expectEqual(found.compactMap(\.error), ["SQLSTATE 23505"])
   }
 
   @Test func anUnusedConnectionShiftsNoCall() {
@@ -51,7 +52,7 @@ import Testing
       traffic.http("PUT /a")
       traffic.segment("end", on: link)
     }
-    #expect(found.first?.label == "PUT /a")
+    expectEqual(found.first?.label, "PUT /a")
   }
 
   @Test func aValueOfRedisIsNoError() {
@@ -59,8 +60,8 @@ import Testing
       traffic.exchange(on: link, "*2\r\n$3\r\nget\r\n$1\r\na\r\n", "$2\r\n-1\r\n")
       traffic.exchange(on: link, "*1\r\n$4\r\nPING\r\n*2\r\n$3\r\nDEL\r\n$1\r\na\r\n", "+PONG\r\n-OOM no\r\n")
     }
-    #expect(found.map(\.label) == ["GET", "DEL"])
-    #expect(found.map(\.error) == [nil, "-OOM"])
+    expectEqual(found.map(\.label), ["GET", "DEL"])
+    expectEqual(found.map(\.error), [nil, "-OOM"])
   }
 
   @Test func idlePollsAreOneFaultButWorkIsATarget() {
@@ -74,7 +75,7 @@ import Testing
     traffic.pass(.recovery) {}
     let endpoints: [String] = traffic.baseline.faults.filter { !$0.isOutage }.map(\.endpoint)
     let work: [String] = Array(repeating: "POST /jobs", count: 5)
-    #expect(endpoints == work + [""])
+    expectEqual(endpoints, work + [""])
   }
 
   @Test func deferredWorkHasOneNameAndAMockIsNotKilled() {
@@ -86,9 +87,9 @@ import Testing
     let faults: [SuiteFault] = traffic.baseline.faults
     let names: [String] = faults.dropFirst().map { "\($0.link) \($0.subject)" }
     let victims: [String] = faults.dropFirst().filter { $0.kind != .reset }.map(\.service)
-    #expect(faults.first?.kind == .partition)
-    #expect(Set(names) == ["api>mock SET"])
-    #expect(victims == ["api", "api"])
+    expectEqual(faults.first?.kind, .partition)
+    expectEqual(Set(names), ["api>mock SET"])
+    expectEqual(victims, ["api", "api"])
   }
 
   @Test func aPartitionThatNoCallWouldCrossIsLeftOut() {
@@ -117,9 +118,9 @@ import Testing
     let baseline: SuiteBaseline = try #require(SuiteBaseline(json: json))
     let paths: [String] = baseline.faults[1...15].map { baseline.calls[$0.owner ?? 0].resource }
     let checked: [String] = "abcdefghijklmno".map { "/\($0)/7" }
-    #expect(paths == checked)
-    #expect(baseline.defaultCount == 60)
-    #expect(baseline.omissions(after: 60)?.hasSuffix("--seeds 61..121.") == true)
-    #expect(baseline.omissions(after: baseline.faults.count) == nil)
+    expectEqual(paths, checked)
+    expectEqual(baseline.defaultCount, 60)
+    expectEqual(baseline.omissions(after: 60)?.hasSuffix("--seeds 61..121."), true)
+    expectEqual(baseline.omissions(after: baseline.faults.count), nil)
   }
 }

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyRun
+import Expectations
 import TestThreads
 import Testing
 
@@ -112,7 +113,7 @@ import Testing
     let baseline: SuiteBaseline = play(losesMessage: false).baseline
     let resets: [SuiteFault] = baseline.faults.filter { $0.kind == .reset }
     let fault: SuiteFault = try #require(resets.first)
-    #expect(fault.clause == "a connection reset lost a published message from redis to worker")
+    expectEqual(fault.clause, "a connection reset lost a published message from redis to worker")
     let traffic: Traffic = play(losesMessage: true)
     traffic.faults = [fault.time]
     let result: SuiteVerdict = baseline.judge(traffic.run, of: fault, control: Script().control)

@@ -1,5 +1,6 @@
 import EddyNode
 import EddySimulation
+import Expectations
 import TestThreads
 import Testing
 
@@ -17,10 +18,10 @@ import Testing
     for (client, sequence) in [([1], 1), ("a", "1")] as [(JSONValue, JSONValue)] {
       let id = cluster.post("n0", "txn", ["txn": [["append", 1, 6]], "client": client, "seq": sequence])
       cluster.advance(by: .seconds(1))
-      #expect(cluster.reply(to: id)?.body["code"] == 12)
+      expectEqual(cluster.reply(to: id)?.body["code"], 12)
     }
-    #expect(
-      try cluster.request("n2", "txn", ["txn": [["r", 1, .null]]])["txn"] == [["r", 1, [5, 5, 5, 5]]])
+    try expectEqual(
+      cluster.request("n2", "txn", ["txn": [["r", 1, .null]]])["txn"], [["r", 1, [5, 5, 5, 5]]])
   }
 
   @Test func `the oldest sessions expire, in the same order after a snapshot`() throws {

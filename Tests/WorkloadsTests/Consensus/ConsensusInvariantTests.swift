@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -41,7 +42,7 @@ import Testing
     for node in down.sorted() { cluster.restart(node) }
     down = []
     advance(by: .seconds(6))
-    #expect(violation == nil)
+    expectEqual(violation, nil)
     for node in cluster.nodes {
       #expect(throws: Never.self) { try cluster.request(node, "write", ["key": 9, "value": 1]) }
     }

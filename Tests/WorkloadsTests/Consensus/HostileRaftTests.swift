@@ -1,6 +1,7 @@
 import EddyNode
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -37,7 +38,7 @@ import Testing
       let vote = #""type":"vote","term":1,"granted":true,"last":[0,0],"leader_term":0"#
       receive("n1", vote + #","preliminary":true"#)
       receive("n1", vote)
-      #expect(output.contains("append_entries"))
+      expectContains(output, "append_entries")
     }
   }
 
@@ -68,12 +69,12 @@ import Testing
   @Test func whatIsCommittedStays() {
     let script = Script()
     script.receive("n1", append("[0,0]", #"[[1],[1,1,900,900,["write",1,4]]]"#, commit: 2))
-    #expect(script.output.contains(#""matches":2"#))
+    expectContains(script.output, #""matches":2"#)
     script.output = ""
     script.receive("n1", append("[1,1]", #"[[0,1,900,901,["write",1,5]]]"#, commit: 2))
     #expect(script.output.isEmpty)
     script.receive("n1", append("[1,2]", #"[[1]]"#, commit: 3))
-    #expect(script.output.contains(#""matches":3"#))
+    expectContains(script.output, #""matches":3"#)
   }
 
   /// Its state would differ from that of the others from then on.
@@ -84,7 +85,7 @@ import Testing
     #expect(!script.node.hasStopped)
     script.receive("n1", append("[1,2]", "[]", commit: 2))
     #expect(script.node.hasStopped)
-    #expect(script.node.storageFailure?.hasPrefix("cannot read the committed command \(command)") == true)
+    expectEqual(script.node.storageFailure?.hasPrefix("cannot read the committed command \(command)"), true)
     script.output = ""
     script.receive("c1", #""type":"read","msg_id":2,"key":1"#)
     script.advance(2000)
@@ -97,7 +98,7 @@ import Testing
       "n1",
       #""type":"snapshot","term":1,"position":[1,9],"sessions":[0,0,0],"offset":0,"total":\#(state.count),"at":1,"data":"\#(state)""#
     )
-    #expect(script.node.storageFailure?.contains("the snapshot of the state after entry 9") == true)
+    expectEqual(script.node.storageFailure?.contains("the snapshot of the state after entry 9"), true)
   }
 
   @Test(arguments: [
@@ -112,7 +113,7 @@ import Testing
       node.receive(#"{"src":"c0","dest":"n0","body":\#(body)}"#, at: .zero)
       let failure =
         "cannot use its data directory: its disk has a record that no node of a cluster of 1 writes"
-      #expect(node.storageFailure == (names == #""n0""# ? failure : nil))
+      expectEqual(node.storageFailure, names == #""n0""# ? failure : nil)
     }
   }
 
@@ -139,6 +140,6 @@ import Testing
         commit: 11))
     script.advance(1000)
     script.receive("c9", #""type":"frobnicate","msg_id":9"#)
-    #expect(script.output.contains(#""code":10"#))
+    expectContains(script.output, #""code":10"#)
   }
 }

@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -31,7 +32,7 @@ import Testing
     for (index, node) in cluster.nodes.enumerated() {
       try cluster.request(node, "write", ["key": "x", "value": JSONValue(index)])
       for reader in cluster.nodes {
-        #expect(try cluster.request(reader, "read", ["key": "x"])["value"] == JSONValue(index))
+        try expectEqual(cluster.request(reader, "read", ["key": "x"])["value"], JSONValue(index))
       }
     }
   }
@@ -45,23 +46,23 @@ import Testing
     node.advance(by: .milliseconds(rejected - sent - 10))
     #expect(node.take("error") == nil)
     node.advance(by: .milliseconds(20))
-    #expect(try node.take("error")?.integer("code") == 11)
+    try expectEqual(node.take("error")?.integer("code"), 11)
   }
 
   @Test func errorsAreThoseOfMaelstrom() throws {
     let cluster = cluster(3)
     for node in cluster.nodes {
-      #expect(code { try cluster.request(node, "read", ["key": 1]) } == 20)
-      #expect(code { try cluster.request(node, "cas", ["key": 1, "from": 1, "to": 2]) } == 20)
+      expectEqual(code { try cluster.request(node, "read", ["key": 1]) }, 20)
+      expectEqual(code { try cluster.request(node, "cas", ["key": 1, "from": 1, "to": 2]) }, 20)
     }
     try cluster.request("n1", "cas", ["key": 1, "from": 0, "to": 2, "create_if_not_exists": true])
     for node in cluster.nodes {
-      #expect(code { try cluster.request(node, "cas", ["key": 1, "from": 1, "to": 3]) } == 22)
-      #expect(code { try cluster.request(node, "cas", ["key": 1]) } == 12)
-      #expect(code { try cluster.request(node, "frobnicate") } == 10)
+      expectEqual(code { try cluster.request(node, "cas", ["key": 1, "from": 1, "to": 3]) }, 22)
+      expectEqual(code { try cluster.request(node, "cas", ["key": 1]) }, 12)
+      expectEqual(code { try cluster.request(node, "frobnicate") }, 10)
     }
     try cluster.request("n2", "cas", ["key": 1, "from": 2, "to": 3])
-    #expect(try cluster.request("n0", "read", ["key": 1])["value"] == 3)
+    try expectEqual(cluster.request("n0", "read", ["key": 1])["value"], 3)
   }
 
   /// Of two nodes both must vote, and one has forgotten whom it voted for.
@@ -76,7 +77,8 @@ import Testing
           try cluster.request(node, type, ["key": 1, "value": 2])
           Issue.record("\(node) has answered")
         } catch {
-          #expect(error.code == 11 && error.text.contains(reason), "\(error)")
+          expectEqual(error.code, 11, "\(error)")
+          expectContains(error.text, reason, "\(error)")
         }
       }
     }
@@ -86,7 +88,7 @@ import Testing
     let cluster = cluster(3)
     try cluster.request("n0", "write", ["key": ["a", 1], "value": ["b": [1, nil]]])
     try cluster.request("n1", "cas", ["key": ["a", 1], "from": ["b": [1, nil]], "to": "done"])
-    #expect(try cluster.request("n2", "read", ["key": ["a", 1]])["value"] == "done")
+    try expectEqual(cluster.request("n2", "read", ["key": ["a", 1]])["value"], "done")
   }
 
   @Test(arguments: [("n0", 0), ("n1", 20)])
@@ -96,8 +98,8 @@ import Testing
     try cluster.request("n1", "write", ["key": 1, "value": 1])
     cluster.advance(by: .milliseconds(450))
     let before = cluster.now
-    #expect(try cluster.request(node, "read", ["key": 1])["value"] == 1)
-    #expect(cluster.now - before == .milliseconds(milliseconds))
+    try expectEqual(cluster.request(node, "read", ["key": 1])["value"], 1)
+    expectEqual(cluster.now - before, .milliseconds(milliseconds))
   }
 
   @Test func `a leader that grants read leases is named once, and its lease is ignored`() {
@@ -108,7 +110,7 @@ import Testing
     }
     node.receive("read", ["key": 1])
     #expect(node.take("error") == nil)
-    #expect(node.node.takeLog().count { $0.contains("older version") && $0.contains("n1") } == 1)
+    expectEqual(node.node.takeLog().count { $0.contains("older version") && $0.contains("n1") }, 1)
   }
 
   @Test func anIdleClusterIsSilent() throws {
@@ -118,8 +120,8 @@ import Testing
     let before = cluster.messages(ofType: "append_entries").count + cluster.messages(ofType: "report").count
     cluster.advance(by: .seconds(60))
     let after = cluster.messages(ofType: "append_entries").count + cluster.messages(ofType: "report").count
-    #expect(after == before)
-    #expect(try cluster.request("n1", "read", ["key": 1])["value"] == 1)
+    expectEqual(after, before)
+    try expectEqual(cluster.request("n1", "read", ["key": 1])["value"], 1)
   }
 
   @Test func aMinorityAnswersWithErrorElevenAndTheMajorityGoesOn() throws {
@@ -127,12 +129,12 @@ import Testing
     try cluster.request("n0", "write", ["key": 1, "value": 1])
     cluster.partition([[0]])
     cluster.advance(by: .seconds(4))
-    #expect(code { try cluster.request("n0", "write", ["key": 1, "value": 2]) } == 11)
+    expectEqual(code { try cluster.request("n0", "write", ["key": 1, "value": 2]) }, 11)
     try cluster.request("n1", "write", ["key": 1, "value": 3])
-    #expect(try cluster.request("n2", "read", ["key": 1])["value"] == 3)
+    try expectEqual(cluster.request("n2", "read", ["key": 1])["value"], 3)
     cluster.heal()
     cluster.advance(by: .seconds(3))
-    #expect(try cluster.request("n0", "read", ["key": 1])["value"] == 3)
+    try expectEqual(cluster.request("n0", "read", ["key": 1])["value"], 3)
   }
 
   @Test func whatIsAcknowledgedSurvivesTheDeathOfAllNodes() throws {
@@ -144,7 +146,7 @@ import Testing
     cluster.advance(by: .milliseconds(100))
     for node in 0..<3 { cluster.restart(node) }
     cluster.advance(by: .seconds(3))
-    for node in cluster.nodes { #expect(try cluster.request(node, "read", ["key": 1])["value"] == 20) }
+    for node in cluster.nodes { try expectEqual(cluster.request(node, "read", ["key": 1])["value"], 20) }
   }
 
   @Test func withoutADiskARestartedNodeCountsForNoMajority() throws {
@@ -153,10 +155,10 @@ import Testing
     cluster.kill(2)
     cluster.restart(2)
     cluster.advance(by: .seconds(2))
-    #expect(try cluster.request("n2", "read", ["key": 1])["value"] == 1, "it has all entries")
+    try expectEqual(cluster.request("n2", "read", ["key": 1])["value"], 1, "it has all entries")
     cluster.kill(1)
     cluster.advance(by: .seconds(3))
     let reply = code { try cluster.request("n0", "write", ["key": 1, "value": 2]) }
-    #expect(reply == 11, "one voter of three is left, so the leader has stepped down")
+    expectEqual(reply, 11, "one voter of three is left, so the leader has stepped down")
   }
 }

@@ -1,6 +1,7 @@
 import EddyNode
 import EddyRaft
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -47,22 +48,23 @@ import Testing
     let cluster = ShortLineCluster(names: Self.names, line: 4096) { workload.handler() }
     let value = Self.string(4096 - cluster.request(workload.write(1, ""), to: 0).utf8.count)
     let refusal = RPCError(reply: try #require(cluster.ask(workload.write(1, value), to: 0)))
-    #expect(refusal.code == 12)
-    #expect(refusal.text.contains("the limit of 3704: a line between nodes has at most 4096 bytes"))
+    expectEqual(refusal.code, 12)
+    expectContains(refusal.text, "the limit of 3704: a line between nodes has at most 4096 bytes")
     let longest = 3704 - (workload == .linKV ? #"["write",1,]"# : #"[["append",1,]]"#).count
     for node in 0..<3 {
-      #expect(cluster.ask(workload.write(node + 2, Self.string(longest + 1)), to: node)?.type == "error")
-      #expect(
-        cluster.ask(workload.write(node + 2, Self.string(longest)), to: node)?.type.hasSuffix("_ok") == true)
-      #expect(try workload.read(node + 2, at: (node + 1) % 3, of: cluster) == Self.string(longest))
-      #expect(try workload.read(1, at: node, of: cluster) == nil)
+      expectEqual(cluster.ask(workload.write(node + 2, Self.string(longest + 1)), to: node)?.type, "error")
+      expectEqual(
+        cluster.ask(workload.write(node + 2, Self.string(longest)), to: node)?.type.hasSuffix("_ok"), true)
+      try expectEqual(workload.read(node + 2, at: (node + 1) % 3, of: cluster), Self.string(longest))
+      try expectEqual(workload.read(1, at: node, of: cluster), nil)
     }
-    #expect(cluster.overlong == [] && cluster.counts["entry_part"] == nil)
+    expectEqual(cluster.overlong, [])
+    expectEqual(cluster.counts["entry_part"], nil)
   }
 
   @Test(arguments: Workload.allCases) func aSingleNodeTakesWhateverItReads(workload: Workload) throws {
     let cluster = ShortLineCluster(names: ["n0"], line: 4096) { workload.handler() }
-    #expect(cluster.ask(workload.write(1, Self.string(3990)), to: 0)?.type.hasSuffix("_ok") == true)
+    expectEqual(cluster.ask(workload.write(1, Self.string(3990)), to: 0)?.type.hasSuffix("_ok"), true)
   }
 
   @Test func aListThatIsLongerThanALineIsReadWholeAtEveryNode() throws {
@@ -71,12 +73,12 @@ import Testing
     }
     let value = Self.string(1500, of: #"\""#)
     cluster.kill(2)
-    for _ in 0..<20 { #expect(cluster.ask(Workload.listAppend.write(1, value), to: 1)?.type == "txn_ok") }
+    for _ in 0..<20 { expectEqual(cluster.ask(Workload.listAppend.write(1, value), to: 1)?.type, "txn_ok") }
     cluster.start(2)
     for node in 0..<3 {
       let reply = cluster.ask(#""type":"txn","txn":[["r",1,null],["append",2,0]]"#, to: node)
       let list = try reply?.value("txn", as: [[RawJSON]].self)[0][2].decoded(as: [RawJSON].self)
-      #expect(list?.map(\.description) == Array(repeating: value, count: 20))
+      expectEqual(list?.map(\.description), Array(repeating: value, count: 20))
     }
     #expect(cluster.overlong == [] && cluster.counts["snapshot", default: 0] > 50)
   }
@@ -95,15 +97,15 @@ import Testing
     for _ in 0..<5_000 where !cluster.hasSnapshot(0, beginningWith: #"{"state":"#) { cluster.advance(1) }
     #expect(cluster.hasSnapshot(0, beginningWith: #"{"state":"#) && cluster.replies[id] == nil)
     for node in [0, 2] { cluster.start(node) }
-    #expect(cluster.ask(workload.write(2, "1"), to: 1)?.type.hasSuffix("_ok") == true)
-    for node in 0..<3 { #expect(try workload.read(1, at: node, of: cluster) == value) }
+    expectEqual(cluster.ask(workload.write(2, "1"), to: 1)?.type.hasSuffix("_ok"), true)
+    for node in 0..<3 { try expectEqual(workload.read(1, at: node, of: cluster), value) }
   }
 
   @Test func noLineBetweenNodesHasManyMegabytes() throws {
     let cluster = ShortLineCluster(names: Self.names, line: 64 << 20) { LinKV() }
     let value = Self.string(3 << 20)
-    #expect(cluster.ask(Workload.linKV.write(1, value), to: 1)?.type == "write_ok")
-    #expect(try Workload.linKV.read(1, at: 2, of: cluster) == value)
+    expectEqual(cluster.ask(Workload.linKV.write(1, value), to: 1)?.type, "write_ok")
+    try expectEqual(Workload.linKV.read(1, at: 2, of: cluster), value)
     #expect(cluster.longestLine < 300_000)
   }
 
@@ -114,11 +116,11 @@ import Testing
     let value = Self.string(20_000, of: "é\\n")
     cluster.kill(2)
     for key in 0..<3 {
-      #expect(cluster.ask(workload.write(key, value), to: 0)?.type.hasSuffix("_ok") == true)
+      expectEqual(cluster.ask(workload.write(key, value), to: 0)?.type.hasSuffix("_ok"), true)
     }
     (cluster.line, cluster.loss) = (2048, 0.2)
     for node in 0..<3 { cluster.start(node) }
-    for key in 0..<3 { #expect(try workload.read(key, at: 2, of: cluster) == value) }
+    for key in 0..<3 { try expectEqual(workload.read(key, at: 2, of: cluster), value) }
     #expect(cluster.overlong == [] && cluster.counts["entry_part"] != nil)
   }
 
@@ -230,17 +232,18 @@ extension LongCommandTests {
     for node in names.indices where cluster.nodes[node] == nil { cluster.start(node) }
     // A node's commands are executed in order, so none is under way after these.
     for node in names.indices {
-      #expect(cluster.ask(workload.write(-1, "1"), to: node)?.type.hasSuffix("_ok") == true)
+      expectEqual(cluster.ask(workload.write(-1, "1"), to: node)?.type.hasSuffix("_ok"), true)
     }
     for (key, write) in writes.enumerated() {
       let found = Set(try names.indices.map { try workload.read(key, at: $0, of: cluster) })
       switch cluster.replies[write.id]?.type {
       case nil: #expect(found == [nil] || found == [write.value], "key \(key)")
-      case "error": #expect(found == [nil], "key \(key)")
-      default: #expect(found == [write.value], "key \(key)")
+      case "error": expectEqual(found, [nil], "key \(key)")
+      default: expectEqual(found, [write.value], "key \(key)")
       }
     }
-    #expect(cluster.overlong == [] && cluster.counts["entry_part"] == nil)
+    expectEqual(cluster.overlong, [])
+    expectEqual(cluster.counts["entry_part"], nil)
     let answers = writes.compactMap { cluster.replies[$0.id] }
     #expect(answers.contains { $0.type != "error" } && answers.contains { (try? $0.integer("code")) == 12 })
   }

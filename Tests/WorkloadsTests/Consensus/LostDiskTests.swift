@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNode
 import EddySimulation
+import Expectations
 import TestThreads
 import Testing
 
@@ -22,7 +23,7 @@ import Testing
     for _ in 0..<2 {
       cluster.restart(1)
       cluster.advance(by: .seconds(5))
-      #expect(((try? subject.count(at: 2, cluster)) ?? 0) == 0)
+      expectEqual(((try? subject.count(at: 2, cluster)) ?? 0), 0)
     }
     cluster.heal()
     cluster.advance(by: .seconds(10))
@@ -60,7 +61,7 @@ import Testing
     cluster.restart(1)
     try subject.add(1, at: 1, cluster)
     #expect(cluster.advance(until: { hasRejoined(cluster) }, limit: .seconds(5)))
-    #expect(try subject.count(at: 1, cluster) == 2)
+    try expectEqual(subject.count(at: 1, cluster), 2)
   }
 
   @Test func `the flag tells a node that it has lost its disk`() throws {
@@ -68,7 +69,7 @@ import Testing
     host.sync()
     host.send(Subject.raft[0].update(0))
     host.sync()
-    #expect(host.replies.last?["text"]?.description.contains("after a lost disk: n0") == true)
-    #expect(try NodeOnDisk("lin-kv --rejoin").replies.map { $0["code"] } == [13])
+    expectEqual(host.replies.last?["text"]?.description.contains("after a lost disk: n0"), true)
+    try expectEqual(NodeOnDisk("lin-kv --rejoin").replies.map { $0["code"] }, [13])
   }
 }

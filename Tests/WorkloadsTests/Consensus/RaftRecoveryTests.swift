@@ -5,6 +5,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -33,9 +34,9 @@ import Testing
     let cluster = try quietCluster()
     cluster.restart(2)
     cluster.advance(by: .seconds(10))
-    #expect(read(on: "n2", cluster, attempts: 1) == 1)
+    expectEqual(read(on: "n2", cluster, attempts: 1), 1)
     cluster.advance(by: .seconds(10))
-    #expect(cluster.traffic { cluster.advance(by: .seconds(30)) }.count == 0)
+    expectEqual(cluster.traffic { cluster.advance(by: .seconds(30)) }.count, 0)
   }
 
   @Test(arguments: [true, false]) func aLearnerReachesOrReplacesALostLeader(isKilled: Bool) throws {
@@ -43,7 +44,7 @@ import Testing
     cluster.restart(2)
     if isKilled { cluster.kill(0) } else { cluster.cut(0, 2) }
     cluster.advance(by: .seconds(10))
-    #expect(read(on: "n2", cluster, attempts: 3) == 1)
+    expectEqual(read(on: "n2", cluster, attempts: 3), 1)
   }
 
   /// n2 cannot be elected, and n1 has no reason of its own to suspect the silent leader.
@@ -58,7 +59,7 @@ import Testing
     cluster.kill(0)
     cluster.restart(2)
     cluster.advance(by: .seconds(10))
-    #expect(read(on: "n2", cluster, attempts: 3) == 1)
+    expectEqual(read(on: "n2", cluster, attempts: 3), 1)
   }
 
   /// Passes on to a handler that is replaced without notice, as when Maelstrom restarts a node.
@@ -82,10 +83,10 @@ import Testing
     cluster.post("n2", "forget")
     cluster.advance(by: .seconds(2))
     try cluster.request("n2", "write", ["key": 2, "value": 2])
-    #expect(read(on: "n2", cluster, attempts: 1) == 1)
+    expectEqual(read(on: "n2", cluster, attempts: 1), 1)
     #expect(cluster.log.contains { $0.node == 2 && $0.text.contains("takes part as a learner") })
     cluster.advance(by: .seconds(10))
-    #expect(cluster.traffic { cluster.advance(by: .seconds(30)) }.count == 0)
+    expectEqual(cluster.traffic { cluster.advance(by: .seconds(30)) }.count, 0)
   }
 
   @Test(arguments: [1000], [3, 5]) func aLeaderStaysOnASlowNetwork(
@@ -125,7 +126,7 @@ import Testing
       _ = try? cluster.request("n0", "write", ["key": 1, "value": 1])
       cluster.advance(by: .milliseconds(200))
     }
-    #expect(read(on: "n1", cluster, attempts: 5) == 1)
+    expectEqual(read(on: "n1", cluster, attempts: 5), 1)
   }
 
   @Suite(.long) struct Long {

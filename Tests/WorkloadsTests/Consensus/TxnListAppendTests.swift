@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -16,16 +17,17 @@ import Testing
 
   @Test func aTransactionSeesItsOwnAppendsAndThoseBefore() throws {
     let cluster = cluster(3)
-    #expect(
-      try cluster.request("n1", "txn", ["txn": [["append", 1, "a"], ["r", 1, nil], ["r", 2, nil]]])["txn"]
-        == [["append", 1, "a"], ["r", 1, ["a"]], ["r", 2, nil]])
-    #expect(
-      try cluster.request("n2", "txn", ["txn": [["r", 1, nil], ["append", 1, [2]], ["r", 1, nil]]])["txn"]
-        == [["r", 1, ["a"]], ["append", 1, [2]], ["r", 1, ["a", [2]]]])
+    try expectEqual(
+      cluster.request("n1", "txn", ["txn": [["append", 1, "a"], ["r", 1, nil], ["r", 2, nil]]])["txn"],
+      [["append", 1, "a"], ["r", 1, ["a"]], ["r", 2, nil]])
+    try expectEqual(
+      cluster.request("n2", "txn", ["txn": [["r", 1, nil], ["append", 1, [2]], ["r", 1, nil]]])["txn"],
+      [["r", 1, ["a"]], ["append", 1, [2]], ["r", 1, ["a", [2]]]])
     for node in cluster.nodes {
-      #expect(try cluster.request(node, "txn", ["txn": [["r", 1, nil]]])["txn"] == [["r", 1, ["a", [2]]]])
+      try expectEqual(
+        cluster.request(node, "txn", ["txn": [["r", 1, nil]]])["txn"], [["r", 1, ["a", [2]]]])
     }
-    #expect(try cluster.request("n0", "txn", ["txn": []])["txn"] == [])
+    try expectEqual(cluster.request("n0", "txn", ["txn": []])["txn"], [])
   }
 
   @Test(

@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import Synchronization
 import TestThreads
 import Testing
@@ -31,8 +32,8 @@ import Testing
     for key in 10..<20 { receive(#""type":"write","msg_id":\#(key),"key":\#(key),"value":1"#) }
     replies = []
     for id in 100..<200 { receive(#""type":"cas","msg_id":\#(id),"key":1,"from":2,"to":3"#) }
-    #expect(replies.joined().split(separator: "\n").count { $0.contains(#""code":22"#) } == 100)
-    #expect(CountingCommand.decodings.withLock { $0 } - before == 10)
+    expectEqual(replies.joined().split(separator: "\n").count { $0.contains(#""code":22"#) }, 100)
+    expectEqual(CountingCommand.decodings.withLock { $0 } - before, 10)
   }
 }
 

@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -19,12 +20,12 @@ import Testing
     #expect(node.take("add_ok") == nil)
     var stored = try refused.value("to")
     while let write = node.take("cas") {
-      #expect(write.body["from"] == stored)
+      expectEqual(write.body["from"], stored)
       stored = try write.value("to")
       node.answer(write, "cas_ok")
     }
     #expect(node.take("add_ok") != nil)
-    #expect(stored[1] == 2)
+    expectEqual(stored[1], 2)
   }
 
   @Test(arguments: [11, 13, 22]) func aStoreThatRejectsWritesIsNotHammered(code: Int) throws {
@@ -55,7 +56,7 @@ import Testing
     for _ in 0..<8192 { node.receive("add", ["delta": 1]) }
     #expect(node.take("error") == nil)
     node.receive("add", ["delta": 1])
-    #expect(try node.take("error")?.integer("code") == 11)
+    try expectEqual(node.take("error")?.integer("code"), 11)
   }
 
   @Test(arguments: [0, 2], [true, false])
@@ -68,7 +69,7 @@ import Testing
     cluster.advance(by: .seconds(60))
     try cluster.request("n1", "read")
     cluster.advance(by: .seconds(5))
-    #expect(try cluster.request("n1", "read")["value"] == 5)
+    try expectEqual(cluster.request("n1", "read")["value"], 5)
   }
 
   @Test func aHealthyClusterIsSilentAgainAfterARead() throws {
@@ -79,6 +80,6 @@ import Testing
       cluster.advance(by: .seconds(10))
     }
     #expect(rollCall.allSatisfy { $0.type == "gossip" } && rollCall.count <= 10)
-    #expect(cluster.traffic { cluster.advance(by: .seconds(60)) }.count == 0)
+    expectEqual(cluster.traffic { cluster.advance(by: .seconds(60)) }.count, 0)
   }
 }

@@ -1,6 +1,7 @@
 import EddyNode
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -16,21 +17,21 @@ import Testing
 
   @Test func itLooksUpItsShardAndStoresItUnderTheNextVersion() throws {
     let node = try started(holding: 5)
-    #expect(try node.sum() == 5)
+    try expectEqual(node.sum(), 5)
   }
 
   @Test func aShardThatDoesNotExistIsCreatedUnlessThereIsOneAfterAll() throws {
     let node = ScriptedNode(Counter(.init(growsOnly: false)))
     node.answer(try #require(node.take("read")), error: 20)
     let write = try #require(node.take("cas"))
-    #expect(write.body["from"] == .null)
-    #expect(write.body["to"] == [1, 0])
+    expectEqual(write.body["from"], .null)
+    expectEqual(write.body["to"], [1, 0])
     #expect(try write.bool("create_if_not_exists"))
     // The read was answered from a time when there was none.
     node.answer(write, error: 22)
     node.answer(try #require(node.take("read")), "read_ok", ["value": [3, 40]])
     try node.expectWrite(from: [3, 40], to: [4, 40], answer: .done)
-    #expect(try node.sum() == 40)
+    try expectEqual(node.sum(), 40)
   }
 
   @Test func aReadFromThePastLosesNothing() throws {
@@ -42,7 +43,7 @@ import Testing
     try node.expectWrite(from: [5, 30], to: [6, 30], answer: .done)
     try node.expectWrite(from: [6, 30], to: [7, 31], answer: .done)
     #expect(node.take("add_ok") != nil)
-    #expect(try node.sum() == 31)
+    try expectEqual(node.sum(), 31)
   }
 
   @Test func anAddWhoseAnswerIsLostIsCountedOnce() throws {
@@ -52,9 +53,9 @@ import Testing
     #expect(node.take("add_ok") == nil)
     node.advance(by: .seconds(1))
     node.answer(try #require(node.take("read")), "read_ok", ["value": [9, 8]])
-    #expect(node.take("add_ok")?.inReplyTo == request)
+    expectEqual(node.take("add_ok")?.inReplyTo, request)
     #expect(node.take("cas") == nil)
-    #expect(try node.sum() == 8)
+    try expectEqual(node.sum(), 8)
   }
 
   @Test func anAddThatWasNeverStoredIsStoredLater() throws {
@@ -65,7 +66,7 @@ import Testing
     node.answer(try #require(node.take("read")), "read_ok", ["value": [8, 5]])
     try node.expectWrite(from: [8, 5], to: [9, 8], answer: .done)
     #expect(node.take("add_ok") != nil)
-    #expect(try node.sum() == 8)
+    try expectEqual(node.sum(), 8)
   }
 
   /// The read that follows upon silence shows the state before; the write was carried out all the
@@ -79,11 +80,11 @@ import Testing
     node.answer(try #require(node.take("read")), "read_ok", ["value": [8, 5]])
     try node.expectWrite(from: [8, 5], to: [9, 18], answer: .refused)
     node.answer(try #require(node.take("read")), "read_ok", ["value": [9, 8]])
-    #expect(node.take("add_ok")?.inReplyTo == first)
+    expectEqual(node.take("add_ok")?.inReplyTo, first)
     #expect(node.take("add_ok") == nil)
     try node.expectWrite(from: [9, 8], to: [10, 18], answer: .done)
-    #expect(node.take("add_ok")?.inReplyTo == second)
-    #expect(try node.sum() == 18)
+    expectEqual(node.take("add_ok")?.inReplyTo, second)
+    try expectEqual(node.sum(), 18)
   }
 
   /// A network that duplicates: the first copy is carried out, the second refused, and its answer
@@ -94,7 +95,7 @@ import Testing
     try node.expectWrite(from: [8, 5], to: [9, 8], answer: .refused)
     node.answer(try #require(node.take("read")), "read_ok", ["value": [9, 8]])
     #expect(node.take("add_ok") != nil)
-    #expect(try node.sum() == 8)
+    try expectEqual(node.sum(), 8)
   }
 
   @Test func aStoreThatDoesNotAnswerIsAskedAgain() throws {
@@ -106,7 +107,7 @@ import Testing
     node.answer(try #require(requests.last), "read_ok", ["value": [3, 10]])
     try node.expectWrite(from: [3, 10], to: [4, 10], answer: .done)
     try node.expectWrite(from: [4, 10], to: [5, 11], answer: .done)
-    #expect(node.takeAll("add_ok").count == 1)
+    expectEqual(node.takeAll("add_ok").count, 1)
   }
 
   @Test(
@@ -122,19 +123,19 @@ import Testing
       node.advance(by: .milliseconds(pause))
     }
     let refusal = try #require(node.take("error"))
-    #expect(refusal.inReplyTo == early)
-    #expect(try refusal.integer("code") == 11)
+    expectEqual(refusal.inReplyTo, early)
+    try expectEqual(refusal.integer("code"), 11)
     node.receive("add", ["delta": 3])
-    #expect(try node.take("error")?.integer("code") == 11, "nothing piles up")
+    try expectEqual(node.take("error")?.integer("code"), 11, "nothing piles up")
     #expect(node.take("cas") == nil)
-    #expect(try node.sum() == 0)
+    try expectEqual(node.sum(), 0)
     // Whoever wrote that takes it back.
     node.answer(try #require(node.take("read")), "read_ok", ["value": [3, 10]])
     node.receive("add", ["delta": 1])
     try node.expectWrite(from: [3, 10], to: [4, 10], answer: .done)
     try node.expectWrite(from: [4, 10], to: [5, 11], answer: .done)
     #expect(node.take("add_ok") != nil)
-    #expect(try node.sum() == 11)
+    try expectEqual(node.sum(), 11)
   }
 
   /// An add of which nobody knows whether it is stored cannot be refused.
@@ -145,12 +146,12 @@ import Testing
     let second = node.receive("add", ["delta": 10], from: "c2")
     node.advance(by: .seconds(1))
     node.answer(try #require(node.take("read")), "read_ok", ["value": "text"])
-    #expect(node.take("error")?.inReplyTo == second)
+    expectEqual(node.take("error")?.inReplyTo, second)
     #expect(node.take("error") == nil)
     node.advance(by: .seconds(1))
     node.answer(try #require(node.take("read")), "read_ok", ["value": [9, 8]])
-    #expect(node.take("add_ok")?.inReplyTo == first)
-    #expect(try node.sum() == 8)
+    expectEqual(node.take("add_ok")?.inReplyTo, first)
+    try expectEqual(node.sum(), 8)
   }
 
   @Test func addsThatCancelEachOtherOutCostNoWrite() throws {
@@ -160,9 +161,9 @@ import Testing
     node.receive("add", ["delta": 4], from: "c2")
     node.receive("add", ["delta": -4], from: "c3")
     node.answer(write, "cas_ok")
-    #expect(node.takeAll("add_ok").count == 3)
+    expectEqual(node.takeAll("add_ok").count, 3)
     #expect(node.take("cas") == nil)
-    #expect(try node.sum() == 8)
+    try expectEqual(node.sum(), 8)
   }
 }
 
@@ -174,8 +175,8 @@ private enum Answer {
 extension ScriptedNode {
   fileprivate func expectWrite(from: JSONValue, to: JSONValue, answer: Answer) throws {
     let write = try #require(take("cas"))
-    #expect(write.body["from"] == from)
-    #expect(write.body["to"] == to)
+    expectEqual(write.body["from"], from)
+    expectEqual(write.body["to"], to)
     switch answer {
     case .done: self.answer(write, "cas_ok")
     case .refused: self.answer(write, error: 22)

@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -38,7 +39,7 @@ import Testing
     let cluster = cluster(3)
     #expect(try everybodyReads(0, cluster))
     try add(cluster, "n1", -7)
-    #expect(try read(cluster, "n1") == -7, "it is read at once where it was added")
+    try expectEqual(read(cluster, "n1"), -7, "it is read at once where it was added")
     try add(cluster, "n0", 5)
     try add(cluster, "n2", 11)
     cluster.advance(by: .seconds(5))
@@ -50,8 +51,8 @@ import Testing
     cluster.partition([[0, 1]])
     for node in cluster.nodes { try add(cluster, node, 3) }
     cluster.advance(by: .seconds(10))
-    #expect(try read(cluster, "n0") == 6)
-    #expect(try read(cluster, "n4") == 9)
+    try expectEqual(read(cluster, "n0"), 6)
+    try expectEqual(read(cluster, "n4"), 9)
     cluster.heal()
     cluster.advance(by: .seconds(5))
     #expect(try everybodyReads(15, cluster))
@@ -123,7 +124,7 @@ import Testing
     for _ in 0..<2 {
       let start = cluster.now
       try add(cluster, "n0", 1)
-      #expect(cluster.now - start == .milliseconds(20), "a request to the store and its reply")
+      expectEqual(cluster.now - start, .milliseconds(20), "a request to the store and its reply")
     }
   }
 
@@ -133,8 +134,8 @@ import Testing
     cluster.post("n0", "add", ["delta": 1])
     for delta in 2...50 { cluster.post("n0", "add", ["delta": JSONValue(delta)]) }
     cluster.advance(by: .seconds(1))
-    #expect(writes(cluster) - before == 2, "the first at once, and all that came meanwhile")
-    #expect(try read(cluster, "n0") == 1275)
+    expectEqual(writes(cluster) - before, 2, "the first at once, and all that came meanwhile")
+    try expectEqual(read(cluster, "n0"), 1275)
   }
 
   @Test func addsOfZeroCostNoWriteAndAreAcknowledgedAtOnce() throws {
@@ -142,9 +143,9 @@ import Testing
     let before = writes(cluster)
     let start = cluster.now
     for _ in 0..<10 { try add(cluster, "n1", 0) }
-    #expect(cluster.now == start)
+    expectEqual(cluster.now, start)
     cluster.advance(by: .seconds(5))
-    #expect(writes(cluster) == before)
+    expectEqual(writes(cluster), before)
   }
 
   @Test func anIdleClusterIsSilent() throws {
@@ -153,7 +154,7 @@ import Testing
     cluster.advance(by: .seconds(10))
     let before = cluster.journal.messages.count
     cluster.advance(by: .seconds(60))
-    #expect(cluster.journal.messages.count == before)
+    expectEqual(cluster.journal.messages.count, before)
   }
 
   // MARK: - Bad requests
@@ -168,16 +169,16 @@ import Testing
       let cluster = cluster(2, growsOnly: growsOnly)
       try add(cluster, "n0", 1)
       let error = #expect(throws: RPCError.self) { try cluster.request("n0", "add", fields) }
-      #expect(error?.code == 12)
+      expectEqual(error?.code, 12)
       try add(cluster, "n0", 2)
-      #expect(try read(cluster, "n0") == 3)
+      try expectEqual(read(cluster, "n0"), 3)
     }
   }
 
   @Test func anIntegerBeyond64BitsIsRefused() throws {
     let node = ScriptedNode(Counter(.init(growsOnly: false)))
     node.receive("add", ["delta": .double(9_223_372_036_854_775_808)])
-    #expect(try node.take("error")?.integer("code") == 12)
+    try expectEqual(node.take("error")?.integer("code"), 12)
   }
 
   @Test func anAddThatExceeds64BitsIsRefusedAndAddsNothing() throws {
@@ -186,12 +187,12 @@ import Testing
     cluster.advance(by: .seconds(5))
     for node in cluster.nodes {
       let error = #expect(throws: RPCError.self) { try add(cluster, node, 6) }
-      #expect(error?.code == 22)
+      expectEqual(error?.code, 22)
     }
     // Of two at a time that fit only singly, the second is refused.
     cluster.post("n1", "add", ["delta": 3])
     let error = #expect(throws: RPCError.self) { try add(cluster, "n1", 3) }
-    #expect(error?.code == 22)
+    expectEqual(error?.code, 22)
     try add(cluster, "n1", 2)
     cluster.advance(by: .seconds(5))
     #expect(try everybodyReads(.integer(.max), cluster))
@@ -212,15 +213,15 @@ import Testing
   @Test func onlyTheCounterThatShrinksTakesNegativeDeltas() throws {
     let growing = cluster(1, growsOnly: true)
     let error = #expect(throws: RPCError.self) { try add(growing, "n0", -1) }
-    #expect(error?.code == 12)
-    #expect(try read(growing, "n0") == 0)
+    expectEqual(error?.code, 12)
+    try expectEqual(read(growing, "n0"), 0)
     let shrinking = cluster(1)
     try add(shrinking, "n0", -1)
-    #expect(try read(shrinking, "n0") == -1)
+    try expectEqual(read(shrinking, "n0"), -1)
   }
 
   @Test func anUnknownRequestGetsError10() throws {
     let error = #expect(throws: RPCError.self) { try cluster(1).request("n0", "subtract", ["delta": 1]) }
-    #expect(error?.code == 10)
+    expectEqual(error?.code, 10)
   }
 }

@@ -2,6 +2,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -19,7 +20,7 @@ import Testing
     guard case .array(let elements)? = try cluster.request(node, "read")["value"] else {
       throw RPCError.malformedRequest("value is no array")
     }
-    #expect(Set(elements).count == elements.count, "an element comes twice")
+    expectEqual(Set(elements).count, elements.count, "an element comes twice")
     return Set(elements)
   }
 
@@ -32,7 +33,7 @@ import Testing
     #expect(try everybodyHas([], cluster))
     cluster.advance(by: .seconds(2))
     try add(cluster, "n3", 1)
-    #expect(try read(cluster, "n3") == [1])
+    try expectEqual(read(cluster, "n3"), [1])
     cluster.advance(by: .milliseconds(200))
     #expect(try everybodyHas([1], cluster))
   }
@@ -59,8 +60,8 @@ import Testing
     cluster.partition([[0, 1]])
     for node in cluster.nodes { try add(cluster, node, .string(node)) }
     cluster.advance(by: .seconds(5))
-    #expect(try read(cluster, "n1") == ["before", "n0", "n1"])
-    #expect(try read(cluster, "n3") == ["before", "n2", "n3", "n4"])
+    try expectEqual(read(cluster, "n1"), ["before", "n0", "n1"])
+    try expectEqual(read(cluster, "n3"), ["before", "n2", "n3", "n4"])
     cluster.heal()
     cluster.advance(by: .seconds(1))
     #expect(try everybodyHas(["before", "n0", "n1", "n2", "n3", "n4"], cluster))
@@ -86,7 +87,7 @@ import Testing
     let cluster = cluster(2)
     try add(cluster, "n0", 1)
     let error = #expect(throws: RPCError.self) { try cluster.request("n0", type, fields) }
-    #expect(error?.code == code)
-    #expect(try read(cluster, "n0") == [1])
+    expectEqual(error?.code, code)
+    try expectEqual(read(cluster, "n0"), [1])
   }
 }

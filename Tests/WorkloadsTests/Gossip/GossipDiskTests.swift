@@ -4,6 +4,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -69,16 +70,17 @@ private final class DiskNode {
     for value in 1...3 { node.send("broadcast", ["message": JSONValue(value)]) }
     node.send("read")
     node.send("broadcast", ["message": 1])
-    #expect(node.replies() == [])
-    #expect(node.sync() == 1)
+    expectEqual(node.replies(), [])
+    expectEqual(node.sync(), 1)
     let replies = node.replies()
-    #expect(
-      replies.map { $0["type"] } == [
+    expectEqual(
+      replies.map { $0["type"] },
+      [
         "broadcast_ok", "broadcast_ok", "broadcast_ok", "read_ok", "broadcast_ok",
       ])
-    #expect(replies[3]["messages"] == [1, 2, 3])
+    expectEqual(replies[3]["messages"], [1, 2, 3])
     node.send("read")
-    #expect(node.replies().count == 1, "nothing is left to wait for")
+    expectEqual(node.replies().count, 1, "nothing is left to wait for")
   }
 
   @Test func aNodeFindsItsValuesWithoutBeingToldOfItsRestart() {
@@ -88,7 +90,7 @@ private final class DiskNode {
       node.send("add", ["element": JSONValue(value)])
       node.sync()
       node.send("read")
-      #expect(node.replies().last?["value"] == .array((1...value).map { JSONValue($0) }))
+      expectEqual(node.replies().last?["value"], .array((1...value).map { JSONValue($0) }))
       disk = node.disk
     }
   }
@@ -106,8 +108,8 @@ private final class DiskNode {
     restarted.send("txn", ["txn": [["r", 2, nil]]])
     restarted.sync()
     let values = restarted.replies().map { $0["txn"]?[0]?[2] }
-    #expect(
-      values == [.string("500\(padding)"), "new"], "a write after a reboot wins although the clock went back")
+    expectEqual(
+      values, [.string("500\(padding)"), "new"], "a write after a reboot wins although the clock went back")
   }
 
   /// The stored form of a transaction nests deeper than its keys and values.
@@ -119,29 +121,29 @@ private final class DiskNode {
     node.sync()
     let reply = node.replies().first
     #expect(depth <= 254 ? reply?["type"] == "txn_ok" : reply?["code"] == 12)
-    #expect(DiskNode(TxnRegister(), disk: node.disk).node.storageFailure == nil)
+    expectEqual(DiskNode(TxnRegister(), disk: node.disk).node.storageFailure, nil)
   }
 
   @Test func aFullDiskHoldsAcceptedUpdatesAndRejectsNewOnes() {
     let node = DiskNode(Broadcast())
     node.send("broadcast", ["message": 1])
-    for _ in 0..<3 { #expect(node.sync(isFull: true) == 1) }
+    for _ in 0..<3 { expectEqual(node.sync(isFull: true), 1) }
     node.send("broadcast", ["message": 2])
     node.send("read")
-    #expect(node.replies().map { $0["code"] } == [11, 11])
+    expectEqual(node.replies().map { $0["code"] }, [11, 11])
     node.sync()
-    #expect(node.replies().map { $0["type"] } == ["broadcast_ok"])
+    expectEqual(node.replies().map { $0["type"] }, ["broadcast_ok"])
     let restarted = DiskNode(Broadcast(), disk: node.disk)
     restarted.send("read")
-    #expect(restarted.replies().first?["messages"] == [1])
+    expectEqual(restarted.replies().first?["messages"], [1])
   }
 
   @Test func requestsThatWaitForASlowDiskAreBounded() {
     let node = DiskNode(GSet())
     for value in 0..<9000 { node.send("add", ["element": JSONValue(value)]) }
-    #expect(node.replies().count { $0["code"] == 11 } == 9000 - 8192)
+    expectEqual(node.replies().count { $0["code"] == 11 }, 9000 - 8192)
     node.sync()
-    #expect(node.replies().count { $0["type"] == "add_ok" } == 8192)
+    expectEqual(node.replies().count { $0["type"] == "add_ok" }, 8192)
   }
 
   @Test func aNodeStopsOnADiskWithAMissingRecord() {
@@ -176,7 +178,7 @@ private final class DiskNode {
     cluster.advance(by: .seconds(3))
     for node in cluster.nodes {
       let read = try cluster.request(node, "txn", ["txn": .array(keys.map { ["r", $0, nil] })])
-      #expect(read["txn"] == .array(keys.map { ["r", $0, 1] }))
+      expectEqual(read["txn"], .array(keys.map { ["r", $0, 1] }))
     }
   }
 }

@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -77,7 +78,7 @@ import Testing
     cluster.loss = 0
     for node in dead { cluster.restart(node) }
     watched.advance(by: .seconds(4))
-    #expect(watched.found == [])
+    expectEqual(watched.found, [])
     #expect(stampsGrow(cluster))
   }
 

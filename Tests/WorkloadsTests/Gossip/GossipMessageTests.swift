@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -34,7 +35,7 @@ import Testing
         }
       }
     }
-    #expect(try GossipMessage(Message(parsing: writer.bytes), nodes: 3) == message)
+    try expectEqual(GossipMessage(Message(parsing: writer.bytes), nodes: 3), message)
   }
 
   @Test func aPeerWithTheOldFormatIsNamedOnce() {
@@ -70,9 +71,9 @@ import Testing
     guard case .object(let strange) = try JSONValue(parsing: "{\(field)}") else { return }
     for (name, value) in strange { body[name] = value }
     node.receive("gossip", body, from: "n1")
-    #expect(try node.take("error")?.integer("code") == 12)
+    try expectEqual(node.take("error")?.integer("code"), 12)
     node.advance(by: .seconds(5))
     node.receive("read")
-    #expect(try node.take("read_ok")?.value("messages") == [])
+    try expectEqual(node.take("read_ok")?.value("messages"), [])
   }
 }

@@ -2,6 +2,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -82,7 +83,7 @@ import Testing
     }
     cluster.post("n0", "begin")
     cluster.advance(by: .seconds(5))
-    #expect(handlers[1].entries == [RawJSON(1), RawJSON(2)])
+    expectEqual(handlers[1].entries, [RawJSON(1), RawJSON(2)])
   }
 
   /// Whether the node sends `peer` a value within a minute in which the peer answers what it is asked,

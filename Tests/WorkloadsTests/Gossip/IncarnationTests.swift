@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -20,7 +21,7 @@ import Testing
     let node = ScriptedNode(Broadcast(), place: 0, of: 2)
     node.receive("broadcast", ["message": 1])
     ScriptedPeer("n1").say(["echo": [0, 1_000_000_000, 0]], to: node)
-    #expect(try #require(messages(to: "n1", node, within: 2).last).value("unreached") == [1])
+    try expectEqual(#require(messages(to: "n1", node, within: 2).last).value("unreached"), [1])
   }
 
   @Test func aLateMessageOfAFormerIncarnationIsNoRestart() throws {
@@ -35,7 +36,7 @@ import Testing
       ["has": [1, 200, 1], "entries": [[1, 200, 0, "late"]]], to: node)
     #expect(messages(to: "n1", node).allSatisfy { !$0.description.contains("known") }, "the peer has it")
     node.receive("read")
-    #expect(try node.take("read_ok")?.value("messages") == ["known", "late"])
+    try expectEqual(node.take("read_ok")?.value("messages"), ["known", "late"])
   }
 
   /// A clock can go back while a node is down. Its peers tell it of the later incarnation that they know.
@@ -73,6 +74,6 @@ import Testing
       cluster.advance(by: .seconds(5))
     }
     #expect(!traffic.isEmpty && traffic.allSatisfy { $0.line.count < 400 })
-    for node in cluster.nodes { #expect(try cluster.request(node, "read")["value"]?.listed.count == 101) }
+    for node in cluster.nodes { try expectEqual(cluster.request(node, "read")["value"]?.listed.count, 101) }
   }
 }

@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -77,7 +78,7 @@ private final class Scene {
       for _ in 0..<3 {
         try scene.update(on: writer)
         scene.wait(extraHops: 1)
-        #expect(try scene.lacking(0..<3) == [], "cut from \(from) to \(to)")
+        try expectEqual(scene.lacking(0..<3), [], "cut from \(from) to \(to)")
       }
     }
   }
@@ -87,7 +88,7 @@ private final class Scene {
     scene.cluster.kill(1)
     try scene.update(on: 2)
     scene.wait(extraHops: 2)
-    #expect(try scene.lacking([0] + Array(2..<70)) == [])
+    try expectEqual(scene.lacking([0] + Array(2..<70)), [])
   }
 
   @Test func theNodesBehindADeadNodeOfAGivenLineGetUpdates() throws {
@@ -97,7 +98,7 @@ private final class Scene {
     scene.cluster.kill(6)
     try scene.update(on: 0)
     scene.wait(extraHops: 6)
-    #expect(try scene.lacking([0, 1, 2, 3, 4, 5, 7, 8]) == [])
+    try expectEqual(scene.lacking([0, 1, 2, 3, 4, 5, 7, 8]), [])
   }
 
   @Test(arguments: workloads, [true, false])
@@ -108,10 +109,10 @@ private final class Scene {
     scene.cluster.advance(by: .milliseconds(110))
     if isKilled { scene.cluster.kill(0) } else { scene.cluster.partition([[0]]) }
     scene.wait()
-    #expect(try scene.lacking(1..<5) == [])
+    try expectEqual(scene.lacking(1..<5), [])
     scene.cluster.advance(by: .seconds(30))
     let traffic = scene.cluster.traffic { scene.cluster.advance(by: .seconds(30)) }
-    #expect(traffic.count { $0.source != "n0" && $0.destination != "n0" } == 0)
+    expectEqual(traffic.count { $0.source != "n0" && $0.destination != "n0" }, 0)
   }
 
   @Test(arguments: workloads) func aNodeThatWasAloneFindsTheOnlyLinkThatHeals(workload: String) throws {
@@ -123,7 +124,7 @@ private final class Scene {
     for other in [0, 2, 3] { scene.cluster.cut(1, other) }
     scene.cluster.advance(by: .seconds(2))
     scene.wait(extraHops: 1)
-    #expect(try scene.lacking(0..<5) == [])
+    try expectEqual(scene.lacking(0..<5), [])
   }
 
   /// - Parameter isBefore: Whether the isolated node has an update before the heal, or the root has one after it.
@@ -137,7 +138,7 @@ private final class Scene {
     scene.cluster.heal()
     if !isBefore { try scene.update(on: 0) }
     scene.wait(extraHops: 1)
-    #expect(try scene.lacking(0..<5) == [])
+    try expectEqual(scene.lacking(0..<5), [])
   }
 
   /// The running nodes are connected by a random tree of links and few others.
@@ -162,7 +163,7 @@ private final class Scene {
         try scene.update(on: random.pick(running)!)
       }
       scene.cluster.advance(by: pause)
-      #expect(try scene.lacking(running) == [])
+      try expectEqual(scene.lacking(running), [])
       scene.cluster.advance(by: .seconds(5))
     }
   }
@@ -180,7 +181,7 @@ private final class Scene {
     scene.cluster.heal()
     scene.cluster.cut(0, 8)
     scene.cluster.advance(by: .seconds(2))
-    #expect(try scene.lacking([8]) == [])
+    try expectEqual(scene.lacking([8]), [])
   }
 
   /// No link works in both directions, so nothing is guaranteed. Probes carry small updates all the same.
@@ -189,7 +190,7 @@ private final class Scene {
     for node in 0..<3 { scene.cluster.drop(from: (node + 1) % 3, to: node) }
     for node in 0..<3 { try scene.update(on: node) }
     scene.cluster.advance(by: .seconds(5))
-    #expect(try scene.lacking(0..<3) == [])
+    try expectEqual(scene.lacking(0..<3), [])
   }
 
   /// n2 believes that n1 has the update, and only the restarted n1 can correct that.
@@ -198,7 +199,7 @@ private final class Scene {
     scene.cluster.cut(0, 2)
     for node in [0, 1] { scene.cluster.restart(node) }
     scene.cluster.advance(by: .seconds(3))
-    #expect(try scene.lacking(0..<3) == [])
+    try expectEqual(scene.lacking(0..<3), [])
   }
 
   @Test(arguments: [5], [0, 3]) func messagesToADeadNodeBecomeRareAndSmall(
@@ -227,8 +228,8 @@ private final class Scene {
     scene.cluster.advance(by: .seconds(30))
     scene.cluster.heal()
     scene.cluster.advance(by: .seconds(20))
-    #expect(scene.cluster.traffic { scene.cluster.advance(by: .seconds(60)) }.count == 0)
-    #expect(try scene.lacking(0..<7) == [])
+    expectEqual(scene.cluster.traffic { scene.cluster.advance(by: .seconds(60)) }.count, 0)
+    try expectEqual(scene.lacking(0..<7), [])
   }
 
   @Suite(.long) struct Long {
@@ -250,7 +251,7 @@ private final class Scene {
       scene.cluster.partition([side])
       try scene.update(on: 24)
       scene.cluster.advance(by: .milliseconds(1200))
-      #expect(try scene.lacking(side) == [])
+      try expectEqual(scene.lacking(side), [])
     }
 
     @Test(arguments: [25], [0, 3]) func messagesToADeadNodeBecomeRareAndSmall(

@@ -4,6 +4,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -60,7 +61,7 @@ import Testing
     let cluster = try subject.cluster()
     cluster.partition([[2]])
     try subject.add(0, at: 1, cluster)
-    #expect((0..<2).map { losesData(stopping: $0, cluster) } == [false, true])
+    expectEqual((0..<2).map { losesData(stopping: $0, cluster) }, [false, true])
   }
 
   @Test func `an update that arrives during the stop is no loss`() throws {
@@ -93,7 +94,7 @@ import Testing
   ) throws {
     let cluster = try subject.cluster()
     try subject.add(0, at: 0, cluster)
-    #expect((0..<3).map { losesData(stopping: $0, cluster) } == [false, false, true])
+    expectEqual((0..<3).map { losesData(stopping: $0, cluster) }, [false, false, true])
   }
 
   @Test(arguments: Subject.durable, [false, true]) func `a single node needs a disk once it has data`(
@@ -102,7 +103,7 @@ import Testing
     #expect(try !losesData(stopping: 0, subject.cluster(nodes: 1, hasDisks: hasDisks)))
     let cluster = try subject.cluster(nodes: 1, hasDisks: hasDisks)
     try subject.add(0, at: 0, cluster)
-    #expect(losesData(stopping: 0, cluster) == !hasDisks)
+    expectEqual(losesData(stopping: 0, cluster), !hasDisks)
   }
 
   @Test func `a kafka offset is at risk until lin-kv confirms it`() throws {

@@ -4,6 +4,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -92,7 +93,7 @@ private func reachesConnectedNodes(_ subject: Subject) throws {
   cluster.partition([[0], [1, 2, 3, 4]])
   try subject.add(0, at: 3, cluster)
   cluster.advance(by: .milliseconds(1000 + window))
-  #expect(try [4, 2, 1].map { try subject.count(at: $0, cluster) } == [1, 1, 1])
+  try expectEqual([4, 2, 1].map { try subject.count(at: $0, cluster) }, [1, 1, 1])
 }
 
 private func answers(_ subject: Subject, side: [Int]) throws {
@@ -113,7 +114,7 @@ private func repliesAtOnce(_ subject: Subject) throws {
     cluster.advance(by: .milliseconds(60))
     let start = cluster.now
     try subject.add(number, at: number % 3, cluster)
-    #expect(cluster.now == start)
+    expectEqual(cluster.now, start)
   }
 }
 
@@ -150,7 +151,7 @@ private func isDetected(_ subject: Subject) throws {
   let cluster = try subject.cluster { _ in DetectedWorkload() }
   try subject.add(0, at: 2, cluster)
   cluster.advance(by: .seconds(5))
-  #expect(try [0, 1, 2].map { try subject.count(at: $0, cluster) } == [1, 1, 1])
+  try expectEqual([0, 1, 2].map { try subject.count(at: $0, cluster) }, [1, 1, 1])
   cluster.restart(1)
   try expect(1, at: 1, subject, cluster)
 }
@@ -162,7 +163,7 @@ private func expect(_ count: Int, at node: Int, _ subject: Subject, _ cluster: S
   cluster.advance(by: .seconds(3))
   _ = try? subject.count(at: node, cluster)
   cluster.advance(by: .seconds(6))
-  #expect(try subject.count(at: node, cluster) == count)
+  try expectEqual(subject.count(at: node, cluster), count)
 }
 
 /// Each node is stopped before its predecessor has caught up.
@@ -227,7 +228,7 @@ private func catchesUp(_ subject: Subject) throws {
     cluster.restart(node)
     _ = try subject.count(at: node, cluster)
     cluster.advance(by: .milliseconds(100))
-    #expect(try subject.count(at: node, cluster) == 1)
+    try expectEqual(subject.count(at: node, cluster), 1)
   }
 }
 
@@ -256,7 +257,7 @@ private func rejectsWhileStopping(_ subject: Subject) throws {
   host.sync()
   host.node.stop(at: host.node.now)
   host.send(subject.update(0))
-  #expect(host.replies.map { $0["code"] } == [nil, 11])
+  expectEqual(host.replies.map { $0["code"] }, [nil, 11])
 }
 
 private func survivesCrashesInTurn(_ subject: Subject) throws {
@@ -304,7 +305,7 @@ private func checksOwner(_ subject: Subject) throws {
   upgraded.sync()
   let others = Subject.durable.filter { $0.name != subject.name }.map { ($0, "n0", ["n0", "n1"]) }
   for owner in [first, upgraded] {
-    #expect(owner.replies.first?["type"] == "init_ok")
+    expectEqual(owner.replies.first?["type"], "init_ok")
     for (workload, name, cluster) in others + [
       (subject, "n1", ["n0", "n1"]), (subject, "n0", ["n0"]), (subject, "n0", ["n1", "n0"]),
     ] {
@@ -325,18 +326,18 @@ private func waitsForDisk(_ subject: Subject) throws {
     host.send(subject.update(number))
     host.sync()
   }
-  #expect(host.replies.map { $0["code"] } == [nil, 11, 11])
-  #expect(host.node.takeLog().count { $0.hasPrefix("error") } == 1)
+  expectEqual(host.replies.map { $0["code"] }, [nil, 11, 11])
+  expectEqual(host.node.takeLog().count { $0.hasPrefix("error") }, 1)
   host.isFull = false
   host.sync()
-  #expect(host.replies.map { $0["code"] } == [nil, 11, 11, nil])
+  expectEqual(host.replies.map { $0["code"] }, [nil, 11, 11, nil])
 }
 
 private func boundsQueue(_ subject: Subject) throws {
   let host = try NodeOnDisk(subject)
   host.sync()
   for number in 0...8192 { host.send(subject.update(number)) }
-  #expect(host.replies.map { $0["code"] } == [nil, 11])
+  expectEqual(host.replies.map { $0["code"] }, [nil, 11])
 }
 
 private func rejectsOrKeeps(_ subject: Subject) throws {
@@ -352,7 +353,7 @@ private func rejectsOrKeeps(_ subject: Subject) throws {
     codes.append(try #require(cluster.reply(to: id)).body["code"])
   }
   let deepest = ["kafka": 251, "txn-rw-register": 254][subject.name] ?? 256
-  #expect(codes == (250...257).map { $0 <= deepest ? nil : 12 } + [12])
+  expectEqual(codes, (250...257).map { $0 <= deepest ? nil : 12 } + [12])
   (0..<3).forEach(cluster.restart)
   try expect(codes.count { $0 == nil }, at: 2, subject, cluster)
 }

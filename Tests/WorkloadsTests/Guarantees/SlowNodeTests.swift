@@ -2,6 +2,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -43,7 +44,7 @@ import Testing
   func `an ordinary node delays replies no more than a dead one`(subject: Subject, trouble: Trouble) throws {
     let replies = try Scene(subject, trouble, of: 4).replies()
     let dead = try Scene(subject, .dead, of: 4).replies()
-    #expect(replies.failures == 0)
+    expectEqual(replies.failures, 0)
     // Unlike a dead node, a running one has requests of its own, which share the batches.
     let healthy = try Scene(subject, .healthy, of: 4).replies()
     // A kafka node whose records reach the owner late stores them itself, and so competes with it.
@@ -78,7 +79,7 @@ import Testing
     @Test(arguments: subjects, troubles)
     func `a leader, hub or owner delays replies within a bound`(subject: Subject, trouble: Trouble) throws {
       let replies = try Scene(subject, trouble, of: 0).replies()
-      #expect(replies.failures == 0)
+      expectEqual(replies.failures, 0)
       if case .stopping = trouble {
         let dead = try Scene(subject, .dead, of: 0).replies()
         #expect(replies.longest <= dead.longest + Scene.roundTrip)

@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -45,13 +46,13 @@ import Testing
   }
 
   private func expectAll(_ count: Int, on node: ScriptedNode) throws {
-    #expect(try records(node) == (0..<count).map { [JSONValue($0), JSONValue($0)] })
+    try expectEqual(records(node), (0..<count).map { [JSONValue($0), JSONValue($0)] })
   }
 
   @Test func aNodeThatStartsReadsChunks() throws {
     let store = try store(after: 300)
-    #expect(
-      store.keys.filter { $0.hasPrefix("kafka/chunk/") }.sorted() == (0..<4).map { "kafka/chunk/\($0)" })
+    expectEqual(
+      store.keys.filter { $0.hasPrefix("kafka/chunk/") }.sorted(), (0..<4).map { "kafka/chunk/\($0)" })
     let (reads, node) = try start(on: store)
     try expectAll(300, on: node)
     // Four chunks, the 44 segments behind them, and some attempts at what is not there.
@@ -66,7 +67,7 @@ import Testing
     try expectAll(300, on: node)
     #expect(reads > 64)
     // Its writer stores it anew, and no other.
-    #expect(try node.take("write")?.string("key") == "kafka/chunk/1")
+    try expectEqual(node.take("write")?.string("key"), "kafka/chunk/1")
     #expect(node.take("write") == nil)
   }
 
@@ -77,8 +78,8 @@ import Testing
     let node = try start(on: store).node
     let left = try records(node)
     // All records behind the hole are missing their predecessor.
-    #expect(left.count == 3)
+    expectEqual(left.count, 3)
     store["kafka/chunk/0"] = try #require(node.take("write")).body["value"]
-    #expect(try records(start(on: store).node) == left)
+    try expectEqual(records(start(on: store).node), left)
   }
 }

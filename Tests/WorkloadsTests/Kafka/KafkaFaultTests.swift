@@ -7,6 +7,7 @@ import EddySimulation
 import EddySimulationTesting
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -31,9 +32,9 @@ import Testing
     try send(cluster, "n1", "before")
     cluster.partition([[0]])
     let start = cluster.now
-    #expect(try send(cluster, "n1", "cut off") == 1)
+    try expectEqual(send(cluster, "n1", "cut off"), 1)
     #expect(cluster.now - start < .milliseconds(1_000))
-    #expect(try send(cluster, "n2", "behind the new owner") == 2)
+    try expectEqual(send(cluster, "n2", "behind the new owner"), 2)
   }
 
   @Test func bothSidesOfAPartitionGoOnWithOneLog() throws {
@@ -41,7 +42,7 @@ import Testing
     try send(cluster, "n0", 0)
     cluster.partition([[0], [1]])
     for offset in 1..<20 {
-      #expect(try send(cluster, "n\(offset % 2)", .integer(offset)) == .integer(offset))
+      try expectEqual(send(cluster, "n\(offset % 2)", .integer(offset)), .integer(offset))
     }
     cluster.heal()
     cluster.advance(by: .seconds(2))
@@ -50,7 +51,7 @@ import Testing
       // A poll that finds nothing new makes a node look for it.
       _ = try log(cluster, node)
       cluster.advance(by: .milliseconds(100))
-      #expect(try log(cluster, node) == whole)
+      try expectEqual(log(cluster, node), whole)
     }
   }
 
@@ -62,7 +63,7 @@ import Testing
     cluster.advance(by: .seconds(2))
     _ = try log(cluster, "n2")
     cluster.advance(by: .milliseconds(100))
-    #expect(try log(cluster, "n2") == [[0, "before"], [1, "missed"]])
+    try expectEqual(log(cluster, "n2"), [[0, "before"], [1, "missed"]])
   }
 
   @Test func anOwnerThatWasFencedOffLosesNothing() throws {
@@ -83,17 +84,17 @@ import Testing
     guard case .array(let records)? = try log(cluster, "n1") else {
       throw RPCError.crash("a log is an array")
     }
-    #expect(records.count == 4)
-    #expect(try log(cluster, "n0") == .array(records))
-    #expect(Set(records.compactMap { $0[1] }) == ["before", "old owner", "new owner", "old owner again"])
+    expectEqual(records.count, 4)
+    try expectEqual(log(cluster, "n0"), .array(records))
+    expectEqual(Set(records.compactMap { $0[1] }), ["before", "old owner", "new owner", "old owner again"])
   }
 
   @Test func aSegmentThatNeverArrivesIsReadFromTheStore() throws {
     let cluster = cluster(2)
     try send(cluster, "n1", "before")
     cluster.drop(from: 0, to: 1)
-    #expect(try send(cluster, "n1", "acknowledged all the same") == 1)
-    #expect(cluster.messages(ofType: "cas").count == 2, "it was stored, so nobody wrote it again")
+    try expectEqual(send(cluster, "n1", "acknowledged all the same"), 1)
+    expectEqual(cluster.messages(ofType: "cas").count, 2, "it was stored, so nobody wrote it again")
   }
 
   @Test func whenTheOwnerDiesItsHeirGoesOn() throws {
@@ -101,11 +102,11 @@ import Testing
     for message in 0..<5 { try send(cluster, "n\(message % 3)", .integer(message)) }
     cluster.kill(0)
     for message in 5..<10 {
-      #expect(try send(cluster, "n\(1 + message % 2)", .integer(message)) == .integer(message))
+      try expectEqual(send(cluster, "n\(1 + message % 2)", .integer(message)), .integer(message))
     }
     cluster.restart(0)
-    #expect(try send(cluster, "n0", 10) == 10)
-    #expect(try log(cluster, "n0") == .array((0...10).map { [.integer($0), .integer($0)] }))
+    try expectEqual(send(cluster, "n0", 10), 10)
+    try expectEqual(log(cluster, "n0"), .array((0...10).map { [.integer($0), .integer($0)] }))
   }
 
   @Test(arguments: [UInt64(1), 2, 3])
@@ -115,14 +116,14 @@ import Testing
     for victim in [0, 1, 2, 0, 1, 2] {
       // Each node has a record acknowledged that it may have told nobody of.
       for node in cluster.nodes {
-        #expect(try send(cluster, node, .integer(offset)) == .integer(offset))
+        try expectEqual(send(cluster, node, .integer(offset)), .integer(offset))
         offset += 1
       }
       cluster.kill(victim)
       cluster.advance(by: .seconds(1))
       cluster.restart(victim)
     }
-    #expect(try log(cluster, "n2") == .array((0..<offset).map { [.integer($0), .integer($0)] }))
+    try expectEqual(log(cluster, "n2"), .array((0..<offset).map { [.integer($0), .integer($0)] }))
   }
 
   @Test func lostMessagesLoseNoRecords() throws {
@@ -137,14 +138,15 @@ import Testing
     cluster.advance(by: .seconds(10))
     let replies = cluster.journal.messages.map(\.message).filter { $0.type == "send_ok" }
     #expect(ids.allSatisfy { id in replies.contains { $0.inReplyTo == id } })
-    #expect(Set(replies.map { $0.body["offset"] }).count == 100)
+    expectEqual(Set(replies.map { $0.body["offset"] }).count, 100)
     for node in cluster.nodes {
       _ = try log(cluster, node)
       cluster.advance(by: .milliseconds(500))
       guard case .array(let records)? = try log(cluster, node) else {
         throw RPCError.crash("a log is an array")
       }
-      #expect(Set(records.compactMap { $0[1] }).count == 100 && records.count == 100)
+      expectEqual(Set(records.compactMap { $0[1] }).count, 100)
+      expectEqual(records.count, 100)
     }
   }
 
@@ -153,7 +155,7 @@ import Testing
   func swarm(seed: UInt64) throws {
     let plan = SimulationPlan.swarm(workload: "kafka", faults: Fault.allCases, seed: seed)
     let outcome = try #require(plan.run { _ in Kafka() })
-    #expect(outcome.symptom == nil, "\(outcome.results.consoleText)")
+    expectEqual(outcome.symptom, nil, "\(outcome.results.consoleText)")
   }
 
   @Test(arguments: [UInt64(1)])
@@ -163,7 +165,7 @@ import Testing
       latency: Latency(mean: 20, distribution: .exponential), faults: Fault.allCases,
       nemesisInterval: .seconds(5), seed: seed)
     let outcome = try #require(SimulationPlan(options).run { _ in Kafka() })
-    #expect(outcome.symptom == nil, "\(outcome.results.consoleText)")
+    expectEqual(outcome.symptom, nil, "\(outcome.results.consoleText)")
     #expect(outcome.run.progress.ok > 500)
   }
 

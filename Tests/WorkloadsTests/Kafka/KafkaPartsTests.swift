@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -37,20 +38,20 @@ import Testing
     let placed = apply(
       segment(0, batch(first, 0, ("a", 10), ("b", 11), ("a", 12)), batch(second, 0, ("a", 13))),
       segment(1, batch(second, 1, ("b", 14))), to: &logs)
-    #expect(placed == ["0→0", "1→0", "2→1", "0→2", "1→1"])
-    #expect(read(logs, "a") == "[[0,10],[1,12],[2,13]]")
-    #expect(read(logs, "b", from: 1) == "[[1,14]]")
-    #expect(read(logs, "b", from: 2) == "[]")
-    #expect(read(logs, "unknown") == "[]")
-    #expect(logs.end(of: "a") == 3)
+    expectEqual(placed, ["0→0", "1→0", "2→1", "0→2", "1→1"])
+    expectEqual(read(logs, "a"), "[[0,10],[1,12],[2,13]]")
+    expectEqual(read(logs, "b", from: 1), "[[1,14]]")
+    expectEqual(read(logs, "b", from: 2), "[]")
+    expectEqual(read(logs, "unknown"), "[]")
+    expectEqual(logs.end(of: "a"), 3)
   }
 
   @Test func aBatchWrittenTwiceCountsOnce() {
     var logs = KafkaLogs()
     let again = batch(first, 0, ("a", 10), ("a", 11))
     let placed = apply(segment(0, again), segment(1, again), to: &logs)
-    #expect(placed == ["0→0", "1→1"])
-    #expect(read(logs, "a") == "[[0,10],[1,11]]")
+    expectEqual(placed, ["0→0", "1→1"])
+    expectEqual(read(logs, "a"), "[[0,10],[1,11]]")
   }
 
   @Test func aBatchThatRepeatsAndGoesOnCountsFromWhereItIsNew() {
@@ -58,42 +59,42 @@ import Testing
     let placed = apply(
       segment(0, batch(first, 0, ("a", 10), ("b", 11))),
       segment(1, batch(first, 1, ("b", 11), ("a", 12))), to: &logs)
-    #expect(placed == ["0→0", "1→0", "2→1"])
-    #expect(logs.count(from: first) == 3)
+    expectEqual(placed, ["0→0", "1→0", "2→1"])
+    expectEqual(logs.count(from: first), 3)
   }
 
   @Test func aBatchBeyondAGapCountsForNothing() {
     var logs = KafkaLogs()
     let placed = apply(
       segment(0, batch(first, 1, ("a", 11))), segment(1, batch(first, 0, ("a", 10), ("a", 11))), to: &logs)
-    #expect(placed == ["0→0", "1→1"])
-    #expect(read(logs, "a") == "[[0,10],[1,11]]")
+    expectEqual(placed, ["0→0", "1→1"])
+    expectEqual(read(logs, "a"), "[[0,10],[1,11]]")
   }
 
   @Test func livesOfANodeAreOriginsOfTheirOwn() {
     var logs = KafkaLogs()
     let reborn = Origin(node: 0, incarnation: 8)
     _ = apply(segment(0, batch(first, 0, ("a", 10)), batch(reborn, 0, ("a", 11))), to: &logs)
-    #expect(read(logs, "a") == "[[0,10],[1,11]]")
+    expectEqual(read(logs, "a"), "[[0,10],[1,11]]")
   }
 
   @Test func committedOffsetsNeverFall() {
     var logs = KafkaLogs()
-    #expect(logs.committedOffset(of: "a") == nil)
+    expectEqual(logs.committedOffset(of: "a"), nil)
     let records = batch(first, 0, ("a", 10), ("a", 11), ("a", 12), ("b", 13))
     _ = apply(
       segment(0, records), segment(1, commits: ["a": 2]), segment(2, commits: ["a": 1, "b": 0]), to: &logs)
     logs.commit(1, of: "a")
-    #expect(logs.committedOffset(of: "a") == 2)
-    #expect(logs.committedOffset(of: "b") == 0)
+    expectEqual(logs.committedOffset(of: "a"), 2)
+    expectEqual(logs.committedOffset(of: "b"), 0)
   }
 
   @Test(arguments: [-1, 1, .max, .min])
   func anOffsetWithoutARecordIsNotCommitted(offset: Int) {
     var logs = KafkaLogs()
     _ = apply(segment(0, batch(first, 0, ("a", 10)), commits: ["a": offset, "b": offset]), to: &logs)
-    #expect(logs.committedOffset(of: "a") == nil)
-    #expect(logs.committedOffset(of: "b") == nil)
+    expectEqual(logs.committedOffset(of: "a"), nil)
+    expectEqual(logs.committedOffset(of: "b"), nil)
   }
 
   @Test func segmentsReadAsTheyWereWritten() throws {
@@ -106,13 +107,13 @@ import Testing
       ], commits: ["b": 1, "a": 2])
     var writer = JSONWriter()
     writer.value(segment)
-    #expect(
-      String(decoding: writer.bytes, as: UTF8.self)
-        == #"{"slot":17,"writer":2,"batches":[[0,7,4,["k\"1",9],["k2",5]],[1,9,0],[1,9,1,["",[1.0]]]],"#
+    expectEqual(
+      String(decoding: writer.bytes, as: UTF8.self),
+      #"{"slot":17,"writer":2,"batches":[[0,7,4,["k\"1",9],["k2",5]],[1,9,0],[1,9,1,["",[1.0]]]],"#
         + #""commits":{"a":2,"b":1}}"#)
     var reader = JSONReader(writer.bytes)
     let copy = try KafkaSegment(reading: &reader)
-    #expect(copy == segment)
+    expectEqual(copy, segment)
   }
 }
 
@@ -135,9 +136,9 @@ import Testing
     let node = try node(found: value)
     node.receive("send", ["key": "a", "msg": 1])
     let write = try #require(node.take("cas"))
-    #expect(write.body["key"] == "kafka/segment/1")
+    expectEqual(write.body["key"], "kafka/segment/1")
     node.answer(write, "cas_ok")
-    #expect(try node.take("send_ok")?.integer("offset") == 0)
+    try expectEqual(node.take("send_ok")?.integer("offset"), 0)
   }
 
   @Test func recordsOfAnotherNodeOfTheSameIncarnationDoNoHarm() throws {
@@ -150,7 +151,7 @@ import Testing
     let node = try node(found: segment)
     node.receive("send", ["key": "a", "msg": "y"])
     node.answer(try #require(node.take("cas")), "cas_ok")
-    #expect(try node.take("send_ok")?.integer("offset") == 1)
+    try expectEqual(node.take("send_ok")?.integer("offset"), 1)
   }
 
   @Test(
@@ -163,6 +164,6 @@ import Testing
     node.receive(type, fields, from: "n1")
     node.advance(by: .seconds(3))
     node.receive("poll", ["offsets": ["a": 0]])
-    #expect(try node.take("poll_ok")?.value("msgs") == [:])
+    try expectEqual(node.take("poll_ok")?.value("msgs"), [:])
   }
 }

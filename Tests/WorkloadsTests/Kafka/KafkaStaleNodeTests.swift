@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -20,10 +21,10 @@ import Testing
   }
 
   @Test func aStaleNodeCatchesUpBeforeItAnswers() throws {
-    #expect(try clusterWithStaleNode().request("n2", "poll", ["offsets": ["k": 1]])["type"] == "poll_ok")
+    try expectEqual(clusterWithStaleNode().request("n2", "poll", ["offsets": ["k": 1]])["type"], "poll_ok")
     try clusterWithStaleNode().request("n2", "commit_offsets", ["offsets": ["k": 0]])
     let listed = try clusterWithStaleNode().request("n2", "list_committed_offsets", ["keys": ["k"]])
-    #expect(listed["offsets"] == ["k": 0])
+    expectEqual(listed["offsets"], ["k": 0])
   }
 
   @Test func anOffsetIsRejectedOnlyAfterLinKVHasConfirmedTheEnd() throws {
@@ -32,10 +33,10 @@ import Testing
     node.receive("poll", ["offsets": ["k": 1]])
     #expect(node.take("error") == nil)
     node.answer(try #require(node.take("read")), error: 20)
-    #expect(try node.take("error")?.integer("code") == 22)
+    try expectEqual(node.take("error")?.integer("code"), 22)
     node.receive("poll", ["offsets": ["k": 1]])
     node.advance(by: .seconds(3))
-    #expect(try node.take("error")?.integer("code") == 11, "lin-kv does not answer")
+    try expectEqual(node.take("error")?.integer("code"), 11, "lin-kv does not answer")
   }
 
   @Test(arguments: [true, false]) func requestsThatWaitForLinKVAreBounded(isStarted: Bool) throws {
@@ -44,7 +45,7 @@ import Testing
     for number in 0..<8192 { node.receive("send", ["key": "k", "msg": JSONValue(number)]) }
     #expect(node.take("error") == nil)
     node.receive("send", ["key": "k", "msg": 0])
-    #expect(try node.take("error")?.integer("code") == 11)
+    try expectEqual(node.take("error")?.integer("code"), 11)
   }
 
   @Test func aNodeThatNeverHearsTheOwnerDoesNotWaitLongerAndLonger() throws {

@@ -1,6 +1,7 @@
 import EddyNode
 import EddySimulation
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -15,8 +16,9 @@ import Testing
     (0..<3).forEach(cluster.stop)
     cluster.advance(by: .seconds(1))
     cluster.restart(1)
-    #expect(
-      try cluster.request("n1", "list_committed_offsets", ["keys": ["0", "1", "2"]])["offsets"] == [
+    try expectEqual(
+      cluster.request("n1", "list_committed_offsets", ["keys": ["0", "1", "2"]])["offsets"],
+      [
         "0": 0, "1": 0, "2": 0,
       ])
   }
@@ -41,7 +43,7 @@ import Testing
       cluster.stop(place.node)
       cluster.advance(by: .seconds(1))
       (0..<place.nodes).forEach(cluster.restart)
-      #expect(try cluster.request("n0", "list_committed_offsets", ["keys": ["0"]])["offsets"] == ["0": 0])
+      try expectEqual(cluster.request("n0", "list_committed_offsets", ["keys": ["0"]])["offsets"], ["0": 0])
     }
   }
 }

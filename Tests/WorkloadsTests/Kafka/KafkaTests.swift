@@ -6,6 +6,7 @@ import EddySimulation
 import EddySimulationTesting
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -35,10 +36,9 @@ import Testing
   @Test func offsetsOfEachKeyCountFromZeroWhoeverSends() throws {
     let cluster = cluster(3)
     for offset in 0..<6 {
-      #expect(
-        try send(cluster, "n\(offset % 3)", "a", .integer(offset * 10)) == .integer(offset))
+      try expectEqual(send(cluster, "n\(offset % 3)", "a", .integer(offset * 10)), .integer(offset))
     }
-    #expect(try send(cluster, "n2", "b", "x") == 0)
+    try expectEqual(send(cluster, "n2", "b", "x"), 0)
   }
 
   @Test func whatIsAcknowledgedIsSoonPolledEverywhere() throws {
@@ -47,10 +47,10 @@ import Testing
     try send(cluster, "n2", "a", ["second": [1, 2.5]])
     cluster.advance(by: .milliseconds(100))
     for node in cluster.nodes {
-      #expect(
-        try poll(cluster, node, ["a": 0, "b": 0]) == ["a": [[0, "first"], [1, ["second": [1, 2.5]]]]])
-      #expect(try poll(cluster, node, ["a": 1]) == ["a": [[1, ["second": [1, 2.5]]]]])
-      #expect(try poll(cluster, node, ["a": 2]) == [:])
+      try expectEqual(
+        poll(cluster, node, ["a": 0, "b": 0]), ["a": [[0, "first"], [1, ["second": [1, 2.5]]]]])
+      try expectEqual(poll(cluster, node, ["a": 1]), ["a": [[1, ["second": [1, 2.5]]]]])
+      try expectEqual(poll(cluster, node, ["a": 2]), [:])
     }
   }
 
@@ -59,7 +59,7 @@ import Testing
     for message in 0..<1_000 { cluster.post("n0", "send", ["key": "a", "msg": .integer(message)]) }
     cluster.advance(by: .seconds(1))
     let all = JSONValue.array((0..<1_000).map { [.integer($0), .integer($0)] })
-    #expect(try poll(cluster, "n0", ["a": 0]) == ["a": all])
+    try expectEqual(poll(cluster, "n0", ["a": 0]), ["a": all])
   }
 
   @Test func aRecordIsStoredBeforeItIsAcknowledged() throws {
@@ -86,12 +86,12 @@ import Testing
     for node in 0..<3 { cluster.kill(node) }
     for node in 0..<3 { cluster.restart(node) }
     for node in cluster.nodes {
-      #expect(try poll(cluster, node, ["k0": 3, "k1": 4]) == ["k0": [[3, 6], [4, 8]], "k1": [[4, 9]]])
-      #expect(
-        try cluster.request(node, "list_committed_offsets", ["keys": ["k0", "k1"]])["offsets"]
-          == .object(committed))
+      try expectEqual(poll(cluster, node, ["k0": 3, "k1": 4]), ["k0": [[3, 6], [4, 8]], "k1": [[4, 9]]])
+      try expectEqual(
+        cluster.request(node, "list_committed_offsets", ["keys": ["k0", "k1"]])["offsets"], .object(committed)
+      )
     }
-    #expect(try send(cluster, "n2", "k1", "next") == 5)
+    try expectEqual(send(cluster, "n2", "k1", "next"), 5)
   }
 
   @Test func manySegmentsAreReadInFewRounds() throws {
@@ -100,9 +100,9 @@ import Testing
     cluster.kill(0)
     cluster.restart(0)
     let start = cluster.now
-    #expect(try poll(cluster, "n0", ["a": 199]) == ["a": [[199, 199]]])
+    try expectEqual(poll(cluster, "n0", ["a": 199]), ["a": [[199, 199]]])
     // 1, 2 and 4 slots, three chunks, a fourth that is not there, 8 and 16 slots, each a request and a reply.
-    #expect(cluster.now - start == .milliseconds(9 * 200))
+    expectEqual(cluster.now - start, .milliseconds(9 * 200))
   }
 
   // MARK: - Committed offsets
@@ -117,7 +117,7 @@ import Testing
     cluster.advance(by: .seconds(2))
     for node in cluster.nodes {
       let reply = try cluster.request(node, "list_committed_offsets", ["keys": ["a", "b"]])
-      #expect(reply["offsets"] == ["a": 3])
+      expectEqual(reply["offsets"], ["a": 3])
     }
   }
 
@@ -128,11 +128,11 @@ import Testing
     cluster.advance(by: .seconds(1))
     let start = cluster.now
     try send(cluster, "n0", "a", 1)
-    #expect(cluster.now - start == .milliseconds(200), "a request to the store and its reply")
+    expectEqual(cluster.now - start, .milliseconds(200), "a request to the store and its reply")
     cluster.advance(by: .seconds(1))
     let next = cluster.now
     try send(cluster, "n1", "a", 2)
-    #expect(cluster.now - next == .milliseconds(400), "by way of the owner")
+    expectEqual(cluster.now - next, .milliseconds(400), "by way of the owner")
   }
 
   @Test func recordsOfManyClientsShareAWrite() throws {
@@ -154,7 +154,7 @@ import Testing
     cluster.advance(by: .seconds(5))
     let before = cluster.journal.messages.count
     cluster.advance(by: .seconds(60))
-    #expect(cluster.journal.messages.count == before)
+    expectEqual(cluster.journal.messages.count, before)
   }
 
   /// Challenge 5c: two nodes, two clients each, a thousand operations a second.
@@ -164,7 +164,7 @@ import Testing
       workload: "kafka", nodes: TestOptions.nodeNames(2), concurrency: 4, timeLimit: .seconds(3), rate: 1_000,
       seed: seed)
     let outcome = try #require(SimulationPlan(options).run { _ in Kafka() })
-    #expect(outcome.results.validity == .valid, "\(outcome.results.consoleText)")
+    expectEqual(outcome.results.validity, .valid, "\(outcome.results.consoleText)")
     #expect(outcome.run.progress.ok > 2_500)
     guard case .double(let cost)? = outcome.results.net.details["servers"]?["msgs-per-op"] else {
       throw RPCError.crash("the run's messages were counted")
@@ -176,10 +176,10 @@ import Testing
 
   @Test func aPollOfNothingAndACommitOfNothingAreFine() throws {
     let cluster = cluster(2)
-    #expect(try poll(cluster, "n1", [:]) == [:])
+    try expectEqual(poll(cluster, "n1", [:]), [:])
     _ = try cluster.request("n1", "commit_offsets", ["offsets": [:]])
     let reply = try cluster.request("n1", "list_committed_offsets", ["keys": []])
-    #expect(reply["offsets"] == [:])
+    expectEqual(reply["offsets"], [:])
   }
 
   @Test(
@@ -202,10 +202,10 @@ import Testing
     let cluster = cluster(2)
     try send(cluster, "n0", "a", 1)
     let error = #expect(throws: RPCError.self) { try cluster.request("n0", type, fields) }
-    #expect(error?.code == code)
-    #expect(try poll(cluster, "n0", ["a": 0, "b": 0]) == ["a": [[0, 1]]])
-    #expect(try cluster.request("n0", "list_committed_offsets", ["keys": ["a", "b"]])["offsets"] == [:])
-    #expect(try send(cluster, "n0", "a", 2) == 1)
+    expectEqual(error?.code, code)
+    try expectEqual(poll(cluster, "n0", ["a": 0, "b": 0]), ["a": [[0, 1]]])
+    try expectEqual(cluster.request("n0", "list_committed_offsets", ["keys": ["a", "b"]])["offsets"], [:])
+    try expectEqual(send(cluster, "n0", "a", 2), 1)
   }
 
   @Suite(.long) struct Long {

@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -75,12 +76,12 @@ import Testing
     if isKilled { cluster.restart(away) } else { cluster.heal() }
     cluster.advance(by: .seconds(5))
     for node in cluster.nodes {
-      #expect(try keeper.values(at: node, of: cluster, count: 600).symmetricDifference(values).count == 0)
+      try expectEqual(keeper.values(at: node, of: cluster, count: 600).symmetricDifference(values).count, 0)
     }
-    #expect(cluster.droppedLines == 0)
+    expectEqual(cluster.droppedLines, 0)
     let sent = cluster.journal.messageCount
     cluster.advance(by: .seconds(90))
-    #expect(cluster.journal.messageCount == sent, "the cluster falls silent")
+    expectEqual(cluster.journal.messageCount, sent, "the cluster falls silent")
   }
 
   /// Four peers have the backlog. Pieces that are lost are sent again, and no others.
@@ -94,7 +95,7 @@ import Testing
     cluster.heal()
     cluster.loss = loss
     cluster.advance(by: .seconds(loss > 0 ? 15 : 3))
-    #expect(try Keeper.broadcast.values(at: "n4", of: cluster, count: count).count == count)
+    try expectEqual(Keeper.broadcast.values(at: "n4", of: cluster, count: count).count, count)
     #expect(cluster.bytes(to: "n4") - before < count * 2000)
   }
 
@@ -124,9 +125,9 @@ import Testing
     #expect(keeper == .registers ? (1..<41).contains(accepted.count) : accepted.count == 41)
     cluster.advance(by: .seconds(3))
     for node in cluster.nodes {
-      #expect(try keeper.values(at: node, of: cluster, count: 50).symmetricDifference(accepted).count == 0)
+      try expectEqual(keeper.values(at: node, of: cluster, count: 50).symmetricDifference(accepted).count, 0)
     }
-    #expect(cluster.droppedLines == 0)
+    expectEqual(cluster.droppedLines, 0)
   }
 
   /// Each start of a node that is given a value leaves an origin, which every complete message names.
@@ -140,8 +141,10 @@ import Testing
     }
     cluster.heal()
     cluster.advance(by: .seconds(5))
-    for node in cluster.nodes { #expect(try Keeper.set.values(at: node, of: cluster, count: 60).count == 60) }
-    #expect(cluster.droppedLines == 0)
+    for node in cluster.nodes {
+      try expectEqual(Keeper.set.values(at: node, of: cluster, count: 60).count, 60)
+    }
+    expectEqual(cluster.droppedLines, 0)
   }
 
   @Test func countersOfMoreNodesThanALineCanNameAgree() throws {
@@ -152,8 +155,8 @@ import Testing
     cluster.advance(by: .seconds(5))
     cluster.restart(7)
     cluster.advance(by: .seconds(10))
-    for node in cluster.nodes { #expect(try cluster.request(node, "read")["value"] == -30_000_000_000_000) }
-    #expect(cluster.droppedLines == 0)
+    for node in cluster.nodes { try expectEqual(cluster.request(node, "read")["value"], -30_000_000_000_000) }
+    expectEqual(cluster.droppedLines, 0)
   }
 
   /// n0 has overwritten what n1 still holds, and dies while n2 fetches. If n2 counted the overwritten transactions without
@@ -181,8 +184,8 @@ import Testing
     cluster.heal()
     cluster.advance(by: .seconds(10))
     let values = try ["n1", "n2"].map { try Keeper.registers.values(at: $0, of: cluster, count: 20) }
-    #expect(values[0].count == 20)
-    #expect(values[0].symmetricDifference(values[1]).count == 0)
+    expectEqual(values[0].count, 20)
+    expectEqual(values[0].symmetricDifference(values[1]).count, 0)
   }
 
   @Test(
@@ -207,21 +210,20 @@ import Testing
     node.advance(by: .seconds(1))
     peer.say(["has": [1, 7, 100], "backlog": true], to: node)
     node.receive("read")
-    #expect(try node.take("read_ok")?.value("messages") == [1])
+    try expectEqual(node.take("read_ok")?.value("messages"), [1])
   }
 
   @Test func anEchoIsRefusedIfItsReplyWouldNotFit() throws {
     let cluster = Simulation(nodes: 2, seed: 1, maximumLineLength: Self.line) { Echo() }
     let envelope = #"{"src":"n1","dest":"c0","body":{"type":"echo_ok","in_reply_to":3,"echo":}}"#.utf8.count
     let longest = longValue(0, length: Self.line - envelope)
-    #expect(try cluster.request("n1", "echo", ["echo": longest])["echo"] == longest)
-    #expect(
-      try cluster.limit(refusing: "echo", ["echo": longValue(0, length: Self.line - envelope + 1)])
-        == Self.line)
+    try expectEqual(cluster.request("n1", "echo", ["echo": longest])["echo"], longest)
+    try expectEqual(
+      cluster.limit(refusing: "echo", ["echo": longValue(0, length: Self.line - envelope + 1)]), Self.line)
     #expect(throws: RPCError.timeout()) {
       try cluster.request("n1", "echo", ["echo": longValue(0, length: Self.line)])
     }
-    #expect(cluster.droppedLines == 1)
+    expectEqual(cluster.droppedLines, 1)
   }
 
   @Suite(.long) struct Long {

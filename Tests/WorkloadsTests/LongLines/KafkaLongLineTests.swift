@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -23,7 +24,7 @@ import Testing
       let reply = try cluster.request(node, "poll", ["offsets": .object(offsets)])
       #expect(JSONValue.object(reply).description.utf8.count < Self.line - 50)
       guard let records = reply["msgs"]?[key]?.listed else { return messages }
-      #expect(records.map { $0.listed[0] } == records.indices.map { JSONValue(messages.count + $0) })
+      expectEqual(records.map { $0.listed[0] }, records.indices.map { JSONValue(messages.count + $0) })
       messages += records.map { $0.listed[1] }
     }
   }
@@ -32,8 +33,8 @@ import Testing
     let values = (0..<140).map { longValue($0, length: length) }
     for value in values { try cluster.request("n0", "send", ["key": "a", "msg": value]) }
     cluster.restart(2)
-    #expect(try messages(of: "a", at: "n2").elementsEqual(values) == true)
-    #expect(cluster.droppedLines == 0)
+    try expectEqual(messages(of: "a", at: "n2").elementsEqual(values), true)
+    expectEqual(cluster.droppedLines, 0)
   }
 
   @Test(arguments: [false, true]) func moreRecordsThanALineHoldsAreStoredInOrder(isOwnerCutOff: Bool) throws {
@@ -44,10 +45,10 @@ import Testing
       values.map { cluster.post(node, "send", ["key": .string(node), "msg": $0]) }
     }
     cluster.advance(by: .seconds(10))
-    #expect(requests.count { cluster.reply(to: $0)?.type == "send_ok" } == requests.count)
+    expectEqual(requests.count { cluster.reply(to: $0)?.type == "send_ok" }, requests.count)
     cluster.restart(1)
-    for key in cluster.nodes { #expect(try messages(of: key, at: "n1").elementsEqual(values) == true) }
-    #expect(cluster.droppedLines == 0)
+    for key in cluster.nodes { try expectEqual(messages(of: key, at: "n1").elementsEqual(values), true) }
+    expectEqual(cluster.droppedLines, 0)
     let backlog = 3 * values.reduce(0) { $0 + $1.description.utf8.count + 10 }
     #expect(cluster.bytes(to: "lin-kv") < 3 * backlog)
   }
@@ -61,10 +62,10 @@ import Testing
     cluster.advance(by: .seconds(5))
     cluster.restart(2)
     for key in keys {
-      #expect(
-        try cluster.request("n2", "list_committed_offsets", ["keys": [.string(key)]])["offsets"]?[key] == 0)
+      try expectEqual(
+        cluster.request("n2", "list_committed_offsets", ["keys": [.string(key)]])["offsets"]?[key], 0)
     }
-    #expect(cluster.droppedLines == 0)
+    expectEqual(cluster.droppedLines, 0)
   }
 
   /// Two nodes write for themselves, so that lin-kv quotes the segment of one in its error to the other.
@@ -78,12 +79,12 @@ import Testing
       return isKey ? ["key": text, "msg": 10_000] : ["key": "a", "msg": text]
     }
     let longest = (limit - 9) / filler.length
-    #expect(try cluster.limit(refusing: "send", record(longest + 1)) == limit)
+    try expectEqual(cluster.limit(refusing: "send", record(longest + 1)), limit)
     cluster.partition([[0], [1], [2]])
     let requests = cluster.nodes.map { cluster.post($0, "send", record(longest)) }
     cluster.advance(by: .seconds(3))
-    #expect(Set(requests.map { try? cluster.reply(to: $0)?.integer("offset") }) == [0, 1, 2])
-    #expect(cluster.droppedLines == 0)
+    expectEqual(Set(requests.map { try? cluster.reply(to: $0)?.integer("offset") }), [0, 1, 2])
+    expectEqual(cluster.droppedLines, 0)
   }
 
   /// Its reply is longer than a line, or takes longer than the timeout of a read.
@@ -103,7 +104,7 @@ import Testing
       node.advance(by: .seconds(1))
     }
     node.receive("poll", ["offsets": ["a": 69]])
-    #expect(try node.take("poll_ok")?.value("msgs") == ["a": [[69, 69]]])
+    try expectEqual(node.take("poll_ok")?.value("msgs"), ["a": [[69, 69]]])
   }
 
   @Test func aSegmentThatTakesLongerThanTheTimeoutCounts() throws {
@@ -116,6 +117,6 @@ import Testing
     node.advance(by: .milliseconds(2500))
     var keys: [String] = []
     while let read = node.take("read") { keys.append(try read.string("key")) }
-    #expect(keys == ["kafka/segment/1", "kafka/segment/2"], "each is read once")
+    expectEqual(keys, ["kafka/segment/1", "kafka/segment/2"], "each is read once")
   }
 }

@@ -3,6 +3,7 @@ import EddyNetwork
 import EddyNode
 import EddySimulation
 import EddyTiming
+import Expectations
 import Testing
 
 extension Simulation {
@@ -18,7 +19,7 @@ extension Simulation {
   /// The limit that the refusal of a request names.
   func limit(refusing type: String, _ fields: JSONObject, at node: String = "n1") throws -> Int {
     let error = try #require(#expect(throws: RPCError.self) { try request(node, type, fields) })
-    #expect(error.code == 12)
+    expectEqual(error.code, 12)
     return try #require(error.text.firstMatch(of: /limit of (\d+)/).flatMap { Int($0.1) })
   }
 }

@@ -1,4 +1,5 @@
 import EddyNode
+import Expectations
 import TestThreads
 import Testing
 
@@ -32,17 +33,17 @@ import Testing
 
   @Test func runsApplyOnceHoweverTheyOverlap() {
     var log = GossipLog()
-    #expect(apply(run(0, 10, 11), to: &log) == ["10", "11"])
-    #expect(apply(run(0, 10, 11), to: &log) == [])
-    #expect(apply(run(1, 11, 12), to: &log) == ["12"])
-    #expect(log.versions[0] == 3)
-    #expect(lacking(log, beyond: 1) == "1: 11 12")
+    expectEqual(apply(run(0, 10, 11), to: &log), ["10", "11"])
+    expectEqual(apply(run(0, 10, 11), to: &log), [])
+    expectEqual(apply(run(1, 11, 12), to: &log), ["12"])
+    expectEqual(log.versions[0], 3)
+    expectEqual(lacking(log, beyond: 1), "1: 11 12")
   }
 
   @Test func runBeyondAGapIsRefused() {
     var log = GossipLog()
-    #expect(apply(run(1, 11), to: &log) == nil)
-    #expect(log.versions[0] == 0)
+    expectEqual(apply(run(1, 11), to: &log), nil)
+    expectEqual(log.versions[0], 0)
   }
 
   // MARK: Forgetting
@@ -57,22 +58,22 @@ import Testing
   }
 
   @Test func forgottenEntriesAreCountedRatherThanSent() {
-    #expect(lacking(log(of: 5), beyond: 3) == #"3: "e3" "e4""#)
-    #expect(
-      lacking(log(of: 6, without: 0, 1, 4), beyond: 0)
-        == #"0: 2 forgotten, 2: "e2" "e3", 4: 1 forgotten, 5: "e5""#)
-    #expect(
-      lacking(log(of: 6, without: 1, 2, 3, 5), beyond: 2) == #"2: 2 forgotten, 4: "e4", 5: 1 forgotten"#)
-    #expect(lacking(log(of: 3, without: 0, 1, 2), beyond: 0) == "0: 3 forgotten")
+    expectEqual(lacking(log(of: 5), beyond: 3), #"3: "e3" "e4""#)
+    expectEqual(
+      lacking(log(of: 6, without: 0, 1, 4), beyond: 0),
+      #"0: 2 forgotten, 2: "e2" "e3", 4: 1 forgotten, 5: "e5""#)
+    expectEqual(
+      lacking(log(of: 6, without: 1, 2, 3, 5), beyond: 2), #"2: 2 forgotten, 4: "e4", 5: 1 forgotten"#)
+    expectEqual(lacking(log(of: 3, without: 0, 1, 2), beyond: 0), "0: 3 forgotten")
   }
 
   @Test func whoeverLacksThemKnowsThemByTheirNumber() {
     var other = log(of: 1)
     let sent = log(of: 6, without: 0, 1, 4).runs(beyond: VersionVector())
-    #expect(sent.flatMap { apply($0, to: &other) ?? ["gap"] } == [#""e2""#, #""e3""#, #""e5""#])
-    #expect(other.versions[0] == 6)
-    #expect(lacking(other, beyond: 1) == #"1: 1 forgotten, 2: "e2" "e3", 4: 1 forgotten, 5: "e5""#)
-    #expect(sent.flatMap { apply($0, to: &other) ?? ["gap"] } == [])
+    expectEqual(sent.flatMap { apply($0, to: &other) ?? ["gap"] }, [#""e2""#, #""e3""#, #""e5""#])
+    expectEqual(other.versions[0], 6)
+    expectEqual(lacking(other, beyond: 1), #"1: 1 forgotten, 2: "e2" "e3", 4: 1 forgotten, 5: "e5""#)
+    expectEqual(sent.flatMap { apply($0, to: &other) ?? ["gap"] }, [])
   }
 
   @Test func whatIsForgottenTakesNoMemory() {
@@ -82,14 +83,14 @@ import Testing
       if number > 0 { log.forget(EntryID(origin: 0, number: id.number - 1)) }
       #expect(log.keptCount <= 3)
     }
-    #expect(lacking(log, beyond: 0) == #"0: 9999 forgotten, 9999: "x""#)
+    expectEqual(lacking(log, beyond: 0), #"0: 9999 forgotten, 9999: "x""#)
   }
 
   @Test func runBeyondAllNumbersIsRefused() {
     var log = log(of: 2)
     let endless = GossipLog.Run(origin: origin, first: 2, count: (1 << 50) - 2)
-    #expect(apply(endless, to: &log) == nil)
-    #expect(log.versions[0] == 2)
+    expectEqual(apply(endless, to: &log), nil)
+    expectEqual(log.versions[0], 2)
   }
 
   // MARK: Incarnations
@@ -102,15 +103,15 @@ import Testing
 
   @Test func incarnationsOfANodeAreDifferentOrigins() {
     var log = GossipLog()
-    #expect(apply(run(0, 10), to: &log) == ["10"])
-    #expect(apply(run(incarnation: 100, 0, 10), to: &log) == ["10"])
-    #expect(log.origins.count == 2)
-    #expect(log.latestIncarnation(of: 3) == 100)
+    expectEqual(apply(run(0, 10), to: &log), ["10"])
+    expectEqual(apply(run(incarnation: 100, 0, 10), to: &log), ["10"])
+    expectEqual(log.origins.count, 2)
+    expectEqual(log.latestIncarnation(of: 3), 100)
   }
 
   @Test(arguments: [[1, 2, 3], [3, 1, 2]]) func allIncarnationsButTheLatestAreDead(order: [Int]) {
     var log = GossipLog()
     for incarnation in order + order { _ = log.index(of: Origin(node: 3, incarnation: incarnation)) }
-    #expect(log.dead.map { log.origins[$0].incarnation } == [1, 2])
+    expectEqual(log.dead.map { log.origins[$0].incarnation }, [1, 2])
   }
 }

@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -25,7 +26,7 @@ import Testing
     let later = clients.isComplete(at: at(101), Set<String>([]).contains)
     clients.hear("c1", at: at(150))
     let whenBack = clients.isComplete(at: at(160), Set<String>([]).contains)
-    #expect([atOnce, later, whenBack] == [false, true, false])
+    expectEqual([atOnce, later, whenBack], [false, true, false])
   }
 
   /// Nobody waits, so nobody asks whether a batch is complete: reads alone must not fill the memory.

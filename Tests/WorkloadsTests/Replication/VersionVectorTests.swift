@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -21,6 +22,6 @@ import Testing
     var vector = VersionVector()
     vector.raise(1, to: 4)
     vector.raise(1, to: 2)
-    #expect(vector[1] == 4)
+    expectEqual(vector[1], 4)
   }
 }

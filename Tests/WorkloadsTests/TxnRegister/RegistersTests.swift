@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -10,15 +11,15 @@ import Testing
 
   @Test func readingsGrowThoughTimeStandsStill() {
     var clock = HybridClock()
-    #expect([clock.tick(at: at(50)), clock.tick(at: at(50)), clock.tick(at: at(49))] == [50, 51, 52])
-    #expect(clock.tick(at: at(90)) == 90)
+    expectEqual([clock.tick(at: at(50)), clock.tick(at: at(50)), clock.tick(at: at(49))], [50, 51, 52])
+    expectEqual(clock.tick(at: at(90)), 90)
   }
 
   @Test func readingsAreGreaterThanAllObserved() {
     var clock = HybridClock()
     clock.observe(1_000)
     clock.observe(7)
-    #expect(clock.tick(at: at(50)) == 1_001)
+    expectEqual(clock.tick(at: at(50)), 1_001)
   }
 }
 
@@ -31,9 +32,9 @@ import Testing
     peer.say(["entries": [[1, 7, 0, [last, 5, ["x", 1]]]]], to: node)
     node.receive("txn", ["txn": [["w", "x", 2]]])
     #expect(node.take("txn_ok") == nil, "what nobody would take in is not acknowledged")
-    #expect(try node.take("error")?.integer("code") == 11)
+    try expectEqual(node.take("error")?.integer("code"), 11)
     node.receive("txn", ["txn": [["r", "x", nil]]])
-    #expect(try node.take("txn_ok")?.value("txn") == [["r", "x", 1]])
+    try expectEqual(node.take("txn_ok")?.value("txn"), [["r", "x", 1]])
   }
 }
 
@@ -58,8 +59,8 @@ import Testing
       registers.superseded = { superseded.insert($0.number) }
       for place in order { registers.apply(sets[place], from: EntryID(origin: 0, number: place)) }
       for place in order { registers.apply(sets[place], from: EntryID(origin: 0, number: place)) }
-      #expect(values(registers, "x", "y", "z") == ["3", "4", "3"], "\(order)")
-      #expect(superseded == [0, 1], "\(order)")
+      expectEqual(values(registers, "x", "y", "z"), ["3", "4", "3"], "\(order)")
+      expectEqual(superseded, [0, 1], "\(order)")
     }
   }
 
@@ -72,13 +73,13 @@ import Testing
     }
     apply(0, set(1, 9, ("x", 1), ("y", 1)))
     apply(1, set(2, 9, ("x", 2)))
-    #expect(superseded == [])
+    expectEqual(superseded, [])
     apply(2, set(3, 9, ("y", 3)))
-    #expect(superseded == [0])
+    expectEqual(superseded, [0])
     apply(3, set(1, 8, ("x", 8)))
-    #expect(superseded == [0, 3], "it came too late for all that it wrote")
+    expectEqual(superseded, [0, 3], "it came too late for all that it wrote")
     apply(4, set(5, 9, ("x", 1), ("x", 2)))
-    #expect(superseded == [0, 3, 1], "a key given twice is written twice")
+    expectEqual(superseded, [0, 3, 1], "a key given twice is written twice")
   }
 
   private func permutations(of elements: [Int]) -> [[Int]] {
@@ -99,21 +100,21 @@ import Testing
       ],
       from: "n1")
     node.receive("txn", ["txn": [["r", "x", nil], ["w", "x", 2]]])
-    #expect(try node.take("txn_ok")?.value("txn") == [["r", "x", 1], ["w", "x", 2]])
+    try expectEqual(node.take("txn_ok")?.value("txn"), [["r", "x", 1], ["w", "x", 2]])
     node.advance(by: .seconds(1))
     var stamp: JSONValue?
     while let gossip = node.take("gossip") { stamp = gossip.body["entries"]?[0]?[3]?[0] ?? stamp }
-    #expect(stamp == 9_000_001)
+    expectEqual(stamp, 9_000_001)
   }
 
   @Test func writeSetsReadAsTheyWereWritten() throws {
     let original = set(17, 81_726, ("x", 1), ("y", 2))
     let entry = RawJSON(encoding: original)
-    #expect(entry.description == #"[17,81726,["x",1],["y",2]]"#)
+    expectEqual(entry.description, #"[17,81726,["x",1],["y",2]]"#)
     let copy = try #require(WriteSet(entry))
-    #expect(copy.stamp == original.stamp)
-    #expect(copy.writes.map(\.key) == original.writes.map(\.key))
-    #expect(copy.writes.map(\.value) == original.writes.map(\.value))
+    expectEqual(copy.stamp, original.stamp)
+    expectEqual(copy.writes.map(\.key), original.writes.map(\.key))
+    expectEqual(copy.writes.map(\.value), original.writes.map(\.value))
   }
 
   @Test(

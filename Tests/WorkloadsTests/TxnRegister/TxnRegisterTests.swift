@@ -6,6 +6,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import TestThreads
 import Testing
 
@@ -33,26 +34,26 @@ import Testing
   @Test func itIsCompletedStepByStepAndReadsItsOwnWrites() throws {
     let cluster = cluster(1)
     try transact(cluster, "n0", [["w", "x", 0]])
-    #expect(
-      try transact(
+    try expectEqual(
+      transact(
         cluster, "n0",
         [
           ["r", "x", nil], ["w", "x", 1], ["r", "x", nil], ["w", "x", [2]], ["r", "x", nil], ["r", "y", nil],
-        ])
-        == [
-          ["r", "x", 0], ["w", "x", 1], ["r", "x", 1], ["w", "x", [2]], ["r", "x", [2]], ["r", "y", nil],
-        ])
-    #expect(try read(cluster, "n0", "x") == [[2]], "the last write of a transaction counts")
+        ]),
+      [
+        ["r", "x", 0], ["w", "x", 1], ["r", "x", 1], ["w", "x", [2]], ["r", "x", [2]], ["r", "y", nil],
+      ])
+    try expectEqual(read(cluster, "n0", "x"), [[2]], "the last write of a transaction counts")
   }
 
   @Test func keysMayBeAnyJSONValues() throws {
     let cluster = cluster(1)
     try transact(
       cluster, "n0", [["w", 1, "number"], ["w", "1", "string"], ["w", [1], "array"], ["w", nil, 0]])
-    #expect(try read(cluster, "n0", 1, "1", [1], nil) == ["number", "string", "array", 0])
+    try expectEqual(read(cluster, "n0", 1, "1", [1], nil), ["number", "string", "array", 0])
   }
 
-  @Test func anEmptyTransactionIsCompleted() throws { #expect(try transact(cluster(1), "n0", []) == []) }
+  @Test func anEmptyTransactionIsCompleted() throws { try expectEqual(transact(cluster(1), "n0", []), []) }
 
   @Test func readsSendNothing() throws {
     let cluster = cluster(3)
@@ -68,7 +69,7 @@ import Testing
     cluster.partition([[0], [1], [2]])
     let start = cluster.now
     for node in cluster.nodes { try transact(cluster, node, [["w", "x", .string(node)], ["r", "x", nil]]) }
-    #expect(cluster.now == start)
+    expectEqual(cluster.now, start)
   }
 
   /// Every state that another node shows has both writes of a transaction, or neither.
@@ -84,7 +85,7 @@ import Testing
         cluster.advance(by: .milliseconds(7))
         for node in cluster.nodes {
           let values = try read(cluster, node, "x", "y")
-          #expect(values[0] == values[1])
+          expectEqual(values[0], values[1])
           if node == "n2", let value = values[0] { seen.insert(value) }
         }
       }
@@ -101,8 +102,8 @@ import Testing
     cluster.heal()
     cluster.advance(by: .seconds(5))
     let winner = try read(cluster, "n0", "x", "y")
-    #expect(winner[0] == winner[1], "written at the same time, all by the same writer's order")
-    for node in cluster.nodes { #expect(try read(cluster, node, "x", "y") == winner) }
+    expectEqual(winner[0], winner[1], "written at the same time, all by the same writer's order")
+    for node in cluster.nodes { try expectEqual(read(cluster, node, "x", "y"), winner) }
   }
 
   @Test func theLaterOfTwoWritesWinsInWhateverOrderTheyArrive() throws {
@@ -113,7 +114,7 @@ import Testing
     try transact(cluster, "n2", [["w", "x", "later"]])
     cluster.heal()
     cluster.advance(by: .seconds(5))
-    for node in cluster.nodes { #expect(try read(cluster, node, "x", "only earlier") == ["later", 1]) }
+    for node in cluster.nodes { try expectEqual(read(cluster, node, "x", "only earlier"), ["later", 1]) }
   }
 
   @Test func whatHasSpreadSurvivesTheDeathOfEachNodeInTurn() throws {
@@ -124,7 +125,7 @@ import Testing
       cluster.restart(node)
       cluster.advance(by: .seconds(5))
     }
-    for node in cluster.nodes { #expect(try read(cluster, node, "n0", "n1", "n2") == [1, 1, 1]) }
+    for node in cluster.nodes { try expectEqual(read(cluster, node, "n0", "n1", "n2"), [1, 1, 1]) }
   }
 
   /// Otherwise memory, and what a node that comes back is told, would grow for ever.
@@ -137,7 +138,7 @@ import Testing
     cluster.restart(1)
     let known = cluster.messages(ofType: "gossip").count
     cluster.advance(by: .seconds(5))
-    #expect(try read(cluster, "n1", 0, 1, 2) == ["x", "x", "x"])
+    try expectEqual(read(cluster, "n1", 0, 1, 2), ["x", "x", "x"])
     let told = cluster.messages(ofType: "gossip").dropFirst(known).filter { $0.source == "n0" }
     let writes = told.map { $0.description.matches(of: /"x"/).count }
     #expect(writes.contains(3))
@@ -153,7 +154,7 @@ import Testing
     cluster.advance(by: .seconds(5))
     try transact(cluster, "n1", [["w", "x", "second life"]])
     cluster.advance(by: .seconds(5))
-    for node in cluster.nodes { #expect(try read(cluster, node, "x") == ["second life"]) }
+    for node in cluster.nodes { try expectEqual(read(cluster, node, "x"), ["second life"]) }
   }
 
   /// Challenge 6c: two nodes under partitions.
@@ -164,7 +165,7 @@ import Testing
       rate: 100, faults: [.partition], availability: .total, seed: seed)
     options.consistencyModels = [.readCommitted]
     let outcome = try #require(SimulationPlan(options).run { _ in TxnRegister() })
-    #expect(outcome.results.validity == .valid, "\(outcome.results.consoleText)")
+    expectEqual(outcome.results.validity, .valid, "\(outcome.results.consoleText)")
     guard case .double(let cost)? = outcome.results.net.details["servers"]?["msgs-per-op"] else {
       throw RPCError.crash("the run's messages were counted")
     }
@@ -185,13 +186,13 @@ import Testing
     let cluster = cluster(2)
     try transact(cluster, "n0", [["w", "x", 1]])
     let error = #expect(throws: RPCError.self) { try cluster.request("n0", "txn", fields) }
-    #expect(error?.code == 12)
+    expectEqual(error?.code, 12)
     cluster.advance(by: .seconds(2))
-    for node in cluster.nodes { #expect(try read(cluster, node, "x") == [1]) }
+    for node in cluster.nodes { try expectEqual(read(cluster, node, "x"), [1]) }
   }
 
   @Test func anUnknownRequestGetsError10() throws {
     let error = #expect(throws: RPCError.self) { try cluster(1).request("n0", "read", ["key": "x"]) }
-    #expect(error?.code == 10)
+    expectEqual(error?.code, 10)
   }
 }
