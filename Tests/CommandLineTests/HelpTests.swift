@@ -66,6 +66,13 @@ import Testing
     try expectEqual(eddy([command, "--version"]).text, eddy(["--version"]).text)
   }
 
+  @Test(arguments: [["check"], ["check", "--verbose"]])
+  func aMissingArgumentShowsOnlyTheUsageOfItsCommand(arguments: [String]) throws {
+    let text = try eddy(arguments).text
+    expectContains(text, "\nUsage: eddy check [options] <")
+    #expect(text.hasSuffix("See 'eddy check --help' for more information.\n"), "\(text)")
+  }
+
   @Test func aUsageErrorShowsTheUsageOfItsCommand() throws {
     let result = try eddy(["test"])
     expectEqual(result.code, 254)

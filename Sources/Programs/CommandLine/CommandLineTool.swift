@@ -75,8 +75,12 @@ public enum CommandLineTool {
   private static func parse(_ arguments: [String], of program: any ParsableCommand.Type) throws
     -> any ParsableCommand
   {
-    // Only the root knows the version, and ``errorText`` corrects only the usage of listed commands.
-    guard let command = program.subcommand(named: arguments.first), !arguments.contains("--version"),
+    let flagsOfRoot: [String] = ["--version", "--experimental-dump-help", "---completion"]
+    // Without arguments, the parser would add the whole help to an error.
+    let needsRoot: Bool =
+      arguments.count == 1 || arguments.contains { flagsOfRoot.contains(where: $0.hasPrefix) }
+    // `errorText` corrects only the usage of listed commands.
+    guard !needsRoot, let command = program.subcommand(named: arguments.first),
       command.configuration.shouldDisplay, command.configuration.subcommands.isEmpty
     else { return try program.parseAsRoot(arguments) }
     return try command.parseAsRoot(Array(arguments.dropFirst()))
