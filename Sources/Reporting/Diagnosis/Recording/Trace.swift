@@ -9,6 +9,8 @@ package import EddyVerdicts
 /// receives, or through a chain of such steps (Lamport, "Time, Clocks, and the Ordering of Events in a
 /// Distributed System", 1978). At one instant a lane receives before it sends, because a send usually is the
 /// response to a receipt, unless the order of the messages shows that the receipt came later.
+///
+/// Only the initializer changes a trace.
 package final class Trace {
   /// A process with totally ordered events: a node, a client, a service, or all clients of setup.
   package struct Lane {
@@ -40,11 +42,11 @@ package final class Trace {
     package var subject: Int
   }
 
-  package internal(set) var lanes: [Lane] = []
+  @exclusivity(unchecked) package internal(set) var lanes: [Lane] = []
   /// The events, in an order consistent with happens-before.
-  package internal(set) var events: [Event] = []
+  @exclusivity(unchecked) package internal(set) var events: [Event] = []
   /// By message: the index of its `send` event.
-  package internal(set) var sends: [Int] = []
+  @exclusivity(unchecked) package internal(set) var sends: [Int] = []
   /// By message: the indices of its `receive` and `drop` events.
   package private(set) var arrivals = Groups()
   /// The entries of the history that have events.
@@ -52,7 +54,7 @@ package final class Trace {
   /// By index in the history: the event of a client's entry.
   package internal(set) var eventOfEntry: [Int: Int] = [:]
   /// By message: the lanes of sender and receiver.
-  package internal(set) var links: [(from: Int, to: Int)] = []
+  @exclusivity(unchecked) package internal(set) var links: [(from: Int, to: Int)] = []
   /// By index of an invocation in the history: the requests of its operation.
   package internal(set) var requests = Groups()
   package private(set) var replies = ReplyIndex([], [])
@@ -63,11 +65,11 @@ package final class Trace {
   package let recording: Recording
   package let recordMarks: [RecordMark]
   package let legalAnswers: LegalAnswers
-  private var laneOfName: [String: Int] = [:]
+  @exclusivity(unchecked) private var laneOfName: [String: Int] = [:]
   /// By label of the history's entries: the lane of its client; nil if it names none.
   private var laneOfLabel: [Int?] = []
   /// By lane and time: the greatest depth of a receipt so far.
-  private var receiveDepth: [LaneTime: Int] = [:]
+  @exclusivity(unchecked) private var receiveDepth: [LaneTime: Int] = [:]
 
   private struct LaneTime: Hashable {
     var lane: Int

@@ -9,7 +9,7 @@ import EddyWire
 ///
 /// The shape is that of `Sources/Reporting/Assets/run/run.js`, which reads it. Times are in microseconds since the start of
 /// operations. Columns are written as ``NumberColumn``.
-final class EmbeddedRun {
+struct EmbeddedRun {
   /// The maximum length of a value, a result or a log line, in bytes.
   static let textLimit = 120
   /// The maximum number of log lines.
