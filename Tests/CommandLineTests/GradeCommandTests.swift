@@ -145,7 +145,7 @@ import Testing
       """
     try gradeInTurn(runs: 2, submission("caching", program))
     let size = (try? Data(contentsOf: directory.appending(path: "cache")))?.count ?? 0
-    expectEqual((size > 2_000_000), isUsers)
+    expectEqual(size > 2_000_000, isUsers)
   }
 
   @Test(.needsPtrace, arguments: [true], ["log", "logs"])
@@ -443,7 +443,7 @@ import Testing
       _ = try suite.grade(
         suite.write("plan.json", Data(plan.utf8)), "--bin", suite.submission("caching", program) + "/node.py")
       expectEqual(
-        FileManager.default.fileExists(atPath: suite.directory.path + "/cache/data"), (megabytes == 1))
+        FileManager.default.fileExists(atPath: suite.directory.path + "/cache/data"), megabytes == 1)
     }
 
     @Test(.needsPtrace, arguments: [false])

@@ -34,7 +34,7 @@ import Testing
     #expect(result.text.hasSuffix("Next: cd '\(folder.path)' && ./test.sh\n"))
     #expect(result.text.contains("Fill in the handlers") != isSolved)
     let tested = try test("1..1")
-    expectEqual((tested.code == 0), isSolved, "\(tested.text)")
+    expectEqual(tested.code == 0, isSolved, "\(tested.text)")
     #expect(
       tested.text.contains(isSolved ? "Challenge 1 is solved" : "topology is not implemented"),
       "\(tested.text)")

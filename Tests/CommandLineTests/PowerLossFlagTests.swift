@@ -69,7 +69,7 @@ import Testing
     let plans = try plans("\(Self.program) --swarm -- {dir}", seeds: 1...40)
     #expect((8...25).contains(plans.count { $0.losesPower }))
     for plan in plans {
-      expectEqual((plan.disks != nil), plan.options.has(.powerLoss))
+      expectEqual(plan.disks != nil, plan.options.has(.powerLoss))
       #expect(plan.disks?.faultNames.allSatisfy { $0 == "slow" } ?? true)
     }
   }

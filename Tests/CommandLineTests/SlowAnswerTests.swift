@@ -141,7 +141,7 @@ import Testing
     let results = try run(plan(workload, flags)) { _, node in node.now < Instant.zero + .seconds(20) ? 100 : 0
     }
     #expect(results.anomalies.map(\.name).contains("rarely-ok"), "\(results.consoleText)")
-    expectEqual(RunFigures(results: results.json).mayOnlyBeSlow, (workload == "txn-rw-register"))
+    expectEqual(RunFigures(results: results.json).mayOnlyBeSlow, workload == "txn-rw-register")
   }
 
   /// With a deadline of -1, the node fails at any latency. With `stays-broken`, it fails after its first late reply.
@@ -154,7 +154,7 @@ import Testing
       "plan.json", #"{"runs": 1, "time": \#(hangLimit), "challenges": [{"challenge": "3a", "points": 1}]}"#)
     let (code, text) = try project.eddy("\(command) --bin '\(Files.node("impatient"))' -- \(deadline)")
     let hasPassed = command.hasPrefix("grade") ? text.contains("1 of 1") : code == 0
-    expectEqual(hasPassed, (deadline == "0.001"), "\(text)")
+    expectEqual(hasPassed, deadline == "0.001", "\(text)")
   }
 
   @Test func aNodeThatPollsWithoutPauseDoesNotStopTheClock() throws {

@@ -53,7 +53,7 @@ import Testing
       let new = (0..<random.below(6)).map { _ in alphabet[random.below(alphabet.count)] }
       let next = kept.0 + String(new) + kept.1
       let change = Self.optionalDifference(previous, String(next))
-      expectEqual((change == nil), (previous == next))
+      expectEqual(change == nil, previous == next)
       guard let record = change else { continue }
       expectEqual(Self.text(record, after: previous), String(next))
       previous = String(next)

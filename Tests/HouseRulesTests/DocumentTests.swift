@@ -50,7 +50,7 @@ import Testing
     let changelog = try SourceTree.text("CHANGELOG.md")
     let released = try #require(changelog.firstMatch(of: /## \[([\d.]+)\] –/)).1
     let isReleased = !changelog.contains("## [Unreleased]")
-    expectEqual((version.2 == nil), isReleased)
+    expectEqual(version.2 == nil, isReleased)
     expectEqual(
       version.1.compare(released, options: .numeric), isReleased ? .orderedSame : .orderedDescending)
   }

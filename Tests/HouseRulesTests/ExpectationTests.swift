@@ -22,5 +22,6 @@ import Testing
 
   @Test func aMissingTextFailsAtTheCallerAndIsShown() {
     expectIssue("Invalid", "Unknown", "seed 7") { expectContains("Invalid", "Unknown", "seed 7") }
+    expectIssue("empty") { expectContains("Invalid", "") }
   }
 }

@@ -167,7 +167,7 @@ struct Bank: System {
         #expect(isLast ? isAccepted == isSnapshot : isAccepted || !isSnapshot, "\(ops)")
         if round % 2 == 0 { ops[reader].isFinal = true } else { checker.demandsFreshReads = true }
         let isFresh = isPossible(from: ops[reader].start, to: ops[reader].end)
-        expectEqual((checker.check(ops: ops).validity != .invalid), isFresh, "\(ops)")
+        expectEqual(checker.check(ops: ops).validity != .invalid, isFresh, "\(ops)")
         if !isFresh { invalid += 1 }
       }
       #expect(400..<1_600 ~= invalid)

@@ -221,7 +221,7 @@ private struct Orders {
         let isAllowed = Orders(ops: ops, owners: owners, duration: duration).exist(
           ops.indices.filter { ops[$0].outcome != .fail })
         let result = checker.check(ops: ops)
-        expectEqual((result.validity != .invalid), isAllowed, "\(ops)")
+        expectEqual(result.validity != .invalid, isAllowed, "\(ops)")
         if !isAllowed { invalid += 1 }
       }
       #expect(400..<2_100 ~= invalid)

@@ -73,7 +73,7 @@ struct Replicas: System {
           op(1, "txn", #"[["r",0,null]]"#, returns: "[\(steps.joined(separator: ","))]")
         }
       }
-      expectEqual((result.validity != .invalid), isAllowed(reads), "\(writers) \(reads)")
+      expectEqual(result.validity != .invalid, isAllowed(reads), "\(writers) \(reads)")
       guard result.validity == .invalid else { continue }
       invalid += 1
       let cited = result.cited.map { $0 / 2 - writers.uniqued().count }.filter { $0 >= 0 }

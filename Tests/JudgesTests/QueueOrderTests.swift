@@ -156,7 +156,7 @@ private struct QueueModel {
         let ops = operations(&random)
         let result = QueueChecker(guarantee, demandsOrder: true).check(ops: ops)
         let isAllowed = QueueModel(isOrdered: true, redelivers: guarantee == .atLeastOnce).allows(ops)
-        expectEqual((result.validity != .invalid), isAllowed, "\(ops)")
+        expectEqual(result.validity != .invalid, isAllowed, "\(ops)")
         if result.names == ["reordered"] { reordered += 1 }
         if result.validity == .valid { valid += 1 }
       }
@@ -178,7 +178,7 @@ private struct QueueModel {
         ops += acks
         let result = QueueChecker(.atLeastOnce).check(ops: ops)
         expectEqual(
-          (result.validity != .invalid), QueueModel(hasAcks: true).allows(ops.filter { $0.outcome != .fail }),
+          result.validity != .invalid, QueueModel(hasAcks: true).allows(ops.filter { $0.outcome != .fail }),
           "\(ops)")
         if result.names == ["lost"] { lost += 1 }
         if result.validity == .valid { valid += 1 }

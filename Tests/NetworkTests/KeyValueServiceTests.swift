@@ -190,7 +190,7 @@ struct Bench<S: Service> {
       // A refusal that the newest state would not give.
       let swap = bench.errorCode(
         #"{"type":"cas","key":"x","from":\#(value),"to":\#(value)}"#, from: "s\(value)")
-      expectEqual(bench.service.hasAnsweredFromOldState, (swap != nil))
+      expectEqual(bench.service.hasAnsweredFromOldState, swap != nil)
       if bench.service.hasAnsweredFromOldState { marked += 1 }
     }
     #expect(marked > 100)

@@ -64,7 +64,7 @@ import Testing
       expectEqual(outcome.run.network.journal.transcript(), plain.run.network.journal.transcript())
       #expect(plain.states.records.isEmpty)
       let records = outcome.states.records
-      expectEqual(records.isEmpty, (workload == "echo"))
+      expectEqual(records.isEmpty, workload == "echo")
       let kept = Set(records.map(\.node))
       restarts += records.count { $0.prefix == 0 && $0.suffix == 0 } - kept.count
       for (node, name) in plan.options.nodes.enumerated() {

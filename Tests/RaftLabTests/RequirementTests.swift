@@ -61,7 +61,7 @@ import Testing
       """
     let results = TraceScript(TraceScript.election + script, end: 9000).results(.replication)
     expectEqual(names(results), ["follower-behind"])
-    expectEqual(results.consoleText.contains("n2 lost one in a restart"), (snapshot == "3:1"))
+    expectEqual(results.consoleText.contains("n2 lost one in a restart"), snapshot == "3:1")
   }
 
   @Test func aSlowFollowerDoesNotHideAMissingLeader() {

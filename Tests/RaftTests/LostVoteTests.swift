@@ -17,7 +17,7 @@ import Testing
     var node = RaftNode(.new, count: count)
     node.becomeLeader()
     for other in 1..<count {
-      expectEqual(node.raft.canHaveLeader, (count - other + 1 > count / 2))
+      expectEqual(node.raft.canHaveLeader, count - other + 1 > count / 2)
       node.receive(learner(), term: node.raft.term, from: other)
     }
     #expect(!node.raft.isLeader && !node.raft.canHaveLeader)

@@ -20,7 +20,7 @@ import Testing
     #expect(injector.activeFaults.isEmpty)
     for _ in 0..<16 { _ = injector.notePacket(from: isBusy ? 1 : 0, at: drawn) }
     let due = try #require(injector.nextDeadline)
-    expectEqual((due == drawn), isBusy)
+    expectEqual(due == drawn, isBusy)
     injector.step(at: due)
     #expect(
       injector.table.activeRows.contains(where: { row in row.state.stopped.contains(1) })

@@ -96,7 +96,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
       for condition in conditions { test.write(assertion: members(type, "a", mustHit: mustHit, condition)) }
       expectEqual(test.results.checks.first?.outcome.rawValue, outcome)
       expectEqual(test.results.assertions?.validity, outcome == "failed" ? .invalid : .valid)
-      expectEqual((test.results.validity == .invalid), (outcome == "failed"))
+      expectEqual(test.results.validity == .invalid, outcome == "failed")
     }
   }
 

@@ -48,7 +48,7 @@ import Testing
 
   @Test(arguments: pairs) func aTitleCoversOnlyTheSameFailure(a: String, b: String, isSame: Bool) {
     let (first, second) = (signatures(a)[0], signatures(b)[0])
-    expectEqual((first == second), isSame)
+    expectEqual(first == second, isSame)
     expectEqual(second.matches(known: first.title), isSame)
     expectEqual(FailureSignature(json: first.json), first)
   }

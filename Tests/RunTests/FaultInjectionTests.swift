@@ -47,7 +47,7 @@ import Testing
       let state = ClusterState(drawn, among: names)
       var cluster = Cluster(nodes: nodes)
       cluster.take(ClusterState().directives(to: state, count: nodes))
-      expectEqual((cluster != Cluster(nodes: nodes)), drawn.isEffective)
+      expectEqual(cluster != Cluster(nodes: nodes), drawn.isEffective)
       cluster.take(state.directives(to: ClusterState(), count: nodes))
       expectEqual(cluster, Cluster(nodes: nodes))
     }

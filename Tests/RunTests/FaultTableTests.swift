@@ -52,9 +52,9 @@ import Testing
     for (table, expected) in zip(tables, rules.admissions) {
       _ = table.takeDirectives()
       expectEqual(table.admit(record, from: rules.source, number: number, at: .zero), expected)
-      expectEqual(table.takeDirectives().isEmpty, (expected != .started))
+      expectEqual(table.takeDirectives().isEmpty, expected != .started)
     }
-    expectEqual((random.rows[0].end == nil), rules.keepsRandom)
+    expectEqual(random.rows[0].end == nil, rules.keepsRandom)
   }
 
   @Test func anEffectCountsOnlyForTheFaultsThatCauseIt() {

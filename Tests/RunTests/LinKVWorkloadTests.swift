@@ -146,7 +146,7 @@ import Testing
     let invocations = invocations(history(nodes: 3, concurrency: 12))
     for operation in invocations {
       guard case .client(let process) = operation.process else { continue }
-      expectEqual((operation.function == "read"), (process < 3))
+      expectEqual(operation.function == "read", process < 3)
       expectEqual(key(operation), process / 6)
     }
     #expect(abs(Double(invocations.count { key($0) == 0 }) / Double(invocations.count) - 0.5) < 0.03)

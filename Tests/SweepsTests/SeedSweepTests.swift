@@ -183,7 +183,7 @@ import Testing
     expectEqual(verdict(of: sweep), expected)
     expectEqual(merged.verdict, expected)
     let hasError: Bool = merged.table.doubt != nil
-    expectEqual(hasError, (expected == .unknown))
+    expectEqual(hasError, expected == .unknown)
 
     let rest: [Job] = startJobs(of: try makeSweep())
     expectEqual(ranges(of: rest)[0], budget > 10 ? "2..4" : "1..3")

@@ -113,7 +113,7 @@ import Testing
         let result = isList ? checkLists([model], history) : check([model], history)
         let isForbidden = phenomenon.forbidden.contains { $0.isImplied(by: model) }
         expectEqual(
-          (result.validity == .invalid), isForbidden,
+          result.validity == .invalid, isForbidden,
           "\(model.rawValue): \(history.map(\.steps)) \(result.names)")
       }
     }

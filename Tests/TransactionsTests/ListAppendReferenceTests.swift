@@ -44,7 +44,7 @@ import Testing
     private static func expect(_ model: ConsistencyModel, _ isSatisfied: Bool, _ transactions: [Txn]) {
       let result = checkLists([model], transactions)
       expectEqual(
-        (result.validity != .invalid), isSatisfied, "\(model): \(script(transactions)) \(result.names)")
+        result.validity != .invalid, isSatisfied, "\(model): \(script(transactions)) \(result.names)")
     }
 
     // MARK: Cycles

@@ -65,7 +65,7 @@ import Testing
           let result = check([model], transactions)
           let isSatisfied = VisibilityReference(transactions, isOrdered: isOrdered).isSatisfied(axioms)
           let script = transactions.map { "\($0.steps) \($0.milliseconds)" }
-          expectEqual((result.validity != .invalid), isSatisfied, "\(model): \(script)")
+          expectEqual(result.validity != .invalid, isSatisfied, "\(model): \(script)")
           expectEqual(result.remark, nil, "\(model): \(script)")
           if result.anomalies.first?.explanation.hasPrefix("No read shows the order") == true {
             byOrders += 1

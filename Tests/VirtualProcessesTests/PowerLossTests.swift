@@ -198,7 +198,7 @@ extension ProgramTests {
           #expect(sectors.allSatisfy { $0.count == 1 })
           let shape = String(decoding: sectors.compactMap(\.first).map { $0 == 0 ? 95 : $0 }, as: UTF8.self)
           #expect(shape.wholeMatch(of: /o{4}[on]{4}[n_]{0,4}/) != nil, "\(shape)")
-          expectEqual(run.lost.isEmpty, (shape == "oooonnnnnnnn"))
+          expectEqual(run.lost.isEmpty, shape == "oooonnnnnnnn")
           #expect(run.lost.allSatisfy { $0.isTorn == shape.contains("n") })
           shapes.insert(shape)
         }

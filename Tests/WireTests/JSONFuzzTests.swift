@@ -44,7 +44,7 @@ import Testing
     var reader = JSONReader(text)
     let ours = try? reader.readValue()
     let value = (try? reader.finish()) == nil ? nil : ours
-    expectEqual(isAccepted(text), (value != nil), "skipping and reading accept the same")
+    expectEqual(isAccepted(text), value != nil, "skipping and reading accept the same")
     let theirs = try? JSONSerialization.jsonObject(with: Data(text), options: .fragmentsAllowed)
     let agree =
       if let value, let theirs { value.isSame(as: theirs) } else { (value == nil) == (theirs == nil) }

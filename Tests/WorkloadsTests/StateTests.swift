@@ -15,7 +15,7 @@ import Testing
       let state = try JSONValue(parsing: node.state)
       node.receive("generate")
       #expect(state["next"] != .null)
-      expectEqual(state["next"], (try node.take("generate_ok")?.value("id")))
+      expectEqual(state["next"], try node.take("generate_ok")?.value("id"))
       expectEqual(state["count"], .integer(number))
     }
     // The next one has a prefix that is not drawn yet.

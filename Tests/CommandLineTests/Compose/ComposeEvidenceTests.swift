@@ -53,7 +53,7 @@ import Testing
       services: "client: {command: sleep infinity}", commands: ["anytime_a": "true"])
     let (code, text) = try project.simulate("--swarm \(flags)")
     expectEqual(code, 0, "\(text)")
-    expectEqual(text.contains(/warning.*--swarm injected no fault/), (flags == "--seed 10"), "\(text)")
+    expectEqual(text.contains(/warning.*--swarm injected no fault/), flags == "--seed 10", "\(text)")
   }
 
   @Test func noCheckerPassesThatHasNotRun() throws {
@@ -85,8 +85,8 @@ import Testing
           """, commands: ["anytime_a": "true"])
       let (code, text) = try project.simulate("--init-timeout 1 --fault 'power-loss db \(time)'")
       expectEqual(code, expected, "\(text)")
-      expectEqual(text.contains("it affected no files"), (expected == 2), "\(text)")
-      expectEqual(text.contains("before the first write of db"), (expected == 2), "\(text)")
+      expectEqual(text.contains("it affected no files"), expected == 2, "\(text)")
+      expectEqual(text.contains("before the first write of db"), expected == 2, "\(text)")
       #expect(!text.contains("Keep the data in"), "\(text)")
     }
 

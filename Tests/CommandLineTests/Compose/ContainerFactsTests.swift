@@ -72,7 +72,7 @@ import Testing
 
   @Test(arguments: [0, 1]) func `only a failed run suggests a date for a new certificate`(code: Int) throws {
     let (_, text) = try simulate("echo certificate is not yet valid; exit \(code)", flags: "--date 86400")
-    expectEqual(text.contains("1970-01-02"), (code == 1), "\(text)")
+    expectEqual(text.contains("1970-01-02"), code == 1, "\(text)")
   }
 
   @Suite(.long) struct Long {

@@ -47,7 +47,7 @@ import Testing
     let (code, text) = try project.shell(simulate)
     #expect(code == 0 && !text.contains("No faults were requested"), "\(text)")
     expectEqual(lines(with: "Starting again with --ctl-needs \(need).", in: text).count, 1, "\(text)")
-    expectEqual(text.contains("services not started"), (need != "profiles"), "\(text)")
+    expectEqual(text.contains("services not started"), need != "profiles", "\(text)")
   }
 
   @Test func `a call that needs nothing changes nothing`() throws {

@@ -61,7 +61,7 @@ import Testing
       services: "db: {command: sleep 999, init: true, x-eddy: {previous: {environment: [V=1]}}}")
     let result = try project.eddy("simulate compose.yaml --seed 1 --env \(name)=2")
     let isUntested: Bool = result.text.contains("upgrade of db was not tested")
-    expectEqual(isUntested, (name == "V"), "\(result.text)")
+    expectEqual(isUntested, name == "V", "\(result.text)")
     if isUntested { expectEqual(result.code, 2) }
   }
 }

@@ -147,7 +147,7 @@ struct FakeShop {
     shop.project.programs["migrate"] = [.exits(1), .exits()]
     let result = try shop.run(fault)
     expectEqual(result.validity, verdict)
-    expectEqual(result.outcome.warns(of: "a fault may have disturbed it"), (verdict == .valid))
+    expectEqual(result.outcome.warns(of: "a fault may have disturbed it"), verdict == .valid)
   }
 
   @Test(arguments: [("rollback", 0), ("rollback migrate", 1)])
@@ -324,7 +324,7 @@ struct FakeShop {
     let result = try shop.run()
     expectEqual(result.hosts.wipedVolumes, wiped)
     expectEqual(result.codes, [0, 0])
-    expectEqual(result.outcome.warns(of: "still in use by api"), (call == "down -v proxy"))
+    expectEqual(result.outcome.warns(of: "still in use by api"), call == "down -v proxy")
   }
 
   @Test func onlyAReplicaWhosePeersGotConnectionsCausesAWarning() throws {

@@ -39,7 +39,7 @@ import Testing
     #expect(try project.run().warns(of: "worker exited with code 0 \(time)"))
     project.test.composition.services[1].hasExplicitRestart = true
     let stillWarns: Bool = try project.run().warns(of: "worker exited")
-    expectEqual(stillWarns, (seconds > 0))
+    expectEqual(stillWarns, seconds > 0)
   }
 
   @Test(arguments: [true, false]) func aServiceThatIsNeverHealthyAgainFails(hasTemplate: Bool) throws {
@@ -161,7 +161,7 @@ import Testing
   ]) func aShrunkRunMustFailWithTheSameStatusAndOutput(candidate: FakeProgram, isSame: Bool) throws {
     let original = try FakeProject(["singleton_driver_a": [.exits(1, "ok 9", "lost 7 of 4b2 orders")]]).run()
     let other = try FakeProject(["singleton_driver_a": [candidate]]).run()
-    expectEqual((other.signatures == original.signatures), isSame)
+    expectEqual(other.signatures == original.signatures, isSame)
   }
 
   @Test func aFrequentFailureDoesNotHideARareOne() throws {

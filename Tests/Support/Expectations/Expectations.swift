@@ -23,6 +23,7 @@ package func expectContains(
   fileID: String = #fileID, filePath: String = #filePath, line: Int = #line, column: Int = #column
 ) {
   let caller = SourceLocation(fileID: fileID, filePath: filePath, line: line, column: column)
+  #expect(!part.isEmpty, "every text contains the empty text", sourceLocation: caller)
   #expect(text.contains(part), comment(), sourceLocation: caller)
 }
 
