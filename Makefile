@@ -57,16 +57,17 @@ test: test-build
 ## test-long: the slow tests, campaigns of many seeds and tests with real servers; runs `make build` first
 .PHONY: test-long
 test-long: test-build test-long-build
-	@$(LONG) exec python3 Tests/run.py $(SCRATCH)/long-tests.log -- $(release_test) $(test_filter) \
-	  -- $(quick_test) $(or $(test_filter),--filter /Long/) $(RELEASE_TESTS:%=--skip '^%[.]')
+	@$(LONG) exec python3 Tests/run.py $(SCRATCH)/long-tests.log -- $(release_test) $(long_filter) \
+	  -- $(quick_test) $(long_filter) $(RELEASE_TESTS:%=--skip '^%[.]')
 
 ## test-build: compiles the tests without running them
+OTHER_PROGRAMS =
 .PHONY: test-build
 test-build:
 	@echo "Building the tests. The first build takes a while."
 	@$(MAKE) --silent $(QUICK_DIR)/checkouts
 	@$(quick_build) --product $(basename $(TEST_PROGRAM)) $(CHECK)
-	@for program in $(TESTED_PROGRAMS); do $(quick_build) --product $$program || exit; done
+	@for program in $(TESTED_PROGRAMS) $(OTHER_PROGRAMS); do $(quick_build) --product $$program || exit; done
 
 ##@ Install
 

@@ -1,19 +1,37 @@
 # shellcheck shell=bash
 # How .ci/run runs its steps. A step is a shell function.
 
-# steps STEP... runs steps one after another, and prints their times.
+# For each step, a line `STEP ELAPSED USER SYSTEM` with its times, and then a line `STEP RESULT`.
+step_times=$(mktemp)
+
+# steps STEP... runs steps one after another, and records their times.
 steps() {
   local step
   for step; do
     [ "$(type -t "$step")" = function ] || { echo "There is no step $step in .ci/run." >&2; exit 2; }
+    if [ -n "${is_skipped[$step]-}" ]; then
+      echo "== $step is skipped, because its files have not changed since $base"
+      echo "$step skipped" >>"$step_times"
+      continue
+    fi
     echo "== $step"
-    TIMEFORMAT="== $step took %0R s, with %0U + %0S s of CPU time"
+    TIMEFORMAT="$step %0R %0U %0S"
     # In a subshell, so that the times leave out a background job that ends meanwhile.
     (
-      trap '[ $? -eq 0 ] || echo "== $step FAILED"' EXIT
-      time "$step"
+      trap '[ $? -eq 0 ] || { echo "== $step FAILED"; echo "$step FAILED" >>"$step_times"; }' EXIT
+      { time "$step" 2>&3 3>&-; } 3>&2 2>>"$step_times"
     )
+    echo "$step passed" >>"$step_times"
   done
+}
+
+print_times() {
+  awk -v elapsed="$SECONDS" '
+    function row(step, result, real, cpu) { printf "| %-20s | %-7s | %9s | %5s |\n", step, result, real, cpu }
+    BEGIN { print ""; row("step", "result", "elapsed s", "CPU s"); row("---", "---", "---:", "---:") }
+    NF == 4 { reals[$1] = $2; cpus[$1] = $3 + $4; total += cpus[$1] }
+    NF == 2 { row($1, $2, reals[$1], cpus[$1]) }
+    END { row("total", "", elapsed, total) }' "$step_times"
 }
 
 # in_background STEP... starts steps, and finish_background waits for them and prints their output.
@@ -32,22 +50,30 @@ finish_background() {
   cat .build/background.log
   return "$code"
 }
-trap '[ -z "$job" ] || kill -- "-$job" 2>/dev/null || true' EXIT
 
-# The base is CI_BASE, or else the commit at which this branch left the default branch. If HEAD is that commit, there is
-# no base.
+finish() {
+  [ -z "$job" ] || kill -- "-$job" 2>/dev/null || true
+  [ ! -s "$step_times" ] || print_times
+  rm -f "$step_times"
+}
+trap finish EXIT
+
+# The base is CI_BASE, or else the commit at which this branch left the default branch. On the default branch, it is the
+# commit in .ci/base.
 base=
 find_base() {
   base=${CI_BASE:-$(git merge-base HEAD origin/HEAD 2>/dev/null || true)}
-  [ -n "${CI_BASE-}" ] || [ "$base" != "$(git rev-parse HEAD)" ] || base=
+  if [ -z "${CI_BASE-}" ] && [[ -z $base || $base == "$(git rev-parse HEAD)" ]]; then base=$(grep -v '^#' .ci/base); fi
 }
 
-# if_changed STEP PATH... skips a step if neither the paths nor the build differ from the base.
-if_changed() {
-  if [ -n "$base" ] && git diff --quiet "$base" -- .ci Makefile make Package.swift "${@:2}"; then
-    echo "== $1 is skipped, because its files have not changed since $base"
-  else
-    steps "$1"
+# only_if_changed STEP PATH... makes `steps` skip a step if neither the paths nor the build differ from the base.
+declare -A is_skipped=()
+only_if_changed() {
+  local paths=(.ci ':!.ci/base' Makefile make Package.swift "${@:2}")
+  # A shallow clone may lack the base.
+  if [ -n "$base" ] && git diff --quiet "$base" -- "${paths[@]}" 2>/dev/null &&
+    [ -z "$(git ls-files --others --exclude-standard -- "${paths[@]}")" ]; then
+    is_skipped[$1]=yes
   fi
 }
 

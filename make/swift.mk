@@ -39,6 +39,7 @@ quick_test   = env EDDY_TEST_BUILD=1 $(QUICK_DIR)/release/$(TEST_PROGRAM) --test
 TESTED_PROGRAMS = eddy eddy-node DurableNode MistakenHandler SystemCallProbe
 
 test_filter   = $(if $(value FILTER),--filter='$(subst ','\'',$(value FILTER))')
+long_filter   = $(or $(test_filter),--filter /Long/)
 with_programs = PATH="$(abspath $(BUILD_DIR)):$$PATH"
 
 # SwiftPM would print twenty lines per build directory while it fetches the dependencies.

@@ -5,6 +5,7 @@ Some designs are slow on purpose. If one fails under conditions that Eddy adds, 
 """
 
 import argparse
+import functools
 import os
 import re
 import shlex
@@ -54,6 +55,7 @@ def execute(command):
         )
 
 
+@functools.cache
 def quick_command(challenge):
     """The challenge's sweep, which has the drawn timing, as Eddy prints it. Seed 1 draws the highest latency."""
     output = execute(f"eddy challenge {challenge} --simulate --seeds 1..1 --bin /bin/false").stdout
