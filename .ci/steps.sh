@@ -52,7 +52,10 @@ finish_background() {
 }
 
 finish() {
-  [ -z "$job" ] || kill -- "-$job" 2>/dev/null || true
+  if [ -n "$job" ]; then
+    kill -- "-$job" 2>/dev/null || true
+    if grep -q '^== .* FAILED$' .build/background.log; then cat .build/background.log; fi
+  fi
   [ ! -s "$step_times" ] || print_times
   rm -f "$step_times"
 }
