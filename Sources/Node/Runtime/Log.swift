@@ -26,7 +26,7 @@ struct Log {
   }
 
   mutating func take() -> [String] {
-    defer { lines.removeAll(keepingCapacity: true) }
+    defer { lines = [] }
     return lines
   }
 
