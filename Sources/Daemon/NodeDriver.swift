@@ -61,6 +61,7 @@ final class NodeDriver {
     self.disk = (try? disk.get()) ?? nil
     let storage = isNamed ? self.disk.map { NodeStorage($0.recovered) } : NodeStorage()
     node = Node(handler, seed: seed, logLevel: options.logLevel, storage: storage)
+    if options.seed != nil { node.entropy = try System.entropy() }
     node.thread = NodeThread { System.currentThread }
     // The output comes first: only this order makes restoring O_NONBLOCK safe. The streams may share one open
     // file, as on a terminal. Then the first of them to make the file non-blocking makes it block again when
@@ -289,7 +290,7 @@ extension NodeDriver {
   }
 
   private func stop() {
-    if !isFinishing { node.stop(at: loop.now) }
+    if !isFinishing { node.stop(at: loop.now, awaitsAnswers: wasInterrupted) }
     scheduleFlush()
   }
 

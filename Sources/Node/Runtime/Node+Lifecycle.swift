@@ -89,8 +89,11 @@ extension Node {
   package static let stopTimeout = Duration.seconds(3)
 
   /// Tells the handler that the process is about to end. Nothing if the node has not started.
-  public func stop(at now: Instant) {
+  public func stop(at now: Instant) { stop(at: now, awaitsAnswers: false) }
+
+  package func stop(at now: Instant, awaitsAnswers: Bool) {
     guard !isStopping else { return }
+    self.awaitsAnswers = awaitsAnswers
     move(to: now)
     phase = .stopping
     guard !id.isEmpty, storageFailure == nil else { return }

@@ -38,6 +38,9 @@ public final class Node: @unchecked Sendable {
   /// The only source of randomness that a handler may use.
   public var random: SeededGenerator
 
+  /// Random bits from the driver that differ between two processes with the same seed.
+  package var entropy: UInt64 = 0
+
   /// The state machine that runs on this node.
   ///
   /// An existential, so that nodes of all workloads have one type. It costs one indirect call per message.
@@ -61,6 +64,8 @@ public final class Node: @unchecked Sendable {
   package internal(set) var initMessage: Message?
 
   @exclusivity(unchecked) var phase = Phase.new
+  /// Whether the driver of a stopping node goes on passing it input.
+  package var awaitsAnswers = false
   /// The `init` that has no reply yet, and the lines that the handler sent when it started.
   var unansweredInit: (request: Message, output: [UInt8])?
   /// Whether the handler calls ``answerInit()`` itself, when it has stored what the reply promises.
@@ -200,6 +205,12 @@ extension Node {
 extension Node {
   /// The names of all other nodes in the order of ``cluster``. O(size of the cluster).
   public var peers: [String] { cluster.filter { $0 != id } }
+
+  /// Draws a number that tells this process from the node's other processes, even if they have the same seed.
+  package func drawName(bits: Int) -> Int {
+    // The time helps only under a driver that repeats a seed and has no entropy.
+    (random.below(1 << bits) ^ Int(truncatingIfNeeded: entropy) ^ now.nanoseconds) & ((1 << bits) - 1)
+  }
 
   /// Runs `action` once, `delay` after ``now``. O(log n) for n timers.
   @discardableResult
