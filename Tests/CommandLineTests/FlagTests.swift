@@ -62,6 +62,8 @@ import Testing
 
   @Test(arguments: [
     ("-w broadcast --idle 0", "must be positive"), ("-w broadcast --capacity 0", "must be positive"),
+    ("-w broadcast --bandwidth 1000", "such as 10mbit"), ("-w broadcast --bandwidth 1MB", "such as 10mbit"),
+    ("-w broadcast --bandwidth 0kbit", "from 1bit"), ("-w broadcast --bandwidth nanbit", "from 1bit"),
     ("-w broadcast --read-only-nodes 5", "must be less than the number of nodes"),
     ("-w echo --read-only-nodes 1", "not supported for the workload echo"),
   ])

@@ -4,6 +4,7 @@ import EddyRun
 import Expectations
 import Foundation
 import Skipping
+import TestPaths
 import TestThreads
 import Testing
 
@@ -43,6 +44,39 @@ import Testing
   func whatWouldDoNothingIsRefused(command: String, reason: String) throws {
     let error = try #require(throws: (any Error).self) { try EddyCommand.parseAsRoot(words(command)) }
     #expect(EddyCommand.message(for: error).contains(reason))
+  }
+
+  @Test(.needsPtrace, arguments: ["power-loss", "kill"]) func onlyAPowerLossRestartsTheMonotonicClocks(
+    fault: String
+  ) throws {
+    let store = TestPath.temporary()
+    defer { try? FileManager.default.removeItem(at: store) }
+    let node = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Nodes/clocks.py")
+    let (code, text) = try eddy(
+      words("simulate -w echo --node-count 1 --time-limit 12 --uptime 90 --log-stderr")
+        + ["--store", store.path, "--bin", node.path, "--fault", "\(fault) n0 2..9.2", "--", "{dir}"])
+    expectEqual(code, 0, "\(text)")
+    let starts = text.split(separator: "\n").filter { $0.contains("clocks ") }.map {
+      $0.split(separator: " ").suffix(4).compactMap { Int($0) }
+    }
+    let first = try #require(starts.first?.first)
+    let second = fault == "kill" ? first + 9 : 0
+    #expect(first > 3600)
+    expectEqual(starts, [[first, first, first, 0], [second, second, second, 9]])
+  }
+
+  @Test(.needsPtrace) func onlyTheBuiltInNodesGetNarrowLinksAndRetriesFromASwarm() throws {
+    for (flags, isBuiltIn) in [("-w g-set", true), (Self.program, false)] {
+      let plans = try plans(flags + " --swarm", seeds: 1...60)
+      expectEqual(plans.contains { $0.options.bandwidth != nil }, isBuiltIn)
+      expectEqual(plans.contains { $0.arguments.contains("--client-retries") }, isBuiltIn)
+      expectEqual(
+        plans.contains { $0.conditions.slowNodes > 1 && $0.conditions.processingDelay > 300 }, isBuiltIn)
+      expectEqual(Set(plans.map(\.conditions.longestUptime)), [0, 90])
+    }
+    #expect(
+      try !plans("-w g-counter --swarm", seeds: 1...60).contains { $0.arguments.contains("--client-retries") }
+    )
   }
 
   @Test func aScriptedLossInRealTimeIsAUsageError() throws {

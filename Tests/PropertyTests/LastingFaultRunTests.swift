@@ -11,7 +11,7 @@ import Skipping
 import TestThreads
 import Testing
 
-/// Whole runs with `--no-heal`, `--idle`, `--read-only-nodes`, `--capacity` and `--stale-seq-kv`.
+/// Whole runs with `--no-heal`, `--idle`, `--read-only-nodes`, `--capacity`, `--bandwidth` and `--stale-seq-kv`.
 @Suite(.threaded) struct LastingFaultRunTests {
   private func run(
     _ workload: String, _ flags: [String: String], handler: (() -> any Handler)? = nil
@@ -170,6 +170,36 @@ import Testing
       arrivals.count > 70 && zip(arrivals, arrivals.dropFirst()).allSatisfy { $1 - $0 == .milliseconds(250) })
     expectEqual(outcome.results.validity, .invalid)
     #expect(outcome.run.remarks.contains { $0.contains("still overloaded") })
+  }
+
+  @Test(arguments: [("0.5 Mbit/s", Validity.valid), ("500bit", .invalid)])
+  func aLinkCarriesNoMoreThanItsBandwidth(bandwidth: String, validity: Validity) throws {
+    let outcome = try run("g-set", ["bandwidth": bandwidth]) { DirectSender() }
+    expectEqual(outcome.results.validity, validity)
+    expectEqual(outcome.run.remarks.contains { $0.contains("still overloaded") }, validity == .invalid)
+  }
+
+  @Test(arguments: [("same", "n0"), ("next", "n1")]) func aRetryGoesToTheChosenNode(
+    choice: String, node: String
+  ) throws {
+    let flags = ["client-retries": "yes", "retry-node": choice, "concurrency": "1", "fault": "kill n0 0..3"]
+    let outcome = try run("g-set", flags.merging(["disk": "yes"]) { $1 })
+    let late = outcome.run.history.operations.first { $0.kind == .ok && $0.time > .zero + .seconds(4) }
+    expectEqual(late?.node, node)
+  }
+
+  @Test(arguments: ["power-loss", "kill"]) func onlyAPowerLossRestartsANodesClock(fault: String) throws {
+    final class Recorder: Handler {
+      var uptimes: [Int] = []
+      func start(on node: Node) { uptimes.append(node.now.nanoseconds / 1_000_000_000) }
+      func receive(_ message: Message, on node: Node) throws(RPCError) {
+        throw .notSupported(type: message.type)
+      }
+    }
+    let recorder = Recorder()
+    _ = try run("echo", ["uptime": "90", "fault": "\(fault) n0 2..5"]) { recorder }
+    expectEqual(Set(recorder.uptimes.prefix(3).filter { $0 > 3600 }).count, 3)
+    expectEqual(recorder.uptimes.last, fault == "kill" ? recorder.uptimes[0] + 5 : 0)
   }
 
   @Test(arguments: [true, false]) func seqKVForgetsARestartedNodeOnRequest(isStale: Bool) throws {

@@ -35,7 +35,7 @@ import Testing
       "clock-jump": "100", "switch-at-locks": "yes", "thread-priorities": "yes", "clock-skew": "5",
       "clock-drift": "5",
       "slow-nodes": "1", "stalls": "5", "disk-faults": "slow", "capacity": "1000", "stale-seq-kv": "yes",
-      "link-spread": "40",
+      "link-spread": "40", "uptime": "1", "bandwidth": "1mbit",
     ])
     try #require(RunCondition.all(in: plan) == RunCondition.table)
     let failed: SimulationOutcome = try #require(plan.run(makeHandler: { _ in Generator(step: 0) }))

@@ -121,7 +121,7 @@ import Testing
     host.failed = { cause, _, _ in
       if case .unreadInput(let bytes) = cause { unread.append(bytes) }
     }
-    host.start(0)
+    host.start(0, at: .zero)
     host.pause(0)
     let line = [UInt8](repeating: UInt8(ascii: " "), count: 300)
     for _ in 0..<4 { host.deliver(line, to: 0, at: .zero) }

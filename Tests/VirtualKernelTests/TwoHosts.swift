@@ -20,7 +20,7 @@ final class TwoHosts {
   init(_ names: Hosts = Hosts(names: ["n0", "n1"])) {
     hosts = (0..<2).map { Fixture(node: $0, hosts: names) }
     for host in hosts {
-      host.kernel.net.sendLine = { [unowned self] line, node, _ in lines.append((line, node)) }
+      host.kernel.net.sendLine = { [unowned self] line, node, _, _ in lines.append((line, node)) }
     }
   }
 

@@ -48,7 +48,7 @@ import Testing
     ]
     let events =
       causes.map(NodeEvent.init(failure:)) + [
-        NodeEvent(.transmitted(to: 2, isLossy: true), "a"), NodeEvent(.called(.pause)),
+        NodeEvent(.transmitted(to: 2, isLossy: true, packetLength: 41), "a"), NodeEvent(.called(.pause)),
       ]
     let report = GroupReport(
       reports: events.enumerated().map { NodeReport(node: $0, event: $1) },

@@ -15,7 +15,7 @@ package struct RunVariant: Hashable, Sendable {
   package var removedConditions: Set<Int> = []
   /// The lost messages that arrive.
   package var deliveries: Set<Int> = []
-  /// Whether a power loss only kills its nodes, so that their disks lose nothing.
+  /// Whether disks keep all writes at a power loss.
   package var keepsPower = false
   /// Whether services only restart instead of getting new containers.
   package var keepsContainers = false

@@ -186,6 +186,8 @@ extension TracedNodes {
 extension TracedNodes {
   package func carryOut(_ order: NodeOrder, on node: Int, at now: Instant) { tell(node, .order(order)) }
   package func setClock(_ clock: SkewedClock, of node: Int) { tell(node, .clock(clock)) }
+
+  package func setUptime(_ uptime: Duration, of node: Int) { tell(node, .uptime(uptime)) }
   package func setProcessingDelay(_ delay: Duration, of node: Int) { tell(node, .processingDelay(delay)) }
 
   package func setVersion(_ index: Int, of node: Int) { tell(node, .version(index)) }
@@ -439,9 +441,10 @@ extension TracedNodes {
         logs.append(line, limit: limits.logsInMemory)
         didLog?(line)
       }
-    case .transmitted(let destination, let isLossy):
+    case .transmitted(let destination, let isLossy, let length):
       transmitted(
-        SocketTransmission(line: event.bytes, source: node, destination: destination, isLossy: isLossy))
+        SocketTransmission(
+          line: event.bytes, source: node, destination: destination, isLossy: isLossy, packetLength: length))
     case .failed: if let cause = event.failure { fail(cause, node, by: event.termination) }
     case .disk:
       var message = IPCMessage(event.bytes)

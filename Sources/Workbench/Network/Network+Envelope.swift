@@ -24,6 +24,8 @@ extension Network {
     package var isSegment = false
     /// Whether its sender does not learn if it is lost.
     var isLossy = false
+    /// See ``SocketTransmission/packetLength``.
+    var packetLength: Int32?
 
     /// The parsed line. O(length) if it has not been parsed yet.
     public var message: Message { parsed ?? Message(accepted: line) }
@@ -55,11 +57,14 @@ package struct SocketTransmission: Sendable {
   /// Whether its sender does not learn if it is lost. Otherwise the line comes back to the sender if it, or its
   /// acknowledgement, does not arrive. So acknowledgements need no messages.
   package var isLossy: Bool
+  /// The bytes that it takes on a link; nil for those of its line.
+  package var packetLength: Int?
 
-  package init(line: [UInt8], source: Int, destination: Int, isLossy: Bool) {
+  package init(line: [UInt8], source: Int, destination: Int, isLossy: Bool, packetLength: Int? = nil) {
     self.line = line
     self.source = source
     self.destination = destination
     self.isLossy = isLossy
+    self.packetLength = packetLength
   }
 }

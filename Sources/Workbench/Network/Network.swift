@@ -28,6 +28,8 @@ public struct Network {
 
   /// The queue that limits the network's capacity; nil for no limit.
   package var queue: SharedQueue?
+  /// The queues that limit the bandwidth of each link; nil for no limit.
+  package var links: LinkQueues?
   /// Nil except in a rerun with another timing.
   package var jitter: Jitter?
 
@@ -73,7 +75,9 @@ public struct Network {
 
   /// The time of the next delivery; nil if no message is in flight. O(1).
   public var nextDeadline: Instant? {
-    .earliest(.earliest(inFlight.nextDeadline, delayed.nextDeadline), returned.nextDeadline)
+    .earliest(
+      .earliest(inFlight.nextDeadline, delayed.nextDeadline),
+      .earliest(returned.nextDeadline, links?.waiting.nextDeadline))
   }
 
   /// Sends a message. O(log n) in the number of messages in flight.
@@ -119,28 +123,29 @@ public struct Network {
     if envelope.source.isClient, case .node(let node) = envelope.destination {
       noteEffect(.request(to: node), now)
     }
-    let (first, second) = drawDues(of: envelope, at: now)
+    let departure: Instant = envelope.involvesClient ? now : links?.reserve(for: envelope, at: now) ?? now
+    let (first, second) = drawDues(of: envelope, leaving: departure, at: now)
     journal.sent(envelope, kind: kind, copies: second == nil ? 1 : 2, at: now)
     guard let first else {
       noteEffect(.fate(.lost), now)
       journal.dropped(envelope, at: now, because: .loss)
       return returnToSender(envelope, at: now)
     }
-    guard let second else { return carry(envelope, due: first, at: now) }
+    guard let second else { return carry(envelope, leaving: departure, due: first, at: now) }
     noteEffect(.fate(.duplicated), now)
     // Only one of two copies comes back.
     var duplicate = copy envelope
     duplicate.isLossy = true
-    carry(envelope, due: first, at: now)
-    carry(duplicate, due: second, at: now)
+    carry(envelope, leaving: departure, due: first, at: now)
+    carry(duplicate, leaving: departure, due: second, at: now)
   }
 
   /// Draws the delivery time of a message, nil if it is lost, and of its duplicate, nil if there is none.
-  private mutating func drawDues(of envelope: Envelope, at now: Instant) -> (
+  private mutating func drawDues(of envelope: Envelope, leaving earliest: Instant, at now: Instant) -> (
     first: Instant?, second: Instant?
   ) {
     if envelope.involvesClient { return (now, nil) }
-    let dequeued: Instant = queue?.enqueue(at: now) ?? now
+    let dequeued: Instant = max(queue?.enqueue(at: now) ?? now, earliest)
     let departure: Instant =
       jitter?.departure(from: envelope.source, at: dequeued, latency: latency) ?? dequeued
     if loss > 0, !isSpared(envelope, .lost), random.chance(loss), !changes.deliveries.contains(envelope.id) {
@@ -155,8 +160,16 @@ public struct Network {
     spared[fate]?.contains { envelope.source == .node($0) || envelope.destination == .node($0) } ?? false
   }
 
-  private mutating func carry(_ envelope: consuming Envelope, due: Instant, at now: Instant) {
+  private mutating func carry(
+    _ envelope: consuming Envelope, leaving departure: Instant, due: Instant, at now: Instant
+  ) {
     load.add(envelope.line)
+    // With blocking delivery, a receiver must not wait for a message that is still in the queue of one of its links.
+    guard departure > now else { return launch(envelope, due: due, at: now) }
+    links?.waiting.insert((envelope, due), at: departure)
+  }
+
+  private mutating func launch(_ envelope: consuming Envelope, due: Instant, at now: Instant) {
     if !lateness.isEmpty, let delay = drawLateness(of: envelope, at: now) {
       delayed.insert(envelope, at: due + delay)
       return
@@ -233,6 +246,9 @@ public struct Network {
   public mutating func deliver(at now: Instant) -> Envelope? {
     // Half of the calls find nothing in flight.
     if load.messages == 0, returned.isEmpty { return nil }
+    while let (envelope, due) = links?.waiting.popDue(at: now)?.element {
+      launch(envelope, due: due, at: now)
+    }
     while let envelope = admission.takeReleased() ?? takeDelayed(at: now) ?? takeDue(at: now) {
       if !heldNodes.isEmpty, hold(envelope, at: now) { continue }
       if !envelope.isSegment && admission.hold(envelope) || change(envelope, at: now) { continue }
@@ -278,6 +294,7 @@ extension Network {
       destination: .node(transmission.destination))
     envelope.isSegment = true
     envelope.isLossy = transmission.isLossy
+    envelope.packetLength = transmission.packetLength.map(Int32.init(clamping:))
     guard isLost else { return send(envelope, at: now) }
     envelope.id = nextID
     nextID += 1
@@ -392,6 +409,9 @@ extension Network {
       for envelope in inbox.waiting.elementsInAnyOrder { tally.add(envelope.message) }
     }
     for envelope in delayed.elementsInAnyOrder { tally.add(envelope.message) }
+    if let links {
+      for (envelope, _) in links.waiting.elementsInAnyOrder { tally.add(envelope.message) }
+    }
     for envelope in admission.waiting { tally.add(envelope.message) }
     return tally
   }

@@ -6,21 +6,26 @@ package import EddyTiming
 package struct SharedQueue {
   /// The time that one message occupies the queue.
   private let serviceTime: Duration
-  /// The time at which the last message leaves.
-  private var freeAt = Instant.zero
-  /// The longest time that a message spent in the queue.
-  package private(set) var longestWait = Duration.zero
+  package private(set) var usage = QueueUsage()
 
   /// - Parameter capacity: Messages per second.
   package init(capacity: Int) { serviceTime = .seconds(1) / capacity }
 
-  /// The time that a message sent now would wait behind other messages.
-  package func backlog(at now: Instant) -> Duration { max(freeAt, now) - now }
-
   /// Adds a message. Returns the time at which it leaves the queue.
   mutating func enqueue(at now: Instant) -> Instant {
-    freeAt = max(freeAt, now) + serviceTime
-    longestWait = max(longestWait, freeAt - now)
-    return freeAt
+    let end: Instant = max(usage.lastDeparture, now) + serviceTime
+    usage.note(from: now, until: end)
+    return end
+  }
+}
+
+/// How long messages have waited in one or more queues.
+package struct QueueUsage {
+  package private(set) var lastDeparture = Instant.zero
+  package private(set) var longestWait = Duration.zero
+
+  mutating func note(from arrival: Instant, until departure: Instant) {
+    lastDeparture = max(lastDeparture, departure)
+    longestWait = max(longestWait, departure - arrival)
   }
 }

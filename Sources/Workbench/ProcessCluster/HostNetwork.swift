@@ -54,7 +54,9 @@ final class HostNetwork {
       guard let count, count > 0 else { return }
       guard let packet = InternetPacket(Array(buffer[..<count]), among: hosts) else { continue }
       take(
-        SocketTransmission(line: packet.line, source: node, destination: packet.destination, isLossy: true))
+        SocketTransmission(
+          line: packet.line, source: node, destination: packet.destination, isLossy: true, packetLength: count
+        ))
     }
   }
 

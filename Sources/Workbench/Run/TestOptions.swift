@@ -67,6 +67,9 @@ public struct TestOptions: Sendable, Equatable {
   public var readOnlyNodes = 0
   /// The number of messages per second that the network carries between nodes and services; nil for no limit.
   public var capacity: Int?
+  /// The bits per second that each link carries in each direction; nil for no limit.
+  package var bandwidth: Int?
+  package var retryNode = RetryNode.next
   /// Whether `seq-kv` treats a restarted node as a new client.
   public var hasStaleRestarts = false
   /// The consistency models that transactions are checked for.

@@ -11,7 +11,8 @@ extension TestRun {
 
   /// ``remarks`` with their codes.
   package var notes: [Diagnostic] {
-    let others: [Diagnostic] = [context.replies.repeated, remarkOnForgotten, remarkOnWaiting, remarkOnQueue]
+    let others: [Diagnostic] =
+      ([context.replies.repeated, remarkOnForgotten, remarkOnWaiting] + remarksOnQueues)
       .compactMap { $0 }
     return oddLines.remarks(onRead: true) + notesOnMistakes + others + remarksOnEvents
   }
@@ -66,24 +67,32 @@ extension TestRun {
       """)
   }
 
-  /// How full the queue of `--capacity` was; nil if the capacity has no limit.
-  private var remarkOnQueue: Diagnostic? {
-    network.queue.map { queue in
-      guard queue.longestWait > .zero else {
-        return
-          Diagnostic.note(
-            .unusedCapacity,
-            "--capacity had no effect, because the nodes sent no messages to each other or to a Maelstrom service."
-          )
-      }
-      let backlog = queue.backlog(at: now)
-      let end =
-        backlog < .seconds(1)
-        ? "" : " At the end the network was still overloaded, with a backlog of \(backlog.short)."
+  /// How full the queues of `--capacity` and `--bandwidth` were.
+  private var remarksOnQueues: [Diagnostic?] {
+    [
+      network.queue.map { remark(on: $0.usage, of: .capacity, in: "the network's queue") },
+      network.links.flatMap { links in
+        // Every message spends some time there.
+        let isUsual: Bool = links.usage.longestWait > .zero && links.usage.longestWait < .seconds(1)
+        return isUsual ? nil : remark(on: links.usage, of: .bandwidth, in: "the queue of a link")
+      },
+    ]
+  }
+
+  private func remark(on usage: QueueUsage, of option: PlanOption, in queue: String) -> Diagnostic {
+    guard usage.longestWait > .zero else {
       return Diagnostic.note(
-        .networkQueue, "Messages waited up to \(queue.longestWait.short) in the network's queue.\(end)",
-        about: end.isEmpty ? "drained" : "overloaded")
+        .unusedCapacity,
+        "--\(option.name) had no effect, because the nodes sent no messages to each other or to a Maelstrom service.",
+        about: option.name)
     }
+    let backlog: Duration = usage.lastDeparture - now
+    let end: String =
+      backlog < .seconds(1)
+      ? "" : " At the end the network was still overloaded, with a backlog of \(backlog.short)."
+    return Diagnostic.note(
+      .networkQueue, "Messages waited up to \(usage.longestWait.short) in \(queue).\(end)",
+      about: option.name, end.isEmpty ? "drained" : "overloaded")
   }
 
   /// Notes how a node's output ends if its last line has no newline. The driver calls it at the end of the run.

@@ -82,6 +82,7 @@ public final class TestRun {
       random: random.split())
     network.changes = options.messageChanges
     network.queue = options.capacity.map(SharedQueue.init)
+    network.links = options.bandwidth.map(LinkQueues.init)
     for fault in Fault.scriptable {
       if case .messages(let fate) = fault.effect { network.spared[fate] = options.nodes(sparedBy: fault) }
     }

@@ -21,6 +21,7 @@ final class NodeHost: VirtualNodes {
     /// The number of starts. Lines for one incarnation do not reach the next.
     var incarnation = 0
     var clock = SkewedClock()
+    var power: PowerSupply
     /// The maximum delay before the node processes a line.
     var processingDelay = Duration.zero
     /// Whether a fault has stopped the node.
@@ -107,7 +108,7 @@ final class NodeHost: VirtualNodes {
     self.watch = watch
     self.makeHandler = makeHandler
     self.logLevel = logLevel
-    slots = Array(repeating: Slot(), count: count)
+    slots = (0..<count).map { Slot(power: PowerSupply(seed: seed &+ UInt64($0))) }
     logs = NodeLogs(nodeCount: count)
     random = SeededGenerator(seed: seed)
     guard let disks else { return }
@@ -238,12 +239,13 @@ final class NodeHost: VirtualNodes {
 extension NodeHost {
   func carryOut(_ order: NodeOrder, on node: Int, at now: Instant) {
     switch order {
-    case .start: start(node)
+    case .start: start(node, at: now)
     case .kill:
       end(node)
       if !disks.isEmpty { disks[node].kill(at: now) }
     case .cutPower:
       end(node)
+      slots[node].power.cut()
       if !disks.isEmpty { disks[node].losePower(at: now) }
     case .wipe:
       end(node)
@@ -259,7 +261,7 @@ extension NodeHost {
     guard slots[node].node != nil else { return terminated(node) }
     slots[node].hasPendingSignal = slots[node].isWaiting
     guard !slots[node].isWaiting else { return }
-    call(node, at: now) { $0.stop(at: $1) }
+    call(node, at: now) { $0.stop(at: $1, awaitsAnswers: true) }
     if slots[node].stopDeadline == nil {
       slots[node].stopDeadline = slots[node].node.map { $0.now + Node.stopTimeout }
     }
@@ -275,7 +277,8 @@ extension NodeHost {
   }
 
   /// Starts a new incarnation of a node, with nothing of the previous one but its disk.
-  func start(_ node: Int) {
+  func start(_ node: Int, at now: Instant) {
+    if let uptime = slots[node].power.restore() { slots[node].clock.set(to: uptime, at: now) }
     stateRecorder?.end(node)
     slots[node].node = Node(
       makeHandler(node), seed: random.next(), logLevel: logLevel, storage: recoverStorage(of: node))
@@ -317,6 +320,8 @@ extension NodeHost {
   }
 
   func setClock(_ clock: SkewedClock, of node: Int) { slots[node].clock = clock }
+
+  func setUptime(_ uptime: Duration, of node: Int) { slots[node].clock.set(to: uptime, at: .zero) }
 
   func setProcessingDelay(_ delay: Duration, of node: Int) { slots[node].processingDelay = delay }
 }

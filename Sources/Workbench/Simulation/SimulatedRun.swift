@@ -194,9 +194,6 @@ public final class SimulatedRun {
     while !commands.isEmpty {
       for command in commands {
         switch command {
-        // The host of a program still loses power, so that only the disk differs from the original run.
-        case .order(.cutPower, let node) where disks?.keepsPower == true && !(nodes is any ServiceHosts):
-          nodes.carryOut(.kill, on: node, at: now)
         case .order(let order, let node):
           if order == .start { run.noteStart(of: node) }
           nodes.carryOut(order, on: node, at: now)

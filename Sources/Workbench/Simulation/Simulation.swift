@@ -297,6 +297,11 @@ extension Simulation {
     }
   }
 
+  /// Limits each link to so many bits per second.
+  package func limitBandwidth(to bitsPerSecond: Int) {
+    network.links = LinkQueues(bitsPerSecond: bitsPerSecond)
+  }
+
   /// Kills a node and starts it again, with nothing of its state but its disk. It may be down already.
   public func restart(_ node: Int) {
     if !faults.contains(FaultRecord(.powerLoss, victims: [nodes[node]])) { kill(node) }
@@ -314,7 +319,8 @@ extension Simulation {
   }
 
   /// Cuts a node's power: it ends as by ``kill(_:)``, and its disk loses what is not synced, or with `DiskFault.tear` a
-  /// part of that. The node may be down already. ``restart(_:)`` starts it again.
+  /// part of that. The node may be down already. ``restart(_:)`` starts it again, with a clock that counts from the
+  /// new boot.
   public func cutPower(_ node: Int) {
     host.carryOut(.cutPower, on: node, at: now)
     noteEnd(of: node, by: .powerLoss)
@@ -338,7 +344,7 @@ extension Simulation {
   }
 
   /// Makes a node's clock run fast, or slow if `drift` is negative, in parts per million.
-  public func setClockDrift(_ drift: Int, of node: Int) { host.setClock(SkewedClock(drift: drift), of: node) }
+  public func setClockDrift(_ drift: Int, of node: Int) { host.slots[node].clock.drift = drift }
 
   /// Pauses a node: its input and its timers wait.
   public func pause(_ node: Int) {
@@ -353,7 +359,7 @@ extension Simulation {
   }
 
   private func start(_ node: Int, isRestart: Bool = false) {
-    host.start(node)
+    host.start(node, at: now)
     network.start(node)
     starting[nextRequestID] = node
     var fields: JSONObject = [

@@ -43,6 +43,8 @@ package protocol VirtualNodes: AnyObject {
   func carryOut(_ order: NodeOrder, on node: Int, at now: Instant)
 
   func setClock(_ clock: SkewedClock, of node: Int)
+  /// Sets a host's monotonic clocks before the run begins. Its wall clock stays as it is.
+  func setUptime(_ uptime: Duration, of node: Int)
   /// Sets the largest delay before a node processes a line.
   func setProcessingDelay(_ delay: Duration, of node: Int)
   /// Makes each node stall from time to time, for at most `longest`, as on a busy machine.
@@ -105,6 +107,10 @@ extension Conditions {
       let skew = Duration.milliseconds(random.below(2 * clockSkew + 1))
       nodes.setClock(
         SkewedClock(offset: skew, drift: random.below(2 * clockDrift + 1) - clockDrift), of: node)
+    }
+    var boots = SeededGenerator(seed: seed ^ 0x09_713E)
+    for node in 0..<count where longestUptime > 0 {
+      nodes.setUptime(.seconds(1 + boots.below(longestUptime * 86_400)), of: node)
     }
     for node in random.shuffle(Array(0..<count)).prefix(draws.slowNodes) {
       nodes.setProcessingDelay(slowNodes > 0 ? .milliseconds(processingDelay) : Draws.negligible, of: node)

@@ -218,6 +218,7 @@ final class FakeHosts: ServiceHosts {
   func wipe(volumes: [String], of node: Int) { wipedVolumes += volumes }
   func setVersion(_ index: Int, of node: Int) { versions[node] = index }
   func deliver(_ line: [UInt8], to node: Int, at now: Instant) {}
+  func setUptime(_ uptime: Duration, of node: Int) {}
   func setClock(_ clock: SkewedClock, of node: Int) {}
   func setProcessingDelay(_ delay: Duration, of node: Int) {}
 }

@@ -28,6 +28,7 @@ final class RunFlags: ParsableArguments {
   @Option(.latencyDistribution) var latencyDist: PlanArgument?
   @Option(.deliveryOrder) var receivers: PlanArgument?
   @Option(.capacity, without: "no limit") var capacity: PlanArgument?
+  @Option(.bandwidth, without: "no limit") var bandwidth: PlanArgument?
   @Flag(name: .customLong(PlanOption.staleSeqKV.name), help: ArgumentHelp(PlanOption.staleSeqKV.help))
   var staleSeqKv = false
   @Option(.topology) var topology: PlanArgument?
@@ -56,6 +57,7 @@ final class RunFlags: ParsableArguments {
   @Option(.electionTimeout, without: "300 with --raft") var electionTimeout: PlanArgument?
   @Option(.snapshotEntries) var snapshotEntries: PlanArgument?
   @Flag(help: ArgumentHelp(PlanOption.clientRetries.help)) var clientRetries = false
+  @Option(.retryNode) var retryNode: PlanArgument?
   @Flag(help: ArgumentHelp(PlanOption.noServices.help)) var noServices = false
 
   @Option(

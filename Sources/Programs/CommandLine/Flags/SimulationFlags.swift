@@ -86,6 +86,7 @@ final class SimulationFlags: ParsableArguments {
   @Option(repeated: .delay) var delay: [PlanArgument] = []
   @Option(.nemesisDelay) var nemesisDelay: PlanArgument?
   @Option(.atCalls) var atCalls: PlanArgument?
+  @Option(.uptime) var uptime: PlanArgument?
   @Option(.clockSkew) var clockSkew: PlanArgument?
   @Option(.clockDrift) var clockDrift: PlanArgument?
   @Option(.clockJump) var clockJump: PlanArgument?

@@ -77,8 +77,8 @@ struct HelpTopic {
       "Faults", common: "--nemesis --fault --latency",
       others: "--nemesis-interval --latency-dist --exclude-faults --disk-faults",
       hidden: """
-        --nemesis-target --partitions --no-heal --link-spread --receivers --capacity --nemesis-delay --at-calls
-        --disk --no-disk --disk-latency --clock-skew --clock-drift --clock-jump --clock-jump-target --long-pause
+        --nemesis-target --partitions --no-heal --link-spread --receivers --capacity --bandwidth --nemesis-delay --at-calls
+        --disk --no-disk --disk-latency --uptime --clock-skew --clock-drift --clock-jump --clock-jump-target --long-pause
         --slow-nodes --processing-delay --stalls --random-schedule --thread-priorities --switch-at-locks
         """),
     HelpTopic(
@@ -92,6 +92,6 @@ struct HelpTopic {
       hidden: """
         --without-faults --faults --without --operations --drop --deliver --delay --optional-faults --final-latency --ctl-needs
         """),
-    HelpTopic("Raft", hidden: "--raft --election-timeout --snapshot-entries --client-retries"),
+    HelpTopic("Raft", hidden: "--raft --election-timeout --snapshot-entries --client-retries --retry-node"),
   ]
 }

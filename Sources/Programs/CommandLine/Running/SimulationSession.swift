@@ -386,12 +386,12 @@ struct SimulationSession {
 
 extension FailureShrinker.PowerLossFinding {
   fileprivate var sentence: String {
-    let kills = "With crashes instead of power losses, the run"
+    let rerun = "If power losses discard no writes, the run"
     return switch self {
     case .absent: "The run also fails without any power loss."
-    case .needed: "\(kills) passes. The failure needs the loss of unsynced data."
-    case .sameFailure: "\(kills) fails in the same way."
-    case .otherFailure(let symptom): "\(kills) fails in another way" + (symptom.map { ": \($0)" } ?? ".")
+    case .needed: "\(rerun) passes. The failure needs the loss of unsynced data."
+    case .sameFailure: "\(rerun) fails in the same way."
+    case .otherFailure(let symptom): "\(rerun) fails in another way" + (symptom.map { ": \($0)" } ?? ".")
     }
   }
 }

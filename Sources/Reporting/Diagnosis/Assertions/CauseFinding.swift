@@ -166,8 +166,12 @@ final class CauseFinding {
     let answer: CauseSearch.Answer = search.answer(milder)
     let isDowntimeEnough: Bool = answer == .same
     guard isDowntimeEnough || answer == .passes else { return (text, true) }
-    let swap: String = change == nil ? "a crash instead of a power loss" : "a restart of the same container"
+    let swap: String =
+      change == nil ? "a power loss that discards no writes" : "a restart of the same container"
     sentences.append("It \(isDowntimeEnough ? "also occurs" : "disappears") with \(swap).")
+    if isDowntimeEnough, change == nil {
+      sentences.append("A reboot also resets memory, connections and monotonic clocks.")
+    }
     if isDowntimeEnough { return (clause(on: index), false) }
     pointers += change?.advice ?? []
     // No rerun shows which of a disk's lost changes mattered.

@@ -25,7 +25,9 @@ extension NetStack {
     let node: Int = table.hosts.node(at: segment.to.host) ?? node
     guard node != table.node else { return table.loopbackSegments.append(segment) }
     let names = table.hosts.names
-    sendLine(segment.line(from: names[table.node], to: names[node]), node, isLossy || segment.content.isLossy)
+    sendLine(
+      segment.line(from: names[table.node], to: names[node]), node, isLossy || segment.content.isLossy,
+      segment.packetLength)
   }
 
   /// Takes a message from another host, or a lost message of this host. Call ``Kernel/recheck(_:besides:)`` afterwards.

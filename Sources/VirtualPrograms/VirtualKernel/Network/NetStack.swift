@@ -25,7 +25,9 @@ package final class NetStack {
   /// Whether the programs are in a network namespace from which no real packet can leave.
   package var hasNetworkNamespace = true
   /// Called with a message for another node. If the message is lost and is not lossy, ``receive(_:)`` gets it back.
-  package var sendLine: (_ line: [UInt8], _ node: Int, _ isLossy: Bool) -> Void = { _, _, _ in }
+  package var sendLine: (_ line: [UInt8], _ node: Int, _ isLossy: Bool, _ packetLength: Int) -> Void = {
+    _, _, _, _ in
+  }
   /// Called when a program connects, or sends a datagram, to the address of a removed container.
   package var didUseVacantAddress: (InternetAddress) -> Void = { _ in }
 

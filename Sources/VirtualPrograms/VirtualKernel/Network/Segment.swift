@@ -25,6 +25,15 @@ struct Segment: Equatable {
   var bootCount = 0
   /// The header fields of a datagram.
   var marks = PacketMarks()
+
+  /// The length of its IPv4 packet, with headers that have no options.
+  var packetLength: Int {
+    switch content {
+    case .data(let bytes): 40 + bytes.count
+    case .datagram(let bytes): 28 + bytes.count
+    default: 40
+    }
+  }
 }
 
 // MARK: - As a message

@@ -12,7 +12,7 @@ struct NodeEvent {
     /// One of the last calls of the thread whose lines follow, if they are recorded.
     case called(SyscallNumber)
     /// The bytes are a line for another node's host: what programs say to each other by sockets.
-    case transmitted(to: Int, isLossy: Bool)
+    case transmitted(to: Int, isLossy: Bool, packetLength: Int)
     /// The text says what depends on more than the seed.
     case nondeterminism
     /// The bytes are a subject, followed by a text that says what is not supported.

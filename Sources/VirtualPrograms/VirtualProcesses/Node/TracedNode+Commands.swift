@@ -22,6 +22,7 @@ extension TracedNode {
           about: "unused-disk \(name)")
       }
       kernel.net.losePower()
+      power.cut()
       stop(losingPower: setup.disks?.conditions.keepsPower != true)
     case .order(.terminate): terminate()
     case .order(.wipe): wipe()
@@ -38,6 +39,7 @@ extension TracedNode {
       isTimeStopped = flow == .stopped
       if flow == .normal { scheduler.lag = .zero }
     case .clock(let clock): kernel.clock.monotonic = clock
+    case .uptime(let uptime): setUptime(uptime)
     case .clockJumps(let largest):
       largestClockJump = largest
       if largest > .zero, !isClockJumpScheduled { scheduleClockJump() }

@@ -13,8 +13,16 @@ import EddyWire
 // MARK: - Starting programs
 
 extension TracedNode {
+  /// Sets the monotonic clocks while no process runs. The wall clock stays as it is.
+  func setUptime(_ uptime: Duration) {
+    let wallTime: Int = kernel.wallTime
+    kernel.clock.monotonic.set(to: uptime, at: now)
+    kernel.clock.wall += wallTime - kernel.wallTime
+  }
+
   func start() {
     kernel.net.restorePower()
+    if let uptime = power.restore() { setUptime(uptime) }
     guard state != .failed else { return }
     incarnation += 1
     state = .running

@@ -67,6 +67,7 @@ final class TracedNode {
   var isTerminating = false
   /// The number of times that the main program was started.
   var incarnation = 0
+  var power: PowerSupply
   var random: SeededGenerator
   /// Changes the random numbers of new programs in a rerun with another timing.
   var addedEntropy: UInt64 = 0
@@ -89,6 +90,7 @@ final class TracedNode {
     self.namespaces = namespaces
     self.report = report
     random = SeededGenerator(seed: seed)
+    power = PowerSupply(seed: seed)
     let host = TracedHost()
     let eventFile = namespaces?.outputDirectory.flatMap {
       try? EventFile(in: $0, seenAs: setup.services == nil ? EDDY_OUTPUT_FOLDER : EDDY_SERVICE_OUTPUT)
@@ -148,7 +150,9 @@ final class TracedNode {
     kernel.net.nameServer = NameServer(seed: seed ^ 0xD25)
     kernel.net.hasNetworkNamespace = namespaces?.hasOwnNetwork ?? false
     kernel.net.didUseVacantAddress = { [report] in report(NodeEvent(.usedVacantAddress, $0.description)) }
-    kernel.net.sendLine = { [report] in report(NodeEvent(.transmitted(to: $1, isLossy: $2), bytes: $0)) }
+    kernel.net.sendLine = { [report] in
+      report(NodeEvent(.transmitted(to: $1, isLossy: $2, packetLength: $3), bytes: $0))
+    }
     if let date = setup.date { kernel.clock.wall = date * 1_000_000_000 }
     // Many programs seed their random numbers with the time, and no two machines start at the same nanosecond.
     var offset = SeededGenerator(seed: seed ^ 0xC10C)

@@ -41,6 +41,7 @@ struct NodeCommand {
     case reset
     case timeFlow(TimeFlow)
     case clock(SkewedClock)
+    case uptime(Duration)
     /// The largest jump of its wall clock from now on.
     case clockJumps(Duration)
     /// Its wall clock moves forward, and its programs get other random numbers from now on.

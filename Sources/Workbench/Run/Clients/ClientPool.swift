@@ -164,10 +164,12 @@ extension ClientPool {
     }
   }
 
-  /// The node that gets a worker's current request. Each retry goes to the next node.
+  /// The node that gets a worker's current request.
   @inline(__always)
   private func node(of worker: Int, in context: borrowing RunContext) -> Int {
-    guard let count = retries?.count(of: worker) else { return workers[worker].node }
+    guard let count = retries?.count(of: worker), context.options.retryNode == .next else {
+      return workers[worker].node
+    }
     return (workers[worker].node + count) % context.options.nodes.count
   }
 

@@ -1,6 +1,11 @@
 import EddyWire
 
-/// The state of `--client-retries`: each worker's current request, which the worker sends to the next node after a timeout.
+/// Where a client sends a request again: `--retry-node`.
+package enum RetryNode: String, CaseIterable, Sendable {
+  case next, same
+}
+
+/// The state of `--client-retries`: each worker's current request, which the worker sends again after a timeout.
 struct RequestRetries {
   private struct Current {
     var request: Request

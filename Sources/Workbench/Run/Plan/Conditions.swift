@@ -6,6 +6,8 @@ import EddyWire
 
 /// Conditions of a simulated run from start to end, in addition to the faults of the nemesis.
 public struct Conditions: Sendable, Equatable {
+  /// The longest time for which a host has been up at the start, in days.
+  package var longestUptime = 0
   /// The largest offset of a node's clock at the start, in either direction, in milliseconds.
   public var clockSkew = 0
   /// The largest deviation of a clock's speed, in parts per million.
@@ -101,7 +103,7 @@ public struct DiskConditions: Sendable, Equatable {
   public var isStrict = false
   /// Whether the run has the fault `power-loss`, so that a kill is never a loss of power.
   package var areKillsHarmless = false
-  /// Whether the nodes are only killed when they are to lose their power: for a comparison with the run in which they do.
+  /// Whether the disks keep all writes when their hosts lose power: for a comparison with the run in which they do not.
   package var keepsPower = false
 
   /// How often a slow disk's sync takes how much longer, and the longest time for which a disk is full.

@@ -95,6 +95,25 @@ extension OptionFormat<Int> {
       }, print: { String($0) })
   }
 
+  /// Bits per second, with a unit of tc(8). A number alone is rejected, because it could also mean bytes.
+  static var bitRate: Self {
+    let units: [(name: String, bits: Int)] = [
+      ("gbit", 1_000_000_000), ("mbit", 1_000_000), ("kbit", 1000), ("bit", 1),
+    ]
+    return Self(
+      valueName: "rate",
+      parse: { (text) throws(OptionError) in
+        let rate: Substring = text.lowercased().dropLast(text.lowercased().hasSuffix("/s") ? 2 : 0)
+        guard let unit = units.first(where: { rate.hasSuffix($0.name) }),
+          let number = Double(rate.dropLast(unit.name.count).trimmingSpaces)
+        else { throw OptionError("must be a number with the unit bit, kbit, mbit or gbit, such as 10mbit") }
+        let bits: Double = (number * Double(unit.bits)).rounded()
+        guard (1...1e12).contains(bits) else { throw OptionError("must be from 1bit to 1000gbit") }
+        return Int(bits)
+      },
+      print: { bits in units.first { bits % $0.bits == 0 }.map { "\(bits / $0.bits)\($0.name)" } })
+  }
+
   /// A non-negative limit; `Int.max` stands for no limit.
   static var limit: Self {
     Self(

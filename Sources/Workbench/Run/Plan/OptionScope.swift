@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyRaftLab
 
 /// The kind of system that a simulation tests.
 package enum TargetKind: CaseIterable, Sendable {
@@ -94,6 +95,7 @@ extension PlanOption {
     case Self.atCalls.name:
       plan.options.faults.contains(where: { TestOptions.faultsAtCalls.contains($0) })
         ? nil : "--nemesis kill, power-loss, stop, pause, partition or stall"
+    case Self.retryNode.name: plan.options.raft.retriesRequests ? nil : "--client-retries"
     case Self.processingDelay.name: plan.conditions.slowNodes > 0 ? nil : "--slow-nodes"
     default: nil
     }

@@ -7,13 +7,14 @@ extension PlanOption {
   public static let all: [PlanOption] =
     [
       workload, nodes, nodeCount, concurrency, initTimeout, timeLimit, rate, latency, latencyDistribution,
-      deliveryOrder, capacity, staleSeqKV,
+      deliveryOrder, capacity, bandwidth, staleSeqKV,
       topology, nemesis, nemesisTarget, nemesisInterval, nemesisDelay, partitions, fault, noHeal,
       availability, liveness,
       idle, readOnlyNodes, kafkaStart, challengeRules,
       keyCount, valueSize, maxLine,
       uniqueValues, maxTxnLength, maxWritesPerKey, finalReads, consistencyModels, operations, without, faults,
-      withoutFaults, drop, deliver, delay, clockSkew, clockDrift, clockJump, clockJumpTarget, longPause,
+      withoutFaults, drop, deliver, delay, uptime, clockSkew, clockDrift, clockJump, clockJumpTarget,
+      longPause,
       slowNodes, processingDelay,
       longestStall,
       linkSpread, finalLatency, disk, noDisk, diskLatency,
@@ -123,6 +124,10 @@ extension PlanOption {
   package static let capacity = PlanOption(
     "capacity", \.options.capacity, .optional(.integer(1...1_000_000_000, "messages")),
     help: "Limit the whole network to this many messages per second.")
+
+  package static let bandwidth = PlanOption(
+    "bandwidth", \.options.bandwidth, .optional(.bitRate),
+    help: "Limit each link to this rate in each direction, such as 500kbit or 10mbit.")
 
   package static let staleSeqKV = PlanOption(
     switch: "stale-seq-kv", \.options.hasStaleRestarts,
@@ -296,6 +301,11 @@ extension PlanOption {
   public static let deliver = PlanOption(
     "deliver", \.options.messageChanges.deliveries, .numbers, onlySimulated: true,
     help: "Deliver these messages despite a partition or packet loss. Can be repeated.")
+
+  package static let uptime = PlanOption(
+    "uptime", \.conditions.longestUptime, .integer(0...3650, "days"), onlySimulated: true,
+    help:
+      "The maximum uptime of a host at the start, as a number of days. Monotonic clocks count from its boot.")
 
   public static let clockSkew = PlanOption(
     "clock-skew", \.conditions.clockSkew, .wholeMilliseconds(0...1_000_000_000), onlySimulated: true,

@@ -3,7 +3,7 @@ import EddyRaftLab
 // The options of the Raft lab.
 
 extension PlanOption {
-  package static let ofRaft = [raft, electionTimeout, snapshotEntries, clientRetries, noServices]
+  package static let ofRaft = [raft, electionTimeout, snapshotEntries, clientRetries, retryNode, noServices]
 
   private static let requirements = OptionFormat<[RaftRequirement]>.list(of: .choice)
 
@@ -40,8 +40,13 @@ extension PlanOption {
   package static let clientRetries = PlanOption(
     switch: "client-retries", \.options.raft.retriesRequests,
     help: """
-      Make clients retry on the next node after a timeout. The fields client and seq identify the request.
+      Make clients retry after a timeout. The fields client and seq identify the request.
       """
+  ).limited(to: .clients)
+
+  package static let retryNode = PlanOption(
+    "retry-node", \.options.retryNode, .choice, onlySimulated: true,
+    help: "The node that gets a retry of --client-retries."
   ).limited(to: .clients)
 
   package static let noServices = PlanOption(

@@ -46,6 +46,8 @@ package struct RunCondition: Sendable {
       unset: { (plan: inout SimulationPlan) in
         plan.conditions.disks?.faultNames.removeAll { ["slow", "full", "fail"].contains($0) }
       }),
+    RunCondition(options: [.uptime], words: "long uptimes", unset: { $0.conditions.longestUptime = 0 }),
+    RunCondition(options: [.bandwidth], words: "narrow links", unset: { $0.options.bandwidth = nil }),
     RunCondition(options: [.capacity], words: "a congested network", unset: { $0.options.capacity = nil }),
     RunCondition(
       options: [.staleSeqKV], words: "stale reads after a restart",

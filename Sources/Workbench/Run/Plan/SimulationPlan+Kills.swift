@@ -3,8 +3,7 @@ import EddyHistory
 // Plans with milder faults. A failure that stays with kills instead of power losses does not come from what disks lose.
 
 extension SimulationPlan {
-  /// The same run, but that its nodes are only killed at the instants at which they would lose their power. No command
-  /// repeats it.
+  /// The same run, except that power losses discard no writes. Hosts still reboot. No command replays it.
   package var keepingPower: SimulationPlan {
     var plan = self
     plan.giveDisks()

@@ -29,6 +29,7 @@ package final class Swarm {
       return plan
     }
     plan = try asked.options.isSelfDriven ? drawSelfDriven() : drawWorkload()
+    if !isGiven(.uptime) { plan.drawUptime() }
     let drawn: [OptionalFault] = OptionalFault.all.filter { $0.matters(to: plan) && !isGiven($0.option) }
     plan.options.optionalFaults = (plan.options.optionalFaults + drawn).uniqued()
     return plan
@@ -92,6 +93,7 @@ extension Swarm {
       }
       if plan.options.keepsFaults, nodes.waitsForReplica { plan.options.livenessBound = nil }
     }
+    if nodes.isHardened { try drawHardships(into: &plan) }
     try change(&plan) { $0.removeExcludedFaults() }
     guard !isGiven(.timeLimit, .fault, .operations) else { return plan }
     if let delay = options.nemesisDelay {
@@ -116,6 +118,12 @@ extension Swarm {
 }
 
 extension SimulationPlan {
+  /// Some hosts have then been up for more than 2³² ms. The other seeds test hosts that have just booted.
+  fileprivate mutating func drawUptime() {
+    var random = SeededGenerator(seed: options.seed ^ 0x09_713E)
+    if random.chance(0.6) { conditions.longestUptime = 90 }
+  }
+
   /// The faults of a drawn script depend on each other, such as a wipe after a stop, so they are removed together.
   fileprivate mutating func removeExcludedFaults() {
     guard !options.excludedFaults.isEmpty else { return }

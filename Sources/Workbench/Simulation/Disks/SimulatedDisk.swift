@@ -166,6 +166,7 @@ extension SimulatedDisk {
 
   /// Loses the operations that are not durable; with the fault `tear`, perhaps only some.
   mutating func losePower(at now: Instant) {
+    guard !conditions.keepsPower else { return close(at: now) }
     let tears =
       conditions.faults.contains(.tear) && (!conditions.faults.contains(.lose) || random.chance(0.5))
     let kept = tears && !pending.isEmpty ? random.below(pending.count) : 0
