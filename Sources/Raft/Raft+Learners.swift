@@ -111,7 +111,9 @@ extension Progress {
   /// Whether a report may be from before the follower lost its log.
   func isOutdated(_ report: RaftMessage.Report) -> Bool {
     if let rejoining { return report.rejoin != rejoining.process && report.echo <= rejoining.since }
-    return isLearner && report.rejoin == nil && report.stamp < stamp
+    // A reboot sets the follower's clock back, but its echo is of the leader's.
+    let isLatest: Bool = report.isLearner && report.echo >= echo ?? 0
+    return isLearner && report.rejoin == nil && report.stamp < stamp && !isLatest
   }
 
   /// Whether a report shows that the follower has lost its log: it lacks an entry that an earlier report confirmed.
