@@ -12,7 +12,8 @@ import Testing
     let made = try shell(
       """
       eddy simulate -w broadcast --node-count 3 --rate 20 --time-limit 2 --seed 1 --store . &&
-      cp -rL latest plain && echo 'a line of the log' > plain/node-logs/n0.log && cp -r plain packed && gzip -r packed
+      cp -rL latest plain && rm plain/logs.jsonl &&
+      echo 'a line of the log' > plain/node-logs/n0.log && cp -r plain packed && gzip -r packed
       """)
     try #require(made.code == 0, "\(made.text)")
   }

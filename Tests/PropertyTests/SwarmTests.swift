@@ -165,7 +165,7 @@ import Testing
       nemesisInterval: .seconds(1), seed: 42)
     let makeHandler = try #require(try HandlerRegistry.factory("broadcast", arguments: []))
     let outcome = try #require(SimulationPlan(options).run { _ in makeHandler() })
-    expectEqual(outcome.digest, 5_341_345_851_216_253_583)
+    expectEqual(outcome.digest, 1_137_968_330_040_854_185)
   }
 
   @Test(arguments: HandlerRegistry.all.map { $0.workload }.prefix(3))

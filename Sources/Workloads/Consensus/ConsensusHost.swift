@@ -37,6 +37,7 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
   private var budget = CommandBudget.unlimited
   private var parts = EntryParts()
   private var indices: [String: Int] = [:]
+  private var membership = Membership()
   /// The keys that uncommitted entries may change, as far as they were looked at.
   private var uncommitted: [Position: Set<CanonicalJSON>?] = [:]
   /// The timer for the engine's and the requests' next deadline.
@@ -53,6 +54,7 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
 
   func start(on node: Node) {
     for (index, name) in node.cluster.enumerated() { indices[name] = index }
+    membership = Membership(node.cluster)
     budget = CommandBudget(line: node.maximumLineLength, cluster: node.cluster)
     var raftOptions = RaftOptions()
     raftOptions.window = options.window
@@ -114,6 +116,7 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
     guard RaftMessage.types.contains(message.type) else {
       return try handle(message, Machine.Command(request: message), on: node)
     }
+    guard try membership.accepts(message, from: message.source, on: node) else { return }
     guard let sender = indices[message.source] else {
       throw .malformedRequest("\(message.source) is not a node of this cluster")
     }

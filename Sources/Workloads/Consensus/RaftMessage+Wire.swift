@@ -46,7 +46,10 @@ extension RaftMessage {
     case .append(let append): node.send(to: receiver, type: "append_entries") { write(&$0, append.write) }
     case .report(let report): node.send(to: receiver, type: "report") { write(&$0, report.write) }
     case .voteRequest(let request):
-      node.send(to: receiver, type: "request_vote") { write(&$0, request.write) }
+      node.send(to: receiver, type: "request_vote") {
+        write(&$0, request.write)
+        $0.field("cluster", Membership(node.cluster).hash)
+      }
     case .vote(let vote): node.send(to: receiver, type: "vote") { write(&$0, vote.write) }
     case .snapshot(let piece): node.send(to: receiver, type: "snapshot") { write(&$0, piece.write) }
     case .transfer: node.send(to: receiver, type: "transfer") { write(&$0) { _ in } }

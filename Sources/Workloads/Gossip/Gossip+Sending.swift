@@ -7,9 +7,10 @@ extension Gossip {
 
   /// Sends the rounds, batches and replies that are due. With `--ack replicated`, it asks one link, the witness, to confirm.
   func sendDue(on node: Node) {
-    let awaitsReplication = replicated != nil && local.replicatedCount < publishedCount
+    let awaitsReplication: Bool =
+      replicas.map { $0.confirmed[local.origin] < log.versions[local.origin] } ?? false
     let witness: Peer? = awaitsReplication ? delegation.quickestLink(at: node.now) : nil
-    for (peer, flags) in schedule.takeDue(delegation, log, pacing, at: node.now) {
+    for (peer, flags) in schedule.takeDue(delegation, log, stalls, at: node.now) {
       let asks = peer === witness && peer.lacks(log) && (options.replicatesAtOnce || flags.contains(.round))
       send(asks ? flags.union(.ask) : flags, to: peer, on: node)
     }
@@ -19,43 +20,88 @@ extension Gossip {
     }
   }
 
-  /// Sends a peer this node's state, and the entries that it has not been sent.
-  ///
-  /// - Parameter room: The bytes that the entries may take, in a message that must work without any answer.
-  func send(_ flags: GossipMessage.Flags, to peer: Peer, room: Int? = nil, on node: Node) {
+  /// Sends a peer this node's state, and as many of the entries that it has not been sent as rule 6 allows.
+  func send(_ flags: GossipMessage.Flags, to peer: Peer, on node: Node) {
+    let isProbe: Bool = !peer.isUsable && peer.heard != node.now && peer.outflow.window == nil
+    if isProbe, !prepareProbe(of: peer) { return send(state(flags, for: peer, on: node), to: peer, on: node) }
+    var (isLast, unasked): (Bool, Int) = (false, 0)
+    while !isLast {
+      var message: GossipMessage = state(flags, for: peer, on: node)
+      unasked += addEntries(to: &message, for: peer)
+      isLast = !peer.outflow.isBehind || !peer.lacks(log)
+      if !isLast { message.flags.subtract([.ask, .missing, .round]) }
+      // A backlog goes on when the peer answers.
+      let asks: Bool = isLast ? unasked > 0 || peer.outflow.offer == message.stamp : unasked >= Outflow.few
+      if message.more != nil, asks {
+        message.flags.insert(.ask)
+        unasked = 0
+      }
+      send(message, to: peer, on: node)
+    }
+  }
+
+  /// Returns whether a peer that may be unreachable lacks so little that a probe can carry it.
+  private func prepareProbe(of peer: Peer) -> Bool {
+    func lacks(atMost bytes: Int) -> Bool {
+      log.length(of: peer.outflow.unsent(in: log), within: bytes) != nil
+    }
+    peer.outflow.withdrawOffer()
+    guard !peer.outflow.isInTransfer else { return false }
+    if lacks(atMost: Self.probeRoom) { return true }
+    guard peer.health != .silent else { return false }
+    // Others have probably sent a new link the old entries. If not, it answers with `missing`.
+    peer.outflow.presume(retransmission.oldEntries)
+    return lacks(atMost: Outflow.few)
+  }
+
+  /// A message without entries.
+  func state(_ flags: GossipMessage.Flags, for peer: Peer, on node: Node) -> GossipMessage {
+    // A stopping node may get no second attempt if the peer has restarted.
+    let isAbridged: Bool = peer.isIntroduced(to: log) && !peer.isLegacy && handOver == nil
     var message = GossipMessage(
       incarnation: local.incarnation, stamp: peer.nextStamp(at: node.now),
-      vector: VectorListing(of: log, for: room == nil ? peer : nil), flags: flags)
+      vector: isAbridged ? VectorListing(countsOf: log) : VectorListing(of: log), flags: flags)
+    message.cluster = isAbridged ? nil : membership.hash
     message.echo = peer.echo(at: node.now)
     message.unreached = delegation.unreached
-    message.nextRound = schedule.announcement(delegation, pacing, at: node.now)
+    message.nextRound = schedule.announcement(to: peer, delegation, at: node.now)
+    message.skipped = RangeListing(senders.ranges(skippedBy: peer, log), of: log)
     if Watch.isPending(toward: peer, delegation, log) { message.flags.insert(.pending) }
+    if !peer.place.isSenior, status.isBehind(delegation, log, senders, except: peer) {
+      message.flags.insert(.behind)
+    }
     if handOver != nil { message.flags.insert(.leaving) }
     if peer.isUrgent, peer === delegation.hub || peer.isDelegate && peer.place.isDescendant {
       message.flags.insert(.urgent)
     }
-
     // A restarted node gets neither from its clients.
-    if peer.introduction.map(peer.hasEchoed) != true {
+    if !peer.isIntroduced(to: log) {
       (message.workload, message.tree) = (workload, delegation.isTreeGiven ? delegation.tree : nil)
     }
-
-    let entries = entries(for: peer, room: room, at: node.now)
-    message.entries = entries ?? []
-    if entries == nil { message.flags.insert(.backlog) }
-    peer.noteSent(message, of: log)
-    write(to: peer, on: node, message.write)
+    return message
   }
 
-  /// The entries for a message; nil if they are so long that the peer must pull them.
-  private func entries(for peer: Peer, room: Int?, at now: Instant) -> [GossipLog.Run]? {
-    let isProbe = room == nil && !peer.isUsable && peer.heard != now
-    if isProbe, log.runs(beyond: peer.sent, within: min(Self.probeRoom, parts.entryRoom)) == nil {
-      guard peer.health != .silent else { return [] }
-      // Others have probably sent a new link the old entries. If not, it answers with `missing`.
-      peer.sent.merge(retransmission.oldEntries)
+  /// Returns their bytes.
+  private func addEntries(to message: inout GossipMessage, for peer: Peer) -> Int {
+    let wasInTransfer: Bool = peer.outflow.isInTransfer
+    message.snapshot = peer.outflow.snapshot.map(VectorListing.numbers)
+    let room: Int? = peer.isLegacy ? nil : parts.entryRoom(beside: message.lengthOfState)
+    let (runs, bytes) = peer.outflow.take(from: log, room: room, stamp: message.stamp)
+    message.entries = runs
+    if !peer.isLegacy, wasInTransfer || peer.outflow.isBehind {
+      message.more = peer.outflow.unsent(in: log).map { log.prefix(of: $0, within: 0).bytes }.max() ?? 0
     }
-    return log.runs(beyond: peer.sent, within: room ?? parts.entryRoom)
+    return bytes
+  }
+
+  func send(_ message: GossipMessage, to peer: Peer, on node: Node) {
+    peer.noteSent(message, of: log)
+    guard replicas != nil, handOver == nil, let journal, !journal.isDurable(log) else {
+      return write(to: peer, on: node, message.write)
+    }
+    // The peer acknowledges values on the strength of this vector, so it must be on the disk first.
+    guard !journal.isFull else { return }
+    journal.hold({ [unowned self] in write(to: peer, on: $0, message.write) }, to: nil, for: log, on: node)
   }
 
   /// Sends a new entry straight to all peers. They do not answer, because rounds repair a loss.
@@ -66,8 +112,9 @@ extension Gossip {
     let skipped = number - local.pushedCount
     if skipped > 0 { runs.append(.init(origin: origin, first: local.pushedCount, count: skipped)) }
     local.pushedCount = number + 1
-    guard entry.bytes.count <= parts.entryRoom else { return }
-    for peer in delegation.ranked {
+    guard entry.bytes.count <= Outflow.unasked else { return }
+    // A push would only pass the window of a peer that gets a backlog.
+    for peer in delegation.ranked where peer.outflow.window == nil || !peer.outflow.isBehind {
       write(to: peer, on: node) {
         $0.field("push", true)
         runs.write(to: &$0)
@@ -75,25 +122,14 @@ extension Gossip {
     }
   }
 
-  /// Asks for the next parts of the backlog that this node is pulling.
-  func pull(on node: Node) {
-    guard let (peer, request) = backlogs.nextRequest(at: node.now) else { return }
-    write(to: peer, on: node) { [log] in
-      request.write(to: &$0)
-      if request.next == 0 { VectorListing(of: log).write(to: &$0) }
-    }
-  }
-
   /// Sends a message with these fields, in parts if it does not fit into a line.
-  private func write(to peer: Peer, on node: Node, _ fields: (inout JSONWriter) -> Void) {
+  func write(to peer: Peer, on node: Node, _ fields: (inout JSONWriter) -> Void) {
     var writer = JSONWriter()
     fields(&writer)
-    let text = writer.bytes
-    guard parts.fits(text) else { return write(parts.cut(text, at: node.now), to: peer, on: node) }
-    node.send(to: node.cluster[peer.index], type: GossipMessage.type) { $0.encoded(text[...]) }
-  }
-
-  func write(_ parts: [Part], to peer: Peer, on node: Node) {
-    for part in parts { node.send(to: node.cluster[peer.index], type: GossipMessage.type, part.write) }
+    let (text, name) = (writer.bytes, node.cluster[peer.index])
+    guard !parts.fits(text) else {
+      return node.send(to: name, type: GossipMessage.type) { $0.encoded(text[...]) }
+    }
+    for part in parts.cut(text) { node.send(to: name, type: GossipMessage.type, part.write) }
   }
 }

@@ -18,10 +18,9 @@ extension Gossip {
   }
 
   /// Notes that other entries known here supersede this one, so that it is no longer sent.
-  func forget(_ entry: EntryID) { log.forget(entry) }
-
-  /// The number of entries that this node has published.
-  var publishedCount: Int { local.origins.reduce(0) { $0 + log.versions[$1] } }
+  func forget(_ entry: EntryID, for successors: Successors = .anyOrigin) {
+    log.forget(entry, for: successors)
+  }
 
   /// Whether every link that answers has finished its work.
   var isSettled: Bool { delegation.links.allSatisfy { $0.health == .silent || !$0.hasWork(log) } }
@@ -35,7 +34,7 @@ extension Gossip {
   /// Publishes an empty entry. Spreading it makes all nodes compare their logs, and finds the unreachable ones.
   func callRoll(on node: Node) {
     guard node.cluster.count > 1 else { return }
-    log.forget(log.append(.null, origin: local.origin))
+    log.forget(log.append(.null, origin: local.origin), for: .none)
     flush(on: node)
   }
 

@@ -15,9 +15,9 @@ import EddyTiming
 /// 3. **Watch** (`Watch`). A node expects to hear from a delegate until that has its log and is no longer `pending`.
 /// 4. **Retransmit** (`Retransmission`). A node repeats unanswered messages, then marks the link as silent and probes it.
 /// 5. **Batch** (`FlushSchedule`). A hub sends one *round* per window. The others send their batches just in time for it.
-/// 6. **Cut** (`Parts`, `Backlogs`). A long message travels in parts. The receiver pulls the parts of a long backlog.
+/// 6. **Slice** (`Outflow`, `Inflow`, `Senders`). A backlog travels once, in slices, as fast as the peer confirms them.
 ///
-/// `Pacing` has the timeouts, and `HandOver` the graceful stop. Only this class sends, delivers entries and sets timers.
+/// `LinkTiming` has the timeouts, and `HandOver` the graceful stop. Only this class sends, delivers entries and sets timers.
 ///
 /// # Invariants
 /// `GossipInvariants` checks them in simulated runs.
@@ -25,6 +25,7 @@ import EddyTiming
 /// 2. A peer's process has everything that it is recorded to have.
 /// 3. Another node has every entry that is reported as replicated.
 /// 4. If a node has no work left, each peer has had its entries or is silent.
+/// 5. No two processes have the same origin.
 ///
 /// # Sources
 /// The vectors are those of Scuttlebutt (van Renesse et al., 2008). `pending` detects termination as in Chang's "Echo
@@ -35,19 +36,24 @@ public final class Gossip {
   let workload: String?
   /// Runs once for every entry that becomes known here, including this node's own.
   let deliver: (Gossip, RawJSON, EntryID) -> Void
-  /// Called, if set, when a peer has confirmed more of this node's entries.
-  var replicated: ((_ count: Int, Node) -> Void)?
+  /// Nil without `--ack replicated`.
+  var replicas: Replicas?
 
   var log = GossipLog()
   /// The log on the node's disk; nil if it is only in memory.
   var journal: GossipJournal?
-  var local = LocalNode(index: 0)
-  var delegation = Delegation(.star(1), localIndex: 0)
-  let retransmission = Retransmission()
+  var deliveries = Deliveries()
+  var deliveryTimer: TimerID?
+  var local = LocalNode()
+  var membership = Membership()
+  var delegation: Delegation
+  let retransmission: Retransmission
   var schedule: FlushSchedule
-  var pacing: Pacing
+  var stalls: Stalls
   var parts = Parts()
-  var backlogs = Backlogs()
+  var senders = Senders()
+  var legacyPull: LegacyPull?
+  var status = StatusLog()
   /// Nil until the node stops.
   var handOver: HandOver?
   private var flushTimer: (id: TimerID, due: Instant)?
@@ -59,23 +65,25 @@ public final class Gossip {
     self.init(options) { _, entry, _ in deliver(entry) }
   }
 
-  /// - Parameter deliver: Gets with each entry the ID that ``forget(_:)`` takes.
+  /// - Parameter deliver: Gets with each entry the ID that ``forget(_:for:)`` takes.
   init(_ options: Options, workload: String? = nil, deliver: @escaping (Gossip, RawJSON, EntryID) -> Void) {
     self.workload = workload
     self.options = options
     self.deliver = deliver
     schedule = FlushSchedule(options: options)
-    pacing = Pacing(options: options, at: .zero)
+    delegation = Delegation(.star(1), localIndex: 0, options: options)
+    retransmission = Retransmission(options: options)
+    stalls = Stalls(options, at: .zero)
   }
 
   /// Takes this node's place in `tree`, by default ``SpanningTree/balanced(_:)``; call it when the node starts.
   public func start(on node: Node, tree: SpanningTree? = nil) {
     let isRestart = node.isRestart || log.revision > 0
-    local = LocalNode(index: node.index)
-    local.takeIncarnation(in: &log, on: node)
-    delegation = Delegation(tree ?? .balanced(node.cluster.count), localIndex: node.index)
-    pacing = Pacing(options: options, at: node.now)
-    parts.budget = LineBudget(node)
+    local = LocalNode(in: &log, on: node)
+    membership = Membership(node.cluster)
+    delegation = Delegation(tree ?? .balanced(node.cluster.count), localIndex: node.index, options: options)
+    stalls = Stalls(options, at: node.now)
+    parts = Parts(budget: LineBudget(node), firstID: local.incarnation)
     node.every(options.tick) { [unowned self] in retransmit(on: $0) }
     guard !isRestart else { return announce(on: node) }
     // Maelstrom ends a run in which a message goes to a node that has not started.
@@ -115,23 +123,36 @@ public final class Gossip {
   private func retransmit(on node: Node) {
     journal?.store(log, on: node)
     // After a stall, the answers may be waiting in the input.
-    guard pacing.noteTick(at: node.now) else { return }
+    guard stalls.noteTick(at: node.now) else { return }
 
-    let silenced = retransmission.markSilentLinks(delegation, pacing, at: node.now)
+    let silenced = retransmission.markSilentLinks(delegation, at: node.now)
     if !silenced.isEmpty {
       reroute(on: node)
       schedule.markUrgent(delegation.dependents(on: silenced), at: node.now)
     }
-    var due = retransmission.takeDue(delegation, log, pacing, at: node.now)
+    var due = retransmission.takeDue(delegation, log, at: node.now)
     due += handOver?.nextPeers(delegation) ?? []
     for peer in due {
-      (peer.sent, peer.lastRetry) = (peer.has, node.now)
+      peer.outflow.retry(beyond: peer.has)
+      peer.lastRetry = node.now
       // Before the first answer, the network may just be slow.
-      send(peer.isUsable && peer.roundTrips == nil ? .ask : [.ask, .urgent], to: peer, on: node)
+      send(peer.isUsable && peer.timing.roundTrip == nil ? .ask : [.ask, .urgent], to: peer, on: node)
     }
-    if backlogs.isPullDue(pacing, at: node.now) { pull(on: node) }
-    parts.expire(at: node.now)
-    backlogs.expire(at: node.now)
+    resumeBacklogs(on: node)
+    status.noteTick(delegation, log, senders, isDelivering: !deliveries.isEmpty, on: node)
     flush(on: node)
+  }
+
+  /// Repeats lost slices, takes the entries whose gaps other peers have filled, and replaces stalled or slow senders.
+  private func resumeBacklogs(on node: Node) {
+    for peer in delegation.ranked {
+      if peer.noteTick(options, at: node.now), peer.lacks(log) { send(.ask, to: peer, on: node) }
+      if !peer.inflow.isEmpty { drainInflow(of: peer) }
+    }
+    deliverPortion(on: node)
+    senders.removeFinished(log)
+    for peer in senders.reorder(log, at: node.now) { schedule.reply(to: peer, with: []) }
+    if legacyPull?.hasFailed(local, at: node.now) == true { legacyPull = nil }
+    parts.expire(at: node.now)
   }
 }

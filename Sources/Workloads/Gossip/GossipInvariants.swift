@@ -16,7 +16,7 @@ package final class GossipInvariants {
 
   /// The invariants that do not hold now, a sentence each. O(nodes² · origins).
   package func violations() -> [String] {
-    let all = watched.filter { !$0.local.origins.isEmpty }
+    let all = watched.filter { !$0.log.origins.isEmpty }
     let processes = Dictionary(grouping: all, by: \.local.index)
     return all.flatMap { node in all.flatMap { violations(at: node, from: $0, processes) } }
   }
@@ -42,9 +42,10 @@ package final class GossipInvariants {
         found.append("4: has no work with \(count(node)), but n\(peer.index) has had only \(most)")
       }
     }
-    if node === source, node.local.origins.count == 1, node.local.replicatedCount > mostElsewhere {
-      found.append("3: reports \(node.local.replicatedCount) as replicated, but others have \(mostElsewhere)")
+    if let replicated = node.replicas?.confirmed[index], replicated > mostElsewhere {
+      found.append("3: reports \(replicated) as replicated, but others have \(mostElsewhere)")
     }
+    if node !== source, index == node.local.origin { found.append("5: has the same origin") }
     return found.map { "n\(node.local.index), entries of n\(source.local.index): \($0)" }
   }
 }

@@ -15,7 +15,7 @@ struct HandOver {
 }
 
 extension Gossip {
-  /// The bytes up to which a stopping node sends its whole log.
+  /// The bytes up to which a node at the end of its input sends its whole log.
   private static let longLog = 4 << 20
 
   private var confirmed: VersionVector {
@@ -27,7 +27,7 @@ extension Gossip {
     guard let handOver else { return false }
     return log.runs(beyond: confirmed).contains { run in
       let origin = log.index(of: run.origin)
-      let isAcknowledged = replicated == nil || origin != local.origin || run.first < local.replicatedCount
+      let isAcknowledged = origin != local.origin || run.first < replicas?.confirmed[origin] ?? .max
       return !run.isForgotten && run.first < handOver.versions[origin]
         && (isAcknowledged || delegation.ranked.isEmpty)
     }
@@ -40,14 +40,19 @@ extension Gossip {
     guard log.keptCount > 0 else { return }
     journal?.store(log, on: node)
 
-    // At the end of its input, the node gets no answer and no pull. A peer may be down or have restarted without this node
-    // knowing, so three of them get the whole log. Of a long log, they get what has not been confirmed.
+    // There may be no time for slices, so three peers get the unconfirmed entries in one message. A node that gets no answers
+    // cannot know who has restarted, and sends its whole log unless that is long.
     func doubt(_ peer: Peer) -> Int { peer.health == .silent ? 2 : peer.isLeaving ? 1 : 0 }
     let heirs = delegation.ranked.sorted { doubt($0) < doubt($1) }.prefix(3)
-    let isLong = log.runs(beyond: VersionVector(), within: Self.longLog) == nil
+    let limit: Int = node.awaitsAnswers ? Outflow.unasked : Self.longLog
+    let isLong: Bool = log.length(of: log.ranges(beyond: VersionVector()), within: limit) == nil
     for peer in heirs {
-      peer.sent = !isLong ? VersionVector() : peer.isUsable ? peer.has : confirmed
-      send([.ask, .urgent], to: peer, room: .max, on: node)
+      let known: VersionVector =
+        !isLong ? VersionVector() : peer.isUsable && !node.awaitsAnswers ? peer.has : confirmed
+      var message: GossipMessage = state([.ask, .urgent], for: peer, on: node)
+      message.entries = log.runs(beyond: known)
+      peer.outflow.presume(log.versions)
+      send(message, to: peer, on: node)
     }
     for link in delegation.links where !heirs.contains(where: { $0 === link }) {
       send([.ask, .urgent], to: link, on: node)

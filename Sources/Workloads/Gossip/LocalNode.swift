@@ -1,52 +1,32 @@
 import EddyNode
-import EddyTiming
 
-/// This node's identity, and how far its entries have spread.
+/// This process's identity. It rests on no clock and no disk, because a reboot resets the one, and the other can be lost.
 ///
-/// Incarnations are ordered by the time of their start. If the clock has gone back while the node was down,
-/// its peers know a later incarnation and name it. The node then takes a still later one, as members of SWIM
-/// refute a suspicion (Das et al., "SWIM", 2002).
+/// Its origin has a random name, and never changes. Its incarnation only lets peers tell its messages from late ones of an
+/// earlier process. A peer that knows a greater incarnation echoes that. The node then takes a still greater one, as members
+/// of SWIM refute a suspicion (Das et al., "SWIM", 2002).
 struct LocalNode {
-  let index: Int
-  /// Its origins in the log: those that it gave up, and then that of the current incarnation.
-  private(set) var origins: [Int] = []
-  private(set) var incarnation = 0
-  /// The number of its entries that another node has proved to have.
-  private(set) var replicatedCount = 0
-  /// The number of this incarnation's entries up to the last one that went straight to all peers.
-  var pushedCount = 0
+  private(set) var index: Int = 0
+  /// Its origin's index in the log.
+  private(set) var origin: Int = 0
+  private(set) var incarnation: Int = 0
+  /// The number of its entries up to the last one that went straight to all peers.
+  var pushedCount: Int = 0
 
-  var origin: Int { origins[origins.count - 1] }
+  init() {}
 
-  /// Begins an incarnation later than any known one, unless its own is the latest. Returns whether it did.
-  @discardableResult
-  mutating func takeIncarnation(in log: inout GossipLog, on node: Node) -> Bool {
-    let latest = log.latestIncarnation(of: index)
-    guard origins.isEmpty || incarnation != latest else { return false }
-    // The high bits are the time in milliseconds. The others are random, because a node may start twice within one.
-    let bits = 8
-    let drawn = Int(node.now.nanoseconds / 1_000_000) << bits | node.random.below(1 << bits)
-    // After a reboot the disk may name an earlier incarnation than the last one that ran. A fixed step could repeat that one.
-    // The step includes the time, because a node with a fixed seed draws the same numbers at each start.
-    let later = latest.map {
-      $0 < drawn || !origins.isEmpty
-        ? $0 + 1 : $0 + 1 + (node.random.below(1 << 32) ^ (node.now.nanoseconds / 1000) & 0xFFFF_FFFF)
-    }
-    incarnation = min(max(drawn, later ?? 0, 0), Origin.incarnations.upperBound - 1)
-    origins.append(log.index(of: Origin(node: index, incarnation: incarnation)))
-    pushedCount = 0
-    return true
+  init(in log: inout GossipLog, on node: Node) {
+    index = node.index
+    // This leaves room for millions of restarts below 2⁵³. A network may read numbers as doubles.
+    incarnation = node.drawName(bits: 43)
+    origin = log.index(of: Origin(node: index, incarnation: incarnation))
   }
 
-  /// Notes how many of this node's entries a peer has. Returns whether that is more than any peer had before.
-  mutating func noteReplication(in log: GossipLog, acknowledged: VersionVector) -> Bool {
-    var count = 0
-    for origin in origins {
-      count += min(acknowledged[origin], log.versions[origin])
-      if acknowledged[origin] < log.versions[origin] { break }
-    }
-    guard count > replicatedCount else { return false }
-    replicatedCount = count
+  /// Takes a greater incarnation if a peer knows a greater one. Returns whether it did.
+  mutating func refute(_ known: Int, on node: Node) -> Bool {
+    guard known > incarnation else { return false }
+    // Another process may have refuted the same one.
+    incarnation = min(known + 1 + node.drawName(bits: 32), Origin.incarnations.upperBound - 1)
     return true
   }
 }

@@ -91,7 +91,7 @@ public final class Kafka: Handler {
   }
 
   public func start(on node: Node) {
-    localOrigin = Origin(node: node.index, incarnation: node.random.below(1 << 31))
+    localOrigin = Origin(node: node.index, incarnation: node.drawName(bits: 31))
     budget = LineBudget(node)
     audience = SegmentAudience(nodes: node.cluster.count)
     store.chunkRoom = segmentRoom

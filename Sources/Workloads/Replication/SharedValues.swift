@@ -4,27 +4,20 @@ import EddyNode
 final class SharedValues {
   let gossip: Gossip
   private let values = ValueList()
-  private let acknowledgement: Acknowledgement
   private let acknowledgementType: StaticString
 
-  /// The values of this node that no other node is known to have, each with the number of entries published
-  /// up to it.
-  private var unreplicated: [CanonicalJSON: Int] = [:]
-  /// The requests that wait for replication, each with the number of this node's entries that must be
-  /// replicated.
-  private var waiting: [(count: Int, request: Message)] = []
+  /// The requests that wait for replication.
   private var admission = Admission()
 
   /// - Parameter type: The type of the message that acknowledges a value.
   init(_ options: Gossip.Options, workload: String, acknowledgement: Acknowledgement, type: StaticString) {
-    self.acknowledgement = acknowledgement
     acknowledgementType = type
     // Clients may give the same value to two nodes. One entry is enough.
     gossip = Gossip(options, workload: workload) { [values] gossip, value, id in
-      if !values.insert(value) { gossip.forget(id) }
+      guard values.insert(value) else { return gossip.forget(id) }
+      if acknowledgement == .replicated { values.entries[CanonicalJSON(value)] = id }
     }
-    guard acknowledgement == .replicated else { return }
-    gossip.replicated = { [unowned self] in acknowledge(upTo: $0, on: $1) }
+    if acknowledgement == .replicated { gossip.replicas = Replicas() }
   }
 
   func start(on node: Node) { gossip.start(on: node, storing: .set) }
@@ -45,9 +38,7 @@ final class SharedValues {
 
   /// Adds a value unless it is known, and acknowledges the request as ``Acknowledgement`` demands.
   ///
-  /// A value that came from another node counts as replicated. If a client repeats a value while the first
-  /// request waits, both are acknowledged together. Throws if the value is too long to spread. O(length of the value),
-  /// amortized.
+  /// Throws if the value is too long to spread. O(length of the value), amortized.
   ///
   /// - Parameter field: The request's field that has the value.
   func add(_ field: String, of request: Message, on node: Node) throws(RPCError) {
@@ -56,17 +47,14 @@ final class SharedValues {
     let meaning = CanonicalJSON(value)
     let isNew = !values.contains(meaning)
     try gossip.checkDisk(isUpdate: isNew)
-    if acknowledgement == .replicated { try admission.checkRoom() }
-    if isNew {
-      gossip.publish(value, on: node)
-      if acknowledgement == .replicated, node.cluster.count > 1 {
-        unreplicated[meaning] = gossip.publishedCount
-      }
+    try admission.checkRoom()
+    if isNew { gossip.publish(value, on: node) }
+    guard let replicas = gossip.replicas, let entry = values.entries[meaning] else {
+      return acknowledge(request, on: node)
     }
-    if let count = unreplicated[meaning] {
-      waiting.append((count, request))
-      admission.add(request)
-    } else {
+    admission.add(request)
+    replicas.whenReplicated(entry, links: gossip.delegation.links, on: node) { [unowned self] node in
+      admission.remove(request)
       acknowledge(request, on: node)
     }
   }
@@ -76,16 +64,6 @@ final class SharedValues {
       $0.reply(to: request, type: acknowledgementType)
     }
   }
-
-  private func acknowledge(upTo count: Int, on node: Node) {
-    unreplicated = unreplicated.filter { $0.value > count }
-    let due = waiting.filter { $0.count <= count }
-    waiting.removeAll { $0.count <= count }
-    for (_, request) in due {
-      admission.remove(request)
-      acknowledge(request, on: node)
-    }
-  }
 }
 
 /// The values known to a node, each once, and their JSON as it was written first.
@@ -93,6 +71,8 @@ final class ValueList {
   /// The values in the order they became known, separated by commas.
   private(set) var encoded: [UInt8] = []
   private var known: Set<CanonicalJSON> = []
+  /// The entry of each value; used only with `--ack replicated`.
+  var entries: [CanonicalJSON: EntryID] = [:]
   /// Used only while a run is recorded.
   private var sorted = SortedValues()
 

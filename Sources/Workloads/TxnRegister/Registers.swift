@@ -65,16 +65,21 @@ final class Registers {
     var source: EntryID
   }
 
+  /// How many registers hold a value of a write set, and what has overwritten its other values.
+  private struct Holding {
+    var count: Int = 0
+    var successors: Successors = .sameOrigin
+  }
+
   /// Called with each write set of which every value has been overwritten.
-  var superseded: (EntryID) -> Void = { _ in }
+  var superseded: (EntryID, Successors) -> Void = { _, _ in }
 
   private(set) var clock = HybridClock()
   /// In the order of their first writes. None is ever removed.
   private var registers: [Register] = []
   /// By key: the index of its register.
   private var places: [CanonicalJSON: Int] = [:]
-  /// The number of registers that hold a value of each write set; at least one.
-  private var holders: [EntryID: Int] = [:]
+  private var holders: [EntryID: Holding] = [:]
   /// The first registers in the order of ``writeState(to:)``. Used only while a run is recorded.
   private var sorted: [Place] = []
 
@@ -90,20 +95,22 @@ final class Registers {
   func apply(_ set: WriteSet, from source: EntryID) {
     clock.observe(set.stamp.time)
     // Holds the set until everything is written: a later write of the same set may replace an earlier one.
-    holders[source, default: 0] += 1
+    holders[source, default: Holding()].count += 1
     for (spelledKey, value) in set.writes {
       let key = CanonicalJSON(spelledKey)
       let new = Register(key: key, value: value, stamp: set.stamp, source: source)
       if let place = places[key] {
         let known = registers[place]
+        let loser: EntryID = known.stamp > set.stamp ? source : known.source
+        if known.source.origin != source.origin { holders[loser, default: Holding()].successors = .anyOrigin }
         if known.stamp > set.stamp { continue }
         registers[place] = new
-        holders[source, default: 0] += 1
+        holders[source, default: Holding()].count += 1
         release(known.source)
       } else {
         places[key] = registers.count
         registers.append(new)
-        holders[source, default: 0] += 1
+        holders[source, default: Holding()].count += 1
       }
     }
     release(source)
@@ -139,8 +146,9 @@ final class Registers {
   }
 
   private func release(_ source: EntryID) {
-    let count = holders[source]! - 1
-    holders[source] = count > 0 ? count : nil
-    if count == 0 { superseded(source) }
+    var holding: Holding = holders[source]!
+    holding.count -= 1
+    holders[source] = holding.count > 0 ? holding : nil
+    if holding.count == 0 { superseded(source, holding.successors) }
   }
 }

@@ -32,11 +32,11 @@ public final class TxnRegister: Handler, GossipingHandler {
     gossip = Gossip(options, workload: "txn-rw-register") { gossip, entry, id in
       if let set = WriteSet(entry) { registers.apply(set, from: id) } else { gossip.forget(id) }
     }
-    registers.superseded = { [unowned gossip] in gossip.forget($0) }
+    registers.superseded = { [unowned gossip] in gossip.forget($0, for: $1) }
   }
 
   public func start(on node: Node) {
-    writer = node.random.below(1 << 31)
+    writer = node.drawName(bits: 31)
     gossip.start(on: node, storing: .registers)
   }
 

@@ -14,16 +14,17 @@ import Testing
     }
     let message = GossipMessage(
       incarnation: 7, stamp: Instant(microseconds: 123_456), vector: VectorListing(of: log),
-      flags: [.ask, .missing, .round, .pending, .urgent, .backlog, .leaving],
+      flags: [.ask, .missing, .round, .pending, .urgent, .backlog, .leaving, .behind],
       echo: .init(incarnation: 9, stamp: Instant(microseconds: 99), held: .microseconds(5)),
       nextRound: .init(delay: .milliseconds(350), lead: .microseconds(8)), unreached: [0, 2],
       entries: [
         .init(
           origin: Origin(node: 0, incarnation: 5), first: 2, count: 2, values: [RawJSON(17), RawJSON(19)]),
-        .init(origin: Origin(node: 0, incarnation: 5), first: 4, count: 3),
+        .init(origin: Origin(node: 0, incarnation: 5), first: 4, count: 3, successors: .sameOrigin),
         .init(origin: Origin(node: 0, incarnation: 5), first: 7, count: 1, values: [RawJSON(23)]),
       ],
-      tree: .star(3))
+      tree: .star(3), cluster: 5, more: 6, snapshot: [1, 2, 3],
+      skipped: RangeListing([2..<4, 6..<7].map { EntryRange(origin: 3, numbers: $0) }, of: log))
     var writer = JSONWriter()
     writer.object {
       $0.field("src", "n1")
@@ -63,7 +64,8 @@ import Testing
     #""echo":[-1,0,0]"#,
     #""forgotten":[[1,1,0,9223372036854775807]]"#, #""forgotten":[[1,1,0,-1]]"#, #""tree":[0]"#,
     #""tree":[1,0]"#, #""tree":[-1,-1]"#, #""tree":[-1,2]"#, #""has":[-1,1,1]"#,
-    #""has":[1,1,9223372036854775807]"#,
+    #""has":[1,1,9223372036854775807]"#, #""counts":[-1]"#, #""more":-1"#, #""more":1,"snapshot":[2,1,1]"#,
+    #""skip":[[1]]"#, #""skip":[[1,1,5,4]]"#, #""skip":[[2,1,0,1]]"#, #""skip":[[1,1,0,1,2]]"#,
   ])
   func numbersBeyondReasonAreRefused(field: String) throws {
     let node = ScriptedNode(Broadcast())

@@ -17,6 +17,12 @@ import Testing
     return messages
   }
 
+  @Test func processesWithTheSameSeedAndClockGetDifferentNames() {
+    let nodes = [Node(Echo(), seed: 1), Node(Echo(), seed: 1)]
+    nodes[1].entropy = 0x1234_5678_9ABC
+    #expect(nodes[0].drawName(bits: 31) != nodes[1].drawName(bits: 31))
+  }
+
   @Test func anEchoOfAFormerIncarnationIsNoAnswer() throws {
     let node = ScriptedNode(Broadcast(), place: 0, of: 2)
     node.receive("broadcast", ["message": 1])
@@ -39,7 +45,7 @@ import Testing
     try expectEqual(node.take("read_ok")?.value("messages"), ["known", "late"])
   }
 
-  /// A clock can go back while a node is down. Its peers tell it of the later incarnation that they know.
+  /// Incarnations are random, so the peers may know a greater one.
   @Test func aNodeTakesALaterIncarnationThanItsPeersKnow() throws {
     let node = ScriptedNode(Broadcast(.init(acknowledgement: .replicated)), place: 1, of: 2)
     let hub = ScriptedPeer("n0")
@@ -69,11 +75,14 @@ import Testing
       try cluster.request("n\(number % 3)", "add", ["element": JSONValue(number)])
       cluster.advance(by: .seconds(1))
     }
+    // The names of the origins travel until they have been echoed.
+    try cluster.request("n1", "add", ["element": "next"])
+    cluster.advance(by: .seconds(5))
     let traffic = try cluster.traffic {
       try cluster.request("n1", "add", ["element": "last"])
       cluster.advance(by: .seconds(5))
     }
     #expect(!traffic.isEmpty && traffic.allSatisfy { $0.line.count < 400 })
-    for node in cluster.nodes { try expectEqual(cluster.request(node, "read")["value"]?.listed.count, 101) }
+    for node in cluster.nodes { try expectEqual(cluster.request(node, "read")["value"]?.listed.count, 102) }
   }
 }

@@ -1,12 +1,17 @@
 import EddyNode
 
+@testable import EddyWorkloads
+
 /// A peer of a ``ScriptedNode`` in gossip, which says what the test has it say.
 final class ScriptedPeer {
   let name: String
   let incarnation: JSONValue
+  /// Whether it speaks as version 0.4.0 does.
+  private let isLegacy: Bool
   private var stamp = 0
 
-  init(_ name: String, incarnation: JSONValue = 7) {
+  init(_ name: String, incarnation: JSONValue = 7, isLegacy: Bool = false) {
+    self.isLegacy = isLegacy
     self.name = name
     self.incarnation = incarnation
   }
@@ -14,6 +19,7 @@ final class ScriptedPeer {
   func say(_ fields: JSONObject, to node: ScriptedNode) {
     stamp += 1
     var body: JSONObject = ["incarnation": incarnation, "at": JSONValue(stamp), "has": []]
+    if !isLegacy { body["cluster"] = JSONValue(Membership(node.node.cluster).hash) }
     for (name, value) in fields { body[name] = value }
     node.receive("gossip", body, from: name)
   }

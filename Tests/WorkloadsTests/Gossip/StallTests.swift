@@ -31,11 +31,12 @@ import Testing
     return (after.count, after.count { $0.source == cluster.nodes[victim] })
   }
 
-  /// Every peer has probed the leaf many times. An answer to each probe would come to thousands of messages.
-  @Test func aLeafThatWasFrozenSendsTwoMessagesAPeer() {
+  /// Every peer has probed the leaf many times, and offers it a backlog. An answer to each probe would come to thousands of
+  /// messages.
+  @Test func aLeafThatWasFrozenSendsAFewMessagesAPeer() {
     let messages = thaw(5, after: .seconds(45))
-    #expect(messages.byVictim <= 2 * 24 + 6)
-    #expect(messages.total <= 13 * 24)
+    #expect(messages.byVictim <= 4 * 24 + 6)
+    #expect(messages.total <= 15 * 24)
   }
 
   @Test(arguments: [Duration.seconds(3)])

@@ -9,7 +9,7 @@ import Testing
 
 @testable import EddySimulation
 
-/// Compares what the clients of four healthy nodes see while the fifth is slow, stopping or dead.
+/// Compares what the clients of healthy nodes see while other nodes are slow, stopping or dead.
 ///
 /// n0 begins as the Raft leader, the gossip hub and the kafka owner. n4 has no special role.
 @Suite(.threaded) struct SlowNodeTests {
@@ -53,6 +53,13 @@ import Testing
     #expect(replies.longest <= max(dead.longest, healthy.longest) + margin)
   }
 
+  @Test(arguments: ["broadcast"] as [Subject], [Trouble.distant(1200)])
+  func `two nodes delay updates no more than two dead ones`(subject: Subject, trouble: Trouble) throws {
+    let dead = try Scene(subject, .dead, of: 3, 4).longestSpread()
+    let spread = try Scene(subject, trouble, of: 3, 4).longestSpread()
+    #expect(spread <= dead + Scene.pollInterval)
+  }
+
   @Suite(.long) struct Long {
     private static let subjects = Subject.stateful + Subject.replicatedSets
     private static let troubles: [Trouble] = [
@@ -64,6 +71,12 @@ import Testing
     func `an ordinary node delays replies no more than a dead one`(subject: Subject, trouble: Trouble) throws
     {
       try SlowNodeTests().`an ordinary node delays replies no more than a dead one`(
+        subject: subject, trouble: trouble)
+    }
+
+    @Test(arguments: Subject.gossiping, troubles)
+    func `two nodes delay updates no more than two dead ones`(subject: Subject, trouble: Trouble) throws {
+      try SlowNodeTests().`two nodes delay updates no more than two dead ones`(
         subject: subject, trouble: trouble)
     }
 
@@ -128,7 +141,7 @@ import Testing
   }
 }
 
-/// A cluster in which one node gets into trouble.
+/// A cluster in which some nodes get into trouble.
 private struct Scene {
   struct Replies {
     var median: Duration
@@ -143,32 +156,34 @@ private struct Scene {
   let subject: Subject
   let cluster: Simulation
   private let trouble: SlowNodeTests.Trouble
-  private let victim: Int
+  private let victims: [Int]
   private let handlers: [LaggingHandler]
 
-  init(_ subject: Subject, _ trouble: SlowNodeTests.Trouble, of victim: Int, nodes: Int = 5) throws {
+  init(_ subject: Subject, _ trouble: SlowNodeTests.Trouble, of victims: Int..., nodes: Int = 5) throws {
     var handlers: [LaggingHandler] = []
     cluster = try subject.cluster(nodes: nodes, latency: 5) {
       let handler = LaggingHandler($0)
       handlers.append(handler)
       return handler
     }
-    (self.subject, self.trouble, self.victim, self.handlers) = (subject, trouble, victim, handlers)
+    (self.subject, self.trouble, self.victims, self.handlers) = (subject, trouble, victims, handlers)
   }
 
-  func beginTrouble() {
+  func beginTrouble() { victims.forEach(beginTrouble) }
+
+  private func beginTrouble(of victim: Int) {
     switch trouble {
     case .healthy: break
     case .dead: cluster.kill(victim)
     case .stopping: cluster.host.carryOut(.terminate, on: victim, at: cluster.now)
-    case .lagging: delayMessages(in: trouble.delay, out: .zero)
-    case .slowOutput: delayMessages(in: .zero, out: trouble.delay)
-    case .distant: delayMessages(in: trouble.delay / 2, out: trouble.delay / 2)
+    case .lagging: delayMessages(of: victim, in: trouble.delay, out: .zero)
+    case .slowOutput: delayMessages(of: victim, in: .zero, out: trouble.delay)
+    case .distant: delayMessages(of: victim, in: trouble.delay / 2, out: trouble.delay / 2)
     case .overloaded: cluster.host.setProcessingDelay(trouble.delay, of: victim)
     }
   }
 
-  private func delayMessages(in input: Duration, out output: Duration) {
+  private func delayMessages(of victim: Int, in input: Duration, out output: Duration) {
     for peer in handlers.indices where peer != victim {
       handlers[victim].delays[cluster.nodes[peer]] = input
       handlers[peer].delays[cluster.nodes[victim]] = output
@@ -193,7 +208,7 @@ private struct Scene {
       let node = number % cluster.nodes.count
       let (type, fields) = subject.update(number)
       let id = cluster.post("n\(node)", type, fields)
-      if node != victim { waiting.append((id, cluster.now)) }
+      if !victims.contains(node) { waiting.append((id, cluster.now)) }
       cluster.advance(until: collect, limit: .milliseconds(47))
     }
     cluster.advance(until: { collect() || waiting.isEmpty }, limit: .seconds(15))
@@ -204,7 +219,7 @@ private struct Scene {
 
   /// The longest time from the acknowledgement of an update until clients read it at all healthy nodes.
   func longestSpread() throws -> Duration {
-    let healthy = cluster.nodes.indices.filter { $0 != victim }
+    let healthy = cluster.nodes.indices.filter { !victims.contains($0) }
     var longest = Duration.zero
     for number in 0..<10 {
       if number == 2 { beginTrouble() }

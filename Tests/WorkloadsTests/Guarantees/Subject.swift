@@ -100,7 +100,10 @@ final class WithoutInput: Handler {
 
   init(_ base: any Handler) { self.base = base }
   func start(on node: Node) { base.start(on: node) }
-  func stop(on node: Node) { base.stop(on: node) }
+  func stop(on node: Node) {
+    node.awaitsAnswers = false
+    base.stop(on: node)
+  }
   func receive(_ message: Message, on node: Node) throws(RPCError) { try base.receive(message, on: node) }
 }
 

@@ -174,7 +174,11 @@ import Testing
     cluster.partition([[1]])
     let known = cluster.messages(ofType: "gossip").count
     let isFetching = cluster.advance(
-      until: { cluster.messages(ofType: "gossip").dropFirst(known).contains { $0.contains("pull") } },
+      until: {
+        cluster.messages(ofType: "gossip").dropFirst(known).contains {
+          $0.contains("more") && $0.contains("entries")
+        }
+      },
       limit: .seconds(3))
     try #require(isFetching)
     cluster.loss = 0.2
@@ -190,8 +194,6 @@ import Testing
 
   @Test(
     arguments: [
-      ["pull": ["self", 1, .integer(.max)]], ["pull": ["self", 1, 0], "again": [-1, .integer(.max), 0]],
-      ["pull": ["self", 1, 99]], ["pull": ["self", 1, 0], "has": [9, 1, 1]],
       ["part": [1, 5, 2], "data": ""],
       ["part": [1, 0, 1_000_000_000_000], "end": 1_000_000_000_000, "data": "e30="],
       ["part": [1, 0, 1], "end": 1, "data": "e30="], ["part": [1, 0, 1], "end": 2, "data": ""],
@@ -202,9 +204,6 @@ import Testing
     let node = ScriptedNode(Broadcast())
     let peer = ScriptedPeer("n1")
     node.receive("broadcast", ["message": 1])
-    let incarnation = try #require(node.take("gossip")).value("incarnation")
-    var fields = fields
-    fields["pull"] = fields["pull"].map { .array([incarnation] + $0.listed.dropFirst()) }
     peer.say(["has": [1, 7, 100], "backlog": true], to: node)
     peer.say(fields, to: node)
     node.advance(by: .seconds(1))

@@ -14,7 +14,7 @@ import Testing
 
   /// The new entries of a run, or nil if it is beyond a gap.
   private func apply(_ run: GossipLog.Run, to log: inout GossipLog) -> [String]? {
-    log.apply(run)?.map(\.value.description)
+    log.apply(run).map { log.entries(in: $0).map(\.value.description) }
   }
 
   /// Such as `0: "e0" "e1", 2: 3 forgotten`.
@@ -53,7 +53,7 @@ import Testing
     var log = GossipLog()
     let index = log.index(of: origin)
     for number in 0..<count { log.append(RawJSON(string: "e\(number)"), origin: index) }
-    for number in forgotten { log.forget(EntryID(origin: index, number: number)) }
+    for number in forgotten { log.forget(EntryID(origin: index, number: number), for: .anyOrigin) }
     return log
   }
 
@@ -80,7 +80,7 @@ import Testing
     var log = log(of: 0)
     for number in 0..<10_000 {
       let id = log.append(RawJSON(string: "x"), origin: 0)
-      if number > 0 { log.forget(EntryID(origin: 0, number: id.number - 1)) }
+      if number > 0 { log.forget(EntryID(origin: 0, number: id.number - 1), for: .sameOrigin) }
       #expect(log.keptCount <= 3)
     }
     expectEqual(lacking(log, beyond: 0), #"0: 9999 forgotten, 9999: "x""#)
@@ -106,12 +106,12 @@ import Testing
     expectEqual(apply(run(0, 10), to: &log), ["10"])
     expectEqual(apply(run(incarnation: 100, 0, 10), to: &log), ["10"])
     expectEqual(log.origins.count, 2)
-    expectEqual(log.latestIncarnation(of: 3), 100)
   }
 
-  @Test(arguments: [[1, 2, 3], [3, 1, 2]]) func allIncarnationsButTheLatestAreDead(order: [Int]) {
-    var log = GossipLog()
-    for incarnation in order + order { _ = log.index(of: Origin(node: 3, incarnation: incarnation)) }
-    expectEqual(log.dead.map { log.origins[$0].incarnation }, [1, 2])
+  @Test func aRangeThatIsTooLongIsCutAfterAWholeEntry() {
+    let (log, all) = (log(of: 9), EntryRange(origin: 0, numbers: 0..<9))
+    expectEqual(
+      [0, 14, 15, 99].map { log.prefix(of: all, within: GossipLog.Run.overhead + $0).range.numbers.count },
+      [1, 2, 3, 9])
   }
 }

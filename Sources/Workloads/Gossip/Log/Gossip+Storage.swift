@@ -10,7 +10,10 @@ extension Gossip {
     do throws(RPCError) {
       let disk = try DurableLog(of: node, workload: workload ?? content.rawValue)
       journal = disk.map { GossipJournal($0, content: content) }
-      try journal?.read(on: node, apply: apply)
+      try journal?.read(on: node) { run in
+        defer { while !deliveries.isEmpty { deliverPortion(on: node) } }
+        return apply(run)
+      }
     } catch {
       return node.stopTakingPart("cannot use its data directory: \(error.text)")
     }

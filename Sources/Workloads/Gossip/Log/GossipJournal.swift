@@ -26,7 +26,7 @@ final class GossipJournal {
   /// The bytes of the snapshot, and of the records after it. There is no snapshot before the first write.
   private var length: (snapshot: Int?, records: Int) = (nil, 0)
   /// The replies that wait for a revision to be durable, oldest first.
-  private var waiting: ArraySlice<(revision: Int, request: Message, send: (Node) -> Void)> = []
+  private var waiting: ArraySlice<(revision: Int, request: Message?, send: (Node) -> Void)> = []
   private var admission = Admission()
 
   /// The disk counts changes by the revisions of the log.
@@ -69,13 +69,17 @@ final class GossipJournal {
 
   func isDurable(_ log: GossipLog) -> Bool { disk.durable == log.revision }
 
+  var isFull: Bool { disk.failure != nil }
+
   /// Throws error 11 if a request cannot wait for the disk now.
   func checkRoom() throws(RPCError) { try admission.checkRoom(on: disk) }
 
   /// Runs `reply` when everything that the log holds now is durable. The log must not be durable yet.
-  func hold(_ reply: @escaping (Node) -> Void, to request: Message, for log: GossipLog, on node: Node) {
+  ///
+  /// - Parameter request: Nil for a message to a peer.
+  func hold(_ reply: @escaping (Node) -> Void, to request: Message?, for log: GossipLog, on node: Node) {
     waiting.append((log.revision, request, reply))
-    admission.add(request)
+    if let request { admission.add(request) }
     store(log, on: node)
   }
 
@@ -104,7 +108,7 @@ final class GossipJournal {
 
   private func sendReplies(on node: Node) {
     while waiting.first?.revision ?? .max <= disk.durable, let reply = waiting.popFirst() {
-      admission.remove(reply.request)
+      if let request = reply.request { admission.remove(request) }
       reply.send(node)
     }
     // A slice keeps the elements before its start alive.

@@ -10,6 +10,8 @@ struct VersionVector: Equatable {
 
   subscript(origin: Int) -> Int { origin < counts.count ? counts[origin] : 0 }
 
+  func includes(_ entry: EntryID) -> Bool { entry.number < self[entry.origin] }
+
   /// Raises an origin's count; a lower one leaves it as it is. O(1) amortized.
   mutating func raise(_ origin: Int, to count: Int) {
     guard count > self[origin] else { return }
@@ -28,7 +30,7 @@ struct VersionVector: Equatable {
   }
 }
 
-/// The source of an entry: one incarnation of a node.
+/// The source of an entry: one process of a node.
 ///
 /// A node that is started again has an empty log. If it numbered its entries from 0 again under the same
 /// name, others would take them for entries that they know.
@@ -38,7 +40,7 @@ struct Origin: Hashable {
 
   /// The node's index in the cluster.
   var node: Int
-  /// Each incarnation of a node has a greater number than those before it.
+  /// The process's random name.
   var incarnation: Int
 
   func isValid(nodes: Int) -> Bool { (0..<nodes).contains(node) && Self.incarnations.contains(incarnation) }

@@ -30,10 +30,10 @@ struct Delegation {
   /// The indices of the silent links, ascending.
   private(set) var unreached: [Int] = []
 
-  init(_ tree: SpanningTree, localIndex: Int) {
+  init(_ tree: SpanningTree, localIndex: Int, options: Gossip.Options) {
     self.localIndex = localIndex
     self.tree = tree
-    peers = tree.parents.indices.map(Peer.init)
+    peers = tree.parents.indices.map { Peer(index: $0, options: options) }
     placePeers()
   }
 
@@ -94,7 +94,7 @@ struct Delegation {
   /// The link that is likely to answer first.
   func quickestLink(at now: Instant) -> Peer? {
     func delay(_ link: Peer) -> Duration {
-      max(link.roundTrips?.latest ?? .seconds(1), now - (link.questions?.lowerBound ?? now))
+      max(link.timing.roundTrip ?? .seconds(1), now - (link.questions?.lowerBound ?? now))
     }
     return hub ?? links.lazy.filter { $0.isUsable && !$0.isLeaving }.min { delay($0) < delay($1) }
   }

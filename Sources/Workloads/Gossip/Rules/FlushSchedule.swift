@@ -42,29 +42,29 @@ struct FlushSchedule {
   }
 
   /// The messages to send now, at most one per peer. Plans the later ones.
-  mutating func takeDue(_ delegation: Delegation, _ log: GossipLog, _ pacing: Pacing, at now: Instant)
+  mutating func takeDue(_ delegation: Delegation, _ log: GossipLog, _ stalls: Stalls, at now: Instant)
     -> [Send]
   {
-    var due = takeRound(delegation, log, pacing, at: now)
+    var due = takeRound(delegation, log, at: now)
     if let hub = delegation.hub, hub.lacks(log) {
-      if let batch = takeBatch(for: hub, pacing, at: now) { due.append(batch) }
+      if let batch = takeBatch(for: hub, at: now) { due.append(batch) }
     } else {
       batchDue = nil
     }
     if let time = urgentDue, time <= now {
       (urgentDue, lastUrgent) = (nil, now)
-      for link in delegation.links where link.isUrgent && !pacing.isCongested {
+      for link in delegation.links where link.isUrgent && !link.timing.isCongested {
         Self.add((link, link.isWatching ? [] : .ask), to: &due)
       }
     }
     // One reply answers all that a peer has asked during a stall.
-    guard !pacing.isAfterLongStall(at: now) else { return due }
-    for (peer, flags) in replies where !pacing.isQueued(peer.lastSent, at: now) {
+    guard !stalls.isAfterLongStall(at: now) else { return due }
+    for (peer, flags) in replies where !peer.isPaused(for: Ratio(1, 4), at: now) {
       // Timing a batch takes a measured round trip, which a long window would not give in time.
-      let isUnmeasured = peer === delegation.hub && peer.roundTrips == nil && peer.questions == nil
+      let isUnmeasured = peer === delegation.hub && peer.timing.roundTrip == nil && peer.questions == nil
       Self.add((peer, isUnmeasured && options.window > .seconds(1) ? flags.union(.ask) : flags), to: &due)
     }
-    replies.removeAll(keepingCapacity: true)
+    replies.removeAll { reply in !reply.peer.isPaused(for: Ratio(1, 4), at: now) }
     return due
   }
 
@@ -76,62 +76,69 @@ struct FlushSchedule {
   // MARK: Rounds
 
   /// What a message says about this node's next round; nil if it would leave at once.
-  func announcement(_ delegation: Delegation, _ pacing: Pacing, at now: Instant) -> GossipMessage.NextRound? {
+  func announcement(to peer: Peer, _ delegation: Delegation, at now: Instant) -> GossipMessage.NextRound? {
     guard delegation.links.count > (delegation.hub == nil ? 0 : 1) else { return nil }
     if let hub = delegation.hub, let arrival = hub.nextRound?.arrival, arrival > now {
-      return .init(delay: arrival - now, lead: pacing.lead(to: hub))
+      return .init(delay: max(arrival - now, peer.timing.pause), lead: hub.lead(options))
     }
-    guard let next = lastRound.map({ $0.time + pacing.interval }), next > now else { return nil }
-    return .init(delay: next - now, lead: .zero)
+    let delay: Duration = max(lastRound.map { $0.time + options.window - now } ?? .zero, peer.timing.pause)
+    return delay > .zero ? .init(delay: delay, lead: .zero) : nil
   }
 
-  private mutating func takeRound(
-    _ delegation: Delegation, _ log: GossipLog, _ pacing: Pacing, at now: Instant
-  ) -> [Send] {
+  private mutating func takeRound(_ delegation: Delegation, _ log: GossipLog, at now: Instant) -> [Send] {
     defer { hasRoundOfHub = false }
     func isReceiver(_ link: Peer) -> Bool {
       link !== delegation.hub && link.isUsable && (link.isWatching || link.hasWork(log))
+        && !link.isPaused(for: Ratio(1, 1), at: now)
     }
-    roundDue = nil
-    guard delegation.links.contains(where: isReceiver) else { return [] }
-
-    let hasNoNews = lastRound?.revision == log.revision
-    if let last = lastRound?.time, !hasRoundOfHub {
-      // The hub's round is about to arrive, and its entries should go along.
-      let grace: Duration =
-        delegation.hub?.isPending == true && options.window > .zero ? options.suspicionTimeout / 2 : .zero
-      roundDue = last + max(pacing.interval, hasNoNews ? Self.quietPause : .zero) + grace
-      if let roundDue, roundDue > now { return [] }
-    }
+    let hasNews: Bool = lastRound?.revision != log.revision
+    roundDue =
+      delegation.links.contains(where: isReceiver) ? roundTime(delegation, hasNews: hasNews) ?? now : nil
+    guard let due = roundDue, due <= now else { return [] }
     lastRound = (now, log.revision)
-    roundDue = now + max(pacing.interval, Self.quietPause)
+    roundDue = now + max(options.window, Self.quietPause)
     return delegation.links.filter(isReceiver).map { link in
-      // On a slow network, a watching link confirms with its next batch, and notices a lost round by itself.
-      let isOld = link.unconfirmed.map { now - $0.lowerBound > options.confirmationDelay } ?? false
-      let isActive = link.isWatching || link.heard.map { now - $0 <= options.window } == true
-      let asks = pacing.isFast || link.questions == nil && (hasNoNews || isOld || !isActive)
-      return (link, asks && link.hasWork(log) ? [.round, .ask] : .round)
+      (link, link.hasWork(log) && asksToConfirm(link, hasNews: hasNews, at: now) ? [.round, .ask] : .round)
     }
+  }
+
+  /// The earliest time for the next round; nil if it can leave at once.
+  private func roundTime(_ delegation: Delegation, hasNews: Bool) -> Instant? {
+    guard let last = lastRound?.time, !hasRoundOfHub else { return nil }
+    // The hub's round is about to arrive, and its entries should go along.
+    let awaitsHub: Bool = delegation.hub?.isPending == true && options.window > .zero
+    let grace: Duration = awaitsHub ? options.suspicionTimeout / 2 : .zero
+    return last + max(options.window, hasNews ? .zero : Self.quietPause) + grace
+  }
+
+  /// On a slow link, a busy peer need not answer a round: its next batch confirms it, and it notices a lost one by itself.
+  private func asksToConfirm(_ link: Peer, hasNews: Bool, at now: Instant) -> Bool {
+    if link.timing.isFast { return true }
+    guard link.questions == nil else { return false }
+    let isBusy: Bool = hasNews && (link.isWatching || link.heard.map { now - $0 <= options.window } == true)
+    return !isBusy || now - (link.outflow.oldestUnconfirmed ?? now) > options.confirmationDelay
   }
 
   // MARK: Batches
 
-  private mutating func takeBatch(for hub: Peer, _ pacing: Pacing, at now: Instant) -> Send? {
-    batchDue = Instant.earliest(batchDue, batchTime(for: hub, pacing, at: now))
+  private mutating func takeBatch(for hub: Peer, at now: Instant) -> Send? {
+    batchDue = Instant.earliest(batchDue, batchTime(for: hub, at: now))
     guard let due = batchDue, due <= now else { return nil }
     batchDue = nil
-    return (hub, pacing.isFast || !hub.isPending || hub.roundTrips == nil ? .ask : [])
+    return (hub, hub.timing.isFast || !hub.isPending || hub.timing.roundTrip == nil ? .ask : [])
   }
 
   /// The last moment at which a batch still catches one of the hub's rounds, which repeat with the interval.
-  private func batchTime(for hub: Peer, _ pacing: Pacing, at now: Instant) -> Instant {
-    let period = pacing.interval.nanoseconds
-    guard period > 0, hub.roundTrips != nil, let round = hub.nextRound?.arrival, hub.isPending || round > now
+  private func batchTime(for hub: Peer, at now: Instant) -> Instant {
+    let interval: Duration = max(options.window, hub.timing.pause)
+    let period = interval.nanoseconds
+    guard period > 0, hub.timing.roundTrip != nil, let round = hub.nextRound?.arrival,
+      hub.isPending || round > now
     else {
       // The hub's answer will tell its schedule.
-      return hub.questions.map { $0.upperBound + min(pacing.interval, pacing.timeout) } ?? now
+      return hub.questions.map { $0.upperBound + min(interval, hub.timing.timeout) } ?? now
     }
-    let wait = (round - pacing.lead(to: hub) - now).nanoseconds % period
+    let wait = (round - hub.lead(options) - now).nanoseconds % period
     return now + .nanoseconds(wait > 0 ? wait : wait + period)
   }
 }

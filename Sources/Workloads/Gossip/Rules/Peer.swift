@@ -4,6 +4,13 @@ import EddyTiming
 ///
 /// There are no separate acknowledgments. The vector of any message confirms entries, and its echo of a stamp shows that the
 /// link works in both directions.
+///
+/// # Invariants
+/// They are asserted for each message that is sent.
+/// 1. What it has counts as sent.
+/// 2. A silent link has an open question, whose answer ends the silence.
+/// 3. A delegate is usable and not leaving.
+/// 4. Stamps grow, and only those that were sent are echoed or wait for an echo.
 final class Peer {
   enum Health {
     /// It has not been asked since it became a link, or its answer is not overdue yet.
@@ -11,6 +18,9 @@ final class Peer {
     case answering
     case silent
   }
+
+  /// The time for which an interrupted backlog keeps its memory.
+  private static let transferLifetime: Duration = .seconds(60)
 
   let index: Int
   var place = Delegation.Place()
@@ -21,9 +31,9 @@ final class Peer {
   private(set) var isWatching = false
   /// Whether its next message must not wait for the window.
   var isUrgent = false
-  var speaksOldFormat = false
-  /// The latest two round trips; nil before the first.
-  var roundTrips: (latest: Duration, previous: Duration)?
+  var timing: LinkTiming
+  var outflow = Outflow()
+  var inflow = Inflow()
 
   // What its latest message said.
   private(set) var incarnation: Int?
@@ -31,9 +41,10 @@ final class Peer {
   private var stamp = Instant.zero
   private var wasReadLate = false
   private(set) var has = VersionVector()
-  private(set) var checksum: Int?
-  /// Whether its vector could not be read, so that it may have more.
-  private var mayHaveMore = false
+  /// Nil if its vector could not be read, so that it may have more.
+  private(set) var listing: VectorListing.Resolved?
+  /// Whether it runs version 0.4.0, which knows neither slices nor counts.
+  private(set) var isLegacy: Bool = false
   private(set) var unreached: [Int] = []
   private var flags: GossipMessage.Flags = []
   /// When its next round can arrive here, and how much earlier it needs this node's batch.
@@ -41,29 +52,46 @@ final class Peer {
   /// The latest stamp of this node that its process has echoed.
   private var echoed: Instant?
 
-  /// The entries that it has, or that it has been sent. It says `missing` if that is wrong.
-  var sent = VersionVector()
   private(set) var lastSent: Instant?
   var lastRetry: Instant?
-  /// The first stamp of a message that told its process the workload and the tree.
-  var introduction: Instant?
-  /// The stamps that wait for an echo: of messages that asked for an answer, and of those with entries.
+  /// The first stamp of a message that told its process the workload, the tree and the origins of this layout of the log.
+  var introduction: (stamp: Instant, layout: Int)?
+  /// The stamps of the messages that have asked for an answer, and have not been echoed.
   private(set) var questions: ClosedRange<Instant>?
-  private(set) var unconfirmed: ClosedRange<Instant>?
 
-  init(index: Int) { self.index = index }
+  init(index: Int, options: Gossip.Options) { (self.index, timing) = (index, LinkTiming(options)) }
 
+  var lastQuestion: Instant { questions?.upperBound ?? .zero }
   var isPending: Bool { flags.contains(.pending) }
+  var isBehind: Bool { flags.contains(.behind) }
   var isLeaving: Bool { flags.contains(.leaving) }
   var hasPromisedRound: Bool { flags.contains([.round, .pending]) }
 
   /// Whether the two logs differ, or the peer has not finished what was delegated to it.
-  func hasWork(_ log: GossipLog) -> Bool { isDelegate && isPending || has != log.versions || mayHaveMore }
+  func hasWork(_ log: GossipLog) -> Bool {
+    isDelegate && isPending || has != log.versions || heard != nil && listing == nil
+  }
+
+  func hasNothing(beyond log: GossipLog) -> Bool { listing != nil && log.versions.covers(has) }
+
+  func isIntroduced(to log: GossipLog) -> Bool {
+    introduction.map { $0.layout == log.layout && hasEchoed($0.stamp) } ?? false
+  }
 
   func hasEchoed(_ stamp: Instant) -> Bool { echoed.map { $0 >= stamp } ?? false }
 
-  /// Whether there are entries that it has not been sent.
-  func lacks(_ log: GossipLog) -> Bool { !sent.covers(log.versions) }
+  /// Whether there are entries that it has not been sent, and room for them.
+  func lacks(_ log: GossipLog) -> Bool { outflow.canSend(from: log) }
+
+  /// Whether its last message probably still waits in a long queue, and has used less than this share of the link's pause.
+  func isPaused(for share: Ratio, at now: Instant) -> Bool {
+    timing.isCongested && now - (lastSent ?? .zero) < timing.pause * share
+  }
+
+  /// How long before the arrival of its round the batch for that round must leave.
+  func lead(_ options: Gossip.Options) -> Duration {
+    (timing.roundTrip ?? .zero) + (nextRound?.lead ?? .zero) + options.batchMargin
+  }
 
   /// Whether messages probably reach it. A neighbor in the tree is trusted until it fails to answer.
   var isUsable: Bool { health == .answering || health == .untried && place.isNeighbor }
@@ -71,8 +99,35 @@ final class Peer {
   /// Notes that another node serves it now.
   func unlink() {
     health = .untried
-    (questions, unconfirmed) = (nil, nil)
+    questions = nil
     (isWatching, isUrgent) = (false, false)
+  }
+
+  /// Notes that this node has a new incarnation, which the peer takes for a restart.
+  func startOver() {
+    introduction = nil
+    if health != .silent { questions = nil }
+  }
+
+  /// Forgets what is outdated. Returns whether entries have turned out to be lost.
+  func noteTick(_ options: Gossip.Options, at now: Instant) -> Bool {
+    timing.expire(at: now)
+    if !inflow.isEmpty || outflow.snapshot != nil, now - (heard ?? now) > Self.transferLifetime {
+      inflow = Inflow()
+      outflow.dropSnapshot()
+    }
+    if outflow.window != nil {
+      outflow.closeWindow(ifUnusedSince: now - (options.window + .seconds(1) + timing.patience * 2))
+    }
+    guard outflow.flights.first?.overtaken != nil,
+      outflow.noteLosses(before: now - timing.jitter, beyond: has)
+    else { return false }
+    if isLegacy {
+      // It has dropped the later entries too.
+      outflow = Outflow()
+      outflow.presume(has)
+    }
+    return true
   }
 
   // MARK: Sending
@@ -89,13 +144,16 @@ final class Peer {
 
   func noteSent(_ message: GossipMessage, of log: GossipLog) {
     let stamp = message.stamp
-    sent.merge(log.versions)
+    precondition(outflow.sent.covers(has), "invariant 1 of a peer")
+    precondition(health != .silent || questions != nil, "invariant 2 of a peer")
+    precondition(!isDelegate || isUsable && !isLeaving, "invariant 3 of a peer")
+    precondition(
+      !hasEchoed(stamp) && questions.map { $0.upperBound < stamp } != false, "invariant 4 of a peer")
     lastSent = stamp
-    introduction = introduction ?? stamp
+    if introduction?.layout != log.layout { introduction = (stamp, log.layout) }
     isUrgent = false
     isWatching = message.flags.contains(.pending) && !place.isSenior
     if message.flags.contains(.ask) { questions = (questions?.lowerBound ?? stamp)...stamp }
-    if !message.entries.isEmpty { unconfirmed = (unconfirmed?.lowerBound ?? stamp)...stamp }
   }
 
   // MARK: Receiving
@@ -106,30 +164,43 @@ final class Peer {
   }
 
   /// - Parameter isDelayed: Whether the message may have waited in this node's input.
-  func noteReceived(_ message: GossipMessage, _ vector: VersionVector?, at now: Instant, isDelayed: Bool) {
-    let hasRestarted = incarnation != nil && incarnation != message.incarnation
-    has = vector ?? (hasRestarted ? VersionVector() : has)
-    (checksum, mayHaveMore) = (message.vector.checksum, vector == nil)
-    if hasRestarted { (echoed, introduction) = (nil, nil) }
-    let hasMissedEntries = hasRestarted || health == .silent || message.flags.contains(.missing)
-    if hasMissedEntries { sent = has } else { sent.merge(has) }
-    (incarnation, stamp) = (message.incarnation, message.stamp)
+  func noteReceived(
+    _ message: GossipMessage, by local: LocalNode, in log: inout GossipLog, at now: Instant, isDelayed: Bool
+  ) {
+    if incarnation != nil, incarnation != message.incarnation { noteRestart() }
+    let isForThisProcess: Bool = message.echo?.incarnation == local.incarnation
+    let hasMissedEntries: Bool = health == .silent || message.flags.contains(.missing)
+    listing = message.vector.resolve(in: &log, after: isForThisProcess ? listing : nil)
+    has = listing?.vector ?? has
+    (incarnation, stamp, isLegacy) = (message.incarnation, message.stamp, message.isLegacy)
     (heard, wasReadLate) = (now, isDelayed)
     unreached = message.unreached
     flags = message.flags
     nextRound = message.nextRound.map { (now + $0.delay, $0.lead) }
     // The next round confirms a batch.
     if !message.entries.isEmpty, !place.isSenior { isWatching = true }
+
+    // An earlier process's entries no longer wait in the peer's inflow.
+    let skipped: [EntryRange] = isForThisProcess ? message.skipped.resolve(in: &log) : []
+    outflow.confirm(has, skipping: skipped, in: log, at: now)
+    if isForThisProcess, let echo = message.echo { note(echo, at: now) }
+    if hasMissedEntries { outflow.retry(beyond: has) }
+    // It may have been unable to read the counts.
+    if message.flags.contains(.missing) { introduction = nil }
   }
 
-  func noteEcho(of stamp: Instant) {
-    func remaining(_ stamps: ClosedRange<Instant>) -> ClosedRange<Instant>? {
-      stamp < stamps.lowerBound
-        ? stamps : stamp < stamps.upperBound ? stamps.upperBound...stamps.upperBound : nil
-    }
-    echoed = stamp
-    if let questions, stamp >= questions.lowerBound { health = .answering }
-    questions = questions.flatMap(remaining)
-    unconfirmed = unconfirmed.flatMap(remaining)
+  private func noteRestart() {
+    (has, listing, echoed, introduction) = (VersionVector(), nil, nil, nil)
+    (outflow, inflow) = (Outflow(), Inflow())
+  }
+
+  private func note(_ echo: GossipMessage.Echo, at now: Instant) {
+    guard let lastSent, echo.stamp <= lastSent else { return }
+    echoed = echo.stamp
+    if let held = echo.held, !wasReadLate { timing.add(max(now - echo.stamp - held, .zero), at: now) }
+    outflow.noteEcho(of: echo.stamp, roundTrip: timing.roundTrip, at: now)
+    guard let asked = questions, echo.stamp >= asked.lowerBound else { return }
+    health = .answering
+    questions = echo.stamp < asked.upperBound ? asked.upperBound...asked.upperBound : nil
   }
 }

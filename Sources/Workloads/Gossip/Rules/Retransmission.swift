@@ -6,79 +6,98 @@ final class Retransmission {
   private static let probesPerTick = 8
   private static let longestProbeInterval = Duration.seconds(1)
 
+  private let options: Gossip.Options
+  /// The link from whose timing a new link starts: the hub, or the latest to be heard if this node is the hub.
+  var typicalLink: Peer?
   private var lastWave: (size: Int, time: Instant)?
   private var lastProbe: Instant?
   /// The entries that have had time to spread, and those that will count as old next.
   private(set) var oldEntries = VersionVector()
   private var aging = (entries: VersionVector(), since: Instant.zero)
 
+  init(options: Gossip.Options) { self.options = options }
+
   /// Marks the links whose answers are long overdue, and returns them.
-  func markSilentLinks(_ delegation: Delegation, _ pacing: Pacing, at now: Instant) -> [Peer] {
+  func markSilentLinks(_ delegation: Delegation, at now: Instant) -> [Peer] {
     let silent = delegation.links.filter { link in
       guard link.health != .silent, let asked = link.questions?.lowerBound else { return false }
-      if link === delegation.hub, Watch.hasFailed(link, pacing, at: now) { return true }
-      let isAlive = link.heard.map { $0 > asked || link.roundTrips == nil } ?? false
-      return now - asked >= pacing.patience * (isAlive ? 2 : 1)
+      if link === delegation.hub, Watch.hasFailed(link, options, at: now) { return true }
+      let isAlive = link.heard.map { $0 > asked || link.timing.roundTrip == nil } ?? false
+      return now - asked >= link.timing.patience * (isAlive ? 2 : 1)
     }
     for link in silent { link.health = .silent }
     return silent
   }
 
   /// The links that get their unconfirmed entries now, with a request to answer.
-  func takeDue(_ delegation: Delegation, _ log: GossipLog, _ pacing: Pacing, at now: Instant) -> [Peer] {
-    if now - aging.since >= pacing.options.window + .seconds(1) {
+  func takeDue(_ delegation: Delegation, _ log: GossipLog, at now: Instant) -> [Peer] {
+    if now - aging.since >= options.window + .seconds(1) {
       (oldEntries, aging) = (aging.entries, (log.versions, now))
     }
+    let untried = delegation.links.filter { !$0.isUsable && $0.questions == nil && $0.hasWork(log) }
+    if let typical = typicalLink?.timing {
+      for link in untried { link.timing.start(from: typical) }
+      for link in delegation.links where link.timing.roundTrip == nil { link.timing.start(from: typical) }
+    }
+    return overdueLinks(delegation, log, at: now) + takeWave(of: untried, at: now)
+      + takeProbes(delegation, at: now)
+  }
+
+  private func overdueLinks(_ delegation: Delegation, _ log: GossipLog, at now: Instant) -> [Peer] {
     var blindRetries = 0
-    let overdue = delegation.links.filter { link in
+    return delegation.links.filter { link in
       guard link.isUsable else { return false }
       guard let first = link.questions?.lowerBound else {
-        return link === delegation.hub && link.hasWork(log) && Watch.isOverdue(link, log, pacing, at: now)
+        return link === delegation.hub && link.hasWork(log) && Watch.isOverdue(link, log, options, at: now)
       }
       let last = max(first, link.lastRetry ?? first)
-      guard now - last >= max(pacing.timeout, (last - first) * 2) else { return false }
+      guard now - last >= max(link.timing.timeout, (last - first) * 2) else { return false }
       // Unless a later message has been answered, this one may wait in a queue, which retries would lengthen.
-      if pacing.latestEcho ?? last > last { return true }
+      if delegation.links.contains(where: { $0.hasEchoed(last + .microseconds(1)) }) { return true }
       blindRetries += 1
       return blindRetries <= Self.blindRetriesPerTick
     }
-    let untried = delegation.links.filter { !$0.isUsable && $0.questions == nil && $0.hasWork(log) }
-    return overdue + takeWave(of: untried, pacing, at: now) + takeProbes(delegation, pacing, at: now)
   }
 
   /// The new links to ask: four, then sixteen, and so on. One answer from a low rank makes further questions unnecessary.
-  private func takeWave(of untried: [Peer], _ pacing: Pacing, at now: Instant) -> [Peer] {
-    if untried.isEmpty { lastWave = nil }
-    guard !untried.isEmpty, lastWave.map({ now - $0.time >= pacing.slack }) ?? true else { return [] }
-    let wave = Array(untried.prefix(pacing.isCongested ? 2 : 4 * (lastWave?.size ?? 1)))
+  private func takeWave(of untried: [Peer], at now: Instant) -> [Peer] {
+    guard let timing = untried.first?.timing else {
+      lastWave = nil
+      return []
+    }
+    if let lastWave, now - lastWave.time < timing.slack { return [] }
+    let wave = Array(untried.prefix(timing.isCongested ? 2 : 4 * (lastWave?.size ?? 1)))
     lastWave = (wave.count, now)
     return wave
   }
 
-  /// The silent links to probe. The longer a link has been silent, the longer the pause.
-  private func takeProbes(_ delegation: Delegation, _ pacing: Pacing, at now: Instant) -> [Peer] {
-    let shortestPause = max(pacing.options.maximumRetryInterval, pacing.patience)
-    func pause(since asked: Instant) -> Duration {
-      max(shortestPause, min((now - asked) / 16, Self.longestProbeInterval))
-    }
-    var due: [(link: Peer, asked: ClosedRange<Instant>)] = []
-    for link in delegation.links where link.health == .silent {
-      guard let asked = link.questions else { continue }
-      if now - asked.upperBound >= pause(since: asked.lowerBound) { due.append((link, asked)) }
-    }
-    due.sort { $0.asked.upperBound < $1.asked.upperBound }
-    guard let (link, asked) = due.first else { return [] }
-    if delegation.hub == nil, !pacing.isCongested, delegation.links.contains(where: \.isUsable) {
-      return due.prefix(Self.probesPerTick).map(\.link)
-    }
-    // Many nodes may be doing the same: all links of a hub, or all nodes of an overloaded network.
-    let share = min((now - asked.lowerBound) / 2, Self.longestProbeInterval * delegation.peers.count)
-    let wait = max(pause(since: asked.lowerBound), delegation.hub == nil ? .zero : share)
-    // A link whose silence has doubled need not wait its turn: it may be the only way to a peer, and have lost a message.
-    let doubled = due.first { now - $0.asked.upperBound >= $0.asked.upperBound - $0.asked.lowerBound }
-    let early: Peer? = delegation.hub == nil || pacing.isCongested ? nil : doubled?.link
-    if early == nil, let lastProbe, now - lastProbe < wait { return [] }
+  // MARK: Probes
+
+  /// The silent links to probe, those first that have waited longest.
+  ///
+  /// A hub probes for all its followers. Other nodes probe one link at a time, because many may be doing the same.
+  private func takeProbes(_ delegation: Delegation, at now: Instant) -> [Peer] {
+    guard !delegation.unreached.isEmpty else { return [] }
+    let due: [Peer] = delegation.links.filter { link in
+      link.health == .silent && now - link.lastQuestion >= probeInterval(of: link, delegation)
+    }.sorted { $0.lastQuestion < $1.lastQuestion }
+    guard let first = due.first else { return [] }
+
+    let isInTouch: Bool = delegation.links.contains { $0.isUsable && !$0.timing.isCongested }
+    if isInTouch { return Array(due.prefix(delegation.hub == nil ? Self.probesPerTick : 1)) }
+    if let lastProbe, now - lastProbe < probeInterval(of: first, delegation) { return [] }
     lastProbe = now
-    return [early ?? link]
+    return [first]
+  }
+
+  /// It grows slowly at a hub. At a follower, which only looks for a detour, it doubles until all followers together send
+  /// one probe per second.
+  private func probeInterval(of link: Peer, _ delegation: Delegation) -> Duration {
+    let silence: Duration = link.questions.map { $0.upperBound - $0.lowerBound } ?? .zero
+    let backoff: Duration =
+      delegation.hub == nil
+      ? min(silence / 16, Self.longestProbeInterval)
+      : min(silence, Self.longestProbeInterval * (delegation.peers.count * delegation.unreached.count))
+    return max(options.maximumRetryInterval, link.timing.patience, backoff)
   }
 }

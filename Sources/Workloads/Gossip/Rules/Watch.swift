@@ -13,17 +13,17 @@ enum Watch {
   }
 
   /// Whether a promised round is so late that waiting for the answer to a question would only delay all entries.
-  static func hasFailed(_ hub: Peer, _ pacing: Pacing, at now: Instant) -> Bool {
-    pacing.isSteady && !pacing.isFast && hub.hasPromisedRound
-      && lateness(of: hub, at: now) >= pacing.tolerance + pacing.options.tick
+  static func hasFailed(_ hub: Peer, _ options: Gossip.Options, at now: Instant) -> Bool {
+    hub.timing.isSteady && !hub.timing.isFast && hub.hasPromisedRound
+      && lateness(of: hub, at: now) >= hub.timing.tolerance + options.tick
   }
 
   /// Whether a hub that has work should have confirmed a batch, or have sent a round, by now.
-  static func isOverdue(_ hub: Peer, _ log: GossipLog, _ pacing: Pacing, at now: Instant) -> Bool {
-    let batch: Instant = hub.unconfirmed?.lowerBound ?? now
-    if now - batch >= pacing.lead(to: hub) + pacing.tolerance { return true }
+  static func isOverdue(_ hub: Peer, _ log: GossipLog, _ options: Gossip.Options, at now: Instant) -> Bool {
+    let batch: Instant = hub.outflow.oldestUnconfirmed ?? now
+    if now - batch >= hub.lead(options) + hub.timing.tolerance { return true }
     // An idle hub owes nothing before it gets the batch.
-    return (hub.isPending || !hub.lacks(log)) && lateness(of: hub, at: now) >= pacing.tolerance
+    return (hub.isPending || !hub.lacks(log)) && lateness(of: hub, at: now) >= hub.timing.tolerance
   }
 
   private static func lateness(of hub: Peer, at now: Instant) -> Duration {

@@ -1,8 +1,8 @@
 import EddyNode
 
-/// A part of the text of a long message, or of a backlog.
+/// A part of the text of a long message.
 ///
-///     {"type": "gossip", "part": [900000, 17, 420], "end": 256, "data": "ImhhcyI6W1sxNjks"}
+///     {"type": "gossip", "part": [900000, 17, 420], "data": "ImhhcyI6W1sxNjks"}
 struct Part {
   /// The bytes of the fields beside the data, at most.
   static let overhead = 80
@@ -10,7 +10,7 @@ struct Part {
   var id: Int
   var index: Int
   var count: Int
-  /// Of a backlog: the number of parts that have been sent by the end of this burst.
+  /// In a ``LegacyPull``: the number of parts that have been sent by the end of this burst.
   var end: Int?
   var data: [UInt8]
 }
@@ -27,35 +27,6 @@ extension Part {
 
   func write(to body: inout JSONWriter) {
     body.field("part", [id, index, count])
-    if let end { body.field("end", end) }
     body.field("data", data.base64)
-  }
-}
-
-/// A request for parts of a backlog. The first one comes with its sender's vector.
-///
-///     {"type": "gossip", "pull": [169, 900000, 256], "again": [17]}
-struct PullRequest {
-  /// The process that has offered the backlog.
-  var incarnation: Int
-  /// The requester chooses it; a later backlog has a greater one.
-  var id: Int
-  /// The first part that has not been sent yet.
-  var next: Int
-  /// The lost parts before it.
-  var missing: [Int]
-}
-
-extension PullRequest {
-  init(_ message: Message) throws(RPCError) {
-    let numbers = try message.integers(
-      "pull", in: [Origin.incarnations, GossipLog.numbers, GossipLog.numbers])
-    let missing = message.contains("again") ? try message.value("again", as: [Int].self) : []
-    self.init(incarnation: numbers[0], id: numbers[1], next: numbers[2], missing: missing)
-  }
-
-  func write(to body: inout JSONWriter) {
-    body.field("pull", [incarnation, id, next])
-    if !missing.isEmpty { body.field("again", missing) }
   }
 }

@@ -28,10 +28,17 @@ extension Message {
     try array(areForgotten ? "forgotten" : "entries") { reader throws(JSONError) in
       try reader.beginArray()
       let numbers = try reader.readNextIntegers(areForgotten ? 4 : 3)
+      let origin = Origin(node: numbers[0], incarnation: numbers[1])
+      if areForgotten {
+        // Version 0.4.0 and its journals do not name the successors.
+        var successors: Successors = .anyOrigin
+        while try reader.nextElement() {
+          successors = Successors(rawValue: try reader.readInt()) ?? .anyOrigin
+        }
+        return GossipLog.Run(origin: origin, first: numbers[2], count: numbers[3], successors: successors)
+      }
       var values: [RawJSON] = []
       while try reader.nextElement() { values.append(try reader.readRaw()) }
-      let origin = Origin(node: numbers[0], incarnation: numbers[1])
-      if areForgotten { return GossipLog.Run(origin: origin, first: numbers[2], count: numbers[3]) }
       return GossipLog.Run(origin: origin, first: numbers[2], count: values.count, values: values)
     }
   }
@@ -52,6 +59,7 @@ extension GossipLog.Run: JSONEncodable {
       list.value(origin.incarnation)
       list.value(first)
       if isForgotten { list.value(count) }
+      if isForgotten, successors != .anyOrigin { list.value(successors.rawValue) }
       for value in values { list.value(value) }
     }
   }

@@ -2,76 +2,98 @@ import EddyNode
 
 /// A version vector in a message.
 ///
-/// Every restart leaves a dead origin behind, whose count no longer changes. If there are many, a checksum replaces them while
-/// the peer's checksum is the same.
-struct VectorListing: Equatable {
-  /// Three numbers per origin: its node, its incarnation and its count.
-  var numbers: [Int] = []
-  var checksum: Int?
-  /// Whether the checksum replaces the dead origins.
-  var isAbridged = false
+/// The names of origins are long, and every restart adds one. So a node repeats them only until the peer has echoed them.
+enum VectorListing: Equatable {
+  /// Three numbers per origin: its node, its name and its count. A node's active origin is its last.
+  case full([Int])
+  /// The counts of the active origins, by node. Everything else is as in the sender's latest full listing.
+  case counts([Int])
+  /// Version 0.4.0 has abridged it for an earlier process of this node.
+  case unreadable
 
-  init(of log: GossipLog, for peer: Peer? = nil) {
-    checksum = Self.checksum(of: log)
-    isAbridged = checksum != nil && checksum == peer?.checksum
-    numbers.reserveCapacity(3 * log.latest.count)
+  /// A vector by the local indices of a log, with the sender's active origins.
+  struct Resolved {
+    var vector = VersionVector()
+    var active: [Int] = []
+  }
+
+  init(of log: GossipLog) { self = .full(Self.numbers(of: log)) }
+
+  init(countsOf log: GossipLog) {
+    var counts: [Int] = []
+    counts.reserveCapacity(log.active.count)
+    for case let origin? in log.active { counts.append(log.versions[origin]) }
+    self = .counts(counts)
+  }
+
+  static func numbers(of log: GossipLog) -> [Int] {
+    var numbers: [Int] = []
+    numbers.reserveCapacity(3 * log.origins.count)
     func list(_ index: Int) {
       guard log.versions[index] > 0 else { return }
       numbers.append(log.origins[index].node)
       numbers.append(log.origins[index].incarnation)
       numbers.append(log.versions[index])
     }
-    for case let index? in log.latest { list(index) }
-    if !isAbridged { log.dead.forEach(list) }
+    for (index, origin) in log.origins.enumerated() where log.active[origin.node] != index { list(index) }
+    for case let index? in log.active { list(index) }
+    return numbers
   }
 
-  /// The vector by the local indices of a log; nil if the checksum stands for other origins than the log has.
-  func resolve(in log: inout GossipLog) -> VersionVector? {
-    var vector = VersionVector(capacity: log.origins.count)
-    if isAbridged {
-      guard checksum == Self.checksum(of: log) else { return nil }
-      for index in log.dead { vector.raise(index, to: log.versions[index]) }
+  /// About the bytes that it takes.
+  var length: Int {
+    switch self {
+    case .full(let numbers): numbers.count * 8
+    case .counts(let counts): counts.count * 6
+    case .unreadable: 0
     }
-    for start in stride(from: 0, to: numbers.count, by: 3) {
-      vector.raise(log.index(of: origin(at: start)), to: numbers[start + 2])
-    }
-    return vector
   }
 
-  private func origin(at start: Int) -> Origin {
-    Origin(node: numbers[start], incarnation: numbers[start + 1])
-  }
-
-  /// A hash of the dead origins and their counts, in any order; nil if they are few.
-  private static func checksum(of log: GossipLog) -> Int? {
-    guard log.dead.count > 8 else { return nil }
-    func mix(_ hash: UInt64, _ number: Int) -> UInt64 {
-      let product = ((hash ^ UInt64(number)) &+ 1).multipliedFullWidth(by: 0x9E37_79B9_7F4A_7C15)
-      return product.high ^ product.low
+  /// - Parameter previous: The sender's previous listing; nil if it is not known. Counts alone then give nil.
+  func resolve(in log: inout GossipLog, after previous: Resolved? = nil) -> Resolved? {
+    switch self {
+    case .full(let numbers):
+      var vector = VersionVector(capacity: log.origins.count)
+      var active: [Int?] = Array(repeating: nil, count: log.active.count)
+      for start in stride(from: 0, to: numbers.count, by: 3) {
+        let origin: Int = log.index(of: Origin(node: numbers[start], incarnation: numbers[start + 1]))
+        vector.raise(origin, to: numbers[start + 2])
+        while active.count <= numbers[start] { active.append(nil) }
+        active[numbers[start]] = origin
+      }
+      return Resolved(vector: vector, active: active.compactMap { $0 })
+    case .counts(let counts):
+      guard var next = previous, next.active.count == counts.count else { return nil }
+      for (origin, count) in zip(next.active, counts) { next.vector.raise(origin, to: count) }
+      return next
+    case .unreadable: return nil
     }
-    var sum: UInt64 = 0
-    for index in log.dead where log.versions[index] > 0 {
-      let origin = log.origins[index]
-      sum &+= mix(mix(mix(0, log.versions[index]), origin.incarnation), origin.node)
-    }
-    // A network may read numbers as doubles.
-    return Int(sum >> 11)
   }
 
   init(_ message: Message, nodes: Int) throws(RPCError) {
-    numbers = try message.value("has", as: [Int].self)
-    checksum = try message.optionalInteger("checksum")
-    isAbridged = checksum != nil && message.contains("abridged")
-    for start in stride(from: 0, to: numbers.count, by: 3) {
-      guard start + 2 < numbers.count, origin(at: start).isValid(nodes: nodes),
-        GossipLog.numbers.contains(numbers[start + 2])
-      else { throw Message.outOfRange("has") }
+    if message.contains("counts") {
+      let counts: [Int] = try message.value("counts", as: [Int].self)
+      guard counts.allSatisfy(GossipLog.numbers.contains) else { throw Message.outOfRange("counts") }
+      self = .counts(counts)
+    } else {
+      self =
+        message.contains("abridged")
+        ? .unreadable : .full(try Self.numbers(in: "has", of: message, nodes: nodes))
     }
   }
 
+  static func numbers(in field: String, of message: Message, nodes: Int) throws(RPCError) -> [Int] {
+    let numbers: [Int] = try message.value(field, as: [Int].self)
+    for start in stride(from: 0, to: numbers.count, by: 3) {
+      guard start + 2 < numbers.count, GossipLog.numbers.contains(numbers[start + 2]),
+        Origin(node: numbers[start], incarnation: numbers[start + 1]).isValid(nodes: nodes)
+      else { throw Message.outOfRange(field) }
+    }
+    return numbers
+  }
+
   func write(to body: inout JSONWriter) {
-    body.field("has", numbers)
-    if let checksum { body.field("checksum", checksum) }
-    if isAbridged { body.field("abridged", true) }
+    if case .full(let numbers) = self { body.field("has", numbers) }
+    if case .counts(let counts) = self { body.field("counts", counts) }
   }
 }

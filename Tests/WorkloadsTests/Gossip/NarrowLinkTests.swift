@@ -1,0 +1,177 @@
+import EddyNetwork
+import EddyNode
+import EddySimulation
+import EddyTiming
+import EddyWorkloads
+import Expectations
+import Skipping
+import TestThreads
+import Testing
+
+extension Simulation {
+  fileprivate func write(_ value: JSONValue, to key: JSONValue, at node: Int) {
+    post(nodes[node], "txn", ["txn": [["w", key, value]]])
+  }
+
+  fileprivate func read(_ key: JSONValue, at node: Int) throws -> JSONValue {
+    try #require(request(nodes[node], "txn", ["txn": [["r", key, nil]]])["txn"]?[0]?[2])
+  }
+
+  /// The time until a node has a value for the key.
+  fileprivate func wait(for key: JSONValue, at node: Int) throws -> Duration {
+    let start = now
+    while try read(key, at: node) == .null, now - start < .seconds(60) { advance(by: .milliseconds(100)) }
+    return now - start
+  }
+}
+
+/// Backlogs of txn-rw-register, the workload whose entries are long and supersede each other.
+@Suite(.threaded) struct NarrowLinkTests {
+  struct Backlog: Sendable {
+    static let bytes = 400_000
+    var nodes = 3
+    var receiver = 2
+    var isRestarted = true
+    var kilobits = 1000
+    var valueLength = 10_000
+    var latency = Latency(mean: 5)
+    var line: Int?
+    /// Whether another node has overwritten an early write.
+    var hasOverwrite = false
+
+    var lastKey: JSONValue { JSONValue(Self.bytes / valueLength - 1) }
+
+    /// A cluster in which the receiver has just returned, and lacks what n1 has written.
+    func begin() -> Simulation {
+      let cluster = Simulation(nodes: nodes, seed: 1, latency: latency, maximumLineLength: line) {
+        TxnRegister()
+      }
+      cluster.advance(by: .seconds(3))
+      if isRestarted { cluster.kill(receiver) } else { cluster.partition([[receiver]]) }
+      for key in 0..<Self.bytes / valueLength {
+        cluster.write(longValue(key, length: valueLength), to: JSONValue(key), at: 1)
+      }
+      cluster.advance(by: .seconds(5))
+      if hasOverwrite { cluster.write(1, to: 0, at: 2 - receiver) }
+      cluster.advance(by: .seconds(5))
+      cluster.limitBandwidth(to: kilobits * 1000)
+      if isRestarted { cluster.restart(receiver) } else { cluster.heal() }
+      return cluster
+    }
+  }
+
+  @Test(arguments: [Backlog(), Backlog(nodes: 5, receiver: 0, hasOverwrite: true)])
+  func `a backlog costs at most two and a half times its size, and fills the link`(backlog: Backlog) throws {
+    let cluster = backlog.begin()
+    let traffic = try cluster.traffic {
+      let transmission = Duration.milliseconds(Backlog.bytes * 8 / backlog.kilobits)
+      let time = try cluster.wait(for: backlog.lastKey, at: backlog.receiver)
+      #expect(time < transmission * 2 + .seconds(3) + .milliseconds(backlog.latency.mean * 20))
+      cluster.advance(by: .seconds(10))
+    }
+    let bytes = traffic.reduce(0) { $0 + $1.line.count }
+    #expect(bytes <= Backlog.bytes * 5 / 2)
+    expectEqual(cluster.traffic { cluster.advance(by: .seconds(10)) }.count, 0)
+  }
+
+  @Test(arguments: [(0, 2), (3, 2), (2, 3)])
+  func `a new write does not wait for another node's backlog`(writer: Int, reader: Int) throws {
+    let backlog = Backlog(nodes: 4, kilobits: 500)
+    let cluster = backlog.begin()
+    cluster.advance(by: .seconds(2))
+    for value: JSONValue in [1, 2, 3] { cluster.write(value, to: "new", at: writer) }
+    let time = try cluster.wait(for: "new", at: reader)
+    #expect(time <= .milliseconds(1250))
+    try expectEqual(cluster.read(backlog.lastKey, at: 2), .null)
+  }
+
+  @Test(arguments: [false, true]) func `another peer takes over from a sender that dies`(hasOverwrite: Bool)
+    throws
+  {
+    let backlog = Backlog(nodes: 4, receiver: 0, hasOverwrite: hasOverwrite)
+    let cluster = backlog.begin()
+    let traffic = cluster.traffic { cluster.advance(by: .seconds(2)) }
+    let sender = try #require(traffic.last { $0.line.count > backlog.valueLength }).source
+    cluster.kill(try #require(cluster.nodes.firstIndex(of: sender)))
+    #expect(try cluster.wait(for: backlog.lastKey, at: 0) < .seconds(8))
+  }
+
+  @Test func `another peer gets its turn if the first sender is slow`() throws {
+    let node = ScriptedNode(Broadcast(), place: 0, of: 3)
+    let (slow, other) = (ScriptedPeer("n1"), ScriptedPeer("n2"))
+    let isSkipping = try (0..<8).map { number in
+      slow.say(
+        ["has": [1, 7, 1000], "more": 9, "entries": [[1, 7, JSONValue(number), JSONValue(number)]]], to: node)
+      node.advance(by: .milliseconds(500))
+      while node.take("gossip") != nil {}
+      other.say(["has": [1, 7, 1000], "more": 9, "ask": true], to: node)
+      return try #require(node.take("gossip")).contains("skip")
+    }
+    expectEqual([isSkipping[1], isSkipping[6]], [true, false])
+  }
+
+  @Test func `a hub takes the backlogs of all nodes side by side`() throws {
+    let cluster = Simulation(nodes: 6, seed: 1, maximumLineLength: 4096) { TxnRegister() }
+    cluster.advance(by: .seconds(4))
+    for step in 0..<12 {
+      for writer in 1..<6 {
+        for key in 0..<6 {
+          cluster.write(longValue(0, length: 3000), to: .string("\(writer)/\(key)"), at: writer)
+        }
+        cluster.write(1, to: JSONValue(100 * writer + step), at: writer)
+        if step >= 6 { try expectEqual(cluster.read(JSONValue(100 * writer + step - 6), at: 0), 1) }
+      }
+      cluster.advance(by: .milliseconds(200))
+    }
+  }
+
+  @Test func `keys that are overwritten faster than the link carries them still arrive`() throws {
+    let cluster = Simulation(nodes: 2, seed: 1, latency: Latency(mean: 5)) { TxnRegister() }
+    cluster.advance(by: .seconds(3))
+    cluster.limitBandwidth(to: 200_000)
+    var seen: Set<JSONValue> = []
+    for step in 0..<400 {
+      cluster.write(longValue(step, length: 3000), to: JSONValue(step % 16), at: 0)
+      cluster.advance(by: .milliseconds(50))
+      if step > 100, step % 10 == 0 { seen.insert(try cluster.read(0, at: 1)) }
+    }
+    #expect(seen.count >= 3)
+  }
+
+  @Test func `a request is served while a long message is being delivered`() throws {
+    let node = ScriptedNode(Broadcast())
+    let values = (0..<10_000).map { JSONValue($0) }
+    ScriptedPeer("n1").say(["has": [1, 7, 10_000], "entries": [.array([1, 7, 0] + values)]], to: node)
+    node.receive("read")
+    #expect(try #require(node.take("read_ok")).value("messages").listed.count < 5000)
+    node.advance(by: .zero)
+    node.receive("read")
+    try expectEqual(node.take("read_ok")?.value("messages"), .array(values))
+  }
+
+  @Test func `a stop does not send what the peers have`() throws {
+    let cluster = Backlog().begin()
+    cluster.advance(by: .seconds(10))
+    cluster.write(1, to: "last", at: 1)
+    let traffic = cluster.traffic { cluster.stop(1) }
+    #expect(traffic.allSatisfy { $0.line.count < 1000 })
+    try expectEqual(cluster.read("last", at: 0), 1)
+  }
+
+  @Suite(.long) struct Long {
+    @Test(arguments: [
+      Backlog(kilobits: 100), Backlog(kilobits: 100_000), Backlog(nodes: 9, isRestarted: false),
+      Backlog(nodes: 9, receiver: 0, isRestarted: false), Backlog(nodes: 25, receiver: 0, kilobits: 4000),
+      Backlog(nodes: 5, receiver: 0, valueLength: 400_000), Backlog(nodes: 5, valueLength: 200_000),
+      Backlog(valueLength: 200, line: 1024), Backlog(valueLength: 1500, line: 2048),
+      Backlog(nodes: 5, kilobits: 200, hasOverwrite: true), Backlog(latency: Latency(mean: 400)),
+      Backlog(
+        nodes: 5, valueLength: 1000, latency: Latency(mean: 100, distribution: .exponential), line: 4096),
+    ])
+    func `a backlog costs at most two and a half times its size, and fills the link`(backlog: Backlog) throws
+    {
+      try NarrowLinkTests().`a backlog costs at most two and a half times its size, and fills the link`(
+        backlog: backlog)
+    }
+  }
+}
