@@ -58,6 +58,18 @@ raft-lab-tests: build
 design-tests: build
 	$(with_programs) python3 Tests/Designs/run.py --quick $(ARGS)
 
+## upgrade-tests: upgrades clusters of eddy-node 0.4.0 one node at a time; builds that version from the git history
+PREVIOUS      = $(SCRATCH)/eddy-0.4.0
+PREVIOUS_NODE = $(PREVIOUS)/.build/release/eddy-node
+.PHONY: upgrade-tests
+upgrade-tests: build-node $(PREVIOUS_NODE)
+	python3 Tests/Upgrade/run.py $(PREVIOUS_NODE) $(NODE)
+
+$(PREVIOUS_NODE):
+	mkdir -p $(PREVIOUS)
+	git archive a5f488105591d687f30862e9ad9ec08e9c5b7e86 | tar -x -C $(PREVIOUS)
+	$(MAKE) -C $(PREVIOUS) build-node SCRATCH=.build
+
 ## bug-tests: checks that one known seed per fault mechanism still finds its bug in Benchmarks/Bugs
 .PHONY: bug-tests
 bug-tests: build
