@@ -287,6 +287,7 @@ test("built-in gossip is labelled with its entries and no other number", () => {
   assert.equal(gossipLabel({ ...state, forgotten: [[0, 169, 0, 1]] }), "gossip");
   assert.equal(gossipLabel(state), "gossip");
   assert.equal(gossipLabel({ ...state, entries: [[0, 2, 0, 36, 37], [1, 2, 0, 38]] }), "gossip 36, 37, 38");
+  assert.equal(gossipLabel({ incarnation: 169, at: 0, counts: [1], entries: [[0, 2, 0, 36]] }), "gossip 36");
   assert.equal(gossipLabel({ push: true, entries: [[0, 2, 0, 37]] }), "gossip 37");
 });
 

@@ -51,8 +51,10 @@ final class ReportPage {
 
   /// The sections in order: what happened, then statistics. The values of a failed run are evidence for its anomalies.
   private var sections: [(inout Markup) -> Void] {
-    var all: [(inout Markup) -> Void] = [writeAnomalies, writeMergedLog, writeAssertions, writeCommands]
+    var all: [(inout Markup) -> Void] = [writeAnomalies, writeAssertions, writeCommands]
     all += verdict.style == "invalid" ? [writeValues, writeWalk] : [writeWalk, writeValues]
+    // The log of a valid workload explains nothing, so it follows the diagram.
+    all.insert(writeMergedLog, at: verdict.style == "valid" && report.hasClients ? all.count : 1)
     all += [
       writeRerun, writeOverTime, writeMessages, writeTables, writeFaults, writeDisks, writeOptions, writeLogs,
     ]
