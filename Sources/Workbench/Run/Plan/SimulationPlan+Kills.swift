@@ -1,6 +1,6 @@
 import EddyHistory
 
-// Plans with milder faults. A failure that stays with kills instead of power losses does not come from what disks lose.
+// Plans with milder faults. They show which part of a fault a failure needs.
 
 extension SimulationPlan {
   /// The same run, except that power losses discard no writes. Hosts still reboot. No command replays it.
