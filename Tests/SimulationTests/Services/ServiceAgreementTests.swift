@@ -50,13 +50,13 @@ import Testing
       "time-limit": "40",
     ])
     let hosts = FakeHosts(shop.services, shop.project.programs)
-    let driver = ServiceDriver(shop.project.test, plan.options, hosts)
+    let driver = ServiceDriver(shop.project.test, plan, hosts)
     let run = TestRun(plan.options, driver: driver)
     let names = shop.services.map(\.name)
     var (problems, steps, listings) = ([String](), 0, 0)
     hosts.didAdvance = { [unowned hosts, unowned driver, unowned run] in
       steps += 1
-      for (node, state) in driver.states.enumerated() {
+      for (node, state) in driver.project.states.enumerated() {
         let status = hosts.isUp(node) ? hosts.pausedNodes.contains(node) ? "paused" : "running" : nil
         let isHeldDown = run.activeRecords.contains { $0.fault.endsNodes && $0.victims.contains(names[node]) }
         let agreements = [
@@ -84,7 +84,8 @@ import Testing
     }
     SimulatedRun(run, conditions: plan.conditions, nodes: hosts).runToEnd()
     #expect(problems.isEmpty && listings > 0 && run.phase == .finished, "seed \(seed): \(problems)")
-    #expect(!driver.isAnyStarting && !driver.states.contains(where: \.isReserved), "seed \(seed)")
+    #expect(
+      !driver.project.isAnyStarting && !driver.project.states.contains(where: \.isReserved), "seed \(seed)")
     expectEqual(run.history.faults.count, run.faultNumbers.count, "seed \(seed)")
     let hasGivenUp = run.evidence.items.contains { $0.name.hasPrefix("deployment") }
     #expect(!hasGivenUp, "seed \(seed)")

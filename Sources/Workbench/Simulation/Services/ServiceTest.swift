@@ -35,6 +35,11 @@ package struct ServiceTest {
     usesMessages = true
   }
 
+  var hasCommands: Bool { !composition.templates.isEmpty }
+
+  /// Whether the test does not begin as soon as all services are up.
+  var waitsAfterStart: Bool { awaitsSetup || isOnlySetup || hasCommands }
+
   /// The template that a seed draws, with its commands.
   func schedule(_ options: TestOptions) -> CommandSchedule? {
     var random = SeededGenerator(seed: options.seed ^ 0xC0_33A2D)
@@ -116,7 +121,7 @@ package struct ServiceTest {
     }
     project.setupJobs = composition.services.setupJobs
     let kinds = Set(composition.templates.flatMap(\.commands).map(\.kind))
-    project.hasCommands = !composition.templates.isEmpty
+    project.hasCommands = hasCommands
     project.isSuite =
       kinds.contains(.singletonDriver) && kinds.isDisjoint(with: [.parallelDriver, .serialDriver])
     project.hasFinalCommand = !kinds.isDisjoint(with: [.eventually, .finally])
@@ -132,29 +137,28 @@ extension SimulationPlan {
   package func run(_ test: ServiceTest, on hosts: any ServiceHosts, watch: ((String?) -> Bool)? = nil)
     -> SimulationOutcome
   {
-    let driver = ServiceDriver(test, options, hosts)
-    driver.watch = watch
-    driver.awaitedFailures = conditions.awaitedFailures
+    let driver = ServiceDriver(test, self, hosts, watch: watch)
+    let project: RunningProject = driver.project
     let run = TestRun(options, driver: driver)
     let cluster = SimulatedRun(run, conditions: conditions, nodes: hosts)
     cluster.runToEnd()
-    driver.addEvidence()
+    project.addEvidence()
     if losesPower || disks?.faultNames.isEmpty == false {
       run.evidence.warnings += test.warningsOnSharedVolumes
     }
     test.locateAssertions(in: &run.testRecord)
     var outcome = SimulationOutcome(plan: self, cluster, checker: CheckerRegistry.checker(options))
     // A service that the test never started has passed nothing.
-    for node in test.composition.onDemand where driver.states[node].startCount == 0 {
+    for node in test.composition.onDemand where project.states[node].startCount == 0 {
       let key = CheckTally(.service, id: options.nodes[node]).key
       outcome.results.checks.removeAll { $0.key == key }
     }
     test.locate(&outcome.results.checks)
-    outcome.notes = driver.notes
-    outcome.setupTime = driver.setupReporters.values.min()
+    outcome.notes = project.notes
+    outcome.setupTime = project.setupReporters.values.min()
     outcome.isTrial = test.isOnlySetup
-    outcome.unmetNeed = driver.unmetNeed
-    if let call = driver.unmetNeed?.call {
+    outcome.unmetNeed = project.calls.unmetNeed
+    if let call = project.calls.unmetNeed?.call {
       outcome.results = outcome.results.ofInterruptedRun(because: "It ended at \(call).")
     }
     return outcome

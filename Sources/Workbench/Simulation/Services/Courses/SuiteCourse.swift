@@ -8,12 +8,12 @@ extension SuiteScene {
   package static let outageTime: Duration = .seconds(20)
 }
 
-/// The course of a run of `--suite` after its setup. The driver's deadline is that of the current step.
+/// The course of a run of `--suite` after its setup.
 ///
 ///     test pass, with the fault and the hold → wait → recovery passes, until one succeeds
 ///
 /// It only records the passes. What they mean follows from a comparison with other runs.
-final class SuiteCourse {
+final class SuiteCourse: Course {
   private enum Step {
     case running(CommandRun.Pass)
     /// The suite's time stands still. Its pass has this much time left.
@@ -36,94 +36,99 @@ final class SuiteCourse {
 
   private let scene: SuiteScene
   private let command: TestTemplate.Command
-  private unowned let driver: ServiceDriver
+  unowned let project: RunningProject
   private var step = Step.running(.test)
   /// Nil unless the fault is active.
-  private(set) var endOfFault: Instant?
+  private var endOfFault: Instant?
+  /// That of the current step.
+  private var deadline: Instant = .zero
 
-  private var run: TestRun { driver.run }
-  private var now: Instant { driver.now }
-
-  init(_ scene: SuiteScene, _ command: TestTemplate.Command, _ driver: ServiceDriver) {
+  init(_ scene: SuiteScene, _ command: TestTemplate.Command, _ project: RunningProject) {
     self.scene = scene
     self.command = command
-    self.driver = driver
+    self.project = project
   }
 
-  func begin() -> Bool {
+  func begin() -> CourseStep {
     if case .outage(let name, let isPartition)? = scene.fault {
       inject(
         isPartition ? isolation(of: name) : FaultRecord(.kill, victims: [name]), for: SuiteScene.outageTime)
     }
-    return start(.test)
+    if case .end = start(.test) { return .end }
+    return .next(self)
   }
 
-  /// Does what is due. Returns whether another step has begun.
-  func advance() -> Bool {
+  func nextDeadline(after last: Instant) -> Instant? { .earliest(deadline, endOfFault) }
+
+  func advance() -> CourseStep {
     if let end = endOfFault, now >= end {
       endOfFault = nil
       run.endSceneFault()
     }
     switch step {
-    case .running(let pass):
-      if driver.running.isEmpty { return follow(pass) }
-      if now >= driver.deadline { driver.kill(driver.running, as: .overdue) }
-      return false
+    case .running(let pass): return project.commands.awaitAll(until: deadline) ? follow(pass) : .wait
     case .held(let rest, let remaining):
-      guard endOfFault == nil, rest.advance() else { return false }
-      driver.hosts.setTimeFlow(.behind, of: command.service)
+      guard endOfFault == nil, advance(rest) else { return .wait }
+      hosts.setTimeFlow(.behind, of: command.service)
       return enter(.running(.test), until: now + remaining)
-    case .repeating: return now >= driver.deadline && start(.test)
+    case .repeating: return now >= deadline ? start(.test) : .wait
     case .waiting(let rest):
-      guard endOfFault == nil else { return false }
+      guard endOfFault == nil else { return .wait }
       if run.phase == .running {
         run.endFaults()
-        driver.endTestActions()
+        project.actions.end()
       }
-      guard rest.advance() else { return false }
-      return rest.failUnreadyServices() ? driver.end() : start(.recovery)
+      guard advance(rest) else { return .wait }
+      return rest.failUnreadyServices() ? .end : start(.recovery)
     }
   }
 
-  private func enter(_ next: Step, until deadline: Instant) -> Bool {
+  /// Returns whether the rest is over.
+  private func advance(_ rest: ServiceRest) -> Bool {
+    guard let next = rest.advance() else { return true }
+    deadline = next
+    return false
+  }
+
+  private func enter(_ next: Step, until deadline: Instant) -> CourseStep {
     step = next
-    driver.deadline = deadline
-    return true
+    self.deadline = deadline
+    return .again
   }
 
   // MARK: Passes
 
   private func count(_ pass: CommandRun.Pass) -> Int { run.testRecord.commands.count { $0.pass == pass } }
 
-  private func start(_ pass: CommandRun.Pass) -> Bool {
-    driver.startOrReport(command, as: pass)
-    if driver.running.isEmpty { return driver.end() }
-    let limit: Duration = scene.passLimit ?? ServiceDriver.singletonOvertime
+  private func start(_ pass: CommandRun.Pass) -> CourseStep {
+    project.commands.startOrReport(command, as: pass)
+    if project.commands.running.isEmpty { return .end }
+    let limit: Duration = scene.passLimit ?? TestCommands.singletonOvertime
     // A pass may wait for the end of an outage.
     return enter(.running(pass), until: (endOfFault ?? now) + limit)
   }
 
   /// Begins what comes after a pass.
-  private func follow(_ pass: CommandRun.Pass) -> Bool {
+  private func follow(_ pass: CommandRun.Pass) -> CourseStep {
     let ending: CommandRun.Ending? = run.testRecord.commands.last?.ending
     let hasPassed: Bool = ending == .exited(code: 0)
     let mayRepeat: Bool = count(pass) < Self.mostPasses
     if pass == .recovery {
       // Each further hour would cost minutes of CPU time.
       let isTooSlow: Bool = ending == .overdue && scene.passLimit == nil
-      return hasPassed || !mayRepeat || isTooSlow ? driver.end() : wait(Self.gap)
+      return hasPassed || !mayRepeat || isTooSlow ? .end : wait(Self.gap)
     }
-    if scene.fault == nil, !hasPassed { return driver.end() }
+    if scene.fault == nil, !hasPassed { return .end }
     if mayRepeat, let end = endOfFault, now + Self.gap < end {
       return enter(.repeating, until: now + Self.gap)
     }
-    driver.hosts.setTimeFlow(.normal, of: command.service)
+    hosts.setTimeFlow(.normal, of: command.service)
     return wait(Self.restTime + scene.extraWait)
   }
 
-  private func wait(_ time: Duration) -> Bool {
+  private func wait(_ time: Duration) -> CourseStep {
     let end: Instant = (endOfFault ?? now) + time
-    return enter(.waiting(ServiceRest(until: end, driver)), until: end)
+    return enter(.waiting(ServiceRest(until: end, project)), until: end)
   }
 
   // MARK: Faults
@@ -136,20 +141,20 @@ final class SuiteCourse {
     switch fault {
     case .reset(let message) where message == id:
       isLost = inject(FaultRecord(.reset), for: .milliseconds(1))
-      if isLost { driver.hosts.resetConnection(of: write) }
+      if isLost { hosts.resetConnection(of: write) }
     case .killReceiver(let message) where message == id:
       inject(FaultRecord(.kill, victims: [names[write.destination]]), for: Self.receiverDowntime)
     case .killSender(let message) where message == id:
       inject(FaultRecord(.kill, victims: [names[write.source]]), for: Self.senderDowntime)
     case .hold(let message) where message == id: break
     case .interrupt(let message) where message == id:
-      driver.kill(driver.running)
+      project.commands.kill(project.commands.running)
       return false
     default: return false
     }
-    driver.hosts.setTimeFlow(.stopped, of: command.service)
+    hosts.setTimeFlow(.stopped, of: command.service)
     let end: Instant = now + Self.restTime
-    _ = enter(.held(ServiceRest(until: end, driver), remaining: driver.deadline - now), until: end)
+    _ = enter(.held(ServiceRest(until: end, project), remaining: deadline - now), until: end)
     return isLost
   }
 

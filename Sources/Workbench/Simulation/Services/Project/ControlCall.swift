@@ -1,18 +1,6 @@
 import EddyHistory
 import EddyServices
 
-/// What a test has done with `eddy-ctl`, and what it waits for.
-struct ControlState {
-  /// The calls without a reply, in the order of their arrival.
-  var calls: [ControlCall] = []
-  /// The faults that `heal` ends.
-  var injected: [FaultRecord] = []
-  /// For each service that the test has stopped or paused, the test commands that may have done so.
-  var owners: [Int: [Int]] = [:]
-  /// The volumes that the next container to mount them gets empty.
-  var removedVolumes: Set<String> = []
-}
-
 /// A call of `eddy-ctl`.
 final class ControlCall {
   let id: Int
@@ -32,4 +20,8 @@ final class ControlCall {
     self.arguments = arguments
     self.commands = commands
   }
+
+  var commandLine: String { ([ControlCommand.program] + arguments).map(\.shellQuoted).joined(separator: " ") }
+
+  var quoted: String { "`\(commandLine.excerpt(limit: 200))`" }
 }

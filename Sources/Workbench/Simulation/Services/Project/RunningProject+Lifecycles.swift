@@ -6,14 +6,16 @@ import EddyTiming
 
 // Connects the state machines of the services to the faults and to the hosts.
 
-extension ServiceDriver: ServiceEngine {
-  var now: Instant { run.now }
+extension RunningProject: ServiceEngine {
+  func mayBeUnhealthyByFault(_ node: Int, since time: Instant) -> Bool {
+    excuses.mayBeUnhealthyByFault(node, since: time)
+  }
 
   func carryOut(_ order: ServiceLifecycle.Order, on node: Int) {
     switch order {
     case .host(.start):
-      keptContainers.remove(node)
-      if states[node].startCount == 0 { renewRemovedVolumes(of: node) }
+      deployments.noteStart(of: node)
+      if states[node].startCount == 0 { actions.renewRemovedVolumes(of: node) }
       if run.network.isDown(node) { run.planFaults(afterRestartOf: node) }
       run.carryOut(.start, on: node)
       // No client waits for the reply to `init`, so the node receives messages at once.
@@ -27,7 +29,7 @@ extension ServiceDriver: ServiceEngine {
     case .endpoint(let endpoint): hosts.setEndpoint(endpoint, of: node)
     case .newContainer(let changesVersion):
       hosts.setVersion(states[node].version, of: node)
-      renewRemovedVolumes(of: node)
+      actions.renewRemovedVolumes(of: node)
       if changesVersion { rollout.noteStart(of: node, isUpgrade: states[node].isUpgraded, at: now) }
     case .check(let arguments): run.perform(.startSide(SideProgram(.healthCheck, arguments), node: node))
     case .killCheck: run.perform(.killSide(.healthCheck, node: node))
@@ -36,20 +38,19 @@ extension ServiceDriver: ServiceEngine {
     }
   }
 
-  func take(_ order: NodeOrder, for node: Int, _ run: TestRun) {
+  func take(_ order: NodeOrder, for node: Int) {
     switch order {
-    case .wipe where keepsContainer(of: node, in: .wipe): send(.kill(.kill), to: node)
+    case .wipe where deployments.keepsContainer(of: node, in: .wipe): send(.kill(.kill), to: node)
     case .kill, .cutPower, .wipe: send(.kill(order), to: node)
     // A deployment stops a reserved service in its turn.
     case .terminate: if !states[node].isReserved { send(.stop(timeout: nil), to: node) }
-    // An upgrade or a call of eddy-ctl has already planned its container.
-    case .recreate: if states[node].nextContainer == nil, !keptContainers.contains(node) { recreate(node) }
+    case .recreate: deployments.recreate(node)
     // These follow from the holds.
     case .start, .pause, .resume: break
     }
   }
 
-  func faultsDidChange(_ run: TestRun) {
+  func faultsDidChange() {
     let records: [FaultRecord] = run.activeRecords
     for (node, name) in options.nodes.enumerated() {
       var holds: ServiceLifecycle.Holds = []

@@ -6,7 +6,7 @@ import EddyTiming
 
 // Warnings and evidence on services that ended too early or too late, and on data that faults cannot reach.
 
-extension ServiceDriver {
+extension RunningProject {
   /// Warns if the time limit has cut off a test that consists of its services, or the faults of a singleton driver.
   func warnOfTimeLimit() {
     let limit = options.timeLimit.short
@@ -19,14 +19,14 @@ extension ServiceDriver {
     // A run that checks only the health after faults has no workload, and another warning says so.
     let isHealthTest =
       checksOnlyHealth && run.effectiveFaultCount > 0 && exits.isEmpty && run.testRecord.observations.isEmpty
-    if schedule == nil, test.until == nil, !test.usesMessages, !isHealthTest {
+    if !test.hasCommands, test.until == nil, !test.usesMessages, !isHealthTest {
       let names = services.indices.filter { !states[$0].hasExited }.map { services[$0].name }
       let text =
         "the time limit ended the test after \(limit), with \(names.enumerated(limit: 4)) still running. To let a "
         + "workload finish, pass its service to --until, or raise --time-limit."
       run.warn(.warning(.endedByTimeLimit, text, about: names.enumerated(limit: 4)))
     }
-    let singleton = running.first { $0.command.kind == .singletonDriver }?.command.name
+    let singleton = commands.running.first { $0.command.kind == .singletonDriver }?.command.name
     if let name = singleton ?? test.until.map({ services[$0].name }),
       run.startedFaultCount > rollout.stepCount
     {
@@ -35,41 +35,6 @@ extension ServiceDriver {
         raise --time-limit.
         """
       run.warn(.warning(.faultsEndedEarly, text, about: name))
-    }
-  }
-
-  /// Warns of a service that has exited with code 0, if nothing suggests that it was meant to.
-  func warnOfEarlyExit(of node: Int) {
-    let name = services[node].name
-    guard !test.usesMessages, node != test.until, !services.setupJobs.contains(name),
-      setupReporters[node] == nil, !test.composition.onDemand.contains(node)
-    else { return }
-    let isInSetup = run.phase == .setup
-    // Without commands and --until, the service may be the workload.
-    guard schedule != nil || test.until != nil || isInSetup && services.count > 1 else { return }
-    let mayBeJob: Bool = isInSetup && !states[node].hasHealthCheck
-    if mayBeJob, services[node].hasExplicitRestart { return }
-    let advice: String = mayBeJob ? " If it is a one-shot job, give it restart: \"no\"." : ""
-    let time = isInSetup ? "during setup" : "at \((Instant.zero + (run.now - run.origin)).seconds)"
-    let text = "\(name) exited with code 0 \(time) and was not restarted.\(advice)"
-    run.warn(.warning(.earlyExit, text, about: name, isInSetup ? "setup" : "test"))
-  }
-
-  private func warnOfUnhealthyStarts() {
-    for (service, failure) in unhealthyAtStart.sorted(by: { $0.key < $1.key }) {
-      let name = services[service].name
-      let cause = failure.cause
-      let sentence =
-        "\(name) was unhealthy at startup: its \(failure.text) No service requires it to be healthy, so the test went on."
-      guard !states[service].health.hasEverPassed else {
-        let text = "\(sentence) To make the test wait for \(name), raise its start_period."
-        run.warn(.warning(.unhealthyStart, text, about: name, cause))
-        continue
-      }
-      let gap =
-        "\(sentence) It was still not healthy at the end. Raise its start_period, fix the health check, or turn it off with healthcheck: {disable: true}."
-      let isOnlyCheck = checksOnlyHealth && run.effectiveFaultCount > 0
-      run.addGap(.service, name, need: isOnlyCheck ? .everyRun : .optional, gap, cause: cause)
     }
   }
 
@@ -86,33 +51,11 @@ extension ServiceDriver {
     }
   }
 
-  /// Records that the services were healthy after the faults, and which services that does not cover.
-  func addHealthEvidence(checked: [Int], live: [Int]) {
-    guard run.effectiveFaultCount > 0, !checked.isEmpty || checksOnlyHealth else { return }
-    run.evidence.add(Evidence.Item(.checker, Evidence.healthAfterFaults, count: live.count, need: .optional))
-    guard checksOnlyHealth else { return }
-    let unchecked = live.filter { !states[$0].hasHealthCheck }.map { services[$0].name }
-    if !unchecked.isEmpty {
-      let text =
-        "without a healthcheck, a service counts as healthy if it keeps running: \(unchecked.enumerated(limit: 6))."
-      run.warn(.warning(.noHealthCheck, text, about: unchecked.enumerated(limit: 6)))
-    }
-    for ended in run.testRecord.endedServices where ended.ending == .exited(code: 0) && ended.end > run.origin
-    {
-      // A service without a health check may be the workload.
-      let service = states[ended.node].service
-      let gap =
-        "\(service.name) exited with code 0 during the test, so its health after the faults was not checked. If it is meant to "
-        + "exit, pass it to --until."
-      run.addGap(.service, service.name, need: service.healthCheck == nil ? .optional : .everyRun, gap)
-    }
-  }
-
   /// Adds what is known only when the run is over.
   func addEvidence() {
-    addRolloutEvidence()
-    warnOfRestarts()
-    warnOfUnhealthyStarts()
+    rollout.addEvidence()
+    crashLoops.warnOfRestarts()
+    health.warnOfUnhealthyStarts()
     warnOfUnusedReplicas()
     if let until = test.until, hasRestarted(until) {
       let text = """
@@ -121,7 +64,8 @@ extension ServiceDriver {
         """
       run.warn(.warning(.awaitedServiceKilled, text, about: services[until].name))
     }
-    if let count = schedule?.drawnCount, let number = options.skippedOperations.filter({ $0 >= count }).min()
+    if let count = commands.schedule?.drawnCount,
+      let number = options.skippedOperations.filter({ $0 >= count }).min()
     {
       let gap = "--without \(number) has no effect: the run has only \(count.counted("test command"))."
       run.addGap(.command, "--without", need: .optional, gap, cause: "too-few")
@@ -141,6 +85,28 @@ extension ServiceDriver {
       run.evidence.add(
         Evidence.Item(.checker, "exit code of \(services[until].name)", count: 0, need: .optional))
     }
+  }
+
+  /// The final health checks count only if the test has no other checks.
+  var timeOfLastCheck: Instant? {
+    if checksOnlyHealth { return run.now }
+    let record: TestRecord = run.testRecord
+    let ended: [CommandRun] = record.commands + record.endedServices.filter { $0.node == test.until }
+    var times: [Instant] = ended.filter { $0.ending != .killed }.map(\.end)
+    // A fault may end a program at the instant at which it starts.
+    for failed in record.commands + record.endedServices where failed.failure != nil {
+      times.append(failed.end + .nanoseconds(1))
+    }
+    if let endOfVainWait { times.append(endOfVainWait) }
+    // An SDK reports only the first pass of an assertion, so a program that has one checks as long as it runs under faults.
+    for observation in record.observations {
+      guard case .assertion(let assertion) = observation.kind, assertion.condition != nil else { continue }
+      let exit: CommandRun? =
+        observation.command.map { record.commands[$0] }
+        ?? record.endedServices.last { $0.node == observation.node && states[$0.node].hasExited }
+      times += [observation.time, min(exit?.end ?? run.now, endOfFaults ?? run.now)]
+    }
+    return times.max()
   }
 }
 

@@ -3,11 +3,20 @@ import EddyRun
 import EddyServices
 import EddyTiming
 
-// When a fault excuses a failed health check or setup job, so that it gets another attempt.
-
-extension ServiceDriver {
+/// Decides whether a fault excuses a failed health check or setup job, so that it gets another attempt.
+final class FaultExcuses: ProjectPart {
   /// The time for which services may still be recovering from a fault.
   private static let aftermath = Duration.seconds(10)
+
+  unowned let project: RunningProject
+  /// When each service sent its first packet since its last start.
+  private var firstPackets: [Int: Instant] = [:]
+
+  init(_ project: RunningProject) { self.project = project }
+
+  func noteStart(of node: Int) { firstPackets[node] = nil }
+
+  func notePacket(from node: Int) { if firstPackets[node] == nil { firstPackets[node] = now } }
 
   func mayBeUnhealthyByFault(_ node: Int, since time: Instant) -> Bool {
     hadFault(on: reach(of: node, upTo: []), since: time) { !$0.record.isByTest }
@@ -32,7 +41,7 @@ extension ServiceDriver {
         if time < start, time + Self.aftermath < firstContact { return false }
       }
       // A test knows its own faults, but not when Eddy upgrades.
-      if record.isByTest, deployments.isEmpty { return false }
+      if record.isByTest, project.deployments.isEmpty { return false }
       // The job has run without its dependents before, but a frozen one can hold a lock in its database.
       return !record.fault.endsNodes || !record.victims.allSatisfy(names.contains)
     }

@@ -1,0 +1,86 @@
+import EddyCheckers
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddyTiming
+
+/// Watches the services that their restart policy has restarted. One that never stays up has failed.
+final class CrashLoops: ProjectPart {
+  unowned let project: RunningProject
+  /// The restarted services that were still being watched when the final health checks ran out of time, and that time.
+  private var lastChance: (start: Instant, services: [Int])?
+
+  init(_ project: RunningProject) { self.project = project }
+
+  /// When the last service that its policy has restarted will have shown that it can stay up.
+  var endOfProbations: Instant? { states.filter(\.isUp).map { $0.lastStart + $0.restarts.probation }.max() }
+
+  /// The services that have not stayed up since their last failure.
+  var unstableServices: [Int] {
+    services.indices.filter { service in
+      let state: ServiceLifecycle = states[service]
+      return state.restarts.probation > .zero && lastChance?.services.contains(service) != false
+        && state.isLive
+        && (!state.isUp || now < state.lastStart + state.restarts.probation)
+    }
+  }
+
+  /// The deadline of a wait for stable services; nil if the wait must end. At the first deadline, a restarted service gets one
+  /// more chance to stay up.
+  func extend(_ deadline: Instant) -> Instant? {
+    let unstable: [Int] = unstableServices
+    if let start = lastChance?.start {
+      let hasFailedAgain: Bool = run.testRecord.endedServices.contains {
+        $0.end > start && unstable.contains($0.node)
+      }
+      return now >= deadline || unstable.isEmpty || hasFailedAgain ? nil : deadline
+    }
+    guard now >= deadline else { return deadline }
+    let ends: [Instant] = unstable.map { states[$0] }.map {
+      ($0.isUp ? $0.lastStart : max(now, $0.nextDeadline ?? now)) + $0.restarts.probation
+    }
+    if !unstable.isEmpty { giveLastChance(to: unstable) }
+    return ends.max()
+  }
+
+  /// From now on, only these services can be in a crash loop, and only while they are down.
+  func giveLastChance(to services: [Int]) { lastChance = (start: now, services: services) }
+
+  /// Turns the last exit of each service that never stayed up into a failure. Returns those services.
+  @discardableResult
+  func recordFailures() -> [Int] {
+    unstableServices.filter { service in
+      guard !states[service].isUp || lastChance == nil,
+        let last = run.testRecord.endedServices.lastIndex(where: { $0.node == service }),
+        case .restarted(let code) = run.testRecord.endedServices[last].ending
+      else { return false }
+      run.testRecord.endedServices[last].ending = .crashLoop(
+        code: code, restarts: states[service].restarts.count - 1)
+      return true
+    }
+  }
+
+  /// Adds a warning for each service that its policy has restarted, because the restarts may hide a bug.
+  func warnOfRestarts() {
+    for (node, service) in services.enumerated() where states[node].restarts.count > 0 {
+      let exits = run.testRecord.endedServices.filter { $0.node == node }
+      let restarted = exits.compactMap {
+        if case .restarted(let code) = $0.ending { (code, $0.output.last) } else { nil }
+      }
+      guard exits.allSatisfy({ $0.failure == nil }),
+        let (code, line) = restarted.last(where: { $0.0 != 0 }) ?? restarted.last
+      else { continue }
+      let printed = line.map { " after printing `\($0.excerpt(limit: 200))`" } ?? ""
+      let reason: String =
+        service.restart == .no ? "because a fault may have disturbed it" : "by its restart policy"
+      let text =
+        "\(service.name) needed \(restarted.count.counted("restart")) \(reason). It exited with code \(code)\(printed)."
+        + (code == 0 || service.restart == .no
+          ? "" : #" To make such an exit fail the test, set restart: "no"."#)
+      run.warn(
+        .warning(
+          .restartedByPolicy, text, about: service.name, code == 0 ? "success" : "failure",
+          line?.excerpt(limit: 200).withoutQuantities ?? ""))
+    }
+  }
+}

@@ -1,0 +1,179 @@
+import EddyCheckers
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddyTiming
+
+/// The test commands of a project: their schedule, and those that run.
+///
+/// Invariant: a command is in ``running`` from its start until the host reports its end, which it does once.
+final class TestCommands: ProjectPart {
+  /// A command with its index in the run's record.
+  typealias Running = (index: Int, command: TestTemplate.Command)
+
+  /// The time for which a singleton driver may run on after the time limit.
+  static let singletonOvertime = Duration.seconds(3_600)
+
+  unowned let project: RunningProject
+  /// Nil if the services are the whole test.
+  private(set) var schedule: CommandSchedule?
+  private(set) var running: [Running] = []
+
+  init(_ project: RunningProject, _ schedule: CommandSchedule?) {
+    self.project = project
+    self.schedule = schedule
+  }
+
+  var isSingletonRunning: Bool { running.contains { $0.command.kind == .singletonDriver } }
+
+  /// Such as `finally_check in client`.
+  private func title(of command: TestTemplate.Command) -> String {
+    CommandRun(node: command.service, name: command.name, start: .zero).title(among: options.nodes)
+  }
+
+  func failures(of command: CommandRun) -> [FailureSignature] {
+    command.signatures(named: CheckTally(.command, id: command.title(among: options.nodes)).failureName ?? "")
+  }
+
+  /// Whether a running command has already taken longer than usual, or has never ended by itself.
+  func isUnusuallySlow(_ index: Int) -> Bool {
+    let command = run.testRecord.commands[index]
+    let usual = run.testRecord.commands.filter { $0.name == command.name && $0.node == command.node }
+      .usualDuration
+    return usual.map { run.now - command.start > $0 } ?? true
+  }
+
+  // MARK: Starts
+
+  func delay(by delay: Duration) { schedule?.delay = delay }
+
+  func beginDrivers(nextFault: Instant?) {
+    let start: Instant = now
+    schedule?.begin(at: start, nextFault: nextFault)
+  }
+
+  func startDueDrivers() {
+    let (time, nextFault, kinds) = (now, run.nextFault, running.map(\.command.kind))
+    for command in schedule?.take(at: time, nextFault: nextFault, running: kinds) ?? [] { start(command) }
+  }
+
+  func start(_ command: TestTemplate.Command, as pass: CommandRun.Pass? = nil) {
+    guard states[command.service].isUp else { return }
+    let index = run.testRecord.commands.count
+    run.testRecord.commands.append(CommandRun(node: command.service, name: command.name, start: run.now))
+    run.testRecord.commands[index].pass = pass
+    running.append((index, command))
+    run.perform(.startSide(SideProgram(.command(index), command.arguments), node: command.service))
+  }
+
+  /// Starts a command without which the run cannot be valid.
+  func startOrReport(_ command: TestTemplate.Command, as pass: CommandRun.Pass? = nil) {
+    if !states[command.service].isUp {
+      let gap =
+        "\(title(of: command)) did not run, because its service had exited. Keep the service running with \"command: [sleep, infinity]\"."
+      run.addGap(.command, title(of: command), need: .everyRun, gap, cause: "service-exited")
+    }
+    start(command, as: pass)
+  }
+
+  // MARK: Ends
+
+  func noteEnd(of index: Int, _ ending: CommandRun.Ending, output: [String]) {
+    precondition(running.contains { $0.index == index }, "a command ends once, after its start")
+    running.removeAll { $0.index == index }
+    if ending != .killed { run.testRecord.commands[index].ending = ending }
+    run.testRecord.commands[index].end = now
+    run.testRecord.commands[index].output = output
+    run.abandonOperations { $0.command == index }
+  }
+
+  func noteEndOfRun() { for (index, _) in running { run.testRecord.commands[index].end = now } }
+
+  /// Kills running commands. Their ends are reported at the same instant.
+  func kill(_ commands: [Running], as ending: CommandRun.Ending = .killed) {
+    for (index, command) in commands {
+      run.testRecord.commands[index].ending = ending
+      run.perform(.killSide(.command(index), node: command.service))
+    }
+  }
+
+  /// Returns whether all commands have ended. Fails those that have not, if their time is over.
+  func awaitAll(until deadline: Instant) -> Bool {
+    if now >= deadline { kill(running, as: .overdue) }
+    return running.isEmpty
+  }
+
+  /// Kills commands that have not ended in time. They may hang because of a bug, so the run cannot be valid.
+  func abandon(_ commands: [Running], after time: Duration, raise flag: String) {
+    for (index, command) in commands {
+      let title = title(of: command)
+      let gap =
+        """
+        \(title) was still running \(time.short) after the faults had ended, so Eddy killed it. It may be \
+        hanging. If it only needs more time, raise \(flag).
+        """
+      let count = run.testRecord.commands.count {
+        $0.title(among: options.nodes) == title && $0.ending != .killed
+      }
+      guard command.kind == .anytime, count == 0 else {
+        project.noteVainWait()
+        run.evidence.add(Evidence.Item(.command, title, count: count, need: .everyRun, gap: gap, cause: flag))
+        continue
+      }
+      // It may be a monitor that loops on purpose.
+      let hasReported = run.testRecord.observations.contains { $0.command == index }
+      let warning =
+        """
+        \(title) never exited, so Eddy killed it. If it loops on purpose, make it exit after one check \
+        instead. Eddy runs it repeatedly.
+        """
+      run.addGap(.command, title, need: hasReported ? .optional : .sweep, warning, cause: "endless")
+    }
+    kill(commands)
+  }
+
+  // MARK: The last command
+
+  /// The first command that a fault or the end of the drivers has killed.
+  private var firstKilled: CommandRun? {
+    let commands = run.testRecord.commands
+    return commands.indices.first { index in
+      commands[index].ending == .killed && !running.contains { $0.index == index }
+    }
+    .map { commands[$0] }
+  }
+
+  /// The command that ends the test: a `finally_` only if no command was killed, and otherwise an `eventually_`.
+  var lastCommand: TestTemplate.Command? {
+    schedule?.last?.kind == .finally && firstKilled != nil ? schedule?.eventually : schedule?.last
+  }
+
+  /// Returns the last command if it may run, and records why one does not.
+  func chooseLastCommand() -> TestTemplate.Command? {
+    guard let schedule else { return nil }
+    if schedule.hasDrivers, !run.testRecord.commands.contains(where: \.isDriver) {
+      let skipped = schedule.last.map { ", so \($0.name) did not run" } ?? ""
+      let gap = "no driver command started\(skipped). Raise --time-limit, --rate or --operations."
+      run.addGap(.command, Evidence.anyDriver, need: .run, gap, cause: "not-started")
+      return nil
+    }
+    let last = lastCommand
+    if let planned = schedule.last, planned != last, let killed = firstKilled {
+      let hasHung = run.evidence.items.contains { $0.kind == .command && $0.gap != nil }
+      let advice =
+        last.map { " \($0.name) ran instead." }
+        ?? (hasHung
+          ? " Make the killed command exit, or use an eventually_ command." : " " + Evidence.exemption)
+      let gap = "\(title(of: planned)) did not run, because \(killed.name) was killed.\(advice)"
+      run.addGap(
+        .command, title(of: planned), need: last == nil ? .run : .sweep, gap,
+        cause: "skipped \(killed.name) \(last?.name ?? "") \(hasHung)")
+    }
+    if let last, last.kind == .eventually, !schedule.hasDrivers {
+      let text =
+        "the test template has no driver command. Eddy runs \(last.name) anyway, but Antithesis would not."
+      run.warn(.warning(.noDriver, text, about: last.name))
+    }
+    return last
+  }
+}
