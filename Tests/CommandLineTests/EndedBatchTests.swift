@@ -21,24 +21,21 @@ import Testing
     ]
     (sweep.standardOutput, sweep.standardError) = (pipe, pipe)
     try sweep.run()
-    var batch: (id: Int32, words: [Substring])?
-    while batch == nil, sweep.isRunning { batch = Self.batch(of: sweep.processIdentifier) }
-    kill(try #require(batch).id, SIGKILL)
+    var batch: Int32?
+    while batch == nil, sweep.isRunning { batch = batches(of: sweep.processIdentifier).first }
+    kill(try #require(batch), SIGKILL)
     let text = String(decoding: pipe.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
     sweep.waitUntilExit()
     #expect(sweep.terminationStatus != 0)
     for seed in 1...16 { expectContains(text, "seed \(seed): ") }
     expectContains(text, "\n16 seeds, 16 failing")
-    // The commands that a batch prints for a workload of one's own begin with this word.
-    expectEqual(batch?.words.first, "eddy")
   }
+}
 
-  private static func batch(of sweep: Int32) -> (id: Int32, words: [Substring])? {
-    let children =
-      (try? String(contentsOfFile: "/proc/\(sweep)/task/\(sweep)/children", encoding: .utf8)) ?? ""
-    return children.split(separator: " ").compactMap { Int32($0) }.lazy.map { child in
-      let command = (try? Data(contentsOf: URL(filePath: "/proc/\(child)/cmdline"))) ?? Data()
-      return (id: child, words: String(decoding: command, as: UTF8.self).split(separator: "\0"))
-    }.first { $0.words.contains("--batch") }
+/// The processes that run the seeds of a sweep. Each leads a process group in the sweep's session.
+func batches(of sweep: Int32) -> [Int32] {
+  let children = try? String(contentsOfFile: "/proc/\(sweep)/task/\(sweep)/children", encoding: .utf8)
+  return (children ?? "").split(separator: " ").compactMap { Int32($0) }.filter {
+    getpgid($0) == $0 && getsid($0) != $0
   }
 }

@@ -190,15 +190,6 @@ import Testing
 
 /// `eddy simulate --seeds` as a process.
 @Suite(.threaded) struct SweepTests {
-  /// The processes that run the seeds of a sweep.
-  private func batches(of sweep: Int32) throws -> [Int32] {
-    let children = try String(contentsOfFile: "/proc/\(sweep)/task/\(sweep)/children", encoding: .utf8)
-    return children.split(separator: " ").compactMap { Int32($0) }.filter { child in
-      let command = try? Data(contentsOf: URL(filePath: "/proc/\(child)/cmdline"))
-      return command.map { String(decoding: $0, as: UTF8.self).contains("--batch\u{0}") } ?? false
-    }
-  }
-
   @Test func aSweepShowsItsFindingsAtOnceAndItsFiguresWhenItIsInterrupted() throws {
     let sweep = Process()
     sweep.executableURL = URL(filePath: Files.executable("eddy"))
@@ -219,7 +210,7 @@ import Testing
     }
     var processes: [Int32] = []
     try eventually("a batch") {
-      processes = try batches(of: sweep.processIdentifier)
+      processes = batches(of: sweep.processIdentifier)
       return !processes.isEmpty
     }
     sweep.terminate()

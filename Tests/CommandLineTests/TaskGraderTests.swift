@@ -226,3 +226,7 @@ extension GradePlan {
   var tasks: [Task] { entries.compactMap { if case .task(let task) = $0 { task } else { nil } } }
   var steps: [GradedStep] { entries.compactMap { if case .step(let step) = $0 { step } else { nil } } }
 }
+
+extension Job {
+  fileprivate var arguments: [String] { if case .command(let words) = work { words } else { [] } }
+}

@@ -25,7 +25,7 @@ import Testing
     let title = SweepFile.Title(
       arguments: arguments, areDrawn: false, seeds: seeds, part: seeds, inputs: Fingerprint([:]))
     let recorder = try SweepRecorder(path: path, title)
-    let sweep = SeedSweep(arguments, seeds: seeds, jobs: 1, isPinned: false, recorder: recorder)
+    let sweep = SeedSweep(seeds: seeds, jobs: 1, isPinned: false, recorder: recorder) { _ in 0 }
     sweep.pace.now = { [unowned self] in Instant(nanoseconds: seconds * 1_000_000_000) }
     sweep.pace.start = Instant.zero
     return sweep
@@ -37,11 +37,16 @@ import Testing
     return jobs
   }
 
-  private func ranges(of jobs: [Job]) -> [String] { jobs.map { $0.arguments[2] } }
+  private func seeds(of job: Job) -> ClosedRange<UInt64> {
+    if case .batch(let batch, _) = job.work { batch.seeds } else { 0...0 }
+  }
+
+  private func ranges(of jobs: [Job]) -> [String] {
+    jobs.map(seeds(of:)).map { "\($0.lowerBound)..\($0.upperBound)" }
+  }
 
   private func play(_ job: Job, failing: [UInt64] = [], text: String = "lost") {
-    let ends = job.arguments[2].components(separatedBy: "..").compactMap { UInt64($0) }
-    for seed in ends[0]...ends[1] {
+    for seed in seeds(of: job) {
       let finding = SweepFinding(seed: seed, kind: .failing, text: text, symptom: .anomalies(["lost"]))
       if failing.contains(seed) { job.reported(.finding(finding)) }
       job.reported(.ran(seed))
@@ -145,7 +150,7 @@ import Testing
 
   @Test(arguments: [false, true]) func batchesStaySmallUntilTheBudgetEnds(runsPrograms: Bool) {
     let many = SeedRanges([1...1_000_000])
-    let sweep = SeedSweep(["simulate"], seeds: many, jobs: 1, isPinned: runsPrograms)
+    let sweep = SeedSweep(seeds: many, jobs: 1, isPinned: runsPrograms) { _ in 0 }
     sweep.pace.now = { [unowned self] in Instant(nanoseconds: seconds * 1_000_000_000) }
     sweep.pace.deadline = Instant(nanoseconds: 10_000_000_000)
     var jobs: [Job] = []

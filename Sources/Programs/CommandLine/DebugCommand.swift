@@ -144,7 +144,7 @@ struct DebugCommand: ParsableCommand {
     var settings = RunSettings()
     settings.debugSession = debugSession
     if !flags.quiet { settings.progress = console.print }
-    _ = try session.runner.run(plan, settings)
+    _ = try session.test.seeds.run(plan, settings)
     if debugSession.result == nil { didDiverge() }
     if debugSession.result == nil, breakpoint.trigger != .time {
       console.print(

@@ -100,10 +100,10 @@ final class SimulateCommand: ParsableCommand {
   /// The seeds whose plans the seeds of a batch may take; see ``SweepGuide``.
   @Option(help: .hidden) var keptPlan: [UInt64] = []
 
-  /// Whether a service reports the end of its setup. A sweep finds that out once, and tells its batches.
+  /// Whether a service reports the end of its setup. Without it, a trial run finds that out.
   @Option(help: .hidden) var awaitsSetup: Bool?
 
-  /// The directory in which the batches of `--suite` share the results of its baseline and its controls.
+  /// The directory in which processes share the results of the controls of `--suite`.
   @Option(help: .hidden) var suiteCache: String?
 
   /// The result of resolving the flags, if ``validate()`` could do that.
@@ -174,13 +174,10 @@ final class SimulateCommand: ParsableCommand {
     do {
       let session = try prepare(console)
       if let warning = flags.simulation.seeds?.warning, !logs.batch { console.print(warning) }
-      if flags.isSweep, flags.project.suite != nil, !logs.batch {
-        try session.sweepSuite()
-      } else if let list = flags.simulation.seeds {
-        try session.runSweep(list.seeds)
-      } else {
-        try session.runInTurn()
+      if logs.batch, let list = flags.simulation.seeds {
+        throw try SeedBatch(test: session.test, plans: keptPlan).run(list.seeds.bounds)
       }
+      try flags.isSweep && !logs.batch ? session.runSweep() : session.runInTurn()
     } catch let problem as Runner.Problem where problem.isOutOfTime {
       throw concludeWithoutSeeds(.unknown, "\(problem)", console)
     } catch let problem as Runner.Problem where logs.batch && flags.simulation.seeds != nil {
@@ -202,76 +199,21 @@ final class SimulateCommand: ParsableCommand {
       planner = addingInactiveServices(to: planner) ?? planner
     }
     let plan = try planner.plan()
-    // The sweep or grade that has started a batch has made this check.
+    // The grade that has started a batch has made this check.
     if planner.target.kind != .builtIn, !logs.batch { try Runner.checkMachine() }
     try reports.prepare(sparing: [flags.simulation.findings].compactMap(\.self))
     if !logs.batch, original == nil { console.print(planner.heading(plan)) }
     for note in logs.batch ? [] : notesOnFlags(planner.target, plan) { console.print(note) }
-    let runner = Runner(planner.target)
-    runner.stepTimeout = stepTimeout ?? runner.stepTimeout
-    runner.deadline = flags.simulation.budget.map { System.monotonicNow + $0 }
-    runner.plantedTrap = flags.simulation.plantedTrap
-    runner.suite?.cache.path = suiteCache
-    var session = SimulationSession(command: self, planner: planner, runner: runner, console: console)
+    let test = try PreparedTest(self, planner, original: original, console)
+    var session = SimulationSession(test: test, console: console)
     session.isSweep = flags.isSweep
-    try prepareRunner(of: session, plan, original: original)
-    guard planner.fitsFaultsToSuite else { return session }
-    var settings = RunSettings()
-    if !logs.quiet, !logs.batch {
-      settings.progress = { [logs] in console.progress("\($0) (timing the suite)", isVerbose: logs.verbose) }
-    }
-    defer { console.clear() }
-    planner.suiteTiming = SuiteTiming(nanoseconds: flags.project.runDuration)
-    if planner.suiteTiming == nil { planner.suiteTiming = try runner.measureSuite(of: plan, settings) }
-    session.planner = planner
     return session
-  }
-
-  /// Prepares a session's runner, and shows the trial run if there is one.
-  private func prepareRunner(of session: SimulationSession, _ plan: SimulationPlan, original: String?) throws
-  {
-    let (planner, console) = (session.planner, session.console)
-    if planner.target.kind == .compose, !logs.quiet { console.show("preparing the services") }
-    defer { console.clear() }
-    let replayed: [String] = original.map { [$0] } ?? []
-    let earlier = setupTrials(of: planner.target, replayed: replayed)
-    var settings = RunSettings()
-    // An interrupted trial run must not replace the run that is being debugged as the latest one.
-    settings.isInterruptible = !logs.batch && original == nil
-    if !logs.quiet, !logs.batch {
-      settings.progress = { [logs] in console.progress("\($0) (trial run)", isVerbose: logs.verbose) }
-      settings.status = { waiting in console.show(waiting ?? "preparing the services") }
-    }
-    if logs.logStderr, !session.isSweep {
-      settings.log = { line in console.print("(trial run) \(line)") }
-    }
-    // A replay waits as the stored run did. A run that did not store this had a trial run.
-    let stored: Bool? = original == nil ? nil : earlier.first?.isReported
-    // A sweep must know in advance whether to wait for the setup, so that its batches agree. A suite's baseline shows that.
-    let interrupted = try session.runner.prepare(
-      for: plan, awaitsSetup: awaitsSetup ?? stored,
-      maySkipTrial: (!flags.isSweep || flags.project.suite != nil) && original == nil
-        && !planner.fitsFaultsToSuite,
-      earlier: earlier, outputs: outputs + replayed, trialSettings: settings)
-    if let interrupted { try session.exitIfInterrupted(interrupted) }
   }
 
   /// The files and directories that this command writes.
   var outputs: [String] {
     let paths: [String?] = [store, flags.simulation.findings, reports.junit, reports.sarif]
     return paths.compactMap(\.self)
-  }
-
-  /// The results of trial runs that the replayed run, or else the latest runs, have stored.
-  private func setupTrials(of target: Target, replayed: [String]) -> [SetupTrial] {
-    guard awaitsSetup == nil, let name = target.project?.test.composition.name else { return [] }
-    let directories: [String] = replayed.isEmpty ? ["\(store)/latest", "\(store)/\(name)/latest"] : replayed
-    return directories.compactMap { (directory: String) -> SetupTrial? in
-      guard let file = StoredFile("\(directory)/\(RunInputs.fileName)"), let json = try? file.json() else {
-        return nil
-      }
-      return RunInputs(json)?.setupTrial
-    }
   }
 
   /// Notes on the flags that are not part of a plan and have no effect.

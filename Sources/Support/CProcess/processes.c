@@ -199,6 +199,27 @@ int32_t eddy_fork(int32_t errors) {
   return 0;
 }
 
+int32_t eddy_fork_job(int32_t input, int32_t output, eddy_process *process) {
+  int32_t child = eddy_fork(-1);
+  if (child < 0) return child;
+  // In both processes, because either may run first.
+  setpgid(child, child);
+  if (child == 0) {
+    sigset_t none;
+    sigemptyset(&none);
+    pthread_sigmask(SIG_SETMASK, &none, NULL);
+    if (dup2(input, STDIN_FILENO) < 0 || dup2(output, STDOUT_FILENO) < 0) _exit(1);
+    return 0;
+  }
+  int32_t pidfd = (int32_t)eddy_result_of(syscall(SYS_pidfd_open, child, 0));
+  if (pidfd < 0) {
+    eddy_end_child(child);
+    return pidfd;
+  }
+  *process = (eddy_process){.pid = child, .pidfd = pidfd};
+  return child;
+}
+
 static volatile pid_t awaited;
 
 /// Passes a signal on to the child, unless a terminal has sent it: then the child, in the same group, has it already.

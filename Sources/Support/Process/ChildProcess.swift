@@ -47,7 +47,7 @@ package final class ChildProcess {
       standardOutput: standardOutput, standardError: standardError)
   }
 
-  package init(
+  package convenience init(
     _ launch: Launch, standardInput: borrowing Descriptor, standardOutput: borrowing Descriptor,
     standardError: borrowing Descriptor
   ) throws(Errno) {
@@ -56,6 +56,20 @@ package final class ChildProcess {
       eddy_spawn($0, &process)
     }
     try Errno.check(result)
+    self.init(process)
+  }
+
+  /// Calls `body` in a fork of this process, which has only the calling thread, and exits with the result.
+  package convenience init(
+    standardInput: borrowing Descriptor, standardOutput: borrowing Descriptor, fork body: () -> Int32
+  ) throws(Errno) {
+    var process = eddy_process()
+    let child: Int32 = try Errno.check(eddy_fork_job(standardInput.number, standardOutput.number, &process))
+    if child == 0 { System.exit(body()) }
+    self.init(process)
+  }
+
+  private init(_ process: eddy_process) {
     self.process = process
     Watchdog.watch(process.pid)
     pidfd = Descriptor(owning: process.pidfd)

@@ -55,15 +55,13 @@ package final class Runner {
   private var skippedTrial: (earlier: [SetupTrial], outputs: [String], settings: RunSettings)?
   /// The target with the services of inactive profiles, once a run has needed them.
   private var extendedTarget: Target?
-  /// What a fork that runs at the same time as others must not share with them.
-  private var job: (processor: Int32?, trapGuard: TrapGuard)?
-  /// Nil without `--suite`.
-  package private(set) var suite: SuiteRunner?
+  /// The same without its catalog, once it has been read.
+  private var readTarget: Result<Target, Problem>?
+  // Forks that run at the same time must not share these.
+  package private(set) var trapGuard: TrapGuard = TrapGuard()
+  private var processor: Int32?
 
-  package init(_ target: Target) {
-    self.target = target
-    if let test = target.project?.test, test.composition.suite != nil { suite = SuiteRunner(test, self) }
-  }
+  package init(_ target: Target) { self.target = target }
 
   /// Throws if no program can run in virtual time on this machine. Otherwise each run would fail and blame its program.
   ///
@@ -105,7 +103,7 @@ package final class Runner {
     outputs: [String],
     trialSettings: RunSettings
   ) throws(Problem) -> SimulationOutcome? {
-    if target.kind == .builtIn { TrapGuard.shared.prepare() }
+    if target.kind == .builtIn { trapGuard.prepare() }
     guard case .compose(var project, let settings) = target else { return nil }
     if let awaitsSetup {
       project.test.awaitsSetup = awaitsSetup
@@ -133,7 +131,7 @@ package final class Runner {
       project.setupTrial = SetupTrial(key: key ?? "", isReported: project.test.awaitsSetup)
     }
     target = try addingCatalog(to: .compose(project, settings), plan)
-    extendedTarget = nil
+    (extendedTarget, readTarget) = (nil, nil)
     return nil
   }
 
@@ -147,8 +145,15 @@ package final class Runner {
     return .compose(project, settings)
   }
 
-  /// Prepares a fork of ``RerunPool`` for its run.
-  func becomeJob(on processor: Int32?) { job = (processor, TrapGuard()) }
+  /// Prepares a fork that runs at the same time as others.
+  package func becomeJob(on processor: Int32?) { (self.processor, trapGuard) = (processor, TrapGuard()) }
+
+  /// The target with the services of inactive profiles. Only the first call reads the project again.
+  package func wholeTarget() throws(Problem) -> Target {
+    let result: Result<Target, Problem> = readTarget ?? Result(catching: target.withInactiveServices)
+    readTarget = result
+    return try result.get()
+  }
 
   /// What a plan of this runner, or the plan of one of its outcomes, runs against.
   package func target(of plan: SimulationPlan) -> Target {
@@ -160,9 +165,6 @@ package final class Runner {
   package func run(_ original: SimulationPlan, _ settings: RunSettings = RunSettings()) throws(Problem)
     -> SimulationOutcome
   {
-    if let suite, original.options.suite == nil, !settings.isTrial {
-      return try suite.run(original, settings)
-    }
     var plan = original
     var excused: [String] = []
     while true {
@@ -173,7 +175,7 @@ package final class Runner {
       guard isLate || outcome.unmetNeed != nil, !outcome.hasFinding(besides: harmless, test.evidence) else {
         outcome.warnOfStarts(isLate: isLate, excused: excused)
         // Reruns, shrinking and the other runs of a suite must wait for the setup as this run did.
-        if outcome.symptom != nil || suite != nil { skippedTrial = nil }
+        if outcome.symptom != nil || plan.options.suite != nil { skippedTrial = nil }
         return outcome
       }
       excused += outcome.failures(known: []).unexpected
@@ -198,7 +200,7 @@ package final class Runner {
     precondition(!plan.options.controlNeeds.contains(need), "a run cannot lack what it has started with")
     plan.options.controlNeeds.append(need)
     guard need == .profiles else { return }
-    if extendedTarget == nil { extendedTarget = try addingCatalog(to: target.withInactiveServices(), plan) }
+    if extendedTarget == nil { extendedTarget = try addingCatalog(to: wholeTarget(), plan) }
     guard let test = extendedTarget?.project?.test else { return }
     plan.options.nodes = test.composition.services.map(\.name)
     plan.options.spared = test.spared
@@ -208,14 +210,13 @@ package final class Runner {
     let outcome: SimulationOutcome?
     switch target {
     case .builtIn(let makeHandler):
-      let trapGuard: TrapGuard = job?.trapGuard ?? TrapGuard.shared
       let calls = trapGuard.calls(trap: settings.trap, planted: plantedTrap, timeout: stepTimeout)
       outcome = WorkloadRegistry.workload(plan.options).map {
         plan.run($0, recordsStates: settings.recordsStates, calls: calls) { _ in makeHandler() }
       }
     case .program(_, let given), .selfDrivenProgram(_, let given), .compose(_, let given):
       var programs: ProgramSettings = given
-      programs.processor = job?.processor ?? given.processor
+      programs.processor = processor ?? given.processor
       outcome = try ProgramRunner(target(of: plan), programs, deadline: deadline).run(plan, settings)
     }
     guard let outcome else { throw Problem(description: "there is no workload \(plan.options.workload)") }
@@ -228,7 +229,7 @@ package final class Runner {
 extension Runner {
   /// See ``TrapGuard/run(isQuiet:_:)``. Returns nil without calling `body` for programs, which need no fork.
   package func inFork(isQuiet: Bool = true, _ body: () throws -> Int32) rethrows -> TrapGuard.End? {
-    target.kind == .builtIn ? try TrapGuard.shared.run(isQuiet: isQuiet, body) : nil
+    target.kind == .builtIn ? try trapGuard.run(isQuiet: isQuiet, body) : nil
   }
 
   /// The call of a run that traps; nil if none does.

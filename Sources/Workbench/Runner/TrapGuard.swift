@@ -27,9 +27,6 @@ package struct TrapGuard {
   /// 1 if the fork was ended because a step did not end.
   private let isEndless: UnsafeMutablePointer<Int64>? = System.sharedNumber()
 
-  /// Used by one thread only.
-  nonisolated(unsafe) package static let shared = TrapGuard()
-
   /// The reason of a call that did not end.
   package static let endlessStep = "its code did not return within --step-timeout"
 

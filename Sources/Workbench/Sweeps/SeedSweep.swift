@@ -6,10 +6,18 @@ package import EddyTiming
 /// Runs a range of seeds in batches, and adds up what they find. Each batch is a process of its own; `jobs` of them run
 /// at a time.
 ///
-/// A batch is this program with its own `--seeds` and `--batch`. It prints a ``SweepFinding`` for each failing seed, and
+/// A batch is a fork, so it inherits the prepared test. It prints a ``SweepFinding`` for each failing seed, and
 /// for each whose run is in doubt, and after each seed that it has run it. If its process ends early, the seed that it
 /// was at counts as a failure too, and another process goes on behind that seed.
 package final class SeedSweep {
+  /// The work of one fork.
+  package struct Batch {
+    package let seeds: ClosedRange<UInt64>
+    /// The seeds whose plans these seeds may take; see ``SweepGuide``.
+    package let plans: [UInt64]
+    package let processor: Int32?
+  }
+
   /// The seeds of a batch, and those of them that are left for a process.
   private typealias Rest = (batch: ClosedRange<UInt64>, seeds: ClosedRange<UInt64>)
 
@@ -18,7 +26,7 @@ package final class SeedSweep {
   /// progress, and an interrupted sweep loses little.
   private static let largestBatchOfPrograms: UInt64 = 5
 
-  private let arguments: [String]
+  private let runBatch: (Batch) -> Int32
   private let seeds: SeedRanges
   /// The seeds that no batch has begun.
   private var waiting: SeedRanges
@@ -62,17 +70,17 @@ package final class SeedSweep {
   package var changed: (SeedSweep) -> Void = { _ in }
 
   /// - Parameters:
-  ///   - arguments: The command and flags of each batch, without the seeds.
   ///   - isPinned: Whether each job keeps to one processor, as it does with programs.
   ///   - isGuided: Whether later seeds take the plans that hold records.
   ///   - recorder: Writes the findings to a file, and knows those of an earlier sweep that was interrupted.
+  ///   - runBatch: Called in each fork. Prints its messages on standard output, and returns its exit code.
   package init(
-    _ arguments: [String], seeds: SeedRanges, jobs: Int, isPinned: Bool, isGuided: Bool = false,
-    recorder: SweepRecorder? = nil
+    seeds: SeedRanges, jobs: Int, isPinned: Bool, isGuided: Bool = false,
+    recorder: SweepRecorder? = nil, runBatch: @escaping (Batch) -> Int32
   ) {
     let jobs = min(jobs, seeds.count)
     precondition(jobs > 0, "a sweep needs a job and a seed")
-    self.arguments = arguments
+    self.runBatch = runBatch
     self.seeds = seeds
     self.isPinned = isPinned
     processors = isPinned && jobs > 1 ? System.allowedProcessors : []
@@ -200,13 +208,11 @@ package final class SeedSweep {
   /// The job for a slot of a ``JobQueue``; nil if all seeds of the round have started.
   func nextBatch(of round: SweepGuide.Round, in slot: Int) -> Job? {
     guard !pace.isOutOfTime, let rest = takeSeeds(of: round.seeds) else { return nil }
-    let pin = processors.isEmpty ? [] : ["--processor", "\(processors[slot % processors.count])"]
-    let plans = round.plans.map { "--kept-plan=\($0)" }
+    let processor: Int32? = processors.isEmpty ? nil : processors[slot % processors.count]
     var last: UInt64?
     var start: Instant = pace.now()
     return Job(
-      arguments: [arguments[0], "--seeds", "\(rest.seeds.lowerBound)..\(rest.seeds.upperBound)"] + pin + plans
-        + arguments.dropFirst(),
+      .batch(Batch(seeds: rest.seeds, plans: round.plans, processor: processor), run: runBatch),
       reported: { message in
         if case .ran(let seed) = message, rest.seeds.contains(seed) {
           self.finishedInBatches += 1

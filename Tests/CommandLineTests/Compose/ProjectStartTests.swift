@@ -4,6 +4,14 @@ import TestThreads
 import Testing
 
 @Suite(.threaded, .needsNamespaces) struct ProjectStartTests {
+  /// A pipe can be read only once.
+  @Test(.needsNamespaces) func aSweepReadsTheProjectOnce() throws {
+    let project = try ProjectFolder(services: "job: {command: 'true'}")
+    let (code, text) = try project.shell("eddy simulate -f <(cat compose.yaml) --seeds 1..4")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "4 seeds, 0 failing")
+  }
+
   @Test func `only a changed project gets another trial run`() throws {
     let project = try ProjectFolder(services: "db: {command: sh /db.sh, volumes: ['./db.sh:/db.sh:ro']}")
     for (word, hasTrial) in [("one", true), ("one", false), ("two", true)] {

@@ -114,8 +114,7 @@ import Testing
         }
       }
     }
-    let json = try JSONValue(parsing: traffic.baseline.json.description)
-    let baseline: SuiteBaseline = try #require(SuiteBaseline(json: json))
+    let baseline: SuiteBaseline = traffic.baseline
     let paths: [String] = baseline.faults[1...15].map { baseline.calls[$0.owner ?? 0].resource }
     let checked: [String] = "abcdefghijklmno".map { "/\($0)/7" }
     expectEqual(paths, checked)

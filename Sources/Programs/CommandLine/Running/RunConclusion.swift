@@ -97,7 +97,7 @@ struct RunConclusion {
 
     func explained(with reruns: (any Reruns)?) -> Results {
       let results: Results = found.explained(
-        by: recording, reruns: reruns, mistakes: mistakes, known: search?.session.knownFailures ?? [])
+        by: recording, reruns: reruns, mistakes: mistakes, known: search?.session.test.knownFailures ?? [])
       return exactReplay?.stored.recalling(in: results) ?? results
     }
 

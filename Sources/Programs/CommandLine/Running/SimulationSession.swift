@@ -15,9 +15,7 @@ import EddyWire
 
 /// The runs of one `eddy simulate`, with their console output and their files.
 struct SimulationSession {
-  let command: SimulateCommand
-  var planner: Planner
-  let runner: Runner
+  let test: PreparedTest
   let console: Console
   /// The warnings on the plan that the flags describe, while a smaller plan is run instead.
   private(set) var unshrunkWarnings: [Diagnostic]?
@@ -31,32 +29,25 @@ struct SimulationSession {
   var showsTable = true
   /// Whether the runs are those of a sweep, which writes the reports and decides the exit code.
   var isSweep = false
-  private let keptData = KeptData()
   let interruption = SearchInterruption()
 
   /// Whether a signal or `--budget` has ended a search by reruns. No further run may start then.
   var isSearchInterrupted: Bool { interruption.signal != nil || interruption.isOutOfTime }
+  var command: SimulateCommand { test.command }
+  var planner: Planner { test.planner }
+  var runner: Runner { test.runner }
   var flags: PlanFlags { command.flags }
   var logs: LogFlags { command.logs }
-  var hasPrograms: Bool { runner.target.kind != .builtIn }
-  /// Whether reruns look for the cause of a failure. A run of `--suite` has only one fault.
-  var hasReruns: Bool { !flags.simulation.noReruns && runner.suite == nil }
-  /// The names of the failures that do not count for the exit code.
-  var knownFailures: [String] {
-    let ofProject: [String] = runner.target.project?.test.composition.knownFailures ?? []
-    return (ofProject + command.knownFailure).uniqued().sorted()
-  }
+  var hasPrograms: Bool { test.hasPrograms }
+  /// Whether reruns look for the cause of a failure.
+  var hasReruns: Bool { !flags.simulation.noReruns && test.seeds.searchesForCauses }
 
   /// Does as many runs as were requested, up to the first that is not valid.
   func runInTurn() throws {
     if hasPrograms { System.announceInterruptions() }
     let first = try planner.plan()
-    if runner.suite != nil, first.options.seed > 0 {
-      let baseline: SuiteBaseline = try runBaseline()
-      guard first.options.seed <= UInt64(baseline.faults.count) else {
-        throw FileProblem("there is no seed \(first.options.seed): \(baseline.seedsInWords)")
-      }
-    }
+    try exitIfNoSeedCanRun()
+    try test.seeds.check(first.options.seed)
     for run in 0..<UInt64(command.repetition.testCount) {
       if let signal = interruption.signal { throw ExitCode(interruptedBy: signal) }
       do {
@@ -65,14 +56,13 @@ struct SimulationSession {
     }
   }
 
-  /// Runs the suite without faults. If no fault can follow, shows and stores that run, and throws its exit code.
-  func runBaseline() throws -> SuiteBaseline {
+  /// Shows and stores the run at which the preparation has ended, if there is one, and throws its exit code.
+  func exitIfNoSeedCanRun() throws {
+    guard let outcome = test.ending else { return }
     var single: SimulationSession = self
     single.isSweep = false
-    let plan: SimulationPlan = try planner.plan(seed: 0)
-    let outcome: SimulationOutcome = try single.runForReport(plan, trap: nil)
-    if let baseline = runner.suite?.baseline { return baseline }
-    throw try single.finish(outcome, of: plan, trap: nil)
+    try single.exitIfInterrupted(outcome)
+    throw try single.finish(outcome, of: outcome.plan, trap: nil)
   }
 
   /// Runs a plan and stores its files. Always throws, usually the exit code.
@@ -91,72 +81,15 @@ struct SimulationSession {
     }
   }
 
-  /// The notes on a run that do not come from its nodes.
-  func notes(on outcome: SimulationOutcome) -> [Diagnostic] {
-    planner.notes(on: outcome, of: runner.target(of: outcome.plan)) + outcome.notes
-  }
-
-  /// The notes on a run, with those on its nodes.
-  func allNotes(on outcome: SimulationOutcome) -> [Diagnostic] {
-    let warnings = outcome.results.allWarnings.map(\.text)
-    let ofNodes = outcome.run.notes + (outcome.reproducibility?.notes ?? [])
-    return (notes(on: outcome) + ofNodes).filter { !warnings.contains($0.text) }
-  }
-
-  /// The flag that makes each seed choose its faults.
-  var swarmFlag: String { flags.simulation.search ? "--search" : "--swarm" }
-
-  /// Runs a plan, and adds the warnings on its flags.
-  func run(_ plan: SimulationPlan, _ settings: RunSettings = RunSettings()) throws -> SimulationOutcome {
-    var outcome = try runner.run(plan, settings)
-    let awaitsSetup: Bool = runner.target.project?.test.awaitsSetup ?? true
-    outcome.isSetupIgnored = outcome.isSetupSaid && !awaitsSetup && !outcome.isTrial
-    let skips = flags.simulation.without == nil ? nil : outcome.unusedSkips
-    let onFlags: [Diagnostic] = unshrunkWarnings ?? planner.warnings(on: plan)
-    outcome.warn(onFlags + outcome.unusedNumbers + [skips].compactMap(\.self))
-    if flags.simulation.isDrawn, plan.options.isSelfDriven { outcome.add(swarmItem(of: outcome)) }
-    return outcome
-  }
-
-  /// Whether the swarm of a self-driven test has injected any fault.
-  private func swarmItem(of outcome: SimulationOutcome) -> Evidence.Item {
-    let options = outcome.plan.options
-    let count = outcome.run.testedFaults.count + outcome.clockJumpCount
-    let option = flags.simulation.search ? "search" : "swarm"
-    // Each fault that was chosen and had no effect has its own gap.
-    guard count == 0, options.faults.isEmpty, options.script.isEmpty, options.longPause == nil else {
-      return Evidence.Item(option: option, count: count, need: .sweep, ifNever: nil)
-    }
-    let isPossible = [Fault.partition, .kill, .pause].contains(where: options.canHit)
-    // A single run must have the verdict of its replay command, which has no --swarm.
-    let isRequired = !isPossible && isSweep
-    let reason =
-      isPossible
-      ? "the seed varies only the timing and the thread order"
-      : "the services are exempt from every fault that could hit them. Remove com.antithesis.exclude_from_faults"
-    return Evidence.Item(
-      option: option, count: 0, need: isRequired ? .run : .sweep,
-      ifNever: "\(swarmFlag) injected no fault: \(reason).", cause: isPossible ? "not-chosen" : "exempt")
-  }
-
   /// Runs a plan whose outcome is shown and stored.
   private func runForReport(_ plan: SimulationPlan, trap: NodeCalls.Trap?) throws -> SimulationOutcome {
-    var settings = RunSettings(recordsStates: true, trap: trap)
-    // A grade stores many failing runs, and needs none of their files.
-    settings.keptData = logs.batch ? nil : keptData
-    if !logs.quiet {
-      settings.progress = { console.progress($0, isVerbose: logs.verbose) }
-      let isBaseline: Bool = runner.suite != nil && plan.options.seed == 0
-      let title: String =
-        isBaseline ? "running the suite without faults" : "simulating seed \(plan.options.seed)"
-      console.show(title)
-      settings.status = { [console] waiting in console.show(waiting ?? title) }
-    }
+    var settings: RunSettings = test.settingsForReport(on: plan.options.seed, console)
+    settings.trap = trap
     if printsLogAtOnce { settings.log = { [console] line in console.print(line) } }
-    if !logs.quiet || printsLogAtOnce { settings.willStartAgain = console.print }
+    if printsLogAtOnce { settings.willStartAgain = console.print }
     settings.isInterruptible = isSingleComposeRun && replay == nil
     defer { console.clear() }
-    let outcome = try run(plan, settings)
+    let outcome = try test.run(plan, settings, warnings: unshrunkWarnings)
     try exitIfInterrupted(outcome)
     return outcome
   }
@@ -168,13 +101,11 @@ struct SimulationSession {
   /// Log lines that are merged with other lines, or are those of a shrunk run, have to wait for the end.
   private var printsLogAtOnce: Bool {
     let waits = logs.logOps || logs.logNetSend || logs.logNetRecv || flags.simulation.shrink
-    // Only the end of a suite's baseline tells whether that is the run to show.
-    let isShown: Bool = runner.suite == nil || runner.suite?.baseline != nil || flags.run.seed?.text == "0"
-    return logs.logStderr && isSingleComposeRun && !waits && isShown
+    return logs.logStderr && isSingleComposeRun && !waits && test.ending == nil
   }
 
   /// If a signal has cut a run short, stores the run without a verdict and throws the exit code.
-  func exitIfInterrupted(_ outcome: SimulationOutcome) throws {
+  private func exitIfInterrupted(_ outcome: SimulationOutcome) throws {
     guard let number = outcome.interruption else { return }
     let signal = Signal(rawValue: number)
     console.clear()
@@ -199,7 +130,7 @@ struct SimulationSession {
     var outcome: SimulationOutcome = original
     if let gap = replay?.gap(in: outcome, runner.target(of: outcome.plan)) { outcome.add(gap) }
     // A sweep and `eddy replay` need the run's own verdict. Shrinking may lose a failure, so it comes later.
-    let listed: [String] = !isSweep && replay == nil ? knownFailures : []
+    let listed: [String] = !isSweep && replay == nil ? test.knownFailures : []
     let failures = outcome.failures(known: listed)
     let remarks = failures.notes(on: listed)
     if flags.simulation.shrink {
@@ -211,7 +142,7 @@ struct SimulationSession {
     }
     logs.show(outcome, on: console, hasPrintedLog: printsLogAtOnce)
     if !isSweep {
-      let all: [Diagnostic] = allNotes(on: outcome) + remarks
+      let all: [Diagnostic] = test.allNotes(on: outcome) + remarks
       command.reports.write(outcome, notes: all.map(\.text), names: failures, console)
     }
     printTranscriptAndExecs(of: outcome)
@@ -259,10 +190,10 @@ struct SimulationSession {
   /// Runs a plan and stores it, without output. `latest` stays as it is. A run that a signal has cut short is not stored.
   func storeQuietly(_ plan: SimulationPlan, withReruns: Bool) throws {
     var settings = RunSettings()
-    settings.keptData = keptData
+    settings.keptData = test.keptData
     let defersSignals: Bool = interruption.begin()
     defer { if defersSignals { interruption.end() } }
-    let outcome = try run(plan, settings)
+    let outcome = try test.run(plan, settings, warnings: unshrunkWarnings)
     guard outcome.interruption == nil else { return }
     let directory = try RunDirectory(
       unlinkedIn: command.store, workload: name(of: plan), time: System.wallClockNow)
@@ -292,7 +223,7 @@ struct SimulationSession {
       inputs.interrupted = interrupted
       // If the directory cannot be written, the conclusion reports that.
       try? directory.write(inputs.json.prettyPrinted + "\n", to: RunInputs.fileName)
-      let data = keptData.copy(to: directory.nodeData, limit: command.keepData)
+      let data = test.keptData.copy(to: directory.nodeData, limit: command.keepData)
       if data.fileCount > 0 { files.facts["data"] = JSONValue.string(directory.nodeData) }
       return data.lines(directory: directory.nodeData)
     }
@@ -304,7 +235,7 @@ struct SimulationSession {
       run: outcome.run, checker: outcome.checker, directory: directory, console: console,
       store: command.store, facts: facts,
       command: outcome.command + RunConclusion.comment(outcome.reproducibility),
-      notes: notes(on: outcome), isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil,
+      notes: test.notes(on: outcome), isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil,
       writesEDN: flags.run.edn, records: .inMemory(log: outcome.log, states: outcome.states),
       reproducibility: outcome.reproducibility, results: outcome.results,
       nextSteps: planner.linesOnDefaultTarget + outcome.nextSteps(digest: digest),
@@ -344,7 +275,7 @@ struct SimulationSession {
       return .notCarriedOut
     }
     let shown = showsTable ? outcome.results : outcome.results.withoutTable
-    console.report(shown.report(notes: notes(on: outcome), isVerbose: logs.verbose, hasPage: false))
+    console.report(shown.report(notes: test.notes(on: outcome), isVerbose: logs.verbose, hasPage: false))
     for line in planner.linesOnDefaultTarget { console.report(line) }
     for line in outcome.nextSteps(digest: String(outcome.digest)) + [complaint] { console.report(line) }
     return ExitCode(outcome.results.validity)

@@ -15,41 +15,13 @@ import EddyTiming
 
 /// A range of seeds: `--seeds`.
 extension SimulationSession {
-  /// Runs the suite without faults, and then the seeds that select a fault.
-  func sweepSuite() throws {
-    let baseline: SuiteBaseline = try runBaseline()
-    let standard: ClosedRange<UInt64> = 1...UInt64(baseline.defaultCount)
-    let requested: SeedRanges = flags.simulation.seeds?.seeds ?? SeedRanges([standard])
-    let seeds: SeedRanges = requested.within(1...UInt64(baseline.faults.count))
-    guard seeds.count > 0 else { throw FileProblem("--seeds selects no fault: \(baseline.seedsInWords)") }
-    let count: Int = try part(of: seeds).count
-    guard count > 0 else {
-      // `eddy summary` takes a file from each shard.
-      _ = try recorder(of: SeedRanges(), seeds)
-      throw command.concludeWithoutSeeds(
-        .valid, "the suite passes without faults, and other shards try all of its faults.", console)
-    }
-    console.print("The suite passes without faults. Trying \(count.counted("fault")), one per seed.")
-    try runSweep(seeds)
-  }
-
-  /// The sentences on the faults of `--suite` after the last seed.
-  private func omissions(after seeds: SeedRanges) -> String? {
-    runner.suite?.baseline?.omissions(after: Int(clamping: seeds.bounds.upperBound))
-  }
-
-  /// Runs the seeds in other processes, or in this one if it is such a process. Then repeats the first run that fails, and
-  /// keeps its files.
-  func runSweep(_ seeds: SeedRanges) throws {
-    if logs.batch {
-      let code = try sweepHere(seeds.bounds)
-      throw code
-    }
-    // Each batch reads the project again.
-    if let pipe = runner.target.project?.words.first(where: { FileSystem.info(of: $0)?.kind == .fifo }) {
-      throw FileProblem("--seeds cannot read the project from a pipe (\(pipe)). Save it to a file first.")
-    }
-    let part = try part(of: seeds)
+  /// Runs the seeds in forks. Then replays the first run that fails, and keeps its files.
+  func runSweep() throws {
+    try exitIfNoSeedCanRun()
+    let seeds: SeedRanges = try test.seeds.select(flags.simulation.seeds?.seeds)
+    try readInactiveServices()
+    let part: SeedRanges = try part(of: seeds)
+    test.seeds.beginSweep(of: part.count, console)
     let (recorder, warningsOnFindings) = try recorder(of: part, seeds)
     let sweep = try runBatches(of: part, recorder)
     if let problem = recorder?.problem {
@@ -62,7 +34,7 @@ extension SimulationSession {
       result.table.title = ThisProgram.command(ThisProgram.arguments)
       result.table.arguments = ThisProgram.arguments
       result.table.warnings += warningsOnFindings.map(\.line)
-      result.describeOmissions(of: seeds, after: omissions(after: seeds))
+      result.describeOmissions(of: seeds, after: test.seeds.omissions(after: seeds.bounds.upperBound))
       return result
     }
     var conclusion: SweepConclusion = conclude()
@@ -98,6 +70,20 @@ extension SimulationSession {
     throw ExitCode(ofSweep: conclusion.verdict, isComplete: sweep.isComplete)
   }
 
+  /// Reads the services that a seed may start with `eddy-ctl`, before the project's files can change.
+  private func readInactiveServices() throws {
+    guard let project = runner.target.project, !project.test.composition.inactiveGroups.isEmpty else {
+      return
+    }
+    if let pipe = project.words.first(where: { FileSystem.info(of: $0)?.kind == .fifo }) {
+      throw FileProblem(
+        "--seeds cannot read a project with inactive profiles from a pipe (\(pipe)). Save it to a file first."
+      )
+    }
+    // An error matters only to a seed that needs them.
+    _ = try? runner.wholeTarget()
+  }
+
   /// If a signal or a problem of the machine has ended the batches, says so and throws the exit code.
   private func exitIfStopped(_ sweep: SeedSweep) throws {
     if let signal = sweep.interruption {
@@ -114,23 +100,17 @@ extension SimulationSession {
     }
   }
 
-  /// Runs the seeds in other processes, and prints the findings as they come.
+  /// Runs the seeds in forks, and prints the findings as they come.
   private func runBatches(of seeds: SeedRanges, _ recorder: SweepRecorder?) throws -> SeedSweep {
-    var arguments = SweepArguments.ofBatch
-    if let project = runner.target.project {
-      arguments.insert(contentsOf: ["--awaits-setup", "\(project.test.awaitsSetup)"], at: 1)
-    }
-    let durations: [Int] = planner.suiteTiming?.nanoseconds ?? []
-    arguments.insert(contentsOf: durations.map { "--run-duration=\($0)" }, at: 1)
-    if let path = runner.suite?.share() { arguments.insert(contentsOf: ["--suite-cache", path], at: 1) }
     let sweep = SeedSweep(
-      arguments, seeds: seeds, jobs: flags.simulation.jobs ?? System.processorCount, isPinned: hasPrograms,
-      isGuided: flags.simulation.search && hasPrograms, recorder: recorder)
+      seeds: seeds, jobs: flags.simulation.jobs ?? System.processorCount, isPinned: hasPrograms,
+      isGuided: flags.simulation.search && hasPrograms, recorder: recorder
+    ) { [test] batch in SeedBatch.runInFork(batch, of: test).rawValue }
     sweep.endsAtFailure = flags.simulation.untilFailure
     sweep.pace.deadline = runner.deadline.take()
     if flags.simulation.budget != nil, let list = flags.simulation.seeds { sweep.urgent = list.singles }
-    sweep.knownFailures = knownFailures
-    sweep.command = { try? plan(of: $0, among: $1).command }
+    sweep.knownFailures = test.knownFailures
+    sweep.command = { try? test.plan(of: $0, among: $1).command }
     var progress = ProgressLine(console, isQuiet: logs.quiet)
     sweep.changed = { sweep in
       for finding in sweep.takeFindings() { console.report(finding.line) }
@@ -165,7 +145,7 @@ extension SimulationSession {
           if case .explained = message { sweep.add(message) }
         }
       }
-      try body(session, plan(of: seed, among: sweep.plans(for: seed)))
+      try body(session, test.plan(of: seed, among: sweep.plans(for: seed)))
     }
     if let deadline = sweep.pace.deadline, let budget = flags.simulation.budget {
       // The seeds have usually spent the whole budget. A run that starts must also have time to end.
@@ -197,15 +177,6 @@ extension SimulationSession {
         .explained(
           seed: seed, failure: anomaly.examples[0].cause?.failure ?? anomaly.signatures[0], cause: cause))
     }
-  }
-
-  /// The plan of a seed: its own, or one that is drawn from another of these seeds. See ``SweepGuide``.
-  func plan(of seed: UInt64, among plans: [UInt64]) throws
-    -> SimulationPlan
-  {
-    var plan = try planner.plan(seed: SweepGuide.planSeed(of: seed, among: plans))
-    plan.options.seed = seed
-    return plan
   }
 
   /// The most runs that are stored so that the sweep's report can link to them.
@@ -246,12 +217,15 @@ extension SimulationSession {
     } catch let code as ExitCode where code.rawValue <= Validity.unknown.exitCode {}
   }
 
-  /// The seeds that this process is to run.
+  /// The seeds that this process is to run. Throws if there are none.
   private func part(of seeds: SeedRanges) throws -> SeedRanges {
     guard let part = flags.simulation.part else { return seeds }
     guard let own = part.seeds(of: seeds) else {
-      // Nobody knows in advance how many faults a suite has.
-      if runner.suite != nil { return SeedRanges() }
+      if let reason = test.seeds.reasonForEmptyShard {
+        // `eddy summary` takes a file from each shard.
+        _ = try recorder(of: SeedRanges(), seeds)
+        throw command.concludeWithoutSeeds(.valid, reason, console)
+      }
       throw ValidationError(
         "--part: part \(part.number)/\(part.count) is empty, because there are only \(seeds.count) seeds"
       )
@@ -264,14 +238,14 @@ extension SimulationSession {
     SweepRecorder?, warnings: [Diagnostic]
   ) {
     guard let path = flags.simulation.findings else { return (nil, []) }
-    let target: Target = try runner.target.withInactiveServices()
+    let target: Target = try runner.wholeTarget()
     let inputs = Fingerprint(of: target, ignoring: command.outputs, isPortable: true)
     var title = SweepFile.Title(
       arguments: SweepArguments.identity, areDrawn: flags.simulation.isDrawn, seeds: seeds, part: part,
       inputs: inputs)
     title.identity = SweepIdentity(of: target, inputs: inputs, arguments: SweepArguments.identity).fingerprint
-    title.knownFailures = knownFailures
-    title.omissions = omissions(after: seeds)
+    title.knownFailures = test.knownFailures
+    title.omissions = test.seeds.omissions(after: seeds.bounds.upperBound)
     let recorder: SweepRecorder
     do throws(SweepFile.Problem) { recorder = try SweepRecorder(path: path, title) } catch {
       throw FileProblem("--findings: \(error)")

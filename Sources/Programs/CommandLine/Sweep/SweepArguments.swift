@@ -2,13 +2,10 @@ import EddyRun
 
 /// The command lines that derive from that of this sweep or batch.
 enum SweepArguments {
-  /// Without the flags that say which seeds are run, how, and where reports go.
-  static var ofBatch: [String] { without([], switches: []) }
-
   /// What a findings file must agree with to be resumed.
   static var identity: [String] { without(["--store"], switches: []) }
 
-  /// The user's command for a single seed, as a batch reconstructs it.
+  /// The user's command for a single seed.
   static func command(seed: UInt64) -> String {
     var words: [String] = without(
       [
@@ -21,7 +18,8 @@ enum SweepArguments {
     return ThisProgram.command(words)
   }
 
-  /// Leaves out more flags than ``ofBatch``, with and without a value. The arguments after `--` belong to the nodes.
+  /// Leaves out the flags that say which seeds are run, how, and where reports go, and these flags with and without a value.
+  /// The arguments after `--` belong to the nodes.
   private static func without(_ options: [String], switches: [String]) -> [String] {
     let options: [String] =
       ["--seeds", "--jobs", "--budget", "--part", "--findings"] + ReportFlags.names + options

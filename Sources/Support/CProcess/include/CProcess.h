@@ -195,6 +195,10 @@ void eddy_stop_below(int32_t keeper);
 /// as SIGSEGV has its default effect there: no backtrace is written.
 int32_t eddy_fork(int32_t errors);
 
+/// As `eddy_fork`, but the child leads its own process group, has these standard streams, and blocks no signal. Fills in
+/// `process` in the parent.
+int32_t eddy_fork_job(int32_t input, int32_t output, eddy_process *process);
+
 /// Waits for the end of a forked child, which meanwhile gets the signals that ask this process to end. Those that this
 /// thread blocks go on waiting.
 int32_t eddy_fork_wait(int32_t child, eddy_exit *outcome);

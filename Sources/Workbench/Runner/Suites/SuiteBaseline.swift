@@ -3,12 +3,11 @@ import EddyServices
 package import EddySimulation
 package import EddyText
 import EddyTiming
-package import EddyWire
 
 /// What a suite does without faults, and the faults that follow from it.
-package struct SuiteBaseline: Codable, Sendable {
+package struct SuiteBaseline: Sendable {
   private static let defaultLimit = 60
-  /// Each job reads the list, and a suite may make a hundred thousand writes.
+  /// A suite may make a hundred thousand writes.
   private static let listLimit = 2_000
 
   /// Seed 1 selects the first. Empty if the suite fails without faults.
@@ -127,12 +126,5 @@ package struct SuiteBaseline: Codable, Sendable {
     return pass.calls.indices.filter {
       pass.calls[$0].error != nil && counts.next(pass.calls[$0].result) >= 0
     }
-  }
-
-  package var json: JSONValue { .object((try? JSONObject(encoding: self)) ?? [:]) }
-
-  package init?(json: JSONValue) {
-    guard let baseline = try? json.decode(SuiteBaseline.self) else { return nil }
-    self = baseline
   }
 }

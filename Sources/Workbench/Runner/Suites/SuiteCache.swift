@@ -2,7 +2,7 @@ import EddyEventLoop
 import EddyProcess
 import EddyWire
 
-/// The results of a suite's baseline and controls, which the processes of a sweep share through a directory.
+/// The results of a suite's controls, which the processes of a sweep share through a directory.
 ///
 /// An error in a file only costs another run.
 package final class SuiteCache {
@@ -11,7 +11,7 @@ package final class SuiteCache {
   /// Removes the directory when this process ends, however that happens.
   private var ownDirectory: DataDirectory?
 
-  func createDirectory() {
+  package func createDirectory() {
     let directory = DataDirectory(isNeeded: true, prefix: "/tmp/eddy-suite-")
     directory.empty()
     // What cannot be removed is another user's.

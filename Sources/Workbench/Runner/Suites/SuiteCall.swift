@@ -1,10 +1,10 @@
 /// What one side wrote on a connection that it had opened, and what came back before it wrote again.
 ///
 /// Times are nanoseconds on the history's clock.
-struct SuiteCall: Codable, Sendable {
-  enum Wire: String, Codable, Sendable { case http, redis, postgreSQL, opaque }
+struct SuiteCall: Sendable {
+  enum Wire: String, Sendable { case http, redis, postgreSQL, opaque }
 
-  enum Effect: String, Codable, Sendable {
+  enum Effect: String, Sendable {
     /// A handshake, a ping, or the beginning of a transaction.
     case setup
     case read
@@ -15,7 +15,7 @@ struct SuiteCall: Codable, Sendable {
   }
 
   /// Segments in one direction that belong together.
-  struct Write: Codable, Sendable {
+  struct Write: Sendable {
     let isRequest: Bool
     var messages: [Int]
     /// When the last segment was sent.

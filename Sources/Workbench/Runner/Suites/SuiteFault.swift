@@ -1,8 +1,8 @@
 package import EddyRun
 
 /// One entry of the list of faults that a suite is run under.
-package struct SuiteFault: Codable, Sendable {
-  enum Kind: String, Codable, Sendable { case outage, partition, reset, killReceiver, killSender }
+package struct SuiteFault: Sendable {
+  enum Kind: String, Sendable { case outage, partition, reset, killReceiver, killSender }
 
   let kind: Kind
   /// The service that is killed or cut off.

@@ -1,34 +1,29 @@
 import EddyCheckers
 import EddyHistory
-import EddyRun
+package import EddyRun
 import EddyServices
-import EddySimulation
+package import EddySimulation
 import EddyText
 import EddyWire
 
 /// Runs the seeds of `--suite`. Seed 0 is the baseline, and each other seed selects a fault from the baseline's list.
 package final class SuiteRunner {
-  private static let baselineKey = "baseline"
-
   private let test: ServiceTest
-  private unowned let runner: Runner
+  private let runner: Runner
   package let cache = SuiteCache()
   /// Nil until the suite has passed without faults, and if there is no fault to try.
   package private(set) var baseline: SuiteBaseline?
 
-  init(_ test: ServiceTest, _ runner: Runner) {
+  /// Nil if the runner's target has no suite.
+  package init?(_ runner: Runner) {
+    guard let test = runner.target.project?.test, test.composition.suite != nil else { return nil }
     self.test = test
     self.runner = runner
   }
 
-  /// Returns the directory of a cache with the baseline, for other processes; nil if they have to do without.
-  package func share() -> String? {
-    cache.createDirectory()
-    _ = cache.value(for: Self.baselineKey) { baseline?.json }
-    return cache.path
-  }
-
-  func run(_ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem) -> SimulationOutcome {
+  package func run(_ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem)
+    -> SimulationOutcome
+  {
     var outcome: SimulationOutcome
     if plan.options.seed == 0 {
       outcome = try runBaseline(plan, settings)
@@ -82,24 +77,15 @@ package final class SuiteRunner {
     return outcome
   }
 
-  private func requireBaseline(_ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem)
-    -> SuiteBaseline
-  {
-    if baseline == nil, let json = cache.value(for: Self.baselineKey, make: { nil }) {
-      baseline = SuiteBaseline(json: json)
-    }
-    if baseline == nil { _ = try runBaseline(plan, settings.withOnlyProgress) }
-    if let baseline { return baseline }
-    throw Runner.Problem(
-      description: "the suite no longer passes without faults. To see why, run it with --seed 0")
-  }
-
   // MARK: - Faults
 
   private func runFault(_ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem)
     -> SimulationOutcome
   {
-    let baseline: SuiteBaseline = try requireBaseline(plan, settings)
+    guard let baseline else {
+      throw Runner.Problem(
+        description: "the suite no longer passes without faults. To see why, run it with --seed 0")
+    }
     let number = Int(clamping: plan.options.seed)
     guard number <= baseline.faults.count else {
       throw Runner.Problem(description: "there is no seed \(number): \(baseline.seedsInWords)")

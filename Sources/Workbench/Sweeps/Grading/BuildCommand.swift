@@ -26,15 +26,13 @@ package struct BuildCommand {
     var bounds = Job.Bounds()
     bounds.time = time
     // The shell changes the directory, so that a missing one fails only this submission.
-    var job = Job(
-      arguments: ["/bin/sh", "-c", #"cd "$1" && exec /bin/sh -c "$2""#, "sh", directory, text],
+    return Job(
+      .program("/bin/sh", ["-c", #"cd "$1" && exec /bin/sh -c "$2""#, "sh", directory, text]),
       bounds: bounds,
       reported: { _ in },
       ended: { end in
         if !end.wasCanceled, end.excess != nil || end.exit != .code(0) { failed(feedback(on: end)) }
       })
-    job.isOtherProgram = true
-    return job
   }
 
   private func feedback(on end: Job.End) -> String {

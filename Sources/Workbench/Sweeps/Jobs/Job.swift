@@ -4,7 +4,7 @@ package import EddyProcess
 import EddyRun
 import EddyTiming
 
-/// A command of this program that runs as a child process. With `--batch` it reports in lines of JSON.
+/// Work that runs in a child process, and reports in lines of JSON.
 package struct Job {
   /// What a job may use of the machine.
   package struct Bounds {
@@ -75,10 +75,18 @@ package struct Job {
     package var isTimedOut: Bool { if case .time? = excess { true } else { false } }
   }
 
-  /// The command and its flags.
-  var arguments: [String]
-  /// Whether ``arguments`` begin with the path of another program, whose output is only text.
-  var isOtherProgram = false
+  enum Work {
+    /// A command of this program and its flags, to which `--batch` is added.
+    case command([String])
+    /// The path and the arguments of another program, whose output is only text.
+    case program(String, [String])
+    /// Seeds that a fork of this process runs.
+    case batch(SeedSweep.Batch, run: (SeedSweep.Batch) -> Int32)
+
+    var reports: Bool { if case .program = self { false } else { true } }
+  }
+
+  let work: Work
   /// With bounds, standard error is kept in ``End/lines`` instead of shown.
   var bounds: Bounds?
   /// Asked whenever another job ends. A job that is no longer needed is stopped.
@@ -91,7 +99,14 @@ package struct Job {
     reported: @escaping (JobMessage) -> Void, ended: @escaping (End) -> Void
   ) {
     precondition(!arguments.isEmpty, "a job needs a command")
-    self.arguments = arguments
+    self.init(.command(arguments), bounds: bounds, isNeeded: isNeeded, reported: reported, ended: ended)
+  }
+
+  init(
+    _ work: Work, bounds: Bounds? = nil, isNeeded: @escaping () -> Bool = { true },
+    reported: @escaping (JobMessage) -> Void, ended: @escaping (End) -> Void
+  ) {
+    self.work = work
     self.bounds = bounds
     self.isNeeded = isNeeded
     self.reported = reported
@@ -131,23 +146,28 @@ final class RunningJob {
     (self.loop, self.job, self.then) = (loop, job, then)
     files = JobFiles(job.bounds?.leftovers ?? .init())
     let pipe = try Pipe()
-    let input = try FileSystem.open("/dev/null", for: .read)
-    let errors = try Descriptor(duplicating: job.bounds == nil ? 2 : pipe.writeEnd.number)
-    // Not its path, where another version may be by now. It prints commands that begin with its name.
-    let flags = job.bounds == nil ? ["--batch"] : ["--batch", "--batch-files"]
-    let words = [job.arguments[0]] + flags + job.arguments.dropFirst()
-    let launch =
-      job.isOtherProgram
-      ? Launch(job.arguments[0], Array(job.arguments.dropFirst()))
-      : Launch("/proc/self/exe", words, name: ThisProgram.name)
-    child = try ChildProcess(
-      launch, standardInput: input,
-      standardOutput: pipe.writeEnd, standardError: errors)
+    child = try Self.start(job, output: pipe.writeEnd)
     output = try LineInput(pipe.readEnd, on: loop) { self.take($0) }
     try child.onExit(on: loop) { _ in
       if self.output == nil { self.finish() } else { self.after(Self.grace, self.finish) }
     }
     if let bounds = job.bounds { watch(bounds) }
+  }
+
+  private static func start(_ job: Job, output: borrowing Descriptor) throws(Errno) -> ChildProcess {
+    let input = try FileSystem.open("/dev/null", for: .read)
+    let launch: Launch
+    switch job.work {
+    case .batch(let batch, let run):
+      return try ChildProcess(standardInput: input, standardOutput: output) { run(batch) }
+    case .program(let path, let arguments): launch = Launch(path, arguments)
+    case .command(let words):
+      let flags: [String] = job.bounds == nil ? ["--batch"] : ["--batch", "--batch-files"]
+      // Not its path, where another version may be by now. It prints commands that begin with its name.
+      launch = Launch("/proc/self/exe", [words[0]] + flags + words.dropFirst(), name: ThisProgram.name)
+    }
+    let errors = try Descriptor(duplicating: job.bounds == nil ? 2 : output.number)
+    return try ChildProcess(launch, standardInput: input, standardOutput: output, standardError: errors)
   }
 
   /// Ends it, and its nodes. A job with bounds may store its run first.
@@ -165,7 +185,7 @@ final class RunningJob {
     switch event {
     case .line(let bytes):
       // What it quotes of a node is indented.
-      if !job.isOtherProgram, bytes.first == UInt8(ascii: "{"), let fields = JSONFields(bytes) {
+      if job.work.reports, bytes.first == UInt8(ascii: "{"), let fields = JSONFields(bytes) {
         return take(fields)
       }
       if job.bounds != nil, end.lines.count < Self.lineLimit {

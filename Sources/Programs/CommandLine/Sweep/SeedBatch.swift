@@ -8,40 +8,57 @@ import EddySimulation
 import EddySweeps
 
 /// The side of a sweep that runs in a batch process, and prints a line of JSON for everything that it finds.
-extension SimulationSession {
+struct SeedBatch {
+  let test: PreparedTest
+  /// The seeds whose plans its seeds may take; see ``SweepGuide``.
+  let plans: [UInt64]
+  private let console: Console = Console()
+
+  private var endsAtFailure: Bool { test.command.flags.simulation.untilFailure }
+
+  /// All that a fork of a sweep does.
+  static func runInFork(_ batch: SeedSweep.Batch, of test: PreparedTest) -> ExitCode {
+    test.runner.becomeJob(on: batch.processor)
+    do { return try SeedBatch(test: test, plans: batch.plans).run(batch.seeds) } catch {
+      Console().send(.aborted(reason: "\(error)"))
+      return .notCarriedOut
+    }
+  }
+
   /// Runs seeds one after the other, and prints each finding at once. Returns the exit code.
   ///
   /// A fork runs them. If a seed ends it, another fork goes on behind that seed.
-  func sweepHere(_ seeds: ClosedRange<UInt64>) throws -> ExitCode {
+  func run(_ seeds: ClosedRange<UInt64>) throws -> ExitCode {
+    let trapGuard: TrapGuard = test.runner.trapGuard
     var (next, code) = (seeds.lowerBound, ExitCode.success)
     while true {
       // The fork may end before it has begun a run.
-      TrapGuard.shared.seed = next
+      trapGuard.seed = next
       var fails = true
-      switch try runner.inFork({ try sweep(next...seeds.upperBound).rawValue }) {
+      switch try test.runner.inFork({ try sweep(next...seeds.upperBound).rawValue }) {
       case nil: return try sweep(next...seeds.upperBound) == .success ? code : ExitCode(1)
       case .exited(let status): return status == 0 ? code : ExitCode(status)
       case .trapped(let trap):
-        fails = try report(on: run(planner.plan(seed: TrapGuard.shared.seed), RunSettings(trap: trap)))
+        fails = try report(on: test.run(test.planner.plan(seed: trapGuard.seed), RunSettings(trap: trap)))
       case .crashed(_, let reason):
-        let replay = try planner.plan(seed: TrapGuard.shared.seed).command
+        let replay = try test.planner.plan(seed: trapGuard.seed).command
         let finding = SweepFinding(
-          seed: TrapGuard.shared.seed, kind: .failing, text: "eddy crashed: \(reason)", command: replay)
+          seed: trapGuard.seed, kind: .failing, text: "eddy crashed: \(reason)", command: replay)
         console.send(.finding(finding))
       }
-      console.send(.ran(TrapGuard.shared.seed))
+      console.send(.ran(trapGuard.seed))
       if fails { code = ExitCode(1) }
-      if TrapGuard.shared.seed == seeds.upperBound || fails && flags.simulation.untilFailure { return code }
-      next = TrapGuard.shared.seed + 1
+      if trapGuard.seed == seeds.upperBound || fails && endsAtFailure { return code }
+      next = trapGuard.seed + 1
     }
   }
 
   private func sweep(_ seeds: ClosedRange<UInt64>) throws -> ExitCode {
     var code = ExitCode.success
     for seed in seeds {
-      TrapGuard.shared.seed = seed
+      test.runner.trapGuard.seed = seed
       do {
-        if try report(on: run(plan(of: seed, among: command.keptPlan), reportingProgress(of: seed))) {
+        if try report(on: test.run(test.plan(of: seed, among: plans), reportingProgress(of: seed))) {
           code = ExitCode(1)
         }
       } catch let error as ValidationError {
@@ -49,7 +66,7 @@ extension SimulationSession {
         console.send(.finding(SweepFinding(seed: seed, kind: .undecided, text: "not run: \(error).")))
       }
       console.send(.ran(seed))
-      if code != .success, flags.simulation.untilFailure { break }
+      if code != .success, endsAtFailure { break }
     }
     return code
   }
@@ -74,8 +91,8 @@ extension SimulationSession {
   /// What the sweep adds up of a run. Faults that only the seed has chosen are not required of the sweep.
   private func evidence(of outcome: SimulationOutcome) -> SeedEvidence {
     func isRequested(_ item: Evidence.Item) -> Bool {
-      guard let option = item.option, item.name != swarmFlag else { return true }
-      return planner.texts[option] != nil
+      guard let option = item.option, item.name != test.swarmFlag else { return true }
+      return test.planner.texts[option] != nil
     }
     var results = outcome.results
     results.evidence.items.removeAll { !isRequested($0) && !$0.leavesRunUnknown }
@@ -87,12 +104,12 @@ extension SimulationSession {
     }
     var remarks = results.validity == .valid ? results.remarksForSweep : []
     // A swarm leaves some seeds without faults on purpose.
-    if let gap = evidence.items.first(where: { $0.name == swarmFlag && $0.need == .sweep })?.warning {
+    if let gap = evidence.items.first(where: { $0.name == test.swarmFlag && $0.need == .sweep })?.warning {
       evidence.warnings.removeAll { $0 == gap }
       remarks.append(.note(.seedWithoutFaults, gap.text, about: gap.key.subject.joined(separator: " ")))
     }
     // Which version ran when, and the fault of a suite, are true of one seed only.
-    let shared: [Diagnostic] = allNotes(on: outcome).filter {
+    let shared: [Diagnostic] = test.allNotes(on: outcome).filter {
       $0.key.code != .versions && $0.key.code != .suiteFault
     }
     var faults: [String] = outcome.run.testedFaults.map(\.fault.rawValue)
@@ -116,9 +133,9 @@ extension SimulationSession {
 
   /// Prints the findings of a seed's run. Returns whether it has a failure that is not known.
   private func report(on outcome: SimulationOutcome) -> Bool {
-    let failures = outcome.failures(known: knownFailures)
+    let failures = outcome.failures(known: test.knownFailures)
     let seed = outcome.plan.options.seed
-    let planSeed = SweepGuide.planSeed(of: seed, among: command.keptPlan)
+    let planSeed = SweepGuide.planSeed(of: seed, among: plans)
     // Alone, a seed draws its own plan, and decides by itself whether to wait for the setup.
     let isSameAlone: Bool = planSeed == seed && !outcome.isSetupIgnored
     var shortCommand: String? { isSameAlone ? SweepArguments.command(seed: seed) : nil }
@@ -174,7 +191,7 @@ extension SimulationSession {
       shown.removeAll { !symptom.contains($0.name) }
       guard let message = shown.first?.message else { return "\(symptom)" }
       if case .failure = symptom {
-        return hasPrograms && !message.isEmpty ? "\(symptom): \(message)" : "\(symptom)"
+        return test.hasPrograms && !message.isEmpty ? "\(symptom): \(message)" : "\(symptom)"
       }
     }
     let names: [String] = shown.map(\.name).uniqued().sorted()
