@@ -178,7 +178,7 @@ package final class Runner {
         if outcome.symptom != nil || plan.options.suite != nil { skippedTrial = nil }
         return outcome
       }
-      excused += outcome.failures(known: []).unexpected
+      excused += outcome.verdict().newNames
       settings.keptData?.discard()
       if isLate, let (earlier, outputs, trial) = skippedTrial.take() {
         settings.willStartAgain?(

@@ -10,7 +10,7 @@ extension SimulationOutcome {
   /// - Parameter given: The evidence that each start has from the beginning.
   func hasFinding(besides harmless: [String], _ given: Evidence) -> Bool {
     let gaps = run.evidence.items.filter { $0.leavesRunUnknown && $0.need == .everyRun }
-    return !failures(known: harmless).unexpected.isEmpty || !gaps.allSatisfy(given.items.contains)
+    return !verdict(known: harmless).newNames.isEmpty || !gaps.allSatisfy(given.items.contains)
   }
 
   /// The failures that only test commands have which began before the setup was complete. Commands may rely on the setup.
@@ -27,7 +27,7 @@ extension SimulationOutcome {
 
   /// Says what a finding has kept the run from starting again for, and which failures only earlier starts had.
   mutating func warnOfStarts(isLate: Bool, excused: [String]) {
-    var texts: [String] = excused.uniqued().filter { !failures(known: []).unexpected.contains($0) }.map {
+    var texts: [String] = excused.uniqued().filter { !verdict().newNames.contains($0) }.map {
       "an abandoned start of this run had a failure that the last start does not have: \($0)."
     }
     let advice = "Eddy does not start again after a finding. To start with that, add"

@@ -23,6 +23,8 @@ public struct SimulationOutcome: ConditionEffects {
   public var reproducibility: Reproducibility?
   /// The beginning of the last output line of the program that failed, if the line has no newline; otherwise empty.
   public internal(set) var unfinishedLine: [UInt8] = []
+  /// How the driver has ended the run, unless it was aborted.
+  var driverEnding: RunVerdict.Ending = .complete
   /// Sentences on the course of a self-driven test.
   package var notes: [Diagnostic] = []
   /// When one of its programs first reported that the setup is complete.

@@ -1,4 +1,4 @@
-package import EddyCheckers
+import EddyCheckers
 import EddyHistory
 package import EddyRun
 import EddyTiming
@@ -46,7 +46,7 @@ extension Symptom: CustomStringConvertible {
 
 extension RunFailure.Cause {
   /// The kind of failure in words, without details: `malformed line`.
-  var kind: String {
+  package var kind: String {
     let label = Mirror(reflecting: self).children.first?.label ?? "\(self)"
     return label.reduce(into: "") { words, letter in
       words += letter.isUppercase ? " \(letter.lowercased())" : String(letter)
@@ -63,41 +63,6 @@ extension SimulationOutcome {
     let names = results.anomalies.map(\.name)
     return .anomalies(names.isEmpty ? ["invalid"] : Set(names))
   }
-
-  /// Everything that failed. Unlike ``symptom``, it includes what failed besides an abort or a broken Raft rule.
-  package func failures(known: [String]) -> FailureNames {
-    FailureNames(of: results, abort: failure.map { signature(ofAbort: $0) }, listed: known)
-  }
-
-  /// The distinct failures, including an abort.
-  package var signatures: [FailureSignature] { failures(known: []).unexpectedSignatures }
-
-  private func signature(ofAbort failure: RunFailure) -> FailureSignature {
-    let name: String = failure.cause.kind
-    if case .notStarted = failure.cause {
-      return FailureSignature(name: name, message: failure.description.firstUnquotedLine)
-    }
-    guard case .crashed(let status) = failure.cause else { return FailureSignature(name: name) }
-    guard let termination = failure.termination else {
-      return FailureSignature(name: name, message: status.onOneLine)
-    }
-    let ending: CommandRun.Ending =
-      switch termination {
-      case .exit(let code): .exited(code: code)
-      case .signal(let number): .broken(status, signal: number)
-      }
-    let node: Int? = plan.options.nodes.firstIndex(of: failure.node)
-    let message: String = OutputExcerpt.lastWords(
-      in: log.filter { $0.node == node }, before: ending, at: run.now)
-    if message.isEmpty { return FailureSignature(name: name, status: status, ending: status) }
-    return FailureSignature(name: name, status: status, message: message)
-  }
-
-  /// The failure that ended the run, unless a broken Raft rule came first and gives the run its verdict.
-  package var decisiveFailure: RunFailure? { results.brokenRaftRule == nil ? failure : nil }
-
-  /// Why the verdict is unknown, in a sentence or two; nil for every other outcome.
-  package var doubt: String? { failure == nil ? results.reason : nil }
 
   /// The size of the run in words.
   public var size: String {

@@ -1,6 +1,7 @@
 package import EddyEventLoop
 import EddyHistory
 import EddyProcess
+import EddySimulation
 package import EddyTiming
 
 /// Runs a range of seeds in batches, and adds up what they find. Each batch is a process of its own; `jobs` of them run
@@ -123,6 +124,11 @@ package final class SeedSweep {
 
   /// The seed to look at first; nil if there is none.
   package var first: UInt64? { tally.firstFinding?.seed }
+
+  /// Whether the first failing seed was aborted.
+  package var beginsWithAbort: Bool {
+    if case .failure? = tally.firstFinding?.symptom { true } else { false }
+  }
 
   /// Records what no batch reports, such as the cause of a failure, also for `eddy summary`.
   package func add(_ message: JobMessage) {

@@ -169,8 +169,8 @@ import Testing
     let runs: [FakeProgram] = late + [FakeProgram.exits(1, "stuck")]
     let outcome = try FakeProject(["parallel_driver_a": runs]).run()
     expectEqual(outcome.results.anomalies.first?.examples.last?.signatures.first?.message, "stuck")
-    let failures = outcome.failures(known: ["command parallel_driver_a in client: job 9 is late"])
-    expectEqual(failures.unexpectedSignatures.map(\.message), ["stuck"])
+    let failures = outcome.verdict(known: ["command parallel_driver_a in client: job 9 is late"])
+    expectEqual(failures.newFailures.map(\.message), ["stuck"])
     #expect(!failures.areAllKnown)
   }
 
@@ -178,9 +178,9 @@ import Testing
     let project = FakeProject(
       services: ["client", "db"],
       ["db": [.exits(3, after: 4)], "singleton_driver_a": [.exits(after: 9)], "eventually_b": [.exits()]])
-    let failures = try project.run().failures(known: ["service db"])
+    let failures = try project.run().verdict(known: ["service db"])
     #expect(failures.areAllKnown)
-    expectEqual(failures.rest.reason?.contains("eventually_b"), true)
-    expectEqual(failures.restInSweep.validity, .valid)
+    expectEqual(failures.gap?.text.contains("eventually_b"), true)
+    expectEqual(failures.gap?.weight, .excusable)
   }
 }

@@ -23,8 +23,7 @@ extension Results {
     addOperations(hasChecker: !(checker is NoChecker))
     // Only the driver knows which services are setup jobs.
     for service in recorded == nil ? record.endedServices : [] {
-      evidence.add(
-        Evidence.Item(.checker, "exit code of \(service.service(among: nodes))", count: 1, need: .optional))
+      evidence.add(Evidence.Item(.exitCode(service: service.service(among: nodes)), need: .optional))
     }
     evidence.requireAnyCheck()
   }

@@ -4,13 +4,6 @@ import EddyTiming
 // The evidence of a self-driven test that follows from its record, so that stored runs and files of lines have it too.
 
 extension Evidence {
-  /// The name of the check that services are healthy again after faults.
-  package static let healthAfterFaults = "health after faults"
-  /// The name of the check that services stay up after their restart policy has restarted them.
-  package static let restarts = "uptime after restarts"
-  /// The name of the item for all drivers together.
-  package static let anyDriver = "any driver"
-
   /// Adds how often each test command ran to its end.
   mutating func addCommands(of record: TestRecord, nodes: [String]) {
     let runs = Dictionary(grouping: record.commands) { $0.title(among: nodes) }
@@ -37,10 +30,8 @@ extension Evidence {
     let isExplained = items.contains { $0.kind == .command && $0.leavesRunUnknown }
     let count = drivers.count { $0.ending != .killed }
     guard count > 0 || !isExplained else { return }
-    add(
-      Item(
-        .command, Self.anyDriver, count: count, need: .run,
-        ifNever: "no driver command ran to completion. \(Self.exemption)"))
+    let gap: String? = count > 0 ? nil : "no driver command ran to completion. \(Self.exemption)"
+    add(Item(.anyDriver, count: count, need: .run, gap: gap))
   }
 
   /// Adds a warning if a command was killed after an unusually long time: the kill may have hidden that it hangs.
@@ -62,7 +53,9 @@ extension Evidence {
   /// Adds a gap if no check at all could have failed, and a warning if only health checks could.
   mutating func requireAnyCheck() {
     let checks = items.filter { ($0.kind == .command || $0.kind == .checker) && $0.count > 0 }
-    if checks.map(\.name).filter({ $0 != Self.restarts }) == [Self.healthAfterFaults] {
+    if case let others = checks.filter({ !$0.has(.restarts) }), others.count == 1,
+      others[0].has(.healthAfterFaults)
+    {
       warnings.append(
         .warning(
           .onlyHealthChecked,
@@ -76,7 +69,7 @@ extension Evidence {
       "nothing was checked: no test command or service ran to completion, no assertion was evaluated, and no checker saw an "
       + "operation. Run a test suite with --run, add test commands with --test, or use --until to select the service whose exit code decides the result."
     // A fault that never happened matters less.
-    items.insert(Item(.checker, "any check", count: checks.count, need: .run, ifNever: gap), at: 0)
+    items.insert(Item(.anyCheck, count: checks.count, need: .run, gap: checks.isEmpty ? gap : nil), at: 0)
   }
 }
 

@@ -5,8 +5,8 @@ import EddyNode
 import EddyProcess
 import EddyReport
 import EddyRun
-import EddySimulation
 import EddyStore
+import EddySweeps
 import EddyText
 
 /// The flags for files that other tools read.
@@ -107,39 +107,25 @@ struct ReportFlags: ParsableArguments {
   }
 
   /// Writes the files of one run.
-  ///
-  /// - Parameter failure: Why the run was aborted, and the node to blame; nil if it was not aborted.
   func write(
-    _ results: Results?, failure: (reason: String, node: String?)? = nil, notes: [String] = [], seed: UInt64,
-    command: String, arguments: [String], names: FailureNames? = nil, _ console: Console
+    _ verdict: RunVerdict, warnings: [Diagnostic], notes: [Diagnostic] = [], seed: UInt64, command: String,
+    arguments: [String], _ console: Console
   ) {
     guard !paths.isEmpty else { return }
-    var table = CheckTable()
-    let rows = CheckTally.all(of: results, failure: failure)
-    table.add(names?.marking(rows) ?? rows, seed: seed, command: command)
-    let unexpected: [FailureSignature] = names?.unexpectedSignatures ?? results?.signatures ?? []
-    let known: [FailureSignature] = names?.knownSignatures ?? []
-    var parts: [FailureGroup] = unexpected.map {
-      FailureGroup($0, isKnown: false, seed: seed, command: command)
-    }
-    parts += known.map { FailureGroup($0, isKnown: true, seed: seed, command: command) }
-    table.failures = FailureGroup.merging(parts)
-    table.title = command
+    var table: CheckTable = verdict.table(seed: seed, command: command)
     table.arguments = arguments
-    table.doubt = failure == nil ? results?.reason : nil
-    if let names, names.areAllKnown { table.doubt = names.rest.reason }
-    let diagnostics: [Diagnostic] = (results?.warnings ?? []) + notes.map { Diagnostic.note(.remark, $0) }
-    table.warnings = diagnostics.map(\.line)
+    table.warnings = (warnings + notes.map { Diagnostic.note(.remark, $0.text) }).map(\.line)
     write([table], console)
   }
 
-  func write(_ outcome: SimulationOutcome, notes: [String], names: FailureNames, _ console: Console) {
-    guard !paths.isEmpty else { return }
+  /// The same for a complete run without known failures.
+  func write(
+    _ results: Results, notes: [Diagnostic] = [], seed: UInt64, command: String, arguments: [String],
+    _ console: Console
+  ) {
     write(
-      outcome.results, failure: outcome.decisiveFailure.map { ("\($0)", $0.node) }, notes: notes,
-      seed: outcome.plan.options.seed,
-      command: outcome.command, arguments: ["simulate"] + outcome.plan.neededArguments, names: names,
-      console)
+      RunVerdict(results), warnings: results.warnings, notes: notes, seed: seed, command: command,
+      arguments: arguments, console)
   }
 }
 

@@ -117,7 +117,8 @@ struct RunConclusion {
     }
     write(results, notes: notes)
     reports?.write(
-      results, notes: notes.map(\.text), seed: run.options.seed, command: command, arguments: arguments,
+      results, notes: notes, seed: run.options.seed, command: command,
+      arguments: arguments,
       console)
     console.clear()
     // Whoever replays a failure elsewhere needs the same versions.
@@ -126,7 +127,7 @@ struct RunConclusion {
     }
     console.report(lastLine(files))
     if let reproducibility { console.report("reproducible: \(reproducibility)") }
-    return ExitCode(results.validity)
+    return ExitCode(RunVerdict(results))
   }
 
   /// Reports why a run could not be carried out, and writes the files that exist.
@@ -151,8 +152,11 @@ struct RunConclusion {
       console.report("depends on: \(dependencies)")
     }
     files.write(failure: reason, of: recording)
+    let abort = RunVerdict.Abort(
+      FailureSignature(name: run.failure?.cause.kind ?? "interrupted"), reason: reason, node: nil)
     reports?.write(
-      nil, failure: (reason, nil), seed: run.options.seed, command: command, arguments: arguments, console)
+      RunVerdict(nil, .aborted(abort)), warnings: [], seed: run.options.seed, command: command,
+      arguments: arguments, console)
     console.print(lastLine(files))
     if let reproducibility, !run.hasNotStarted { console.report("reproducible: \(reproducibility)") }
     return code
@@ -209,21 +213,24 @@ extension RunConclusion {
   }
 
   /// Concludes a simulated run, whether it finished or failed.
-  func conclude(_ outcome: SimulationOutcome) -> ExitCode {
-    guard let failure = run.failure else { return judge() }
+  func conclude(_ outcome: SimulationOutcome) {
+    _ = run.failure.map { explain(reason(for: $0, outcome), code: .notCarriedOut) } ?? judge()
+  }
+
+  private func reason(for failure: RunFailure, _ outcome: SimulationOutcome) -> String {
     // A node may end because of what another one has lost.
     let suspects = failure.mayComeFromDisk ? [failure.node] + run.options.nodes : []
     let output = OutputHints(failure: "", logs: outcome.log.byNode(of: run.options.nodes.count))
     let disk =
       run.disks.since(run.origin).troubles(of: suspects, among: run.options.nodes, output).map { "\n\($0)" }
       ?? ""
-    guard outcome.reproducibility != nil else { return explain("\(failure)\(disk)", code: .notCarriedOut) }
+    guard outcome.reproducibility != nil else { return "\(failure)\(disk)" }
     let node = run.options.nodes.firstIndex(of: failure.node)
     let report = FailureReport(
       failure, unfinishedLine: outcome.unfinishedLine,
       log: outcome.log.filter { $0.node == node }.map(\.text),
       logPath: "\(directory.nodeLogs)/\(failure.node).log")
-    return explain("\(report)\(disk)\(advice(after: failure))", code: .notCarriedOut)
+    return "\(report)\(disk)\(advice(after: failure))"
   }
 
   /// A line for a program that seems to be its own client, and has failed as the node of a workload; else empty.

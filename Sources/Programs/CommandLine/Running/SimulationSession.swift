@@ -131,32 +131,33 @@ struct SimulationSession {
     if let gap = replay?.gap(in: outcome, runner.target(of: outcome.plan)) { outcome.add(gap) }
     // A sweep and `eddy replay` need the run's own verdict. Shrinking may lose a failure, so it comes later.
     let listed: [String] = !isSweep && replay == nil ? test.knownFailures : []
-    let failures = outcome.failures(known: listed)
-    let remarks = failures.notes(on: listed)
+    var verdict: RunVerdict = outcome.verdict(known: listed)
     if flags.simulation.shrink {
       // Many smaller runs have the step that does not end, and each waits for the timeout.
       var session = self
       session.unshrunkWarnings = planner.warnings(on: plan)
       if trap?.reason == TrapGuard.endlessStep { runner.stepTimeout = 1 }
       outcome = try logs.timing { try session.shrink(outcome) }
+      verdict.takeChecks(of: outcome.verdict())
     }
     logs.show(outcome, on: console, hasPrintedLog: printsLogAtOnce)
     if !isSweep {
-      let all: [Diagnostic] = test.allNotes(on: outcome) + remarks
-      command.reports.write(outcome, notes: all.map(\.text), names: failures, console)
+      command.reports.write(
+        verdict, warnings: outcome.results.warnings, notes: test.allNotes(on: outcome) + verdict.notes,
+        seed: outcome.plan.options.seed, command: outcome.command,
+        arguments: ["simulate"] + outcome.plan.neededArguments, console)
     }
     printTranscriptAndExecs(of: outcome)
     let defersSignals: Bool = !logs.batch && !outcome.results.anomalies.isEmpty && interruption.begin()
     defer { if defersSignals { interruption.end() } }
-    let code = storeAndExplain(outcome, of: plan)
-    for remark in remarks { console.report(remark) }
-    guard failures.areAllKnown else { return code }
-    if failures.rest.validity == .unknown { console.report(failures.rest.conclusion) }
-    return ExitCode(failures.rest.validity)
+    storeAndExplain(outcome, of: plan)
+    for note in verdict.notes { console.report(note) }
+    if verdict.areAllKnown, let gap = verdict.gap { console.report("Unknown: \(gap.text)") }
+    return ExitCode(verdict)
   }
 
-  /// Prints the verdict of a run and writes its files. Returns the exit code of that verdict.
-  private func storeAndExplain(_ outcome: SimulationOutcome, of plan: SimulationPlan) -> ExitCode {
+  /// Prints the results of a run and writes its files.
+  private func storeAndExplain(_ outcome: SimulationOutcome, of plan: SimulationPlan) {
     let directory: RunDirectory
     do throws(StoreError) {
       let (name, time) = (name(of: plan), System.wallClockNow)
@@ -184,7 +185,7 @@ struct SimulationSession {
     conclusion.showsVerdict = !isSweep || outcome.results.validity != .unknown
     conclusion.search = search(for: outcome, console)
     conclusion.exactReplay = replay?.matches(outcome) == true ? replay : nil
-    return conclusion.conclude(outcome)
+    conclusion.conclude(outcome)
   }
 
   /// Runs a plan and stores it, without output. `latest` stays as it is. A run that a signal has cut short is not stored.
@@ -199,7 +200,7 @@ struct SimulationSession {
       unlinkedIn: command.store, workload: name(of: plan), time: System.wallClockNow)
     var quiet = conclusion(of: outcome, in: directory, .silent)
     if withReruns { quiet.search = search(for: outcome, .silent) }
-    _ = quiet.conclude(outcome)
+    quiet.conclude(outcome)
   }
 
   /// The name under which a plan's runs are stored.
@@ -264,21 +265,19 @@ struct SimulationSession {
     return RerunSearch(outcome: outcome, session: self, console: console)
   }
 
-  /// Reports a run whose directory cannot be made: the verdict does not depend on files. Returns the exit code.
-  private func concludeWithoutFiles(_ outcome: SimulationOutcome, _ error: StoreError) -> ExitCode {
+  /// Reports a run whose directory cannot be made: the verdict does not depend on files.
+  private func concludeWithoutFiles(_ outcome: SimulationOutcome, _ error: StoreError) {
     let complaint = Diagnostic.error(.runNotStored, "this run was not stored: \(error)").line
     if let failure = outcome.decisiveFailure {
       console.print(
         (["\(failure)"] + (outcome.reproducibility?.notes.map(\.text) ?? [])).joined(separator: "\n"))
       for line in outcome.nextSteps(digest: String(outcome.digest)) { console.report(line) }
-      console.print(complaint)
-      return .notCarriedOut
+      return console.print(complaint)
     }
     let shown = showsTable ? outcome.results : outcome.results.withoutTable
     console.report(shown.report(notes: test.notes(on: outcome), isVerbose: logs.verbose, hasPage: false))
     for line in planner.linesOnDefaultTarget { console.report(line) }
     for line in outcome.nextSteps(digest: String(outcome.digest)) + [complaint] { console.report(line) }
-    return ExitCode(outcome.results.validity)
   }
 
   /// Returns the smallest run found that fails in the same way.
@@ -342,9 +341,4 @@ extension KeptData.Summary {
       + warning(oversized, "did not fit into the limit of --keep-data")
       + warning(failed, "could not be copied")
   }
-}
-
-extension TestRun {
-  /// Whether a node's program could not be started.
-  var hasNotStarted: Bool { if case .notStarted? = failure?.cause { true } else { false } }
 }

@@ -122,83 +122,16 @@ struct SeedBatch {
       notVaried: outcome.notVaried, faults: faults.uniqued(), suite: outcome.suiteCoverage)
   }
 
-  /// Whether faults have left a correct Raft cluster hardly any operation but the final ones. Another seed can make up for that.
-  private func isStarvedRaftRun(_ outcome: SimulationOutcome) -> Bool {
-    let (results, history) = (outcome.results, outcome.run.history)
-    guard results.raft?.validity == .valid, results.workload.validity == .unknown, !history.faults.isEmpty,
-      !results.evidence.items.contains(where: { $0.leavesRunUnknown && $0.need == .everyRun })
-    else { return false }
-    return history.count(where: { $0.isClient && $0.kind == .ok }) <= 4 * outcome.plan.options.nodes.count
-  }
-
   /// Prints the findings of a seed's run. Returns whether it has a failure that is not known.
   private func report(on outcome: SimulationOutcome) -> Bool {
-    let failures = outcome.failures(known: test.knownFailures)
-    let seed = outcome.plan.options.seed
-    let planSeed = SweepGuide.planSeed(of: seed, among: plans)
+    var report = SeedReport(outcome, known: test.knownFailures)
+    let seed: UInt64 = outcome.plan.options.seed
+    report.planSeed = SweepGuide.planSeed(of: seed, among: plans)
     // Alone, a seed draws its own plan, and decides by itself whether to wait for the setup.
-    let isSameAlone: Bool = planSeed == seed && !outcome.isSetupIgnored
-    var shortCommand: String? { isSameAlone ? SweepArguments.command(seed: seed) : nil }
-    if !outcome.results.checks.isEmpty {
-      let checks = CheckTally.all(
-        of: outcome.results, failure: outcome.decisiveFailure.map { ("\($0)", $0.node) })
-      console.send(
-        .checks(
-          SeedChecks(
-            seed: seed, planSeed: planSeed, command: outcome.command, checks: failures.marking(checks))))
+    if report.planSeed == seed, !outcome.isSetupIgnored {
+      report.shortCommand = SweepArguments.command(seed: seed)
     }
-    if case let evidence = evidence(of: outcome), !evidence.isEmpty { console.send(.evidence(evidence)) }
-    if let doubts = outcome.reproducibility?.doubts {
-      console.send(
-        .finding(SweepFinding(seed: seed, kind: .doubtful, text: doubts.replacing("\n", with: " "))))
-    }
-    let results = failures.areAllKnown ? failures.restInSweep : outcome.results
-    if let doubt = failures.areAllKnown ? results.reason : outcome.doubt {
-      let kind: SweepFinding.Kind =
-        results.isIncomplete || isStarvedRaftRun(outcome) ? .incomplete : .undecided
-      var finding = SweepFinding(seed: seed, kind: kind, text: doubt, command: outcome.command)
-      finding.cause = results.causeOfReason
-      finding.shortCommand = shortCommand
-      console.send(.finding(finding))
-    }
-    guard let symptom = outcome.symptom else { return false }
-    // A program may have crashed because of what it was refused.
-    let notes = outcome.failure == nil ? [] : outcome.reproducibility?.remarks ?? []
-    let run = outcome.run
-    let disk =
-      outcome.failure == nil
-      ? outcome.results.briefCause(in: run.disks.since(run.origin), run.history, nodes: run.options.nodes)
-      : nil
-    let parts: [String] = [title(of: symptom, failures)] + [disk].compactMap(\.self) + notes
-    var finding = SweepFinding(
-      seed: seed, kind: failures.areAllKnown ? .known : .failing, text: parts.joined(separator: "; "),
-      command: outcome.command, symptom: symptom)
-    if !run.hasNotStarted { finding.digest = String(outcome.digest) }
-    finding.known = failures.known
-    finding.further = failures.unexpected.filter { !symptom.contains($0) }
-    finding.signatures = failures.unexpectedSignatures
-    finding.knownSignatures = failures.knownSignatures
-    finding.shortCommand = shortCommand
-    console.send(.finding(finding))
-    return !failures.areAllKnown
-  }
-
-  /// What a seed's line says of its failures. Known failures are left out if there are others.
-  private func title(of symptom: Symptom, _ failures: FailureNames) -> String {
-    var shown: [FailureSignature] =
-      failures.areAllKnown ? failures.knownSignatures : failures.unexpectedSignatures
-    if failures.areAllKnown || failures.knownSignatures.isEmpty {
-      shown.removeAll { !symptom.contains($0.name) }
-      guard let message = shown.first?.message else { return "\(symptom)" }
-      if case .failure = symptom {
-        return test.hasPrograms && !message.isEmpty ? "\(symptom): \(message)" : "\(symptom)"
-      }
-    }
-    let names: [String] = shown.map(\.name).uniqued().sorted()
-    let titles: [String] = names.map { (name: String) -> String in
-      let same: [FailureSignature] = shown.filter { $0.name == name }
-      return same.count > 1 ? "\(same[0].title) (and \(same.count - 1) more)" : same[0].title
-    }
-    return titles.joined(separator: ", ")
+    for message in report.messages(with: evidence(of: outcome)) { console.send(message) }
+    return report.verdict.validity == .invalid
   }
 }

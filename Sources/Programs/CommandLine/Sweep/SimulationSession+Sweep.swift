@@ -67,7 +67,8 @@ extension SimulationSession {
     } else if let note = noteOnFailingRun {
       console.report(note)
     }
-    throw ExitCode(ofSweep: conclusion.verdict, isComplete: sweep.isComplete)
+    throw ExitCode(
+      ofSweep: conclusion.verdict, isComplete: sweep.isComplete, isAborted: sweep.beginsWithAbort)
   }
 
   /// Reads the services that a seed may start with `eddy-ctl`, before the project's files can change.
@@ -201,7 +202,7 @@ extension SimulationSession {
     return Array(seeds.prefix(Self.storedRunLimit))
   }
 
-  /// Repeats the run of a seed that was not valid, and keeps its files. Throws the exit code of a run that broke off.
+  /// Repeats the run of a seed that was not valid, and keeps its files. Throws if a signal interrupts it.
   private func repeatRun(_ plan: SimulationPlan) throws {
     do {
       try runOnce(plan)
@@ -214,7 +215,7 @@ extension SimulationSession {
             The run depends on more than its seed, for example on files that concurrent runs share.
             Try --jobs 1, or find the source of nondeterminism with --verify.
           """))
-    } catch let code as ExitCode where code.rawValue <= Validity.unknown.exitCode {}
+    } catch let code as ExitCode where code.rawValue <= Validity.unknown.exitCode || code == .notCarriedOut {}
   }
 
   /// The seeds that this process is to run. Throws if there are none.
@@ -292,12 +293,5 @@ extension SimulateCommand {
     console.report("0 seeds, 0 failing")
     for line in SweepReport(table, verdict: verdict, because: reason).lines(rest: "") { console.report(line) }
     return ExitCode(verdict)
-  }
-}
-
-extension ExitCode {
-  /// A sweep that has not run all of its seeds cannot pass.
-  init(ofSweep verdict: Validity, isComplete: Bool) {
-    self = verdict == .valid && !isComplete ? ExitCode.notCarriedOut : ExitCode(verdict)
   }
 }

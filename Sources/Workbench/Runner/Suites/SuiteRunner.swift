@@ -53,7 +53,7 @@ package final class SuiteRunner {
     let first: CommandRun? = outcome.run.testRecord.commands.first
     // Nothing excuses this failure, so it counts like that of any test command.
     if first?.failure != nil { outcome.amendCommand(0) { $0.pass = nil } }
-    let failures: [String] = outcome.failures(known: test.composition.knownFailures).unexpected
+    let failures: [String] = outcome.verdict(known: test.composition.knownFailures).newNames
     guard first?.ending == CommandRun.Ending.exited(code: 0), outcome.failure == nil, failures.isEmpty else {
       return outcome.withoutFaults(because: "the run without faults does not pass. Fix that first.")
     }

@@ -44,6 +44,7 @@ final class ServiceDriver: LoadDriver {
         case .again: continue
         case .next(let next): course = next
         case .end: project.finish()
+        case .fail: project.fail()
         }
       }
     }

@@ -36,6 +36,8 @@ package struct ServiceTest {
   }
 
   var hasCommands: Bool { !composition.templates.isEmpty }
+  /// Whether nothing says which of the programs are the test.
+  var consistsOfServices: Bool { !hasCommands && until == nil }
 
   /// Whether the test does not begin as soon as all services are up.
   var waitsAfterStart: Bool { awaitsSetup || isOnlySetup || hasCommands }
@@ -154,6 +156,7 @@ extension SimulationPlan {
       outcome.results.checks.removeAll { $0.key == key }
     }
     test.locate(&outcome.results.checks)
+    outcome.driverEnding = project.ending
     outcome.notes = project.notes
     outcome.setupTime = project.setupReporters.values.min()
     outcome.isTrial = test.isOnlySetup

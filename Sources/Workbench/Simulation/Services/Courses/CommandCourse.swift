@@ -130,7 +130,7 @@ final class CommandCourse: Course {
       guard now >= deadline else { return .wait }
       if let awaited {
         run.testRecord.endedServices.append(project.record(of: awaited, .overdue))
-        return .end
+        return .fail
       }
       commands.abandon(commands.running, after: project.patience, raise: "--liveness")
       return .wait

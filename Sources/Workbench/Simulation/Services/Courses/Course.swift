@@ -24,6 +24,8 @@ enum CourseStep {
   case next(any Course)
   /// The run is over.
   case end
+  /// A failure that has been recorded ends the test.
+  case fail
 }
 
 extension Course {

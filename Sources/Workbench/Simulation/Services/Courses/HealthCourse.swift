@@ -22,7 +22,7 @@ final class HealthCourse: Course {
     // A known failure must not hide an unhealthy service.
     let failed: [FailureSignature] = project.run.testRecord.commands.flatMap(project.commands.failures(of:))
     guard failed.allSatisfy({ $0.isKnown(among: project.test.composition.knownFailures) }) else {
-      return .end
+      return .fail
     }
     project.actions.heal()
     project.enter(.finalChecks)
@@ -81,7 +81,7 @@ final class HealthCourse: Course {
   /// Records that the services were healthy after the faults, and which services that does not cover.
   private func addHealthEvidence(checked: [Int], live: [Int]) {
     guard run.effectiveFaultCount > 0, !checked.isEmpty || project.checksOnlyHealth else { return }
-    run.evidence.add(Evidence.Item(.checker, Evidence.healthAfterFaults, count: live.count, need: .optional))
+    run.evidence.add(Evidence.Item(.healthAfterFaults, count: live.count, need: .optional))
     guard project.checksOnlyHealth else { return }
     let unchecked = live.filter { !states[$0].hasHealthCheck }.map { services[$0].name }
     if !unchecked.isEmpty {

@@ -81,7 +81,7 @@ final class StartupCourse: Course {
       if project.crashLoops.recordFailures().isEmpty {
         failSlowStart(after: now - .zero)
       } else {
-        project.finish()
+        return .fail
       }
     }
     return .wait
@@ -176,7 +176,7 @@ final class StartupCourse: Course {
 
   private func awaitFirst() -> CourseStep {
     guard project.commands.awaitAll(until: deadline) else { return .wait }
-    guard run.testRecord.commands.allSatisfy({ $0.ending == .exited(code: 0) }) else { return .end }
+    guard run.testRecord.commands.allSatisfy({ $0.ending == .exited(code: 0) }) else { return .fail }
     project.beginFaults()
     guard let scene = options.suite, let command = project.commands.schedule?.singleton else {
       return CommandCourse(project).begin()

@@ -79,7 +79,7 @@ final class SuiteCourse: Course {
         project.actions.end()
       }
       guard advance(rest) else { return .wait }
-      return rest.failUnreadyServices() ? .end : start(.recovery)
+      return rest.failUnreadyServices() ? .fail : start(.recovery)
     }
   }
 
@@ -118,7 +118,7 @@ final class SuiteCourse: Course {
       let isTooSlow: Bool = ending == .overdue && scene.passLimit == nil
       return hasPassed || !mayRepeat || isTooSlow ? .end : wait(Self.gap)
     }
-    if scene.fault == nil, !hasPassed { return .end }
+    if scene.fault == nil, !hasPassed { return .fail }
     if mayRepeat, let end = endOfFault, now + Self.gap < end {
       return enter(.repeating, until: now + Self.gap)
     }

@@ -19,7 +19,7 @@ extension RunningProject {
     // A run that checks only the health after faults has no workload, and another warning says so.
     let isHealthTest =
       checksOnlyHealth && run.effectiveFaultCount > 0 && exits.isEmpty && run.testRecord.observations.isEmpty
-    if !test.hasCommands, test.until == nil, !test.usesMessages, !isHealthTest {
+    if test.consistsOfServices, !test.usesMessages, !isHealthTest {
       let names = services.indices.filter { !states[$0].hasExited }.map { services[$0].name }
       let text =
         "the time limit ended the test after \(limit), with \(names.enumerated(limit: 4)) still running. To let a "
@@ -77,14 +77,23 @@ extension RunningProject {
       guard case let name = services[ended.node].name, !jobs.contains(name) || ended.node == test.until else {
         continue
       }
-      let check = if case .restarted = ended.ending { Evidence.restarts } else { "exit code of \(name)" }
-      run.evidence.add(Evidence.Item(.checker, check, count: 1, need: .optional))
+      let check: Evidence.Name =
+        if case .restarted = ended.ending { .restarts } else { .exitCode(service: name) }
+      run.evidence.add(Evidence.Item(check, need: .optional))
     }
-    // This adds nothing unless the run has ended before the awaited service.
-    if let until = test.until {
-      run.evidence.add(
-        Evidence.Item(.checker, "exit code of \(services[until].name)", count: 0, need: .optional))
+  }
+
+  /// A check of the test that has not run yet; nil if each has run at least once.
+  var missingCheck: String? {
+    let failed: [Int] = run.testRecord.endedServices.filter { $0.failure != nil }.map(\.node)
+    let awaited: Int? = services.indices.first { (node: Int) -> Bool in
+      guard !states[node].hasExited, !failed.contains(node) else { return false }
+      guard test.consistsOfServices else { return node == test.until }
+      // Any service that needs a failed one may be the test.
+      return states[node].isLive && period != .finalChecks
+        && test.composition.withDependencies([node]).contains(where: failed.contains)
     }
+    return commands.missingCommand ?? awaited.map { Evidence.Name.exitCode(service: services[$0].name).text }
   }
 
   /// The final health checks count only if the test has no other checks.

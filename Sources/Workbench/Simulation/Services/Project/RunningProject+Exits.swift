@@ -34,7 +34,7 @@ extension RunningProject {
     }
     run.testRecord.endedServices.append(record(of: node, ending))
     // A call of eddy-ctl that waits for a job returns its failure.
-    if code != 0, !isJob || calls.isEmpty { finish() }
+    if code != 0, !isJob || calls.isEmpty { fail() }
   }
 
   /// Records the failure of a service that the waiting services do not require. Returns false for any other exit.

@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyHistory
 import EddyRun
 import EddyServices
@@ -30,6 +31,7 @@ final class RunningProject {
   private(set) unowned var run: TestRun!
   private(set) var states: [ServiceLifecycle]
   private(set) var period: Period = .startup
+  private(set) var ending: RunVerdict.Ending = .complete
   private(set) var endOfFaults: Instant?
   /// When the run last gave up on a command or a service. Such a wait is a check.
   private(set) var endOfVainWait: Instant?
@@ -70,7 +72,7 @@ final class RunningProject {
 
   /// Whether the test has no test command, checker or `--until` service, so that it checks little more than health.
   var checksOnlyHealth: Bool {
-    !test.hasCommands && test.until == nil && !test.usesMessages && options.check.name == nil
+    test.consistsOfServices && !test.usesMessages && options.check.name == nil
   }
 
   /// Whether a service is down, and will start by itself.
@@ -180,6 +182,12 @@ final class RunningProject {
     commands.noteEndOfRun()
     run.abandonOperations { _ in true }
     run.finish()
+  }
+
+  /// Ends the test because of a failure that has been recorded.
+  func fail() {
+    ending = .cutShort(missing: missingCheck)
+    finish()
   }
 
   /// Ends a run whose services do not come up.

@@ -18,6 +18,8 @@ final class TestCommands: ProjectPart {
   /// Nil if the services are the whole test.
   private(set) var schedule: CommandSchedule?
   private(set) var running: [Running] = []
+  /// The kinds of the commands that have passed or failed.
+  private var completedKinds: Set<CommandKind> = []
 
   init(_ project: RunningProject, _ schedule: CommandSchedule?) {
     self.project = project
@@ -41,6 +43,19 @@ final class TestCommands: ProjectPart {
     let usual = run.testRecord.commands.filter { $0.name == command.name && $0.node == command.node }
       .usualDuration
     return usual.map { run.now - command.start > $0 } ?? true
+  }
+
+  /// A command that the run needs, and that has not ended by itself. It needs only one driver and one final command.
+  var missingCommand: String? {
+    guard let schedule else { return nil }
+    if let last = schedule.last, completedKinds.isDisjoint(with: [.eventually, .finally]) {
+      return title(of: last)
+    }
+    guard schedule.hasDrivers else { return completedKinds.isEmpty ? "the test commands" : nil }
+    guard completedKinds.isDisjoint(with: [.singletonDriver, .serialDriver, .parallelDriver]) else {
+      return nil
+    }
+    return schedule.singleton.map(title) ?? Evidence.Name.anyDriver.text
   }
 
   // MARK: Starts
@@ -79,9 +94,12 @@ final class TestCommands: ProjectPart {
   // MARK: Ends
 
   func noteEnd(of index: Int, _ ending: CommandRun.Ending, output: [String]) {
-    precondition(running.contains { $0.index == index }, "a command ends once, after its start")
-    running.removeAll { $0.index == index }
+    guard let position = running.firstIndex(where: { $0.index == index }) else {
+      preconditionFailure("a command ends once, after its start")
+    }
+    let kind: CommandKind = running.remove(at: position).command.kind
     if ending != .killed { run.testRecord.commands[index].ending = ending }
+    if run.testRecord.commands[index].ending != .killed { completedKinds.insert(kind) }
     run.testRecord.commands[index].end = now
     run.testRecord.commands[index].output = output
     run.abandonOperations { $0.command == index }
@@ -154,7 +172,7 @@ final class TestCommands: ProjectPart {
     if schedule.hasDrivers, !run.testRecord.commands.contains(where: \.isDriver) {
       let skipped = schedule.last.map { ", so \($0.name) did not run" } ?? ""
       let gap = "no driver command started\(skipped). Raise --time-limit, --rate or --operations."
-      run.addGap(.command, Evidence.anyDriver, need: .run, gap, cause: "not-started")
+      run.evidence.add(Evidence.Item(.anyDriver, need: .run, gap: gap, cause: "not-started"))
       return nil
     }
     let last = lastCommand

@@ -1,0 +1,39 @@
+package import EddyHistory
+
+extension Evidence {
+  /// The items that more than one place adds or looks for. Stored files have their texts.
+  package enum Name {
+    case anyCheck, anyDriver
+    /// The services are healthy again after the faults.
+    case healthAfterFaults
+    /// They stay up after their restart policy has restarted them.
+    case restarts
+    case exitCode(service: String)
+    /// No known failure has ended the run early.
+    case finalChecks
+
+    var kind: Kind { if case .anyDriver = self { .command } else { .checker } }
+
+    package var text: String {
+      switch self {
+      case .anyCheck: "any check"
+      case .anyDriver: "any driver"
+      case .healthAfterFaults: "health after faults"
+      case .restarts: "uptime after restarts"
+      case .exitCode(let service): "exit code of \(service)"
+      case .finalChecks: "final checks"
+      }
+    }
+  }
+}
+
+extension Evidence.Item {
+  /// - Parameter count: By default, it has happened once unless it has a gap.
+  package init(
+    _ name: Evidence.Name, count: Int? = nil, need: Evidence.Need, gap: String? = nil, cause: String? = nil
+  ) {
+    self.init(name.kind, name.text, count: count ?? (gap == nil ? 1 : 0), need: need, gap: gap, cause: cause)
+  }
+
+  func has(_ name: Evidence.Name) -> Bool { kind == name.kind && self.name == name.text }
+}

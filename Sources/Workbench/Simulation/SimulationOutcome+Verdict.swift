@@ -1,0 +1,50 @@
+package import EddyCheckers
+import EddyHistory
+package import EddyRun
+import EddyTiming
+
+extension SimulationOutcome {
+  /// - Parameter known: The entries for known failures.
+  package func verdict(known: [String] = []) -> RunVerdict {
+    let abort: RunVerdict.Abort? = failure.map {
+      RunVerdict.Abort(
+        signature(ofAbort: $0), reason: "\($0)", node: $0.node, isDecisive: decisiveFailure != nil)
+    }
+    return RunVerdict(results, abort.map { .aborted($0) } ?? driverEnding, known: known)
+  }
+
+  /// The distinct failures, including an abort.
+  package var signatures: [FailureSignature] { verdict().newFailures }
+
+  private func signature(ofAbort failure: RunFailure) -> FailureSignature {
+    let name: String = failure.cause.kind
+    if case .notStarted = failure.cause {
+      return FailureSignature(name: name, message: failure.description.firstUnquotedLine)
+    }
+    guard case .crashed(let status) = failure.cause else { return FailureSignature(name: name) }
+    guard let termination = failure.termination else {
+      return FailureSignature(name: name, message: status.onOneLine)
+    }
+    let ending: CommandRun.Ending =
+      switch termination {
+      case .exit(let code): .exited(code: code)
+      case .signal(let number): .broken(status, signal: number)
+      }
+    let node: Int? = plan.options.nodes.firstIndex(of: failure.node)
+    let message: String = OutputExcerpt.lastWords(
+      in: log.filter { $0.node == node }, before: ending, at: run.now)
+    if message.isEmpty { return FailureSignature(name: name, status: status, ending: status) }
+    return FailureSignature(name: name, status: status, message: message)
+  }
+
+  /// The failure that ended the run, unless a broken Raft rule came first and gives the run its verdict.
+  package var decisiveFailure: RunFailure? { results.brokenRaftRule == nil ? failure : nil }
+
+  /// Why the verdict is unknown, in a sentence or two; nil for every other outcome.
+  package var doubt: String? { verdict().gap?.text }
+}
+
+extension TestRun {
+  /// Whether a node's program could not be started.
+  package var hasNotStarted: Bool { if case .notStarted? = failure?.cause { true } else { false } }
+}
