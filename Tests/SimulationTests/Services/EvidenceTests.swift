@@ -174,6 +174,12 @@ import Testing
     #expect(!failures.areAllKnown)
   }
 
+  @Test func aScriptedFaultDoesNotStandInForARandomOne() throws {
+    let project = FakeProject(services: ["client", "db"], ["singleton_driver_a": [.exits(after: 4)]])
+    let outcome = try project.run(["nemesis": "pause", "nemesis-delay": "8", "fault": "pause db 1..2"])
+    expectContains(outcome.doubt ?? "", "--nemesis pause")
+  }
+
   @Test func aKnownFailureDoesNotExcuseTheFinalChecks() throws {
     let project = FakeProject(
       services: ["client", "db"],

@@ -186,7 +186,7 @@ extension TestRun {
     let removed = Reason(
       cause: "removed", text: "had no effect, because --faults or --without-faults removed all of its faults")
     return options.faults.uniqued().map { kind in
-      let own: [FaultTable.Row] = rows { $0.isInjected && $0 != .longPause }.filter {
+      let own: [FaultTable.Row] = rows { $0.isRandom || $0 == .call }.filter {
         $0.record.fault == kind
       }
       if isThinned { return item(.nemesis, kind.rawValue, rows: own, need: .optional, ifNone: removed) }
