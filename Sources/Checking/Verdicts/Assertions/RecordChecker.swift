@@ -130,7 +130,9 @@ struct RecordChecker {
       tally.kind == .command
       ? "Test command \(run.name) (service \(run.service(among: nodes)))" : "Service \(tally.name)"
     if entries[index].examples.isEmpty {
-      (entries[index].name, entries[index].time) = (name, run.end.nanoseconds)
+      // A crash loop begins long before Eddy is sure of it.
+      let first: CommandRun? = run.isCrashLoop ? record.endedServices.first { $0.node == run.node } : nil
+      (entries[index].name, entries[index].time) = (name, (first ?? run).end.nanoseconds)
       entries[index].diagnosis = "\(subject) failed"
     }
     fail(index, times: 1, run.explanation(as: subject), sighting, run.signatures(named: name))

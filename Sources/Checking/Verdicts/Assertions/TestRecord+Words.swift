@@ -114,13 +114,15 @@ extension CommandRun {
     }
   }
 
+  package var isCrashLoop: Bool { if case .crashLoop = ending { true } else { false } }
+
   /// Whether it makes its run invalid. A pass of `--suite` may fail under a fault.
   package var failsRun: Bool { pass == nil ? failure != nil : finding != nil }
 
   /// The failure, followed by the last lines of output.
   ///
   /// - Parameter subject: Such as `Service till`.
-  func explanation(as subject: String) -> String {
+  package func explanation(as subject: String) -> String {
     let sentence =
       "\(subject) \(failure ?? "exited") at \(end.seconds), \((end - start).short) after it started."
     var printed: [String] = output.filter { !$0.allSatisfy(\.isWhitespace) }.map {

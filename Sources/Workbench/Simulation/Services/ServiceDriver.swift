@@ -54,6 +54,9 @@ final class ServiceDriver: LoadDriver {
   }
 
   private func advanceCourse() -> CourseStep {
+    if project.period == .afterFailure {
+      return course is FailureCourse ? course.advance() : .next(FailureCourse(project))
+    }
     guard project.haveServicesEndedTest else { return course.advance() }
     guard !project.crashLoops.unstableServices.isEmpty, !project.test.isOnlySetup else { return .end }
     return project.period == .finalChecks ? course.advance() : HealthCourse.begin(project)

@@ -5,6 +5,8 @@ import EddyTiming
 ///
 ///     StartupCourse → CommandCourse → HealthCourse
 ///                   ↘ SuiteCourse
+///
+/// A ``FailureCourse`` may follow any of them.
 protocol Course: AnyObject, ProjectPart {
   /// When ``advance()`` is next due, if the last call was at this instant.
   func nextDeadline(after last: Instant) -> Instant?

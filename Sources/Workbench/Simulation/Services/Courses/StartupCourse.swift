@@ -168,9 +168,9 @@ final class StartupCourse: Course {
         infinity]".
         """
       )
-    } else if let first = project.commands.schedule?.first {
-      project.commands.start(first)
+      return .wait
     }
+    if let first = project.commands.schedule?.first { project.commands.start(first) }
     return enter(.first, for: project.patience)
   }
 

@@ -7,8 +7,10 @@ import EddyTiming
 /// Watches the services that their restart policy has restarted. One that never stays up has failed.
 final class CrashLoops: ProjectPart {
   unowned let project: RunningProject
-  /// The restarted services that were still being watched when the final health checks ran out of time, and that time.
-  private var lastChance: (start: Instant, services: [Int])?
+  /// The only services that can still turn out to be in a crash loop; nil for all.
+  private var suspects: [Int]?
+  /// When the wait for them ran out of time.
+  private var lastChance: Instant?
 
   init(_ project: RunningProject) { self.project = project }
 
@@ -19,7 +21,7 @@ final class CrashLoops: ProjectPart {
   var unstableServices: [Int] {
     services.indices.filter { service in
       let state: ServiceLifecycle = states[service]
-      return state.restarts.probation > .zero && lastChance?.services.contains(service) != false
+      return state.restarts.probation > .zero && suspects?.contains(service) != false
         && state.isLive
         && (!state.isUp || now < state.lastStart + state.restarts.probation)
     }
@@ -29,7 +31,7 @@ final class CrashLoops: ProjectPart {
   /// more chance to stay up.
   func extend(_ deadline: Instant) -> Instant? {
     let unstable: [Int] = unstableServices
-    if let start = lastChance?.start {
+    if let start = lastChance {
       let hasFailedAgain: Bool = run.testRecord.endedServices.contains {
         $0.end > start && unstable.contains($0.node)
       }
@@ -44,7 +46,28 @@ final class CrashLoops: ProjectPart {
   }
 
   /// From now on, only these services can be in a crash loop, and only while they are down.
-  func giveLastChance(to services: [Int]) { lastChance = (start: now, services: services) }
+  func giveLastChance(to services: [Int]) { (lastChance, suspects) = (now, services) }
+
+  /// Chooses the services that are worth watching after a failure. Returns whether there are any.
+  ///
+  /// - Parameter unstarted: The service whose start has failed.
+  func watchSuspects(besides unstarted: Int?) -> Bool {
+    // A test that has failed does not bring back what it has stopped, and any service may need that.
+    guard states.allSatisfy({ !$0.isHeldByTest || $0.startCount == 0 }) else { return false }
+    let exits: [CommandRun] = run.testRecord.endedServices
+    let failed: [Int?] = exits.filter { $0.failure != nil }.map(\.node) + [unstarted]
+    let found: [Int] = unstableServices.filter { (node: Int) -> Bool in
+      let state: ServiceLifecycle = states[node]
+      guard state.restarts.count > 1, let last = exits.last(where: { $0.node == node }),
+        !test.composition.withDependencies([node]).contains(where: { failed.contains($0) })
+      else { return false }
+      // One that has far outlived its last attempt has got past the cause.
+      let expected: Duration = (last.end - last.start) * 2 + .seconds(1)
+      return state.isUp ? now - state.lastStart <= expected : last.start == state.lastStart
+    }
+    (lastChance, suspects) = (nil, found)
+    return !found.isEmpty
+  }
 
   /// Turns the last exit of each service that never stayed up into a failure. Returns those services.
   @discardableResult
@@ -65,12 +88,12 @@ final class CrashLoops: ProjectPart {
     for (node, service) in services.enumerated() where states[node].restarts.count > 0 {
       let exits = run.testRecord.endedServices.filter { $0.node == node }
       let restarted = exits.compactMap {
-        if case .restarted(let code) = $0.ending { (code, $0.output.last) } else { nil }
+        if case .restarted(let code) = $0.ending { (code, $0.lastWords ?? "") } else { nil }
       }
       guard exits.allSatisfy({ $0.failure == nil }),
         let (code, line) = restarted.last(where: { $0.0 != 0 }) ?? restarted.last
       else { continue }
-      let printed = line.map { " after printing `\($0.excerpt(limit: 200))`" } ?? ""
+      let printed = line.isEmpty ? "" : " after printing `\(line.excerpt(limit: 200))`"
       let reason: String =
         service.restart == .no ? "because a fault may have disturbed it" : "by its restart policy"
       let text =
@@ -80,7 +103,7 @@ final class CrashLoops: ProjectPart {
       run.warn(
         .warning(
           .restartedByPolicy, text, about: service.name, code == 0 ? "success" : "failure",
-          line?.excerpt(limit: 200).withoutQuantities ?? ""))
+          line.messagePattern.joined(separator: " ")))
     }
   }
 }

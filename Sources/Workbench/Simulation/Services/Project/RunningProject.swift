@@ -16,6 +16,8 @@ final class RunningProject {
     /// Services start and become healthy.
     case startup
     case test, finalChecks
+    /// A failure has ended the test.
+    case afterFailure
   }
 
   /// The time that services have to come up, and the default of ``patience``.
@@ -32,6 +34,8 @@ final class RunningProject {
   private(set) var states: [ServiceLifecycle]
   private(set) var period: Period = .startup
   private(set) var ending: RunVerdict.Ending = .complete
+  /// The service whose start aborts the run.
+  private var failedStart: (node: Int, reason: String)?
   private(set) var endOfFaults: Instant?
   /// When the run last gave up on a command or a service. Such a wait is a check.
   private(set) var endOfVainWait: Instant?
@@ -118,7 +122,7 @@ final class RunningProject {
       for node in states.indices { send(.deadline, to: node) }
       deployments.advance()
       advanceCourse()
-      if !run.isFinished { calls.advance() }
+      if !run.isFinished, period != .afterFailure { calls.advance() }
     } while hasChanged && !run.isFinished
     run.recordRestarts()
   }
@@ -177,21 +181,38 @@ final class RunningProject {
     setupReporters[node] = setupReporters[node] ?? run.now
   }
 
+  // MARK: The end
+
   /// Ends the run. Operations without a completion may or may not have happened.
   func finish() {
+    if let (node, reason) = failedStart {
+      let loops: [String] = run.testRecord.endedServices.filter(\.isCrashLoop).map {
+        $0.explanation(as: "Service \(services[$0.node].name)")
+      }
+      let text: String = ([reason] + loops).joined(separator: "\n")
+      return run.fail(RunFailure(.notStarted(reason: text), node: services[node].name))
+    }
     commands.noteEndOfRun()
     run.abandonOperations { _ in true }
     run.finish()
   }
 
-  /// Ends the test because of a failure that has been recorded.
+  /// Ends the test because of a failure. The run goes on without faults if the failure may hide a crash loop.
   func fail() {
+    guard period != .afterFailure else { return }
     ending = .cutShort(missing: missingCheck)
-    finish()
+    guard !test.isOnlySetup, crashLoops.watchSuspects(besides: failedStart?.node) else { return finish() }
+    enter(.afterFailure)
+    hasChanged = true
+    commands.kill(commands.running)
+    rollout.cancelSteps()
+    actions.heal()
+    if run.phase == .running { endFaults() }
   }
 
-  /// Ends a run whose services do not come up.
+  /// Aborts a run whose services do not come up.
   func failSetup(of node: Int, _ reason: String) {
-    run.fail(RunFailure(.notStarted(reason: reason), node: services[node].name))
+    failedStart = failedStart ?? (node, reason)
+    fail()
   }
 }

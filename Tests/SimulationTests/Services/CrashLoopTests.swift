@@ -1,0 +1,35 @@
+import EddyCheckers
+import EddyHistory
+import EddyServices
+import EddySimulation
+import EddyTiming
+import Expectations
+import TestThreads
+import Testing
+
+@Suite(.threaded) struct CrashLoopTests {
+  private func run(db: [FakeProgram], failing name: String) throws -> SimulationOutcome {
+    let failure = FakeProgram.exits(1, after: 2)
+    var project = FakeProject(services: ["client", "db"], ["db": db, name: [failure]])
+    project.test.composition.services[1].restart = .always
+    return try project.run()
+  }
+
+  @Test(arguments: ["first_a", "singleton_driver_a", "parallel_driver_a", "eventually_a", "client"])
+  func aCrashLoopComesBeforeTheFailureThatItCauses(name: String) throws {
+    let names = try run(db: [.exits(3)], failing: name).results.anomalies.map(\.name)
+    expectEqual(names, ["service db", name == "client" ? "service client" : "command \(name) in client"])
+  }
+
+  @Test func aServiceThatStaysUpLaterHasNotFailed() throws {
+    let outcome = try run(db: Array(repeating: .exits(3), count: 7) + [.endless], failing: "client")
+    expectEqual(outcome.signatures.map(\.name), ["service client"])
+  }
+
+  @Test func aServiceIsNotBlamedForItsFailedDependency() throws {
+    var project = FakeProject(services: ["api", "db"], ["api": [.exits(3)], "db": [.exits(1, after: 2)]])
+    project.test.composition.services[0].restart = .always
+    project.test.composition.services[0].dependencies = [.init(service: "db", condition: .started)]
+    try expectEqual(project.run().signatures.map(\.name), ["service db"])
+  }
+}
