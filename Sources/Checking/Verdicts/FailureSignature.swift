@@ -31,7 +31,7 @@ package struct FailureSignature: Hashable, Sendable {
     self.kind = kind
     self.text = text
     self.detail = detail
-    pattern = kind == .output ? text.messagePattern : text.comparableWords
+    pattern = kind == .output ? text.messagePattern : kind == .test ? text.testWords : text.comparableWords
   }
 
   package init(name: String, status: String = "", message: String = "") {
@@ -41,6 +41,17 @@ package struct FailureSignature: Hashable, Sendable {
   /// The failure of a program that did not say why it ended.
   package init(name: String, status: String, ending: String) {
     self.init(name: name, status: status, .ending, ending)
+  }
+
+  /// One signature for each test. Its package or target is part of its name only if it has a namesake in another.
+  static func all(of tests: [FailedTests.Test], named name: String) -> [FailureSignature] {
+    tests.map { (test: FailedTests.Test) -> FailureSignature in
+      guard let target = test.target else { return FailureSignature(name: name, .test, test.name) }
+      let full: String = "\(test.name) in \(target)"
+      let hasNamesake: Bool = tests.contains { $0.name == test.name && $0.target != target }
+      return FailureSignature(
+        name: name, .test, hasNamesake ? full : test.name, detail: "test \(full) failed")
+    }
   }
 
   package static func == (a: FailureSignature, b: FailureSignature) -> Bool {
@@ -83,21 +94,27 @@ package struct FailureSignature: Hashable, Sendable {
   /// Whether a known failure covers it: `NAME`, or `NAME: TEXT` with whole words of the message.
   package func matches(known entry: String) -> Bool {
     if names.contains(entry) { return true }
-    guard let name = names.first(where: { entry.hasPrefix("\($0): ") }), kind != .overflow else {
-      return false
-    }
-    let quote = String(entry.dropFirst(name.count + 2))
+    guard let quote = quote(in: entry), kind != .overflow else { return false }
     func has(_ part: [String], in words: [String]) -> Bool {
       // A mask alone would match any message with an ID.
       part.contains(where: { $0 != String.mask }) && words.firstRange(of: part) != nil
     }
-    let words: [String] = quote.comparableWords
-    // The entry `test_refund` must not cover every test of test_refund.py.
-    if kind == .test, !quote.contains(".py"), let file = text.firstRange(of: ".py::") {
-      return has(words, in: "\(text[file.upperBound...]) failed".comparableWords)
+    if kind == .test {
+      let words: [String] = quote.testWords
+      // The entry `test_refund` must not cover every test of test_refund.py.
+      let signs: [String] = text.contains(".py::") ? [".py"] : [".", "/", ":", "(", "›", ">"]
+      let own: String = signs.contains(where: { quote.contains($0) }) ? text : text.withoutTestLocation
+      return has(words, in: "test \(own) failed".testWords)
+        || quote.contains(" in ") && has(words, in: detail.testWords)
     }
+    let words: [String] = quote.comparableWords
     if has(words, in: wholeMessage.comparableWords) || has(words, in: detail.comparableWords) { return true }
     return kind == .output && has(quote.messagePattern, in: pattern)
+  }
+
+  /// The text of an entry `NAME: TEXT` that has its name.
+  func quote(in entry: String) -> String? {
+    names.first(where: { entry.hasPrefix("\($0): ") }).map { String(entry.dropFirst($0.count + 2)) }
   }
 
   package func isKnown(among entries: [String]) -> Bool { entries.contains { matches(known: $0) } }

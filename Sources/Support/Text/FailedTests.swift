@@ -5,8 +5,37 @@ package struct FailedTests {
     package fileprivate(set) var name: String
     /// The line that reports it.
     package let line: String
+    let number: Int
+    let runner: TestRunner
     /// Its indentation, if the group that contains it is reported after it.
     fileprivate var depth = 0
+    /// The number of such groups in which it is the first failure.
+    fileprivate(set) var groupCount = 0
+    /// Its Go package or Cargo target.
+    package fileprivate(set) var target: String?
+
+    /// Python's runners count each failed subtest, under the name of its test.
+    var isSubtest: Bool { line.hasPrefix("SUBFAIL") || runner == .unittest && !line.hasSuffix(name) }
+
+    /// False for a file or package that did not load, if the runner's totals leave it out.
+    var isCounted: Bool {
+      switch runner {
+      case .go: !name.hasSuffix(" failed]")
+      case .jest: !name.hasSuffix("Test suite failed to run")
+      case .vitest: name.contains(" > ")
+      default: true
+      }
+    }
+
+    /// Whether it is the setup of other tests, which the runner then omits.
+    var preventsOthers: Bool {
+      switch runner {
+      case .pytest: name.hasSuffix(".py")
+      case .unittest: name.hasPrefix("setUp") || name.contains("._FailedTest")
+      case .mocha, .tap: name.containsAny(" each\" hook", "\"before all\" hook")
+      default: !isCounted
+      }
+    }
   }
 
   package typealias Line = (number: Int, text: String)
@@ -17,17 +46,21 @@ package struct FailedTests {
   /// TAP's mark of a test that may fail. It is split so that a search for unfinished work does not find it.
   private static let excuse: String = " # to" + "do"
 
-  package private(set) var isIncomplete = false
+  private(set) var marks = RunnerMarks()
+  private var isFull = false
   /// The failed checks of a script, such as `FAIL: too late`. Of those that differ only in IDs, it has the first.
   package private(set) var checks: [Line] = []
   private var checkPatterns: Set<[String]> = []
   private var found: [Test] = []
   private var sources: [Line] = []
-  /// The headings above the output of failed tests. They count only if the runner lists no tests.
+  /// The headings above the output of failed tests. They count only if their run lists no tests.
   private var headings: [(test: Test, source: Line)] = []
   private var count = 0
   private var jestFile: String?
   private var isInNodeSummary = false
+  private var isAfterGroup = false
+  /// `pytest -rA` has headings for passed tests too.
+  private var isInPasses = false
   /// How many titles Mocha has yet to print, and the lines of the current one.
   private var mochaCount = 0
   private var mochaTitle: [String] = []
@@ -36,51 +69,93 @@ package struct FailedTests {
     for line in output { take(line) }
   }
 
-  /// In the order of the output. A test may be listed twice.
-  package var tests: [Test] { found.isEmpty ? headings.map { $0.test } : found }
+  package var isIncomplete: Bool { isFull || marks.isIncomplete && !found.isEmpty }
 
-  /// The lines from which the same tests can be read again, numbered from 0.
-  package var lines: [Line] { found.isEmpty ? headings.map { $0.source } : sources }
+  /// In the order of the output. A test may be listed twice.
+  package var tests: [Test] {
+    var all: [Test] = (found + unlisted.map { $0.test }).sorted { $0.number < $1.number }
+    for case (.target(let runner, let name), let source) in marks.entries
+    where runner == .go || runner == .cargo {
+      for index in all.indices where all[index].number < source.number && all[index].runner == runner {
+        if all[index].target == nil, all[index].isCounted { all[index].target = name }
+      }
+    }
+    return all
+  }
+
+  /// The lines from which the same tests and the same ``RunnerReport`` can be read again, numbered from 0.
+  package var lines: [Line] {
+    let own: [Line] = (found.isEmpty ? [] : sources) + unlisted.map { $0.source }
+    let numbers: Set<Int> = Set(own.map { $0.number })
+    return own.isEmpty ? [] : own + marks.lines.filter { !numbers.contains($0.number) }
+  }
+
+  /// The headings of the runs that list no tests.
+  private var unlisted: [(test: Test, source: Line)] {
+    var all: [(test: Test, source: Line)] = []
+    var start = 0
+    for case (.totals(let runner, _, _), let source) in marks.entries
+    where runner == .pytest || runner == .cargo {
+      let run: Range<Int> = start..<source.number
+      if !found.contains(where: { $0.runner == runner && run.contains($0.number) }) {
+        all += headings.filter { $0.test.runner == runner && run.contains($0.test.number) }
+      }
+      start = source.number
+    }
+    let end: Int = max(start, marks.entries.last(where: { $0.mark == .passed(.pytest) })?.source.number ?? 0)
+    return found.isEmpty ? all + headings.filter { $0.test.number >= end } : all
+  }
 
   package mutating func take(_ printed: String) {
     defer { count += 1 }
-    if printed == Self.overflowNote { isIncomplete = true }
+    if printed == Self.overflowNote { isFull = true }
     guard max(sources.count, headings.count) < Self.lineLimit else {
-      isIncomplete = true
+      isFull = true
       return
     }
     let plain: String = printed.plainLine
     let line: String = plain.withoutMargins
-    // `pytest -rA` has headings for passed tests too, which only its last line reveals.
-    if !headings.isEmpty, line.contains(" passed"), line.contains(" in "), !line.contains(" failed"),
-      !line.contains(" error")
-    {
-      headings = []
-    }
     let depth: Int = plain.utf8.prefix(while: { $0 == UInt8(ascii: " ") }).count
     let source: Line = (number: count, text: plain)
-    if takeMocha(line, depth) || takeSingle(line) || takeJest(line, depth) || takeNested(line, depth) {
+    marks.take(line, depth: depth, source: source)
+    if let title = line.banner { isInPasses = ["PASSES", "XPASSES", "XFAILURES"].contains(title) }
+    // Node.js says whether a group has a failure of its own.
+    if isAfterGroup, let type = line.following("failureType: ") {
+      if type != "'subtestsFailed'" { marks.add(.error, source: source) }
+      isAfterGroup = false
+    }
+    if takeMocha(line, depth) || takeSingle(line, depth) || takeJest(line, depth) || takeNested(line, depth) {
       sources.append(source)
-    } else if let name = Self.name(inHeading: line) {
-      headings.append((test: Test(name: name, line: line), source: source))
+    } else if !isInPasses, let name = Self.name(inHeading: line) {
+      headings.append((test: test(name, line, line.hasPrefix("_") ? .pytest : .cargo), source: source))
     } else if FailureMessage.isFailedCheck(line), checks.count < Self.lineLimit {
       if checkPatterns.insert(line.messagePattern).inserted { checks.append(source) }
     }
   }
 
+  private func test(_ name: String, _ line: String, _ runner: TestRunner, depth: Int = 0) -> Test {
+    Test(name: name, line: line, number: count, runner: runner, depth: depth)
+  }
+
   // Each of the following methods returns whether it has used the line.
 
-  private mutating func takeSingle(_ line: String) -> Bool {
-    guard let name = Self.pythonName(in: line) ?? Self.name(in: line) else { return false }
+  private mutating func takeSingle(_ line: String, _ depth: Int) -> Bool {
+    let names: [(name: String?, runner: TestRunner)] = [
+      (Self.pytestName(in: line), .pytest), (Self.unittestName(in: line), .unittest),
+      (Self.goName(in: line, depth), .go), (Self.rspecName(in: line), .rspec),
+      (Self.mavenName(in: line), .maven),
+      (Self.cargoName(in: line), .cargo), (Self.gradleName(in: line), .gradle),
+    ]
+    guard case (let name?, let runner)? = names.first(where: { $0.name != nil }) else { return false }
     // Go reports a test before the subtests that made it fail.
-    if let parent = found.last, name.hasPrefix(parent.name + "/") { found.removeLast() }
-    found.append(Test(name: name, line: line))
+    if runner == .go, let parent = found.last, name.hasPrefix(parent.name + "/") { found.removeLast() }
+    found.append(test(name, line, runner))
     return true
   }
 
   /// After `2 failing`, each title begins with `1)`, has a line for each group, and ends with a colon.
   private mutating func takeMocha(_ line: String, _ depth: Int) -> Bool {
-    if depth == 2, line.hasSuffix(" failing"), let number = Int(line.upTo(" failing")) {
+    if case (.totals(.mocha, let number?, _), let source)? = marks.entries.last, source.number == count {
       mochaCount = number
       return true
     }
@@ -94,7 +169,7 @@ package struct FailedTests {
       mochaTitle.append(line)
     }
     guard line.hasSuffix(":") else { return true }
-    found.append(Test(name: String(mochaTitle.joined(separator: " ").dropLast()), line: line))
+    found.append(test(String(mochaTitle.joined(separator: " ").dropLast()), line, .mocha))
     mochaCount -= 1
     mochaTitle = []
     return true
@@ -103,17 +178,15 @@ package struct FailedTests {
   /// Jest prints `● group › test` below `FAIL file`, and Vitest prints `FAIL file > group > test`.
   private mutating func takeJest(_ line: String, _ depth: Int) -> Bool {
     if let rest = line.following("FAIL ") {
-      let file: String = rest.upTo(" > ").upTo(" [ ").upTo(" (")
-      let endings: [String] = [".js", ".jsx", ".cjs", ".mjs", ".ts", ".tsx", ".cts", ".mts"]
-      guard endings.contains(where: { file.hasSuffix($0) }) else { return false }
+      guard let file = rest.scriptFile else { return false }
       jestFile = file
-      if rest.upTo(" (") != file { found.append(Test(name: rest, line: line)) }
+      if rest.upTo(" (") != file { found.append(test(rest, line, .vitest)) }
       return true
     }
     guard let file = jestFile, depth == 2, let name = line.following("● "), name != "Console" else {
       return false
     }
-    found.append(Test(name: "\(file) › \(name)", line: line))
+    found.append(test("\(file) › \(name)", line, .jest))
     return true
   }
 
@@ -125,12 +198,14 @@ package struct FailedTests {
     }
     guard let name = Self.nestedName(in: line) else { return false }
     let start: Int = found.lastIndex(where: { $0.depth <= depth }).map { $0 + 1 } ?? 0
-    if start == found.count {
+    isAfterGroup = start < found.count
+    if !isAfterGroup {
       let isRepeated: Bool = isInNodeSummary && found.contains(where: { $0.line == line })
       if isRepeated || line.hasPrefix("▶") { return false }
-      found.append(Test(name: name, line: line, depth: depth))
+      found.append(test(name, line, line.hasPrefix("not ok") ? .tap : .node, depth: depth))
       return true
     }
+    found[start].groupCount += 1
     for index in start..<found.count {
       found[index].name = "\(name) > \(found[index].name)"
       found[index].depth = depth
@@ -157,21 +232,23 @@ extension FailedTests {
     return rest.upToLast(" (")
   }
 
-  private static func pythonName(in line: String) -> String? {
+  private static func pytestName(in line: String) -> String? {
     let subtest: String? = line.following("SUBFAIL")?.upTo(" - ").split(separator: " ").last.map {
       String($0)
     }
-    if let rest = line.following("FAILED ") ?? line.following("ERROR ") ?? subtest {
-      let name: String = rest.upTo(" - ")
-      let file: String = name.upTo("::")
-      guard file.hasSuffix(".py"), !file.contains(" ") else { return nil }
-      // A log line may look like `ERROR app.py - cache miss`.
-      guard name != file || name == rest || file.contains("test") else { return nil }
-      // The parameters of a test may contain the separator.
-      guard name.contains("["), !name.hasSuffix("]") else { return name }
-      return rest.contains("] - ") ? rest.upTo("] - ") + "]" : rest
-    }
-    // unittest prints `method (module.Class)`, and then the values of a subtest.
+    guard let rest = line.following("FAILED ") ?? line.following("ERROR ") ?? subtest else { return nil }
+    let name: String = rest.upTo(" - ")
+    let file: String = name.upTo("::")
+    guard file.hasSuffix(".py"), !file.contains(" ") else { return nil }
+    // A log line may look like `ERROR app.py - cache miss`.
+    guard name != file || name == rest || file.contains("test") else { return nil }
+    // The parameters of a test may contain the separator.
+    guard name.contains("["), !name.hasSuffix("]") else { return name }
+    return rest.contains("] - ") ? rest.upTo("] - ") + "]" : rest
+  }
+
+  /// unittest prints `method (module.Class)`, and then the values of a subtest.
+  private static func unittestName(in line: String) -> String? {
     guard let rest = line.following("FAIL: ") ?? line.following("ERROR: ") else { return nil }
     let words: [Substring] = rest.split(separator: " ")
     guard words.count > 1, words[1].hasPrefix("("), words[1].hasSuffix(")") else { return nil }
@@ -180,22 +257,32 @@ extension FailedTests {
     return signs.contains(where: { name.contains($0) }) ? name : nil
   }
 
-  private static func name(in line: String) -> String? {
-    if let rest = line.following("--- FAIL: ") { return rest.upTo(" (") }
-    if line.hasSuffix(" failed]"), let rest = line.following("FAIL\t") { return rest }
-    if let rest = line.following("rspec "), rest.contains(".rb") {
-      return rest.following(rest.upTo(" # ") + " # ")
-    }
-    // Maven
-    if line.hasSuffix("<<< FAILURE!") || line.hasSuffix("<<< ERROR!") {
-      let rest: String = line.following("[ERROR] ") ?? line
-      return rest.hasPrefix("Tests run:")
-        ? nil : rest.upTo(" -- Time elapsed").upTo(" Time elapsed").withoutMargins
-    }
-    // Cargo, Cargo with --quiet, and Gradle
-    guard line.hasSuffix(" FAILED") else { return nil }
+  private static func goName(in line: String, _ depth: Int) -> String? {
+    if line.hasSuffix(" failed]") { return line.following("FAIL\t") }
+    // The output of a test may lack its last line break.
+    let mayBeJoined: Bool = depth == 0 && line.hasSuffix("s)")
+    return (mayBeJoined ? line.after("--- FAIL: ") : line.following("--- FAIL: "))?.upTo(" (")
+  }
+
+  private static func rspecName(in line: String) -> String? {
+    guard let rest = line.following("rspec "), rest.contains(".rb") else { return nil }
+    return rest.after(" # ")?.withoutMargins
+  }
+
+  private static func mavenName(in line: String) -> String? {
+    guard line.hasSuffix("<<< FAILURE!") || line.hasSuffix("<<< ERROR!") else { return nil }
+    let rest: String = line.following("[ERROR] ") ?? line
+    return rest.hasPrefix("Tests run:")
+      ? nil : rest.upTo(" -- Time elapsed").upTo(" Time elapsed").withoutMargins
+  }
+
+  private static func cargoName(in line: String) -> String? {
     if line.hasSuffix(" ... FAILED") { return line.following("test ")?.upTo(" ... ") }
-    if line.hasSuffix(" --- FAILED") { return line.upTo(" --- ") }
+    return line.hasSuffix(" --- FAILED") ? line.upTo(" --- ") : nil
+  }
+
+  private static func gradleName(in line: String) -> String? {
+    guard line.hasSuffix(" FAILED"), !line.hasSuffix(" ... FAILED") else { return nil }
     let next: Character? = line.following(line.upTo(" > ") + " > ")?.first
     return next?.isNumber == false ? line.upToLast(" FAILED") : nil
   }
@@ -205,22 +292,5 @@ extension FailedTests {
     if line.hasSuffix(" stdout ----") { return line.following("---- ")?.upTo(" stdout ----") }
     guard line.hasPrefix("_"), line.hasSuffix("_"), line.contains("test") else { return nil }
     return String(line.drop(while: { $0 == "_" })).following(" ")?.upToLast(" _")
-  }
-}
-
-extension String {
-  /// The text after a prefix; nil without that prefix.
-  fileprivate func following(_ start: String) -> String? {
-    utf8.starts(with: start.utf8) ? String(dropFirst(start.count)).withoutMargins : nil
-  }
-
-  fileprivate func upTo(_ separator: String) -> String {
-    guard let range = firstRange(of: separator) else { return self }
-    return String(self[..<range.lowerBound])
-  }
-
-  fileprivate func upToLast(_ separator: String) -> String {
-    guard let range = ranges(of: separator).last else { return self }
-    return String(self[..<range.lowerBound])
   }
 }

@@ -66,7 +66,12 @@ extension String {
   }
 
   /// The words and other characters, without spaces, and with ``mask`` for UUIDs, long hex IDs and temporary paths.
-  package var comparableWords: [String] {
+  package var comparableWords: [String] { words(masksNumbers: true) }
+
+  /// The same for the name of a test, in which a long number is a parameter.
+  package var testWords: [String] { words(masksNumbers: false) }
+
+  private func words(masksNumbers: Bool) -> [String] {
     var words: [String] = []
     var rest: Substring = self[...]
     while let first = rest.first {
@@ -77,7 +82,8 @@ extension String {
       } else if word.count == 8, Self.isUUID(rest.prefix(36)) {
         word = rest.prefix(36)
       } else {
-        isMasked = word.count >= 8 && word.allSatisfy(\.isHexDigit)
+        isMasked =
+          word.count >= 8 && word.allSatisfy(\.isHexDigit) && (masksNumbers || !word.allSatisfy(\.isNumber))
         if word.isEmpty { word = rest.prefix(1) }
       }
       if !first.isWhitespace { words.append(isMasked ? Self.mask : String(word)) }

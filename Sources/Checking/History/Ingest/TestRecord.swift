@@ -1,3 +1,4 @@
+package import EddyText
 package import EddyTiming
 package import EddyWire
 
@@ -138,6 +139,9 @@ package struct CommandRun: Sendable, Equatable {
   package var ending = Ending.killed
   /// The last lines of its output, after the earlier ones that report a crash or a failed test.
   package var output: [String] = []
+  /// What its whole output and its arguments say about its failed tests. It is neither stored nor part of the digest.
+  /// If it is nil, ``output`` is read instead.
+  package var report: RunnerReport?
   /// The line with which a service said why it ended, which may be empty. Nil for commands and in old files.
   package var lastWords: String?
   /// Nil unless it is the command of `--suite`, whose failure alone is no anomaly.

@@ -7,13 +7,11 @@ extension CommandRun {
     let own: FailureSignature = signature(named: name, failure: failure)
     let failed = FailedTests(output)
     // The exit code is left out, because it may be the number of failed tests.
-    var all: [FailureSignature] = failed.tests.map { (test: FailedTests.Test) -> FailureSignature in
-      FailureSignature(name: name, .test, test.name)
-    }
+    var all: [FailureSignature] = FailureSignature.all(of: failed.tests, named: name)
     if all.isEmpty, mayBeScript {
       let printed = FailureMessage(output, isKilled: ending.isBySignal)
       let messages: [String] = ending.exitCode == nil ? printed.checks : printed.ofScript
-      all = messages.map { FailureSignature(name: name, status: own.status, message: $0) }
+      all = messages.map { signature(named: name, status: own.status, message: $0) }
     }
     if failed.isIncomplete { all.append(FailureSignature(name: name, .overflow, FailedTests.overflowNote)) }
     // A failed test does not explain why the runner crashed or hung. Go recovers the panic of a test.
@@ -36,6 +34,13 @@ extension CommandRun {
     if message.isEmpty || !FailedTests([message]).tests.isEmpty {
       return FailureSignature(name: name, status: status, ending: words)
     }
-    return FailureSignature(name: name, status: status, message: message)
+    return signature(named: name, status: status, message: message)
+  }
+
+  private func signature(named name: String, status: String, message: String) -> FailureSignature {
+    // A known failure may identify an exception of PHP by its last line.
+    let place: String? =
+      message.hasPrefix("PHP ") ? output.last(where: { $0.hasPrefix("  thrown in ") }) : nil
+    return FailureSignature(name: name, status: status, .output, message.plainLine, detail: place ?? "")
   }
 }

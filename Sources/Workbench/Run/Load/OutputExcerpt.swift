@@ -27,7 +27,9 @@ package struct OutputExcerpt {
       finder.take(line)
       // A data race does not end the program, but it changes the exit code.
       if finder.number != before || line.hasPrefix("WARNING: ThreadSanitizer") {
-        (lines, start, time) = (frame, number - frame.count, now)
+        // Some exceptions are recognized only by the line after them.
+        let earlier: [String] = line.hasPrefix(" ") ? finder.lines : frame
+        (lines, start, time) = (earlier, number - earlier.count, now)
       }
       if start != nil, lines.count < reasonLineCount { lines.append(line) }
     }
@@ -65,6 +67,9 @@ package struct OutputExcerpt {
     let continuesFrame = line.hasPrefix("    ") && (1..<Self.frameLineCount).contains(frame.count)
     frame = line.hasPrefix("  File \"") ? [line] : continuesFrame ? frame + [line] : []
   }
+
+  /// - Parameter arguments: The command line, whose flags may stop a test runner silently.
+  package func report(arguments: [String]) -> RunnerReport { RunnerReport(failedTests, arguments: arguments) }
 
   /// The lines for a program that has ended at a time.
   package func lines(after ending: CommandRun.Ending, at time: Instant, mayBeScript: Bool = true) -> [String]

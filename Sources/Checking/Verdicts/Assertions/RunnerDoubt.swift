@@ -1,0 +1,73 @@
+package import EddyHistory
+
+/// Why known tests do not excuse the failure of a test runner. The text gives the evidence and says how to proceed.
+package enum RunnerDoubt: Sendable, Equatable {
+  /// The runner may have failures that no entry covers.
+  case unaccounted(String)
+  /// The entries cover all failures, but some tests may not have run.
+  case stoppedEarly(String)
+}
+
+extension CommandRun {
+  /// Nil if the known failures account for a whole run of the suite. Also nil if the program has not failed, names no
+  /// failed tests, or is known by its name alone.
+  package func doubt(named name: String, known: [String]) -> RunnerDoubt? {
+    guard failure != nil, !FailureSignature(name: name).isKnown(among: known) else { return nil }
+    let failed = FailedTests(output)
+    let tests: [FailedTests.Test] = failed.tests
+    guard !tests.isEmpty else { return nil }
+    let report: RunnerReport = self.report ?? RunnerReport(failed)
+    if let text = report.mismatch ?? Self.gap(in: known, tests: tests, named: name) {
+      return .unaccounted(text)
+    }
+    // A signal or a hang has its own signature.
+    if let code = ending.exitCode, !ending.isBySignal, !report.exitCodes.contains(code) {
+      return .unaccounted(
+        "failed tests do not explain the exit code \(code). Fix the other failure, or exit with the runner's code."
+      )
+    }
+    return report.earlyStop.map { .stoppedEarly($0) }
+  }
+
+  /// Describes the first test that no entry identifies. An entry that matches namesakes identifies none of them.
+  private static func gap(in known: [String], tests: [FailedTests.Test], named name: String) -> String? {
+    let signatures: [FailureSignature] = FailureSignature.all(of: tests, named: name)
+    var identified: Set<Int> = []
+    for entry in known {
+      guard let quote = signatures[0].quote(in: entry) else { continue }
+      let words: [String] = quote.testWords
+      var matches: [Int] = tests.indices.filter { signatures[$0].matches(known: entry) }
+      // An ID that appears exactly as in the entry is not random, so other IDs are other tests.
+      let exact: [Int] = matches.filter { signatures[$0].message.contains(quote) }
+      if words.contains(String.mask), !exact.isEmpty { matches = exact }
+      // If `refund` is the name of a test, then `refund twice` is another one.
+      if matches.contains(where: { tests[$0].words(around: words).after.isEmpty }) {
+        matches.removeAll { tests[$0].words(around: words).after.first?.first?.isLetter == true }
+      }
+      let places: Set<[String]> = Set(matches.map { tests[$0].place(of: words) })
+      if places.count == 1 { identified.formUnion(matches) }
+    }
+    guard let index = tests.indices.first(where: { !identified.contains($0) }) else { return nil }
+    let signature: FailureSignature = signatures[index]
+    return signature.isKnown(among: known)
+      ? "one known failure matches different failed tests. List each known test in full, such as '\(signature.title)'."
+      : "no known failure matches '\(signature.title)'. Fix the test, or list it."
+  }
+}
+
+extension FailedTests.Test {
+  /// The rest of its full name. Both parts are empty if the name does not contain the words.
+  fileprivate func words(around words: [String]) -> (before: [String], after: [String]) {
+    let path: [String] = name.testPath.testWords
+    let part: [String] = words.last == "failed" ? Array(words.dropLast()) : words
+    let own: ArraySlice<String> = path.suffix(name.withoutTestLocation.testWords.count)
+    guard let range = own.firstRange(of: part) ?? path.firstRange(of: part) else { return ([], []) }
+    return (Array(path[..<range.lowerBound]), Array(path[range.upperBound...]))
+  }
+
+  /// The package, file and groups that come before some words of its name. Words of a parameter may select many tests.
+  fileprivate func place(of words: [String]) -> [String] {
+    let before: [String] = self.words(around: words).before
+    return before.contains("[") || words.first == "[" ? [] : [target ?? ""] + before
+  }
+}

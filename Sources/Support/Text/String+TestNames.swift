@@ -1,0 +1,33 @@
+extension String {
+  /// The JavaScript or TypeScript file with which the name of a test begins.
+  var scriptFile: String? {
+    let file: String = upTo(" › ").upTo(" > ").upTo(" [ ").upTo(" (")
+    let endings: [String] = [".js", ".jsx", ".cjs", ".mjs", ".ts", ".tsx", ".cts", ".mts"]
+    return endings.contains(where: { file.hasSuffix($0) }) ? file : nil
+  }
+
+  /// The name of a test from the outside in: `module.Class.method` for `method (module.Class)` of unittest or JUnit.
+  package var testPath: String {
+    let method: String = upTo("(").withoutMargins
+    guard hasSuffix(")"), !method.containsAny(" ", ".", "/"), let owner = after("(")?.dropLast(),
+      !owner.contains(" ")
+    else { return self }
+    return owner.hasSuffix(".\(method)") ? String(owner) : "\(owner).\(method)"
+  }
+
+  /// The name of a test without its file, module or package. Its class and its groups stay.
+  package var withoutTestLocation: String {
+    if let rest = after(".py::") { return rest }
+    if contains("._FailedTest") || hasSuffix(".py") && !contains(" ") { return "" }
+    if hasPrefix("ERROR collecting ") { return "ERROR collecting" }
+    if let file = scriptFile, file != self || !contains(" ") {
+      return String(upTo(" [ ").dropFirst(file.count))
+    }
+    let path: String = testPath
+    let start: String = path.upTo("[").upTo("(").upTo(" - should panic")
+    guard !start.containsAny(" ", "/") else { return self }
+    let parts: [Substring] = start.split(whereSeparator: { ".:".contains($0) })
+    guard let own = parts.first(where: { $0.first?.isUppercase == true }) ?? parts.last else { return self }
+    return String(path.dropFirst(start[..<own.startIndex].count))
+  }
+}
