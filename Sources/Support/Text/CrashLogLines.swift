@@ -1,7 +1,8 @@
 /// Finds the lines of a crashed program's log that say why it crashed.
 ///
 /// A runtime writes them before, after or amid the stacks of its threads, which may be thousands of lines. Known are those
-/// of Go, Python, Node.js, Deno, Java and other languages of its machine, Rust, Ruby, C, C++, Swift, C#, OCaml and Elixir.
+/// of Go, Python, Node.js, Deno, Java and other languages of its machine, Rust, Ruby, PHP, C, C++, Swift, C#, OCaml and
+/// Elixir.
 package struct CrashLogLines {
   /// One line, or two if the second continues the first; empty if no line says why.
   package private(set) var lines: [String] = []
@@ -11,6 +12,9 @@ package struct CrashLogLines {
   private var count = 0
   private var isInTraceback = false
   private var isContinued = false
+  private var previous = ""
+  /// Whether the next stack frame of Node.js belongs to ``lines``, whose message may have more lines.
+  private var awaitsStack = false
 
   /// Whether exceptions count. A program that a signal has killed may have caught them long before.
   private let countsExceptions: Bool
@@ -20,7 +24,7 @@ package struct CrashLogLines {
   /// Takes the next line of the log. Of several reasons the last counts: exceptions that a program has caught come before
   /// the one that ended it, and those of Java before their causes.
   package mutating func take(_ line: String) {
-    defer { count += 1 }
+    defer { (count, previous) = (count + 1, line) }
     if isContinued, !line.isEmpty {
       lines.append(line)
       isContinued = false
@@ -30,6 +34,15 @@ package struct CrashLogLines {
       isInTraceback = true
       return
     }
+    if line.hasPrefix("    at ") {
+      // An error of Node.js may have any name, as in `Locked [Error]: …`.
+      if countsExceptions, !awaitsStack, previous.first?.isLetter == true,
+        !previous.upTo(": ").upTo(" [").contains(" ")
+      {
+        (lines, number) = ([previous], count - 1)
+      }
+      awaitsStack = false
+    }
     guard let first = line.utf8.first, first != UInt8(ascii: " "), first != UInt8(ascii: "\t") else { return }
     // The first line after a traceback of Python that is not indented has the exception, whatever its name.
     let endsTraceback = isInTraceback
@@ -37,7 +50,7 @@ package struct CrashLogLines {
     guard countsExceptions && (endsTraceback || Self.namesException(line)) || Self.saysWhy(line) else {
       return
     }
-    (lines, number) = ([line], count)
+    (lines, number, awaitsStack) = ([line], count, true)
     isContinued = Self.isFirstOfTwo(line)
   }
 
@@ -46,7 +59,7 @@ package struct CrashLogLines {
     "Fatal error: ",
     "Exception in thread ", "Caused by: ", "terminate called", "Unhandled exception", "Uncaught ",
     "error: Uncaught ",
-    "** (", "Error: ", "memory allocation of ", "Fatal glibc error: ",
+    "** (", "Error: ", "memory allocation of ", "Fatal glibc error: ", "PHP Fatal error: ",
   ]
   private static let parts = [
     ": Fatal error: ", ": Assertion ", "Assertion failed", "panicked at ", "has overflowed its stack",
@@ -72,8 +85,11 @@ package struct CrashLogLines {
     }
     let name = line.prefix { $0 != " " }
     if isName(name.last == ":" ? name.dropLast() : name) { return true }
+    // Node.js puts an error without a stack in brackets.
+    if name.first == "[", name.last == ":", isName(name.dropFirst().dropLast()) { return true }
     guard line.last == ")", let start = line.lastIndex(of: "(") else { return false }
-    return isName(line[line.index(after: start)...].dropLast())
+    let type: Substring = line[line.index(after: start)...].dropLast()
+    return isName(type) || name.hasSuffix(":in") && type.first?.isUppercase == true
   }
 
   /// Rust and C++ write the message on a line of its own.

@@ -5,7 +5,7 @@ package struct FailureMessage {
     "Node.js v", "Bun v", "exit status ", "make: *** [", "make: *** Error", "make: Leaving", "make[",
     "npm ERR!",
     "npm error", "npm notice", "error Command failed", "info Visit ", " ELIFECYCLE", "note: run with `RUST_",
-    "note: Some details are omitted", "Extension modules: ", "+ exit ", "… ",
+    "note: Some details are omitted", "Extension modules: ", "+ exit ", "… ", "(Use `node --trace-uncaught",
   ]
   private static let trailerEndings: [String] = ["(core dumped)", "==ABORTING"]
   private static let wholeTrailers: [String] = ["FAIL", "FAILED", "Aborted", "Killed", "Segmentation fault"]
