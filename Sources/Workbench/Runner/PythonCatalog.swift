@@ -99,7 +99,7 @@ struct PythonCatalog {
     guard let lister = outcome.run.testRecord.endedServices.first, let failure = lister.failure else {
       return nil
     }
-    return failure + (lister.output.last.map { ": \($0.excerpt(limit: 200))" } ?? "")
+    return failure + (lister.message.map { ": \($0.excerpt(limit: 200))" } ?? "")
   }
 
   private mutating func add(_ observations: [Observation], of files: [String], node: Int) {

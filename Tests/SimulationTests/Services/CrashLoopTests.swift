@@ -26,10 +26,17 @@ import Testing
     expectEqual(outcome.signatures.map(\.name), ["service client"])
   }
 
+  @Test func aHealthCheckIsQuotedByItsException() throws {
+    let check = FakeProgram.exits(1, "Error: no route", "    at main (/a.js:1:1)", "Node.js v20.1.0")
+    var project = FakeProject(services: ["api", "db"], ["check-db": [check]])
+    project.test.composition.services[0].dependencies = [.init(on: "db", .healthy)]
+    try expectContains(project.run().failure?.description ?? "", "Error: no route")
+  }
+
   @Test func aServiceIsNotBlamedForItsFailedDependency() throws {
     var project = FakeProject(services: ["api", "db"], ["api": [.exits(3)], "db": [.exits(1, after: 2)]])
     project.test.composition.services[0].restart = .always
-    project.test.composition.services[0].dependencies = [.init(service: "db", condition: .started)]
+    project.test.composition.services[0].dependencies = [.init(on: "db", .started)]
     try expectEqual(project.run().signatures.map(\.name), ["service db"])
   }
 }

@@ -148,6 +148,9 @@ package struct CommandRun: Sendable, Equatable {
   package var pass: Pass?
   package var finding: Finding?
 
+  /// The line that says why it has ended.
+  package var message: String? { lastWords ?? FailureMessage(output, isKilled: ending.isBySignal).ofCommand }
+
   /// Whether lines such as `FAIL: too late` in its output are failed checks.
   package var mayBeScript: Bool { lastWords.map(FailureMessage.endsScript) ?? true }
 

@@ -29,7 +29,7 @@ extension CommandRun {
     }
     // The output of a program that did not end says only how far it had come.
     if status.isEmpty { return FailureSignature(name: name, message: failure) }
-    let message: String = lastWords ?? FailureMessage(output, isKilled: ending.isBySignal).ofCommand ?? ""
+    let message: String = self.message ?? ""
     // The line of a failed test says nothing about a crash after it.
     if message.isEmpty || !FailedTests([message]).tests.isEmpty {
       return FailureSignature(name: name, status: status, ending: words)

@@ -87,7 +87,7 @@ extension ReportPage {
     ) {
       row, cells in
       for count in [row.tally.count, row.tally.failures] { cells.element("td", text: count.grouped) }
-      let output = row.run?.output.last { !$0.allSatisfy(\.isWhitespace) } ?? ""
+      let output: String = row.run.flatMap { $0.message ?? $0.output.last } ?? ""
       cells.element("td") { $0.element("code", text: output.visible(limit: 200)) }
     }
   }

@@ -77,8 +77,12 @@ final class ServiceDriver: LoadDriver {
     case .ignoredStop: project.send(.ignoredStop, to: node)
     case .ended(.exec?, _, _), .ended(.healthCheck?, .killed, _), .tcpFault: break
     case .ended(.healthCheck?, let ending, let output):
+      // Most checks pass, and nobody reads their output.
+      let words: String? =
+        ending == .exited(code: 0) ? nil : FailureMessage(output, isKilled: ending.isBySignal).ofCommand
       project.send(
-        .checked(HealthCheckResult(ending: ending, lastLine: output.last?.excerpt(limit: 300))), to: node)
+        .checked(HealthCheckResult(ending: ending, lastLine: (words ?? output.last)?.excerpt(limit: 300))),
+        to: node)
     }
   }
 

@@ -88,7 +88,7 @@ final class CrashLoops: ProjectPart {
     for (node, service) in services.enumerated() where states[node].restarts.count > 0 {
       let exits = run.testRecord.endedServices.filter { $0.node == node }
       let restarted = exits.compactMap {
-        if case .restarted(let code) = $0.ending { (code, $0.lastWords ?? "") } else { nil }
+        if case .restarted(let code) = $0.ending { (code, $0.message ?? "") } else { nil }
       }
       guard exits.allSatisfy({ $0.failure == nil }),
         let (code, line) = restarted.last(where: { $0.0 != 0 }) ?? restarted.last
