@@ -15,7 +15,7 @@ import Testing
     var run = CommandRun(node: 0, name: "a", start: .zero)
     run.ending = .exited(code: code)
     run.output = excerpt.lines(after: run.ending, at: .zero)
-    run.report = excerpt.report(arguments: ["sh", "-c", command])
+    run.arguments = ["sh", "-c", command]
     return run
   }
 
@@ -41,7 +41,8 @@ import Testing
         expectEqual(result(run), real.expected, "\(real.command)")
         expectEqual(run.doubt(named: "a", known: ["a"]), nil)
         let stored = RunnerReport(FailedTests(run.output), arguments: [real.command])
-        expectEqual(stored, run.report, "\(real.command)")
+        expectEqual(
+          stored, RunnerReport(FailedTests(real.lines), arguments: [real.command]), "\(real.command)")
       }
     }
   }
@@ -82,8 +83,7 @@ import Testing
   func theNameOfOneTestIdentifiesNoOther(lines: [String]) { expectEqual(result(run(lines)), "unaccounted") }
 
   @Test func aLongSuiteIsCheckedFromAShortExcerpt() {
-    var run: CommandRun = run(["1..2500", "not ok 1 refund"] + (2...2_500).map { "ok \($0) sum" })
-    run.report = nil
+    let run: CommandRun = run(["1..2500", "not ok 1 refund"] + (2...2_500).map { "ok \($0) sum" })
     expectEqual(result(run), "excused")
     #expect(run.output.count < 20)
   }

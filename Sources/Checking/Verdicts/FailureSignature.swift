@@ -87,8 +87,8 @@ package struct FailureSignature: Hashable, Sendable {
 
   /// The names by which a known failure can refer to it.
   package var names: [String] {
-    guard name.hasPrefix("command ") else { return [name] }
-    return [name, "command " + CommandRun.prefixed(String(name.dropFirst("command ".count)))]
+    guard let title = FailureName.commandTitle(in: name) else { return [name] }
+    return [name, FailureName.command(title: CommandRun.prefixed(title)).text]
   }
 
   /// Whether a known failure covers it: `NAME`, or `NAME: TEXT` with whole words of the message.
@@ -141,7 +141,7 @@ extension FailureSignature {
 }
 
 extension Assertion {
-  package var failureName: String { "assertion \(title)" }
+  package var failureName: String { FailureName.assertion(title: title).text }
 
   package func signature(named name: String) -> FailureSignature {
     let place: String = file.isEmpty ? "" : "\(file):\(line)"

@@ -10,7 +10,10 @@ extension SimulationOutcome {
       RunVerdict.Abort(
         signature(ofAbort: $0), reason: "\($0)", node: $0.node, isDecisive: decisiveFailure != nil)
     }
-    return RunVerdict(results, abort.map { .aborted($0) } ?? driverEnding, known: known)
+    let hidden = HiddenChecks(
+      in: run.testRecord, nodes: plan.options.nodes, testServices: testServices, known: known)
+    return RunVerdict(
+      results, abort.map { .aborted($0) } ?? driverEnding, known: known, hiddenChecks: hidden.items)
   }
 
   /// The distinct failures, including an abort.

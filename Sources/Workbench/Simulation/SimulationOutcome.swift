@@ -25,6 +25,8 @@ public struct SimulationOutcome: ConditionEffects {
   public internal(set) var unfinishedLine: [UInt8] = []
   /// How the driver has ended the run, unless it was aborted.
   var driverEnding: RunVerdict.Ending = .complete
+  /// The services whose exit codes are the result, if the test has no test commands.
+  var testServices: [Int] = []
   /// Sentences on the course of a self-driven test.
   package var notes: [Diagnostic] = []
   /// When one of its programs first reported that the setup is complete.

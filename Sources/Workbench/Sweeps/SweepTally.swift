@@ -90,16 +90,12 @@ struct SweepTally {
     let drivers: [CheckTable.Row] = checks.rows.filter { (row: CheckTable.Row) -> Bool in
       row.tally.kind == .command && CommandRun.namesDriver(row.tally.name)
     }
-    // An entry that names one test of a suite hides none of the others.
-    let broad: [FailureGroup] = failures.filter {
-      $0.isKnown && ($0.signature.test == nil || !Set<String>(entries).isDisjoint(with: $0.signature.names))
-    }
+    let broad: [FailureGroup] = failures.filter { $0.isKnown && $0.signature.mayHideOthers(among: entries) }
     let excused: [String] = drivers.compactMap(\.tally.failureName).filter { (name: String) -> Bool in
       broad.contains { $0.signature.name == name }
     }
     guard !excused.isEmpty, !drivers.contains(where: \.hasEverPassed) else { return nil }
-    return "\(excused.enumerated(limit: 3)) passed in no seed, so the known failure may hide other failures. "
-      + "Skip what always fails, or narrow the entry to one test of a suite, as in 'NAME: TEST'."
+    return "\(excused.enumerated(limit: 3)) passed in no seed, \(HiddenChecks.adviceOnBroadEntries)"
   }
 
   /// Whether a seed has a failure that an entry of the known failures describes.

@@ -39,7 +39,7 @@ import Testing
   @Test(.needsNamespaces, arguments: ["test_old", "test_old_too"])
   func anEntryMayNameOneTest(other: String) throws {
     let project = try makeProject(
-      "echo FAILED t.py::\(other); seq 30; echo FAILED t.py::test_old; exit 1",
+      "echo FAILED t.py::\(other); seq 30; echo FAILED t.py::test_old; echo \(other == "test_old" ? 1 : 2) failed in 0.01s; exit 1",
       known: "command singleton_driver_a in client: test_old")
     let (code, text) = try project.simulate("--seed 1 --no-reruns")
     expectEqual(code, other == "test_old" ? 0 : 1, "\(text)")

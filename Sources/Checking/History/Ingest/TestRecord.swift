@@ -139,9 +139,8 @@ package struct CommandRun: Sendable, Equatable {
   package var ending = Ending.killed
   /// The last lines of its output, after the earlier ones that report a crash or a failed test.
   package var output: [String] = []
-  /// What its whole output and its arguments say about its failed tests. It is neither stored nor part of the digest.
-  /// If it is nil, ``output`` is read instead.
-  package var report: RunnerReport?
+  /// Its command line, which may tell a test runner to stop early. It is not stored.
+  package var arguments: [String] = []
   /// The line with which a service said why it ended, which may be empty. Nil for commands and in old files.
   package var lastWords: String?
   /// Nil unless it is the command of `--suite`, whose failure alone is no anomaly.

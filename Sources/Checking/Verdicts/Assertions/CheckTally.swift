@@ -69,9 +69,13 @@ package struct CheckTally: Sendable, Equatable {
 
   /// The name of the anomaly if it fails; nil for the checkers, whose anomalies have their own names.
   package var failureName: String? {
-    if kind.isAssertion { return "assertion " + Assertion.title(message: name, id: id) }
-    if kind == .judge { return id == Self.checkersID ? nil : name }
-    return kind == .command || kind == .service ? "\(kind.rawValue) \(name)" : nil
+    switch kind {
+    case .command: FailureName.command(title: name).text
+    case .service: FailureName.service(name).text
+    case .judge: id == Self.checkersID ? nil : name
+    default:
+      kind.isAssertion ? FailureName.assertion(title: Assertion.title(message: name, id: id)).text : nil
+    }
   }
 
   /// An outcome in a table. A command that was not seen to end has either never run, or was killed each time.

@@ -124,8 +124,7 @@ struct RecordChecker {
     entries[index].tally.count += 1
     if run.ending == .exited(code: 0) { entries[index].tally.passes += 1 }
     if case .restarted = run.ending { entries[index].tally.restarts += 1 }
-    guard run.failure != nil else { return }
-    let name = "\(tally.kind.rawValue) \(tally.name)"
+    guard run.failure != nil, let name = tally.failureName else { return }
     let subject =
       tally.kind == .command
       ? "Test command \(run.name) (service \(run.service(among: nodes)))" : "Service \(tally.name)"

@@ -16,7 +16,7 @@ extension CommandRun {
     let failed = FailedTests(output)
     let tests: [FailedTests.Test] = failed.tests
     guard !tests.isEmpty else { return nil }
-    let report: RunnerReport = self.report ?? RunnerReport(failed)
+    let report: RunnerReport = RunnerReport(failed, arguments: arguments)
     if let text = report.mismatch ?? Self.gap(in: known, tests: tests, named: name) {
       return .unaccounted(text)
     }

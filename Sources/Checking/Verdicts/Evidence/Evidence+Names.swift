@@ -1,7 +1,7 @@
 package import EddyHistory
 
 extension Evidence {
-  /// The items that more than one place adds or looks for. Stored files have their texts.
+  /// The checks that a run can have. Stored files have their texts.
   package enum Name {
     case anyCheck, anyDriver
     /// The services are healthy again after the faults.
@@ -11,6 +11,10 @@ extension Evidence {
     case exitCode(service: String)
     /// No known failure has ended the run early.
     case finalChecks
+    /// A test runner, by the name of its failures, has run all tests and reported all failures.
+    case wholeSuite(of: String)
+    /// The services that are the test have not only failed.
+    case passOfTest
 
     var kind: Kind { if case .anyDriver = self { .command } else { .checker } }
 
@@ -22,6 +26,8 @@ extension Evidence {
       case .restarts: "uptime after restarts"
       case .exitCode(let service): "exit code of \(service)"
       case .finalChecks: "final checks"
+      case .wholeSuite(let name): "all tests of \(name)"
+      case .passOfTest: "a pass of the test"
       }
     }
   }

@@ -68,9 +68,6 @@ package struct OutputExcerpt {
     frame = line.hasPrefix("  File \"") ? [line] : continuesFrame ? frame + [line] : []
   }
 
-  /// - Parameter arguments: The command line, whose flags may stop a test runner silently.
-  package func report(arguments: [String]) -> RunnerReport { RunnerReport(failedTests, arguments: arguments) }
-
   /// The lines for a program that has ended at a time.
   package func lines(after ending: CommandRun.Ending, at time: Instant, mayBeScript: Bool = true) -> [String]
   {

@@ -39,8 +39,20 @@ package struct ServiceTest {
   /// Whether nothing says which of the programs are the test.
   var consistsOfServices: Bool { !hasCommands && until == nil }
 
+  /// The services whose main programs may be the test.
+  var possibleTests: [Int] {
+    guard consistsOfServices else { return until.map { [$0] } ?? [] }
+    let jobs: Set<String> = composition.services.setupJobs
+    return composition.services.indices.filter { !jobs.contains(composition.services[$0].name) }
+  }
+
   /// Whether the test does not begin as soon as all services are up.
   var waitsAfterStart: Bool { awaitsSetup || isOnlySetup || hasCommands }
+
+  /// Whether the test goes on after these failures. A known failure must not hide an unhealthy service.
+  func knows(_ failures: [FailureSignature]) -> Bool {
+    failures.allSatisfy { $0.isKnown(among: composition.knownFailures) }
+  }
 
   /// The template that a seed draws, with its commands.
   func schedule(_ options: TestOptions) -> CommandSchedule? {
@@ -157,6 +169,7 @@ extension SimulationPlan {
     }
     test.locate(&outcome.results.checks)
     outcome.driverEnding = project.ending
+    outcome.testServices = test.hasCommands ? [] : test.possibleTests
     outcome.notes = project.notes
     outcome.setupTime = project.setupReporters.values.min()
     outcome.isTrial = test.isOnlySetup

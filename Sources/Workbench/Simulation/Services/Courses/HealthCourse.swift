@@ -19,11 +19,8 @@ final class HealthCourse: Course {
   }
 
   static func begin(_ project: RunningProject) -> CourseStep {
-    // A known failure must not hide an unhealthy service.
     let failed: [FailureSignature] = project.run.testRecord.commands.flatMap(project.commands.failures(of:))
-    guard failed.allSatisfy({ $0.isKnown(among: project.test.composition.knownFailures) }) else {
-      return .fail
-    }
+    guard project.test.knows(failed) else { return .fail }
     project.actions.heal()
     project.enter(.finalChecks)
     return .next(HealthCourse(project))

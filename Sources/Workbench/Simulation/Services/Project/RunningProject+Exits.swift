@@ -32,7 +32,11 @@ extension RunningProject {
     } else if period == .startup, test.waitsAfterStart || !wasSettled, node != test.until {
       return failSetup(of: node, "it \(ending.inWords) before all services were up")
     }
-    run.testRecord.endedServices.append(record(of: node, ending))
+    let exit: CommandRun = record(of: node, ending)
+    run.testRecord.endedServices.append(exit)
+    if node == test.until, test.knows(exit.signatures(named: FailureName.service(services[node].name).text)) {
+      return
+    }
     // A call of eddy-ctl that waits for a job returns its failure.
     if code != 0, !isJob || calls.isEmpty { fail() }
   }
@@ -77,6 +81,7 @@ extension RunningProject {
     let name = states[node].service.program.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
     var record = CommandRun(node: node, name: name, start: states[node].lastStart)
     (record.end, record.ending) = (run.now, ending)
+    record.arguments = states[node].service.program.arguments
     // A service in a crash loop prints the same lines after every restart.
     let start = states[node].restarts.count > 0 ? record.start : .zero
     let lines = hosts.log.reversed().lazy.prefix { $0.time >= start }.filter {

@@ -85,7 +85,7 @@ final class RunningProject {
   /// Whether all services have had their first start, and each health check has its verdict.
   var isStartupSettled: Bool { !states.contains { $0.isReserved || $0.isCheckingHealth } }
 
-  /// Whether the service of `--until` has exited with code 0.
+  /// Whether the service of `--until` has exited with code 0, or with a known failure.
   var hasUntilEnded: Bool { test.until.map { states[$0].hasExited } ?? false }
 
   /// Without test commands, the test is over when its services are.

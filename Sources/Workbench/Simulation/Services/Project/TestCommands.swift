@@ -34,7 +34,7 @@ final class TestCommands: ProjectPart {
   }
 
   func failures(of command: CommandRun) -> [FailureSignature] {
-    command.signatures(named: CheckTally(.command, id: command.title(among: options.nodes)).failureName ?? "")
+    command.signatures(named: FailureName.command(title: command.title(among: options.nodes)).text)
   }
 
   /// Whether a running command has already taken longer than usual, or has never ended by itself.
@@ -77,6 +77,7 @@ final class TestCommands: ProjectPart {
     let index = run.testRecord.commands.count
     run.testRecord.commands.append(CommandRun(node: command.service, name: command.name, start: run.now))
     run.testRecord.commands[index].pass = pass
+    run.testRecord.commands[index].arguments = command.arguments
     running.append((index, command))
     run.perform(.startSide(SideProgram(.command(index), command.arguments), node: command.service))
   }
