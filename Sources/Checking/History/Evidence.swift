@@ -24,6 +24,8 @@ package struct Evidence: Sendable, Equatable {
     case run
     /// The run is unknown, and so is its sweep: the gap itself may be the sign of a bug.
     case everyRun = "every-run"
+    /// The exit of a program. A sweep is unknown if some seeds have it and others do not, because those may hang.
+    case allOrNone = "all-or-none"
   }
 
   package struct Item: Sendable, Equatable {

@@ -77,6 +77,7 @@ extension LineFields {
     run.end = try time("time")
     guard let output = json["output"]?.strings else { throw Wrong("output", "a list of strings") }
     run.output = output.map(\.withoutColors)
+    run.deadlock = json["deadlock"]?.strings ?? []
     run.lastWords = json["message"]?.text
     if json["pass"] != nil {
       let pass: CommandRun.Pass = try word("pass")
@@ -182,6 +183,7 @@ extension RecordFile {
     }
     writer.field("output", run.output)
     if let message = run.lastWords { writer.field("message", message) }
+    if !run.deadlock.isEmpty { writer.field("deadlock", run.deadlock) }
     if let pass = run.pass { writer.field("pass", pass.rawValue) }
     guard let finding = run.finding else { return }
     writer.field("finding", finding.name)

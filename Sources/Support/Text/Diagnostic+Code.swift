@@ -14,6 +14,7 @@ extension Diagnostic {
     case defaultModel = "default-model"
     case delayedRelease = "delayed-release"
     case earlyExit = "early-exit"
+    case possibleDeadlock = "possible-deadlock"
     case endedByTimeLimit = "ended-by-time-limit"
     case endedEarly = "ended-early"
     case exampleSecret = "example-secret"

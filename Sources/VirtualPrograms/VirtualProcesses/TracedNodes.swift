@@ -282,6 +282,13 @@ extension TracedNodes {
   /// Sentences on the scheduled commands that have not run to their end.
   package var warningsOnExecs: [Diagnostic] { execs.warnings(nodes: setup.hosts.names) }
 
+  /// Makes the description of a deadlock include stacks, which take a second. To be called before the first node starts.
+  package func takeStacks() { setup.takesStacks = true }
+
+  package func deadlock(_ query: DeadlockQuery) -> [String] {
+    hasFailed ? [] : group?.carryOut(GroupStep(time: now, query: query)).deadlock ?? []
+  }
+
   package func testDidStart(origin: Instant) { execs.origin = origin }
 
   private func startDueExecs() {

@@ -108,6 +108,8 @@ struct ProgramRunner {
     nodes.dataDirectory = directory.exists ? directory.path : nil
     nodes.schedule(programs.execs)
     if let session = settings.debugSession { nodes.debug(session) }
+    // Only a run that keeps its data is shown.
+    if settings.keptData != nil { nodes.takeStacks() }
     var waiting: String?
     let watch: (String?) -> Bool = { awaited in
       let text: String? = awaited.map { "waiting for \($0)" }

@@ -23,6 +23,7 @@ struct FakeProgram {
   var signal: Int?
   /// The seconds that it takes to exit after its stop signal.
   var shutdown = 0.0
+  var isDeadlocked = false
 
   static let endless = FakeProgram()
 
@@ -66,6 +67,7 @@ final class FakeHosts: ServiceHosts {
   /// Called when all programs have done what is due at an instant.
   var didAdvance: () -> Void = {}
   var didReply: (ControlReply) -> Void = { _ in }
+  private var deadlocked: [(node: Int, purpose: SideProgram.Purpose?)] = []
   private var shutdowns: [Int: Double] = [:]
   /// After each order: whether the node's main program runs and is not paused.
   private var states: [(time: Instant, node: Int, runs: Bool)] = []
@@ -148,6 +150,7 @@ final class FakeHosts: ServiceHosts {
     let program = programs[name]?.first ?? (purpose == nil ? .endless : .exits())
     if programs[name, default: []].count > 1 { programs[name]?.removeFirst() }
     if purpose == nil { shutdowns[node] = program.shutdown }
+    if program.isDeadlocked { deadlocked.append((node, purpose)) }
     var writer = EventWriter(node: node)
     if case .command(let index) = purpose { writer.command = index }
     for (seconds, text) in program.lines {
@@ -180,6 +183,7 @@ final class FakeHosts: ServiceHosts {
     guard running[node].contains(purpose) else { return }
     if purpose == nil { for case let side? in running[node] { end(side, on: node, .killed) } }
     running[node].removeAll { $0 == purpose }
+    deadlocked.removeAll { $0 == (node, purpose) }
     events.removeAll { $0.node == node && $0.purpose == purpose }
     // A report is not cancelled with the program's other events.
     schedule(after: 0, -1, nil) { [self] in hostReported(.ended(purpose, ending, output: output), node) }
@@ -211,6 +215,10 @@ final class FakeHosts: ServiceHosts {
         events.append(event)
       }
     }
+  }
+
+  func deadlock(_ query: DeadlockQuery) -> [String] {
+    deadlocked.contains { $0 == (query.node, query.purpose) } ? ["thread 1: blocked in futex"] : []
   }
 
   func resetConnection(of write: SocketTransmission) { resets.append(write) }

@@ -146,6 +146,8 @@ package struct CommandRun: Sendable, Equatable {
   /// Nil unless it is the command of `--suite`, whose failure alone is no anomaly.
   package var pass: Pass?
   package var finding: Finding?
+  /// The threads of an overdue program, if all of them were waiting for each other; otherwise empty.
+  package var deadlock: [String] = []
 
   /// The line that says why it has ended.
   package var message: String? { lastWords ?? FailureMessage(output, isKilled: ending.isBySignal).ofCommand }

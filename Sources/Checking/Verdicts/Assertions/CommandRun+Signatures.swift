@@ -27,6 +27,8 @@ extension CommandRun {
       status = "crash loop \(code)"
       words = "never stayed up, and exited with code \(code)"
     }
+    // A known failure may describe a deadlock as a timeout.
+    if !deadlock.isEmpty { return FailureSignature(name: name, .output, failure, detail: Self.timeoutWords) }
     // The output of a program that did not end says only how far it had come.
     if status.isEmpty { return FailureSignature(name: name, message: failure) }
     let message: String = self.message ?? ""

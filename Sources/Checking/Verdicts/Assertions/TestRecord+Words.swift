@@ -101,6 +101,8 @@ extension Assertion {
 }
 
 extension CommandRun {
+  static let timeoutWords: String = "was still running at its timeout"
+
   /// How it has failed, such as `exited with code 1`; nil if it has not.
   package var failure: String? {
     switch ending {
@@ -109,7 +111,7 @@ extension CommandRun {
       "never stayed up: after \(restarts.counted("restart")), it exited with code \(code) again"
     case .exited(let code): "exited with code \(code)"
     case .broken(let cause, _): cause.hasPrefix("SIG") ? "was killed by \(cause)" : "was aborted (\(cause))"
-    case .overdue: "was still running at its timeout"
+    case .overdue: deadlock.isEmpty ? Self.timeoutWords : "was in a deadlock"
     case .unhealthy(let check): "was still unhealthy after the faults (its last health check \(check))"
     }
   }
@@ -135,6 +137,15 @@ extension CommandRun {
     }
     var advice = ""
     if case .crashLoop(code: 0, _) = ending { advice = #" If it is meant to exit, set restart: "no"."# }
-    return printed.isEmpty ? "\(sentence) It printed nothing.\(advice)" : (sentence + advice).quoting(printed)
+    let text: String =
+      printed.isEmpty ? "\(sentence) It printed nothing.\(advice)" : (sentence + advice).quoting(printed)
+    return text + deadlockEvidence
+  }
+
+  /// The lines that follow a sentence on a deadlock; otherwise empty.
+  package var deadlockEvidence: String {
+    guard !deadlock.isEmpty else { return "" }
+    return "\nAll of its threads wait for each other, without a timeout:".quoting(deadlock)
+      + "\nFor whole stacks with their variables, run: eddy debug --stacks"
   }
 }

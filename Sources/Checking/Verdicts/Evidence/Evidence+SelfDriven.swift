@@ -67,7 +67,8 @@ extension Evidence {
     }
     let gap =
       "nothing was checked: no test command or service ran to completion, no assertion was evaluated, and no checker saw an "
-      + "operation. Run a test suite with --run, add test commands with --test, or use --until to select the service whose exit code decides the result."
+      + "operation. If a program only needs more time, raise --time-limit. "
+      + "In a Compose project, run a test suite with --run, add test commands with --test, or use --until to select the service whose exit code decides the result."
     // A fault that never happened matters less.
     items.insert(Item(.anyCheck, count: checks.count, need: .run, gap: checks.isEmpty ? gap : nil), at: 0)
   }

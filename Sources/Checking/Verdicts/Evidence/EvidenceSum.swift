@@ -32,6 +32,8 @@ package struct EvidenceSum {
     /// The subject of the warning on that gap.
     var cause = ""
     var isRequired = false
+    /// The first seed without an item that all seeds or none must have.
+    var firstWithout: UInt64?
   }
 
   private var seedCount = 0
@@ -48,7 +50,10 @@ package struct EvidenceSum {
     for item in evidence.items {
       var total = totals[Key(kind: item.kind, name: item.name)] ?? Total()
       total.hasHappened = total.hasHappened || item.count > 0 && item.gap == nil
-      total.isRequired = total.isRequired || item.need != .optional
+      total.isRequired = total.isRequired || item.need != .optional && item.need != .allOrNone
+      if item.need == .allOrNone, item.count == 0 {
+        total.firstWithout = min(seed, total.firstWithout ?? seed)
+      }
       func rank(_ item: Evidence.Item) -> Int { item.need == .everyRun ? 0 : 1 }
       if item.gap != nil, total.gap.map({ (rank(item), seed) < (rank($0.item), $0.seed) }) ?? true {
         total.gap = (item, seed)
@@ -109,6 +114,12 @@ package struct EvidenceSum {
         }
         return total.isRequired && !total.hasHappened && (isSweep || item.need == .run)
           ? (1, "in every seed, \(gap)", total.cause) : nil
+      }
+      if total.hasHappened, let seed = total.firstWithout {
+        let text: String =
+          "seed \(seed) reached its time limit before the \(key.name), unlike other seeds. The program may be hanging: "
+          + "look at it with --seed \(seed). If it only needs more time, raise --time-limit."
+        return (0, text, key.name)
       }
       guard isWhole, isSweep, total.isRequired, !total.hasHappened else { return nil }
       let problem =

@@ -22,7 +22,7 @@ struct Inspector {
   /// The thread that has hit the breakpoint, and the signal that it was about to get, or 0.
   var cause: (thread: VirtualThread, signal: Int32)?
 
-  private static let shells: Set = ["sh", "bash", "dash", "ash", "busybox", "tini", "dumb-init"]
+  static let shells: Set = ["sh", "bash", "dash", "ash", "busybox", "tini", "dumb-init"]
 
   func run() -> DebugSession.Result {
     do throws(Problem) {
@@ -100,6 +100,8 @@ extension VirtualProcess {
 
   /// The file names of the program and of its first two arguments, which include the name of a script.
   var names: [String] { ([executable] + arguments.prefix(2)).compactMap(\.pathNames.last) }
+
+  var isPython: Bool { names.first?.hasPrefix("python") == true }
 
   /// Such as `process 1002: python3 app.py`.
   var title: String { "process \(innerID): \(arguments.joined(separator: " ").visible(limit: 120))" }

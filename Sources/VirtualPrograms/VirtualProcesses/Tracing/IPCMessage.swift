@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyRun
+import EddySimulation
 import EddyTiming
 import EddyVirtualKernel
 
@@ -55,6 +56,7 @@ extension IPCMessage {
       message.put(step.node)
       message.put(list: step.commands) { $0.put($1.kind, $1.bytes) }
     }
+    put(group.query)
   }
 
   mutating func takeStep() -> GroupStep {
@@ -63,7 +65,7 @@ extension IPCMessage {
       steps: takeList {
         NodeStep(
           node: $0.take(), commands: $0.takeList { NodeCommand(kind: $0.take(), bytes: $0.takeBytes()) })
-      })
+      }, query: take(DeadlockQuery?.self))
   }
 
   init(_ group: GroupReport) {
@@ -79,6 +81,7 @@ extension IPCMessage {
       message.put(state.busyCall)
       message.put(state.hasAcceptedConnection)
     }
+    put(list: group.deadlock) { $0.put(bytes: Array($1.utf8)) }
   }
 
   mutating func takeReport() -> GroupReport {
@@ -89,7 +92,7 @@ extension IPCMessage {
           node: $0.take(), nextDeadline: $0.take(Instant?.self), unreadCount: $0.take(),
           unfinishedLine: $0.takeBytes(), disk: $0.take(), busyCall: $0.take(SyscallNumber?.self),
           hasAcceptedConnection: $0.take(Bool.self))
-      })
+      }, deadlock: takeList { $0.takeText() })
   }
 
   private mutating func put<Plain>(_ value: Plain, _ bytes: [UInt8]) {

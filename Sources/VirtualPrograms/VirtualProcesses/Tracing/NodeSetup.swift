@@ -48,6 +48,7 @@ struct NodeSetup {
   /// Whether faults may start at system calls, which include log lines.
   var trapsCalls = false
   var breakpoint: Breakpoint?
+  var takesStacks: Bool = false
   var stdout = StandardOutput.messages
   var onExit = ExitPolicy.fail
 

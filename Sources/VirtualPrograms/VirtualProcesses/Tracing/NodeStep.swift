@@ -11,6 +11,8 @@ struct GroupStep {
   /// They take effect before any node runs, so that services that start together see one another.
   var endpoints: [EndpointChange] = []
   var steps: [NodeStep] = []
+  /// If set, no node runs.
+  var query: DeadlockQuery?
 }
 
 struct EndpointChange {
@@ -76,6 +78,8 @@ struct GroupReport {
   /// In the order of the steps.
   var reports: [NodeReport] = []
   var states: [NodeState] = []
+  /// The answer to a query.
+  var deadlock: [String] = []
 }
 
 /// An event of one node.

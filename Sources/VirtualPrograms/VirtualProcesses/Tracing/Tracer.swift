@@ -3,6 +3,7 @@ import EddyContainers
 import EddyHistory
 import EddyRun
 import EddyServices
+import EddySimulation
 import EddyTiming
 import EddyVirtualDisk
 import EddyVirtualKernel
@@ -76,6 +77,9 @@ final class Tracer {
   }
 
   func carryOut(_ step: GroupStep) -> GroupReport {
+    if let query = step.query {
+      return GroupReport(deadlock: DeadlockSearch(in: nodes[query.node], query).lines)
+    }
     eddy_give_up_counter()
     for change in step.endpoints { nodes[change.node].containers?.apply(change) }
     var changed = step.steps.map(\.node)

@@ -63,7 +63,8 @@ final class ForkedTracer {
     try? steps.send(IPCMessage(step))
     if var message = try? reports.receive() { return message.takeReport() }
     let cause = RunFailure.Cause.crashed(status: "Eddy's tracer process for it has exited")
-    return GroupReport(reports: [NodeReport(node: step.steps[0].node, event: NodeEvent(failure: cause))])
+    return GroupReport(
+      reports: step.steps.prefix(1).map { NodeReport(node: $0.node, event: NodeEvent(failure: cause)) })
   }
 
   /// Main loop of the new process: it carries out steps until an empty message comes.

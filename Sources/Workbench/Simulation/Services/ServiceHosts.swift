@@ -31,6 +31,8 @@ package protocol ServiceHosts: VirtualNodes {
   func hasAcceptedConnection(_ node: Int) -> Bool
   /// When a node next runs by itself; nil if it waits for other nodes.
   func nextDeadline(of node: Int) -> Instant?
+  /// Describes the threads of a program if all of them wait for each other without a timeout; otherwise empty.
+  func deadlock(_ query: DeadlockQuery) -> [String]
   /// The setup is over. `origin` is time 0 of the test.
   func testDidStart(origin: Instant)
   /// Tells where trapped calls go. To be called before the first node starts.
@@ -39,6 +41,14 @@ package protocol ServiceHosts: VirtualNodes {
   func observeCalls(_ observer: @escaping (TrappedCall, Instant) -> Instant?)
   /// Replaces the traps of all nodes.
   func setCallTraps(_ traps: [CallTrap])
+}
+
+package struct DeadlockQuery {
+  package let node: Int
+  /// Nil for the node's main program.
+  package let purpose: SideProgram.Purpose?
+  /// Whether the program should have ended long ago, so that it cannot be idle on purpose.
+  package let isOverdue: Bool
 }
 
 /// How time passes for all programs, clocks and timers of a node.

@@ -129,7 +129,7 @@ final class CommandCourse: Course {
     guard commands.running.isEmpty, awaited == nil else {
       guard now >= deadline else { return .wait }
       if let awaited {
-        run.testRecord.endedServices.append(project.record(of: awaited, .overdue))
+        run.testRecord.endedServices.append(project.hangs.recordOfOverdue(awaited))
         return .fail
       }
       commands.abandon(commands.running, after: project.patience, raise: "--liveness")

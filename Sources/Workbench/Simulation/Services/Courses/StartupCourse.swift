@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyHistory
 import EddyRun
 import EddyServices
@@ -101,10 +102,12 @@ final class StartupCourse: Course {
     guard case (let other, let service?, _)? = project.deployments.startup.wait else {
       return project.failSetup(of: firstUnchecked ?? 0, "it was not healthy after \(time.short). \(advice)")
     }
-    let state: String =
-      services.setupJobs.contains(services[other].name) ? "had not exited" : "was not healthy"
+    let isJob: Bool = services.setupJobs.contains(services[other].name)
+    let state: String = isJob ? "had not exited" : "was not healthy"
+    let deadlock: String = isJob ? project.hangs.recordOfOverdue(other).deadlockEvidence : ""
+    let reason: String = "it \(state) after \(time.short), and \(services[service].name) depends on it."
     project.failSetup(
-      of: other, "it \(state) after \(time.short), and \(services[service].name) depends on it. \(advice)")
+      of: other, deadlock.isEmpty ? "\(reason) \(advice)" : "\(reason) It is in a deadlock.\(deadlock)")
   }
 
   private func awaitSetup(since: Instant) -> CourseStep {

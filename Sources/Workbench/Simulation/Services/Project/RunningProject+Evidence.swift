@@ -54,6 +54,7 @@ extension RunningProject {
   /// Adds what is known only when the run is over.
   func addEvidence() {
     rollout.addEvidence()
+    hangs.addEvidence()
     crashLoops.warnOfRestarts()
     health.warnOfUnhealthyStarts()
     warnOfUnusedReplicas()

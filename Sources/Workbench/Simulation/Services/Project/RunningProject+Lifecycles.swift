@@ -20,7 +20,9 @@ extension RunningProject: ServiceEngine {
       run.carryOut(.start, on: node)
       // No client waits for the reply to `init`, so the node receives messages at once.
       run.network.admit(node)
-    case .host(let order): run.carryOut(order, on: node)
+    case .host(let order):
+      if order != .resume { hangs.findDeadlocks(in: node) }
+      run.carryOut(order, on: node)
     case .signal(let number): hosts.send(signal: number, to: node)
     // A service with `restart: true` need not cope with a new address while it runs.
     case .endpoint(.attachedAtNewAddress)

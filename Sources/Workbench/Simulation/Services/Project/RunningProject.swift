@@ -56,6 +56,7 @@ final class RunningProject {
   private(set) lazy var health: ProjectHealth = ProjectHealth(self)
   private(set) lazy var crashLoops: CrashLoops = CrashLoops(self)
   private(set) lazy var excuses: FaultExcuses = FaultExcuses(self)
+  var hangs: ServiceHangs { ServiceHangs(project: self) }
 
   init(_ test: ServiceTest, _ options: TestOptions, _ hosts: any ServiceHosts) {
     self.test = test
@@ -192,6 +193,7 @@ final class RunningProject {
       let text: String = ([reason] + loops).joined(separator: "\n")
       return run.fail(RunFailure(.notStarted(reason: text), node: services[node].name))
     }
+    for node in states.indices { hangs.findDeadlocks(in: node) }
     commands.noteEndOfRun()
     run.abandonOperations { _ in true }
     run.finish()

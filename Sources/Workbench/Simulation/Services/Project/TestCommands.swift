@@ -99,7 +99,9 @@ final class TestCommands: ProjectPart {
       preconditionFailure("a command ends once, after its start")
     }
     let kind: CommandKind = running.remove(at: position).command.kind
-    if ending != .killed { run.testRecord.commands[index].ending = ending }
+    if ending != .killed, run.testRecord.commands[index].deadlock.isEmpty {
+      run.testRecord.commands[index].ending = ending
+    }
     if run.testRecord.commands[index].ending != .killed { completedKinds.insert(kind) }
     run.testRecord.commands[index].end = now
     run.testRecord.commands[index].output = output
@@ -108,10 +110,25 @@ final class TestCommands: ProjectPart {
 
   func noteEndOfRun() { for (index, _) in running { run.testRecord.commands[index].end = now } }
 
+  /// Called before a command is killed, which would hide a deadlock. Returns whether it has one.
+  @discardableResult
+  func failIfDeadlocked(_ entry: Running, isOverdue: Bool) -> Bool {
+    let (index, command) = entry
+    guard run.testRecord.commands[index].deadlock.isEmpty else { return true }
+    let threads: [String] = hosts.deadlock(
+      DeadlockQuery(node: command.service, purpose: .command(index), isOverdue: isOverdue))
+    guard !threads.isEmpty else { return false }
+    run.testRecord.commands[index].ending = .overdue
+    run.testRecord.commands[index].deadlock = threads
+    return true
+  }
+
   /// Kills running commands. Their ends are reported at the same instant.
   func kill(_ commands: [Running], as ending: CommandRun.Ending = .killed) {
     for (index, command) in commands {
-      run.testRecord.commands[index].ending = ending
+      if !failIfDeadlocked((index, command), isOverdue: ending == .overdue) {
+        run.testRecord.commands[index].ending = ending
+      }
       run.perform(.killSide(.command(index), node: command.service))
     }
   }
@@ -125,6 +142,7 @@ final class TestCommands: ProjectPart {
   /// Kills commands that have not ended in time. They may hang because of a bug, so the run cannot be valid.
   func abandon(_ commands: [Running], after time: Duration, raise flag: String) {
     for (index, command) in commands {
+      if failIfDeadlocked((index, command), isOverdue: command.kind != .anytime) { continue }
       let title = title(of: command)
       let gap =
         """

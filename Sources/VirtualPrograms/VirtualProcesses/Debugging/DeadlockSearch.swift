@@ -1,0 +1,77 @@
+import EddyEventLoop
+import EddyProcess
+import EddyRun
+import EddyServices
+import EddySimulation
+import EddyVirtualKernel
+
+/// Finds out whether all threads of a program and of its children wait for each other. It does not change the run.
+struct DeadlockSearch {
+  private let node: TracedNode
+  private let query: DeadlockQuery
+  private let processes: [VirtualProcess]
+
+  init(in node: TracedNode, _ query: DeadlockQuery) {
+    self.node = node
+    self.query = query
+    processes = node.table.processes.filter { node.table.sessions[$0.id]?.purpose == query.purpose }
+  }
+
+  /// A line for each thread, and the stacks if the run takes them. Empty if there is no deadlock.
+  var lines: [String] {
+    guard isDeadlocked else { return [] }
+    let inspector = Inspector(node: node, inspection: Inspection(node: node.number))
+    return inspector.describe(processes, withStacks: node.setup.takesStacks)
+  }
+
+  private var isDeadlocked: Bool {
+    var lockedCount: Int = 0
+    var hasSharedMemory: Bool = false
+    for thread in processes.flatMap(\.threads) {
+      switch EndlessWait(of: thread) {
+      case nil: return false
+      case .child?: continue
+      case .read(let fd)?:
+        guard holds(.writeEnd, of: fd, thread) else { return false }
+        continue
+      case .write(let fd)?: guard holds(.readEnd, of: fd, thread) else { return false }
+      case .fileLock(let fd)?: guard holds(.lock, of: fd, thread) else { return false }
+      case .futex(let isShared)?: if isShared { hasSharedMemory = true }
+      }
+      lockedCount += 1
+    }
+    if query.isOverdue { return hasSharedMemory ? lockedCount > 1 : !processes.isEmpty }
+    // Another program may still wake a thread in shared memory.
+    if hasSharedMemory, processes.count < node.table.processes.count || !node.kernel.peers().isEmpty {
+      return false
+    }
+    // A program stays alive on purpose by blocking one thread, or by waiting for its stop signal.
+    let stop: Int32 = node.setup.services?.all[node.number].stop.signal ?? Signal.terminate.rawValue
+    return lockedCount > 1 && (query.purpose != nil || !processes.contains { awaitsSignal(stop, $0) })
+  }
+
+  /// A wrapper that waits for its child only passes the signal on.
+  private func awaitsSignal(_ signal: Int32, _ process: VirtualProcess) -> Bool {
+    node.kernel.catches(signal, process) && process.threads.contains { EndlessWait(of: $0) != .child }
+  }
+
+  private enum Share { case readEnd, writeEnd, lock }
+
+  /// Whether one of the processes has the other end of a thread's pipe, or a lock on its file.
+  private func holds(_ share: Share, of fd: Int32, _ thread: VirtualThread) -> Bool {
+    guard let file = try? FileSystem.targetOfLink("/proc/\(thread.id)/fd/\(fd)"),
+      share == .lock || file.hasPrefix("pipe:")
+    else { return false }
+    return processes.contains { (process: VirtualProcess) -> Bool in
+      let names: [String] = (try? FileSystem.entries(of: "/proc/\(process.id)/fd")) ?? []
+      return names.contains { (name: String) -> Bool in
+        guard (try? FileSystem.targetOfLink("/proc/\(process.id)/fd/\(name)")) == file else { return false }
+        let fields: [Substring] = String(decoding: process.procFile("fdinfo/\(name)"), as: UTF8.self).split(
+          separator: "\n")
+        if share == .lock { return fields.contains { $0.hasPrefix("lock:") } }
+        // The last octal digit of the flags is the access mode.
+        return fields.contains { $0.hasPrefix("flags:") && $0.hasSuffix(share == .readEnd ? "0" : "1") }
+      }
+    }
+  }
+}

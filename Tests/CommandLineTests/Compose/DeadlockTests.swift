@@ -1,0 +1,52 @@
+import Expectations
+import Foundation
+import Skipping
+import TestPaths
+import TestThreads
+import Testing
+
+@Suite(.threaded, .needsNamespaces) struct DeadlockTests {
+  private static let twoThreads = "l = Lock(); l.acquire(); t = Thread(target=l.acquire); t.start(); "
+
+  private func simulate(_ python: String, _ flags: String) throws -> (code: Int32, text: String) {
+    let project = try ProjectFolder(
+      services: "a: {command: [sh, -c, '/usr/bin/python3 -S /a.py | cat'], volumes: ['./a.py:/a.py:ro']}")
+    try project.write("a.py", "import fcntl, os, signal, socket\nfrom threading import *\n\(python)\n")
+    // A batch takes no stacks.
+    return try project.eddy(
+      "simulate compose.yaml --seeds 1 --batch --awaits-setup false --time-limit 2 --liveness 1 \(flags)")
+  }
+
+  @Test(arguments: [
+    (twoThreads + "t.join()", ""), (twoThreads + "t.join()", "--fault 'kill a 1..2'"),
+    ("Event().wait()", "--until a"),
+    ("r, w = os.pipe(); os.wait() if os.fork() else os.write(w, bytes(200000))", "--until a"),
+    ("for f in [open('/tmp/l', 'w') for _ in 'ab']: fcntl.flock(f, fcntl.LOCK_EX)", "--until a"),
+  ]) func threadsThatWaitForEachOtherFail(python: String, flags: String) throws {
+    let (code, text) = try simulate(python, flags)
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "service a: was in a deadlock")
+  }
+
+  @Test(arguments: [
+    "Event().wait()", twoThreads + "socket.create_server(('', 80)).accept()", twoThreads + "t.join(99)",
+    twoThreads + "signal.pause()", twoThreads + "signal.alarm(99); t.join()",
+    twoThreads + "signal.signal(signal.SIGTERM, lambda *_: l.release()); t.join()",
+  ]) func anIdleServerIsNoDeadlock(python: String) throws {
+    let (code, text) = try simulate(python, "")
+    #expect(code == 0 && text.contains("nothing was checked") && !text.contains("deadlock"), "\(text)")
+  }
+
+  @Test(.needs("cc"), .needs("gdb")) func aDeadlockIsStoredWithItsStacks() throws {
+    let project = try ProjectFolder(
+      services: "client: {command: sleep infinity, volumes: ['./actor:/actor:ro']}")
+    try project.shell("cc -g -pthread '\(TestPath.root.path)/Tests/Verdicts/actor.c' -o actor")
+    for command in [
+      "simulate --run 'client: /actor test deadlock' --no-reruns", "check store/latest", "debug --stacks",
+    ] {
+      let (code, text) = try project.eddy(command)
+      expectEqual(code, command.hasPrefix("debug") ? 0 : 1, "\(text)")
+      expectContains(text, "in take_lock")
+    }
+  }
+}
