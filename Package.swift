@@ -277,7 +277,10 @@ let package = Package(
     tests("RunTests", simulator, ["EddyWorkloads", "HistoryScripts"]),
     tests(
       "SimulationTests", simulator,
-      ["EddyRunner", "EddyServices", "EddyVirtualKernel", "HistoryScripts", "StorageTesting"]),
+      [
+        "EddyReport", "EddyRunner", "EddyServices", "EddySweeps", "EddyVirtualKernel", "HistoryScripts",
+        "StorageTesting",
+      ]),
     tests(
       "ReportTests", simulator,
       ["EddyDiagnosis", "EddyReport", "EddyStore", "EddyWorkloads", "HistoryScripts"]),

@@ -58,6 +58,11 @@ raft-lab-tests: build
 design-tests: build
 	$(with_programs) python3 Tests/Designs/run.py --quick $(ARGS)
 
+## verdict-tests: checks the table of verdicts with real processes, for each way to start a test and each mode
+.PHONY: verdict-tests
+verdict-tests: build
+	$(with_programs) python3 Tests/Verdicts/table.py | diff Tests/Verdicts/table.txt -
+
 ## upgrade-tests: upgrades clusters of eddy-node 0.4.0 one node at a time; builds that version from the git history
 PREVIOUS      = $(SCRATCH)/eddy-0.4.0
 PREVIOUS_NODE = $(PREVIOUS)/.build/release/eddy-node
