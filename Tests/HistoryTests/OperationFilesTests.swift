@@ -191,7 +191,7 @@ import Testing
     ("'2026-01-01T10:00:00'", "'2026-01-01T10:00:00Z'"),
   ])
   func `different clocks are rejected`(one: String, other: String) {
-    #expect(throws: UncheckedOperation.Malformed.self) {
+    #expect(throws: MalformedEntry.self) {
       try read(write(at: one, one), write(at: other, other))
     }
   }

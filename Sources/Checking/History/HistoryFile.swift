@@ -37,7 +37,7 @@ public enum HistoryFile {
         let fields = try UncheckedOperation(json: line)
         let index = importer.history.count
         guard fields.index == index else {
-          throw UncheckedOperation.Malformed(reason: "expected index \(index)")
+          throw MalformedEntry(reason: "expected index \(index)")
         }
         try importer.append(fields)
       } catch {

@@ -28,7 +28,7 @@ package struct HistoryImporter {
   package init() {}
 
   /// Appends an entry. Throws if the fields are incomplete or the process cannot have this entry now.
-  package mutating func append(_ fields: consuming UncheckedOperation) throws(UncheckedOperation.Malformed) {
+  package mutating func append(_ fields: consuming UncheckedOperation) throws(MalformedEntry) {
     if fields.process != .nemesis { fields.process = try process(of: fields) }
     let index = fields.index
     if index != nil { hasIndices = true }
@@ -79,7 +79,7 @@ package struct HistoryImporter {
   /// processes follows from it, and a completion is that of the only operation that is open.
   private mutating func process(
     of fields: UncheckedOperation
-  ) throws(UncheckedOperation.Malformed) -> Operation.Process? {
+  ) throws(MalformedEntry) -> Operation.Process? {
     guard namesProcesses ?? (fields.process != nil) == (fields.process != nil) else {
       throw .init(reason: "some operations have a \"process\" field and others do not")
     }

@@ -72,7 +72,7 @@ package struct HistoryParser {
 extension HistoryFileError {
   fileprivate init(line: Int, cause: any Error) {
     self.init(line: line, reason: "\(cause)")
-    if let malformed = cause as? UncheckedOperation.Malformed { kind = malformed.kind }
+    if let malformed = cause as? MalformedEntry { kind = malformed.kind }
   }
 }
 

@@ -3,19 +3,6 @@ package import EddyWire
 
 /// One entry of a history's file as its fields say it, before it is checked that they make an operation.
 package struct UncheckedOperation {
-  /// Why the fields are not an entry.
-  package struct Malformed: Error, CustomStringConvertible {
-    package let description: String
-    private(set) var kind = HistoryFileError.Kind.other
-
-    package init(reason: String) { description = reason }
-
-    init(missingField name: String) {
-      description = "missing field \"\(name)\""
-      kind = .missingField
-    }
-  }
-
   /// The entry's index in the file.
   package var index: Int?
   package var time: Instant?
@@ -35,7 +22,7 @@ package struct UncheckedOperation {
   /// No fields.
   package init() {}
 
-  /// Reads an object as ``HistoryFile`` describes it. Throws `JSONError` or ``Malformed``.
+  /// Reads an object as ``HistoryFile`` describes it. Throws `JSONError` or ``MalformedEntry``.
   package init(json line: ArraySlice<UInt8>) throws {
     var reader = JSONReader(Array(line))
     try reader.beginObject()
@@ -74,7 +61,7 @@ package struct UncheckedOperation {
     }
   }
 
-  /// Sets a field from a member of a JSON object or EDN map. Throws `JSONError`, ``Malformed`` or ``ImpossibleTime``.
+  /// Sets a field from a member of a JSON object or EDN map. Throws `JSONError`, ``MalformedEntry`` or ``ImpossibleTime``.
   package mutating func set(_ name: String, to value: RawJSON) throws {
     var reader = value.reader
     let isNull = reader.peek() == .null
@@ -82,11 +69,11 @@ package struct UncheckedOperation {
     case "index": index = isNull ? nil : try reader.readInt()
     case "time":
       time = isNull ? nil : try Instant(recordedIn: &reader)
-      if let time, time < .zero { throw Malformed(reason: "\"time\" must not be negative") }
+      if let time, time < .zero { throw MalformedEntry(reason: "\"time\" must not be negative") }
     case "process": process = isNull ? nil : try Operation.Process(reading: &reader)
     case "type":
       guard let kind = Operation.Kind(rawValue: try reader.readString()) else {
-        throw Malformed(reason: "\"type\" must be invoke, ok, fail or info")
+        throw MalformedEntry(reason: "\"type\" must be invoke, ok, fail or info")
       }
       self.kind = kind
     case "f": function = isNull ? nil : try reader.readString()
@@ -114,9 +101,9 @@ package struct UncheckedOperation {
   /// what it does.
   ///
   /// - Parameter previous: The time of the previous entry, for an entry without a time.
-  package consuming func operation(after previous: Instant) throws(Malformed) -> Operation {
-    func required<Value>(_ value: Value?, _ name: String) throws(Malformed) -> Value {
-      guard let value else { throw Malformed(missingField: name) }
+  package consuming func operation(after previous: Instant) throws(MalformedEntry) -> Operation {
+    func required<Value>(_ value: Value?, _ name: String) throws(MalformedEntry) -> Value {
+      guard let value else { throw MalformedEntry(missingField: name) }
       return value
     }
     if function.map(Self.isNameOfTransactions) ?? true,
@@ -148,52 +135,14 @@ extension Operation.Process {
     if reader.peek() == .number {
       let number = try reader.readInt()
       guard number >= 0 else {
-        throw UncheckedOperation.Malformed(reason: "\"process\" must not be negative")
+        throw MalformedEntry(reason: "\"process\" must not be negative")
       }
       self = .client(number)
     } else if reader.peek() == .string, try reader.readString() == "nemesis" {
       self = .nemesis
     } else {
-      throw UncheckedOperation.Malformed(reason: "unknown \"process\"")
+      throw MalformedEntry(reason: "unknown \"process\"")
     }
-  }
-}
-
-extension OperationError {
-  /// Reads an error as Jepsen's clients write it: a name, an array of a name and texts, or a text that may
-  /// begin with a name and a colon.
-  init(parsing value: RawJSON) throws {
-    var reader = value.reader
-    switch reader.peek() {
-    case .string:
-      let text = try reader.readString()
-      if let colon = text.firstRange(of: ": "), text[..<colon.lowerBound].isName {
-        self.init(name: String(text[..<colon.lowerBound]), text: String(text[colon.upperBound...]))
-      } else if text[...].isName {
-        self.init(name: text)
-      } else {
-        self.init(name: "error", text: text)
-      }
-    case .array:
-      try reader.beginArray()
-      guard try reader.nextElement(), reader.peek() == .string else {
-        throw UncheckedOperation.Malformed(reason: "malformed \"error\"")
-      }
-      let name = try reader.readString()
-      var texts: [String] = []
-      while try reader.nextElement() {
-        texts.append(reader.peek() == .string ? try reader.readString() : try reader.readRaw().description)
-      }
-      self.init(name: name, text: texts.isEmpty ? nil : texts.joined(separator: " "))
-    default: self.init(name: "error", text: value.description)
-    }
-  }
-}
-
-extension Substring {
-  /// Whether this is a single word, such as an error's name.
-  fileprivate var isName: Bool {
-    !isEmpty && utf8.allSatisfy { $0 > UInt8(ascii: " ") && $0 != UInt8(ascii: ":") }
   }
 }
 
@@ -240,31 +189,5 @@ package struct MemberNames {
     let text = members.string(index)
     if let text { texts[place] = (word, text) }
     return text
-  }
-}
-
-/// An error: a time in a file that is out of range for a run.
-package struct ImpossibleTime: Error, CustomStringConvertible {
-  package let description: String
-}
-
-extension Instant {
-  /// The maximum distance of a time in a file from the origin, in nanoseconds: 36 years.
-  ///
-  /// Within this limit, differences of times and sums with the delays of a run do not overflow, so only the
-  /// readers of files have to check.
-  private static let recordedLimit: Int = 1 << 60
-
-  /// A time from a file, in nanoseconds. Throws if it is out of range.
-  package init(recorded nanoseconds: Int) throws(ImpossibleTime) {
-    guard (-Self.recordedLimit...Self.recordedLimit).contains(nanoseconds) else {
-      throw ImpossibleTime(description: "the time \(nanoseconds) ns is more than 36 years from the origin")
-    }
-    self.init(nanoseconds: nanoseconds)
-  }
-
-  /// Reads a time in nanoseconds from a file. Throws `JSONError` or ``ImpossibleTime``.
-  package init(recordedIn reader: inout JSONReader) throws {
-    try self.init(recorded: try reader.readInt())
   }
 }

@@ -5,7 +5,6 @@ import EddyWire
 /// Field names count in any letter case, and an empty string counts as a missing field, because Go and C# write
 /// structures that way.
 final class OperationLineParser {
-  typealias Malformed = UncheckedOperation.Malformed
 
   private enum Field: String {
     case type, value, key, process, node, time, error, final
@@ -20,15 +19,15 @@ final class OperationLineParser {
   /// Loads the text of an operation. Returns false unless it is exactly one JSON object.
   func load(_ bytes: UnsafeRawBufferPointer) -> Bool { fields.read(bytes) }
 
-  func line(of json: RawJSON) throws(Malformed) -> OperationLine {
+  func line(of json: RawJSON) throws(MalformedEntry) -> OperationLine {
     guard json.withUnsafeBytes(load) else {
-      throw Malformed(reason: "the value of \"eddy_operation\" must be a JSON object")
+      throw MalformedEntry(reason: "the value of \"eddy_operation\" must be a JSON object")
     }
     return OperationLine(try loadedLine())
   }
 
   /// The fields of the loaded text. They are valid until the next text is loaded.
-  func loadedLine() throws(Malformed) -> ParsedLine {
+  func loadedLine() throws(MalformedEntry) -> ParsedLine {
     var line = ParsedLine()
     var hasType = false
     for index in 0..<fields.count {
@@ -48,7 +47,7 @@ final class OperationLineParser {
       case nil: line.unknownFields.append(fields.key(index))
       }
     }
-    guard hasType else { throw Malformed(missingField: "type") }
+    guard hasType else { throw MalformedEntry(missingField: "type") }
     return line
   }
 
@@ -61,36 +60,37 @@ final class OperationLineParser {
     return field
   }
 
-  private static func kind(_ value: JSONText) throws(Malformed) -> Operation.Kind {
+  private static func kind(_ value: JSONText) throws(MalformedEntry) -> Operation.Kind {
     if value.isSpelled(#""invoke""#) { return .invoke }
     if value.isSpelled(#""ok""#) { return .ok }
     guard let kind = value.string.flatMap({ Operation.Kind(rawValue: $0.lowercased()) }) else {
-      throw Malformed(reason: "\"type\" must be invoke, ok, fail or info")
+      throw MalformedEntry(reason: "\"type\" must be invoke, ok, fail or info")
     }
     return kind
   }
 
-  private func name(_ value: JSONText, at index: Int) throws(Malformed) -> JSONText? {
+  private func name(_ value: JSONText, at index: Int) throws(MalformedEntry) -> JSONText? {
     switch value.bytes[0] {
     case UInt8(ascii: "n"): return nil
     case UInt8(ascii: "\""): return value.bytes.count == 2 ? nil : value
     case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): return value
-    default: throw Malformed(reason: "\"\(fields.key(index).lowercased())\" must be a string or a number")
+    default:
+      throw MalformedEntry(reason: "\"\(fields.key(index).lowercased())\" must be a string or a number")
     }
   }
 
-  private static func bounded(_ value: JSONText) throws(Malformed) -> JSONText {
+  private static func bounded(_ value: JSONText) throws(MalformedEntry) -> JSONText {
     guard value.bytes.count <= 2 * RawJSON.nestingLimit || JSONText(prefixOf: value.bytes) != nil else {
-      throw Malformed(reason: "the value is nested more than \(RawJSON.nestingLimit) levels deep")
+      throw MalformedEntry(reason: "the value is nested more than \(RawJSON.nestingLimit) levels deep")
     }
     return value
   }
 
-  private static func isTrue(_ value: JSONText) throws(Malformed) -> Bool {
+  private static func isTrue(_ value: JSONText) throws(MalformedEntry) -> Bool {
     switch value.name.lowercased() {
     case "true", "1": return true
     case "false", "0", "null", "": return false
-    default: throw Malformed(reason: "\"final\" must be true or false")
+    default: throw MalformedEntry(reason: "\"final\" must be true or false")
     }
   }
 }

@@ -7,7 +7,6 @@ package import EddyWire
 /// What cannot be known goes into the history as a ``LineAmbiguity``.
 package struct OperationLines {
   private typealias Owner = OpenOperations.Owner
-  private typealias Malformed = UncheckedOperation.Malformed
 
   /// What the lines without a process have shown of a program or a command.
   private struct Habits {
@@ -62,7 +61,7 @@ package struct OperationLines {
     _ value: RawJSON, by writer: EventWriter, on node: String, at time: Instant, to history: inout History,
     isFinal: Bool = false
   ) {
-    do throws(Malformed) {
+    do throws(MalformedEntry) {
       var line = try parser.line(of: value)
       ignoredFields.add(line.unknownFields, at: "\(time.clock) in \(node)")
       if isFinal { line.isFinal = true }
@@ -110,7 +109,7 @@ package struct OperationLines {
   mutating func add(
     _ line: OperationLine, by writer: EventWriter, in origin: String, node: String?, at time: Instant,
     to history: inout History
-  ) throws(UncheckedOperation.Malformed) {
+  ) throws(MalformedEntry) {
     // Faults are what Eddy has done, whatever a program says.
     guard line.process != "nemesis" else { return }
     let client = line.process.flatMap { clients.client(named: $0, by: writer) }
@@ -120,7 +119,7 @@ package struct OperationLines {
     var entry = try Self.entry(of: line, node: node, at: time)
     let (known, kinship) = try line.process == nil ? idleClient(of: writer) : (client, .thread)
     if let client, open.isOpen(client) {
-      throw Malformed(
+      throw MalformedEntry(
         reason:
           "process \(line.process ?? "") invoked an operation before completing its previous one. \(Self.advice)"
       )
@@ -141,7 +140,7 @@ package struct OperationLines {
 
 extension OperationLines {
   /// The entry of an invocation, without its process.
-  private static func entry(of line: OperationLine, node: String?, at time: Instant) throws(Malformed)
+  private static func entry(of line: OperationLine, node: String?, at time: Instant) throws(MalformedEntry)
     -> Operation
   {
     var fields = UncheckedOperation()
@@ -154,17 +153,18 @@ extension OperationLines {
     return try fields.operation(after: time)
   }
 
-  private static func rejectMisplacedField(of line: OperationLine, function: String) throws(Malformed) {
+  private static func rejectMisplacedField(of line: OperationLine, function: String) throws(MalformedEntry) {
     guard let name = line.misplacedField(for: function) else { return }
-    throw Malformed(
+    throw MalformedEntry(
       reason: "the checkers do not read the field \"\(name)\". Put its content into the field \"value\"")
   }
 
   /// The client that continues with an invocation that names no process; nil for a new client.
-  private mutating func idleClient(of writer: EventWriter) throws(Malformed) -> (Int?, OpenOperations.Kinship)
-  {
+  private mutating func idleClient(of writer: EventWriter) throws(MalformedEntry) -> (
+    Int?, OpenOperations.Kinship
+  ) {
     guard open.unnamed.count < OpenOperations.limit else {
-      throw Malformed(
+      throw MalformedEntry(
         reason: "too many operations are in progress (\(OpenOperations.limit.grouped)). \(Self.advice)")
     }
     for kinship in OpenOperations.Kinship.allCases {
@@ -191,15 +191,15 @@ extension OperationLines {
   private mutating func complete(
     _ line: OperationLine, by writer: EventWriter, of client: Int?, at time: Instant,
     in history: inout History
-  ) throws(Malformed) {
+  ) throws(MalformedEntry) {
     switch open.take(for: line, by: writer, of: client) {
     case .none:
       let whose = line.process.map { " of process \($0)" } ?? ""
-      throw Malformed(
+      throw MalformedEntry(
         reason: "this completion matches no pending invocation\(whose) with the same \"f\" and \"key\"")
     case .ambiguous(let invocation, let count):
       close(invocation, with: line, by: writer, .thread, at: time, in: &history)
-      throw Malformed(
+      throw MalformedEntry(
         reason: "this completion matches \(count.grouped) pending invocations. \(Self.advice)")
     case .one(let invocation, let kinship, let isGuess):
       close(invocation, with: line, by: writer, max(kinship, invocation.kinship), at: time, in: &history)
@@ -234,7 +234,7 @@ extension OperationLines {
 
   /// Notes the ambiguities that follow from the habits of a writer's program and command, each once.
   private mutating func report(on writer: EventWriter, at time: Instant, in history: inout History)
-    throws(Malformed)
+    throws(MalformedEntry)
   {
     guard !habits.isEmpty else { return }
     for owner in [Owner(.process, of: writer), Owner(.command, of: writer)] {
@@ -244,7 +244,7 @@ extension OperationLines {
         history.append(LineAmbiguity.mixedClients.entry(sentence, at: time))
       }
       if known.hasGuessed, habits[owner]?.reported.insert(.unusable).inserted == true {
-        throw Malformed(
+        throw MalformedEntry(
           reason:
             "the program's clients share threads, so Eddy cannot tell which completion belongs to which "
             + "invocation. \(Self.advice)")

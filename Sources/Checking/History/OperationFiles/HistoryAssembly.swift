@@ -22,7 +22,7 @@ struct HistoryAssembly {
   /// Orders the lines by their times, if all have a time. Throws if the lines have no order.
   ///
   /// - Parameter continues: By file, whether its name says that it continues the previous file.
-  mutating func order(unit: TimeUnit?, continues: [Bool]) throws(UncheckedOperation.Malformed) {
+  mutating func order(unit: TimeUnit?, continues: [Bool]) throws(MalformedEntry) {
     let untimed = zip(table.rows, table.timestamps).first { $0.kind != nil && $1 == nil }?.0
     let hasTimes = table.timestamps.contains { $0 != nil }
     if hasTimes {
@@ -154,7 +154,7 @@ struct HistoryAssembly {
     var history =
       paired { quick.add($0, at: $1, to: &$2) }
       ?? paired { row, time, history in
-        do throws(UncheckedOperation.Malformed) {
+        do throws(MalformedEntry) {
           try lines.add(
             table.line(of: row), by: row.eventWriter, in: origins[Int(row.writer)], node: nil, at: time,
             to: &history)

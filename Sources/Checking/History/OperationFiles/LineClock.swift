@@ -5,7 +5,6 @@ import EddyTiming
 /// If all timestamps are dates or recent Unix times, each tells its unit by its size. Otherwise they count from an unknown
 /// start in one unit: the unit of `--time-unit`, or else seconds if any has a fraction and nanoseconds if none has.
 struct LineClock {
-  typealias Malformed = UncheckedOperation.Malformed
 
   /// The longest plausible test. Numbers that would span more time as Unix times count something else.
   private static let longestSpan = 31 * 86_400 * 1_000_000_000
@@ -55,14 +54,14 @@ struct LineClock {
   /// Sets the time of each row, counted from the start of the test. A row without a timestamp gets that of the row before.
   ///
   /// - Parameter place: Where a row is, such as `ops.jsonl, line 7`.
-  func setTimes(in table: inout LineTable, place: (LineTable.Row) -> String) throws(Malformed) {
+  func setTimes(in table: inout LineTable, place: (LineTable.Row) -> String) throws(MalformedEntry) {
     try rejectDifferentClocks(table, place)
     let step = resolution
     var earliest = Int.max
     for (index, timestamp) in table.timestamps.enumerated() {
       guard let timestamp else { continue }
       guard let time = timestamp.nanoseconds(in: unit(of: timestamp)) else {
-        throw Malformed(
+        throw MalformedEntry(
           reason: "\(place(table.rows[index])): \"time\" is "
             + (timestamp.isDate ? "not a recent date" : "too large for \(unit(of: timestamp).name)"))
       }
@@ -76,7 +75,7 @@ struct LineClock {
       if table.timestamps[index] != nil { last = table.rows[index].time }
       let (time, overflow) = last.subtractingReportingOverflow(origin)
       guard !overflow, (try? Instant(recorded: time)) != nil else {
-        throw Malformed(
+        throw MalformedEntry(
           reason: "\(place(table.rows[index])): \"time\" is more than 36 years after the earliest timestamp")
       }
       table.rows[index].time = time
@@ -95,14 +94,15 @@ struct LineClock {
     return steps.max() ?? 1
   }
 
-  private func rejectDifferentClocks(_ table: LineTable, _ place: (LineTable.Row) -> String) throws(Malformed)
+  private func rejectDifferentClocks(_ table: LineTable, _ place: (LineTable.Row) -> String)
+    throws(MalformedEntry)
   {
     func first(_ matches: (Timestamp) -> Bool) -> Int? {
       table.timestamps.firstIndex { $0.map(matches) ?? false }
     }
-    func reject(_ one: Int?, _ what: String, _ other: Int?, _ problem: String) throws(Malformed) {
+    func reject(_ one: Int?, _ what: String, _ other: Int?, _ problem: String) throws(MalformedEntry) {
       guard let one, let other else { return }
-      throw Malformed(
+      throw MalformedEntry(
         reason:
           "\"time\" is \(what) at \(place(table.rows[one])), but at \(place(table.rows[other])) it is \(problem)"
       )

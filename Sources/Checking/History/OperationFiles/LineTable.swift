@@ -77,7 +77,7 @@ struct LineTable {
   }
 
   /// The line of a row. Throws if it cannot be used.
-  func line(of row: Row) throws(UncheckedOperation.Malformed) -> OperationLine {
+  func line(of row: Row) throws(MalformedEntry) -> OperationLine {
     var line = OperationLine()
     switch row.rare < 0 ? nil : rare[Int(row.rare)] {
     case .unusable(_, let reason): throw .init(reason: reason)

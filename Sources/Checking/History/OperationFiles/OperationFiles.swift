@@ -183,7 +183,7 @@ package struct OperationFiles {
   ///
   /// - Parameter unit: The unit of `--time-unit`.
   /// - Complexity: O(n log n) in the number of lines.
-  package mutating func history(unit: TimeUnit?) throws(UncheckedOperation.Malformed) -> History {
+  package mutating func history(unit: TimeUnit?) throws(MalformedEntry) -> History {
     var assembly = HistoryAssembly(source: source, report: report, missingInput: missingInput)
     swap(&assembly.table, &table)
     try assembly.order(unit: unit, continues: continues)
