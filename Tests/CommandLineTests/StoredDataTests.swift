@@ -49,6 +49,24 @@ import Testing
     try expectContains(text("runs/\(name)/messages.svg"), "</svg>")
   }
 
+  @Test(arguments: [
+    "eddy check .; eddy check .; grep reproducible results.json; test ! -e earlier/2",
+    "eddy check . --edn; eddy check . --edn; grep reproducible results.edn",
+    "echo mine > messages.svg; eddy check .; grep mine earlier/1/messages.svg",
+    "gzip results.json; eddy check .; gunzip earlier/1/results.json.gz",
+    "eddy check ../kafka --output .; tail -2 results.json | grep true; eddy check . | grep 'without fault 3'",
+    "touch earlier; eddy check . | grep incomplete; cmp results.json ../before; rm earlier; eddy check .",
+    "mkdir messages.svg; eddy check . | grep incomplete",
+  ])
+  func aCheckLosesNothing(script: String) throws {
+    let whole: String = """
+      set -ex; eddy() { '\(Files.executable("eddy"))' "$@" --store ../store 2>&1 || true; }
+      cd runs/compose; cp results.json ../before; \(script); cmp ../before earlier/1/results.json
+      """
+    let result = try output(of: "/bin/sh", ["-c", whole], in: directory)
+    expectEqual(result.code, 0, "\(result.text)")
+  }
+
   @Test func theFindingsAreSummarized() throws {
     let result = try run("summary", "findings.jsonl")
     expectEqual(result.code, 1)

@@ -119,11 +119,12 @@ struct CheckCommand: ParsableCommand {
     do throws(StoreError) {
       if let own = reportDirectory(of: stored), output == nil, isKnown(results, of: stored) {
         // The page of the run itself has more: which faults its anomalies need.
+        if edn, StoredFile("\(own)/results.edn") != nil { _ = try keepResults(in: own, console) }
         if edn { try RunDirectory(at: own).writeEDN(history, results) }
         console.report("Page: \(own)/index.html")
       } else {
         console.show("writing the HTML report")
-        let directory = try write(results, of: stored, options)
+        let directory = try write(results, of: stored, options, console)
         console.clear()
         console.report("Page: \(directory.path)/index.html")
         console.updateIndex(of: store)
@@ -140,7 +141,7 @@ struct CheckCommand: ParsableCommand {
   private func report(_ results: Results, of stored: StoredRun, _ console: Console) {
     let notes = stored.recording.testRecord.notes(nodes: stored.isOfLines ? [] : stored.recording.nodes)
     console.report(results.report(notes: notes, isVerbose: verbose))
-    if stored.isMaelstroms, let verdict = stored.verdict, verdict != results.validity.json {
+    if stored.isMaelstroms, let verdict = stored.originalVerdict, verdict != results.validity.json {
       console.report(.note(.maelstromVerdict, "Maelstrom's verdict on this run was :valid? \(verdict)."))
     }
     let seed = stored.options[PlanOption.seed.name]?.text.flatMap { UInt64($0) } ?? 0
@@ -195,9 +196,15 @@ struct CheckCommand: ParsableCommand {
 
   /// Writes the results and the page. Returns their directory.
   private func write(
-    _ results: Results, of stored: StoredRun, _ options: TestOptions
+    _ results: Results, of stored: StoredRun, _ options: TestOptions, _ console: Console
   ) throws(StoreError) -> RunDirectory {
     let directory = try directory(stored, options)
+    // An export lacks the fields that Eddy does not know, so it must not replace its own source.
+    let export: String? = Paths.real("\(directory.path)/history.edn")
+    let isSource: Bool =
+      export != nil && stored.recording.history.source.files.contains { Paths.real($0) == export }
+    let isKept: Bool = try keepResults(
+      in: directory.path, and: edn && !isSource ? ["history.edn"] : [], console)
     if let cause = stored.interruption, case .object(var json) = results.json {
       // The next check must know it too.
       json["failure"] = .string(cause)
@@ -205,12 +212,25 @@ struct CheckCommand: ParsableCommand {
     } else {
       try directory.write(results)
     }
-    if edn { try directory.writeEDN(stored.recording.history, results) }
+    // If the new report cannot be written, the next check must not take the old one for it.
+    if isKept { try? FileSystem.remove("\(directory.path)/index.html") }
+    if edn, !isSource { try directory.writeEDN(stored.recording.history, nil) }
+    if edn { try directory.writeEDN(results) }
     try directory.write(
       Report(
         stored.recording, results: results, options: described(stored, options), command: command(of: stored))
     )
     return directory
+  }
+
+  /// Copies the results of a run before they are replaced. Returns false if the directory has none.
+  private func keepResults(in directory: String, and others: [String] = [], _ console: Console)
+    throws(StoreError) -> Bool
+  {
+    guard let copy = try EarlierResults(of: directory).keep(and: others) else { return false }
+    console.clear()
+    console.report("Earlier results: \(copy)")
+    return true
   }
 
   /// The command that repeats the run, or else this check.

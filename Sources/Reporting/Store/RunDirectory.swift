@@ -22,6 +22,7 @@ public import EddyWire
 ///     node-logs/       the standard error of each node
 ///     node-data/       the files that the nodes have written
 ///     index.html       the report; its pictures are `.svg` files beside it
+///     earlier/         the results and reports that `eddy check` has replaced
 ///
 /// Each file is written beside its name and then renamed, so that none is ever half written. Only the history and the
 /// messages of real processes grow during the run. Files that `gzip` has compressed since are read too.
@@ -120,7 +121,12 @@ public struct RunDirectory: Sendable {
         }
       }
     }
-    if let results { try write(EDNResults.text(results.json), to: "results.edn") }
+    if let results { try writeEDN(results) }
+  }
+
+  /// Writes `results.edn`.
+  package func writeEDN(_ results: Results) throws(StoreError) {
+    try write(EDNResults.text(results.json), to: "results.edn")
   }
 
   /// Writes the log of a node.

@@ -30,6 +30,10 @@ public struct StoredRun: Sendable {
   public let isMaelstroms: Bool
   /// The verdict in the stored results: true, false or "unknown"; nil if there is none.
   public let verdict: JSONValue?
+  /// The verdict of the run itself, which a check may have replaced since.
+  package let originalVerdict: JSONValue?
+  /// The field `reproducible` of the run's own results.
+  package let reproducibility: JSONValue?
   /// Why the run ended before its end, in a sentence; nil if it did not.
   public let interruption: String?
   /// Whether the history was made of `eddy_operation` lines in files.
@@ -70,16 +74,20 @@ public struct StoredRun: Sendable {
     workload = Self.workload(.object(self.options), path)
     let (results, warning) = location.results()
     let summary = results.map { RunSummary($0) }
-    let parts: JSONObject = if case .object(let parts)? = results { parts } else { [:] }
+    let original: JSONValue? = location.directory.flatMap { EarlierResults(of: $0).original } ?? results
+    let originalSummary: RunSummary? = original.map { RunSummary($0) }
+    originalVerdict = originalSummary?.validity?.json
+    reproducibility = original?["reproducible"]
+    let parts: JSONObject = if case .object(let parts)? = original { parts } else { [:] }
     let found: [JSONValue] = parts.flatMap { $0.value["anomalies"]?.elements ?? [] }
-    likelyCauses = summary?.likelyCauses ?? []
+    likelyCauses = originalSummary?.likelyCauses ?? []
     let named = found.compactMap { anomaly in
       anomaly["examples"]?[0].map { (anomaly["name"]?.text ?? "", $0) }
     }
     examples = Dictionary(named) { first, _ in first }
     verdict = summary?.validity?.json
-    interruption = Self.interruption(options, summary)
-    network = results?["net"].flatMap(NetworkStatistics.init)
+    interruption = Self.interruption(options, originalSummary)
+    network = original?["net"].flatMap(NetworkStatistics.init)
     anomalies = summary?.anomalies.map(\.operations).filter { !$0.isEmpty } ?? []
     ownDirectory = options == nil ? nil : location.directory
     isMaelstroms = options == nil && (network != nil || log?.isMaelstroms == true)

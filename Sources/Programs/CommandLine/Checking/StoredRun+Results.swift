@@ -20,6 +20,7 @@ extension StoredRun {
         .including(recording.testRecord, nodes: nodes, evidence: recording.evidence, history)
     results = results.includingRaft(recording.raft, history, options, disks: recording.disks)
     results.statesCoverage = true
+    results.reproducibility = reproducibility
     // A run that has a verdict has come to its end, but its history may have been cut since.
     let isWhole = verdict != nil && (isMaelstroms || history.last(where: \.isClient)?.isFinal == true)
     if let interruption {

@@ -150,9 +150,7 @@ extension Replay {
       return changes + [line ?? "The replay matches the stored run."]
     }
     var lines: [String] = changes + host
-    if let results = try? ResultsReader.read(path),
-      let doubt = results["reproducible"]?["reasons"]?[0]?["reason"]?.text
-    {
+    if let doubt = stored.reproducibility?["reasons"]?[0]?["reason"]?.text {
       lines.append("The stored run was not reproducible: \(doubt.visible(limit: 200)).")
     }
     var reason: String = "An earlier version of Eddy stored the run, and seeds can change between versions."
@@ -160,7 +158,7 @@ extension Replay {
     if inputs != nil, lines.isEmpty { reason += " Neither the inputs nor the machine are known to differ." }
     lines += firstDifferingEvent(of: outcome)
     lines += inLog?.lines ?? []
-    if stored.verdict == false, outcome.passes {
+    if stored.originalVerdict == false, outcome.passes {
       lines.append("The stored failure did not occur. A change can also hide a bug, so run more seeds.")
     }
     return lines + [
