@@ -5,10 +5,10 @@ import Testing
 
 /// Entries from files of other programs.
 @Suite(.threaded) struct HistoryImporterTests {
-  private func history(_ lines: String...) throws -> HistoryImporter {
-    var importer = HistoryImporter()
-    for line in lines { try importer.append(UncheckedOperation(json: Array(line.utf8)[...])) }
-    return importer
+  private func history(_ lines: String...) throws -> (history: History, report: InputReport) {
+    var parser = HistoryParser(name: "h", unit: nil, isStored: false)
+    try Array("[\(lines.joined(separator: ","))]".utf8).withUnsafeBytes { try parser.feed($0) }
+    return try parser.finish(isWhole: true)
   }
 
   /// Some tests name transactions by what they do.
@@ -36,6 +36,6 @@ import Testing
       #"{"time":5,"process":1,"type":"ok","f":"write","value":1}"#,
       #"{"time":0,"process":0,"type":"invoke","f":"read","value":null}"#,
       #"{"time":9,"process":0,"type":"ok","f":"read","value":null}"#)
-    expectEqual(imported.backwardsCount, 1)
+    expectContains(imported.report.warnings.joined(), "out of order in 1 place")
   }
 }

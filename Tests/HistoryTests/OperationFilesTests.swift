@@ -81,6 +81,17 @@ import Testing
       ])
   }
 
+  @Test func `a log keeps faults, clients and completions without an invocation`() throws {
+    let lines: String = """
+      {'process': 0, 'type': 'ok', 'f': 'read', 'client': 'c1', 'time': 2}
+      {'process': 'nemesis', 'type': 'info', 'f': 'shake', 'time': 1}
+      """
+    let outcome = try read(lines)
+    expectEqual(outcome.history.map(\.function), ["shake", "read"])
+    expectEqual(outcome.history.last?.client, "c1")
+    expectContains(outcome.report.warnings.joined(), "no preceding invocation")
+  }
+
   @Test func `a line that Docker has split is joined`() throws {
     let long = Self.escaped.replacing("a b", with: String(repeating: "a", count: 20_000)) + #"\n"#
     let lines = [long.prefix(16_384), long.dropFirst(16_384)].map { "{'log': '\($0)', 'stream': 'stdout'}\n" }
@@ -128,7 +139,7 @@ import Testing
         let process = random.pick(["'process': 1, ", "'process': 'a', ", "'process': 0, ", ""])!
         let value = random.pick(["", ", 'value': 5", ", 'value': ['k', 2]", ", 'value': [['r', 1, null]]"])!
         let extra = random.pick([
-          "", "", ", 'node': 'n1'", ", 'final': true", ", 'error': 'x'", ", 'key': 'k'",
+          "", "", ", 'node': 'n1'", ", 'final': true", ", 'error': 'x'", ", 'key': 'k'", ", 'client': 'c1'",
         ])!
         let function = "'f': '\(random.pick(["read", "cas", "add"])!)'"
         let fields =

@@ -88,7 +88,7 @@ import Testing
     let reader = try read(Self.json.utf8 + Array(repeating: 0, count: 5000))
     expectEqual(reader.history.operations.count, 3)
     expectEqual(reader.warnings.first?.contains("is truncated at line 4"), true)
-    expectContains(message("\0\0" + Self.json), "part of the file was lost")
+    expectContains(message("\0\0" + Self.edn), "part of the file was lost")
   }
 
   @Test(arguments: [edn, json])
@@ -159,7 +159,7 @@ import Testing
       "PATH, line 1: the time 9223372036854775807 ns is more than 36 years from the origin"
     ),
     ("{:process 0, :type :ok, :f :x, :time -1}", #"PATH, line 1: "time" must not be negative"#),
-    ("\n\n{:index 0}\n", #"PATH, line 3: missing field "process""#),
+    ("\n\n{:index 0}\n", #"PATH, line 3: missing field "type""#),
     ("{:process 0, :type :maybe, :f :x}", #"PATH, line 1: "type" must be invoke, ok, fail or info"#),
     ("{:process -1, :type :ok, :f :x}", #"PATH, line 1: "process" must not be negative"#),
     ("{:process 0, :type :ok, :f :x]}", "PATH, line 1: mismatched closing bracket at byte 29"),

@@ -30,11 +30,13 @@ public enum HistoryFile {
   ///
   /// Throws ``HistoryFileError`` for the first line that is not the next entry of a history.
   public static func decode(_ bytes: [UInt8]) throws(HistoryFileError) -> History {
-    var importer = HistoryImporter()
+    var importer = HistoryImporter(isStored: true)
+    let parser: OperationLineParser = OperationLineParser(readsFiles: true)
     let lines = TextDecoder.utf8(bytes).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
     for (number, line) in zip(1..., lines) where !line.isEmpty {
       do {
-        let fields = try UncheckedOperation(json: line)
+        try parser.load(json: line)
+        let fields: ParsedLine = try parser.loadedLine()
         let index = importer.history.count
         guard fields.index == index else {
           throw MalformedEntry(reason: "expected index \(index)")

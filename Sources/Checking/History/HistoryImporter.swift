@@ -1,101 +1,124 @@
 import EddyTiming
 import EddyWire
 
-/// Makes a history from the entries of a file, which may be damaged, truncated or from another tool.
+/// Makes a history of entries that are in their final order, but may be damaged, truncated or from another tool.
 ///
 /// It checks the preconditions of ``History/append(_:)``, so that a bad file is an error, not a trap.
-package struct HistoryImporter {
-  package private(set) var history = History()
+struct HistoryImporter {
+  /// Whether Eddy wrote the entries, so that they inherit nothing.
+  let isStored: Bool
+  /// The unit of `--time-unit`.
+  let unit: TimeUnit?
+  private(set) var history: History = History()
   /// The number of entries with another index in the file than in the history: a part of the file is missing,
   /// or it was joined from several files.
-  package private(set) var renumberedCount = 0
-  /// The number of entries with an earlier time than the entry before them. The order of entries decides what came
-  /// first; the times are only shown.
-  package private(set) var backwardsCount = 0
-  /// Whether any entry has an index, as the entries of Eddy and Jepsen have.
-  package private(set) var hasIndices = false
-  /// The number of completions without an invocation.
-  package private(set) var orphanCount = 0
-  /// The processes with an open invocation, in a history without processes.
-  private var open: Set<Operation.Process> = []
+  private(set) var renumberedCount: Int = 0
+  /// The number of entries with an earlier time than the entry before them.
+  private(set) var backwardsCount: Int = 0
+  /// The entries that a checker would misread.
+  private(set) var unusable: [(index: Int, reason: MalformedEntry)] = []
+  private var time: Instant = .zero
+  /// The start of the test on the file's clock, in nanoseconds; nil before the first time.
+  private var origin: Int?
   /// Whether operations of clients name their process; nil before the first.
   private var namesProcesses: Bool?
-  /// The number of processes that were made up.
-  private var unnamedCount = 0
-  /// By process: the key that stands beside the value of its open invocation.
-  private var keys: [Operation.Process: RawJSON] = [:]
+  /// In a history without processes: the process of the last operation, and those with an open invocation.
+  private var unnamed: (last: Int, open: [Int]) = (-1, [])
+  /// The open invocations that have a key.
+  private var keyed: [Operation.Process: OperationLine] = [:]
 
-  package init() {}
+  init(isStored: Bool, unit: TimeUnit? = nil) {
+    self.isStored = isStored
+    self.unit = unit
+  }
 
   /// Appends an entry. Throws if the fields are incomplete or the process cannot have this entry now.
-  package mutating func append(_ fields: consuming UncheckedOperation) throws(MalformedEntry) {
-    if fields.process != .nemesis { fields.process = try process(of: fields) }
-    let index = fields.index
-    if index != nil { hasIndices = true }
-    // A completion may lack the value that shows what it is.
-    if fields.kind != .invoke, let function = fields.function, let process = fields.process,
-      UncheckedOperation.isNameOfTransactions(function), history.openFunction(of: process) == "txn"
-    {
-      fields.function = "txn"
+  mutating func append(_ fields: ParsedLine) throws {
+    if let text = fields.time { try advance(to: text) }
+    let line: OperationLine = OperationLine(fields)
+    var entry: Operation =
+      try fields.isOfNemesis
+      ? line.nemesisEntry(at: time) : entry(of: line, by: process(fields.process, of: line))
+    if isStored, let error = fields.error { entry.error = try OperationError(parsing: error.json) }
+    if let index = fields.index, index != history.count { renumberedCount += 1 }
+    _ = history.add(entry)
+  }
+
+  private mutating func entry(of line: OperationLine, by process: Operation.Process) throws(MalformedEntry)
+    -> Operation
+  {
+    let invoked: String? = history.openFunction(of: process)
+    if let invoked { try Self.require(line, toComplete: invoked) }
+    let asked: OperationLine? = keyed.isEmpty ? nil : keyed.removeValue(forKey: process)
+    if line.kind == .invoke, line.key != nil { keyed[process] = line }
+    var entry: Operation
+    if !isStored, let invocation = history.openInvocation(of: process) {
+      entry = line.entry(at: time, completing: invocation, asked: asked)
+    } else {
+      entry = try line.entry(at: time)
+      entry.process = process
+      if let invoked { entry.function = invoked }
     }
-    if fields.key != nil || !keys.isEmpty { joinKey(to: &fields) }
-    if let time = fields.time, !history.isEmpty, time < history.outline(of: history.count - 1).time {
-      backwardsCount += 1
-    }
-    let operation = try fields.operation(
-      after: history.isEmpty ? .zero : history.outline(of: history.count - 1).time)
-    if operation.isClient {
-      let invoked = history.openFunction(of: operation.process)
-      if operation.kind == .invoke {
-        guard invoked == nil else {
-          throw .init(reason: "the process invokes an operation before its previous operation has completed")
-        }
-        if namesProcesses == false { open.insert(operation.process) }
-      } else if let invoked {
-        open.remove(operation.process)
-        guard invoked == operation.function else {
-          throw .init(
-            reason: "the process completes \(operation.function), but its open operation is \(invoked)")
-        }
-      } else {
-        orphanCount += 1
+    do throws(MalformedEntry) {
+      try line.rejectMisplacedField(for: entry.function)
+      if let asked, !line.mayComplete(asked) {
+        throw MalformedEntry(reason: "this completion has another \"key\" than its invocation")
       }
+    } catch {
+      unusable.append((history.count, error))
     }
-    if let index, index != history.count { renumberedCount += 1 }
-    _ = history.add(operation)
+    return entry
   }
 
-  /// Makes `[key, value]` of a key that stands beside the value of an operation on a register or a string.
-  private mutating func joinKey(to fields: inout UncheckedOperation) {
-    guard let process = fields.process, let function = fields.function,
-      ["get", "put", "append", "read", "write", "cas"].contains(function),
-      let key = fields.key ?? keys[process]
+  private static func require(_ line: OperationLine, toComplete invoked: String) throws(MalformedEntry) {
+    guard line.kind != .invoke else {
+      throw .init(reason: "the process invokes an operation before its previous operation has completed")
+    }
+    guard let function = line.function, function != invoked,
+      invoked != "txn" || !OperationLine.isNameOfTransactions(function)
     else { return }
-    keys[process] = fields.kind == .invoke ? key : nil
-    fields.value = .keyed(fields.value, by: key, function: function)
+    throw .init(reason: "the process completes \(function), but its open operation is \(invoked)")
   }
 
-  /// The process of a client's entry. In a history without processes each operation has its own, so that no order of
-  /// processes follows from it, and a completion is that of the only operation that is open.
-  private mutating func process(
-    of fields: UncheckedOperation
-  ) throws(MalformedEntry) -> Operation.Process? {
-    guard namesProcesses ?? (fields.process != nil) == (fields.process != nil) else {
+  private mutating func advance(to text: JSONText) throws {
+    guard let stamp = Timestamp(json: text.bytes), stamp.form == .integer || unit != nil,
+      let nanoseconds = stamp.nanoseconds(in: stamp.isDate ? .seconds : unit ?? .nanoseconds)
+    else {
+      throw MalformedEntry(
+        reason: "\"time\" must be a whole number of nanoseconds, or fit the unit of --time-unit")
+    }
+    guard nanoseconds >= 0 else { throw MalformedEntry(reason: "\"time\" must not be negative") }
+    let start: Int = origin ?? (stamp.isDate || stamp.epochUnit == unit ?? .nanoseconds ? nanoseconds : 0)
+    origin = start
+    if nanoseconds - start < time.nanoseconds { backwardsCount += 1 }
+    time = try Instant(recorded: max(0, nanoseconds - start))
+  }
+
+  /// The process of a client's entry. In a history without processes, a completion belongs to the only open operation,
+  /// and each transaction has its own process, so that no session order follows from it.
+  private mutating func process(_ name: JSONText?, of line: OperationLine) throws(MalformedEntry)
+    -> Operation.Process
+  {
+    guard namesProcesses ?? (name != nil) == (name != nil) else {
       throw .init(reason: "some operations have a \"process\" field and others do not")
     }
-    namesProcesses = fields.process != nil
-    guard fields.process == nil, let kind = fields.kind else { return fields.process }
-    if kind != .invoke, !open.isEmpty {
-      guard open.count == 1 else {
-        throw .init(
-          reason:
-            "this completion matches \(open.count) open operations. Add a \"process\" field to every operation"
-        )
-      }
-      // Any order: there is only one.
-      return open.first
+    namesProcesses = name != nil
+    if let name {
+      guard let number = name.integer else { throw .init(reason: "unknown \"process\"") }
+      guard number >= 0 else { throw .init(reason: "\"process\" must not be negative") }
+      return .client(number)
     }
-    defer { unnamedCount += 1 }
-    return .client(unnamedCount)
+    if line.kind != .invoke, !unnamed.open.isEmpty {
+      guard unnamed.open.count == 1 else {
+        throw .init(
+          reason: "this completion matches \(unnamed.open.count) open operations. "
+            + "Add a \"process\" field to every operation")
+      }
+      return .client(unnamed.open.removeLast())
+    }
+    let isTransaction: Bool = try line.entry(at: time).function == "txn"
+    if isTransaction || unnamed.last < 0 || !unnamed.open.isEmpty { unnamed.last += 1 }
+    if line.kind == .invoke { unnamed.open.append(unnamed.last) }
+    return .client(unnamed.last)
   }
 }

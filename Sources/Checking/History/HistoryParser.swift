@@ -1,51 +1,79 @@
+import EddyTiming
 import EddyWire
 
-/// Makes a history of JSON lines or EDN, piece by piece.
+/// Reads a recorded history piece by piece: EDN, JSON that is not one object per line, or lines with an `index`.
 package struct HistoryParser {
-  package private(set) var importer = HistoryImporter()
-  private var splitter = FormSplitter()
-  private let members = ObjectFields()
-  private var names = MemberNames()
+  /// Whether the first entry shows a recorded history; nil before it. Any other file is for ``OperationFiles``.
+  package private(set) var isRecorded: Bool?
 
-  /// Whether the file has lines of JSON.
-  package private(set) var isJSON = false
-  /// The line of each entry.
-  package private(set) var lines: [Int32] = []
-  private var ignoredFields = IgnoredFields()
   private let name: String
+  private let fields: OperationLineParser = OperationLineParser(readsFiles: true)
+  private var importer: HistoryImporter
+  private var splitter: FormSplitter = FormSplitter()
+  private var isEDN: Bool = false
+  /// The line of each entry.
+  private var lines: [Int32] = []
+  private var ignoredFields: IgnoredFields = IgnoredFields()
 
-  /// - Parameter name: The name of the file, for warnings.
-  package init(name: String) { self.name = name }
-
-  /// A sentence without a full stop on the fields that Eddy does not know; nil if there are none.
-  package var warningOnFields: String? { ignoredFields.warning }
-
-  package var isCut: Bool { splitter.isCut }
-  package var line: Int { splitter.currentLine }
+  /// - Parameters:
+  ///   - name: The name of the file, for messages.
+  ///   - unit: The unit of `--time-unit`.
+  ///   - isStored: Whether the file belongs to a run that Eddy stored.
+  package init(name: String, unit: TimeUnit?, isStored: Bool) {
+    self.name = name
+    importer = HistoryImporter(isStored: isStored, unit: unit)
+  }
 
   package mutating func feed(_ bytes: UnsafeRawBufferPointer) throws(HistoryFileError) {
     var rest = bytes
-    while let end = rest.firstIndex(ofByte: UInt8(ascii: "\n")) {
-      let line = UnsafeRawBufferPointer(rebasing: rest[..<end])
+    while isRecorded != false, let end = rest.firstIndex(ofByte: UInt8(ascii: "\n")) {
       // Nearly all lines are an operation each.
-      if splitter.isAtLine, members.read(line) {
-        isJSON = true
-        try appendMembers()
+      if splitter.isAtLine, fields.load(UnsafeRawBufferPointer(rebasing: rest[..<end])) {
+        do { try appendLoaded(at: splitter.currentLine, isJSONLine: true) } catch {
+          throw HistoryFileError(line: splitter.currentLine, cause: error)
+        }
         splitter.skipLine()
       } else {
         try split(UnsafeRawBufferPointer(rebasing: rest[...end]))
       }
       rest = UnsafeRawBufferPointer(rebasing: rest[(end + 1)...])
     }
-    try split(rest)
+    if isRecorded != false { try split(rest) }
   }
 
-  private mutating func appendMembers() throws(HistoryFileError) {
-    do {
-      try append(UncheckedOperation(members, &names), at: splitter.currentLine)
-    } catch {
-      throw HistoryFileError(line: splitter.currentLine, cause: error)
+  /// The history, and what it lacks of the file.
+  ///
+  /// - Parameter isWhole: False if the file is known to be truncated.
+  package func finish(isWhole: Bool) throws(MalformedEntry) -> (History, InputReport) {
+    var history: History = importer.history
+    guard !history.isEmpty || !splitter.isCut else {
+      throw .init(reason: "\(name), line \(splitter.currentLine): the first operation is not complete")
     }
+    if isEDN, let unit = importer.unit, unit != .nanoseconds {
+      throw .init(
+        reason:
+          "--time-unit \(unit.rawValue) does not apply to \(name), whose format has times in nanoseconds")
+    }
+    history.source.files = [name]
+    history.source.places = lines.map { .init(file: 0, line: Int($0)) }
+    if !isEDN, importer.unit == nil { history.source.assumedTimeUnit = .nanoseconds }
+    let end: Instant = history.last?.time ?? .zero
+    for (index, reason) in importer.unusable {
+      history.append(LineAmbiguity.unusable.entry("\(name), line \(lines[index]): \(reason).", at: end))
+    }
+    var report: InputReport = InputReport()
+    if splitter.isCut || !isWhole {
+      report.gaps.append(InputReport.truncation(of: name, at: splitter.currentLine))
+    }
+    if importer.renumberedCount > 0 {
+      report.warnings.append(
+        "\(name): \(importer.renumberedCount) entries have an index that does not match their position. "
+          + "Entries are renumbered from 0 in file order")
+    }
+    report.noteBackwardTimes(importer.backwardsCount, in: name)
+    report.noteOrphans(in: history)
+    if let warning = ignoredFields.warning { report.warnings.append(warning) }
+    return (history, report)
   }
 
   private mutating func split(_ bytes: UnsafeRawBufferPointer) throws(HistoryFileError) {
@@ -54,18 +82,38 @@ package struct HistoryParser {
     swap(&splitter, &self.splitter)
     defer { swap(&splitter, &self.splitter) }
     try splitter.feed(bytes) { (form) throws(HistoryFileError) in
+      // Keys are strings in JSON and keywords in EDN.
+      let second: UInt8? = form.bytes.dropFirst().first { $0 > UInt8(ascii: " ") }
+      isEDN = form.bytes.first != UInt8(ascii: "{") || second == UInt8(ascii: ":")
       do {
-        try append(UncheckedOperation(form.bytes[...]), at: form.line)
+        if isEDN { try fields.load(edn: form.bytes[...]) } else { try fields.load(json: form.bytes[...]) }
+        try appendLoaded(at: form.line, isJSONLine: !isEDN && form.isLine)
       } catch {
         throw HistoryFileError(line: form.line, cause: error)
       }
     }
   }
 
-  private mutating func append(_ fields: consuming UncheckedOperation, at line: Int) throws {
-    if fields.process != .nemesis { ignoredFields.add(fields.unknownFields, at: "\(name):\(line)") }
-    try importer.append(fields)
-    lines.append(Int32(clamping: line))
+  private mutating func appendLoaded(at number: Int, isJSONLine: Bool) throws {
+    var line: ParsedLine = try fields.loadedLine(limitsNesting: !isJSONLine && !isEDN)
+    if !line.isOfNemesis { ignoredFields.add(line.unknownFields, at: "\(name):\(number)") }
+    // Maelstrom records an echo's whole reply; Eddy's histories have its payload.
+    if isEDN, line.kind == .ok, line.function?.isSpelled(#""echo""#) == true,
+      let reply = line.value?.json.decoded(), reply["type"] == "echo_ok"
+    {
+      try Array(RawJSON(encoding: reply["echo"] ?? .null).bytes).withUnsafeBytes {
+        line.value = JSONText(validated: $0)
+        try importer.append(line)
+      }
+    } else {
+      try importer.append(line)
+    }
+    lines.append(Int32(clamping: number))
+    guard isRecorded == nil else { return }
+    // Only all times together tell these Unix times from nanoseconds. A log keeps the order of its indices too.
+    let epoch: TimeUnit? = line.time.flatMap { Timestamp(json: $0.bytes) }?.epochUnit
+    let mayHaveUnixTimes: Bool = epoch == .milliseconds || epoch == .microseconds
+    isRecorded = importer.isStored || !isJSONLine || line.index != nil && !mayHaveUnixTimes
   }
 }
 
@@ -76,38 +124,26 @@ extension HistoryFileError {
   }
 }
 
-extension UncheckedOperation {
-  /// Reads an operation in the format that its first bytes show.
-  fileprivate init(_ bytes: ArraySlice<UInt8>) throws {
-    let second = bytes.dropFirst().first { $0 > UInt8(ascii: " ") }
-    // Keys are strings in JSON and keywords in EDN.
-    guard bytes.first == UInt8(ascii: "{"), second != UInt8(ascii: ":") else {
-      try self.init(edn: bytes)
-      return
-    }
-    try self.init(json: bytes)
+extension OperationLineParser {
+  /// Loads an object, or throws what is wrong with it.
+  func load(json bytes: ArraySlice<UInt8>) throws {
+    guard !bytes.withUnsafeBytes({ load($0) }) else { return }
+    var reader: JSONReader = JSONReader(Array(bytes))
+    try reader.beginObject()
+    while try reader.nextKey() != nil { _ = try reader.readRaw() }
+    try reader.finish()
+    throw MalformedEntry(reason: "the operation is not a JSON object")
   }
 
-  private init(edn bytes: ArraySlice<UInt8>) throws {
-    self.init()
-    var fields = UncheckedOperation()
-    var problem: (any Error)?
-    var reader = EDNReader(bytes)
+  fileprivate func load(edn bytes: ArraySlice<UInt8>) throws {
+    var reader: EDNReader = EDNReader(bytes)
+    var writer: JSONWriter = JSONWriter()
+    writer.beginObject()
     try reader.members { (reader, key) throws(EDNReader.Failure) in
-      let value = try reader.raw()
-      do { try fields.set(key, to: value) } catch { problem = problem ?? error }
+      try writer.field(key: key) { (writer) throws(EDNReader.Failure) in try reader.transcode(into: &writer) }
     }
     try reader.finish()
-    if let problem { throw problem }
-    self = fields
-    unwrapEcho()
-  }
-
-  /// Maelstrom records an echo's whole reply; Eddy's histories have its payload.
-  private mutating func unwrapEcho() {
-    guard function == "echo", kind == .ok, let reply = value?.decoded(), reply["type"] == "echo_ok" else {
-      return
-    }
-    value = RawJSON(encoding: reply["echo"] ?? .null)
+    writer.endObject()
+    try load(json: writer.bytes[...])
   }
 }

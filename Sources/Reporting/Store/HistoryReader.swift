@@ -1,4 +1,5 @@
 public import EddyHistory
+import EddyProcess
 import EddyTiming
 import EddyWire
 
@@ -17,9 +18,6 @@ public struct HistoryReader {
   /// Sentences on what the file lacks, and on what was ignored; empty if everything was used.
   public var warnings: [String] { report.gaps + report.warnings }
 
-  /// The number of entries after which a file is known to be a history and not a log.
-  private static let sampleCount = 1_000
-
   /// Reads a file, or the logs in a directory.
   ///
   /// A truncated file is read as far as it goes, with a warning. Any other damage is an error that names the
@@ -31,115 +29,72 @@ public struct HistoryReader {
   /// - Parameter unit: The unit of `--time-unit`.
   init(paths: [String], unit: TimeUnit?) throws(StoredRunError) {
     let input = InputFiles(paths)
-    if paths.count == 1, input.logs == [paths] {
-      try read(file: paths[0], unit: unit)
+    if let file = input.onlyFile {
+      try read(file: file, unit: unit)
+      reportSkipped(input.others, beside: file, input)
     } else {
       try read(input, named: paths.enumerated(limit: 4), unit: unit)
     }
   }
 
+  /// Reads the history of a run that Eddy stored.
+  init(stored file: String) throws(StoredRunError) { try read(file: file, unit: nil, isStored: true) }
+
   /// Reads the history of a directory that is not a run, and reports the files next to it.
   init(file: String, in directory: String, unit: TimeUnit?) throws(StoredRunError) {
     try read(file: file, unit: unit)
-    guard record == nil else {
+    let input: InputFiles = InputFiles([directory])
+    guard record == nil || input.logs == [[file]] else {
       // One of several logs may be named as a history is.
       self = try HistoryReader(paths: [directory], unit: unit)
       return
     }
-    let input = InputFiles([directory])
     // Jepsen writes the same history in several formats.
-    let others = (input.logs.joined() + input.others).filter {
-      $0.split(separator: "/").last?.hasPrefix("history.") == false
+    let formats: [String] = record == nil ? ["jsonl", "json", "edn", "txt", "fressian"] : []
+    let copies: [[String]] = formats.flatMap { [$0, $0 + ".gz"] }.map {
+      "\(directory)/history.\($0)".pathNames
     }
-    let end = history.last?.time ?? .zero
-    for sentence in survey(others, besides: []) {
-      history.append(LineAmbiguity.missingInput.entry(sentence, at: end))
-    }
+    reportSkipped(
+      (input.logs.joined() + input.others).filter { $0 != file && !copies.contains($0.pathNames) },
+      beside: file, input)
   }
 }
 
 // MARK: - One file
 
 extension HistoryReader {
-  /// Reads the beginning both as a history and as a log, until it is clear which it is.
-  private mutating func read(file path: String, unit: TimeUnit?) throws(StoredRunError) {
-    let stream = ByteStream(path: path)
-    var parser: HistoryParser? = HistoryParser(name: stream.name)
-    var log: OperationFiles? = OperationFiles()
-    var failure: (error: StoredRunError, kind: HistoryFileError.Kind, isAtFirstEntry: Bool)?
-    log?.begin(stream.name)
-    let isWhole = try stream.read { (bytes) throws(StoredRunError) in
-      do throws(HistoryFileError) {
-        try parser?.feed(bytes)
-      } catch {
-        let count = parser?.importer.history.count ?? 0
-        failure = (StoredRunError(error, in: stream), error.kind, count == 0)
-        parser = nil
-        // Megabytes of white space or zeros are no log either.
-        if count >= Self.sampleCount || count == 0 && error.kind == .blanks {
-          throw StoredRunError(error, in: stream)
-        }
-      }
-      do throws(HistoryFileError) { try log?.feed(bytes) } catch { throw StoredRunError(error, in: stream) }
-      guard parser?.importer.history.count ?? 0 >= Self.sampleCount, let sample = log else { return }
-      if Self.needsClock(sample, unit, parser) { parser = nil } else { log = nil }
-    }
-    log?.end()
-    if let log, let found = parser?.importer.history.count, log.operationCount > 0 || log.hasKnownKeys,
-      found == 0 || Self.needsClock(log, unit, parser)
-    {
-      parser = nil
-    }
-    if let parser { return try take(parser, of: stream, isWhole: isWhole, unit: unit) }
-    guard var files = log.take() else { preconditionFailure("one of the two readers is left") }
-    if let failure, !files.hasKnownKeys {
-      // A log may hold operations without the key, but a history with one damaged entry is not such a log.
-      let isLog = files.operationCount > 0 && files.unusableCount == 0 && !files.hasZeros
-      guard isLog, failure.isAtFirstEntry || Self.needsClock(files, unit, nil) else {
-        let isAboutField = failure.isAtFirstEntry && failure.kind == .missingField
-        throw isAboutField
-          ? StoredRunError("\(failure.error). The file has no eddy_operation lines either") : failure.error
-      }
-    }
-    guard isWhole else { throw StoredRunError("\(stream.name) is truncated or corrupt") }
-    try take(&files, unit: unit)
-  }
-
-  /// Whether JSON entries must be read as a log, because their times are not Jepsen's nanoseconds.
-  private static func needsClock(_ log: OperationFiles, _ unit: TimeUnit?, _ parser: HistoryParser?) -> Bool {
-    guard log.operationCount > 0, log.unusableCount == 0 else { return false }
-    return unit != nil || parser?.importer.hasIndices != true && log.hasEpochTimes
-  }
-
-  private mutating func take(_ parser: HistoryParser, of stream: ByteStream, isWhole: Bool, unit: TimeUnit?)
+  /// The first entry decides whether the file is a recorded history or a log. Until then, both readers get the bytes.
+  private mutating func read(file path: String, unit: TimeUnit?, isStored: Bool = false)
     throws(StoredRunError)
   {
-    let (importer, name) = (parser.importer, stream.name)
-    history = importer.history
-    guard !history.isEmpty || !parser.isCut else {
-      throw StoredRunError("\(name), line \(parser.line): the first operation is not complete")
+    let stream: ByteStream = ByteStream(path: path)
+    var parser: HistoryParser = HistoryParser(name: stream.name, unit: unit, isStored: isStored)
+    var log: OperationFiles = OperationFiles()
+    var failure: HistoryFileError?
+    log.begin(stream.name)
+    let isWhole: Bool = try stream.read { (bytes) throws(StoredRunError) in
+      do throws(HistoryFileError) { if failure == nil { try parser.feed(bytes) } } catch {
+        // Megabytes of white space or zeros are no log either.
+        if parser.isRecorded == true || error.kind == .blanks { throw StoredRunError(error, in: stream) }
+        failure = error
+      }
+      guard parser.isRecorded != true else { return }
+      do throws(HistoryFileError) { try log.feed(bytes) } catch { throw StoredRunError(error, in: stream) }
     }
-    history.source.files = [name]
-    if !importer.hasIndices, parser.isJSON { history.source.assumedTimeUnit = .nanoseconds }
-    history.source.places = parser.lines.map { .init(file: 0, line: Int($0)) }
-    if parser.isCut || !isWhole { report.gaps.append(InputReport.truncation(of: name, at: parser.line)) }
-    if importer.renumberedCount > 0 {
-      report.warnings.append(
-        "\(name): \(importer.renumberedCount) entries have an index that does not match their position. "
-          + "Entries are renumbered from 0 in file order")
+    log.end(isWhole: isWhole)
+    let hasLines: Bool = log.hasKnownKeys || log.operationCount > 0 && !isStored
+    guard parser.isRecorded ?? !hasLines else { return try take(&log, unit: unit) }
+    if let failure {
+      let hint: String = failure.kind == .missingField ? ". The file has no eddy_operation lines either" : ""
+      throw StoredRunError("\(StoredRunError(failure, in: stream))\(hint)")
     }
-    if importer.backwardsCount > 0 {
-      report.warnings.append(
-        "\(name): timestamps are out of order in \(importer.backwardsCount.counted("place")). Operations are "
-          + "checked in line order, so the lines must be in the order in which operations began and ended")
-    }
-    if importer.orphanCount > 0 {
-      report.warnings.append("\(name): \(importer.orphanCount) completions have no preceding invocation")
-    }
-    if let warning = parser.warningOnFields { report.warnings.append(warning) }
-    if let unit, unit != .nanoseconds {
-      throw StoredRunError(
-        "--time-unit \(unit.rawValue) does not apply to \(name), whose format has times in nanoseconds")
+    do { (history, report) = try parser.finish(isWhole: isWhole) } catch { throw StoredRunError("\(error)") }
+  }
+
+  private mutating func reportSkipped(_ paths: [String], beside file: String, _ input: InputFiles) {
+    let end: Instant = history.last?.time ?? .zero
+    for sentence in survey(paths, besides: [file]) + input.problems {
+      history.append(LineAmbiguity.missingInput.entry(sentence, at: end))
     }
   }
 }
@@ -156,6 +111,15 @@ extension HistoryReader {
       for (number, path) in log.filter({ !copies.contains($0) }).enumerated() {
         try Self.read(path, continuesPrevious: number > 0, into: &files)
       }
+    }
+    // A recorded history may be next to the logs of its servers.
+    let found: [String] = files.filesWithOperations.isEmpty ? input.ednFiles : files.filesWithOperations
+    if !files.hasKnownKeys, found.count == 1, InputFiles.has(["json", "edn"], found[0]),
+      FileSystem.info(of: found[0])?.isRegular == true
+    {
+      try read(file: found[0], unit: unit)
+      return reportSkipped(
+        (input.logs.joined() + input.others).filter { $0 != found[0] }, beside: found[0], input)
     }
     let missing = survey(copies.sorted() + input.others, besides: all)
     guard files.hasKnownKeys || files.operationCount > 0 else {

@@ -4,8 +4,8 @@ import EddyProcess
 
 /// The files to read for the paths that the user gave, and the files in their directories that are left out.
 ///
-/// In a directory, Eddy reads the files of JSON lines. If there are none, it reads the files that are named like logs.
-/// Rotated files such as `ops.jsonl.1` are read before the file that they continue in.
+/// In a directory, Eddy reads the files of JSON lines. If there are none, it reads the files that are named like logs, or
+/// else EDN. Rotated files such as `ops.jsonl.1` are read before the file that they continue in.
 struct InputFiles {
   /// Each log, as its files from the oldest to the newest.
   private(set) var logs: [[String]] = []
@@ -15,7 +15,9 @@ struct InputFiles {
   private(set) var problems: [String] = []
 
   private static let entryLimit = 10_000
-  private static let extensionsByRank: [Set<String>] = [["jsonl", "ndjson"], ["log", "json", "txt", "out"]]
+  private static let extensionsByRank: [Set<String>] = [
+    ["jsonl", "ndjson"], ["log", "json", "txt", "out"], ["edn"],
+  ]
   /// What `eddy check --output` writes.
   private static let outputs: Set = ["results.json", "results.edn", "index.html", "sources.json"]
 
@@ -58,6 +60,15 @@ struct InputFiles {
     }
   }
 
+  /// The ``others`` that may be Jepsen's histories.
+  var ednFiles: [String] { others.filter { Self.has(["edn"], $0) } }
+
+  /// The file to read, if no other may be the history instead.
+  var onlyFile: String? {
+    guard logs.joined().count == 1, let file = logs.first?.first else { return nil }
+    return ednFiles.isEmpty || Self.has(Self.extensionsByRank[0], file) ? file : nil
+  }
+
   /// Whether `eddy check --output` has written a file.
   private static func isOutput(_ path: String) -> Bool {
     let name = name(of: path)
@@ -70,7 +81,7 @@ struct InputFiles {
     let parts = name(of: path).lowercased().split(separator: ".").map(String.init)
     return ["stdout", "stderr", "output"].contains(parts.last)
       || parts.dropFirst().contains { part in
-        ["edn", "err"].contains(part) || extensionsByRank.contains { $0.contains(part) }
+        part == "err" || extensionsByRank.contains { $0.contains(part) }
       }
   }
 
@@ -82,13 +93,16 @@ struct InputFiles {
         && FileSystem.info(of: "\(directory)/\(name)")?.isDirectory != true
     }
     for extensions in extensionsByRank {
-      let found = names.filter { name in
-        let parts = rotation(of: name).base.lowercased().split(separator: ".")
-        return parts.count > 1 && extensions.contains(String(parts[parts.count - 1]))
-      }
+      let found: [String] = names.filter { has(extensions, $0) }
       if !found.isEmpty { return found.map { "\(directory)/\($0)" } }
     }
     return []
+  }
+
+  /// Whether a file has one of some extensions, apart from rotation and compression.
+  static func has(_ extensions: Set<String>, _ path: String) -> Bool {
+    let parts: [Substring] = rotation(of: name(of: path)).base.lowercased().split(separator: ".")
+    return parts.count > 1 && extensions.contains(String(parts[parts.count - 1]))
   }
 
   private static func name(of path: String) -> String { String(path.split(separator: "/").last ?? "") }

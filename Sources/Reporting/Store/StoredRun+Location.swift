@@ -53,7 +53,9 @@ extension StoredRun {
         throw StoredRunError(
           "--time-unit does not apply to the stored run \(directory). Check the original files instead")
       }
-      let reader = try HistoryReader(paths: [history], unit: unit)
+      let reader: HistoryReader =
+        try file("options.json") == nil
+        ? HistoryReader(paths: [history], unit: unit) : HistoryReader(stored: history)
       // A directory of logs may have a file that is named like a run's.
       return reader.record == nil ? reader : try HistoryReader(paths: [directory], unit: unit)
     }

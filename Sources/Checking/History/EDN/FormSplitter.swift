@@ -9,6 +9,8 @@ package struct FormSplitter {
     /// The line on which it begins, from 1.
     package var line: Int
     package var bytes: [UInt8]
+    /// Whether it is on one line, and not in an array.
+    let isLine: Bool
   }
 
   /// The maximum length of an operation, in bytes; bounds memory.
@@ -80,7 +82,7 @@ package struct FormSplitter {
       if isComplete {
         try keep(bytes[start..<index])
         isInForm = false
-        try take(Form(line: formLine, bytes: form))
+        try take(Form(line: formLine, bytes: form, isLine: base == 0 && line == formLine))
         form.removeAll(keepingCapacity: true)
       }
       if isAtLineStart { line += 1 }

@@ -53,6 +53,8 @@ struct OpenOperations: Sendable {
   private var positions: [Int32] = []
   private(set) var unnamed: [Invocation] = []
 
+  var isEmpty: Bool { named.isEmpty && unnamed.isEmpty }
+
   func isOpen(_ client: Int) -> Bool { client < positions.count && positions[client] >= 0 }
 
   mutating func add(_ invocation: consuming Invocation) {

@@ -1,20 +1,26 @@
 import EddyWire
 
-/// Reads the values of `eddy_operation` lines. It keeps its memory from one line to the next.
+/// Reads the fields of the lines of a history. It keeps its memory from one line to the next.
 ///
 /// Field names count in any letter case, and an empty string counts as a missing field, because Go and C# write
 /// structures that way.
 final class OperationLineParser {
 
   private enum Field: String {
-    case type, value, key, process, node, time, error, final
+    case type, value, key, process, node, time, error, final, index, client
     case function = "f"
     case jepsenFinal = "final?"
+    /// Jepsen's mark of an `assign` that starts at the beginning of each log.
+    case seeksBeginning = "seek-to-beginning?"
   }
 
+  /// False during a run, when Eddy itself numbers the entries and names the clients.
+  private let readsFiles: Bool
   private let fields = ObjectFields()
   /// Short names of fields by their first bytes. Most lines have the same few.
   @exclusivity(unchecked) private var known: [(start: UInt64, field: Field?)] = []
+
+  init(readsFiles: Bool) { self.readsFiles = readsFiles }
 
   /// Loads the text of an operation. Returns false unless it is exactly one JSON object.
   func load(_ bytes: UnsafeRawBufferPointer) -> Bool { fields.read(bytes) }
@@ -27,7 +33,9 @@ final class OperationLineParser {
   }
 
   /// The fields of the loaded text. They are valid until the next text is loaded.
-  func loadedLine() throws(MalformedEntry) -> ParsedLine {
+  ///
+  /// - Parameter limitsNesting: Whether to reject deeply nested values, which takes another pass over long ones.
+  func loadedLine(limitsNesting: Bool = true) throws(MalformedEntry) -> ParsedLine {
     var line = ParsedLine()
     var hasType = false
     for index in 0..<fields.count {
@@ -37,17 +45,23 @@ final class OperationLineParser {
         line.kind = try Self.kind(value)
         hasType = true
       case .function: line.function = try name(value, at: index)
-      case .value: line.value = try Self.bounded(value)
+      case .value: line.value = limitsNesting ? try Self.bounded(value) : value
       case .key: line.key = value.isNull ? nil : try Self.bounded(value)
       case .process: line.process = try name(value, at: index)
       case .node: line.node = try name(value, at: index)
       case .time: line.time = value.isNull ? nil : value
       case .error: line.error = value.isNull || value.isSpelled("\"\"") ? nil : value
       case .final, .jepsenFinal: if try Self.isTrue(value) { line.isFinal = true }
-      case nil: line.unknownFields.append(fields.key(index))
+      case .seeksBeginning where readsFiles: if value.isSpelled("true") { line.isFinal = true }
+      case .index where readsFiles && !value.hasParts && !value.isString: line.index = value.integer
+      case .client where readsFiles && (value.isString || value.isNull):
+        line.client = try name(value, at: index)
+      case .seeksBeginning, .index, .client, nil: line.unknownFields.append(fields.key(index))
       }
     }
     guard hasType else { throw MalformedEntry(missingField: "type") }
+    // The writer may believe that this field pairs the lines.
+    if line.process == nil, line.client.take() != nil { line.unknownFields.append("client") }
     return line
   }
 
@@ -95,13 +109,16 @@ final class OperationLineParser {
   }
 }
 
-/// The fields of an `eddy_operation` line, in the parser's memory.
+/// The fields of a line, in the parser's memory.
 struct ParsedLine {
   var kind = Operation.Kind.invoke
-  var function, process, node: JSONText?
+  var function, process, node, client: JSONText?
+  var index: Int?
   var value, key, time, error: JSONText?
   var isFinal = false
   var unknownFields: [String] = []
+
+  var isOfNemesis: Bool { process?.isSpelled(#""nemesis""#) == true }
 
   var parsedError: OperationError? {
     error.map {
@@ -111,16 +128,20 @@ struct ParsedLine {
 }
 
 extension OperationLine {
-  fileprivate init(_ parsed: ParsedLine) {
+  init(_ parsed: ParsedLine) {
     self.init(
       kind: parsed.kind, function: parsed.function?.name, value: parsed.value?.json, key: parsed.key?.json,
-      process: parsed.process?.name, node: parsed.node?.name, error: parsed.parsedError,
-      isFinal: parsed.isFinal,
-      unknownFields: parsed.unknownFields)
+      process: parsed.process?.name, node: parsed.node?.name, client: parsed.client?.name,
+      error: parsed.parsedError, isFinal: parsed.isFinal, unknownFields: parsed.unknownFields)
   }
 }
 
 extension JSONText {
   /// The content of a string, or the text of any other value.
-  var name: String { string ?? String(decoding: bytes, as: UTF8.self) }
+  var name: String {
+    guard let plain = isString ? plainContent : bytes else {
+      return string ?? String(decoding: bytes, as: UTF8.self)
+    }
+    return String(decoding: plain, as: UTF8.self)
+  }
 }

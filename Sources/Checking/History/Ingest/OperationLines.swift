@@ -24,15 +24,21 @@ package struct OperationLines {
   private var clients = LineClients()
   /// By owner: its clients that have no name and no open operation.
   private var idle: [Owner: [Int]] = [:]
-  private lazy var parser = OperationLineParser()
+  private lazy var parser = OperationLineParser(readsFiles: false)
   private var ignoredFields = IgnoredFields()
+  private var acceptsOrphans: Bool = false
   private var habits: [Owner: Habits] = [:]
   private var unusable: (count: Int, first: String, line: String)?
 
   package init() {}
 
+  /// For lines in files, where a completion without an invocation becomes an entry.
+  ///
   /// - Parameter hasSeveralOrigins: Whether explanations show a client without a name together with its file or container.
-  init(hasSeveralOrigins: Bool) { clients.showsOrigins = hasSeveralOrigins }
+  init(hasSeveralOrigins: Bool) {
+    clients.showsOrigins = hasSeveralOrigins
+    acceptsOrphans = true
+  }
 
   /// Sentences on the lines that could not be used.
   package var problems: [Diagnostic] {
@@ -113,10 +119,9 @@ package struct OperationLines {
     // Faults are what Eddy has done, whatever a program says.
     guard line.process != "nemesis" else { return }
     let client = line.process.flatMap { clients.client(named: $0, by: writer) }
-    guard line.kind == .invoke else {
-      return try complete(line, by: writer, of: client, at: time, in: &history)
-    }
-    var entry = try Self.entry(of: line, node: node, at: time)
+    if line.kind != .invoke, try complete(line, by: writer, of: client, at: time, in: &history) { return }
+    var entry: Operation = try line.entry(at: time)
+    entry.node = entry.node ?? node
     let (known, kinship) = try line.process == nil ? idleClient(of: writer) : (client, .thread)
     if let client, open.isOpen(client) {
       throw MalformedEntry(
@@ -129,36 +134,21 @@ package struct OperationLines {
     entry.process = .client(process.number)
     if process.number != process.first { entry.client = EntryLabel.name(ofFirstProcess: process.first) }
     entry.index = history.add(entry)
-    if line.process == nil { noteOverlaps(of: writer) }
-    open.add(.init(line: line, writer: writer, entry: entry, client: invoker, kinship: kinship))
-    if line.process == nil { try report(on: writer, at: time, in: &history) }
-    try Self.rejectMisplacedField(of: line, function: entry.function)
+    if line.kind == .invoke {
+      if line.process == nil { noteOverlaps(of: writer) }
+      open.add(.init(line: line, writer: writer, entry: entry, client: invoker, kinship: kinship))
+      if line.process == nil { try report(on: writer, at: time, in: &history) }
+    } else {
+      if line.kind == .info { clients.retireProcess(of: invoker) }
+      if line.process == nil { idle[Owner(kinship, of: writer), default: []].append(invoker) }
+    }
+    try line.rejectMisplacedField(for: entry.function)
   }
 }
 
 // MARK: - Invocations
 
 extension OperationLines {
-  /// The entry of an invocation, without its process.
-  private static func entry(of line: OperationLine, node: String?, at time: Instant) throws(MalformedEntry)
-    -> Operation
-  {
-    var fields = UncheckedOperation()
-    fields.kind = .invoke
-    fields.process = .client(0)
-    fields.function = line.function
-    fields.value = line.key.map { .keyed(line.value, by: $0, function: line.function ?? "") } ?? line.value
-    fields.node = line.node ?? node
-    fields.isFinal = line.isFinal
-    return try fields.operation(after: time)
-  }
-
-  private static func rejectMisplacedField(of line: OperationLine, function: String) throws(MalformedEntry) {
-    guard let name = line.misplacedField(for: function) else { return }
-    throw MalformedEntry(
-      reason: "the checkers do not read the field \"\(name)\". Put its content into the field \"value\"")
-  }
-
   /// The client that continues with an invocation that names no process; nil for a new client.
   private mutating func idleClient(of writer: EventWriter) throws(MalformedEntry) -> (
     Int?, OpenOperations.Kinship
@@ -188,12 +178,16 @@ extension OperationLines {
 // MARK: - Completions
 
 extension OperationLines {
+  /// Returns false if the line is an operation without an invocation.
   private mutating func complete(
     _ line: OperationLine, by writer: EventWriter, of client: Int?, at time: Instant,
     in history: inout History
-  ) throws(MalformedEntry) {
+  ) throws(MalformedEntry) -> Bool {
     switch open.take(for: line, by: writer, of: client) {
     case .none:
+      let mayBeMismatch: Bool =
+        line.process == nil ? !open.isEmpty : client.map(open.isOpen) == true || !open.unnamed.isEmpty
+      if acceptsOrphans, !mayBeMismatch, (try? line.entry(at: time)) != nil { return false }
       let whose = line.process.map { " of process \($0)" } ?? ""
       throw MalformedEntry(
         reason: "this completion matches no pending invocation\(whose) with the same \"f\" and \"key\"")
@@ -203,13 +197,14 @@ extension OperationLines {
         reason: "this completion matches \(count.grouped) pending invocations. \(Self.advice)")
     case .one(let invocation, let kinship, let isGuess):
       close(invocation, with: line, by: writer, max(kinship, invocation.kinship), at: time, in: &history)
-      try Self.rejectMisplacedField(of: line, function: invocation.entry.function)
-      guard invocation.line.process == nil else { return }
+      try line.rejectMisplacedField(for: invocation.entry.function)
+      guard invocation.line.process == nil else { return true }
       if isGuess { habits[Owner(.process, of: writer), default: Habits()].hasGuessed = true }
       if kinship > .thread {
         habits[Owner(min(kinship, .command), of: writer), default: Habits()].moves = true
       }
       try report(on: writer, at: time, in: &history)
+      return true
     }
   }
 
@@ -217,15 +212,7 @@ extension OperationLines {
     _ invocation: OpenOperations.Invocation, with line: OperationLine, by writer: EventWriter,
     _ kinship: OpenOperations.Kinship, at time: Instant, in history: inout History
   ) {
-    var entry = invocation.entry
-    (entry.time, entry.kind, entry.error) = (time, line.kind, line.error)
-    (entry.node, entry.isFinal) = (line.node ?? entry.node, line.isFinal || entry.isFinal)
-    if let key = line.key ?? invocation.line.key {
-      entry.value = .keyed(line.value ?? invocation.line.value, by: key, function: entry.function)
-    } else if let value = line.value {
-      entry.value = value
-    }
-    _ = history.add(entry)
+    _ = history.add(line.entry(at: time, completing: invocation.entry, asked: invocation.line))
     if line.kind == .info { clients.retireProcess(of: invocation.client) }
     if invocation.line.process == nil {
       idle[Owner(kinship, of: writer), default: []].append(invocation.client)

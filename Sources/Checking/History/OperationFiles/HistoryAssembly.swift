@@ -19,11 +19,11 @@ struct HistoryAssembly {
     self.missingInput = missingInput
   }
 
-  /// Orders the lines by their times, if all have a time. Throws if the lines have no order.
+  /// Orders the lines by their times, if all have a time and no indices confirm their order. Throws if the lines have no order.
   ///
   /// - Parameter continues: By file, whether its name says that it continues the previous file.
   mutating func order(unit: TimeUnit?, continues: [Bool]) throws(MalformedEntry) {
-    let untimed = zip(table.rows, table.timestamps).first { $0.kind != nil && $1 == nil }?.0
+    let untimed = zip(table.rows, table.timestamps).first { $0.isOfClient && $1 == nil }?.0
     let hasTimes = table.timestamps.contains { $0 != nil }
     if hasTimes {
       let clock = LineClock(table, unit: unit)
@@ -35,7 +35,11 @@ struct HistoryAssembly {
     table.timestamps = []
     reportRepeatedLines(continues, areTimed: untimed == nil)
     table.joinFiles(asStreams: streams(continues))
-    let hasOneStream = table.writers.allSatisfy { $0.stream == table.writers[0].stream }
+    let hasOneStream: Bool = table.hasOneStream
+    if hasOneStream, table.hasRisingIndices, let first = table.rows.first {
+      let count: Int = zip(table.rows, table.rows.dropFirst()).count { $0.time > $1.time }
+      return report.noteBackwardTimes(count, in: source.files[Int(first.place.file)])
+    }
     if let untimed {
       guard hasOneStream else {
         throw .init(
@@ -185,7 +189,11 @@ struct HistoryAssembly {
       if !guessed.isEmpty, guessed.remove(latest) != nil {
         history.append(LineAmbiguity.sameTime.entry("Several clients have lines with this time.", at: time))
       }
-      guard add(row, time, &history) else { return nil }
+      if row.isOfNemesis, let entry = try? table.line(of: row).nemesisEntry(at: time) {
+        history.append(entry)
+      } else if !add(row, time, &history) {
+        return nil
+      }
       while history.source.places.count < history.count { history.source.places.append(row.place) }
     }
     return history

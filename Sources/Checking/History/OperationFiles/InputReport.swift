@@ -19,8 +19,26 @@ package struct InputReport: Sendable {
     return evidence
   }
 
+  mutating func noteBackwardTimes(_ count: Int, in file: String) {
+    guard count > 0 else { return }
+    warnings.append(
+      "\(file): timestamps are out of order in \(count.counted("place")). Operations are "
+        + "checked in line order, so the lines must be in the order in which operations began and ended")
+  }
+
+  /// Warns of completions without an invocation.
+  mutating func noteOrphans(in history: History) {
+    let orphans: [Int] = history.indices.filter { index in
+      let entry: EntryOutline = history.outline(of: index)
+      return entry.isClient && entry.kind != .invoke && entry.partner == nil
+    }
+    guard let place = orphans.first.flatMap(history.place) else { return }
+    warnings.append(
+      "found \(orphans.count.counted("completion")) with no preceding invocation (first at \(place))")
+  }
+
   /// The gap of a file whose last line is cut off.
-  package static func truncation(of file: String, at line: Int) -> String {
+  static func truncation(of file: String, at line: Int) -> String {
     "\(file) is truncated at line \(line), so the end of the history was not checked. If nothing else is missing, "
       + "remove that line"
   }

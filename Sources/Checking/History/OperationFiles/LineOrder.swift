@@ -25,6 +25,13 @@ extension LineTable {
     var lineCount = 0, backwardCount = 0
   }
 
+  /// Whether the lines of all clients are in one file, or in one rotated log.
+  var hasOneStream: Bool {
+    guard writers.count > 1, let first = rows.first(where: { !$0.isOfNemesis }) else { return true }
+    let stream: Int = writers[Int(first.writer)].stream
+    return rows.allSatisfy { $0.isOfNemesis || writers[Int($0.writer)].stream == stream }
+  }
+
   var isSortedByTime: Bool { zip(rows, rows.dropFirst()).allSatisfy { $0.time <= $1.time } }
 
   /// The first line at which a client's time goes backward; nil if there is none. Call it before sorting.
@@ -35,7 +42,7 @@ extension LineTable {
     var tracks: [ClientKey: ClientTrack] = [:]
     var first: Row?
     var (count, isInOrder) = (0, true)
-    for row in rows where row.kind != nil {
+    for row in rows where row.isOfClient {
       var track = tracks[ClientKey(row)] ?? ClientTrack()
       if track.isOpen == (row.kind == .invoke) { isInOrder = false }
       if row.time < track.time {

@@ -16,7 +16,7 @@ struct LineTable {
     fileprivate(set) var writer: Int32
     /// Numbers of names, or -1.
     var process: Int32 = -1
-    fileprivate(set) var function: Int32 = -1, node: Int32 = -1
+    fileprivate(set) var function: Int32 = -1, node: Int32 = -1, client: Int32 = -1
     /// An index of the table's rare parts, or -1.
     fileprivate var rare: Int32 = -1
     /// The key and then the value, in the table's bytes. A length of 0 means that the line has none.
@@ -25,7 +25,9 @@ struct LineTable {
     /// Nil if the line cannot be used.
     var kind: Operation.Kind?
     fileprivate(set) var isFinal = false
+    fileprivate(set) var isOfNemesis: Bool = false
 
+    var isOfClient: Bool { kind != nil && !isOfNemesis }
     /// Whether the line has an error or unknown fields.
     var hasRareParts: Bool { rare >= 0 }
   }
@@ -40,6 +42,9 @@ struct LineTable {
   var timestamps: [Timestamp?] = []
   private(set) var writers: [Writer] = []
   private(set) var names = ByteTable()
+  /// Whether each line has a higher `index` than the line before it.
+  private(set) var hasRisingIndices: Bool = true
+  private var lastIndex: Int = -1
   private var writerIndices: [Writer: Int] = [:]
   private var lastWriter = 0
   private var bytes: [UInt8] = []
@@ -53,6 +58,9 @@ struct LineTable {
     row.process = number(of: line.process)
     row.function = number(of: line.function)
     row.node = number(of: line.node)
+    row.client = number(of: line.client)
+    row.isOfNemesis = line.isOfNemesis
+    if let index = line.index, index > lastIndex { lastIndex = index } else { hasRisingIndices = false }
     row.offset = bytes.count
     // Without white space, more values fit the checkers' fast paths.
     line.key?.appendCompact(to: &bytes)
@@ -91,6 +99,7 @@ struct LineTable {
     if row.process >= 0 { line.process = names[Int(row.process)] }
     if row.function >= 0 { line.function = names[Int(row.function)] }
     if row.node >= 0 { line.node = names[Int(row.node)] }
+    if row.client >= 0 { line.client = names[Int(row.client)] }
     line.key = json(at: row.offset, length: row.keyLength)
     line.value = json(at: row.offset + Int(row.keyLength), length: row.valueLength)
     return line

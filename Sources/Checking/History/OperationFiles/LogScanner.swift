@@ -8,6 +8,8 @@ final class LogScanner {
   enum Finding {
     /// The whole line is the operation that ``LogScanner/parser`` has loaded.
     case loadedOperation
+    /// The whole line is an operation without the key `eddy_operation`.
+    case bareOperation(ParsedLine)
     /// - Parameters:
     ///   - isWrapped: Whether the operation has the key `eddy_operation`.
     ///   - beside: The other fields next to that key.
@@ -26,12 +28,13 @@ final class LogScanner {
   /// Whether the last line ends within a JSON object.
   @exclusivity(unchecked) private(set) var isUnfinished = false
 
-  let parser = OperationLineParser()
+  let parser = OperationLineParser(readsFiles: true)
   /// Whether the file has had an invocation without the key `eddy_operation`.
   private var hasBareInvocations = false
   /// By stream, such as `stdout`: the beginning of a line that Docker has split.
   private(set) var parts: [String: [UInt8]] = [:]
 
+  private static let incomplete: String = "the operation is not a complete JSON object on one line"
   private static let opening: StaticString = #"{"eddy_operation":"#
   /// The maximum depth of logs within logs, and the maximum number of braces that may turn out not to begin JSON.
   private static let depthLimit = 4, failureLimit = 16
@@ -61,9 +64,22 @@ final class LogScanner {
       ).json
       return findings.append(.operation(json, isWrapped: true, beside: []))
     }
+    let isObject: Bool = depth == 0 && prefix.allSatisfy { $0 <= UInt8(ascii: " ") }
+    if isObject, parser.load(line), let fields = try? parser.loadedLine(),
+      fields.function != nil || hasBareInvocations && fields.process != nil,
+      !fields.unknownFields.contains(where: { Self.isWrapper($0) || $0.hasPrefix("antithesis_") })
+    {
+      hasBareInvocations = true
+      return findings.append(.bareOperation(fields))
+    }
     // Bytes that are not UTF-8 become U+FFFD: an operation on binary data is an operation all the same.
     var text = String(decoding: line, as: UTF8.self)
     text.withUTF8 { search(UnsafeRawBufferPointer($0), depth: depth) }
+    guard isObject, isUnfinished, findings.isEmpty else { return }
+    let starts: [String] = hasBareInvocations ? [#"{""#] : [#"{"process""#, #"{"index""#, #"{"f""#]
+    if starts.contains(where: { line[brace...].starts(with: $0.utf8) }) {
+      findings.append(.unusable(reason: Self.incomplete))
+    }
   }
 
   /// The value of a text of the form `{"eddy_operation": …}`.
@@ -106,7 +122,7 @@ final class LogScanner {
   /// Reports text that is not JSON, if it resembles an operation or an assertion.
   private func inspect(text: UnsafeRawBufferPointer, in line: UnsafeRawBufferPointer? = nil) {
     if PlainLogText.resemblesOperation(text) {
-      findings.append(.unusable(reason: "the operation is not a complete JSON object on one line"))
+      findings.append(.unusable(reason: Self.incomplete))
     } else if PlainLogText.isMisreadAsUTF16(text) {
       findings.append(.unusable(reason: "the file is UTF-16, but operations were appended to it in UTF-8"))
     } else if text.firstRange(of: "antithesis_assert".utf8) != nil, text.contains(UInt8(ascii: "\"")) {
@@ -153,13 +169,16 @@ extension LogScanner {
 
   private func isBareOperation(_ fields: [(name: String, value: RawJSON)], isInObject: Bool) -> Bool {
     let type = fields.first { $0.name.lowercased() == "type" }?.value.string?.lowercased()
-    guard let kind = type.flatMap(Operation.Kind.init) else { return false }
     let names = fields.map { $0.name.lowercased() }
+    guard let kind = type.flatMap(Operation.Kind.init) else {
+      // The parser reports the wrong or missing type.
+      return !isInObject && names.contains("f") && (hasBareInvocations || names.contains("process"))
+    }
     if names.contains("f") { return true }
     guard !isInObject else { return false }
     // Loggers write {"type": "info", "message": …}.
     return kind == .invoke
-      ? names.contains("value")
+      ? names.contains("value") || names.contains("process")
       : hasBareInvocations && (kind != .info || names.contains("process") || names.count == 1)
   }
 

@@ -12,8 +12,6 @@ package struct OperationFiles {
   /// The length of `{"eddy_operation":{"type":"ok"}}`.
   private static let shortestLine = 32
 
-  /// Whether a line begins with zeros.
-  package private(set) var hasZeros = false
   /// The assertions and events of the other lines.
   package private(set) var record = TestRecord()
   package private(set) var report = InputReport()
@@ -39,12 +37,11 @@ package struct OperationFiles {
   /// The last record of the last file, if it is a part of a line. The next part of a rotated log may have the rest.
   private var splitLine: (file: Int, line: Int)?
   private var missingInput: [String] = []
-  private var nemesisCount = 0
 
   package init() {}
 
-  /// Whether the operations so far have dates or Unix times.
-  package var hasEpochTimes: Bool { LineClock(table, unit: nil).isEpoch }
+  /// The files with lines that are operations or resemble them.
+  package var filesWithOperations: [String] { table.writers.map { source.files[$0.stream] }.uniqued() }
 
   /// Begins the next file.
   ///
@@ -76,8 +73,12 @@ package struct OperationFiles {
   }
 
   /// Ends the file.
-  package mutating func end() {
+  ///
+  /// - Parameter isWhole: False if the file is known to be truncated.
+  package mutating func end(isWhole: Bool = true) {
     takeRest(isWhole: false)
+    let file: Int = source.files.count - 1
+    if !isWhole, truncations.last?.file != file { truncations.append((file, number)) }
     splitLine = scanner.parts.isEmpty ? nil : (source.files.count - 1, number - 1)
     guard ignored.count > 0 else { return }
     let lines =
@@ -109,15 +110,13 @@ package struct OperationFiles {
     if !isWhole, scanner.isUnfinished, !scanner.findings.contains(where: \.isComplete) {
       return truncations.append((source.files.count - 1, number))
     }
-    if scanner.findings.isEmpty {
-      ignored.count += 1
-      if ignored.first.count < 5 { ignored.first.append(number) }
-    }
+    if scanner.findings.isEmpty { ignoreLine() }
     let place = HistorySource.Place(file: source.files.count - 1, line: number)
     let writer = LineTable.Writer(stream: source.files.count - 1, container: scanner.container)
     for finding in scanner.findings {
       switch finding {
       case .loadedOperation: addLoadedOperation(of: line, isWrapped: true, beside: [], by: writer, place)
+      case .bareOperation(let operation): add(operation, of: line, by: writer, place)
       case .operation(let json, let isWrapped, let others):
         if json.withUnsafeBytes(scanner.parser.load) {
           addLoadedOperation(of: line, isWrapped: isWrapped, beside: others, by: writer, place)
@@ -143,18 +142,25 @@ package struct OperationFiles {
     do { operation = try scanner.parser.loadedLine() } catch {
       return addUnusable(line, because: error.description, by: writer, place)
     }
+    if !others.isEmpty { operation.unknownFields += others }
+    add(operation, of: line, by: writer, place)
+  }
+
+  private mutating func add(
+    _ operation: ParsedLine, of line: UnsafeRawBufferPointer, by writer: LineTable.Writer,
+    _ place: HistorySource.Place
+  ) {
     let timestamp = operation.time.flatMap { Timestamp(json: $0.bytes) }
     guard timestamp != nil || operation.time == nil else {
       let reason = "\"time\" must be a number or an ISO 8601 date, such as \"2026-01-01T10:00:00.123Z\""
       return addUnusable(line, because: reason, by: writer, place)
     }
-    guard operation.process?.isSpelled(#""nemesis""#) != true else {
-      nemesisCount += 1
-      return
+    if !operation.isOfNemesis {
+      operationCount += 1
+      ignoredFields.add(operation.unknownFields, at: source.text(of: place))
+    } else if operation.function == nil {
+      return ignoreLine()
     }
-    operationCount += 1
-    if !others.isEmpty { operation.unknownFields += others }
-    ignoredFields.add(operation.unknownFields, at: source.text(of: place))
     table.append(operation, at: timestamp, by: writer, place)
   }
 
@@ -168,10 +174,14 @@ package struct OperationFiles {
       String(decoding: line.prefix(200), as: UTF8.self), because: reason, by: writer, place)
   }
 
+  private mutating func ignoreLine() {
+    ignored.count += 1
+    if ignored.first.count < 5 { ignored.first.append(number) }
+  }
+
   private mutating func noteZeros(_ count: Int) {
     let sentence =
       "\(source.files[source.files.count - 1]), line \(number) begins with \(count.counted("zero byte"))"
-    hasZeros = true
     if count < Self.shortestLine {
       report.warnings.append(sentence)
     } else {
@@ -191,10 +201,9 @@ package struct OperationFiles {
     assembly.reportTruncations(truncations)
     report = assembly.report
     if let warning = ignoredFields.warning { report.warnings.append(warning) }
-    if nemesisCount > 0 {
-      report.warnings.append("ignored \(nemesisCount.counted("line")) of the process \"nemesis\"")
-    }
-    return assembly.history
+    let history: History = assembly.history
+    report.noteOrphans(in: history)
+    return history
   }
 }
 
@@ -202,7 +211,7 @@ extension LogScanner.Finding {
   /// Whether it shows that its line was written to the end.
   fileprivate var isComplete: Bool {
     switch self {
-    case .operation, .loadedOperation: true
+    case .operation, .loadedOperation, .bareOperation: true
     case .event(let bytes, _): bytes.last { $0 > UInt8(ascii: " ") } == UInt8(ascii: "}")
     case .unusable, .part: false
     }

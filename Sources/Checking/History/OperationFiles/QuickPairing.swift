@@ -26,7 +26,7 @@ final class QuickPairing {
   /// By writer and process.
   @exclusivity(unchecked) private var clientNumbers = ByteTable()
   @exclusivity(unchecked) private var clients: [Client] = []
-  /// By function, node and first process: a label of the history.
+  /// By function, node, first process and client: a label of the history.
   @exclusivity(unchecked) private var labelNumbers = ByteTable()
   @exclusivity(unchecked) private var labels: [Int] = []
   @exclusivity(unchecked) private var buffer: [UInt8] = []
@@ -83,17 +83,18 @@ final class QuickPairing {
     }
     let isTransaction =
       table.withTexts(of: row) { $0 == nil && $1?.isTransaction(orEmpty: false) == true }
-      && name(row.function).map(UncheckedOperation.isNameOfTransactions) == true
+      && name(row.function).map(OperationLine.isNameOfTransactions) == true
     clients[index].function = isTransaction ? -1 : row.function
     clients[index].invocation = row
   }
 
   private func label(of client: Client, node: Int32, in history: inout History) -> Int {
-    let number = withUnsafeBytes(of: (client.firstProcess, client.function, node)) {
+    let given: Int32 = client.invocation?.client ?? -1
+    let number = withUnsafeBytes(of: (client.firstProcess, client.function, node, given)) {
       labelNumbers.number(of: $0)
     }
     if number == labels.count {
-      let first = client.firstProcess < 0 ? nil : EntryLabel.name(ofFirstProcess: client.firstProcess)
+      let first = client.firstProcess < 0 ? name(given) : EntryLabel.name(ofFirstProcess: client.firstProcess)
       labels.append(
         history.number(
           of: EntryLabel(function: name(client.function) ?? "txn", node: name(node), client: first)))

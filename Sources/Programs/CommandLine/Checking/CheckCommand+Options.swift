@@ -54,6 +54,7 @@ extension CheckCommand {
     }
     if stored.isOfLines {
       guard !stored.recording.history.isEmpty else { return nil }
+      if let name = stored.workload, name != TestOptions.selfDriven { return name }
       throw ValidationError(
         "--check is required, because \(path) does not say which checker to use" + fitting(stored))
     }

@@ -1,0 +1,184 @@
+import EddyRun
+import EddyWire
+import Expectations
+import Foundation
+import Skipping
+import TestPaths
+import TestThreads
+import Testing
+
+/// The same operations have one verdict in each form. Single quotes stand for double quotes.
+@Suite(.threaded) final class HistoryFormTests {
+  private let directory = TestPath.temporary()
+
+  init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
+
+  deinit { try? FileManager.default.removeItem(at: directory) }
+
+  private static let ways: [String] = [
+    "check bare", "cp bare d/ops.jsonl; check d", "cat bare | check -", "check wrapped", "check shifted",
+    "check indexed", "check array", "check edn",
+  ]
+  private static let rareWays: [String] = [
+    "cp bare d/history.jsonl; check d", "cp indexed d/ops.jsonl; check d", "cp array d/ops.json; check d",
+    "cp edn d/ops.edn; check d", "cp edn d/ops.edn; echo up > d/db.log; check d",
+    #"sed 's/, /,\n /g' array > d/ops.json; echo up > d/db.log; check d"#, "gzip < bare | check -",
+    #"sed 's/$/\r/' bare | iconv -t utf-16 | check -"#,
+    #"(printf '\xef\xbb\xbf\n\n'; cat indexed) | check -"#,
+    "(echo '[INFO] up'; cat bare) | check -", "(echo up; cat indexed) | check -", "check untimed",
+    "check tied",
+    "check shifted-edn", "check array --time-unit ns", "check edn; check d/store/*/2*",
+  ]
+
+  /// - Parameter lines: The fields of each line but its time, in the order of events. The forms that Eddy sorts list one
+  ///   client after the other.
+  private func expect(_ code: Int32, of lines: [String], _ flags: String, ways: [String]) throws {
+    func objects(from start: Int) -> [String] {
+      lines.enumerated().map { "{\($1), 'time': \(start + $0 * 1_000_000)}" }
+    }
+    func byClient(_ lines: [String]) -> [String] { lines.sorted { $0.prefix(13) > $1.prefix(13) } }
+    func edn(_ lines: [String]) -> [String] {
+      lines.map { $0.replacing(/'(\w+)':/) { ":\($0.1)" }.replacing("null", with: "nil") }
+    }
+    let (plain, shifted) = (objects(from: 0), objects(from: 1_790_000_000_000_000_000))
+    let files: [String: [String]] = [
+      "bare": byClient(plain), "shifted": byClient(shifted),
+      "wrapped": byClient(plain).map { "{'eddy_operation': \($0)}" },
+      "indexed": plain.enumerated().map { "{'index': \($0), \($1.dropFirst())" },
+      "array": ["[", plain.joined(separator: ",\n"), "]"], "edn": edn(plain), "shifted-edn": edn(shifted),
+      "untimed": lines.map { "{\($0)}" }, "tied": lines.map { "{\($0), 'time': 5}" },
+    ]
+    for (name, lines) in files {
+      try Data((lines.joined(separator: "\n") + "\n").replacing("'", with: "\"").utf8).write(
+        to: directory.appending(path: name))
+    }
+    let prelude: String =
+      "check() { '\(Files.executable("eddy"))' check \"$@\" --store d/store --check \(flags); }; rm -rf d; mkdir d; "
+    for way in ways {
+      let result = try output(of: "/bin/bash", ["-c", prelude + way], in: directory)
+      expectEqual(result.code, code, "\(way): \(result.text)")
+    }
+  }
+
+  /// The lines of operations such as `0 read 'key': 1 => 'value': 2`. One without `=>` is the fields of a line.
+  private static func lines(_ script: String) -> [String] {
+    script.split(separator: "; ").flatMap { operation -> [String] in
+      guard
+        let (_, process, function, asked, result) = operation.wholeMatch(of: /(\d) (\w+) ?(.*?) ?=> ?(.*)/)?
+          .output
+      else { return [String(operation)] }
+      return [("invoke", asked), ("ok", result)].map {
+        "'process': \(process), 'type': '\($0)', 'f': '\(function)'" + ($1.isEmpty ? "" : ", \($1)")
+      }
+    }
+  }
+
+  private static let writes: String = "0 write 'value': 1 =>; 1 write 'value': 2 =>; "
+
+  /// Checkers, operations, and the right and the wrong text for `?`. `#` is a seeded number.
+  private static let scripts: [(checkers: String, script: String, right: String, wrong: String)] = [
+    ("register", "0 write 'value': 1 =>; 1 write 'value': # =>; 0 read => 'value': ?", "#", "1"),
+    (
+      "lin-kv kv",
+      "0 put 'key': 1, 'value': 'a' =>; 1 put 'key': 1, 'value': '#' =>; 0 get 'key': 1 => 'value': '?'", "#",
+      "a"
+    ),
+    (
+      "mutex lease",
+      "0 acquire 'key': 'a' =>; 1 acquire 'key': '?' =>; 0 release 'key': 'a' =>; 2 acquire 'key': 'a' =>",
+      "b#", "a"
+    ),
+    (
+      "queue-at-least-once queue-at-most-once queue-exactly-once",
+      "0 enqueue 'value': # =>; 1 dequeue => 'value': ?", "#", "1"
+    ),
+    ("g-set", "0 add 'value': # =>; 1 read 'final': true => 'value': [?]", "#", ""),
+    ("broadcast", "0 broadcast 'value': # =>; 1 read 'final': true => 'value': [?]", "#", ""),
+    ("g-counter pn-counter", "0 add 'value': # =>; 1 read 'final': true => 'value': ?", "#", "0"),
+    ("echo", "0 echo 'value': # => 'value': ?", "#", "1"),
+    ("unique-ids", "0 generate => 'value': #; 1 generate => 'value': ?", "1", "#"),
+    (
+      "bank",
+      "0 read => 'value': {'a': #, 'b': 0}; 1 transfer 'value': {'from': 'a', 'to': 'b', 'amount': #} =>; "
+        + "0 read => 'value': {'a': ?, 'b': #}", "0", "#"
+    ),
+    (
+      "txn-list-append",
+      "0 txn 'value': [['append', 1, #]] =>; 1 txn 'value': [['r', 1, null]] => 'value': [['r', 1, [?]]]",
+      "#", "1"
+    ),
+    (
+      "txn-rw-register",
+      "0 txn 'value': [['w', 1, #]] =>; 1 txn 'value': [['r', 1, null]] => 'value': [['r', 1, ?]]", "#",
+      "null"
+    ),
+    (
+      "long-fork",
+      "0 txn 'value': [['w', 1, #]] =>; 1 txn 'value': [['w', 2, #]] =>; "
+        + "2 txn 'value': [['r', 1, null], ['r', 2, null]] => 'value': [['r', 1, #], ['r', 2, null]]; "
+        + "3 txn 'value': [['r', 1, null], ['r', 2, null]] => 'value': [['r', 1, ?], ['r', 2, #]]", "#",
+      "null"
+    ),
+    (
+      "kafka",
+      "0 send 'value': [['send', 'k', #]] => 'value': [['send', 'k', [0, #]]]; "
+        + "1 poll 'value': [['poll']] => 'value': [['poll', {'k': [[0, ?]]}]]", "#", "1"
+    ),
+  ]
+
+  @Test(arguments: ["mutex"]) func `a checker has one verdict`(checker: String) throws {
+    let row = try #require(Self.scripts.first { $0.checkers.split(separator: " ").contains(checker[...]) })
+    var random = SeededGenerator(seed: checker.utf8.reduce(0) { $0 + UInt64($1) })
+    for (text, code) in [(row.right, 0 as Int32), (row.wrong, 1)] {
+      let script: String = row.script.replacing("?", with: text).replacing(
+        "#", with: "\(2 + random.below(1_000))")
+      var lines: [String] = Self.lines(script)
+      // Failed attempts of other clients overlap the operations.
+      let first: String = String(Self.lines(row.script.replacing("#", with: "9999"))[0].drop { $0 != "," })
+      for process in 5...9 {
+        let attempt: String = first.replacing("9999", with: "999\(process)")
+        let end: Int = random.below(lines.count - 1)
+        lines.insert(
+          "'process': \(process)" + attempt.replacing("invoke", with: checker == "echo" ? "info" : "fail"),
+          at: end)
+        lines.insert("'process': \(process)" + attempt, at: random.below(end + 1))
+      }
+      try expect(code, of: lines, checker == "lease" ? "lease --lease-duration 9" : checker, ways: Self.ways)
+    }
+  }
+
+  @Suite(.long) struct Long {
+    private let suite: HistoryFormTests
+
+    init() throws { suite = try HistoryFormTests() }
+
+    @Test(arguments: CheckerRegistry.names.filter { $0 != "none" })
+    func `a checker has one verdict`(checker: String) throws {
+      try suite.`a checker has one verdict`(checker: checker)
+    }
+
+    @Test(arguments: [(2, 0), (1, 1)]) func `encoding and place do not matter`(read: Int, code: Int32) throws
+    {
+      try suite.expect(code, of: lines(writes + "0 read => 'value': \(read)"), "register", ways: rareWays)
+    }
+
+    @Test(arguments: [
+      ("0 read => 'result': 2", 2), ("0 read => 'Value': 2", 0), ("0 read 'client': 'c1' => 'value': 1", 1),
+      ("0 read 'key': 1 => 'key': 2, 'value': 2", 2),
+      ("'process': 0, 'type': 'invoke', 'f': 'read'; 'process': 0, 'type': 'ok', 'value': 1", 1),
+      ("'process': 'nemesis', 'type': 'info', 'f': 'shake'; 0 read => 'value': 1", 1),
+      ("0 read => 'value': 2; 'process': 3, 'type': 'ok', 'f': 'read', 'value': 1", 2),
+    ])
+    func `an unusual line has one meaning`(script: String, code: Int32) throws {
+      try suite.expect(code, of: lines(writes + script), "register", ways: ways)
+    }
+
+    @Test(arguments: [
+      "'process': 3, 'type': 'done', 'f': 'read'", "'process': 3, 'f': 'read'", "'process': 3, 'ty",
+    ])
+    func `a damaged line of a log is not ignored`(line: String) throws {
+      try suite.expect(
+        2, of: lines(writes + "0 read => 'value': 2; " + line), "register", ways: Array(ways.prefix(5)))
+    }
+  }
+}
