@@ -50,13 +50,6 @@ package final class ObjectFields {
     return UnsafeRawBufferPointer(start: text.start + range.lowerBound, count: range.count)
   }
 
-  /// The value's bytes as they are written, the first of them lowest; nil if there are more than eight.
-  package func word(_ index: Int) -> UInt64? {
-    let range = fields[index].value
-    return range.count > 8
-      ? nil : UnsafeRawPointer(text.start + range.lowerBound).leadingWord(of: range.count)
-  }
-
   /// The value as an integer of 64 bits; nil if it is none.
   package func integer(_ index: Int) -> Int? {
     var scanner = scanner(at: fields[index].value.lowerBound)
