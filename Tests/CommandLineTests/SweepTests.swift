@@ -246,7 +246,7 @@ import Testing
       (sweep.standardOutput, sweep.standardError) = (FileHandle.nullDevice, FileHandle.nullDevice)
       try sweep.run()
       var victim: Int32?
-      while victim == nil, sweep.isRunning { victim = try suite.batches(of: sweep.processIdentifier).first }
+      while victim == nil, sweep.isRunning { victim = batches(of: sweep.processIdentifier).first }
       kill(try #require(victim), SIGKILL)
       sweep.waitUntilExit()
       expectEqual(sweep.terminationStatus, 1)
