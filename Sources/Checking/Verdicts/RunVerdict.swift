@@ -96,7 +96,7 @@ package struct RunVerdict {
     rest.evidence.items.removeAll { $0.need != .everyRun }
     rest.mapParts { $0 = CheckResult(.valid, details: $0.details) }
     return missing.map {
-      "a known failure ended the run before its checks were complete (\($0)). Try other seeds with --seeds."
+      "a known failure ended the run before its checks were complete (\($0)). Fix it, or try other seeds."
     }
   }
 

@@ -285,8 +285,8 @@ extension TracedNodes {
   /// Makes the description of a deadlock include stacks, which take a second. To be called before the first node starts.
   package func takeStacks() { setup.takesStacks = true }
 
-  package func deadlock(_ query: DeadlockQuery) -> [String] {
-    hasFailed ? [] : group?.carryOut(GroupStep(time: now, query: query)).deadlock ?? []
+  package func deadlock(_ query: DeadlockQuery) -> ThreadDeadlock? {
+    hasFailed ? nil : group?.carryOut(GroupStep(time: now, query: query)).deadlock
   }
 
   package func testDidStart(origin: Instant) { execs.origin = origin }

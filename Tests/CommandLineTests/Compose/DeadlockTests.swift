@@ -7,6 +7,12 @@ import Testing
 
 @Suite(.threaded, .needsNamespaces) struct DeadlockTests {
   private static let twoThreads = "l = Lock(); l.acquire(); t = Thread(target=l.acquire); t.start(); "
+  private static let mutex = """
+    import ctypes, time
+    lock, a, b = ctypes.CDLL(None).pthread_mutex_lock, ctypes.c_buffer(40), ctypes.c_buffer(40)
+    def both(first, second): lock(first); time.sleep(1); lock(second)
+
+    """
 
   private func simulate(_ python: String, _ flags: String) throws -> (code: Int32, text: String) {
     let project = try ProjectFolder(
@@ -19,7 +25,8 @@ import Testing
 
   @Test(arguments: [
     (twoThreads + "t.join()", ""), (twoThreads + "t.join()", "--fault 'kill a 1..2'"),
-    ("Event().wait()", "--until a"),
+    ("Event().wait()", "--until a"), (mutex + "signal.signal(signal.SIGTERM, print); lock(a); lock(a)", ""),
+    (mutex + "Thread(target=both, args=(a, b)).start(); Timer(99, print).start(); both(b, a)", ""),
     ("r, w = os.pipe(); os.wait() if os.fork() else os.write(w, bytes(200000))", "--until a"),
     ("for f in [open('/tmp/l', 'w') for _ in 'ab']: fcntl.flock(f, fcntl.LOCK_EX)", "--until a"),
   ]) func threadsThatWaitForEachOtherFail(python: String, flags: String) throws {

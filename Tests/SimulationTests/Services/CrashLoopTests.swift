@@ -33,6 +33,25 @@ import Testing
     try expectContains(project.run().failure?.description ?? "", "Error: no route")
   }
 
+  @Test func whatFollowsFromTheFailureDoesNotCount() throws {
+    var project = FakeProject(
+      services: ["db", "api", "other"],
+      [
+        "db": [.exits(1, after: 1)], "api": [.exits(1, after: 2)],
+        "other": Array(repeating: .exits(3), count: 7) + [.endless],
+      ])
+    project.test.composition.services[2].restart = .always
+    try expectEqual(project.run().signatures.map(\.name), ["service db"])
+  }
+
+  @Test func aServiceIsNotBlamedForAFailedServer() throws {
+    var project = FakeProject(services: ["api", "db"], ["api": [.exits(3)], "db": [.exits(1, after: 2)]])
+    project.test.composition.services[0].restart = .always
+    let hosts = FakeHosts(project.test.composition.services, project.programs)
+    hosts.connectedNodes = [1]
+    try expectEqual(project.plan().run(project.test, on: hosts).signatures.map(\.name), ["service db"])
+  }
+
   @Test func aServiceIsNotBlamedForItsFailedDependency() throws {
     var project = FakeProject(services: ["api", "db"], ["api": [.exits(3)], "db": [.exits(1, after: 2)]])
     project.test.composition.services[0].restart = .always

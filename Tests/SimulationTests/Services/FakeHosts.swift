@@ -217,8 +217,9 @@ final class FakeHosts: ServiceHosts {
     }
   }
 
-  func deadlock(_ query: DeadlockQuery) -> [String] {
-    deadlocked.contains { $0 == (query.node, query.purpose) } ? ["thread 1: blocked in futex"] : []
+  func deadlock(_ query: DeadlockQuery) -> ThreadDeadlock? {
+    deadlocked.contains { $0 == (query.node, query.purpose) }
+      ? ThreadDeadlock(threads: ["thread 1: blocked in futex"], hasCycle: false) : nil
   }
 
   func resetConnection(of write: SocketTransmission) { resets.append(write) }

@@ -23,6 +23,18 @@ import Testing
     expectEqual(outcome.signatures.map(\.message), ["was in a deadlock"])
   }
 
+  @Test func anIdlePoolBesideAJobGetsAWarning() throws {
+    let outcome = try FakeProject(services: ["job", "pool"], ["job": [.exits()], "pool": [deadlock]]).run()
+    expectEqual(outcome.results.validity, .valid)
+    #expect(outcome.results.warnings.contains { $0.key.code == .possibleDeadlock })
+  }
+
+  @Test func aDeadlockCountsOnce() throws {
+    var project = FakeProject(["client": [deadlock]])
+    project.test.until = 0
+    try expectEqual(project.run(["fault": "pause client 3..4"]).results.anomalies.map(\.count), [1])
+  }
+
   @Test func anEntryForATimeoutCoversADeadlock() throws {
     var project = FakeProject(["client": [deadlock]])
     project.test.until = 0

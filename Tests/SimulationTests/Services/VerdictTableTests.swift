@@ -37,11 +37,13 @@ import Testing
   }
 
   /// The columns `run`, `sweep`, `shards`, `junit` and `replay` for a project per seed.
-  private func cells(_ projects: [FakeProject], known: [String]) throws -> [String] {
+  private func cells(_ projects: [FakeProject], known: [String], flags: [String: String] = [:]) throws
+    -> [String]
+  {
     let outcomes = try projects.enumerated().map { index, original in
       var project = original
       project.test.composition.knownFailures = known
-      return try project.run(["seed": "\(index + 1)", "time-limit": "3"])
+      return try project.run(["seed": "\(index + 1)", "time-limit": "3"].merging(flags) { $1 })
     }
     let messages = outcomes.flatMap {
       let evidence = SeedEvidence(seed: $0.plan.options.seed, evidence: $0.results.evidence, notes: [])
@@ -101,6 +103,19 @@ import Testing
     }
     let found = try cells(projects, known: ["command singleton_driver_a in client: test_old"])
     expectEqual(found.joined(separator: " "), expected)
+  }
+
+  @Test func aKnownFailureDoesNotPassAJobThatWasAtWork() throws {
+    let project = FakeProject(
+      services: ["job", "db"], ["job": [.exits(1, after: 2)], "db": [.exits(1, after: 1)]])
+    try expectEqual(cells([project, project], known: ["service db"]), ["2", "2", "2", "error", "1"])
+  }
+
+  @Test(arguments: [(0.5, "2"), (2.5, "0")]) func aFaultMayDelayALongJob(seconds: Double, sweep: String)
+    throws
+  {
+    let projects = [seconds, 4].map { FakeProject(services: ["job", "db"], ["job": [.exits(after: $0)]]) }
+    try expectEqual(cells(projects, known: [], flags: ["fault": "pause db 0.1..0.2"])[1], sweep)
   }
 
   @Test func aKnownFailureOfTheFirstCommandTestsNothing() throws {

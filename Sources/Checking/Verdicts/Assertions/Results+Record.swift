@@ -106,8 +106,8 @@ extension CheckTally {
   package static func all(of results: Results?, failure: (reason: String, node: String?)?) -> [CheckTally] {
     if let (reason, node) = failure {
       // The other services have shown nothing.
-      var rows = (results?.checks ?? []).filter { $0.kind != .service || $0.id == node }
-      if let index = rows.firstIndex(where: { $0.kind == .service }) {
+      var rows = (results?.checks ?? []).filter { $0.kind != .service || $0.id == node || $0.failures > 0 }
+      if let index = rows.firstIndex(where: { $0.kind == .service && $0.id == node }) {
         rows[index].count += 1
         rows[index].failures += 1
         rows[index].failure = reason

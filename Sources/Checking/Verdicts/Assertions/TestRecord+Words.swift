@@ -145,7 +145,7 @@ extension CommandRun {
   /// The lines that follow a sentence on a deadlock; otherwise empty.
   package var deadlockEvidence: String {
     guard !deadlock.isEmpty else { return "" }
-    return "\nAll of its threads wait for each other, without a timeout:".quoting(deadlock)
+    return "\nIts threads wait for each other, without a timeout:".quoting(deadlock)
       + "\nFor whole stacks with their variables, run: eddy debug --stacks"
   }
 }

@@ -9,6 +9,8 @@ extension Evidence {
     /// They stay up after their restart policy has restarted them.
     case restarts
     case exitCode(service: String)
+    /// A service that may be the test has not hung.
+    case exit(service: String, underFaults: Bool)
     /// No known failure has ended the run early.
     case finalChecks
     /// A test runner, by the name of its failures, has run all tests and reported all failures.
@@ -16,7 +18,13 @@ extension Evidence {
     /// The services that are the test have not only failed.
     case passOfTest
 
-    var kind: Kind { if case .anyDriver = self { .command } else { .checker } }
+    var kind: Kind {
+      switch self {
+      case .anyDriver: .command
+      case .exit: .service
+      default: .checker
+      }
+    }
 
     package var text: String {
       switch self {
@@ -25,6 +33,7 @@ extension Evidence {
       case .healthAfterFaults: "health after faults"
       case .restarts: "uptime after restarts"
       case .exitCode(let service): "exit code of \(service)"
+      case .exit(let service, let underFaults): "exit of \(service)" + (underFaults ? " under faults" : "")
       case .finalChecks: "final checks"
       case .wholeSuite(let name): "all tests of \(name)"
       case .passOfTest: "a pass of the test"

@@ -230,7 +230,10 @@ extension RunConclusion {
       failure, unfinishedLine: outcome.unfinishedLine,
       log: outcome.log.filter { $0.node == node }.map(\.text),
       logPath: "\(directory.nodeLogs)/\(failure.node).log")
-    return "\(report)\(disk)\(advice(after: failure))"
+    let loops: [String] = run.testRecord.endedServices.filter(\.isCrashLoop).map {
+      $0.explanation(as: "Service \(run.options.nodes[$0.node])")
+    }
+    return (["\(report)\(disk)\(advice(after: failure))"] + loops).joined(separator: "\n")
   }
 
   /// A line for a program that seems to be its own client, and has failed as the node of a workload; else empty.

@@ -1,3 +1,4 @@
+import CEddyVirtualProcess
 import EddyEventLoop
 import EddyProcess
 import EddyRun
@@ -5,7 +6,7 @@ import EddyServices
 import EddySimulation
 import EddyVirtualKernel
 
-/// Finds out whether all threads of a program and of its children wait for each other. It does not change the run.
+/// Finds out whether the threads of a program and of its children wait for each other. It does not change the run.
 struct DeadlockSearch {
   private let node: TracedNode
   private let query: DeadlockQuery
@@ -17,29 +18,43 @@ struct DeadlockSearch {
     processes = node.table.processes.filter { node.table.sessions[$0.id]?.purpose == query.purpose }
   }
 
-  /// A line for each thread, and the stacks if the run takes them. Empty if there is no deadlock.
-  var lines: [String] {
-    guard isDeadlocked else { return [] }
+  var result: ThreadDeadlock? {
+    let cycle: Int =
+      processes.map { node.kernel.longestWaitCycle(in: $0) { eddy_inner_id($0.id) } }.max() ?? 0
+    let waits: Waits? = closedWaits
+    // A thread that locks a mutex twice may expect that another thread unlocks it.
+    let hasCycle: Bool = cycle > (waits == nil ? 1 : 0)
+    guard hasCycle || waits.map(isUnintended) == true else { return nil }
     let inspector = Inspector(node: node, inspection: Inspection(node: node.number))
-    return inspector.describe(processes, withStacks: node.setup.takesStacks)
+    return ThreadDeadlock(
+      threads: inspector.describe(processes, withStacks: node.setup.takesStacks), hasCycle: hasCycle)
   }
 
-  private var isDeadlocked: Bool {
+  /// The threads that wait for more than a child or its output, and whether one of them waits in shared memory.
+  private typealias Waits = (lockedCount: Int, hasSharedMemory: Bool)
+
+  /// Nil unless all threads wait without a timeout for something that only the program can do.
+  private var closedWaits: Waits? {
     var lockedCount: Int = 0
     var hasSharedMemory: Bool = false
     for thread in processes.flatMap(\.threads) {
       switch EndlessWait(of: thread) {
-      case nil: return false
+      case nil: return nil
       case .child?: continue
       case .read(let fd)?:
-        guard holds(.writeEnd, of: fd, thread) else { return false }
+        guard holds(.writeEnd, of: fd, thread) else { return nil }
         continue
-      case .write(let fd)?: guard holds(.readEnd, of: fd, thread) else { return false }
-      case .fileLock(let fd)?: guard holds(.lock, of: fd, thread) else { return false }
+      case .write(let fd)?: guard holds(.readEnd, of: fd, thread) else { return nil }
+      case .fileLock(let fd)?: guard holds(.lock, of: fd, thread) else { return nil }
       case .futex(let isShared)?: if isShared { hasSharedMemory = true }
       }
       lockedCount += 1
     }
+    return (lockedCount, hasSharedMemory)
+  }
+
+  private func isUnintended(_ waits: Waits) -> Bool {
+    let (lockedCount, hasSharedMemory) = waits
     if query.isOverdue { return hasSharedMemory ? lockedCount > 1 : !processes.isEmpty }
     // Another program may still wake a thread in shared memory.
     if hasSharedMemory, processes.count < node.table.processes.count || !node.kernel.peers().isEmpty {

@@ -70,9 +70,12 @@ extension Inspector {
     if !isTaken, let gdb = Self.tool("gdb") { _ = printStacks(of: process, with: gdb, brieflyTo: output) }
     let text: String = String(decoding: (try? FileSystem.bytes(of: output)) ?? [], as: UTF8.self)
     _ = consume file
-    return text.split(separator: "\n").drop { !$0.hasPrefix("Thread ") }.map {
-      String($0).visible(limit: 200)
-    }
+    let advice: [String] =
+      process.isPython && !isTaken && !text.isEmpty ? ["(To see Python's frames, install py-spy.)"] : []
+    return advice
+      + text.split(separator: "\n").drop { !$0.hasPrefix("Thread ") }.map {
+        String($0).replacing("/proc/\(process.id)/root", with: "").visible(limit: 200)
+      }
   }
 
   private static func tool(_ name: String) -> String? {

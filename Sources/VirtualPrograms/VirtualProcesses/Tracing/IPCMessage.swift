@@ -81,7 +81,8 @@ extension IPCMessage {
       message.put(state.busyCall)
       message.put(state.hasAcceptedConnection)
     }
-    put(list: group.deadlock) { $0.put(bytes: Array($1.utf8)) }
+    put(group.deadlock?.hasCycle)
+    if let threads = group.deadlock?.threads { put(list: threads) { $0.put(bytes: Array($1.utf8)) } }
   }
 
   mutating func takeReport() -> GroupReport {
@@ -92,7 +93,7 @@ extension IPCMessage {
           node: $0.take(), nextDeadline: $0.take(Instant?.self), unreadCount: $0.take(),
           unfinishedLine: $0.takeBytes(), disk: $0.take(), busyCall: $0.take(SyscallNumber?.self),
           hasAcceptedConnection: $0.take(Bool.self))
-      }, deadlock: takeList { $0.takeText() })
+      }, deadlock: take(Bool?.self).map { ThreadDeadlock(threads: takeList { $0.takeText() }, hasCycle: $0) })
   }
 
   private mutating func put<Plain>(_ value: Plain, _ bytes: [UInt8]) {

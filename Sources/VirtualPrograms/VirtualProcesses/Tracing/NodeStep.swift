@@ -79,7 +79,7 @@ struct GroupReport {
   var reports: [NodeReport] = []
   var states: [NodeState] = []
   /// The answer to a query.
-  var deadlock: [String] = []
+  var deadlock: ThreadDeadlock?
 }
 
 /// An event of one node.

@@ -78,7 +78,7 @@ final class Tracer {
 
   func carryOut(_ step: GroupStep) -> GroupReport {
     if let query = step.query {
-      return GroupReport(deadlock: DeadlockSearch(in: nodes[query.node], query).lines)
+      return GroupReport(deadlock: DeadlockSearch(in: nodes[query.node], query).result)
     }
     eddy_give_up_counter()
     for change in step.endpoints { nodes[change.node].containers?.apply(change) }

@@ -87,6 +87,7 @@ final class ServiceDriver: LoadDriver {
   }
 
   func take(_ line: EventLine, _ run: TestRun) {
+    guard project.period != .afterFailure else { return }
     run.recordOperations(of: line)
     if awaitedFailures != nil, let last = run.testRecord.observations.last, last.time == run.now,
       let assertion = project.test.locatedAssertion(of: last), assertion.fails

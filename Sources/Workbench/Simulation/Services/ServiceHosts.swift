@@ -31,8 +31,8 @@ package protocol ServiceHosts: VirtualNodes {
   func hasAcceptedConnection(_ node: Int) -> Bool
   /// When a node next runs by itself; nil if it waits for other nodes.
   func nextDeadline(of node: Int) -> Instant?
-  /// Describes the threads of a program if all of them wait for each other without a timeout; otherwise empty.
-  func deadlock(_ query: DeadlockQuery) -> [String]
+  /// Nil unless the threads of a program wait for each other without a timeout.
+  func deadlock(_ query: DeadlockQuery) -> ThreadDeadlock?
   /// The setup is over. `origin` is time 0 of the test.
   func testDidStart(origin: Instant)
   /// Tells where trapped calls go. To be called before the first node starts.
@@ -49,6 +49,15 @@ package struct DeadlockQuery {
   package let purpose: SideProgram.Purpose?
   /// Whether the program should have ended long ago, so that it cannot be idle on purpose.
   package let isOverdue: Bool
+}
+
+package struct ThreadDeadlock {
+  /// Lines that describe the threads.
+  package let threads: [String]
+  /// Whether the owners of mutexes prove it. Otherwise all threads wait, as those of an idle pool do too.
+  package let hasCycle: Bool
+
+  package init(threads: [String], hasCycle: Bool) { (self.threads, self.hasCycle) = (threads, hasCycle) }
 }
 
 /// How time passes for all programs, clocks and timers of a node.

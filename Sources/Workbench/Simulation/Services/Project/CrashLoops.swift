@@ -52,18 +52,26 @@ final class CrashLoops: ProjectPart {
   ///
   /// - Parameter unstarted: The service whose start has failed.
   func watchSuspects(besides unstarted: Int?) -> Bool {
-    // A test that has failed does not bring back what it has stopped, and any service may need that.
-    guard states.allSatisfy({ !$0.isHeldByTest || $0.startCount == 0 }) else { return false }
     let exits: [CommandRun] = run.testRecord.endedServices
     let failed: [Int?] = exits.filter { $0.failure != nil }.map(\.node) + [unstarted]
+    let gone: [Int] = services.indices.filter {
+      failed.contains($0) || (states[$0].startCount == 0 ? states[$0].isLive : states[$0].isHeldByTest)
+    }
+    /// Whether a service may exit only because another is gone.
+    func mayNeed(_ node: Int, _ other: Int) -> Bool {
+      if test.composition.withDependencies([node]).contains(other) { return true }
+      if test.clients.contains(other) || test.composition.withDependencies([other]).contains(node) {
+        return false
+      }
+      return other == unstarted || !failed.contains(other) || project.isServer(other)
+    }
     let found: [Int] = unstableServices.filter { (node: Int) -> Bool in
       let state: ServiceLifecycle = states[node]
       guard state.restarts.count > 1, let last = exits.last(where: { $0.node == node }),
-        !test.composition.withDependencies([node]).contains(where: { failed.contains($0) })
+        !gone.contains(where: { mayNeed(node, $0) })
       else { return false }
       // One that has far outlived its last attempt has got past the cause.
-      let expected: Duration = (last.end - last.start) * 2 + .seconds(1)
-      return state.isUp ? now - state.lastStart <= expected : last.start == state.lastStart
+      return state.isUp ? now - state.lastStart <= (last.end - last.start) * 2 : last.start == state.lastStart
     }
     (lastChance, suspects) = (nil, found)
     return !found.isEmpty

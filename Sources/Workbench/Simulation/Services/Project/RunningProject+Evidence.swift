@@ -90,9 +90,12 @@ extension RunningProject {
     let awaited: Int? = services.indices.first { (node: Int) -> Bool in
       guard !states[node].hasExited, !failed.contains(node) else { return false }
       guard test.consistsOfServices else { return node == test.until }
-      // Any service that needs a failed one may be the test.
-      return states[node].isLive && period != .finalChecks
-        && test.composition.withDependencies([node]).contains(where: failed.contains)
+      guard states[node].isLive, period != .finalChecks else { return false }
+      // The test may be any service that needs a failed one, or that is still at work.
+      let isAtWork: Bool = hosts.nextDeadline(of: node).map { $0 <= now + patience } ?? false
+      return test.composition.withDependencies([node]).contains(where: failed.contains)
+        || !isServer(node) && states[node].service.restart != .always
+          && (isAtWork || failed.contains(where: isServer))
     }
     return commands.missingCommand ?? awaited.map { Evidence.Name.exitCode(service: services[$0].name).text }
   }

@@ -25,6 +25,8 @@ extension RunningProject {
     guard states[node].hasExited else {
       return run.testRecord.endedServices.append(record(of: node, .restarted(code: code)))
     }
+    // It may have exited only because of that failure.
+    if period == .afterFailure { return }
     rollout.noteExit(of: node)
     if excuseOptional(node, ending, isJob: isJob) { return }
     if code == 0 {

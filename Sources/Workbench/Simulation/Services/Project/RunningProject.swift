@@ -34,6 +34,8 @@ final class RunningProject {
   private(set) var states: [ServiceLifecycle]
   private(set) var period: Period = .startup
   private(set) var ending: RunVerdict.Ending = .complete
+  /// What programs assert after the end of the test does not count.
+  private var observationsAtFailure: [Observation]?
   /// The service whose start aborts the run.
   private var failedStart: (node: Int, reason: String)?
   private(set) var endOfFaults: Instant?
@@ -56,7 +58,7 @@ final class RunningProject {
   private(set) lazy var health: ProjectHealth = ProjectHealth(self)
   private(set) lazy var crashLoops: CrashLoops = CrashLoops(self)
   private(set) lazy var excuses: FaultExcuses = FaultExcuses(self)
-  var hangs: ServiceHangs { ServiceHangs(project: self) }
+  private(set) lazy var hangs: ServiceHangs = ServiceHangs(self)
 
   init(_ test: ServiceTest, _ options: TestOptions, _ hosts: any ServiceHosts) {
     self.test = test
@@ -93,6 +95,9 @@ final class RunningProject {
   var haveServicesEndedTest: Bool {
     !test.hasCommands && (states.allSatisfy(\.hasExited) || run.phase == .setup && hasUntilEnded)
   }
+
+  /// Whether the project or the run shows that a service is there for others.
+  func isServer(_ node: Int) -> Bool { states[node].hasHealthCheck || hosts.hasAcceptedConnection(node) }
 
   /// Whether a service has started after the setup.
   func hasRestarted(_ node: Int) -> Bool { startsInSetup.map { states[node].startCount > $0[node] } ?? false }
@@ -186,14 +191,11 @@ final class RunningProject {
 
   /// Ends the run. Operations without a completion may or may not have happened.
   func finish() {
+    if let observationsAtFailure { run.testRecord.observations = observationsAtFailure }
     if let (node, reason) = failedStart {
-      let loops: [String] = run.testRecord.endedServices.filter(\.isCrashLoop).map {
-        $0.explanation(as: "Service \(services[$0.node].name)")
-      }
-      let text: String = ([reason] + loops).joined(separator: "\n")
-      return run.fail(RunFailure(.notStarted(reason: text), node: services[node].name))
+      return run.fail(RunFailure(.notStarted(reason: reason), node: services[node].name))
     }
-    for node in states.indices { hangs.findDeadlocks(in: node) }
+    hangs.conclude()
     commands.noteEndOfRun()
     run.abandonOperations { _ in true }
     run.finish()
@@ -204,6 +206,8 @@ final class RunningProject {
     guard period != .afterFailure else { return }
     ending = .cutShort(missing: missingCheck)
     guard !test.isOnlySetup, crashLoops.watchSuspects(besides: failedStart?.node) else { return finish() }
+    hangs.conclude()
+    observationsAtFailure = run.testRecord.observations
     enter(.afterFailure)
     hasChanged = true
     commands.kill(commands.running)

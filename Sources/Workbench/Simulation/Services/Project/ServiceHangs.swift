@@ -6,55 +6,98 @@ import EddyServices
 import EddyTiming
 
 /// Tells a service that hangs from one that serves.
-struct ServiceHangs: ProjectPart {
-  let project: RunningProject
+final class ServiceHangs: ProjectPart {
+  unowned let project: RunningProject
+  /// The first deadlock of each service. Only the end of the run shows whether the service is the test.
+  private var found: [(record: CommandRun, hasCycle: Bool)] = []
+  private var isConcluded: Bool = false
+
+  init(_ project: RunningProject) { self.project = project }
 
   /// The record of a service that should have exited by now.
   func recordOfOverdue(_ node: Int) -> CommandRun {
     var record: CommandRun = project.record(of: node, .overdue)
-    record.deadlock = hosts.deadlock(DeadlockQuery(node: node, purpose: nil, isOverdue: true))
+    record.deadlock = hosts.deadlock(DeadlockQuery(node: node, purpose: nil, isOverdue: true))?.threads ?? []
     return record
   }
 
-  /// Records the deadlocks in a service, before a kill or the end of the run hides them.
+  /// Looks for deadlocks in a service, before a kill or the end of the run hides them.
   func findDeadlocks(in node: Int) {
-    guard states[node].isUp, !test.isOnlySetup else { return }
+    guard states[node].isUp, !test.isOnlySetup, !isConcluded else { return }
     for entry in project.commands.running where entry.command.service == node {
       project.commands.failIfDeadlocked(entry, isOverdue: false)
     }
-    guard !run.testRecord.endedServices.contains(where: { $0.node == node && $0.ending == .overdue }),
-      case let threads = hosts.deadlock(DeadlockQuery(node: node, purpose: nil, isOverdue: false)),
-      !threads.isEmpty
+    let known: [CommandRun] =
+      found.map(\.record) + run.testRecord.endedServices.filter { $0.ending == .overdue }
+    guard !known.contains(where: { $0.node == node }),
+      let deadlock = hosts.deadlock(DeadlockQuery(node: node, purpose: nil, isOverdue: false))
     else { return }
-    guard node == test.until || test.possibleTests.contains(node) && !states[node].hasHealthCheck else {
-      let name: String = services[node].name
-      let time: String = (Instant.zero + (now - run.origin)).seconds
-      let text: String =
-        "\(name) may be in a deadlock: at \(time), all of its threads were waiting for each other."
-      return run.warnOnce(.warning(.possibleDeadlock, text, about: name))
-    }
     var record: CommandRun = project.record(of: node, .overdue)
-    record.deadlock = threads
-    run.testRecord.endedServices.append(record)
+    record.deadlock = deadlock.threads
+    found.append((record, deadlock.hasCycle))
   }
+
+  /// Turns each deadlock into a failure or a warning, at the end of the test.
+  func conclude() {
+    guard !isConcluded else { return }
+    for node in states.indices { findDeadlocks(in: node) }
+    isConcluded = true
+    for (record, hasCycle) in found {
+      let (node, name) = (record.node, services[record.node].name)
+      if test.possibleTests.contains(node), hasCycle || isTest(node) {
+        run.testRecord.endedServices.removeAll { $0.node == node && $0.ending == .overdue }
+        run.testRecord.endedServices.insert(
+          record, at: run.testRecord.endedServices.count { $0.end <= record.end })
+      } else {
+        let time: String = (Instant.zero + (record.end - run.origin)).seconds
+        let text: String =
+          "\(name) may be in a deadlock: at \(time), its threads were waiting for each other."
+        run.warn(.warning(.possibleDeadlock, text, about: name))
+      }
+    }
+  }
+
+  /// In a project that does not say so, the test is no server, and no other job has taken its place.
+  private func isTest(_ node: Int) -> Bool {
+    if node == test.until || test.usesMessages || finishedTwin(of: node) != nil { return true }
+    return !project.isServer(node) && states[node].service.restart != .always
+      && !test.possibleTests.contains { $0 != node && states[$0].hasExited }
+  }
+
+  // MARK: Other hangs
 
   /// Without test commands and `--until`, only its exit in another seed or replica shows that a program is meant to exit.
   func addEvidence() {
-    guard test.consistsOfServices, !run.testRecord.endedServices.contains(where: { $0.failure != nil }),
-      run.failure == nil
+    guard test.consistsOfServices, run.failure == nil,
+      run.testRecord.endedServices.allSatisfy({ $0.failure == nil })
     else { return }
-    for node in test.possibleTests where states[node].hasExited || mayHang(node) {
+    let hasFaults: Bool = run.effectiveFaultCount > 0
+    for node in test.possibleTests {
       let name: String = services[node].name
-      guard !states[node].hasExited, !serves(node), let twin = finishedTwin(of: node) else {
+      func add(underFaults: Bool, count: Int) {
         run.evidence.add(
-          Evidence.Item(.service, "exit of \(name)", count: states[node].hasExited ? 1 : 0, need: .allOrNone))
+          Evidence.Item(.exit(service: name, underFaults: underFaults), count: count, need: .allOrNone))
+      }
+      if states[node].hasExited { add(underFaults: false, count: 1) }
+      if hasExitedEarly(node) { add(underFaults: true, count: 1) }
+      guard mayHang(node) else { continue }
+      guard !serves(node), let twin = finishedTwin(of: node), !hasFaults || hasExitedEarly(twin) else {
+        add(underFaults: hasFaults, count: 0)
         continue
       }
       let gap: String =
         "\(name) was still running at the time limit, although the same program had exited in \(services[twin].name). "
         + "It may be hanging. If it only needs more time, raise --time-limit."
-      run.addGap(.service, "exit of \(name)", need: .everyRun, gap)
+        + (test.usesMessages ? "" : " If it is a server, give it a healthcheck.")
+      run.evidence.add(Evidence.Item(.exit(service: name, underFaults: false), need: .everyRun, gap: gap))
     }
+  }
+
+  /// Whether so much time was left that faults should not delay the exit beyond the time limit.
+  private func hasExitedEarly(_ node: Int) -> Bool {
+    guard states[node].hasExited, let exit = run.testRecord.endedServices.last(where: { $0.node == node })
+    else { return false }
+    return exit.end - run.origin <= options.timeLimit / 4
   }
 
   /// A restart costs a program its progress, and the time limit is meant to cut off a client that has a checker.
@@ -65,7 +108,7 @@ struct ServiceHangs: ProjectPart {
 
   /// The same program may be a client on one node, and a server on another.
   private func serves(_ node: Int) -> Bool {
-    hosts.hasAcceptedConnection(node) || test.usesMessages && run.network.journal.messageCount > 0
+    project.isServer(node) || test.usesMessages && run.network.journal.messageCount > 0
   }
 
   private func finishedTwin(of node: Int) -> Int? {

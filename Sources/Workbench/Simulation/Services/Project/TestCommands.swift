@@ -115,9 +115,8 @@ final class TestCommands: ProjectPart {
   func failIfDeadlocked(_ entry: Running, isOverdue: Bool) -> Bool {
     let (index, command) = entry
     guard run.testRecord.commands[index].deadlock.isEmpty else { return true }
-    let threads: [String] = hosts.deadlock(
-      DeadlockQuery(node: command.service, purpose: .command(index), isOverdue: isOverdue))
-    guard !threads.isEmpty else { return false }
+    let query = DeadlockQuery(node: command.service, purpose: .command(index), isOverdue: isOverdue)
+    guard let threads = hosts.deadlock(query)?.threads else { return false }
     run.testRecord.commands[index].ending = .overdue
     run.testRecord.commands[index].deadlock = threads
     return true
