@@ -55,6 +55,7 @@ extension SimulationSession {
       console.report(pageLine)
     }
     try exitIfStopped(sweep)
+    var isConfirmed: Bool = false
     if let replayed {
       defer {
         conclusion = conclude()
@@ -63,12 +64,13 @@ extension SimulationSession {
         if command.reports.areRegularFiles { command.reports.write([conclusion.table], console) }
         console.report("")
       }
-      try storeFailures(of: sweep, first: replayed, conclusion.table, linkingFrom: &page)
+      isConfirmed = try storeFailures(of: sweep, first: replayed, conclusion.table, linkingFrom: &page)
     } else if let note = noteOnFailingRun {
       console.report(note)
     }
     throw ExitCode(
-      ofSweep: conclusion.verdict, isComplete: sweep.isComplete, isAborted: sweep.beginsWithAbort)
+      ofSweep: conclusion.verdict, isComplete: sweep.isComplete,
+      isAborted: isConfirmed && sweep.beginsWithAbort)
   }
 
   /// Reads the services that a seed may start with `eddy-ctl`, before the project's files can change.
@@ -128,9 +130,11 @@ extension SimulationSession {
   }
 
   /// Replays the first failing seed, and stores a run for each other failure in the table. Adds their causes.
+  ///
+  /// - Returns: Whether the replay has confirmed the finding.
   private func storeFailures(
     of sweep: SeedSweep, first: UInt64, _ table: CheckTable, linkingFrom page: inout SweepPage
-  ) throws {
+  ) throws -> Bool {
     func store(_ seed: UInt64, by body: (SimulationSession, SimulationPlan) throws -> Void) throws {
       let mailbox = try ForkMailbox()
       var session = self
@@ -153,11 +157,13 @@ extension SimulationSession {
       let grace: Int = max(budget.nanoseconds / 10, 10_000_000_000)
       interruption.deadline = deadline + Duration.nanoseconds(grace - sweep.pace.longest.nanoseconds)
       if isSearchInterrupted {
-        return console.print(.warning(.runNotStored, "--budget leaves no time to replay seed \(first)."))
+        console.print(.warning(.runNotStored, "--budget leaves no time to replay seed \(first)."))
+        return false
       }
     }
     console.report("\nReplaying seed \(first):\n")
-    try store(first) { try $0.repeatRun($1) }
+    var isConfirmed: Bool = false
+    try store(first) { isConfirmed = try $0.repeatRun($1) }
     for (index, other) in seedsToStore(for: table, besides: first).enumerated() where !isSearchInterrupted {
       let explains: Bool = index < Self.explainedRunLimit && hasReruns
       let action = explains ? "Explaining" : "Storing"
@@ -166,6 +172,7 @@ extension SimulationSession {
         console.print(.warning(.runNotStored, "seed \(other) was not stored: \(error)"))
       }
     }
+    return isConfirmed
   }
 
   private static func sendCauses(of results: Results, in seed: UInt64, to mailbox: ForkMailbox) {
@@ -202,8 +209,8 @@ extension SimulationSession {
     return Array(seeds.prefix(Self.storedRunLimit))
   }
 
-  /// Repeats the run of a seed that was not valid, and keeps its files. Throws if a signal interrupts it.
-  private func repeatRun(_ plan: SimulationPlan) throws {
+  /// Repeats the run of a seed that was not valid, and keeps its files. Returns false if it passes now.
+  private func repeatRun(_ plan: SimulationPlan) throws -> Bool {
     do {
       try runOnce(plan)
     } catch let code as ExitCode where code == .success {
@@ -215,7 +222,9 @@ extension SimulationSession {
             The run depends on more than its seed, for example on files that concurrent runs share.
             Try --jobs 1, or find the source of nondeterminism with --verify.
           """))
+      return false
     } catch let code as ExitCode where code.rawValue <= Validity.unknown.exitCode || code == .notCarriedOut {}
+    return true
   }
 
   /// The seeds that this process is to run. Throws if there are none.
