@@ -17,7 +17,18 @@ extension CommandRun {
     // A failed test does not explain why the runner crashed or hung. Go recovers the panic of a test.
     let hasPanicked: Bool = own.message.hasPrefix("panic: ") && !own.message.contains("[recovered")
     if all.isEmpty || hasPanicked || ending.exitCode == nil || ending.isBySignal { all.append(own) }
+    if !hasPanicked, all[0].test != nil, let panic = fatalPanic {
+      all.append(signature(named: name, status: own.status, message: panic))
+    }
     return all.uniqued()
+  }
+
+  /// The panic that ended the tests of a Go package, whatever `go test` printed after it.
+  private var fatalPanic: String? {
+    guard let index = output.lastIndex(where: { $0.hasPrefix("panic: ") && !$0.contains("[recovered") })
+    else { return nil }
+    let end: String? = output[index...].first { $0.hasPrefix("FAIL") || $0.hasPrefix("ok  \t") }
+    return end?.hasPrefix("FAIL\t") == true ? output[index] : nil
   }
 
   private func signature(named name: String, failure: String) -> FailureSignature {
