@@ -20,13 +20,13 @@ import Testing
   }
 
   private func result(_ run: CommandRun, known: [String] = known) -> String {
-    guard run.signatures(named: "a").allSatisfy({ $0.test == nil || $0.isKnown(among: known) }) else {
+    guard run.signatures(named: "a").allSatisfy({ $0.isKnown(among: known) || run.ending.isBySignal }) else {
       return "new"
     }
     switch run.doubt(named: "a", known: known) {
     case .unaccounted?: return "unaccounted"
     case .stoppedEarly?: return "stopped"
-    case nil: return run.signatures(named: "a").allSatisfy({ $0.isKnown(among: known) }) ? "excused" : "new"
+    case nil: return "excused"
     }
   }
 
@@ -81,6 +81,92 @@ import Testing
     ["1..2", "not ok 1 refund", "not ok 2 refund twice"],
   ])
   func theNameOfOneTestIdentifiesNoOther(lines: [String]) { expectEqual(result(run(lines)), "unaccounted") }
+
+  struct Case: Sendable {
+    let expected: String
+    let output: String
+    let command: String
+    let known: [String]
+    let advice: String
+
+    init(
+      _ expected: String, _ output: String, command: String = "", entry: String? = nil, advice: String = ""
+    ) {
+      (self.expected, self.output, self.command, self.advice) = (expected, output, command, advice)
+      known = RunnerDoubtTests.known + (entry.map { ["a: \($0)"] } ?? [])
+    }
+  }
+
+  private static let totals: String = "1 failed in 0.01s"
+  private static let pytest: String = "FAILED t.py::test_refund\n\(totals)"
+  private static let captured: String = "___ test_refund ___\n--- Captured stdout call ---"
+  private static let summary: String = "=== short test summary info ===\n\(pytest)"
+  private static let go: String = "--- FAIL: TestRefund (0.00s)"
+  private static let thread: String =
+    "Exception in thread Thread-1 (bg):\nTraceback (most recent call last):\n  File \"t.py\"\nOSError: peer"
+
+  static let cases: [Case] = [
+    Case("stopped", pytest, command: "pytest 2>&1 &&\n./audit", advice: "&&"),
+    Case("stopped", pytest, command: "make test && ./audit"),
+    Case("stopped", pytest, command: "pytest a && pytest b"),
+    Case("stopped", "> pytest && ./audit\n\(pytest)", command: "npm test"),
+    Case("excused", "1 passed in 0.01s\n\(pytest)", command: "pytest a && pytest b"),
+    Case("excused", pytest, command: "cd test && pip install pytest && go test && pytest && echo ok"),
+    Case("excused", pytest, command: "test -f x && ./run"),
+    Case("unaccounted", "\(pytest)\nAssertionError: latest write was lost"),
+    Case("unaccounted", "1..2\nnot ok 1 refund\nok 2 b\nAssertionError: lost"),
+    Case("unaccounted", "FAIL: money was lost\n=== test session starts ===\n\(pytest)"),
+    Case("unaccounted", "\(pytest)\ntest_z (c.T.test_z) ... "),
+    Case("unaccounted", "\(go)\nFAIL\ngoleak: found unexpected goroutines\nFAIL\tshop\t0.1s\nFAIL"),
+    Case("excused", "\(go)\nFAIL\nstopping the database\nFAIL\tshop\t0.1s\nFAIL"),
+    Case("new", "\(go)\npanic: x\ngoroutine 10 [running]:\ncreated by shop.TestZ\nFAIL\tshop\t0.1s\nFAIL"),
+    Case("excused", "panic: caught\n\(go)\nFAIL\nFAIL\tshop\t0.1s\nFAIL"),
+    Case("excused", "\(pytest)\nFAILED: see above\nError: suite failed\n❌ API tests failed"),
+    Case("excused", "\(pytest)\n\(thread)"),
+    Case("unaccounted", "\(pytest)\n\(thread)\nKeyError: 3", advice: "'a: KeyError: 3'"),
+    Case("excused", "\(pytest)\nOSError: Broken pipe", entry: "Broken pipe"),
+    Case("unaccounted", "\(pytest)\nOSError: Broken pipe\nKeyError: 3", entry: "Broken pipe"),
+    Case("unaccounted", "1..1\nnot ok 1 refund\nFAIL: a refund was lost"),
+    Case("excused", "FAILED t.py::test_refund\nERROR t.py::test_refund\n1 failed, 1 error in 0.01s"),
+    Case("excused", "___ ERROR at teardown of test_refund ___\n\(captured)\n1 failed, 1 error in 0.01s"),
+    Case("excused", "ERROR: test_refund (t.T)\nERROR: test_refund (t.T)\nFAILED (errors=2)"),
+    Case("unaccounted", "\(captured)\n\(captured)\n2 failed in 0.01s"),
+    Case("excused", "\(captured)\nnot ok yet\nFAIL: x\nmake: *** [seed] Error 7\n\(summary)"),
+    Case("excused", "\(captured)\ninsurance coverage limit not reached\nnot ok yet\n\(totals)"),
+    Case("excused", "\(captured)\n\(String(repeating: "ok 200\n", count: 2_100))\(summary)"),
+    Case("excused", "3 requests, 1 failed in 0.52s\n\(pytest)"),
+    Case(
+      "unaccounted",
+      "\(captured)\nok 1\n--- coverage: platform linux ---\nFAIL Required test coverage not reached\n\(summary)"
+    ),
+    Case("unaccounted", "ok - a\nnot ok - refund", advice: "Print the plan"),
+    Case("excused", "test orders::sum ... FAILED\ntest result: FAILED. 0 passed; 1 failed", entry: "orders"),
+    Case(
+      "unaccounted",
+      "test refund::sum ... FAILED\ntest refund::refund ... FAILED\ntest result: FAILED. 0 passed; 2 failed"),
+    Case("excused", "FAIL: test_a (orders.T)\nFAILED (failures=1)", entry: "orders"),
+    Case("excused", "FAIL: test_refund (test_refund.T)\nFAILED (failures=1)"),
+    Case("unaccounted", "FAIL: test_a (test_refund.T)\nFAILED (failures=1)", advice: "'a: test_refund.'"),
+    Case("excused", "FAIL: test_a (test_refund.T)\nFAILED (failures=1)", entry: "test_refund."),
+    Case("excused", "FAILED t.py::test_a[1700000123]\n\(totals)", entry: "test_a[1700000999]"),
+    Case(
+      "unaccounted", "FAILED t.py::test_a[10000001]\nFAILED t.py::test_a[20000002]\n2 failed in 0.01s",
+      entry: "test_a[10000001]"),
+  ]
+
+  @Test(arguments: cases.indices) func whatSurroundsAKnownTestDecides(index: Int) {
+    let row: Case = Self.cases[index]
+    for count in [0, 5, 20] {
+      let lines: [String] = row.output.split(separator: "\n").map { String($0) }
+      let run: CommandRun = run(lines + Array(repeating: "more", count: count), command: row.command)
+      expectEqual(result(run, known: row.known), row.expected, "\(run.output)")
+      switch run.doubt(named: "a", known: row.known) {
+      case .unaccounted(let text)?, .stoppedEarly(let text)?:
+        #expect(row.advice.isEmpty || text.contains(row.advice))
+      case nil: break
+      }
+    }
+  }
 
   @Test func aLongSuiteIsCheckedFromAShortExcerpt() {
     let run: CommandRun = run(["1..2500", "not ok 1 refund"] + (2...2_500).map { "ok \($0) sum" })

@@ -99,15 +99,14 @@ package struct FailureSignature: Hashable, Sendable {
       // A mask alone would match any message with an ID.
       part.contains(where: { $0 != String.mask }) && words.firstRange(of: part) != nil
     }
-    if kind == .test {
-      let words: [String] = quote.testWords
-      // The entry `test_refund` must not cover every test of test_refund.py.
-      let signs: [String] = text.contains(".py::") ? [".py"] : [".", "/", ":", "(", "›", ">"]
-      let own: String = signs.contains(where: { quote.contains($0) }) ? text : text.withoutTestLocation
-      return has(words, in: "test \(own) failed".testWords)
-        || quote.contains(" in ") && has(words, in: detail.testWords)
-    }
     let words: [String] = quote.comparableWords
+    if kind == .test {
+      // The entry `test_refund` must not cover every test of test_refund.py.
+      let omitsFile: Bool = (text.contains(".py::") || text.hasSuffix(".py")) && !quote.contains(".py")
+      let own: String = "test \(omitsFile ? text.withoutTestLocation : text) failed"
+      return has(words, in: own.comparableWords) || has(quote.testWords, in: own.testWords)
+        || quote.contains(" in ") && has(words, in: detail.comparableWords)
+    }
     if has(words, in: wholeMessage.comparableWords) || has(words, in: detail.comparableWords) { return true }
     return kind == .output && has(quote.messagePattern, in: pattern)
   }

@@ -17,6 +17,9 @@ package struct FailedTests {
     /// Python's runners count each failed subtest, under the name of its test.
     var isSubtest: Bool { line.hasPrefix("SUBFAIL") || runner == .unittest && !line.hasSuffix(name) }
 
+    /// Whether a word could be the name of a test, although it names its module.
+    package func mayNameTest(_ word: String) -> Bool { runner == .unittest && word.hasPrefix("test_") }
+
     /// False for a file or package that did not load, if the runner's totals leave it out.
     var isCounted: Bool {
       switch runner {
@@ -86,8 +89,8 @@ package struct FailedTests {
   /// The lines from which the same tests and the same ``RunnerReport`` can be read again, numbered from 0.
   package var lines: [Line] {
     let own: [Line] = (found.isEmpty ? [] : sources) + unlisted.map { $0.source }
-    let numbers: Set<Int> = Set(own.map { $0.number })
-    return own.isEmpty ? [] : own + marks.lines.filter { !numbers.contains($0.number) }
+    var numbers: Set<Int> = Set(own.map { $0.number })
+    return own.isEmpty ? [] : own + marks.lines.filter { numbers.insert($0.number).inserted }
   }
 
   /// The headings of the runs that list no tests.
@@ -118,6 +121,7 @@ package struct FailedTests {
     let depth: Int = plain.utf8.prefix(while: { $0 == UInt8(ascii: " ") }).count
     let source: Line = (number: count, text: plain)
     marks.take(line, depth: depth, source: source)
+    guard mochaCount > 0 || isAfterGroup || Self.mayMatter(line) else { return }
     if let title = line.banner { isInPasses = ["PASSES", "XPASSES", "XFAILURES"].contains(title) }
     // Node.js says whether a group has a failure of its own.
     if isAfterGroup, let type = line.following("failureType: ") {
@@ -130,6 +134,19 @@ package struct FailedTests {
       headings.append((test: test(name, line, line.hasPrefix("_") ? .pytest : .cargo), source: source))
     } else if FailureMessage.isFailedCheck(line), checks.count < Self.lineLimit {
       if checkPatterns.insert(line.messagePattern).inserted { checks.append(source) }
+    }
+  }
+
+  /// Rejects most log lines by their first and last bytes. Symbols such as `✖` begin with 0xE2.
+  private static func mayMatter(_ line: String) -> Bool {
+    switch (Unicode.Scalar(line.utf8.first ?? 0), Unicode.Scalar(line.utf8.last ?? 0)) {
+    case ("F", _), ("-", _), ("_", _), ("=", _), ("\u{E2}", _), (_, "D"), (_, "!"): true
+    case (_, ")") where line.hasSuffix("s)") && line.utf8.contains(UInt8(ascii: "L")): true
+    case ("E", _): line.utf8.contains { $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: "(") }
+    case ("[", _): line.hasPrefix("[F") || line.utf8.dropFirst().first == 0xE2
+    default:
+      line.hasPrefix("not ok") || line.hasPrefix("rspec") || line.hasPrefix("SUB")
+        || line.hasSuffix("failing")
     }
   }
 
@@ -248,7 +265,7 @@ extension FailedTests {
   }
 
   /// unittest prints `method (module.Class)`, and then the values of a subtest.
-  private static func unittestName(in line: String) -> String? {
+  static func unittestName(in line: String) -> String? {
     guard let rest = line.following("FAIL: ") ?? line.following("ERROR: ") else { return nil }
     let words: [Substring] = rest.split(separator: " ")
     guard words.count > 1, words[1].hasPrefix("("), words[1].hasSuffix(")") else { return nil }

@@ -16,20 +16,54 @@ enum RunnerMark: Equatable {
   case stop(TestRunner, exitCode: Int)
   /// A failure that is no failed test.
   case error
+  /// A line of the user's own code that reports a failure.
+  case complaint
   /// A command line that npm, make or a shell has echoed.
   case command([String])
   /// The exit code that make has replaced with its own.
   case exit(Int)
 
+  /// What pytest counts.
+  private static let outcomes: [String] = [
+    " failed", " passed", " skipped", " deselected", " xfailed", " xpassed", " warning", " error",
+    " subtests",
+  ]
+  private static let prompts: [String] = ["> ", "+ ", "$ ", "go test ", "python", "bundle exec ", "npx "]
+  private static let coverageTools: [String] = [
+    "Coverage", "ERROR: Coverage", "FAIL ", "Jest: ", "Line cov", "Branch cov",
+  ]
+
   /// Runners indent most of the output that they quote, so a mark counts only at its own indentation.
   init?(_ line: String, depth: Int) {
-    let readers: [(String) -> RunnerMark?] = [
-      Self.python, Self.go, Self.cargo, Self.javaScript, Self.tap, Self.rspec, Self.java, Self.other,
-    ]
-    var mark: RunnerMark? = depth == 0 ? nil : Self.indented(line, depth)
-    for read in readers where depth == 0 && mark == nil { mark = read(line) }
-    guard let mark else { return nil }
+    guard let mark = depth == 0 ? Self.unindented(line) : Self.indented(line, depth) else { return nil }
     self = mark
+  }
+
+  /// It sees every line that a command prints, so the first byte selects the readers.
+  private static func unindented(_ line: String) -> RunnerMark? {
+    // A run that died may have left its last line open.
+    if line.hasSuffix("="), line.contains("= test session starts =") { return .start }
+    switch Unicode.Scalar(line.utf8.first ?? 0) {
+    case "0"..."9":
+      guard let end = line.utf8.firstIndex(where: { $0 < 0x30 || $0 > 0x39 }) else { return nil }
+      guard line.utf8[end] == UInt8(ascii: " ") else { return line.hasPrefix("1..") ? tap(line) : nil }
+      let rest: String = String(line[end...])
+      if rest.hasPrefix(" example") { return rspec(line) }
+      if rest.hasPrefix(" test"), line.contains(" completed, ") { return Self.end(of: .gradle, Counts(line)) }
+      return outcomes.contains(where: { rest.hasPrefix($0) }) ? pytestTotals(line) : nil
+    case "O", "I", "=", "!": return python(line)
+    case "F": return python(line) ?? go(line) ?? coverage(line) ?? check(line)
+    case "o", "B": return go(line) ?? tap(line) ?? coverage(line)
+    case "n": return python(line) ?? tap(line) ?? echo(line)
+    case "t", "e": return cargo(line)
+    // The last is the first byte of `ℹ`.
+    case "T", "#", "\u{E2}": return javaScript(line) ?? java(line)
+    case "E": return line.hasPrefix("Ex") ? java(line) : coverage(line)
+    case "[": return java(line) ?? check(line)
+    case "C", "J", "L": return coverage(line)
+    case ">", "+", "$", "b", "g", "m", "p": return go(line) ?? echo(line)
+    default: return nil
+    }
   }
 
   /// The runner whose run it ends.
@@ -48,13 +82,16 @@ enum RunnerMark: Equatable {
   private static func python(_ line: String) -> RunnerMark? {
     if line == "OK" || line.hasPrefix("OK (") { return .passed(.unittest) }
     if let rest = line.following("FAILED (") { return end(of: .unittest, Counts(rest)) }
-    if line.hasSuffix("="), line.contains("= test session starts =") { return .start }
     if line.hasPrefix("!"), line.containsAny("! stopping after ", "Interrupt", ".Exit: ") {
       return .stop(.pytest, exitCode: 2)
     }
     let text: String = line.banner ?? line
     if text.hasPrefix("no tests ran in ") || text.hasPrefix("INTERNALERROR>") { return .error }
-    guard Int(text.prefix(while: { $0 != " " })) != nil, let time = text.after(" in ")?.upTo(" "),
+    return line.hasPrefix("=") ? pytestTotals(text) : nil
+  }
+
+  private static func pytestTotals(_ text: String) -> RunnerMark? {
+    guard Int(text.upTo(" ")) != nil, let time = text.after(" in ")?.upTo(" "),
       time.hasSuffix("s"), time.contains("."), Double(time.dropLast()) != nil
     else { return nil }
     return end(of: .pytest, Counts(text.upTo(" in ")))
@@ -99,7 +136,8 @@ enum RunnerMark: Equatable {
     case 2 where line.hasSuffix(" failing"):
       return Int(line.upTo(" failing")).map { .totals(.mocha, failed: $0) }
     case 2 where line.hasPrefix("Parse errors: No plan"): return .error
-    case 2 where line.hasSuffix(")"): return Int(line.upTo(" passing (")) == nil ? nil : .passed(.mocha)
+    case 2 where line.first?.isNumber == true:
+      return Int(line.upTo(" passing (")) == nil ? nil : .passed(.mocha)
     case 5: return line.hasPrefix("Errors  ") ? .error : nil
     case 6: return line.following("Tests  ").map { end(of: .vitest, Counts($0)) }
     default: return nil
@@ -116,37 +154,43 @@ enum RunnerMark: Equatable {
   }
 
   private static func rspec(_ line: String) -> RunnerMark? {
-    guard line.first?.isNumber == true, Int(line.upTo(" example")) != nil, line.contains(" failure") else {
+    guard line.contains(" failure") else {
       return nil
     }
     return line.contains(" outside of examples") ? .error : end(of: .rspec, Counts(line))
   }
 
   private static func java(_ line: String) -> RunnerMark? {
-    if line.first?.isNumber == true, Int(line.upTo(" test")) != nil, line.contains(" completed, ") {
-      return end(of: .gradle, Counts(line))
-    }
     if let rest = line.following("Execution failed for task '") { return .target(.gradle, rest.upTo("'")) }
+    if line.hasPrefix("[INFO] "), !line.hasPrefix("[INFO] Tests"), !line.hasSuffix("SKIPPED") { return nil }
     let text: String = line.following("[ERROR] ") ?? line.following("[INFO] ") ?? line
     if text.hasPrefix("Tests run: "), !text.contains("Time elapsed") { return end(of: .maven, Counts(text)) }
     guard line.hasPrefix("[") else { return nil }
     if text.hasSuffix(". SKIPPED") { return .stop(.maven, exitCode: 1) }
     if text.hasPrefix("mvn <") { return .command(text.commandWords) }
-    if text.contains("The forked VM terminated") { return .error }
+    if text.hasSuffix("?"), text.contains("The forked VM terminated") { return .error }
     guard text.hasPrefix("Failed to execute goal ") else { return nil }
     guard text.containsAny("surefire", "failsafe"), !text.contains("timeout") else { return .error }
     return .target(.maven, text.after(" on project ")?.upTo(":") ?? "")
   }
 
-  private static func other(_ line: String) -> RunnerMark? {
+  private static func echo(_ line: String) -> RunnerMark? {
     if line.hasPrefix("make"), let code = line.after("] Error ").flatMap({ Int($0) }) { return .exit(code) }
-    if ["> ", "+ ", "$ ", "go test ", "python", "bundle exec ", "npx "].contains(where: { line.hasPrefix($0) }
-    ) {
-      let words: [String] = line.commandWords
-      let stops: Bool = TestRunner.allCases.contains { $0.stopFlag(in: words, failures: .max) != nil }
-      return stops ? .command(words) : nil
-    }
-    guard line.contains("overage ") else { return nil }
+    guard prompts.contains(where: { line.hasPrefix($0) }), !line.hasPrefix(">  "),
+      line.utf8.contains(where: { $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "&") })
+    else { return nil }
+    let words: [String] = line.commandWords
+    let stops: Bool = TestRunner.allCases.contains { $0.stopFlag(in: words, failures: .max) != nil }
+    return stops || words.contains("&&") ? .command(words) : nil
+  }
+
+  private static func check(_ line: String) -> RunnerMark? {
+    let isCheck: Bool = line.hasPrefix("FAIL: ") || line.hasPrefix("FAILED: ") || line.hasPrefix("[FAIL] ")
+    return isCheck && FailedTests.unittestName(in: line) == nil ? .complaint : nil
+  }
+
+  private static func coverage(_ line: String) -> RunnerMark? {
+    guard coverageTools.contains(where: { line.hasPrefix($0) }), line.contains("overage ") else { return nil }
     return line.containsAny("Coverage failure", " not reached", " not met", " not meet", " is below")
       ? .error : nil
   }

@@ -3,12 +3,14 @@ struct RunnerMarks {
   typealias Entry = (mark: RunnerMark, source: FailedTests.Line)
 
   private(set) var entries: [Entry] = []
-  private(set) var isIncomplete = false
-  /// An exception or a failed check that no line of a runner follows.
-  private(set) var laterFailure: FailedTests.Line?
-  private var expectsErrors = true
-  /// The number of the line from which pytest or Cargo quotes the output of a test.
-  private var quoteStart: Int?
+  /// The lines after the end of a run; nil while a runner may print errors. They are read only if a test has failed.
+  private var tail: [FailedTests.Line]?
+  /// The line from which pytest or Cargo quotes the output of tests.
+  private var quoteStart: FailedTests.Line?
+  /// The lines around the quotes that have something like a mark.
+  private var quoteBounds: [FailedTests.Line] = []
+
+  var isIncomplete: Bool { entries.count == FailedTests.lineLimit }
 
   /// Whether pytest has begun more often than it has ended.
   var hasUnfinishedRun: Bool {
@@ -21,51 +23,116 @@ struct RunnerMarks {
 
   /// The lines from which the same report can be made again.
   var lines: [FailedTests.Line] {
-    let omitted: [RunnerMark] = hasUnfinishedRun ? [] : [.start, .passed(.pytest)]
-    let kept: [FailedTests.Line] = entries.filter({ !omitted.contains($0.mark) }).map { $0.source }
-    return laterFailure.map { kept + [$0] } ?? kept
+    let needsStart: Bool = hasUnfinishedRun || entries.contains { $0.mark == .passed(.pytest) }
+    let kept: [FailedTests.Line] = entries.filter({ needsStart || $0.mark != .start }).map { $0.source }
+    return kept + quoteBounds + laterErrors.map { $0.line }
+  }
+
+  /// The exceptions and failed checks that belong to no test.
+  var complaints: [String] {
+    let marked: [String] = entries.filter({ $0.mark == .complaint }).map { $0.source.text }
+    return (marked + laterErrors.filter({ !$0.isHarmless }).map { $0.line.text }).filter {
+      !$0.repeatsFailure
+    }
+  }
+
+  private var laterErrors: [(line: FailedTests.Line, isHarmless: Bool)] {
+    var errors: [(line: FailedTests.Line, isHarmless: Bool)] = []
+    var announced: Int = 0
+    for line in tail ?? [] where !line.text.hasPrefix("Traceback ") {
+      let text: String = line.text.withoutMargins
+      let isChained: Bool = errors.last?.isHarmless == true && text.contains("he above exception")
+      // Python keeps its exit code after the exceptions that it announces like this.
+      let announces: Bool =
+        isChained || text.hasPrefix("Exception ignored") || text == "--- Logging error ---"
+        || text.hasPrefix("Exception in thread ") && text.hasSuffix(":")
+      // The last is a test of unittest without a result.
+      let isError: Bool =
+        CrashLogLines.explains(text) || FailureMessage.isFailedCheck(text)
+        || text.hasPrefix("test") && text.hasSuffix(") ...")
+      if announces || announced > 0 || isError { errors.append((line, announces || announced > 0)) }
+      announced = max(announced + (announces ? 1 : -1), 0)
+    }
+    return errors
   }
 
   mutating func take(_ line: String, depth: Int, source: FailedTests.Line) {
-    if depth == 0 { followQuotes(line, number: source.number) }
+    if depth == 0 { followQuotes(line, source: source) }
     if let mark = RunnerMark(line, depth: depth) { return add(mark, source: source) }
-    guard depth == 0, !expectsErrors, laterFailure == nil else { return }
-    // Python reports these while it exits, and keeps its exit code.
-    expectsErrors = line.hasPrefix("Exception ignored") || line == "--- Logging error ---"
-    // A wrapper only repeats that the runner has failed.
-    guard !expectsErrors, !line.containsAny("CalledProcessError", "Command failed", "test", "Test") else {
-      return
+    guard depth == 0, !line.isEmpty, line.utf8.first != UInt8(ascii: "#") else { return }
+    // Of a long log, the start and the end are kept.
+    if tail?.count == FailedTests.lineLimit {
+      tail?.removeSubrange(FailedTests.lineLimit / 4..<FailedTests.lineLimit / 2)
     }
-    if CrashLogLines.explains(line) || FailureMessage.isFailedCheck(line) && line.contains(" ") {
-      laterFailure = source
-    }
+    tail?.append(source)
   }
 
   mutating func add(_ mark: RunnerMark, source: FailedTests.Line) {
+    // What Go prints between its totals and the name of the package comes from `TestMain`.
+    if case .target(.go, _) = mark, entries.last?.mark == .totals(.go, failed: nil) {
+      for line in tail ?? [] where line.text.soundsAlarm { add(.complaint, source: line) }
+    }
+    if mark.endedRunner == .pytest { dropQuoted(isCertain: false) }
     switch mark {
-    case .exit, .command: break
-    case .start, .point, .target(.maven, _), .target(.gradle, _): (laterFailure, expectsErrors) = (nil, true)
-    default: (laterFailure, expectsErrors) = (nil, false)
+    case .exit, .command, .complaint: break
+    case .start, .target(.maven, _), .target(.gradle, _): tail = nil
+    default: tail = []
     }
     if case .passed(let runner) = mark, runner != .pytest { return }
     // Of TAP's consecutive results, the first and the last suffice.
-    if case .point(let number?) = mark, number > 2, entries.last?.mark == .point(number - 1) {
+    if case .point(let number?) = mark, number > 2, !isIncomplete, entries.last?.mark == .point(number - 1) {
       entries.removeLast()
     }
-    if entries.count < FailedTests.lineLimit { entries.append((mark, source)) } else { isIncomplete = true }
+    if !isIncomplete { entries.append((mark, source)) }
   }
 
-  /// Totals turn out to be quoted when the report of the same run continues after them.
-  private mutating func followQuotes(_ line: String, number: Int) {
-    let begins: Bool =
-      line.hasPrefix("--") && (line.contains("- Captured ") || line.hasSuffix(" stdout ----"))
-    if begins || line.hasPrefix("___") || line == "failures:" || line.banner == "short test summary info" {
-      if let start = quoteStart {
-        entries.removeAll { $0.source.number > start && $0.mark.endedRunner != nil }
-      }
-      quoteStart = begins ? number : nil
-    } else if line.hasSuffix("%]") || ["test session starts", "FAILURES", "ERRORS"].contains(line.banner) {
-      quoteStart = nil
+  /// Marks turn out to be quoted when the report of the same run continues after them.
+  private mutating func followQuotes(_ line: String, source: FailedTests.Line) {
+    guard quoteStart != nil || line.hasPrefix("--") else { return }
+    let isRule: Bool = line.hasPrefix("--") || line.hasPrefix("___")
+    let begins: Bool = isRule && (line.contains("- Captured ") || line.hasSuffix(" stdout ----"))
+    let isCoverage: Bool = isRule && line.contains(" coverage: platform ")
+    let ends: Bool =
+      isCoverage || line == "failures:" || line == "successes:" || line.banner == "short test summary info"
+    if begins || ends || line.hasPrefix("___") { dropQuoted(isCertain: true) }
+    if begins, quoteStart == nil { quoteStart = source }
+    let isNextRun: Bool =
+      line.hasSuffix("%]") || line.banner.map(["test session starts", "FAILURES", "ERRORS"].contains) == true
+    guard ends || isNextRun, let start = quoteStart else { return }
+    if isCoverage || quoteBounds.last?.number == start.number { quoteBounds.append(source) }
+    quoteStart = nil
+  }
+
+  /// - Parameter isCertain: False if the runner may have ended the quote without a heading.
+  private mutating func dropQuoted(isCertain: Bool) {
+    guard let start = quoteStart else { return }
+    let quoted: [Entry] = entries.reversed().prefix { $0.source.number > start.number }
+    let mayBeReal: Bool = quoted.contains {
+      $0.mark.endedRunner == .pytest || $0.mark == .stop(.pytest, exitCode: 2)
     }
+    guard !quoted.isEmpty, isCertain || !mayBeReal else { return }
+    entries.removeLast(quoted.count)
+    if quoteBounds.last?.number != start.number { quoteBounds.append(start) }
+  }
+}
+
+extension String {
+  private static let wrapperWords: [Substring] =
+    "fail failed failure failures error run some the see above for details log logs output exit exited with code status passed of"
+    .split(separator: " ")
+
+  private var lowercaseWords: [Substring] { lowercased().split(whereSeparator: { !$0.isLetter }) }
+
+  /// Whether a wrapper only repeats that the runner has failed.
+  fileprivate var repeatsFailure: Bool {
+    let words: [Substring] = lowercaseWords
+    let subjects: [Substring] = ["test", "tests", "pytest", "unittest", "suite", "command"]
+    return contains("CalledProcessError") || subjects.contains(where: { words.contains([$0, "failed"]) })
+      || words.allSatisfy { Self.wrapperWords.contains($0) || subjects.contains($0) }
+  }
+
+  fileprivate var soundsAlarm: Bool {
+    let alarms: [Substring] = ["panic", "fatal", "error", "failed", "unexpected", "leak", "leaked", "race"]
+    return lowercaseWords.contains { alarms.contains($0) }
   }
 }

@@ -4,6 +4,8 @@ package struct RunnerReport: Sendable, Equatable {
   package var mismatch: String?
   /// Why tests may not have run, and how to proceed.
   package var earlyStop: String?
+  /// The exceptions and failed checks that belong to no test.
+  package var complaints: [String] = []
   /// The exit codes that the failed tests explain. A script may turn any of them into 1.
   package var exitCodes: [Int] = [1]
 
@@ -51,7 +53,7 @@ private struct Audit {
     if failed.isIncomplete {
       doubt("the runner reported more than Eddy stores. Split the suite into several commands.")
     }
-    if let line = failed.marks.laterFailure { unexplained(line) }
+    report.complaints = failed.marks.complaints
     checkCommand()
   }
 
@@ -85,7 +87,7 @@ private struct Audit {
     case .command(let words): command += [";"] + words
     case .exit(let code):
       if report.exitCodes.contains(code) { report.exitCodes.append(2) } else { unexplained(line) }
-    case .start, .passed, .plan, .point: break
+    case .start, .passed, .plan, .point, .complaint: break
     }
   }
 
@@ -104,10 +106,13 @@ private struct Audit {
       // Node.js counts some groups as tests, and does not count a test that timed out as failed.
       counted = max(own.count, counted - own.reduce(0) { $0 + $1.groupCount })
     }
-    if counted != named {
+    // Python's full names are unique, so a test that is listed twice has also failed in its teardown.
+    let hasFullNames: Bool =
+      [.pytest, .unittest].contains(runner) && !own.contains { $0.line.hasPrefix("_") }
+    if counted != named, !hasFullNames || counted != own.count {
       let advice: String =
         own.count == counted
-        ? "Give each test its own name, and fix errors in teardown."
+        ? "Give each test its own name."
         : "Print the runner's whole report, and fix the other failures in it."
       doubt(
         "the runner counted \(counted.counted("failure")), but named \(named.counted("failed test")). \(advice)"
@@ -131,7 +136,9 @@ private struct Audit {
         }
         if last > plan.count { unexplained(plan.line) }
       } else if last > 0 {
-        doubt("the TAP output has no plan, such as 1..\(last). \(Self.showAll)")
+        doubt(
+          "the TAP output does not say how many tests there are. Print the plan, such as 1..\(last), and let the runner finish."
+        )
       }
       (plan, last) = (nil, 0)
     }
@@ -156,6 +163,10 @@ private struct Audit {
     for runner in tests.map({ $0.runner }).uniqued() {
       if let flag = runner.stopFlag(in: command, failures: tests.count) {
         stops.append("\(flag) makes the runner skip the tests after a failure. Run it without \(flag).")
+      }
+      let runs: Int = runner == .pytest ? entries.count(where: { $0.mark.endedRunner == runner }) : 1
+      if runner.skipsStep(of: command, runs: runs) {
+        stops.append("a failed test skips what follows &&. Give each step its own command.")
       }
       if runner == .go, command.contains(["|", "tail"]) || command.contains(["|", "head"]) {
         doubt("go test does not count its failures, and the command cuts its output. Remove tail or head.")

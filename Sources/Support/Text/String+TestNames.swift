@@ -8,6 +8,7 @@ extension String {
 
   /// The name of a test from the outside in: `module.Class.method` for `method (module.Class)` of unittest or JUnit.
   package var testPath: String {
+    if hasPrefix("ERROR at "), let test = after(" of ") { return test }
     let method: String = upTo("(").withoutMargins
     guard hasSuffix(")"), !method.containsAny(" ", ".", "/"), let owner = after("(")?.dropLast(),
       !owner.contains(" ")

@@ -50,9 +50,47 @@ enum TestRunner: CaseIterable {
         return word
       }
       if word.hasSuffix("\(self)") || word.hasSuffix(".py") || word == "--" { isOwn = true }
-      if [";", "&", "|"].contains(word) { isOwn = false }
+      if [";", "&", "&&", "|"].contains(word) { isOwn = false }
     }
     return nil
+  }
+
+  /// Whether `&&` skips a step of a command after it has failed in the last of so many runs.
+  func skipsStep(of command: [String], runs: Int) -> Bool {
+    let setup: [String] = [
+      "cd", "install", "mkdir", "rm", "cp", "chmod", "export", "which", "--version", "--no-run",
+    ]
+    let steps: [[String]] = command.reduce(into: [[]]) { (steps: inout [[String]], word: String) in
+      if word == ";", steps.last == ["&&"] { return }
+      if word == ";" || word == "&&" { steps.append([]) }
+      steps[steps.count - 1].append(String(word.split(separator: "/").last ?? ""))
+    }
+    let work: [Int] = steps.indices.filter { !steps[$0].contains(where: setup.contains) }
+    let direct: [Int] = work.filter { isStarted(by: steps[$0]) }
+    let own: [Int] = direct.isEmpty ? work.filter({ Self.wrapsTests(steps[$0]) }) : direct
+    return own.dropFirst(max(min(runs, own.count) - 1, 0)).contains { (index: Int) -> Bool in
+      let skipped: ArraySlice<[String]> = steps[(index + 1)...].prefix { $0.first == "&&" }
+      return skipped.contains { !["echo", "exit", "touch", "rm", "cd"].contains($0.dropFirst().first) }
+    }
+  }
+
+  private func isStarted(by step: [String]) -> Bool {
+    switch self {
+    case .go, .cargo: step.contains("\(self)") && step.contains("test")
+    case .node, .tap: step.contains { ["--test", "bats", "prove"].contains($0) || $0.hasSuffix(".t") }
+    case .maven, .gradle:
+      step.contains(where: ["mvn", "mvnw", "gradle", "gradlew"].contains)
+        && step.contains(where: ["test", "verify", "check", "build"].contains)
+    default: step.contains("\(self)")
+    }
+  }
+
+  /// Such as `npm test` or `./run-tests.sh`.
+  private static func wrapsTests(_ step: [String]) -> Bool {
+    let hasTasks: Bool = step.contains(where: ["make", "npm", "yarn", "pnpm", "rake", "manage.py"].contains)
+    return step.contains {
+      $0.hasPrefix("test") && (hasTasks || $0.hasSuffix(".py")) || $0.containsAny("test.sh", "tests.sh")
+    }
   }
 
   /// Whether it may have skipped other targets or modules after this one failed.
@@ -79,6 +117,7 @@ extension String {
   /// The words and operators of a command line. The value of a flag is a word of its own.
   var commandWords: [String] {
     let spaced: [String] = map { $0 == "\n" ? " ; " : ";&|".contains($0) ? " \($0) " : String($0) }
-    return spaced.joined().split(whereSeparator: { " \t='\"()".contains($0) }).map { String($0) }
+    return spaced.joined().replacing("&  &", with: "&&").split(whereSeparator: { " \t='\"()".contains($0) })
+      .map { String($0) }
   }
 }

@@ -20,6 +20,17 @@ extension CommandRun {
     if let text = report.mismatch ?? Self.gap(in: known, tests: tests, named: name) {
       return .unaccounted(text)
     }
+    // The entry of a failed test does not account for other lines that have its words.
+    let signatures: [FailureSignature] = FailureSignature.all(of: tests, named: name)
+    let others: [String] = known.filter { (entry: String) -> Bool in
+      !signatures.contains { $0.matches(known: entry) }
+    }
+    let complaints: [FailureSignature] = report.complaints.map { FailureSignature(name: name, message: $0) }
+    if let line = complaints.first(where: { !$0.isKnown(among: others) }) {
+      return .unaccounted(
+        "the failed tests do not explain \"\(line.message)\". Fix that failure, or list it as '\(line.title)'."
+      )
+    }
     // A signal or a hang has its own signature.
     if let code = ending.exitCode, !ending.isBySignal, !report.exitCodes.contains(code) {
       return .unaccounted(
@@ -33,13 +44,24 @@ extension CommandRun {
   private static func gap(in known: [String], tests: [FailedTests.Test], named name: String) -> String? {
     let signatures: [FailureSignature] = FailureSignature.all(of: tests, named: name)
     var identified: Set<Int> = []
+    var advice: [Int: String] = [:]
     for entry in known {
       guard let quote = signatures[0].quote(in: entry) else { continue }
-      let words: [String] = quote.testWords
+      let words: [String] = quote.comparableWords
       var matches: [Int] = tests.indices.filter { signatures[$0].matches(known: entry) }
       // An ID that appears exactly as in the entry is not random, so other IDs are other tests.
       let exact: [Int] = matches.filter { signatures[$0].message.contains(quote) }
       if words.contains(String.mask), !exact.isEmpty { matches = exact }
+      // One word names a module or file only if it names no test.
+      let located: [Int] = words.count > 1 ? [] : matches.filter { !tests[$0].ownWords.contains(words) }
+      for index in located {
+        if located == matches, !tests[index].mayNameTest(quote) { identified.insert(index) }
+        let rest: [String] = tests[index].words(around: words).after
+        let separator: String = rest.prefix(while: { ".:/-".contains($0) }).joined()
+        advice[index] =
+          "'\(entry)' may name a test or a module. Write '\(entry)\(separator)' for the module, or '\(signatures[index].title)' for this test."
+      }
+      matches.removeAll(where: located.contains)
       // If `refund` is the name of a test, then `refund twice` is another one.
       if matches.contains(where: { tests[$0].words(around: words).after.isEmpty }) {
         matches.removeAll { tests[$0].words(around: words).after.first?.first?.isLetter == true }
@@ -48,6 +70,7 @@ extension CommandRun {
       if places.count == 1 { identified.formUnion(matches) }
     }
     guard let index = tests.indices.first(where: { !identified.contains($0) }) else { return nil }
+    if let text = advice[index] { return text }
     let signature: FailureSignature = signatures[index]
     return signature.isKnown(among: known)
       ? "one known failure matches different failed tests. List each known test in full, such as '\(signature.title)'."
@@ -56,11 +79,13 @@ extension CommandRun {
 }
 
 extension FailedTests.Test {
+  fileprivate var ownWords: [String] { name.withoutTestLocation.comparableWords }
+
   /// The rest of its full name. Both parts are empty if the name does not contain the words.
   fileprivate func words(around words: [String]) -> (before: [String], after: [String]) {
-    let path: [String] = name.testPath.testWords
+    let path: [String] = name.testPath.comparableWords
     let part: [String] = words.last == "failed" ? Array(words.dropLast()) : words
-    let own: ArraySlice<String> = path.suffix(name.withoutTestLocation.testWords.count)
+    let own: ArraySlice<String> = path.suffix(ownWords.count)
     guard let range = own.firstRange(of: part) ?? path.firstRange(of: part) else { return ([], []) }
     return (Array(path[..<range.lowerBound]), Array(path[range.upperBound...]))
   }
