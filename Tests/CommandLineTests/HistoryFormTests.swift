@@ -37,6 +37,9 @@ import Testing
       lines.enumerated().map { "{\($1), 'time': \(start + $0 * 1_000_000)}" }
     }
     func byClient(_ lines: [String]) -> [String] { lines.sorted { $0.prefix(13) > $1.prefix(13) } }
+    func indexed(_ lines: [String]) -> [String] {
+      lines.enumerated().map { "{'index': \($0), \($1.dropFirst())" }
+    }
     func edn(_ lines: [String]) -> [String] {
       lines.map { $0.replacing(/'(\w+)':/) { ":\($0.1)" }.replacing("null", with: "nil") }
     }
@@ -44,8 +47,9 @@ import Testing
     let files: [String: [String]] = [
       "bare": byClient(plain), "shifted": byClient(shifted),
       "wrapped": byClient(plain).map { "{'eddy_operation': \($0)}" },
-      "indexed": plain.enumerated().map { "{'index': \($0), \($1.dropFirst())" },
+      "indexed": indexed(plain),
       "array": ["[", plain.joined(separator: ",\n"), "]"], "edn": edn(plain), "shifted-edn": edn(shifted),
+      "regrouped": indexed(byClient(plain)), "regrouped-edn": edn(indexed(byClient(shifted))),
       "untimed": lines.map { "{\($0)}" }, "tied": lines.map { "{\($0), 'time': 5}" },
     ]
     for (name, lines) in files {
@@ -145,6 +149,19 @@ import Testing
       }
       try expect(code, of: lines, checker == "lease" ? "lease --lease-duration 9" : checker, ways: Self.ways)
     }
+  }
+
+  @Test func `times that contradict the lines decide`() throws {
+    let ways: [String] = [
+      "check regrouped", "check regrouped-edn", "(echo up; cat regrouped) | check -",
+      "sort -srk4,4 indexed | check -",
+    ]
+    try expect(1, of: Self.lines(Self.writes + "0 read => 'value': 1"), "register", ways: ways)
+  }
+
+  @Test func `a slightly early time changes no order`() throws {
+    let ways: [String] = ["indexed", "edn"].map { "sed s/4000000/2999999/ \($0) | check -" }
+    try expect(1, of: Self.lines(Self.writes + "0 read => 'value': 1"), "register", ways: ways)
   }
 
   @Suite(.long) struct Long {

@@ -17,6 +17,11 @@ struct HistoryImporter {
   private(set) var backwardsCount: Int = 0
   /// The entries that a checker would misread.
   private(set) var unusable: [(index: Int, reason: MalformedEntry)] = []
+  /// By entry: its time as it was written. Empty if Eddy wrote the entries.
+  private(set) var timestamps: [Timestamp?] = []
+  /// Whether each entry has a higher `index` than the one before it.
+  private(set) var hasRisingIndices: Bool = true
+  private var lastIndex: Int = -1
   private var time: Instant = .zero
   /// The start of the test on the file's clock, in nanoseconds; nil before the first time.
   private var origin: Int?
@@ -34,14 +39,38 @@ struct HistoryImporter {
 
   /// Appends an entry. Throws if the fields are incomplete or the process cannot have this entry now.
   mutating func append(_ fields: ParsedLine) throws {
-    if let text = fields.time { try advance(to: text) }
+    let stamp: Timestamp? = fields.time.flatMap { Timestamp(json: $0.bytes) }
+    if fields.time != nil { try advance(to: stamp) }
     let line: OperationLine = OperationLine(fields)
     var entry: Operation =
       try fields.isOfNemesis
       ? line.nemesisEntry(at: time) : entry(of: line, by: process(fields.process, of: line))
     if isStored, let error = fields.error { entry.error = try OperationError(parsing: error.json) }
     if let index = fields.index, index != history.count { renumberedCount += 1 }
+    if let index = fields.index, index > lastIndex { lastIndex = index } else { hasRisingIndices = false }
+    if !isStored { timestamps.append(stamp) }
     _ = history.add(entry)
+  }
+
+  /// Whether an operation ended before another began that is invoked above it. Jepsen's threads may record entries
+  /// slightly late, but that cannot cause this.
+  var hasSwappedOperations: Bool {
+    var latest: (Int, Int32) = (.min, 0)
+    var latestAtInvocation: [Int: (Int, Int32)] = [:]
+    for case (let index, let stamp?) in timestamps.enumerated() {
+      let entry: EntryOutline = history.outline(of: index)
+      guard entry.isClient else { continue }
+      let time: (Int, Int32) = (stamp.whole, stamp.fraction)
+      if entry.kind == .invoke {
+        latestAtInvocation[index] = latest
+        if time > latest { latest = time }
+      } else if let partner = entry.partner, let bound = latestAtInvocation.removeValue(forKey: partner),
+        time < bound
+      {
+        return true
+      }
+    }
+    return false
   }
 
   private mutating func entry(of line: OperationLine, by process: Operation.Process) throws(MalformedEntry)
@@ -80,8 +109,8 @@ struct HistoryImporter {
     throw .init(reason: "the process completes \(function), but its open operation is \(invoked)")
   }
 
-  private mutating func advance(to text: JSONText) throws {
-    guard let stamp = Timestamp(json: text.bytes), stamp.form == .integer || unit != nil,
+  private mutating func advance(to stamp: Timestamp?) throws {
+    guard let stamp, stamp.form == .integer || unit != nil,
       let nanoseconds = stamp.nanoseconds(in: stamp.isDate ? .seconds : unit ?? .nanoseconds)
     else {
       throw MalformedEntry(

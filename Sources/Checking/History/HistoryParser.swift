@@ -11,6 +11,7 @@ package struct HistoryParser {
   private var importer: HistoryImporter
   private var splitter: FormSplitter = FormSplitter()
   private var isEDN: Bool = false
+  private var hasJSONLines: Bool = false
   /// The line of each entry.
   private var lines: [Int32] = []
   private var ignoredFields: IgnoredFields = IgnoredFields()
@@ -57,23 +58,49 @@ package struct HistoryParser {
     history.source.files = [name]
     history.source.places = lines.map { .init(file: 0, line: Int($0)) }
     if !isEDN, importer.unit == nil { history.source.assumedTimeUnit = .nanoseconds }
+    var sorted: HistoryAssembly? = try sortedByTime(history)
+    let isCut: Bool = splitter.isCut || !isWhole
+    if isCut { sorted?.reportTruncations([(0, splitter.currentLine)]) }
+    if let sorted { history = sorted.history }
     let end: Instant = history.last?.time ?? .zero
     for (index, reason) in importer.unusable {
       history.append(LineAmbiguity.unusable.entry("\(name), line \(lines[index]): \(reason).", at: end))
     }
     var report: InputReport = InputReport()
-    if splitter.isCut || !isWhole {
+    if isCut {
       report.gaps.append(InputReport.truncation(of: name, at: splitter.currentLine))
     }
-    if importer.renumberedCount > 0 {
+    if sorted != nil {
+      report.warnings.append(
+        "\(name): timestamps are out of order. Eddy sorted the entries by their timestamps")
+    } else if importer.renumberedCount > 0 {
       report.warnings.append(
         "\(name): \(importer.renumberedCount) entries have an index that does not match their position. "
           + "Entries are renumbered from 0 in file order")
     }
-    report.noteBackwardTimes(importer.backwardsCount, in: name)
+    if sorted == nil { report.noteBackwardTimes(importer.backwardsCount, in: name) }
     report.noteOrphans(in: history)
     if let warning = ignoredFields.warning { report.warnings.append(warning) }
     return (history, report)
+  }
+
+  /// The entries as a log would order them; nil if they keep their order.
+  private func sortedByTime(_ history: History) throws(MalformedEntry) -> HistoryAssembly? {
+    guard !importer.isStored, importer.backwardsCount > 0, hasJSONLines || importer.hasSwappedOperations
+    else { return nil }
+    var assembly: HistoryAssembly = HistoryAssembly(
+      source: history.source, report: InputReport(), missingInput: [])
+    HistoryFile.encode(history) { bytes in
+      guard fields.load(bytes), var line = try? fields.loadedLine(limitsNesting: false) else { return }
+      if hasJSONLines, !importer.hasRisingIndices { line.index = nil }
+      let index: Int = assembly.table.rows.count
+      assembly.table.append(
+        line, at: importer.timestamps[index], by: .init(stream: 0, container: nil),
+        history.source.places[index])
+    }
+    guard assembly.table.rows.count == history.count else { return nil }
+    try assembly.order(unit: importer.unit, continues: [false])
+    return assembly.wasSorted ? assembly : nil
   }
 
   private mutating func split(_ bytes: UnsafeRawBufferPointer) throws(HistoryFileError) {
@@ -110,6 +137,7 @@ package struct HistoryParser {
     }
     lines.append(Int32(clamping: number))
     guard isRecorded == nil else { return }
+    hasJSONLines = isJSONLine
     // Only all times together tell these Unix times from nanoseconds. A log keeps the order of its indices too.
     let epoch: TimeUnit? = line.time.flatMap { Timestamp(json: $0.bytes) }?.epochUnit
     let mayHaveUnixTimes: Bool = epoch == .milliseconds || epoch == .microseconds

@@ -11,7 +11,7 @@ struct HistoryAssembly {
   private var reasonAgainstOrder: String?
   /// The times at which the order of the lines is a guess.
   private var guessedTimes: Set<Int> = []
-  private var wasSorted = false
+  private(set) var wasSorted = false
 
   init(source: HistorySource, report: InputReport, missingInput: [String]) {
     self.source = source
@@ -36,7 +36,9 @@ struct HistoryAssembly {
     reportRepeatedLines(continues, areTimed: untimed == nil)
     table.joinFiles(asStreams: streams(continues))
     let hasOneStream: Bool = table.hasOneStream
-    if hasOneStream, table.hasRisingIndices, let first = table.rows.first {
+    if hasOneStream, table.hasRisingIndices, let first = table.rows.first,
+      untimed != nil || !table.hasLateCompletion || table.firstBackwardStep?.isClockSetBack == true
+    {
       let count: Int = zip(table.rows, table.rows.dropFirst()).count { $0.time > $1.time }
       return report.noteBackwardTimes(count, in: source.files[Int(first.place.file)])
     }
@@ -181,6 +183,7 @@ struct HistoryAssembly {
   private func paired(by add: (LineTable.Row, Instant, inout History) -> Bool) -> History? {
     var (history, guessed) = (History(), guessedTimes)
     history.source = source
+    history.source.places = []
     history.source.places.reserveCapacity(table.rows.count)
     var latest = 0
     for row in table.rows {

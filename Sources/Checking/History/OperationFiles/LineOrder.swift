@@ -34,6 +34,15 @@ extension LineTable {
 
   var isSortedByTime: Bool { zip(rows, rows.dropFirst()).allSatisfy { $0.time <= $1.time } }
 
+  /// Whether the times put a completion before the invocation of an earlier line, so that line order may hide an anomaly.
+  var hasLateCompletion: Bool {
+    var latest: Int = .min
+    for row in rows where row.isOfClient {
+      if row.kind == .invoke { latest = max(latest, row.time) } else if row.time < latest { return true }
+    }
+    return false
+  }
+
   /// The first line at which a client's time goes backward; nil if there is none. Call it before sorting.
   ///
   /// A file may have its lines in any order. But if invocations and completions alternate and time only rarely goes
