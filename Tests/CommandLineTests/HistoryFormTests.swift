@@ -164,6 +164,15 @@ import Testing
     try expect(1, of: Self.lines(Self.writes + "0 read => 'value': 1"), "register", ways: ways)
   }
 
+  @Test(arguments: [
+    ("s/1000000/0.5/", "such as --time-unit s"), (#"s/ss": 1/ss": "a"/"#, "must be a number"),
+  ])
+  func `a rejected entry names the cause`(edit: String, cause: String) throws {
+    try expect(
+      0, of: Self.lines(Self.writes), "register",
+      ways: ["sed '\(edit)' indexed | check - 2>&1 | grep '\(cause)'"])
+  }
+
   @Suite(.long) struct Long {
     private let suite: HistoryFormTests
 

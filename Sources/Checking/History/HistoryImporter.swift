@@ -114,7 +114,9 @@ struct HistoryImporter {
       let nanoseconds = stamp.nanoseconds(in: stamp.isDate ? .seconds : unit ?? .nanoseconds)
     else {
       throw MalformedEntry(
-        reason: "\"time\" must be a whole number of nanoseconds, or fit the unit of --time-unit")
+        reason: "\"time\" must be a whole number of nanoseconds, or fit the unit of --time-unit. "
+          + "In a history with \"index\", in an array or in EDN, Eddy does not guess the unit. "
+          + "For JSON with fractions or dates, pass one, such as --time-unit s")
     }
     guard nanoseconds >= 0 else { throw MalformedEntry(reason: "\"time\" must not be negative") }
     let start: Int = origin ?? (stamp.isDate || stamp.epochUnit == unit ?? .nanoseconds ? nanoseconds : 0)
@@ -133,7 +135,13 @@ struct HistoryImporter {
     }
     namesProcesses = name != nil
     if let name {
-      guard let number = name.integer else { throw .init(reason: "unknown \"process\"") }
+      guard let number = name.integer else {
+        throw .init(
+          reason: isStored
+            ? "unknown \"process\""
+            : "\"process\" must be a number or \"nemesis\" in a history with \"index\", in an array or in EDN"
+        )
+      }
       guard number >= 0 else { throw .init(reason: "\"process\" must not be negative") }
       return .client(number)
     }
