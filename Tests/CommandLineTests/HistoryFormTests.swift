@@ -173,6 +173,16 @@ import Testing
       ways: ["sed '\(edit)' indexed | check - 2>&1 | grep '\(cause)'"])
   }
 
+  @Test(arguments: [
+    #"{"process": "nemesis", "type": "info", "f": "kill", "time": "2026-01-01T10:00:00Z"}"#,
+    #"{"level": "debug", "f": "main.go", "msg": "hi"}"#, #"{"process": 7, "f": "main.go", "msg": "hi"}"#,
+  ])
+  func `a line of another program changes no verdict`(line: String) throws {
+    try expect(
+      0, of: Self.lines(Self.writes + "0 read => 'value': 2"), "register",
+      ways: ["sed '2a \(line)' bare | check -"])
+  }
+
   @Suite(.long) struct Long {
     private let suite: HistoryFormTests
 

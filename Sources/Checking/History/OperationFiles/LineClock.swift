@@ -31,7 +31,7 @@ struct LineClock {
     var (earliest, latest) = (Int.max, Int.min)
     var hasDecimals = false
     for (index, timestamp) in table.timestamps.enumerated() {
-      guard let timestamp else { continue }
+      guard let timestamp, !table.rows[index].isOfNemesis else { continue }
       let writer = Int(table.rows[index].writer)
       if writers[writer].first == nil { writers[writer].first = (index, timestamp) }
       writers[writer].greatest = max(writers[writer].greatest, timestamp.whole)
@@ -56,6 +56,7 @@ struct LineClock {
   /// - Parameter place: Where a row is, such as `ops.jsonl, line 7`.
   func setTimes(in table: inout LineTable, place: (LineTable.Row) -> String) throws(MalformedEntry) {
     try rejectDifferentClocks(table, place)
+    ignoreOtherClocksOfNemesis(in: &table)
     let step = resolution
     var earliest = Int.max
     for (index, timestamp) in table.timestamps.enumerated() {
@@ -82,6 +83,18 @@ struct LineClock {
     }
   }
 
+  /// Removes the timestamps of faults that are too far from those of the clients to come from their clock.
+  private func ignoreOtherClocksOfNemesis(in table: inout LineTable) {
+    func time(_ timestamp: Timestamp?) -> Double {
+      timestamp.flatMap { $0.nanoseconds(in: unit(of: $0)) }.map { Double($0) } ?? .nan
+    }
+    let start: Double = time(writers.compactMap(\.first).first?.timestamp)
+    for index in table.rows.indices where table.rows[index].isOfNemesis {
+      let isNear: Bool = abs(time(table.timestamps[index]) - start) <= Double(Self.longestSpan)
+      if !isNear { table.timestamps[index] = nil }
+    }
+  }
+
   private func unit(of timestamp: Timestamp) -> TimeUnit {
     timestamp.isDate ? .seconds : unit ?? timestamp.epochUnit ?? .nanoseconds
   }
@@ -98,7 +111,7 @@ struct LineClock {
     throws(MalformedEntry)
   {
     func first(_ matches: (Timestamp) -> Bool) -> Int? {
-      table.timestamps.firstIndex { $0.map(matches) ?? false }
+      table.rows.indices.first { !table.rows[$0].isOfNemesis && table.timestamps[$0].map(matches) == true }
     }
     func reject(_ one: Int?, _ what: String, _ other: Int?, _ problem: String) throws(MalformedEntry) {
       guard let one, let other else { return }

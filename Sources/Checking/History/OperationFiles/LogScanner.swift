@@ -171,8 +171,10 @@ extension LogScanner {
     let type = fields.first { $0.name.lowercased() == "type" }?.value.string?.lowercased()
     let names = fields.map { $0.name.lowercased() }
     guard let kind = type.flatMap(Operation.Kind.init) else {
-      // The parser reports the wrong or missing type.
-      return !isInObject && names.contains("f") && (hasBareInvocations || names.contains("process"))
+      // The parser reports the wrong or missing type. Loggers use "f" for a file or a function.
+      let signs: [String] = hasBareInvocations ? ["process", "type", "key", "value"] : ["process"]
+      return !isInObject && names.contains("f") && signs.contains(where: names.contains)
+        && !["level", "msg", "message"].contains(where: names.contains)
     }
     if names.contains("f") { return true }
     guard !isInObject else { return false }
