@@ -56,6 +56,7 @@ import Testing
     "gzip results.json; eddy check .; gunzip earlier/1/results.json.gz",
     "eddy check ../kafka --output .; tail -2 results.json | grep true; eddy check . | grep 'without fault 3'",
     "touch earlier; eddy check . | grep incomplete; cmp results.json ../before; rm earlier; eddy check .",
+    "eddy check ../kafka --output . | grep '^Earlier results: .*changed from Invalid to Valid'",
     "mkdir messages.svg; eddy check . | grep incomplete",
   ])
   func aCheckLosesNothing(script: String) throws {

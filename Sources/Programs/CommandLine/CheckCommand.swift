@@ -119,7 +119,9 @@ struct CheckCommand: ParsableCommand {
     do throws(StoreError) {
       if let own = reportDirectory(of: stored), output == nil, isKnown(results, of: stored) {
         // The page of the run itself has more: which faults its anomalies need.
-        if edn, StoredFile("\(own)/results.edn") != nil { _ = try keepResults(in: own, console) }
+        if edn, StoredFile("\(own)/results.edn") != nil {
+          _ = try keepResults(in: own, before: results, console)
+        }
         if edn { try RunDirectory(at: own).writeEDN(history, results) }
         console.report("Page: \(own)/index.html")
       } else {
@@ -204,7 +206,7 @@ struct CheckCommand: ParsableCommand {
     let isSource: Bool =
       export != nil && stored.recording.history.source.files.contains { Paths.real($0) == export }
     let isKept: Bool = try keepResults(
-      in: directory.path, and: edn && !isSource ? ["history.edn"] : [], console)
+      in: directory.path, and: edn && !isSource ? ["history.edn"] : [], before: results, console)
     if let cause = stored.interruption, case .object(var json) = results.json {
       // The next check must know it too.
       json["failure"] = .string(cause)
@@ -224,12 +226,23 @@ struct CheckCommand: ParsableCommand {
   }
 
   /// Copies the results of a run before they are replaced. Returns false if the directory has none.
-  private func keepResults(in directory: String, and others: [String] = [], _ console: Console)
+  private func keepResults(
+    in directory: String, and others: [String] = [], before results: Results, _ console: Console
+  )
     throws(StoreError) -> Bool
   {
     guard let copy = try EarlierResults(of: directory).keep(and: others) else { return false }
     console.clear()
-    console.report("Earlier results: \(copy)")
+    func name(_ verdict: Validity) -> String {
+      verdict == .valid ? "Valid" : verdict == .invalid ? "Invalid" : "Unknown"
+    }
+    var line: String = "Earlier results: \(copy)"
+    if let json = try? ResultsReader.read(copy), let earlier = RunSummary(json).validity,
+      earlier != results.validity
+    {
+      line += " (the verdict changed from \(name(earlier)) to \(name(results.validity)))"
+    }
+    console.report(line)
     return true
   }
 
