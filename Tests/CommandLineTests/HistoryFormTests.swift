@@ -183,6 +183,12 @@ import Testing
       ways: ["sed '2a \(line)' bare | check -"])
   }
 
+  @Test func `a plain file whose reads all fail is invalid`() throws {
+    let read: String =
+      "'process': 0, 'type': 'invoke', 'f': 'read'; 'process': 0, 'type': 'fail', 'f': 'read'"
+    try expect(1, of: Self.lines(Self.writes + read), "lin-kv", ways: ["check bare", "check edn"])
+  }
+
   @Suite(.long) struct Long {
     private let suite: HistoryFormTests
 

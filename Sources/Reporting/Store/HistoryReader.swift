@@ -14,6 +14,8 @@ public struct HistoryReader {
   private(set) var report = InputReport()
   /// The assertions and events among `eddy_operation` lines; nil for other formats.
   private(set) var record: TestRecord?
+  /// Whether the input is one log that begins with an operation and has no `eddy_operation` keys.
+  private(set) var isPlainLog: Bool = false
 
   /// Sentences on what the file lacks, and on what was ignored; empty if everything was used.
   public var warnings: [String] { report.gaps + report.warnings }
@@ -82,6 +84,7 @@ extension HistoryReader {
       do throws(HistoryFileError) { try log.feed(bytes) } catch { throw StoredRunError(error, in: stream) }
     }
     log.end(isWhole: isWhole)
+    isPlainLog = parser.isRecorded == false && !log.hasKnownKeys
     let hasLines: Bool = log.hasKnownKeys || log.operationCount > 0 && !isStored
     guard parser.isRecorded ?? !hasLines else { return try take(&log, unit: unit) }
     if let failure {

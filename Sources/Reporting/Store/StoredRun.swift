@@ -38,6 +38,8 @@ public struct StoredRun: Sendable {
   public let interruption: String?
   /// Whether the history was made of `eddy_operation` lines in files.
   package let isOfLines: Bool
+  /// Whether those lines are one file of plain operations, which is checked as a recorded history is.
+  package let isPlainLog: Bool
   /// Whether the history comes from another source than the clients of Eddy or Maelstrom, so that it may have any form.
   package let isImported: Bool
   /// Sentences that say how much of the history has been lost since the run; nil if nothing has.
@@ -62,6 +64,7 @@ public struct StoredRun: Sendable {
     let location = try Location(path)
     let reader = try location.reader(and: others, unit: timeUnit)
     isOfLines = reader.record != nil
+    isPlainLog = reader.isPlainLog
     var history = reader.history
     let options = try location.options()
     if options != nil { history.source = try location.source(entryCount: history.count) }

@@ -15,7 +15,7 @@ extension CheckCommand {
   /// two flags give the same verdict.
   func options(_ stored: StoredRun) throws -> TestOptions {
     let name = try checkerName(stored)
-    let hasClients = !stored.isOfLines && stored.workload != TestOptions.selfDriven
+    let hasClients = (!stored.isOfLines || stored.isPlainLog) && stored.workload != TestOptions.selfDriven
     let workload = name.flatMap { name in
       hasClients && (WorkloadRegistry.names.contains(name) || CheckerRegistry.mainName(of: name) == nil)
         ? name : nil
