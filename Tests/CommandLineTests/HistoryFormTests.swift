@@ -189,6 +189,17 @@ import Testing
     try expect(1, of: Self.lines(Self.writes + read), "lin-kv", ways: ["check bare", "check edn"])
   }
 
+  @Test(arguments: [true, false]) func `a session is the same in each form`(hasProcess: Bool) throws {
+    let read: String = "0 txn 'value': [['r', 1, null]] => 'value': [['r', 1, "
+    var lines: [String] = Self.lines(
+      "0 txn 'value': [['append', 1, 1]] =>; 0 txn 'value': [['append', 2, 1]] =>; \(read)[]]]; \(read)[1]]]")
+    lines[3].replace("ok", with: "info")
+    try expect(
+      1, of: hasProcess ? lines : lines.map { $0.replacing("'process': 0, ", with: "") },
+      "txn-list-append --consistency-models strong-session-serializable",
+      ways: ["check untimed", "check wrapped", "check edn"])
+  }
+
   @Suite(.long) struct Long {
     private let suite: HistoryFormTests
 

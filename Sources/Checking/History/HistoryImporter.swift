@@ -126,7 +126,7 @@ struct HistoryImporter {
   }
 
   /// The process of a client's entry. In a history without processes, a completion belongs to the only open operation,
-  /// and each transaction has its own process, so that no session order follows from it.
+  /// and a transaction without an invocation has its own process, so that no session order follows from it.
   private mutating func process(_ name: JSONText?, of line: OperationLine) throws(MalformedEntry)
     -> Operation.Process
   {
@@ -154,7 +154,9 @@ struct HistoryImporter {
       return .client(unnamed.open.removeLast())
     }
     let isTransaction: Bool = try line.entry(at: time).function == "txn"
-    if isTransaction || unnamed.last < 0 || !unnamed.open.isEmpty { unnamed.last += 1 }
+    if isTransaction && line.kind != .invoke || unnamed.last < 0 || !unnamed.open.isEmpty {
+      unnamed.last += 1
+    }
     if line.kind == .invoke { unnamed.open.append(unnamed.last) }
     return .client(unnamed.last)
   }

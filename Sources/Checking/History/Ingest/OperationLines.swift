@@ -26,7 +26,7 @@ package struct OperationLines {
   private var idle: [Owner: [Int]] = [:]
   private lazy var parser = OperationLineParser(readsFiles: false)
   private var ignoredFields = IgnoredFields()
-  private var acceptsOrphans: Bool = false
+  private var readsFiles: Bool = false
   private var habits: [Owner: Habits] = [:]
   private var unusable: (count: Int, first: String, line: String)?
 
@@ -37,7 +37,7 @@ package struct OperationLines {
   /// - Parameter hasSeveralOrigins: Whether explanations show a client without a name together with its file or container.
   init(hasSeveralOrigins: Bool) {
     clients.showsOrigins = hasSeveralOrigins
-    acceptsOrphans = true
+    readsFiles = true
   }
 
   /// Sentences on the lines that could not be used.
@@ -139,8 +139,10 @@ package struct OperationLines {
       open.add(.init(line: line, writer: writer, entry: entry, client: invoker, kinship: kinship))
       if line.process == nil { try report(on: writer, at: time, in: &history) }
     } else {
-      if line.kind == .info { clients.retireProcess(of: invoker) }
-      if line.process == nil { idle[Owner(kinship, of: writer), default: []].append(invoker) }
+      if line.kind == .info, !keepsProcess(after: line) { clients.retireProcess(of: invoker) }
+      if line.process == nil, entry.function != "txn" {
+        idle[Owner(kinship, of: writer), default: []].append(invoker)
+      }
     }
     try line.rejectMisplacedField(for: entry.function)
   }
@@ -187,7 +189,7 @@ extension OperationLines {
     case .none:
       let mayBeMismatch: Bool =
         line.process == nil ? !open.isEmpty : client.map(open.isOpen) == true || !open.unnamed.isEmpty
-      if acceptsOrphans, !mayBeMismatch, (try? line.entry(at: time)) != nil { return false }
+      if readsFiles, !mayBeMismatch, (try? line.entry(at: time)) != nil { return false }
       let whose = line.process.map { " of process \($0)" } ?? ""
       throw MalformedEntry(
         reason: "this completion matches no pending invocation\(whose) with the same \"f\" and \"key\"")
@@ -208,12 +210,19 @@ extension OperationLines {
     }
   }
 
+  /// In a file, a session continues after a transaction with an unknown outcome, as it does in a recorded history.
+  private func keepsProcess(after line: OperationLine) -> Bool {
+    readsFiles && line.value?.withText { $0.isTransaction(orEmpty: false) } == true
+  }
+
   private mutating func close(
     _ invocation: OpenOperations.Invocation, with line: OperationLine, by writer: EventWriter,
     _ kinship: OpenOperations.Kinship, at time: Instant, in history: inout History
   ) {
     _ = history.add(line.entry(at: time, completing: invocation.entry, asked: invocation.line))
-    if line.kind == .info { clients.retireProcess(of: invocation.client) }
+    if line.kind == .info, !keepsProcess(after: invocation.line) {
+      clients.retireProcess(of: invocation.client)
+    }
     if invocation.line.process == nil {
       idle[Owner(kinship, of: writer), default: []].append(invocation.client)
     }

@@ -65,7 +65,7 @@ final class QuickPairing {
     guard add(entry, of: row, invocation, client, to: &history) else { return false }
     guard kind != .invoke else { return true }
     clients[index].invocation = nil
-    if kind == .info {
+    if kind == .info, !table.withTexts(of: invocation, { $1?.isTransaction(orEmpty: false) == true }) {
       lineClients.retireProcess(of: client.number)
       clients[index].needsProcess = true
     }
