@@ -9,15 +9,15 @@ package struct HiddenChecks {
   package init(in record: TestRecord, nodes: [String], testServices: [Int], known entries: [String]) {
     self.entries = entries
     guard !entries.isEmpty else { return }
-    var runs: [String: [CommandRun]] = [:]
+    var byName: [String: [CommandRun]] = [:]
     // The rules of `--suite` decide what a failed pass means.
     for run in record.commands where run.pass == nil {
-      runs[FailureName.command(title: run.title(among: nodes)).text, default: []].append(run)
+      byName[FailureName.command(title: run.title(among: nodes)).text, default: []].append(run)
     }
     for run in record.endedServices {
-      runs[FailureName.service(nodes[run.node]).text, default: []].append(run)
+      byName[FailureName.service(nodes[run.node]).text, default: []].append(run)
     }
-    for name in runs.keys.sorted() { addDoubts(on: runs[name] ?? [], named: name) }
+    for name in byName.keys.sorted() { addDoubts(on: byName[name] ?? [], named: name) }
     guard !testServices.isEmpty else { return }
     let tests: [CommandRun] = record.endedServices.filter { testServices.contains($0.node) }
     let failures: [FailureSignature] = tests.flatMap {
