@@ -9,6 +9,7 @@
 // Does what `rdtsc; shl $32, %rdx` does. A loop without system calls uses up the countdown of the locks, and then gets the signal.
 __asm__(
     ".pushsection .rodata\n"
+    ".balign 16\n"
     "counter_code:\n"
     "  movabsq $" TEXT_OF(EDDY_CLOCK_PAGE_ADDRESS) ", %rdx\n"
     "  decq 40(%rdx)\n"

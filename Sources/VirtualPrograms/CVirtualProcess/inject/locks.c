@@ -56,6 +56,7 @@ _Static_assert(sizeof(lock_pages) <= (EDDY_INJECTED_PAGES - 2) * EDDY_PAGE_SIZE,
 // 256/n, so a million visits cost about 2,400 stops, and a billion about 4,100.
 __asm__(
     ".pushsection .rodata\n"
+    ".balign 16\n"
     "lock_code:\n"
     "  decq lock_code-8192+40(%rip)\n"
     "  jle 2f\n"

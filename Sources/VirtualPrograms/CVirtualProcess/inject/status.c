@@ -16,6 +16,7 @@
 // registers and stack. After 63 calls in a row the original instruction runs, so that the tracer can charge a loop for its time.
 __asm__(
     ".pushsection .rodata\n"
+    ".balign 16\n"
     "status_code:\n"
     "  movl status_number(%rip), %eax\n"
     "  movabsq $" TEXT_OF(CACHE_ADDRESS) ", %r11\n"
