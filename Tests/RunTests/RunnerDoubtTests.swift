@@ -174,6 +174,14 @@ import Testing
     #expect(run.output.count < 20)
   }
 
+  @Test(arguments: [
+    ("FAIL: consistency test failed: balance off by 3", "pytest; ./audit", "unaccounted"),
+    ("", "pytest tests/export && ./audit", "stopped"),
+  ]) func ordinaryWordsHideNoOtherCheck(line: String, command: String, expected: String) {
+    expectEqual(
+      result(run(["FAILED t.py::test_refund", "1 failed in 0.01s", line], command: command)), expected)
+  }
+
   @Test func onlyFailedTestsRaiseADoubt() {
     expectEqual(run(["FAILED t.py::test_refund"], code: 0).doubt(named: "a", known: Self.known), nil)
     expectEqual(run(["FAIL: refund"]).doubt(named: "a", known: Self.known), nil)

@@ -127,7 +127,9 @@ extension String {
   fileprivate var repeatsFailure: Bool {
     let words: [Substring] = lowercaseWords
     let subjects: [Substring] = ["test", "tests", "pytest", "unittest", "suite", "command"]
-    return contains("CalledProcessError") || subjects.contains(where: { words.contains([$0, "failed"]) })
+    // A failed check with further words has found something of its own.
+    let phrase: [Substring] = FailureMessage.isFailedCheck(self) ? Array(words.suffix(2)) : words
+    return contains("CalledProcessError") || subjects.contains(where: { phrase.contains([$0, "failed"]) })
       || words.allSatisfy { Self.wrapperWords.contains($0) || subjects.contains($0) }
   }
 

@@ -63,9 +63,11 @@ enum TestRunner: CaseIterable {
     let steps: [[String]] = command.reduce(into: [[]]) { (steps: inout [[String]], word: String) in
       if word == ";", steps.last == ["&&"] { return }
       if word == ";" || word == "&&" { steps.append([]) }
-      steps[steps.count - 1].append(String(word.split(separator: "/").last ?? ""))
+      let name: String = String(word.split(separator: "/").last ?? "")
+      // A directory of tests may be named like a setup command.
+      steps[steps.count - 1].append(setup.contains(name) ? word : name)
     }
-    let work: [Int] = steps.indices.filter { !steps[$0].contains(where: setup.contains) }
+    let work: [Int] = steps.indices.filter { self == .maven || !steps[$0].contains(where: setup.contains) }
     let direct: [Int] = work.filter { isStarted(by: steps[$0]) }
     let own: [Int] = direct.isEmpty ? work.filter({ Self.wrapsTests(steps[$0]) }) : direct
     return own.dropFirst(max(min(runs, own.count) - 1, 0)).contains { (index: Int) -> Bool in
@@ -80,7 +82,8 @@ enum TestRunner: CaseIterable {
     case .node, .tap: step.contains { ["--test", "bats", "prove"].contains($0) || $0.hasSuffix(".t") }
     case .maven, .gradle:
       step.contains(where: ["mvn", "mvnw", "gradle", "gradlew"].contains)
-        && step.contains(where: ["test", "verify", "check", "build"].contains)
+        && step.contains(where: ["test", "verify", "check", "build", "package", "install"].contains)
+        && !step.contains("-DskipTests")
     default: step.contains("\(self)")
     }
   }

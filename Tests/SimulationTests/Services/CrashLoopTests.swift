@@ -21,6 +21,11 @@ import Testing
     expectEqual(names, ["service db", name == "client" ? "service client" : "command \(name) in client"])
   }
 
+  @Test func aLoopMayEndInACrash() throws {
+    let outcome = try run(db: Array(repeating: .exits(3), count: 7) + [.exits(139)], failing: "client")
+    expectEqual(outcome.signatures.map(\.name), ["service client", "service db"])
+  }
+
   @Test func aServiceThatStaysUpLaterHasNotFailed() throws {
     let outcome = try run(db: Array(repeating: .exits(3), count: 7) + [.endless], failing: "client")
     expectEqual(outcome.signatures.map(\.name), ["service client"])

@@ -63,6 +63,7 @@ final class FakeHosts: ServiceHosts {
   private(set) var resets: [SocketTransmission] = []
   private(set) var timeFlows: [TimeFlow] = []
   private var stopped: (since: Instant, events: [Event])?
+  var provesDeadlocks = false
   var connectedNodes: Set<Int> = []
   /// Called when all programs have done what is due at an instant.
   var didAdvance: () -> Void = {}
@@ -219,7 +220,7 @@ final class FakeHosts: ServiceHosts {
 
   func deadlock(_ query: DeadlockQuery) -> ThreadDeadlock? {
     deadlocked.contains { $0 == (query.node, query.purpose) }
-      ? ThreadDeadlock(threads: ["thread 1: blocked in futex"], hasCycle: false) : nil
+      ? ThreadDeadlock(threads: ["thread 1: blocked in futex"], hasCycle: provesDeadlocks) : nil
   }
 
   func resetConnection(of write: SocketTransmission) { resets.append(write) }

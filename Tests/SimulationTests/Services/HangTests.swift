@@ -23,10 +23,17 @@ import Testing
     expectEqual(outcome.signatures.map(\.message), ["was in a deadlock"])
   }
 
-  @Test func anIdlePoolBesideAJobGetsAWarning() throws {
+  @Test func anIdlePoolBesideAJobIsUnknown() throws {
     let outcome = try FakeProject(services: ["job", "pool"], ["job": [.exits()], "pool": [deadlock]]).run()
-    expectEqual(outcome.results.validity, .valid)
-    #expect(outcome.results.warnings.contains { $0.key.code == .possibleDeadlock })
+    expectContains(outcome.doubt ?? "", "pool may be in a deadlock")
+  }
+
+  @Test func aCycleInAServerDoesNotPass() throws {
+    let project = FakeProject(
+      services: ["client", "db"], ["db": [deadlock], "singleton_driver_a": [.exits()]])
+    let hosts = FakeHosts(project.test.composition.services, project.programs)
+    hosts.provesDeadlocks = true
+    try expectEqual(project.plan().run(project.test, on: hosts).signatures.map(\.name), ["service db"])
   }
 
   @Test func aDeadlockCountsOnce() throws {

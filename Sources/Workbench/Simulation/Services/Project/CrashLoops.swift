@@ -8,7 +8,7 @@ import EddyTiming
 final class CrashLoops: ProjectPart {
   unowned let project: RunningProject
   /// The only services that can still turn out to be in a crash loop; nil for all.
-  private var suspects: [Int]?
+  private(set) var suspects: [Int]?
   /// When the wait for them ran out of time.
   private var lastChance: Instant?
 

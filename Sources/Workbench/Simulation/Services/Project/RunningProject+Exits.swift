@@ -26,7 +26,7 @@ extension RunningProject {
       return run.testRecord.endedServices.append(record(of: node, .restarted(code: code)))
     }
     // It may have exited only because of that failure.
-    if period == .afterFailure { return }
+    if period == .afterFailure, crashLoops.suspects?.contains(node) != true { return }
     rollout.noteExit(of: node)
     if excuseOptional(node, ending, isJob: isJob) { return }
     if code == 0 {

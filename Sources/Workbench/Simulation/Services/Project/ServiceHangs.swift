@@ -42,26 +42,43 @@ final class ServiceHangs: ProjectPart {
     guard !isConcluded else { return }
     for node in states.indices { findDeadlocks(in: node) }
     isConcluded = true
+    let hasFailed: Bool =
+      (run.testRecord.commands + run.testRecord.endedServices).contains(where: \.failsRun)
+      || run.testRecord.observations.contains {
+        if case .assertion(let one) = $0.kind { one.fails } else { false }
+      }
     for (record, hasCycle) in found {
       let (node, name) = (record.node, services[record.node].name)
-      if test.possibleTests.contains(node), hasCycle || isTest(node) {
+      // A server's deadlock is no second failure beside the one that it has caused, which may be known.
+      if isTest(node) || hasCycle && (mayBeTest(node) || !hasFailed) {
         run.testRecord.endedServices.removeAll { $0.node == node && $0.ending == .overdue }
         run.testRecord.endedServices.insert(
           record, at: run.testRecord.endedServices.count { $0.end <= record.end })
+        continue
+      }
+      let time: String = (Instant.zero + (record.end - run.origin)).seconds
+      let text: String =
+        "\(name) \(hasCycle ? "was" : "may be") in a deadlock: at \(time), its threads were waiting for each other."
+      if mayBeTest(node) {
+        let gap: String = "\(text) If it is only idle, pass the test's service to --until."
+        run.evidence.add(Evidence.Item(.exit(service: name, underFaults: false), need: .everyRun, gap: gap))
       } else {
-        let time: String = (Instant.zero + (record.end - run.origin)).seconds
-        let text: String =
-          "\(name) may be in a deadlock: at \(time), its threads were waiting for each other."
         run.warn(.warning(.possibleDeadlock, text, about: name))
       }
     }
   }
 
-  /// In a project that does not say so, the test is no server, and no other job has taken its place.
+  private func mayBeTest(_ node: Int) -> Bool {
+    test.possibleTests.contains(node) && !project.isServer(node) && states[node].service.restart != .always
+  }
+
+  /// In a project that does not name its test, no other job must have taken that place.
   private func isTest(_ node: Int) -> Bool {
-    if node == test.until || test.usesMessages || finishedTwin(of: node) != nil { return true }
-    return !project.isServer(node) && states[node].service.restart != .always
-      && !test.possibleTests.contains { $0 != node && states[$0].hasExited }
+    if node == test.until || test.usesMessages { return true }
+    let own: [Int] = test.composition.withDependencies([node])
+    return mayBeTest(node)
+      && (finishedTwin(of: node) != nil
+        || !test.possibleTests.contains { !own.contains($0) && states[$0].hasExited })
   }
 
   // MARK: Other hangs
