@@ -1,4 +1,3 @@
-package import EddyText
 package import EddyTiming
 package import EddyWire
 
