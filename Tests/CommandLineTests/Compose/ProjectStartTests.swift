@@ -5,7 +5,7 @@ import Testing
 
 @Suite(.threaded, .needsNamespaces) struct ProjectStartTests {
   /// A pipe can be read only once.
-  @Test(.needsNamespaces) func aSweepReadsTheProjectOnce() throws {
+  @Test func aSweepReadsTheProjectOnce() throws {
     let project = try ProjectFolder(services: "job: {command: 'true'}")
     let (code, text) = try project.shell("eddy simulate -f <(cat compose.yaml) --seeds 1..4")
     expectEqual(code, 0, "\(text)")
@@ -108,7 +108,11 @@ import Testing
       """
       '\(Files.executable("eddy"))' simulate compose.yaml --awaits-setup false --seeds 4..5 --jobs 1 &
       for _ in $(seq \(hangLimit * 10)); do
-        for child in $(cat /proc/$!/task/$!/children); do grep -qsF 4..4 /proc/$child/cmdline && break 2; done
+        for child in $(cat /proc/$!/task/$!/children); do
+          # A batch leads a process group in the sweep's session.
+          read -r _ _ _ _ group session _ < /proc/$child/stat
+          (( group == child && session != child )) && break 2
+        done
         sleep 0.1
       done
       kill $!; wait $!
