@@ -11,7 +11,7 @@ import Testing
 @Suite(.threaded) struct SuiteVerdictTests {
   private struct Script {
     var code = 201
-    var body = "saved at 31.25"
+    var body = "saved at 12:00:31"
     var ending = CommandRun.Ending.exited(code: 1)
     var output: [String] = ["FAILED test_api.py::test_save - assert 404 == 200"]
     var read: (Traffic) -> Void = { $0.http("GET /notes/1", 404) }
@@ -27,7 +27,7 @@ import Testing
     let healthy = Traffic()
     healthy.pass(.test) {
       healthy.http("GET /export", 501)
-      healthy.http("PUT /notes/1", 201, "saved at 1.5") { healthy.redis("SET a milk") }
+      healthy.http("PUT /notes/1", 201, "saved at 12:00:01") { healthy.redis("SET a milk") }
       healthy.http("GET /notes/1", 200, "milk") { healthy.redis("GET a") }
       for state in ["running", "done"] { healthy.http("GET /job", 200, state) }
     }
@@ -66,7 +66,7 @@ import Testing
       wrong-answer api>redis SET: a test failed, although no answer reported the fault.
       Request: at 0.007 s, tests sent PUT /notes/:id to api
       Fault:   a connection reset lost SET from api to redis
-      Answer:  api answered HTTP 201 saved at 31.25, with no sign of the fault
+      Answer:  api answered HTTP 201 saved at 12:00:31, with no sign of the fault
       Test:    test_api.py::test_save failed (GET /notes/:id got HTTP 404 instead of HTTP 200)
       """
     expect(story) { _ in }
@@ -131,7 +131,7 @@ import Testing
     expect("untested") { $0.control = { _ in SuiteControl(hasPassedTest: false, recovery: .passed) } }
     expect("undecided") { $0.read = { $0.omitted = 9 } }
     expect("undecided") { script in
-      script.body = "saved at 1.5"
+      script.body = "saved at 12:00:01"
       script.read = { _ in }
     }
     expect("undecided") { script in

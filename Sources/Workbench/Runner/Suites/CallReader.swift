@@ -49,7 +49,7 @@ struct CallReader {
       call.pattern = "\(request.count) \(answer.count)".utf8.stableHash
       return
     }
-    if call.effect == .read { call.shape = call.answer }
+    call.shape = (call.status.utf8 + call.headers + call.body).withoutIDs.stableHash
     if call.error == nil, let last = call.writes.last { call.end = last.time }
   }
 
@@ -73,13 +73,10 @@ struct CallReader {
     call.status = "HTTP \(answer.code)"
     if !answer.isComplete { call.error = "half an answer" }
     if answer.code >= 500 || answer.code == 408 || answer.code == 429 { call.error = call.status }
-    let text: String = String(validating: answer.body, as: UTF8.self) ?? ""
-    call.excerpt = text.prefix(200).split(whereSeparator: \.isWhitespace).joined(separator: " ").visible(
-      limit: 60)
+    (call.headers, call.body) = (answer.headers, answer.body)
     let content: [UInt8] = answer.headers + answer.body
     call.answer = content.stableHash ^ answer.code
-    call.shape = content.maskedHash ^ answer.code
-    call.pattern = call.shape
+    call.pattern = content.maskedHash ^ answer.code
   }
 
   private mutating func readRedis(_ request: [UInt8], _ answer: [UInt8], into call: inout SuiteCall) {
@@ -107,8 +104,21 @@ struct CallReader {
       if line.hasPrefix("-") { call.error = String(line.prefix { $0 != " " }) }
       if line.hasPrefix("$"), let size = UInt32(line.dropFirst()) { rest = rest.dropFirst(Int(size) + 2) }
     }
-    call.shape = answer.maskedHash
-    call.pattern = call.shape ^ request.maskedHash
+    call.body = Array(answer.drop { $0 != 0x0A }.dropFirst())
+    call.pattern = answer.maskedHash ^ request.maskedHash
+  }
+
+  /// The values of a DataRow, as `(a, b)`.
+  private static func row(_ body: ArraySlice<UInt8>) -> [UInt8] {
+    var rest: ArraySlice<UInt8> = body.dropFirst(2)
+    var values: [[UInt8]] = []
+    while rest.count >= 4 {
+      let length: Int = rest.prefix(4).reduce(0) { $0 << 8 | Int($1) }
+      let isNull: Bool = length == UInt32.max
+      values.append(isNull ? Array("NULL".utf8) : Array(rest.dropFirst(4).prefix(length)))
+      rest = rest.dropFirst(isNull ? 4 : 4 + length)
+    }
+    return Array("(".utf8) + values.joined(separator: ", ".utf8) + ") ".utf8
   }
 
   private mutating func readPostgreSQL(_ request: [UInt8], _ answer: [UInt8], into call: inout SuiteCall) {
@@ -131,6 +141,7 @@ struct CallReader {
     for message in PostgreSQLMessage.all(in: answer) {
       switch message.letter {
       case "C": call.status = message.string(0)
+      case "D": call.body += Self.row(message.body)
       case "Z": isInTransaction = message.string(0) != "I"
       case "E":
         let fields: [String] = (0..<3).map { message.string($0) }
@@ -142,7 +153,6 @@ struct CallReader {
     if commits, hasTentativeChange { call.effect = .change }
     if isInTransaction, !commits, call.effect == .change { call.effect = .tentative }
     hasTentativeChange = isInTransaction && (hasTentativeChange || call.effect == .tentative)
-    call.shape = call.status.utf8.stableHash
     call.pattern = "\(context) \(call.label) \(call.status)".utf8.stableHash
     context = isInTransaction ? call.pattern : 0
   }
@@ -154,6 +164,21 @@ extension Sequence<UInt8> {
     var hash: UInt64 = 0xCBF2_9CE4_8422_2325
     for byte in self { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3 }
     return Int(hash & 0xFFFF_FFFF_FFFF)
+  }
+
+  /// Replaces IDs and times, which are eight or more hexadecimal digits or `-T:.` in a row, with `*`.
+  var withoutIDs: [UInt8] {
+    var masked: [UInt8] = []
+    var length: Int = 0
+    for byte in self {
+      switch Unicode.Scalar(byte) {
+      case "0"..."9", "a"..."f", "A"..."F", "-", "T", ":", ".": length += 1
+      default: length = 0
+      }
+      if length == 8 { masked.removeLast(7) }
+      if length <= 8 { masked.append(length == 8 ? UInt8(ascii: "*") : byte) }
+    }
+    return masked
   }
 
   /// A hash to which all numbers and hexadecimal IDs are equal.

@@ -30,7 +30,7 @@ struct HTTPAnswer {
       let name: Substring = line.prefix { $0 != ":" }
       if name == "content-length" { length = Int(line.drop(while: { !$0.isNumber })) ?? 0 }
       if name == "transfer-encoding" { isChunked = line.hasSuffix("chunked") }
-      if !Self.varying.contains(where: { name.hasSuffix($0) }) { headers += line.utf8 }
+      if !Self.varying.contains(where: { name.hasSuffix($0) }) { headers += "\(line)\n".utf8 }
     }
     if isForHead || code == 204 || code == 304 { return }
     guard isChunked else {

@@ -39,8 +39,10 @@ struct SuiteCall: Sendable {
   var resource: String = ""
   /// Such as `HTTP 201` or `UPDATE 1`; empty for an opaque answer.
   var status: String = ""
-  /// The beginning of the answer's body.
-  var excerpt: String = ""
+  /// The headers of an HTTP answer that do not differ each time, a line each.
+  var headers: [UInt8] = []
+  /// What the answer says besides its status: a body, values or rows.
+  var body: [UInt8] = []
   /// How the call failed, in words that can follow "got".
   var error: String?
 
@@ -48,7 +50,7 @@ struct SuiteCall: Sendable {
   var request: Int = 0
   /// A hash of the answer, without headers that differ each time.
   var answer: Int = 0
-  /// What must be equal for two answers to tell the caller the same.
+  /// A hash of the answer without its IDs and times; its length if it is opaque.
   var shape: Int = 0
   /// A hash that the idle rounds of a poll share, but not a round that finds work.
   var pattern: Int = 0

@@ -90,6 +90,7 @@ extension SuiteCall {
   fileprivate var answerWords: String {
     if let error, error != status { return error }
     if status.isEmpty { return wire == .opaque ? shape.counted("byte") : "a reply" }
+    let excerpt: String = (String(validating: body, as: UTF8.self) ?? "").visible(limit: 60)
     return excerpt.isEmpty ? status : "\(status) \(excerpt)"
   }
 }
