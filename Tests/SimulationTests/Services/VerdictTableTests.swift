@@ -17,7 +17,7 @@ import Testing
   private static let programs: [String: FakeProgram] = [
     "failure": .exits(1, after: 1), "loop+fail": .exits(1, after: 1),
     "crash": FakeProgram(seconds: 1, signal: 6),
-    "hang": .endless, "deadlock": FakeProgram(isDeadlocked: true),
+    "hang": FakeProgram(seconds: 1e6), "deadlock": FakeProgram(isDeadlocked: true),
   ]
   private static let commands = ["run": "singleton_driver_a", "test": "serial_driver_a"]
 
@@ -82,7 +82,8 @@ import Testing
       let name = ["loop": "service db", "start-loop": "service db", "abort": "not started"][row[1]] ?? own
       let projects = (1...4).map { project(start, $0 == 1 || row[2] == "all" ? row[1] : "pass") }
       let expected = row[4...8].map { $0 == "255" ? "1" : $0 }
-      try expectEqual(cells(projects, known: row[3] == "yes" ? [name] : []), expected, "\(row)")
+      let flags = start == "bin" ? ["check": "none"] : [:]
+      try expectEqual(cells(projects, known: row[3] == "yes" ? [name] : [], flags: flags), expected, "\(row)")
     }
   }
 

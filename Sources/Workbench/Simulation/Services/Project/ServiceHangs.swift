@@ -120,7 +120,8 @@ final class ServiceHangs: ProjectPart {
   /// A restart costs a program its progress, and the time limit is meant to cut off a client that has a checker.
   private func mayHang(_ node: Int) -> Bool {
     guard states[node].isUp, states[node].isLive, !states[node].hasHealthCheck else { return false }
-    return hosts.nextDeadline(of: node) == nil || !project.hasRestarted(node) && options.check.name == nil
+    if hosts.nextDeadline(of: node) == nil { return true }
+    return !project.hasRestarted(node) && CheckerRegistry.checker(options) is NoChecker
   }
 
   /// The same program may be a client on one node, and a server on another.
