@@ -55,6 +55,8 @@ public struct CheckResult: Sendable {
   package var isProved = false
   /// What the checker could compare, in clauses such as "FIFO order compared for 61% of the messages".
   package var coverage: [String] = []
+  /// Possible failures, each of which leaves the verdict unknown unless it is a known failure.
+  var suspicions: [(signature: FailureSignature, reason: String)] = []
 
   /// A verdict with its findings. The reason is dropped unless the verdict is unknown.
   public init(

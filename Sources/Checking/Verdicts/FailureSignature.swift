@@ -87,6 +87,7 @@ package struct FailureSignature: Hashable, Sendable {
 
   /// The names by which a known failure can refer to it.
   package var names: [String] {
+    if let proven = FailureName.provenName(for: name) { return [name, proven] }
     guard let title = FailureName.commandTitle(in: name) else { return [name] }
     return [name, FailureName.command(title: CommandRun.prefixed(title)).text]
   }

@@ -68,9 +68,14 @@ package struct RunVerdict {
         results?.signatures ?? []
       }
     newFailures = all.filter { !$0.isKnown(among: entries) }
-    knownFailures = all.filter { $0.isKnown(among: entries) }
+    let suspected: [FailureSignature] = results?.assertions?.suspicions.map(\.signature) ?? []
+    knownFailures = (all + suspected).filter { $0.isKnown(among: entries) }
     guard newFailures.isEmpty, var rest = results else { return }
-    rest.mapParts { if $0.validity == .invalid { $0 = CheckResult(.valid, details: $0.details) } }
+    rest.mapParts { (part: inout CheckResult) in
+      guard part.validity == .invalid || !part.suspicions.isEmpty else { return }
+      let reason: String? = part.suspicions.first { !$0.signature.isKnown(among: entries) }?.reason
+      part = CheckResult(reason == nil ? .valid : .unknown, details: part.details, reason: reason)
+    }
     let endGap: String? = knownFailures.isEmpty ? nil : Self.takeGap(of: ending, from: &rest)
     if !entries.isEmpty {
       self.hiddenChecks = [Evidence.Item(.finalChecks, need: .run, gap: endGap)] + hiddenChecks
@@ -120,6 +125,11 @@ package struct RunVerdict {
     var rows: [CheckTally] = CheckTally.all(of: results, failure: abort.map { ($0.reason, $0.node) })
     let (known, new): ([String], [String]) = (knownNames, newNames)
     guard !known.isEmpty else { return rows }
+    for (signature, reason) in results?.assertions?.suspicions ?? [] where known.contains(signature.name) {
+      var row = CheckTally(.judge, id: signature.name)
+      (row.count, row.failures, row.failure) = (1, 1, reason)
+      rows.append(row)
+    }
     // Anomalies and aborts have no rows of their own.
     let areOthersKnown: Bool = Set(new).isSubset(of: rows.compactMap(\.failureName))
     for index in rows.indices where rows[index].failures > 0 {

@@ -83,11 +83,14 @@ extension LineFields {
       let pass: CommandRun.Pass = try word("pass")
       run.pass = pass
     }
-    if json["finding"] != nil {
+    func finding(_ key: String) throws -> CommandRun.Finding? {
+      guard json[key] != nil else { return nil }
       let messages: [Int] = json["messages"]?.elements.compactMap(\.integer) ?? []
-      run.finding = try CommandRun.Finding(
-        name: text("finding"), detail: text("detail"), story: text("story"), messages: messages)
+      return try CommandRun.Finding(
+        name: text(key), detail: text("detail"), story: text("story"), messages: messages)
     }
+    run.finding = try finding("finding")
+    run.suspicion = try finding("suspicion")
     switch try text("ending") {
     case "exited": run.ending = .exited(code: try integer("code"))
     case "broken":
@@ -185,8 +188,8 @@ extension RecordFile {
     if let message = run.lastWords { writer.field("message", message) }
     if !run.deadlock.isEmpty { writer.field("deadlock", run.deadlock) }
     if let pass = run.pass { writer.field("pass", pass.rawValue) }
-    guard let finding = run.finding else { return }
-    writer.field("finding", finding.name)
+    guard let finding = run.finding ?? run.suspicion else { return }
+    writer.field(run.finding == nil ? "suspicion" : "finding", finding.name)
     writer.field("detail", finding.detail)
     writer.field("story", finding.story)
     writer.field("messages", finding.messages)

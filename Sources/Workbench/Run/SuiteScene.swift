@@ -1,6 +1,6 @@
 /// What happens in one run of `--suite`. All randomness is the same in every scene, so a run equals the baseline until its fault.
 package struct SuiteScene: Hashable, Sendable {
-  /// A `message` is the ID of a TCP write in the baseline. The suite is held from that write on, except by `interrupt`.
+  /// A `message` is the ID of a TCP write in the baseline. The suite is held from that write on, except in the last two.
   package enum Fault: Hashable, Sendable {
     /// A service is killed, or cut off from all but the suite. The suite runs up to three times meanwhile.
     case outage(String, isPartition: Bool)
@@ -14,10 +14,16 @@ package struct SuiteScene: Hashable, Sendable {
     case hold(message: Int)
     /// A control in which the suite is killed after its write.
     case interrupt(message: Int)
+    /// A control in which every request of the suite gets a reset, from this one on.
+    case disconnect(message: Int)
   }
 
   /// Nil for the baseline, which ends at once if its first pass fails.
   package var fault: Fault?
+  /// The least length of the hold; nil for no hold.
+  package var holdTime: Duration? = .seconds(30)
+  /// Otherwise the run ends with its test pass.
+  package var testsRecovery: Bool = true
   /// Added to the wait before the recovery passes.
   package var extraWait: Duration = .zero
   /// A pass that takes longer, without its hold, is killed as overdue. Nil for an hour.

@@ -50,7 +50,10 @@ package struct SeedReport {
   }
 
   private var failureFinding: SweepFinding? {
-    guard let symptom = outcome.symptom else { return nil }
+    guard let symptom = outcome.symptom else {
+      guard let suspicion = verdict.knownFailures.first else { return nil }
+      return SweepFinding(verdict, seed: seed, text: suspicion.title, command: outcome.command)
+    }
     let run: TestRun = outcome.run
     var parts: [String] = [title(of: symptom)]
     if outcome.failure != nil {

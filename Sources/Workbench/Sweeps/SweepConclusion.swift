@@ -84,7 +84,7 @@ package struct SweepConclusion {
   ///
   /// - Parameter later: The sentences on those after the last seed.
   package mutating func describeOmissions(of seeds: SeedRanges, after later: String?) {
-    guard tally.suiteSummary != nil, let last = seeds.ranges.last?.upperBound else { return }
+    guard !tally.suite.seeds.isEmpty, let last = seeds.ranges.last?.upperBound else { return }
     omissions = later
     let count: Int = Int(clamping: last) - seeds.count
     guard count > 0 else { return }
@@ -140,7 +140,8 @@ package struct SweepConclusion {
     var report = SweepReport(table, verdict: shown, because: reason(for: shown))
     report.neverVaried = tally.neverVaried ?? []
     report.faults = tally.faults
-    report.suiteFaults = [tally.suiteSummary, omissions].compactMap(\.self)
+    report.suite = tally.suite
+    report.suite.omissions = omissions
     if verdict == .unknown, tally.budgetGap == nil, let first = tally.firstFinding, !first.command.isEmpty {
       report.unknown = (first.seed, first.shortCommand ?? first.command)
     }

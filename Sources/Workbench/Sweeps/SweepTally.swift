@@ -19,7 +19,7 @@ struct SweepTally {
   private var counts: [SweepFinding.Kind: Int] = [:]
   /// By seed, and then by failure.
   private var causes: [UInt64: [FailureSignature: String]] = [:]
-  private var suiteCoverage: [SuiteCoverage] = []
+  private(set) var suite: SuiteTable = SuiteTable()
   private var checks = CheckTable()
   private var seedsWithChecks: Set<UInt64> = []
   private var seedsWithEvidence: Set<UInt64> = []
@@ -37,7 +37,7 @@ struct SweepTally {
       guard seedsWithEvidence.insert(run.seed).inserted else { return }
       evidence.add(run.evidence, notes: run.notes, seed: run.seed)
       neverVaried = (neverVaried ?? run.notVaried).filter { run.notVaried.contains($0) }
-      if let suite = run.suite { suiteCoverage.append(suite) }
+      suite.seeds[run.seed] = run.suite
       if run.faults == nil { faults = nil }
       for fault in run.faults ?? [] { faults?[fault, default: 0] += 1 }
     case .explained(let seed, let failure, let cause):
@@ -101,16 +101,6 @@ struct SweepTally {
   /// Whether a seed has a failure that an entry of the known failures describes.
   func hasFailure(matching entry: String) -> Bool {
     findings.contains { finding in finding.failures.contains { $0.signature.matches(known: entry) } }
-  }
-
-  /// What the faults of `--suite` have tested, in a sentence; nil for other sweeps.
-  var suiteSummary: String? {
-    guard !suiteCoverage.isEmpty else { return nil }
-    let recovery: Int = suiteCoverage.count(where: { $0 == .recovery })
-    let unchecked: Int = suiteCoverage.count(where: { $0 == .unchecked })
-    let rest: String = unchecked > 0 ? " and \(unchecked.grouped) could not be checked" : ""
-    return
-      "Tried \(suiteCoverage.count.counted("fault")), of which \(recovery.grouped) tested only recovery\(rest)."
   }
 
   /// Such as `2 failing, 3 unknown, 1 not reproducible`.

@@ -121,10 +121,40 @@ import Testing
   }
 
   @Test(.needsNamespaces, .needs("python3")) func aHiddenExitCodeIsNotValid() throws {
-    let suite: String = "tests: python3 -S /p/app.py tests || echo FAILED app.py::test_note"
+    let suite: String = "tests: python3 -S /p/app.py tests | cat"
     let (code, text) = try makeProject().eddy("simulate --suite '\(suite)' --seeds 1..2 --jobs 1")
     expectEqual(code, 2, "\(text)")
     expectContains(text, "hides its exit code")
+  }
+
+  @Test(.needsNamespaces, .needs("python3")) func anUnclearFailureHasANameInEveryMode() throws {
+    let project = try makeProject()
+    // The fixture ignores the answer, so only the lost request fails the suite.
+    try project.write(
+      "p/app.py",
+      Self.program.replacing("return 201 if method == b\"PUT\" and", with: "return 202 if").replacing(
+        "!= 201", with: "< 0"))
+    let known = "--known-failure 'unclear-answer api>db PUT /note'"
+    for command in ["\(simulate) --seeds 2 --findings f.jsonl", "summary f.jsonl", "check store/latest"] {
+      let (code, text) = try project.eddy(command)
+      expectEqual(code, 2, "\(text)")
+      for words in ["PUT /note got HTTP 202 instead of HTTP 201", known] { expectContains(text, words) }
+    }
+    for flags in ["--seeds 2 \(known)", "--seed 2 \(known.replacing("unclear", with: "wrong"))"] {
+      let (code, text) = try project.eddy("\(simulate) \(flags) --junit out.xml")
+      #expect(code == 0 && !text.contains("did not occur"), "\(text)")
+      expectContains(try project.text(of: "out.xml"), #"failures="0" errors="0""#)
+    }
+  }
+
+  @Test(.needsNamespaces, .needs("python3")) func anExcusedFailureIsCountedAndListed() throws {
+    let project = try makeProject()
+    try project.write("p/app.py", Self.program.replacing(#"call(b"api""#, with: #"call(b"db""#))
+    for command in ["\(simulate) --findings f.jsonl", "summary f.jsonl --html out.html"] {
+      let (code, text) = try project.eddy(command)
+      #expect(code == 0 && text.contains("Excused 3 failures"), "\(text)")
+    }
+    expectContains(try project.text(of: "out.html"), "lost the reply to PUT /note from db to tests")
   }
 
   @Test(.needsNamespaces, .needs("python3")) func aKnownCrashDoesNotMakeTheSweepUnknown() throws {

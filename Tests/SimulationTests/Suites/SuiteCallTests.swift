@@ -73,7 +73,8 @@ import Testing
     }
     traffic.redis("RPOP jobs", "$-1", from: "worker")
     traffic.pass(.recovery) {}
-    let endpoints: [String] = traffic.baseline.faults.filter { !$0.isOutage }.map(\.endpoint)
+    let endpoints: [String] = traffic.baseline.faults.filter { !$0.isOutage && $0.peer == nil }.map(
+      \.endpoint)
     let work: [String] = Array(repeating: "POST /jobs", count: 5)
     expectEqual(endpoints, work + [""])
   }
@@ -118,7 +119,7 @@ import Testing
     let paths: [String] = baseline.faults[1...15].map { baseline.calls[$0.owner ?? 0].resource }
     let checked: [String] = "abcdefghijklmno".map { "/\($0)/7" }
     expectEqual(paths, checked)
-    expectEqual(baseline.defaultCount, 60)
+    expectEqual(baseline.defaultSeeds, Array(1...60))
     expectEqual(baseline.omissions(after: 60)?.hasSuffix("--seeds 61..121."), true)
     expectEqual(baseline.omissions(after: baseline.faults.count), nil)
   }

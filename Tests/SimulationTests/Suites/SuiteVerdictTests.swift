@@ -16,8 +16,31 @@ import Testing
     var output: [String] = ["FAILED test_api.py::test_save - assert 404 == 200"]
     var read: (Traffic) -> Void = { $0.http("GET /notes/1", 404) }
     var laterCode = 201
-    var control: (SuiteScene) -> SuiteControl? = { (scene: SuiteScene) -> SuiteControl? in
-      SuiteControl(hasPassedTest: true, recovery: scene.extraWait == .zero ? .passed : .failedWithErrors)
+    var isReplyLost = false
+    var hasLaterReads = true
+    var twin = SuiteControl.passed
+    var held: SuiteControl? = .passed
+    var longHold = SuiteControl.failed
+    /// The calls of services that the long hold adds, with the fault and without.
+    var lateCalls: (fault: [String], routine: [String]) = ([], [])
+    var recoveries: (interrupted: SuiteControl.Rank?, patient: SuiteControl.Rank?) = (
+      .passed, .failedWithErrors
+    )
+
+    func control(_ scene: SuiteScene) -> SuiteControl? {
+      if scene.testsRecovery {
+        return SuiteControl(recovery: scene.extraWait == .zero ? recoveries.interrupted : recoveries.patient)
+      }
+      let isHold = if case .hold? = scene.fault { true } else { false }
+      guard scene.holdTime == LongHold.time else { return isHold ? held : twin }
+      let traffic = Traffic()
+      traffic.wait(60)
+      for command in isHold ? lateCalls.routine : lateCalls.fault { traffic.redis(command) }
+      var control = longHold
+      control.activity = traffic.run.inner.map {
+        .init(kind: $0.call.kind, work: $0.call.work, time: $0.call.start)
+      }
+      return control
     }
   }
 
@@ -32,26 +55,24 @@ import Testing
       for state in ["running", "done"] { healthy.http("GET /job", 200, state) }
     }
     healthy.redis("RPOP jobs", "$-1", from: "worker")
-    healthy.pass(.recovery) {}
+    healthy.pass(.recovery) {
+      for request in ["PUT /notes/2", "GET /notes/2", "GET /job"] { healthy.http(request) }
+    }
     let baseline: SuiteBaseline = healthy.baseline
 
     let traffic = Traffic()
-    traffic.faults = [baseline.faults[1].time]
+    let fault = baseline.faults.filter { $0.kind == .reset && $0.isRequest != script.isReplyLost }[0]
+    traffic.faults = [fault.time]
     traffic.pass(.test, script.ending, output: script.output) {
       traffic.http("GET /export", 501)
       traffic.http("PUT /notes/1", script.code, script.body) { traffic.redis("SET a milk", nil) }
       script.read(traffic)
     }
     traffic.pass(.recovery, .exited(code: script.laterCode == 201 ? 0 : 1)) {
-      traffic.http("PUT /notes/2", script.laterCode)
+      traffic.http("PUT /notes/2", script.laterCode) { traffic.redis("SET b tea") }
+      for path in ["notes/2", "job"] where script.hasLaterReads { traffic.http("GET /\(path)") }
     }
-    switch baseline.judge(traffic.run, of: baseline.faults[1], control: script.control) {
-    case .passed: return "passed"
-    case .onlyRecovery: return "told"
-    case .untested: return "untested"
-    case .undecided: return "undecided"
-    case .failed(let anomaly): return anomaly.explanation
-    }
+    return baseline.check(traffic.run, of: fault, control: script.control).last?.text ?? ""
   }
 
   private func expect(
@@ -67,21 +88,23 @@ import Testing
       Request: at 0.007 s, tests sent PUT /notes/:id to api
       Fault:   a connection reset lost SET from api to redis
       Answer:  api answered HTTP 201 saved at 12:00:31, with no sign of the fault
-      Test:    test_api.py::test_save failed (GET /notes/:id got HTTP 404 instead of HTTP 200)
+      Test:    test_api.py::test_save failed (GET /notes/:id got HTTP 404 instead of HTTP 200 milk)
       """
     expect(story) { _ in }
-    expect("passed") { $0.ending = .exited(code: 0) }
   }
 
   @Test func aSuiteThatWasToldMayFail() {
     expect("told") { $0.code = 503 }
-    expect("told") { $0.body = "not saved" }
-    expect("told") { $0.output = ["curl: (6) Could not resolve host: api"] }
-    expect("told") { $0.read = { $0.exchange(on: $0.connect("tests", "api"), "GET / HTTP/1.1\r\n\r\n") } }
+    expect("excused") { ($0.body, $0.twin) = ("not saved", .failed) }
+    expect("told") { ($0.output, $0.twin) = (["curl: (6) Could not resolve host: api"], .failed) }
+    expect("told") {
+      $0.twin = .failed
+      $0.read = { $0.exchange(on: $0.connect("tests", "api"), "GET / HTTP/1.1\r\n\r\n") }
+    }
   }
 
   @Test func aFailedPollOfAWorkerExcusesNoAnswer() {
-    for (caller, result) in [("api", "told"), ("worker", "wrong-answer")] {
+    for (caller, result) in [("api", "undecided"), ("worker", "wrong-answer")] {
       expect(result) { script in
         script.read = { traffic in
           traffic.http("GET /notes/1", 404) { traffic.redis("RPOP jobs", nil, from: caller) }
@@ -116,19 +139,49 @@ import Testing
     expectEqual(fault.clause, "a connection reset lost a published message from redis to worker")
     let traffic: Traffic = play(losesMessage: true)
     traffic.faults = [fault.time]
-    let result: SuiteVerdict = baseline.judge(traffic.run, of: fault, control: Script().control)
-    if case .failed(let anomaly) = result {
+    let result: SuiteVerdict = baseline.check(traffic.run, of: fault, control: Script().control)[0]
+    if case .failed(let finding, _) = result {
       #expect(!isClosed)
-      #expect(anomaly.explanation.hasSuffix("(SUBSCRIBE got no further message)"))
+      #expect(finding.story.hasSuffix("(SUBSCRIBE got no further message)"))
     } else {
       #expect(isClosed)
     }
   }
 
+  @Test func aChangedAnswerDoesNotExcuseItself() {
+    expect("wrong-answer") { ($0.body, $0.isReplyLost) = ("milk, milk", true) }
+    let story = """
+      undecided: the suite failed after an answer that is either wrong or a report of the fault.
+        Fault: a connection reset lost SET from api to redis (PUT /notes/:id).
+        Test: test_api.py::test_save failed (PUT /notes/:id got HTTP 201 0 instead of HTTP 201 saved at 12:00:01).
+        If that is intended, add --known-failure 'unclear-answer api>redis SET'.
+      """
+    expect(story) { $0.body = "0" }
+  }
+
+  @Test(arguments: [
+    ("excused", ["SET a milk"], []), ("excused", ["SET beat x", "SET a milk"], ["SET beat x"]),
+    ("wrong-answer", [], []), ("wrong-answer", ["SET beat x"], ["SET beat y"]),
+    ("undecided", ["SET a milk"], ["SET a milk"]),
+  ]) func aLongHoldExcusesALateRetryButNoExpiry(result: String, late: [String], routine: [String]) {
+    expect(result) { ($0.longHold, $0.lateCalls) = (.passed, (late, routine)) }
+  }
+
+  @Test func aPassMustMakeItsCalls() {
+    let skip = "undecided: the suite exited with 0, but left out tests>api GET"
+    expect("\(skip) /job.") { $0.ending = .exited(code: 0) }
+    expect(skip) { ($0.code, $0.hasLaterReads) = (503, false) }
+    expect("told") { ($0.code, $0.ending) = (503, .exited(code: 0)) }
+    expect("passed") { script in
+      script.ending = .exited(code: 0)
+      script.read = { for path in ["notes/random", "job"] { $0.http("GET /\(path)") } }
+    }
+  }
+
   @Test func doubtIsNoAccusation() {
     expect("undecided") { $0.ending = .overdue }
-    expect("undecided") { $0.control = { _ in nil } }
-    expect("untested") { $0.control = { _ in SuiteControl(hasPassedTest: false, recovery: .passed) } }
+    expect("undecided") { $0.held = nil }
+    expect("untested") { $0.held = .failed }
     expect("undecided") { $0.read = { $0.omitted = 9 } }
     expect("undecided") { script in
       script.body = "saved at 12:00:01"
@@ -149,7 +202,7 @@ import Testing
       expect(rank == nil ? "undecided" : "told") { script in
         script.code = 500
         script.laterCode = 500
-        script.control = { _ in SuiteControl(hasPassedTest: false, recovery: rank) }
+        script.recoveries = (rank, rank)
       }
     }
   }

@@ -103,3 +103,21 @@ final class Traffic {
     return String(decoding: bytes, as: UTF8.self)
   }
 }
+
+extension SuiteControl {
+  static let passed = SuiteControl(test: .init(hasPassed: true, hasErrors: false))
+  static let failed = SuiteControl(test: .init(hasPassed: false, hasErrors: false))
+}
+
+extension SuiteVerdict {
+  var text: String {
+    switch self {
+    case .passed: "passed"
+    case .onlyRecovery: "told"
+    case .excused: "excused"
+    case .untested: "untested"
+    case .undecided(let suspicion, _): "undecided: \(suspicion.story)"
+    case .failed(let finding, _): finding.story
+    }
+  }
+}

@@ -145,6 +145,8 @@ package struct CommandRun: Sendable, Equatable {
   /// Nil unless it is the command of `--suite`, whose failure alone is no anomaly.
   package var pass: Pass?
   package var finding: Finding?
+  /// What may be a bug, although the rules of `--suite` cannot tell.
+  package var suspicion: Finding?
   /// The threads of an overdue program, if all of them were waiting for each other; otherwise empty.
   package var deadlock: [String] = []
 

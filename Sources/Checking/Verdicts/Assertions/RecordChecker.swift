@@ -41,7 +41,7 @@ struct RecordChecker {
     for command in record.hasPasses ? [] : record.knownCommands {
       _ = index(of: CheckTally(.command, id: command.title(among: nodes)))
     }
-    let hasFinding: Bool = record.commands.contains { $0.finding != nil }
+    let hasFinding: Bool = record.commands.contains { $0.finding != nil || $0.suspicion != nil }
     for (number, run) in record.commands.enumerated() {
       if let finding = run.finding {
         add(finding, ofPass: number)
@@ -77,10 +77,13 @@ struct RecordChecker {
     let doubt = record.remark(on: ObservationLines.malformedLine, nodes: nodes)?.text
     var details: JSONObject = ["checks": .array(checks.map(\.json))]
     if !remarks.isEmpty { details["notes"] = JSONValue(strings: remarks) }
-    return CheckResult(
-      !anomalies.isEmpty ? .invalid : doubt == nil ? .valid : .unknown, details: details,
-      anomalies: anomalies,
-      reason: doubt)
+    let suspicions: [CommandRun.Finding] = doubt == nil ? record.commands.compactMap(\.suspicion) : []
+    let reason: String? = doubt ?? suspicions.first?.story
+    var result = CheckResult(
+      !anomalies.isEmpty ? .invalid : reason == nil ? .valid : .unknown, details: details,
+      anomalies: anomalies, reason: reason)
+    result.suspicions = suspicions.map { (FailureSignature(name: $0.name, message: $0.detail), $0.story) }
+    return result
   }
 
   private mutating func index(of tally: CheckTally) -> Int {

@@ -17,6 +17,9 @@ extension Evidence {
     case wholeSuite(of: String)
     /// The services that are the test have not only failed.
     case passOfTest
+    case suiteUnderFault
+    /// The command of `--suite` can fail.
+    case suiteExitCode
 
     var kind: Kind {
       switch self {
@@ -37,6 +40,8 @@ extension Evidence {
       case .finalChecks: "final checks"
       case .wholeSuite(let name): "all tests of \(name)"
       case .passOfTest: "a pass of the test"
+      case .suiteUnderFault: "the suite under a fault"
+      case .suiteExitCode: "the suite's exit code"
       }
     }
   }

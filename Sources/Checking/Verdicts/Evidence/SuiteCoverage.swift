@@ -1,8 +1,18 @@
 /// What a fault of `--suite` has tested.
-package enum SuiteCoverage: String, Sendable {
-  case full
-  /// The suite was told of the fault, so its answers prove nothing.
-  case recovery
-  /// The rules could not tell a bug from correct behavior.
-  case unchecked
+package struct SuiteCoverage: Sendable {
+  package enum Kind: String, Sendable {
+    case full
+    /// The suite got an error, so its answers prove nothing.
+    case recovery
+    /// The suite failed, and other runs show a harmless reason.
+    case excused
+    /// The rules could not tell a bug from correct behavior.
+    case unchecked
+  }
+
+  package let kind: Kind
+  /// The fault, the failure and the reason to excuse it, a line each; empty for other kinds.
+  package let excuse: String
+
+  package init(_ kind: Kind, excuse: String = "") { (self.kind, self.excuse) = (kind, excuse) }
 }

@@ -61,7 +61,7 @@ extension SuiteRunner: SeedSource {
 
   func select(_ requested: SeedRanges?) throws -> SeedRanges {
     guard let baseline else { preconditionFailure("a sweep begins after a baseline that has passed") }
-    let standard: SeedRanges = SeedRanges([1...UInt64(baseline.defaultCount)])
+    let standard: SeedRanges = SeedRanges(baseline.defaultSeeds.map { UInt64($0)...UInt64($0) })
     let seeds: SeedRanges = (requested ?? standard).within(1...UInt64(baseline.faults.count))
     guard seeds.count > 0 else { throw FileProblem("--seeds selects no fault: \(baseline.seedsInWords)") }
     return seeds

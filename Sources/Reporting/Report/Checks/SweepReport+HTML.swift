@@ -22,6 +22,7 @@ extension SweepReport {
           for warning in table.warnings { details.paragraphs(warning, ["class": "note"]) }
         }
       }
+      suite.write(&page)
       page.element("h2", text: "All checks")
       if let remark = table.remarkOnUnseen { page.paragraphs(remark, ["class": "note"]) }
       page.table(CheckTable.headings) { page in

@@ -3,7 +3,7 @@ package import EddyVerdicts
 
 /// The result of a sweep for people: the last lines on the console, and the HTML report.
 package struct SweepReport {
-  /// With these limits, the result has at most 24 lines, or 25 for a suite.
+  /// With these limits, the result has at most 24 lines, or 26 for a suite.
   private static let limits = (verdictLines: 4, failures: 10, causes: 5)
 
   let table: CheckTable
@@ -15,8 +15,7 @@ package struct SweepReport {
   /// The first seed whose verdict is unknown, if that of the sweep is too.
   package var unknown: (seed: UInt64, command: String)?
   package var neverVaried: [String] = []
-  /// Sentences on the faults of `--suite` that were tried, and on those that were left out.
-  package var suiteFaults: [String] = []
+  package var suite: SuiteTable = SuiteTable()
   /// The number of seeds in which each kind of fault took effect; nil if some seeds have not recorded that.
   package var faults: [String: Int]?
   /// The relative addresses of the reports of stored runs, by seed.
@@ -43,7 +42,7 @@ package struct SweepReport {
     }
     var lines: [String] = unseen.isEmpty ? [] : ["Never seen: \(unseen.enumerated(limit: 4))."]
     if !neverVaried.isEmpty { lines.append("Never varied: \(neverVaried.joined(separator: ", ")).") }
-    return lines + suiteFaults
+    return lines + suite.lines
   }
 
   /// The verdict, the distinct failures and what was not tested.

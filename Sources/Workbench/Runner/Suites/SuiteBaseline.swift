@@ -13,7 +13,6 @@ package struct SuiteBaseline: Sendable {
   /// Seed 1 selects the first. Empty if the suite fails without faults.
   package private(set) var faults: [SuiteFault] = []
   private var totalCount = 0
-  private var distinctCount = 0
 
   let client: String
   /// The calls of the test pass.
@@ -26,6 +25,12 @@ package struct SuiteBaseline: Sendable {
   private(set) var routineTroubles: [String] = []
   /// The kinds of the idle calls of services that nobody calls. No call of the suite waits for them.
   private(set) var polls: [String] = []
+  /// See ``SuiteCall/work``. That of the services in the test pass, without what they also do while idle.
+  private(set) var work: Set<String> = []
+  private(set) var peers: SuitePeers = SuitePeers()
+  /// The kinds of call that the suite leaves out when it passes for the second time.
+  private(set) var firstTimeKinds: [String] = []
+  let healthChecks: Set<Int>
 
   package init(_ outcome: SimulationOutcome, _ test: ServiceTest) {
     let services: [ServiceDefinition] = test.composition.services
@@ -35,11 +40,13 @@ package struct SuiteBaseline: Sendable {
 
   init(_ run: SuiteRun, services: [ServiceDefinition]) {
     client = run.client
+    healthChecks = run.healthChecks
     guard let pass = run.tests.first, pass.hasPassed else { return }
     calls = pass.calls
     isComplete = pass.isComplete
     hasFailedLookup = pass.hasFailedLookup
-    rerun = control(from: run).recovery
+    rerun = run.recoveries.last.flatMap { rank(of: $0) }
+    if let second = run.recoveries.last, second.hasPassed { firstTimeKinds = missingKinds(in: second) }
     routineTroubles = run.troubles.map { $0.key }.uniqued()
     let servers: Set<String> = Set(pass.calls.map(\.callee)).union(run.inner.map { $0.call.callee })
     let idle: [SuiteCall] = run.idle.filter { !servers.contains($0.caller) }
@@ -49,30 +56,42 @@ package struct SuiteBaseline: Sendable {
     // A suite that calls no service cannot notice a fault.
     guard !calls.isEmpty else { return }
 
-    let list = SuiteFaultList(run, pass, services: services)
-    faults = Array(list.faults.prefix(Self.listLimit))
-    totalCount = list.faults.count
-    distinctCount = list.distinctCount
+    work = Set(SuiteTarget.all(in: run, pass).filter { !$0.isBackground }.map(\.call.work))
+    peers = SuitePeers(run, pass, services: services)
+    // A seed keeps its fault in later releases, so new lists go to the end.
+    let lists: [[SuiteFault]] = [
+      SuiteFaultList(run, pass, services: services).faults, OwnResets(pass, peers, services: services).faults,
+    ]
+    faults = lists.flatMap { $0.prefix(Self.listLimit) }
+    totalCount = lists.joined().count
     let seconds: Int = (pass.command.end.nanoseconds - pass.command.start.nanoseconds) / 1_000_000_000
     for index in faults.indices { faults[index].passLimit = 150 + 3 * seconds }
   }
 
-  /// The number of faults to try without `--seeds`.
-  package var defaultCount: Int { min(faults.count, Self.defaultLimit) }
+  /// The seeds to try without `--seeds`.
+  package var defaultSeeds: [Int] {
+    let own: [Int] = faults.indices.filter { faults[$0].peer != nil }
+    // Further crashes of a database would only test the database.
+    let skipsRepetitions: Bool = !own.isEmpty && peers.areAllDependencies
+    let others: [Int] = faults.indices.filter {
+      faults[$0].peer == nil && !(skipsRepetitions && faults[$0].isRepetition)
+    }
+    return (others.prefix(Self.defaultLimit) + own.prefix(Self.defaultLimit)).map { $0 + 1 }
+  }
 
   /// Says what the first `count` faults leave out; nil if they are all.
   package func omissions(after count: Int) -> String? {
     guard count < totalCount else { return nil }
     let start = "Left out \((totalCount - count).grouped) of \(totalCount.counted("fault"))"
-    let last: Int = min(count < distinctCount ? distinctCount : totalCount, faults.count)
+    let rest: [SuiteFault] = faults.dropFirst(count).filter { !$0.isRepetition }
+    let last: Int = (faults.lastIndex { rest.isEmpty || !$0.isRepetition } ?? 0) + 1
     let advice: String = count < last ? " Try them with --seeds \(count + 1)..\(last)." : ""
-    guard count < distinctCount else {
+    guard !rest.isEmpty else {
       return "\(start), which repeat a fault at a call of the same kind.\(advice)"
     }
-    let rest: ArraySlice<SuiteFault> = faults.prefix(distinctCount).dropFirst(count)
     let names: [String] = rest.map { $0.endpoint.isEmpty ? $0.link : $0.endpoint }
     let places: String = names.isEmpty ? "" : " (\(names.uniqued().enumerated(limit: 3)))"
-    return "\(start), including \((distinctCount - count).counted("new kind"))\(places).\(advice)"
+    return "\(start), including \(rest.count.counted("new kind"))\(places).\(advice)"
   }
 
   /// What keeps the rules from finding bugs with this suite.
@@ -91,32 +110,42 @@ package struct SuiteBaseline: Sendable {
         "the suite gets errors when it runs a second time, so recovery cannot be checked. "
           + "Make it clean up, or use unique names.")
     }
-    let requests: [SuiteCall] = calls.filter { $0.effect != .setup }
-    if !requests.isEmpty, requests.allSatisfy({ $0.wire == .postgreSQL || $0.wire == .redis }) {
+    if !firstTimeKinds.isEmpty, !peers.areAllDependencies {
+      warn(
+        "second-pass",
+        "when the suite runs a second time, it leaves out \(firstTimeKinds.enumerated(limit: 3)). "
+          + "Recovery is not tested for that.")
+    }
+    let dependencies: [String] = peers.names(of: .dependency)
+    if !dependencies.isEmpty {
       warn(
         "in-process",
-        "the suite calls only databases, so the application seems to run inside it, where Eddy cannot see its answers. "
-          + "To find wrong answers, call the application over the network.")
+        "the code that calls \(dependencies.enumerated(limit: 3)) runs inside the suite. Resets test its retries, "
+          + "but not its crashes or whether it reconnects. To test those, run it as a service.")
     }
     return found
   }
 
-  package func control(from outcome: SimulationOutcome) -> SuiteControl {
-    control(from: SuiteRun(outcome, client: client))
+  /// The kinds of call that a pass lacks, such as `tests>api POST /visits`.
+  func missingKinds(in pass: SuiteRun.Pass) -> [String] {
+    guard pass.isComplete else { return [] }
+    let (expected, made): ([SuiteCall], [SuiteCall]) = (calls.firstOfEachKind, pass.calls.firstOfEachKind)
+    let common: Set<String> = Set(expected.map(\.kind)).intersection(made.map(\.kind))
+    // A random name in a path or a table makes one kind go, and a similar one come.
+    var counts: [String: Int] = [:]
+    for call in made where !common.contains(call.kind) { counts[call.family, default: 0] -= 1 }
+    return expected.filter { !common.contains($0.kind) && counts.next($0.family) >= 0 }.map(\.kind)
   }
 
-  func control(from run: SuiteRun) -> SuiteControl {
-    SuiteControl(
-      hasPassedTest: run.tests.first?.hasPassed == true,
-      recovery: run.recoveries.last.flatMap { rank(of: $0) })
+  func hasNewErrors(_ pass: SuiteRun.Pass) -> Bool {
+    (pass.hasFailedLookup && !hasFailedLookup) || !newErrors(in: pass).isEmpty
   }
 
   /// Nil if the pass was cut short, or its messages are missing.
   func rank(of pass: SuiteRun.Pass) -> SuiteControl.Rank? {
     if pass.hasPassed { return .passed }
     guard isComplete, pass.isComplete, pass.command.ending != .killed else { return nil }
-    let hasErrors: Bool = (pass.hasFailedLookup && !hasFailedLookup) || !newErrors(in: pass).isEmpty
-    return hasErrors ? .failedWithErrors : .failed
+    return hasNewErrors(pass) ? .failedWithErrors : .failed
   }
 
   /// The indices of the calls with errors, beyond those that the tests expect.
@@ -126,5 +155,19 @@ package struct SuiteBaseline: Sendable {
     return pass.calls.indices.filter {
       pass.calls[$0].error != nil && counts.next(pass.calls[$0].result) >= 0
     }
+  }
+}
+
+extension [SuiteCall] {
+  var firstOfEachKind: [SuiteCall] {
+    var seen: Set<String> = []
+    return filter { $0.effect != .setup && seen.insert($0.kind).inserted }
+  }
+}
+
+extension SuiteCall {
+  /// The kind without any name.
+  fileprivate var family: String {
+    wire == .opaque ? link : "\(link) \(label.prefix { $0 != " " }) \(label.count { $0 == "/" })"
   }
 }

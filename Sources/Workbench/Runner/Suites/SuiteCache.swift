@@ -1,5 +1,6 @@
 import EddyEventLoop
 import EddyProcess
+import EddyRun
 import EddyWire
 
 /// The results of a suite's controls, which the processes of a sweep share through a directory.
@@ -10,6 +11,7 @@ package final class SuiteCache {
   package var path: String?
   /// Removes the directory when this process ends, however that happens.
   private var ownDirectory: DataDirectory?
+  private var controls: [SuiteScene: SuiteControl] = [:]
 
   package func createDirectory() {
     let directory = DataDirectory(isNeeded: true, prefix: "/tmp/eddy-suite-")
@@ -21,8 +23,14 @@ package final class SuiteCache {
     path = directory.path
   }
 
-  /// Calls `make` unless a process has done that for the key. Waits if one is doing it.
-  func value(for key: String, make: () -> JSONValue?) -> JSONValue? {
+  /// Calls `make` unless a process has done that for the scene. Waits if one is doing it.
+  func control(of scene: SuiteScene, make: () -> SuiteControl?) -> SuiteControl? {
+    if let known = controls[scene] { return known }
+    controls[scene] = try? value(for: "\(scene)") { make()?.json }?.decode(SuiteControl.self)
+    return controls[scene]
+  }
+
+  private func value(for key: String, make: () -> JSONValue?) -> JSONValue? {
     guard let path else { return make() }
     let file = "\(path)/\(Fingerprint.digest(of: key))"
     while true {

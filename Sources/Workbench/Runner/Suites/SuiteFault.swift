@@ -19,6 +19,14 @@ package struct SuiteFault: Sendable {
   /// The index of the suite's call that has caused the message, and its label.
   var owner: Int?
   var endpoint: String = ""
+  /// Whether the message is a part of a request.
+  var isRequest: Bool = false
+  /// The messages at which resets lose the call's request and its reply; nil unless the test pass has both.
+  var twins: (request: Int, reply: Int)?
+  /// Nil unless it resets one of the suite's own connections.
+  var peer: SuitePeers.Role?
+  /// Whether an earlier fault does the same to a call of the same kind.
+  var isRepetition: Bool = false
   /// In seconds.
   var passLimit: Int = 0
 
@@ -38,6 +46,49 @@ package struct SuiteFault: Sendable {
   func makeScene(_ fault: SuiteScene.Fault) -> SuiteScene {
     var scene = SuiteScene(fault: fault)
     scene.passLimit = .seconds(passLimit)
+    if peer != nil {
+      // A hold would stop the code under test too, and the next pass is a new process.
+      scene.holdTime = nil
+      scene.testsRecovery = false
+    }
     return scene
+  }
+}
+
+extension SuiteFault {
+  /// - Parameter span: The time of the test pass.
+  init(_ kind: Kind, at target: SuiteTarget, in span: Range<Int>) {
+    let call: SuiteCall = target.call
+    let write: SuiteCall.Write = target.write
+    let sender: String = write.isRequest ? call.caller : call.callee
+    let receiver: String = write.isRequest ? call.callee : call.caller
+    let victim: String = kind == .killSender ? sender : receiver
+    var what: String = write.isRequest ? call.words : "the reply to \(call.words)"
+    if call.label.hasSuffix("SUBSCRIBE"), let reply = call.writes.first(where: { !$0.isRequest }),
+      write.time > reply.time
+    {
+      what = "a published message"
+    }
+    var clause: String = "a connection reset lost \(what) from \(sender) to \(receiver)"
+    if kind == .killReceiver { clause = "\(receiver) was killed before it read \(what) from \(sender)" }
+    if kind == .killSender {
+      let deed: String = target.isAnswer ? "answered" : "sent \(receiver) \(what)"
+      clause = "\(sender) was killed right after it \(deed)"
+    }
+    self.init(
+      kind: kind, service: victim, link: call.link, subject: call.subject, clause: clause,
+      message: write.messages[kind == .killSender ? write.messages.count - 1 : 0], time: write.time,
+      callStart: call.start, owner: target.owner, isRequest: write.isRequest,
+      twins: target.isAnswer ? nil : call.twins(in: span))
+  }
+}
+
+extension SuiteCall {
+  /// See ``SuiteFault/twins``.
+  func twins(in span: Range<Int>) -> (request: Int, reply: Int)? {
+    guard let request = writes.first(where: \.isRequest), let last = writes.lastIndex(where: \.isRequest),
+      last + 1 < writes.count, span.contains(request.time), span.contains(writes[last + 1].time)
+    else { return nil }
+    return (request.messages[0], writes[last + 1].messages[0])
   }
 }

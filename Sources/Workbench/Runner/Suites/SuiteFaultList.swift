@@ -13,7 +13,7 @@ struct SuiteFaultList {
   }
 
   private struct Candidate {
-    let fault: SuiteFault
+    var fault: SuiteFault
     /// Equal for the same fault at the same write for the same endpoint.
     let kind: String
     let visibility: Int
@@ -24,18 +24,18 @@ struct SuiteFaultList {
   }
 
   private(set) var faults: [SuiteFault] = []
-  /// The number of faults before the first that repeats a kind.
-  private(set) var distinctCount = 0
+  private let span: Range<Int>
   private let calls: [SuiteCall]
   private var killable: Set<String> = []
   private var sparedFromNetwork: Set<String> = []
 
   init(_ run: SuiteRun, _ pass: SuiteRun.Pass, services: [ServiceDefinition]) {
     calls = pass.calls
+    span = pass.span
     let jobs: Set<String> = services.setupJobs
     let inner: [SuiteCall] = run.inner.map { $0.call }.filter { !jobs.contains($0.caller) }
     // An application that runs inside the suite has dependencies too.
-    let uses: [SuiteCall] = inner + pass.calls.filter { $0.wire == .postgreSQL || $0.wire == .redis }
+    let uses: [SuiteCall] = inner + pass.calls.filter(\.isToDatabase)
     // A partition has no effect on a service that is only called at other times, such as during the setup.
     let start: Int = pass.command.start.nanoseconds
     let outage: Range<Int> = start..<start + SuiteScene.outageTime.nanoseconds
@@ -60,9 +60,7 @@ struct SuiteFaultList {
         faults.append(SuiteFault(kind: .partition, service: name, link: use.link, clause: clause))
       }
     }
-    let ordered: [Candidate] = Self.ordered(candidates(at: SuiteTarget.all(in: run, pass)))
-    distinctCount = faults.count + ordered.count(where: { $0.repetition == 0 })
-    faults += ordered.map(\.fault)
+    faults += Self.ordered(candidates(at: SuiteTarget.all(in: run, pass))).map(\.fault)
   }
 
   /// The labels of the suite's calls, in which the many names below a collection are IDs too.
@@ -109,7 +107,11 @@ struct SuiteFaultList {
       let later: SuiteCall? = target.isAnswer ? deferredWork[owner] : nil
       let isSaved: Bool = later == nil && savingOwners.contains(owner)
       for (kind, prospect) in prospects(of: target, isSaved: isSaved) {
-        guard var fault = makeFault(kind, at: target) else { continue }
+        var fault = SuiteFault(kind, at: target, in: span)
+        let isAllowed: Bool =
+          kind == .reset
+          ? sparedFromNetwork.isDisjoint(with: [call.caller, call.callee]) : killable.contains(fault.service)
+        guard isAllowed else { continue }
         fault.endpoint = endpoint
         if target.isAnswer {
           // A crash before deferred work loses the same as a fault in that work, so it is the same finding.
@@ -141,34 +143,6 @@ struct SuiteFaultList {
     }
   }
 
-  /// Nil if a service is spared from it.
-  private func makeFault(_ kind: SuiteFault.Kind, at target: SuiteTarget) -> SuiteFault? {
-    let call: SuiteCall = target.call
-    let write: SuiteCall.Write = target.write
-    let sender: String = write.isRequest ? call.caller : call.callee
-    let receiver: String = write.isRequest ? call.callee : call.caller
-    let victim: String = kind == .killSender ? sender : receiver
-    let isAllowed: Bool =
-      kind == .reset ? sparedFromNetwork.isDisjoint(with: [sender, receiver]) : killable.contains(victim)
-    guard isAllowed else { return nil }
-    var what: String = write.isRequest ? call.words : "the reply to \(call.words)"
-    if call.label.hasSuffix("SUBSCRIBE"), let reply = call.writes.first(where: { !$0.isRequest }),
-      write.time > reply.time
-    {
-      what = "a published message"
-    }
-    var clause: String = "a connection reset lost \(what) from \(sender) to \(receiver)"
-    if kind == .killReceiver { clause = "\(receiver) was killed before it read \(what) from \(sender)" }
-    if kind == .killSender {
-      let deed: String = target.isAnswer ? "answered" : "sent \(receiver) \(what)"
-      clause = "\(sender) was killed right after it \(deed)"
-    }
-    return SuiteFault(
-      kind: kind, service: victim, link: call.link, subject: call.subject, clause: clause,
-      message: write.messages[kind == .killSender ? write.messages.count - 1 : 0], time: write.time,
-      callStart: call.start, owner: target.owner)
-  }
-
   private static func ordered(_ candidates: [Candidate]) -> [Candidate] {
     var all: [Candidate] = candidates.sorted {
       $0.prospect == $1.prospect ? $0.visibility > $1.visibility : $0.prospect.rawValue < $1.prospect.rawValue
@@ -176,6 +150,7 @@ struct SuiteFaultList {
     var counts: [String: Int] = [:]
     for (index, candidate) in all.enumerated() {
       all[index].repetition = counts.next("kind \(candidate.kind)")
+      all[index].fault.isRepetition = all[index].repetition > 0
       guard all[index].repetition == 0 else { continue }
       let fault: SuiteFault = candidate.fault
       let prospect: Prospect = candidate.prospect

@@ -1,11 +1,11 @@
 import EddyHistory
 import EddyNetwork
 import EddyRun
-package import EddySimulation
+import EddySimulation
 import EddyTiming
 
 /// The passes of a suite in one run, and the calls between the services.
-package struct SuiteRun {
+struct SuiteRun {
   struct Pass {
     /// How resolvers report an unknown name. A failed lookup leaves no trace on the network.
     private static let lookupErrors: [String] = [
@@ -20,6 +20,7 @@ package struct SuiteRun {
     /// Whether the journal has all messages of its time.
     let isComplete: Bool
 
+    var span: Range<Int> { command.start.nanoseconds..<command.end.nanoseconds }
     var hasPassed: Bool { command.ending == .exited(code: 0) }
 
     var hasFailedLookup: Bool {
@@ -42,15 +43,21 @@ package struct SuiteRun {
   /// The times of faults, and those at which services ended by themselves.
   let incidents: [Int]
   let hasFault: Bool
+  /// The requests of the health check of the suite's service, which are no part of the suite.
+  let healthChecks: Set<Int>
 
-  package init(_ outcome: SimulationOutcome, client: String) {
+  /// - Parameter healthChecks: Those of the baseline, since a run without recovery passes is never idle.
+  init(_ outcome: SimulationOutcome, client: String, healthChecks: Set<Int> = []) {
     let run: TestRun = outcome.run
     self.init(
       run.testRecord.since(run.origin), messages: Array(run.network.journal.records(since: run.origin)),
-      faults: run.history.faults.map(\.start.nanoseconds), client: client)
+      faults: run.history.faults.map(\.start.nanoseconds), client: client, healthChecks: healthChecks)
   }
 
-  init(_ record: TestRecord, messages: [MessageRecord], faults: [Int], client: String) {
+  init(
+    _ record: TestRecord, messages: [MessageRecord], faults: [Int], client: String,
+    healthChecks: Set<Int> = []
+  ) {
     let entries: [SuiteConnection.Entry] = SuiteConnection.entries(in: messages)
     let all: [SuiteCall] = entries.map { $0.call }
     self.client = client
@@ -63,8 +70,9 @@ package struct SuiteRun {
       let settled: Int = test.end.nanoseconds + Self.settlingTime
       idle = all.filter { $0.start > settled && $0.start < recovery.start.nanoseconds }
     }
-    // The health check of the suite's service is no part of the suite.
-    let checks: Set<Int> = Set(idle.filter { $0.caller == client && $0.wire == .http }.map(\.request))
+    let checks: Set<Int> = healthChecks.union(
+      idle.filter { $0.caller == client && $0.wire == .http }.map(\.request))
+    self.healthChecks = checks
     let own: [SuiteCall] = all.filter { $0.caller == client && !checks.contains($0.request) }
     let gap: Int? = messages.indices.dropFirst().first { messages[$0].id != $0 }
     for (number, command) in record.commands.enumerated() where command.pass != nil {

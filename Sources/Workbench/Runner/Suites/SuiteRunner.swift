@@ -24,13 +24,8 @@ package final class SuiteRunner {
   package func run(_ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem)
     -> SimulationOutcome
   {
-    var outcome: SimulationOutcome
-    if plan.options.seed == 0 {
-      outcome = try runBaseline(plan, settings)
-    } else {
-      outcome = try runFault(plan, settings)
-    }
-    outcome.checkExitCodes(of: test.composition.suite?.arguments ?? [])
+    let outcome: SimulationOutcome =
+      try plan.options.seed == 0 ? runBaseline(plan, settings) : runFault(plan, settings)
     if outcome.failure == nil, outcome.results.validity == .valid { settings.keptData?.discard() }
     return outcome
   }
@@ -95,27 +90,35 @@ package final class SuiteRunner {
     guard outcome.interruption == nil, settings.debugSession == nil else { return outcome }
     outcome.warn(baseline.warnings)
 
+    let run = SuiteRun(outcome, client: baseline.client, healthChecks: baseline.healthChecks)
+    // Such a run is also the control of its twin.
+    if !fault.scene.testsRecovery {
+      _ = cache.control(of: fault.scene) { SuiteControl(run, fault.scene, of: fault, baseline) }
+    }
+
     var problem: Runner.Problem?
     var interruption: Int32?
-    func runControl(_ scene: SuiteScene) -> JSONValue? {
+    func runControl(_ scene: SuiteScene) -> SuiteControl? {
       guard problem == nil, interruption == nil else { return nil }
       do throws(Runner.Problem) {
         let other: SimulationOutcome = try play(scene, plan, settings.withOnlyProgress)
         interruption = other.interruption
         guard interruption == nil else { return nil }
-        return baseline.control(from: other).json
+        let run = SuiteRun(other, client: baseline.client, healthChecks: baseline.healthChecks)
+        return SuiteControl(run, scene, of: fault, baseline)
       } catch {
         problem = error
         return nil
       }
     }
-    let verdict: SuiteVerdict = baseline.judge(outcome, of: fault) { (scene: SuiteScene) -> SuiteControl? in
-      let json: JSONValue? = cache.value(for: "\(scene)") { runControl(scene) }
-      return json.flatMap { SuiteControl(json: $0) }
-    }
+    let control: SuiteControl.Source = { [cache] scene in cache.control(of: scene) { runControl(scene) } }
+    let verdicts: [SuiteVerdict] = baseline.check(run, of: fault, control: control)
+    let exitCode: Evidence.Item? = ExitCodeCheck(baseline: baseline, run: run, fault: fault).evidence(control)
     if let problem { throw problem }
     outcome.interruption = interruption
-    if interruption == nil { outcome.take(verdict, on: fault) }
+    guard interruption == nil else { return outcome }
+    if let exitCode { outcome.add(exitCode) }
+    outcome.take(verdicts, on: fault)
     return outcome
   }
 }
@@ -148,50 +151,38 @@ extension SimulationOutcome {
     return outcome
   }
 
-  /// Notices a command that hides failed tests, such as `pytest | tee log`.
-  fileprivate mutating func checkExitCodes(of arguments: [String]) {
-    let passed: [CommandRun] = run.testRecord.commands.filter { $0.ending == .exited(code: 0) }
-    guard passed.contains(where: { !FailedTests($0.output).tests.isEmpty }) else { return }
-    let gap: String =
-      "the suite printed a failed test but exited with code 0, so bugs may be missed. "
-      + "Check that no pipe or later command hides its exit code."
-    // A test runner may also have retried the test with success.
-    guard arguments.joined().contains(where: { $0 == "|" || $0 == ";" }) else {
-      return warn([.warning(.missingEvidence, gap, about: "suite", "exit-code")])
-    }
-    add(Evidence.Item(.checker, "the suite's exit code", count: 0, need: .everyRun, gap: gap, cause: gap))
-  }
-
-  /// Puts a verdict into the record and the evidence, where a check of the stored run finds it too.
-  fileprivate mutating func take(_ verdict: SuiteVerdict, on fault: SuiteFault) {
-    var coverage = SuiteCoverage.full
+  /// Puts the verdicts into the record and the evidence, where a check of the stored run finds them too.
+  fileprivate mutating func take(_ verdicts: [SuiteVerdict], on fault: SuiteFault) {
+    // Another failure, even a known one, explains why the rules do not apply.
+    let hasOtherFailure: Bool = symptom != nil
+    var coverage = SuiteCoverage(.full)
     var gap: String?
-    var need: Evidence.Need = .run
     var note: String? = "in this run, \(fault.title)."
-    switch verdict {
-    case .passed: break
-    case .onlyRecovery:
-      coverage = .recovery
-      note = "in this run, \(fault.title). This tested only recovery."
-    case .untested(let reason), .undecided(let reason):
-      // If something else failed, even a known failure, that explains why the rules do not apply.
-      if case .undecided = verdict, symptom == nil { need = .everyRun }
-      if symptom == nil { coverage = .unchecked }
-      gap = "the fault could not be checked: \(reason)."
-    case .failed(let anomaly):
-      let example: Anomaly.Example = anomaly.examples[0]
-      guard case .command(let number)? = example.sighting else {
-        preconditionFailure("a finding has a failed pass")
+    for verdict in verdicts {
+      switch verdict {
+      case .passed: break
+      case .onlyRecovery:
+        coverage = SuiteCoverage(.recovery)
+        note = "in this run, \(fault.title). This tested only recovery."
+      case .excused(let story):
+        coverage = SuiteCoverage(.excused, excuse: story)
+        note = "the suite failed, but that shows no bug.\n\(story)"
+      case .untested(let reason):
+        coverage = SuiteCoverage(hasOtherFailure ? .full : .unchecked)
+        gap = "the fault could not be checked: \(reason)."
+      case .undecided(let suspicion, _) where hasOtherFailure:
+        (coverage, note) = (SuiteCoverage(.full), "in this run, \(fault.title).")
+        gap = "the fault could not be checked: \(suspicion.story.prefix { !$0.isNewline })"
+      case .undecided(let suspicion, let pass):
+        (coverage, note) = (SuiteCoverage(.unchecked), nil)
+        amendCommand(pass) { $0.suspicion = $0.suspicion ?? suspicion }
+      case .failed(let finding, let pass):
+        (coverage, note, gap) = (SuiteCoverage(.full), nil, nil)
+        amendCommand(pass) { $0.finding = finding }
       }
-      let finding = CommandRun.Finding(
-        name: anomaly.name, detail: anomaly.signatures[0].message, story: example.explanation,
-        messages: example.messages)
-      amendCommand(number) { $0.finding = finding }
-      note = nil
     }
     suiteCoverage = coverage
     if let note { notes.append(.note(.suiteFault, note)) }
-    let count: Int = gap == nil ? 1 : 0
-    add(Evidence.Item(.checker, "the suite under a fault", count: count, need: need, gap: gap, cause: gap))
+    add(Evidence.Item(.suiteUnderFault, need: .run, gap: gap, cause: gap))
   }
 }

@@ -18,11 +18,11 @@ struct SuiteTarget {
 
   /// All targets, in the order of time.
   static func all(in run: SuiteRun, _ pass: SuiteRun.Pass) -> [SuiteTarget] {
-    let background: Set<String> = Set(run.idle.map { "\($0.kind) \($0.pattern)" })
-    let span: Range<Int> = pass.command.start.nanoseconds..<pass.command.end.nanoseconds
+    let background: Set<String> = Set(run.idle.map(\.work))
+    let span: Range<Int> = pass.span
     var targets: [SuiteTarget] = []
     for (call, _) in run.inner where call.callee != run.client {
-      let isBackground: Bool = background.contains("\(call.kind) \(call.pattern)")
+      let isBackground: Bool = background.contains(call.work)
       for write in call.writes where span.contains(write.time) && write.time > span.lowerBound {
         targets.append(SuiteTarget(call: call, write: write, isAnswer: false, isBackground: isBackground))
       }

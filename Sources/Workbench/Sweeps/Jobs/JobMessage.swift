@@ -69,7 +69,8 @@ package enum JobMessage {
       writer.keys("note-codes", of: run.notes)
       if !run.notVaried.isEmpty { writer.field("not-varied", run.notVaried) }
       if let faults = run.faults { writer.field("faults", faults) }
-      if let suite = run.suite { writer.field("suite", suite.rawValue) }
+      if let suite = run.suite { writer.field("suite", suite.kind.rawValue) }
+      if let excuse = run.suite?.excuse, !excuse.isEmpty { writer.field("excuse", excuse) }
     case .ran(let seed): writer.field("ran") { $0.encoded("\(seed)") }
     case .done(let seeds): writer.field("done") { $0.encoded("[\(seeds.lowerBound),\(seeds.upperBound)]") }
     case .outOfTime(let gap):
@@ -142,10 +143,13 @@ package enum JobMessage {
       notes.readKeys(fields.value("note-codes"))
       evidence.warnings.readKeys(fields.value("codes"))
       let notVaried: [String] = fields.value("not-varied")?.strings ?? []
+      let suite: SuiteCoverage? = SuiteCoverage.Kind(rawValue: fields.text("suite") ?? "").map {
+        SuiteCoverage($0, excuse: fields.text("excuse") ?? "")
+      }
       self = .evidence(
         SeedEvidence(
           seed: seed, evidence: evidence, notes: notes, notVaried: notVaried,
-          faults: fields.value("faults")?.strings, suite: SuiteCoverage(rawValue: fields.text("suite") ?? ""))
+          faults: fields.value("faults")?.strings, suite: suite)
       )
     case .ran:
       guard let seed = fields.number("ran") else { return nil }

@@ -3,6 +3,7 @@ import EddyNetwork
 package import EddyRun
 import EddyServices
 import EddyTiming
+import EddyWire
 
 extension SuiteScene {
   package static let outageTime: Duration = .seconds(20)
@@ -22,12 +23,14 @@ final class SuiteCourse: Course {
     case repeating
     /// Before a recovery pass.
     case waiting(ServiceRest)
+    /// The last packets arrive, in a run without recovery passes.
+    case ending
   }
 
   /// Longer than most callers retry.
   private static let receiverDowntime = Duration.seconds(10)
   private static let senderDowntime = Duration.seconds(1)
-  /// The least length of the hold and of the wait.
+  /// The least length of the wait.
   private static let restTime = Duration.seconds(30)
   /// Keeps the packets of two passes apart, and the names that a suite derives from the time.
   private static let gap = Duration.seconds(1)
@@ -71,6 +74,7 @@ final class SuiteCourse: Course {
       guard endOfFault == nil, advance(rest) else { return .wait }
       hosts.setTimeFlow(.behind, of: command.service)
       return enter(.running(.test), until: now + remaining)
+    case .ending: return now >= deadline ? .end : .wait
     case .repeating: return now >= deadline ? start(.test) : .wait
     case .waiting(let rest):
       guard endOfFault == nil else { return .wait }
@@ -119,6 +123,7 @@ final class SuiteCourse: Course {
       return hasPassed || !mayRepeat || isTooSlow ? .end : wait(Self.gap)
     }
     if scene.fault == nil, !hasPassed { return .fail }
+    guard scene.testsRecovery else { return enter(.ending, until: now + Self.gap) }
     if mayRepeat, let end = endOfFault, now + Self.gap < end {
       return enter(.repeating, until: now + Self.gap)
     }
@@ -150,10 +155,14 @@ final class SuiteCourse: Course {
     case .interrupt(let message) where message == id:
       project.commands.kill(project.commands.running)
       return false
+    case .disconnect(let message) where id >= message && write.source == command.service && write.isData:
+      hosts.resetConnection(of: write)
+      return true
     default: return false
     }
+    guard let time = scene.holdTime else { return isLost }
     hosts.setTimeFlow(.stopped, of: command.service)
-    let end: Instant = now + Self.restTime
+    let end: Instant = now + time
     _ = enter(.held(ServiceRest(until: end, project), remaining: deadline - now), until: end)
     return isLost
   }
@@ -173,4 +182,8 @@ final class SuiteCourse: Course {
     isolated.append(CutLinks.Isolation(node: name, unheard: others))
     return FaultRecord(.partition, links: CutLinks(kind: CutLinks.scripted, isolated: isolated))
   }
+}
+
+extension SocketTransmission {
+  fileprivate var isData: Bool { (try? Message(parsing: line).string("tcp")) == "data" }
 }

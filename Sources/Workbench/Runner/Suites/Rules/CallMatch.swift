@@ -40,6 +40,10 @@ struct CallMatch {
 
   var hasNewError: Bool { call.error != nil && call.error != original?.error }
   var hasNewStatus: Bool { original != nil && call.status != original?.status }
+  /// The status of an opaque answer shows only in its length, and that of a database is part of its content.
+  var mayHaveNewStatus: Bool {
+    hasNewError || (call.wire == .opaque ? hasNewShape : call.wire == .http && hasNewStatus)
+  }
   var hasNewShape: Bool { call.shape != original?.shape }
 
   /// Whether it is a subscription that gets nothing after this time, unlike its counterpart.

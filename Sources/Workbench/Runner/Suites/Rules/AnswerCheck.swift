@@ -1,0 +1,127 @@
+import EddyCheckers
+import EddyHistory
+import EddyRun
+
+/// Checks the test pass of a run: gathers the facts for ``AnswerRules``, and runs the controls on their decision.
+struct AnswerCheck {
+  private let story: SuiteStory
+  private let control: SuiteControl.Source
+  /// The suite's calls from the fault on.
+  private var matches: [CallMatch] = []
+  /// Those that were open when a service had a reason for another answer.
+  private var affected: [CallMatch] = []
+
+  private var baseline: SuiteBaseline { story.baseline }
+  private var fault: SuiteFault { story.fault }
+  private var pass: SuiteRun.Pass { story.pass }
+  private var isInside: Bool { fault.peer != nil }
+
+  init(_ story: SuiteStory, _ control: @escaping SuiteControl.Source) {
+    (self.story, self.control) = (story, control)
+    guard !pass.hasPassed else { return }
+    var calls: [SuiteCall] = pass.calls
+    // The second attempt is the one to compare with the baseline's call.
+    if isInside, let owner = fault.owner, story.retry != nil { calls.remove(at: owner) }
+    matches = CallMatch.all(calls, with: baseline.calls).filter {
+      $0.call.end >= fault.time || $0.fallsSilent(at: fault.time)
+    }
+    let times: [Int] = troubleTimes
+    affected = matches.filter { (match: CallMatch) -> Bool in
+      let next: Int = times.partitioningIndex { $0 >= match.call.start }
+      return next < times.count && times[next] <= match.call.end
+    }
+  }
+
+  private var troubleTimes: [Int] {
+    let (routine, polls): (Set<String>, Set<String>) = (Set(baseline.routineTroubles), Set(baseline.polls))
+    let times: [Int] = story.run.troubles.filter {
+      !routine.contains($0.key) && !polls.contains($0.call.kind)
+    }
+    .map(\.time)
+    return (story.run.incidents + [fault.time] + times).sorted()
+  }
+
+  var verdict: SuiteVerdict {
+    if pass.hasPassed { return verdictOnSuccess }
+    guard baseline.rank(of: pass) != nil else { return story.unranked(.answers) }
+    let rules = AnswerRules(
+      loss: fault.kind != .reset ? nil : fault.isRequest ? .request : .reply, isInsideSuite: isInside,
+      hasNewError: baseline.hasNewErrors(pass) || matches.contains(where: \.hasNewError), answers: answers)
+    let decision: AnswerRules.Decision = rules.decide(twin: twin)
+    if decision == .reportedByError { return .onlyRecovery }
+    if pass.command.ending == .overdue { return unclear("the suite did not end") }
+    if decision == .reportedInOwnWords {
+      return story.excused(
+        "It fails whether the request or the reply is lost, as after an honest error", witness)
+    }
+    guard let differing = matches.witness else {
+      return unclear("the suite failed, although it got the same answers as without faults")
+    }
+    if !isInside, let verdict = verdictOfHolds { return verdict }
+    guard decision == .wrongAnswer else { return unclear(doubt(rules)) }
+    guard fault.peer != .unclear else {
+      return unclear("only a lost reply fails the suite, but the unsafe retry may be that of a test client")
+    }
+    guard !isInside || story.retry != nil else {
+      return unclear("only a lost reply fails the suite, although it did not send the request again")
+    }
+    return story.wrongAnswer(differing)
+  }
+
+  /// Exit code 0 proves nothing about tests that were skipped.
+  private var verdictOnSuccess: SuiteVerdict {
+    guard let skip = story.skip(of: baseline.missingKinds(in: pass)) else { return .passed }
+    if isInside { return .untested(reason: skip) }
+    return baseline.hasNewErrors(pass) ? .onlyRecovery : unclear(skip)
+  }
+
+  private var answers: AnswerRules.Answers {
+    if affected.contains(where: \.mayHaveNewStatus) { return .otherStatus }
+    if affected.contains(where: \.hasNewShape) { return .otherContent }
+    return affected.allSatisfy(\.isCertain) ? .same : .unmatched
+  }
+
+  private func twin(losing loss: AnswerRules.Loss) -> AnswerRules.Twin? {
+    guard let twins = fault.twins else { return nil }
+    let scene: SuiteScene = fault.makeScene(.reset(message: loss == .request ? twins.request : twins.reply))
+    return control(scene.withoutRecovery)?.test
+  }
+
+  /// Nil unless the length of the hold explains the failure.
+  private var verdictOfHolds: SuiteVerdict? {
+    guard let held = control(fault.makeScene(.hold(message: fault.message)).withoutRecovery)?.test else {
+      return unclear(SuiteStory.noControl)
+    }
+    guard held.hasPassed else {
+      return .untested(reason: "the suite also fails if it is only paused, without the fault")
+    }
+    switch LongHold(fault, after: pass, baseline, control) {
+    case nil: return unclear(SuiteStory.noControl)
+    case .stillFails?, .expired?: return nil
+    case .repaired?:
+      return story.excused(
+        "It passes if it waits five minutes, in which the services finish the work", witness)
+    case .unclear?: return unclear("the suite failed, but passes if it waits five minutes")
+    }
+  }
+
+  private func doubt(_ rules: AnswerRules) -> String {
+    if isInside {
+      return "the suite failed because an error was ignored, by the code under test or by a fixture"
+    }
+    if rules.hasNewError {
+      return "the suite got an error after the fault, which may come from a swallowed one"
+    }
+    return rules.answers == .unmatched
+      ? "the suite failed, but its calls cannot be matched with those of the run without faults"
+      : "the suite failed after an answer that is either wrong or a report of the fault"
+  }
+
+  /// The call that tells the user most.
+  private var witness: CallMatch? {
+    if isInside { return matches.filter { !$0.hasNewError && $0.hasNewShape }.witness ?? matches.witness }
+    return affected.filter(\.hasNewShape).witness ?? matches.witness
+  }
+
+  private func unclear(_ reason: String) -> SuiteVerdict { story.unclear(.answers, reason, witness) }
+}

@@ -1,0 +1,58 @@
+/// Decides what it means that the suite has failed under a fault. docs/reference/suites.md has the same rules.
+///
+/// The twins of a call are two runs: one loses its request, and the other its reply. The caller sees the same reset in
+/// both, so an honest error fails both. The affected calls are those of the suite that were open during the trouble.
+struct AnswerRules {
+  enum Loss { case request, reply }
+
+  struct Twin: Codable, Equatable, Sendable {
+    let hasPassed: Bool
+    let hasErrors: Bool
+  }
+
+  /// How the affected answers compare with the baseline's.
+  enum Answers { case same, unmatched, otherContent, otherStatus }
+
+  enum Decision: Equatable {
+    case reportedByError, reportedInOwnWords
+    case wrongAnswer
+    case unknown
+  }
+
+  /// Nil for a crash.
+  let loss: Loss?
+  /// Whether the connection is the suite's own. Eddy then sees neither the errors nor the answers of the code under test.
+  let isInsideSuite: Bool
+  let hasNewError: Bool
+  let answers: Answers
+
+  /// - Parameter twin: Nil if the call has no such twin. Each costs a run, so it is asked last.
+  func decide(twin: (Loss) -> Twin?) -> Decision {
+    let keptStatus: Bool = isInsideSuite || answers != .otherStatus
+
+    // 1. The suite got a new error. If that came later and only in this twin, it may be the bug's consequence.
+    if hasNewError, !isInsideSuite {
+      guard let loss, keptStatus, let other = twin(loss == .reply ? .request : .reply) else {
+        return .reportedByError
+      }
+      return other.hasPassed && !other.hasErrors ? .unknown : .reportedByError
+    }
+
+    // 2. No affected answer differs from the baseline's.
+    if answers == .same, !isInsideSuite { return .wrongAnswer }
+
+    // 3. Only the lost reply fails, and the affected calls kept their status.
+    if loss == .reply, keptStatus, twin(.request)?.hasPassed == true { return .wrongAnswer }
+
+    // 4. Both twins fail, without new errors.
+    func failsQuietly(_ lost: Loss) -> Bool {
+      lost == loss || twin(lost).map { !$0.hasPassed && (isInsideSuite || !$0.hasErrors) } == true
+    }
+    if isInsideSuite || answers != .unmatched, failsQuietly(.request), failsQuietly(.reply) {
+      return .reportedInOwnWords
+    }
+
+    // 5. Otherwise only the user can tell.
+    return .unknown
+  }
+}

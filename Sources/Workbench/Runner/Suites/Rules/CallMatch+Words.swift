@@ -1,0 +1,53 @@
+import EddyText
+
+extension CallMatch {
+  /// The call and both answers, such as `GET /a got HTTP 404 instead of HTTP 200 milk`.
+  var words: String {
+    guard let original, hasNewError || call.answer != original.answer else {
+      return "\(call.words) got \(call.answerWords)"
+    }
+    var (own, other): (String, String) = (call.bodyText, original.bodyText)
+    if hasNewShape, !hasNewStatus, call.body.withoutIDs == original.body.withoutIDs {
+      (own, other) = (call.headers(notIn: original), original.headers(notIn: call))
+    } else if hasNewShape, max(own.count, other.count) > SuiteCall.quoteLimit {
+      // Otherwise the quotes would show the first ID.
+      (own, other) = (own.utf8.withoutIDs.quotable, other.utf8.withoutIDs.quotable)
+    }
+    let (new, old): (String, String) = (
+      call.answerWords(own, beside: other), original.answerWords(other, beside: own)
+    )
+    return "\(call.words) got \(new)"
+      + (new == old ? ", which differs from the first run" : " instead of \(old)")
+  }
+}
+
+extension SuiteCall {
+  fileprivate static let quoteLimit: Int = 60
+
+  /// The request in a sentence.
+  var words: String { ["tcp", "TLS", "connect", "handshake"].contains(label) ? "a \(label) request" : label }
+
+  var answerWords: String { answerWords(bodyText, beside: nil) }
+
+  fileprivate var bodyText: String { body.quotable }
+
+  fileprivate func answerWords(_ text: String, beside other: String?) -> String {
+    if let error, error != status { return error }
+    if status.isEmpty { return wire == .opaque ? shape.counted("byte") : "a reply" }
+    return text.isEmpty ? status : "\(status) \(text.visible(limit: Self.quoteLimit, beside: other))"
+  }
+
+  fileprivate func headers(notIn other: SuiteCall) -> String {
+    let common: [[UInt8]] = other.headers.split(separator: 0x0A).map(\.withoutIDs)
+    let lines: [ArraySlice<UInt8>] = headers.split(separator: 0x0A).filter { !common.contains($0.withoutIDs) }
+    return Array(lines.joined(separator: ", ".utf8)).quotable
+  }
+}
+
+extension [UInt8] {
+  /// The text on one line, or the length of binary data.
+  fileprivate var quotable: String {
+    guard let text = String(validating: self, as: UTF8.self) else { return "(\(count.counted("byte")))" }
+    return text.prefix(100_000).split(whereSeparator: \.isWhitespace).joined(separator: " ")
+  }
+}

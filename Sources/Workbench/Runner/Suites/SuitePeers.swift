@@ -1,0 +1,59 @@
+import EddyServices
+import EddyText
+
+/// Tells from the baseline's traffic which of the suite's own connections belong to code under test.
+struct SuitePeers: Sendable {
+  /// What a service is to the suite.
+  enum Role: Sendable {
+    /// It calls other services, so the suite is its test client.
+    case application
+    /// The application uses it too, so the suite only prepares or inspects it.
+    case fixture
+    /// Code inside the suite uses it.
+    case dependency
+    /// An HTTP server that calls nobody, or the queue of a worker. Its caller may be a test client or code under test.
+    case unclear
+  }
+
+  /// The services that the suite calls, in the order of their first calls.
+  private var peers: [(name: String, role: Role)] = []
+
+  init() {}
+
+  init(_ run: SuiteRun, _ pass: SuiteRun.Pass, services: [ServiceDefinition]) {
+    let jobs: Set<String> = services.setupJobs
+    let inner: [SuiteCall] = run.inner.map { $0.call }.filter { !jobs.contains($0.caller) }
+    let requests: [SuiteCall] = pass.calls.filter { $0.effect != .setup }
+    let names: [String] = requests.map(\.callee).uniqued()
+    let databases: Set<String> = Set((requests + inner).filter(\.isToDatabase).map(\.callee))
+    let applications: Set<String> = Set(inner.map(\.caller)).intersection(names).subtracting(databases)
+    let servers: Set<String> = Set(requests.filter(\.mayBeHTTP).map(\.callee))
+    let background: Set<String> = Set(run.idle.map(\.work))
+    let work: [SuiteCall] = inner.filter { (call: SuiteCall) -> Bool in
+      call.effect != .setup && !databases.contains(call.caller) && !background.contains(call.work)
+        && call.writes.contains { pass.span.contains($0.time) }
+    }
+    let shared: Set<String> = Set((applications.isEmpty ? work : inner).map(\.callee))
+    peers = names.map { (name: String) -> (String, Role) in
+      if applications.contains(name) { return (name, .application) }
+      if shared.contains(name) { return (name, applications.isEmpty ? .unclear : .fixture) }
+      return (name, servers.contains(name) || !applications.isEmpty ? .unclear : .dependency)
+    }
+  }
+
+  func role(of name: String) -> Role? { peers.first { $0.name == name }?.role }
+
+  func names(of role: Role) -> [String] { peers.filter { $0.role == role }.map(\.name) }
+
+  /// Whether all code under test runs inside the suite.
+  var areAllDependencies: Bool { peers.allSatisfy { $0.role == .dependency } }
+}
+
+extension SuiteCall {
+  var isToDatabase: Bool { wire == .postgreSQL || wire == .redis }
+
+  /// What the idle rounds of a poll share, and so do the attempts at one job.
+  var work: String { "\(kind) \(pattern)" }
+
+  fileprivate var mayBeHTTP: Bool { wire == .http || ["TLS", "HTTP/2"].contains(label) }
+}

@@ -1,0 +1,48 @@
+import Expectations
+import TestThreads
+import Testing
+
+@testable import EddyRunner
+
+@Suite(.threaded) struct AnswerRulesTests {
+  /// What was lost, what the suite saw, and how the twins of request and reply end. A twin with `-` must not be run.
+  private static let table = """
+    request  error   otherStatus   -       -       reportedByError
+    request  error   same          -       passes  unknown
+    request  error   same          -       copes   reportedByError
+    reply    error   otherContent  errs    -       reportedByError
+    crash    error   same          -       -       reportedByError
+    request  quiet   same          -       -       wrongAnswer
+    crash    quiet   same          -       -       wrongAnswer
+    reply    quiet   otherContent  passes  -       wrongAnswer
+    reply    quiet   otherStatus   passes  -       unknown
+    request  quiet   otherContent  -       passes  unknown
+    reply    quiet   otherContent  fails   -       reportedInOwnWords
+    request  quiet   otherStatus   -       fails   reportedInOwnWords
+    request  quiet   otherContent  -       errs    unknown
+    request  quiet   otherContent  -       none    unknown
+    request  quiet   unmatched     -       -       unknown
+    crash    quiet   otherContent  fails   fails   reportedInOwnWords
+    crash    quiet   otherContent  passes  -       unknown
+    reply    inside  otherStatus   copes   -       wrongAnswer
+    request  inside  same          -       copes   unknown
+    reply    inside  unmatched     errs    -       reportedInOwnWords
+    """
+
+  @Test func theFirstMatchingRuleDecides() throws {
+    let answers: [AnswerRules.Answers] = [.same, .unmatched, .otherContent, .otherStatus]
+    for line in Self.table.split(separator: "\n") {
+      let row = line.split(separator: " ").map(String.init)
+      let rules = AnswerRules(
+        loss: ["request": .request, "reply": .reply][row[0]], isInsideSuite: row[1] == "inside",
+        hasNewError: row[1] != "quiet", answers: try #require(answers.first { "\($0)" == row[2] }))
+      let decision = rules.decide { loss in
+        let end = row[loss == .request ? 3 : 4]
+        #expect(end != "-", "\(line)")
+        guard end != "none" else { return nil }
+        return .init(hasPassed: end == "passes" || end == "copes", hasErrors: end == "errs" || end == "copes")
+      }
+      expectEqual("\(decision)", row[5], "\(line)")
+    }
+  }
+}
