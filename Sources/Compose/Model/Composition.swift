@@ -10,6 +10,8 @@ package struct Composition: Sendable, Equatable {
   package var templates: [TestTemplate] = []
   /// The command of `--suite`, which is also the only command of the only template.
   package var suite: TestTemplate.Command?
+  /// Nil unless `--suite` or `--run` names no service.
+  package var hostCommand: HostCommand?
   /// The variables of Eddy's environment that the file uses, sorted.
   package var variables: [String] = []
   /// Notes on what is ignored.
@@ -32,7 +34,23 @@ package struct Composition: Sendable, Equatable {
   /// The services of inactive profiles that are not among ``services``.
   package var inactiveGroups: [ServiceGroup] { groups.filter { $0.nodes.isEmpty && !$0.profiles.isEmpty } }
 
+  /// Whether a command on the host is all that runs.
+  package var isOneCommand: Bool { hostCommand != nil && services.count == 1 }
+
   package var hasVolumes: Bool { services.contains { !$0.volumes.isEmpty } }
+}
+
+/// A test command that runs as if in the user's shell.
+package struct HostCommand: Sendable, Equatable {
+  /// The number of the service that stands for the host.
+  package var service: Int
+  package var arguments: [String]
+  /// The variables that it has only because the shell exports them, sorted. They need not matter to the test.
+  package var shellVariables: [String]
+
+  package init(service: Int, arguments: [String], shellVariables: [String]) {
+    (self.service, self.arguments, self.shellVariables) = (service, arguments, shellVariables)
+  }
 }
 
 /// A service of a Compose file, with its replicas.

@@ -4,6 +4,8 @@ package struct ServiceDefinition: Sendable, Equatable {
   package var name: String
   package var host: HostNames
   package var files = ServiceFiles()
+  /// Absolute paths of the host, without links, that it must not see. They are hidden from the other services too.
+  package var hiddenPaths: [String] = []
   package var program: ServiceProgram
   package var healthCheck: HealthCheck?
   /// What it waits for before a deployment starts it.
@@ -121,9 +123,9 @@ package struct HostNames: Sendable, Equatable {
   package var address: UInt32?
   /// Further lines of the service's /etc/hosts, such as `192.0.2.1 legacy`.
   package var extraHosts: [String] = []
-  /// Its TCP ports, by the ports at which it publishes them. Only `--suite` reads them.
+  /// Its TCP ports, by the ports at which it publishes them. Only a ``localhost`` leads there.
   package var publishedPorts: [UInt16: UInt16] = [:]
-  /// Nil unless the command of `--suite` runs here. Then `localhost` leads to the published ports of all services, and at
+  /// Nil unless this is the host, or `--suite` runs here. Then `localhost` leads to the published ports of all services, and at
   /// other ports to the service with this number.
   package var localhost: Int?
 

@@ -1,5 +1,6 @@
 import EddyProcess
 package import EddyServices
+import EddyText
 
 /// A Compose file, and the flags that say how it is read.
 package struct ComposeFile {
@@ -29,13 +30,15 @@ package struct ComposeFile {
   package var environmentFiles: [String] = []
   /// The values of `--profile`.
   package var profiles: [String] = []
+  /// The values of `--without-service`.
+  package var omittedServices: [String] = []
   /// The values of `--known-failure`.
   package var knownFailures: [String] = []
   /// The values of `--test`: `SERVICE:DIR`.
   package var tests: [String] = []
   /// The value of `--template`.
   package var template: String?
-  /// The value of `--run`: `SERVICE: COMMAND`.
+  /// The value of `--run`: `[SERVICE:] COMMAND`.
   package var run: String?
   /// The value of `--suite`, in the same form.
   package var suite: String?
@@ -45,6 +48,12 @@ package struct ComposeFile {
   package var variables: [String: String] = [:]
   /// The variables of a service that has the machine's own files, before those of the file: `NAME=VALUE`.
   package var machineEnvironment: [String] = []
+  /// The names in `--env`.
+  package var givenVariables: [String] = []
+  /// Where a command without a service runs.
+  package var workingDirectory: String = "."
+  /// False if there is no file to read, so that the command of `--run` is the whole test.
+  package var exists: Bool = true
   /// Whether to add the services of inactive profiles, which only `eddy-ctl` starts.
   package var readsInactiveServices = false
 
@@ -54,6 +63,23 @@ package struct ComposeFile {
   package static func flags(files: [String], environmentFiles: [String], profiles: [String]) -> [String] {
     func pairs(_ flag: String, _ values: [String]) -> [String] { values.flatMap { [flag, $0] } }
     return pairs("-f", files) + pairs("--env-file", environmentFiles) + pairs("--profile", profiles)
+  }
+
+  /// The flags that leave these services out.
+  package static func flags(omitting services: [String]) -> [String] {
+    services.flatMap { ["--without-service", $0] }
+  }
+
+  /// A line on how to leave out services that Eddy cannot run; none if there are none.
+  package static func advice(omitting services: [String]) -> [String] {
+    let words: String = flags(omitting: services).joined(separator: " ")
+    return services.isEmpty
+      ? [] : ["If your test does not need \(services.enumerated(limit: 12)), add: \(words)"]
+  }
+
+  /// Whether a value of `--run` or `--suite` begins with a service.
+  package static func namesService(_ command: String) -> Bool {
+    (try? SuiteCommand(command, flag: ""))?.service != nil
   }
 
   /// The Compose file that Eddy would read for the working directory; nil if there is none.
@@ -127,7 +153,10 @@ package struct ComposeFile {
       let suite: SuiteCommand? = try self.suite.map { try SuiteCommand($0, flag: "--suite") }
       var project: Project = project
       project.suiteService = suite?.service
+      project.hasHostCommand = (suite ?? run).map { $0.service == nil } ?? false
+      project.needsServices = run == nil || run?.service != nil
       let targets = tests.map { $0.cut(at: ":").head } + [run?.service, until].compactMap(\.self)
+      try project.require(targets + [suite?.service].compactMap(\.self))
       let cluster = try Cluster(
         project, targets: targets, onDemand: onDemand, machineEnvironment: machineEnvironment,
         findImage: findImage)
@@ -136,13 +165,21 @@ package struct ComposeFile {
       var composition = Composition(name: project.name, services: cluster.definitions)
       (composition.files, composition.places) = (project.files, cluster.places)
       (composition.groups, composition.onDemand) = (cluster.groups, cluster.onDemandNumbers)
-      if let suite {
-        try SuiteService(suite, in: cluster).add(to: &composition)
+      if let suite, let service = suite.service {
+        try SuiteService(suite, service: service, in: cluster).add(to: &composition)
+      } else if let suite {
+        let host: Int = try HostService(command: suite, file: self, notes: notes).add(to: &composition)
+        suite.addAsSuite(to: &composition, in: host)
       } else {
         let search = try TemplateSearch(project, cluster, tests: tests)
         composition.services = search.services
         composition.templates = try search.templates(choice: template, hasSuite: run != nil)
-        try run?.add(to: &composition, of: cluster)
+        if let run {
+          let number: Int =
+            try run.service.map { try run.number(of: $0, in: cluster) }
+            ?? HostService(command: run, file: self, notes: notes).add(to: &composition)
+          try run.addAsDriver(to: &composition, in: number, notes: notes)
+        }
       }
       (composition.notes, composition.warnings) = (notes.diagnostics, notes.warnings)
       composition.variables = notes.used.sorted().filter { variables[$0] != nil }
@@ -163,9 +200,10 @@ package struct ComposeFile {
   private func withProject<Result>(_ body: (Project, Notes) throws -> Result) throws(Problem) -> Result {
     let notes = Notes()
     do {
-      let files = try ProjectFiles(
-        self, variables: Variables(values: variables, budget: Budget(), notes: notes))
-      return try body(Project(files, profiles: profiles), notes)
+      let shell = Variables(values: variables, budget: Budget(), notes: notes)
+      guard exists else { return try body(Project(emptyIn: workingDirectory, variables: shell), notes) }
+      let files = try ProjectFiles(self, variables: shell)
+      return try body(Project(files, profiles: profiles, omitting: omittedServices), notes)
     } catch is Problems.Recorded {
       throw notes.problems.combined
     } catch {

@@ -60,7 +60,12 @@ extension ImageCommand {
             .imageNotSynced,
             "\(failures.filter { $0.reason == reason }.map(\.name).joined(separator: ", ")): \(reason)"))
       }
-      if !failures.isEmpty { throw ExitCode.notCarriedOut }
+      guard !failures.isEmpty else { return }
+      let affected: [String] = services.filter { service in
+        failures.contains { $0.name == service.image?.name }
+      }.map(\.name)
+      if affected.count < services.count { ComposeFile.advice(omitting: affected).forEach(console.print) }
+      throw ExitCode.notCarriedOut
     }
 
     /// `COPY . .` would put the results of earlier runs into the image, which would then change after every run.

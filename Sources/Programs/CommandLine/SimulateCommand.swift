@@ -23,7 +23,8 @@ final class SimulateCommand: ParsableCommand {
 
       The defaults of a Compose test also apply to --bin with --check. Times take units, as in 500ms, 30s or 1m30s.
 
-        eddy simulate --suite 'tests: pytest'
+        eddy simulate --suite 'pytest'
+        eddy simulate --run 'pytest -k test_flaky' --swarm --seeds 1..100
         eddy simulate compose.yaml --test client:test --swarm --seeds 1..100
         eddy simulate -w broadcast --bin ./node.py --swarm --seeds 1..100 --shrink
       """)
@@ -47,7 +48,7 @@ final class SimulateCommand: ParsableCommand {
     PlanFlags(
       run: runFlags, simulation: simulationFlags, programs: programFlags, project: projectFlags,
       checker: checkerFlags, nodeArguments: nodeArguments, knownFailures: knownFailure,
-      controlNeeds: simulationFlags.ctlNeeds.map(\.text))
+      controlNeeds: simulationFlags.ctlNeeds.map(\.text), outputs: outputs)
   }
 
   @OptionGroup var logs: LogFlags
@@ -212,7 +213,7 @@ final class SimulateCommand: ParsableCommand {
 
   /// The files and directories that this command writes.
   var outputs: [String] {
-    let paths: [String?] = [store, flags.simulation.findings, reports.junit, reports.sarif]
+    let paths: [String?] = [store, simulationFlags.findings, reports.junit, reports.sarif]
     return paths.compactMap(\.self)
   }
 
@@ -227,6 +228,10 @@ final class SimulateCommand: ParsableCommand {
       (
         !isSweep && repetition.testCount > 1 && (reports.junit ?? reports.sarif) != nil,
         "with --test-count, --junit and --sarif report only the last run. Use --seeds for a report on all runs."
+      ),
+      (
+        flags.project.asGiven && target.project?.test.composition.isOneCommand != true,
+        "--as-given has no effect: it applies only to --run without services."
       ),
       (!isSweep && flags.simulation.untilFailure, "--until-failure has no effect without --seeds."),
       (

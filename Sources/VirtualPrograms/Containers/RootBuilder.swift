@@ -212,7 +212,8 @@ extension RootBuilder {
     let isDevice = Self.devices.contains(real)
     guard let status = FileStatus(real), status.isDirectory || status.isRegular || isDevice else {
       throw .service(
-        "\(failure): it is a socket, pipe or device, which would give the service access to the host")
+        "\(failure): it is a socket, pipe or device, which would give the service access to the host. "
+          + "To leave the service out, use --without-service")
     }
     let place = root.path + target
     if let covered = FileStatus(place), covered.isDirectory != status.isDirectory {

@@ -98,6 +98,7 @@ package final class ServiceRoots {
   private func build() {
     let stage: StagingMount
     do { stage = try StagingMount(folder: folder) } catch { return failAll(error) }
+    stage.hiddenPaths = services.flatMap(\.hiddenPaths)
     for path in services.map({ "\(stage.folder)/\($0.name)" }) {
       try? FileSystem.removeTree(path)
       try? FileSystem.makeDirectories(path + "/volumes")

@@ -24,6 +24,8 @@ final class StagingMount {
   let isInUserNamespace: Bool
   /// Whether the user namespace has no other users. Overlayfs does not copy their files.
   let hasOneUser: Bool
+  /// Further files and directories to hide, which need not exist.
+  var hiddenPaths: [String] = []
   private var names = 0
   private var hidesData = false
 
@@ -105,15 +107,18 @@ extension StagingMount {
   /// Hides the data of this run and of others from those who see a folder. Returns the folders in it that have them.
   func hideData(in source: String) throws(Errno) -> [String] {
     let temporary = (try? FileSystem.realPath("/tmp")) ?? "/tmp"
-    let parents = [temporary, folder.parentPath].compactMap { $0.path(below: source) }
+    let others: [String] = hiddenPaths.filter { Paths.isFolder($0.parentPath) }
+    let parents = ([temporary, folder.parentPath] + others.map(\.parentPath)).compactMap {
+      $0.path(below: source)
+    }
     guard !parents.isEmpty, !hidesData else { return parents }
     hidesData = true
     try hideRuns(in: temporary)
     if folder.parentPath != temporary, folder.pathNames.last?.hasPrefix(Self.dataPrefix) == true {
       try hideRuns(in: folder.parentPath)
     }
-    // It may be in one of those.
-    try? hide(folder)
+    // Each may be in a directory that is already hidden.
+    for path in [folder] + others.sorted() { try? hide(path) }
     return parents
   }
 

@@ -103,6 +103,8 @@ public struct TestOptions: Sendable, Equatable {
   package var finalLatency: Double?
   /// These do not make the run unknown if they have no effect.
   package var optionalFaults: [OptionalFault] = []
+  /// Whether the test is one program without peers or disks. Its seeds test thread schedules, even if no fault can hit it.
+  package var isOneCommand: Bool = false
   package var controlNeeds: [ControlNeed] = []
   /// Whether services restart in their old containers when a fault is to recreate them. Only a rerun sets it.
   package var keepsContainers = false

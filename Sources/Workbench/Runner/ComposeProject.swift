@@ -27,17 +27,21 @@ package struct ComposeProject {
   private(set) var imageDigests: [String: String] = [:]
   private(set) var imagesByRoot: [String: (digest: String?, isBuilt: Bool)] = [:]
   /// What the project was read from.
-  private(set) var source: (file: ComposeFile, environment: [String])?
+  private(set) var source: (file: ComposeFile, environment: [String], outputs: [String])?
 
-  /// - Parameter environment: The values of `--env`.
-  package init(_ file: ComposeFile, environment: [String]) throws(ComposeFile.Problem) {
+  /// - Parameters:
+  ///   - environment: The values of `--env`.
+  ///   - outputs: Files and directories that Eddy writes.
+  package init(_ file: ComposeFile, environment: [String], outputs: [String]) throws(ComposeFile.Problem) {
     var file = file
-    source = (file, environment)
+    source = (file, environment, outputs)
     path = file.path
     words =
       [path]
       + ComposeFile.flags(
         files: file.overrides, environmentFiles: file.environmentFiles, profiles: file.profiles)
+      + ComposeFile.flags(omitting: file.omittedServices)
+    file.givenVariables = environment.map { String($0.prefix { $0 != "=" }) }
     file.machineEnvironment = ProgramLaunch.environment(inherited: file.variables, given: [])
       .filter { entry in !["HOME=", "USER=", "EDDY_"].contains(where: entry.hasPrefix) }
     let store = ImageStore(variables: file.variables)
@@ -63,7 +67,11 @@ package struct ComposeProject {
     } catch {
       let advice = Self.advice(on: error.missingImages, of: file)
       throw ComposeFile.Problem(
-        (["\(error)"] + advice + hints.uniqued().map { $0 + "." }).joined(separator: "\n"))
+        (["\(error)"] + advice + hints.uniqued().map { $0 + "." }
+          + ComposeFile.advice(omitting: error.services)).joined(separator: "\n"))
+    }
+    if let host = composition.hostCommand?.service {
+      composition.services[host].hiddenPaths = Self.results(among: outputs)
     }
     Self.limitRestarts(in: &composition, until: file.until)
     for index in composition.services.indices {
@@ -133,7 +141,8 @@ package struct ComposeProject {
     for name in others.uniqued() { fetch.append("  docker pull \(name.shellQuoted)") }
     return [
       "To build or pull the missing images with Docker, Podman, or Buildah and Skopeo, run:",
-      "  eddy image sync\(arguments)",
+      "  eddy image sync\(arguments)"
+        + ComposeFile.flags(omitting: file.omittedServices).map { " " + $0.shellQuoted }.joined(),
       "Or export them on a machine that has Docker, and import the archive:",
     ] + fetch.compactMap(\.self) + [
       "  docker save -o images.tar \(images.map(\.name.shellQuoted).uniqued().joined(separator: " "))",
@@ -175,7 +184,8 @@ package struct ComposeProject {
 
   /// A service without an image can read these directories of the project without mounting them.
   var hostDirectories: [String] {
-    guard usesHostFiles else { return [] }
+    let host: String? = hostService?.name
+    guard versions.contains(where: { $0.files.image == nil && $0.name != host }) else { return [] }
     let files: [String] = test.composition.files.compactMap { Paths.real($0) }
     return files.map { Paths.folder(of: $0) }
   }

@@ -4,7 +4,7 @@ import EddySimulation
 extension Fingerprint {
   static func configurationDigest(of project: ComposeProject, in directory: String) -> String {
     let composition: Composition = project.test.composition
-    let services: [String] = composition.services.map { settings(of: $0) }
+    let services: [String] = composition.services.map { settings(of: project.withoutShell($0)) }
     let text: String = "\(services) \(composition.templates) \(project.inputs)"
     return digest(of: text.replacing(directory, with: "."))
   }

@@ -14,6 +14,7 @@ package struct Fingerprint: Equatable {
   package static let configuration = "the configuration or the environment of the services"
 
   static let images = "the images"
+  static let hostCode = "the code in the working directory"
 
   /// The number of directory entries of an input that count.
   package static let entryLimit = 200_000
@@ -24,6 +25,11 @@ package struct Fingerprint: Equatable {
   package private(set) var digests: [String: String]
   /// The inputs that have more than ``entryLimit`` entries.
   package private(set) var oversizedInputs: [String] = []
+
+  /// The digests of files and directories.
+  var files: [String: String] {
+    digests.filter { ![Self.configuration, Self.images, Self.hostCode].contains($0.key) }
+  }
 
   package init(_ digests: [String: String]) { self.digests = digests }
 
@@ -71,6 +77,13 @@ package struct Fingerprint: Equatable {
     }
     guard let project = target.project else { return }
     digests[Self.configuration] = Self.configurationDigest(of: project, in: directory)
+    // A stored run has a digest for each of these files.
+    if isPortable, project.hostService != nil {
+      let code: [String] = target.digestsOfNearbyCode(in: directory).filter { !$0.key.isAbsolute }.map {
+        "\($0) \($1)"
+      }
+      digests[Self.hostCode] = Self.digest(of: "\(code.sorted())")
+    }
     if !project.images.isEmpty { digests[Self.images] = Self.digest(of: "\(project.images)") }
   }
 

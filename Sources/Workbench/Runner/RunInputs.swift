@@ -33,6 +33,8 @@ package struct RunInputs {
   /// Digests by path, by the name of an environment variable, and by the name of an image.
   private let files, variables, images: [String: String]
   private let nearbyCode: [String: String]
+  /// The same as `variables`, for ``HostCommand/shellVariables``. Nil if no command ran on the host.
+  private let shell: [String: String]?
   /// Whether no file counts by its modification time, which another checkout does not share. That is worth its cost for a failure.
   package let isByContent: Bool
   /// The sizes of the executables that ran.
@@ -67,11 +69,13 @@ package struct RunInputs {
     let fingerprint = Fingerprint(
       of: target, ignoring: outputs, namedFileLimit: Self.namedFileLimit,
       byteLimit: readsAll ? nil : Self.byteLimit)
-    files = fingerprint.digests.filter {
-      $0.key != Fingerprint.configuration && $0.key != Fingerprint.images
-    }
+    files = fingerprint.files
     // A value may be a secret. Four digits of its hash show a change, and do not give the value away.
-    variables = Self.variables(of: target).mapValues { String(Fingerprint.digest(of: $0).prefix(4)) }
+    func sign(_ value: String) -> String { String(Fingerprint.digest(of: value).prefix(4)) }
+    variables = Self.variables(of: target).mapValues(sign)
+    shell = target.project?.test.composition.hostCommand.map { command in
+      System.environment.filter { command.shellVariables.contains($0.key) }.mapValues(sign)
+    }
     images = target.project?.imageDigests ?? [:]
     executables = Dictionary(
       (outcome?.reproducibility?.executables ?? []).map { ($0.path, String($0.length)) },
@@ -105,6 +109,13 @@ package struct RunInputs {
     return !relative.hasPrefix("/") && files[relative.hasPrefix("./") ? relative : "./" + relative] != nil
   }
 
+  /// Whether a directory has most of the code in the working directory of a command on the host. True for other runs.
+  package func mayHaveRun(in other: String) -> Bool {
+    guard shell != nil, other != directory else { return true }
+    let paths: [String] = nearbyCode.keys.filter { !$0.isAbsolute }
+    return paths.count(where: { FileStatus("\(other)/\($0)") != nil }) * 2 > paths.count
+  }
+
   /// The names of the run's environment variables that this process lacks.
   package var unsetVariables: [String] { variables.keys.filter { System.environment[$0] == nil }.sorted() }
 
@@ -117,6 +128,10 @@ package struct RunInputs {
     for name in Self.hostVariables where variables[name] != earlier.variables[name] {
       found.append("the environment variable \(name) has changed")
     }
+    let (now, before): Tables = (shell ?? [:], earlier.shell ?? [:])
+    let changed: [String] =
+      before.keys.filter { now[$0] != before[$0] }.sorted() + now.keys.filter { before[$0] == nil }.sorted()
+    if !changed.isEmpty { found.append("the shell's environment, in \(changed.enumerated(limit: 12))") }
     return found
   }
 
@@ -181,6 +196,7 @@ extension RunInputs {
     ]
     fields["host"] = object(host.values)
     fields["nearby-code"] = object(nearbyCode)
+    fields["shell-variables"] = shell.map(object)
     fields["by-content"] = JSONValue.bool(isByContent)
     if let setupTrial, interrupted != Stage.trial {
       fields["setup-key"] = JSONValue.string(setupTrial.key)
@@ -209,6 +225,7 @@ extension RunInputs {
     isRoot = json["root"] == true
     host = HostFacts(values: table("host"))
     nearbyCode = table("nearby-code")
+    shell = json["shell-variables"] == nil ? nil : table("shell-variables")
     isByContent = json["by-content"] == true
     (files, variables, images, executables) = (
       table("files"), table("variables"), table("images"), table("executables")

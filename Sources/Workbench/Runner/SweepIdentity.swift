@@ -25,8 +25,8 @@ package struct SweepIdentity {
   package init(of target: Target, inputs: Fingerprint, arguments: [String]) {
     let directory: String = Paths.real(".") ?? "/"
     namePaths(of: target, in: directory)
-    let files = inputs.digests.filter { $0.key != Fingerprint.configuration && $0.key != Fingerprint.images }
-    for (path, digest) in files.sorted(by: { $0.value < $1.value }) {
+    digests[Fingerprint.hostCode] = inputs.digests[Fingerprint.hostCode]
+    for (path, digest) in inputs.files.sorted(by: { $0.value < $1.value }) {
       add(file: Paths.join(directory, path), digest: digest)
     }
     let words: [String] = arguments.filter { $0 != "-q" && $0 != "--quiet" }
@@ -49,7 +49,7 @@ package struct SweepIdentity {
     let base: String = Paths.real(Paths.folder(of: file)) ?? directory
     let paths: [String] = target.inputPaths + (target.project?.source?.file.environmentFiles ?? [])
     for path in paths.compactMap({ Paths.real($0) }) { names[path] = path.pathNames.last }
-    let services: [ServiceDefinition] = target.project?.versions ?? []
+    let services: [ServiceDefinition] = target.project.map { $0.versions.map($0.withoutShell) } ?? []
     for mount in services.flatMap({ $0.files.mounts }) {
       if case .path(let path) = mount.source { names[path] = "the mounted \(mount.target)" }
     }
@@ -85,7 +85,7 @@ package struct SweepIdentity {
     // The project's name is usually that of the checkout's directory.
     let containers: [String] = composition.groups.map { "\(composition.name)-\($0.name)-" }
     add("the test commands", "\(composition.templates)")
-    for var service in project.versions {
+    for var service in project.versions.map(project.withoutShell) {
       let name: String =
         digests["the settings of \(service.name)"] == nil ? service.name : "the new \(service.name)"
       var environment: [String] = service.program.environment

@@ -1,3 +1,4 @@
+import EddyCompose
 import EddyEventLoop
 import EddyProcess
 import EddyProcessCluster
@@ -23,7 +24,13 @@ extension Target {
       return ThisProgram.workloads.isEmpty ? [] : ["/proc/self/exe"]
     }
     let versions: [ServiceDefinition] = project.versions
-    return project.test.composition.files
+    var ofCommand: [String] = []
+    if var host = project.hostService, let command = project.test.composition.hostCommand {
+      // As in `pytest a.py::test`. The command may write other files that it names.
+      host.program.arguments = command.arguments.map { $0.replacing(":", with: " ") }
+      ofCommand = Self.hostFiles(namedBy: host).filter { FileSystem.info(of: $0)?.isCode(named: $0) == true }
+    }
+    return project.test.composition.files + ofCommand
       + versions.flatMap { service in
         let mounted = service.files.mounts.compactMap {
           if case .path(let path) = $0.source { path } else { nil }

@@ -2,6 +2,7 @@ import EddyCompose
 import EddyDigest
 import EddyEventLoop
 import EddyProcess
+import EddyServices
 import EddyStore
 
 extension Target {
@@ -18,13 +19,19 @@ extension Target {
     }
     // An image that is a plain directory has no digest.
     if let project { roots += project.imagesByRoot.filter { $0.value.digest == nil }.keys }
+    let host: ServiceDefinition? = project?.hostService
+    if let host { roots.append(host.program.workingDirectory) }
+    func isInstalledOrTemporary(_ name: String, _ entries: [String]) -> Bool {
+      name.hasPrefix("eddy-data") || entries.contains("pyvenv.cfg") || entries.contains("CACHEDIR.TAG")
+    }
     var digests: [String: String] = [:]
     var budget: Int = 8 << 20
     for root in Set<String>(roots).sorted() {
       let found = FileSystem.files(
-        below: root, limit: 2_000,
+        below: root, limit: host == nil ? 2_000 : 10_000,
         skips: { (name: String, entries: [String]) -> Bool in
           name.hasPrefix(".") || name == "node_modules" || GeneratedFiles.isDirectory(name, entries: entries)
+            || host != nil && isInstalledOrTemporary(name, entries)
         })
       for (path, info) in found.files where info.isCode(named: path) && info.size <= min(budget, 1 << 20) {
         let name: String = path.hasPrefix(directory + "/") ? ".\(path.dropFirst(directory.count))" : path

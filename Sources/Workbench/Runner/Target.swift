@@ -47,7 +47,7 @@ package indirect enum Target {
     else { return self }
     source.file.readsInactiveServices = true
     do {
-      var whole = try ComposeProject(source.file, environment: source.environment)
+      var whole = try ComposeProject(source.file, environment: source.environment, outputs: source.outputs)
       whole.test.awaitsSetup = project.test.awaitsSetup
       whole.setupTrial = project.setupTrial
       return .compose(whole, settings)

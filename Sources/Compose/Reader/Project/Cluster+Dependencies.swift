@@ -23,6 +23,8 @@ extension Cluster {
       var waits: [String: Wait] = [:]
       var order: [String] = []
       let problems = notes.problems
+      problems.currentService = service.name
+      defer { problems.currentService = nil }
       let lenders =
         try problems.attempt { try volumeSources(of: service).map { Wait(entry: $0.entry) } } ?? []
       let linked = try problems.attempt { try links(of: service) } ?? []
@@ -34,6 +36,10 @@ extension Cluster {
         if waits.updateValue(wait, forKey: wait.entry.key) == nil { order.append(wait.entry.key) }
       }
       for wait in order.compactMap({ waits[$0] }) {
+        if project.isOmitted(wait.entry.key), wait.isRequired {
+          notes.warn(
+            "\(service.name) depends on \(wait.entry.key), which is left out, so it starts without it.")
+        }
         // An optional dependency stays disabled.
         if onDemand.contains(wait.entry.key), !wait.isRequired { continue }
         graph[service.name, default: []].append(wait.entry)
@@ -74,6 +80,9 @@ extension Cluster {
       guard name != "container" else {
         throw entry.problem("volumes_from must name a service, not a container")
       }
+      if project.isOmitted(name) {
+        throw entry.problem("\(service.name) needs the volumes of \(name), which is left out")
+      }
       _ = try target(of: entry.named(name))
       return (entry.named(name), mode == "ro")
     }
@@ -111,7 +120,7 @@ extension Cluster {
   /// The definitions of the service that an entry's key names. None if it does not run and need not.
   private func target(of entry: Value, isRequired: Bool = true) throws -> Range<Int> {
     if let found = numbers[entry.key] { return found }
-    guard isRequired else { return 0..<0 }
+    guard isRequired, !project.isOmitted(entry.key) else { return 0..<0 }
     guard let service = project.services.first(where: { $0.name == entry.key }) else {
       let advice = Spelling.advice(for: entry.key, among: project.services.map(\.name))
       throw entry.keyPlace.problem("unknown service \(entry.key.quoted)\(advice)")

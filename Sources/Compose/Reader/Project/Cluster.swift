@@ -47,9 +47,10 @@ struct Cluster {
     for service in try project.enabledServices(targets: targets, onDemand: onDemand) {
       try add(service, machineEnvironment: machineEnvironment, mounts: &mounts, findImage: findImage)
     }
-    guard !active.isEmpty else {
+    guard !active.isEmpty || !project.needsServices else {
+      let omitted: String = project.omitted.isEmpty ? "" : "is left out, "
       throw project.start.problem(
-        "no services to start: every service has scale 0 or needs a --profile")
+        "no services to start: every service \(omitted)has scale 0 or needs a --profile")
     }
     for service in project.services where onDemand.contains(service.name) {
       try add(service, machineEnvironment: machineEnvironment, mounts: &mounts, findImage: findImage)
@@ -73,13 +74,15 @@ struct Cluster {
     findImage: (ImageRequest) throws -> Image
   ) throws {
     let (problems, place) = (notes.problems, service.value.keyPlace)
+    problems.currentService = service.name
+    defer { problems.currentService = nil }
     let countBefore = problems.count
     defer { if problems.count > countBefore { incomplete.insert(service.name) } }
     let nodes = try problems.attempt { try self.nodes(of: service) } ?? [service.name]
     guard !nodes.isEmpty else { return }
     let runsSuite: Bool = service.name == project.suiteService
-    // ``SuiteService`` reads these keys.
-    var keys: Value = project.suiteService == nil ? service.value : service.value.removing("ports")
+    var keys: Value = project.usesPorts ? service.value.removing("ports") : service.value
+    // ``SuiteService`` reads this key.
     if runsSuite, service.sharesNetwork { keys = keys.removing("network_mode") }
     try ServiceKeys.check(keys, notes: notes)
     let image = try problems.attempt { try project.image(of: service, by: findImage) } ?? nil
@@ -96,6 +99,7 @@ struct Cluster {
         hostName: host.name)
       var definition = ServiceDefinition(name: node, program: program)
       definition.host = host
+      if project.usesPorts { definition.host.publishedPorts = service.publishedPorts(ofReplica: index) }
       try problems.attempt { definition.files = try mounts.files(of: service, node: node, image: image) }
       try problems.attempt { definition.healthCheck = try service.healthCheck(image: image) }
       try problems.attempt { definition.restart = try service.restartPolicy() }
@@ -216,6 +220,8 @@ struct Cluster {
   /// Notes two services that have no network in common.
   private func noteNetworks() throws {
     let networks = try active.map { service in
+      notes.problems.currentService = service.name
+      defer { notes.problems.currentService = nil }
       let entries = (try? service.value["networks"]?.pairs()) ?? []
       for entry in entries where entry.key != "default" {
         try notes.problems.attempt {

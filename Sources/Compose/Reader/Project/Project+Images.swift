@@ -76,6 +76,8 @@ extension Project {
           "\(entry.keyPlace): ignored pull_policy \(policy.quoted). To update the image, run 'eddy image sync --pull'."
         )
       }
+      variables.notes.problems.currentService = service.name
+      defer { variables.notes.problems.currentService = nil }
       try variables.notes.problems.attempt {
         var image = try imageRequest(of: service)?.request
         if image?.build != nil { image?.build = try build(of: service) }

@@ -29,13 +29,29 @@ struct Project {
   private let profiles: [String]
   /// The service of `--suite`. As with `docker compose run`, it needs no command, active profile or replica.
   var suiteService: String?
+  /// Whether the command of `--suite` or `--run` runs on the host.
+  var hasHostCommand: Bool = false
+  var needsServices: Bool = true
+  /// The values of `--without-service`. Those services are not among ``services``.
+  private(set) var omitted: [String] = []
   /// The entries of the ``sections``, by section and name.
   private var declarations: [String: [String: Value]] = [:]
   /// The files that `extends` names, by their paths. The variables of one file that includes differ from another's.
   private var extended: [String: Value] = [:]
 
-  init(_ files: ProjectFiles, profiles: [String]) throws {
+  /// Whether the test reaches the published ports.
+  var usesPorts: Bool { suiteService != nil || hasHostCommand }
+
+  /// A project without a file.
+  init(emptyIn directory: String, variables: Variables) {
+    (files, profiles, self.variables) = ([], [], variables)
+    start = Place(file: directory, folder: directory)
+    name = "run"
+  }
+
+  init(_ files: ProjectFiles, profiles: [String], omitting omitted: [String]) throws {
     self.profiles = profiles
+    self.omitted = omitted
     let folder = files.directory
     (self.files, variables) = (files.paths, files.variables)
     start = Place(file: files.paths[0], folder: folder)
@@ -63,6 +79,7 @@ struct Project {
       variables.notes.warn(
         "no service has the profile \(profile.quoted)\(Spelling.advice(for: profile, among: declared))")
     }
+    services = try remainingServices(in: root)
   }
 
   private static func readKnownFailures(in root: Value, _ notes: Notes) throws -> [String] {
@@ -195,8 +212,14 @@ extension Project {
       extended = [:]
       if let services = document["services"] {
         // An override file may also extend a service of an earlier file.
-        let resolved = try services.entries().map {
-          try resolve($0, in: [document, root], variables: variables)
+        let resolved = try services.entries().map { (service: Value) throws -> Value in
+          do {
+            return try resolve(service, in: [document, root], variables: variables)
+          } catch var problem as Problem where !problem.isFatal {
+            if isOmitted(service.key) { return service }
+            problem.services = [service.key]
+            throw problem
+          }
         }
         document = try document.setting(services.with(.map(resolved)))
       }

@@ -4,25 +4,30 @@ import EddyText
 
 /// The value of `--run` or `--suite`, such as `api: pytest /tests`: an existing test suite that serves as the only driver.
 struct SuiteCommand {
-  let service: String
+  /// Nil if the command runs on the host.
+  let service: String?
   let arguments: [String]
   /// The program's file name, for reports.
   let program: String
-  private let flag: String
+  let flag: String
 
   init(_ text: String, flag: String) throws {
-    guard case (let name, let line?) = text.cut(at: ":"), let parsed = CommandWords(line),
-      let first = parsed.words.first
-    else {
+    // Only a single word before the first colon is a service, so `npm run test:e2e` has none.
+    let (head, tail) = text.cut(at: ":")
+    let words: [String] = head.split(whereSeparator: \.isWhitespace).map(String.init)
+    service = tail != nil && words.count == 1 && words[0].isPlainName ? words[0] : nil
+    let line: String = service == nil ? text : tail ?? ""
+    guard !words.isEmpty, let parsed = CommandWords(line), let first = parsed.words.first else {
       throw Problem(
-        "\(flag) \(text.quoted): must be 'SERVICE: COMMAND' with balanced quotes, as in \(flag) 'api: pytest /tests'"
+        "\(flag) \(text.quoted): must be 'COMMAND' or 'SERVICE: COMMAND' with balanced quotes, as in \(flag) 'pytest tests'"
       )
     }
     self.flag = flag
-    service = name.filter { !$0.isWhitespace }
     // Other commands run without a shell, which an image may lack.
     let needsShell = first.contains("=") || line.contains { ";&|<>$`*?~!(){}[]\\\n#".contains($0) }
-    arguments = needsShell ? ["/bin/sh", "-c", String(line.drop(while: \.isWhitespace))] : parsed.words
+    // A command from a terminal or a CI script may rely on Bash, as for `source`.
+    let shell: String = service == nil && Paths.real("/bin/bash") != nil ? "/bin/bash" : "/bin/sh"
+    arguments = needsShell ? [shell, "-c", String(line.drop(while: \.isWhitespace))] : parsed.words
     let file = (parsed.words.first { !$0.contains("=") } ?? "").pathNames.last ?? ""
     program = file.isPlainName ? file : "suite"
   }
@@ -31,17 +36,27 @@ struct SuiteCommand {
   func number(of name: String, in cluster: Cluster) throws -> Int {
     let names: [String] = cluster.definitions.map(\.name)
     guard let number = cluster.numbers[name]?.first ?? names.firstIndex(of: name) else {
-      throw Problem("\(flag): unknown service \(name.quoted). Services: \(names.listed)")
+      throw Problem(
+        "\(flag): unknown service \(name.quoted). Services: \(names.listed).\nTo run the command on the host, name no service."
+      )
     }
     return number
   }
 
+  /// Makes the command of `--suite` the whole test.
+  func addAsSuite(to composition: inout Composition, in number: Int) {
+    composition.services[number].sparedFrom.insert(.kill)
+    let suite = TestTemplate.Command(.singletonDriver, service: number, path: program, arguments: arguments)
+    composition.suite = suite
+    composition.templates = [TestTemplate(name: "suite", commands: [suite])]
+  }
+
   /// Replaces the drivers of every template with the command of `--run`.
-  func add(to composition: inout Composition, of cluster: Cluster) throws {
-    let number: Int = try self.number(of: service, in: cluster)
-    let (name, notes) = (composition.services[number].name, cluster.notes)
+  func addAsDriver(to composition: inout Composition, in number: Int, notes: Notes) throws {
+    let name: String = composition.services[number].name
     guard composition.services[number].previous == nil else {
-      throw Problem("--run: the upgrade of \(service) would kill the command. Run it in another service")
+      throw Problem(
+        "--run: the upgrade of \(service ?? name) would kill the command. Run it in another service")
     }
     let kinds: [CommandKind] = [.parallelDriver, .serialDriver, .singletonDriver]
     let replaced = composition.templates.flatMap(\.commands).filter { kinds.contains($0.kind) }.map(\.name)

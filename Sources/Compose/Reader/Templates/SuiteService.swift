@@ -15,15 +15,15 @@ struct SuiteService {
   }
 
   /// Waits forever, also in an image without `sleep`. See Kernel+Control.swift.
-  private static let idleCommand: [String] = ["/dev/.eddy-bin/eddy-ctl", "--idle"]
+  static let idleCommand: [String] = ["/dev/.eddy-bin/eddy-ctl", "--idle"]
 
   private let command: SuiteCommand
   private let cluster: Cluster
   private let number: Int
   private let written: Project.Service
 
-  init(_ command: SuiteCommand, in cluster: Cluster) throws {
-    let number: Int = try command.number(of: command.service, in: cluster)
+  init(_ command: SuiteCommand, service: String, in cluster: Cluster) throws {
+    let number: Int = try command.number(of: service, in: cluster)
     self.command = command
     self.cluster = cluster
     self.number = number
@@ -70,18 +70,9 @@ struct SuiteService {
     if role == .tests {
       cluster.notes.add("the suite runs in place of the command of \(written.name)", as: .testArrangement)
     }
-    for service in cluster.active {
-      for (replica, node) in (cluster.numbers[service.name] ?? 0..<0).enumerated() {
-        composition.services[node].host.publishedPorts = service.publishedPorts(ofReplica: replica)
-      }
-    }
     let owner: Int? = try written.networkOwner.map { try command.number(of: $0, in: cluster) }
     composition.services[client].host.localhost = owner ?? number
-    composition.services[client].sparedFrom.insert(.kill)
-    let suite = TestTemplate.Command(
-      .singletonDriver, service: client, path: command.program, arguments: command.arguments)
-    composition.suite = suite
-    composition.templates = [TestTemplate(name: "suite", commands: [suite])]
+    command.addAsSuite(to: &composition, in: client)
   }
 
   /// Returns the number of the copy. It shares the volumes and bind mounts, but not the writable layer.
@@ -90,10 +81,7 @@ struct SuiteService {
       throw mode.unsupported("only a service that runs nothing but the suite can share a network")
     }
     let original: ServiceDefinition = composition.services[number]
-    var taken: [String] = composition.groups.map(\.name)
-    for service in composition.services { taken += [service.name, service.host.name] + service.host.aliases }
-    var name: String = "\(written.name.prefix(50))-suite"
-    while taken.contains(name) { name += "2" }
+    let name: String = composition.unusedName("\(written.name.prefix(50))-suite")
     var copy = ServiceDefinition(name: name, program: original.program)
     copy.program.arguments = Self.idleCommand
     copy.files = original.files
@@ -107,5 +95,16 @@ struct SuiteService {
       "the suite runs in \(name), a copy of \(original.name), so that \(original.name) can crash",
       as: .testArrangement)
     return node
+  }
+}
+
+extension Composition {
+  /// A name for a service that Eddy adds.
+  func unusedName(_ wanted: String) -> String {
+    var taken: [String] = groups.map(\.name)
+    for service in services { taken += [service.name, service.host.name] + service.host.aliases }
+    var name: String = wanted
+    while taken.contains(name) { name += "2" }
+    return name
   }
 }

@@ -6,7 +6,11 @@ extension ComposeFile {
     package let description: String
     /// The images that are not in the image store.
     package internal(set) var missingImages: [MissingImageName] = []
+    /// The services without which the problem would not arise.
+    package internal(set) var services: [String] = []
     var place: Place?
+    /// The text whose variables could not be substituted.
+    var unsubstituted: String?
     /// Whether a limit was exceeded, so that reading must not continue.
     var isFatal = false
     /// Further problems that the same check has found.
@@ -41,32 +45,51 @@ final class Problems {
   private static let limit = 200
 
   private var all: [Problem] = []
-  private var descriptions: Set<String> = []
   /// The lines whose values could not be interpolated. Other problems there are only consequences.
   private var brokenLines: Set<String> = []
 
   /// The number of problems so far, including those that were not recorded because they repeat or follow from others.
   private(set) var count = 0
 
-  func add(_ problem: Problem, breaksLine: Bool = false) {
+  /// The service that is being read, to which new problems belong.
+  var currentService: String?
+  /// The services that cannot be left out.
+  var neededServices: [String] = []
+
+  func add(_ problem: Problem) {
+    var problem: Problem = problem
+    if let currentService, currentService.isPlainName, !problem.isFatal {
+      problem.services = [currentService]
+    }
+    let breaksLine: Bool = problem.unsubstituted != nil
     count += 1
     let line = problem.place?.description
-    if breaksLine || !(line.map(brokenLines.contains) ?? false),
-      descriptions.insert(problem.description).inserted
-    {
+    if let index = all.firstIndex(where: {
+      $0.description == problem.description && $0.unsubstituted == problem.unsubstituted
+    }) {
+      // Services can share a line through an anchor.
+      all[index].services += problem.services
+    } else if breaksLine || !(line.map(brokenLines.contains) ?? false) {
       all.append(problem)
     }
     if breaksLine, let line { brokenLines.insert(line) }
     for other in problem.others { add(other) }
   }
 
+  /// Replaces each problem, or forgets it.
+  func revise(_ change: (Problem) -> Problem?) {
+    all = all.compactMap(change)
+    brokenLines = Set(all.filter { $0.unsubstituted != nil }.compactMap { $0.place?.description })
+  }
+
   /// Runs one check. Records its problem and returns nil if it fails. Throws only if reading must stop.
   @discardableResult
-  func attempt<Result>(breaksLine: Bool = false, _ check: () throws -> Result) throws -> Result? {
+  func attempt<Result>(substituting text: String? = nil, _ check: () throws -> Result) throws -> Result? {
     do {
       return try check()
-    } catch let problem as Problem where !problem.isFatal {
-      add(problem, breaksLine: breaksLine)
+    } catch var problem as Problem where !problem.isFatal {
+      problem.unsubstituted = text
+      add(problem)
       guard all.count <= Self.limit else { throw Recorded() }
       return nil
     }
@@ -76,7 +99,16 @@ final class Problems {
 
   /// All problems as one, in the order of their lines.
   var combined: Problem {
-    guard all.count > 1 else { return all[0] }
+    var problem: Problem = all.count > 1 ? list : all[0]
+    // Before the first `eddy image sync`, every service lacks its image.
+    let others: [Problem] = all.filter { $0.missingImages.isEmpty }
+    problem.services = (others.isEmpty ? all : others).flatMap(\.services).uniqued().filter {
+      !neededServices.contains($0)
+    }
+    return problem
+  }
+
+  private var list: Problem {
     let files = all.compactMap(\.place?.file).uniqued()
     func position(_ problem: Problem) -> (Int, Int) {
       (problem.place.flatMap { files.firstIndex(of: $0.file) } ?? .max, problem.place?.line ?? 0)

@@ -16,7 +16,8 @@ struct Variables {
     case .null: value
     case .text(let text):
       value.with(
-        .text(try notes.problems.attempt(breaksLine: true) { try substitute(text, at: value.place) } ?? text))
+        .text(
+          try notes.problems.attempt(substituting: text) { try substitute(text, at: value.place) } ?? text))
     case .list(let items): value.with(.list(try items.map(substitute)))
     case .map(let entries): value.with(.map(try entries.map(substitute)))
     }

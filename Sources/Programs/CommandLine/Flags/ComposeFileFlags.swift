@@ -26,9 +26,17 @@ struct ComposeFileFlags: ParsableArguments {
       "Enable a Compose profile. Can be repeated. Overrides COMPOSE_PROFILES.", valueName: "name"))
   var profiles: [String] = []
 
+  @Option(
+    name: .customLong("without-service"),
+    help: ArgumentHelp(
+      "Leave out a service, or all with '*'. Services that depend on it start without it. Can be repeated.",
+      valueName: "name"))
+  var omittedServices: [String] = []
+
   /// The words of the command line that repeat these flags.
   var words: [String] {
     ComposeFile.flags(files: files, environmentFiles: environmentFiles, profiles: profiles)
+      + ComposeFile.flags(omitting: omittedServices)
   }
 
   /// - Parameter argument: The Compose file or directory among the arguments. It comes before the files of `-f`.
@@ -41,6 +49,7 @@ struct ComposeFileFlags: ParsableArguments {
     file.overrides = Array(paths.dropFirst())
     file.environmentFiles = environmentFiles
     file.profiles = profiles
+    file.omittedServices = omittedServices
     file.variables = System.environment
     return file
   }
@@ -49,6 +58,8 @@ struct ComposeFileFlags: ParsableArguments {
     file: String, services: [ComposeFile.Outline], warnings: [String]
   ) {
     let file = try composeFile(argument)
-    do { return try file.outline() } catch { throw FileProblem("\(error)") }
+    do { return try file.outline() } catch {
+      throw FileProblem((["\(error)"] + ComposeFile.advice(omitting: error.services)).joined(separator: "\n"))
+    }
   }
 }

@@ -11,6 +11,8 @@ struct PlanFlags {
   let knownFailures: [String]
   /// The values of `--ctl-needs`, and those that other flags imply.
   var controlNeeds: [String]
+  /// The files and directories that the command writes.
+  let outputs: [String]
 
   /// `--suite` is a sweep unless `--seed` selects one run.
   var isSweep: Bool { simulation.seeds != nil || (project.suite != nil && run.seed == nil) }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyCompose
 
 /// The flags of a test whose services a Compose file describes.
 final class ProjectFlags: ParsableArguments {
@@ -8,9 +9,9 @@ final class ProjectFlags: ParsableArguments {
     name: .customLong("suite"),
     help: ArgumentHelp(
       """
-      Find bugs with an existing test suite, as in --suite 'api: pytest /tests'. Eddy runs it once for each \
-      fault, and reports wrong answers and failures to recover.
-      """, valueName: "service:command"))
+      Find bugs with an existing test suite, as in --suite 'pytest' on the host, or --suite 'api: pytest' in \
+      a service. Eddy runs it once for each fault, and reports wrong answers and failures to recover.
+      """, valueName: "command"))
   var suites: [String] = []
 
   var suite: String? { suites.first }
@@ -18,8 +19,9 @@ final class ProjectFlags: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       """
-      Run a test suite that expects faults, as in --run 'api: pytest /tests'. A nonzero exit code fails the test.
-      """, valueName: "service:command"))
+      Run a test suite that expects faults, given as for --suite. A nonzero exit code fails the test. \
+      Without a Compose file, each seed runs the command with another thread schedule.
+      """, valueName: "command"))
   var run: [String] = []
 
   @Option(
@@ -44,6 +46,11 @@ final class ProjectFlags: ParsableArguments {
   /// The durations of the suite of `--run`, in nanoseconds. A sweep measures them once, and tells its batches.
   @Option(help: .hidden) var runDuration: [Int] = []
 
+  @Flag(help: "With --run and no services, do not let the seed choose flags such as --random-schedule.")
+  var asGiven: Bool = false
+
+  var runsOnHost: Bool { run.first.map { !ComposeFile.namesService($0) } ?? false }
+
   func validate() throws {
     for (flag, values) in [("--run", run), ("--suite", suites)] where values.count > 1 {
       throw ValidationError("\(flag) can be given only once. Join several commands with &&")
@@ -61,6 +68,9 @@ final class ProjectFlags: ParsableArguments {
       + (template.map { ["--template", $0] } ?? [])
       + (until.map { ["--until", $0] } ?? [])
   }
+
+  /// The first given flag that `--run` can use only with a Compose file.
+  var firstFlagForFile: String? { testWords.dropFirst(2).first ?? files.words.first }
 
   /// The first of these flags that is given.
   var firstFlag: String? { words.first ?? files.words.first }

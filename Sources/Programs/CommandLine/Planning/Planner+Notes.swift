@@ -22,10 +22,15 @@ extension Planner {
     case .selfDrivenProgram: return "Testing \(programs) with --check \(plan.options.check.name ?? "none")."
     case .compose(let project, _):
       let composition = project.test.composition
+      if runsCommandAlone {
+        return "Testing \(flags.project.run[0].shellQuoted) on the host, without services."
+      }
       let commands = composition.templates.reduce(0) { $0 + $1.commands.count }
+      let services: Int = composition.services.count - (composition.hostCommand == nil ? 0 : 1)
+      let place: String = composition.hostCommand != nil && commands == 1 ? " on the host" : ""
       return
         "Testing the Compose project \(composition.name) (\(composition.files.joined(separator: ", "))): "
-        + "\(composition.services.count.counted("service")), \(commands.counted("test command"))."
+        + "\(services.counted("service")), \(commands.counted("test command"))\(place)."
     }
   }
 
@@ -37,7 +42,7 @@ extension Planner {
     }
     guard let composition = target.project?.test.composition else { return [] }
     let notes: [Diagnostic] = composition.notes
-    if flags.project.suite != nil { return notes }
+    if flags.project.suite != nil || runsCommandAlone { return notes }
     if !flags.project.run.isEmpty, outcome.hasFailedByConnectionError {
       let advice: String =
         "The suite reported a connection error, which a fault may cause in a correct system too. "

@@ -29,10 +29,13 @@ extension Planner {
     let firstFile = flags.project.files.files.first
     let found =
       isUnspecified && firstFile == nil ? ComposeFile.inWorkingDirectory(variables: System.environment) : nil
-    if isUnspecified, firstFile == nil, found == nil, !isBatch { try Self.rejectNearbyComposeFile(flags) }
+    let lacksFile: Bool = isUnspecified && firstFile == nil && found == nil
+    let isAlone: Bool = lacksFile && flags.project.runsOnHost && [[], ["."]].contains(flags.nodeArguments)
+    if lacksFile, !isAlone, !isBatch { try Self.rejectNearbyComposeFile(flags) }
     let isImplicit = found != nil && flags.nodeArguments.isEmpty
     target = try Self.target(
-      of: flags, composePath: isImplicit ? "." : Self.composePath(in: flags) ?? firstFile)
+      of: flags, composePath: isImplicit || isAlone ? "." : Self.composePath(in: flags) ?? firstFile,
+      hasFile: !isAlone)
     promise = Self.promise(of: target, flags)
     // A command line for built-in nodes stays valid in a directory with a Compose file.
     var warnings = try Self.removeOptions(notFor: target.kind, from: &texts, isLenient: isImplicit)
@@ -41,6 +44,11 @@ extension Planner {
         .warning(
           .composeFileNotTested, "\(found) is not tested, because the flags after -- are for built-in nodes.")
       )
+    }
+    if isAlone, let file = ComposeFile.nearWorkingDirectory() {
+      let text: String =
+        "the services of \(file.path) do not run. To start them, use: eddy simulate \(file.argument.shellQuoted) [FLAGS]"
+      warnings.append(.warning(.composeFileNotTested, text))
     }
     if target.kind == .compose || target.kind == .selfDrivenProgram {
       texts[PlanOption.workload.name] = TestOptions.selfDriven
@@ -74,8 +82,11 @@ extension Planner {
     return ComposeFile.isYAML(path) || isDirectory || flags.project.firstFlag != nil ? path : nil
   }
 
-  private static func target(of flags: PlanFlags, composePath: String?) throws -> Target {
-    if composePath == nil, let flag = flags.project.firstFlag {
+  private static func target(of flags: PlanFlags, composePath: String?, hasFile: Bool) throws -> Target {
+    try rejectCommandWithoutProject(flags, hasProject: composePath != nil)
+    if let flag = composePath == nil
+      ? flags.project.firstFlag : hasFile ? nil : flags.project.firstFlagForFile
+    {
       throw ValidationError(
         "\(flag) requires a Compose file, as in: eddy simulate compose.yaml \(flag) …")
     }
@@ -97,7 +108,7 @@ extension Planner {
       )
     }
     let settings = flags.programs.settings
-    if composePath != nil { return .compose(try project(flags), settings) }
+    if composePath != nil { return .compose(try project(flags, hasFile: hasFile), settings) }
     do throws(Program.Unusable) {
       let program = try Program(ofNodes: flags.programs.bins, arguments: flags.nodeArguments)
       return flags.checker.check == nil ? .program(program, settings) : .selfDrivenProgram(program, settings)
@@ -106,12 +117,14 @@ extension Planner {
     }
   }
 
-  private static func project(_ flags: PlanFlags) throws -> ComposeProject {
+  private static func project(_ flags: PlanFlags, hasFile: Bool) throws -> ComposeProject {
     if flags.nodeArguments.count > 1 {
       throw ValidationError(
-        "unexpected argument \(flags.nodeArguments[1]): to merge several Compose files, use -f")
+        "unexpected argument \(flags.nodeArguments[1]): to merge several Compose files, use -f"
+          + (flags.project.suite ?? flags.project.run.first == nil ? "" : ". Put a test command in quotes"))
     }
     var file = try flags.project.files.composeFile(flags.nodeArguments.first)
+    file.exists = hasFile
     file.run = flags.project.run.first
     file.suite = flags.project.suite
     file.until = flags.project.until
@@ -120,7 +133,7 @@ extension Planner {
     file.template = flags.project.template
     file.readsInactiveServices = flags.controlNeeds.contains { $0.contains("profiles") }
     do throws(ComposeFile.Problem) {
-      return try ComposeProject(file, environment: flags.programs.env)
+      return try ComposeProject(file, environment: flags.programs.env, outputs: flags.outputs)
     } catch {
       let hint =
         flags.nodeArguments.isEmpty && flags.project.firstFlag == nil
@@ -147,6 +160,9 @@ extension Planner {
         return .builtIn(makeHandler: make)
       }
     } catch {
+      if flags.run.workload == nil, let word = flags.nodeArguments.first, !word.hasPrefix("-") {
+        throw ValidationError("unexpected argument \(word).\n\(runAdvice(for: flags.nodeArguments))")
+      }
       throw ValidationError("invalid flags for the built-in nodes: \(error)")
     }
     throw ValidationError("there are no built-in nodes for \(workload). Specify your node program with --bin")

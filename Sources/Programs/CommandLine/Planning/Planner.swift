@@ -21,12 +21,18 @@ struct Planner {
 
   /// Whether a swarm places its faults within the suite of `--run`.
   var fitsFaultsToSuite: Bool {
-    flags.simulation.isDrawn && !flags.project.run.isEmpty
+    flags.simulation.isDrawn && !flags.project.run.isEmpty && !runsCommandAlone
       && Swarm.placingOptions.allSatisfy { texts[$0.name] == nil }
   }
 
-  /// The line beside the verdict of a command that names nothing to test; else empty.
+  /// The lines beside the verdict of a command that may not test what its user expects.
   var linesOnDefaultTarget: [String] {
+    if runsProgramAlone {
+      let line: String = (flags.programs.bins + flags.nodeArguments).map(\.shellQuoted).joined(separator: " ")
+      return [
+        "--bin starts a program in an empty directory. To run it in this one and see its output, use: eddy simulate --run \(line.shellQuoted)"
+      ]
+    }
     guard target.kind == .builtIn, flags.run.workload == nil, ThisProgram.workloads.isEmpty else { return [] }
     return [
       "Tested Eddy's built-in \(WorkloadRegistry.standard) nodes. To test your code, pass a Compose file or --bin."
@@ -49,6 +55,8 @@ struct Planner {
       if let mode = simulation.swarmMode {
         plan = try Swarm(mode, target: swarmTarget, asked: plan, given: texts).plan()
         describeTarget(in: &plan)
+      } else {
+        chooseSchedule(of: &plan)
       }
       // A swarm has decided about the kills that it has drawn.
       let areKillsGiven = !simulation.isDrawn || run.nemesis != nil || !run.fault.isEmpty
@@ -72,6 +80,9 @@ struct Planner {
     }
     // Without the flag, a replay would get a disk from a call of eddy-ctl.
     if target.kind == .compose, flags.simulation.noDisk { plan.programFlags.append("--no-disk") }
+    // Shrinking may remove the schedule that the seed has chosen.
+    if runsCommandAlone { plan.programFlags.append("--as-given") }
+    plan.options.isOneCommand = runsCommandAlone || runsProgramAlone
     if let project = target.project { plan.options.spared = project.test.spared }
   }
 

@@ -75,7 +75,7 @@ final class PreparedTest {
     let stored: Bool? = original == nil ? nil : earlier.first?.isReported
     // A sweep must know in advance whether to wait for the setup, so that its batches agree. A suite's baseline shows that.
     return try runner.prepare(
-      for: plan, awaitsSetup: command.awaitsSetup ?? stored,
+      for: plan, awaitsSetup: planner.runsCommandAlone ? false : command.awaitsSetup ?? stored,
       maySkipTrial: (!flags.isSweep || flags.project.suite != nil) && original == nil
         && !planner.fitsFaultsToSuite,
       earlier: earlier, outputs: command.outputs + replayed, trialSettings: settings)
@@ -154,7 +154,9 @@ extension PreparedTest {
     let skips = flags.simulation.without == nil ? nil : outcome.unusedSkips
     let onFlags: [Diagnostic] = warnings ?? planner.warnings(on: plan)
     outcome.warn(onFlags + outcome.unusedNumbers + [skips].compactMap(\.self))
-    if flags.simulation.isDrawn, plan.options.isSelfDriven { outcome.add(swarmItem(of: outcome)) }
+    if flags.simulation.isDrawn, plan.options.isSelfDriven, !plan.options.isOneCommand {
+      outcome.add(swarmItem(of: outcome))
+    }
     return outcome
   }
 

@@ -68,11 +68,11 @@ final class Replay {
   private static func unexpectedWord(in words: [String]) -> String? {
     let options = [
       "--bin", "--env", "--exec", "--date", "-f", "--env-file", "--run", "--suite", "--test", "--template",
-      "--until", "--profile", "--known-failure",
+      "--until", "--profile", "--known-failure", "--without-service",
     ]
     var rest = words.first?.hasPrefix("-") == false ? words.dropFirst() : words[...]
     while let word = rest.popFirst() {
-      if word == "--no-disk" { continue }
+      if word == "--no-disk" || word == "--as-given" { continue }
       guard options.contains(word), rest.popFirst()?.hasPrefix("-") == false else { return word }
     }
     return nil
@@ -150,7 +150,12 @@ final class Replay {
     let original = [inputs?.directory].compactMap(\.self)
     // A run that has moved may have moved together with its project.
     let candidates = (inputs?.storedAt == path ? original + ancestors : ancestors + original) + [current]
-    if let found = candidates.first(where: hasTarget) { return found }
+    let fitting: [String] = candidates.filter { Paths.isFolder($0) && inputs?.mayHaveRun(in: $0) != false }
+    if plan.programFlags.contains("--as-given") {
+      if let found = fitting.first { return found }
+      throw FileProblem("cannot find the directory in which the command ran. Pass it with --directory")
+    }
+    if let found = (fitting + candidates).first(where: hasTarget) { return found }
     if targetPaths.isEmpty, let directory = original.first(where: Paths.isFolder) { return directory }
     // A program may be in PATH.
     guard let missing = targetPaths.first(where: { plan.composePath != nil || $0.contains("/") }) else {

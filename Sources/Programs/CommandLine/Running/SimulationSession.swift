@@ -147,7 +147,7 @@ struct SimulationSession {
         seed: outcome.plan.options.seed, command: outcome.command,
         arguments: ["simulate"] + outcome.plan.neededArguments, console)
     }
-    printTranscriptAndExecs(of: outcome)
+    printOutput(of: outcome)
     let defersSignals: Bool = !logs.batch && !outcome.results.anomalies.isEmpty && interruption.begin()
     defer { if defersSignals { interruption.end() } }
     storeAndExplain(outcome, of: plan)
@@ -244,7 +244,7 @@ struct SimulationSession {
       isQuiet: logs.quiet, isVerbose: logs.verbose, didExplain: didExplain)
   }
 
-  private func printTranscriptAndExecs(of outcome: SimulationOutcome) {
+  private func printOutput(of outcome: SimulationOutcome) {
     let nodes = outcome.plan.options.nodes
     if flags.simulation.transcript {
       // A built-in node puts its name into its lines.
@@ -252,6 +252,12 @@ struct SimulationSession {
         LogLine(time: $0.time, node: $0.node, text: "\(nodes[$0.node]): \($0.text)")
       }
       console.report(outcome.run.network.journal.transcript(log: hasPrograms ? named : outcome.log))
+    }
+    if planner.runsCommandAlone, !isSweep, !logs.batch, !logs.logStderr {
+      let label: String = "[\(outcome.run.testRecord.commands.first?.name ?? "")] "
+      for line in outcome.log where line.text.hasPrefix(label) {
+        console.report(String(line.text.dropFirst(label.count)))
+      }
     }
     guard !flags.programs.exec.isEmpty else { return }
     for line in outcome.log where line.text.hasPrefix(SideProgram.execLabel) {

@@ -1,4 +1,5 @@
 import EddyRun
+import EddyServices
 import EddyTiming
 import EddyVirtualDisk
 import EddyVirtualKernel
@@ -61,7 +62,9 @@ extension StopHandler {
     switch call.number {
     case .connect, .sendto, .sendmsg, .sendmmsg, .sendfile, .write, .writev:
       guard let endpoint = kernel.net.endpoint(call.fd, of: process) else { break }
-      if endpoint.isLocal { return nil }
+      // Loopback is the only network of a command that runs alone on the host.
+      let isAlone: Bool = setup.services?.all.count == 1 && setup.services?.all[0].host.localhost != nil
+      if endpoint.isLocal, !isAlone { return nil }
       let peer: String = endpoint.peer.map { "to \(setup.hosts.names[$0])" } ?? ""
       let kind: CallKind = call.number == .connect ? .connect : .send
       return FaultPoint(kind: kind, object: peer, isRequest: endpoint.isClient)

@@ -185,9 +185,12 @@ extension TestRun {
     let isThinned: Bool = !options.skippedFaults.isEmpty || faults.remaining == 0
     let removed = Reason(
       cause: "removed", text: "had no effect, because --faults or --without-faults removed all of its faults")
-    return options.faults.uniqued().map { kind in
+    return options.faults.uniqued().compactMap { kind in
       let own: [FaultTable.Row] = rows { $0.isRandom || $0 == .call }.filter {
         $0.record.fault == kind
+      }
+      if options.isOneCommand, options.optionalFaults.contains(.random(kind)), tested(own).isEmpty {
+        return nil
       }
       if isThinned { return item(.nemesis, kind.rawValue, rows: own, need: .optional, ifNone: removed) }
       var need: Evidence.Need = own.isEmpty ? .run : need(ofStarted: kind)

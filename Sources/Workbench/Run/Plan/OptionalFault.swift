@@ -37,7 +37,8 @@ package enum OptionalFault: Hashable, Sendable {
     let hasOthers: Bool = options.faults.count + options.script.count > 1 || options.longPause != nil
     return switch self {
     case .random(let fault):
-      options.faults.contains(fault) && (hasOthers || fault == .stall || fault.has(.needsTCP))
+      options.faults.contains(fault)
+        && (hasOthers || options.isOneCommand || fault == .stall || fault.has(.needsTCP))
     case .script: !options.script.isEmpty && hasOthers
     case .atCalls: options.faults.contains { $0 != .stall && options.startsAtCalls($0) }
     case .condition(let condition): condition.isSet(in: plan)

@@ -135,6 +135,8 @@ extension Swarm {
     return (Self.allFaults + [.wipe]).filter { fault in
       guard asked.options.canHit(fault), fault.storage == nil || !isGiven(.noDisk) else { return false }
       if let project {
+        // A long pause would only trip the timeouts of a correct test.
+        if asked.options.isOneCommand { return fault == .stall }
         return fault != .powerLoss || names(hitBy: fault).contains(where: project.writers.contains)
       }
       // A program of --bin has promised nothing about SIGTERM or a lost disk, and needs a disk to survive a crash.

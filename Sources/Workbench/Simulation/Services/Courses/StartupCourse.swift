@@ -74,7 +74,7 @@ final class StartupCourse: Course {
     project.health.noteUnhealthyServices()
     if !project.setupReporters.isEmpty, !project.isAnyStarting { return beginFirst() }
     if project.isStartupSettled, !project.isAnyStarting {
-      guard test.waitsAfterStart else { return beginFirst() }
+      guard test.waitsAfterStart, !test.composition.isOneCommand else { return beginFirst() }
       let longest = max(RunningProject.longestWait, options.initTimeout)
       return enter(
         .awaitingSetup(since: now), for: test.awaitsSetup || test.isOnlySetup ? longest : options.initTimeout)
