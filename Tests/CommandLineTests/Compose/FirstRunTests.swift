@@ -19,7 +19,7 @@ import Testing
     .needsNamespaces,
     arguments: [
       ("app: test -d /tmp", 0), ("app:false", 1), ("app: A=1 sh -c \"exit \\$A\"", 1), ("ap: true", 254),
-      ("true", 254),
+      ("client:", 254),
     ])
   func `--run runs a suite as the driver`(value: String, expected: Int32) throws {
     let project = try ProjectFolder(services: "app: {command: sleep infinity}")

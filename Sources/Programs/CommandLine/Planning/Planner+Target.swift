@@ -118,10 +118,13 @@ extension Planner {
   }
 
   private static func project(_ flags: PlanFlags, hasFile: Bool) throws -> ComposeProject {
+    let command: String? = flags.project.suite ?? flags.project.run.first
+    let mayBeUnquoted: Bool =
+      command?.contains(" ") == false && flags.nodeArguments.contains { $0 != "." && !ComposeFile.isYAML($0) }
+    let quoting: String = mayBeUnquoted ? "\nIf the test command has several words, put it in quotes." : ""
     if flags.nodeArguments.count > 1 {
       throw ValidationError(
-        "unexpected argument \(flags.nodeArguments[1]): to merge several Compose files, use -f"
-          + (flags.project.suite ?? flags.project.run.first == nil ? "" : ". Put a test command in quotes"))
+        "unexpected argument \(flags.nodeArguments[1]): to merge several Compose files, use -f\(quoting)")
     }
     var file = try flags.project.files.composeFile(flags.nodeArguments.first)
     file.exists = hasFile
@@ -137,7 +140,7 @@ extension Planner {
     } catch {
       let hint =
         flags.nodeArguments.isEmpty && flags.project.firstFlag == nil
-        ? "\nIf you did not mean to test the Compose file in this directory, add -w WORKLOAD." : ""
+        ? "\nIf you did not mean to test the Compose file in this directory, add -w WORKLOAD." : quoting
       throw FileProblem("\(error)\(hint)")
     }
   }

@@ -254,9 +254,10 @@ struct SimulationSession {
       console.report(outcome.run.network.journal.transcript(log: hasPrograms ? named : outcome.log))
     }
     if planner.runsCommandAlone, !isSweep, !logs.batch, !logs.logStderr {
-      let label: String = "[\(outcome.run.testRecord.commands.first?.name ?? "")] "
-      for line in outcome.log where line.text.hasPrefix(label) {
-        console.report(String(line.text.dropFirst(label.count)))
+      for line in outcome.log where !line.text.hasPrefix(SideProgram.execLabel) {
+        // A label such as `[pytest] ` precedes each line.
+        console.report(
+          line.text.hasPrefix("[") ? String(line.text.drop { $0 != "]" }.dropFirst(2)) : line.text)
       }
     }
     guard !flags.programs.exec.isEmpty else { return }

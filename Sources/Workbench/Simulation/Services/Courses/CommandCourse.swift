@@ -6,10 +6,12 @@ import EddyTiming
 
 /// Runs the drivers under faults, and then the last command. The rules for test commands are those of Antithesis.
 ///
-/// Invariant: the faults have ended in every stage but `driving`.
+/// Invariant: the faults have ended in every stage after `driving`.
 final class CommandCourse: Course {
   /// In their order.
   private enum Stage {
+    /// Faults at system calls miss the first instant, in which a command without services may do all its work.
+    case awaitingTraps
     case driving
     /// Faults have ended, and the singleton driver runs on.
     case finishingSingleton
@@ -38,11 +40,18 @@ final class CommandCourse: Course {
 
   init(_ project: RunningProject) {
     self.project = project
-    deadline = project.now + project.options.timeLimit
+    deadline = project.now
     pendingPause = project.options.longPause
   }
 
   func begin() -> CourseStep {
+    guard test.composition.isOneCommand else { return beginDrivers() }
+    (stage, deadline) = (.awaitingTraps, now + Duration.microseconds(1))
+    return .next(self)
+  }
+
+  private func beginDrivers() -> CourseStep {
+    (stage, deadline) = (.driving, now + options.timeLimit)
     project.rollout.begin(at: now)
     commands.beginDrivers(nextFault: run.nextFault)
     if let singleton = commands.schedule?.singleton { commands.start(singleton) }
@@ -57,6 +66,7 @@ final class CommandCourse: Course {
 
   func advance() -> CourseStep {
     switch stage {
+    case .awaitingTraps: now < deadline ? .wait : beginDrivers()
     case .driving: drive()
     case .finishingSingleton: awaitSingleton()
     case .settling: settle()
