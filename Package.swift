@@ -135,6 +135,8 @@ let package = Package(
     // State lines of Raft nodes, Raft's invariants, and the steps of the Raft lab.
     library("RaftLab", in: "Checking/", histories, ["EddyVerdicts"]),
     library("Network", in: "Workbench/", histories),
+    // Recognizes protocols, and pairs requests with replies.
+    library("Traffic", in: "Workbench/", histories, ["EddyNetwork"]),
     library("Run", in: "Workbench/", histories, ["EddyCheckers", "EddyNetwork", "EddyRaftLab"]),
     // Watches the code of simulated nodes in real time.
     .target(name: "CEddySteps", path: "Sources/Workbench/CSteps"),
@@ -151,7 +153,7 @@ let package = Package(
     .target(
       name: "CEddyVirtualProcess", dependencies: ["CEddyEventLoop", "CEddyProcess"],
       path: "Sources/VirtualPrograms/CVirtualProcess"),
-    library("VirtualKernel", in: "VirtualPrograms/", base),
+    library("VirtualKernel", in: "VirtualPrograms/", base, ["EddyTraffic"]),
     library(
       "VirtualDisk", in: "VirtualPrograms/", histories, system,
       ["CEddyVirtualProcess", "EddyRun", "EddyVirtualKernel"]),
@@ -161,7 +163,7 @@ let package = Package(
     library(
       "VirtualProcesses", in: "VirtualPrograms/", histories, system,
       [
-        "CEddyVirtualProcess", "EddyContainers", "EddyRun", "EddyServices", "EddySimulation",
+        "CEddyVirtualProcess", "EddyContainers", "EddyRun", "EddyServices", "EddySimulation", "EddyTraffic",
         "EddyVirtualDisk", "EddyVirtualKernel",
       ]),
     // SHA-256, for reports, grades and images.
@@ -172,10 +174,14 @@ let package = Package(
       name: "CEddyPage", path: "Sources/Reporting/Assets",
       exclude: ["run", "store", "styles", "wrapper"]),
     // The recording of a run, and the search for the causes of its anomalies. It draws nothing.
-    library("Diagnosis", in: "Reporting/", histories, ["EddyNetwork", "EddyRaftLab", "EddyVerdicts"]),
+    library(
+      "Diagnosis", in: "Reporting/", histories, ["EddyNetwork", "EddyRaftLab", "EddyTraffic", "EddyVerdicts"]),
     library(
       "Report", in: "Reporting/", histories,
-      ["CEddyPage", "EddyDiagnosis", "EddyDigest", "EddyNetwork", "EddyRaftLab", "EddyVerdicts"]),
+      [
+        "CEddyPage", "EddyDiagnosis", "EddyDigest", "EddyNetwork", "EddyRaftLab", "EddyTraffic",
+        "EddyVerdicts",
+      ]),
     library(
       "ProcessCluster", in: "Workbench/", histories, system, ["EddyNetwork", "EddyRun", "EddyVirtualKernel"]),
     // The files that a run leaves behind.
@@ -187,7 +193,7 @@ let package = Package(
       "Runner", in: "Workbench/", simulator, system,
       [
         "EddyCompose", "EddyDigest", "EddyImages", "EddyProcessCluster", "EddyReport", "EddyServices",
-        "EddyStore", "EddyVirtualDisk", "EddyVirtualKernel", "EddyVirtualProcesses",
+        "EddyStore", "EddyTraffic", "EddyVirtualDisk", "EddyVirtualKernel", "EddyVirtualProcesses",
       ]),
     // Runs many seeds as jobs, and adds up their results. It parses no flags and prints nothing.
     library(
@@ -273,13 +279,13 @@ let package = Package(
       exclude: ["Transcripts"]),
     tests("JudgesTests", histories, ["EddyJudges", "EddyVerdicts", "GoldenFiles"], exclude: ["Transcripts"]),
     tests("RaftLabTests", simulator, ["EddyWorkloads", "HistoryScripts"]),
-    tests("NetworkTests", histories, ["EddyNetwork", "EddyNode"]),
+    tests("NetworkTests", histories, ["EddyNetwork", "EddyNode", "EddyTraffic"]),
     tests("RunTests", simulator, ["EddyWorkloads", "HistoryScripts"]),
     tests(
       "SimulationTests", simulator,
       [
-        "EddyReport", "EddyRunner", "EddyServices", "EddySweeps", "EddyVirtualKernel", "HistoryScripts",
-        "StorageTesting",
+        "EddyReport", "EddyRunner", "EddyServices", "EddySweeps", "EddyTraffic", "EddyVirtualKernel",
+        "HistoryScripts", "StorageTesting",
       ]),
     tests(
       "ReportTests", simulator,

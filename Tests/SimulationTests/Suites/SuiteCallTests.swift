@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyTraffic
 import EddyWire
 import Expectations
 import TestThreads

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyRun
+import EddyTraffic
 import Expectations
 import TestThreads
 import Testing
@@ -38,7 +39,7 @@ import Testing
       for command in isHold ? lateCalls.routine : lateCalls.fault { traffic.redis(command) }
       var control = longHold
       control.activity = traffic.run.inner.map {
-        .init(kind: $0.call.kind, work: $0.call.work, time: $0.call.start)
+        .init(kind: $0.kind, work: $0.work, time: $0.start)
       }
       return control
     }

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import EddyTraffic
 import EddyWire
 
 /// The requests of a run with their replies, whoever sent them.
@@ -18,15 +19,10 @@ struct RemoteCalls {
     var end: Instant? { reply?.received.first }
 
     /// The request's field `key`, which those to services have.
-    var key: RawJSON? { try? Message(accepted: request.line).raw("key") }
+    var key: RawJSON? { try? request.parsed.raw("key") }
 
     /// Such as "`gossip` to n1 (message 20)".
     var words: String { "`\(request.type)` to \(request.destination) (message \(request.id))" }
-  }
-
-  private struct Name: Hashable {
-    var caller, callee: String
-    var number: Int
   }
 
   /// In the order of sending.
@@ -35,19 +31,12 @@ struct RemoteCalls {
 
   /// - Complexity: O(length of the messages).
   init(_ recording: Recording) {
-    var open: [Name: Int] = [:]
-    for record in recording.messages {
-      let message = Message(accepted: record.line)
-      if let number = message.inReplyTo {
-        let name = Name(caller: record.destination, callee: record.source, number: number)
-        guard let call = open.removeValue(forKey: name) else { continue }
-        all[call].reply = record
-        all[call].code = record.type == "error" ? try? message.integer("code") : nil
-      } else if let number = message.id {
-        open[Name(caller: record.source, callee: record.destination, number: number)] = all.count
-        byCaller[record.source, default: []].append(all.count)
-        all.append(Call(request: record))
-      }
+    let index = CallIndex(recording.messages)
+    for (number, request) in recording.messages.enumerated() where index.isRequest(number) {
+      let reply: MessageRecord? = index.replies(to: number).first.map { recording.messages[$0] }
+      let code: Int? = reply?.type == "error" ? try? reply?.parsed.integer("code") : nil
+      byCaller[request.source, default: []].append(all.count)
+      all.append(Call(request: request, reply: reply, code: code))
     }
   }
 

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import EddyTraffic
 import EddyWire
 
 /// The requests of nodes to the key-value services of a run, with the answers, and the values that each key had.
@@ -41,11 +42,6 @@ final class ServiceCalls {
     var call: Int
   }
 
-  private struct RequestID: Hashable {
-    var node: String
-    var number: Int
-  }
-
   let recording: Recording
   /// In the order of sending.
   private(set) var calls: [Call] = []
@@ -53,46 +49,41 @@ final class ServiceCalls {
   private(set) var callOfMessage: [Int: Int] = [:]
   /// The values of each key, in the order in which its service took them.
   private(set) var versions: [Key: [Version]] = [:]
-  private var callOfRequest: [RequestID: Int] = [:]
 
   private static let services: Set = ["lin-kv", "seq-kv", "lww-kv"]
 
   /// - Complexity: O(length of the messages from and to services).
   init(_ recording: Recording) {
     self.recording = recording
+    let pairs = CallIndex(recording.messages)
     // A service replies as soon as it has taken a request, so that its replies have the order of their effects.
     for (index, message) in recording.messages.enumerated() {
       if Self.services.contains(message.destination) {
         addRequest(message, index)
-      } else if Self.services.contains(message.source) {
-        addReply(message, index)
+      } else if Self.services.contains(message.source), let request = pairs.request(of: index) {
+        addReply(message, index, to: request)
       }
     }
-    callOfRequest = [:]
   }
 
   private func addRequest(_ message: MessageRecord, _ index: Int) {
-    guard let body = message.members, let number = body["msg_id"]?.integer, let key = body["key"] else {
-      return
-    }
+    let body: Message = message.parsed
+    guard body.id != nil, let key = try? body.raw("key") else { return }
     callOfMessage[index] = calls.count
-    callOfRequest[RequestID(node: message.source, number: number)] = calls.count
     calls.append(
       Call(
         node: message.source, key: Key(service: message.destination, name: key.description),
-        type: message.type,
-        from: body["from"], value: message.type == "cas" ? body["to"] : body["value"], request: index))
+        type: message.type, from: try? body.raw("from"),
+        value: try? body.raw(message.type == "cas" ? "to" : "value"), request: index))
   }
 
-  private func addReply(_ message: MessageRecord, _ index: Int) {
-    guard let body = message.members, let number = body["in_reply_to"]?.integer,
-      let call = callOfRequest.removeValue(forKey: RequestID(node: message.destination, number: number))
-    else { return }
+  private func addReply(_ message: MessageRecord, _ index: Int, to request: Int) {
+    guard let call = callOfMessage[request], calls[call].reply == nil else { return }
     callOfMessage[index] = call
     calls[call].reply = index
     switch (calls[call].type, message.type) {
-    case ("read", "read_ok"): calls[call].answer = .value(body["value"])
-    case ("read", "error"): calls[call].answer = body["code"]?.integer == 20 ? .value(nil) : .refused
+    case ("read", "read_ok"): calls[call].answer = .value(try? message.parsed.raw("value"))
+    case ("read", "error") where (try? message.parsed.integer("code")) == 20: calls[call].answer = .value(nil)
     case ("write", "write_ok"), ("cas", "cas_ok"):
       calls[call].answer = .done
       // A write that is acknowledged from an older state changes nothing.
@@ -118,27 +109,6 @@ final class ServiceCalls {
   /// The last version of a key that its service had when it sent a reply; nil if there was none.
   func newest(_ key: Key, at reply: Int) -> Version? {
     versions[key]?.last { calls[$0.call].reply ?? .max < reply }
-  }
-}
-
-extension MessageRecord {
-  /// The members of the message's body; nil if it is no object.
-  fileprivate var members: [String: RawJSON]? {
-    var reader = JSONReader(line)
-    do {
-      try reader.beginObject()
-      while let key = try reader.nextKey() {
-        guard key == "body" else {
-          _ = try reader.readRaw()
-          continue
-        }
-        var members: [String: RawJSON] = [:]
-        try reader.beginObject()
-        while let name = try reader.nextKey() { members[name] = try reader.readRaw() }
-        return members
-      }
-    } catch {}
-    return nil
   }
 }
 

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import EddyTraffic
 import EddyWire
 
 /// The messages of one operation: its requests, what nodes and services sent because of them while it ran, what its
@@ -29,7 +30,7 @@ package struct OperationMessages {
 
   /// Nil if the entry of the history is not one of a client's operation that the trace has.
   ///
-  /// - Complexity: O(events during the operation), and that of ``ReplyIndex``.
+  /// - Complexity: O(events during the operation), and that of `CallIndex`.
   package init?(ofEntry entry: Int, in trace: Trace) {
     guard let span = trace.events(ofOperation: entry) else { return nil }
     self.trace = trace
@@ -48,7 +49,7 @@ package struct OperationMessages {
 
   private mutating func add(_ message: Int) {
     indices.insert(message)
-    indices.formUnion(trace.replies.replies(to: message))
+    indices.formUnion(trace.calls.replies(to: message))
   }
 
   // MARK: Effects
@@ -67,11 +68,11 @@ package struct OperationMessages {
       let (message, receiver) = (event.subject, trace.links[event.subject].to)
       guard !trace.isClient(receiver) else {
         // What the client is sent without an `in_reply_to` that fits may be meant as the answer.
-        if receiver == client, index < completion, trace.replies.request(of: message) == nil { add(message) }
+        if receiver == client, index < completion, trace.calls.request(of: message) == nil { add(message) }
         continue
       }
       let follows = inboxes[event.lane].map { self.follows(event, $0) } ?? false
-      guard follows || repeats(message, lost[event.lane] ?? []), trace.replies.request(of: message) == nil
+      guard follows || repeats(message, lost[event.lane] ?? []), trace.calls.request(of: message) == nil
       else { continue }
       add(message)
       if follows, trace.arrival(of: message) == nil {
@@ -126,7 +127,7 @@ package struct OperationMessages {
       default: [value.text ?? value.description]
       }
     }
-    guard case .object(var body)? = content(of: message) else { return [] }
+    guard case .object(var body) = content(of: message) else { return [] }
     for field in ["type", "in_reply_to"] { body[field] = nil }
     return Set(scalars(.object(body)))
   }
@@ -144,7 +145,7 @@ package struct OperationMessages {
 
   /// A message's body without its `msg_id`.
   private func content(of message: Int) -> JSONValue? {
-    guard case .object(var body)? = trace.recording.messages[message].parsed?.body else { return nil }
+    guard case .object(var body) = trace.recording.messages[message].parsed.body else { return nil }
     body["msg_id"] = nil
     return .object(body)
   }
@@ -154,11 +155,11 @@ package struct OperationMessages {
   /// Adds the chains of messages that led to replies, such as calls that began with a timer or when a lock was free.
   private mutating func followWaits() {
     var open = indices.sorted().filter {
-      trace.replies.request(of: $0) != nil || trace.links[$0].to == client
+      trace.calls.request(of: $0) != nil || trace.links[$0].to == client
     }
     while let message = open.popLast(), indices.count < Self.floodLimit {
       guard let cause = cause(of: message) else { continue }
-      for found in [cause, trace.replies.request(of: cause)].compactMap(\.self)
+      for found in [cause, trace.calls.request(of: cause)].compactMap(\.self)
       where indices.insert(found).inserted {
         open.append(found)
       }

@@ -2,6 +2,7 @@ public import EddyHistory
 public import EddyNetwork
 package import EddyRaftLab
 package import EddyTiming
+import EddyTraffic
 import EddyWire
 
 /// The data of a run that reports and diagrams show: nodes, history, messages and logs.

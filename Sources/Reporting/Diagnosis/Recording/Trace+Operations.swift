@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import EddyTraffic
 import EddyWire
 
 // Several operations of a client may follow one another at one instant. So an invocation has the depth of the
@@ -54,7 +55,7 @@ extension Trace {
     let start = receipts.partitioningIndex { ($0.time, $0.subject) > (time, request) }
     let candidates = receipts[start...].prefix { $0.time == time }
     if let last = candidates.last(where: { $0.subject < next }) { return last }
-    guard !candidates.isEmpty, let id = recording.messages[request].parsed?.id else { return nil }
-    return candidates.first { recording.messages[$0.subject].parsed?.inReplyTo == id }
+    guard !candidates.isEmpty, let id = recording.messages[request].parsed.id else { return nil }
+    return candidates.first { recording.messages[$0.subject].parsed.inReplyTo == id }
   }
 }

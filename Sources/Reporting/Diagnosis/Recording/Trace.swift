@@ -1,6 +1,7 @@
 package import EddyHistory
 import EddyNetwork
 package import EddyTiming
+package import EddyTraffic
 package import EddyVerdicts
 
 /// The events of a run on lanes, in an order that is consistent with happens-before.
@@ -57,7 +58,7 @@ package final class Trace {
   @exclusivity(unchecked) package internal(set) var links: [(from: Int, to: Int)] = []
   /// By index of an invocation in the history: the requests of its operation.
   package internal(set) var requests = Groups()
-  package private(set) var replies = ReplyIndex([], [])
+  package let calls: CallIndex
   /// By mark: whether it is one of so many plain log lines of its node that pictures leave them out.
   package private(set) var chatter: [Bool] = []
 
@@ -88,9 +89,9 @@ package final class Trace {
     self.recording = marked
     entries = EntrySelection(recording.history, around: focus)
     legalAnswers = LegalAnswers(recording.history)
+    calls = CallIndex(recording.messages)
     openLanes()
     placeMessages()
-    replies = ReplyIndex(recording.messages, links)
     chatter = recording.chatter(links) + recordMarks.map { _ in false }
     placeOperations()
     placeLogs()

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyNetwork
 import EddyRaftLab
 import EddyTiming
+import EddyTraffic
 import EddyVerdicts
 import EddyWire
 
@@ -87,9 +88,9 @@ extension DiagramSelection {
   /// or its replies, and with the call whose answer it was sent upon, such as the read before a write.
   private static func messages(of operations: [Int], and named: [Int], _ trace: Trace) -> Set<Int> {
     let answers = named.compactMap { trace.receipts(leadingTo: $0).first }.map { trace.events[$0].subject }
-      .filter { !trace.isClient(trace.links[$0].to) && trace.replies.request(of: $0) != nil }
-    var all = Set(named + answers + (named + answers).compactMap(trace.replies.request))
-    all.formUnion(named.flatMap(trace.replies.replies))
+      .filter { !trace.isClient(trace.links[$0].to) && trace.calls.request(of: $0) != nil }
+    var all = Set(named + answers + (named + answers).compactMap(trace.calls.request))
+    all.formUnion(named.flatMap(trace.calls.replies))
     for operation in operations {
       all.formUnion(OperationMessages(ofEntry: operation, in: trace)?.indices ?? [])
     }
@@ -241,7 +242,7 @@ extension DiagramSelection {
       messages.compactMap { index in
         let link = trace.links[index]
         return trace.isClient(link.from)
-          ? index : trace.isClient(link.to) ? trace.replies.request(of: index) : nil
+          ? index : trace.isClient(link.to) ? trace.calls.request(of: index) : nil
       })
   }
 

@@ -1,3 +1,4 @@
+import EddyTraffic
 import EddyWire
 
 /// A TCP segment or a UDP datagram. It travels as a message between two nodes.
@@ -65,6 +66,17 @@ extension Segment {
     }
   }
 
+  /// A short description, which similar segments share. Diagrams first hide those that begin with `tcp `,
+  /// except resets.
+  var label: String {
+    switch content {
+    case .syn, .synAck, .fin, .rst, .windowUpdate: "tcp " + kind.rawValue
+    case .keepAliveProbe, .keepAliveAck: "tcp keep-alive"
+    case .datagram: "udp"
+    case .data(let bytes): ProtocolReader.label(of: bytes, from: from.port, to: to.port) ?? "tcp"
+    }
+  }
+
   /// The line of a message from one node to another, without newline:
   ///
   ///     {"src":"n0","dest":"n1","body":{"type":"GET /health","tcp":"data","from":"10.0.0.1:32768",
@@ -127,10 +139,7 @@ extension Segment {
       guard let count = try? message.integer("count") else { return nil }
       content = .windowUpdate(count)
     case .data, .datagram:
-      let text = (try? message.optionalString("text")).map { Array($0.utf8) }
-      guard let bytes = text ?? (try? message.string("bytes")).flatMap({ [UInt8](base64: $0) }) else {
-        return nil
-      }
+      guard let bytes = message.payload else { return nil }
       content = kind == .data ? .data(bytes) : .datagram(bytes)
     }
     self.init(from: from, to: to, number: number, content: content)

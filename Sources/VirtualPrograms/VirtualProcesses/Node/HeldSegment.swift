@@ -1,3 +1,4 @@
+import EddyTraffic
 import EddyWire
 
 /// A segment that arrives while a suite is held.
@@ -10,12 +11,9 @@ package enum HeldSegment {
     guard let message = try? Message(parsing: line), (try? message.string("tcp")) == "data" else {
       return line
     }
-    let text: String? = try? message.string("text")
-    let encoded: String = (try? message.string("bytes")) ?? ""
-    var data: [UInt8] = [UInt8](base64: encoded) ?? []
-    if let text { data = Array(text.utf8) }
+    var data: [UInt8] = message.payload ?? []
     // The data is the last field.
-    let key: String = text == nil ? ",\"bytes\":" : ",\"text\":"
+    let key: String = message.contains("text") ? ",\"text\":" : ",\"bytes\":"
     guard data.starts(with: "HTTP/1.".utf8), !data.starts(with: "HTTP/1.1 1".utf8),
       let statusEnd = data.firstIndex(of: 0x0A), let field = line.firstRange(of: Array(key.utf8))
     else { return line }

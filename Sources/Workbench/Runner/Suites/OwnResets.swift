@@ -1,4 +1,5 @@
 import EddyServices
+import EddyTraffic
 
 /// Chooses the resets of the suite's own connections, which test the code that runs inside it.
 struct OwnResets {

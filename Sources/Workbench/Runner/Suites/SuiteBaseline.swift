@@ -3,6 +3,7 @@ import EddyServices
 package import EddySimulation
 package import EddyText
 import EddyTiming
+import EddyTraffic
 
 /// What a suite does without faults, and the faults that follow from it.
 package struct SuiteBaseline: Sendable {
@@ -48,7 +49,7 @@ package struct SuiteBaseline: Sendable {
     rerun = run.recoveries.last.flatMap { rank(of: $0) }
     if let second = run.recoveries.last, second.hasPassed { firstTimeKinds = missingKinds(in: second) }
     routineTroubles = run.troubles.map { $0.key }.uniqued()
-    let servers: Set<String> = Set(pass.calls.map(\.callee)).union(run.inner.map { $0.call.callee })
+    let servers: Set<String> = Set(pass.calls.map(\.callee)).union(run.inner.map(\.callee))
     let idle: [SuiteCall] = run.idle.filter { !servers.contains($0.caller) }
     let kinds: [String] = idle.flatMap { (call: SuiteCall) -> [String] in [call.kind, "\(call.link) connect"]
     }

@@ -1,65 +1,88 @@
-/// What one side wrote on a connection that it had opened, and what came back before it wrote again.
-///
-/// Times are nanoseconds on the history's clock.
-struct SuiteCall: Sendable {
-  enum Wire: String, Sendable { case http, redis, postgreSQL, opaque }
+import EddyTraffic
 
-  enum Effect: String, Sendable {
-    /// A handshake, a ping, or the beginning of a transaction.
-    case setup
-    case read
-    /// A change in a transaction that is still open.
-    case tentative
-    /// A lasting change, or a call that may be one.
-    case change
-  }
+/// A call that has hashes instead of its bytes, and only the headers that equal answers share.
+typealias SuiteCall = TCPCall
 
-  /// Segments in one direction that belong together.
-  struct Write: Sendable {
-    let isRequest: Bool
-    var messages: [Int]
-    /// When the last segment was sent.
-    var time: Int
-  }
-
-  let caller: String
-  let callee: String
-  var start: Int
-  /// The time after which the caller has certainly stopped waiting.
-  var end: Int = .max
-  var writes: [Write] = []
-
-  var wire: Wire = .opaque
-  var effect: Effect = .setup
-  /// Such as `PUT /notes/:id`, `SET` or `INSERT orders`.
-  var label: String = "connect"
-  /// The label of the main call of its transaction. That of a handshake is the call that follows.
-  var subject: String = ""
-  /// The table, the key or the path.
-  var resource: String = ""
-  /// Such as `HTTP 201` or `UPDATE 1`; empty for an opaque answer.
-  var status: String = ""
-  /// The headers of an HTTP answer that do not differ each time, a line each.
-  var headers: [UInt8] = []
-  /// What the answer says besides its status: a body, values or rows.
-  var body: [UInt8] = []
-  /// How the call failed, in words that can follow "got".
-  var error: String?
-
-  /// A hash of the request; its length if it is opaque.
-  var request: Int = 0
-  /// A hash of the answer, without headers that differ each time.
-  var answer: Int = 0
-  /// A hash of the answer without its IDs and times; its length if it is opaque.
-  var shape: Int = 0
-  /// A hash that the idle rounds of a poll share, but not a round that finds work.
-  var pattern: Int = 0
+extension SuiteCall {
+  /// The endings of the names of headers that differ between equal answers.
+  private static let varying: [String] = [
+    "date", "etag", "expires", "-modified", "-length", "-id", "time", "timing", "connection", "keep-alive",
+  ]
 
   var link: String { "\(caller)>\(callee)" }
   var kind: String { "\(link) \(label)" }
   /// The kind, with the error if there is one.
   var result: String { "\(kind) \(error ?? "")" }
-  var messages: [Int] { writes.flatMap(\.messages) }
+
+  var isToDatabase: Bool { wire == .postgreSQL || wire == .redis }
+
+  /// What the idle rounds of a poll share, and so do the attempts at one job.
+  var work: String { "\(kind) \(pattern)" }
 
   func isOpen(at time: Int) -> Bool { start <= time && time <= end }
+
+  /// - Parameter context: The pattern of the previous call of the transaction, or 0.
+  mutating func replaceBytesWithHashes(context: inout Int) {
+    defer { (requestBytes, answerBytes) = ([], []) }
+    guard !requestBytes.isEmpty else { return }
+    headers = headers.split(separator: 0x0A).flatMap { (line: ArraySlice<UInt8>) -> [UInt8] in
+      let name = String(decoding: line.prefix { $0 != UInt8(ascii: ":") }, as: UTF8.self)
+      return Self.varying.contains(where: name.hasSuffix) ? [] : Array(line) + [0x0A]
+    }
+    let content: [UInt8] = headers + body
+    request = requestBytes.stableHash
+    answer = answerBytes.stableHash
+    shape = (Array(status.utf8) + content).withoutIDs.stableHash
+    switch wire {
+    case .http: if let code { (answer, pattern) = (content.stableHash ^ code, content.maskedHash ^ code) }
+    case .redis: pattern = answerBytes.maskedHash ^ requestBytes.maskedHash
+    case .postgreSQL:
+      pattern = "\(context) \(label) \(status)".utf8.stableHash
+      context = isInTransaction ? pattern : 0
+    case .opaque:
+      (request, shape) = (requestBytes.count, answerBytes.count)
+      pattern = "\(request) \(shape)".utf8.stableHash
+    }
+  }
+}
+
+extension Sequence<UInt8> {
+  /// FNV-1a, which is the same in every process.
+  fileprivate var stableHash: Int {
+    var hash: UInt64 = 0xCBF2_9CE4_8422_2325
+    for byte in self { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3 }
+    return Int(hash & 0xFFFF_FFFF_FFFF)
+  }
+
+  /// Replaces IDs and times, which are eight or more hexadecimal digits or `-T:.` in a row, with `*`.
+  var withoutIDs: [UInt8] {
+    var masked: [UInt8] = []
+    var length: Int = 0
+    for byte in self {
+      switch Unicode.Scalar(byte) {
+      case "0"..."9", "a"..."f", "A"..."F", "-", "T", ":", ".": length += 1
+      default: length = 0
+      }
+      if length == 8 { masked.removeLast(7) }
+      if length <= 8 { masked.append(length == 8 ? UInt8(ascii: "*") : byte) }
+    }
+    return masked
+  }
+
+  /// A hash to which all numbers and hexadecimal IDs are equal.
+  fileprivate var maskedHash: Int {
+    var masked: [UInt8] = []
+    var wordStart = 0
+    var isInNumber = false
+    for byte in self {
+      let isDigit: Bool = byte >= 0x30 && byte <= 0x39
+      let isHexLetter: Bool = byte >= 0x61 && byte <= 0x66
+      if isInNumber, isDigit || isHexLetter { continue }
+      if isDigit { masked.removeLast(masked.count - wordStart) }
+      masked.append(isDigit ? 0x30 : byte)
+      isInNumber = isDigit
+      if !isHexLetter { wordStart = masked.count }
+    }
+    return masked.stableHash
+  }
 }

@@ -1,4 +1,5 @@
 package import EddyRun
+import EddyTraffic
 
 /// One entry of the list of faults that a suite is run under.
 package struct SuiteFault: Sendable {

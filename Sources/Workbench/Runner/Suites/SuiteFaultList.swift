@@ -4,6 +4,7 @@ import EddyServices
 import EddySimulation
 import EddyText
 import EddyTiming
+import EddyTraffic
 
 /// Chooses the faults for a suite, and puts those first that are the most likely to find a bug.
 struct SuiteFaultList {
@@ -33,7 +34,7 @@ struct SuiteFaultList {
     calls = pass.calls
     span = pass.span
     let jobs: Set<String> = services.setupJobs
-    let inner: [SuiteCall] = run.inner.map { $0.call }.filter { !jobs.contains($0.caller) }
+    let inner: [SuiteCall] = run.inner.filter { !jobs.contains($0.caller) }
     // An application that runs inside the suite has dependencies too.
     let uses: [SuiteCall] = inner + pass.calls.filter(\.isToDatabase)
     // A partition has no effect on a service that is only called at other times, such as during the setup.

@@ -1,5 +1,6 @@
 import EddyServices
 import EddyText
+import EddyTraffic
 
 /// Tells from the baseline's traffic which of the suite's own connections belong to code under test.
 struct SuitePeers: Sendable {
@@ -22,7 +23,7 @@ struct SuitePeers: Sendable {
 
   init(_ run: SuiteRun, _ pass: SuiteRun.Pass, services: [ServiceDefinition]) {
     let jobs: Set<String> = services.setupJobs
-    let inner: [SuiteCall] = run.inner.map { $0.call }.filter { !jobs.contains($0.caller) }
+    let inner: [SuiteCall] = run.inner.filter { !jobs.contains($0.caller) }
     let requests: [SuiteCall] = pass.calls.filter { $0.effect != .setup }
     let names: [String] = requests.map(\.callee).uniqued()
     let databases: Set<String> = Set((requests + inner).filter(\.isToDatabase).map(\.callee))
@@ -50,10 +51,5 @@ struct SuitePeers: Sendable {
 }
 
 extension SuiteCall {
-  var isToDatabase: Bool { wire == .postgreSQL || wire == .redis }
-
-  /// What the idle rounds of a poll share, and so do the attempts at one job.
-  var work: String { "\(kind) \(pattern)" }
-
   fileprivate var mayBeHTTP: Bool { wire == .http || ["TLS", "HTTP/2"].contains(label) }
 }

@@ -3,6 +3,7 @@ import EddyNetwork
 import EddyRun
 import EddySimulation
 import EddyTiming
+import EddyTraffic
 
 /// The passes of a suite in one run, and the calls between the services.
 struct SuiteRun {
@@ -37,7 +38,7 @@ struct SuiteRun {
   private(set) var tests: [Pass] = []
   private(set) var recoveries: [Pass] = []
   /// The calls that services have made, from the beginning of the setup.
-  let inner: [SuiteConnection.Entry]
+  let inner: [SuiteCall]
   /// The calls that were made while nothing was asked of the services.
   private(set) var idle: [SuiteCall] = []
   /// The times of faults, and those at which services ended by themselves.
@@ -58,10 +59,13 @@ struct SuiteRun {
     _ record: TestRecord, messages: [MessageRecord], faults: [Int], client: String,
     healthChecks: Set<Int> = []
   ) {
-    let entries: [SuiteConnection.Entry] = SuiteConnection.entries(in: messages)
-    let all: [SuiteCall] = entries.map { $0.call }
+    var all: [SuiteCall] = CallIndex(messages).tcpCalls()
+    var contexts: [Int: Int] = [:]
+    for index in all.indices {
+      all[index].replaceBytesWithHashes(context: &contexts[all[index].connection, default: 0])
+    }
     self.client = client
-    inner = entries.filter { $0.call.caller != client }
+    inner = all.filter { $0.caller != client }
     incidents = faults + record.endedServices.map(\.end.nanoseconds)
     hasFault = !faults.isEmpty
     if let test = record.commands.last(where: { $0.pass == .test }),
@@ -94,9 +98,9 @@ struct SuiteRun {
   /// When a call between services failed, or its connection had trouble. Troubles of one kind have one key.
   var troubles: [(time: Int, call: SuiteCall, key: String)] {
     var found: [(time: Int, call: SuiteCall, key: String)] = []
-    for (call, times) in inner where call.error != nil || !times.isEmpty {
+    for call in inner where call.error != nil || !call.troubles.isEmpty {
       let key: String = call.wire == .opaque ? "\(call.result) \(call.request)" : call.result
-      let all: [Int] = call.error == nil ? times : times + [call.writes.last?.time ?? call.start]
+      let all: [Int] = call.troubles + (call.error == nil ? [] : [call.writes.last?.time ?? call.start])
       for time in all { found.append((time: time, call: call, key: key)) }
     }
     return found

@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyTiming
+import EddyTraffic
 
 /// A write of a service in the baseline's test pass, at which a fault can be injected.
 struct SuiteTarget {
@@ -21,7 +22,7 @@ struct SuiteTarget {
     let background: Set<String> = Set(run.idle.map(\.work))
     let span: Range<Int> = pass.span
     var targets: [SuiteTarget] = []
-    for (call, _) in run.inner where call.callee != run.client {
+    for call in run.inner where call.callee != run.client {
       let isBackground: Bool = background.contains(call.work)
       for write in call.writes where span.contains(write.time) && write.time > span.lowerBound {
         targets.append(SuiteTarget(call: call, write: write, isAnswer: false, isBackground: isBackground))

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyRun
+import EddyTraffic
 
 /// Checks the test pass of a run: gathers the facts for ``AnswerRules``, and runs the controls on their decision.
 struct AnswerCheck {

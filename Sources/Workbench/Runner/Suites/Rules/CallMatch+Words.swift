@@ -1,4 +1,5 @@
 import EddyText
+import EddyTraffic
 
 extension CallMatch {
   /// The call and both answers, such as `GET /a got HTTP 404 instead of HTTP 200 milk`.

@@ -1,3 +1,5 @@
+import EddyTraffic
+
 /// A call of the suite, and its counterpart in the baseline.
 struct CallMatch {
   let call: SuiteCall

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyRun
+import EddyTraffic
 
 /// Notices a command that hides failed tests, such as `pytest | tee log`.
 struct ExitCodeCheck {

@@ -1,5 +1,6 @@
 import EddyRun
 import EddyTiming
+import EddyTraffic
 
 /// The control that reruns a fault with a hold of five minutes, in which a lease ends or a job is retried.
 ///

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyRun
+import EddyTraffic
 
 /// Checks that the suite passes again after the fault.
 struct RecoveryCheck {
@@ -60,7 +61,7 @@ struct RecoveryCheck {
   private func skippedKinds(in pass: SuiteRun.Pass) -> [String] {
     let missing: [String] = baseline.peers.areAllDependencies ? [] : baseline.missingKinds(in: pass)
     guard !missing.isEmpty, 2 * missing.count <= calls.firstOfEachKind.count else { return missing }
-    let reachesLink: Bool = (pass.calls + run.inner.map { $0.call }).contains {
+    let reachesLink: Bool = (pass.calls + run.inner).contains {
       $0.link == fault.link && $0.effect != .setup && pass.span.contains($0.start)
     }
     return reachesLink ? missing.filter { !baseline.firstTimeKinds.contains($0) } : missing

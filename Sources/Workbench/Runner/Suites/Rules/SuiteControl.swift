@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyRun
 import EddyTiming
+import EddyTraffic
 import EddyWire
 
 /// What the rules need to know of a run that they compare with.
@@ -35,7 +36,7 @@ extension SuiteControl {
     isOverdue = pass.command.ending == .overdue
     guard scene.holdTime == LongHold.time, pass.isComplete else { return }
     var seen: Set<String> = []
-    activity = run.inner.reversed().compactMap { (call: SuiteCall, _) -> Activity? in
+    activity = run.inner.reversed().compactMap { (call: SuiteCall) -> Activity? in
       guard call.effect != .setup, call.error == nil, let time = call.writes.last?.time,
         time < fault.time + LongHold.time.nanoseconds, seen.insert(call.work).inserted
       else { return nil }

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyRun
 import EddyTiming
+import EddyTraffic
 
 /// Puts the verdict on a pass into a few lines.
 struct SuiteStory {
@@ -119,7 +120,7 @@ struct SuiteStory {
     if !fault.isOutage {
       // The call that the fault has hit, and its retries.
       let end: Int = max(fault.time, request?.writes.last?.time ?? 0)
-      for (call, _) in run.inner where call.link == fault.link && call.subject == fault.subject {
+      for call in run.inner where call.link == fault.link && call.subject == fault.subject {
         if call.start >= fault.callStart, call.start <= end, call.effect != .setup {
           messages += call.messages
         }

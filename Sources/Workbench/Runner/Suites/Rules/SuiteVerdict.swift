@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyRun
+import EddyTraffic
 
 /// What a check of a run under one fault says about the services.
 enum SuiteVerdict {

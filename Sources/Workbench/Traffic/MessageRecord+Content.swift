@@ -1,5 +1,5 @@
-import EddyNetwork
-import EddyWire
+package import EddyNetwork
+package import EddyWire
 
 extension [MessageRecord] {
   /// The same messages, but a segment that continues an HTTP request or response has the label of its first segment.
@@ -7,16 +7,13 @@ extension [MessageRecord] {
   /// Many libraries send the headers and the body separately, and a body alone has only the label `tcp`.
   ///
   /// - Complexity: O(messages), and O(their length) in a run with HTTP.
-  func labellingHTTPBodies() -> [MessageRecord] {
+  package func labellingHTTPBodies() -> [MessageRecord] {
     guard contains(where: { $0.type == "tcp" }), contains(where: \.startsHTTPMessage) else { return self }
     var messages = self
     // By the addresses of the sender and the receiver.
     var openLabels: [[String]: String] = [:]
     for (index, record) in enumerated() where record.isSegment {
-      let message = Message(accepted: record.line)
-      guard let from = try? message.string("from"), let to = try? message.string("to"),
-        (try? message.string("tcp")) == "data"
-      else { continue }
+      guard case ("data", let from, let to)? = record.parsed.segmentHeader else { continue }
       if record.type == "tcp" {
         if let label = openLabels[[from, to]] { messages[index].type = label + " body" }
       } else if !record.type.hasSuffix(" body") {
@@ -30,11 +27,27 @@ extension [MessageRecord] {
 }
 
 extension MessageRecord {
+  /// The message. O(length).
+  package var parsed: Message { Message(accepted: line) }
+
   /// Whether the label is like `HTTP 200` or `POST /orders`.
   fileprivate var startsHTTPMessage: Bool {
     type.hasPrefix("HTTP ") || type.utf8.contains(UInt8(ascii: "/")) && type.contains(" /")
   }
 
   /// Whether the message is a TCP segment or a UDP datagram, and not a Maelstrom message.
-  var isSegment: Bool { line.prefix(600).firstRange(of: #"","tcp":""#.utf8) != nil }
+  package var isSegment: Bool { line.prefix(600).firstRange(of: #"","tcp":""#.utf8) != nil }
+}
+
+extension Message {
+  /// The kind of a segment, such as `data`, and the addresses of its sockets; nil for a Maelstrom message.
+  var segmentHeader: (kind: String, from: String, to: String)? {
+    try? (string("tcp"), string("from"), string("to"))
+  }
+
+  /// The data of a segment; nil if it has none.
+  package var payload: [UInt8]? {
+    if let text = try? optionalString("text") { return Array(text.utf8) }
+    return try? [UInt8](base64: string("bytes"))
+  }
 }

@@ -1,10 +1,10 @@
 /// The verb and the table of an SQL statement. Of nested or several statements, the first that changes rows counts.
-package struct SQLStatement {
-  package let verb: String
-  package let table: String?
+struct SQLStatement {
+  let verb: String
+  let table: String?
 
   /// Such as `INSERT orders`.
-  package var label: String { table.map { "\(verb) \($0)" } ?? verb }
+  var label: String { table.map { "\(verb) \($0)" } ?? verb }
 
   /// Nil if the text has only comments.
   init?(_ text: String) {

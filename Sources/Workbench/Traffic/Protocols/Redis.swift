@@ -1,0 +1,53 @@
+import EddyText
+
+/// RESP, the protocol of Redis.
+enum Redis {
+  private static let setup: [Substring] =
+    "AUTH CLIENT COMMAND HELLO INFO MULTI PING QUIT SCRIPT SELECT UNWATCH WATCH".split(separator: " ")
+  private static let reads: [Substring] = """
+    DBSIZE EXISTS GET HEXISTS HGET HGETALL HKEYS HLEN HMGET HSCAN HVALS KEYS LINDEX LLEN LRANGE MGET PTTL SCAN \
+    SCARD SINTER SISMEMBER SMEMBERS SSCAN STRLEN SUNION TTL TYPE XLEN XRANGE XREVRANGE ZCARD ZCOUNT ZRANGE \
+    ZRANGEBYSCORE ZRANK ZREVRANGE ZREVRANGEBYSCORE ZREVRANK ZSCORE
+    """.split(separator: " ")
+
+  /// A command of Redis is an array of strings, each after its length.
+  static func label(of lines: [String]) -> String? {
+    let isText = lines[0].unicodeScalars.allSatisfy { (" "..."~").contains($0) }
+    guard isText, let mark = lines[0].first, lines[0].dropFirst().allSatisfy({ $0.isNumber || mark != "*" })
+    else { return nil }
+    switch mark {
+    case "*" where lines.count > 2 && lines[1].hasPrefix("$"): return lines[2].uppercased()
+    case "$", ":", "+": return "reply"
+    case "-": return "error"
+    default: return nil
+    }
+  }
+
+  static func read(_ call: inout TCPCall) {
+    call.wire = .redis
+    var rest: ArraySlice<UInt8> = call.requestBytes[...]
+    // The first change stands for a pipeline.
+    while let header = rest.popLine(), let count = Int(header.dropFirst()) {
+      var words: [String] = []
+      while words.count < count, let line = rest.popLine(), let size = UInt32(line.dropFirst()) {
+        words.append(String(decoding: rest.prefix(min(Int(size), 100)), as: UTF8.self))
+        rest = rest.dropFirst(Int(size) + 2)
+      }
+      guard let name = words.first?.uppercased() else { break }
+      if ["MULTI", "EXEC", "DISCARD"].contains(name) { call.isInTransaction = name == "MULTI" }
+      guard call.effect != .change, !setup.contains(name[...]) else { continue }
+      if name == "EXEC", call.effect == .read { continue }
+      call.label = name
+      call.resource = words.count > 1 ? words[1] : ""
+      call.effect = reads.contains(name[...]) ? .read : .change
+    }
+    if call.isInTransaction, call.effect == .change { call.effect = .tentative }
+    rest = call.answerBytes[...]
+    call.body = Array(rest.drop { $0 != 0x0A }.dropFirst())
+    while let line = rest.popLine() {
+      if call.status.isEmpty { call.status = line.visible(limit: 60) }
+      if line.hasPrefix("-") { call.error = String(line.prefix { $0 != " " }) }
+      if line.hasPrefix("$"), let size = UInt32(line.dropFirst()) { rest = rest.dropFirst(Int(size) + 2) }
+    }
+  }
+}
