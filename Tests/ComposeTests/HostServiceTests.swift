@@ -52,6 +52,13 @@ import Testing
     expectEqual(
       try project.environment("host"),
       ["A_KEY=1", "B_KEY=2", "DATABASE_URL=db", "PGPASSWORD=local", "PWD=\(project.path)"])
-    expectContains(try project.notes().joined(), "credentials: GH_TOKEN.")
+    expectContains(try project.warnings().joined(), "credentials: GH_TOKEN.")
+  }
+
+  @Test(arguments: ["SSH_HOST", "CI_DATABASE", "AUTH_URL", "KEY_PREFIX", "BYPASS_CACHE"])
+  func `a setting with a similar name is inherited`(name: String) throws {
+    let project = try project("check")
+    project.file.variables = [name: "1"]
+    #expect(try project.environment("host").contains("\(name)=1"))
   }
 }

@@ -44,6 +44,10 @@ struct HostService {
   /// A missing program is a usage error, and not a failed test. It is often a service without its colon.
   private func checkProgram(in directory: String, services: [String]) throws {
     let name: String = command.arguments[0]
+    // A service may yet write the program into a shared directory.
+    if name.contains("/"), services.isEmpty, Paths.real(Paths.join(directory, name)) == nil {
+      throw Problem("\(command.flag): the program \(name.quoted) does not exist")
+    }
     guard !name.contains("/"), name != "eddy-ctl", !file.givenVariables.contains("PATH"),
       let search = file.variables["PATH"]
     else { return }

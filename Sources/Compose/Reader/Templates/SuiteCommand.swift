@@ -24,7 +24,10 @@ struct SuiteCommand {
     }
     self.flag = flag
     // Other commands run without a shell, which an image may lack.
-    let needsShell = first.contains("=") || line.contains { ";&|<>$`*?~!(){}[]\\\n#".contains($0) }
+    let isBuiltIn: Bool =
+      service == nil && ["source", ".", "exec", "exit", "time", "eval", "command"].contains(first)
+    let needsShell =
+      isBuiltIn || first.contains("=") || line.contains { ";&|<>$`*?~!(){}[]\\\n#".contains($0) }
     // A command from a terminal or a CI script may rely on Bash, as for `source`.
     let shell: String = service == nil && Paths.real("/bin/bash") != nil ? "/bin/bash" : "/bin/sh"
     arguments = needsShell ? [shell, "-c", String(line.drop(while: \.isWhitespace))] : parsed.words
