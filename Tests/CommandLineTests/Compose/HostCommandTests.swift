@@ -40,6 +40,17 @@ import Testing
     #expect(text.contains(/8 seeds, [1-7] failing/), "\(text)")
   }
 
+  @Test(arguments: [
+    ("true --seed 2", 0, " --switch-at-locks"), ("true --latency 5", 0, "--latency has no effect"),
+    ("'echo Ran 0 tests in 0.0s' --seeds 1..2 --jobs 1", 2, "the command ran no test"),
+    ("'exec true'", 0, "Valid"), ("./missing", 254, "does not exist"),
+  ])
+  func aRunSaysWhatItTested(words: String, expected: Int, message: String) throws {
+    let (code, text) = try emptyDirectory().eddy("simulate --run \(words)")
+    expectEqual(Int(code), expected, "\(text)")
+    expectContains(text, message)
+  }
+
   @Test(arguments: ["--run true", "--bin true --check none --node-count 1"])
   func aSwarmNeedsNoFault(target: String) throws {
     let (code, text) = try emptyDirectory().eddy("simulate \(target) --swarm --seeds 1..2 --jobs 1")

@@ -83,6 +83,11 @@ extension Planner {
         $0.warning(because: "applies only to test commands, and this test has none")
       }
     }
+    // The replay command of a swarm has a latency too.
+    if runsCommandAlone, !flags.project.asGiven, texts[PlanOption.latency.name] != nil {
+      warnings.append(
+        PlanOption.latency.warning(because: "applies only between services, and not to loopback"))
+    }
     if target.kind == .builtIn, !promise.isDurable, plan.options.workload != HandlerRegistry.own?.workload {
       let reason =
         "applies only to nodes that use a disk, and the built-in \(plan.options.workload) nodes do not"

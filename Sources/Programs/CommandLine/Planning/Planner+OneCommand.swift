@@ -23,7 +23,28 @@ extension Planner {
     guard runsCommandAlone, !flags.project.asGiven, options.allSatisfy({ texts[$0.name] == nil }) else {
       return
     }
-    plan.conditions.threadOrder = plan.options.seed.isMultiple(of: 2) ? .random : .priorities
+    // A short thread makes no system call between two locks, so no order alone would interrupt it there.
+    let schedules: [(order: ThreadOrder, atLocks: Bool)] = [
+      (.random, false), (.priorities, false), (.fair, true), (.priorities, true), (.random, true),
+    ]
+    let (order, atLocks) = schedules[Int(plan.options.seed % UInt64(schedules.count))]
+    plan.conditions.threadOrder = order
+    guard atLocks else { return }
+    let given: [RunCondition] = RunCondition.all(in: plan)
+    plan.conditions.switchesAtLocks = true
+    plan.options.optionalFaults += RunCondition.all(in: plan).filter { !given.contains($0) }.map {
+      .condition($0)
+    }
+  }
+
+  /// What the command of `--run` has printed, if it ran on the host.
+  func hostOutput(of outcome: SimulationOutcome) -> [String] {
+    guard flags.project.runsOnHost else { return [] }
+    let host: Int? = target.project?.test.composition.hostCommand?.service
+    return outcome.log.filter { $0.node == host && !$0.text.hasPrefix(SideProgram.execLabel) }.map { line in
+      // A label such as `[pytest] ` precedes each line.
+      line.text.hasPrefix("[") ? String(line.text.drop { $0 != "]" }.dropFirst(2)) : line.text
+    }
   }
 
   /// Lines for a user who has passed a test command in another way.

@@ -157,6 +157,9 @@ extension PreparedTest {
     if flags.simulation.isDrawn, plan.options.isSelfDriven, !plan.options.isOneCommand {
       outcome.add(swarmItem(of: outcome))
     }
+    if outcome.results.anomalies.isEmpty, let empty = EmptyTestRun(output: planner.hostOutput(of: outcome)) {
+      outcome.add(empty.evidence)
+    }
     return outcome
   }
 

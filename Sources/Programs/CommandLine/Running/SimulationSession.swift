@@ -254,11 +254,7 @@ struct SimulationSession {
       console.report(outcome.run.network.journal.transcript(log: hasPrograms ? named : outcome.log))
     }
     if planner.runsCommandAlone, !isSweep, !logs.batch, !logs.logStderr {
-      for line in outcome.log where !line.text.hasPrefix(SideProgram.execLabel) {
-        // A label such as `[pytest] ` precedes each line.
-        console.report(
-          line.text.hasPrefix("[") ? String(line.text.drop { $0 != "]" }.dropFirst(2)) : line.text)
-      }
+      for line in planner.hostOutput(of: outcome) { console.report(line) }
     }
     guard !flags.programs.exec.isEmpty else { return }
     for line in outcome.log where line.text.hasPrefix(SideProgram.execLabel) {
