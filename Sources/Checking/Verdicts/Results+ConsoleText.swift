@@ -16,12 +16,16 @@ extension Results {
     let causes = likelyCauses.map(\.explanation)
     let isValid = validity == .valid
     let cause: FailureCause? = anomalies.first?.examples[0].cause
+    let suspicions: [String] = hasVerdict ? assertions?.suspicions.map(\.reason) ?? [] : []
+    let verdict: String =
+      suspicions.isEmpty ? conclusion.onOneLine : String(conclusion.prefix { !$0.isNewline })
     let head: [[String]] = [CheckTally.lines(of: checks), cause.map { [$0.line] } ?? []]
     let paragraphs =
       head + paragraphsOfAnomalies(hasReport: hasReport) + [
+        suspicions.flatMap { "UNCLEAR  \($0)".split(separator: "\n").map { String($0) } },
         isValid ? [] : causes.flatMap { $0.block(after: "Likely cause: ") },
         (diagnostics(ofNotes: allNotes(with: notes)) + warnings).flatMap { $0.block },
-        [statistics, hasVerdict ? conclusion.onOneLine : nil].compactMap(\.self),
+        [statistics, hasVerdict ? verdict : nil].compactMap(\.self),
       ]
     return paragraphs.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
   }

@@ -71,7 +71,9 @@ package struct SweepFinding: Hashable, Sendable {
 
   /// The line for people.
   package var line: String {
-    let (text, command): (String, String) = (self.text.onOneLine, shortCommand ?? self.command)
+    let (text, command): (String, String) = (
+      self.text.replacing("\n  ", with: " ").onOneLine, shortCommand ?? self.command
+    )
     return switch kind {
     case .failing: "seed \(seed): \(text): \(command)"
     case .known: "known failure in seed \(seed): \(text): \(command)"

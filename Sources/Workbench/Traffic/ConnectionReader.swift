@@ -18,9 +18,11 @@ final class ConnectionReader {
   private var isClosedByCallee = false
   private var isBroken = false
 
-  private init(_ record: MessageRecord) {
+  private init(_ record: MessageRecord, to address: String) {
+    let port: Int = Int(address.split(separator: ":").last ?? "") ?? 0
     call = TCPCall(
-      caller: record.source, callee: record.destination, connection: record.id, start: record.sent.nanoseconds
+      caller: record.source, callee: record.destination, port: port, connection: record.id,
+      start: record.sent.nanoseconds
     )
   }
 
@@ -32,7 +34,7 @@ final class ConnectionReader {
       let segment: Message = record.parsed
       guard let (kind, from, to) = segment.segmentHeader else { continue }
       if kind == "connect", (try? segment.integer("repetition")) == nil {
-        all.append(ConnectionReader(record))
+        all.append(ConnectionReader(record, to: to))
         byAddresses[[from, to]] = all.last
       }
       let connection: ConnectionReader? = byAddresses[[from, to]] ?? byAddresses[[to, from]]
@@ -108,7 +110,8 @@ final class ConnectionReader {
     calls.append(call)
     if isLast || (call.effect != .setup && !call.isInTransaction) { endTransaction() }
     call = TCPCall(
-      caller: call.caller, callee: call.callee, connection: call.connection, start: call.start,
+      caller: call.caller, callee: call.callee, port: call.port, connection: call.connection,
+      start: call.start,
       isInTransaction: call.isInTransaction)
   }
 

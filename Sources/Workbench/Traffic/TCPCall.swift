@@ -24,6 +24,8 @@ package struct TCPCall: Sendable {
 
   package let caller: String
   package let callee: String
+  /// The callee's.
+  package let port: Int
   /// The `id` of the message that opened the connection.
   package let connection: Int
   package var start: Int

@@ -26,6 +26,9 @@ import Testing
     crash    quiet   otherContent  passes  -       unknown
     reply    inside  otherStatus   copes   -       wrongAnswer
     request  inside  same          -       copes   unknown
+    reply    inside  otherContent  passes  -       unknown
+    reply    client  otherContent  copes   -       unknown
+    reply    redone  otherContent  fails   -       unknown
     reply    inside  unmatched     errs    -       reportedInOwnWords
     """
 
@@ -34,15 +37,19 @@ import Testing
     for line in Self.table.split(separator: "\n") {
       let row = line.split(separator: " ").map(String.init)
       let rules = AnswerRules(
-        loss: ["request": .request, "reply": .reply][row[0]], isInsideSuite: row[1] == "inside",
-        hasNewError: row[1] != "quiet", answers: try #require(answers.first { "\($0)" == row[2] }))
+        loss: ["request": .request, "reply": .reply][row[0]],
+        peer: ["inside": .dependency, "client": .unclear][row[1]],
+        hasNewError: !["quiet", "redone"].contains(row[1]),
+        answers: try #require(answers.first { "\($0)" == row[2] }), repeatsWrite: row[1] == "redone")
       let decision = rules.decide { loss in
         let end = row[loss == .request ? 3 : 4]
         #expect(end != "-", "\(line)")
         guard end != "none" else { return nil }
-        return .init(hasPassed: end == "passes" || end == "copes", hasErrors: end == "errs" || end == "copes")
+        return .init(
+          hasPassed: end == "passes" || end == "copes", hasErrors: end == "errs" || end == "copes",
+          hasRetried: end == "copes")
       }
-      expectEqual("\(decision)", row[5], "\(line)")
+      expectEqual(String("\(decision)".prefix { $0 != "(" }), row[5], "\(line)")
     }
   }
 }

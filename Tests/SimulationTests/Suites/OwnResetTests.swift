@@ -18,22 +18,55 @@ import Testing
     return traffic
   }
 
-  private func verdict(twin: SuiteControl, _ rest: (Traffic) -> Void = { _ in }) -> String {
+  /// - Parameter twin: The replies if the request is lost. That run passes unless it ends there.
+  private func verdict(twin: [String?], _ rest: (Traffic) -> Void = { _ in }) -> String {
     let baseline = play([":1"], then: rest).baseline
     guard let fault = baseline.faults.first(where: { $0.peer != nil }) else { return "no reset" }
-    return baseline.check(play([nil, ":2"], code: 1, then: rest).run, of: fault) { _ in twin }[0].text
+    let other = play(twin, code: twin.count == 1 ? 1 : 0, then: rest).run
+    return baseline.check(play([nil, ":2"], code: 1, then: rest).run, of: fault) {
+      SuiteControl(other, $0, of: fault, baseline)
+    }[0].text
+  }
+
+  @Test func theNextCallOfTheSameKindIsNoRetry() throws {
+    let baseline = play([":1", ":2"]).baseline
+    let fault = try #require(baseline.faults.first { $0.peer != nil })
+    let twin = SuiteControl(play([nil, ":1"]).run, fault.scene, of: fault, baseline)
+    let verdicts = baseline.check(play([nil, ":2"], code: 1).run, of: fault) { _ in twin }
+    expectContains(verdicts[0].text, "does not send the request again")
+  }
+
+  @Test func aRetryOfAWholeBlockIsNotExcused() throws {
+    let baseline = play([":1"]) { $0.redis("SET b c", from: "tests") }.baseline
+    let fault = try #require(baseline.faults.first { $0.peer != nil && $0.subject == "SET" })
+    let traffic = play([":1"], code: 1) {
+      $0.redis("SET b c", nil, from: "tests")
+      $0.redis("INCR a", ":2", from: "tests")
+    }
+    traffic.faults = [fault.time]
+    expectContains(baseline.check(traffic.run, of: fault) { _ in .failed }[0].text, "a write was repeated")
+  }
+
+  @Test func aFailedProbeIsNotTheCallOfATest() {
+    let traffic = play([]) { $0.http("POST /graphql") }
+    traffic.pass(.recovery) { traffic.http("POST /graphql", 503) }
+    expectEqual(traffic.baseline.missingKinds(in: traffic.run.recoveries[0]), ["tests>api POST /graphql"])
   }
 
   @Test func anUnsafeRetryIsFoundAndAnHonestErrorIsExcused() {
-    expectContains(verdict(twin: .passed), "wrong-answer tests>redis INCR: ")
-    expectContains(verdict(twin: .passed), "INCR got :2 instead of :1")
-    expectEqual(verdict(twin: .failed), "excused")
+    expectContains(verdict(twin: [nil, ":1"]), "wrong-answer tests>redis INCR: ")
+    expectContains(verdict(twin: [nil, ":1"]), "INCR got :2 instead of :1")
+    expectEqual(verdict(twin: [nil]), "excused")
   }
 
   @Test func aTestClientOrAFixtureIsNotAccused() {
-    expectEqual(verdict(twin: .passed) { run in run.http("GET /a") { run.redis("GET a") } }, "no reset")
-    expectContains(verdict(twin: .passed) { $0.redis("GET a", from: "worker") }, "that of a test client")
+    expectEqual(verdict(twin: [nil, ":1"]) { run in run.http("GET /a") { run.redis("GET a") } }, "no reset")
+    expectContains(verdict(twin: [nil, ":1"]) { $0.redis("GET a", from: "worker") }, "that of a test client")
     expectEqual(play([]) { $0.http("POST /a") }.baseline.faults.map(\.peer), [.unclear, .unclear])
+    let custom = play([]) { $0.exchange(on: $0.connect("tests", "api"), "add", "ok") }
+    expectEqual(custom.baseline.faults.map(\.peer), [.unclear, .unclear])
+    let mixed = play([":1"]) { run in run.http("GET /a") { run.redis("GET a") } }
+    #expect(mixed.baseline.warnings.contains { $0.text.contains("look like fixtures") })
   }
 
   @Test func itsResetsComeAfterTheOlderSeedsButRunByDefault() {
@@ -46,7 +79,7 @@ import Testing
     let baseline = play([":1"]).baseline
     let check = ExitCodeCheck(baseline: baseline, run: play([nil, ":1"]).run, fault: baseline.faults[2])
     expectEqual(check.evidence { _ in .failed }?.leavesRunUnknown, false)
-    expectEqual(check.evidence { _ in .passed }?.leavesRunUnknown, true)
+    expectEqual(check.evidence { _ in .passed }?.need, .everyRun)
     expectEqual(check.evidence { _ in nil }?.need, .sweep)
   }
 }

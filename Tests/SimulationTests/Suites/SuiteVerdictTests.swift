@@ -39,7 +39,7 @@ import Testing
       for command in isHold ? lateCalls.routine : lateCalls.fault { traffic.redis(command) }
       var control = longHold
       control.activity = traffic.run.inner.map {
-        .init(kind: $0.kind, work: $0.work, time: $0.start)
+        .init(kind: $0.kind, work: $0.work, isChange: $0.effect == .change, time: $0.start)
       }
       return control
     }
@@ -162,7 +162,8 @@ import Testing
 
   @Test(arguments: [
     ("excused", ["SET a milk"], []), ("excused", ["SET beat x", "SET a milk"], ["SET beat x"]),
-    ("wrong-answer", [], []), ("wrong-answer", ["SET beat x"], ["SET beat y"]),
+    ("wrong-answer", [], []), ("wrong-answer", ["TTL a"], []),
+    ("wrong-answer", ["SET beat x"], ["SET beat y"]),
     ("undecided", ["SET a milk"], ["SET a milk"]),
   ]) func aLongHoldExcusesALateRetryButNoExpiry(result: String, late: [String], routine: [String]) {
     expect(result) { ($0.longHold, $0.lateCalls) = (.passed, (late, routine)) }

@@ -24,7 +24,7 @@ package struct SuiteTable {
     if !excused.isEmpty {
       lines.append(
         "Excused \(excused.count.counted("failure")) of the suite without an error from a service, in "
-          + "\(excused.count == 1 ? "seed" : "seeds") \(excused.enumerated(limit: 4)). The sweep report says why."
+          + "\(excused.count == 1 ? "seed" : "seeds") \(excused.enumerated(limit: 4)). The HTML report says why."
       )
     }
     return lines + [omissions].compactMap(\.self)

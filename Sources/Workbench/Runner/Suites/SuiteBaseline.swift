@@ -28,6 +28,8 @@ package struct SuiteBaseline: Sendable {
   private(set) var polls: [String] = []
   /// See ``SuiteCall/work``. That of the services in the test pass, without what they also do while idle.
   private(set) var work: Set<String> = []
+  /// How often each request for a change was made in the test pass, except for those of polls.
+  private(set) var writeCounts: [Int: Int] = [:]
   private(set) var peers: SuitePeers = SuitePeers()
   /// The kinds of call that the suite leaves out when it passes for the second time.
   private(set) var firstTimeKinds: [String] = []
@@ -58,6 +60,9 @@ package struct SuiteBaseline: Sendable {
     guard !calls.isEmpty else { return }
 
     work = Set(SuiteTarget.all(in: run, pass).filter { !$0.isBackground }.map(\.call.work))
+    for call in run.writes(in: pass) where call.caller == client || work.contains(call.work) {
+      writeCounts[call.request, default: 0] += 1
+    }
     peers = SuitePeers(run, pass, services: services)
     // A seed keeps its fault in later releases, so new lists go to the end.
     let lists: [[SuiteFault]] = [
@@ -124,13 +129,28 @@ package struct SuiteBaseline: Sendable {
         "the code that calls \(dependencies.enumerated(limit: 3)) runs inside the suite. Resets test its retries, "
           + "but not its crashes or whether it reconnects. To test those, run it as a service.")
     }
+    let prepared: [String] = peers.names(of: .fixture).filter { (name: String) -> Bool in
+      calls.contains { $0.callee == name && $0.effect == .change }
+    }
+    if !prepared.isEmpty {
+      warn(
+        "fixture",
+        "the suite's own writes to \(prepared.enumerated(limit: 3)) look like fixtures, and get no resets. "
+          + "If some tests run your code in their own process, run them as a separate suite.")
+    }
     return found
   }
 
   /// The kinds of call that a pass lacks, such as `tests>api POST /visits`.
   func missingKinds(in pass: SuiteRun.Pass) -> [String] {
     guard pass.isComplete else { return [] }
-    let (expected, made): ([SuiteCall], [SuiteCall]) = (calls.firstOfEachKind, pass.calls.firstOfEachKind)
+    // A probe that fails, and makes the suite skip its tests, may be of the same kind as their calls.
+    let failed: Set<Int> = Set(newErrors(in: pass))
+    let answered: [SuiteCall] = pass.calls.indices.filter {
+      pass.command.pass == .test || !failed.contains($0)
+    }
+    .map { pass.calls[$0] }
+    let (expected, made): ([SuiteCall], [SuiteCall]) = (calls.firstOfEachKind, answered.firstOfEachKind)
     let common: Set<String> = Set(expected.map(\.kind)).intersection(made.map(\.kind))
     // A random name in a path or a table makes one kind go, and a similar one come.
     var counts: [String: Int] = [:]

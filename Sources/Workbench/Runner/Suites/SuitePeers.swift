@@ -12,9 +12,15 @@ struct SuitePeers: Sendable {
     case fixture
     /// Code inside the suite uses it.
     case dependency
-    /// An HTTP server that calls nobody, or the queue of a worker. Its caller may be a test client or code under test.
+    /// Another server that calls nobody, or the queue of a worker. Its caller may be a test client or code under test.
     case unclear
   }
+
+  /// SQL Server, MQTT, ZooKeeper, etcd, MySQL, NATS, PostgreSQL, AMQP, Redis, Cassandra, Kafka, Elasticsearch, memcached
+  /// and MongoDB.
+  private static let databasePorts: Set<Int> = [
+    1433, 1883, 2181, 2379, 3306, 4222, 5432, 5672, 6379, 9042, 9092, 9200, 11211, 27017,
+  ]
 
   /// The services that the suite calls, in the order of their first calls.
   private var peers: [(name: String, role: Role)] = []
@@ -26,9 +32,9 @@ struct SuitePeers: Sendable {
     let inner: [SuiteCall] = run.inner.filter { !jobs.contains($0.caller) }
     let requests: [SuiteCall] = pass.calls.filter { $0.effect != .setup }
     let names: [String] = requests.map(\.callee).uniqued()
-    let databases: Set<String> = Set((requests + inner).filter(\.isToDatabase).map(\.callee))
+    let databases: Set<String> = Set(
+      (requests + inner).filter { $0.isToDatabase || Self.databasePorts.contains($0.port) }.map(\.callee))
     let applications: Set<String> = Set(inner.map(\.caller)).intersection(names).subtracting(databases)
-    let servers: Set<String> = Set(requests.filter(\.mayBeHTTP).map(\.callee))
     let background: Set<String> = Set(run.idle.map(\.work))
     let work: [SuiteCall] = inner.filter { (call: SuiteCall) -> Bool in
       call.effect != .setup && !databases.contains(call.caller) && !background.contains(call.work)
@@ -38,7 +44,7 @@ struct SuitePeers: Sendable {
     peers = names.map { (name: String) -> (String, Role) in
       if applications.contains(name) { return (name, .application) }
       if shared.contains(name) { return (name, applications.isEmpty ? .unclear : .fixture) }
-      return (name, servers.contains(name) || !applications.isEmpty ? .unclear : .dependency)
+      return (name, databases.contains(name) && applications.isEmpty ? .dependency : .unclear)
     }
   }
 
@@ -48,8 +54,4 @@ struct SuitePeers: Sendable {
 
   /// Whether all code under test runs inside the suite.
   var areAllDependencies: Bool { peers.allSatisfy { $0.role == .dependency } }
-}
-
-extension SuiteCall {
-  fileprivate var mayBeHTTP: Bool { wire == .http || ["TLS", "HTTP/2"].contains(label) }
 }

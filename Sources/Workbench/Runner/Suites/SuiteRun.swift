@@ -95,6 +95,13 @@ struct SuiteRun {
     }
   }
 
+  /// The changes that have succeeded during a pass: the suite's, and then those of the services.
+  func writes(in pass: Pass) -> [SuiteCall] {
+    (pass.calls + inner).filter {
+      $0.effect == .change && $0.wire != .opaque && $0.error == nil && pass.span.contains($0.start)
+    }
+  }
+
   /// When a call between services failed, or its connection had trouble. Troubles of one kind have one key.
   var troubles: [(time: Int, call: SuiteCall, key: String)] {
     var found: [(time: Int, call: SuiteCall, key: String)] = []

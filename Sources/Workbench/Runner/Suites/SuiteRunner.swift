@@ -166,7 +166,7 @@ extension SimulationOutcome {
         note = "in this run, \(fault.title). This tested only recovery."
       case .excused(let story):
         coverage = SuiteCoverage(.excused, excuse: story)
-        note = "the suite failed, but that shows no bug.\n\(story)"
+        note = "a failure of the suite was excused.\n\(story)"
       case .untested(let reason):
         coverage = SuiteCoverage(hasOtherFailure ? .full : .unchecked)
         gap = "the fault could not be checked: \(reason)."

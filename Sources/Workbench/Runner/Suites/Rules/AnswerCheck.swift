@@ -22,7 +22,9 @@ struct AnswerCheck {
     guard !pass.hasPassed else { return }
     var calls: [SuiteCall] = pass.calls
     // The second attempt is the one to compare with the baseline's call.
-    if isInside, let owner = fault.owner, story.retry != nil { calls.remove(at: owner) }
+    if isInside, let owner = fault.owner, let retry = story.retry, retry.request == calls[owner].request {
+      calls.remove(at: owner)
+    }
     matches = CallMatch.all(calls, with: baseline.calls).filter {
       $0.call.end >= fault.time || $0.fallsSilent(at: fault.time)
     }
@@ -46,8 +48,9 @@ struct AnswerCheck {
     if pass.hasPassed { return verdictOnSuccess }
     guard baseline.rank(of: pass) != nil else { return story.unranked(.answers) }
     let rules = AnswerRules(
-      loss: fault.kind != .reset ? nil : fault.isRequest ? .request : .reply, isInsideSuite: isInside,
-      hasNewError: baseline.hasNewErrors(pass) || matches.contains(where: \.hasNewError), answers: answers)
+      loss: fault.kind != .reset ? nil : fault.isRequest ? .request : .reply, peer: fault.peer,
+      hasNewError: baseline.hasNewErrors(pass) || matches.contains(where: \.hasNewError), answers: answers,
+      repeatsWrite: repeatsWrite)
     let decision: AnswerRules.Decision = rules.decide(twin: twin)
     if decision == .reportedByError { return .onlyRecovery }
     if pass.command.ending == .overdue { return unclear("the suite did not end") }
@@ -59,13 +62,7 @@ struct AnswerCheck {
       return unclear("the suite failed, although it got the same answers as without faults")
     }
     if !isInside, let verdict = verdictOfHolds { return verdict }
-    guard decision == .wrongAnswer else { return unclear(doubt(rules)) }
-    guard fault.peer != .unclear else {
-      return unclear("only a lost reply fails the suite, but the unsafe retry may be that of a test client")
-    }
-    guard !isInside || story.retry != nil else {
-      return unclear("only a lost reply fails the suite, although it did not send the request again")
-    }
+    if case .unknown(let doubt) = decision { return unclear(doubt.words) }
     return story.wrongAnswer(differing)
   }
 
@@ -106,16 +103,14 @@ struct AnswerCheck {
     }
   }
 
-  private func doubt(_ rules: AnswerRules) -> String {
-    if isInside {
-      return "the suite failed because an error was ignored, by the code under test or by a fixture"
+  private var repeatsWrite: Bool {
+    guard fault.kind == .reset else { return false }
+    let writes: [SuiteCall] = story.run.writes(in: pass).filter {
+      fault.link.hasPrefix("\($0.caller)>") && baseline.writeCounts[$0.request] != nil
     }
-    if rules.hasNewError {
-      return "the suite got an error after the fault, which may come from a swallowed one"
-    }
-    return rules.answers == .unmatched
-      ? "the suite failed, but its calls cannot be matched with those of the run without faults"
-      : "the suite failed after an answer that is either wrong or a report of the fault"
+    guard let next = writes.first(where: { $0.start > fault.time }) else { return false }
+    let same: [SuiteCall] = writes.filter { $0.request == next.request }
+    return same[0].start < fault.callStart && same.count > baseline.writeCounts[next.request] ?? 0
   }
 
   /// The call that tells the user most.
@@ -125,4 +120,19 @@ struct AnswerCheck {
   }
 
   private func unclear(_ reason: String) -> SuiteVerdict { story.unclear(.answers, reason, witness) }
+}
+
+extension AnswerRules.Doubt {
+  fileprivate var words: String {
+    switch self {
+    case .lateError: "the suite got an error after the fault, which may come from a swallowed one"
+    case .testClient: "only a lost reply fails the suite, but the unsafe retry may be that of a test client"
+    case .noRetry: "only a lost reply fails the suite, although it does not send the request again"
+    case .repeatedWrite: "the suite failed after a write was repeated that had already succeeded"
+    case .ignoredError:
+      "the suite failed because an error was ignored, by the code under test or by a fixture"
+    case .unmatched: "the suite failed, but its calls cannot be matched with those of the run without faults"
+    case .changedAnswer: "the suite failed after an answer that is either wrong or a report of the fault"
+    }
+  }
 }

@@ -8,6 +8,8 @@ struct AnswerRules {
   struct Twin: Codable, Equatable, Sendable {
     let hasPassed: Bool
     let hasErrors: Bool
+    /// Whether the suite itself has made the call again.
+    var hasRetried: Bool = false
   }
 
   /// How the affected answers compare with the baseline's.
@@ -16,18 +18,23 @@ struct AnswerRules {
   enum Decision: Equatable {
     case reportedByError, reportedInOwnWords
     case wrongAnswer
-    case unknown
+    case unknown(Doubt)
   }
+
+  enum Doubt { case lateError, testClient, noRetry, repeatedWrite, ignoredError, unmatched, changedAnswer }
 
   /// Nil for a crash.
   let loss: Loss?
-  /// Whether the connection is the suite's own. Eddy then sees neither the errors nor the answers of the code under test.
-  let isInsideSuite: Bool
+  /// Nil unless the connection is the suite's own. Eddy then sees neither the errors nor the answers of the code under test.
+  let peer: SuitePeers.Role?
   let hasNewError: Bool
   let answers: Answers
+  /// Whether the caller has reacted by repeating an earlier write that had succeeded.
+  let repeatsWrite: Bool
 
   /// - Parameter twin: Nil if the call has no such twin. Each costs a run, so it is asked last.
   func decide(twin: (Loss) -> Twin?) -> Decision {
+    let isInsideSuite: Bool = peer != nil
     let keptStatus: Bool = isInsideSuite || answers != .otherStatus
 
     // 1. The suite got a new error. If that came later and only in this twin, it may be the bug's consequence.
@@ -35,24 +42,27 @@ struct AnswerRules {
       guard let loss, keptStatus, let other = twin(loss == .reply ? .request : .reply) else {
         return .reportedByError
       }
-      return other.hasPassed && !other.hasErrors ? .unknown : .reportedByError
+      return other.hasPassed && !other.hasErrors ? .unknown(.lateError) : .reportedByError
     }
 
     // 2. No affected answer differs from the baseline's.
     if answers == .same, !isInsideSuite { return .wrongAnswer }
 
     // 3. Only the lost reply fails, and the affected calls kept their status.
-    if loss == .reply, keptStatus, twin(.request)?.hasPassed == true { return .wrongAnswer }
+    if loss == .reply, keptStatus, let other = twin(.request), other.hasPassed {
+      if isInsideSuite, !other.hasRetried { return .unknown(.noRetry) }
+      return peer == .unclear ? .unknown(.testClient) : .wrongAnswer
+    }
 
-    // 4. Both twins fail, without new errors.
+    // 4. Both twins fail, without new errors. So does the retry of a whole handler, which repeats its earlier writes.
     func failsQuietly(_ lost: Loss) -> Bool {
       lost == loss || twin(lost).map { !$0.hasPassed && (isInsideSuite || !$0.hasErrors) } == true
     }
     if isInsideSuite || answers != .unmatched, failsQuietly(.request), failsQuietly(.reply) {
-      return .reportedInOwnWords
+      return repeatsWrite ? .unknown(.repeatedWrite) : .reportedInOwnWords
     }
 
     // 5. Otherwise only the user can tell.
-    return .unknown
+    return .unknown(isInsideSuite ? .ignoredError : answers == .unmatched ? .unmatched : .changedAnswer)
   }
 }

@@ -33,8 +33,12 @@ extension SuiteCall {
   fileprivate var bodyText: String { body.quotable }
 
   fileprivate func answerWords(_ text: String, beside other: String?) -> String {
-    if let error, error != status { return error }
+    if let error, error != status, status.isEmpty || wire != .redis { return error }
     if status.isEmpty { return wire == .opaque ? shape.counted("byte") : "a reply" }
+    // Such a status is only a length.
+    if wire == .redis, status.hasPrefix("$"), !text.isEmpty {
+      return "\"\(text.visible(limit: Self.quoteLimit, beside: other))\""
+    }
     return text.isEmpty ? status : "\(status) \(text.visible(limit: Self.quoteLimit, beside: other))"
   }
 

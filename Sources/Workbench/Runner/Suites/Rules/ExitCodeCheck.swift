@@ -9,7 +9,7 @@ struct ExitCodeCheck {
   let run: SuiteRun
   let fault: SuiteFault
 
-  /// Whether the suite can fail; nil if it had no reason to. One failure is enough for a sweep.
+  /// Whether the suite can fail; nil if it had no reason to.
   func evidence(_ control: SuiteControl.Source) -> Evidence.Item? {
     let passes: [SuiteRun.Pass] = run.tests + run.recoveries
     let shown = Evidence.Item(.suiteExitCode, need: .run)
@@ -24,7 +24,7 @@ struct ExitCodeCheck {
     let gap: String =
       "the suite exits with 0 even if its connections keep breaking, so bugs may be missed. "
       + "Check that no pipe or later command hides its exit code."
-    return test.hasPassed ? Evidence.Item(.suiteExitCode, need: .run, gap: gap) : shown
+    return test.hasPassed ? Evidence.Item(.suiteExitCode, need: .everyRun, gap: gap) : shown
   }
 
   /// Resets all of the suite's requests from some point on. That is never the start, where a script may wait for the services.
@@ -34,8 +34,9 @@ struct ExitCodeCheck {
     }
     let middle: Int = (requests.count - 1) / 2
     var result: SuiteControl?
-    // The last few come first, because each test may retry for a minute. But they may be a teardown that ignores errors.
-    for start in [max(middle, requests.count - 8), middle] where start < requests.count {
+    // The last few come first, because each test may retry for a minute. But they may be a teardown that ignores errors,
+    // and any one may be a probe that skips the tests.
+    for start in [max(middle, requests.count - 8), middle, middle + 1] where start < requests.count {
       var scene = SuiteScene(fault: .disconnect(message: requests[start]))
       scene.passLimit = .seconds(fault.passLimit + 300)
       result = control(scene.withoutRecovery)

@@ -2,7 +2,7 @@ import EddyRun
 import EddyTiming
 import EddyTraffic
 
-/// The control that reruns a fault with a hold of five minutes, in which a lease ends or a job is retried.
+/// The control that reruns a fault with five more minutes of hold, in which a lease ends or a job is retried.
 ///
 /// A stale cache may expire in that time too. So a pass excuses the failure only if a service has caught up on work.
 enum LongHold {
@@ -13,7 +13,7 @@ enum LongHold {
   /// The suite passes, and periodic work may be the reason.
   case unclear
 
-  static let time: Duration = .seconds(300)
+  static let time: Duration = .seconds(330)
 
   /// Nil if a control has no result.
   init?(
@@ -39,12 +39,12 @@ enum LongHold {
     let usual: [SuiteControl.Activity] = routine.filter { $0.time > resumption }
     let (kinds, work): (Set<String>, Set<String>) = (Set(usual.map(\.kind)), Set(usual.map(\.work)))
     let redone: [SuiteControl.Activity] = late.filter { baseline.work.contains($0.work) }
-    if late.contains(where: { !kinds.contains($0.kind) })
-      || redone.contains(where: { !work.contains($0.work) })
+    if late.contains(where: { $0.isChange && !kinds.contains($0.kind) })
+      || redone.contains(where: { $0.isChange && !work.contains($0.work) })
     {
       self = .repaired
     } else {
-      self = redone.isEmpty ? .expired : .unclear
+      self = redone.contains { $0.isChange || !work.contains($0.work) } ? .unclear : .expired
     }
   }
 }

@@ -57,10 +57,12 @@ struct RecoveryCheck {
 
   /// The kinds of call without which a pass does not show recovery.
   ///
-  /// A suite may create some data only once. It must still make most kinds of call, and reach the link of the fault.
+  /// A suite may create some data only once. It must still write or make most kinds of call, and reach the link of the fault.
   private func skippedKinds(in pass: SuiteRun.Pass) -> [String] {
     let missing: [String] = baseline.peers.areAllDependencies ? [] : baseline.missingKinds(in: pass)
-    guard !missing.isEmpty, 2 * missing.count <= calls.firstOfEachKind.count else { return missing }
+    let works: Bool =
+      pass.calls.contains { $0.effect == .change } || 2 * missing.count < calls.firstOfEachKind.count
+    guard !missing.isEmpty, works else { return missing }
     let reachesLink: Bool = (pass.calls + run.inner).contains {
       $0.link == fault.link && $0.effect != .setup && pass.span.contains($0.start)
     }

@@ -16,6 +16,7 @@ struct SuiteControl: Codable, Equatable, Sendable {
   struct Activity: Codable, Equatable, Sendable {
     let kind: String
     let work: String
+    let isChange: Bool
     let time: Int
   }
 
@@ -33,6 +34,12 @@ extension SuiteControl {
     recovery = run.recoveries.last.flatMap { baseline.rank(of: $0) }
     guard let pass = run.tests.first, pass.command.ending != .killed else { return }
     test = AnswerRules.Twin(hasPassed: pass.hasPassed, hasErrors: baseline.hasNewErrors(pass))
+    if fault.peer != nil, let owner = fault.owner {
+      let hit: SuiteCall = baseline.calls[owner]
+      // A retry may have a new ID, and a poll of the same kind may have fewer rounds.
+      let likenesses: [(SuiteCall) -> Bool] = [{ $0.request == hit.request }, { $0.kind == hit.kind }]
+      test?.hasRetried = likenesses.contains { pass.calls.count(where: $0) > baseline.calls.count(where: $0) }
+    }
     isOverdue = pass.command.ending == .overdue
     guard scene.holdTime == LongHold.time, pass.isComplete else { return }
     var seen: Set<String> = []
@@ -40,7 +47,7 @@ extension SuiteControl {
       guard call.effect != .setup, call.error == nil, let time = call.writes.last?.time,
         time < fault.time + LongHold.time.nanoseconds, seen.insert(call.work).inserted
       else { return nil }
-      return Activity(kind: call.kind, work: call.work, time: time)
+      return Activity(kind: call.kind, work: call.work, isChange: call.effect == .change, time: time)
     }
   }
 

@@ -13,18 +13,19 @@ struct SuiteStory {
   let fault: SuiteFault
   let pass: SuiteRun.Pass
 
-  /// The call with which the suite has repeated the one that a reset of its own connection has hit.
+  /// The call with which the suite has probably repeated the one that a reset of its own connection has hit.
   var retry: SuiteCall? {
     guard let owner = fault.owner, let request else { return nil }
-    return pass.calls.dropFirst(owner + 1).first { $0.kind == request.kind && $0.subject == request.subject }
+    let later: [SuiteCall] = pass.calls.dropFirst(owner + 1).filter { $0.kind == request.kind }
+    return later.first { $0.request == request.request } ?? later.first
   }
 
   func wrongAnswer(_ witness: CallMatch) -> SuiteVerdict {
     var claim: String = "a test failed, although no answer reported the fault"
     var answer: String = "no call of the suite got an error"
-    if fault.peer != nil, let retry {
+    if fault.peer != nil, let request {
       claim = "a test fails if a reply is lost, but passes if the request is lost"
-      answer = "code inside the suite sent \(retry.words) again, although the first one had taken effect"
+      answer = "your code or a fixture sent \(request.words) again, although the first one had taken effect"
     } else if let request {
       answer = "\(request.callee) answered \(request.answerWords), with no sign of the fault"
     }
