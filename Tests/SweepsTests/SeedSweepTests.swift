@@ -140,7 +140,7 @@ import Testing
 
   @Test func urgentSeedsRunFirstAndOnce() throws {
     let sweep = try makeSweep()
-    sweep.urgent = SeedRanges([8...8, 99...99])
+    sweep.urgent = [8, 99]
     let jobs: [Job] = startJobs(of: sweep)
     expectEqual(ranges(of: jobs), ["8..8", "1..3", "4..6", "7..7", "9..11", "12..12"])
     for job in jobs { play(job, failing: [2, 8]) }

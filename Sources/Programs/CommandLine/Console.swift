@@ -17,6 +17,8 @@ final class Console {
   private let errors: Descriptor?
   private let colorsOutput = LineStyle.isEnabled(for: 1)
   private let colorsErrors = LineStyle.isEnabled(for: 2)
+  /// Unless it is nil, the permanent lines are added to it.
+  var transcript: [String]?
   /// The progress line; nil if there is none.
   private var liveLine: String?
   private var lastProgress: Instant = System.monotonicNow
@@ -32,6 +34,7 @@ final class Console {
 
   /// Prints a line on standard output, unbuffered. The progress line stays below it, if both are on one terminal.
   func report(_ line: String) {
+    transcript?.append(line)
     if liveLine != nil { write(Self.restart) }
     try? output?.writeAll(Self.styled(line, inColor: colorsOutput) + "\n")
     if let liveLine { write(liveLine) }
@@ -44,6 +47,7 @@ final class Console {
 
   /// Prints a permanent line on standard error, above the progress line.
   func print(_ line: String) {
+    transcript?.append(line)
     let line = Self.styled(line, inColor: colorsErrors)
     if let liveLine { write("\(Self.restart)\(line)\n\(liveLine)") } else { write("\(line)\n") }
   }

@@ -87,7 +87,7 @@ struct DebugCommand: ParsableCommand {
     for line in differences.inputs { console.print(line) }
     var unsaid: [String]? = differences.host
     let didDiverge: () -> Void = { for line in unsaid.take() ?? [] { console.print(line) } }
-    let plan = try session.planner.plan()
+    let plan = try session.planner.plan(seed: session.selectedSeeds?.first)
     for stored in breakpoints {
       let breakpoint = try Self.renumbered(
         stored, from: replay.stored.recording.nodes, to: plan.options.nodes)

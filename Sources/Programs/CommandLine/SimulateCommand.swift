@@ -175,6 +175,7 @@ final class SimulateCommand: ParsableCommand {
     do {
       let session = try prepare(console)
       if let warning = flags.simulation.seeds?.warning, !logs.batch { console.print(warning) }
+      if flags.project.listFaults { return try session.listFaults() }
       if logs.batch, let list = flags.simulation.seeds {
         throw try SeedBatch(test: session.test, plans: keptPlan).run(list.seeds.bounds)
       }

@@ -41,6 +41,11 @@ public struct RunDirectory: Sendable {
   ///   - time: The start of the run, since 1970-01-01T00:00:00Z.
   public init(store: String, workload: String, time: Duration) throws(StoreError) {
     try self.init(unlinkedIn: store, workload: workload, time: time)
+    try makeLatest(in: store, workload: workload)
+  }
+
+  /// Points the links to the directory.
+  package func makeLatest(in store: String, workload: String) throws(StoreError) {
     let name = String(path.split(separator: "/").last ?? "")
     let workload = Self.directoryName(for: workload)
     let links: [(String, String)] = [

@@ -156,3 +156,13 @@ extension MessageRecord.Drop: JSONEncodable {
     self.init(time: try Instant(recorded: time), reason: reason)
   }
 }
+
+extension MessageRecord {
+  /// The record of a message that is about to be sent, as if it arrived at once.
+  package init(pending line: [UInt8], id: Int, at now: Instant) {
+    let message = Message(accepted: line)
+    self.init(
+      id: id, sent: now, received: [now], source: message.source, destination: message.destination,
+      type: message.type, text: SharedText(line))
+  }
+}

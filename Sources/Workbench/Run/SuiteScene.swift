@@ -1,6 +1,8 @@
+package import EddyNetwork
+
 /// What happens in one run of `--suite`. All randomness is the same in every scene, so a run equals the baseline until its fault.
 package struct SuiteScene: Hashable, Sendable {
-  /// A `message` is the ID of a TCP write in the baseline. The suite is held from that write on, except in the last two.
+  /// A `message` is the ID of a TCP write in the baseline. The suite is held from that write on, except in the last three.
   package enum Fault: Hashable, Sendable {
     /// A service is killed, or cut off from all but the suite. The suite runs up to three times meanwhile.
     case outage(String, isPartition: Bool)
@@ -16,6 +18,22 @@ package struct SuiteScene: Hashable, Sendable {
     case interrupt(message: Int)
     /// A control in which every request of the suite gets a reset, from this one on.
     case disconnect(message: Int)
+    case scouting(Scouting)
+  }
+
+  /// Many resets, which are chosen while the suite runs. Only the thread of that one run calls it.
+  package final class Scouting: Hashable, @unchecked Sendable {
+    /// Whether to lose a segment, given the journal of the earlier ones.
+    package let loses: (MessageRecord, Journal) -> Bool
+    /// Called after each pass.
+    package let needsAnotherPass: () -> Bool
+
+    package init(loses: @escaping (MessageRecord, Journal) -> Bool, needsAnotherPass: @escaping () -> Bool) {
+      (self.loses, self.needsAnotherPass) = (loses, needsAnotherPass)
+    }
+
+    package static func == (a: Scouting, b: Scouting) -> Bool { a === b }
+    package func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
   }
 
   /// Nil for the baseline, which ends at once if its first pass fails.

@@ -17,6 +17,8 @@ package final class SeedSweep {
     /// The seeds whose plans these seeds may take; see ``SweepGuide``.
     package let plans: [UInt64]
     package let processor: Int32?
+    /// The runs that earlier batches have stored, in any order.
+    package var keptRuns: [KeptRun] = []
   }
 
   /// The seeds of a batch, and those of them that are left for a process.
@@ -61,8 +63,10 @@ package final class SeedSweep {
 
   /// Whether no more seeds are begun once one has failed.
   package var endsAtFailure = false
-  /// The seeds to run first, so that `--budget` does not leave them out. A guided sweep must keep its order.
-  package var urgent: SeedRanges = SeedRanges()
+  /// The seeds to run first, in this order. A guided sweep must keep its own.
+  package var urgent: ArraySlice<UInt64> = []
+  /// The runs that the batches have stored, by seed.
+  package private(set) var keptRuns: [UInt64: KeptRun] = [:]
   /// The names of the known failures. The batches match them, and the sweep points out those that never occur.
   package var knownFailures: [String] = []
   /// The command that repeats the run of a seed, which may take one of these plans; nil if there is none.
@@ -198,7 +202,7 @@ package final class SeedSweep {
   /// Removes and returns the seeds of a round for the next process; nil if none is left.
   private func takeSeeds(of round: ClosedRange<UInt64>) -> Rest? {
     if let rest = rests.popLast() { return rest }
-    while guide == nil, let single = urgent.takeFirst(1) {
+    while guide == nil, let single = urgent.popFirst().map({ $0...$0 }) {
       guard waiting.contains(single.lowerBound) else { continue }
       waiting = SeedRanges([single]).missing(from: waiting)
       return Rest(single, single)
@@ -218,7 +222,9 @@ package final class SeedSweep {
     var last: UInt64?
     var start: Instant = pace.now()
     return Job(
-      .batch(Batch(seeds: rest.seeds, plans: round.plans, processor: processor), run: runBatch),
+      .batch(
+        Batch(seeds: rest.seeds, plans: round.plans, processor: processor, keptRuns: Array(keptRuns.values)),
+        run: runBatch),
       reported: { message in
         if case .ran(let seed) = message, rest.seeds.contains(seed) {
           self.finishedInBatches += 1
@@ -241,6 +247,7 @@ package final class SeedSweep {
     case .checks(let run):
       guide?.add(run)
       recorder?.append(message)
+    case .kept(let run): keptRuns[run.seed] = run
     case .evidence: recorder?.append(message)
     case .aborted:
       waiting = SeedRanges()

@@ -24,6 +24,8 @@ package struct SweepConclusion {
 
   package let verdict: Validity
   package var table: CheckTable
+  /// The names of the faults of `--suite`, from seed 1 on.
+  package var faultNames: [String] = []
   /// The faults of `--suite` that the seeds leave out, in sentences.
   private var omissions: String?
   /// Why the sweep is unknown, if gaps in its evidence are the reason.
@@ -141,6 +143,8 @@ package struct SweepConclusion {
     report.neverVaried = tally.neverVaried ?? []
     report.faults = tally.faults
     report.suite = tally.suite
+    report.suite.names = faultNames.compactMap { SuiteFaultName($0) }
+    report.suite.unknown = Set(tally.findings.filter(\.kind.isUnknown).map(\.seed))
     report.suite.omissions = omissions
     if verdict == .unknown, tally.budgetGap == nil, let first = tally.firstFinding, !first.command.isEmpty {
       report.unknown = (first.seed, first.shortCommand ?? first.command)

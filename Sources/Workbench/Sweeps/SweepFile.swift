@@ -36,6 +36,8 @@ package struct SweepFile {
     package var knownFailures: [String] = []
     /// The faults of `--suite` after the last of ``seeds``, in sentences.
     package var omissions: String?
+    /// The names of the faults of `--suite`, from seed 1 on.
+    package var faultNames: [String] = []
   }
 
   /// Why a file is not that of a sweep.
@@ -142,6 +144,7 @@ extension SweepFile.Title {
       command: command, arguments: arguments, areDrawn: areDrawn, version: version, seeds: seeds, part: part)
     knownFailures = fields.value("known-failures")?.strings ?? []
     omissions = fields.text("left-out")
+    faultNames = fields.value("suite-faults")?.strings ?? []
     inputs = Fingerprint(json: fields.value("inputs"))
     identity = Fingerprint(json: fields.value("identity"))
   }
@@ -179,10 +182,11 @@ extension SweepFile.Title {
     let portable: String = identity.map { ",\"identity\":\($0.json)" } ?? ""
     let words = JSONValue.array(arguments.map { JSONValue.string($0) })
     let known = knownFailures.isEmpty ? "" : ",\"known-failures\":\(JSONValue(strings: knownFailures))"
+    let faults: String = faultNames.isEmpty ? "" : ",\"suite-faults\":\(JSONValue(strings: faultNames))"
     let rest: String = omissions.map { ",\"left-out\":\(RawJSON(string: $0))" } ?? ""
     return """
       {"sweep":\(command),"version":"\(version)","seeds":\(seeds.json),\
-      "part":\(part.json),"inputs":\(digests)\(portable),"arguments":\(words),"swarm":\(areDrawn)\(known)\(rest)}
+      "part":\(part.json),"inputs":\(digests)\(portable),"arguments":\(words),"swarm":\(areDrawn)\(known)\(rest)\(faults)}
       """
   }
 }

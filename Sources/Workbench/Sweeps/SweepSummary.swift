@@ -86,6 +86,7 @@ package struct SweepSummary {
     conclusion.table.arguments = first.title.arguments
     conclusion.table.fallbackFile = first.path
     conclusion.table.warnings += warningsOnFiles
+    conclusion.faultNames = first.title.faultNames
     conclusion.describeOmissions(of: all, after: omissions)
     return conclusion
   }

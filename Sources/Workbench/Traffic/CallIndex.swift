@@ -32,7 +32,7 @@ package final class CallIndex {
   package init(_ messages: [MessageRecord]) { self.messages = messages }
 
   /// The calls of all TCP connections, in the order of their starts. They hold their bytes, so the index keeps none.
-  package func tcpCalls() -> [TCPCall] { ConnectionReader.calls(in: messages) }
+  package func tcpCalls() -> [TCPCall] { TCPReader(messages).finish() }
 
   /// Whether a message has a `msg_id` and no `in_reply_to`.
   package func isRequest(_ message: Int) -> Bool { entry(message).isRequest }

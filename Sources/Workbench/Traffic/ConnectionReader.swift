@@ -18,7 +18,7 @@ final class ConnectionReader {
   private var isClosedByCallee = false
   private var isBroken = false
 
-  private init(_ record: MessageRecord, to address: String) {
+  init(_ record: MessageRecord, to address: String) {
     let port: Int = Int(address.split(separator: ":").last ?? "") ?? 0
     call = TCPCall(
       caller: record.source, callee: record.destination, port: port, connection: record.id,
@@ -26,29 +26,29 @@ final class ConnectionReader {
     )
   }
 
-  /// The calls of all connections, in the order of their starts.
-  static func calls(in records: [MessageRecord]) -> [TCPCall] {
-    var all: [ConnectionReader] = []
-    var byAddresses: [[String]: ConnectionReader] = [:]
-    for record in records {
-      let segment: Message = record.parsed
-      guard let (kind, from, to) = segment.segmentHeader else { continue }
-      if kind == "connect", (try? segment.integer("repetition")) == nil {
-        all.append(ConnectionReader(record, to: to))
-        byAddresses[[from, to]] = all.last
-      }
-      let connection: ConnectionReader? = byAddresses[[from, to]] ?? byAddresses[[to, from]]
-      connection?.add(record, segment, kind: kind)
-    }
-    for connection in all { connection.endCall(isLast: true) }
-    return all.flatMap { $0.calls }.sorted { $0.start < $1.start }
+  /// True if the last segment was the first of a request, false for that of a reply, and otherwise nil.
+  private(set) var beganRequest: Bool?
+
+  /// The last call, as far as its segments have been added.
+  var current: TCPCall {
+    var (partial, copy): (TCPCall, ProtocolReader) = (call, reader)
+    if !partial.requestBytes.isEmpty { copy.read(&partial) }
+    partial.subject = Self.main(of: calls[transactionStart...] + [partial])?.label ?? partial.label
+    return partial
   }
 
-  private func add(_ record: MessageRecord, _ segment: Message, kind: String) {
+  /// Ends the connection, and returns all of its calls.
+  func finish() -> [TCPCall] {
+    endCall(isLast: true)
+    return calls
+  }
+
+  func add(_ record: MessageRecord, _ segment: Message, kind: String) {
     let time: Int = record.sent.nanoseconds
     let isRequest: Bool = record.source == call.caller
     let isHeard: Bool = !isClosedByCaller && (isRequest || !record.received.isEmpty)
     var isTrouble: Bool = kind == "reset" || !record.dropped.isEmpty
+    beganRequest = nil
     switch kind {
     case "accept": isAccepted = isAccepted || isHeard
     case "data":
@@ -76,12 +76,14 @@ final class ConnectionReader {
         endCall(isLast: false)
       }
       if call.requestBytes.isEmpty {
+        beganRequest = true
         call.start = time
         call.label = record.type
       }
       call.requestBytes += bytes
     } else {
       lastNumbers.answer = number
+      if call.answerBytes.isEmpty { beganRequest = false }
       call.answerBytes += bytes
     }
     if let last = call.writes.last, last.isRequest == isRequest, time - last.time < Self.writeGap {
@@ -115,10 +117,13 @@ final class ConnectionReader {
       isInTransaction: call.isInTransaction)
   }
 
+  private static func main(of transaction: ArraySlice<TCPCall>) -> TCPCall? {
+    transaction.first { $0.effect == .tentative || $0.effect == .change }
+      ?? transaction.first { $0.effect == .read }
+  }
+
   private func endTransaction() {
-    let open: [TCPCall] = Array(calls[transactionStart...])
-    let change: TCPCall? = open.first { $0.effect == .tentative || $0.effect == .change }
-    let main: TCPCall = change ?? open.first(where: { $0.effect == .read }) ?? call
+    let main: TCPCall = Self.main(of: calls[transactionStart...]) ?? call
     for index in transactionStart..<calls.count {
       calls[index].subject = main.label
       if calls[index].resource.isEmpty { calls[index].resource = main.resource }

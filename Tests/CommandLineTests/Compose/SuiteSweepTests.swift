@@ -60,7 +60,8 @@ import Testing
       expectContains(text, "FAILED  wrong-answer api>db PUT")
       #expect(command != "replay" || text.contains("The replay matches the stored run."), "\(text)")
       for words in [
-        "Never varied", "No faults were requested", "singleton_driver", "Rerunning", "--suite-cache",
+        "Never varied", "No faults were requested", "singleton_driver", "Rerunning", "Replaying",
+        "--suite-cache",
       ] {
         #expect(!text.contains(words), "\(text)")
       }
@@ -74,6 +75,34 @@ import Testing
     let (code, text) = try project.eddy("\(simulate) --known-failure 'wrong-answer api>db PUT /note'")
     expectEqual(code, 0, "\(text)")
     expectContains(text, "with known failures")
+  }
+
+  @Test(.needsNamespaces, .needs("python3")) func aNamedFaultOutlivesAnEdit() throws {
+    let (project, name) = (try makeProject(), "lose-request api>db PUT /note for PUT /note")
+    expectContains(try project.eddy("\(simulate) --list-faults").text, "2     \(name)")
+    let (code, text) = try project.eddy("\(simulate) --suite-fault '\(name)'")
+    #expect(code == 1 && text.contains("tests' --suite-fault '\(name)'\n"), "\(text)")
+    let handler = "        return call(b\"db\", method)"
+    // Seed 2 is now a harmless fault in another call.
+    let audit = "        try: call(b'db', b'POST')\n        except OSError: pass\n\(handler)"
+    try project.write("p/app.py", Self.program.replacing(handler, with: audit))
+    expectEqual(try project.eddy("replay").code, 1)
+    try project.write("p/app.py", Self.program.replacing("/note", with: "/memo"))
+    for command in ["replay", "\(simulate) --suite-fault '\(name)'"] {
+      let (code, text) = try project.eddy(command)
+      #expect(code == 2 && text.contains("cannot be injected"), "\(text)")
+    }
+  }
+
+  @Test(.needsNamespaces, .needs("python3")) func scoutingPutsTheLastEndpointFirst() throws {
+    let project = try makeProject()
+    let honest = #"sys.exit(any(call(b"api", verb) == 503 for verb in b"ADD DEL SET".split()) or call("#
+    try project.write("p/app.py", Self.program.replacing("sys.exit(call(", with: honest))
+    let (code, text) = try project.eddy("\(simulate) --until-failure --findings f.jsonl")
+    #expect(code == 1 && text.contains("Tried 1 fault,"), "\(text)")
+    _ = try project.eddy("summary f.jsonl -o out.html")
+    let page = try project.text(of: "out.html")
+    for words in ["db DEL /note for DEL /note", "failed: ", "not tried: "] { expectContains(page, words) }
   }
 
   @Test(.needsNamespaces, .needs("python3")) func theFixPassesAndTheSweepEndsWithTheFaults() throws {
@@ -150,7 +179,7 @@ import Testing
   @Test(.needsNamespaces, .needs("python3")) func anExcusedFailureIsCountedAndListed() throws {
     let project = try makeProject()
     try project.write("p/app.py", Self.program.replacing(#"call(b"api""#, with: #"call(b"db""#))
-    for command in ["\(simulate) --findings f.jsonl", "summary f.jsonl --html out.html"] {
+    for command in ["\(simulate) --findings f.jsonl", "summary f.jsonl -o out.html"] {
       let (code, text) = try project.eddy(command)
       #expect(code == 0 && text.contains("Excused 3 failures"), "\(text)")
     }

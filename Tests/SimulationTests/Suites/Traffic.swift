@@ -15,7 +15,7 @@ final class Traffic {
   var omitted = 0
   private(set) var now = 0
   private var record = TestRecord()
-  private var messages: [MessageRecord] = []
+  private(set) var messages: [MessageRecord] = []
 
   var run: SuiteRun { SuiteRun(record, messages: messages, faults: faults, client: "tests") }
 

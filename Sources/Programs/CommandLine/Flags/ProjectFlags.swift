@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyCheckers
 import EddyCompose
 
 /// The flags of a test whose services a Compose file describes.
@@ -15,6 +16,22 @@ final class ProjectFlags: ParsableArguments {
   var suites: [String] = []
 
   var suite: String? { suites.first }
+
+  @Flag(help: "List the faults of --suite with their seeds and names, and try none.")
+  var listFaults: Bool = false
+
+  @Option(
+    name: .customLong("suite-fault"),
+    help: ArgumentHelp(
+      """
+      Try this fault of --suite, as a regression test. Can be repeated. With --seeds, it is tried before those seeds.
+      """, valueName: "name"),
+    transform: { (text: String) throws -> SuiteFaultName in
+      if let name = SuiteFaultName(text) { return name }
+      throw ValidationError(
+        "expected a name such as 'lose-reply api>db SET for PUT /notes'. --list-faults prints them")
+    })
+  var suiteFaults: [SuiteFaultName] = []
 
   @Option(
     help: ArgumentHelp(
@@ -54,6 +71,9 @@ final class ProjectFlags: ParsableArguments {
   func validate() throws {
     for (flag, values) in [("--run", run), ("--suite", suites)] where values.count > 1 {
       throw ValidationError("\(flag) can be given only once. Join several commands with &&")
+    }
+    if suite == nil, listFaults || !suiteFaults.isEmpty {
+      throw ValidationError("\(listFaults ? "--list-faults" : "--suite-fault") requires --suite")
     }
     if suite != nil, let other = testWords.first {
       throw ValidationError("--suite cannot be combined with \(other), because the suite is the whole test")

@@ -61,7 +61,7 @@ struct HelpTopic {
   private static let ofRuns = [
     HelpTopic(
       "Compose projects", common: "--suite --test",
-      others: "--run --file --env-file --profile --without-service --until",
+      others: "--list-faults --suite-fault --run --file --env-file --profile --without-service --until",
       hidden: "--template --as-given"),
     HelpTopic(
       "Maelstrom nodes", common: "--workload --bin --node-count", others: "--hosts",

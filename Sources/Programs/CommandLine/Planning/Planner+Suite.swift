@@ -18,12 +18,22 @@ extension Planner {
       ("shrink", simulation.shrink),
     ]
     let faults: [PlanOption] = [
-      .nemesis, .nemesisTarget, .nemesisInterval, .nemesisDelay, .atCalls, .partitions, .fault, .noHeal,
+      .nemesis, .nemesisTarget, .nemesisInterval, .nemesisDelay, .atCalls, .partitions, .noHeal,
       .faults,
       .withoutFaults, .optionalFaults, .drop, .delay, .deliver, .clockJump, .clockJumpTarget, .longPause,
       .longestStall,
       .diskFaults,
     ]
+    try reject(
+      given([.fault]), "whose faults have names. See --list-faults, and select one with --suite-fault")
+    if flags.run.seed != nil, !flags.project.suiteFaults.isEmpty {
+      throw ValidationError("--seed and --suite-fault cannot be used together")
+    }
+    if flags.project.listFaults,
+      flags.run.seed != nil || simulation.seeds != nil || !flags.project.suiteFaults.isEmpty
+    {
+      throw ValidationError("--list-faults tries no fault, so it takes no --seed, --seeds or --suite-fault")
+    }
     let names: [String] = switches.filter { $0.isGiven }.map { $0.name }
     try reject(
       names + given(faults), "which chooses one fault per run. To choose the faults yourself, use --run")

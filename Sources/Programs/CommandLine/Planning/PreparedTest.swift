@@ -117,11 +117,14 @@ extension PreparedTest {
 
   /// The settings of a run that may be shown and stored. Begins its progress line.
   func settingsForReport(on seed: UInt64, _ console: Console) -> RunSettings {
+    settings(showing: seeds.title(of: seed), console)
+  }
+
+  func settings(showing title: String, _ console: Console) -> RunSettings {
     var settings = RunSettings(recordsStates: true)
     // A grade stores many failing runs, and needs none of their files.
     settings.keptData = logs.batch ? nil : keptData
     guard !logs.quiet else { return settings }
-    let title: String = seeds.title(of: seed)
     console.show(title)
     settings.progress = { [logs] in console.progress($0, isVerbose: logs.verbose) }
     settings.status = { waiting in console.show(waiting ?? title) }

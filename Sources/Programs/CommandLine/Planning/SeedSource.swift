@@ -14,8 +14,10 @@ protocol SeedSource {
   func title(of seed: UInt64) -> String
   /// Throws if a number is no seed.
   func check(_ seed: UInt64) throws
-  /// The seeds of a sweep, given those of `--seeds`.
-  func select(_ requested: SeedRanges?) throws -> SeedRanges
+  /// The seeds of a sweep, and those of them to run first.
+  func select(for test: PreparedTest, _ console: Console) throws -> (all: SeedRanges, first: [UInt64])
+  /// The names of the faults that the seeds from 1 on stand for; empty if they stand for plans.
+  var faultNames: [String] { get }
   /// Why a shard without seeds passes; nil if it is a mistake.
   var reasonForEmptyShard: String? { get }
   /// Called before a sweep's first fork.
@@ -30,6 +32,7 @@ struct PlannedSeeds: SeedSource {
 
   var searchesForCauses: Bool { true }
   var reasonForEmptyShard: String? { nil }
+  var faultNames: [String] { [] }
 
   func run(_ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem) -> SimulationOutcome {
     try runner.run(plan, settings)
@@ -37,40 +40,20 @@ struct PlannedSeeds: SeedSource {
 
   func title(of seed: UInt64) -> String { "simulating seed \(seed)" }
   func check(_ seed: UInt64) {}
-  func select(_ requested: SeedRanges?) -> SeedRanges { requested ?? SeedRanges() }
+
+  /// `--budget` must not leave out the seeds that are listed one by one.
+  func select(for test: PreparedTest, _ console: Console) -> (all: SeedRanges, first: [UInt64]) {
+    let flags: SimulationFlags = test.command.flags.simulation
+    guard let list = flags.seeds else { return (SeedRanges(), []) }
+    return (list.seeds, flags.budget == nil ? [] : Array(list.singles.ranges.joined()))
+  }
+
   func beginSweep(of count: Int, _ console: Console) {}
   func omissions(after seed: UInt64) -> String? { nil }
 }
 
-extension SuiteRunner: SeedSource {
-  /// A run has only one fault.
-  var searchesForCauses: Bool { false }
-  /// Nobody knows in advance how many faults a suite has.
-  var reasonForEmptyShard: String? {
-    "the suite passes without faults, and other shards try all of its faults."
+extension SeedSource {
+  func faultName(of seed: UInt64) -> String? {
+    seed == 0 ? nil : faultNames.dropFirst(Int(clamping: seed - 1)).first
   }
-
-  func title(of seed: UInt64) -> String {
-    seed == 0 ? "running the suite without faults" : "simulating seed \(seed)"
-  }
-
-  func check(_ seed: UInt64) throws {
-    guard let baseline, seed > baseline.faults.count else { return }
-    throw FileProblem("there is no seed \(seed): \(baseline.seedsInWords)")
-  }
-
-  func select(_ requested: SeedRanges?) throws -> SeedRanges {
-    guard let baseline else { preconditionFailure("a sweep begins after a baseline that has passed") }
-    let standard: SeedRanges = SeedRanges(baseline.defaultSeeds.map { UInt64($0)...UInt64($0) })
-    let seeds: SeedRanges = (requested ?? standard).within(1...UInt64(baseline.faults.count))
-    guard seeds.count > 0 else { throw FileProblem("--seeds selects no fault: \(baseline.seedsInWords)") }
-    return seeds
-  }
-
-  func beginSweep(of count: Int, _ console: Console) {
-    cache.createDirectory()
-    console.print("The suite passes without faults. Trying \(count.counted("fault")), one per seed.")
-  }
-
-  func omissions(after seed: UInt64) -> String? { baseline?.omissions(after: Int(clamping: seed)) }
 }

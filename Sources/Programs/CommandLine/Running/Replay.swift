@@ -83,8 +83,9 @@ final class Replay {
   /// - Parameter extra: Further flags of `eddy simulate`.
   func prepare(_ console: Console, extra: [String] = []) throws -> SimulationSession {
     let directory = try projectDirectory()
+    var session: SimulationSession
     do {
-      return try enter(directory, console, extra: extra).prepare(
+      session = try enter(directory, console, extra: extra).prepare(
         console, original: path, nodes: plan.options.nodes)
     } catch {
       // The project may have failed to load because it needs such a variable.
@@ -93,6 +94,9 @@ final class Replay {
       }
       throw error
     }
+    let suite: SuiteRunner? = session.test.seeds as? SuiteRunner
+    session.selectedSeeds = try suite?.seeds(of: stored, seed: plan.options.seed, console)
+    return session
   }
 
   /// Returns the command that runs the stored plan in a directory.

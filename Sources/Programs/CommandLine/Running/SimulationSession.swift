@@ -21,6 +21,8 @@ struct SimulationSession {
   private(set) var unshrunkWarnings: [Diagnostic]?
   /// The stored run that this session runs again.
   var replay: Replay?
+  /// The seeds to run in place of that of the flags.
+  var selectedSeeds: [UInt64]?
   /// Called with the directory of each run that is stored.
   var didStore: (RunDirectory) -> Void = { _ in }
   /// Called with the explained results of each run that is stored and was not aborted.
@@ -45,13 +47,14 @@ struct SimulationSession {
   /// Does as many runs as were requested, up to the first that is not valid.
   func runInTurn() throws {
     if hasPrograms { System.announceInterruptions() }
-    let first = try planner.plan()
+    let first = try planner.plan(seed: selectedSeeds?.first)
     try exitIfNoSeedCanRun()
     try test.seeds.check(first.options.seed)
-    for run in 0..<UInt64(command.repetition.testCount) {
+    for run in 0..<(selectedSeeds?.count ?? command.repetition.testCount) {
       if let signal = interruption.signal { throw ExitCode(interruptedBy: signal) }
       do {
-        try runOnce(run == 0 ? first : planner.plan(seed: first.options.seed &+ run))
+        let seed: UInt64 = selectedSeeds?[run] ?? first.options.seed &+ UInt64(run)
+        try runOnce(run == 0 ? first : planner.plan(seed: seed))
       } catch let code as ExitCode where code == .success {}
     }
   }
@@ -204,12 +207,12 @@ struct SimulationSession {
   }
 
   /// The name under which a plan's runs are stored.
-  private func name(of plan: SimulationPlan) -> String {
+  func name(of plan: SimulationPlan) -> String {
     runner.target.project?.test.composition.name ?? plan.options.workload
   }
 
   /// Returns what prints a run's verdict and writes its files.
-  private func conclusion(
+  func conclusion(
     of outcome: SimulationOutcome, in directory: RunDirectory, _ console: Console,
     interrupted: RunInputs.Stage? = nil
   )
@@ -231,6 +234,8 @@ struct SimulationSession {
     let plan = outcome.plan
     var facts: JSONObject = ["replay": .string(outcome.command)]
     facts["project"] = runner.target.project.map { .string($0.test.composition.name) }
+    let fault: String? = test.seeds.faultName(of: plan.options.seed)
+    facts[SuiteRunner.faultOption] = fault.map { .string($0) }
     for (key, value) in plan.json where plan.options.json[key] == nil { facts[key] = value }
     return RunConclusion(
       run: outcome.run, checker: outcome.checker, directory: directory, console: console,
@@ -239,7 +244,8 @@ struct SimulationSession {
       notes: test.notes(on: outcome), isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil,
       writesEDN: flags.run.edn, records: .inMemory(log: outcome.log, states: outcome.states),
       reproducibility: outcome.reproducibility, results: outcome.results,
-      nextSteps: planner.linesOnDefaultTarget + outcome.nextSteps(digest: digest),
+      nextSteps: planner.linesOnDefaultTarget + outcome.nextSteps(digest: digest)
+        + regressionTest(for: outcome, fault),
       writeOwnFiles: writeOwnFiles,
       isQuiet: logs.quiet, isVerbose: logs.verbose, didExplain: didExplain)
   }

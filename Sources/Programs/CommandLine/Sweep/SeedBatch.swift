@@ -12,14 +12,18 @@ struct SeedBatch {
   let test: PreparedTest
   /// The seeds whose plans its seeds may take; see ``SweepGuide``.
   let plans: [UInt64]
+  /// Stores the runs that the sweep will show; nil if the sweep replays them.
+  var keep: ((SimulationOutcome, RunVerdict) -> KeptRun?)?
   private let console: Console = Console()
 
   private var endsAtFailure: Bool { test.command.flags.simulation.untilFailure }
 
   /// All that a fork of a sweep does.
-  static func runInFork(_ batch: SeedSweep.Batch, of test: PreparedTest) -> ExitCode {
-    test.runner.becomeJob(on: batch.processor)
-    do { return try SeedBatch(test: test, plans: batch.plans).run(batch.seeds) } catch {
+  static func runInFork(_ batch: SeedSweep.Batch, of session: SimulationSession) -> ExitCode {
+    session.runner.becomeJob(on: batch.processor)
+    var own = SeedBatch(test: session.test, plans: batch.plans)
+    if session.storesInBatches { own.keep = { session.keep($0, $1, after: batch.keptRuns) } }
+    do { return try own.run(batch.seeds) } catch {
       Console().send(.aborted(reason: "\(error)"))
       return .notCarriedOut
     }
@@ -74,6 +78,7 @@ struct SeedBatch {
   /// The sweep's progress line has room for either what a slow seed waits for, or how far it has come.
   private func reportingProgress(of seed: UInt64) -> RunSettings {
     var settings = RunSettings()
+    settings.keptData = keep == nil ? nil : test.keptData
     var waiting: String?
     var isSlow = false
     let send: (String) -> Void = { [console] progress in
@@ -132,6 +137,8 @@ struct SeedBatch {
       report.shortCommand = SweepArguments.command(seed: seed)
     }
     for message in report.messages(with: evidence(of: outcome)) { console.send(message) }
+    if let run = keep?(outcome, report.verdict) { console.send(.kept(run)) }
+    test.keptData.discard()
     return report.verdict.validity == .invalid
   }
 }

@@ -18,12 +18,12 @@ extension SimulationSession {
   /// Runs the seeds in forks. Then replays the first run that fails, and keeps its files.
   func runSweep() throws {
     try exitIfNoSeedCanRun()
-    let seeds: SeedRanges = try test.seeds.select(flags.simulation.seeds?.seeds)
+    let (seeds, urgent): (SeedRanges, [UInt64]) = try test.seeds.select(for: test, console)
     try readInactiveServices()
     let part: SeedRanges = try part(of: seeds)
     test.seeds.beginSweep(of: part.count, console)
     let (recorder, warningsOnFindings) = try recorder(of: part, seeds)
-    let sweep = try runBatches(of: part, recorder)
+    let sweep = try runBatches(of: part, first: urgent, recorder)
     if let problem = recorder?.problem {
       console.print(.warning(.findingsNotWritten, "cannot write all findings: \(problem)"))
     }
@@ -34,11 +34,13 @@ extension SimulationSession {
       result.table.title = ThisProgram.command(ThisProgram.arguments)
       result.table.arguments = ThisProgram.arguments
       result.table.warnings += warningsOnFindings.map(\.line)
+      result.faultNames = test.seeds.faultNames
       result.describeOmissions(of: seeds, after: test.seeds.omissions(after: seeds.bounds.upperBound))
       return result
     }
     var conclusion: SweepConclusion = conclude()
     var page = SweepPage(store: command.store, seeds: part.bounds, summary: sweep.summary)
+    for (seed, run) in sweep.keptRuns { page.link(seed, to: run.directory) }
     command.reports.write([conclusion.table], console)
     var pageLine: String = page.write(conclusion.report)
     for note in conclusion.notes(withRoutine: logs.verbose) { console.print(note) }
@@ -104,14 +106,16 @@ extension SimulationSession {
   }
 
   /// Runs the seeds in forks, and prints the findings as they come.
-  private func runBatches(of seeds: SeedRanges, _ recorder: SweepRecorder?) throws -> SeedSweep {
+  private func runBatches(of seeds: SeedRanges, first: [UInt64], _ recorder: SweepRecorder?) throws
+    -> SeedSweep
+  {
     let sweep = SeedSweep(
       seeds: seeds, jobs: flags.simulation.jobs ?? System.processorCount, isPinned: hasPrograms,
       isGuided: flags.simulation.search && hasPrograms, recorder: recorder
-    ) { [test] batch in SeedBatch.runInFork(batch, of: test).rawValue }
+    ) { batch in SeedBatch.runInFork(batch, of: self).rawValue }
     sweep.endsAtFailure = flags.simulation.untilFailure
     sweep.pace.deadline = runner.deadline.take()
-    if flags.simulation.budget != nil, let list = flags.simulation.seeds { sweep.urgent = list.singles }
+    sweep.urgent = first[...]
     sweep.knownFailures = test.knownFailures
     sweep.command = { try? test.plan(of: $0, among: $1).command }
     var progress = ProgressLine(console, isQuiet: logs.quiet)
@@ -156,15 +160,20 @@ extension SimulationSession {
       // The seeds have usually spent the whole budget. A run that starts must also have time to end.
       let grace: Int = max(budget.nanoseconds / 10, 10_000_000_000)
       interruption.deadline = deadline + Duration.nanoseconds(grace - sweep.pace.longest.nanoseconds)
-      if isSearchInterrupted {
+      if isSearchInterrupted, sweep.keptRuns[first] == nil {
         console.print(.warning(.runNotStored, "--budget leaves no time to replay seed \(first)."))
         return false
       }
     }
-    console.report("\nReplaying seed \(first):\n")
-    var isConfirmed: Bool = false
-    try store(first) { isConfirmed = try $0.repeatRun($1) }
+    var isConfirmed: Bool = true
+    if let run = sweep.keptRuns[first] {
+      try show(run)
+    } else {
+      console.report("\nReplaying seed \(first):\n")
+      try store(first) { isConfirmed = try $0.repeatRun($1) }
+    }
     for (index, other) in seedsToStore(for: table, besides: first).enumerated() where !isSearchInterrupted {
+      guard sweep.keptRuns[other] == nil else { continue }
       let explains: Bool = index < Self.explainedRunLimit && hasReruns
       let action = explains ? "Explaining" : "Storing"
       if !logs.quiet { console.print("\(action) seed \(other) for the sweep report.") }
@@ -188,7 +197,7 @@ extension SimulationSession {
   }
 
   /// The most runs that are stored so that the sweep's report can link to them.
-  private static let storedRunLimit = 20
+  static let storedRunLimit = 20
   /// How many of them are explained by reruns, which cost as much as several seeds each.
   private static let explainedRunLimit = 4
 
@@ -255,6 +264,7 @@ extension SimulationSession {
       inputs: inputs)
     title.identity = SweepIdentity(of: target, inputs: inputs, arguments: SweepArguments.identity).fingerprint
     title.knownFailures = test.knownFailures
+    title.faultNames = test.seeds.faultNames
     title.omissions = test.seeds.omissions(after: seeds.bounds.upperBound)
     let recorder: SweepRecorder
     do throws(SweepFile.Problem) { recorder = try SweepRecorder(path: path, title) } catch {
@@ -272,6 +282,11 @@ extension SimulationSession {
       )
     }
     return (recorder, unchecked + [hasPrograms ? earlier.warningOnAge : nil].compactMap(\.self))
+  }
+
+  /// Whether a batch stores a failing run itself. Reruns, and flags that print more of the run, need a replay.
+  var storesInBatches: Bool {
+    !test.seeds.searchesForCauses && noteOnFailingRun == nil && flags.programs.exec.isEmpty
   }
 
   /// A note on given flags that are for the first failing run of a sweep in which no run fails; nil without such

@@ -10,7 +10,7 @@ enum SweepArguments {
     var words: [String] = without(
       [
         "--store", "--test-count", "--processor", "--kept-plan", "--awaits-setup", "--suite-cache",
-        "--run-duration",
+        "--run-duration", "--suite-fault",
       ],
       switches: ["--until-failure", "--shrink", "--batch", "--batch-files"])
     let end: Int = words.firstIndex(of: "--") ?? words.count

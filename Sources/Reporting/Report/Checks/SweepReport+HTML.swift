@@ -14,7 +14,7 @@ extension SweepReport {
       }
       for group in table.failures { writeFailure(group, &page) }
       page.element("h2", text: "What was tested")
-      writeFaults(&page)
+      if suite.names.isEmpty { writeFaults(&page) }
       for line in blindSpots { page.paragraphs(line) }
       if !table.warnings.isEmpty {
         page.element("details") { details in
@@ -22,7 +22,7 @@ extension SweepReport {
           for warning in table.warnings { details.paragraphs(warning, ["class": "note"]) }
         }
       }
-      suite.write(&page)
+      suite.write(&page, failures: table.failures, links: links)
       page.element("h2", text: "All checks")
       if let remark = table.remarkOnUnseen { page.paragraphs(remark, ["class": "note"]) }
       page.table(CheckTable.headings) { page in

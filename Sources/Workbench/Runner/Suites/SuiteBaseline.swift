@@ -7,7 +7,6 @@ import EddyTraffic
 
 /// What a suite does without faults, and the faults that follow from it.
 package struct SuiteBaseline: Sendable {
-  private static let defaultLimit = 60
   /// A suite may make a hundred thousand writes.
   private static let listLimit = 2_000
 
@@ -65,24 +64,14 @@ package struct SuiteBaseline: Sendable {
     }
     peers = SuitePeers(run, pass, services: services)
     // A seed keeps its fault in later releases, so new lists go to the end.
-    let lists: [[SuiteFault]] = [
+    var lists: [[SuiteFault]] = [
       SuiteFaultList(run, pass, services: services).faults, OwnResets(pass, peers, services: services).faults,
     ]
+    for index in lists.indices { lists[index].assignPositions() }
     faults = lists.flatMap { $0.prefix(Self.listLimit) }
     totalCount = lists.joined().count
     let seconds: Int = (pass.command.end.nanoseconds - pass.command.start.nanoseconds) / 1_000_000_000
     for index in faults.indices { faults[index].passLimit = 150 + 3 * seconds }
-  }
-
-  /// The seeds to try without `--seeds`.
-  package var defaultSeeds: [Int] {
-    let own: [Int] = faults.indices.filter { faults[$0].peer != nil }
-    // Further crashes of a database would only test the database.
-    let skipsRepetitions: Bool = !own.isEmpty && peers.areAllDependencies
-    let others: [Int] = faults.indices.filter {
-      faults[$0].peer == nil && !(skipsRepetitions && faults[$0].isRepetition)
-    }
-    return (others.prefix(Self.defaultLimit) + own.prefix(Self.defaultLimit)).map { $0 + 1 }
   }
 
   /// Says what the first `count` faults leave out; nil if they are all.

@@ -11,9 +11,12 @@ extension SuiteCall {
 
   var link: String { "\(caller)>\(callee)" }
   var kind: String { "\(link) \(label)" }
+  /// The kind, with the main call of its transaction.
+  var action: String { subject == label ? kind : "\(kind) of \(subject)" }
   /// The kind, with the error if there is one.
   var result: String { "\(kind) \(error ?? "")" }
 
+  var isRejected: Bool { error != nil || status.hasPrefix("HTTP 4") }
   var isToDatabase: Bool { wire == .postgreSQL || wire == .redis }
 
   /// What the idle rounds of a poll share, and so do the attempts at one job.

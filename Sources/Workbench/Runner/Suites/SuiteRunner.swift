@@ -72,6 +72,31 @@ package final class SuiteRunner {
     return outcome
   }
 
+  // MARK: - Scouting
+
+  /// Fewer kinds of reset are quicker to try than to scout.
+  private static let leastToScout: Int = 7
+
+  /// The seeds of a sweep, in the order in which to try them. Scouts first, unless that can change nothing.
+  ///
+  /// - Parameters:
+  ///   - requested: Nil for the default seeds.
+  ///   - mayStopEarly: Whether the sweep may end before its last seed.
+  package func order(
+    _ requested: [Int]?, mayStopEarly: Bool, _ plan: SimulationPlan, _ settings: RunSettings
+  ) throws(Runner.Problem) -> [Int] {
+    guard let baseline else { preconditionFailure("a sweep begins after a baseline that has passed") }
+    let plain: [Int] = baseline.order(requested, suspects: [])
+    let faults: [SuiteFault] = requested?.map { baseline.faults[$0 - 1] } ?? baseline.faults
+    let scout = Scout(faults, client: baseline.client)
+    let isCovered: Bool = scout.untried.isSubset(
+      of: plain.compactMap { baseline.faults[$0 - 1].probe?.place })
+    guard !isCovered || mayStopEarly && scout.untried.count >= Self.leastToScout else { return plain }
+    _ = try play(
+      faults[0].makeScene(.scouting(scout.scouting)).withoutRecovery, plan, settings.withOnlyProgress)
+    return baseline.order(requested, suspects: scout.suspects)
+  }
+
   // MARK: - Faults
 
   private func runFault(_ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem)

@@ -19,6 +19,7 @@ package enum JobMessage {
   /// No seed can run on this machine.
   case aborted(reason: String)
   case stage(RunStage)
+  case kept(KeptRun)
   /// The last message of a job with a single run: where its files are, and the command that replays it.
   case stored(directory: String, command: String)
   /// A node has created a file, or has renamed the file `origin`.
@@ -26,7 +27,7 @@ package enum JobMessage {
 
   /// The fields that identify the cases. Each line has exactly one of them.
   private enum Tag: String, CaseIterable {
-    case done, kind, checks, evidence, explained, ran, aborted, stage, directory, created, budget
+    case done, kind, checks, evidence, explained, ran, aborted, stage, directory, created, budget, kept
   }
 
   package var json: String {
@@ -91,6 +92,11 @@ package enum JobMessage {
       writer.field("stage", "repeating")
       writer.field("explanation", finding.explanation)
       writer.field("command", finding.command)
+    case .kept(let run):
+      writer.field("seed") { $0.encoded("\(run.seed)") }
+      writer.field("kept", run.directory)
+      writer.field("lines", run.lines)
+      writer.field("signatures") { $0.value(JSONValue.array(run.failures.map(\.json))) }
     case .stored(let directory, let command):
       writer.field("directory", directory)
       writer.field("command", command)
@@ -180,6 +186,12 @@ package enum JobMessage {
     case .directory:
       guard let directory = fields.text("directory") else { return nil }
       self = .stored(directory: directory, command: command)
+    case .kept:
+      guard let seed = fields.number("seed"), let directory = fields.text("kept") else { return nil }
+      self = .kept(
+        KeptRun(
+          seed: seed, directory: directory, lines: fields.value("lines")?.strings ?? [],
+          failures: fields.signatures("signatures") ?? []))
     case .created:
       guard let path = fields.text("created"), let inode = fields.number("inode") else { return nil }
       self = .created(

@@ -19,7 +19,7 @@ final class SuiteCourse: Course {
     case running(CommandRun.Pass)
     /// The suite's time stands still. Its pass has this much time left.
     case held(ServiceRest, remaining: Duration)
-    /// Between two passes of an outage.
+    /// Between two passes of an outage, or of scouting.
     case repeating
     /// Before a recovery pass.
     case waiting(ServiceRest)
@@ -123,6 +123,9 @@ final class SuiteCourse: Course {
       return hasPassed || !mayRepeat || isTooSlow ? .end : wait(Self.gap)
     }
     if scene.fault == nil, !hasPassed { return .fail }
+    if case .scouting(let scout)? = scene.fault, ending != .overdue, scout.needsAnotherPass() {
+      return enter(.repeating, until: now + Self.gap)
+    }
     guard scene.testsRecovery else { return enter(.ending, until: now + Self.gap) }
     if mayRepeat, let end = endOfFault, now + Self.gap < end {
       return enter(.repeating, until: now + Self.gap)
@@ -158,6 +161,10 @@ final class SuiteCourse: Course {
     case .disconnect(let message) where id >= message && write.source == command.service && write.isData:
       hosts.resetConnection(of: write)
       return true
+    case .scouting(let scout):
+      isLost = scout.loses(MessageRecord(pending: write.line, id: id, at: now), run.network.journal)
+      if isLost { hosts.resetConnection(of: write) }
+      return isLost
     default: return false
     }
     guard let time = scene.holdTime else { return isLost }

@@ -1,3 +1,4 @@
+package import EddyCheckers
 package import EddyRun
 import EddyTraffic
 
@@ -28,10 +29,31 @@ package struct SuiteFault: Sendable {
   var peer: SuitePeers.Role?
   /// Whether an earlier fault does the same to a call of the same kind.
   var isRepetition: Bool = false
+  /// The call in its name, such as `api>db COMMIT of INSERT orders for POST /orders`; empty for an outage.
+  var call: String = ""
+  var position: SuiteFaultName.Position?
+  /// Nil unless it resets a write that a call of the suite waits for.
+  var probe: Scout.Probe?
+  /// Whether it resets a write that follows others for a request which is then rejected.
+  var isAtRollback: Bool = false
   /// In seconds.
   var passLimit: Int = 0
 
   var isOutage: Bool { kind == .outage || kind == .partition }
+
+  package var name: SuiteFaultName {
+    let word: SuiteFaultName.Kind =
+      switch kind {
+      case .outage: .outage
+      case .partition: .partition
+      case .reset: isRequest ? .loseRequest : .loseReply
+      case .killReceiver: .killBeforeRequest
+      case .killSender: isRequest ? .killAfterRequest : .killAfterReply
+      }
+    var name = SuiteFaultName(word, isOutage ? service : call)
+    name.position = position
+    return name
+  }
 
   package var title: String { endpoint.isEmpty ? clause : "\(clause) (\(endpoint))" }
 
@@ -80,7 +102,7 @@ extension SuiteFault {
       kind: kind, service: victim, link: call.link, subject: call.subject, clause: clause,
       message: write.messages[kind == .killSender ? write.messages.count - 1 : 0], time: write.time,
       callStart: call.start, owner: target.owner, isRequest: write.isRequest,
-      twins: target.isAnswer ? nil : call.twins(in: span))
+      twins: target.isAnswer ? nil : call.twins(in: span), call: call.action)
   }
 }
 
@@ -91,5 +113,16 @@ extension SuiteCall {
       last + 1 < writes.count, span.contains(request.time), span.contains(writes[last + 1].time)
     else { return nil }
     return (request.messages[0], writes[last + 1].messages[0])
+  }
+}
+
+extension [SuiteFault] {
+  /// Numbers the faults that would have the same name.
+  mutating func assignPositions() {
+    for same in Dictionary(grouping: indices, by: { self[$0].name }).values where same.count > 1 {
+      for (earlier, index) in same.sorted(by: { self[$0].message < self[$1].message }).enumerated() {
+        self[index].position = SuiteFaultName.Position(earlier + 1, of: same.count)
+      }
+    }
   }
 }

@@ -85,10 +85,14 @@ struct SuiteFaultList {
   private func candidates(at targets: [SuiteTarget]) -> [Candidate] {
     let endpoints: [String] = self.endpoints
     var deferredWork: [Int: SuiteCall] = [:]
-    var savingOwners: Set<Int> = []
+    var firstChanges: [Int: Int] = [:]
     for target in targets.reversed() where !target.isAnswer && target.call.effect == .change {
       guard let owner = target.owner else { continue }
-      if target.isDeferred { deferredWork[owner] = target.call } else { savingOwners.insert(owner) }
+      if target.isDeferred {
+        deferredWork[owner] = target.call
+      } else {
+        firstChanges[owner] = target.call.start
+      }
     }
     var counts: [String: Int] = [:]
     var found: [Candidate] = []
@@ -106,7 +110,7 @@ struct SuiteFaultList {
         guard target.write.isRequest, counts.next(place) == 0 else { continue }
       }
       let later: SuiteCall? = target.isAnswer ? deferredWork[owner] : nil
-      let isSaved: Bool = later == nil && savingOwners.contains(owner)
+      let isSaved: Bool = later == nil && firstChanges[owner] != nil
       for (kind, prospect) in prospects(of: target, isSaved: isSaved) {
         var fault = SuiteFault(kind, at: target, in: span)
         let isAllowed: Bool =
@@ -114,7 +118,14 @@ struct SuiteFaultList {
           ? sparedFromNetwork.isDisjoint(with: [call.caller, call.callee]) : killable.contains(fault.service)
         guard isAllowed else { continue }
         fault.endpoint = endpoint
+        if !target.isAnswer, !endpoint.isEmpty { fault.call += " for \(endpoint)" }
+        if kind == .reset, call.effect == .change, owner >= 0, !target.isDeferred {
+          let site = Scout.Site(endpoint: calls[owner].label, action: call.action, ordinal: ordinal)
+          fault.probe = Scout.Probe(site: site, place: place)
+          fault.isAtRollback = calls[owner].isRejected && call.start > firstChanges[owner] ?? .max
+        }
         if target.isAnswer {
+          fault.call = "\(call.link) \(endpoint)"
           // A crash before deferred work loses the same as a fault in that work, so it is the same finding.
           fault.link = later?.link ?? call.link
           fault.subject = later?.subject ?? (call.wire == .http ? endpoint : call.subject)

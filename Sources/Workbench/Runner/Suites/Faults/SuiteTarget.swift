@@ -78,8 +78,7 @@ struct SuiteTarget {
       // Such as the deletion of a key that was not cached.
       let isVoid: Bool =
         target.call.status.hasSuffix(" 0") || (target.call.label == "DEL" && target.call.status == ":0")
-      let isRejected: Bool = calls[owner].error != nil || calls[owner].status.hasPrefix("HTTP 4")
-      targets[index].visibility = isVoid || isRejected ? -1 : points
+      targets[index].visibility = isVoid || calls[owner].isRejected ? -1 : points
     }
   }
 }

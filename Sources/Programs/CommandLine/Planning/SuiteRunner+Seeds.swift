@@ -1,0 +1,91 @@
+import ArgumentParser
+import EddyCheckers
+import EddyHistory
+import EddyReport
+import EddyRun
+import EddyRunner
+import EddySimulation
+import EddyStore
+import EddySweeps
+import EddyWire
+
+extension SuiteRunner: SeedSource {
+  /// A run has only one fault.
+  var searchesForCauses: Bool { false }
+  /// Nobody knows in advance how many faults a suite has.
+  var reasonForEmptyShard: String? {
+    "the suite passes without faults, and other shards try all of its faults."
+  }
+
+  func title(of seed: UInt64) -> String {
+    seed == 0 ? "running the suite without faults" : "simulating seed \(seed)"
+  }
+
+  func check(_ seed: UInt64) throws {
+    guard let baseline, seed > baseline.faults.count else { return }
+    throw FileProblem("there is no seed \(seed): \(baseline.seedsInWords)")
+  }
+
+  var faultNames: [String] { baseline?.faults.map(\.name.text) ?? [] }
+
+  func select(for test: PreparedTest, _ console: Console) throws -> (all: SeedRanges, first: [UInt64]) {
+    guard let baseline else { preconditionFailure("a sweep begins after a baseline that has passed") }
+    let flags: PlanFlags = test.command.flags
+    var seeds: [Int] = try flags.project.suiteFaults.flatMap { (name: SuiteFaultName) -> [Int] in
+      let found: [Int] = baseline.seeds(named: name)
+      if found.isEmpty { throw test.command.concludeWithoutSeeds(.unknown, Self.gone(name), console) }
+      return found
+    }
+    func numbers(_ ranges: SeedRanges) -> [Int] {
+      ranges.within(1...UInt64(baseline.faults.count)).ranges.joined().map { Int($0) }
+    }
+    let list: SeedList? = flags.simulation.seeds
+    if list != nil || seeds.isEmpty {
+      seeds += list.map { numbers($0.singles) } ?? []
+      let settings: RunSettings = test.settings(showing: "looking for calls that hide an error", console)
+      defer { console.clear() }
+      let mayStop: Bool = flags.simulation.untilFailure || flags.simulation.budget != nil
+      seeds += try order(
+        list.map { numbers($0.seeds) }, mayStopEarly: mayStop, test.planner.plan(seed: 0), settings)
+    }
+    guard !seeds.isEmpty else { throw FileProblem("--seeds selects no fault: \(baseline.seedsInWords)") }
+    let all: [UInt64] = seeds.map { UInt64($0) }
+    return (SeedRanges(all.map { $0...$0 }), all)
+  }
+
+  /// The seeds that now have the fault of a stored run. Throws the exit code if its call is gone.
+  func seeds(of stored: StoredRun, seed: UInt64, _ console: Console) throws -> [UInt64] {
+    guard let baseline else { return [seed] }
+    let name: SuiteFaultName? = stored.options[Self.faultOption]?.text.flatMap { SuiteFaultName($0) }
+    let story: String? = stored.recording.testRecord.commands.compactMap(\.finding).first?.story
+    guard let found = name.map(baseline.seeds(named:)) ?? story.map(baseline.seeds(describedBy:)),
+      name != nil || !found.contains(Int(clamping: seed))
+    else { return [seed] }
+    guard !found.isEmpty else {
+      console.report("Unknown: \(Self.gone(name))")
+      throw ExitCode(Validity.unknown)
+    }
+    if let name { console.print("Stored fault: \(name.text)") }
+    if found.count > 1 {
+      console.print(
+        "The suite now makes \(found.count) such calls. Trying the fault at each, until one fails.")
+    }
+    return found.map { UInt64($0) }
+  }
+
+  /// The field of `options.json` with the name of a run's fault.
+  static let faultOption: String = "suite-fault"
+
+  private static func gone(_ name: SuiteFaultName?) -> String {
+    let fault: String = name.map { "the fault \($0.text.shellQuoted)" } ?? "the stored fault"
+    return "\(fault) cannot be injected: the suite causes no such call, or its service is spared. "
+      + "To see the current faults, add --list-faults to 'eddy simulate --suite'."
+  }
+
+  func beginSweep(of count: Int, _ console: Console) {
+    cache.createDirectory()
+    console.print("The suite passes without faults. Trying \(count.counted("fault")), one per seed.")
+  }
+
+  func omissions(after seed: UInt64) -> String? { baseline?.omissions(after: Int(clamping: seed)) }
+}

@@ -1,0 +1,65 @@
+import ArgumentParser
+import EddyCheckers
+import EddyEventLoop
+import EddyHistory
+import EddyProcess
+import EddyRun
+import EddySimulation
+import EddyStore
+import EddySweeps
+
+/// What only `--suite` does: its faults have names, and its failures need no reruns.
+extension SimulationSession {
+  func listFaults() throws {
+    try exitIfNoSeedCanRun()
+    console.print("seed  fault")
+    let names: [String] = test.seeds.faultNames
+    for (index, name) in names.enumerated() {
+      let seed: String = "\(index + 1)"
+      console.report("\(seed)\(String(repeating: " ", count: 6 - seed.count))\(name)")
+    }
+    if let rest = test.seeds.omissions(after: UInt64(names.count)) { console.print(rest) }
+  }
+
+  /// The line with a command that injects the fault of a failed run by its name; empty for other runs.
+  func regressionTest(for outcome: SimulationOutcome, _ fault: String?) -> [String] {
+    var words: [String] = outcome.plan.neededArguments
+    guard let fault, outcome.results.validity != .valid, let index = words.lastIndex(of: "--seed") else {
+      return []
+    }
+    words.replaceSubrange(index...index + 1, with: ["--suite-fault", fault])
+    return ["regression test: \(ThisProgram.command(["simulate"] + words))"]
+  }
+
+  /// Stores a run within its batch. Returns nil if the sweep will not show it, or has to replay it.
+  func keep(_ outcome: SimulationOutcome, _ verdict: RunVerdict, after others: [KeptRun]) -> KeptRun? {
+    let seed: UInt64 = outcome.plan.options.seed
+    let earlier: [KeptRun] = others.filter { $0.seed < seed }
+    let isFirst: Bool =
+      verdict.validity == .invalid
+      ? !Set(verdict.newFailures).isSubset(of: earlier.flatMap(\.failures))
+      : verdict.gap?.weight == .undecided && earlier.isEmpty
+    guard isFirst, outcome.failure == nil, outcome.interruption == nil, others.count <= Self.storedRunLimit,
+      let directory = try? RunDirectory(
+        unlinkedIn: command.store, workload: name(of: outcome.plan), time: System.wallClockNow)
+    else { return nil }
+    let recorder: Console = .silent
+    recorder.transcript = []
+    var conclusion: RunConclusion = conclusion(of: outcome, in: directory, recorder)
+    (conclusion.showsTable, conclusion.showsVerdict) = (false, outcome.results.validity != .unknown)
+    conclusion.conclude(outcome)
+    return KeptRun(
+      seed: seed, directory: directory.path, lines: recorder.transcript ?? [], failures: verdict.newFailures)
+  }
+
+  /// Prints a run that a batch has stored, and makes it the latest one.
+  func show(_ run: KeptRun) throws {
+    console.report("\nSeed \(run.seed):\n")
+    for line in run.lines { console.report(line) }
+    let workload: String = try name(of: planner.plan())
+    do { try RunDirectory(at: run.directory).makeLatest(in: command.store, workload: workload) } catch {
+      console.print(.warning(.indexNotUpdated, "\(error)"))
+    }
+    console.updateIndex(of: command.store)
+  }
+}

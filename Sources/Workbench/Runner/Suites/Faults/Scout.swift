@@ -1,0 +1,100 @@
+import EddyNetwork
+import EddyRun
+import EddyTiming
+import EddyTraffic
+
+/// Resets each kind of write once within a single run, and notes which ones hide the error. It decides no verdict.
+///
+/// A write is suspect if the suite gets no error, although a lost request was not repeated or a lost reply was.
+final class Scout {
+  /// A write, as it can be recognized while the suite runs.
+  struct Site: Hashable, Sendable {
+    /// The label of the suite's call.
+    let endpoint: String
+    let action: String
+    /// The number of earlier such writes for that call.
+    let ordinal: Int
+  }
+
+  struct Probe: Sendable {
+    let site: Site
+    /// Equal for the faults that lose the same half of the same write for the same endpoint.
+    let place: String
+  }
+
+  /// A call of the suite that has no answer yet. It gets at most one reset.
+  private struct OpenCall {
+    let call: SuiteCall
+    var counts: [String: Int] = [:]
+    var reset: (place: String, isRequest: Bool, write: SuiteCall)?
+    var isRepeated: Bool = false
+  }
+
+  /// An error ends a test early, and a script altogether, so later passes reach further. Each costs a third of a seed.
+  private static let mostPasses: (withSuspects: Int, without: Int) = (2, 20)
+
+  private let client: String
+  private var places: [Site: [(place: String, isRequest: Bool)]] = [:]
+  private(set) var untried: Set<String> = []
+  private(set) var suspects: Set<String> = []
+  private var reader: TCPReader?
+  private var open: [OpenCall] = []
+  /// The connections whose next reply is to be lost.
+  private var doomed: Set<Int> = []
+  private var passCount: Int = 0
+  private var hasAdvanced: Bool = false
+
+  init(_ faults: [SuiteFault], client: String) {
+    self.client = client
+    for fault in faults.filter(\.isRequest) + faults.filter({ !$0.isRequest }) {
+      guard let probe = fault.probe else { continue }
+      untried.insert(probe.place)
+      places[probe.site, default: []].append((probe.place, fault.isRequest))
+    }
+  }
+
+  var scouting: SuiteScene.Scouting {
+    SuiteScene.Scouting(
+      loses: { [self] (record: MessageRecord, journal: Journal) -> Bool in
+        if reader == nil { reader = TCPReader(journal.records(since: .zero)) }
+        return reader?.follow(record).map { loses($0.call, isRequest: $0.isRequest) } ?? false
+      }, needsAnotherPass: needsAnotherPass)
+  }
+
+  func needsAnotherPass() -> Bool {
+    defer { (hasAdvanced, open) = (false, []) }
+    passCount += 1
+    let limit: Int = suspects.isEmpty ? Self.mostPasses.without : Self.mostPasses.withSuspects
+    return hasAdvanced && !untried.isEmpty && passCount < limit
+  }
+
+  /// Whether to lose the request or the reply of a call, which has just begun.
+  func loses(_ call: SuiteCall, isRequest: Bool) -> Bool {
+    if call.caller == client {
+      if isRequest { open.append(OpenCall(call: call)) } else { close(call) }
+      return false
+    }
+    guard isRequest else { return doomed.remove(call.connection) != nil }
+    guard let owner = open.indices.last else { return false }
+    if let write = open[owner].reset?.write {
+      if call.action == write.action, call.resource == write.resource { open[owner].isRepeated = true }
+      return false
+    }
+    let site = Site(
+      endpoint: open[owner].call.label, action: call.action, ordinal: open[owner].counts.next(call.action))
+    guard let next = places[site]?.first(where: { untried.contains($0.place) }) else { return false }
+    untried.remove(next.place)
+    hasAdvanced = true
+    open[owner].reset = (next.place, next.isRequest, call)
+    if !next.isRequest { doomed.insert(call.connection) }
+    return next.isRequest
+  }
+
+  private func close(_ answered: SuiteCall) {
+    guard let index = open.lastIndex(where: { $0.call.connection == answered.connection }) else { return }
+    let owner: OpenCall = open.remove(at: index)
+    // The body may still be on its way, which the reader takes for another kind of error.
+    guard let reset = owner.reset, answered.code != nil, answered.error != answered.status else { return }
+    if owner.isRepeated != reset.isRequest { suspects.insert(reset.place) }
+  }
+}

@@ -1,0 +1,70 @@
+package import EddyCheckers
+import EddyText
+
+// Chooses the seeds of a sweep and their order. A seed's number never depends on that.
+
+extension SuiteBaseline {
+  private static let defaultLimit: Int = 60
+
+  /// The seeds to try without `--seeds`.
+  package var defaultSeeds: [Int] {
+    let own: [Int] = faults.indices.filter { faults[$0].peer != nil }
+    // Further crashes of a database would only test the database.
+    let skipsRepetitions: Bool = !own.isEmpty && peers.areAllDependencies
+    let others: [Int] = faults.indices.filter {
+      faults[$0].peer == nil && !(skipsRepetitions && faults[$0].isRepetition)
+    }
+    return (others.prefix(Self.defaultLimit) + own.prefix(Self.defaultLimit)).map { $0 + 1 }
+  }
+
+  /// The seeds that a name selects; empty if its call is gone.
+  ///
+  /// If the suite now makes that call more or less often, its position means nothing, so all are selected, the nearest first.
+  package func seeds(named name: SuiteFaultName) -> [Int] {
+    let same: [Int] = faults.indices.filter { faults[$0].name.withoutPosition == name.withoutPosition }
+    if let exact = same.first(where: { faults[$0].position == name.position }) { return [exact + 1] }
+    func distance(_ index: Int) -> Int {
+      abs((faults[index].position?.number ?? 1) - (name.position?.number ?? 1))
+    }
+    return same.sorted { distance($0) < distance($1) }.map { $0 + 1 }
+  }
+
+  /// The seeds whose fault a finding of 0.4.0 describes. That version stored no names.
+  package func seeds(describedBy story: String) -> [Int] {
+    faults.indices.filter { story.contains("Fault:   \(faults[$0].clause)\n") }.map { $0 + 1 }
+  }
+
+  /// The seeds in the order in which to try them.
+  ///
+  /// Scouting cannot see crash bugs, and also suspects correct calls, so its suspects alternate with the other seeds.
+  ///
+  /// - Parameters:
+  ///   - requested: Nil for the default seeds, to which the suspects are added.
+  ///   - suspects: The places that scouting suspects.
+  func order(_ requested: [Int]?, suspects: Set<String>) -> [Int] {
+    func first(where isWanted: (SuiteFault) -> Bool) -> [Int] {
+      var seen: Set<String?> = []
+      return (requested ?? Array(1...faults.count)).filter {
+        isWanted(faults[$0 - 1]) && seen.insert(faults[$0 - 1].probe?.place).inserted
+      }
+    }
+    func isSuspect(_ fault: SuiteFault) -> Bool { fault.probe.map { suspects.contains($0.place) } == true }
+    // Most retries are harmless.
+    let suspected: [Int] = first { isSuspect($0) && $0.isRequest } + first { isSuspect($0) && !$0.isRequest }
+    let early: [Int] = Array(
+      suspected.alternating(with: first(where: \.isAtRollback)).prefix(Self.defaultLimit))
+    let all: [Int] = requested ?? defaultSeeds
+    let (own, others): ([Int], [Int]) = (
+      all.filter { faults[$0 - 1].peer != nil }, all.filter { faults[$0 - 1].peer == nil }
+    )
+    return early.alternating(with: others.alternating(with: own))
+  }
+}
+
+extension [Int] {
+  /// Takes turns between two lists, and leaves out repetitions.
+  fileprivate func alternating(with other: [Int]) -> [Int] {
+    let pairs: [Int] = zip(self, other).flatMap { [$0, $1] }
+    return (pairs + self + other).uniqued()
+  }
+}
