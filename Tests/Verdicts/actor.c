@@ -43,7 +43,8 @@ static void call(void) {
   char reply[16];
   int peer = socket(AF_INET, SOCK_STREAM, 0);
   if (getaddrinfo("db", "7000", NULL, &address) != 0 || connect(peer, address->ai_addr, address->ai_addrlen) < 0) return;
-  if (dprintf(peer, "*2\r\n$4\r\nINCR\r\n$1\r\na\r\n") > 0 && read(peer, reply, sizeof reply) > 0) close(peer);
+  if (dprintf(peer, "*2\r\n$4\r\nINCR\r\n$1\r\na\r\n") <= 0 || read(peer, reply, sizeof reply) <= 0) exit(1);
+  close(peer);
 }
 
 /// Answers `init`, and then the requests of the workload unique-ids.
