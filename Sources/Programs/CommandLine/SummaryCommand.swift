@@ -1,7 +1,10 @@
 import ArgumentParser
 import EddyCheckers
+import EddyEventLoop
 import EddyHistory
+import EddyProcess
 import EddyReport
+import EddyStore
 import EddySweeps
 
 struct SummaryCommand: ParsableCommand {
@@ -23,6 +26,11 @@ struct SummaryCommand: ParsableCommand {
 
   @OptionGroup var reports: ReportFlags
 
+  @Option(
+    help: ArgumentHelp("Write the HTML report of the merged sweep.", valueName: "file"),
+    transform: FlagValue.path)
+  var html: String?
+
   @OptionGroup var coverage: CoverageFlags
 
   func run() throws {
@@ -32,7 +40,8 @@ struct SummaryCommand: ParsableCommand {
         throw FileProblem("\(error)")
       }
     }
-    try reports.prepare(sparing: files)
+    if let html { try OutputFormat.page.checkReplaceable(html, flag: "--html") }
+    try reports.prepare(sparing: files + [html].compactMap(\.self))
     let console = Console()
     var (verdicts, tables, isComplete) = ([Validity](), [CheckTable](), true)
     let summaries: [SweepSummary] = SweepSummary.summaries(of: parts)
@@ -53,7 +62,19 @@ struct SummaryCommand: ParsableCommand {
     }
     reports.write(tables, console)
     if let rejection = summaries.compactMap(\.rejection).first { throw FileProblem(rejection) }
+    if let html { try writePage(of: summaries, to: html) }
     let verdict = Validity.merge(verdicts)
     throw ExitCode(ofSweep: verdict, isComplete: isComplete)
+  }
+
+  private func writePage(of summaries: [SweepSummary], to path: String) throws {
+    guard summaries.count == 1 else {
+      throw FileProblem("--html takes one sweep, but the files belong to \(summaries.count)")
+    }
+    var report: SweepReport = summaries[0].conclusion(requiresSeen: coverage.requireSeen).report
+    report.summary = summaries[0].lines[0]
+    do throws(Errno) { try FileSystem.open(path, for: .replace).writeAll(report.html) } catch {
+      throw FileProblem("cannot write \(path): \(error)")
+    }
   }
 }

@@ -100,7 +100,7 @@ import Testing
     try project.write("p/app.py", Self.program.replacing("sys.exit(call(", with: honest))
     let (code, text) = try project.eddy("\(simulate) --until-failure --findings f.jsonl")
     #expect(code == 1 && text.contains("Tried 1 fault,"), "\(text)")
-    _ = try project.eddy("summary f.jsonl -o out.html")
+    _ = try project.eddy("summary f.jsonl --html out.html")
     let page = try project.text(of: "out.html")
     for words in ["db DEL /note for DEL /note", "failed: ", "not tried: "] { expectContains(page, words) }
   }
@@ -179,7 +179,7 @@ import Testing
   @Test(.needsNamespaces, .needs("python3")) func anExcusedFailureIsCountedAndListed() throws {
     let project = try makeProject()
     try project.write("p/app.py", Self.program.replacing(#"call(b"api""#, with: #"call(b"db""#))
-    for command in ["\(simulate) --findings f.jsonl", "summary f.jsonl -o out.html"] {
+    for command in ["\(simulate) --findings f.jsonl", "summary f.jsonl --html out.html"] {
       let (code, text) = try project.eddy(command)
       #expect(code == 0 && text.contains("Excused 3 failures"), "\(text)")
     }

@@ -17,6 +17,10 @@ package struct SuiteTable {
     seeds.filter { $0.value.kind == kind }.keys.sorted()
   }
 
+  private static func words(for seeds: [UInt64]) -> String {
+    "\(seeds.count == 1 ? "seed" : "seeds") \(seeds.map { "\($0)" }.enumerated(limit: 6))"
+  }
+
   var lines: [String] {
     guard !seeds.isEmpty else { return [] }
     let unchecked: Int = seeds(.unchecked).count
@@ -24,11 +28,11 @@ package struct SuiteTable {
     var lines: [String] = [
       "Tried \(seeds.count.counted("fault")), of which \(seeds(.recovery).count.grouped) tested only recovery\(rest)."
     ]
-    let excused: [String] = seeds(.excused).map { "\($0)" }
+    let excused: [UInt64] = seeds(.excused)
     if !excused.isEmpty {
       lines.append(
-        "Excused \(excused.count.counted("failure")) of the suite without an error from a service, in "
-          + "\(excused.count == 1 ? "seed" : "seeds") \(excused.enumerated(limit: 4)). The HTML report says why."
+        "Excused \(excused.count.counted("failure")) of the suite without an error status, in "
+          + "\(Self.words(for: excused)). The sweep report lists the reasons."
       )
     }
     return lines + [omissions].compactMap(\.self)
@@ -68,7 +72,7 @@ package struct SuiteTable {
     let byTarget: [String: [Int]] = Dictionary(grouping: sorted) { names[$0].target }
     page.element("h2", text: "Calls and their faults")
     page.paragraphs("To try a row, pass --suite-fault 'FAULT CALL'.", ["class": "note"])
-    page.table(["call", "fault", "outcome and seeds"]) { page in
+    page.table(["call", "fault", "outcome"]) { page in
       for target in sorted.map({ names[$0].target }).uniqued() {
         let own: [Int] = byTarget[target] ?? []
         let kinds: [SuiteFaultName.Kind] = own.map { names[$0].kind }.uniqued()
@@ -89,7 +93,7 @@ package struct SuiteTable {
   ) {
     for outcome in results.map(\.outcome).uniqued() {
       let seeds: [UInt64] = results.filter { $0.outcome == outcome }.map(\.seed)
-      let text: String = "\(outcome.rawValue): \(seeds.map { "\($0)" }.enumerated(limit: 8))"
+      let text: String = "\(outcome.rawValue): \(Self.words(for: seeds))"
       cell.element("div") {
         guard let link = links[seeds[0]] else {
           return $0.element("span", ["class": outcome.style], text: text)

@@ -45,6 +45,7 @@ package struct SuiteBaseline: Sendable {
     healthChecks = run.healthChecks
     guard let pass = run.tests.first, pass.hasPassed else { return }
     calls = pass.calls
+    peers = SuitePeers(run, pass, services: services)
     isComplete = pass.isComplete
     hasFailedLookup = pass.hasFailedLookup
     rerun = run.recoveries.last.flatMap { rank(of: $0) }
@@ -62,7 +63,6 @@ package struct SuiteBaseline: Sendable {
     for call in run.writes(in: pass) where call.caller == client || work.contains(call.work) {
       writeCounts[call.request, default: 0] += 1
     }
-    peers = SuitePeers(run, pass, services: services)
     // A seed keeps its fault in later releases, so new lists go to the end.
     var lists: [[SuiteFault]] = [
       SuiteFaultList(run, pass, services: services).faults, OwnResets(pass, peers, services: services).faults,
@@ -130,7 +130,7 @@ package struct SuiteBaseline: Sendable {
     return found
   }
 
-  /// The kinds of call that a pass lacks, such as `tests>api POST /visits`.
+  /// The kinds of call that a pass lacks, such as `tests>api POST /visits`. Those of fixtures do not count.
   func missingKinds(in pass: SuiteRun.Pass) -> [String] {
     guard pass.isComplete else { return [] }
     // A probe that fails, and makes the suite skip its tests, may be of the same kind as their calls.
@@ -144,7 +144,9 @@ package struct SuiteBaseline: Sendable {
     // A random name in a path or a table makes one kind go, and a similar one come.
     var counts: [String: Int] = [:]
     for call in made where !common.contains(call.kind) { counts[call.family, default: 0] -= 1 }
-    return expected.filter { !common.contains($0.kind) && counts.next($0.family) >= 0 }.map(\.kind)
+    return expected.filter {
+      peers.role(of: $0.callee) != .fixture && !common.contains($0.kind) && counts.next($0.family) >= 0
+    }.map(\.kind)
   }
 
   func hasNewErrors(_ pass: SuiteRun.Pass) -> Bool {
