@@ -62,6 +62,8 @@ import Testing
 
   @Test func aLogWithoutAReasonHasNone() {
     #expect(reason("started\nvalue 7 (new)\n  ValueError: in a stack\nread 3 keys").isEmpty)
+    expectEqual(reason("p\nno panic: here\nAssertion faile"), [])
+    expectEqual(reason("ü AsAssertion failed"), ["ü AsAssertion failed"])
   }
 
   /// ThreadSanitizer lets the program continue.

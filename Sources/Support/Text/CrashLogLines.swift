@@ -54,31 +54,34 @@ package struct CrashLogLines {
     isContinued = Self.isFirstOfTwo(line)
   }
 
-  private static let beginnings = [
+  private static let beginnings: Phrases = Phrases([
     "fatal error: ", "panic: ", "runtime: out of memory", "Fatal Python error: ", "FATAL ERROR: ",
     "Fatal error: ",
     "Exception in thread ", "Caused by: ", "terminate called", "Unhandled exception", "Uncaught ",
     "error: Uncaught ",
     "** (", "Error: ", "memory allocation of ", "Fatal glibc error: ", "PHP Fatal error: ",
-  ]
-  private static let parts = [
+  ])
+  private static let parts: Phrases = Phrases([
     ": Fatal error: ", ": Assertion ", "Assertion failed", "panicked at ", "has overflowed its stack",
     "stack smashing detected", "buffer overflow detected", "ERROR: AddressSanitizer", ": runtime error: ",
     "free(): ",
     "malloc(): ", "double free or corruption", "corrupted size vs. prev_size", "Precondition failed",
     "java.lang.OutOfMemoryError",
-  ]
+  ])
+  /// A line that names an exception has one of these.
+  private static let exceptionSigns: Phrases = Phrases(["Error", "Exception", ":in"])
 
   /// Whether a line names an exception, or another reason for a crash.
   package static func explains(_ line: String) -> Bool { namesException(line) || saysWhy(line) }
 
   private static func saysWhy(_ line: String) -> Bool {
-    beginnings.contains(where: line.hasPrefix) || parts.contains(where: line.contains)
+    beginnings.begin(line) || parts.occur(in: line)
   }
 
   /// Whether the line begins with the name of an exception, as in `json.JSONDecodeError: …` or `TypeError [CODE]: …`, or
   /// ends with it in parentheses, as in Ruby.
   private static func namesException(_ line: String) -> Bool {
+    guard exceptionSigns.occur(in: line) else { return false }
     func isName(_ text: Substring) -> Bool {
       (text.hasSuffix("Error") || text.hasSuffix("Exception"))
         && text.allSatisfy { $0.isLetter || $0.isNumber || $0 == "." || $0 == "_" || $0 == "$" || $0 == ":" }

@@ -47,6 +47,7 @@ extension String {
 
   /// The beginning of a line of output, without colors and control characters other than tabs.
   package var plainLine: String {
+    if withBytes({ $0.count <= 2_000 && $0.allSatisfy { $0 >= 0x20 || $0 == 0x09 } }) { return self }
     var bytes: [UInt8] = []
     var isInSequence = false
     for byte in utf8.prefix(2_000) {

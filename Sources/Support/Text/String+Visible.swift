@@ -1,7 +1,7 @@
 extension String {
   /// The text without the SGR sequences of ECMA-48, such as `ESC [ 1 ; 31 m`. Other control characters stay.
   package var withoutColors: String {
-    guard utf8.contains(0x1B) else { return self }
+    guard withBytes({ $0.contains(0x1B) }) else { return self }
     let parts: [ArraySlice<UInt8>] = [UInt8](utf8).split(separator: 0x1B, omittingEmptySubsequences: false)
     var bytes = [UInt8](parts[0])
     for part in parts.dropFirst() {

@@ -39,6 +39,13 @@ enum TestRunner: CaseIterable {
 
   /// The word of a command that makes it stop silently after this many failures.
   func stopFlag(in command: [String], failures: Int) -> String? {
+    let stopFlags: (long: [String], short: Character?) = stopFlags
+    let hasFlag: Bool = command.contains { (word: String) -> Bool in
+      word.utf8.first == UInt8(ascii: "-")
+        && (stopFlags.long.contains(word) || word.count <= 4 && word.contains { $0 == stopFlags.short })
+    }
+    guard hasFlag else { return nil }
+    let name: String = "\(self)"
     // A short flag may belong to another program of a script, as in `rm -f`.
     var isOwn = false
     for (word, next) in zip(command, command.dropFirst() + [""]) {
@@ -49,7 +56,7 @@ enum TestRunner: CaseIterable {
       if isOwn, word.count <= 4, word.hasPrefix("-"), !word.hasPrefix("--"), word.contains(short) {
         return word
       }
-      if word.hasSuffix("\(self)") || word.hasSuffix(".py") || word == "--" { isOwn = true }
+      if word.hasSuffix(name) || word.hasSuffix(".py") || word == "--" { isOwn = true }
       if [";", "&", "&&", "|"].contains(word) { isOwn = false }
     }
     return nil
@@ -119,8 +126,23 @@ enum TestRunner: CaseIterable {
 extension String {
   /// The words and operators of a command line. The value of a flag is a word of its own.
   var commandWords: [String] {
-    let spaced: [String] = map { $0 == "\n" ? " ; " : ";&|".contains($0) ? " \($0) " : String($0) }
-    return spaced.joined().replacing("&  &", with: "&&").split(whereSeparator: { " \t='\"()".contains($0) })
-      .map { String($0) }
+    withBytes { (bytes: UnsafeBufferPointer<UInt8>) -> [String] in
+      var words: [String] = []
+      var start: Int = 0
+      for end in 0...bytes.count where end >= start {
+        let mark: String
+        switch end < bytes.count ? Unicode.Scalar(bytes[end]) : " " {
+        case " ", "\t", "=", "'", "\"", "(", ")": mark = ""
+        case "\n", ";": mark = ";"
+        case "|": mark = "|"
+        case "&": mark = bytes[end...].starts(with: "&&".utf8) ? "&&" : "&"
+        default: continue
+        }
+        if start < end { words.append(String(decoding: bytes[start..<end], as: UTF8.self)) }
+        if !mark.isEmpty { words.append(mark) }
+        start = end + max(1, mark.utf8.count)
+      }
+      return words
+    }
   }
 }
