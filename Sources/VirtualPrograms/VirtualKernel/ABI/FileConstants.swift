@@ -51,6 +51,7 @@ let MS_SYNC: Int32 = 0x4
 
 // fcntl(2) and flock(2)
 let F_SETLKW: Int32 = 7
+let F_SETSIG: Int32 = 10
 let F_OFD_SETLKW: Int32 = 38
 let LOCK_NB: Int32 = 0x4
 let LOCK_UN: Int32 = 0x8

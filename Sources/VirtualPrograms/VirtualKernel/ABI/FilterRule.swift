@@ -9,12 +9,13 @@ package struct FilterRule: Equatable, Sendable {
   ///
   /// - Parameter stopsAtOutput: Whether writes to the standard streams stop too.
   package static func stops(hasDisk: Bool, stopsAtOutput: Bool) -> [FilterRule] {
-    let rules = SyscallNumber.allCases.sorted { $0.rawValue < $1.rawValue }.flatMap {
+    var rules = SyscallNumber.allCases.sorted { $0.rawValue < $1.rawValue }.flatMap {
       number -> [FilterRule] in
       let traits = number.traits
       let extra: [ArgumentTest] = traits.scope == .output && !stopsAtOutput ? [.isNoStandardStream] : []
       return traits.conditions.map { FilterRule(number: number, tests: $0 + extra) }
     }
+    rules += signalSources
     guard hasDisk else { return rules }
     // As on ext4, the files of a simulated disk cannot share blocks.
     return rules

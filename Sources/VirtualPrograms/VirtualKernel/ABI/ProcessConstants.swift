@@ -30,6 +30,7 @@ let SIGTTIN: Int32 = 21
 let SIGTTOU: Int32 = 22
 let SIGURG: Int32 = 23
 let SIGWINCH: Int32 = 28
+let SIGIO: Int32 = 29
 
 // sigaction(2)
 let SA_RESTART: UInt64 = 0x1000_0000

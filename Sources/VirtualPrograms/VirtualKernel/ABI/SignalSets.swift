@@ -12,6 +12,9 @@ package struct SignalSets: Equatable, Sendable {
 
   package static func bit(_ signal: Int32) -> UInt64 { 1 << UInt64(signal - 1) }
 
+  /// Whether the thread has no signal to handle, and does not expect `SIGIO`, which Linux may send at any time.
+  package var isSettled: Bool { (pending | Self.bit(SIGIO)) & (blocked | caught) == 0 }
+
   /// The lowest pending signal that would run a handler.
   func caughtSignal(blocked: UInt64) -> Int32? {
     let deliverable = pending & caught & ~blocked

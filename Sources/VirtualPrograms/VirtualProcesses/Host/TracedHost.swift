@@ -35,6 +35,10 @@ final class TracedHost: DiskHost {
   private var files = IDTable<CallFiles>()
   /// Reused by ``areReady(_:)``.
   private var pollBuffer: [pollfd] = []
+  var signalCache: SignalCache = SignalCache()
+  private let shared: SharedHost
+
+  init(_ shared: SharedHost) { self.shared = shared }
 
   deinit {
     for handle in handles.values { close(handle) }
@@ -42,6 +46,7 @@ final class TracedHost: DiskHost {
   }
 
   func forget(_ process: VirtualProcess) {
+    signalCache.forgetAll()
     if let handle = handles.removeValue(forKey: process.id) { close(handle) }
   }
 
@@ -96,13 +101,15 @@ final class TracedHost: DiskHost {
     guard eddy_descriptor_inspect(duplicate, forWriting, &file) == 0 else { return nil }
     call.file = OpenFile(file, at: duplicate)
     call.socket = SocketID(exactly: file.socket)
-    files[thread.id] = call
+    let mayBeSignalfd: Bool =
+      file.kind == EDDY_KIND_STREAM && file.socket < 0 && file.channel != EDDY_CHANNEL_PIPE
+    files[thread.id] = mayBeSignalfd ? addingSignals(to: call, thread.process) : call
     return call.file
   }
 
   func poll(_ requests: inout [PollRequest], by thread: VirtualThread) {
     guard !requests.isEmpty else { return }
-    let call = files[thread.id] ?? duplicates(of: requests, thread.process)
+    let call = files[thread.id] ?? addingSignals(to: duplicates(of: requests, thread.process), thread.process)
     files[thread.id] = call
     var polled = polled(call, thread)
     _ = eddy_poll_now(&polled, UInt32(polled.count))
@@ -131,9 +138,14 @@ final class TracedHost: DiskHost {
       let isMissing = duplicate < 0 && request.fd >= 0
       return pollfd(fd: isMissing ? Self.notOpen : duplicate, events: request.events, revents: 0)
     }
-    guard process.hasSignalfd else { return CallFiles(polled: polled) }
-    return CallFiles(
-      polled: polled, signals: polled.map { $0.fd < 0 ? 0 : eddy_descriptor_signals(handle, $0.fd) })
+    return CallFiles(polled: polled)
+  }
+
+  private func addingSignals(to call: CallFiles, _ process: VirtualProcess) -> CallFiles {
+    guard process.hasSignalfd, let handle = handle(of: process) else { return call }
+    var call: CallFiles = call
+    call.signals = call.polled.map { $0.fd < 0 ? 0 : eddy_descriptor_signals(handle, $0.fd) }
+    return call
   }
 
   /// The socket of a thread's call; nil if its descriptor is none.
@@ -213,9 +225,15 @@ final class TracedHost: DiskHost {
     let thread = signal.thread.flatMap { inner in process.threads.first { eddy_inner_id($0.id) == inner }?.id
     }
     _ = eddy_trace_signal(process.id, thread ?? 0, signal.number, signal.value, true)
+    signalCache.forget(process)
   }
 
   func signals(of thread: VirtualThread) -> SignalSets {
+    if shared.hasUnannouncedSignals { return Self.readSignals(of: thread) }
+    return signalCache.sets(of: thread) { Self.readSignals(of: thread) }
+  }
+
+  private static func readSignals(of thread: VirtualThread) -> SignalSets {
     var found = eddy_signal_sets()
     guard eddy_signal_sets_of(thread.process.id, thread.id, &found) >= 0 else { return SignalSets() }
     var sets = SignalSets()

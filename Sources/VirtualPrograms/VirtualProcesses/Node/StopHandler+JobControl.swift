@@ -27,6 +27,7 @@ extension StopHandler {
 
   func stopProcess(of thread: VirtualThread, by signal: Int32) {
     let process = thread.process
+    sharedHost.hasUnannouncedSignals = true
     guard eddy_trace_join_job_change(process.id, thread.id, signal) else { return }
     let isComplete = joinJobChange(of: process, besides: thread)
     scheduler.hold(process)

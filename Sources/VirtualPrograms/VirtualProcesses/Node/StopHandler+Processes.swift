@@ -21,6 +21,7 @@ extension StopHandler {
 
   func executed(_ thread: VirtualThread) -> Step {
     scheduler.charge(CPUBudget.execCost)
+    if thread.process.threads.count > 1 { host.signalCache.forgetAll() }
     let leader = table.executed(by: thread)
     if !table.redirected.contains(leader.process.id) {
       _ = stopAtOutput(1, of: leader) || stopAtOutput(2, of: leader)
@@ -59,6 +60,8 @@ extension StopHandler {
     } else {
       Ptrace.resume(thread.id)
       Ptrace.reap(thread.id)
+      // Its children get their PR_SET_PDEATHSIG.
+      host.signalCache.forgetAll()
     }
     kernel.threadExited(thread)
     return .waits

@@ -85,7 +85,7 @@ final class StopHandler: SyscallHandler {
       if answersCPUID(at: stop, of: thread) { continue }
       var call: Syscall?
       if case .call = stop { call = Ptrace.call(of: thread.id) }
-      if let call, answersCacheMiss(call, of: thread) { continue }
+      if let call, answersCacheMiss(call, of: thread) || notesSignalSource(call, of: thread) { continue }
       freeCallCount += chargeCachedCalls(to: thread)
       if setup.trapsCalls, case .call = stop, holdsAtCall(thread) { return nil }
       guard let call, freeCallCount < Self.freeCallLimit, let step = handleFreeCall(call, of: thread)
@@ -136,6 +136,7 @@ final class StopHandler: SyscallHandler {
       thread.hostSleepCount = 0
       if let lock = LockCall(call) { return reached(lock, by: thread, isPreempted: isPreempted) }
       if let step = delayIfBusy(call, thread) { return step }
+      expectSignal(of: call, by: thread)
       let decision = kernel.decide(call, by: thread)
       if isPreempted, kernel.postpone(decision, of: thread) { return scheduler.requeue(thread, .decide) }
       isBlockedInPoll = decision == .block && [.poll, .epoll_wait, .epoll_pwait].contains(call.number)

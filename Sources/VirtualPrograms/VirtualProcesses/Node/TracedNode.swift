@@ -91,7 +91,7 @@ final class TracedNode {
     self.report = report
     random = SeededGenerator(seed: seed)
     power = PowerSupply(seed: seed)
-    let host = TracedHost()
+    let host = TracedHost(shared)
     let eventFile = namespaces?.outputDirectory.flatMap {
       try? EventFile(in: $0, seenAs: setup.services == nil ? EDDY_OUTPUT_FOLDER : EDDY_SERVICE_OUTPUT)
     }

@@ -8,6 +8,8 @@ final class SharedHost {
   let fileTimes: FileTimes
   /// When and where a thread was first preempted.
   var firstPreemption: String?
+  /// Whether Linux may send signals that no stop announces, such as those of a terminal.
+  var hasUnannouncedSignals: Bool = false
   /// For each node, the other nodes that can wake its threads through a socket, a FIFO, a lock or inotify.
   private(set) var peers: [[Int]]
   /// The node that has bound each Unix socket with a path.
