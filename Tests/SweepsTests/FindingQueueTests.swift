@@ -17,6 +17,16 @@ import Testing
     SweepFinding(seed: seed, kind: .undecided, text: "")
   }
 
+  @Test func aSeedThatRunsFirstDoesNotWaitForLowerOnes() {
+    var findings = FindingQueue(from: 1)
+    findings.order = [157, 1, 2]
+    findings.add(failing(1), of: 1...1)
+    findings.add(failing(157), of: 157...157)
+    expectEqual(findings.take(), [failing(157)])
+    findings.end(157...157)
+    expectEqual(findings.take(), [failing(1)])
+  }
+
   @Test func findingsAreShownInTheOrderOfTheSeedsAndAsEarlyAsThatAllows() {
     var findings = FindingQueue(from: 1)
     findings.add(failing(7), of: 6...10)

@@ -1,4 +1,4 @@
-/// The findings of a sweep. They are shown while later seeds still run, and always in the order of the seeds.
+/// The findings of a sweep. They are shown while later seeds still run, in the order of the seeds or in ``order``.
 ///
 /// Seeds run in batches, several at a time. The findings of the first batch that is not over may be shown as they come;
 /// those of later batches wait until all before them are over.
@@ -9,6 +9,8 @@ struct FindingQueue {
   private var over: [UInt64: UInt64] = [:]
   /// The findings that were not taken yet, by the first seeds of their batches.
   private var waiting: [UInt64: [SweepFinding]] = [:]
+  /// The seeds that are not over, if each is a batch and they run in this order.
+  var order: ArraySlice<UInt64> = []
 
   /// - Parameter first: The first seed of the sweep.
   init(from first: UInt64) { front = first }
@@ -24,7 +26,13 @@ struct FindingQueue {
 
   /// Takes the findings that may be shown now.
   mutating func take() -> [SweepFinding] {
-    var found = waiting.removeValue(forKey: front) ?? []
+    var found: [SweepFinding] = []
+    while let seed = order.first {
+      found += waiting.removeValue(forKey: seed) ?? []
+      guard over[seed] != nil else { return found }
+      order.removeFirst()
+    }
+    found += waiting.removeValue(forKey: front) ?? []
     while let last = over.removeValue(forKey: front) {
       // The last seed of all may be the largest number.
       front = last &+ 1

@@ -175,6 +175,8 @@ package final class SeedSweep {
   /// Runs all batches, or until a signal or the budget ends them. No process is left.
   package func run() throws {
     changed(self)
+    let order: [UInt64] = Array(urgent).uniqued().filter { waiting.contains($0) }
+    if guide == nil, order.count == waiting.count { findings.order = order[...] }
     if guide == nil { try run((seeds.bounds, [])) }
     while interruption == nil, !pace.isOutOfTime, let round = guide?.nextRound() { try run(round) }
     if pace.isOutOfTime, !isComplete, interruption == nil, abortReason == nil {

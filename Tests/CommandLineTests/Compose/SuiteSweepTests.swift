@@ -94,6 +94,32 @@ import Testing
     }
   }
 
+  @Test(.needsNamespaces, .needs("python3")) func aReplayFindsItsCallAfterTheTestsAreReordered() throws {
+    let project = try makeProject()
+    // Only the loss of a write that is read back fails the suite.
+    func arrange(_ verbs: String) throws {
+      let calls: String = "sys.exit(404 in [call(b'api', verb) for verb in b'\(verbs)'.split()]) #"
+      try project.write(
+        "p/app.py",
+        Self.program.replacing("sys.exit(", with: calls).replacing(
+          "= stored or", with: "= stored and method != b'DEL' or"))
+    }
+    try arrange("PUT DEL PUT GET DEL")
+    let name: String = "lose-request api>db PUT /note for PUT /note (2 of 2)"
+    expectEqual(try project.eddy("\(simulate) --suite-fault '\(name)'").code, 1)
+    try arrange("PUT GET DEL PUT DEL")
+    let (code, text) = try project.eddy("replay")
+    #expect(code == 1 && !text.contains("did not occur"), "\(text)")
+  }
+
+  @Test(.needsNamespaces, .needs("python3")) func laterSeedsDoNotSeeAStoredRun() throws {
+    let project = try makeProject()
+    let check: String = "sys.exit('out' in posix.listdir('/p') or "
+    try project.write("p/app.py", Self.program.replacing("sys.exit(", with: check))
+    let text: String = try project.eddy("\(simulate) --seeds 2..3 --store p/out").text
+    for words in ["2 seeds, 1 failing\n", "FAILED  wrong-answer"] { expectContains(text, words) }
+  }
+
   @Test(.needsNamespaces, .needs("python3")) func scoutingPutsTheLastEndpointFirst() throws {
     let project = try makeProject()
     let honest = #"sys.exit(any(call(b"api", verb) == 503 for verb in b"ADD DEL SET".split()) or call("#

@@ -33,8 +33,9 @@ extension SuiteRunner: SeedSource {
     let flags: PlanFlags = test.command.flags
     var seeds: [Int] = try flags.project.suiteFaults.flatMap { (name: SuiteFaultName) -> [Int] in
       let found: [Int] = baseline.seeds(named: name)
-      if found.isEmpty { throw test.command.concludeWithoutSeeds(.unknown, Self.gone(name), console) }
-      return found
+      guard found.isEmpty else { return found }
+      let reason: String = Self.gone(name, from: try test.planner.plan(seed: 0))
+      throw test.command.concludeWithoutSeeds(.unknown, reason, console)
     }
     func numbers(_ ranges: SeedRanges) -> [Int] {
       ranges.within(1...UInt64(baseline.faults.count)).ranges.joined().map { Int($0) }
@@ -54,21 +55,36 @@ extension SuiteRunner: SeedSource {
   }
 
   /// The seeds that now have the fault of a stored run. Throws the exit code if its call is gone.
-  func seeds(of stored: StoredRun, seed: UInt64, _ console: Console) throws -> [UInt64] {
+  func seeds(of stored: StoredRun, plan: SimulationPlan, _ console: Console) throws -> [UInt64] {
+    let seed: UInt64 = plan.options.seed
     guard let baseline else { return [seed] }
     let name: SuiteFaultName? = stored.options[Self.faultOption]?.text.flatMap { SuiteFaultName($0) }
     let story: String? = stored.recording.testRecord.commands.compactMap(\.finding).first?.story
-    guard let found = name.map(baseline.seeds(named:)) ?? story.map(baseline.seeds(describedBy:)),
+    if name == nil, story == nil, seed > 0 {
+      console.print(
+        .note(
+          .replayDiffers,
+          "an earlier version of Eddy stored this run without its fault. After an edit, seed \(seed) may select another."
+        ))
+    }
+    guard var found = name.map(baseline.seeds(named:)) ?? story.map(baseline.seeds(describedBy:)),
       name != nil || !found.contains(Int(clamping: seed))
     else { return [seed] }
     guard !found.isEmpty else {
-      console.report("Unknown: \(Self.gone(name))")
+      console.report("Unknown: \(Self.gone(name, from: plan))")
       throw ExitCode(Validity.unknown)
     }
-    if let name { console.print("Stored fault: \(name.text)") }
+    if let name {
+      console.print("Stored fault: \(name.text)")
+      // The tests may run in another order now, which gives the position to another test's call.
+      if found != [Int(clamping: seed)] {
+        found = (found + baseline.seeds(named: name.withoutPosition)).uniqued()
+      }
+    }
     if found.count > 1 {
       console.print(
-        "The suite now makes \(found.count) such calls. Trying the fault at each, until one fails.")
+        "The suite's calls have changed, and \(found.count) of them fit. Trying the fault at each, until one fails."
+      )
     }
     return found.map { UInt64($0) }
   }
@@ -76,10 +92,10 @@ extension SuiteRunner: SeedSource {
   /// The field of `options.json` with the name of a run's fault.
   static let faultOption: String = "suite-fault"
 
-  private static func gone(_ name: SuiteFaultName?) -> String {
+  private static func gone(_ name: SuiteFaultName?, from plan: SimulationPlan) -> String {
     let fault: String = name.map { "the fault \($0.text.shellQuoted)" } ?? "the stored fault"
     return "\(fault) cannot be injected: the suite causes no such call, or its service is spared. "
-      + "To see the current faults, add --list-faults to 'eddy simulate --suite'."
+      + "To see the current faults, run: \(plan.suiteCommand(with: ["--list-faults"]))"
   }
 
   func beginSweep(of count: Int, _ console: Console) {

@@ -126,7 +126,10 @@ extension Replay {
   }
 
   /// The last lines of a replay.
-  func conclusion(of outcome: SimulationOutcome, _ target: Target) -> [String] {
+  ///
+  /// - Parameter isLast: False if the stored fault is tried at another call next, should this run pass.
+  func conclusion(of outcome: SimulationOutcome, _ target: Target, isLast: Bool) -> [String] {
+    if outcome.passes, !isLast { return [""] }
     let (changes, host) = differences(in: target, outcome)
     if addsCommands(to: outcome.plan) {
       return changes + [
@@ -148,6 +151,14 @@ extension Replay {
         "The replay has the digest of the stored run, but its log differs from \($0.time.seconds) on."
       }
       return changes + [line ?? "The replay matches the stored run."]
+    }
+    if stored.options[SuiteRunner.faultOption] != nil, stored.originalVerdict == false, outcome.passes,
+      !changes.isEmpty
+    {
+      return changes + [
+        "The stored failure did not occur, although its fault was injected.",
+        "To try the other faults, run: \(outcome.plan.suiteCommand(with: []))",
+      ]
     }
     var lines: [String] = changes + host
     if let doubt = stored.reproducibility?["reasons"]?[0]?["reason"]?.text {

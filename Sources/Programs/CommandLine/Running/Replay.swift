@@ -95,7 +95,7 @@ final class Replay {
       throw error
     }
     let suite: SuiteRunner? = session.test.seeds as? SuiteRunner
-    session.selectedSeeds = try suite?.seeds(of: stored, seed: plan.options.seed, console)
+    session.selectedSeeds = try suite?.seeds(of: stored, plan: session.planner.plan(), console)
     return session
   }
 

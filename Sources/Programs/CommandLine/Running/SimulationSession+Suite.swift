@@ -4,6 +4,8 @@ import EddyEventLoop
 import EddyHistory
 import EddyProcess
 import EddyRun
+import EddyRunner
+import EddyServices
 import EddySimulation
 import EddyStore
 import EddySweeps
@@ -23,16 +25,28 @@ extension SimulationSession {
 
   /// The line with a command that injects the fault of a failed run by its name; empty for other runs.
   func regressionTest(for outcome: SimulationOutcome, _ fault: String?) -> [String] {
-    var words: [String] = outcome.plan.neededArguments
-    guard let fault, outcome.results.validity != .valid, let index = words.lastIndex(of: "--seed") else {
-      return []
+    guard let fault, outcome.results.validity != .valid else { return [] }
+    return ["regression test: \(outcome.plan.suiteCommand(with: ["--suite-fault", fault]))"]
+  }
+
+  /// Whether a service can see the store. New files there could make later seeds differ from the baseline.
+  var isStoreMounted: Bool {
+    var path: String = Paths.join(Paths.real(".") ?? "/", command.store)
+    while Paths.real(path) == nil, path.pathNames.count > 1 { path = path.parentPath }
+    let store: String = Paths.real(path) ?? path
+    let services: [ServiceDefinition] = runner.target.project?.test.composition.services ?? []
+    return services.filter(\.hiddenPaths.isEmpty).flatMap(\.files.mounts).contains { mount in
+      guard case .path(let source) = mount.source else { return false }
+      return store.path(below: Paths.real(source) ?? source) != nil
     }
-    words.replaceSubrange(index...index + 1, with: ["--suite-fault", fault])
-    return ["regression test: \(ThisProgram.command(["simulate"] + words))"]
   }
 
   /// Stores a run within its batch. Returns nil if the sweep will not show it, or has to replay it.
-  func keep(_ outcome: SimulationOutcome, _ verdict: RunVerdict, after others: [KeptRun]) -> KeptRun? {
+  func keep(_ outcome: SimulationOutcome, _ verdict: RunVerdict, after others: [KeptRun], isOnly: Bool)
+    -> KeptRun?
+  {
+    let endsSweep: Bool = isOnly || flags.simulation.untilFailure && verdict.validity == .invalid
+    guard endsSweep || !isStoreMounted else { return nil }
     let seed: UInt64 = outcome.plan.options.seed
     let earlier: [KeptRun] = others.filter { $0.seed < seed }
     let isFirst: Bool =
@@ -61,5 +75,14 @@ extension SimulationSession {
       console.print(.warning(.indexNotUpdated, "\(error)"))
     }
     console.updateIndex(of: command.store)
+  }
+}
+
+extension SimulationPlan {
+  /// The command of this run, with other flags in place of its seed.
+  func suiteCommand(with selection: [String]) -> String {
+    var words: [String] = neededArguments
+    if let index = words.lastIndex(of: "--seed") { words.removeSubrange(index...index + 1) }
+    return ThisProgram.command(["simulate"] + words + selection)
   }
 }

@@ -178,7 +178,8 @@ struct SimulationSession {
       if logs.batch {
         console.send(.stored(directory: directory.path, command: outcome.plan.command))
       }
-      for line in replay?.conclusion(of: outcome, runner.target(of: outcome.plan)) ?? [] {
+      let isLast: Bool = selectedSeeds?.dropLast().contains(plan.options.seed) != true
+      for line in replay?.conclusion(of: outcome, runner.target(of: outcome.plan), isLast: isLast) ?? [] {
         console.report(line)
       }
     }

@@ -19,10 +19,12 @@ struct SeedBatch {
   private var endsAtFailure: Bool { test.command.flags.simulation.untilFailure }
 
   /// All that a fork of a sweep does.
-  static func runInFork(_ batch: SeedSweep.Batch, of session: SimulationSession) -> ExitCode {
+  ///
+  /// - Parameter isOnly: Whether the sweep has a single seed.
+  static func runInFork(_ batch: SeedSweep.Batch, isOnly: Bool, of session: SimulationSession) -> ExitCode {
     session.runner.becomeJob(on: batch.processor)
     var own = SeedBatch(test: session.test, plans: batch.plans)
-    if session.storesInBatches { own.keep = { session.keep($0, $1, after: batch.keptRuns) } }
+    if session.storesInBatches { own.keep = { session.keep($0, $1, after: batch.keptRuns, isOnly: isOnly) } }
     do { return try own.run(batch.seeds) } catch {
       Console().send(.aborted(reason: "\(error)"))
       return .notCarriedOut

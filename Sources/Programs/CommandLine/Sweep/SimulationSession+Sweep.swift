@@ -42,14 +42,16 @@ extension SimulationSession {
     var page = SweepPage(store: command.store, seeds: part.bounds, summary: sweep.summary)
     for (seed, run) in sweep.keptRuns { page.link(seed, to: run.directory) }
     command.reports.write([conclusion.table], console)
-    var pageLine: String = page.write(conclusion.report)
+    let isStopped: Bool = sweep.interruption != nil || sweep.abortReason != nil
+    let replayed: UInt64? = isStopped || conclusion.verdict == .valid ? nil : sweep.first
+    // A suite's replay must find the files that its baseline has found.
+    let waitsForReplay: Bool = replayed != nil && flags.project.suite != nil && isStoreMounted
+    var pageLine: String = waitsForReplay ? "" : page.write(conclusion.report)
     for note in conclusion.notes(withRoutine: logs.verbose) { console.print(note) }
     for warning in conclusion.warnings { console.report(warning) }
     for warning in warningsOnFindings { console.report(warning) }
     let isBrief: Bool = conclusion.verdict == .valid && !logs.verbose
     for line in conclusion.table.lines(rest: "the sweep report") where !isBrief { console.report(line) }
-    let isStopped: Bool = sweep.interruption != nil || sweep.abortReason != nil
-    let replayed: UInt64? = isStopped || conclusion.verdict == .valid ? nil : sweep.first
     for line in planner.linesOnDefaultTarget { console.report(line) }
     console.report(sweep.summary)
     defer {
@@ -112,7 +114,7 @@ extension SimulationSession {
     let sweep = SeedSweep(
       seeds: seeds, jobs: flags.simulation.jobs ?? System.processorCount, isPinned: hasPrograms,
       isGuided: flags.simulation.search && hasPrograms, recorder: recorder
-    ) { batch in SeedBatch.runInFork(batch, of: self).rawValue }
+    ) { batch in SeedBatch.runInFork(batch, isOnly: seeds.count == 1, of: self).rawValue }
     sweep.endsAtFailure = flags.simulation.untilFailure
     sweep.pace.deadline = runner.deadline.take()
     sweep.urgent = first[...]
