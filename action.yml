@@ -12,7 +12,7 @@ inputs:
     description: The shard to run, such as 2/8 for the second of eight shards.
     default: 1/1
   seeds:
-    description: The seeds of all shards together, as for "eddy simulate --seeds".
+    description: The seeds of all shards together, as for "eddy simulate --seeds". May be empty with --suite.
     default: 1..100
   regression-seeds:
     description: A file with more seeds, one seed or range per line. The file is ignored until you create it.

@@ -37,8 +37,11 @@ jobs:
           shard: ${{ matrix.shard }}/${{ strategy.job-total }}
           seeds: 1..400
           # Seeds that once failed, one per line. Create this file when you fix your first bug.
+          # With --suite, add the finding's --suite-fault to the arguments instead.
           regression-seeds: regression-seeds.txt
-          arguments: --swarm
+          # For existing tests, write --suite 'COMMAND' instead.
+          arguments: >-
+            --swarm
 
       - name: Upload the findings
         if: always()

@@ -45,6 +45,7 @@ eddy-shard:
     - eddy doctor
     - eddy image sync
     # Seeds that once failed, one per line. Create this file when you fix your first bug.
+    # With --suite, add the finding's --suite-fault to the command instead.
     - if [ -e regression-seeds.txt ]; then EDDY_SEEDS="regression-seeds.txt,$EDDY_SEEDS"; fi
     - mkdir -p eddy-results/findings
     - >-

@@ -8,7 +8,7 @@ import { load } from "./scripts.mjs";
 const page = load("run", [
   "Run", "Layout", "Filter", "States", "View", "SVGSurface", "Diagram", "cone", "relatives", "causeOf", "effectOf", "selectionOf",
   "decodeColumn", "signed", "seconds", "visible", "labelOf", "valueOf", "lacks", "mermaid", "mermaidText", "selectionOfFragment",
-  "fragmentOf", "escapeMarkup", "valueText", "tells", "changeOf", "duration", "decodeTexts",
+  "fragmentOf", "escapeMarkup", "valueText", "tells", "changeOf", "duration", "decodeTexts", "rerunsOf",
 ]);
 
 test("a body is restored from the one before", () => {
@@ -311,6 +311,16 @@ test("a fault has the number by which --without-faults knows it", () => {
   assert.equal(page.fragmentOf(run, { kind: "fault", index: 0 }), "fault-1");
   assert.deepEqual(page.selectionOfFragment(run, "fault-1"), { kind: "fault", index: 0 });
   assert.equal(page.selectionOfFragment(run, "fault-0"), undefined);
+});
+
+test("a suite is offered only the rerun that it accepts", () => {
+  const faults = [{ number: 0, kind: "reset", start: 0, label: "reset", marks: [] }];
+  const run = new page.Run(runData({ events: [["send", 0, 0]], messages: [[0, 1, "PUT", ""]], faults }));
+  const reruns = (flags, kind) =>
+    page.rerunsOf(Object.assign(run, { command: `eddy simulate ${flags}` }), { kind, index: 0 }).map(([, line]) => line);
+  assert.deepEqual(reruns("--suite 'rspec --seed 5' --seed 3", "fault"), ["eddy simulate --suite 'rspec --seed 5' --seed 0"]);
+  assert.deepEqual(reruns("--suite rspec --seed 3", "message"), []);
+  assert.match(reruns("--run 'robot --suite a' --seed 3", "message")[0], / --drop /);
 });
 
 test("a view as SVG and as Mermaid has its messages", () => {

@@ -465,6 +465,13 @@ class ActionInputs(RunnerCase):
         self.run_action({"arguments": """--run 'client: sleep 1'\n--env "A=$(echo b) *" --env B=$HOME;"""})
         expected = ["--run", "client: sleep 1", "--env", "A=$(echo b) *", "--env", "B=$HOME;"]
         self.assertEqual(self.calls("eddy", "simulate")[0][-6:], expected)
+        self.assertEqual(self.calls("eddy", "image", "sync"), [expected[:2]])
+
+    def test_the_regression_test_of_the_guide(self):
+        blocks = re.findall(r"^```yaml\n(.*?)^```", (ROOT / "docs/guides/ci.md").read_text(), re.MULTILINE | re.DOTALL)
+        [inputs] = [block | {"seeds": ""} for block in map(yaml.safe_load, blocks) if "--suite-fault" in str(block)]
+        shutil.copytree(ROOT / "Examples/Deposits", self.repository, dirs_exist_ok=True)
+        self.assertIn("1 seed, 1 failing", self.run_action(inputs, code=INVALID).log)
 
     def test_a_bad_input_is_red(self):
         for name, value in {"command": "sweep", "shard": "2", "binary": "no-such-eddy", "arguments": "--run 'api: a"}.items():

@@ -29,17 +29,23 @@ elif [ -n "$EDDY_INPUT_REGRESSION_SEEDS" ]; then
   echo "note: no regression seeds, because $EDDY_INPUT_REGRESSION_SEEDS does not exist."
 fi
 
-profiles=()
+# These flags decide which services run, and so which images they need.
+selectors='-f|--(file|env-file|profile|without-service|suite|run|test|until)'
+selection=()
 previous=
 for word in "${arguments[@]}"; do
-  if [[ $previous == --profile || $word == --profile=* ]]; then profiles+=(--profile "${word#--profile=}"); fi
+  if [[ $previous =~ ^($selectors)$ ]]; then
+    selection+=("$previous" "$word")
+  elif [[ $word =~ ^($selectors)= ]]; then
+    selection+=("${word%%=*}" "${word#*=}")
+  fi
   previous=$word
 done
-eddy image sync "${project[@]}" "${profiles[@]}"
+eddy image sync "${project[@]}" "${selection[@]}"
 
 code=0
-eddy simulate "${project[@]}" --seeds "$seeds" --part "$EDDY_INPUT_SHARD" --findings "$results/findings/$number.jsonl" \
-  --store "$results/store" "${arguments[@]}" || code=$?
+eddy simulate "${project[@]}" ${seeds:+--seeds "$seeds"} --part "$EDDY_INPUT_SHARD" \
+  --findings "$results/findings/$number.jsonl" --store "$results/store" "${arguments[@]}" || code=$?
 if [ -d "$results/store" ]; then
   # An artifact would contain another copy of the run for each link.
   find "$results/store" -maxdepth 2 -name latest -type l -delete

@@ -155,7 +155,7 @@ package struct ComposeFile {
       project.suiteService = suite?.service
       project.hasHostCommand = (suite ?? run).map { $0.service == nil } ?? false
       project.needsServices = run == nil || run?.service != nil
-      let targets = tests.map { $0.cut(at: ":").head } + [run?.service, until].compactMap(\.self)
+      let targets: [String] = try self.targets()
       try project.require(targets + [suite?.service].compactMap(\.self))
       let cluster = try Cluster(
         project, targets: targets, onDemand: onDemand, machineEnvironment: machineEnvironment,
@@ -191,10 +191,18 @@ package struct ComposeFile {
   /// Lists the enabled services, each after the services that it depends on. Keys that Eddy cannot run are no error here.
   package func outline() throws(Problem) -> (file: String, services: [Outline], warnings: [String]) {
     try withProject { project, notes in
-      let services = try project.outline()
+      var project: Project = project
+      project.suiteService = try suite.flatMap { try SuiteCommand($0, flag: "--suite").service }
+      let services = try project.outline(targets: targets())
       try notes.problems.throwAll()
-      return (project.files[0], services, notes.warnings + notes.unsetVariables)
+      return (project.files.first ?? path, services, notes.warnings + notes.unsetVariables)
     }
+  }
+
+  /// The services that `--test`, `--run` and `--until` name.
+  private func targets() throws -> [String] {
+    let ofRun: String? = try run.flatMap { try SuiteCommand($0, flag: "--run").service }
+    return tests.map { $0.cut(at: ":").head } + [ofRun, until].compactMap(\.self)
   }
 
   private func withProject<Result>(_ body: (Project, Notes) throws -> Result) throws(Problem) -> Result {

@@ -49,7 +49,11 @@ public enum CommandLineTool {
     ThisProgram.arguments = CanonicalArguments.of(ThisProgram.arguments)
     do {
       try UnknownCommand.refuse(ThisProgram.arguments, of: program)
-      var command = try parse(ThisProgram.arguments, of: program)
+      var command: any ParsableCommand
+      do { command = try parse(ThisProgram.arguments, of: program) } catch {
+        guard program.exitCode(for: error) == .validationFailure else { throw error }
+        throw MistakenFlag.error(in: ThisProgram.arguments, message: program.message(for: error)) ?? error
+      }
       try command.run()
     } catch let code as ExitCode {
       program.exit(withError: code)

@@ -34,8 +34,22 @@ extension ImageCommand {
     @Flag(help: "Also pull the images that the engine has. This can replace an image that you built by hand.")
     var pull = false
 
+    @Option(help: Self.helpOnTest("command")) var suite: String?
+    @Option(name: .customLong("run"), help: Self.helpOnTest("command")) var command: String?
+    @Option(help: Self.helpOnTest("service:dir")) var test: [String] = []
+    @Option(help: Self.helpOnTest("service")) var until: String?
+
+    private static func helpOnTest(_ value: String) -> ArgumentHelp {
+      ArgumentHelp("Include the services that this flag of 'eddy simulate' enables.", valueName: value)
+    }
+
     func run() throws {
-      let (_, services, warnings) = try files.outline(of: path)
+      let (_, services, warnings) = try files.outline(of: path) { (file: inout ComposeFile) in
+        (file.suite, file.run, file.tests, file.until) = (suite, command, test, until)
+        if let command, !ComposeFile.namesService(command), path == nil, files.files.isEmpty {
+          file.exists = ComposeFile.inWorkingDirectory(variables: file.variables) != nil
+        }
+      }
       let console = Console()
       for warning in warnings { console.print(.warning(.composeFile, warning)) }
       let requests = ImageSync.distinct(services.compactMap(\.image) + services.compactMap(\.previousImage))

@@ -121,6 +121,15 @@ final class SimulateCommand: ParsableCommand {
     if !flags.isSweep, coverage.requireSeen {
       throw ValidationError("--require-seen requires --seeds")
     }
+    let ofTrials: [(name: String, isGiven: Bool)] = [
+      ("--seed", runFlags.seed != nil), ("--seeds", simulationFlags.seeds != nil),
+      ("--suite-fault", !projectFlags.suiteFaults.isEmpty), ("--part", simulationFlags.part != nil),
+      ("--findings", simulationFlags.findings != nil), ("--junit", reports.junit != nil),
+      ("--sarif", reports.sarif != nil),
+    ]
+    if projectFlags.listFaults, let flag = ofTrials.first(where: { $0.isGiven }) {
+      throw ValidationError("--list-faults tries no fault, so it takes no \(flag.name)")
+    }
     // The value of a flag that does not exist is taken for an argument of the nodes. The parser names the flag after
     // this, so that the nodes' own complaint has to wait.
     if let first = flags.nodeArguments.first, !first.hasPrefix("-") { return }

@@ -6,6 +6,14 @@ import EddyTiming
 extension Evidence {
   /// Adds how often each test command ran to its end.
   mutating func addCommands(of record: TestRecord, nodes: [String]) {
+    func remedy(for killed: [CommandRun]) -> String {
+      let failed: CommandRun? = record.endedServices.first { (exit: CommandRun) -> Bool in
+        exit.failure != nil && killed.allSatisfy { $0.end >= exit.end }
+      }
+      if let failed { return "The failure of \(failed.service(among: nodes)) ended the run." }
+      // No fault of `--suite` kills the suite.
+      return killed.contains { $0.pass != nil } ? "The run ended first." : Self.exemption
+    }
     let runs = Dictionary(grouping: record.commands) { $0.title(among: nodes) }
     for command in record.knownCommands + record.commands {
       let title = command.title(among: nodes)
@@ -14,7 +22,8 @@ extension Evidence {
       let hasExited = record.endedServices.contains { exit in
         exit.node == command.node && started.contains { $0.end == exit.end }
       }
-      let advice = hasExited ? "Its service exited. Run it in a service that keeps running." : Self.exemption
+      let advice: String =
+        hasExited ? "Its service exited. Run it in a service that keeps running." : remedy(for: started)
       let repeats = ["parallel_driver_", "serial_driver_", "anytime_"].contains(where: command.name.hasPrefix)
       let gap =
         "\(title) was killed before it finished\(started.count > 1 ? ", every time it ran" : ""). \(advice)"
@@ -30,7 +39,7 @@ extension Evidence {
     let isExplained = items.contains { $0.kind == .command && $0.leavesRunUnknown }
     let count = drivers.count { $0.ending != .killed }
     guard count > 0 || !isExplained else { return }
-    let gap: String? = count > 0 ? nil : "no driver command ran to completion. \(Self.exemption)"
+    let gap: String? = count > 0 ? nil : "no driver command ran to completion. \(remedy(for: drivers))"
     add(Item(.anyDriver, count: count, need: .run, gap: gap))
   }
 
@@ -42,7 +51,7 @@ extension Evidence {
     else { return }
     let gap =
       "\(title) was killed after \(killed.short), although it usually takes \(usual.short). "
-      + "The kill may have hidden a hang. \(Self.exemption)"
+      + "The kill may have hidden a hang." + (runs.contains { $0.pass != nil } ? "" : " \(Self.exemption)")
     add(Item(.command, "slow runs of \(title)", count: 0, need: .optional, gap: gap, cause: "killed"))
   }
 
@@ -59,7 +68,7 @@ extension Evidence {
       warnings.append(
         .warning(
           .onlyHealthChecked,
-          "the only check was that the services are healthy after the faults. To check more, run a test suite with --run or --until, or create test commands with 'eddy new compose'."
+          "the only check was that the services are healthy after the faults. To check more, replace the fault flags with --suite 'YOUR TEST COMMAND', or create test commands with 'eddy new compose'."
         ))
     }
     guard !checks.isEmpty || !items.contains(where: { $0.kind != .fault && $0.leavesRunUnknown }) else {
@@ -68,7 +77,7 @@ extension Evidence {
     let gap =
       "nothing was checked: no test command or service ran to completion, no assertion was evaluated, and no checker saw an "
       + "operation. If a program only needs more time, raise --time-limit. "
-      + "In a Compose project, run a test suite with --run, add test commands with --test, or use --until to select the service whose exit code decides the result."
+      + "In a Compose project, run your tests with --suite and no fault flags, add test commands with --test, or use --until to select the service whose exit code decides the result."
     // A fault that never happened matters less.
     items.insert(Item(.anyCheck, count: checks.count, need: .run, gap: checks.isEmpty ? gap : nil), at: 0)
   }

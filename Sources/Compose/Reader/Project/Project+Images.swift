@@ -57,8 +57,12 @@ extension Project {
   }
 
   /// The enabled services, each after the services that it depends on.
-  func outline() throws -> [ComposeFile.Outline] {
-    let enabled = try enabledServices().filter { $0.scale?.scalar != "0" || $0.value["build"] != nil }
+  ///
+  /// - Parameter targets: The services that run whatever their profiles are.
+  func outline(targets: [String]) throws -> [ComposeFile.Outline] {
+    let enabled = try enabledServices(targets: targets).filter {
+      $0.scale?.scalar != "0" || $0.name == suiteService || $0.value["build"] != nil
+    }
     let dependencies = enabled.map { (try? $0.value["depends_on"]?.pairs()) ?? [] }
     let jobs = dependencies.joined().filter { $0["condition"]?.scalar == "service_completed_successfully" }
       .map(\.key)

@@ -54,10 +54,11 @@ struct ComposeFileFlags: ParsableArguments {
     return file
   }
 
-  func outline(of argument: String?) throws -> (
+  func outline(of argument: String?, adjust: (inout ComposeFile) -> Void = { _ in }) throws -> (
     file: String, services: [ComposeFile.Outline], warnings: [String]
   ) {
-    let file = try composeFile(argument)
+    var file = try composeFile(argument)
+    adjust(&file)
     do { return try file.outline() } catch {
       throw FileProblem((["\(error)"] + ComposeFile.advice(omitting: error.services)).joined(separator: "\n"))
     }

@@ -83,10 +83,14 @@ extension Planner {
         $0.warning(because: "applies only to test commands, and this test has none")
       }
     }
-    // The replay command of a swarm has a latency too.
-    if runsCommandAlone, !flags.project.asGiven, texts[PlanOption.latency.name] != nil {
-      warnings.append(
-        PlanOption.latency.warning(because: "applies only between services, and not to loopback"))
+    // The replay command of a swarm has these flags too.
+    if runsCommandAlone, !flags.project.asGiven {
+      let once: String = "applies only to repeated test commands, and --run runs its command once"
+      let unused: [(PlanOption, String)] = [
+        (.latency, "applies only between services, and not to loopback"), (.rate, once), (.concurrency, once),
+        (.operations, once),
+      ]
+      warnings += unused.filter { texts[$0.0.name] != nil }.map { $0.0.warning(because: $0.1) }
     }
     if target.kind == .builtIn, !promise.isDurable, plan.options.workload != HandlerRegistry.own?.workload {
       let reason =
@@ -132,6 +136,12 @@ extension PlanOption {
   {
     // --no-disk also keeps a swarm from choosing disks for other workloads.
     given.filter { $0.name != noDisk.name }.compactMap { option in
+      let names: [String] = plan.options.nodes
+      if option.name == nodes.name, names.count == 1, let count = Int(names[0]), count > 1 {
+        return Diagnostic.warning(
+          .plan,
+          "--nodes \(count) runs one node with that name. To run \(count) nodes, use --node-count \(count).")
+      }
       let needsLatency = [latencyDistribution.name, linkSpread.name].contains(option.name)
       let missing =
         needsLatency && plan.options.latency.mean == 0 ? "--latency" : option.missingPrerequisite(in: plan)

@@ -15,7 +15,6 @@ extension Planner {
     let simulation: SimulationFlags = flags.simulation
     let switches: [(name: String, isGiven: Bool)] = [
       ("swarm", simulation.swarm), ("search", simulation.search), ("draw-timing", simulation.drawTiming),
-      ("shrink", simulation.shrink),
     ]
     let faults: [PlanOption] = [
       .nemesis, .nemesisTarget, .nemesisInterval, .nemesisDelay, .atCalls, .partitions, .noHeal,
@@ -29,11 +28,9 @@ extension Planner {
     if flags.run.seed != nil, !flags.project.suiteFaults.isEmpty {
       throw ValidationError("--seed and --suite-fault cannot be used together")
     }
-    if flags.project.listFaults,
-      flags.run.seed != nil || simulation.seeds != nil || !flags.project.suiteFaults.isEmpty
-    {
-      throw ValidationError("--list-faults tries no fault, so it takes no --seed, --seeds or --suite-fault")
-    }
+    try reject(
+      simulation.shrink ? ["shrink"] : [],
+      "whose runs have only one fault. For a shorter run, select fewer tests")
     let names: [String] = switches.filter { $0.isGiven }.map { $0.name }
     try reject(
       names + given(faults), "which chooses one fault per run. To choose the faults yourself, use --run")
@@ -43,7 +40,7 @@ extension Planner {
     )
     try reject(
       given([.timeLimit, .rate, .concurrency, .operations, .without, .finalLatency]),
-      "which runs only the suite, for as long as it takes")
+      "which runs only the suite, for as long as it takes. To limit a sweep's real time, use --budget")
     if !given([.latency]).isEmpty, try plan().options.latency.mean == 0 {
       try reject(["latency 0"], "which tells calls apart by their times")
     }

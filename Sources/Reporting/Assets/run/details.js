@@ -102,7 +102,7 @@ class Details {
 
   #hint() {
     return element("p", { class: "note" },
-      `Select a message or ${this.run.signs.length > 0 ? "a mark" : "an operation"} to see its contents, its causes and effects, and the commands to rerun without it.`);
+      `Select a message or ${this.run.signs.length > 0 ? "a mark" : "an operation"} to see its contents, its causes and its effects.`);
   }
 
   #about(selection) {
@@ -207,26 +207,35 @@ class Details {
   }
 
   #whatIf(selection) {
-    const command = this.run.command.split("\n")[0];
-    // Of eddy, or of a program with a workload of its own.
-    if (!/^\S+ simulate /.test(command)) return [];
-    const number = this.run.number[selection.index];
-    const loss = selection.kind === "message" ? this.run.arrivals.of(selection.index).find((event) => this.run.kind[event] === DROP) : undefined;
-    const fault = loss === undefined ? undefined : faultBehind(this.run, loss);
-    // These follow from other faults, so a run cannot leave them out.
-    const without = (label, each) => (each === undefined || ["gave-up", "restart-dependent"].includes(each.kind) ? [] : [[label, `--without-faults ${each.number}`]]);
-    const choices = {
-      message: fault ? [["Rerun with this message delivered", `--deliver ${number}`], ...without("Rerun without the fault that dropped this message", fault)]
-        : [["Rerun without this message", `--drop ${number}`], ["Rerun with this message delayed by 250 ms", `--delay ${number}:250`]],
-      fault: without("Rerun without this fault", this.run.faults[selection.index]),
-    }[selection.kind] ?? [];
-    return choices.map(([label, flag]) => {
-      const line = command.replace(" simulate ", ` simulate ${flag} `);
+    return rerunsOf(this.run, selection).map(([label, line]) => {
       return element("details", {}, element("summary", {}, label),
         element("pre", { class: "command", tabindex: "0" }, line),
         button("Copy", () => navigator.clipboard?.writeText(line), { "aria-label": `Copy the command: ${label}` }));
     });
   }
+}
+
+// The labels and commands of the reruns that change the selection.
+function rerunsOf(run, selection) {
+  const command = run.command.split("\n")[0];
+  // Of eddy, or of a program with a workload of its own.
+  if (!/^\S+ simulate /.test(command)) return [];
+  const number = run.number[selection.index];
+  const loss = selection.kind === "message" ? run.arrivals.of(selection.index).find((event) => run.kind[event] === DROP) : undefined;
+  const fault = loss === undefined ? undefined : faultBehind(run, loss);
+  // A run of --suite has one fault, which seed 0 lacks, and takes no other change.
+  if (command.replace(/\\.|'[^']*'/g, "").includes(" --suite ")) {
+    const baseline = command.replace(/(.*) --seed \d+/, "$1 --seed 0");
+    return baseline !== command && (fault || selection.kind === "fault") ? [["Rerun without faults", baseline]] : [];
+  }
+  // These follow from other faults, so a run cannot leave them out.
+  const without = (label, each) => (each === undefined || ["gave-up", "restart-dependent"].includes(each.kind) ? [] : [[label, `--without-faults ${each.number}`]]);
+  const choices = {
+    message: fault ? [["Rerun with this message delivered", `--deliver ${number}`], ...without("Rerun without the fault that dropped this message", fault)]
+      : [["Rerun without this message", `--drop ${number}`], ["Rerun with this message delayed by 250 ms", `--delay ${number}:250`]],
+    fault: without("Rerun without this fault", run.faults[selection.index]),
+  }[selection.kind] ?? [];
+  return choices.map(([label, flag]) => [label, command.replace(" simulate ", ` simulate ${flag} `)]);
 }
 
 // A text of several lines: only its line ends are not made visible.

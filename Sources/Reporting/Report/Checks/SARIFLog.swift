@@ -14,7 +14,7 @@ package struct SARIFLog {
   /// The flags that do not change what is tested, so that they must not change a run's category.
   private static let incidentalFlags = [
     "--seed", "--seeds", "--part", "--jobs", "--findings", "--junit", "--sarif", "--store", "--output",
-    "--known-failure", "--budget",
+    "--known-failure", "--budget", "--suite-fault",
   ]
 
   private let version: String

@@ -1,0 +1,43 @@
+import Expectations
+import Skipping
+import TestThreads
+import Testing
+
+/// What Eddy suggests must fit the kind of test.
+@Suite(.threaded) struct AdviceTests {
+  @Test(arguments: [
+    ("--shard=1/2", "use --part 2/4"), ("--suite true --timeout 5", "use --budget\n"),
+    ("--timeout 5", "use --time-limit"), ("--suite true --shrink", "select fewer tests"),
+    ("--suite true --fault 'lose-reply a>b SET'", "Use --suite-fault 'lose-reply a>b SET'"),
+    ("--suite true --fault 'partition db'", "Use --suite-fault 'partition db'"),
+    ("--suite true --list-faults --findings f", "takes no --findings"),
+    ("-w echo --time-limit 1 --nodes 3", "use --node-count 3"),
+  ])
+  func aMistakeLeadsToTheRightFlag(flags: String, advice: String) throws {
+    let project = try ProjectFolder(services: "db: {command: sleep infinity}")
+    expectContains(try project.eddy("simulate \(flags)").text, advice)
+  }
+
+  @Test(arguments: ["--suite 'tests: t'", "--run 'tests: t'", "--test tests:t", "--until tests"])
+  func imagesAreSyncedForTheServiceOfTheTest(flags: String) throws {
+    let project = try ProjectFolder(services: "tests: {image: 'shop-tests:1', profiles: [test]}")
+    // Without a PATH, there is no engine.
+    expectContains(
+      try project.shell("e=$(type -p eddy); PATH=/none $e image sync \(flags)").text, "shop-tests:1")
+  }
+
+  @Test func aCommandWithoutServicesNeedsNoImages() throws {
+    let (code, text) = try ProjectFolder(services: "").shell("rm compose.yaml; eddy image sync --run true")
+    expectEqual(code, 0, "\(text)")
+  }
+
+  @Test(.needsNamespaces, arguments: ["--suite", "--run"])
+  func noLabelIsSuggestedIfAServiceEndsTheRun(flag: String) throws {
+    let project = try ProjectFolder(services: "db: {command: sh -c 'sleep 60; exit 3'}")
+    let text: String =
+      try project.eddy("simulate \(flag) 'sleep 99' --no-reruns").text
+      + project.text(of: "store/latest/results.json")
+    #expect(
+      text.contains("The failure of db ended the run.") && !text.contains("exclude_from_faults"), "\(text)")
+  }
+}
