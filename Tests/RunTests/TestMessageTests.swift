@@ -1,0 +1,29 @@
+import EddyText
+import Expectations
+import TestThreads
+import Testing
+
+@Suite(.threaded) struct TestMessageTests {
+  @Test(arguments: [0, 30]) func eachRunnerHasItsMessageAndItsPlace(laterLines: Int) throws {
+    for run in try RecordedOutput.all(in: "messages") {
+      let output: [String] = run.lines + Array(repeating: "noise", count: laterLines)
+      let message = TestMessage(output: output, excerpt: run.lines)
+      let text: String = message.lines.joined()
+      let expected: [String] = run.expected.split(separator: " ").map { String($0) }
+      expectEqual(message.place.map { "\($0.file):\($0.line)" } ?? "none", expected[0], "\(run.command)")
+      #expect(!text.contains("noise"), "\(run.command)")
+      guard expected.count > 1 else { continue }
+      expectContains(text, expected[1])
+      expectEqual(message.isCertain, laterLines == 0 || message.test != nil, "\(run.command)")
+    }
+  }
+
+  @Test(arguments: [("maven", "known"), ("gradle", "AssertionError"), ("mocha", "no"), ("rspec", "raise")])
+  func theMessageIsThatOfTheFailedTest(runner: String, part: String) throws {
+    for run in try RecordedOutput.all(in: runner) where run.expected == "excused" {
+      let message = TestMessage(output: run.lines, excerpt: run.lines)
+      expectContains(message.lines.joined(), part)
+      #expect(message.place != nil, "\(run.command)")
+    }
+  }
+}
