@@ -52,7 +52,7 @@ struct SummaryCommand: ParsableCommand {
       let details: [[String]] = [
         conclusion.notes(withRoutine: conclusion.verdict != .valid), conclusion.warnings,
         summary.warningsOnFiles, conclusion.table.lines(rest: rest),
-        summary.lines,
+        conclusion.table.findingLines, summary.lines,
       ]
       for line in details.joined() { console.report("  " + line) }
       for line in conclusion.report.lines(rest: rest) { console.report(line) }

@@ -25,6 +25,7 @@ static const unsigned char run_script[] = {
 #embed "run/states.js" suffix(, )
 #embed "run/mermaid.js" suffix(, )
 #embed "run/dom.js" suffix(, )
+#embed "run/http.js" suffix(, )
 #embed "run/details.js" suffix(, )
 #embed "run/operationlist.js" suffix(, )
 #embed "run/statepanel.js" suffix(, )

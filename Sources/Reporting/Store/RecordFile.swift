@@ -86,8 +86,14 @@ extension LineFields {
     func finding(_ key: String) throws -> CommandRun.Finding? {
       guard json[key] != nil else { return nil }
       let messages: [Int] = json["messages"]?.elements.compactMap(\.integer) ?? []
-      return try CommandRun.Finding(
+      var finding = try CommandRun.Finding(
         name: text(key), detail: text("detail"), story: text("story"), messages: messages)
+      (finding.file, finding.line) = (json["file"]?.text ?? "", json["line"]?.integer ?? 0)
+      return finding
+    }
+    if json["hold-start"] != nil {
+      let start: Instant = try time("hold-start")
+      run.hold = try start..<max(start, time("hold-end"))
     }
     run.finding = try finding("finding")
     run.suspicion = try finding("suspicion")
@@ -188,11 +194,18 @@ extension RecordFile {
     if let message = run.lastWords { writer.field("message", message) }
     if !run.deadlock.isEmpty { writer.field("deadlock", run.deadlock) }
     if let pass = run.pass { writer.field("pass", pass.rawValue) }
+    if let hold = run.hold {
+      writer.field("hold-start", hold.lowerBound.nanoseconds)
+      writer.field("hold-end", hold.upperBound.nanoseconds)
+    }
     guard let finding = run.finding ?? run.suspicion else { return }
     writer.field(run.finding == nil ? "suspicion" : "finding", finding.name)
     writer.field("detail", finding.detail)
     writer.field("story", finding.story)
     writer.field("messages", finding.messages)
+    guard !finding.file.isEmpty else { return }
+    writer.field("file", finding.file)
+    writer.field("line", finding.line)
   }
 
   private static func write(_ observation: Observation, _ writer: inout JSONWriter) {

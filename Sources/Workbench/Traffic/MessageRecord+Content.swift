@@ -31,7 +31,7 @@ extension MessageRecord {
   package var parsed: Message { Message(accepted: line) }
 
   /// Whether the label is like `HTTP 200` or `POST /orders`.
-  fileprivate var startsHTTPMessage: Bool {
+  package var startsHTTPMessage: Bool {
     type.hasPrefix("HTTP ") || type.utf8.contains(UInt8(ascii: "/")) && type.contains(" /")
   }
 

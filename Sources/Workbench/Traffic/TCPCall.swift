@@ -43,6 +43,8 @@ package struct TCPCall: Sendable {
   package var label: String = "connect"
   /// The label of the main call of its transaction. That of a handshake is the call that follows.
   package var subject: String = ""
+  /// The names of the commands in a request to Redis, which may be a pipeline.
+  package var commands: [String] = []
   /// The table, the key or the path.
   package var resource: String = ""
   /// Such as `HTTP 201` or `UPDATE 1`; empty for an opaque answer.

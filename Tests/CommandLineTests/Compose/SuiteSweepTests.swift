@@ -15,7 +15,8 @@ import Testing
         peer.send(method + b" /note HTTP/1.1\r\nContent-Length: 0\r\n\r\n")
         return int(peer.recv(999)[9:12])
     if sys.argv[1] == "tests":
-        sys.exit(call(b"api", b"PUT") != 201 or call(b"api", b"GET") != 200)
+        assert not (call(b"api", b"PUT") != 201 or call(b"api", b"GET") != 200), "<b>lost"
+        sys.exit()
     server = _socket.socket()
     server.setsockopt(_socket.SOL_SOCKET, _socket.SO_REUSEADDR, 1)
     server.bind(("", 8000))
@@ -54,10 +55,13 @@ import Testing
 
   @Test(.needsNamespaces, .needs("python3")) func aFindingSurvivesAReplayAndACheck() throws {
     let project = try makeProject()
-    for command in ["\(simulate) --until-failure --junit out.xml", "replay", "check store/latest"] {
+    let message: String = "| p/app.py:9: AssertionError: <b>lost"
+    let files: String = "--junit out.xml --sarif out.sarif --findings f.jsonl"
+    for command in ["\(simulate) --until-failure \(files)", "replay", "check store/latest"] {
       let (code, text) = try project.eddy(command)
       expectEqual(code, 1, "\(text)")
       expectContains(text, "FAILED  wrong-answer api>db PUT")
+      expectContains(text, message)
       #expect(command != "replay" || text.contains("The replay matches the stored run."), "\(text)")
       for words in [
         "Never varied", "No faults were requested", "singleton_driver", "Rerunning", "Replaying",
@@ -69,9 +73,16 @@ import Testing
     let page: String = try project.text(of: "store/latest/index.html")
     let header: String = page.components(separatedBy: "</header>")[0]
     expectContains(header, "with no sign of the fault")
+    expectEqual(page.components(separatedBy: "with no sign of the fault").count, 2)
+    #expect(!page.contains("<b>lost"))
+    expectContains(try project.eddy("summary f.jsonl").text, message)
+    expectContains(try project.eddy("logs").text, "Eddy holds the suite for 30 s")
+    for words in [message, #"p/app.py""#, #""startLine": 9"#] {
+      expectContains(try project.text(of: "out.sarif"), words)
+    }
     let report: String = try project.text(of: "out.xml")
     expectContains(report, #"failures="1""#)
-    expectContains(report, "Request:")
+    expectContains(report, "Missing: db gets PUT /note")
     let (code, text) = try project.eddy("\(simulate) --known-failure 'wrong-answer api>db PUT /note'")
     expectEqual(code, 0, "\(text)")
     expectContains(text, "with known failures")

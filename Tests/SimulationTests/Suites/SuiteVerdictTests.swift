@@ -83,13 +83,16 @@ import Testing
     #expect(text.hasPrefix(start), sourceLocation: place)
   }
 
-  @Test func aSwallowedErrorIsToldInFiveLines() {
+  @Test func aSwallowedErrorIsToldWithItsEvidence() {
     let story: String = """
       wrong-answer api>redis SET: a test failed, although no answer reported the fault.
       Request: at 0.007 s, tests sent PUT /notes/:id to api
       Fault:   a connection reset lost SET from api to redis
       Answer:  api answered HTTP 201 saved at 12:00:31, with no sign of the fault
-      Test:    test_api.py::test_save failed (GET /notes/:id got HTTP 404 instead of HTTP 200 milk)
+      Test:    test_api.py::test_save failed
+      | test_api.py: assert 404 == 200
+      Differs: GET /notes/:id got HTTP 404 instead of HTTP 200 milk
+      Missing: redis gets SET from api without the fault, but did not get it here
       """
     expect(story) { _ in }
   }
@@ -143,7 +146,7 @@ import Testing
     let result: SuiteVerdict = baseline.check(traffic.run, of: fault, control: Script().control)[0]
     if case .failed(let finding, _) = result {
       #expect(!isClosed)
-      #expect(finding.story.hasSuffix("(SUBSCRIBE got no further message)"))
+      expectContains(finding.story, "Differs: SUBSCRIBE got no further message")
     } else {
       #expect(isClosed)
     }
@@ -153,8 +156,12 @@ import Testing
     expect("wrong-answer") { ($0.body, $0.isReplyLost) = ("milk, milk", true) }
     let story = """
       undecided: the suite failed after an answer that is either wrong or a report of the fault.
-        Fault: a connection reset lost SET from api to redis (PUT /notes/:id).
-        Test: test_api.py::test_save failed (PUT /notes/:id got HTTP 201 0 instead of HTTP 201 saved at 12:00:01).
+        Fault:   a connection reset lost SET from api to redis (PUT /notes/:id)
+        Test:    test_api.py::test_save failed
+        | test_api.py: assert 404 == 200
+        Differs: PUT /notes/:id got HTTP 201 0 instead of HTTP 201 saved at 12:00:01
+        Differs: GET /notes/:id got HTTP 404 instead of HTTP 200 milk
+        Missing: redis gets SET from api without the fault, but did not get it here
         If that is intended, add --known-failure 'unclear-answer api>redis SET'.
       """
     expect(story) { $0.body = "0" }

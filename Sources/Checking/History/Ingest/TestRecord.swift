@@ -40,6 +40,7 @@ package struct TestRecord: Sendable {
     func moved(_ runs: inout [CommandRun]) {
       for index in runs.indices {
         (runs[index].start, runs[index].end) = (moved(runs[index].start), moved(runs[index].end))
+        runs[index].hold = runs[index].hold.map { moved($0.lowerBound)..<moved($0.upperBound) }
       }
     }
     var record = self
@@ -121,6 +122,9 @@ package struct CommandRun: Sendable, Equatable {
     package let story: String
     /// The IDs of the messages of the story's calls.
     package let messages: [Int]
+    /// Where the test has failed, on the host. Empty and 0 if that is not known.
+    package var file: String = ""
+    package var line: Int = 0
 
     package init(name: String, detail: String, story: String, messages: [Int]) {
       self.name = name
@@ -144,6 +148,8 @@ package struct CommandRun: Sendable, Equatable {
   package var lastWords: String?
   /// Nil unless it is the command of `--suite`, whose failure alone is no anomaly.
   package var pass: Pass?
+  /// When the pass was held after its fault. That is no part of the digest.
+  package var hold: Range<Instant>?
   package var finding: Finding?
   /// What may be a bug, although the rules of `--suite` cannot tell.
   package var suspicion: Finding?

@@ -143,6 +143,7 @@ struct RecordChecker {
   private mutating func add(_ finding: CommandRun.Finding, ofPass number: Int) {
     let index = index(of: CheckTally(.judge, id: finding.name))
     entries[index].tally.count += 1
+    (entries[index].tally.file, entries[index].tally.line) = (finding.file, finding.line)
     entries[index].name = finding.name
     entries[index].category = .suite
     entries[index].time = record.commands[number].end.nanoseconds

@@ -145,15 +145,24 @@ class Details {
     const ends = Array.from(run.arrivals.of(message), (event) => this.#arrival(event, sent));
     const body = run.bodyOf(message);
     const steps = stepsOf(body);
+    const http = httpOf(run, message);
     const route = `${visible(run.laneName(run.from[message]))} → ${visible(run.laneName(run.to[message]))}`;
     return [
       element("h3", {}, `Message ${run.number[message]}: ${visible(run.types[run.type[message]])}, ${route}`),
+      ...(http ? this.#http(http) : []),
       this.#facts([["sent", seconds(sent)], ...ends, ends.length === 0 && ["received", "never (still in flight when the run ended)"],
+        http && ["sockets", visible(http.route)],
         steps !== undefined && ["steps", element("code", {}, visible(steps))]]),
-      body === undefined
-        ? element("p", { class: "note" }, `This report does not include the message body. Search messages.jsonl for "id":${run.number[message]}.`)
-        : element("pre", { tabindex: "0" }, visibleLines(pretty(body))),
-    ];
+      (body === undefined || http?.isCut) && element("p", { class: "note" },
+        `This report does not include the ${http ? "whole " : ""}message body. Search messages.jsonl for "id":${run.number[message]}.`),
+      body !== undefined && !http && element("pre", { tabindex: "0" }, visibleLines(pretty(body))),
+    ].filter(Boolean);
+  }
+
+  // The head scrolls by itself, so that it cannot push the body out of view.
+  #http({ head, body }) {
+    return [["http-head", head], ["http-body", body]].filter(([, text]) => text !== "")
+      .map(([name, text]) => element("pre", { class: name, tabindex: "0" }, visibleLines(text)));
   }
 
   #arrival(event, sent) {

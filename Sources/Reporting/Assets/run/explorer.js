@@ -69,6 +69,8 @@ class Explorer {
       element("div", { class: "split" }, element("div", { class: "frame" }, this.canvas),
         element("aside", { "aria-label": "Selection" }, this.details.element, this.operationList.element)),
       this.status, this.statePanel.element, buildKeys(run));
+    // A finding shares the first screen with the diagram, so the controls follow it.
+    if (document.getElementById("finding")) this.root.prepend(this.lanesBar, this.canvas.closest(".split"), this.shownNote.parentNode);
     this.root.hidden = false;
   }
 

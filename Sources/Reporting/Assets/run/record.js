@@ -4,7 +4,7 @@
 // By sign: its colour in the palette, and its meaning.
 const SIGNS = {
   start: ["open", "test command started"], passed: ["ok", "passed or reached"], failed: ["fail", "failed"],
-  killed: ["open", "killed (not a failure)"], event: ["legal", "event"],
+  killed: ["open", "killed (not a failure)"], event: ["legal", "event"], hold: ["legal", "hold (the suite's clock is stopped)"],
 };
 
 // The commands of which a filter shows the start or the end, in the order of their starts. `first` and `last` are these marks,

@@ -25,7 +25,7 @@ package final class Prelude {
     let (failure, record) = (marks[place], recording.testRecord)
     var (events, beside, before) = ([RecordMark](), [RecordMark](), [RecordMark]())
     var (told, ended, counts) = (Set([failure.label]), Set<Int>(), [String: Int]())
-    for mark in marks[..<place].reversed() {
+    for mark in marks[..<place].reversed() where mark.style != .hold {
       guard case .command(let index) = mark.entry else {
         if events.count < Self.limit.events, Self.isNews(mark, record), told.insert(mark.label).inserted {
           events.append(mark)

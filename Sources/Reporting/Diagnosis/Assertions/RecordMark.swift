@@ -6,7 +6,7 @@ import EddyWire
 /// An entry of a run's record at one instant of a node: an assertion, an event, or the start or the end of a command.
 package struct RecordMark {
   package enum Style: String, CaseIterable {
-    case start, passed, failed, killed, event
+    case start, passed, failed, killed, event, hold
 
     /// Its meaning, for a legend.
     package var words: String {
@@ -16,6 +16,7 @@ package struct RecordMark {
       case .failed: "failed"
       case .killed: "killed (not a failure)"
       case .event: "event"
+      case .hold: "hold (the suite's clock is stopped)"
       }
     }
   }
@@ -30,7 +31,7 @@ package struct RecordMark {
   package let command: Int?
 
   /// Whether it is the start or the end of a command.
-  package var isOfSpan: Bool { if case .command = entry { true } else { false } }
+  package var isOfSpan: Bool { if case .command = entry { style != .hold } else { false } }
 }
 
 extension RecordMark {
@@ -51,6 +52,18 @@ extension RecordMark {
     self.init(
       entry: .observation(index), time: observation.time, node: observation.node, style: style, label: label,
       command: observation.command)
+  }
+
+  /// The start and the end of a pass's hold.
+  fileprivate static func hold(of run: CommandRun, _ index: Int) -> [RecordMark] {
+    guard let hold = run.hold else { return [] }
+    let length: Duration = hold.upperBound - hold.lowerBound
+    let marks: [(Instant, String)] = [
+      (hold.lowerBound, "Eddy holds the suite for \(length.short)"), (hold.upperBound, "the hold ends"),
+    ]
+    return marks.filter { $0.0 <= run.end }.map {
+      RecordMark(entry: .command(index), time: $0, node: run.node, style: .hold, label: $1, command: index)
+    }
   }
 
   fileprivate init(endOf run: CommandRun, _ entry: Anomaly.Sighting, command: Int?) {
@@ -110,12 +123,13 @@ extension Recording {
         label: "\(run.name.visible(limit: 80)) starts", command: index)
     }
     let said = testRecord.observations.enumerated().compactMap { RecordMark($0.element, $0.offset) }
+    let holds: [RecordMark] = commands.flatMap { RecordMark.hold(of: $0.element, $0.offset) }
     let ends = commands.map { RecordMark(endOf: $0.element, .command($0.offset), command: $0.offset) }
     let exits = testRecord.endedServices.enumerated().map {
       RecordMark(endOf: $0.element, .endedService($0.offset), command: nil)
     }
     // At one instant a command ends before a later one starts. The sort is stable.
-    return (starts + said + ends + exits).filter { nodes.indices.contains($0.node) }
+    return (starts + said + holds + ends + exits).filter { nodes.indices.contains($0.node) }
       .sorted { ($0.time, $0.command ?? -1) < ($1.time, $1.command ?? -1) }
   }
 
@@ -132,6 +146,10 @@ extension Recording {
         + (output.isEmpty ? [] : ["last output:"] + output.map { "  " + $0.visible(limit: 300) })
     }
     switch mark.entry {
+    case .command where mark.style == .hold:
+      return [
+        "Eddy stops the suite's clock after the fault, so that the services can recover before a test times out."
+      ]
     case .command(let index): return lines(testRecord.commands[index])
     case .endedService(let index): return lines(testRecord.endedServices[index])
     case .observation(let index):

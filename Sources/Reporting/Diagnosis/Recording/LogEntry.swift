@@ -97,7 +97,7 @@ extension Recording {
     let kind: LogEntry.Kind
     var text = mark.label
     switch mark.entry {
-    case .command: (kind, text) = (.command, "test command \(text)")
+    case .command: (kind, text) = (.command, mark.isOfSpan ? "test command \(text)" : text)
     case .endedService: kind = .service
     case .observation(let index):
       switch testRecord.observations[index].kind {

@@ -37,11 +37,11 @@ struct EmbeddedRecord {
     writer.field("lane", mark.node)
     writer.field("text", mark.label)
     writer.field("sign", mark.style.rawValue)
-    writer.field("id", mark.entry.anchor)
+    writer.field("id", mark.style == .hold ? "hold-\(mark.time.microseconds)" : mark.entry.anchor)
     let details = trace.recording.details(of: mark).joined(separator: "\n")
     writer.field("details", details.cut(to: isCited ? Self.detailLimit.failed : Self.detailLimit.plain))
     let commands = trace.recording.testRecord.commands
-    guard let index = mark.command, commands.indices.contains(index) else { return }
+    guard mark.style != .hold, let index = mark.command, commands.indices.contains(index) else { return }
     let run = commands[index]
     guard mark.isOfSpan else { return writer.field("by", run.name.visible(limit: 80)) }
     writer.field("span", [run.start.microseconds, max(run.start, run.end).microseconds])

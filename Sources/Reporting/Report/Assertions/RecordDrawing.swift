@@ -37,7 +37,7 @@ struct RecordDrawing {
       switch style {
       case .passed: "ok"
       case .failed: "op wrong"
-      case .event: "legal"
+      case .event, .hold: "legal"
       case .start, .killed: "open"
       }
     svg.element("g", ["class": colour]) { $0.box("", x - half, y - half, 2 * half, 2 * half, title: title) }

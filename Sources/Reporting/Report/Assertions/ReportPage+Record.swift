@@ -22,7 +22,7 @@ struct RecordRow {
       mark.map { $0.style == .failed ? 0 : $0.style == .passed ? 1 : 2 } ?? 3
     }
     var (firsts, runs) = ([CheckTally.Key: RecordMark](), [CheckTally.Key: CommandRun]())
-    for mark in marks where mark.style != .start {
+    for mark in marks where mark.style != .start && mark.style != .hold {
       let (key, run): (CheckTally.Key, CommandRun?)
       switch mark.entry {
       case .observation(let index):

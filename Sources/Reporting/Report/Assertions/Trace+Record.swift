@@ -44,10 +44,11 @@ struct FailureScene {
     else { return nil }
     self.failure = failure
     // A finding of `--suite` names its own messages.
+    let commands: [CommandRun] = trace.recording.testRecord.commands
     if case .command(let index) = sighting,
-      trace.recording.testRecord.commands[index].finding?.messages.isEmpty == false
+      (commands[index].finding ?? commands[index].suspicion)?.messages.isEmpty == false
     {
-      marks = [failure]
+      marks = (0..<failure).filter { trace.recordMark(at: $0)?.style == .hold } + [failure]
       return
     }
     marks = trace.events(of: prelude.entries).filter { $0 <= failure }

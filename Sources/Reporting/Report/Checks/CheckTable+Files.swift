@@ -13,6 +13,16 @@ extension CheckTable {
     /// Nil if it has passed.
     var problem: (kind: JUnitFile.Case.Problem, text: String)?
 
+    var finding: CheckTally? { row.findings[seed] }
+
+    /// The first line of a finding, with the whole message of its test.
+    fileprivate var headline: String? {
+      guard finding != nil, let text = problem?.text,
+        let quote = TextBlock.all(in: text).first(where: \.isQuote)
+      else { return nil }
+      return "\(text.firstUnquotedLine) \(quote.text.onOneLine)"
+    }
+
     fileprivate mutating func fail(_ account: String, cause: String?, seedCount: Int, isKnown: Bool) {
       let count: String? = row.failed + row.passed > 1 ? "Failed in \(seedCount.counted("seed"))." : nil
       let lines: [String?] = [account, cause, count, "replay: \(command)"]
@@ -50,9 +60,9 @@ extension CheckTable {
       // Failures may differ only in their exit codes.
       uses[detail, default: 0] += 1
       if let number = uses[detail], number > 1 { part.name += " (\(number))" }
-      var account = "Seed \(part.seed): \(signature.title)"
+      var account = "Seed \(part.seed): \(part.finding?.failure ?? signature.title)"
       // The row has the details of only one seed.
-      if part.seed == row.seed { account += "\nIn this seed: \(row.tally.failure)" }
+      if part.seed == row.seed, part.finding == nil { account += "\nIn this seed: \(row.tally.failure)" }
       part.fail(account, cause: group.cause, seedCount: group.seeds.count, isKnown: group.isKnown)
       return part
     }
@@ -70,7 +80,7 @@ extension [CheckTable] {
     let suites = map { table in
       let cases = table.cases.map {
         JUnitFile.Case(
-          name: $0.name, className: $0.row.tally.kind.rawValue, problem: $0.problem)
+          name: $0.name, className: $0.row.tally.kind.rawValue, problem: $0.problem, headline: $0.headline)
       }
       return (table.title, cases)
     }

@@ -19,6 +19,8 @@ package struct CheckTable {
     fileprivate(set) var restarts = 0
     /// Whether it has passed at least once, if only in a seed in which it has also failed.
     package fileprivate(set) var hasEverPassed = false
+    /// By seed, if it is a finding of `--suite`. Several failures may share its name, each with its own evidence.
+    fileprivate(set) var findings: [UInt64: CheckTally] = [:]
 
     package var outcome: CheckTally.Outcome { failed > 0 ? .failed : passed > 0 ? .passed : .neverSeen }
 
@@ -95,6 +97,7 @@ package struct CheckTable {
       if tally.outcome == .failed { row.failed += times }
       if tally.outcome == .passed { row.passed += times }
       if tally.passes > 0 { row.hasEverPassed = true }
+      if tally.kind == .judge, tally.failureName != nil { row.findings[seed] = tally }
       row.restarts += tally.restarts
       byKey[tally.key] = row
     }
@@ -125,6 +128,16 @@ package struct CheckTable {
     if let name = row.tally.failureName { return failures.filter { $0.signature.name == name } }
     let others: [String] = rows.compactMap(\.tally.failureName)
     return failures.filter { !others.contains($0.signature.name) }
+  }
+
+  /// The finding of `--suite` in the first seed of a failure; nil for other failures.
+  func finding(of group: FailureGroup) -> String? {
+    byKey[CheckTally(.judge, id: group.signature.name).key]?.findings[group.seeds[0]]?.failure
+  }
+
+  /// The new findings of `--suite` with their evidence, for the console.
+  package var findingLines: [String] {
+    failures.filter { !$0.isKnown }.flatMap { finding(of: $0)?.block(after: "Seed \($0.seeds[0]): ") ?? [] }
   }
 
   static let headings = ["outcome", "kind", "passed in", "failed in", "name"]

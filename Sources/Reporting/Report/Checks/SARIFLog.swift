@@ -80,7 +80,7 @@ package struct SARIFLog {
         var result: JSONObject = [
           "ruleId": .string(id), "ruleIndex": JSONValue(index),
           "level": problem.kind == .failure ? "error" : problem.kind == .error ? "warning" : "note",
-          "message": Self.message(text), "locations": [location(of: row.tally, or: fallback)],
+          "message": Self.message(text), "locations": [location(of: item.finding ?? row.tally, or: fallback)],
         ]
         if row.outcome == .failed {
           result["properties"] = ["seed": .string("\(item.seed)"), "replay": .string(item.command)]

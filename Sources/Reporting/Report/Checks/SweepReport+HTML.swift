@@ -6,7 +6,11 @@ extension SweepReport {
     let style: String = verdict == .valid ? "pass" : verdict == .invalid ? "fail" : "note"
     return PageShell(title: "\(label) · \(summary)", stylesheet: Stylesheet.sweep).text { page in
       page.element("h1", ["class": style], text: "\(label): \(summary)")
-      page.paragraphs(reason, label: "Result: ")
+      if isUnclearSuite {
+        page.finding("Result: \(reason)")
+      } else {
+        page.paragraphs(reason, label: "Result: ")
+      }
       page.element("p") { $0.element("code", text: table.title) }
       if let unknown {
         page.element("h2", text: "First seed with an Unknown verdict")
@@ -34,6 +38,7 @@ extension SweepReport {
   private func writeFailure(_ group: FailureGroup, _ page: inout Markup) {
     let (seeds, title) = (group.seeds, group.signature.title)
     page.element("h2", text: group.isKnown ? "Known failure: \(title)" : title)
+    if let finding = table.finding(of: group) { page.finding(finding) }
     if let cause = group.cause {
       page.paragraphs(seeds.count > 1 ? "\(cause) (Found in seed \(seeds[0]).)" : cause)
     }
@@ -73,7 +78,7 @@ extension SweepReport {
     for cell in row.cells[1...3] { page.element("td", text: cell) }
     page.element("td") { page in
       page.element("p") { $0.element("b", text: row.tally.name(restarts: row.restarts)) }
-      for text in [row.tally.place, row.account] where !text.isEmpty {
+      for text in [row.tally.place, row.findings.isEmpty ? row.account : ""] where !text.isEmpty {
         page.paragraphs(text, ["class": "note"])
       }
       if row.tally.record != nil { page.element("code", text: row.command) }

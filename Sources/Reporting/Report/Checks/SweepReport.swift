@@ -35,6 +35,9 @@ package struct SweepReport {
     }
   }
 
+  /// Whether the reason may have evidence, which ends with advice and must not be cut.
+  var isUnclearSuite: Bool { unknown != nil && !suite.lines.isEmpty }
+
   /// What the sweep says nothing about.
   var blindSpots: [String] {
     let unseen: [String] = table.rows.filter(\.isMissed).map {
@@ -50,7 +53,9 @@ package struct SweepReport {
   /// - Parameter rest: Where the failures are for which the console has no room.
   package func lines(rest: String) -> [String] {
     let sentences: [Substring] = "\(label): \(reason)".split(whereSeparator: \.isNewline)
-    var lines: [String] = sentences.prefix(Self.limits.verdictLines).map { String($0).shortened(to: 500) }
+    var lines: [String] = sentences.prefix(isUnclearSuite ? .max : Self.limits.verdictLines).map {
+      String($0).shortened(to: 500)
+    }
     if let unknown { lines.append("  To replay seed \(unknown.seed): \(unknown.command)") }
     var causes = 0
     for group in shownFailures {

@@ -50,7 +50,8 @@ final class RunSteps {
   init(_ recording: Recording, delayed: [ClosedRange<Int>]) {
     self.recording = recording
     self.delayed = delayed
-    marks = recording.recordMarks
+    // Earlier versions did not record holds.
+    marks = recording.recordMarks.filter { $0.style != .hold }
     all = marks.enumerated().map { Step(time: $1.time, kind: .mark, number: $0, index: $0) }
     for (index, message) in recording.messages.enumerated() {
       all.append(Step(time: message.sent, kind: .sent, number: message.id, index: index))

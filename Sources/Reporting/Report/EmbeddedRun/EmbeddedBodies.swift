@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyNetwork
+import EddyTraffic
 import EddyWire
 
 /// The bodies of messages that a page embeds: each text once, those nearest to what matters first.
@@ -8,6 +9,8 @@ struct EmbeddedBodies {
   static let budget = 500_000
   /// The maximum length of one text, in bytes.
   static let lengthLimit = 400
+  /// The same for HTTP, whose headers alone may be longer.
+  private static let httpLengthLimit: Int = 2_000
   /// A shorter text is written whole, because comparing it would cost more than it saves.
   private static let shortestCompared: Int = 100
 
@@ -27,7 +30,8 @@ struct EmbeddedBodies {
     var indexOfText: [ByteString: Int] = [:]
     var rest = budget
     for index in Self.order(messages, around: focus, first: first) {
-      let bytes = recording.messages[index].body(upTo: Self.lengthLimit)
+      let message: MessageRecord = recording.messages[index]
+      let bytes = message.body(upTo: message.startsHTTPMessage ? Self.httpLengthLimit : Self.lengthLimit)
       let text = ByteString(String(decoding: bytes, as: UTF8.self))
       if let known = indexOfText[text] {
         indexOfMessage[index] = known

@@ -11,6 +11,8 @@ struct JUnitFile {
     var seconds = 0.0
     /// Nil if it has passed. The first line of the text is its message.
     var problem: (kind: Problem, text: String)?
+    /// Replaces that message.
+    var headline: String?
   }
 
   var name: String
@@ -44,7 +46,7 @@ struct JUnitFile {
     xml.element("testcase", ["name": test.name, "classname": test.className, "time": test.seconds.fixed(3)]) {
       xml in
       guard let (kind, text) = test.problem else { return }
-      xml.element(kind.rawValue, ["message": text.headline], text: text)
+      xml.element(kind.rawValue, ["message": test.headline ?? text.headline], text: text)
     }
   }
 }

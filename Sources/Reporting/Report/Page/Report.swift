@@ -92,7 +92,8 @@ public struct Report {
   /// the run that explains each.
   var stories: [(name: String, example: Anomaly.Example)] {
     let all = (results?.anomalies ?? []).flatMap { anomaly in anomaly.examples.map { (anomaly.name, $0) } }
-    return all.filter { hasStory($0.1) }.prefix(Self.storyLimit)
+    let proven: [(name: String, example: Anomaly.Example)] = all.filter { hasStory($0.1) } + suspicions
+    return proven.prefix(Self.storyLimit)
       + causes.filter { !$0.operations.isEmpty }.map { ("likely cause", $0) }
   }
 

@@ -39,7 +39,12 @@ final class ReportPage {
     let shell = PageShell(
       title: "\(verdict.word): \(title)", stylesheet: style, script: hasMessages ? PageScript.run : nil)
     return shell.html { main in
-      writeHeader(&main)
+      if let finding = report.finding {
+        writeFinding(finding, &main)
+        writeOverview(&main)
+      } else {
+        writeHeader(&main)
+      }
       var content = Markup()
       for write in sections { write(&content) }
       writeContents(content.sections, &main)
@@ -52,7 +57,8 @@ final class ReportPage {
   /// The sections in order: what happened, then statistics. The values of a failed run are evidence for its anomalies.
   private var sections: [(inout Markup) -> Void] {
     var all: [(inout Markup) -> Void] = [writeAnomalies, writeAssertions, writeCommands]
-    all += verdict.style == "invalid" ? [writeValues, writeWalk] : [writeWalk, writeValues]
+    all.append(writeValues)
+    if report.finding == nil { all.insert(writeWalk, at: all.count - (verdict.style == "invalid" ? 0 : 1)) }
     // The log of a valid workload explains nothing, so it follows the diagram.
     all.insert(writeMergedLog, at: verdict.style == "valid" && report.hasClients ? all.count : 1)
     all += [
@@ -114,14 +120,18 @@ extension ReportPage {
         }
       }
       writeFirstFailure(&header)
-      writeCauses(&header)
-      let operations = report.firstExample?.operations ?? []
-      Timeline(
-        report.recording, failure: failurePoint, operations: operations, deciding: report.decidingFaults)?
-        .write(&header)
-      writeRemarks(&header)
-      writeFigures(&header)
+      writeOverview(&header)
     }
+  }
+
+  private func writeOverview(_ page: inout Markup) {
+    writeCauses(&page)
+    let operations = report.firstExample?.operations ?? []
+    Timeline(
+      report.recording, failure: failurePoint, operations: operations, deciding: report.decidingFaults)?
+      .write(&page)
+    writeRemarks(&page)
+    writeFigures(&page)
   }
 
   /// Writes the start of the first failure's text, so that the first screen shows it.
@@ -129,8 +139,7 @@ extension ReportPage {
     guard let text = report.failure ?? report.firstExample?.parts.claim else { return }
     let blocks = TextBlock.all(in: text)
     let facts = blocks.first?.text.factLines ?? []
-    let isStory: Bool = report.recording.testRecord.commands.contains { $0.finding != nil }
-    let sentences = facts.prefix(isStory ? 5 : 2).joined(separator: "\n")
+    let sentences = facts.prefix(2).joined(separator: "\n")
     let quote = blocks.first(where: \.isQuote)
     let reason = quote?.crashReason ?? quote?.text.split(separator: "\n").suffix(3).map(String.init) ?? []
     page.element("div", ["class": "first-failure"]) {
@@ -208,9 +217,10 @@ extension ReportPage {
         section.element("div", ["class": "failure"]) { $0.paragraphs(failure) }
       }
     }
-    let anomalies = report.results?.anomalies ?? []
+    let inHeader: Int = report.finding == nil ? 0 : 1
+    let anomalies: ArraySlice<Anomaly> = (report.results?.anomalies ?? []).dropFirst(inHeader)
     guard !anomalies.isEmpty else { return }
-    var stories = 0..<report.anomalyStoryCount
+    var stories = (0..<report.anomalyStoryCount).dropFirst(inHeader)
     section("Anomalies", &page) { section in
       for anomaly in anomalies {
         section.element("article", ["class": "anomaly"]) { write(anomaly, &stories, &$0) }

@@ -29,6 +29,10 @@ package struct SuiteBaseline: Sendable {
   private(set) var work: Set<String> = []
   /// How often each request for a change was made in the test pass, except for those of polls.
   private(set) var writeCounts: [Int: Int] = [:]
+  /// What findings compare with: the work of idle services, and the other writes of the test pass.
+  private(set) var idleWork: Set<String> = []
+  private(set) var writes: [SuiteCall] = []
+  private(set) var sources: TestSources?
   private(set) var peers: SuitePeers = SuitePeers()
   /// The kinds of call that the suite leaves out when it passes for the second time.
   private(set) var firstTimeKinds: [String] = []
@@ -38,6 +42,7 @@ package struct SuiteBaseline: Sendable {
     let services: [ServiceDefinition] = test.composition.services
     let client: String = test.composition.suite.map { services[$0.service].name } ?? ""
     self.init(SuiteRun(outcome, client: client), services: services)
+    sources = TestSources(composition: test.composition, directory: test.workingDirectory)
   }
 
   init(_ run: SuiteRun, services: [ServiceDefinition]) {
@@ -63,6 +68,8 @@ package struct SuiteBaseline: Sendable {
     for call in run.writes(in: pass) where call.caller == client || work.contains(call.work) {
       writeCounts[call.request, default: 0] += 1
     }
+    idleWork = Set(run.idle.map(\.work))
+    writes = run.attemptedWrites(in: pass, without: idleWork).filter(\.hasReply)
     // A seed keeps its fault in later releases, so new lists go to the end.
     var lists: [[SuiteFault]] = [
       SuiteFaultList(run, pass, services: services).faults, OwnResets(pass, peers, services: services).faults,
@@ -179,7 +186,7 @@ extension [SuiteCall] {
 
 extension SuiteCall {
   /// The kind without any name.
-  fileprivate var family: String {
+  var family: String {
     wire == .opaque ? link : "\(link) \(label.prefix { $0 != " " }) \(label.count { $0 == "/" })"
   }
 }

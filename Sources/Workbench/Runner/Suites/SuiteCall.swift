@@ -44,6 +44,9 @@ extension SuiteCall {
       context = isInTransaction ? pattern : 0
     case .opaque:
       (request, shape) = (requestBytes.count, answerBytes.count)
+      if answerBytes.allSatisfy({ (0x20..<0x7F).contains($0) || (0x09...0x0D).contains($0) }) {
+        body = answerBytes
+      }
       pattern = "\(request) \(shape)".utf8.stableHash
     }
   }

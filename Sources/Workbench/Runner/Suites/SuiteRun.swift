@@ -46,6 +46,8 @@ struct SuiteRun {
   let hasFault: Bool
   /// The requests of the health check of the suite's service, which are no part of the suite.
   let healthChecks: Set<Int>
+  /// The log, whose times do not count from the origin.
+  private var log: (lines: [LogLine], origin: Instant)?
 
   /// - Parameter healthChecks: Those of the baseline, since a run without recovery passes is never idle.
   init(_ outcome: SimulationOutcome, client: String, healthChecks: Set<Int> = []) {
@@ -53,6 +55,7 @@ struct SuiteRun {
     self.init(
       run.testRecord.since(run.origin), messages: Array(run.network.journal.records(since: run.origin)),
       faults: run.history.faults.map(\.start.nanoseconds), client: client, healthChecks: healthChecks)
+    log = (outcome.log, run.origin)
   }
 
   init(
@@ -93,6 +96,18 @@ struct SuiteRun {
       let pass = Pass(number: number, command: command, calls: calls, isComplete: isComplete)
       if command.pass == .test { tests.append(pass) } else { recoveries.append(pass) }
     }
+  }
+
+  /// All that the log has of a pass's output. O(log).
+  func output(of pass: Pass) -> [String] {
+    guard let (lines, origin) = log else { return pass.command.output }
+    let label: String = "[\(pass.command.arguments.first?.split(separator: "/").last ?? "")] "
+    let span: ClosedRange<Int> = pass.span.lowerBound...pass.span.upperBound
+    return lines.filter {
+      $0.node == pass.command.node && span.contains(($0.time - origin).nanoseconds)
+        && $0.text.utf8.starts(with: label.utf8)
+    }
+    .map { String(decoding: $0.text.utf8.dropFirst(label.utf8.count), as: UTF8.self) }
   }
 
   /// The changes that have succeeded during a pass: the suite's, and then those of the services.

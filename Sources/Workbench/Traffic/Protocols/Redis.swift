@@ -34,6 +34,7 @@ enum Redis {
         rest = rest.dropFirst(Int(size) + 2)
       }
       guard let name = words.first?.uppercased() else { break }
+      call.commands.append(name)
       if ["MULTI", "EXEC", "DISCARD"].contains(name) { call.isInTransaction = name == "MULTI" }
       guard call.effect != .change, !setup.contains(name[...]) else { continue }
       if name == "EXEC", call.effect == .read { continue }

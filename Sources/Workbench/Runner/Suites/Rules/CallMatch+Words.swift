@@ -5,7 +5,7 @@ extension CallMatch {
   /// The call and both answers, such as `GET /a got HTTP 404 instead of HTTP 200 milk`.
   var words: String {
     guard let original, hasNewError || call.answer != original.answer else {
-      return "\(call.words) got \(call.answerWords)"
+      return "\(call.fullWords) got \(call.answerWords)"
     }
     var (own, other): (String, String) = (call.bodyText, original.bodyText)
     if hasNewShape, !hasNewStatus, call.body.withoutIDs == original.body.withoutIDs {
@@ -14,11 +14,16 @@ extension CallMatch {
       // Otherwise the quotes would show the first ID.
       (own, other) = (own.utf8.withoutIDs.quotable, other.utf8.withoutIDs.quotable)
     }
+    var (this, that): (SuiteCall, SuiteCall) = (call, original)
+    // Some servers close the connection after each answer.
+    if call.error == original.error, call.hasReply, call.wire != .postgreSQL {
+      (this.error, that.error) = (nil, nil)
+    }
     let (new, old): (String, String) = (
-      call.answerWords(own, beside: other), original.answerWords(other, beside: own)
+      this.answerWords(own, beside: other), that.answerWords(other, beside: own)
     )
-    return "\(call.words) got \(new)"
-      + (new == old ? ", which differs from the first run" : " instead of \(old)")
+    return "\(call.fullWords) got \(new)"
+      + (new == old ? ", which differs from the run without faults" : " instead of \(old)")
   }
 }
 
@@ -28,15 +33,26 @@ extension SuiteCall {
   /// The request in a sentence.
   var words: String { ["tcp", "TLS", "connect", "handshake"].contains(label) ? "a \(label) request" : label }
 
+  /// The same with the other commands of a pipeline, or with what a commit makes last.
+  var fullWords: String {
+    guard commands.count > 1 else {
+      return effect == .change && isToDatabase && subject != label ? "\(label) (after \(subject))" : words
+    }
+    let names: [String] = commands.filter { $0 != "MULTI" && $0 != "EXEC" }.uniqued().map {
+      $0.visible(limit: 30)
+    }
+    return "a pipeline of \(names.enumerated(limit: 8))"
+  }
+
   var answerWords: String { answerWords(bodyText, beside: nil) }
 
   fileprivate var bodyText: String { body.quotable }
 
   fileprivate func answerWords(_ text: String, beside other: String?) -> String {
     if let error, error != status, status.isEmpty || wire != .redis { return error }
-    if status.isEmpty { return wire == .opaque ? shape.counted("byte") : "a reply" }
+    if status.isEmpty, text.isEmpty { return wire == .opaque ? shape.counted("byte") : "a reply" }
     // Such a status is only a length.
-    if wire == .redis, status.hasPrefix("$"), !text.isEmpty {
+    if status.isEmpty || wire == .redis && status.hasPrefix("$"), !text.isEmpty {
       return "\"\(text.visible(limit: Self.quoteLimit, beside: other))\""
     }
     return text.isEmpty ? status : "\(status) \(text.visible(limit: Self.quoteLimit, beside: other))"

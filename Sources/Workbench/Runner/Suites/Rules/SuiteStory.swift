@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyRun
+import EddyServices
 import EddyTiming
 import EddyTraffic
 
@@ -25,22 +26,19 @@ struct SuiteStory {
     var answer: String = "no call of the suite got an error"
     if fault.peer != nil, let request {
       claim = "a test fails if a reply is lost, but passes if the request is lost"
-      answer = "your code or a fixture sent \(request.words) again, although the first one had taken effect"
+      answer =
+        "your code or a fixture sent \(request.fullWords) again, although the first one had taken effect"
     } else if let request {
       answer = "\(request.callee) answered \(request.answerWords), with no sign of the fault"
     }
-    let difference: String =
-      witness.fallsSilent(at: fault.time) ? "\(witness.call.words) got no further message" : witness.words
-    return failure(
-      .answers, claim, lines: ["Answer:  \(answer)", "Test:    \(failedTest) (\(difference))"],
-      detail: place, witness)
+    return failure(.answers, claim, line: "Answer:  \(answer)", detail: place, witness)
   }
 
   func noRecovery(_ witness: CallMatch?, hasErrors: Bool) -> SuiteVerdict {
     let later: String = witness?.words ?? "the suite failed again"
     return failure(
       .recovery, "the suite still fails five minutes after the fault",
-      lines: ["Later:   at \(pass.command.start.seconds), \(later)", "Test:    \(failedTest)"],
+      line: "Later:   at \(pass.command.start.seconds), \(later)",
       detail: hasErrors ? "calls keep failing" : "answers stay wrong", witness)
   }
 
@@ -48,11 +46,12 @@ struct SuiteStory {
   {
     let name: String = name(of: check, isProven: false)
     let advice: String = "If that is intended, add --known-failure \(name.shellQuoted)."
-    let text: String = (["\(reason)."] + evidence(witness) + [advice]).joined(separator: "\n  ")
-    return .undecided(
-      CommandRun.Finding(
-        name: name, detail: check == .answers ? place : "", story: text, messages: messages(witness)),
-      pass: pass.number)
+    let later: [String] = check == .recovery ? witness.map { ["Later:   \($0.words)"] } ?? [] : []
+    let suspicion: CommandRun.Finding = finding(check, name, detail: check == .answers ? place : "", witness)
+    {
+      (["\(reason).", "Fault:   \(fault.title)"] + later + $0 + [advice]).joined(separator: "\n  ")
+    }
+    return .undecided(suspicion, pass: pass.number)
   }
 
   func unranked(_ check: FailureName.SuiteCheck) -> SuiteVerdict {
@@ -85,7 +84,7 @@ struct SuiteStory {
   /// What sets two findings at one kind of call apart: the endpoint, or inside the suite the test.
   private var place: String { fault.peer == nil ? fault.endpoint : failedTests.first ?? "" }
 
-  private var request: SuiteCall? { fault.owner.flatMap { run.tests[0].calls.dropFirst($0).first } }
+  var request: SuiteCall? { fault.owner.flatMap { run.tests[0].calls.dropFirst($0).first } }
 
   private var requestWords: String {
     guard let request else {
@@ -94,7 +93,7 @@ struct SuiteStory {
     let rivals: Int = run.tests[0].calls.count(where: { $0.effect == .change && $0.isOpen(at: fault.time) })
     let doubt: String = rivals > 1 ? " (one of \(rivals) concurrent requests)" : ""
     let time: String = Instant(nanoseconds: request.start).seconds
-    return "at \(time), \(request.caller) sent \(request.words) to \(request.callee)\(doubt)"
+    return "at \(time), \(request.caller) sent \(request.fullWords) to \(request.callee)\(doubt)"
   }
 
   private var signatures: [FailureSignature] { pass.command.signatures(named: pass.command.name) }
@@ -105,14 +104,45 @@ struct SuiteStory {
   }
 
   private func failure(
-    _ check: FailureName.SuiteCheck, _ claim: String, lines: [String], detail: String, _ witness: CallMatch?
+    _ check: FailureName.SuiteCheck, _ claim: String, line: String, detail: String, _ witness: CallMatch?
   ) -> SuiteVerdict {
     let name: String = name(of: check, isProven: true)
     let start: [String] = ["\(name): \(claim).", "Request: \(requestWords)", "Fault:   \(fault.clause)"]
-    let text: String = (start + lines).joined(separator: "\n")
     return .failed(
-      CommandRun.Finding(name: name, detail: detail, story: text, messages: messages(witness)),
+      finding(check, name, detail: detail, witness) { (start + [line] + $0).joined(separator: "\n") },
       pass: pass.number)
+  }
+
+  /// - Parameter story: Makes the text around the lines of evidence.
+  private func finding(
+    _ check: FailureName.SuiteCheck, _ name: String, detail: String, _ witness: CallMatch?,
+    story: ([String]) -> String
+  ) -> CommandRun.Finding {
+    let test = TestEvidence(
+      pass.command, output: run.output(of: pass), names: failedTests, sources: baseline.sources)
+    var (lines, ids): ([String], [Int]) = (test.lines, messages(witness))
+    if check == .answers, let witness {
+      let isSilent: Bool = witness.fallsSilent(at: fault.time)
+      lines.append("Differs: \(isSilent ? "\(witness.call.words) got no further message" : witness.words)")
+      if let read = changedRead, read.words != witness.words {
+        lines.append("Differs: \(read.words)")
+        ids += read.call.messages
+      }
+      let writes = WriteEvidence(self)
+      lines += writes.lines
+      ids += writes.messages
+    }
+    var finding = CommandRun.Finding(
+      name: name, detail: detail, story: story(lines), messages: ids.uniqued().sorted())
+    if let place = test.place { (finding.file, finding.line) = (place.file, place.line) }
+    return finding
+  }
+
+  /// The first read after the fault with another answer. The witness may differ only in a random token.
+  private var changedRead: CallMatch? {
+    CallMatch.all(pass.calls, with: baseline.calls).first {
+      $0.call.effect == .read && $0.call.start > fault.time && $0.original != nil && $0.hasNewShape
+    }
   }
 
   private func messages(_ witness: CallMatch?) -> [Int] {
@@ -129,6 +159,6 @@ struct SuiteStory {
       messages.append(fault.message)
     }
     if fault.peer != nil { messages += retry?.messages ?? [] }
-    return messages.uniqued().sorted()
+    return messages
   }
 }

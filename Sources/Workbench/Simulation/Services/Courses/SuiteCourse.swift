@@ -73,6 +73,7 @@ final class SuiteCourse: Course {
     case .held(let rest, let remaining):
       guard endOfFault == nil, advance(rest) else { return .wait }
       hosts.setTimeFlow(.behind, of: command.service)
+      project.commands.noteHold(until: now)
       return enter(.running(.test), until: now + remaining)
     case .ending: return now >= deadline ? .end : .wait
     case .repeating: return now >= deadline ? start(.test) : .wait
@@ -170,6 +171,7 @@ final class SuiteCourse: Course {
     guard let time = scene.holdTime else { return isLost }
     hosts.setTimeFlow(.stopped, of: command.service)
     let end: Instant = now + time
+    project.commands.noteHold(until: end)
     _ = enter(.held(ServiceRest(until: end, project), remaining: deadline - now), until: end)
     return isLost
   }

@@ -92,6 +92,14 @@ final class TestCommands: ProjectPart {
     start(command, as: pass)
   }
 
+  /// Records that the running commands are held from now on, or corrects the end of their hold.
+  func noteHold(until end: Instant) {
+    for (index, _) in running {
+      let start: Instant = run.testRecord.commands[index].hold?.lowerBound ?? now
+      run.testRecord.commands[index].hold = start..<end
+    }
+  }
+
   // MARK: Ends
 
   func noteEnd(of index: Int, _ ending: CommandRun.Ending, output: [String]) {
