@@ -33,7 +33,7 @@ package struct SuiteScene: Hashable, Sendable {
     }
 
     package static func == (a: Scouting, b: Scouting) -> Bool { a === b }
-    package func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
+    package func hash(into hasher: inout Hasher) {}
   }
 
   /// Nil for the baseline, which ends at once if its first pass fails.

@@ -70,8 +70,8 @@ package struct ComposeProject {
         (["\(error)"] + advice + hints.uniqued().map { $0 + "." }
           + ComposeFile.advice(omitting: error.services)).joined(separator: "\n"))
     }
-    if let host = composition.hostCommand?.service {
-      composition.services[host].hiddenPaths = Self.results(among: outputs)
+    if let tests = composition.hostCommand?.service ?? composition.suite?.service {
+      composition.services[tests].hiddenPaths = Self.results(among: outputs)
     }
     Self.limitRestarts(in: &composition, until: file.until)
     for index in composition.services.indices {

@@ -125,16 +125,16 @@ import Testing
 
   @Test(.needsNamespaces, .needs("python3")) func laterSeedsDoNotSeeAStoredRun() throws {
     let project = try makeProject()
-    let check: String = "sys.exit('out' in posix.listdir('/p') or "
-    try project.write("p/app.py", Self.program.replacing("sys.exit(", with: check))
+    let check: String = "assert 'out' not in posix.listdir('/p') and "
+    try project.write("p/app.py", Self.program.replacing("assert ", with: check))
     let text: String = try project.eddy("\(simulate) --seeds 2..3 --store p/out").text
-    for words in ["2 seeds, 1 failing\n", "FAILED  wrong-answer"] { expectContains(text, words) }
+    for words in ["2 seeds, 1 failing\n", "FAILED  wrong-answer", "\nSeed 2:"] { expectContains(text, words) }
   }
 
   @Test(.needsNamespaces, .needs("python3")) func scoutingPutsTheLastEndpointFirst() throws {
     let project = try makeProject()
-    let honest = #"sys.exit(any(call(b"api", verb) == 503 for verb in b"ADD DEL SET".split()) or call("#
-    try project.write("p/app.py", Self.program.replacing("sys.exit(call(", with: honest))
+    let honest = #"assert all(call(b"api", verb) != 503 for verb in b"ADD DEL SET".split()) and "#
+    try project.write("p/app.py", Self.program.replacing("assert ", with: honest))
     let (code, text) = try project.eddy("\(simulate) --until-failure --findings f.jsonl")
     #expect(code == 1 && text.contains("Tried 1 fault,"), "\(text)")
     _ = try project.eddy("summary f.jsonl --html out.html")

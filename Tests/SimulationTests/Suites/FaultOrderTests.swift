@@ -57,7 +57,7 @@ import Testing
   @Test func scoutingSuspectsWhatHidesAnError() {
     let baseline = baseline("abc")
     let (scout, traffic) = (Scout(baseline.faults, client: "tests"), Traffic())
-    for (path, code, attempts) in [("a", 503, 1), ("b", 200, 2), ("c", 200, 1)] {
+    for (path, code, attempts) in [("a", 409, 1), ("b", 200, 2), ("c", 200, 1)] {
       traffic.http("PUT /\(path)", code) { for _ in 0..<attempts { traffic.redis("INCR a") } }
     }
     var resets: [Int] = []

@@ -36,6 +36,20 @@ import Testing
     expectContains(verdicts[0].text, "does not send the request again")
   }
 
+  @Test func aRetryIsComparedWithItsOwnCall() throws {
+    let baseline = play(["-NOSCRIPT", ":1"]) { $0.redis("GET b", ":7", from: "tests") }.baseline
+    let fault = try #require(baseline.faults.first { $0.peer != nil && $0.owner == 1 })
+    let traffic = play(["-NOSCRIPT", nil], code: 1) { run in
+      for (command, reply) in [("INCR c", ":2"), ("DEL b", ":1"), ("GET b", ":0")] {
+        run.redis(command, reply, from: "tests")
+      }
+    }
+    let twin = SuiteControl(test: .init(hasPassed: true, hasErrors: true, hasRetried: true))
+    let story = baseline.check(traffic.run, of: fault) { _ in twin }[0].text
+    expectEqual(
+      story.split(separator: "\n").filter { $0.hasPrefix("Differs") }, ["Differs: INCR got :2 instead of :1"])
+  }
+
   @Test func aRetryOfAWholeBlockIsNotExcused() throws {
     let baseline = play([":1"]) { $0.redis("SET b c", from: "tests") }.baseline
     let fault = try #require(baseline.faults.first { $0.peer != nil && $0.subject == "SET" })

@@ -25,8 +25,12 @@ extension SimulationSession {
 
   /// The line with a command that injects the fault of a failed run by its name; empty for other runs.
   func regressionTest(for outcome: SimulationOutcome, _ fault: String?) -> [String] {
-    guard let fault, outcome.results.validity != .valid else { return [] }
-    return ["regression test: \(outcome.plan.suiteCommand(with: ["--suite-fault", fault]))"]
+    guard var name = fault.flatMap({ SuiteFaultName($0) }), outcome.results.validity != .valid else {
+      return []
+    }
+    // A position means another call once the tests are reordered, and a few more runs are cheap.
+    if name.position?.count ?? 0 <= 10 { name.position = nil }
+    return ["regression test: \(outcome.plan.suiteCommand(with: ["--suite-fault", name.text]))"]
   }
 
   /// Whether a service can see the store. New files there could make later seeds differ from the baseline.
@@ -35,7 +39,9 @@ extension SimulationSession {
     while Paths.real(path) == nil, path.pathNames.count > 1 { path = path.parentPath }
     let store: String = Paths.real(path) ?? path
     let services: [ServiceDefinition] = runner.target.project?.test.composition.services ?? []
-    return services.filter(\.hiddenPaths.isEmpty).flatMap(\.files.mounts).contains { mount in
+    let whole: String = Paths.real(command.store) ?? Paths.join(Paths.real(".") ?? "/", command.store)
+    if services.flatMap(\.hiddenPaths).contains(whole), Paths.isFolder(whole.parentPath) { return false }
+    return services.flatMap(\.files.mounts).contains { mount in
       guard case .path(let source) = mount.source else { return false }
       return store.path(below: Paths.real(source) ?? source) != nil
     }

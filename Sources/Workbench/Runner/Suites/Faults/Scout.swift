@@ -5,7 +5,7 @@ import EddyTraffic
 
 /// Resets each kind of write once within a single run, and notes which ones hide the error. It decides no verdict.
 ///
-/// A write is suspect if the suite gets no error, although a lost request was not repeated or a lost reply was.
+/// A write is suspect if the suite gets its usual status, although a lost request was not repeated or a lost reply was.
 final class Scout {
   /// A write, as it can be recognized while the suite runs.
   struct Site: Hashable, Sendable {
@@ -20,6 +20,8 @@ final class Scout {
     let site: Site
     /// Equal for the faults that lose the same half of the same write for the same endpoint.
     let place: String
+    /// That of the suite's call without faults.
+    let status: String
   }
 
   /// A call of the suite that has no answer yet. It gets at most one reset.
@@ -30,25 +32,30 @@ final class Scout {
     var isRepeated: Bool = false
   }
 
-  /// An error ends a test early, and a script altogether, so later passes reach further. Each costs a third of a seed.
-  private static let mostPasses: (withSuspects: Int, without: Int) = (2, 20)
+  /// An error ends a test early, and a script altogether, so later passes reach further. One costs at most a third of a seed.
+  private static let mostPasses: (withSuspects: Int, without: Int) = (2, 40)
 
   private let client: String
   private var places: [Site: [(place: String, isRequest: Bool)]] = [:]
   private(set) var untried: Set<String> = []
   private(set) var suspects: Set<String> = []
+  private var statuses: [String: Set<String>] = [:]
   private var reader: TCPReader?
   private var open: [OpenCall] = []
   /// The connections whose next reply is to be lost.
   private var doomed: Set<Int> = []
   private var passCount: Int = 0
-  private var hasAdvanced: Bool = false
+  /// In this pass.
+  private var resetCount: Int = 0
+  /// A suite that stops at its first error takes a pass for each reset, so lost requests go first.
+  private var defersReplies: Bool = false
 
   init(_ faults: [SuiteFault], client: String) {
     self.client = client
     for fault in faults.filter(\.isRequest) + faults.filter({ !$0.isRequest }) {
       guard let probe = fault.probe else { continue }
       untried.insert(probe.place)
+      statuses[probe.place, default: []].insert(probe.status)
       places[probe.site, default: []].append((probe.place, fault.isRequest))
     }
   }
@@ -62,7 +69,9 @@ final class Scout {
   }
 
   func needsAnotherPass() -> Bool {
-    defer { (hasAdvanced, open) = (false, []) }
+    let hasAdvanced: Bool = resetCount > 0 || defersReplies
+    defersReplies = resetCount == 1 && (passCount == 0 || defersReplies)
+    (resetCount, open) = (0, [])
     passCount += 1
     let limit: Int = suspects.isEmpty ? Self.mostPasses.without : Self.mostPasses.withSuspects
     return hasAdvanced && !untried.isEmpty && passCount < limit
@@ -82,9 +91,12 @@ final class Scout {
     }
     let site = Site(
       endpoint: open[owner].call.label, action: call.action, ordinal: open[owner].counts.next(call.action))
-    guard let next = places[site]?.first(where: { untried.contains($0.place) }) else { return false }
+    guard
+      let next = places[site]?.first(where: { untried.contains($0.place) && ($0.isRequest || !defersReplies) }
+      )
+    else { return false }
     untried.remove(next.place)
-    hasAdvanced = true
+    resetCount += 1
     open[owner].reset = (next.place, next.isRequest, call)
     if !next.isRequest { doomed.insert(call.connection) }
     return next.isRequest
@@ -93,8 +105,9 @@ final class Scout {
   private func close(_ answered: SuiteCall) {
     guard let index = open.lastIndex(where: { $0.call.connection == answered.connection }) else { return }
     let owner: OpenCall = open.remove(at: index)
-    // The body may still be on its way, which the reader takes for another kind of error.
-    guard let reset = owner.reset, answered.code != nil, answered.error != answered.status else { return }
+    guard let reset = owner.reset, answered.code != nil,
+      statuses[reset.place]?.contains(answered.status) == true
+    else { return }
     if owner.isRepeated != reset.isRequest { suspects.insert(reset.place) }
   }
 }

@@ -121,7 +121,7 @@ struct SuiteFaultList {
         if !target.isAnswer, !endpoint.isEmpty { fault.call += " for \(endpoint)" }
         if kind == .reset, call.effect == .change, owner >= 0, !target.isDeferred {
           let site = Scout.Site(endpoint: calls[owner].label, action: call.action, ordinal: ordinal)
-          fault.probe = Scout.Probe(site: site, place: place)
+          fault.probe = Scout.Probe(site: site, place: place, status: calls[owner].status)
           fault.isAtRollback = calls[owner].isRejected && call.start > firstChanges[owner] ?? .max
         }
         if target.isAnswer {

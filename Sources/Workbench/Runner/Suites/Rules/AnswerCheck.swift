@@ -20,12 +20,7 @@ struct AnswerCheck {
   init(_ story: SuiteStory, _ control: @escaping SuiteControl.Source) {
     (self.story, self.control) = (story, control)
     guard !pass.hasPassed else { return }
-    var calls: [SuiteCall] = pass.calls
-    // The second attempt is the one to compare with the baseline's call.
-    if isInside, let owner = fault.owner, let retry = story.retry, retry.request == calls[owner].request {
-      calls.remove(at: owner)
-    }
-    matches = CallMatch.all(calls, with: baseline.calls).filter {
+    matches = CallMatch.all(pass.calls, with: baseline.calls).filter {
       $0.call.end >= fault.time || $0.fallsSilent(at: fault.time)
     }
     let times: [Int] = troubleTimes
@@ -56,14 +51,16 @@ struct AnswerCheck {
     if pass.command.ending == .overdue { return unclear("the suite did not end") }
     if decision == .reportedInOwnWords {
       return story.excused(
-        "It fails whether the request or the reply is lost, as after an honest error", witness)
+        "It fails whether the request or the reply is lost, as after an honest error",
+        isInside ? story.request.map { CallMatch(call: $0) } : witness)
     }
     guard let differing = matches.witness else {
       return unclear("the suite failed, although it got the same answers as without faults")
     }
     if !isInside, let verdict = verdictOfHolds { return verdict }
-    if case .unknown(let doubt) = decision { return unclear(doubt.words) }
-    return story.wrongAnswer(differing)
+    let afterRetry: CallMatch? = isInside ? ownWitness(from: story.retry) : nil
+    guard case .unknown(let doubt) = decision else { return story.wrongAnswer(afterRetry ?? differing) }
+    return story.unclear(.answers, doubt.words, doubt == .testClient ? afterRetry : witness)
   }
 
   /// Exit code 0 proves nothing about tests that were skipped.
@@ -115,8 +112,17 @@ struct AnswerCheck {
 
   /// The call that tells the user most.
   private var witness: CallMatch? {
-    if isInside { return matches.filter { !$0.hasNewError && $0.hasNewShape }.witness ?? matches.witness }
+    if isInside { return ownWitness(from: story.request) }
     return affected.filter(\.hasNewShape).witness ?? matches.witness
+  }
+
+  /// The first other answer from an attempt at the reset call on, while the calls follow the baseline's; else that attempt.
+  private func ownWitness(from attempt: SuiteCall?) -> CallMatch? {
+    guard let attempt, let owner = fault.owner else { return nil }
+    let own: [SuiteCall] = pass.calls.drop { $0.messages != attempt.messages }.filter { $0.effect != .setup }
+    let pairs: [CallMatch] = zip(own, baseline.calls[owner...].filter { $0.effect != .setup })
+      .prefix { $0.action == $1.action }.map { CallMatch(call: $0, original: $1) }
+    return pairs.first { $0.hasNewShape && !$0.hasNewError } ?? pairs.first
   }
 
   private func unclear(_ reason: String) -> SuiteVerdict { story.unclear(.answers, reason, witness) }

@@ -123,8 +123,10 @@ struct SuiteStory {
     var (lines, ids): ([String], [Int]) = (test.lines, messages(witness))
     if check == .answers, let witness {
       let isSilent: Bool = witness.fallsSilent(at: fault.time)
-      lines.append("Differs: \(isSilent ? "\(witness.call.words) got no further message" : witness.words)")
-      if let read = changedRead, read.words != witness.words {
+      if witness.hasNewError || witness.call.answer != witness.original?.answer {
+        lines.append("Differs: \(isSilent ? "\(witness.call.words) got no further message" : witness.words)")
+      }
+      if fault.peer == nil, let read = changedRead, read.words != witness.words {
         lines.append("Differs: \(read.words)")
         ids += read.call.messages
       }
