@@ -112,7 +112,7 @@ import Testing
       let calls: String = "sys.exit(404 in [call(b'api', verb) for verb in b'\(verbs)'.split()]) #"
       try project.write(
         "p/app.py",
-        Self.program.replacing("sys.exit(", with: calls).replacing(
+        Self.program.replacing("assert ", with: calls).replacing(
           "= stored or", with: "= stored and method != b'DEL' or"))
     }
     try arrange("PUT DEL PUT GET DEL")

@@ -79,6 +79,7 @@ import Testing
     expectEqual(play([]) { $0.http("POST /a") }.baseline.faults.map(\.peer), [.unclear, .unclear])
     let custom = play([]) { $0.exchange(on: $0.connect("tests", "api"), "add", "ok") }
     expectEqual(custom.baseline.faults.map(\.peer), [.unclear, .unclear])
+    #expect(custom.baseline.warnings.contains { $0.text.contains("can only reset") })
     let mixed = play([":1"]) { run in run.http("GET /a") { run.redis("GET a") } }
     #expect(mixed.baseline.warnings.contains { $0.text.contains("look like fixtures") })
   }

@@ -125,6 +125,13 @@ package struct SuiteBaseline: Sendable {
         "the code that calls \(dependencies.enumerated(limit: 3)) runs inside the suite. Resets test its retries, "
           + "but not its crashes or whether it reconnects. To test those, run it as a service.")
     }
+    let servers: [String] = peers.names(of: .unclear)
+    if !servers.isEmpty, faults.first?.peer != nil {
+      warn(
+        "only-own",
+        "Eddy can only reset the suite's own connections to \(servers.enumerated(limit: 3)), which tests the caller's "
+          + "retries. To test a service's crashes and recovery too, give it a named volume or a dependency.")
+    }
     let prepared: [String] = peers.names(of: .fixture).filter { (name: String) -> Bool in
       calls.contains { $0.callee == name && $0.effect == .change }
     }
