@@ -52,6 +52,36 @@ import Testing
     expectEqual(CallMatch.all(calls(":2\r\n"), with: calls(":1\r\n"))[0].words, words)
   }
 
+  /// Each call is a method, a path, a status and a body.
+  @Test(arguments: [
+    // The job ends during the hold.
+    ("GET /a 202 wait,GET /a 200 1", "GET /a 200 2", "GET /a"),
+    ("GET /job 202 wait,GET /job 200 done,GET /a 200 1", "GET /job 200 done,GET /a 200 2", "GET /a"),
+    // The failed test leaves out a read that the next test also makes.
+    (
+      "PUT /a 200 1,GET /a 200 1,PUT /b 200 0,GET /a 200 0", "PUT /a 200 2,PUT /b 200 0,GET /a 200 0",
+      "PUT /a"
+    ),
+    (
+      "GET /a 200 1,GET /b 200 1,PUT /b 200 0,GET /b 404 0", "GET /a 200 2,PUT /b 200 0,GET /b 404 0",
+      "GET /a"
+    ),
+  ]) func anAnswerIsComparedWithItsCounterpart(usual: String, own: String, call: String) throws {
+    func calls(_ script: String) -> [SuiteCall] {
+      let traffic = Traffic()
+      traffic.pass(.test) {
+        for step in script.split(separator: ",") {
+          let words: [Substring] = step.split(separator: " ")
+          traffic.http("\(words[0]) \(words[1])", Int(words[2]) ?? 0, String(words[3]))
+        }
+      }
+      return traffic.run.tests[0].calls
+    }
+    let witness: CallMatch = try #require(CallMatch.all(calls(own), with: calls(usual)).witness)
+    let shown = AnswerEvidence.matches(witness, calls: calls(own), baseline: calls(usual), after: 0)
+    expectEqual(shown.map(\.words), ["\(call) got HTTP 200 2 instead of HTTP 200 1"])
+  }
+
   @Test func aTestIsFoundThroughMountsAndInCopies() throws {
     let root: URL = FileManager.default.temporaryDirectory.appending(path: "eddy-sources-\(UUID())")
     defer { try? FileManager.default.removeItem(at: root) }

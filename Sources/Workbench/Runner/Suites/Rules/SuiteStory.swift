@@ -122,13 +122,10 @@ struct SuiteStory {
       pass.command, output: run.output(of: pass), names: failedTests, sources: baseline.sources)
     var (lines, ids): ([String], [Int]) = (test.lines, messages(witness))
     if check == .answers, let witness {
-      let isSilent: Bool = witness.fallsSilent(at: fault.time)
-      if witness.hasNewError || witness.call.answer != witness.original?.answer {
-        lines.append("Differs: \(isSilent ? "\(witness.call.words) got no further message" : witness.words)")
-      }
-      if fault.peer == nil, let read = changedRead, read.words != witness.words {
-        lines.append("Differs: \(read.words)")
-        ids += read.call.messages
+      for match in answers(witness) where match.hasNewError || match.call.answer != match.original?.answer {
+        let isSilent: Bool = match.fallsSilent(at: fault.time)
+        lines.append("Differs: \(isSilent ? "\(match.call.words) got no further message" : match.words)")
+        ids += match.call.messages
       }
       let writes = WriteEvidence(self)
       lines += writes.lines
@@ -140,11 +137,9 @@ struct SuiteStory {
     return finding
   }
 
-  /// The first read after the fault with another answer. The witness may differ only in a random token.
-  private var changedRead: CallMatch? {
-    CallMatch.all(pass.calls, with: baseline.calls).first {
-      $0.call.effect == .read && $0.call.start > fault.time && $0.original != nil && $0.hasNewShape
-    }
+  private func answers(_ witness: CallMatch) -> [CallMatch] {
+    guard fault.peer == nil else { return [witness] }
+    return AnswerEvidence.matches(witness, calls: pass.calls, baseline: baseline.calls, after: fault.time)
   }
 
   private func messages(_ witness: CallMatch?) -> [Int] {
