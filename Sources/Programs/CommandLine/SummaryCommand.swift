@@ -73,7 +73,10 @@ struct SummaryCommand: ParsableCommand {
     }
     var report: SweepReport = summaries[0].conclusion(requiresSeen: coverage.requireSeen).report
     report.summary = summaries[0].lines[0]
-    do throws(Errno) { try FileSystem.open(path, for: .replace).writeAll(report.html) } catch {
+    do throws(Errno) {
+      try FileSystem.makeDirectories(Paths.folder(of: path))
+      try FileSystem.open(path, for: .replace).writeAll(report.html)
+    } catch {
       throw FileProblem("cannot write \(path): \(error)")
     }
   }

@@ -137,8 +137,8 @@ import Testing
     try project.write("p/app.py", Self.program.replacing("assert ", with: honest))
     let (code, text) = try project.eddy("\(simulate) --until-failure --findings f.jsonl")
     #expect(code == 1 && text.contains("Tried 1 fault,"), "\(text)")
-    _ = try project.eddy("summary f.jsonl --html out.html")
-    let page = try project.text(of: "out.html")
+    _ = try project.eddy("summary f.jsonl --html new/out.html")
+    let page = try project.text(of: "new/out.html")
     for words in ["db DEL /note for DEL /note", "failed: ", "not tried: "] { expectContains(page, words) }
   }
 
