@@ -98,6 +98,9 @@ import Testing
     let audit = "        try: call(b'db', b'POST')\n        except OSError: pass\n\(handler)"
     try project.write("p/app.py", Self.program.replacing(handler, with: audit))
     expectEqual(try project.eddy("replay").code, 1)
+    let (_, advice) = try project.eddy(
+      "\(simulate) --suite-fault '\(name.components(separatedBy: " for ")[0])'")
+    expectContains(advice, "A similar one is '\(name)'")
     try project.write("p/app.py", Self.program.replacing("/note", with: "/memo"))
     for command in ["replay", "\(simulate) --suite-fault '\(name)'"] {
       let (code, text) = try project.eddy(command)

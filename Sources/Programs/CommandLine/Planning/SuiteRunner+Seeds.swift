@@ -34,7 +34,7 @@ extension SuiteRunner: SeedSource {
     var seeds: [Int] = try flags.project.suiteFaults.flatMap { (name: SuiteFaultName) -> [Int] in
       let found: [Int] = baseline.seeds(named: name)
       guard found.isEmpty else { return found }
-      let reason: String = Self.gone(name, from: try test.planner.plan(seed: 0))
+      let reason: String = gone(name, from: try test.planner.plan(seed: 0))
       throw test.command.concludeWithoutSeeds(.unknown, reason, console)
     }
     func numbers(_ ranges: SeedRanges) -> [Int] {
@@ -71,7 +71,7 @@ extension SuiteRunner: SeedSource {
       name != nil || !found.contains(Int(clamping: seed))
     else { return [seed] }
     guard !found.isEmpty else {
-      console.report("Unknown: \(Self.gone(name, from: plan))")
+      console.report("Unknown: \(gone(name, from: plan))")
       throw ExitCode(Validity.unknown)
     }
     if let name {
@@ -92,9 +92,14 @@ extension SuiteRunner: SeedSource {
   /// The field of `options.json` with the name of a run's fault.
   static let faultOption: String = "suite-fault"
 
-  private static func gone(_ name: SuiteFaultName?, from plan: SimulationPlan) -> String {
+  private func gone(_ name: SuiteFaultName?, from plan: SimulationPlan) -> String {
     let fault: String = name.map { "the fault \($0.text.shellQuoted)" } ?? "the stored fault"
-    return "\(fault) cannot be injected: the suite causes no such call, or its service is spared. "
+    var reason: String = "the suite causes no such call, or its service is spared."
+    let names: [String] = baseline?.faults.map(\.name.withoutPosition.text) ?? []
+    if let start = name?.withoutPosition.text, let whole = names.first(where: { $0.hasPrefix("\(start) ") }) {
+      reason = "no fault has exactly that name. A similar one is \(whole.shellQuoted)."
+    }
+    return "\(fault) cannot be injected: \(reason) "
       + "To see the current faults, run: \(plan.suiteCommand(with: ["--list-faults"]))"
   }
 
