@@ -37,7 +37,10 @@ final class Tracer {
       let namespaces = sharesNamespaces ? shared : Namespaces(node: number, hosts: setup.hosts, roots: roots)
       var setup = setup
       // Other nodes could send it a signal.
-      if sharesNamespaces || namespaces == nil { setup.callsBeforeNotifications = 0 }
+      if sharesNamespaces || namespaces == nil {
+        setup.callsBeforeNotifications = 0
+        sharedHost.hasUnannouncedSignals = true
+      }
       return TracedNode(number, setup, seed: seed, namespaces, sharedHost) { [unowned self] in
         reports.append(NodeReport(node: number, event: $0))
       }
