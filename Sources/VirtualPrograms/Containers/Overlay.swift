@@ -11,6 +11,8 @@ final class Overlay {
   static let kernelFolders = ["/proc", "/sys", "/dev"]
   /// The parts of a folder with more have their layers in memory, where they are made several times as fast.
   private static let mostPartsOnDisk = 100
+  /// The first second of 2020: programs look whether such files have changed.
+  static let timeOfAddedFiles: Int64 = 1_577_836_800
 
   let source: RootFolder
   /// Where it is mounted.
@@ -58,8 +60,7 @@ final class Overlay {
     guard let file = source.resolve(file, followsLast: false) else { return }
     try adopt(file.parentPath)
     try FileSystem.make(preface + file, with: text)
-    // The first second of 2020: programs look whether such files have changed.
-    _ = eddy_file_set_time(preface + file, 1_577_836_800)
+    _ = eddy_file_set_time(preface + file, Self.timeOfAddedFiles)
   }
 
   /// Adds `eddy-ctl` to a directory, if the source has that directory.
@@ -96,6 +97,12 @@ final class Overlay {
     }
     var name = folder.pathNames.map { "@" + $0 }.joined()
     if name.utf8.count > 100 || !layerNames.insert(name).inserted { name = "@" + stage.newName() }
+    let owner: String = self.layer.path(below: stage.layers)?.pathNames.first ?? ""
+    if let bytecode = stage.bytecode?.add(
+      source.path + folder, of: owner, upper: layer + name, stage: stage.path)
+    {
+      lowers.insert(bytecode, at: max(1, lowers.count - 1))
+    }
     try stage.mountOverlay(of: lowers, below: layer + name, at: path + folder)
     written.parts.append((path: folder, upper: layer + name))
     let usesMemory: Bool = parts.count > Self.mostPartsOnDisk && eddy_has_layer_attributes(stage.path)

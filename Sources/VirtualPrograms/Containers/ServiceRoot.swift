@@ -78,12 +78,14 @@ package final class ServiceRoots {
   private var services: [ServiceDefinition]
   private var hosts: Hosts
   private let folder: String
+  private let bytecode: BytecodeStore?
   private var staging: (mount: StagingMount, shared: SharedFiles)?
   /// The node of each call of ``replace(_:with:hosts:)``.
   private var replaced: [Int] = []
 
   /// Each service begins in its oldest version.
-  package init(_ services: [ServiceDefinition], hosts: Hosts, folder: String) {
+  package init(_ services: [ServiceDefinition], hosts: Hosts, folder: String, bytecode: BytecodeStore?) {
+    self.bytecode = bytecode
     (self.services, self.hosts, self.folder) = (services, hosts, folder)
     stage = eddy_stage_make(
       { Unmanaged<ServiceRoots>.fromOpaque($0).takeUnretainedValue().build() },
@@ -98,6 +100,7 @@ package final class ServiceRoots {
   private func build() {
     let stage: StagingMount
     do { stage = try StagingMount(folder: folder) } catch { return failAll(error) }
+    stage.bytecode = bytecode
     stage.hiddenPaths = services.flatMap(\.hiddenPaths)
     for path in services.map({ "\(stage.folder)/\($0.name)" }) {
       try? FileSystem.removeTree(path)
@@ -123,6 +126,15 @@ package final class ServiceRoots {
     } catch {
       return .failure(error)
     }
+  }
+
+  /// Fills the ``BytecodeStore``, if this run is to do that. All programs must have ended.
+  package func collectBytecode() {
+    guard bytecode?.isCollecting == true else { return }
+    _ = eddy_stage_visit(
+      stage,
+      { Unmanaged<ServiceRoots>.fromOpaque($0).takeUnretainedValue().staging?.mount.bytecode?.collect() },
+      Unmanaged.passUnretained(self).toOpaque())
   }
 
   /// Empties a volume for a new container. Returns its directory.

@@ -26,6 +26,7 @@ final class StagingMount {
   let hasOneUser: Bool
   /// Further files and directories to hide, which need not exist.
   var hiddenPaths: [String] = []
+  var bytecode: BytecodeStore?
   private var names = 0
   private var hidesData = false
 

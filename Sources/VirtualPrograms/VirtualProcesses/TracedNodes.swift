@@ -1,4 +1,5 @@
 import CEddyVirtualProcess
+import EddyContainers
 import EddyEventLoop
 package import EddyHistory
 package import EddyNetwork
@@ -150,6 +151,11 @@ extension TracedNodes {
   package func reportExits() {
     setup.onExit = .report
     setup.stdout = setup.services == nil ? .mixed : .log
+  }
+
+  /// Gives the services the Python bytecode in a directory, or collects theirs there at the ``end()``.
+  package func shareBytecode(in path: String, isCollecting: Bool) {
+    setup.bytecode = BytecodeStore(path: path, isCollecting: isCollecting)
   }
 
   /// Makes each node a service. What they write is in this folder, by their names.

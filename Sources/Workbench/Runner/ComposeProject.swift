@@ -17,6 +17,8 @@ package struct ComposeProject {
   package var test: ServiceTest
   /// Nil if no trial run has decided whether the test waits for a report of the setup.
   var setupTrial: SetupTrial?
+  /// Whether a suite uses ``SuiteBytecode``.
+  var sharesBytecode: Bool = true
   /// What a run depends on in addition to its command and its files, in words. Values of variables may be secrets.
   let dependencies: [String]
   /// The same for a ``Fingerprint``. Findings files store a digest of this text, so its wording must not change.

@@ -32,6 +32,13 @@ final class DataDirectory {
     removal = nil
   }
 
+  /// Makes it anew, and returns whether that has worked.
+  func create() -> Bool {
+    empty()
+    // What cannot be removed is another user's.
+    return exists && FileStatus(path) == nil && (try? FileSystem.makeDirectories(path)) != nil
+  }
+
   /// Removes the data of the run before.
   func empty() {
     if removal != nil { try? FileSystem.removeTree(path) }

@@ -131,6 +131,9 @@ struct ProgramRunner {
     if target.kind == .compose, let test {
       nodes.giveServices(test.composition.services, folder: directory.path)
     }
+    if let (path, isCollecting) = settings.bytecode {
+      nodes.shareBytecode(in: path, isCollecting: isCollecting)
+    }
     if test != nil { nodes.reportExits() }
     if let disks = plan.disks { nodes.giveDisks(disks, folder: directory.path) }
     var certificates = CertificateErrors()

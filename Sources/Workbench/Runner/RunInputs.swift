@@ -37,6 +37,8 @@ package struct RunInputs {
   private let shell: [String: String]?
   /// Whether no file counts by its modification time, which another checkout does not share. That is worth its cost for a failure.
   package let isByContent: Bool
+  /// Whether a suite has used ``SuiteBytecode``.
+  package let sharesBytecode: Bool
   /// The sizes of the executables that ran.
   private let executables: [String: String]
   /// Whether the run waited for a report of the setup. It has a key only if the run has confirmed a trial run.
@@ -76,6 +78,7 @@ package struct RunInputs {
     shell = target.project?.test.composition.hostCommand.map { command in
       System.environment.filter { command.shellVariables.contains($0.key) }.mapValues(sign)
     }
+    sharesBytecode = target.project.map { $0.sharesBytecode && $0.test.composition.suite != nil } ?? false
     images = target.project?.imageDigests ?? [:]
     executables = Dictionary(
       (outcome?.reproducibility?.executables ?? []).map { ($0.path, String($0.length)) },
@@ -198,6 +201,7 @@ extension RunInputs {
     fields["nearby-code"] = object(nearbyCode)
     fields["shell-variables"] = shell.map(object)
     fields["by-content"] = JSONValue.bool(isByContent)
+    if sharesBytecode { fields["shares-bytecode"] = JSONValue.bool(true) }
     if let setupTrial, interrupted != Stage.trial {
       fields["setup-key"] = JSONValue.string(setupTrial.key)
       fields["setup-reported"] = JSONValue.bool(setupTrial.isReported)
@@ -226,6 +230,7 @@ extension RunInputs {
     host = HostFacts(values: table("host"))
     nearbyCode = table("nearby-code")
     shell = json["shell-variables"] == nil ? nil : table("shell-variables")
+    sharesBytecode = json["shares-bytecode"] == true
     isByContent = json["by-content"] == true
     (files, variables, images, executables) = (
       table("files"), table("variables"), table("images"), table("executables")

@@ -25,6 +25,8 @@ package struct RunSettings {
   package var willStartAgain: ((String) -> Void)?
   /// Whether only the setup runs, to find out whether a service reports its end.
   var isTrial = false
+  /// The directory of ``SuiteBytecode``, and whether the run fills it.
+  var bytecode: (path: String, isCollecting: Bool)?
   /// Whether a signal ends a self-driven run with an outcome. The caller must then exit.
   package var isInterruptible = false
   /// The call into a built-in node that is known to trap.
@@ -143,6 +145,13 @@ package final class Runner {
     project.test.declarations = catalog.declarations
     project.test.evidence = catalog.evidence
     return .compose(project, settings)
+  }
+
+  /// Starts each run of a suite without the baseline's bytecode, as earlier versions did.
+  package func forgoBytecode() {
+    guard case .compose(var project, let settings) = target else { return }
+    project.sharesBytecode = false
+    target = .compose(project, settings)
   }
 
   /// Prepares a fork that runs at the same time as others.

@@ -88,6 +88,24 @@ import Testing
     expectContains(text, "with known failures")
   }
 
+  @Test(.needsNamespaces, .needs("python3"), arguments: [false, true])
+  func aSeedGetsTheBaselinesBytecodeUnlessThatChangesItsMessages(_ changes: Bool) throws {
+    let project = try ProjectFolder(
+      services: """
+        api: {command: python3 -S /p/app.py db, volumes: ['./p:/p']}
+        tests: {command: sleep infinity, working_dir: /p, volumes: ['./p:/p']}
+        """)
+    try project.write("p/app.py", Self.program)
+    try project.write(
+      "p/run.sh",
+      "if [ -d __pycache__ ]; then sleep \(changes ? 1 : 0); else echo compiling; sleep 0; fi; python3 -ESm app tests"
+    )
+    let text: String = try project.eddy("simulate --suite 'tests: sh run.sh' --seed 2 --log-stderr").text
+    expectContains(text, "digest:")
+    expectEqual(text.contains("compiling"), changes, "\(text)")
+    expectEqual(text.contains("Starting again without it"), changes, "\(text)")
+  }
+
   @Test(.needsNamespaces, .needs("python3")) func aNamedFaultOutlivesAnEdit() throws {
     let (project, name) = (try makeProject(), "lose-request api>db PUT /note for PUT /note")
     expectContains(try project.eddy("\(simulate) --list-faults").text, "2     \(name)")

@@ -35,6 +35,7 @@ final class PreparedTest {
     self.command = command
     self.planner = planner
     runner = Runner(planner.target)
+    if let original, Self.inputs(of: original)?.sharesBytecode != true { runner.forgoBytecode() }
     let suite: SuiteRunner? = SuiteRunner(runner)
     seeds = suite ?? PlannedSeeds(runner: runner)
     suite?.cache.path = command.suiteCache
@@ -86,12 +87,14 @@ final class PreparedTest {
     guard command.awaitsSetup == nil, let name = target.project?.test.composition.name else { return [] }
     let directories: [String] =
       replayed.isEmpty ? ["\(command.store)/latest", "\(command.store)/\(name)/latest"] : replayed
-    return directories.compactMap { (directory: String) -> SetupTrial? in
-      guard let file = StoredFile("\(directory)/\(RunInputs.fileName)"), let json = try? file.json() else {
-        return nil
-      }
-      return RunInputs(json)?.setupTrial
+    return directories.compactMap { Self.inputs(of: $0)?.setupTrial }
+  }
+
+  private static func inputs(of directory: String) -> RunInputs? {
+    guard let file = StoredFile("\(directory)/\(RunInputs.fileName)"), let json = try? file.json() else {
+      return nil
     }
+    return RunInputs(json)
   }
 
   private func timeSuite(of plan: SimulationPlan, _ console: Console) throws -> SuiteTiming? {

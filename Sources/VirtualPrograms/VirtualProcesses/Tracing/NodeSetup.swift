@@ -1,3 +1,4 @@
+import EddyContainers
 import EddyHistory
 import EddyRun
 import EddyServices
@@ -41,6 +42,7 @@ struct NodeSetup {
   var disks: (conditions: DiskConditions, folder: String)?
   /// The service of each node, and the folder for what they write; nil if all run ``program`` on the machine's files.
   var services: (all: [ServiceDefinition], folder: String)?
+  var bytecode: BytecodeStore?
   /// The host's directory that holds what the nodes write; nil if they have none.
   var dataDirectory: String?
   /// Whether the invariants of the models are checked after every step, which is slow.

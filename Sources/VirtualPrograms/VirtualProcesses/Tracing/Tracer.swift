@@ -17,6 +17,7 @@ final class Tracer {
   private var nodes: [TracedNode] = []
   private var reports: [NodeReport] = []
   private let sharedHost: SharedHost
+  private var roots: ServiceRoots?
 
   /// - Parameters:
   ///   - seeds: One for each node.
@@ -30,9 +31,12 @@ final class Tracer {
     _ = eddy_use_processor(processor)
     _ = eddy_tick(Self.tick)
     let shared = sharesNamespaces ? Namespaces(node: 0, hosts: setup.hosts, isShared: true) : nil
-    let roots =
+    roots =
       sharesNamespaces
-      ? nil : setup.services.map { ServiceRoots(services, hosts: setup.hosts, folder: $0.folder) }
+      ? nil
+      : setup.services.map {
+        ServiceRoots(services, hosts: setup.hosts, folder: $0.folder, bytecode: setup.bytecode)
+      }
     nodes = seeds.enumerated().map { number, seed in
       let namespaces = sharesNamespaces ? shared : Namespaces(node: number, hosts: setup.hosts, roots: roots)
       var setup = setup
@@ -77,6 +81,7 @@ final class Tracer {
     _ = eddy_tick(0)
     eddy_take_counter()
     _ = eddy_use_processor(-1)
+    roots.take()?.collectBytecode()
   }
 
   func carryOut(_ step: GroupStep) -> GroupReport {

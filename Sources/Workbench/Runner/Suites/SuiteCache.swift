@@ -15,10 +15,7 @@ package final class SuiteCache {
 
   package func createDirectory() {
     let directory = DataDirectory(isNeeded: true, prefix: "/tmp/eddy-suite-")
-    directory.empty()
-    // What cannot be removed is another user's.
-    guard directory.exists, FileSystem.info(of: directory.path, followsLink: false) == nil else { return }
-    try? FileSystem.makeDirectories(directory.path)
+    guard directory.create() else { return }
     ownDirectory = directory
     path = directory.path
   }

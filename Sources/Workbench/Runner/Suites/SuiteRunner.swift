@@ -10,6 +10,7 @@ import EddyWire
 package final class SuiteRunner {
   private let test: ServiceTest
   private let runner: Runner
+  private let bytecode: SuiteBytecode?
   package let cache = SuiteCache()
   /// Nil until the suite has passed without faults, and if there is no fault to try.
   package private(set) var baseline: SuiteBaseline?
@@ -19,6 +20,7 @@ package final class SuiteRunner {
     guard let test = runner.target.project?.test, test.composition.suite != nil else { return nil }
     self.test = test
     self.runner = runner
+    bytecode = runner.target.project?.sharesBytecode == true ? SuiteBytecode() : nil
   }
 
   package func run(_ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem)
@@ -33,9 +35,13 @@ package final class SuiteRunner {
   private func play(_ scene: SuiteScene, _ original: SimulationPlan, _ settings: RunSettings)
     throws(Runner.Problem) -> SimulationOutcome
   {
-    var plan: SimulationPlan = original
-    plan.options.suite = scene
-    return try runner.run(plan, settings)
+    func run(_ scene: SuiteScene, _ settings: RunSettings) throws(Runner.Problem) -> SimulationOutcome {
+      var plan: SimulationPlan = original
+      plan.options.suite = scene
+      return try runner.run(plan, settings)
+    }
+    guard let bytecode else { return try run(scene, settings) }
+    return try bytecode.play(scene, settings, by: run)
   }
 
   // MARK: - The baseline
@@ -157,7 +163,7 @@ extension SuiteBaseline {
 
 extension RunSettings {
   /// The settings of a run that is only compared with: it keeps no data, prints no log and stops for no debugger.
-  fileprivate var withOnlyProgress: RunSettings {
+  var withOnlyProgress: RunSettings {
     var settings = RunSettings()
     settings.progress = progress
     settings.isInterruptible = isInterruptible
