@@ -63,6 +63,8 @@ package final class SeedSweep {
 
   /// Whether no more seeds are begun once one has failed.
   package var endsAtFailure = false
+  /// Whether the other jobs wait for the first batch, which will probably end the sweep.
+  package var runsFirstAlone: Bool = false
   /// The seeds to run first, in this order. A guided sweep must keep its own.
   package var urgent: ArraySlice<UInt64> = []
   /// The runs that the batches have stored, by seed.
@@ -177,7 +179,11 @@ package final class SeedSweep {
     changed(self)
     let order: [UInt64] = Array(urgent).uniqued().filter { waiting.contains($0) }
     if guide == nil, order.count == waiting.count { findings.order = order[...] }
-    if guide == nil { try run((seeds.bounds, [])) }
+    if runsFirstAlone {
+      var first: Job? = nextBatch(of: (seeds.bounds, []), in: 0)
+      interruption = try JobQueue(atOnce: 1) { _ in first.take() }.run(until: pace.deadline)
+    }
+    if guide == nil, interruption == nil { try run((seeds.bounds, [])) }
     while interruption == nil, !pace.isOutOfTime, let round = guide?.nextRound() { try run(round) }
     if pace.isOutOfTime, !isComplete, interruption == nil, abortReason == nil {
       add(.outOfTime(gap: budgetGap))

@@ -156,7 +156,7 @@ import Testing
     let project = try makeProject()
     let honest = #"assert all(call(b"api", verb) != 503 for verb in b"ADD DEL SET".split()) and "#
     try project.write("p/app.py", Self.program.replacing("assert ", with: honest))
-    let (code, text) = try project.eddy("\(simulate) --until-failure --findings f.jsonl")
+    let (code, text) = try project.eddy("\(simulate) --until-failure --jobs 2 --findings f.jsonl")
     #expect(code == 1 && text.contains("Tried 1 fault,"), "\(text)")
     _ = try project.eddy("summary f.jsonl --html new/out.html")
     let page = try project.text(of: "new/out.html")

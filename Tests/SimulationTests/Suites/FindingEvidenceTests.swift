@@ -38,6 +38,23 @@ import Testing
     expectEqual(WriteEvidence(story).lines.joined(), line)
   }
 
+  @Test func aWorkerThatCatchesUpRepeatsNothing() throws {
+    func play(_ reply: String?, rounds: Int) -> Traffic {
+      let traffic = Traffic()
+      traffic.pass(.test) {
+        traffic.redis("INCR done", from: "worker")
+        traffic.http("POST /a") { traffic.redis("DEL a", reply) }
+        for _ in 0..<rounds { traffic.redis("INCR done", from: "worker") }
+      }
+      return traffic
+    }
+    let (baseline, run) = (play(":1", rounds: 0).baseline, play(nil, rounds: 1).run)
+    let fault = try #require(
+      baseline.faults.first { $0.kind == .reset && $0.subject == "DEL" && $0.isRequest })
+    let story = SuiteStory(baseline: baseline, run: run, fault: fault, pass: run.tests[0])
+    expectEqual(WriteEvidence(story).lines.map { $0.prefix(7) }, ["Missing"])
+  }
+
   @Test(arguments: [
     ("*1\r\n$4\r\nSADD\r\n*1\r\n$5\r\nLPUSH\r\n", "a pipeline of SADD and LPUSH got :2 instead of :1"),
     ("next", #"a tcp request got ":2" instead of ":1""#),

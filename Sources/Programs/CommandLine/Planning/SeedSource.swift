@@ -16,6 +16,8 @@ protocol SeedSource {
   func check(_ seed: UInt64) throws
   /// The seeds of a sweep, and those of them to run first.
   func select(for test: PreparedTest, _ console: Console) throws -> (all: SeedRanges, first: [UInt64])
+  /// Whether the first selected seed is likely to fail.
+  var hasSuspects: Bool { get }
   /// The names of the faults that the seeds from 1 on stand for; empty if they stand for plans.
   var faultNames: [String] { get }
   /// Why a shard without seeds passes; nil if it is a mistake.
@@ -33,6 +35,7 @@ struct PlannedSeeds: SeedSource {
   var searchesForCauses: Bool { true }
   var reasonForEmptyShard: String? { nil }
   var faultNames: [String] { [] }
+  var hasSuspects: Bool { false }
 
   func run(_ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem) -> SimulationOutcome {
     try runner.run(plan, settings)

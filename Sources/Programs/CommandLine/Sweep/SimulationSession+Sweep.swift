@@ -116,6 +116,7 @@ extension SimulationSession {
       isGuided: flags.simulation.search && hasPrograms, recorder: recorder
     ) { batch in SeedBatch.runInFork(batch, isOnly: seeds.count == 1, of: self).rawValue }
     sweep.endsAtFailure = flags.simulation.untilFailure
+    sweep.runsFirstAlone = sweep.endsAtFailure && test.seeds.hasSuspects
     sweep.pace.deadline = runner.deadline.take()
     sweep.urgent = first[...]
     sweep.knownFailures = test.knownFailures

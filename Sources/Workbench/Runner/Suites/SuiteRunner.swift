@@ -11,6 +11,8 @@ package final class SuiteRunner {
   private let test: ServiceTest
   private let runner: Runner
   private let bytecode: SuiteBytecode?
+  /// Whether scouting has found a write that hides an error.
+  package private(set) var hasSuspects: Bool = false
   package let cache = SuiteCache()
   /// Nil until the suite has passed without faults, and if there is no fault to try.
   package private(set) var baseline: SuiteBaseline?
@@ -100,6 +102,7 @@ package final class SuiteRunner {
     guard !isCovered || mayStopEarly && scout.untried.count >= Self.leastToScout else { return plain }
     _ = try play(
       faults[0].makeScene(.scouting(scout.scouting)).withoutRecovery, plan, settings.withOnlyProgress)
+    hasSuspects = !scout.suspects.isEmpty
     return baseline.order(requested, suspects: scout.suspects)
   }
 

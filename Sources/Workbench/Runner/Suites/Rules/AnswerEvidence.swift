@@ -27,7 +27,7 @@ enum AnswerEvidence {
   }
 
   /// Keeps only the last of equal reads in a row. After the hold, a test polls less often for the same result.
-  private static func settled(_ all: [SuiteCall]) -> [SuiteCall] {
+  static func settled(_ all: [SuiteCall]) -> [SuiteCall] {
     var calls: [SuiteCall] = []
     for call in all {
       if call.effect == .read, calls.last?.request == call.request, calls.last?.kind == call.kind {

@@ -50,6 +50,7 @@ struct ExitCodeCheck {
     if baseline.hasNewErrors(pass) { return true }
     // Later passes meet other data.
     return pass.number == run.tests.first?.number
-      && CallMatch.all(pass.calls, with: baseline.calls).contains(where: \.hasNewShape)
+      && CallMatch.all(AnswerEvidence.settled(pass.calls), with: AnswerEvidence.settled(baseline.calls))
+        .contains(where: \.hasNewShape)
   }
 }

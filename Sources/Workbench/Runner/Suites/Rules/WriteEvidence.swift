@@ -48,7 +48,10 @@ struct WriteEvidence {
     let identical: [Count] = Self.counts(own, usual) { "\($0.write) \($0.request)" }
     let copies: [Count] = identical.filter { $0.own.count > $0.usual.count && $0.own[0].start <= fault.time }
     let caused: [Count] = fault.peer == nil ? countsOfRequest : []
-    let repeats: [Count] = caused.filter { isRepeat($0, copies: copies) } + copies
+    // The hold gives an uninvolved worker time for more rounds, and all commits have the same bytes.
+    let repeats: [Count] = (caused.filter { isRepeat($0, copies: copies) } + copies).filter {
+      fault.link.split(separator: ">").contains($0.usual[0].caller[...])
+    }
     repeated = repeats.first { $0.own.contains(where: isHit) } ?? repeats.first
     if fault.peer != nil {
       // A retry may have other bytes.
