@@ -153,7 +153,7 @@ let package = Package(
     .target(
       name: "CEddyVirtualProcess", dependencies: ["CEddyEventLoop", "CEddyProcess"],
       path: "Sources/VirtualPrograms/CVirtualProcess"),
-    library("VirtualKernel", in: "VirtualPrograms/", base, ["EddyTraffic"]),
+    library("VirtualKernel", in: "VirtualPrograms/", base, ["EddyHistory", "EddyTraffic"]),
     library(
       "VirtualDisk", in: "VirtualPrograms/", histories, system,
       ["CEddyVirtualProcess", "EddyRun", "EddyVirtualKernel"]),
@@ -294,7 +294,7 @@ let package = Package(
     tests("ServicesTests", histories, ["EddyServices"]),
     tests("ComposeTests", ["EddyCompose", "EddyNetwork", "EddyServices", "EddyText"]),
     // The kernel's decisions, without programs.
-    tests("VirtualKernelTests", ["EddyNode", "EddyTiming", "EddyVirtualKernel"]),
+    tests("VirtualKernelTests", ["EddyHistory", "EddyNode", "EddyTiming", "EddyVirtualKernel"]),
     // Programs in virtual time.
     tests(
       "VirtualProcessesTests", simulator, system,

@@ -1,3 +1,4 @@
+import EddyHistory
 import Expectations
 import TestThreads
 import Testing
@@ -23,7 +24,7 @@ import Testing
 
   @Test(arguments: [1449, 40_000])
   func `a split write arrives in whole frames, and before the end of the stream`(count: Int) throws {
-    net.faults.splitChance = 1
+    net.faults.chances[.split] = 1
     let bytes = try write(count: count)
     let first = received.count
     #expect(first > 0 && first < count)
@@ -33,13 +34,13 @@ import Testing
   }
 
   @Test func `a write that fits into a frame is not split`() throws {
-    net.faults.splitChance = 1
+    net.faults.chances[.split] = 1
     let bytes = try write(count: 1448)
     expectEqual(received, bytes)
   }
 
   @Test func `a reset loses the write and reaches both ends, even after a partition`() throws {
-    net.faults.resetChance = 1
+    net.faults.chances[.reset] = 1
     try write(count: 10)
     two.run(until: 10, isCut: true)
     expectEqual(two.error(of: 7, on: 0), 104)
@@ -50,8 +51,8 @@ import Testing
   }
 
   @Test(arguments: [0, 1]) func `the connections of a spared node have no fault`(node: Int) throws {
-    net.faults.resetChance = 1
-    net.faults.splitChance = 1
+    net.faults.chances[.reset] = 1
+    net.faults.chances[.split] = 1
     net.faults.spared = [.reset: [node], .split: [node]]
     let bytes = try write(count: 5000)
     expectEqual(received, bytes)

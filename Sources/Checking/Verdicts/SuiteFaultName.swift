@@ -6,6 +6,10 @@ package struct SuiteFaultName: Hashable, Sendable {
     case outage, partition
     case loseRequest = "lose-request"
     case loseReply = "lose-reply"
+    case closeAtRequest = "close-at-request"
+    case closeAtReply = "close-at-reply"
+    case closeInReply = "close-in-reply"
+    case resetInReply = "reset-in-reply"
     case killBeforeRequest = "kill-before-request"
     case killAfterRequest = "kill-after-request"
     case killAfterReply = "kill-after-reply"

@@ -198,7 +198,9 @@ extension TracedNodes {
 
   package func setVersion(_ index: Int, of node: Int) { tell(node, .version(index)) }
   package func setTimeFlow(_ flow: TimeFlow, of node: Int) { tell(node, .timeFlow(flow)) }
-  package func resetConnection(of write: SocketTransmission) { tell(write.source, .reset, write.line) }
+  package func cutConnection(of write: SocketTransmission, by cut: ConnectionCut) {
+    tell(write.source, .cut(cut), write.line)
+  }
 
   package func wipe(volumes: [String], of node: Int) {
     for name in volumes { tell(node, .wipeVolume, Array(name.utf8)) }
@@ -454,6 +456,10 @@ extension TracedNodes {
         logs.append(line, limit: limits.logsInMemory)
         didLog?(line)
       }
+    case .discarded(let destination):
+      var lost = SocketTransmission(line: event.bytes, source: node, destination: destination, isLossy: true)
+      lost.isDiscarded = true
+      transmitted(lost)
     case .transmitted(let destination, let isLossy, let length):
       transmitted(
         SocketTransmission(

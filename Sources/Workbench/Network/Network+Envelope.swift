@@ -59,6 +59,8 @@ package struct SocketTransmission: Sendable {
   package var isLossy: Bool
   /// The bytes that it takes on a link; nil for those of its line.
   package var packetLength: Int?
+  /// Whether a fault has ended its connection, so that it is only recorded.
+  package var isDiscarded: Bool = false
 
   package init(line: [UInt8], source: Int, destination: Int, isLossy: Bool, packetLength: Int? = nil) {
     self.line = line

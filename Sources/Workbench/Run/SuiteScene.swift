@@ -1,3 +1,4 @@
+package import EddyHistory
 package import EddyNetwork
 
 /// What happens in one run of `--suite`. All randomness is the same in every scene, so a run equals the baseline until its fault.
@@ -6,8 +7,8 @@ package struct SuiteScene: Hashable, Sendable {
   package enum Fault: Hashable, Sendable {
     /// A service is killed, or cut off from all but the suite. The suite runs up to three times meanwhile.
     case outage(String, isPartition: Bool)
-    /// The write is lost, and both ends get a reset.
-    case reset(message: Int)
+    /// The connection ends at the write.
+    case cut(message: Int, by: ConnectionCut = .reset)
     /// The receiver is killed before it reads the write.
     case killReceiver(message: Int)
     /// The sender is killed right after the write, which still arrives.

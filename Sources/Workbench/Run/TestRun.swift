@@ -190,6 +190,7 @@ extension TestRun {
   /// Takes what a node's host sends to another one's.
   package func transmit(_ transmission: SocketTransmission, at now: Instant) {
     guard !isFinished else { return }
+    if transmission.isDiscarded { return context.network.transmit(transmission, isLost: true, at: now) }
     move(to: now)
     if hasServices { contacts[transmission.source, default: []].insert(transmission.destination) }
     let isLost: Bool = driver.intercept(transmission, id: context.network.nextID)

@@ -26,6 +26,16 @@ package struct ProtocolReader {
     }
   }
 
+  /// Whether a connection that begins with these bytes has a protocol whose messages say where they end. HTTP/1 promises
+  /// that only for requests.
+  static func isFramed(_ opening: [UInt8]) -> Bool {
+    var call: TCPCall = TCPCall(
+      caller: "", callee: "", port: 0, connection: 0, start: 0, requestBytes: opening)
+    var reader: ProtocolReader = ProtocolReader()
+    reader.read(&call)
+    return call.wire != .opaque || opening.starts(with: "PRI * HTTP/2.0".utf8)
+  }
+
   /// Finds out what the connection's next call means. It recognizes protocols by their bytes, on any port.
   mutating func read(_ call: inout TCPCall) {
     let isHello: Bool = call.requestBytes.starts(with: [0x16, 3])

@@ -223,7 +223,7 @@ final class FakeHosts: ServiceHosts {
       ? ThreadDeadlock(threads: ["thread 1: blocked in futex"], hasCycle: provesDeadlocks) : nil
   }
 
-  func resetConnection(of write: SocketTransmission) { resets.append(write) }
+  func cutConnection(of write: SocketTransmission, by cut: ConnectionCut) { resets.append(write) }
   func hasAcceptedConnection(_ node: Int) -> Bool { connectedNodes.contains(node) }
   func wipe(volumes: [String], of node: Int) { wipedVolumes += volumes }
   func setVersion(_ index: Int, of node: Int) { versions[node] = index }

@@ -59,7 +59,7 @@ extension SimulationOutcome {
     (nil, "test 0..4, recovery 34..38"),
     (.outage("db", isPartition: false), "kill db \(outage)"),
     (.outage("db", isPartition: true), "partition (scripted) \(outage)"),
-    (.reset(message: 1), "reset 2..2, test 0..34, recovery 64..68"),
+    (.cut(message: 1), "reset 2..2, test 0..34, recovery 64..68"),
     (.killReceiver(message: 1), "kill db 2..12, test 0..34, recovery 64..68"),
     (.killSender(message: 1), "kill api 2..3, test 0..34, recovery 64..68"),
     (.hold(message: 1), "test 0..34, recovery 64..68"),
@@ -75,7 +75,7 @@ extension SimulationOutcome {
   }
 
   @Test func aResetHitsOnlyItsWrite() throws {
-    let (outcome, hosts) = try FakeSuite(.reset(message: 1)).run()
+    let (outcome, hosts) = try FakeSuite(.cut(message: 1)).run()
     let messages = Array(outcome.run.network.journal.records(since: .zero))
     let lost: [Int] = messages.filter { $0.received.isEmpty }.map { $0.id }
     expectEqual(lost, [1])

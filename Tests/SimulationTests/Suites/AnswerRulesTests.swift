@@ -24,6 +24,11 @@ import Testing
     request  quiet   unmatched     -       -       unknown
     crash    quiet   otherContent  fails   fails   reportedInOwnWords
     crash    quiet   otherContent  passes  -       unknown
+    part     quiet   otherContent  -       errs    wrongAnswer
+    part     quiet   otherStatus   -       errs    unknown
+    part     quiet   otherContent  -       passes  unknown
+    part     quiet   otherContent  passes  fails   wrongAnswer
+    part     quiet   otherContent  fails   fails   reportedInOwnWords
     reply    inside  otherStatus   copes   -       wrongAnswer
     request  inside  same          -       copes   unknown
     reply    inside  otherContent  passes  -       unknown
@@ -37,7 +42,7 @@ import Testing
     for line in Self.table.split(separator: "\n") {
       let row = line.split(separator: " ").map(String.init)
       let rules = AnswerRules(
-        loss: ["request": .request, "reply": .reply][row[0]],
+        loss: ["request": .request, "reply": .reply, "part": .partOfReply][row[0]],
         peer: ["inside": .dependency, "client": .unclear][row[1]],
         hasNewError: !["quiet", "redone"].contains(row[1]),
         answers: try #require(answers.first { "\($0)" == row[2] }), repeatsWrite: row[1] == "redone")

@@ -53,6 +53,16 @@ import Testing
     expectEqual(baseline.order([1, 2], suspects: []), [1, 2])
   }
 
+  @Test func otherEndingsHaveTheLastSeedsButRunEarly() {
+    let baseline = baseline("abcdefghijklmnopqrstuvwxyz") { run in run.http("GET /a") { run.redis("GET a") } }
+    #expect(baseline.faults.drop { $0.cut == .reset }.allSatisfy { $0.cut != .reset })
+    let order = baseline.order(nil, suspects: [])
+    expectEqual(order.count, 80)
+    expectEqual(
+      [10, 12].map { baseline.faults[order[$0] - 1].name.text.prefix(28) },
+      ["close-at-reply api>redis INC", "close-in-reply api>redis GET"])
+  }
+
   /// `/a` reports an error, `/b` retries, and `/c` swallows it.
   @Test func scoutingSuspectsWhatHidesAnError() {
     let baseline = baseline("abc")

@@ -10,7 +10,8 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// The faults that a run with simulated disks can have.
   public static let allWithDisks: [Fault] = allCases + [.powerLoss]
   /// The faults of `--nemesis`.
-  package static let random: [Fault] = allWithDisks + [.stop, .wipe, .stall, .reset, .split, .recreate]
+  package static let random: [Fault] =
+    allWithDisks + [.stop, .wipe, .stall, .reset, .split, .recreate, .close, .cut]
   /// The faults that a history can have.
   package static let recorded: [Fault] = scriptable + [.upgrade, .rollback, .dependentRestart, .givingUp]
   /// The faults of `--fault`.
@@ -72,6 +73,14 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   package static let reset = Fault(
     "reset", .messages(.reset), entries: ("start-reset", "stop-reset"), ending: "stop",
     help: "of TCP connections", traits: [.needsSimulation, .needsTCP])
+  /// A TCP write is lost, and both ends get FIN, as from a proxy or a connection pooler.
+  package static let close = Fault(
+    "close", .messages(.closed), entries: ("start-close", "stop-close"), ending: "stop",
+    help: "TCP connections end with FIN", traits: [.needsSimulation, .needsTCP])
+  /// A part of a TCP write arrives, and then both ends get FIN or RST.
+  package static let cut = Fault(
+    "cut", .messages(.cut), entries: ("start-cut", "stop-cut"), ending: "stop",
+    help: "they end in the middle of a write", traits: [.needsSimulation, .needsTCP])
   /// TCP writes that are longer than an Ethernet frame arrive in pieces.
   package static let split = Fault(
     "split", .messages(.split), entries: ("start-split", "stop-split"), ending: "stop",
@@ -165,6 +174,11 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
     }
   }
 
+  /// See ``MessageFate/endOfConnection``.
+  package var endOfConnection: String? {
+    if case .messages(let fate) = effect { fate.endOfConnection } else { nil }
+  }
+
   package var hitsNodes: Bool { if case .nodes = effect { true } else { false } }
 
   package func has(_ trait: Trait) -> Bool { traits.contains(trait) }
@@ -249,4 +263,16 @@ package enum MessageFate: String, CaseIterable, Sendable {
   case late = "delayed"
   case reset = "lost to connection resets"
   case split = "delivered in pieces"
+  case closed = "lost to closed connections"
+  case cut = "cut short"
+
+  /// What happens to the connection, after "was"; nil if it goes on.
+  package var endOfConnection: String? {
+    switch self {
+    case .reset: "reset"
+    case .closed: "closed"
+    case .cut: "cut in the middle of a write"
+    default: nil
+    }
+  }
 }

@@ -12,7 +12,7 @@ extension FaultRecord {
   /// The nodes concerned, for a table cell.
   package func scope(among nodes: [String]) -> String {
     if fault.effect == .links { return links.scope(among: nodes) }
-    if fault == .reset, share == nil { return "one connection" }
+    if fault.endOfConnection != nil, share == nil { return "one connection" }
     return victims.isEmpty ? "all" : victims.joined(separator: " ")
   }
 
@@ -40,10 +40,12 @@ extension FaultRecord {
       guard !concerned.isEmpty else { return nil }
       let state = word == condition.words ? word : "\(condition.words) (\(word))"
       return "\(concerned.enumerated(limit: 4)) \(concerned.count == 1 ? "was" : "were") \(state)"
-    case .messages(.reset) where share == nil: return "a TCP connection was reset"
-    case .messages(.reset): return "TCP connections were reset at random (\(label))"
     case .messages(.split): return "long TCP writes arrived in pieces (\(label))"
-    case .messages(let fate): return "messages between nodes were \(fate.rawValue) at random (\(label))"
+    case .messages(let fate):
+      guard let end = fate.endOfConnection else {
+        return "messages between nodes were \(fate.rawValue) at random (\(label))"
+      }
+      return share == nil ? "a TCP connection was \(end)" : "TCP connections were \(end) at random (\(label))"
     }
   }
 
@@ -59,12 +61,15 @@ extension FaultRecord {
 
   /// The meanings of its tints, for a legend.
   package func legend(among nodes: [String]) -> [FaultLegend] {
-    switch fault.effect {
+    if let end = fault.endOfConnection {
+      return [
+        FaultLegend(tint: .bar, text: share == nil ? "a connection \(end)" : "connections \(end) at random")
+      ]
+    }
+    return switch fault.effect {
     case .links: links.legend(among: nodes)
     case .nodes(let condition, let word): [FaultLegend(tint: condition.tint, text: word)]
     case .messages(.late): [FaultLegend(tint: .bar, text: "messages delayed at random")]
-    case .messages(.reset) where share == nil: [FaultLegend(tint: .bar, text: "a connection reset")]
-    case .messages(.reset): [FaultLegend(tint: .bar, text: "connections reset at random")]
     case .messages(.split): [FaultLegend(tint: .bar, text: "TCP writes delivered in pieces")]
     case .messages: [FaultLegend(tint: .bar, text: "messages lost or duplicated at random")]
     }

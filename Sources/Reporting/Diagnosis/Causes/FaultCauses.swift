@@ -132,7 +132,7 @@ struct FaultCauses {
     switch fault.fault.effect {
     case .links: return took(.partition)
     case .messages(.lost): return took(.loss)
-    case .messages(.reset), .messages(.split): return true
+    case .messages(.reset), .messages(.split), .messages(.closed), .messages(.cut): return true
     case .messages(.duplicated):
       return recording.messages.contains { $0.received.count > 1 && $0.received.contains(where: isDuring) }
     case .messages(.late), .nodes(.held, _): return !isOfValue

@@ -1,18 +1,19 @@
+package import EddyHistory
 import EddyTiming
+import EddyTraffic
 import EddyWire
 
-/// The faults `reset` and `split` on one host. They act on the data that it sends to other hosts.
+/// The faults `reset`, `close`, `cut` and `split` on one host. They act on the data that it sends to other hosts.
 package struct TCPFaults {
-  package enum Kind { case reset, split }
-
-  /// The probability that a connection is reset instead of carrying a write.
-  package var resetChance = 0.0
-  /// The probability that a write of more than one Ethernet frame arrives in pieces.
-  package var splitChance = 0.0
+  /// The probability that an active fault hits a write.
+  package var chances: [MessageFate: Double] = [:]
   /// The nodes whose connections never have a fault.
-  package var spared: [Kind: Set<Int>] = [:]
-  package var didReset: () -> Void = {}
-  package var didSplit: () -> Void = {}
+  package var spared: [MessageFate: Set<Int>] = [:]
+  package var didHit: (MessageFate) -> Void = { _ in }
+  /// Takes the line of a segment that never reaches its node.
+  package var didDiscard: (_ line: [UInt8], _ node: Int) -> Void = { _, _ in }
+  /// By port: whether a server of this host has ever closed a connection right after a reply, before its client did.
+  var closesAfterReply: [UInt16: Bool] = [:]
   fileprivate var random = SeededGenerator(seed: 0)
 
   init() {}
@@ -26,47 +27,52 @@ extension NetStack {
   /// The most cuts in one write. A few are enough to expose a short read, and each costs a message.
   private static let maximumCuts = 3
   /// About the time that one frame takes at 100 Mbit/s.
-  private static let frameTime = Duration.microseconds(120)
+  static let frameTime = Duration.microseconds(120)
 
-  /// Resets the connection, or sends the data in pieces. Returns false, and sends nothing, if no fault hits the data.
+  /// Ends the connection, or sends the data in pieces. Returns false, and sends nothing, if no fault hits the data.
   func injectFault(into data: [UInt8], on connection: TCPConnection) -> Bool {
-    guard faults.resetChance > 0 || faults.splitChance > 0, !connection.isCut, connection.node != table.node
-    else {
-      return false
-    }
-    let spared: [TCPFaults.Kind] = [.reset, .split].filter {
-      faults.spared[$0]?.isDisjoint(with: [table.node, connection.node]) == false
-    }
-    if !spared.contains(.reset), faults.random.unit() < faults.resetChance {
-      cut(connection)
-      faults.didReset()
+    guard !faults.chances.isEmpty, !connection.isCut, connection.node != table.node else { return false }
+    func hits(_ fate: MessageFate) -> Bool {
+      guard faults.spared[fate]?.isDisjoint(with: [table.node, connection.node]) != false,
+        faults.random.unit() < faults.chances[fate] ?? 0
+      else { return false }
+      faults.didHit(fate)
       return true
     }
-    guard !spared.contains(.split), data.count > Self.ethernetPayload,
-      faults.random.unit() < faults.splitChance
-    else { return false }
-    sendInPieces(data, on: connection)
-    faults.didSplit()
+    func end(by cut: ConnectionCut, keeping count: Int = 0) {
+      begin(cut, at: connection.nextNumber, keeping: data.prefix(count), on: connection)
+      send(.data(data), on: connection)
+    }
+    // A seed keeps its resets and splits, so the other faults draw only while they are active.
+    if hits(.reset) {
+      end(by: .reset)
+    } else if faults.chances[.closed] != nil, hits(.closed) {
+      end(by: .close)
+    } else if faults.chances[.cut] != nil, let count = drawCut(in: data, on: connection), hits(.cut) {
+      // Programs mistake FIN for the end of a message, but rarely RST.
+      end(by: faults.random.chance(0.75) ? .closeInside : .resetInside, keeping: count)
+    } else if data.count > Self.ethernetPayload, hits(.split) {
+      sendInPieces(data, on: connection)
+    } else {
+      return false
+    }
     return true
   }
 
-  /// Resets the connection on which this host has sent a message.
-  package func resetConnection(of line: [UInt8]) {
-    guard let message = try? Message(parsing: line), let segment = Segment(message: message) else { return }
-    if let connection = table.connection(segment.from, segment.to) { return cut(connection) }
-    // This end is already closed, but the peer still waits for the data.
-    guard let peer = table.hosts.names.firstIndex(of: message.destination) else { return }
-    transmit(Segment(from: segment.from, to: segment.to, number: Segment.unordered, content: .rst), to: peer)
+  /// The number of bytes that arrive; nil if the data is too short.
+  private func drawCut(in data: [UInt8], on connection: TCPConnection) -> Int? {
+    guard connection.isAccepted else { return faults.random.pick(Self.frameBoundaries(in: data)) }
+    let cuts: Range<Int> = StreamFraming.cuts(inReply: data)
+    return cuts.isEmpty ? nil : cuts.lowerBound + faults.random.below(cuts.count)
   }
 
-  private func cut(_ connection: TCPConnection) {
-    connection.isCut = true
-    _ = kernel.schedule(.reset(connection), at: now + Self.frameTime)
+  private static func frameBoundaries(in data: [UInt8]) -> [Int] {
+    Array(stride(from: ethernetPayload, to: data.count, by: ethernetPayload))
   }
 
   /// The pieces leave at different times, because a program reads together what arrives together.
   private func sendInPieces(_ data: [UInt8], on connection: TCPConnection) {
-    let boundaries = Array(stride(from: Self.ethernetPayload, to: data.count, by: Self.ethernetPayload))
+    let boundaries: [Int] = Self.frameBoundaries(in: data)
     let count = 1 + faults.random.below(Self.maximumCuts)
     let cuts: [Int] = faults.random.shuffle(boundaries).prefix(count).sorted()
     let ends: [Int] = cuts + [data.count]
@@ -82,11 +88,5 @@ extension NetStack {
       connection.nextNumber += 1
       _ = kernel.schedule(.piece(piece, connection), at: time)
     }
-  }
-
-  /// Gives both ends of a cut connection their RST. That of the peer is retransmitted if it is lost.
-  func resetBothEnds(of connection: TCPConnection) {
-    if !connection.isFinished { abort(connection, with: .ECONNRESET) }
-    transmit(connection.unorderedSegment(.rst), to: connection.node)
   }
 }

@@ -29,7 +29,12 @@ extension NetStack {
     case .retransmitTimeout(let connection): if !connection.isFinished { abort(connection, with: .ETIMEDOUT) }
     case .keepAlive(let connection): expireKeepAlive(of: connection)
     case .zeroWindow(let connection): expireZeroWindow(of: connection)
-    case .reset(let connection): resetBothEnds(of: connection)
+    case .cut(let cut, let connection): complete(cut, of: connection)
+    case .rejected(let connection):
+      guard !connection.isFinished else { break }
+      abort(connection, with: .ECONNRESET)
+      // The proxy still retransmits what it has forwarded, and its FIN.
+      connection.isReset = false
     case .piece(let segment, let connection):
       if !connection.isReset { transmit(segment, to: connection.node) }
     }

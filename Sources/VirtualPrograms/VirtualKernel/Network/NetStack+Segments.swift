@@ -1,4 +1,5 @@
 import EddyTiming
+import EddyTraffic
 import EddyWire
 
 // MARK: - Sending and receiving segments
@@ -6,11 +7,10 @@ import EddyWire
 extension NetStack {
   /// Sends the next segment of a connection.
   func send(_ content: Segment.Content, on connection: TCPConnection) {
-    guard !connection.isCut else { return }
-    let segment = Segment(
-      from: connection.local, to: connection.remote, number: connection.nextNumber, content: content)
-    transmit(segment, to: connection.node)
+    let segment: Segment = connection.segment(connection.nextNumber, content)
     connection.nextNumber += 1
+    guard !connection.isCut else { return discard(segment, on: connection) }
+    transmit(segment, to: connection.node)
     if content.needsAcknowledgment { heardFromPeer(of: connection) }
   }
 
@@ -97,7 +97,11 @@ extension NetStack {
       unix.confirm(connection.number)
       wakeConnectWaiters(of: connection.socket)
     case .data(let bytes):
+      guard !connection.isClosedByCut else {
+        return transmit(connection.unorderedSegment(.rst), to: connection.node)
+      }
       guard !connection.isClosedByProgram else { return reset(connection) }
+      connection.framing.note(bytes)
       connection.receiveBuffer += bytes
     case .fin: connection.hasReceivedFIN = true
     case .windowUpdate(let count):
@@ -251,6 +255,7 @@ extension NetStack {
 
   private func send(data: [UInt8], on connection: TCPConnection) {
     connection.sendWindow -= data.count
+    connection.framing.note(data, sentAs: connection.nextNumber)
     if !injectFault(into: data, on: connection) { send(.data(data), on: connection) }
     if connection.sendWindow == 0 { resetZeroWindowTimer(of: connection) }
   }
@@ -260,6 +265,11 @@ extension NetStack {
     send(.fin, on: connection)
     connection.hasSentFIN = true
     connection.isActiveClose = !connection.hasReceivedFIN
+    if connection.isAccepted, connection.framing.isSending, !connection.isCut,
+      faults.closesAfterReply[connection.local.port] != true
+    {
+      faults.closesAfterReply[connection.local.port] = connection.isActiveClose
+    }
   }
 
   private func reset(_ connection: TCPConnection) {

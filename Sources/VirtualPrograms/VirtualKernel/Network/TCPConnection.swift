@@ -1,4 +1,5 @@
 import EddyTiming
+import EddyTraffic
 
 /// One end of a TCP connection. The other end may be on the same host.
 final class TCPConnection {
@@ -15,6 +16,8 @@ final class TCPConnection {
   var node: Int
   let local: SocketAddress
   let remote: SocketAddress
+  /// Whether the peer has opened the connection.
+  let isAccepted: Bool
   var state: State
   /// Nil until the program has accepted the connection, and after the connection is finished.
   var socket: Socket?
@@ -23,8 +26,10 @@ final class TCPConnection {
   /// Whether the connection has left the socket table, and whether an error ended it.
   var isFinished = false
   var isReset = false
-  /// Whether the fault `reset` has hit the connection, so that nothing more reaches the peer.
+  /// Whether a fault has cut the connection, so that nothing more reaches the peer, and whether this end has got its FIN.
   var isCut = false
+  var isClosedByCut: Bool = false
+  var framing: StreamFraming = StreamFraming()
   var timers = Timers()
   /// The ``Segment/bootCount`` of the SYN that opened the connection.
   var peerBootCount = 0
@@ -73,6 +78,7 @@ final class TCPConnection {
     self.local = local
     self.remote = remote
     self.state = state
+    isAccepted = state == .established
   }
 
   /// Whether received data stays out of the real socket, even if the socket has room.
@@ -90,9 +96,11 @@ final class TCPConnection {
     return linger[0] != 0 && SocketOption.number(Array(linger[4...])) == 0
   }
 
-  func unorderedSegment(_ content: Segment.Content) -> Segment {
-    Segment(from: local, to: remote, number: Segment.unordered, content: content)
+  func segment(_ number: Int, _ content: Segment.Content) -> Segment {
+    Segment(from: local, to: remote, number: number, content: content)
   }
+
+  func unorderedSegment(_ content: Segment.Content) -> Segment { segment(Segment.unordered, content) }
 }
 
 enum TCPTimer {
@@ -105,9 +113,11 @@ enum TCPTimer {
   case keepAlive(TCPConnection)
   /// The send window has been zero for `TCP_USER_TIMEOUT`.
   case zeroWindow(TCPConnection)
-  /// The RST of the fault `reset` arrives.
-  case reset(TCPConnection)
-  /// A later piece of a split write leaves.
+  /// The FIN or RST of a fault arrives.
+  case cut(NetStack.PendingCut, TCPConnection)
+  /// The RST for data that was written after such a FIN arrives.
+  case rejected(TCPConnection)
+  /// A later piece of a split write leaves, or what remains of a cut one.
   case piece(Segment, TCPConnection)
 }
 

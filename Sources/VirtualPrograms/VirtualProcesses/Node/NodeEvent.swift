@@ -13,6 +13,8 @@ struct NodeEvent {
     case called(SyscallNumber)
     /// The bytes are a line for another node's host: what programs say to each other by sockets.
     case transmitted(to: Int, isLossy: Bool, packetLength: Int)
+    /// The same for a segment that a fault has discarded.
+    case discarded(to: Int)
     /// The text says what depends on more than the seed.
     case nondeterminism
     /// The bytes are a subject, followed by a text that says what is not supported.

@@ -34,7 +34,7 @@ extension TracedNode {
     case .line: deliver(line: command.bytes)
     case .segment:
       deliver(segment: isTimeStopped ? HeldSegment.endingKeepAlive(command.bytes) : command.bytes)
-    case .reset: kernel.net.resetConnection(of: command.bytes)
+    case .cut(let cut): kernel.net.cutConnection(of: command.bytes, by: cut)
     case .timeFlow(let flow):
       isTimeStopped = flow == .stopped
       if flow == .normal { scheduler.lag = .zero }
@@ -51,7 +51,7 @@ extension TracedNode {
     case .diskFaults(let areAllowed): if areAllowed { disk?.beginFaults() } else { disk?.endFaults() }
     case .tcpFault(let fate, let share, let seed):
       var message = IPCMessage(command.bytes)
-      kernel.net.faults.spared[fate == .reset ? .reset : .split] = Set(message.takeList { $0.take(Int.self) })
+      kernel.net.faults.spared[fate] = Set(message.takeList { $0.take(Int.self) })
       setTCPFault(fate, share: share, seed: seed)
     case .startSide(let purpose):
       var message = IPCMessage(command.bytes)
@@ -128,14 +128,9 @@ extension TracedNode {
     let net = kernel.net
     // A fault makes the same choices in a rerun that omits earlier faults.
     net.faults.reseed(seed ^ UInt64(truncatingIfNeeded: now.nanoseconds))
-    let notify: () -> Void = { [report] in report(NodeEvent(.tcpFault(fate))) }
-    if fate == .reset {
-      net.faults.resetChance = share
-      net.faults.didReset = notify
-    } else {
-      net.faults.splitChance = share
-      net.faults.didSplit = notify
-    }
+    net.faults.chances[fate] = share > 0 ? share : nil
+    net.faults.didHit = { [report] in report(NodeEvent(.tcpFault($0))) }
+    net.faults.didDiscard = { [report] in report(NodeEvent(.discarded(to: $1), bytes: $0)) }
   }
 
   /// On average, the wall clock jumps every four seconds.

@@ -39,8 +39,8 @@ struct NodeCommand {
     case line
     /// The bytes are a line with a segment from another node's host.
     case segment
-    /// The bytes are a line with a lost segment of its own, whose connection is reset.
-    case reset
+    /// The bytes are a line with a lost segment of its own, whose connection ends.
+    case cut(ConnectionCut)
     case timeFlow(TimeFlow)
     case clock(SkewedClock)
     case uptime(Duration)

@@ -29,7 +29,7 @@ extension TestRun {
   /// Returns false if the table omits or forbids the fault. The caller carries out a reset, which has no share.
   package func beginSceneFault(_ record: FaultRecord) -> Bool {
     guard faults.admit(record, from: .scene, at: now) == .started else { return false }
-    if record.fault == .reset { faults.credit(faults.rows.count - 1, at: now) }
+    if record.fault.endOfConnection != nil { faults.credit(faults.rows.count - 1, at: now) }
     applyFaults()
     return true
   }

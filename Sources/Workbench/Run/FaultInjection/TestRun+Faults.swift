@@ -21,6 +21,8 @@ extension TestRun {
     case .setShare(.lost, let share): context.network.loss = share
     case .setShare(.duplicated, let share): context.network.duplication = share
     case .setShare(.reset, let share): context.perform(.setTCPFault(.reset, share: share))
+    case .setShare(.closed, let share): context.perform(.setTCPFault(.closed, share: share))
+    case .setShare(.cut, let share): context.perform(.setTCPFault(.cut, share: share))
     case .setShare(.split, let share): context.perform(.setTCPFault(.split, share: share))
     case .setShare(.late, _): preconditionFailure("late messages have a delay too")
     case .setLateness(let faults): context.network.lateness = faults

@@ -78,7 +78,8 @@ extension TestRun {
       )
     case .messages where !options.canHit(fault): return Self.tooFewServices
     case .messages(.split): return .noEffect("no-traffic", "it met no TCP write of more than 1,448 bytes")
-    case .messages(.reset):
+    case .messages(.cut): return .noEffect("no-traffic", "it met no TCP reply, and no long request")
+    case .messages(.reset), .messages(.closed):
       return .noEffect("no-traffic", "little or no data was sent over TCP while it was active")
     case .messages:
       return .noEffect(

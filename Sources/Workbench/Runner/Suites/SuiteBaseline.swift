@@ -74,6 +74,7 @@ package struct SuiteBaseline: Sendable {
     var lists: [[SuiteFault]] = [
       SuiteFaultList(run, pass, services: services).faults, OwnResets(pass, peers, services: services).faults,
     ]
+    lists.append(OtherEndings(of: Array(lists.joined())).faults)
     for index in lists.indices { lists[index].assignPositions() }
     faults = lists.flatMap { $0.prefix(Self.listLimit) }
     totalCount = lists.joined().count

@@ -37,7 +37,7 @@ final class SuiteBytecode {
       // It refers to no message of the baseline, and decides no verdict.
       case .scouting: 0
       case .outage: baseline.setupCount
-      case .reset(let id), .killReceiver(let id), .killSender(let id), .hold(let id), .interrupt(let id),
+      case .cut(let id, _), .killReceiver(let id), .killSender(let id), .hold(let id), .interrupt(let id),
         .disconnect(let id):
         id + 1
       }

@@ -1,3 +1,4 @@
+package import EddyHistory
 package import EddyNetwork
 package import EddyRun
 package import EddyServices
@@ -25,8 +26,8 @@ package protocol ServiceHosts: VirtualNodes {
   /// Takes effect before any node runs again, so that services that start together can resolve each other.
   func setEndpoint(_ endpoint: ServiceEndpoint, of node: Int)
   func setTimeFlow(_ flow: TimeFlow, of node: Int)
-  /// Gives a reset to both ends of the TCP connection on which a write was lost.
-  func resetConnection(of write: SocketTransmission)
+  /// Ends the TCP connection on which a write was lost.
+  func cutConnection(of write: SocketTransmission, by cut: ConnectionCut)
   /// Whether another node has ever established a TCP connection to this one.
   func hasAcceptedConnection(_ node: Int) -> Bool
   /// When a node next runs by itself; nil if it waits for other nodes.

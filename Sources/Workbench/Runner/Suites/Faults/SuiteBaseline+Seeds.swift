@@ -1,20 +1,32 @@
 package import EddyCheckers
+import EddyHistory
 import EddyText
 
 // Chooses the seeds of a sweep and their order. A seed's number never depends on that.
 
 extension SuiteBaseline {
   private static let defaultLimit: Int = 60
+  /// The default number of ``OtherEndings``, and the number of faults that a sweep tries before the first of them.
+  private static let endingLimit: Int = 20
+  private static let endingStart: Int = 10
 
   /// The seeds to try without `--seeds`.
   package var defaultSeeds: [Int] {
-    let own: [Int] = faults.indices.filter { faults[$0].peer != nil }
+    var (others, own, endings): Lists = lists(of: faults.indices.map { $0 + 1 })
     // Further crashes of a database would only test the database.
-    let skipsRepetitions: Bool = !own.isEmpty && peers.areAllDependencies
-    let others: [Int] = faults.indices.filter {
-      faults[$0].peer == nil && !(skipsRepetitions && faults[$0].isRepetition)
-    }
-    return (others.prefix(Self.defaultLimit) + own.prefix(Self.defaultLimit)).map { $0 + 1 }
+    if !own.isEmpty, peers.areAllDependencies { others.removeAll { faults[$0 - 1].isRepetition } }
+    return Array(others.prefix(Self.defaultLimit) + own.prefix(Self.defaultLimit))
+      + endings.prefix(Self.endingLimit)
+  }
+
+  private typealias Lists = (others: [Int], own: [Int], endings: [Int])
+
+  private func lists(of seeds: [Int]) -> Lists {
+    let plain: [Int] = seeds.filter { faults[$0 - 1].cut == .reset }
+    return (
+      plain.filter { faults[$0 - 1].peer == nil }, plain.filter { faults[$0 - 1].peer != nil },
+      seeds.filter { faults[$0 - 1].cut != .reset }
+    )
   }
 
   /// The seeds that a name selects; empty if its call is gone.
@@ -53,11 +65,10 @@ extension SuiteBaseline {
     let suspected: [Int] = first { isSuspect($0) && $0.isRequest } + first { isSuspect($0) && !$0.isRequest }
     let early: [Int] = Array(
       suspected.alternating(with: first(where: \.isAtRollback)).prefix(Self.defaultLimit))
-    let all: [Int] = requested ?? defaultSeeds
-    let (own, others): ([Int], [Int]) = (
-      all.filter { faults[$0 - 1].peer != nil }, all.filter { faults[$0 - 1].peer == nil }
-    )
-    return early.alternating(with: others.alternating(with: own))
+    let (others, own, endings): Lists = lists(of: requested ?? defaultSeeds)
+    let plain: [Int] = early.alternating(with: others.alternating(with: own))
+    return plain.prefix(Self.endingStart)
+      + endings.alternating(with: Array(plain.dropFirst(Self.endingStart)))
   }
 }
 

@@ -1,4 +1,5 @@
 package import EddyCheckers
+import EddyHistory
 package import EddyRun
 import EddyTraffic
 
@@ -7,6 +8,8 @@ package struct SuiteFault: Sendable {
   enum Kind: String, Sendable { case outage, partition, reset, killReceiver, killSender }
 
   let kind: Kind
+  /// How the kind `reset` ends the connection.
+  var cut: ConnectionCut = .reset
   /// The service that is killed or cut off.
   let service: String
   /// The two parts of a finding's name, such as `api>redis` and `SET`.
@@ -14,7 +17,12 @@ package struct SuiteFault: Sendable {
   var subject: String = ""
   /// What happens, such as "redis was killed before it read SET from api".
   var clause: String
+  /// Such as "the reply to SET from redis to api".
+  var writeWords: String = ""
+  var effect: SuiteCall.Effect = .setup
   var message: Int = 0
+  /// The last message of a reply, if a part of it can be lost.
+  var divisibleMessage: Int?
   var time: Int = 0
   /// The start of the call that the message belongs to.
   var callStart: Int = 0
@@ -46,7 +54,13 @@ package struct SuiteFault: Sendable {
       switch kind {
       case .outage: .outage
       case .partition: .partition
-      case .reset: isRequest ? .loseRequest : .loseReply
+      case .reset:
+        switch cut {
+        case .reset: isRequest ? .loseRequest : .loseReply
+        case .close: isRequest ? .closeAtRequest : .closeAtReply
+        case .closeInside: .closeInReply
+        case .resetInside: .resetInReply
+        }
       case .killReceiver: .killBeforeRequest
       case .killSender: isRequest ? .killAfterRequest : .killAfterReply
       }
@@ -60,10 +74,24 @@ package struct SuiteFault: Sendable {
   package var scene: SuiteScene {
     switch kind {
     case .outage, .partition: makeScene(.outage(service, isPartition: kind == .partition))
-    case .reset: makeScene(.reset(message: message))
+    case .reset: makeScene(.cut(message: message, by: cut))
     case .killReceiver: makeScene(.killReceiver(message: message))
     case .killSender: makeScene(.killSender(message: message))
     }
+  }
+
+  /// A reset with another ending; nil if its write does not allow that.
+  func ending(by cut: ConnectionCut) -> SuiteFault? {
+    var fault: SuiteFault = self
+    (fault.cut, fault.probe, fault.isAtRollback) = (cut, nil, false)
+    fault.clause = "a closed connection lost \(writeWords)"
+    guard cut.isPartial else { return fault }
+    // Inside the suite, Eddy could not tell a truncated value from an error that the code does not retry.
+    guard let divisibleMessage, peer == nil else { return nil }
+    fault.message = divisibleMessage
+    fault.clause =
+      "the connection \(cut == .resetInside ? "was reset" : "ended") in the middle of \(writeWords)"
+    return fault
   }
 
   func makeScene(_ fault: SuiteScene.Fault) -> SuiteScene {
@@ -92,7 +120,8 @@ extension SuiteFault {
     {
       what = "a published message"
     }
-    var clause: String = "a connection reset lost \(what) from \(sender) to \(receiver)"
+    let words: String = "\(what) from \(sender) to \(receiver)"
+    var clause: String = "a connection reset lost \(words)"
     if kind == .killReceiver { clause = "\(receiver) was killed before it read \(what) from \(sender)" }
     if kind == .killSender {
       let deed: String = target.isAnswer ? "answered" : "sent \(receiver) \(what)"
@@ -103,6 +132,8 @@ extension SuiteFault {
       message: write.messages[kind == .killSender ? write.messages.count - 1 : 0], time: write.time,
       callStart: call.start, owner: target.owner, isRequest: write.isRequest,
       twins: target.isAnswer ? nil : call.twins(in: span), call: call.action)
+    (writeWords, effect) = (words, call.effect)
+    if !write.isRequest, call.wire != .http || !call.body.isEmpty { divisibleMessage = write.messages.last }
   }
 }
 

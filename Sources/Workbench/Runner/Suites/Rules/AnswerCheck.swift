@@ -43,7 +43,8 @@ struct AnswerCheck {
     if pass.hasPassed { return verdictOnSuccess }
     guard baseline.rank(of: pass) != nil else { return story.unranked(.answers) }
     let rules = AnswerRules(
-      loss: fault.kind != .reset ? nil : fault.isRequest ? .request : .reply, peer: fault.peer,
+      loss: fault.kind != .reset
+        ? nil : fault.isRequest ? .request : fault.cut.isPartial ? .partOfReply : .reply, peer: fault.peer,
       hasNewError: baseline.hasNewErrors(pass) || matches.contains(where: \.hasNewError), answers: answers,
       repeatsWrite: repeatsWrite)
     let decision: AnswerRules.Decision = rules.decide(twin: twin)
@@ -78,7 +79,8 @@ struct AnswerCheck {
 
   private func twin(losing loss: AnswerRules.Loss) -> AnswerRules.Twin? {
     guard let twins = fault.twins else { return nil }
-    let scene: SuiteScene = fault.makeScene(.reset(message: loss == .request ? twins.request : twins.reply))
+    let scene: SuiteScene = fault.makeScene(
+      .cut(message: loss == .request ? twins.request : twins.reply, by: fault.cut.whole))
     return control(scene.withoutRecovery)?.test
   }
 

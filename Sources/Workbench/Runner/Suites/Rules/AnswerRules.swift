@@ -1,9 +1,9 @@
 /// Decides what it means that the suite has failed under a fault. docs/reference/suites.md has the same rules.
 ///
-/// The twins of a call are two runs: one loses its request, and the other its reply. The caller sees the same reset in
+/// The twins of a call are two runs: one loses its request, and the other its reply. The caller sees the same ending in
 /// both, so an honest error fails both. The affected calls are those of the suite that were open during the trouble.
 struct AnswerRules {
-  enum Loss { case request, reply }
+  enum Loss { case request, reply, partOfReply }
 
   struct Twin: Codable, Equatable, Sendable {
     let hasPassed: Bool
@@ -39,7 +39,7 @@ struct AnswerRules {
 
     // 1. The suite got a new error. If that came later and only in this twin, it may be the bug's consequence.
     if hasNewError, !isInsideSuite {
-      guard let loss, keptStatus, let other = twin(loss == .reply ? .request : .reply) else {
+      guard let loss, keptStatus, let other = twin(loss == .request ? .reply : .request) else {
         return .reportedByError
       }
       return other.hasPassed && !other.hasErrors ? .unknown(.lateError) : .reportedByError
@@ -48,8 +48,15 @@ struct AnswerRules {
     // 2. No affected answer differs from the baseline's.
     if answers == .same, !isInsideSuite { return .wrongAnswer }
 
+    // A part of a reply is no twin of anything, so it is compared with the loss of the whole.
+    if loss == .partOfReply {
+      guard let whole = twin(.reply) else { return .unknown(.changedAnswer) }
+      if whole.hasErrors, keptStatus { return .wrongAnswer }
+      if whole.hasErrors || whole.hasPassed { return .unknown(.changedAnswer) }
+    }
+
     // 3. Only the lost reply fails, and the affected calls kept their status.
-    if loss == .reply, keptStatus, let other = twin(.request), other.hasPassed {
+    if loss == .reply || loss == .partOfReply, keptStatus, let other = twin(.request), other.hasPassed {
       if isInsideSuite, !other.hasRetried { return .unknown(.noRetry) }
       return peer == .unclear ? .unknown(.testClient) : .wrongAnswer
     }

@@ -45,6 +45,8 @@ final class SuiteCourse: Course {
   private var endOfFault: Instant?
   /// That of the current step.
   private var deadline: Instant = .zero
+  /// A host learns of a cut only after its turn. What it has sent on that connection meanwhile is lost too.
+  private var cutWrite: (route: [String?], time: Instant)?
 
   init(_ scene: SuiteScene, _ command: TestTemplate.Command, _ project: RunningProject) {
     self.scene = scene
@@ -148,9 +150,11 @@ final class SuiteCourse: Course {
     let names: [String] = run.options.nodes
     var isLost: Bool = false
     switch fault {
-    case .reset(let message) where message == id:
-      isLost = inject(FaultRecord(.reset), for: .milliseconds(1))
-      if isLost { hosts.resetConnection(of: write) }
+    case .cut(let message, let cut) where message == id:
+      isLost = inject(FaultRecord(cut.fault), for: .milliseconds(1))
+      if isLost { hosts.cutConnection(of: write, by: cut) }
+      if isLost, cut != .reset { cutWrite = (write.route, now) }
+    case .cut: return cutWrite?.time == now && cutWrite?.route == write.route
     case .killReceiver(let message) where message == id:
       inject(FaultRecord(.kill, victims: [names[write.destination]]), for: Self.receiverDowntime)
     case .killSender(let message) where message == id:
@@ -160,11 +164,11 @@ final class SuiteCourse: Course {
       project.commands.kill(project.commands.running)
       return false
     case .disconnect(let message) where id >= message && write.source == command.service && write.isData:
-      hosts.resetConnection(of: write)
+      hosts.cutConnection(of: write, by: .reset)
       return true
     case .scouting(let scout):
       isLost = scout.loses(MessageRecord(pending: write.line, id: id, at: now), run.network.journal)
-      if isLost { hosts.resetConnection(of: write) }
+      if isLost { hosts.cutConnection(of: write, by: .reset) }
       return isLost
     default: return false
     }
@@ -195,4 +199,9 @@ final class SuiteCourse: Course {
 
 extension SocketTransmission {
   fileprivate var isData: Bool { (try? Message(parsing: line).string("tcp")) == "data" }
+
+  fileprivate var route: [String?] {
+    let message: Message? = try? Message(parsing: line)
+    return ["from", "to"].map { try? message?.string($0) }
+  }
 }
