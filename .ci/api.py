@@ -34,8 +34,8 @@ def public_part(node: dict[str, Any]) -> dict[str, Any]:
 def dump(build: Path, scratch: Path) -> str:
     """The public declarations of the modules in a build directory."""
     # The digester must find the C modules that the Swift modules import.
-    root = build.resolve().parents[2]
-    maps = [*build.glob("C*.build/module.modulemap"), *root.glob(".build/checkouts/Yams/Sources/CYaml/include/*.modulemap")]
+    root = build.resolve().parents[1]
+    maps = [*build.glob("C*.build/module.modulemap"), *root.glob("checkouts/Yams/Sources/CYaml/include/*.modulemap")]
     output = scratch / "dump.json"
     subprocess.run(
         ["swift-api-digester", "-dump-sdk", "-abort-on-module-fail", "-avoid-location", "-avoid-tool-args"]

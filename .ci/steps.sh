@@ -9,8 +9,8 @@ steps() {
   local step
   for step; do
     [ "$(type -t "$step")" = function ] || { echo "There is no step $step in .ci/run." >&2; exit 2; }
-    if [ -n "${is_skipped[$step]-}" ]; then
-      echo "== $step is skipped, because its files have not changed since $base"
+    if [ -n "${skip_reasons[$step]-}" ]; then
+      echo "== $step is skipped, because ${skip_reasons[$step]}"
       echo "$step skipped" >>"$step_times"
       continue
     fi
@@ -70,13 +70,36 @@ find_base() {
 }
 
 # only_if_changed STEP PATH... makes `steps` skip a step if neither the paths nor the build differ from the base.
-declare -A is_skipped=()
+declare -A skip_reasons=()
 only_if_changed() {
   local paths=(.ci ':!.ci/base' Makefile make Package.swift "${@:2}")
   # A shallow clone may lack the base.
   if [ -n "$base" ] && git diff --quiet "$base" -- "${paths[@]}" 2>/dev/null &&
     [ -z "$(git ls-files --others --exclude-standard -- "${paths[@]}")" ]; then
-    is_skipped[$1]=yes
+    skip_reasons[$1]="its files have not changed since $base"
+  fi
+}
+
+# only_if_time_allows PERCENT STEP... makes `steps` skip steps that would end after `time_limit` seconds. They are expected
+# to take PERCENT of the time that has passed since `start_time`, which makes the estimate independent of the machine.
+time_limit=
+start_time=0
+unfinished=()
+only_if_time_allows() {
+  local step
+  if [ -z "$time_limit" ] || ((SECONDS + (SECONDS - start_time) * $1 / 100 <= time_limit)); then return; fi
+  for step in "${@:2}"; do
+    [ -z "${skip_reasons[$step]-}" ] || continue
+    skip_reasons[$step]="this machine would not finish it within $((time_limit / 60)) minutes"
+    unfinished+=("$step")
+  done
+}
+
+print_result() {
+  if [ ${#unfinished[@]} -eq 0 ]; then
+    echo "All steps passed."
+  else
+    echo "warning: the required steps passed, but there was no time for the others. Run: .ci/run ${unfinished[*]}"
   fi
 }
 

@@ -8,11 +8,8 @@ lint:
 
 ## api: checks that the libraries still offer the public declarations of earlier versions
 .PHONY: api
-api: build
-	@$(release_build) --target EddyWorkbench
-	@$(release_build) --target EddySimulationTesting
-	@$(release_build) --target Eddy
-	python3 .ci/api.py $(BUILD_DIR)
+api: test-build
+	python3 .ci/api.py $(QUICK_DIR)/release
 
 ## examples: builds and tests the packages in Examples/, and the Swift starters outside the repository
 EXAMPLES = Bank Greeter Lock Register Tickets
