@@ -10,6 +10,7 @@ import Testing
     ("ss\nRan 2 tests in 0.000s\nOK (skipped=2)", "s.\nRan 1 test in 0.000s\nOK (skipped=1)"),
     ("=== 2 skipped in 0.01s ===", "1 passed, 2 skipped in 0.01s"),
     ("ok  \ta\t0.01s [no tests to run]\n?   \tb\t[no test files]", "ok  \tc\t0.01s"),
+    ("...\n3 skipped in 65.00s (0:01:05)", "3 passed in 65.00s (0:01:05)"),
     ("ok  \ta\t(cached)", "ok 1 - a"),
     ("test result: ok. 0 passed; 0 failed", "test result: ok. 10 passed; 0 failed"),
     ("Tests:  3 skipped, 3 total", "Tests:  2 skipped, 1 passed, 3 total"),

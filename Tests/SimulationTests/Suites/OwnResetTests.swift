@@ -76,9 +76,10 @@ import Testing
   @Test func aTestClientOrAFixtureIsNotAccused() {
     expectEqual(verdict(twin: [nil, ":1"]) { run in run.http("GET /a") { run.redis("GET a") } }, "no reset")
     expectContains(verdict(twin: [nil, ":1"]) { $0.redis("GET a", from: "worker") }, "that of a test client")
-    expectEqual(play([]) { $0.http("POST /a") }.baseline.faults.map(\.peer), [.unclear, .unclear])
+    expectEqual(
+      play([]) { $0.http("POST /a") }.baseline.faults.map(\.peer), Array(repeating: .unclear, count: 4))
     let custom = play([]) { $0.exchange(on: $0.connect("tests", "api"), "add", "ok") }
-    expectEqual(custom.baseline.faults.map(\.peer), [.unclear, .unclear])
+    expectEqual(custom.baseline.faults.map(\.peer), Array(repeating: .unclear, count: 4))
     #expect(custom.baseline.warnings.contains { $0.text.contains("can only reset") })
     let mixed = play([":1"]) { run in run.http("GET /a") { run.redis("GET a") } }
     #expect(mixed.baseline.warnings.contains { $0.text.contains("look like fixtures") })
@@ -87,7 +88,17 @@ import Testing
   @Test func itsResetsComeAfterTheOlderSeedsButRunByDefault() {
     let baseline = play(Array(repeating: ":1", count: 70)).baseline
     expectEqual(baseline.faults.firstIndex { $0.peer != nil }, 71)
-    expectEqual(baseline.defaultSeeds, [1, 2] + (72...131))
+    expectEqual(baseline.defaultSeeds, [1, 2] + Array(72...131) + Array(212...231))
+  }
+
+  @Test(arguments: [(["wrong", "done"], true), (["done"], false), (["wait", "wait", "done"], false)])
+  func aNewAnswerIsAReasonToFailEvenInAPoll(answers: [String], isReason: Bool) {
+    func poll(_ answers: [String]) -> Traffic {
+      play([]) { run in for answer in answers { run.http("GET /a", 200, answer) { run.redis("GET a") } } }
+    }
+    let baseline = poll(["wait", "done"]).baseline
+    let check = ExitCodeCheck(baseline: baseline, run: poll(answers).run, fault: baseline.faults[0])
+    expectEqual(check.evidence { _ in .passed } != nil, isReason)
   }
 
   @Test func aSuiteThatCopesWithEveryErrorMustBeAbleToFail() {

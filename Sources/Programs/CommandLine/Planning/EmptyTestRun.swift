@@ -10,15 +10,20 @@ struct EmptyTestRun {
   init?(output: [String]) {
     var found: String?
     var total: Int = 0
+    var progress: Substring = ""
     for text in output {
       let words: [Substring] = text.withoutColors.split { " \t,;=".contains($0) }
       // unittest counts in one line, and gives the result in another.
       if words.count == 5, words[0] == "Ran", words[2].hasPrefix("test"), let count = Int(words[1]) {
+        // The totals mislead if a whole class is skipped.
+        if count > 0, progress.contains(".") { return nil }
         total = count
         if count == 0 { found = text }
       } else if total > 0, words.first == "OK" {
         guard words == ["OK", "(skipped", "\(total))"] else { return nil }
         (found, total) = (text, 0)
+      } else if let first = words.first, first.allSatisfy(".s".contains) {
+        progress = first
       } else if let hasPassed = Self.hasPassedTests(words) {
         if hasPassed { return nil }
         found = text
@@ -32,10 +37,8 @@ struct EmptyTestRun {
   /// Nil if the line does not tell.
   private static func hasPassedTests(_ words: [Substring]) -> Bool? {
     guard let first = words.first, let last = words.last else { return nil }
-    // unittest's progress. Its totals mislead if a whole class is skipped.
-    if words.suffix(2) == ["...", "ok"] || first.contains(".") && first.allSatisfy(".s".contains) {
-      return true
-    }
+    // unittest -v.
+    if words.suffix(2) == ["...", "ok"] { return true }
     // Go.
     if words.count > 2, first == "ok" || first == "?" {
       return !words.contains("[no") && words[2] != "(cached)"
@@ -45,7 +48,9 @@ struct EmptyTestRun {
     if words.count == 3, words[1] == "pass", first == "#" || first == "ℹ" { return last != "0" }
     if words.count > 3, words[1].hasPrefix("example"), words[3] == "failures" { return first != "0" }
     // pytest, Cargo, Jest, Vitest and Mocha.
-    let isOfPytest: Bool = Int(first) != nil && words.dropLast().last == "in" && last.hasSuffix("s")
+    let isOfPytest: Bool =
+      Int(first) != nil
+      && zip(words, words.dropFirst()).suffix(2).contains { $0 == "in" && $1.hasSuffix("s") }
     for (count, label) in zip(words, words.dropFirst())
     where ["passed", "xpassed", "xfailed", "passing"].contains(label) {
       if let count = Int(count), count > 0 || first == "0" || first == "test" { return count > 0 }
@@ -60,6 +65,6 @@ struct EmptyTestRun {
       : "Check the directory, the names of the tests and the variables that they need."
     return Evidence.Item(
       .command, "the tests of --run", count: 0, need: .everyRun,
-      gap: "the command ran no test: it printed \"\(line)\". \(advice)")
+      gap: "a test runner ran no test: it printed \"\(line)\". \(advice)")
   }
 }

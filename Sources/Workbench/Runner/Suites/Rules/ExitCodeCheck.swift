@@ -49,8 +49,11 @@ struct ExitCodeCheck {
     guard pass.hasPassed else { return false }
     if baseline.hasNewErrors(pass) { return true }
     // Later passes meet other data.
-    return pass.number == run.tests.first?.number
-      && CallMatch.all(AnswerEvidence.settled(pass.calls), with: AnswerEvidence.settled(baseline.calls))
+    guard pass.number == run.tests.first?.number else { return false }
+    // A poll may take other rounds than in the baseline, but gets no other answers.
+    let known: Set<String> = Set(baseline.calls.map { "\($0.kind) \($0.shape)" })
+    return pass.calls.contains { !known.contains("\($0.kind) \($0.shape)") }
+      || CallMatch.all(AnswerEvidence.settled(pass.calls), with: AnswerEvidence.settled(baseline.calls))
         .contains(where: \.hasNewShape)
   }
 }
