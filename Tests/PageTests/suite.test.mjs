@@ -22,7 +22,7 @@ test("an HTTP body is read from later segments, from base64 and from a text that
 test("the first screen has the finding, the diagram with the hold, and the body of a selected answer", { skip }, async () => {
   const page = await open(run("simulate", join(root, "Examples", "Deposits"), "--suite", "api: python3 -m unittest", "--seed", "3"), { height: 800 });
   const box = (selector, side) => page.value(`document.querySelector("${selector}").getBoundingClientRect().${side}`);
-  assert.equal(await page.value("document.querySelector('main').textContent.split('no sign of the fault').length"), 2);
+  assert.equal(await page.value("document.querySelector('main').textContent.split('reported no error').length"), 2);
   assert.ok(await box(".diagram-canvas", "top") < 400);
   assert.ok(await page.value(`${explorer}.diagram.signs.some(({ mark }) => ${explorer}.run.marks[mark].sign === "hold")`));
   await page.value(`${explorer}.select({ kind: "message", index: ${explorer}.run.type.indexOf(${explorer}.run.types.indexOf("HTTP 201")) })`);

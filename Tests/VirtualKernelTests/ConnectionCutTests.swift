@@ -11,7 +11,7 @@ import Testing
   /// `>` is a write of the client, and `<` one of the server. A final `.` ends the stream.
   @discardableResult
   private func write(_ step: some StringProtocol) -> Int {
-    let (host, text) = (step.hasPrefix(">") ? 0 : 1, step.dropFirst().filter { $0 != "." })
+    let (host, text) = (step.hasPrefix(">") ? 0 : 1, String(step.dropFirst()).filter { $0 != "." })
     let data = Array(text.replacing("~", with: "\r\n").utf8)
     two.hosts[host].machine.sockets.links[0]?.written =
       [.data(data)] + (step.hasSuffix(".") ? [.endOfFile] : [])

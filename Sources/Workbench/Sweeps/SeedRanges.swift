@@ -38,7 +38,7 @@ package struct SeedRanges: Equatable, Sendable {
   }
 
   /// O(log n).
-  func contains(_ seed: UInt64) -> Bool { first(endingAtOrAfter: seed).first?.contains(seed) == true }
+  package func contains(_ seed: UInt64) -> Bool { first(endingAtOrAfter: seed).first?.contains(seed) == true }
 
   func overlaps(_ other: SeedRanges) -> Bool { missing(from: other) != other }
 

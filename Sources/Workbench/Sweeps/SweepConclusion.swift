@@ -27,7 +27,8 @@ package struct SweepConclusion {
   /// The names of the faults of `--suite`, from seed 1 on.
   package var faultNames: [String] = []
   /// The faults of `--suite` that the seeds leave out, in sentences.
-  private var omissions: String?
+  /// Sentences on the faults of `--suite` that the seeds leave out.
+  package var omissions: String?
   /// Why the sweep is unknown, if gaps in its evidence are the reason.
   let gaps: String?
   private let lines: [EvidenceSum.Line]
@@ -85,7 +86,7 @@ package struct SweepConclusion {
   /// Makes the result say which faults of `--suite` the seeds leave out.
   ///
   /// - Parameter later: The sentences on those after the last seed.
-  package mutating func describeOmissions(of seeds: SeedRanges, after later: String?) {
+  mutating func describeOmissions(of seeds: SeedRanges, after later: String?) {
     guard !tally.suite.seeds.isEmpty, let last = seeds.ranges.last?.upperBound else { return }
     omissions = later
     let count: Int = Int(clamping: last) - seeds.count

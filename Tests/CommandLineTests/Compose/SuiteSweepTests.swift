@@ -72,8 +72,8 @@ import Testing
     }
     let page: String = try project.text(of: "store/latest/index.html")
     let header: String = page.components(separatedBy: "</header>")[0]
-    expectContains(header, "with no sign of the fault")
-    expectEqual(page.components(separatedBy: "with no sign of the fault").count, 2)
+    expectContains(header, "and reported no error")
+    expectEqual(page.components(separatedBy: "and reported no error").count, 2)
     #expect(!page.contains("<b>lost"))
     expectContains(try project.eddy("summary f.jsonl").text, message)
     expectContains(try project.eddy("logs").text, "Eddy holds the suite for 30 s")

@@ -74,7 +74,9 @@ import Testing
     }
     traffic.redis("RPOP jobs", "$-1", from: "worker")
     traffic.pass(.recovery) {}
-    let endpoints: [String] = traffic.baseline.faults.filter { !$0.isOutage && $0.peer == nil }.map(
+    let endpoints: [String] = traffic.baseline.faults.filter {
+      !$0.isOutage && $0.peer == nil && $0.cut == .reset
+    }.map(
       \.endpoint)
     let work: [String] = Array(repeating: "POST /jobs", count: 5)
     expectEqual(endpoints, work + [""])
@@ -120,8 +122,9 @@ import Testing
     let paths: [String] = baseline.faults[1...15].map { baseline.calls[$0.owner ?? 0].resource }
     let checked: [String] = "abcdefghijklmno".map { "/\($0)/7" }
     expectEqual(paths, checked)
-    expectEqual(baseline.defaultSeeds, Array(1...60))
-    expectEqual(baseline.omissions(after: 60)?.hasSuffix("--seeds 61..121."), true)
-    expectEqual(baseline.omissions(after: baseline.faults.count), nil)
+    let seeds: [Int] = baseline.defaultSeeds
+    expectEqual(seeds, Array(1...60) + Array(1832...1851))
+    expectContains(baseline.omissions { seeds.contains(Int($0)) } ?? "", "--seeds 61..121,1852..")
+    expectEqual(baseline.omissions { _ in true }, nil)
   }
 }

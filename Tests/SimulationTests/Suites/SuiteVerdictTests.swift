@@ -88,7 +88,7 @@ import Testing
       wrong-answer api>redis SET: a test failed, although no answer reported the fault.
       Request: at 0.007 s, tests sent PUT /notes/:id to api
       Fault:   a connection reset lost SET from api to redis
-      Answer:  api answered HTTP 201 saved at 12:00:31, with no sign of the fault
+      Answer:  api answered HTTP 201 saved at 12:00:31, and reported no error
       Test:    test_api.py::test_save failed
       | test_api.py: assert 404 == 200
       Differs: GET /notes/:id got HTTP 404 instead of HTTP 200 milk

@@ -24,8 +24,8 @@ protocol SeedSource {
   var reasonForEmptyShard: String? { get }
   /// Called before a sweep's first fork.
   func beginSweep(of count: Int, _ console: Console)
-  /// Sentences on what a sweep leaves out if it ends at a seed.
-  func omissions(after seed: UInt64) -> String?
+  /// Sentences on what a sweep of some seeds leaves out.
+  func omissions(besides isTried: (UInt64) -> Bool) -> String?
 }
 
 /// Every number is a seed, whose plan follows from the flags.
@@ -52,7 +52,7 @@ struct PlannedSeeds: SeedSource {
   }
 
   func beginSweep(of count: Int, _ console: Console) {}
-  func omissions(after seed: UInt64) -> String? { nil }
+  func omissions(besides isTried: (UInt64) -> Bool) -> String? { nil }
 }
 
 extension SeedSource {

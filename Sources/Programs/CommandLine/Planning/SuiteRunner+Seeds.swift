@@ -108,5 +108,5 @@ extension SuiteRunner: SeedSource {
     console.print("The suite passes without faults. Trying \(count.counted("fault")), one per seed.")
   }
 
-  func omissions(after seed: UInt64) -> String? { baseline?.omissions(after: Int(clamping: seed)) }
+  func omissions(besides isTried: (UInt64) -> Bool) -> String? { baseline?.omissions(besides: isTried) }
 }

@@ -20,7 +20,7 @@ extension SimulationSession {
       let seed: String = "\(index + 1)"
       console.report("\(seed)\(String(repeating: " ", count: 6 - seed.count))\(name)")
     }
-    if let rest = test.seeds.omissions(after: UInt64(names.count)) { console.print(rest) }
+    if let rest = test.seeds.omissions(besides: { _ in true }) { console.print(rest) }
   }
 
   /// The line with a command that injects the fault of a failed run by its name; empty for other runs.

@@ -35,7 +35,9 @@ extension SimulationSession {
       result.table.arguments = ThisProgram.arguments
       result.table.warnings += warningsOnFindings.map(\.line)
       result.faultNames = test.seeds.faultNames
-      result.describeOmissions(of: seeds, after: test.seeds.omissions(after: seeds.bounds.upperBound))
+      if flags.project.suiteFaults.isEmpty {
+        result.omissions = test.seeds.omissions(besides: seeds.contains)
+      }
       return result
     }
     var conclusion: SweepConclusion = conclude()
@@ -268,7 +270,7 @@ extension SimulationSession {
     title.identity = SweepIdentity(of: target, inputs: inputs, arguments: SweepArguments.identity).fingerprint
     title.knownFailures = test.knownFailures
     title.faultNames = test.seeds.faultNames
-    title.omissions = test.seeds.omissions(after: seeds.bounds.upperBound)
+    title.omissions = test.seeds.omissions { $0 <= seeds.bounds.upperBound }
     let recorder: SweepRecorder
     do throws(SweepFile.Problem) { recorder = try SweepRecorder(path: path, title) } catch {
       throw FileProblem("--findings: \(error)")

@@ -200,7 +200,8 @@ extension EmbeddedRun {
     writer.field("times", times.text)
     writer.field("codes", codes.text)
     writer.field("drops", drops)
-    writer.field("reasons", Journal.DropReason.allCases.map(\.explanation))
+    let mayBeCut: Bool = trace.recording.history.faults.contains { $0.fault.endOfConnection != nil }
+    writer.field("reasons", Journal.DropReason.allCases.map { $0.explanation(mayBeCut: mayBeCut) })
     writer.field("causes", Journal.DropReason.allCases.map { $0.fault?.rawValue ?? "" })
   }
 

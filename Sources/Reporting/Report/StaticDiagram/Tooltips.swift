@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import EddyTraffic
 import EddyWire
 
 /// The maximum number of characters of a payload, a value or a log line in a tooltip.
@@ -13,7 +14,9 @@ extension MessageRecord {
   var tooltip: String {
     var lines = ["\(type)  \(source) → \(destination)", "sent \(sent.clock)"]
     for time in received { lines.append("received \(time.clock), after \((time - sent).short)") }
-    for drop in dropped { lines.append("lost \(drop.time.clock): \(drop.reason.explanation)") }
+    for drop in dropped {
+      lines.append("lost \(drop.time.clock): \(drop.reason.explanation(mayBeCut: isSegment))")
+    }
     if received.isEmpty, dropped.isEmpty { lines.append("never received") }
     lines.append(excerpt(String(decoding: line, as: UTF8.self)))
     return lines.joined(separator: "\n")
@@ -21,10 +24,11 @@ extension MessageRecord {
 }
 
 extension Journal.DropReason {
-  var explanation: String {
+  /// - Parameter mayBeCut: Whether a fault such as `reset` may have discarded the message, which is recorded as a loss.
+  func explanation(mayBeCut: Bool) -> String {
     switch self {
     case .partition: "the receiver was cut off by a partition"
-    case .loss: "random packet loss"
+    case .loss: mayBeCut ? "packet loss, or a fault that ended the connection" : "random packet loss"
     case .down: "the receiver was down"
     case .request: "dropped by --drop"
     }

@@ -82,13 +82,24 @@ package struct SuiteBaseline: Sendable {
     for index in faults.indices { faults[index].passLimit = 150 + 3 * seconds }
   }
 
-  /// Says what the first `count` faults leave out; nil if they are all.
-  package func omissions(after count: Int) -> String? {
-    guard count < totalCount else { return nil }
-    let start = "Left out \((totalCount - count).grouped) of \(totalCount.counted("fault"))"
-    let rest: [SuiteFault] = faults.dropFirst(count).filter { !$0.isRepetition }
-    let last: Int = (faults.lastIndex { rest.isEmpty || !$0.isRepetition } ?? 0) + 1
-    let advice: String = count < last ? " Try them with --seeds \(count + 1)..\(last)." : ""
+  /// Says what some seeds leave out; nil if they are all.
+  package func omissions(besides isTried: (UInt64) -> Bool) -> String? {
+    let untried: [Int] = faults.indices.filter { !isTried(UInt64($0 + 1)) }
+    let count: Int = totalCount - faults.count + untried.count
+    guard count > 0 else { return nil }
+    let start = "Left out \(count.grouped) of \(totalCount.counted("fault"))"
+    let rest: [SuiteFault] = untried.map { faults[$0] }.filter { !$0.isRepetition }
+    var ranges: [(first: Int, last: Int)] = []
+    for index in untried where rest.isEmpty || !faults[index].isRepetition {
+      // A range also covers the few seeds in it that scouting has chosen.
+      if let end = ranges.last?.last, index - end < 4 {
+        ranges[ranges.count - 1].last = index + 1
+      } else {
+        ranges.append((index + 1, index + 1))
+      }
+    }
+    let seeds: String = ranges.map { "\($0.first)..\($0.last)" }.joined(separator: ",")
+    let advice: String = ranges.isEmpty ? "" : " Try them with --seeds \(seeds)."
     guard !rest.isEmpty else {
       return "\(start), which repeat a fault at a call of the same kind.\(advice)"
     }

@@ -29,7 +29,7 @@ struct SuiteStory {
       answer =
         "your code or a fixture sent \(request.fullWords) again, although the first one had taken effect"
     } else if let request {
-      answer = "\(request.callee) answered \(request.answerWords), with no sign of the fault"
+      answer = "\(request.callee) answered \(request.answerWords), and reported no error"
     }
     return failure(.answers, claim, line: "Answer:  \(answer)", detail: place, witness)
   }
@@ -37,7 +37,7 @@ struct SuiteStory {
   func noRecovery(_ witness: CallMatch?, hasErrors: Bool) -> SuiteVerdict {
     let later: String = witness?.words ?? "the suite failed again"
     return failure(
-      .recovery, "the suite still fails five minutes after the fault",
+      .recovery, "the suite keeps failing after the fault, even if it waits five more minutes",
       line: "Later:   at \(pass.command.start.seconds), \(later)",
       detail: hasErrors ? "calls keep failing" : "answers stay wrong", witness)
   }
