@@ -70,6 +70,36 @@ import Testing
     #expect(hits < script.count)
   }
 
+  private func plansWithLosses(_ seeds: ClosedRange<UInt64>, _ flags: [String: String] = [:]) throws
+    -> [SimulationPlan]
+  {
+    try plans(seeds, flags.merging(["nodes": "a1,a2,b1,b2,b3,b4,b5,db,client"]) { $1 }) {
+      $0.lossGroups = [(1, ["a1", "a2"]), (2, ["b1", "b2", "b3", "b4", "b5"])]
+    }.filter(\.options.keepsFaults)
+  }
+
+  @Test(
+    arguments: [
+      ([:], 14), (["exclude-faults": "kill"], 7), (["exclude-faults": "b1:partition"], 13),
+      (["time-limit": "2"], 14),
+      (["partitions": "majority"], 7), (["nemesis": "kill"], 0), (["fault": "kill db 1.."], 0),
+    ] as [([String: String], Int)])
+  func theFirstSeedsLoseEachMemberInBothWays(flags: [String: String], count: Int) throws {
+    let script: [ScriptedFault] = try plansWithLosses(1...12, flags).flatMap(\.options.script)
+    expectEqual(Set(script.map { "\($0.fault) \($0.nodes[0])" }).count, count)
+  }
+
+  @Test func seedsLoseExactlyWhatIsDeclared() throws {
+    #expect(try plans(1...60).allSatisfy { !$0.options.keepsFaults })
+    let drawn: [TestOptions] = try plansWithLosses(0...119, ["no-heal": "yes"]).map(\.options)
+    expectEqual(drawn.count, 120)
+    for options in drawn {
+      expectEqual(options.script.map { $0.nodes[0].prefix(1) }, ["a", "b", "b"])
+      #expect(options.faults.isEmpty && options.conflict == nil)
+    }
+    expectEqual(Set(drawn.map { Set($0.script.map { $0.nodes[0] }) }).count, 20)
+  }
+
   private func outages(in plans: [SimulationPlan]) -> [ScriptedFault] {
     plans.flatMap(\.options.script).filter { ($0.end ?? .zero) - $0.start >= .seconds(900) }
   }

@@ -28,6 +28,7 @@ package struct Composition: Sendable, Equatable {
   package var groups: [ServiceGroup] = []
   /// The numbers of the services that only `eddy-ctl` starts.
   package var onDemand: [Int] = []
+  package var lossGroups: [LossGroup] = []
 
   package init(name: String, services: [ServiceDefinition]) { (self.name, self.services) = (name, services) }
 
@@ -66,6 +67,14 @@ package struct ServiceGroup: Sendable, Equatable {
     self.nodes = nodes
     self.profiles = profiles
   }
+}
+
+/// An entry of `may_lose`: the project must work without any `count` of these services. Groups have no member in common.
+package struct LossGroup: Sendable, Equatable {
+  package let count: Int
+  package let members: [String]
+
+  package init(any count: Int, of members: [String]) { (self.count, self.members) = (count, members) }
 }
 
 /// A line of a file on the host.

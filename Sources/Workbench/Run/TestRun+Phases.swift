@@ -19,7 +19,7 @@ extension TestRun {
     scheduleNemesis()
   }
 
-  /// Ends all faults for good. The run stays in this phase until its driver ends it.
+  /// Ends all faults that do not last. The run stays in this phase until its driver ends it.
   package func endFaults() {
     phase = .recovering
     updateHostFaults()
@@ -28,6 +28,7 @@ extension TestRun {
 
   /// Ends the active faults, and starts no fault for the duration.
   package func suspendFaults(for duration: Duration) {
+    nemesis?.postponeActive()
     faults.suspend(at: now, until: now + duration)
     nemesis?.cancelEvents()
     applyFaults()

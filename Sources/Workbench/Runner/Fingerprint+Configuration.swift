@@ -5,7 +5,8 @@ extension Fingerprint {
   static func configurationDigest(of project: ComposeProject, in directory: String) -> String {
     let composition: Composition = project.test.composition
     let services: [String] = composition.services.map { settings(of: project.withoutShell($0)) }
-    let text: String = "\(services) \(composition.templates) \(project.inputs)"
+    var text: String = "\(services) \(composition.templates) \(project.inputs)"
+    for group in composition.lossGroups { text += " \(group.count) of \(group.members)" }
     return digest(of: text.replacing(directory, with: "."))
   }
 

@@ -75,6 +75,9 @@ public struct Shrinker {
     }
     // A command line refuses what has no effect.
     if plan.losesPower, !candidate.losesPower { candidate.conditions.disks?.isStrict = false }
+    if plan.target == .compose, !candidate.options.script.contains(where: \.canOutlastDrivers) {
+      candidate.options.keepsFaults = false
+    }
     guard attempts > 0, candidate != plan else { return false }
     attempts -= 1
     guard fails(candidate) else { return false }

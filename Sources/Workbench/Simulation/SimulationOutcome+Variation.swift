@@ -23,6 +23,7 @@ extension SimulationOutcome {
       \.variation)
     if plan.target == .compose, !run.hasTestedLongPause { names.append("a long pause") }
     if plan.target == .compose, !run.hasTestedLongOutage { names.append("a long outage") }
+    if plan.target == .compose, !run.hasTestedLastingFaults { names.append("failover") }
     for (fault, name) in [("tear", "torn writes"), ("fail", "fsync errors"), ("full", "full disks")] {
       if !diskFaults.contains(fault) { names.append(name) }
     }

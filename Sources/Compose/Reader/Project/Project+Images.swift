@@ -16,6 +16,9 @@ extension Project {
 
   /// The image of a service and the value that selects it; nil for the host file system.
   func imageRequest(of service: Service) throws -> (request: ImageRequest, origin: Value)? {
+    if let misplaced = service.value["x-eddy"]?["may_lose"] {
+      throw misplaced.keyPlace.problem("may_lose belongs in the top-level x-eddy, beside services")
+    }
     try service.value["x-eddy"]?.allow([
       "image", "recreate", "disposable_volumes", "previous", "rollback", "upgrade",
     ])

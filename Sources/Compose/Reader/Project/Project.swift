@@ -25,6 +25,8 @@ struct Project {
   private(set) var variables: Variables
   private(set) var services: [Service] = []
   private(set) var knownFailures: [String] = []
+  /// The list `may_lose` of `x-eddy`.
+  private(set) var losses: Value?
   /// The values of `--profile`. As in Docker Compose, they replace `COMPOSE_PROFILES`.
   private let profiles: [String]
   /// The service of `--suite`. As with `docker compose run`, it needs no command, active profile or replica.
@@ -73,7 +75,10 @@ struct Project {
         declarations[section, default: [:]][entry.key] = entry
       }
     }
-    knownFailures = try Self.readKnownFailures(in: root, variables.notes)
+    if let settings = try Self.settings(in: root, variables.notes) {
+      knownFailures = try Self.readKnownFailures(in: settings, variables.notes)
+      losses = settings["may_lose"]
+    }
     let declared: [String] = services.flatMap { (try? $0.profiles) ?? [] }
     for profile in profiles where profile != "*" && !declared.contains(profile) {
       variables.notes.warn(
@@ -82,13 +87,18 @@ struct Project {
     services = try remainingServices(in: root)
   }
 
-  private static func readKnownFailures(in root: Value, _ notes: Notes) throws -> [String] {
-    // Any `x-` key may hold a YAML anchor, so only what looks like this setting is checked.
-    guard let settings = root["x-eddy"], settings.isMap,
-      try settings.entries().contains(where: { $0.key.lowercased().contains("known") })
-    else { return [] }
+  /// The top-level `x-eddy`. Any `x-` key may hold a YAML anchor, so only what looks like a setting is checked.
+  private static func settings(in root: Value, _ notes: Notes) throws -> Value? {
+    guard let settings = root["x-eddy"], settings.isMap else { return nil }
+    let keys: [String] = try settings.entries().map { $0.key.lowercased() }
+    guard keys.contains(where: { $0.contains("known") || $0.hasPrefix("may") || $0.hasSuffix("_lose") })
+    else { return nil }
+    try notes.problems.attempt { try settings.allow(["known_failures", "may_lose", "image"]) }
+    return settings
+  }
+
+  private static func readKnownFailures(in settings: Value, _ notes: Notes) throws -> [String] {
     let names: [String]? = try notes.problems.attempt { () throws -> [String] in
-      try settings.allow(["known_failures", "image"])
       let entries: [Value] = try settings["known_failures"]?.items() ?? []
       return try entries.map { try failureName(in: $0) }
     }

@@ -33,7 +33,7 @@ extension Planner {
     if isBuiltIn, plan.options.hasFaultsAtCalls {
       throw OptionError("stalls and faults at system calls require --bin or a Compose file")
     }
-    if plan.options.keepsFaults, plan.options.callFaultChance > 0 {
+    if target.kind != .compose, plan.options.keepsFaults, plan.options.callFaultChance > 0 {
       throw OptionError("--no-heal cannot keep the faults of --at-calls active. Remove one of the two flags")
     }
     if isBuiltIn, let fault = Fault.all(with: .needsTCP).first(where: plan.options.has) {

@@ -56,8 +56,30 @@ extension Planner {
     if let services = target.project?.test.composition.services {
       texts[PlanOption.nodes.name] = services.map(\.name).joined(separator: ",")
     }
+    if let project = target.project, Self.hasNothingToKeep(project, flags, texts) {
+      let reason: String =
+        flags.project.suite != nil
+        ? "cannot be combined with --suite, which heals its faults. To choose the faults yourself, use --run"
+        : """
+        keeps no random faults in a Compose test. Add a kill, pause or partition without an end time, as in \
+        --fault 'kill SERVICE 5..', or declare may_lose in x-eddy and let --swarm choose the faults
+        """
+      guard isImplicit else { throw ValidationError("--no-heal \(reason)") }
+      texts[PlanOption.noHeal.name] = nil
+      warnings.append(PlanOption.noHeal.warning(because: reason))
+    }
     self.texts = texts
     self.warnings = warnings
+  }
+
+  /// Whether a Compose test has `--no-heal`, but no fault that could last.
+  private static func hasNothingToKeep(
+    _ project: ComposeProject, _ flags: PlanFlags, _ texts: [String: String]
+  ) -> Bool {
+    guard let options = try? SimulationPlan(texts).options, options.keepsFaults else { return false }
+    let drawsFaults: Bool = flags.simulation.isDrawn && flags.run.nemesis == nil && options.script.isEmpty
+    return drawsFaults
+      ? project.test.composition.lossGroups.isEmpty : !options.script.contains(where: \.canOutlastDrivers)
   }
 
   /// Rejects a command without a target if its user has probably meant a Compose file.

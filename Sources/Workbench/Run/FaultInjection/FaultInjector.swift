@@ -46,7 +46,9 @@ struct FaultInjector {
   var random: SeededGenerator
   var schedules: [Schedule]
   /// The indices of the faults with fixed times that have yet to be proposed.
-  private var pending: [Int]
+  var pending: [Int]
+  /// The indices of the lasting faults of a Compose test that start, or start again, before its final checks.
+  var postponed: [Int] = []
   /// Why some of them did not start at their time.
   private(set) var missedScript: [Int: Obstacle] = [:]
   var eventFaults: EventFaults
@@ -147,7 +149,7 @@ extension FaultInjector {
     max(start + options.script[index].start, table.quietEnd)
   }
 
-  private mutating func followScript(at now: Instant) {
+  mutating func followScript(at now: Instant) {
     table.endDue(at: now, where: \.isScripted)
     for index in pending where startOfScripted(index) <= now {
       pending.removeAll { $0 == index }
@@ -170,11 +172,12 @@ extension FaultInjector {
 // MARK: - The end of the faults
 
 extension FaultInjector {
-  /// Ends all faults but those of the test, for good.
+  /// Ends all faults for good, except those of the test and those that last in a Compose test.
   mutating func stopAll(at now: Instant) {
     callFaults.stop()
+    postponePending()
     (schedules, pending) = ([], [])
-    table.end(at: now) { $0.source != .test }
+    table.end(at: now) { $0.source != .test && !lasts($0) }
     cancelEvents()
   }
 

@@ -71,6 +71,11 @@ public struct ScriptedFault: Sendable, Hashable {
   /// Whether an event starts the fault.
   package var isTriggered: Bool { trigger != nil }
 
+  /// Whether `--no-heal` keeps it in a Compose test. A new container exists only once its fault has ended.
+  package var canOutlastDrivers: Bool {
+    end == nil && trigger?.duration == nil && fault.canLast && !fault.has(.replacesContainer)
+  }
+
   /// Whether a Raft event starts or ends the fault.
   var followsEvents: Bool { trigger?.event.isOfRaft == true || release != nil }
 

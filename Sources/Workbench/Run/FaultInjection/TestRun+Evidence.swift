@@ -27,7 +27,8 @@ extension TestRun {
   /// All evidence that cannot be recovered from the history and the record. To be read when the run is over.
   package var recordedEvidence: Evidence {
     var all = evidence
-    let single: [Evidence.Item] = [leaderItem, staleRestartItem, longPauseItem, sceneItem].compactMap(\.self)
+    let single: [Evidence.Item] = [leaderItem, staleRestartItem, longPauseItem, sceneItem, lastingItem]
+      .compactMap(\.self)
     for item in scriptItems + ruleItems + nemesisItems + single + testFaultItems { all.add(item) }
     // Built-in nodes exit only for that reason, but the exit of a program could also be a crash.
     for node in rows(where: { $0 == .diskError }).flatMap(\.record.victims).uniqued() where hasPrograms {

@@ -42,6 +42,8 @@ struct FaultMix: Sendable {
     case longFaults
     /// A backend is down or cut off for long enough to exhaust its clients' retries, and TCP's.
     case outage(Fault)
+    /// Services that the project may lose stay down or cut off. The turn selects them.
+    case failover(turn: Int)
   }
 
   let weight: Int
@@ -63,11 +65,17 @@ struct FaultMix: Sendable {
   }
 
   /// The rows that can take effect, each as often as its weight says. The row without a fault is always among them.
-  static func cycle(where isPossible: (FaultMix) -> Bool) -> [FaultMix] {
+  ///
+  /// - Parameter failovers: The number of turns at failover, which take every second place.
+  static func cycle(failovers: Int = 0, where isPossible: (FaultMix) -> Bool) -> [FaultMix] {
     let rows: [FaultMix] = table.filter(isPossible)
     let rounds: Int = rows.map(\.weight).max() ?? 0
     var cycle: [FaultMix] = []
     for round in 0..<rounds { cycle += rows.filter { $0.weight > round } }
+    for turn in 0..<failovers { cycle.insert(failover(turn), at: min(2 * turn + 1, cycle.count)) }
     return cycle
   }
+
+  /// It has no other fault, which could exceed what the project may lose.
+  static func failover(_ turn: Int) -> FaultMix { FaultMix(weight: 1, [], every: [1], .failover(turn: turn)) }
 }

@@ -25,6 +25,9 @@ package struct OptionScope: Sendable {
     targets: [.builtIn, .program],
     purpose: "applies only to the clients of a Maelstrom workload, and this test has no such clients",
     isStrict: true)
+  static let finalChecks = OptionScope(
+    targets: [.builtIn, .program, .compose], purpose: "applies only to Maelstrom workloads and Compose tests",
+    isStrict: true)
   static let nodeNames = OptionScope(
     targets: [.builtIn, .program, .selfDrivenProgram],
     purpose: "is not supported in a Compose test, because the Compose file defines the services",

@@ -181,8 +181,11 @@ extension PlanOption {
 
   package static let noHeal = PlanOption(
     switch: "no-heal", \.options.keepsFaults,
-    help: "Leave the last faults active, and check that connected nodes still serve requests."
-  ).limited(to: .clients)
+    help: """
+      Leave the last faults active, and check that connected nodes still serve requests. In a Compose test, keep \
+      each --fault without an end time active during the final checks.
+      """
+  ).limited(to: .finalChecks)
 
   // MARK: Expectations and operations
 

@@ -17,13 +17,17 @@ extension Swarm {
     let options: TestOptions = asked.options
     let hasDisks: Bool = target.hasDataDirectories && !isGiven(.noDisk)
     let kinds: [Fault] = kinds
-    let cycle: [FaultMix] = FaultMix.cycle { isPossible($0, with: kinds) }
+    let failovers: Int = failovers(inLap: 0).count
+    let cycle: [FaultMix] =
+      options.keepsFaults && failovers > 0
+      ? (0..<failovers).map(FaultMix.failover)
+      : FaultMix.cycle(failovers: failovers) { isPossible($0, with: kinds) }
     // A search keeps the seed's turn, or it would seldom choose a mix with few faults.
     let mix: FaultMix = cycle[Int((options.seed &- 1) % UInt64(cycle.count))]
     var plan = choose { seed in
       var plan = SimulationPlan(options)
       plan.options.seed = seed
-      draw(mix, into: &plan, hasOthers: cycle.count > 2)
+      draw(mix, into: &plan, hasOthers: cycle.count - failovers > 2)
       drawRecreation(into: &plan, actsOnTCP: mix.faults.contains { $0.has(.needsTCP) })
       if plan.options.has(.powerLoss) || asked.lacksPowerLoss && kinds.contains(.powerLoss) {
         plan.drawPowerLoss(isCertain: true)
@@ -42,6 +46,9 @@ extension Swarm {
       try change(&plan) { $0.options.callFaultChance = 0 }
     }
     if let timing = project?.suiteTiming { try change(&plan) { fit(&$0, to: timing) } }
+    if case .failover(let turn)? = mix.extra {
+      drawFailover(turn, inLap: (options.seed &- 1) / UInt64(cycle.count), into: &plan.options)
+    }
     // The replay command has no --swarm, and must spare the same services.
     if let project, plan.options.faults.contains(.recreate) {
       plan.options.excludedFaults += project.keptContainers.map {
@@ -77,7 +84,7 @@ extension Swarm {
     case .longPause?: plan.options.longPause = .seconds(3_700)
     case .longFaults?: (plan.options.timeLimit, plan.options.rate) = (.seconds(120), 0.4)
     case .outage(let fault)?: drawOutage(fault, into: &plan.options, &random)
-    case .clockJumps?, nil: break
+    case .clockJumps?, .failover?, nil: break
     }
   }
 

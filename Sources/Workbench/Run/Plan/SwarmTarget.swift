@@ -25,6 +25,8 @@ package struct SwarmTarget {
     package var backends: Set<String> = []
     /// The services that are recreated only on request.
     package var keptContainers: [String] = []
+    /// The project must work without any `count` members of each group.
+    package var lossGroups: [(count: Int, members: [String])] = []
     package var hasCommands = false
     /// Whether the only drivers are suites, which run once and decide how long the test takes.
     package var isSuite = false

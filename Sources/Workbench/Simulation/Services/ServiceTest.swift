@@ -134,6 +134,7 @@ package struct ServiceTest {
       if !clients.contains(service.name) { project.backends.formUnion(service.dependencies.map(\.service)) }
     }
     project.setupJobs = composition.services.setupJobs
+    project.lossGroups = composition.lossGroups.map { ($0.count, $0.members) }
     let kinds = Set(composition.templates.flatMap(\.commands).map(\.kind))
     project.hasCommands = hasCommands
     project.isSuite =
@@ -168,6 +169,10 @@ extension SimulationPlan {
       outcome.results.checks.removeAll { $0.key == key }
     }
     test.locate(&outcome.results.checks)
+    if outcome.results.validity != .valid, let warning = project.losses.warning {
+      run.warn(warning)
+      outcome.results.evidence.warnings.append(warning)
+    }
     outcome.driverEnding = project.ending
     outcome.testServices = test.hasCommands ? [] : test.possibleTests
     outcome.notes = project.notes

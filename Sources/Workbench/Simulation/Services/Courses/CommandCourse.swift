@@ -6,7 +6,7 @@ import EddyTiming
 
 /// Runs the drivers under faults, and then the last command. The rules for test commands are those of Antithesis.
 ///
-/// Invariant: the faults have ended in every stage after `driving`.
+/// Invariant: the faults have ended in every stage after `driving`, except those of ``ServiceLosses``.
 final class CommandCourse: Course {
   /// In their order.
   private enum Stage {
@@ -148,6 +148,10 @@ final class CommandCourse: Course {
     project.actions.end()
     guard awaitJobs() else { return .wait }
     if let length = pendingPause { return beginLongPause(for: length) }
+    if let end = project.losses.prepareFinalChecks() {
+      deadline = end
+      return .wait
+    }
     guard let last = commands.chooseLastCommand() else { return HealthCourse.begin(project) }
     project.enter(.finalChecks)
     return enter(.recovering(last, since: now), for: Self.recoveryTime)
@@ -172,7 +176,7 @@ final class CommandCourse: Course {
 
   /// The command runs whatever the health checks find, because it may be what repairs a service.
   private func recover(before command: TestTemplate.Command, since: Instant) -> CourseStep {
-    for node in states.indices where project.hasRestarted(node) && states[node].isLive {
+    for node in states.indices where project.hasRestarted(node) && project.mustWork(node) {
       guard let check = states[node].service.healthCheck else { continue }
       // It gets as much time as if it had just started.
       let interval: Duration = check.startPeriod > .zero ? check.startInterval : check.interval
@@ -197,7 +201,9 @@ extension CommandCourse {
     let isRestarting = project.isAnyStarting || states.contains(where: \.isStopping)
     guard now >= deadline || !isRestarting else { return .wait }
     pendingPause = nil
-    let victims: [String] = options.targets(of: .pause).filter { states[$0].isUp }.map { services[$0].name }
+    let victims: [String] = options.targets(of: .pause).filter {
+      states[$0].isUp && !states[$0].holds.contains(.pausedByFault)
+    }.map { services[$0].name }
     guard !victims.isEmpty else { return .again }
     // A rerun that omits the pause keeps its commands, or the pause would be blamed for whatever they find.
     guard run.beginLongPause(of: victims) else { return resumeDrivers() }

@@ -22,7 +22,7 @@ final class CrashLoops: ProjectPart {
     services.indices.filter { service in
       let state: ServiceLifecycle = states[service]
       return state.restarts.probation > .zero && suspects?.contains(service) != false
-        && state.isLive
+        && project.mustWork(service)
         && (!state.isUp || now < state.lastStart + state.restarts.probation)
     }
   }

@@ -23,6 +23,7 @@ final class Deployments: ProjectPart {
   }
 
   var isEmpty: Bool { deployments.isEmpty }
+  var awaitedServices: [Int] { deployments.compactMap { $0.wait?.node } }
 
   var nextDeadline: Instant? { deployments.reduce(nil) { Instant.earliest($0, timeToGiveUp($1)) } }
 

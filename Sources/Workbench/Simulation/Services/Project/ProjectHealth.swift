@@ -14,7 +14,7 @@ final class ProjectHealth: ProjectPart {
 
   /// A service need not be healthy while the test keeps it or one of its dependencies stopped.
   var liveServices: [Int] {
-    let live: [Int] = services.indices.filter { states[$0].isLive }
+    let live: [Int] = services.indices.filter(project.mustWork)
     let held = Set(
       services.indices.filter { states[$0].isHeldByTest && !services.setupJobs.contains(services[$0].name) })
     return held.isEmpty

@@ -66,6 +66,8 @@ final class Rollout: ProjectPart {
 
   func begin(at now: Instant) {
     run.reserveFaultNumbers(stepCount)
+    // A lost replica could not be upgraded, and each step takes down another one.
+    if stepCount > 0 { run.postponeLastingFaults() }
     lastStepEnd = now
   }
 

@@ -28,7 +28,7 @@ extension RunningProject {
     }
     let singleton = commands.running.first { $0.command.kind == .singletonDriver }?.command.name
     if let name = singleton ?? test.until.map({ services[$0].name }),
-      run.startedFaultCount > rollout.stepCount
+      run.startedFaultCount > rollout.stepCount + run.lastingRecords.count
     {
       let text = """
         faults ended after \(limit), and \(name) kept running without faults. To inject faults for longer, \

@@ -59,6 +59,7 @@ final class RunningProject {
   private(set) lazy var crashLoops: CrashLoops = CrashLoops(self)
   private(set) lazy var excuses: FaultExcuses = FaultExcuses(self)
   private(set) lazy var hangs: ServiceHangs = ServiceHangs(self)
+  private(set) lazy var losses: ServiceLosses = ServiceLosses(self)
 
   init(_ test: ServiceTest, _ options: TestOptions, _ hosts: any ServiceHosts) {
     self.test = test
@@ -82,11 +83,16 @@ final class RunningProject {
     test.consistsOfServices && !test.usesMessages && options.check.name == nil
   }
 
+  /// Whether a service runs or will run again, and no lasting fault excuses it.
+  func mustWork(_ node: Int) -> Bool { states[node].isLive && !losses.contains(node) }
+
   /// Whether a service is down, and will start by itself.
-  var isAnyStarting: Bool { states.contains { $0.isLive && !$0.isUp } }
+  var isAnyStarting: Bool { states.indices.contains { !states[$0].isUp && mustWork($0) } }
 
   /// Whether all services have had their first start, and each health check has its verdict.
-  var isStartupSettled: Bool { !states.contains { $0.isReserved || $0.isCheckingHealth } }
+  var isStartupSettled: Bool {
+    !states.indices.contains { states[$0].isReserved || states[$0].isCheckingHealth && mustWork($0) }
+  }
 
   /// Whether the service of `--until` has exited with code 0, or with a known failure.
   var hasUntilEnded: Bool { test.until.map { states[$0].hasExited } ?? false }
@@ -128,7 +134,9 @@ final class RunningProject {
       for node in states.indices { send(.deadline, to: node) }
       deployments.advance()
       advanceCourse()
-      if !run.isFinished, period != .afterFailure { calls.advance() }
+      guard !run.isFinished, period != .afterFailure else { continue }
+      calls.advance()
+      losses.yieldToWaits()
     } while hasChanged && !run.isFinished
     run.recordRestarts()
   }

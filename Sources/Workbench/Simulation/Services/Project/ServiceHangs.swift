@@ -119,7 +119,7 @@ final class ServiceHangs: ProjectPart {
 
   /// A restart costs a program its progress, and the time limit is meant to cut off a client that has a checker.
   private func mayHang(_ node: Int) -> Bool {
-    guard states[node].isUp, states[node].isLive, !states[node].hasHealthCheck else { return false }
+    guard states[node].isUp, project.mustWork(node), !states[node].hasHealthCheck else { return false }
     if hosts.nextDeadline(of: node) == nil { return true }
     return !project.hasRestarted(node) && CheckerRegistry.checker(options) is NoChecker
   }

@@ -151,10 +151,15 @@ final class TestCommands: ProjectPart {
     for (index, command) in commands {
       if failIfDeadlocked((index, command), isOverdue: command.kind != .anytime) { continue }
       let title = title(of: command)
-      let gap =
-        """
+      let gap: String =
+        project.losses.isEmpty
+        ? """
         \(title) was still running \(time.short) after the faults had ended, so Eddy killed it. It may be \
         hanging. If it only needs more time, raise \(flag).
+        """
+        : """
+        \(title) did not exit within \(time.short) while \(project.losses.clause), so Eddy killed it. Give its \
+        requests a timeout, or raise \(flag).
         """
       let count = run.testRecord.commands.count {
         $0.title(among: options.nodes) == title && $0.ending != .killed
