@@ -40,6 +40,14 @@ import Testing
     expectEqual(names, ["b.e", "b.lan", "shop-b-1.e", "shop-b-1.lan", "x.lan"])
   }
 
+  @Test func `internal networks and resolver settings rule out the default wait for DNS`() throws {
+    let project = try project(
+      ["a": "", "b": "networks: [n, default]", "c": "networks: [n]", "d": "dns_opt: ['ndots:1']"],
+      then: "networks: {n: {internal: true}}")
+    let found: [Bool] = try ["a", "b", "c", "d"].map { try project.service($0).hasDefaultResolver }
+    expectEqual(found, [true, true, false, false])
+  }
+
   @Test func aServiceWaitsForEachReplicaAndNotForWhatIsLeftOut() throws {
     let project = try project([
       "a": "depends_on: {b: {condition: service_healthy}, c: {condition: service_completed_successfully}, "

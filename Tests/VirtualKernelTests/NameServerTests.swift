@@ -14,7 +14,7 @@ import Testing
 
   private func answer(to query: [UInt8], among others: Hosts? = nil, seed: UInt64 = 1) -> [UInt8]? {
     var server = NameServer(seed: seed)
-    return server.response(to: query, among: others ?? hosts)
+    return server.response(to: query, among: others ?? hosts)?.bytes
   }
 
   private func query(_ name: String, type: UInt8) -> [UInt8] {
@@ -52,6 +52,21 @@ import Testing
   func `only an unknown name is an error`(name: String, type: UInt8, code: UInt8, answers: UInt8) throws {
     let response = try #require(answer(to: query(name, type: type)))
     #expect(response[3] & 15 == code && response[7] == answers)
+  }
+
+  @Test(
+    arguments: [
+      ("web", 1, false), ("web", 28, false), ("web", 15, false), ("1.0.0.10.in-addr.arpa", 12, false),
+      ("web-2", 1, true), ("web-2", 28, true), ("2.0.0.10.in-addr.arpa", 12, true), ("web", 16, true),
+      ("example.test", 1, true),
+    ] as [(String, UInt8, Bool)])
+  func `only a forwarded query times out`(name: String, type: UInt8, isForwarded: Bool) {
+    var (server, rest) = (NameServer(seed: 1), hosts)
+    server.isUpstreamDown = true
+    rest.detach(1)
+    let response: NameServer.Response? = server.response(to: query(name, type: type), among: rest)
+    expectEqual(response?.timedOutName, isForwarded ? name : nil)
+    expectEqual(response?.bytes[3], isForwarded ? 2 : 0x80)
   }
 
   @Test func `a truncated query is ignored or rejected`() {

@@ -24,6 +24,8 @@ package struct ServiceDefinition: Sendable, Equatable {
   package var disposableVolumes: [String] = []
   /// Whether Docker might keep files that a new container loses here, so that a swarm must not choose to recreate it.
   package var hasUnknownVolumes = false
+  /// Whether its lookups would wait for an upstream DNS server with the default timeouts.
+  package var hasDefaultResolver: Bool = true
   /// The faults that never hit it.
   package var sparedFrom: FaultKinds = []
   /// Whether its exit code is the result of the test, so that no disk error excuses a failure.

@@ -83,7 +83,7 @@ struct TestCommand: ParsableCommand {
     if plan.options.hasFaultsAtCalls {
       throw ValidationError("stalls and faults at system calls require virtual time. Use 'eddy simulate'.")
     }
-    if let fault = Fault.all(with: .replacesContainer).first(where: plan.options.has) {
+    if let fault = (Fault.all(with: .replacesContainer) + [.dns]).first(where: plan.options.has) {
       throw ValidationError("the fault \(fault) requires a Compose file. Use 'eddy simulate'.")
     }
     if let fault = Fault.all(with: .needsTCP).first(where: plan.options.has) {

@@ -227,6 +227,10 @@ extension TracedNodes {
     }
   }
 
+  package func setSlowDNS(of victims: Set<Int>) {
+    for node in nodes.indices { tell(node, .slowDNS(victims.contains(node))) }
+  }
+
   private func tell(_ node: Int, _ kind: NodeCommand.Kind, _ bytes: [UInt8] = []) {
     nodes[node].commands.append(NodeCommand(kind: kind, bytes: bytes))
   }
@@ -477,6 +481,7 @@ extension TracedNodes {
     case .ignoredStop: hostReported(.ignoredStop, node)
     case .ignoredSignal(let signal): hostReported(.ignoredSignal(signal), node)
     case .tcpFault(let fate): hostReported(.tcpFault(fate), node)
+    case .slowLookup: hostReported(.slowLookup(name: event.text), node)
     case .gaveUp: diskObserver?.gaveUp(node)
     case .nondeterminism: audit.add(reason: event.text)
     case .lostLines: lostLines[node] = lostLines[node] ?? event.text

@@ -220,7 +220,7 @@ extension ProcessCluster {
     case .order(.wipe, let node): wipe(node)
     case .order(.pause, let node): nodes[node]?.pause()
     case .order(.resume, let node): nodes[node]?.resume()
-    case .order(.recreate, _), .setHostFaults, .setTCPFault, .startSide, .killSide: break
+    case .order(.recreate, _), .setHostFaults, .setTCPFault, .setSlowDNS, .startSide, .killSide: break
     }
   }
 

@@ -9,6 +9,8 @@ extension TestRun {
     case setHostFaults(HostFaults)
     /// Reset or split this share of the TCP writes. Only for programs in virtual time.
     case setTCPFault(MessageFate, share: Double)
+    /// Let the forwarded DNS queries of these services time out, and no others.
+    case setSlowDNS(Set<Int>)
     /// Start or kill a test command or a health check. Only in a self-driven test.
     case startSide(SideProgram, node: Int)
     case killSide(SideProgram.Purpose, node: Int)
@@ -47,7 +49,7 @@ extension TestRun {
       case .order(.resume, let node): .resume(node: node)
       // After SIGTERM, the kill follows at the end of the grace period.
       case .order(let order, let node): order.endsAtOnce ? Action.kill(node: node) : nil
-      case .setHostFaults, .setTCPFault, .startSide, .killSide: nil
+      case .setHostFaults, .setTCPFault, .setSlowDNS, .startSide, .killSide: nil
       }
     }
   }

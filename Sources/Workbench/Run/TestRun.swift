@@ -229,6 +229,7 @@ extension TestRun {
   package func take(_ event: HostEvent, from node: Int, at now: Instant) {
     move(to: now)
     if case .tcpFault(let fate) = event { faults.credit(.fate(fate), at: now) }
+    if case .slowLookup(let name) = event { noteSlowLookup(of: name, by: node) }
     driver.take(event, from: node, self)
   }
 

@@ -127,6 +127,7 @@ public final class FaultTrials {
       let window = (fault.start - Self.tolerance)...(fault.start + Self.tolerance)
       let isKept = kept.contains { (original: FaultInterval, originalNumber: Int?) -> Bool in
         var record = fault.record
+        record.lookups = original.record.lookups
         if kept.count > Self.mostExactFaults { record.call = original.record.call }
         guard record == original.record else { return false }
         return window.contains(original.start) || (areNumbersStable && number == originalNumber)

@@ -204,6 +204,7 @@ public final class SimulatedRun {
           setClockJumps(for: state)
         case .setTCPFault(let fate, let share):
           nodes.setTCPFault(fate, share: share, sparing: run.network.spared[fate] ?? [])
+        case .setSlowDNS(let victims): serviceHosts?.setSlowDNS(of: victims)
         case .startSide(let program, let node): serviceHosts?.start(program, on: node)
         case .killSide(let purpose, let node): serviceHosts?.kill(purpose, on: node)
         }

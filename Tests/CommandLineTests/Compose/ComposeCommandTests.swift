@@ -137,6 +137,7 @@ import Testing
     ("compose.yaml -w echo", "Remove --workload"),
     ("compose.yaml --node-count 2", "the Compose file defines the services"),
     ("compose.yaml --until nobody", "there is no service nobody"),
+    ("-w echo --nemesis dns", "the fault dns requires a Compose file"),
     ("-w echo --test client:test", "--test requires a Compose file"),
     ("compose.yaml --topology line", "applies only to the clients of a Maelstrom workload"),
     ("--check lin-kv -- --batch-size 2", "Specify a program with --bin"),

@@ -30,6 +30,18 @@ import Testing
       """#, keys: "extra_hosts: ['legacy=192.0.2.1']", others: "web: {command: sleep infinity}")
   }
 
+  @Test func `under the fault dns, glibc waits twice for the name of a stopped service`() throws {
+    _ = try expectSuccess(
+      """
+      eddy-ctl fault dns
+      SECONDS=0
+      getent ahosts web
+      eddy-ctl kill web
+      if getent ahosts web; then exit 1; fi
+      test $SECONDS = 8
+      """, others: "web: {command: sleep infinity}")
+  }
+
   @Test(arguments: ["0", "1000"]) func `process 1 has the service's output`(user: String) throws {
     let project = try expectSuccess(
       "(echo reached$((1 + 1)) > /proc/1/fd/1) > /dev/null", keys: "user: '\(user)'")

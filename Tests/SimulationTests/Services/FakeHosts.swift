@@ -19,6 +19,8 @@ struct FakeProgram {
   var calls: [String] = []
   /// The nodes to which it sends a packet, by the seconds since its start.
   var packets: [(seconds: Double, node: Int)] = []
+  /// The unknown names that it looks up, by the seconds since its start.
+  var lookups: [(seconds: Double, name: String)] = []
   /// The signal that ends it, instead of ``code``.
   var signal: Int?
   /// The seconds that it takes to exit after its stop signal.
@@ -69,6 +71,7 @@ final class FakeHosts: ServiceHosts {
   var didAdvance: () -> Void = {}
   var didReply: (ControlReply) -> Void = { _ in }
   private var deadlocked: [(node: Int, purpose: SideProgram.Purpose?)] = []
+  private var slowDNS: Set<Int> = []
   private var shutdowns: [Int: Double] = [:]
   /// After each order: whether the node's main program runs and is not paused.
   private var states: [(time: Instant, node: Int, runs: Bool)] = []
@@ -165,6 +168,11 @@ final class FakeHosts: ServiceHosts {
         transmitted(SocketTransmission(line: line, source: node, destination: peer, isLossy: false))
       }
     }
+    for (seconds, name) in program.lookups {
+      schedule(after: seconds, node, purpose) { [self] in
+        if slowDNS.contains(node) { hostReported(.slowLookup(name: name), node) }
+      }
+    }
     for (index, call) in program.calls.enumerated() {
       let arguments: [String] = call.split(separator: " ").map { String($0) }
       schedule(after: Double(index + 1), node, purpose) { [self] in
@@ -226,6 +234,7 @@ final class FakeHosts: ServiceHosts {
   func cutConnection(of write: SocketTransmission, by cut: ConnectionCut) { resets.append(write) }
   func hasAcceptedConnection(_ node: Int) -> Bool { connectedNodes.contains(node) }
   func wipe(volumes: [String], of node: Int) { wipedVolumes += volumes }
+  func setSlowDNS(of victims: Set<Int>) { slowDNS = victims }
   func setVersion(_ index: Int, of node: Int) { versions[node] = index }
   func deliver(_ line: [UInt8], to node: Int, at now: Instant) {}
   func setUptime(_ uptime: Duration, of node: Int) {}

@@ -46,6 +46,7 @@ package struct ClusterState: Equatable, Sendable {
     }
     if lateness != next.lateness { directives.append(.setLateness(next.lateness)) }
     if nodes(.held) != next.nodes(.held) { directives.append(.setHeld(next.nodes(.held))) }
+    if nodes(.slowDNS) != next.nodes(.slowDNS) { directives.append(.setSlowDNS(next.nodes(.slowDNS))) }
     for node in next.nodes(.removed).subtracting(nodes(.removed)).sorted() {
       directives.append(.order(.recreate, node: node))
     }
@@ -116,6 +117,8 @@ package enum FaultDirective: Sendable {
   case setLateness([Lateness])
   /// Keep the messages of other nodes to these nodes.
   case setHeld(Set<Int>)
+  /// Let the forwarded DNS queries of these nodes time out.
+  case setSlowDNS(Set<Int>)
   /// Deliver the messages that were kept for a node.
   case release(node: Int)
   case order(NodeOrder, node: Int)

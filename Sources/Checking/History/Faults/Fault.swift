@@ -11,7 +11,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   public static let allWithDisks: [Fault] = allCases + [.powerLoss]
   /// The faults of `--nemesis`.
   package static let random: [Fault] =
-    allWithDisks + [.stop, .wipe, .stall, .reset, .split, .recreate, .close, .cut]
+    allWithDisks + [.stop, .wipe, .stall, .reset, .split, .recreate, .close, .cut, .dns]
   /// The faults that a history can have.
   package static let recorded: [Fault] = scriptable + [.upgrade, .rollback, .dependentRestart, .givingUp]
   /// The faults of `--fault`.
@@ -85,6 +85,10 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   package static let split = Fault(
     "split", .messages(.split), entries: ("start-split", "stop-split"), ending: "stop",
     help: "TCP writes arrive in pieces", traits: [.needsSimulation, .needsTCP])
+  /// The upstream DNS server does not answer, so a lookup of any name but a running container's fails slowly.
+  package static let dns = Fault(
+    "dns", .nodes(.slowDNS, "without upstream DNS"), entries: ("start-dns", "stop-dns"), ending: "stop",
+    help: "lookups of stopped services time out", traits: [.needsSimulation])
   /// One thread of a node waits before a system call or a lock, while its other threads run.
   package static let stall = Fault(
     "stall", .nodes(.stalled, "stalled in one thread"), entries: ("start-stall", "stop-stall"),
@@ -181,6 +185,9 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
 
   package var hitsNodes: Bool { if case .nodes = effect { true } else { false } }
 
+  /// Whether it acts only on a kind of traffic that a busy system may never have.
+  package var mayMeetNoTraffic: Bool { has(.needsTCP) || self == .dns }
+
   package func has(_ trait: Trait) -> Bool { traits.contains(trait) }
 
   /// The faults of `--fault` that have a trait.
@@ -213,6 +220,8 @@ package enum NodeCondition: CaseIterable, Sendable {
   case held
   /// It runs, except for one thread.
   case stalled
+  /// It runs, but the queries that its DNS server forwards time out.
+  case slowDNS
 
   /// The order that ends the node, if any; the words after "n0 was"; and the tint of the node's lane.
   var definition: (ending: NodeOrder?, words: String, tint: FaultTint) {
@@ -225,6 +234,7 @@ package enum NodeCondition: CaseIterable, Sendable {
     case .ended: (nil, "down", .down)
     case .stalled: (nil, "stalled in one thread", .paused)
     case .held: (nil, "cut off", .deaf)
+    case .slowDNS: (nil, "without upstream DNS", .deaf)
     }
   }
 }

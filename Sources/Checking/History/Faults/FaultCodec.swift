@@ -55,7 +55,7 @@ package struct FaultCodec: Sendable {
     return value["call"]?.text
   }
 
-  private static func entry(_ function: String, _ value: JSONValue?, at time: Instant) -> Operation {
+  static func entry(_ function: String, _ value: JSONValue?, at time: Instant) -> Operation {
     Operation(
       time: time, process: .nemesis, kind: .info, function: function,
       value: value.map { RawJSON(encoding: $0) })

@@ -44,7 +44,12 @@ extension History {
         let ended = named.isEmpty ? ending : named
         for index in ended { intervals[index].end = entry.time }
         open[fault]?.removeAll { ended.contains($0) }
-      case nil: if let call = FaultCodec.call(of: entry) { calls[intervals.count] = call }
+      case nil:
+        if let call = FaultCodec.call(of: entry) { calls[intervals.count] = call }
+        guard let lookup = SlowLookup(entry) else { continue }
+        for index in open[.dns] ?? [] where intervals[index].record.victims.contains(lookup.node) {
+          intervals[index].record.lookups.append(lookup)
+        }
       }
     }
     for index in intervals.indices { intervals[index].record.call = calls[index] }

@@ -35,6 +35,11 @@ extension FaultRecord {
     case .links:
       guard nodes.isEmpty else { return nodes.lazy.compactMap(links.effect).first }
       return "the cluster was split by a \(links.kind == CutLinks.scripted ? fault.rawValue : label)"
+    case .nodes(.slowDNS, _) where !lookups.isEmpty:
+      let own: [SlowLookup] = lookups.filter { nodes.isEmpty || nodes.contains($0.node) }
+      guard !own.isEmpty else { return nil }
+      let names: String = Set(own.map(\.name)).sorted().enumerated(limit: 4)
+      return "DNS lookups of \(names) timed out in \(Set(own.map(\.node)).sorted().enumerated(limit: 4))"
     case .nodes(let condition, let word):
       let concerned = nodes.isEmpty ? victims : nodes.filter(victims.contains)
       guard !concerned.isEmpty else { return nil }

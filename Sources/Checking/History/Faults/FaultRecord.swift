@@ -14,6 +14,8 @@ package struct FaultRecord: Equatable, Sendable {
   package var delay: ClosedRange<Duration>?
   /// The system call that started it, such as `unlink /data/journal`. A stall comes before its call, any other fault after it.
   package var call: String?
+  /// What `dns` has delayed. Only a fault that is read from a history has them.
+  package var lookups: [SlowLookup] = []
   /// Whether the test has caused it with `eddy-ctl`. Such a fault is independent of the injected faults of its kind.
   package var isByTest = false
 

@@ -98,6 +98,7 @@ struct Cluster {
         image: image, isComplete: isComplete, inherited: image?.environment ?? machineEnvironment,
         hostName: host.name)
       var definition = ServiceDefinition(name: node, program: program)
+      definition.hasDefaultResolver = hasDefaultResolver(service)
       definition.host = host
       if project.usesPorts { definition.host.publishedPorts = service.publishedPorts(ofReplica: index) }
       try problems.attempt { definition.files = try mounts.files(of: service, node: node, image: image) }
@@ -190,6 +191,16 @@ struct Cluster {
       return "\(address == "host-gateway" ? Self.hostGateway : address) \(name)"
     }.uniqued()
     return host
+  }
+
+  /// Docker forwards no query out of an internal network. Eddy ignores the keys that can shorten or avoid the wait.
+  private func hasDefaultResolver(_ service: Project.Service) -> Bool {
+    guard service.given("dns") == nil, service.given("dns_opt") == nil else { return false }
+    let keys: [String] = (try? service.value["networks"]?.pairs())?.map(\.key) ?? []
+    return (keys.isEmpty ? ["default"] : keys).contains { (key: String) -> Bool in
+      let declared: Value? = try? project.declaration(of: key, in: "networks", usedAt: project.start)
+      return (try? declared?["internal"]?.flag()) != true
+    }
   }
 
   /// Each name and network alias, followed by the name of the network.

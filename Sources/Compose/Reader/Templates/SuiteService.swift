@@ -86,6 +86,7 @@ struct SuiteService {
     copy.program.arguments = Self.idleCommand
     copy.files = original.files
     copy.host.extraHosts = original.host.extraHosts
+    copy.hasDefaultResolver = original.hasDefaultResolver
     copy.memoryLimit = original.memoryLimit
     let node: Int = composition.services.count
     composition.services.append(copy)

@@ -10,6 +10,9 @@ import EddySimulation
 extension Planner {
   private func checkContainerFaults(of options: TestOptions) throws(OptionError) {
     guard let services = target.project?.test.composition.services else {
+      if options.has(.dns) {
+        throw OptionError("the fault dns requires a Compose file, because only services use a DNS server")
+      }
       guard let fault = Fault.all(with: .replacesContainer).first(where: options.has) else { return }
       throw OptionError("the fault \(fault) requires a Compose file. Use stop instead")
     }

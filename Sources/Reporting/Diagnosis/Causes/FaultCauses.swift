@@ -136,6 +136,7 @@ struct FaultCauses {
     case .messages(.duplicated):
       return recording.messages.contains { $0.received.count > 1 && $0.received.contains(where: isDuring) }
     case .messages(.late), .nodes(.held, _): return !isOfValue
+    case .nodes(.slowDNS, _): return !fault.record.lookups.isEmpty
     // A pause loses nothing.
     case .nodes(let condition, _): return condition != .paused || !isOfValue
     }

@@ -60,7 +60,7 @@ extension [FaultInterval] {
   /// Whether a node was killed or paused at any time of a span.
   func stop(_ node: String, during span: ClosedRange<Instant>) -> Bool {
     contains { fault in
-      guard case .nodes = fault.fault.effect else { return false }
+      guard fault.fault.hitsNodes, fault.fault != .dns else { return false }
       return fault.overlaps(span) && fault.record.effect(on: [node]) != nil
     }
   }

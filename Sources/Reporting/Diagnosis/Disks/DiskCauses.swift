@@ -173,7 +173,7 @@ extension DiskCauses {
     let (write, loser, time) = (lost[0].write, lost[0].disk.name, lost[0].loss.time)
     let forgetful = lost.map(\.disk.name)
     func parts(_ fault: FaultInterval, _ node: String) -> Bool {
-      fault.record.victims.contains(node)
+      fault.fault != .dns && fault.record.victims.contains(node)
         || fault.record.links.isolated.contains {
           $0.node == node && $0.unheard.contains(loser) || $0.node == loser && $0.unheard.contains(node)
         }

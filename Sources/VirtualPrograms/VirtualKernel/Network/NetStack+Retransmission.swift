@@ -35,6 +35,7 @@ extension NetStack {
       abort(connection, with: .ECONNRESET)
       // The proxy still retransmits what it has forwarded, and its FIN.
       connection.isReset = false
+    case .dnsTimeout(let response, let segment, let socket): _ = add(response, segment, to: socket)
     case .piece(let segment, let connection):
       if !connection.isReset { transmit(segment, to: connection.node) }
     }

@@ -154,7 +154,13 @@ extension NetStack {
       let segment = Segment(
         from: datagram.from, to: datagram.to, content: .datagram(part), marks: datagram.marks)
       for node in nodes {
-        if node == table.node { deliver(part, segment, from: node) } else { transmit(segment, to: node) }
+        if node != table.node {
+          transmit(segment, to: node)
+        } else if datagram.to == NameServer.address, table.hosts.areServices {
+          askNameServer(part, from: datagram.from, of: socket)
+        } else {
+          deliver(part, segment, from: node)
+        }
       }
     }
     if nodes.contains(table.node) { kernel.hasMovedData = true }

@@ -5,11 +5,6 @@ import EddyTiming
 extension NetStack {
   /// Gives a datagram to the sockets that it is addressed to.
   func deliver(_ bytes: [UInt8], _ segment: Segment, from node: Int) {
-    if segment.to == NameServer.address, table.hosts.areServices {
-      guard let response = nameServer.response(to: bytes, among: table.hosts) else { return }
-      return deliver(
-        response, Segment(from: segment.to, to: segment.from, content: .datagram(response)), from: node)
-    }
     let host = segment.to.host
     let receivers = table.receivers(at: segment.to, from: segment.from, isStream: false).filter {
       !$0.datagrams.isClosed && ($0.remote == nil || $0.remote == segment.from)
@@ -22,6 +17,16 @@ extension NetStack {
     }
     if host.isMulticast, !hasMember(of: host) { return }
     for receiver in receivers { _ = add(bytes, segment, to: receiver) }
+  }
+
+  /// Gives a query to the DNS server. A late response never reaches a later socket with the same port.
+  func askNameServer(_ query: [UInt8], from address: SocketAddress, of socket: Socket) {
+    guard let response = nameServer.response(to: query, among: table.hosts) else { return }
+    let segment = Segment(from: NameServer.address, to: address, content: .datagram(response.bytes))
+    guard let name = response.timedOutName else { return deliver(response.bytes, segment, from: table.node) }
+    didDelayLookup(name)
+    _ = kernel.schedule(
+      .dnsTimeout(response: response.bytes, segment, socket), at: now + NameServer.upstreamTimeout)
   }
 
   /// Whether an open socket has joined a multicast group. All sockets on the port then receive the group's datagrams.

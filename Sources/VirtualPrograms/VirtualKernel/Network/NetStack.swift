@@ -30,6 +30,7 @@ package final class NetStack {
   }
   /// Called when a program connects, or sends a datagram, to the address of a removed container.
   package var didUseVacantAddress: (InternetAddress) -> Void = { _ in }
+  package var didDelayLookup: (_ name: String) -> Void = { _ in }
 
   package var faults = TCPFaults()
   package var nameServer: NameServer = NameServer(seed: 0)

@@ -119,6 +119,8 @@ enum TCPTimer {
   case rejected(TCPConnection)
   /// A later piece of a split write leaves, or what remains of a cut one.
   case piece(Segment, TCPConnection)
+  /// The DNS server stops waiting for its upstream server, and answers the socket that has asked.
+  case dnsTimeout(response: [UInt8], Segment, Socket)
 }
 
 /// Puts the segments of a connection in order, and drops duplicates.

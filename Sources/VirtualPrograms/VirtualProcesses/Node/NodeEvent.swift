@@ -39,6 +39,8 @@ struct NodeEvent {
     case abandonedControl(id: Int)
     /// A TCP write has had this fate.
     case tcpFault(MessageFate)
+    /// The text is the name in a DNS query whose answer is delayed.
+    case slowLookup
     /// The bytes are lines with assertions, operations or other events.
     case wrote(EventWriter)
     /// In a self-driven test: the node's program has started.

@@ -53,6 +53,7 @@ extension TracedNode {
       var message = IPCMessage(command.bytes)
       kernel.net.faults.spared[fate] = Set(message.takeList { $0.take(Int.self) })
       setTCPFault(fate, share: share, seed: seed)
+    case .slowDNS(let isSlow): kernel.net.nameServer.isUpstreamDown = isSlow
     case .startSide(let purpose):
       var message = IPCMessage(command.bytes)
       exec(SideProgram(purpose, message.takeList { $0.takeText() }))

@@ -148,6 +148,7 @@ final class TracedNode {
     kernel.liveProcesses = { [unowned table] in table.processes }
     kernel.bootID = seed ^ 0xB007
     kernel.net.nameServer = NameServer(seed: seed ^ 0xD25)
+    kernel.net.didDelayLookup = { [report] in report(NodeEvent(.slowLookup, $0)) }
     kernel.net.hasNetworkNamespace = namespaces?.hasOwnNetwork ?? false
     kernel.net.didUseVacantAddress = { [report] in report(NodeEvent(.usedVacantAddress, $0.description)) }
     kernel.net.sendLine = { [report] in

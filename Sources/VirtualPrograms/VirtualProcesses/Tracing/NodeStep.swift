@@ -54,6 +54,7 @@ struct NodeCommand {
     case diskFaults(Bool)
     /// The share of its TCP writes that have this fate from now on.
     case tcpFault(MessageFate, share: Double, seed: UInt64)
+    case slowDNS(Bool)
     /// The bytes are a message with the arguments of a program to start beside the node's own.
     case startSide(SideProgram.Purpose)
     case killSide(SideProgram.Purpose)

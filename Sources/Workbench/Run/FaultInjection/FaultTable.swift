@@ -32,6 +32,8 @@ final class FaultTable {
     fileprivate(set) var miss: Miss?
     /// Whether it has ended a node that had files on its disk.
     fileprivate(set) var hasHitFiles = false
+    /// By node: the names whose slow lookups are in the history.
+    fileprivate var slowNames: [Int: Set<String>] = [:]
   }
 
   enum Miss {
@@ -133,8 +135,8 @@ extension FaultTable {
 
   private func enforce(_ row: Row, after trigger: Operation?) {
     if let trigger { directives.append(.record(trigger)) }
-    // The network counts the messages that a hold keeps.
-    if row.record.fault.hitsNodes, row.record.fault != .hold {
+    // The network counts the messages that a hold keeps, and the hosts report slow lookups.
+    if row.record.fault.hitsNodes, ![.hold, .dns].contains(row.record.fault) {
       directives.append(.countEffects(row: rows.count - 1))
     }
     updateState()
@@ -199,6 +201,20 @@ extension FaultTable {
     for index in open where !rows[index].isOmitted && rows[index].state.causes(effect) {
       credit(index, at: now)
     }
+  }
+
+  /// The most names that the history lists for one fault and node. A program may generate names without end.
+  private static let maximumSlowNames: Int = 8
+
+  /// Returns whether the lookup belongs in the history.
+  func credit(slowLookupOf name: String, by node: Int, at now: Instant) -> Bool {
+    var isNew: Bool = false
+    for index in open where !rows[index].isOmitted && rows[index].state.nodes(.slowDNS).contains(node) {
+      credit(index, at: now)
+      guard rows[index].slowNames[node, default: []].count < Self.maximumSlowNames else { continue }
+      if rows[index].slowNames[node, default: []].insert(name).inserted { isNew = true }
+    }
+    return isNew
   }
 
   /// Records what a fault has found on one of its nodes.

@@ -45,7 +45,7 @@ package struct RandomFaults {
     var fork = random
     let record = draw(fault, among: targets, &random)
     let fewest: Int = fault.hitsNodes ? 1 : 2
-    guard active.count < targets.count else { return record }
+    guard active.count < targets.count, fault != .dns else { return record }
     if active.count >= fewest { return draw(fault, among: active, &fork) }
     let withClients: [Int] = spared.targets(of: fault, among: nodes).filter { !isAbsent($0) }
     return withClients.count >= fewest ? draw(fault, among: withClients, &fork) : record
@@ -64,6 +64,8 @@ package struct RandomFaults {
       }
       let partition = Partition.random(kind, nodes: names.count, first: aim, &random)
       return FaultRecord(fault, links: CutLinks(kind.rawValue, partition, of: names))
+    // The containers of a host share its upstream server.
+    case .nodes(.slowDNS, _): return FaultRecord(fault, victims: names)
     case .nodes:
       // The draws are the same with and without an aim.
       var (order, count) = Self.drawVictims(among: names.count, &random)

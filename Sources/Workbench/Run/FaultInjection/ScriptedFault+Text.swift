@@ -62,6 +62,7 @@ extension ScriptedFault {
     let subject = try Self.joined(words[...])
     switch fault.effect {
     case .links: (groups, isOneWay) = try Self.partition(subject)
+    case .nodes(.slowDNS, _) where subject.isEmpty: break
     case .nodes: groups = [try Self.names(subject, in: text)]
     case .messages: percent = try Self.percentage(subject)
     }
@@ -227,7 +228,7 @@ extension ScriptedFault: CustomStringConvertible {
       fault.rawValue, percent.map { "\($0)%" } ?? names, delay?.secondsText,
       release.map { "until \($0.rawValue)" },
     ]
-    let text = words.compactMap(\.self).joined(separator: " ")
+    let text = words.compactMap(\.self).filter { !$0.isEmpty }.joined(separator: " ")
     if let trigger { return trigger.text(around: text) }
     return fault == .late && start == .zero && end == nil ? text : "\(text) \(times)"
   }

@@ -150,6 +150,7 @@ extension ScriptedFault {
   func record(among nodes: [String], leader: String?, subject: String?, random: inout SeededGenerator)
     -> FaultRecord?
   {
+    if fault == .dns, groups.isEmpty { return FaultRecord(fault, victims: nodes) }
     var meanings = [Self.leader: leader, Self.subject: subject]
     func node(_ name: String) -> String? { nodes.contains(name) ? name : meanings[name] ?? nil }
     var rest: [String] {
@@ -233,6 +234,6 @@ extension ScriptedFault {
     if let end, end <= other.start { return false }
     if let end = other.end, end <= start { return false }
     if fault.effect == .links { return effect == other.effect }
-    return nodes.isEmpty || !Set(nodes).isDisjoint(with: other.nodes)
+    return nodes.isEmpty || other.nodes.isEmpty || !Set(nodes).isDisjoint(with: other.nodes)
   }
 }

@@ -5,6 +5,8 @@ import EddyWire
 package struct SparedNodes: Sendable, Equatable {
   /// Their messages are never dropped, lost or doubled.
   package var byNetwork: Set<String> = []
+  /// Their lookups are never slow. Neither are those of ``byNetwork``.
+  package var byDNS: Set<String> = []
   /// They are not killed, and keep their power.
   package var byKills: Set<String> = []
   /// They are not stopped. Neither are those of ``byKills``.
@@ -33,6 +35,7 @@ package struct SparedNodes: Sendable, Equatable {
   func targets(of fault: Fault, among nodes: [String]) -> [Int] {
     let spared = fault.endsNodes ? byKills : [Fault.pause, .stall].contains(fault) ? byPauses : byNetwork
     var exempt = fault.has(.endsGracefully) ? spared.union(byStops) : spared
+    if fault == .dns { exempt.formUnion(byDNS) }
     if fault == .recreate { exempt.formUnion(byRecreation) }
     if fault.has(.erasesDisk) { exempt.formUnion(byWipes) }
     return nodes.indices.filter { node in

@@ -143,8 +143,8 @@ extension TestRun {
   /// An item for each kind of `eddy-ctl fault` whose effect depends on what the services do.
   private var testFaultItems: [Evidence.Item] {
     let all: [FaultTable.Row] = rows { $0 == .test }
-    return all.map(\.record.fault).uniqued().filter { !$0.hitsNodes || $0 == .powerLoss || $0 == .hold }.map {
-      kind in
+    let kinds: [Fault] = all.map(\.record.fault).uniqued()
+    return kinds.filter { !$0.hitsNodes || [.powerLoss, .hold, .dns].contains($0) }.map { kind in
       let own: [FaultTable.Row] = all.filter { $0.record.fault == kind }
       let (name, count, reason) = ("eddy-ctl fault \(kind)", tested(own).count, reason(for: own[0]))
       return Evidence.Item(
@@ -197,7 +197,7 @@ extension TestRun {
       var need: Evidence.Need = own.isEmpty ? .run : need(ofStarted: kind)
       // As in Maelstrom, a partition of one or two nodes may separate none of them, and the run is valid all the same.
       if workloadDriver != nil, kind == .partition, !own.isEmpty { need = .sweep }
-      if isExcused(.random(kind), isAlways: kind.has(.needsTCP) && !own.isEmpty) { need = .optional }
+      if isExcused(.random(kind), isAlways: kind.mayMeetNoTraffic && !own.isEmpty) { need = .optional }
       // The user of a swarm has passed neither --nemesis nor --at-calls.
       if options.isSelfDriven, options.startsAtCalls(kind),
         options.optionalFaults.contains(kind == .stall ? .random(.stall) : .atCalls)

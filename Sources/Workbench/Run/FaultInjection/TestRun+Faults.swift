@@ -27,6 +27,7 @@ extension TestRun {
     case .setShare(.late, _): preconditionFailure("late messages have a delay too")
     case .setLateness(let faults): context.network.lateness = faults
     case .setHeld(let nodes): context.network.heldNodes = nodes
+    case .setSlowDNS(let nodes): context.perform(.setSlowDNS(nodes))
     case .release(let node): context.network.release(node, at: now)
     case .order(let order, let node): driver.take(order, for: node, self)
     case .countEffects(let row): countEffects(ofRow: row)
@@ -39,6 +40,11 @@ extension TestRun {
       recordRestarts(stoppedAgain: isStop ? victims(of: entry) : [])
       context.history.append(entry)
     }
+  }
+
+  func noteSlowLookup(of name: String, by node: Int) {
+    guard faults.credit(slowLookupOf: name, by: node, at: now) else { return }
+    context.history.append(SlowLookup(of: name, by: options.nodes[node]).entry(at: timeOfOperations))
   }
 
   private func countEffects(ofRow row: Int) {

@@ -64,6 +64,13 @@ extension TestRun {
     switch fault.effect {
     case .nodes(.held, _):
       return .noEffect("no-traffic", "no message from another node arrived while it was active")
+    case .nodes(.slowDNS, _):
+      return .noEffect(
+        "no-lookup",
+        """
+        it delayed no lookup, because the names of running services still resolve at once. Add a kill or a stop of a \
+        service whose name is looked up during the fault
+        """)
     case .nodes: return reason(for: row.miss, of: row.record)
     case .links where options.nodes.count == 1 && !options.isSelfDriven:
       return .noEffect("too-few", "it requires at least two nodes. Raise --node-count")

@@ -35,6 +35,8 @@ package enum HostEvent {
   case ignoredSignal(Int32)
   /// A TCP write of the node has had this fate.
   case tcpFault(MessageFate)
+  /// The fault `dns` delays the answer to a query of the node.
+  case slowLookup(name: String)
   /// A program has ended: the node's own if there is no purpose. The others of the node have ended before that one.
   case ended(SideProgram.Purpose?, CommandRun.Ending, output: [String])
   /// A program of the node has run `eddy-ctl` with these arguments, which exclude the program's name, and waits for a

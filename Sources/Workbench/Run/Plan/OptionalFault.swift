@@ -5,7 +5,7 @@ package import EddyHistory
 /// A run is unknown if a fault that the user has requested was not tested. A replay command has no `--swarm`, so it lists the
 /// others in `--optional-faults` to get the same run and the same verdict.
 package enum OptionalFault: Hashable, Sendable {
-  /// A kind of `--nemesis`. Unless it acts on TCP, another fault must be tested in its place.
+  /// A kind of `--nemesis`. Unless it acts on TCP or DNS, another fault must be tested in its place.
   case random(Fault)
   /// The faults of `--fault`, on the same condition.
   case script
@@ -38,7 +38,7 @@ package enum OptionalFault: Hashable, Sendable {
     return switch self {
     case .random(let fault):
       options.faults.contains(fault)
-        && (hasOthers || options.isOneCommand || fault == .stall || fault.has(.needsTCP))
+        && (hasOthers || options.isOneCommand || fault == .stall || fault.mayMeetNoTraffic)
     case .script: !options.script.isEmpty && hasOthers
     case .atCalls: options.faults.contains { $0 != .stall && options.startsAtCalls($0) }
     case .condition(let condition): condition.isSet(in: plan)

@@ -75,7 +75,7 @@ final class ServiceDriver: LoadDriver {
       project.commands.noteEnd(of: index, ending, output: output)
       awaitedFailures?.subtract(project.commands.failures(of: run.testRecord.commands[index]))
     case .ignoredStop: project.send(.ignoredStop, to: node)
-    case .ended(.exec?, _, _), .ended(.healthCheck?, .killed, _), .tcpFault: break
+    case .ended(.exec?, _, _), .ended(.healthCheck?, .killed, _), .tcpFault, .slowLookup: break
     case .ended(.healthCheck?, let ending, let output):
       // Most checks pass, and nobody reads their output.
       let words: String? =

@@ -26,6 +26,8 @@ package protocol ServiceHosts: VirtualNodes {
   /// Takes effect before any node runs again, so that services that start together can resolve each other.
   func setEndpoint(_ endpoint: ServiceEndpoint, of node: Int)
   func setTimeFlow(_ flow: TimeFlow, of node: Int)
+  /// Lets the forwarded DNS queries of these nodes time out, and no others.
+  func setSlowDNS(of victims: Set<Int>)
   /// Ends the TCP connection on which a write was lost.
   func cutConnection(of write: SocketTransmission, by cut: ConnectionCut)
   /// Whether another node has ever established a TCP connection to this one.

@@ -116,6 +116,7 @@ package struct ServiceTest {
     spared.byNetwork = names(.network).union(over)
     (spared.byKills, spared.byPauses) = (names(.kill).union(over), names(.pause).union(over))
     spared.byStops = names(.stop)
+    spared.byDNS = Set(composition.services.filter { !$0.hasDefaultResolver }.map(\.name))
     spared.byMostPartitions = Set(clients.map { composition.services[$0].name })
     // Test commands may keep their notes in the writable layer.
     spared.byRecreation = names(.recreate).union(spared.byMostPartitions)
