@@ -8,77 +8,95 @@ import Testing
 @Suite(.threaded) struct ConnectionCutTests {
   private let two = TwoHosts()
 
-  /// `>` is a write of the client, and `<` one of the server. A final `.` ends the stream.
+  /// `>` is a write of the client, and `<` one of the server. `~` is CRLF, and a final `!` closes the socket.
   @discardableResult
   private func write(_ step: some StringProtocol) -> Int {
-    let (host, text) = (step.hasPrefix(">") ? 0 : 1, String(step.dropFirst()).filter { $0 != "." })
+    let (host, text) = (step.hasPrefix(">") ? 0 : 1, String(step.dropFirst()).filter { $0 != "!" })
     let data = Array(text.replacing("~", with: "\r\n").utf8)
     two.hosts[host].machine.sockets.links[0]?.written =
-      [.data(data)] + (step.hasSuffix(".") ? [.endOfFile] : [])
+      (data.isEmpty ? [] : [.data(data)]) + (step.hasSuffix("!") ? [.closed] : [])
     two.hosts[host].kernel.net.flush()
     return host
   }
 
-  private func received(by host: Int) -> String {
-    String(decoding: two.hosts[host].machine.sockets.links[0]?.received ?? [], as: UTF8.self)
+  /// Plays all writes but the last, and returns that.
+  private func prepare(_ steps: String) throws -> Substring {
+    try two.connect()
+    let all = steps.replacing("HTTP|", with: ">GET / HTTP/1.1~~|").split(separator: "|")
+    for step in all.dropLast() {
+      write(step)
+      two.deliver()
+    }
+    return all[all.count - 1]
   }
 
-  /// The writes, how the last one is cut, and what its receiver then gets.
-  private static let cuts: [(String, ConnectionCut, String)] = [
-    (">*1~$3~GET~|<$5~12345~", .close, "fin"),
-    (">*1~$3~GET~|<$5~12345~", .closeInside, "$5~1 fin"),
-    (">*1~$3~GET~|<$5~12345~", .resetInside, "$5~1 rst"),
-    (">GET / HTTP/1~~", .close, "fin"),
-    (">get|<value.", .close, "fin"),
-    (">get|<a|>get|<value", .closeInside, "va fin"),
-    (">get|<a|>get", .close, "fin"),
-    // In these, FIN could be the end of the message.
-    (">get|<value.", .closeInside, "va rst"),
-    (">get|<first|<second", .close, "rst"),
-    ("<hello|>get|<value", .closeInside, "va rst"),
-    (">get|<a|>get|<value.", .closeInside, "va rst"),
-    (">upload.", .close, "rst"),
-    (">upload.|<ok", .close, "rst"),
-    ("<time", .close, "rst"),
-  ]
-
-  private func cut(_ kind: ConnectionCut, on host: Int) -> String {
-    let line = two.lines[0].line
-    two.deliver { $0 = [] }
-    two.hosts[host].kernel.net.cutConnection(of: line, by: kind)
-    return two.run(until: 10).map { sent in
+  private func sent() -> String {
+    two.run(until: 10).map { sent in
       guard case .data(let data) = sent.segment.content else { return "\(sent.segment.content)" }
       return String(decoding: data, as: UTF8.self).replacing("\r\n", with: "~")
     }.joined(separator: " ")
   }
 
-  @Test(arguments: cuts)
-  func `FIN is used only where it cannot end a message`(steps: String, kind: ConnectionCut, result: String)
-    throws
-  {
-    try two.connect()
-    var host = 0
-    for step in steps.split(separator: "|") {
-      two.deliver()
-      host = write(step)
-    }
-    expectEqual(cut(kind, on: host), result)
+  private func closeAll() { for host in two.hosts { host.kernel.net.faults.chances[.closed] = 1 } }
+
+  private func received(by host: Int) -> String {
+    String(decoding: two.hosts[host].machine.sockets.links[0]?.received ?? [], as: UTF8.self)
   }
 
   @Test(arguments: [
-    ("Content-Length: 5", "fin"), ("Transfer-Encoding: chunked", "fin"), ("Server: a", "rst"),
+    (">*1~$3~GET~|<$5~12345~", ConnectionCut.closeInside, "$5~1 fin"),
+    (">*1~$3~GET~|<$5~12345~", .resetInside, "$5~1 rst"),
+    ("HTTP|<HTTP/1.0 200~Content-Length: 5~~12345!", .closeInside, "HTTP/1.0 200~Content-Length: 5~~12 fin"),
+    ("HTTP|<HTTP/1.0 200~|<Content-Length: 1~~1", .closeInside, "Content-Length: 1~~ fin"),
+    ("HTTP|<HTTP/1.0 200~~12345", .closeInside, "HTTP/1.0 200~~12 rst"),
   ])
-  func `HTTP is cut in its body, and with FIN only if that has a length`(header: String, ending: String)
-    throws
+  func `half of a reply arrives`(steps: String, kind: ConnectionCut, result: String) throws {
+    let host = write(try prepare(steps))
+    let line = two.lines[0].line
+    two.deliver { $0 = [] }
+    two.hosts[host].kernel.net.cutConnection(of: line, by: kind)
+    expectEqual(sent(), result)
+  }
+
+  @Test(arguments: [
+    ("HTTP|", "fin"), (">*1~$3~GET~|<:1~!", "fin"), (">\0\0\0\u{8}\0\u{3}\0\0|<R", "fin"),
+    ("HTTP|<HTTP/1.0 200~~1!", "fin"), ("HTTP|<HTTP/1.1 200~Transfer-Encoding: chunked~~|<1~", "fin"),
+    ("HTTP|<HTTP/1.0 200~|<Content-Length: 1~~1", "rst"),
+    ("HTTP|<HTTP/1.0 200~~|>body|<1", "rst"), ("HTTP|<HTTP/1.0 200~~|>body", "rst"),
+    (">a|<a|>b|<b|>c|<c|>d", "fin"), (">a|<a|>b|<b|>c|<c|>d|<d!", "rst"),
+    (">get|<value!", "rst"), ("<hello|>login|<ok|>get|<value", "rst"), (">upload!", "rst"),
+  ])
+  func `FIN is used only where it cannot end a message`(steps: String, ending: String) throws {
+    let last = try prepare(steps)
+    closeAll()
+    write(last)
+    expectEqual(sent(), ending)
+  }
+
+  @Test(arguments: [(">get|<value|>!|<!", false), (">get|<value!|>!", true)])
+  func `both hosts remember whether the server ends its replies with FIN`(steps: String, closes: Bool) throws
   {
-    try two.connect()
-    write(">GET / HTTP/1~~")
-    two.deliver()
-    two.hosts[1].machine.sockets.links[0]?.written = [
-      .data(Array("HTTP/1.0 200 OK\r\n\(header)\r\n\r\n12345".utf8))
-    ]
-    two.hosts[1].kernel.net.flush()
-    expectEqual(cut(.closeInside, on: 1), "HTTP/1.0 200 OK~\(header)~~12 \(ending)")
+    write(try prepare(steps))
+    expectEqual(two.hosts.flatMap(\.kernel.net.faults.closesAfterReply.values), [closes, closes])
+  }
+
+  @Test func `a cut end that has closed rejects data, and ignores a late SYN`() throws {
+    let last = try prepare("HTTP|<HTTP/1.0 200~~!")
+    two.hosts[1].kernel.net.faults.chances[.closed] = 1
+    write(last)
+    let fin = try #require(two.run(until: 10).first?.segment)
+    two.hosts[1].kernel.net.receive(
+      Segment(from: fin.to, to: fin.from, content: .syn).line(from: "n0", to: "n1"))
+    write(">more")
+    expectEqual(sent(), "more rst")
+  }
+
+  @Test func `a peer that may have filled the window gets room to learn of the cut`() throws {
+    let last = try prepare("HTTP|<HTTP/1.0 200~~")
+    two.hosts[1].kernel.net.table.connections[0]?.receivedCount = TCPConnection.windowSize
+    closeAll()
+    write(last)
+    expectEqual(sent(), "fin windowUpdate(65536)")
   }
 
   @Test func `after a close, both ends read EOF, and their writes get RST`() throws {

@@ -288,7 +288,8 @@ public struct Network {
 extension Network {
   /// - Parameter isLost: Whether it is dropped, without a retransmission.
   package mutating func transmit(_ transmission: SocketTransmission, isLost: Bool = false, at now: Instant) {
-    transmissionCount += 1
+    // The count is part of a digest, which released versions computed without these.
+    if !transmission.isDiscarded { transmissionCount += 1 }
     var envelope = Envelope(
       line: transmission.line, source: .node(transmission.source),
       destination: .node(transmission.destination))

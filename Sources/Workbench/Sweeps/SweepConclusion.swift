@@ -27,7 +27,6 @@ package struct SweepConclusion {
   /// The names of the faults of `--suite`, from seed 1 on.
   package var faultNames: [String] = []
   /// The faults of `--suite` that the seeds leave out, in sentences.
-  /// Sentences on the faults of `--suite` that the seeds leave out.
   package var omissions: String?
   /// Why the sweep is unknown, if gaps in its evidence are the reason.
   let gaps: String?

@@ -25,6 +25,8 @@ import Testing
     crash    quiet   otherContent  fails   fails   reportedInOwnWords
     crash    quiet   otherContent  passes  -       unknown
     part     quiet   otherContent  -       errs    wrongAnswer
+    part     quiet   otherContent  -       rejects wrongAnswer
+    part     quiet   otherContent  -       differs unknown
     part     quiet   otherStatus   -       errs    unknown
     part     quiet   otherContent  -       passes  unknown
     part     quiet   otherContent  passes  fails   wrongAnswer
@@ -45,14 +47,16 @@ import Testing
         loss: ["request": .request, "reply": .reply, "part": .partOfReply][row[0]],
         peer: ["inside": .dependency, "client": .unclear][row[1]],
         hasNewError: !["quiet", "redone"].contains(row[1]),
-        answers: try #require(answers.first { "\($0)" == row[2] }), repeatsWrite: row[1] == "redone")
+        answers: try #require(answers.first { "\($0)" == row[2] }), repeatsWrite: row[1] == "redone",
+        answer: .init(code: 200, shape: 0))
       let decision = rules.decide { loss in
         let end = row[loss == .request ? 3 : 4]
         #expect(end != "-", "\(line)")
         guard end != "none" else { return nil }
         return .init(
           hasPassed: end == "passes" || end == "copes", hasErrors: end == "errs" || end == "copes",
-          hasRetried: end == "copes")
+          hasRetried: end == "copes",
+          answer: .init(code: end == "rejects" ? 424 : 200, shape: end == "differs" ? 1 : 0))
       }
       expectEqual(String("\(decision)".prefix { $0 != "(" }), row[5], "\(line)")
     }

@@ -63,6 +63,17 @@ import Testing
       ["close-at-reply api>redis INC", "close-in-reply api>redis GET"])
   }
 
+  @Test(arguments: [false, true]) func aReplyThatEndsWithFINIsOnlyReset(closes: Bool) {
+    let baseline = baseline("") { run in
+      run.http("PUT /a") {
+        let link = run.connect("api", "mock")
+        run.exchange(on: link, "get", "value")
+        run.segment("end", on: link, isReply: closes)
+      }
+    }
+    expectEqual(baseline.faults.count { $0.cut.whole == .close }, closes ? 0 : 3)
+  }
+
   /// `/a` reports an error, `/b` retries, and `/c` swallows it.
   @Test func scoutingSuspectsWhatHidesAnError() {
     let baseline = baseline("abc")

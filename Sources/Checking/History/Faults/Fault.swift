@@ -67,7 +67,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// Nodes are killed, and later start with an empty data directory.
   package static let wipe = Fault(
     "wipe", .nodes(.wiped, "disk wiped"), entries: ("wipe", "start-wiped"), ending: "restart",
-    help: "restart with an empty data directory", traits: [.hitsOneNode, .erasesDisk],
+    help: "of the disk", traits: [.hitsOneNode, .erasesDisk],
     storage: "the data directory")
   /// TCP connections between nodes are reset while both ends live, as by a firewall or a load balancer.
   package static let reset = Fault(
@@ -76,19 +76,19 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// A TCP write is lost, and both ends get FIN, as from a proxy or a connection pooler.
   package static let close = Fault(
     "close", .messages(.closed), entries: ("start-close", "stop-close"), ending: "stop",
-    help: "TCP connections end with FIN", traits: [.needsSimulation, .needsTCP])
+    help: "with FIN", traits: [.needsSimulation, .needsTCP])
   /// A part of a TCP write arrives, and then both ends get FIN or RST.
   package static let cut = Fault(
     "cut", .messages(.cut), entries: ("start-cut", "stop-cut"), ending: "stop",
-    help: "they end in the middle of a write", traits: [.needsSimulation, .needsTCP])
+    traits: [.needsSimulation, .needsTCP])
   /// TCP writes that are longer than an Ethernet frame arrive in pieces.
   package static let split = Fault(
     "split", .messages(.split), entries: ("start-split", "stop-split"), ending: "stop",
-    help: "TCP writes arrive in pieces", traits: [.needsSimulation, .needsTCP])
+    help: "of TCP writes", traits: [.needsSimulation, .needsTCP])
   /// The upstream DNS server does not answer, so a lookup of any name but a running container's fails slowly.
   package static let dns = Fault(
     "dns", .nodes(.slowDNS, "without upstream DNS"), entries: ("start-dns", "stop-dns"), ending: "stop",
-    help: "lookups of stopped services time out", traits: [.needsSimulation])
+    traits: [.needsSimulation])
   /// One thread of a node waits before a system call or a lock, while its other threads run.
   package static let stall = Fault(
     "stall", .nodes(.stalled, "stalled in one thread"), entries: ("start-stall", "stop-stall"),

@@ -35,7 +35,7 @@ extension SimulationSession {
       result.table.arguments = ThisProgram.arguments
       result.table.warnings += warningsOnFindings.map(\.line)
       result.faultNames = test.seeds.faultNames
-      if flags.project.suiteFaults.isEmpty {
+      if flags.project.suiteFaults.isEmpty || flags.simulation.seeds != nil {
         result.omissions = test.seeds.omissions(besides: seeds.contains)
       }
       return result

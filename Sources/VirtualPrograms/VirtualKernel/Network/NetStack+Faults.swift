@@ -12,8 +12,8 @@ package struct TCPFaults {
   package var didHit: (MessageFate) -> Void = { _ in }
   /// Takes the line of a segment that never reaches its node.
   package var didDiscard: (_ line: [UInt8], _ node: Int) -> Void = { _, _ in }
-  /// By port: whether a server of this host has ever closed a connection right after a reply, before its client did.
-  var closesAfterReply: [UInt16: Bool] = [:]
+  /// Whether the server at an address has ever closed a connection right after a reply, before its client did.
+  var closesAfterReply: [SocketAddress: Bool] = [:]
   fileprivate var random = SeededGenerator(seed: 0)
 
   init() {}
@@ -62,7 +62,7 @@ extension NetStack {
   /// The number of bytes that arrive; nil if the data is too short.
   private func drawCut(in data: [UInt8], on connection: TCPConnection) -> Int? {
     guard connection.isAccepted else { return faults.random.pick(Self.frameBoundaries(in: data)) }
-    let cuts: Range<Int> = StreamFraming.cuts(inReply: data)
+    let cuts: Range<Int> = connection.framing.cuts(in: connection.nextNumber, ofLength: data.count)
     return cuts.isEmpty ? nil : cuts.lowerBound + faults.random.below(cuts.count)
   }
 

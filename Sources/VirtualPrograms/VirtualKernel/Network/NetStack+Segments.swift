@@ -73,6 +73,7 @@ extension NetStack {
       guard segment.bootCount > old.peerBootCount || node != old.node else { return }
       abort(old, with: .ECONNRESET)
     }
+    guard !table.isLateSYN(segment, at: now) else { return }
     let connection = table.addConnection(to: node, local: segment.to, remote: segment.from, .established)
     connection.peerBootCount = segment.bootCount
     _ = connection.reassembly.take(segment)
@@ -101,7 +102,8 @@ extension NetStack {
         return transmit(connection.unorderedSegment(.rst), to: connection.node)
       }
       guard !connection.isClosedByProgram else { return reset(connection) }
-      connection.framing.note(bytes)
+      connection.framing.note(bytes, isReply: !connection.isAccepted)
+      connection.receivedCount += bytes.count
       connection.receiveBuffer += bytes
     case .fin: connection.hasReceivedFIN = true
     case .windowUpdate(let count):
@@ -255,7 +257,7 @@ extension NetStack {
 
   private func send(data: [UInt8], on connection: TCPConnection) {
     connection.sendWindow -= data.count
-    connection.framing.note(data, sentAs: connection.nextNumber)
+    connection.framing.note(data, isReply: connection.isAccepted, sentAs: connection.nextNumber)
     if !injectFault(into: data, on: connection) { send(.data(data), on: connection) }
     if connection.sendWindow == 0 { resetZeroWindowTimer(of: connection) }
   }
@@ -265,11 +267,7 @@ extension NetStack {
     send(.fin, on: connection)
     connection.hasSentFIN = true
     connection.isActiveClose = !connection.hasReceivedFIN
-    if connection.isAccepted, connection.framing.isSending, !connection.isCut,
-      faults.closesAfterReply[connection.local.port] != true
-    {
-      faults.closesAfterReply[connection.local.port] = connection.isActiveClose
-    }
+    noteClose(of: connection)
   }
 
   private func reset(_ connection: TCPConnection) {

@@ -40,6 +40,8 @@ struct SocketTable {
     let takesPort: Bool
     /// Whether all data of the peer has arrived.
     let isComplete: Bool
+    /// The peer's ``Segment/bootCount``, if a fault has closed the connection.
+    let bootCountAtCut: Int?
   }
 
   init(node: Int, hosts: Hosts) {
@@ -216,10 +218,19 @@ extension SocketTable {
       timeWaits = timeWaits.mapValues { $0.filter { $1.until > now } }.filter { !$0.value.isEmpty }
       nextSweep = now + Self.timeWaitDuration
     }
-    guard connection.hasSentFIN, !connection.isReset else { return }
+    guard connection.isClosedByCut || connection.hasSentFIN && !connection.isReset else { return }
     timeWaits[port, default: [:]][ends] = TimeWait(
       until: now + Self.timeWaitDuration, takesPort: connection.isActiveClose,
-      isComplete: connection.hasReceivedFIN)
+      isComplete: connection.hasReceivedFIN,
+      bootCountAtCut: connection.isClosedByCut ? connection.peerBootCount : nil)
+  }
+
+  /// Whether a SYN is a duplicate for a connection that a fault has closed, which takes less than a round trip.
+  func isLateSYN(_ segment: Segment, at now: Instant) -> Bool {
+    guard let timeWait = timeWaits[segment.to.port]?[Ends(local: segment.to, remote: segment.from)] else {
+      return false
+    }
+    return timeWait.until > now && timeWait.bootCountAtCut == segment.bootCount
   }
 
   /// Whether a segment is a late duplicate for a connection that was closed normally. If so, `TIME_WAIT` starts again.
@@ -228,6 +239,8 @@ extension SocketTable {
     guard let timeWait = timeWaits[ends.local.port]?[ends], timeWait.isComplete, timeWait.until > now else {
       return false
     }
+    // After a fault's FIN, the peer has yet to send its own, and may still write.
+    guard timeWait.bootCountAtCut == nil || segment.content == .fin else { return false }
     timeWaits[ends.local.port]?[ends]?.until = now + Self.timeWaitDuration
     return true
   }

@@ -51,6 +51,7 @@ final class TCPConnection {
   var receiveBuffer = ArraySlice<UInt8>()
   /// The number of bytes that have left the receive buffer since the last window update.
   var consumedCount = 0
+  var receivedCount: Int = 0
   /// Data that arrives after `SHUT_RD` stays in the receive buffer, and can still be read.
   var isReadShutdown = false
   var hasReceivedFIN = false
@@ -80,6 +81,8 @@ final class TCPConnection {
     self.state = state
     isAccepted = state == .established
   }
+
+  var serverAddress: SocketAddress { isAccepted ? local : remote }
 
   /// Whether received data stays out of the real socket, even if the socket has room.
   var withholdsInput: Bool {

@@ -23,6 +23,8 @@ package struct SuiteFault: Sendable {
   var message: Int = 0
   /// The last message of a reply, if a part of it can be lost.
   var divisibleMessage: Int?
+  /// Whether the call has an unknown protocol, and the baseline does not show that its messages end without FIN.
+  var mayNeedFIN: Bool = false
   var time: Int = 0
   /// The start of the call that the message belongs to.
   var callStart: Int = 0
@@ -82,6 +84,7 @@ package struct SuiteFault: Sendable {
 
   /// A reset with another ending; nil if its write does not allow that.
   func ending(by cut: ConnectionCut) -> SuiteFault? {
+    guard !mayNeedFIN || cut.whole == .reset else { return nil }
     var fault: SuiteFault = self
     (fault.cut, fault.probe, fault.isAtRollback) = (cut, nil, false)
     fault.clause = "a closed connection lost \(writeWords)"
@@ -133,6 +136,7 @@ extension SuiteFault {
       callStart: call.start, owner: target.owner, isRequest: write.isRequest,
       twins: target.isAnswer ? nil : call.twins(in: span), call: call.action)
     (writeWords, effect) = (words, call.effect)
+    mayNeedFIN = call.wire == .opaque && (call.error != nil || call.effect == .setup)
     if !write.isRequest, call.wire != .http || !call.body.isEmpty { divisibleMessage = write.messages.last }
   }
 }

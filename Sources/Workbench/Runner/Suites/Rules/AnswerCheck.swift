@@ -46,7 +46,7 @@ struct AnswerCheck {
       loss: fault.kind != .reset
         ? nil : fault.isRequest ? .request : fault.cut.isPartial ? .partOfReply : .reply, peer: fault.peer,
       hasNewError: baseline.hasNewErrors(pass) || matches.contains(where: \.hasNewError), answers: answers,
-      repeatsWrite: repeatsWrite)
+      repeatsWrite: repeatsWrite, answer: pass.answer(for: fault))
     let decision: AnswerRules.Decision = rules.decide(twin: twin)
     if decision == .reportedByError { return .onlyRecovery }
     if pass.command.ending == .overdue { return unclear("the suite did not end") }

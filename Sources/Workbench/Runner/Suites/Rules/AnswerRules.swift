@@ -10,6 +10,14 @@ struct AnswerRules {
     let hasErrors: Bool
     /// Whether the suite itself has made the call again.
     var hasRetried: Bool = false
+    var answer: Answer?
+  }
+
+  /// What the suite got for the call that has led to the fault.
+  struct Answer: Codable, Equatable, Sendable {
+    /// Nil unless it is HTTP.
+    let code: Int?
+    let shape: Int
   }
 
   /// How the affected answers compare with the baseline's.
@@ -31,6 +39,7 @@ struct AnswerRules {
   let answers: Answers
   /// Whether the caller has reacted by repeating an earlier write that had succeeded.
   let repeatsWrite: Bool
+  var answer: Answer?
 
   /// - Parameter twin: Nil if the call has no such twin. Each costs a run, so it is asked last.
   func decide(twin: (Loss) -> Twin?) -> Decision {
@@ -51,8 +60,10 @@ struct AnswerRules {
     // A part of a reply is no twin of anything, so it is compared with the loss of the whole.
     if loss == .partOfReply {
       guard let whole = twin(.reply) else { return .unknown(.changedAnswer) }
-      if whole.hasErrors, keptStatus { return .wrongAnswer }
-      if whole.hasErrors || whole.hasPassed { return .unknown(.changedAnswer) }
+      if keptStatus, whole.hasErrors || whole.answer?.code != answer?.code { return .wrongAnswer }
+      if whole.hasErrors || whole.hasPassed || keptStatus && whole.answer != answer {
+        return .unknown(.changedAnswer)
+      }
     }
 
     // 3. Only the lost reply fails, and the affected calls kept their status.

@@ -33,7 +33,8 @@ extension SuiteControl {
   init(_ run: SuiteRun, _ scene: SuiteScene, of fault: SuiteFault, _ baseline: SuiteBaseline) {
     recovery = run.recoveries.last.flatMap { baseline.rank(of: $0) }
     guard let pass = run.tests.first, pass.command.ending != .killed else { return }
-    test = AnswerRules.Twin(hasPassed: pass.hasPassed, hasErrors: baseline.hasNewErrors(pass))
+    test = AnswerRules.Twin(
+      hasPassed: pass.hasPassed, hasErrors: baseline.hasNewErrors(pass), answer: pass.answer(for: fault))
     if fault.peer != nil, let owner = fault.owner {
       let hit: SuiteCall = baseline.calls[owner]
       // A retry may have a new ID, and a poll of the same kind may have fewer rounds.
@@ -52,6 +53,13 @@ extension SuiteControl {
   }
 
   var json: JSONValue { .object((try? JSONObject(encoding: self)) ?? [:]) }
+}
+
+extension SuiteRun.Pass {
+  func answer(for fault: SuiteFault) -> AnswerRules.Answer? {
+    guard let owner = fault.owner, owner < calls.count else { return nil }
+    return AnswerRules.Answer(code: calls[owner].code, shape: calls[owner].shape)
+  }
 }
 
 extension SuiteScene {
