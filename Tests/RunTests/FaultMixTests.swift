@@ -37,12 +37,17 @@ import Testing
   func consecutiveSeedsCoverEveryMechanism(seeds: ClosedRange<UInt64>) throws {
     let drawn = try plans(seeds, ["exclude-faults": "recreate"])
     let faults = Set(drawn.flatMap(\.options.faults))
-    expectEqual(faults, Set(Swarm.allFaults))
+    expectEqual(faults, Set(Swarm.allFaults + [.dns]))
     let words = Set(drawn.flatMap(\.arguments))
     for flag in ["--at-calls", "--switch-at-locks", "--clock-jump-target", "--long-pause", "--time-limit"] {
       #expect(words.contains(flag))
     }
-    #expect(drawn.allSatisfy { $0.options.faults.count <= 2 })
+    #expect(drawn.allSatisfy { $0.options.faults.count <= 3 })
+  }
+
+  @Test func excludingResetsExcludesEveryEndOfAConnection() throws {
+    let faults = try plans(1...54, ["exclude-faults": "reset"]).flatMap(\.options.faults)
+    expectEqual(faults.compactMap(\.endOfConnection), [])
   }
 
   @Test func recreationChangesNoOtherChoice() throws {

@@ -15,7 +15,7 @@ extension SimulationOutcome {
     let kinds: [Fault] = faults.map(\.fault) + (killsLoseData ? [.powerLoss] : [])
     var names: [String] = Swarm.allFaults.filter { !kinds.contains($0) }.map(\.rawValue)
     if kinds.contains(.recreate) { names.removeAll { $0 == Fault.stop.rawValue } }
-    for fault in [Fault.recreate, Fault.wipe] where plan.target == .compose && !kinds.contains(fault) {
+    for fault in [Fault.recreate, .wipe, .dns] where plan.target == .compose && !kinds.contains(fault) {
       names.append(fault.rawValue)
     }
     if !faults.contains(where: { $0.call != nil }) { names.append("faults at system calls") }

@@ -53,6 +53,11 @@ import Testing
     try expectEqual(lost(in: makeProject(), flags), [1])
   }
 
+  @Test func slowDNSLastsEvenForTheClient() throws {
+    let outcome = try run(makeProject(), "kill a 2..; dns 2..")
+    expectEqual(outcome.run.lastingRecords.map(\.fault), [.kill, .dns])
+  }
+
   @Test func aRerunWithoutTheFaultPasses() throws {
     try expectEqual(lost(in: makeProject(), ["fault": "kill a 2..", "without-faults": "0"]), [])
   }

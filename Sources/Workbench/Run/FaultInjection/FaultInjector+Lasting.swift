@@ -19,7 +19,8 @@ extension FaultInjector {
 
   /// The final checks need the services in which they run.
   func lasts(_ row: FaultTable.Row) -> Bool {
-    isMeantToLast(row) && options.spared.byMostPartitions.isDisjoint(with: row.record.victims)
+    isMeantToLast(row)
+      && (row.record.fault == .dns || options.spared.byMostPartitions.isDisjoint(with: row.record.victims))
   }
 
   mutating func postponePending() {

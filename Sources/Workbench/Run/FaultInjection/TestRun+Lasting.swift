@@ -7,7 +7,7 @@ extension TestRun {
   private var lastingRows: [FaultTable.Row] { faults.activeRows.filter { nemesis?.lasts($0) == true } }
 
   package var lastingRecords: [FaultRecord] { lastingRows.map(\.record) }
-  package var hasTestedLastingFaults: Bool { !tested(lastingRows).isEmpty }
+  package var hasTestedLastingFaults: Bool { tested(lastingRows).contains { $0.record.fault != .dns } }
 
   /// Ends them, and starts none before ``resumeLastingFaults()``.
   package func postponeLastingFaults() {

@@ -6,9 +6,10 @@ package struct FaultExclusion: Sendable, Equatable {
   /// Nil for all nodes.
   package let service: String?
 
-  /// A recreation begins with a stop.
+  /// A recreation begins with a stop, and any fault that ends a connection may reset it.
   func covers(_ kind: Fault, on node: String) -> Bool {
-    (kind == fault || kind == .recreate && fault == .stop) && (service == nil || service == node)
+    let part: Fault = kind == .recreate ? .stop : kind.endOfConnection != nil ? .reset : kind
+    return (fault == kind || fault == part) && (service == nil || service == node)
   }
 }
 

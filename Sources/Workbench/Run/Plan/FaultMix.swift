@@ -7,13 +7,13 @@ import EddyHistory
 struct FaultMix: Sendable {
   /// Consecutive seeds take the rows in turn, and then again those with a greater weight.
   static let table: [FaultMix] = [
-    FaultMix(weight: 2, [.kill, .partition], every: [1, 2, 4]),
+    FaultMix(weight: 1, [.kill, .partition], every: [1, 2, 4]),
     FaultMix(weight: 2, [.powerLoss], every: [0.5, 1, 2], .anotherFault),
     FaultMix(weight: 2, [.stall], every: [1], atCalls: [0.15, 0.3], .locks),
-    FaultMix(weight: 1, [.reset, .split], every: [1, 2]),
+    FaultMix(weight: 1, [.reset, .split, .close], every: [1, 2]),
     FaultMix(weight: 2, [.kill], every: [0.5, 1], atCalls: [0.15, 0.3]),
-    FaultMix(weight: 1, [.loss], every: [1, 2], .clockJumps),
-    FaultMix(weight: 1, [.stop], every: [0.5, 1]),
+    FaultMix(weight: 1, [.loss, .cut], every: [1, 2], .clockJumps),
+    FaultMix(weight: 1, [.stop, .dns], every: [0.5, 1]),
     FaultMix(weight: 2, [.wipe], every: [2, 4], .anotherFault),
     FaultMix(weight: 1, [], every: [1], .longPause),
     FaultMix(weight: 3, [.pause], every: [15, 20], atCalls: [0.15], .longFaults),
@@ -22,12 +22,13 @@ struct FaultMix: Sendable {
     FaultMix(weight: 1, [.stall, .split], every: [1], atCalls: [0.15, 0.3]),
     FaultMix(weight: 1, [.stop, .kill], every: [1, 2], atCalls: [0.15]),
     FaultMix(weight: 1, [.powerLoss], every: [1, 2], atCalls: [0.15, 0.3]),
-    FaultMix(weight: 1, [.reset], every: [1, 2], .anotherFault),
+    FaultMix(weight: 1, [.close, .cut], every: [1, 2], .anotherFault),
     FaultMix(weight: 1, [.partition], every: [15, 30], .longFaults),
     FaultMix(weight: 1, [.partition], every: [0.5, 1, 2], .anotherFault),
     FaultMix(weight: 1, [], every: [1], .locks),
     FaultMix(weight: 1, [], every: [1], .outage(.kill)),
     FaultMix(weight: 1, [], every: [1], .outage(.partition)),
+    FaultMix(weight: 1, [.kill, .partition, .dns], every: [1, 2, 4]),
   ]
 
   enum Extra: Sendable {

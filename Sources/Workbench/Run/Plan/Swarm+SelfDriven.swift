@@ -6,9 +6,9 @@ import EddyWire
 // The swarm of a self-driven test. Each seed takes the next ``FaultMix`` that can take effect.
 
 extension Swarm {
-  /// The faults that such a swarm knows, apart from those that replace containers.
+  /// The faults that such a swarm knows, apart from those that need containers.
   package static let allFaults: [Fault] = [
-    .partition, .kill, .powerLoss, .stop, .pause, .stall, .loss, .reset, .split,
+    .partition, .kill, .powerLoss, .stop, .pause, .stall, .loss, .reset, .split, .close, .cut,
   ]
   /// The shortest long outage. Linux gives up on a TCP connection after about this time.
   static let longOutage = Duration.seconds(900)
@@ -28,7 +28,7 @@ extension Swarm {
       var plan = SimulationPlan(options)
       plan.options.seed = seed
       draw(mix, into: &plan, hasOthers: cycle.count - failovers > 2)
-      drawRecreation(into: &plan, actsOnTCP: mix.faults.contains { $0.has(.needsTCP) })
+      drawRecreation(into: &plan, actsOnTCP: mix.faults.contains { $0 == .split || $0 == .close })
       if plan.options.has(.powerLoss) || asked.lacksPowerLoss && kinds.contains(.powerLoss) {
         plan.drawPowerLoss(isCertain: true)
       }
@@ -69,7 +69,8 @@ extension Swarm {
     case .anotherFault?:
       // Partitions count three times, because replicated systems fail by a partition together with another fault.
       let choices: [Fault] = kinds + [.partition, .partition].filter(kinds.contains)
-      let others: [Fault] = choices.filter { !plan.options.faults.contains($0) }
+      // A reset stands for all ends of a connection, which would otherwise crowd out the rest.
+      let others: [Fault] = choices.filter { !(plan.options.faults + [.close, .cut, .dns]).contains($0) }
       if random.chance(0.5), let other = random.pick(others) { plan.options.faults.append(other) }
     case .locks?:
       // If there is hardly another mix, most seeds must still vary the latency.
@@ -139,7 +140,7 @@ extension Swarm {
 
   private var kinds: [Fault] {
     if isGiven(.nemesis) { return asked.options.faults.map { $0 == .recreate ? Fault.stop : $0 } }
-    return (Self.allFaults + [.wipe]).filter { fault in
+    return (Self.allFaults + [.wipe, .dns]).filter { fault in
       guard asked.options.canHit(fault), fault.storage == nil || !isGiven(.noDisk) else { return false }
       if let project {
         // A long pause would only trip the timeouts of a correct test.
@@ -147,7 +148,7 @@ extension Swarm {
         return fault != .powerLoss || names(hitBy: fault).contains(where: project.writers.contains)
       }
       // A program of --bin has promised nothing about SIGTERM or a lost disk, and needs a disk to survive a crash.
-      return fault != .stop && fault != .wipe && (!fault.endsNodes || target.hasDataDirectories)
+      return ![.stop, .wipe, .dns].contains(fault) && (!fault.endsNodes || target.hasDataDirectories)
     }
   }
 
@@ -168,7 +169,8 @@ extension Swarm {
       // At a given rate, the commands of 20 minutes would cost as much as a whole sweep.
       guard allowsScript, allowsLongFaults, !isGiven(.rate), project?.isSuite == false else { return false }
       return asked.options.canHit(fault) && !backends(hitBy: fault).isEmpty
-    default: return mix.faults.isEmpty || mix.faults.contains(where: kinds.contains)
+    // DNS is slow only for a service that is down.
+    default: return mix.faults.isEmpty || mix.faults.contains { $0 != .dns && kinds.contains($0) }
     }
   }
 

@@ -53,7 +53,9 @@ extension Swarm {
     } else if hasFewHops, options.callFaultChance > 0 {
       plan.options.callFaultChance = options.callFaultChance * 2
     }
-    var kinds: [Fault] = options.faults.filter { !plan.options.faults.contains($0) && $0 != .split }
+    var kinds: [Fault] = options.faults.filter {
+      !plan.options.faults.contains($0) && $0 != .split && $0 != .dns
+    }
     if plan.options.faults.isEmpty { kinds += options.script.map(\.fault) }
     plan.options.script = []
     if options.faults.contains(.split) {

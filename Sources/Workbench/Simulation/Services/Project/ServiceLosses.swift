@@ -13,7 +13,7 @@ final class ServiceLosses: ProjectPart {
   init(_ project: RunningProject) { self.project = project }
 
   private var records: [FaultRecord] {
-    options.keepsFaults && project.endOfFaults != nil ? run.lastingRecords : []
+    options.keepsFaults && project.endOfFaults != nil ? run.lastingRecords.filter { $0.fault != .dns } : []
   }
 
   var isEmpty: Bool { records.isEmpty }
