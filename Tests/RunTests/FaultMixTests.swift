@@ -175,7 +175,7 @@ import Testing
 
   @Test func seedsChooseOnlyAmongFaultsThatCanTakeEffect() throws {
     let possible: [Fault] = [.kill, .stop, .pause, .stall]
-    let excluded = "partition,power-loss,loss,reset,split,recreate,api:pause"
+    let excluded = "partition,power-loss,loss,reset,split,dns,recreate,api:pause"
     let drawn = try plans(1...40, ["exclude-faults": excluded, "time-limit": "20", "clock-jump": "0"])
     let faults = Set(drawn.flatMap(\.options.faults))
     let quiet = drawn.filter { $0.options.faults.isEmpty }

@@ -146,6 +146,22 @@ import Testing
     #expect(!text.contains("No faults"), "\(text)")
   }
 
+  @Test func aSweepMustTestADeclaredLoss() throws {
+    let project = try ProjectFolder(services: "a: {command: sleep 99}\nclient: {command: sleep 99}")
+    try project.write(
+      "compose.yaml", project.text(of: "compose.yaml") + "\nx-eddy: {may_lose: [{any: 1, of: [a]}]}\n")
+    // Seed 4 cuts off a service that nobody calls.
+    let (code, text) = try project.eddy(
+      "simulate --run 'client: sleep 9' --swarm --seeds 1,4 --exclude-faults client:kill --jobs 1")
+    expectEqual(code, 2, "\(text)")
+  }
+
+  @Test func aLossLastsWithoutTestCommands() throws {
+    let project = try ProjectFolder(services: "a: {command: sleep 99}\nclient: {command: sleep 3}")
+    let (code, text) = try project.eddy("simulate --until client --no-heal --fault 'kill a 1..'")
+    #expect(code == 0 && !text.contains("no effect"), "\(text)")
+  }
+
   @Test func aPassingSweepNamesWhatNoSeedVaried() throws {
     let project = try makeProject()
     let sweep = try project.simulate("--swarm --time-limit 4 --seeds 1..2 --findings found")

@@ -82,6 +82,15 @@ import Testing
     try expectEqual(run(project, "partition a|others 2..").results.validity == .valid, isValid)
   }
 
+  @Test(arguments: [("a", true), ("b", false)])
+  func ofTwoEqualSidesOnlyTheDeclaredOneIsLost(name: String, isValid: Bool) throws {
+    var project: FakeProject = makeProject()
+    project.test.composition.lossGroups = [LossGroup(any: 1, of: ["a"])]
+    project.programs["check-\(name)"] = [.exits(), .exits(1)]
+    try expectEqual(
+      run(project, "kill a 2..; partition a|b 2..").results.text.contains("was unhealthy"), !isValid)
+  }
+
   @Test func aLossWithoutACheckIsUnknown() throws {
     let short = FakeProject(services: ["client", "a"], ["singleton_driver_x": [.exits()]])
     #expect(try run(short, "kill a 2..").isUnknown(because: "no check ran"))

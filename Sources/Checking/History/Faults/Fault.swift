@@ -39,7 +39,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// Nodes lose their power, and later start again. Their disks lose what is not synced.
   public static let powerLoss = Fault(
     "power-loss", .nodes(.unpowered, "without power"), entries: ("cut-power", "restore-power"),
-    ending: "restart", help: "lose writes without fsync; only in 'eddy simulate'",
+    ending: "restart", help: "lose unsynced writes; only in 'eddy simulate'",
     traits: [.needsSimulation], storage: "a simulated disk")
   /// Nodes get SIGTERM, then SIGKILL after ``gracePeriod``, and later start again.
   package static let stop = Fault(
@@ -72,7 +72,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// TCP connections between nodes are reset while both ends live, as by a firewall or a load balancer.
   package static let reset = Fault(
     "reset", .messages(.reset), entries: ("start-reset", "stop-reset"), ending: "stop",
-    help: "of TCP connections", traits: [.needsSimulation, .needsTCP])
+    help: "of TCP", traits: [.needsSimulation, .needsTCP])
   /// A TCP write is lost, and both ends get FIN, as from a proxy or a connection pooler.
   package static let close = Fault(
     "close", .messages(.closed), entries: ("start-close", "stop-close"), ending: "stop",

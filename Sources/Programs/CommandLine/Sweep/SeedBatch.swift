@@ -99,7 +99,9 @@ struct SeedBatch {
   private func evidence(of outcome: SimulationOutcome) -> SeedEvidence {
     func isRequested(_ item: Evidence.Item) -> Bool {
       guard let option = item.option, item.name != test.swarmFlag else { return true }
+      // A project requests failover in its Compose file.
       return test.planner.texts[option] != nil
+        || option == PlanOption.noHeal.name && outcome.plan.target == .compose
     }
     var results = outcome.results
     results.evidence.items.removeAll { !isRequested($0) && !$0.leavesRunUnknown }

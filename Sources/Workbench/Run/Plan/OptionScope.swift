@@ -68,7 +68,7 @@ extension PlanOption {
   }
 
   /// Whether the option sets the number or the pace of operations and test commands.
-  package var shapesLoad: Bool { scope.targets == OptionScope.load.targets }
+  package var shapesLoad: Bool { scope.targets == OptionScope.load.targets && name != Self.noHeal.name }
 
   /// Why the option has no effect on a plan's target or workload, as the rest of a sentence; nil if it has an effect.
   package func mismatch(with plan: SimulationPlan) -> String? {

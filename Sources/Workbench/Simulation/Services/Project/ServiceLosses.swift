@@ -22,7 +22,7 @@ final class ServiceLosses: ProjectPart {
     records.contains { victims(of: $0).contains(services[node].name) } && !test.clients.contains(node)
   }
 
-  /// Of a partition, all sides but the largest. If they are equal, any of them may be the one that gives way.
+  /// Of a partition, all sides but the largest. If they are equal, those that the project may lose, or else all.
   private func victims(of record: FaultRecord) -> [String] {
     var cuts: [String: Int] = [:]
     for link in record.links.isolated {
@@ -30,7 +30,9 @@ final class ServiceLosses: ProjectPart {
       for sender in link.unheard { cuts[sender, default: 0] += 1 }
     }
     guard let fewest = cuts.values.min(), let most = cuts.values.max() else { return record.victims }
-    return options.nodes.filter { cuts[$0, default: 0] >= min(fewest + 1, most) }
+    let names: [String] = options.nodes.filter { cuts[$0, default: 0] >= min(fewest + 1, most) }
+    let declared: [String] = names.filter(test.composition.lossGroups.flatMap(\.members).contains)
+    return fewest == most && !declared.isEmpty ? declared : names
   }
 
   /// Starts the faults that have been postponed. Returns until when the final checks must wait; nil if they need not.
