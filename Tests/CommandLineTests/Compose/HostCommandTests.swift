@@ -34,6 +34,11 @@ import Testing
     expectEqual(try project.text(of: "kept"), "content\n")
   }
 
+  @Test func aResumedSweepSaysWhatItCouldNotCompare() throws {
+    let sweep = "eddy simulate --run true --seeds 1..2 --jobs 1 --findings f.jsonl"
+    expectContains(try emptyDirectory().shell("\(sweep); \(sweep)").text, "delete f.jsonl")
+  }
+
   @Test func seedsVaryTheSchedule() throws {
     let (_, text) = try emptyDirectory().eddy(
       #"simulate --run '[ $(printf a & printf b & wait) = ab ]' --seeds 1..8 --jobs 1 --no-reruns"#)

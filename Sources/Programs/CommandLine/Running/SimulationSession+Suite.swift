@@ -41,6 +41,11 @@ extension SimulationSession {
     let services: [ServiceDefinition] = runner.target.project?.test.composition.services ?? []
     let whole: String = Paths.real(command.store) ?? Paths.join(Paths.real(".") ?? "/", command.store)
     if services.flatMap(\.hiddenPaths).contains(whole), Paths.isFolder(whole.parentPath) { return false }
+    if runner.target.project?.test.composition.hostCommand != nil,
+      store.path(below: Paths.real(".") ?? "/") != nil
+    {
+      return true
+    }
     return services.flatMap(\.files.mounts).contains { mount in
       guard case .path(let source) = mount.source else { return false }
       return store.path(below: Paths.real(source) ?? source) != nil

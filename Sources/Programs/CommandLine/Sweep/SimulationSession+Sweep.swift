@@ -280,11 +280,17 @@ extension SimulationSession {
       .note(
         .resuming, "resuming from \(path), which has the results of \(earlier.done.count.counted("seed")).")
     )
-    let unchecked = (title.inputs?.oversizedInputs ?? []).map {
+    var unchecked: [Diagnostic] = (title.inputs?.oversizedInputs ?? []).map {
       Diagnostic.warning(
         .oversizedInput,
         "\($0) has more than \(Fingerprint.entryLimit.grouped) files, so Eddy cannot tell whether it has changed."
       )
+    }
+    if target.project?.test.composition.hostCommand != nil {
+      let text: String =
+        "for a command on the host, Eddy compares only scripts and programs. "
+        + "If other files or your shell's variables have changed, delete \(path)."
+      unchecked.append(.warning(.oversizedInput, text, about: "host"))
     }
     return (recorder, unchecked + [hasPrograms ? earlier.warningOnAge : nil].compactMap(\.self))
   }
