@@ -16,7 +16,7 @@ class Connection:
 
     def read(self) -> Any:
         line = self.file.readline().decode()
-        if not line or line[0] == "-":
+        if not line.endswith("\r\n") or line[0] == "-":
             raise ConnectionError(line or "closed by Redis")
         if line[0] == "+":
             return line[1:-2]
@@ -26,7 +26,10 @@ class Connection:
         if number < 0:
             return None
         if line[0] == "$":
-            return self.file.read(number + 2)[:-2].decode()
+            value = self.file.read(number + 2)
+            if len(value) < number + 2:
+                raise ConnectionError("closed by Redis")
+            return value[:-2].decode()
         return [self.read() for _ in range(number)]
 
 
