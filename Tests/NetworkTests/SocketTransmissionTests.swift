@@ -18,6 +18,14 @@ import Testing
 
   private mutating func cut() { network.partition = Partition(components: [[0], [1]], nodes: 2) }
 
+  @Test mutating func aDiscardedWriteIsRecordedButKeepsTheDigest() {
+    let line = Array(#"{"src":"n0","dest":"n1","body":{"type":"tcp"}}"#.utf8)
+    var write = SocketTransmission(line: line, source: 0, destination: 1, isLossy: true)
+    write.isDiscarded = true
+    network.transmit(write, isLost: true, at: .zero)
+    expectEqual([network.nextID, network.transmissionCount], [1, 0])
+  }
+
   private static func at(_ milliseconds: Int) -> Instant { .zero + .milliseconds(milliseconds) }
 
   /// The receivers of all deliveries, all of which are due after the latency.
