@@ -22,9 +22,11 @@ import Testing
         switch directive {
         case .setPartition(let partition): self.partition = partition
         case .setShare(.lost, let probability): loss = probability
-        case .setShare(.late, _), .setLateness, .setHeld, .release, .order(.terminate, _), .order(.wipe, _):
+        case .setShare(.late, _), .setLateness, .setHeld, .setSlowDNS, .release, .order(.terminate, _),
+          .order(.wipe, _):
           Issue.record("unexpected \(directive)")
-        case .setShare(.reset, _), .setShare(.split, _), .order(.recreate, _), .countEffects:
+        case .setShare(.reset, _), .setShare(.split, _), .setShare(.closed, _), .setShare(.cut, _),
+          .order(.recreate, _), .countEffects:
           Issue.record("unexpected \(directive)")
         case .setShare(.duplicated, let probability): duplication = probability
         case .order(.kill, let node), .order(.cutPower, let node): #expect(down.insert(node).inserted)
