@@ -239,7 +239,7 @@ import Testing
     try project.write("p/app.py", Self.program.replacing(#"call(b"api""#, with: #"call(b"db""#))
     for command in ["\(simulate) --findings f.jsonl", "summary f.jsonl --html out.html"] {
       let (code, text) = try project.eddy(command)
-      #expect(code == 0 && text.contains("Excused 3 failures"), "\(text)")
+      #expect(code == 0 && text.contains("Excused 6 failures"), "\(text)")
     }
     expectContains(try project.text(of: "out.html"), "lost the reply to PUT /note from db to tests")
   }

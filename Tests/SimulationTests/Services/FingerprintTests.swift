@@ -44,6 +44,7 @@ import Testing
     let counts: [Int] = values.map { Mirror(reflecting: $0).children.count }
     // `hasExplicitRestart` and the names of versions are left out, because they change only messages.
     // `hasUnknownVolumes` changes only the flags that a swarm chooses. `hiddenPaths` are only those of results.
-    expectEqual(counts, [17, 7, 3, 9, 6], "Add the new field to Fingerprint.settings")
+    // `hasDefaultResolver` only exempts from random `dns` faults, and would change the fingerprints of stored runs.
+    expectEqual(counts, [18, 7, 3, 9, 6], "Add the new field to Fingerprint.settings")
   }
 }
