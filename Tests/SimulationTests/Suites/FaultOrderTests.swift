@@ -54,13 +54,21 @@ import Testing
   }
 
   @Test func otherEndingsHaveTheLastSeedsButRunEarly() {
-    let baseline = baseline("abcdefghijklmnopqrstuvwxyz") { run in run.http("GET /a") { run.redis("GET a") } }
+    let baseline = baseline("abcdefghijklmnopqrstuvwxyz") { run in
+      run.http("GET /a") { run.redis("GET a", "+" + String(repeating: "a", count: 40)) }
+    }
     #expect(baseline.faults.drop { $0.cut == .reset }.allSatisfy { $0.cut != .reset })
     let order = baseline.order(nil, suspects: [])
     expectEqual(order.count, 80)
     expectEqual(
       [10, 12].map { baseline.faults[order[$0] - 1].name.text.prefix(28) },
       ["close-at-reply api>redis INC", "close-in-reply api>redis GET"])
+  }
+
+  @Test func aShortReplyIsCutOnlyOnRequest() {
+    let baseline = baseline("a")
+    let rest = (1...baseline.faults.count).filter { !baseline.defaultSeeds.contains($0) }
+    expectEqual(rest.map { baseline.faults[$0 - 1].cut }, [.closeInside, .resetInside])
   }
 
   @Test(arguments: [false, true]) func aReplyThatEndsWithFINIsOnlyReset(closes: Bool) {

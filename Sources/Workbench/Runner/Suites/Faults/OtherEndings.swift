@@ -17,7 +17,11 @@ struct OtherEndings {
         // The bug is usually in a client that all calls of a link share, so each ending is tried once on each link first.
         let round: Int = counts.next(
           "\(fault.link) \(fault.name.kind) \(fault.effect == .change) \(prospect)")
-        ranked.append((fault, (fault.isRepetition ? 1 : 0, round * (prospect < 2 ? 1 : 4), prospect)))
+        ranked.append(
+          (
+            fault,
+            (fault.isRepetition ? 2 : fault.isUnlikely ? 1 : 0, round * (prospect < 2 ? 1 : 4), prospect)
+          ))
       }
     }
     faults = ranked.sorted { $0.rank < $1.rank }.map(\.fault)
@@ -25,7 +29,8 @@ struct OtherEndings {
 
   /// 0 can find an unsafe retry, 1 a truncated value, and 2 a swallowed error.
   private static func prospect(of fault: SuiteFault) -> Int {
-    switch (fault.cut, fault.effect) {
+    if fault.isUnlikely { return 4 }
+    return switch (fault.cut, fault.effect) {
     case (.close, .change): fault.isRequest ? 2 : 0
     case (.closeInside, .read): 1
     default: 3

@@ -15,6 +15,7 @@ extension SuiteBaseline {
     var (others, own, endings): Lists = lists(of: faults.indices.map { $0 + 1 })
     // Further crashes of a database would only test the database.
     if !own.isEmpty, peers.areAllDependencies { others.removeAll { faults[$0 - 1].isRepetition } }
+    endings.removeAll { faults[$0 - 1].isUnlikely }
     return Array(others.prefix(Self.defaultLimit) + own.prefix(Self.defaultLimit))
       + endings.prefix(Self.endingLimit)
   }

@@ -23,6 +23,7 @@ package struct SuiteFault: Sendable {
   var message: Int = 0
   /// The last message of a reply, if a part of it can be lost.
   var divisibleMessage: Int?
+  var hasShortReply: Bool = false
   /// Whether the call has an unknown protocol, and the baseline does not show that its messages end without FIN.
   var mayNeedFIN: Bool = false
   var time: Int = 0
@@ -49,6 +50,8 @@ package struct SuiteFault: Sendable {
   /// In seconds.
   var passLimit: Int = 0
 
+  /// Whether it cuts a reply of a few bytes, which in practice arrives whole or not at all.
+  var isUnlikely: Bool { cut.isPartial && hasShortReply }
   var isOutage: Bool { kind == .outage || kind == .partition }
 
   package var name: SuiteFaultName {
@@ -136,6 +139,8 @@ extension SuiteFault {
       callStart: call.start, owner: target.owner, isRequest: write.isRequest,
       twins: target.isAnswer ? nil : call.twins(in: span), call: call.action)
     (writeWords, effect) = (words, call.effect)
+    let isText: Bool = call.wire == .redis || call.wire == .opaque && !call.body.isEmpty
+    hasShortReply = isText && call.status.utf8.count + call.body.count < 32
     mayNeedFIN = call.wire == .opaque && (call.error != nil || call.effect == .setup)
     if !write.isRequest, call.wire != .http || !call.body.isEmpty { divisibleMessage = write.messages.last }
   }
