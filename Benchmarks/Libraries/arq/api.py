@@ -10,10 +10,17 @@ from tasks import Settings
 async def main() -> None:
     pool = await create_pool(Settings.redis_settings)
 
+    async def submit(job: str) -> object:
+        # arq also returns None, as for a duplicate, if the connection breaks during its transaction.
+        accepted = await pool.enqueue_job("work", job, _job_id=job)
+        if accepted is None:
+            raise ConnectionError("the job was not enqueued")
+        return accepted
+
     async def status(job: str) -> object:
         return (await Job(job, pool).status()).value
 
-    await serve(submit=lambda job: pool.enqueue_job("work", job, _job_id=job), status=status)
+    await serve(submit=submit, status=status)
 
 
 asyncio.run(main())
