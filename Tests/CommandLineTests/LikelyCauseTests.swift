@@ -47,7 +47,7 @@ import Testing
     arguments: [
       (
         "-w broadcast --time-limit 3 --rate 20 --latency 50", "lock",
-        #"Requests are deadlocked: n\d sent `gossip`"#
+        #"Unanswered requests form a cycle: n\d sent `gossip`"#
       ),
       (
         "-w broadcast --node-count 1 --time-limit 2 --latency 100", "many-reads",
@@ -72,7 +72,8 @@ import Testing
   @Test(.needsPtrace) func commitsThatAreNeverListedAreNamed() throws {
     let lines = try report("-w kafka --node-count 1 --time-limit 10 --rate 100", "no-commits")
     expectEqual(
-      block(after: "note: ", in: lines)?.contains("Committed offsets seem to be ignored"), true, "\(lines)")
+      block(after: "note: ", in: lines)?.contains("No reply to `list_committed_offsets` showed a commit"),
+      true, "\(lines)")
   }
 
   @Test(.needsPtrace) func aNodeThatDoesNotReplicateIsNotToldToWait() throws {
@@ -93,7 +94,7 @@ import Testing
     ]).text
     for file in ["submission/grade.html", "grades.json"] {
       let content = try String(contentsOf: grades.appending(path: file), encoding: .utf8)
-      expectContains(content, "passes an error from lin-kv on", "\(text)")
+      expectContains(content, "got an error from lin-kv, and", "\(text)")
     }
   }
 
@@ -102,7 +103,8 @@ import Testing
   func aValidRunOfARightNodeHasNoCause(workload: String) throws {
     let text = try eddy(["simulate", "-w", workload, "--store", store.path, "--swarm", "--seed", "4"]).text
     #expect(
-      text.contains("\nValid") && !text.contains(/Likely cause|deadlocked|Committed offsets/),
+      text.contains("\nValid")
+        && !text.contains(/Likely cause|form a cycle|showed a commit|listed offsets only/),
       "\(text)")
   }
 
@@ -149,14 +151,14 @@ import Testing
           "-w broadcast --time-limit 3 --rate 20 --nemesis loss --nemesis-interval 9", "no-time-out",
           "(which|the reply) was lost"
         ),
-        ("-w broadcast --time-limit 1 --latency 200", "circle", "A message is being forwarded in a loop"),
+        ("-w broadcast --time-limit 1 --latency 200", "circle", "passed around the same"),
         (
           "-w txn-rw-register --time-limit 4 --availability 0.9", "kept-lock",
           "while no other transaction was running"
         ),
         (
           "-w g-counter --time-limit 2 --latency 10", "spin",
-          #"kept retrying, and \d+ of its requests failed .* for "lock""#
+          #"In the meantime, \d+ of its requests failed .* for "lock""#
         ),
         (
           "-w g-counter --time-limit 4 --rate 20 --nemesis loss --nemesis-interval 9", "counted-again",
@@ -170,7 +172,7 @@ import Testing
           "-w broadcast --time-limit 20 --node-count 1 --nemesis kill --nemesis-interval 3", "flood.py",
           "lost it in a restart"
         ),
-        ("-w g-counter --time-limit 2", "no-key", "passes an error from lin-kv on .* as the initial value"),
+        ("-w g-counter --time-limit 2", "no-key", "got an error from lin-kv, and .* as the initial value"),
         (
           "-w g-counter \(slow)", "again",
           #"A timeout was treated as a failure\. n\d executed operation \d+ twice"#
@@ -228,7 +230,7 @@ import Testing
       .needsPtrace,
       arguments: [
         ("null", "omit the key instead of returning null"),
-        ("own-commits", "Committed offsets seem not to be shared between nodes"),
+        ("own-commits", "Nodes listed offsets only for keys that"),
       ])
     func aMistakeWithCommittedOffsetsIsNamedInAValidRun(mistake: String, words: String) throws {
       let lines = try suite.report("-w kafka --time-limit 10 --rate 100", mistake)

@@ -21,8 +21,7 @@ import Testing
       storm(900) { _ in "5" },
       """
       Nodes keep sending each other the same messages: n0 sent `broadcast` with 5 to n1 600 times, n1 sent \
-      `broadcast` with 5 to n0 300 times. Of 900 messages between nodes, only 2 are distinct. Check whether a node \
-      forwards or answers messages that it has already seen.
+      `broadcast` with 5 to n0 300 times. Of 900 messages between nodes, only 2 are distinct.
       """)
   }
 

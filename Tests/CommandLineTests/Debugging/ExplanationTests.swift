@@ -199,7 +199,7 @@ import Testing
         """
       let text = try suite.simulate(
         forward: forward, "--rate 10 --latency 5 --time-limit 3 --fault 'partition n0|n1 0..1' --liveness 3")
-      expectContains(text, "After that reply, the node sent nothing to the client")
+      expectContains(text, "The node sent the client nothing between that reply and the timeout")
       #expect(!text.contains("(partition)") && !text.contains("`read`."), "\(text)")
     }
   }

@@ -86,10 +86,6 @@ final class Deadlock {
   var cause: Anomaly.Example {
     let since = cycle.compactMap(\.arrival).max() ?? .zero
     let list = cycle.map { "\($0.request.source) sent \($0.words)" }.enumerated(limit: 6)
-    let (all, none) =
-      cycle.count == 1
-      ? ("The request", "was not")
-      : cycle.count == 2 ? ("Both requests", "neither was") : ("All requests", "none was")
     let end = cycle.compactMap(\.reply?.sent).min().map { "answered until \($0.seconds)" } ?? "ever answered"
     // The operations for which the calls were made.
     let history = recording.history
@@ -101,8 +97,7 @@ final class Deadlock {
     }
     var example = Anomaly.Example(
       """
-      Requests are deadlocked: \(list). \(all) had arrived by \(since.seconds), and \(none) \(end). \
-      Check whether a node holds a lock, or stops reading its input, while it waits for a reply.
+      Unanswered requests form a cycle: \(list). Each had arrived by \(since.seconds), and none was \(end).
       """, operations: operations)
     example.messages = cycle.map(\.request.id)
     return example

@@ -26,6 +26,15 @@ extension Recording {
   }
 }
 
+extension MessageRecord {
+  /// The values of the body's fields, without those of the protocol.
+  var fieldValues: [String] {
+    let message = Message(accepted: line)
+    let names: [String] = message.fieldNames.filter { !["type", "msg_id", "in_reply_to"].contains($0) }
+    return names.compactMap { (try? message.raw($0))?.description }
+  }
+}
+
 /// Counts messages with the same sender, receiver and content.
 private struct MessageStorm {
   static let leastPerOperation = 100
@@ -49,7 +58,7 @@ private struct MessageStorm {
     for message in messages {
       let content = Content(
         source: message.source, destination: message.destination, type: message.type,
-        texts: message.fieldTexts)
+        texts: message.fieldValues)
       counts[content, default: 0] += 1
     }
   }
@@ -70,8 +79,7 @@ private struct MessageStorm {
     return """
       Nodes keep sending each other the same messages: \(list.joined(separator: ", ")). Of \
       \(total.counted("message")) between nodes, only \(counts.count.grouped) \
-      \(counts.count == 1 ? "is" : "are") distinct. Check whether a node forwards or answers messages \
-      that it has already seen.
+      \(counts.count == 1 ? "is" : "are") distinct.
       """
   }
 }

@@ -49,13 +49,13 @@ final class Standstill {
         case RPCError.keyDoesNotExist().code:
           " A key does not exist until it is first written. Treat this error as the initial value."
         case RPCError.preconditionFailed().code:
-          " Another node changed the key first. Read the key again and retry."
+          " The key had another value than `from`. Read the key again and retry."
         default: ""
         }
       let key = call.key.map { " of \($0.excerpt)" } ?? ""
       return cause(
         """
-        \(node) passes an error from \(reply.source) on to its client. Its `\(call.request.type)`\(key) \
+        \(node) got an error from \(reply.source), and sent its client the same code. Its `\(call.request.type)`\(key) \
         failed with error \(code), \(end.error?.name ?? "") (message \(reply.id)). The client's \
         `\(end.function)` failed with the same error at \(end.time.seconds) (operation \
         \(end.index)).\(advice)
@@ -72,7 +72,7 @@ final class Standstill {
     else { return nil }
     let outcome =
       asked.reply.map {
-        $0.sent > end.time ? "did not reply until \($0.sent.seconds)" : "gave up at \($0.sent.seconds)"
+        $0.sent > end.time ? "did not reply until \($0.sent.seconds)" : "replied at \($0.sent.seconds)"
       }
       ?? "never replied"
     let head =
@@ -82,7 +82,7 @@ final class Standstill {
       let nodes = circle.map(\.source).uniqued().enumerated(limit: 5)
       return cause(
         """
-        A message is being forwarded in a loop. \(nodes) forwarded the same `\(circle[0].type)` \
+        \(nodes) passed around the same `\(circle[0].type)` \
         \(circle.count.grouped) times, starting with message \(circle[0].id). \(head)
         """, end, [asked.request] + circle.prefix(Self.shortestCircle))
     }
@@ -106,7 +106,7 @@ final class Standstill {
     {
       let sentence =
         "The node then sent \(call.words), and the reply arrived at \(time.seconds) (message \(reply.id)). "
-        + "After that reply, the node sent nothing to the client."
+        + "The node sent the client nothing between that reply and the timeout."
       return cause("\(head) \(sentence)", end, [asked.request, call.request, reply])
     }
     return cause("\(head) \(activity(after: asked.request, made, messages))", end, [asked.request])
@@ -129,14 +129,11 @@ final class Standstill {
     }
     guard attempts.count > 3, let last = attempts.last, let code = last.code else { return nil }
     let key = last.key.map { " for \($0.excerpt)" } ?? ""
-    let question =
-      code == RPCError.preconditionFailed().code
-      ? " Check whether another node holds a lock that it needs." : ""
     return (
       last,
       """
-      The node kept retrying, and \(attempts.count.grouped) of its requests failed with error \
-      \(code). The last request was \(last.words)\(key).\(question)
+      In the meantime, \(attempts.count.grouped) of its requests failed one after another with error \
+      \(code). The last request was \(last.words)\(key).
       """
     )
   }
@@ -167,12 +164,12 @@ final class Standstill {
     }
     guard made.isEmpty else {
       return
-        "In the meantime, the node sent \(made.count.counted("request")) and was not waiting for any reply."
+        "In the meantime, the node sent \(made.count.counted("request")) and got a reply to each."
     }
     guard let next = firstMessage(of: request.destination, among: messages) else {
       return "In the meantime, the node sent nothing to other nodes."
     }
-    return "The node's next message was `\(next.type)` to \(next.destination) (message \(next.id))."
+    return "The node's next message to a node was `\(next.type)` to \(next.destination) (message \(next.id))."
   }
 
   private func isEverAnswered(_ type: String) -> Bool {
@@ -191,7 +188,7 @@ final class Standstill {
     for message in messages where message.id > first.id && message.type == first.type {
       guard let last = hops.last, let arrival = last.received.first else { break }
       if message.source == last.destination, (arrival...arrival + .milliseconds(10)).contains(message.sent),
-        message.fieldTexts == first.fieldTexts
+        message.fieldValues == first.fieldValues
       {
         hops.append(message)
       }
@@ -221,8 +218,7 @@ final class Standstill {
     return cause(
       """
       \(refused.counted("transaction")) failed with txn-conflict, \(alone.count.grouped) of them \
-      while no other transaction was running. The first of those failed \(alone[0].whereAndWhen). \
-      Check whether an earlier transaction did not release a lock.
+      while no other transaction was running. The first of those failed \(alone[0].whereAndWhen).
       """, alone[0], [])
   }
 
@@ -232,7 +228,8 @@ final class Standstill {
     let tries = made.count { $0.request.type == type && $0.request.destination == callee }
     let again =
       tries > 1
-      ? "The node sent \(tries.grouped) requests of this type in the meantime." : "The node did not retry."
+      ? "The node sent \(tries.grouped) requests of this type in the meantime."
+      : "The node did not retry before the timeout."
     let head = "The node had sent \(call.words)"
     if call.arrival == nil, let drop = call.request.dropped.first {
       return "\(head), which was lost (\(drop.reason.words)). \(again)"

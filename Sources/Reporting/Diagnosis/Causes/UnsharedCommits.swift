@@ -47,16 +47,15 @@ extension Recording {
     }
     if own.shown == 0, own.missed >= 3 {
       return """
-        Committed offsets seem to be ignored. No reply to `list_committed_offsets` showed a commit, although \
-        clients asked \(own.missed.grouped) times for a key that they had committed on the same node.
+        No reply to `list_committed_offsets` showed a commit, although clients asked \(own.missed.grouped) times \
+        for a key that they had committed on the same node.
         """
     }
     guard let (key, commit, list) = missed.first else { return nil }
     return """
-      Committed offsets seem not to be shared between nodes. \(list.source) listed no offset for key \
-      \(key) at \(list.sent.seconds) (message \(list.id)), although a client had committed an offset \
-      on \(commit.destination) at \(commit.sent.seconds) (message \(commit.id)). No node ever listed \
-      an offset that was committed on another node.
+      Nodes listed offsets only for keys that clients had committed on the same node. \(list.source) listed none \
+      above 0 for key \(key) at \(list.sent.seconds) (message \(list.id)), although a client had sent \
+      \(commit.destination) a commit at \(commit.sent.seconds) (message \(commit.id)).
       """
   }
 }
