@@ -93,7 +93,8 @@ package struct RaftChecker {
       do { try clients.checkAcknowledgements(disks: disks) } catch { finding = error }
     }
     if !coverage.hasVotes, !options.isLab {
-      finding?.facts.append("If the nodes are not a single Raft group, pass --raft off.")
+      finding?.facts.append(
+        "If the nodes are not a single Raft group, pass --raft off to 'eddy test' or 'eddy simulate'.")
     }
     return finding
   }

@@ -28,7 +28,8 @@ struct RaftCoverage {
 
     if let gap = trace.gap {
       let advice =
-        options.isLab || gap == RaftTrace.damagedFile ? "" : " To skip Raft's checks, pass --raft off."
+        options.isLab || gap == RaftTrace.damagedFile
+        ? "" : " To skip Raft's checks, pass --raft off to 'eddy test' or 'eddy simulate'."
       addGap(
         "Raft's invariants were not checked to the end, because \(gap).\(advice)",
         cause: trace.gapCause ?? gap)

@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyCheckers
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
@@ -6,6 +7,7 @@ import EddyRaftLab
 import EddyRun
 import EddyRunner
 import EddyStore
+import EddyWire
 
 /// Takes a challenge with a program, or shows which ones are solved.
 struct ChallengeCommand: ParsableCommand {
@@ -50,7 +52,7 @@ struct ChallengeCommand: ParsableCommand {
   @Flag(
     help:
       """
-      Run in virtual time. Tests several seeds for bugs, then checks one run against the performance limits.
+      Run in virtual time. Tests several seeds for bugs, and checks one run against the performance limits.
       """
   )
   var simulate = false
@@ -174,7 +176,7 @@ struct ChallengeCommand: ParsableCommand {
     if simulate { try Runner.checkMachine(alternative: "without --simulate, this command") }
     var rows: [ChallengeTable.Row] = []
     for (index, challenge) in chosen.enumerated() {
-      let row = try take(challenge, console)
+      let (row, slowest) = try take(challenge, console)
       rows.append(row)
       // A challenge of several runs is solved by its last one, if the others are.
       let isOpen = chosen.dropFirst(index + 1).first?.word == challenge.word
@@ -182,7 +184,8 @@ struct ChallengeCommand: ParsableCommand {
       {
         continue
       }
-      console.report("\n\(ChallengeVerdict(row: row) { proposal(of: $0, after: challenge) }.text)\n")
+      console.report(
+        "\n\(ChallengeVerdict(row: row, slowest: slowest) { proposal(of: $0, after: challenge) }.text)\n")
       if isOpen, !all { break }
     }
     if all { console.report(String(ChallengeTable(rows).text.dropLast())) }
@@ -221,25 +224,47 @@ struct ChallengeCommand: ParsableCommand {
 // MARK: - Taking a challenge
 
 extension ChallengeCommand {
-  private func take(_ challenge: Challenge, _ console: Console) throws -> ChallengeTable.Row {
-    let former = latestRun
-    let faulty = challenge.flags + challenge.faultFlags
-    var exit: ChildProcess.Exit
-    if simulate {
-      let seeds = seeds ?? 1...10
-      let (swept, measured) =
-        challenge.hasScriptedFaults ? (challenge.flags, faulty) : (faulty, challenge.flags)
-      exit = try search(seeds, challenge, swept, console)
-      // A sweep keeps the files of a run that fails only. Limits apply under the page's own conditions.
-      if exit == .code(0) {
-        exit = try run("simulate", challenge, measured + ["--seed", "\(seeds.lowerBound)"], console)
-      }
-    } else {
-      exit = try run("test", challenge, faulty, console)
-      if exit == .code(0), !challenge.faultFlags.isEmpty {
-        exit = try run("test", challenge, challenge.flags, console)
-      }
+  /// How a command ended, and the directory of the run that it stored last.
+  private typealias Attempt = (exit: ChildProcess.Exit, run: String?)
+
+  private func attempt(_ body: () throws -> ChildProcess.Exit) rethrows -> Attempt {
+    let former: String? = latestRun
+    let exit: ChildProcess.Exit = try body()
+    return (exit, latestRun == former ? nil : latestRun)
+  }
+
+  /// Runs the commands of a challenge up to the first failure. If there is none, returns the one with the limits.
+  private func decidingAttempt(_ challenge: Challenge, _ console: Console) throws -> Attempt {
+    let seeds: ClosedRange<UInt64> = seeds ?? 1...10
+    let faulty: [String] = challenge.flags + challenge.faultFlags
+    let (swept, measured): ([String], [String]) =
+      simulate && challenge.hasScriptedFaults ? (challenge.flags, faulty) : (faulty, challenge.flags)
+    // A sweep keeps the files of a run that fails only. Limits apply under the page's own conditions.
+    func measure() throws -> ChildProcess.Exit {
+      guard simulate else { return try run("test", challenge, measured, console) }
+      return try run("simulate", challenge, measured + ["--seed", "\(seeds.lowerBound)"], console)
     }
+    func lookForBugs() throws -> ChildProcess.Exit {
+      if simulate { return try search(seeds, challenge, swept, console) }
+      return challenge.faultFlags.isEmpty ? .code(0) : try run("test", challenge, swept, console)
+    }
+    guard challenge.measuresFirst else {
+      let bugSearch: Attempt = try attempt(lookForBugs)
+      return bugSearch.exit == .code(0) ? try attempt(measure) : bugSearch
+    }
+    let measurement: Attempt = try attempt(measure)
+    guard measurement.exit == .code(0), let stored = measurement.run else { return measurement }
+    let row = ChallengeTable.Row(challenge, try ResultsReader.read(stored).map(RunFigures.init))
+    guard row.isSolved else { return measurement }
+    let figures: String = row.comparisons.joined(separator: "\n")
+    console.report("\nThe limits are met:\n\(figures)\nThe nodes must also survive partitions.\n")
+    let bugSearch: Attempt = try attempt(lookForBugs)
+    return bugSearch.exit == .code(0) ? measurement : bugSearch
+  }
+
+  private func take(_ challenge: Challenge, _ console: Console) throws -> (ChallengeTable.Row, SlowestValue?)
+  {
+    let (exit, run): Attempt = try decidingAttempt(challenge, console)
     switch exit {
     case .code(0...2): break
     case .code(let code) where !all || code > 128 && code < ExitCode.badArguments.rawValue:
@@ -252,10 +277,14 @@ extension ChallengeCommand {
     case .signal(let signal): throw ExitCode(interruptedBy: signal)
     case .unknown: throw ExitCode.notCarriedOut
     }
-    guard let run = latestRun, run != former else { return .init(challenge, nil) }
+    guard let run else { return (.init(challenge, nil), nil) }
+    let results: JSONValue? = try ResultsReader.read(run)
+    let row = ChallengeTable.Row(challenge, results.map(RunFigures.init))
+    // A seed that has failed in a sweep can pass when it is replayed.
+    if exit != .code(0), row.figures?.validity == .valid { return (.init(challenge, nil), nil) }
     try FileSystem.makeDirectories("\(store)/challenges")
     try FileSystem.link("\(store)/challenges/\(challenge.name)", to: run)
-    return .init(challenge, try ResultsReader.read(run).map(RunFigures.init))
+    return (row, results.flatMap { SlowestValue(ofRun: run, results: $0, limits: challenge.limits) })
   }
 
   /// Looks for races with drawn timing. A seed whose nodes may only be too slow for it is decided without it.
@@ -263,9 +292,8 @@ extension ChallengeCommand {
     _ seeds: ClosedRange<UInt64>, _ challenge: Challenge, _ flags: [String], _ console: Console
   ) throws -> ChildProcess.Exit {
     func simulate(_ further: [String]) throws -> (exit: ChildProcess.Exit, mayOnlyBeSlow: Bool) {
-      let former = latestRun
-      let exit = try run("simulate", challenge, flags + further, console)
-      guard exit == .code(1), let latest = latestRun, latest != former else { return (exit, false) }
+      let (exit, latest): Attempt = try attempt { try run("simulate", challenge, flags + further, console) }
+      guard exit == .code(1), let latest else { return (exit, false) }
       return (exit, try ResultsReader.read(latest).map(RunFigures.init)?.mayOnlyBeSlow == true)
     }
     let range = ["--seeds", "\(seeds.lowerBound)..\(seeds.upperBound)", "--until-failure"]
@@ -275,7 +303,7 @@ extension ChallengeCommand {
       """
 
       Requests failed, which the latency that Eddy adds can cause in a correct node.
-      Each seed now runs alone. If it fails only in this way, a rerun without --draw-timing decides.
+      Each seed now runs alone. If it fails only in this way, a rerun without the added latency decides.
 
       """)
     for seed in seeds {

@@ -10,7 +10,14 @@ import EddyText
 /// The command line of `eddy`, as the `main` of a program.
 public enum CommandLineTool {
   /// Runs `eddy`.
-  public static func main() { run(EddyCommand.self) }
+  public static func main() {
+    let isInherited: Bool = ThisProgram.arguments.first == ThisProgram.fixedFlagsWord
+    if isInherited { ThisProgram.arguments.removeFirst() }
+    let command: (any ParsableCommand.Type)? = EddyCommand.subcommand(named: ThisProgram.arguments.first)
+    ThisProgram.hasFixedFlags =
+      isInherited || command is ChallengeCommand.Type || command is GradeCommand.Type
+    run(EddyCommand.self)
+  }
 
   /// Runs a custom workload with the flags of `eddy`: `--rate`, `--seeds`, `--shrink`, and all others.
   ///

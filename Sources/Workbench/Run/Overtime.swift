@@ -31,7 +31,7 @@ struct Overtime {
     """
     Eddy stopped the run in the phase "\(phase.name)", because the clients did not finish. They took \
     \((steps - earlierSteps).grouped) steps in \(time.short) after the time limit. Check whether they wait \
-    for something that never happens. To give them more time, raise --time-limit.
-    """
+    for something that never happens.
+    """ + .flagAdvice(" To give them more time, raise --time-limit.")
   }
 }

@@ -56,7 +56,9 @@ extension TestRun {
       let last = context.network.journal.last(Self.inspectedMessageCount)
       details = last.topSender.map { "Of the last \(last.count.grouped) messages, \($0)." }
     case .noAnswer(let request):
-      let patience = "The timeout was \(options.initTimeout.short). To allow more time, raise --init-timeout."
+      let patience: String =
+        "The timeout was \(options.initTimeout.short)."
+        + .flagAdvice(" To allow more time, raise --init-timeout.")
       let hasChanges = options.messageChanges != MessageChanges()
       return context.replies.stray?.sentence
         ?? (hasChanges ? Self.remarkOnChanges : request == "init" ? patience : nil)

@@ -36,6 +36,8 @@ struct RunContext {
     case endOfLiveness(groupsLeft: Int)
     /// Clients should be done by now.
     case endOfOvertime
+    /// ``LoopWatch`` decides whether to wait longer.
+    case loopCheck
   }
 
   let options: TestOptions
@@ -57,6 +59,8 @@ struct RunContext {
   var clients = ClientTable()
   /// The replies that were not as they should be.
   var replies = OddReplies()
+  /// Nil if the run does not look for endless requests.
+  let loops: LoopWatch?
   /// The source of randomness, except for latencies and faults, which have their own.
   var random: SeededGenerator
   private(set) var timers = TimerQueue<Timer>()
@@ -68,6 +72,7 @@ struct RunContext {
   init(_ options: TestOptions, network: Network, random: SeededGenerator) {
     self.options = options
     policy = RunPolicy(options)
+    loops = policy.looksForLoops ? LoopWatch(options) : nil
     raft = RaftObserver(options, policy)
     serviceNetwork = ServiceNetwork(network, nodes: options.nodes, seed: options.seed)
     self.random = random
@@ -133,6 +138,7 @@ struct RunContext {
         }
       }
     }
+    loops?.noteRequest(line, id: id, number: network.nextID, from: name, to: kind.destination, at: now)
     network.send(line, kind: kind, from: .client(client), to: .node(node), at: now)
   }
 }

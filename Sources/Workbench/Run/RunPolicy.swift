@@ -1,3 +1,4 @@
+import EddyNetwork
 import EddyRaftLab
 
 /// What a run's options imply for its clients, its final phases and its verdict.
@@ -24,6 +25,8 @@ package struct RunPolicy: Sendable {
   /// Whether nodes are probed only if too few requests succeeded. The added delays have ended by then, so the probes tell
   /// a slow node from one that a race has broken.
   let probesAfterFailures: Bool
+  /// Whether the run waits at its end for unanswered requests; see ``LoopWatch``.
+  let looksForLoops: Bool
   /// Whether the final reads of transactions go to every node.
   let readsEverywhere: Bool
   /// Whether only one client of each node does final operations. Hundreds at once would be a test of throughput.
@@ -46,6 +49,9 @@ package struct RunPolicy: Sendable {
     probesAfterFailures =
       options.hasChallengeRules && options.finalLatency != nil && options.livenessBound == nil
       && !options.keepsFaults && !ProgressRule(options).needsMajority
+    looksForLoops =
+      options.hasChallengeRules && !options.keepsFaults && !raft.retriesRequests
+      && options.messageChanges == MessageChanges()
     if let bound = options.livenessBound {
       livenessBound = bound
     } else if isLab, options.rate > 0 {

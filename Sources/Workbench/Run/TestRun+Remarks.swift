@@ -49,11 +49,9 @@ extension TestRun {
   /// What would give a run like this more operations.
   var adviceForMoreOperations: String {
     isWaiting
-      ? """
-      Clients spent most of the time waiting for replies. Increase --concurrency or --time-limit, or lower \
-      --latency.
-      """
-      : "Increase --rate or --time-limit."
+      ? "Clients spent most of the time waiting for replies."
+        + .flagAdvice(" Increase --concurrency or --time-limit, or lower --latency.")
+      : .flagAdvice("Increase --rate or --time-limit.")
   }
 
   private var remarkOnWaiting: Diagnostic? {

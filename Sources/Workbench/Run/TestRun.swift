@@ -67,7 +67,9 @@ public final class TestRun {
 
   /// Creates a run. It begins with ``begin(at:)``.
   public convenience init(_ options: TestOptions, workload: any Workload) {
-    self.init(options, driver: WorkloadDriver(workload))
+    self.init(
+      options,
+      driver: WorkloadDriver(workload, faultProfile: options.hasChallengeRules ? .challenge : .replicas))
   }
 
   package init(_ options: TestOptions, driver: any LoadDriver) {
@@ -178,6 +180,8 @@ extension TestRun {
       if context.raft.countsUsage {
         context.raft.noteMessage(from: node, to: receiver, length: line.count, at: context.now)
       }
+      context.loops?.noteSent(
+        parsed.message, number: context.network.nextID, by: options.nodes[node], at: context.now)
       context.network.send(
         parsed.line, parsed: parsed.message, kind: kind, from: .node(node), to: receiver, at: context.now)
       pump()
@@ -308,6 +312,7 @@ extension TestRun {
     while !isFinished, let delivery = context.serviceNetwork.nextDelivery(at: context.now) {
       switch delivery {
       case .line(let line, let id, let node):
+        context.loops?.noteDelivered(line)
         context.perform(.deliver(line: hasPrograms ? Self.numbered(line, id) : line, node: node))
       case .segment(let line, let node): context.segments.append((line, node))
       case .message(let message, let client):

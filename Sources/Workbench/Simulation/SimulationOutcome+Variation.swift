@@ -5,6 +5,8 @@ extension SimulationOutcome {
   /// What could have been varied in this run of programs and was not, in words. A fault counts only if it was tested.
   package var notVaried: [String] {
     guard plan.target != .builtIn, plan.options.suite == nil, !plan.options.isOneCommand else { return [] }
+    // A learner cannot add faults to a challenge, and need not survive them.
+    guard !ThisProgram.hasFixedFlags else { return [] }
     // A pause in place of a stall is too short to outlast a timeout.
     let hasPauses: Bool = plan.options.has(.pause) || run.hasTestedLongPause
     let faults: [FaultRecord] = run.testedFaults.filter { $0.fault != Fault.pause || hasPauses }

@@ -1,5 +1,6 @@
 import EddyHistory
 package import EddyReport
+import EddyRun
 package import EddyVerdicts
 
 /// The verdict on a sweep, with its table and its warnings: for `eddy simulate --seeds` and for `eddy summary`.
@@ -132,7 +133,8 @@ package struct SweepConclusion {
   }
 
   private func shown(_ lines: [EvidenceSum.Line], limit: Int, noun: String) -> [String] {
-    let rest = "… and \((lines.count - limit).counted(noun)). Use --junit to list them all."
+    let rest =
+      "… and \((lines.count - limit).counted(noun))." + String.flagAdvice(" Use --junit to list them all.")
     return lines.prefix(limit).map(text) + (lines.count > limit ? [rest] : [])
   }
 

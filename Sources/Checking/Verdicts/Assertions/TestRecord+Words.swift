@@ -23,7 +23,7 @@ extension TestRecord {
       Diagnostic.note(
         .unreadOperations,
         "No checker read \($0.at.count.counted("`eddy_operation` line"))\(firstOccurrence($0.at, nodes)). "
-          + "To check such lines, use --check instead of -w.", about: writer(of: $0.at))
+          + "To check such lines, use --check instead of -w in 'eddy simulate'.", about: writer(of: $0.at))
     }
     return unread + [omitted, operations].compactMap(\.self)
   }

@@ -127,6 +127,9 @@ public struct Challenge: Sendable {
     return name == "lin-kv" ? ["--time-limit", "100", "--fault", isolations] : []
   }
 
+  /// Whether the run with the limits comes before those with further faults. It is cheaper, and fails more often.
+  var measuresFirst: Bool { !faultFlags.isEmpty && !limits.isEmpty }
+
   /// Whether the further faults are a script for the page's nodes, which needs only one seed.
   var hasScriptedFaults: Bool { faultFlags.contains("--fault") }
 

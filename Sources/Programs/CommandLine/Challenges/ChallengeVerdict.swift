@@ -4,6 +4,8 @@ import EddyHistory
 /// The outcome of a challenge in words: each figure that has a limit, and what to do next.
 struct ChallengeVerdict {
   let row: ChallengeTable.Row
+  /// Nil unless the run has missed a limit on latency.
+  var slowest: SlowestValue?
   /// The command that takes another challenge.
   let command: (Challenge) -> String
 
@@ -24,17 +26,14 @@ struct ChallengeVerdict {
         """
       }
     // A failed run may be one with further faults, whose figures have no limits.
-    let mayBeFaulty = !row.challenge.faultFlags.isEmpty && !row.challenge.limits.isEmpty
+    let mayBeFaulty: Bool = row.challenge.measuresFirst
     let hasLimits = !mayBeFaulty || row.figures?.validity == .valid
-    var limits: [String] = hasLimits ? Challenge.Figure.allCases.compactMap(line) : []
+    var limits: [String] = hasLimits ? row.comparisons : []
+    limits += (slowest?.lines ?? []).map { "  " + $0 }
     if mayBeFaulty, row.figures?.summary.anomalies.contains(where: \.blamesFaults) == true {
       limits.append("  The nodes must also survive partitions, as in challenge 3c.")
     }
     return (["Challenge \(row.challenge.word) \(verdict)."] + limits + [next]).joined(separator: "\n")
-  }
-
-  private func line(_ figure: Challenge.Figure) -> String? {
-    row.challenge.limits[figure].map { "  " + figure.comparison(row.figures?[figure], with: $0) }
   }
 
   private var next: String {
@@ -53,6 +52,10 @@ struct ChallengeVerdict {
     let missed = Challenge.Figure.allCases.first { figure in
       row.challenge.limits[figure].map { !$0.isMet(by: row.figures?[figure]) } ?? false
     }
+    if let advice = slowest?.advice(limits: row.challenge.limits) {
+      return advice
+        + (missed == .messagesPerOperation ? ". To send fewer messages, batch several values into one" : "")
+    }
     return switch missed {
     case .messagesPerOperation:
       """
@@ -62,6 +65,15 @@ struct ChallengeVerdict {
     case .medianLatency, .longestLatency:
       "run 'eddy open', find a value with a high latency, and trace it from node to node"
     case .okFraction, nil: "run 'eddy open' to see the failed operations and their errors"
+    }
+  }
+}
+
+extension ChallengeTable.Row {
+  /// An indented line for each figure that has a limit.
+  var comparisons: [String] {
+    Challenge.Figure.allCases.compactMap { figure in
+      challenge.limits[figure].map { "  " + figure.comparison(figures?[figure], with: $0) }
     }
   }
 }

@@ -127,6 +127,9 @@ final class ChallengeGrader: TaskGrader {
         result.problem = "Missed a limit: \(line)"
       }
     }
+    if let directory = run.directory, let results = run.results {
+      result.figures += SlowestValue(ofRun: directory, results: results, limits: limits)?.lines ?? []
+    }
     result.figures += run.notes
     result.page = run.page
     return result

@@ -61,6 +61,7 @@ extension Planner {
       flags.run.nemesis != nil || !flags.run.fault.isEmpty || texts[PlanOption.diskFaults.name] != nil
     let hasUpgrade: Bool = composition.services.contains { $0.previous != nil }
     if hasFaults || flags.simulation.isDrawn || areRequested && hasUpgrade { return notes }
+    if ThisProgram.hasFixedFlags { return notes }
     let advice =
       areRequested
       ? "This run has no faults."

@@ -53,7 +53,7 @@ final class RerunSearch {
   private func announce() {
     guard session.hasPrograms, !session.isSearchInterrupted else { return }
     console.print(
-      "Rerunning without some of the faults and conditions, to find the cause. Ctrl-C or --no-reruns skips this."
+      "Rerunning without some of the faults and conditions, to find the cause. Ctrl-C\(String.flagAdvice(" or --no-reruns")) skips this."
     )
     let explanation: String = outcome.results.summary.explanation ?? "The run is not valid."
     session.logs.pass(.repeating(.init(explanation: explanation, command: outcome.plan.command)))

@@ -197,7 +197,7 @@ struct RunConclusion {
   }
 
   private func noteOnDefault(_ results: Results) -> [String] {
-    guard isCheckedForDefault, results.workload.validity == .invalid,
+    guard isCheckedForDefault, !ThisProgram.hasFixedFlags, results.workload.validity == .invalid,
       let checker = checker as? any TransactionChecker
     else { return [] }
     return [type(of: checker).noteOnDefault(run.history)]
@@ -246,8 +246,9 @@ extension RunConclusion {
     default: return ""
     }
     guard writesForTest, results?.clients != nil else { return "" }
-    return
+    return .flagAdvice(
       "\nIf the program runs its own client operations, replace --workload with --check CHECKER or --check none."
+    )
   }
 }
 

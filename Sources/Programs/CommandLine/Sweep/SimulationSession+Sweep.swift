@@ -234,7 +234,7 @@ extension SimulationSession {
           """
           seed \(plan.options.seed) failed in the sweep, but passed when it was replayed.
             The run depends on more than its seed, for example on files that concurrent runs share.
-            Try --jobs 1, or find the source of nondeterminism with --verify.
+            Try --jobs 1\(String.flagAdvice(", or find the source of nondeterminism with --verify")).
           """))
       return false
     } catch let code as ExitCode where code.rawValue <= Validity.unknown.exitCode || code == .notCarriedOut {}

@@ -11,6 +11,7 @@ extension CheckResult {
       ProgressRule(options).needsMajority
       ? RequestRules.unservedByCluster(in: history, unchecked: &unchecked)
       : RequestRules.unservedByNodes(in: history, unchecked: &unchecked)
+    if let request = EndlessRequest(history) { found.append(request.anomaly(in: history)) }
     switch options.workload {
     case KafkaWorkload.name: found += KafkaListings.missingCommits(in: history, unchecked: &unchecked)
     case LinKVWorkload.name:

@@ -103,12 +103,14 @@ extension TestRun {
       Reason(
         cause: "time-limit",
         text:
-          "never started: operations ended after \((options.timeLimit.milliseconds / 1000).shortest) s. Raise --time-limit"
+          "never started: operations ended after \((options.timeLimit.milliseconds / 1000).shortest) s"
+          + .flagAdvice(". Raise --time-limit")
       )
     case nil:
       Reason(
         cause: "not-started",
-        text: "never started: the test had already ended or stopped all faults. Give --fault an earlier time")
+        text: "never started: the test had already ended or stopped all faults"
+          + .flagAdvice(". Give --fault an earlier time"))
     }
   }
 
@@ -196,7 +198,8 @@ extension TestRun {
       if isThinned { return item(.nemesis, kind.rawValue, rows: own, need: .optional, ifNone: removed) }
       var need: Evidence.Need = own.isEmpty ? .run : need(ofStarted: kind)
       // As in Maelstrom, a partition of one or two nodes may separate none of them, and the run is valid all the same.
-      if workloadDriver != nil, kind == .partition, !own.isEmpty { need = .sweep }
+      let isRequired: Bool = options.hasChallengeRules && !own.contains(where: \.record.isEffective)
+      if workloadDriver != nil, kind == .partition, !own.isEmpty, !isRequired { need = .sweep }
       if isExcused(.random(kind), isAlways: kind.mayMeetNoTraffic && !own.isEmpty) { need = .optional }
       // The user of a swarm has passed neither --nemesis nor --at-calls.
       if options.isSelfDriven, options.startsAtCalls(kind),
@@ -219,8 +222,9 @@ extension TestRun {
     return .noEffect(
       "not-started",
       options.startsAtCalls(kind)
-        ? "no system call was chosen for it. Make the test longer, or raise --at-calls"
-        : "the test ended before the first fault of this kind. Make the test longer, lower \(flag), or use --fault"
+        ? "no system call was chosen for it" + .flagAdvice(". Make the test longer, or raise --at-calls")
+        : "the test ended before the first fault of this kind"
+          + .flagAdvice(". Make the test longer, lower \(flag), or use --fault")
     )
   }
 
@@ -240,7 +244,7 @@ extension TestRun {
       option: "stale-seq-kv", count: context.serviceNetwork.hasForgottenView ? 1 : 0,
       need: kills ? .sweep : .run,
       ifNever: "--stale-seq-kv had no effect, because no node was restarted after it had used seq-kv."
-        + (kills ? "" : " Add --nemesis kill."), cause: kills ? nil : "no-kills")
+        + (kills ? "" : .flagAdvice(" Add --nemesis kill.")), cause: kills ? nil : "no-kills")
   }
 
   // MARK: Disk faults
@@ -264,17 +268,17 @@ extension TestRun {
       row.hasHitFiles
         && (row.record.fault == .powerLoss || row.record.fault == .kill && conditions.killsLosePower)
     }
-    let causes = [
-      "full": "no write needed more space while the disk was full. Raise --time-limit",
-      "fail": "no fsync was randomly chosen to fail. Raise --time-limit",
+    let causes: [String: String] = [
+      "full": "no write needed more space while the disk was full" + .flagAdvice(". Raise --time-limit"),
+      "fail": "no fsync was randomly chosen to fail" + .flagAdvice(". Raise --time-limit"),
       "slow": "no node called fsync on a simulated disk while faults were active",
     ]
     for name in conditions.faultNames where name != "strict" {
       let isUnused = unusedDisks.count == options.nodes.count
-      let cause =
+      let cause: String =
         isUnused
         ? "no program wrote to a simulated disk. \(diskAdvice)"
-        : causes[name] ?? "no node with files on its disk was killed. Add --nemesis kill"
+        : causes[name] ?? "no node with files on its disk was killed" + .flagAdvice(". Add --nemesis kill")
       // Swarms choose disk faults for built-in nodes, and slow disks for programs, in runs that are too short for them.
       evidence.add(
         Evidence.Item(

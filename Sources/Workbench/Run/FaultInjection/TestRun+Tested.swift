@@ -73,11 +73,13 @@ extension TestRun {
         """)
     case .nodes: return reason(for: row.miss, of: row.record)
     case .links where options.nodes.count == 1 && !options.isSelfDriven:
-      return .noEffect("too-few", "it requires at least two nodes. Raise --node-count")
+      return .noEffect("too-few", "it requires at least two nodes" + .flagAdvice(". Raise --node-count"))
     case .links where options.nodes.count == 1 || row.source.isRandom && !options.canHit(fault):
       return Self.tooFewServices
     case .links where !row.record.isEffective:
-      return .noEffect("not-separated", "it did not separate any nodes. Use more nodes or --partitions one")
+      return .noEffect(
+        "not-separated", "it did not separate any nodes" + .flagAdvice(". Use more nodes or --partitions one")
+      )
     case .links:
       return .noEffect(
         "no-traffic",
@@ -112,8 +114,8 @@ extension TestRun {
           "before-first-write",
           """
           it affected no files, because the power failed before the first write of \
-          \(laterWriters.enumerated(limit: 4)). Use --fault with a later time, or make the test longer
-          """)
+          \(laterWriters.enumerated(limit: 4))
+          """ + .flagAdvice(". Use --fault with a later time, or make the test longer"))
       }
       let storage: String = record.fault.storage ?? ""
       return .noEffect(

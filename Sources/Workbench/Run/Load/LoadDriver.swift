@@ -70,6 +70,8 @@ package struct FaultProfile: Sendable, Equatable {
 
   /// For a cluster of identical nodes, as in Jepsen.
   package static let replicas = FaultProfile()
+  /// For `--challenge-rules`, under which a single run must test partitions.
+  static let challenge = FaultProfile(avoidsEmptyPartitions: true)
   /// For a few different services. A service shows its bugs while it runs and its dependencies fail.
   package static let services = FaultProfile(
     delaysFirstFault: true, prefersSingleVictims: true, avoidsEmptyPartitions: true, aimsStops: true)

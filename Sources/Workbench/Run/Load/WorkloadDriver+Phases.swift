@@ -21,6 +21,7 @@ extension WorkloadDriver {
       self.overtime = overtime
     case .nemesis, .restart, .endOfQuietPeriod, .endOfGrace: break
     case .endOfOvertime: overtime?.hasExpired = true
+    case .loopCheck: checkForLoops(run)
     case .endOfSilence: beginLiveness(run)
     case .endOfRecovery:
       run.phase = .final
@@ -63,8 +64,31 @@ extension WorkloadDriver {
     case .liveness where clients.isIdle:
       clients.closeProbes(in: &run.context)
       beginLiveness(run)
-    case .final where clients.isIdle: run.phase = .finished
+    case .final where clients.isIdle: finish(run)
+    case .recovering where run.context.loops?.isWaiting == true: break
     default: if overtime?.isExceeded(bySteps: clients.stepCount) == true { giveUp(run) }
+    }
+  }
+
+  /// Ends a run whose clients are done, unless it must wait for their unanswered requests.
+  private func finish(_ run: TestRun) {
+    // A breach of the protocol already explains the missing replies.
+    guard let loops = run.context.loops, loops.hasOpenRequests, run.context.replies.stray == nil,
+      run.oddLines.firstUnread == nil
+    else { return run.finish() }
+    run.heal()
+    run.phase = .recovering
+    loops.beginWaiting(at: run.now)
+    checkForLoops(run)
+  }
+
+  private func checkForLoops(_ run: TestRun) {
+    switch run.context.loops?.decide(at: run.now, faults: run.history.faults, origin: run.origin) {
+    case .wait: run.context.schedule(.loopCheck, at: run.now + LoopWatch.interval)
+    case .loop(let request):
+      run.context.history.append(request.entry(at: run.context.relativeNow))
+      run.finish()
+    case .noLoop, nil: run.finish()
     }
   }
 
@@ -144,10 +168,7 @@ extension WorkloadDriver {
 
   /// Begins recovery before the final operations. Without final operations the run is over.
   private func beginRecovery(_ run: TestRun) {
-    guard clients.hasFinalOperations else {
-      run.phase = .finished
-      return
-    }
+    guard clients.hasFinalOperations else { return finish(run) }
     if !run.options.keepsFaults { run.heal() }
     run.phase = .recovering
     run.context.schedule(.endOfRecovery, at: run.now + run.policy.waitBeforeFinalOperations)

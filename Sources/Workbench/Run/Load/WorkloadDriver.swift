@@ -21,13 +21,13 @@ final class WorkloadDriver: LoadDriver {
   var requiredNodes: [Int]?
   /// The nodes that have got SIGTERM and have not exited: the end of the grace period, and whether their fault has ended.
   var terminating: [Int: (timer: TimerID, restarts: Bool)] = [:]
+  let faultProfile: FaultProfile
 
-  init(_ workload: any Workload) {
+  init(_ workload: any Workload, faultProfile: FaultProfile) {
+    self.faultProfile = faultProfile
     setup = Setup(request: workload.setupRequest())
     clients = ClientPool(workload)
   }
-
-  var faultProfile: FaultProfile { .replicas }
 
   /// The timers of clients are in the run's own queue, so that they keep their order with those of the nemesis.
   var nextDeadline: Instant? { nil }
@@ -57,7 +57,8 @@ final class WorkloadDriver: LoadDriver {
     if run.policy.probesAfterFailures {
       results.liveness?.details["all-replied"] = .bool(!run.context.replies.hasUnanswered)
     }
-    results.clients?.advice = run.adviceForMoreOperations
+    let advice: String = run.adviceForMoreOperations
+    results.clients?.advice = advice.isEmpty ? nil : advice
     return results.including(
       run.testRecord.since(run.origin), nodes: run.options.nodes, evidence: run.recordedEvidence, run.history)
   }

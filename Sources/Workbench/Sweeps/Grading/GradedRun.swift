@@ -22,6 +22,8 @@ package struct GradedRun {
   /// The command that replays it.
   package let command: String
   package private(set) var results: JSONValue?
+  /// Where it is stored.
+  package private(set) var directory: String?
   /// The address of its report, relative to the submission's directory.
   package private(set) var page: String?
   package private(set) var notes: [String] = []
@@ -50,6 +52,7 @@ package struct GradedRun {
   }
 
   private mutating func read(_ directory: String) {
+    self.directory = directory
     results = try? ResultsReader.read(directory)
     if let rules = results?["workload"]?["unchecked-rules"]?.strings { notes += rules }
     guard FileSystem.info(of: "\(directory)/index.html") != nil else { return }

@@ -163,8 +163,9 @@ final class RunningJob {
     case .program(let path, let arguments): launch = Launch(path, arguments)
     case .command(let words):
       let flags: [String] = job.bounds == nil ? ["--batch"] : ["--batch", "--batch-files"]
+      let arguments: [String] = ThisProgram.inheritedWords + [words[0]] + flags
       // Not its path, where another version may be by now. It prints commands that begin with its name.
-      launch = Launch("/proc/self/exe", [words[0]] + flags + words.dropFirst(), name: ThisProgram.name)
+      launch = Launch("/proc/self/exe", arguments + words.dropFirst(), name: ThisProgram.name)
     }
     let errors = try Descriptor(duplicating: job.bounds == nil ? 2 : output.number)
     return try ChildProcess(launch, standardInput: input, standardOutput: output, standardError: errors)
