@@ -15,7 +15,7 @@ extension Kernel {
   ) -> Decision {
     var blocked =
       thread.blocked
-      ?? BlockedCall(call: call, cause: cause, signalMask: signalMask(of: call, thread.process))
+      ?? BlockedCall(call: call, cause: cause, start: now, signalMask: signalMask(of: call, thread.process))
     blocked.cause = cause
     if blocked.timer == nil, let deadline {
       blocked.deadline = deadline

@@ -80,6 +80,7 @@ package struct BlockedCall {
   /// The call as the program made it.
   package var call: Syscall
   var cause: Cause
+  var start: Instant = .zero
   package var deadline: Instant?
   /// The deadline in nanoseconds since 1970, if the call waits for `CLOCK_REALTIME`. A clock jump then moves the deadline.
   var wallDeadline: Int?

@@ -298,7 +298,11 @@ extension TracedNodes {
   package func takeStacks() { setup.takesStacks = true }
 
   package func deadlock(_ query: DeadlockQuery) -> ThreadDeadlock? {
-    hasFailed ? nil : group?.carryOut(GroupStep(time: now, query: query)).deadlock
+    hasFailed ? nil : group?.carryOut(GroupStep(time: now, query: .deadlock(query))).deadlock
+  }
+
+  package func waits() -> [Wait] {
+    hasFailed ? [] : group?.carryOut(GroupStep(time: now, query: .waits)).waits ?? []
   }
 
   package func testDidStart(origin: Instant) { execs.origin = origin }

@@ -26,6 +26,16 @@ package struct ProtocolReader {
     }
   }
 
+  /// Whether a healthy server may leave a request unanswered: a blocking command of Redis, or a message to NATS.
+  package static func needsNoAnswer(_ request: [UInt8]) -> Bool {
+    let names: String =
+      "BLMOVE BLMPOP BLPOP BRPOP BRPOPLPUSH BZMPOP BZPOPMAX BZPOPMIN XREAD XREADGROUP REPLCONF "
+      + "HPUB PONG PUB SUB UNSUB"
+    let text: String =
+      label(of: request, from: 0, to: 0) ?? String(decoding: request.prefix(20), as: UTF8.self)
+    return names.split(separator: " ").contains(text.uppercased().prefix(while: \.isLetter))
+  }
+
   /// Whether a connection that begins with these bytes has a protocol whose messages say where they end. HTTP/1 promises
   /// that only for requests.
   static func isFramed(_ opening: [UInt8]) -> Bool {

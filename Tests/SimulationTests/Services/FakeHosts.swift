@@ -66,6 +66,7 @@ final class FakeHosts: ServiceHosts {
   private(set) var timeFlows: [TimeFlow] = []
   private var stopped: (since: Instant, events: [Event])?
   var provesDeadlocks = false
+  var currentWaits: () -> [Wait] = { [] }
   var connectedNodes: Set<Int> = []
   /// Called when all programs have done what is due at an instant.
   var didAdvance: () -> Void = {}
@@ -231,6 +232,7 @@ final class FakeHosts: ServiceHosts {
       ? ThreadDeadlock(threads: ["thread 1: blocked in futex"], hasCycle: provesDeadlocks) : nil
   }
 
+  func waits() -> [Wait] { currentWaits() }
   func cutConnection(of write: SocketTransmission, by cut: ConnectionCut) { resets.append(write) }
   func hasAcceptedConnection(_ node: Int) -> Bool { connectedNodes.contains(node) }
   func wipe(volumes: [String], of node: Int) { wipedVolumes += volumes }

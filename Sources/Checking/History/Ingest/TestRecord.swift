@@ -26,6 +26,8 @@ package struct TestRecord: Sendable {
   package var knownCommands: [CommandRun] = []
   /// In the order of time. They are neither stored nor part of the digest.
   package var newContainers: [NewContainer] = []
+  /// Likewise. A stored run has them in its explanations.
+  package var failureWaits: [FailureWaits] = []
 
   package init() {}
 
@@ -53,6 +55,10 @@ package struct TestRecord: Sendable {
       record.newContainers[index].staleCallers = container.staleCallers.mapValues {
         (time: Instant) -> Instant in moved(time)
       }
+    }
+    record.failureWaits = failureWaits.map {
+      FailureWaits(
+        time: moved($0.time), node: $0.node, command: $0.command, waits: $0.waits.map { $0.since(origin) })
     }
     return record
   }

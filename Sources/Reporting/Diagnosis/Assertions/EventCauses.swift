@@ -45,9 +45,10 @@ final class EventCauses {
       faults[$0].sentence(concerning: recording.nodes, number: numbers[$0])
     }
     let timeline: [String] = periods + effects.sorted { $0.time < $1.time }.map(\.text)
+    let waits = recording.waits(at: prelude?.failure)
     anomaly.examples[0].circumstances =
-      finding.pointers + timeline + (prelude?.commandSentences ?? []) + finding.sentences
-    anomaly.examples[0].messages = losses.flatMap(\.messages)
+      waits.sentences + finding.pointers + timeline + (prelude?.commandSentences ?? []) + finding.sentences
+    anomaly.examples[0].messages = waits.messages + losses.flatMap(\.messages)
     return anomaly
   }
 

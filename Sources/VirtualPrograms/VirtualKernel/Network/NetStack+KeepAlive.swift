@@ -6,7 +6,7 @@ import EddyTiming
 extension Socket {
   var userTimeout: Duration? { isSet(.TCP_USER_TIMEOUT) ? .milliseconds(number(.TCP_USER_TIMEOUT)) : nil }
 
-  fileprivate var keepAliveIdleTime: Duration { .seconds(number(.TCP_KEEPIDLE)) }
+  var keepAliveIdleTime: Duration { .seconds(number(.TCP_KEEPIDLE)) }
 }
 
 extension NetStack {
@@ -53,7 +53,7 @@ extension NetStack {
 
   // MARK: A peer that does not read
 
-  private func isStalled(_ connection: TCPConnection) -> Bool {
+  func isStalled(_ connection: TCPConnection) -> Bool {
     connection.sendWindow == 0 && unix.hasOutput(connection.number)
   }
 

@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyTiming
 
 // TCP retransmits a lost segment with exponential backoff, and finally gives up.
@@ -72,6 +73,9 @@ extension NetStack {
 
   /// Handles the loss of one of this host's segments, or of its acknowledgment.
   func scheduleRetransmission(of segment: Segment) {
+    if segment.content == .fin || segment.content == .rst, silentEnds[[segment.from, segment.to]] == nil {
+      silentEnds[[segment.from, segment.to]] = .gone(.lostClose, at: now + lag)
+    }
     let connection = table.connection(segment.from, segment.to)
     let next = now + Self.backoff(after: segment.retransmission, isHandshake: segment.content == .synAck)
     if let connection, segment.content.needsAcknowledgment {

@@ -76,6 +76,7 @@ extension NetStack {
     guard !table.isLateSYN(segment, at: now) else { return }
     let connection = table.addConnection(to: node, local: segment.to, remote: segment.from, .established)
     connection.peerBootCount = segment.bootCount
+    connection.lastTransfer = now + lag
     _ = connection.reassembly.take(segment)
     var listeners: [Socket] = table.receivers(at: segment.to, from: segment.from, isStream: true)
     if table.hosts.isGuest(node, of: table.node) { listeners += loopbackListeners(at: segment.to.port) }
@@ -93,6 +94,7 @@ extension NetStack {
     switch content {
     case .synAck:
       connection.state = .established
+      connection.lastTransfer = now + lag
       heardFromPeer(of: connection)
       resetKeepAlive(of: connection)
       unix.confirm(connection.number)
@@ -104,6 +106,7 @@ extension NetStack {
       guard !connection.isClosedByProgram else { return reset(connection) }
       connection.framing.note(bytes, isReply: !connection.isAccepted)
       connection.receivedCount += bytes.count
+      connection.lastTransfer = now + lag
       connection.receiveBuffer += bytes
     case .fin: connection.hasReceivedFIN = true
     case .windowUpdate(let count):
@@ -242,7 +245,7 @@ extension NetStack {
         sendFIN(on: connection)
         return true
       case .closed:
-        connection.isClosedByProgram = true
+        connection.closeTime = now + lag
         unix.close(connection.number)
         if connection.resetsOnClose { reset(connection) } else { sendFIN(on: connection) }
       case .closedWithUnreadData:
@@ -257,6 +260,8 @@ extension NetStack {
 
   private func send(data: [UInt8], on connection: TCPConnection) {
     connection.sendWindow -= data.count
+    connection.lastData = data
+    connection.lastTransfer = now + lag
     connection.framing.note(data, isReply: connection.isAccepted, sentAs: connection.nextNumber)
     if !injectFault(into: data, on: connection) { send(.data(data), on: connection) }
     if connection.sendWindow == 0 { resetZeroWindowTimer(of: connection) }

@@ -1,3 +1,4 @@
+package import EddyHistory
 import EddyTiming
 
 /// The model of TCP and UDP on one host.
@@ -40,6 +41,10 @@ package final class NetStack {
   /// The number of power losses so far, and whether the host has power.
   private(set) var bootCount = 0
   package private(set) var hasPower = true
+  /// The connections whose end the peer may have missed, by their local and remote addresses.
+  var silentEnds: [[SocketAddress]: Wait.PeerState] = [:]
+  /// How far the node's time is behind the run's.
+  package var lag: Duration = .zero
 
   /// The most addresses that a node's warnings list. A program may scan a whole network.
   private static let maximumExternalAddresses = 8
@@ -137,7 +142,10 @@ package final class NetStack {
   }
 
   /// Forgets all connections without telling the peers, and ignores the network until ``restorePower()``.
-  package func losePower() {
+  package func losePower(as loss: Wait.Loss = .powerLoss) {
+    for connection in table.connections.values {
+      silentEnds[[connection.local, connection.remote]] = .gone(loss, at: now + lag)
+    }
     hasPower = false
     bootCount += 1
     for number in table.spareConnections.union(table.connections.keys).sorted() { unix.close(number) }

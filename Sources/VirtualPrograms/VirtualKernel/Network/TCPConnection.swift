@@ -33,15 +33,19 @@ final class TCPConnection {
   var timers = Timers()
   /// The ``Segment/bootCount`` of the SYN that opened the connection.
   var peerBootCount = 0
+  /// In the run's time: when it was established or last carried data, and when the program closed it.
+  var lastTransfer: Instant = .zero
+  var closeTime: Instant?
 
   // Sending.
   var nextNumber = 0
   var sendWindow = windowSize
   /// The data that has bypassed the real socket in this turn. It fits into the send window.
   var sendBuffer: [UInt8] = []
+  var lastData: [UInt8] = []
   var isWriteShutdown = false
   var hasSentFIN = false
-  var isClosedByProgram = false
+  var isClosedByProgram: Bool { closeTime != nil }
   /// Whether this end sent the first FIN, so that its port stays in `TIME_WAIT`.
   var isActiveClose = false
 
@@ -81,6 +85,8 @@ final class TCPConnection {
     self.state = state
     isAccepted = state == .established
   }
+
+  var hasWrittenLast: Bool { framing.turns > 0 && framing.isReplying == isAccepted }
 
   var serverAddress: SocketAddress { isAccepted ? local : remote }
 

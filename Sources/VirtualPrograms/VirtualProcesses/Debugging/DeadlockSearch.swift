@@ -78,15 +78,10 @@ struct DeadlockSearch {
       share == .lock || file.hasPrefix("pipe:")
     else { return false }
     return processes.contains { (process: VirtualProcess) -> Bool in
-      let names: [String] = (try? FileSystem.entries(of: "/proc/\(process.id)/fd")) ?? []
-      return names.contains { (name: String) -> Bool in
-        guard (try? FileSystem.targetOfLink("/proc/\(process.id)/fd/\(name)")) == file else { return false }
-        let fields: [Substring] = String(decoding: process.procFile("fdinfo/\(name)"), as: UTF8.self).split(
-          separator: "\n")
-        if share == .lock { return fields.contains { $0.hasPrefix("lock:") } }
-        // The last octal digit of the flags is the access mode.
-        return fields.contains { $0.hasPrefix("flags:") && $0.hasSuffix(share == .readEnd ? "0" : "1") }
-      }
+      let fields: [Substring] = process.descriptorFields(of: file)
+      if share == .lock { return fields.contains { $0.hasPrefix("lock:") } }
+      // The last octal digit of the flags is the access mode.
+      return fields.contains { $0.hasPrefix("flags:") && $0.hasSuffix(share == .readEnd ? "0" : "1") }
     }
   }
 }

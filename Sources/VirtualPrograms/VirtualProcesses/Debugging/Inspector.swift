@@ -94,6 +94,18 @@ extension VirtualProcess {
 
   func procFile(_ name: String) -> [UInt8] { (try? FileSystem.bytes(of: "/proc/\(id)/\(name)")) ?? [] }
 
+  func procLines(_ name: String) -> [Substring] {
+    String(decoding: procFile(name), as: UTF8.self).split(separator: "\n")
+  }
+
+  /// The lines of `/proc/PID/fdinfo` for all of its descriptors that link to a file.
+  func descriptorFields(of file: String) -> [Substring] {
+    let names: [String] = (try? FileSystem.entries(of: "/proc/\(id)/fd")) ?? []
+    return names.filter { (try? FileSystem.targetOfLink("/proc/\(id)/fd/\($0)")) == file }.flatMap {
+      procLines("fdinfo/\($0)")
+    }
+  }
+
   var arguments: [String] {
     procFile("cmdline").split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
   }

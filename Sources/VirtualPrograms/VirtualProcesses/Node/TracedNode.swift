@@ -117,7 +117,7 @@ final class TracedNode {
   /// Continues in a new container. No process may be left in the old one.
   func enter(_ container: Namespaces) throws(Errno) {
     // The connections that were still closing disappear with the old network.
-    kernel.net.losePower()
+    kernel.net.losePower(as: .newContainer)
     kernel.net.restorePower()
     namespaces = container
     table.namespaces = container
@@ -227,6 +227,7 @@ final class TracedNode {
   /// - Parameter time: The run's time.
   func move(to time: Instant) {
     if isTimeStopped { scheduler.lag = time - self.now }
+    kernel.net.lag = scheduler.lag
     let now: Instant = time - scheduler.lag
     if now > self.now { output.beginInstant() }
     scheduler.setTime(now)

@@ -65,7 +65,7 @@ extension IPCMessage {
       steps: takeList {
         NodeStep(
           node: $0.take(), commands: $0.takeList { NodeCommand(kind: $0.take(), bytes: $0.takeBytes()) })
-      }, query: take(DeadlockQuery?.self))
+      }, query: take(GroupStep.Query?.self))
   }
 
   init(_ group: GroupReport) {
@@ -83,6 +83,11 @@ extension IPCMessage {
     }
     put(group.deadlock?.hasCycle)
     if let threads = group.deadlock?.threads { put(list: threads) { $0.put(bytes: Array($1.utf8)) } }
+    put(list: group.waits) { message, wait in
+      message.put(wait.state)
+      message.put(list: wait.addresses) { $0.put(bytes: Array($1.utf8)) }
+      for text in [wait.thread, wait.file, wait.holder] { message.put(bytes: Array(text.utf8)) }
+    }
   }
 
   mutating func takeReport() -> GroupReport {
@@ -93,7 +98,15 @@ extension IPCMessage {
           node: $0.take(), nextDeadline: $0.take(Instant?.self), unreadCount: $0.take(),
           unfinishedLine: $0.takeBytes(), disk: $0.take(), busyCall: $0.take(SyscallNumber?.self),
           hasAcceptedConnection: $0.take(Bool.self))
-      }, deadlock: take(Bool?.self).map { ThreadDeadlock(threads: takeList { $0.takeText() }, hasCycle: $0) })
+      }, deadlock: take(Bool?.self).map { ThreadDeadlock(threads: takeList { $0.takeText() }, hasCycle: $0) },
+      waits: takeList { $0.takeWait() })
+  }
+
+  private mutating func takeWait() -> Wait {
+    var wait: Wait = Wait(take(Wait.State.self))
+    wait.addresses = takeList { $0.takeText() }
+    (wait.thread, wait.file, wait.holder) = (takeText(), takeText(), takeText())
+    return wait
   }
 
   private mutating func put<Plain>(_ value: Plain, _ bytes: [UInt8]) {

@@ -12,7 +12,12 @@ struct GroupStep {
   var endpoints: [EndpointChange] = []
   var steps: [NodeStep] = []
   /// If set, no node runs.
-  var query: DeadlockQuery?
+  var query: Query?
+
+  enum Query {
+    case deadlock(DeadlockQuery)
+    case waits
+  }
 }
 
 struct EndpointChange {
@@ -81,6 +86,7 @@ struct GroupReport {
   var states: [NodeState] = []
   /// The answer to a query.
   var deadlock: ThreadDeadlock?
+  var waits: [Wait] = []
 }
 
 /// An event of one node.

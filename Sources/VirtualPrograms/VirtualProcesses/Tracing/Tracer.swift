@@ -85,8 +85,11 @@ final class Tracer {
   }
 
   func carryOut(_ step: GroupStep) -> GroupReport {
-    if let query = step.query {
+    switch step.query {
+    case .deadlock(let query)?:
       return GroupReport(deadlock: DeadlockSearch(in: nodes[query.node], query).result)
+    case .waits?: return GroupReport(waits: WaitSearch(nodes: nodes).result)
+    case nil: break
     }
     eddy_give_up_counter()
     for change in step.endpoints { nodes[change.node].containers?.apply(change) }

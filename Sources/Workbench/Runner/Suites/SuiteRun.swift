@@ -20,6 +20,8 @@ struct SuiteRun {
     let calls: [SuiteCall]
     /// Whether the journal has all messages of its time.
     let isComplete: Bool
+    /// What programs were waiting for when it failed.
+    var waits: [(wait: Wait, request: (label: String?, message: Int)?)] = []
 
     var span: Range<Int> { command.start.nanoseconds..<command.end.nanoseconds }
     var hasPassed: Bool { command.ending == .exited(code: 0) }
@@ -35,6 +37,7 @@ struct SuiteRun {
   private static let settlingTime = 10_000_000_000
 
   let client: String
+  private(set) var nodes: [String] = []
   private(set) var tests: [Pass] = []
   private(set) var recoveries: [Pass] = []
   /// The calls that services have made, from the beginning of the setup.
@@ -56,6 +59,7 @@ struct SuiteRun {
       run.testRecord.since(run.origin), messages: Array(run.network.journal.records(since: run.origin)),
       faults: run.history.faults.map(\.start.nanoseconds), client: client, healthChecks: healthChecks)
     log = (outcome.log, run.origin)
+    nodes = run.options.nodes
   }
 
   init(
@@ -93,7 +97,10 @@ struct SuiteRun {
         let isAfter: Bool = command.pass == .recovery && command.start > messages[gap].sent
         isComplete = isAfter || command.end < messages[gap - 1].sent
       }
-      let pass = Pass(number: number, command: command, calls: calls, isComplete: isComplete)
+      var pass = Pass(number: number, command: command, calls: calls, isComplete: isComplete)
+      for wait in record.waits(at: command.end, node: command.node, command: number) ?? [] {
+        pass.waits.append((wait, wait.lastRequest(in: messages, until: command.end)))
+      }
       if command.pass == .test { tests.append(pass) } else { recoveries.append(pass) }
     }
   }

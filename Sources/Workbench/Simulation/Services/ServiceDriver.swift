@@ -89,10 +89,13 @@ final class ServiceDriver: LoadDriver {
   func take(_ line: EventLine, _ run: TestRun) {
     guard project.period != .afterFailure else { return }
     run.recordOperations(of: line)
-    if awaitedFailures != nil, let last = run.testRecord.observations.last, last.time == run.now,
-      let assertion = project.test.locatedAssertion(of: last), assertion.fails
+    if let last = run.testRecord.observations.last, last.time == run.now,
+      case .assertion(let written) = last.kind, written.fails,
+      let assertion = project.test.locatedAssertion(of: last)
     {
-      awaitedFailures?.remove(assertion.signature(named: assertion.failureName))
+      let failure: FailureSignature = assertion.signature(named: assertion.failureName)
+      awaitedFailures?.remove(failure)
+      project.hangs.noteWaits(of: last.node, command: last.command, ifNew: [failure])
     }
     for (name, value) in line.fields {
       switch name {

@@ -36,6 +36,8 @@ package protocol ServiceHosts: VirtualNodes {
   func nextDeadline(of node: Int) -> Instant?
   /// Nil unless the threads of a program wait for each other without a timeout.
   func deadlock(_ query: DeadlockQuery) -> ThreadDeadlock?
+  /// The connections and file locks that the programs of all nodes wait for.
+  func waits() -> [Wait]
   /// The setup is over. `origin` is time 0 of the test.
   func testDidStart(origin: Instant)
   /// Tells where trapped calls go. To be called before the first node starts.

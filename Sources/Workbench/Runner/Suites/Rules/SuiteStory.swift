@@ -131,6 +131,12 @@ struct SuiteStory {
       lines += writes.lines
       ids += writes.messages
     }
+    for (wait, request) in pass.waits {
+      lines += zip(["Waiting: ", "Peer:    "], wait.sentences(nodes: run.nodes, request: request)).map {
+        $0 + $1.dropLast()
+      }
+      if let request { ids.append(request.message) }
+    }
     var finding = CommandRun.Finding(
       name: name, detail: detail, story: story(lines), messages: ids.uniqued().sorted())
     if let place = test.place { (finding.file, finding.line) = (place.file, place.line) }

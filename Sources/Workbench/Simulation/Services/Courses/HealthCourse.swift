@@ -58,6 +58,7 @@ final class HealthCourse: Course {
       if !isHealthy { project.noteVainWait() }
       if isFailure {
         run.testRecord.endedServices.append(project.record(of: service, .unhealthy(check.recordedCause)))
+        project.hangs.noteWaits(of: service, isStuck: true)
       }
       let problem =
         wasHealthy

@@ -54,6 +54,7 @@ final class ServiceRest: ProjectPart {
       let cause: String = states[node].health.lastResult.recordedCause
       let failure: CommandRun = project.record(of: node, .unhealthy(cause))
       run.testRecord.endedServices.append(failure)
+      project.hangs.noteWaits(of: failure.node, isStuck: true)
     }
     project.crashLoops.giveLastChance(to: unready)
     return !project.crashLoops.recordFailures().isEmpty || !unhealthy.isEmpty

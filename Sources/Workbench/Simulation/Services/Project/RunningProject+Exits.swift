@@ -36,6 +36,7 @@ extension RunningProject {
     }
     let exit: CommandRun = record(of: node, ending)
     run.testRecord.endedServices.append(exit)
+    if code != 0 { hangs.noteWaits(of: node) }
     if node == test.until, test.knows(exit.signatures(named: FailureName.service(services[node].name).text)) {
       return
     }

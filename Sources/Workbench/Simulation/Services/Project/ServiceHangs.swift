@@ -5,12 +5,14 @@ import EddyRun
 import EddyServices
 import EddyTiming
 
-/// Tells a service that hangs from one that serves.
+/// Tells a service that hangs from one that serves, and records who waits for what at a failure.
 final class ServiceHangs: ProjectPart {
   unowned let project: RunningProject
   /// The first deadlock of each service. Only the end of the run shows whether the service is the test.
   private var found: [(record: CommandRun, hasCycle: Bool)] = []
   private var isConcluded: Bool = false
+  /// A failure may occur thousands of times, and only its first occurrence is explained.
+  private var seenFailures: Set<FailureSignature> = []
 
   init(_ project: RunningProject) { self.project = project }
 
@@ -18,6 +20,7 @@ final class ServiceHangs: ProjectPart {
   func recordOfOverdue(_ node: Int) -> CommandRun {
     var record: CommandRun = project.record(of: node, .overdue)
     record.deadlock = hosts.deadlock(DeadlockQuery(node: node, purpose: nil, isOverdue: true))?.threads ?? []
+    noteWaits(of: node, isStuck: true)
     return record
   }
 
@@ -79,6 +82,29 @@ final class ServiceHangs: ProjectPart {
     return mayBeTest(node)
       && (finishedTwin(of: node) != nil
         || !test.possibleTests.contains { !own.contains($0) && states[$0].hasExited })
+  }
+
+  // MARK: Waits
+
+  /// Records the waits that may explain a failure at this instant, and returns them. Call it before the program is killed.
+  ///
+  /// - Parameter isStuck: Whether the program has failed by not ending or by being unhealthy.
+  @discardableResult
+  func noteWaits(of node: Int, command: Int? = nil, isStuck: Bool = false) -> [Wait] {
+    if let known = run.testRecord.waits(at: now, node: node, command: command) { return known }
+    let start: Instant = command.map { run.testRecord.commands[$0].start } ?? states[node].lastStart
+    let waits: [Wait] = WaitChoice(
+      hosts.waits(), at: now, node: node, command: command, start: start, isStuck: isStuck
+    ).result
+    let entry: FailureWaits = FailureWaits(time: now, node: node, command: command, waits: waits)
+    run.testRecord.failureWaits.append(entry)
+    return waits
+  }
+
+  func noteWaits(of node: Int, command: Int?, ifNew failures: [FailureSignature]) {
+    guard !seenFailures.isSuperset(of: failures) else { return }
+    seenFailures.formUnion(failures)
+    noteWaits(of: node, command: command)
   }
 
   // MARK: Other hangs

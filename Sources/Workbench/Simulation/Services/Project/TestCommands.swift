@@ -113,6 +113,14 @@ final class TestCommands: ProjectPart {
     if run.testRecord.commands[index].ending != .killed { completedKinds.insert(kind) }
     run.testRecord.commands[index].end = now
     run.testRecord.commands[index].output = output
+    if case let ended = run.testRecord.commands[index], ended.failure != nil {
+      // Only other runs show which pass of a suite has a finding.
+      if ended.pass != nil {
+        project.hangs.noteWaits(of: ended.node, command: index)
+      } else {
+        project.hangs.noteWaits(of: ended.node, command: index, ifNew: failures(of: ended))
+      }
+    }
     run.abandonOperations { $0.command == index }
   }
 
@@ -136,6 +144,7 @@ final class TestCommands: ProjectPart {
       if !failIfDeadlocked((index, command), isOverdue: ending == .overdue) {
         run.testRecord.commands[index].ending = ending
       }
+      if ending == .overdue { project.hangs.noteWaits(of: command.service, command: index, isStuck: true) }
       run.perform(.killSide(.command(index), node: command.service))
     }
   }
@@ -166,6 +175,9 @@ final class TestCommands: ProjectPart {
       }
       guard command.kind == .anytime, count == 0 else {
         project.noteVainWait()
+        let waits: [String] = project.hangs.noteWaits(of: command.service, command: index, isStuck: true)
+          .flatMap { $0.since(run.origin).sentences(nodes: options.nodes) }
+        let gap: String = gap.continued(with: waits)
         run.evidence.add(Evidence.Item(.command, title, count: count, need: .everyRun, gap: gap, cause: flag))
         continue
       }
