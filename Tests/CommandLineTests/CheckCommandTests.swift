@@ -273,7 +273,7 @@ import Testing
       let account = try #require(run.text.firstMatch(of: /Explanation of lost:\n((?:  .*\n)*)/)).1
       #expect(account.contains("fault 0"))
       // A check recalls what the reruns have shown.
-      let rerun = "  The failure disappears in a rerun that delivers the lost messages.\n"
+      let rerun = " in a rerun that delivers the lost messages ("
       #expect(account.contains(rerun), "\(account)")
       #expect(again.text.contains(account), "\(again.text)")
     }

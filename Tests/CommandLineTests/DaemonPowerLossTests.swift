@@ -42,7 +42,7 @@ import Testing
       let (code, text) = try suite.simulate(
         "early", "--time-limit 1 --rate 5 --seed 4 --shrink", "--fault", "power-loss n0 0.8..0.9")
       expectEqual(code, 1, "\(text)")
-      expectContains(text, "If power losses discard no writes, the run passes")
+      expectContains(text, "If power losses discard no writes (--keep-writes all), the run passes")
     }
   }
 }

@@ -162,7 +162,7 @@ import Testing
         ),
         (
           "-w g-counter --time-limit 4 --rate 20 --nemesis loss --nemesis-interval 9", "counted-again",
-          "was counted twice|operation \\d+ twice"
+          "after a lost reply|operation \\d+ twice"
         ),
         (
           "-w broadcast --time-limit 2 --rate 20 --latency 100 --concurrency 3n", "busy",
@@ -170,7 +170,7 @@ import Testing
         ),
         (
           "-w broadcast --time-limit 20 --node-count 1 --nemesis kill --nemesis-interval 3", "flood.py",
-          "lost it in a restart"
+          "after a restart"
         ),
         ("-w g-counter --time-limit 2", "no-key", "got an error from lin-kv, and .* as the initial value"),
         (
@@ -185,7 +185,7 @@ import Testing
         ("-w broadcast \(partitions)", "flood.py", "A lost message was not retried"),
         (
           "-w broadcast --time-limit 5 --latency 50 --nemesis kill --nemesis-interval 2", "flood.py",
-          "in a restart|A lost message"
+          "after a restart|A lost message"
         ),
         (
           "-w g-counter --time-limit 3 --rate 20 --latency 50", "counter.py",

@@ -24,7 +24,7 @@ import Testing
   @Test(
     .needsPtrace,
     arguments: [
-      ("simulate \(program) --nemesis power-loss", "the same as kill: there is no data directory"),
+      ("simulate \(program) --nemesis power-loss", "no more data than kill: there is no data directory"),
       (
         "simulate -w g-set --bin n1=/bin/cat --bin /bin/sh --nemesis power-loss",
         "Add {dir} to the program's arguments"

@@ -62,6 +62,6 @@ import Testing
   {
     let (code, text) = try ProjectFolder(services: "").eddy("\(command) -w kafka --nemesis wipe")
     expectEqual(code, 254, "\(text)")
-    expectContains(text, "wipe would be the same as kill")
+    expectContains(text, "wipe would lose no more data than kill")
   }
 }

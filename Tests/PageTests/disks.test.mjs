@@ -62,10 +62,10 @@ const printed = (...words) => Object.values(spawnSync(eddy, words, { encoding: "
 test("the account of a program's run links to the table of losses, and a later check says the same", { skip }, async () => {
   const run = simulate("g-set", ...forgetful("set"));
   const [cause] = JSON.parse(textOf(run, "results.json"))["likely-causes"];
-  assert.match(cause, /^An acknowledged write was not fsynced before a power loss\. n0 wrote the data of operation \d+ to `requests` but did not fsync the file\. On n0, power was lost at 1\.000 s\.$/);
+  assert.match(cause, /^n0 did not fsync `requests` before the power loss at 1\.000 s\.$/);
   assert.ok(printed("check", run).replaceAll("\n  ", " ").includes(cause));
   const page = await open(run);
-  const row = await page.value("document.getElementById(document.querySelector('.cause a[href^=\"#loss\"]').hash.slice(1)).textContent");
+  const row = await page.value("document.getElementById(document.querySelector('a[href^=\"#loss\"]').hash.slice(1)).textContent");
   assert.match(row, /n0requests\d+ writes/);
   await page.close();
 });
@@ -76,6 +76,6 @@ test("a node that does not start again has what its disk lost in the report", { 
 });
 
 test("the line of a seed names the file", { skip }, () => {
-  assert.match(printed("simulate", "-w", "g-counter", "--seeds", "1..1", "--store", join(store, "sweep"), ...forgetful()),
-    /^seed 1: wrong-sum; n0 did not fsync requests: /m);
+  assert.match(printed("simulate", "-w", "g-set", "--seeds", "1..1", "--store", join(store, "sweep"), ...forgetful("set")),
+    /^seed 1: lost; n0 did not fsync requests: /m);
 });

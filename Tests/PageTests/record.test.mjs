@@ -59,7 +59,7 @@ test("a stored run has its record, and gives the same account and picture", { sk
   const printed = (...words) => spawnSync(eddy, words, { encoding: "utf8" }).stdout;
   assert.ok(linesOf(run, "events.jsonl").some(({ message, condition }) => message === "few requests" && condition === false));
   const { explanation, circumstances } = JSON.parse(textOf(run, "results.json")).assertions.anomalies[0].examples[0];
-  assert.deepEqual(circumstances, ["This failure also occurs without faults."]);
+  assert.match(circumstances.join("\n"), /^This failure also occurs without faults \(.*\)\.$/);
   assert.ok(printed("check", run).includes([...explanation.split("\n"), circumstances[0]].join("\n  ")));
   assert.match(printed("diagram", run, "-o", "-"), />false: few requests</);
 });

@@ -43,12 +43,7 @@ import Testing
       [
         "n1 could not have known about \(could)message 1 (`update`) was lost (partition)."
       ])
-    expectEqual(
-      account([message("n0", "n1", "update", 15, 35)]),
-      [
-        "n1 could have known about operation 0 when it answered operation 3, so the network is probably not "
-          + "the cause: message 1 (`update`) arrived at 0.035 s."
-      ])
+    expectEqual(account([message("n0", "n1", "update", 15, 35)]), [])
   }
 
   /// What n0 sent before the write says nothing of it; what n2 sends after it has heard from n0 may.
@@ -56,8 +51,8 @@ import Testing
     #expect(
       account([message("n0", "n1", "update", 5, 35)])[0].hasSuffix(
         "no message had been sent to it since that operation."))
-    let passedOn = [message("n0", "n2", "update", 15, 20), message("n2", "n1", "update", 25, 28)]
-    #expect(account(passedOn)[0].hasSuffix("message 3 (`update`) arrived at 0.028 s."))
+    let passedOn = [message("n0", "n2", "update", 15, 20), message("n2", "n1", "update", 25, 48)]
+    #expect(account(passedOn)[0].hasSuffix("message 3 (`update`) arrived at 0.048 s."))
   }
 
   @Test func aReplyThatWasSentBeforeAnOperationIsNotItsAnswer() {
@@ -102,7 +97,7 @@ import Testing
   @Test(arguments: ["error", "tcp reset", "tcp accept"])
   func aMessageWithoutContentTellsNothing(type: String) {
     #expect(account([message("n0", "n1", type, 15, 25)]).isEmpty)
-    let both = account([message("n0", "n1", type, 15, 25), message("n0", "n1", "update", 16, 35)])
+    let both = account([message("n0", "n1", type, 15, 45), message("n0", "n1", "update", 16, 55)])
     #expect(both.count == 1 && both[0].contains("(`update`) arrived"))
   }
 
@@ -169,7 +164,7 @@ import Testing
       history: recording.history, network: NetworkStatistics(), workload: CounterChecker())
     expectEqual(
       results.explained(by: recording).anomalies.first?.examples.first?.circumstances.last,
-      "n1 received a message after each of the other adds, but its total for those adds is still short by 2.")
+      "Apart from those adds, its total is still short by 2.")
   }
 
   /// A counter without a service: n1 reads 0 after 3 was added on n0.
@@ -181,10 +176,6 @@ import Testing
     (
       [lost("n0", "n1", "told", 15, at: 16, .loss), message("n0", "n1", "hello", 16, 17)],
       "1 message to n1 did not arrive: message 1 (`told`, packet loss)."
-    ),
-    (
-      [message("n0", "n1", "told", 15, 16)],
-      "n1 received a message after each acknowledged add."
     ),
   ])
   func aMissingAddIsExplained(trips: [Trip], sentence: String) {

@@ -72,7 +72,7 @@ import Testing
   @Test func faultsThatNoRerunHasClearedAreMentioned() {
     let results = explain { $0.faults == Set(0..<$0.faults.count) ? $0.faults.contains(40) : nil }
     expectContains(results.consoleText, "Cause: db was down (killed) from 40.000 s to 40.500 s (fault 40).\n")
-    expectContains(results.consoleText, "only affect the timing: fault 39, ")
+    expectContains(results.consoleText, "nor ruled out: fault 39, ")
     let pair = cause { $0.faults == Set(0..<$0.faults.count) ? $0.faults.contains(1) : nil }
     expectEqual(pair?.faults, [0, 1])
     expectEqual(pair?.sentence.contains("(fault 1). Before that, db was down (killed) from"), true)
@@ -126,10 +126,10 @@ import Testing
   @Test(arguments: 1...2) func aFaultThatMayOnlyShiftTheTimingIsAGuess(timing: Int) {
     let missing = explain { $0.faults.contains(3) && $0.timing?.number != timing }
     expectContains(missing.consoleText, "Likely cause: db was down")
-    expectContains(missing.consoleText, "may only shift the timing")
+    expectContains(missing.consoleText, "did not follow the fault")
     let needless = cause { $0.faults.contains(3) || $0.timing?.number == timing }
     expectEqual(
-      needless?.line, "Likely cause: The failure needs no fault. Fault 3 may only shift the timing.")
+      needless?.line, "Likely cause: The failure needs no fault, only a certain timing.")
     expectEqual(cause { $0.timing?.number == timing ? nil : $0.faults.contains(3) }?.isConfirmed, false)
   }
 
@@ -168,13 +168,13 @@ import Testing
 
   @Test func aFaultThatLostDataIsTriedFirst() {
     lose(.write, .unsynced)
-    let file = cause { $0.faults.contains(2) && !$0.keepsPower }
+    let file = cause { $0.faults.contains(2) && $0.keptWrites.isEmpty }
     expectEqual(
-      file?.line, "Likely cause: db did not fsync `/data/orders` before the power loss at 2.000 s (fault 2).")
-    expectEqual(reruns.count, 6)
+      file?.line, "Cause: db did not fsync `/data/orders` before the power loss at 2.000 s (fault 2).")
+    expectEqual(reruns.count, 7)
     lose(.renaming, .directoryUnsynced)
-    let name = cause { $0.faults.contains(2) && !$0.keepsPower }
-    expectEqual(name?.sentence.hasPrefix("db did not fsync the directory `/data`"), true)
+    let name = cause { $0.faults.contains(2) && $0.keptWrites.isEmpty }
+    expectEqual(name?.sentence.hasPrefix("db did not fsync the directory of `/data/orders`"), true)
   }
 
   @Test func noFsyncIsMissingIfACrashIsEnoughOrOneWasRunning() {
@@ -182,8 +182,8 @@ import Testing
     let crash = cause { $0.faults.contains(2) }
     expectEqual(crash?.line.hasPrefix("Cause: db was down"), true)
     lose(.write, .syncRunning)
-    let running = cause { $0.faults.contains(2) && !$0.keepsPower }
-    expectEqual(running, crash)
+    let running = cause { $0.faults.contains(2) && $0.keptWrites.isEmpty }
+    expectEqual(running?.line.hasPrefix("Cause: db did not finish the fsync"), true)
   }
 
   @Test func aConditionIsNamedIfItIsNeeded() {

@@ -58,8 +58,10 @@ import Testing
       circumstances([gossip(30), gossip(40), gossip(50, to: "n2")], nemesis: cutOff),
       [
         "From 0.005 s to 0.100 s, n0 was cut off from n1 and n2 by a partition (fault 0).",
-        "3 messages that contained value 29 were lost: message 0 from n0 to n1 at 0.031 s (partition), message 1 from n0 to n1 at 0.041 s "
-          + "(partition), message 2 from n0 to n2 at 0.051 s (partition). The value was not sent again.",
+        "The last steps of value 29:",
+        "At 0.030 s, n0 sent `gossip` to n1, but a partition dropped it (message 0).",
+        "At 0.040 s, n0 sent `gossip` to n1, but a partition dropped it (message 1).",
+        "No message that contained value 29 reached n1.",
       ])
   }
 
@@ -75,11 +77,14 @@ import Testing
   @Test func whatNoMessageDidIsSaidOnlyIfAllAreRecorded() {
     #expect(circumstances([]).isEmpty)
     #expect(circumstances([gossip(30, "[30]")], omitted: 1).isEmpty)
-    #expect(circumstances([message("n0", "n2", "gossip", 30, 35, payload: "29")], omitted: 1).isEmpty)
+    expectEqual(
+      circumstances([message("n0", "n2", "gossip", 30, 35, payload: "29")], omitted: 1).last,
+      "At 0.035 s, n2 got `gossip` from n0 (message 1).")
     expectEqual(
       circumstances([gossip(30)], omitted: 1),
       [
-        "1 message that contained value 29 was lost: message 1 from n0 to n1 at 0.031 s (partition)."
+        "The last steps of value 29:",
+        "At 0.030 s, n0 sent `gossip` to n1, but a partition dropped it (message 1).",
       ])
   }
 
@@ -93,10 +98,13 @@ import Testing
   @Test func whatArrivedAndWasForgottenIsSaidToHaveArrived() {
     expectEqual(
       circumstances([message("n0", "n1", "gossip", 30, 35, payload: #"{"x":[1,{"29":true}]}"#)]),
-      ["n1 received value 29 from n0 at 0.035 s (message 0)."])
+      ["The last steps of value 29:", "At 0.035 s, n1 got `gossip` from n0 (message 0)."])
     expectEqual(
       circumstances([message("n0", "n2", "gossip", 30, 35, payload: #"["29"]"#)]),
-      ["No message that contained value 29 reached n1."])
+      [
+        "The last steps of value 29:", "At 0.035 s, n2 got `gossip` from n0 (message 0).",
+        "No message that contained value 29 reached n1.",
+      ])
   }
 
   /// The protocol has three names in the envelope and three in the body. Elsewhere they are names as any other.
@@ -107,7 +115,9 @@ import Testing
   func aValueUnderANameOfTheProtocolIsSeen(field: String) {
     var trip = message("n0", "n1", "gossip", 30, 35)
     trip.body = #"{"type":"gossip",\#(field)}"#
-    expectEqual(circumstances([trip]), ["n1 received value 29 from n0 at 0.035 s (message 0)."])
+    expectEqual(
+      circumstances([trip]),
+      ["The last steps of value 29:", "At 0.035 s, n1 got `gossip` from n0 (message 0)."])
   }
 
   /// Numbers of messages are not what they carry, and clients' messages are no gossip. What was sent before
@@ -180,10 +190,12 @@ import Testing
     let explained = invalid.explained(
       by: recording,
       reruns: FakeReruns { results($0.deliveries == [0] ? whenDelivered : lost(all.subtracting($0.faults))) })
-    return explained.anomalies.first?.examples.first?.circumstances.map { String($0.suffix(24)) } ?? []
+    return explained.anomalies.first?.examples.first?.circumstances.filter { !$0.contains("value 29") }.map {
+      String($0.suffix(24))
+    } ?? []
   }
 
-  private let loss = "value was not sent again."
+  private let loss = "a partition dropped it (message 0)."
 
   @Test func aFaultIsNamedIfTheAnomalyGoesWithIt() {
     let (partition, pause) = ("by a partition (fault 0).", ", n1 was paused (fault 1).")
@@ -274,7 +286,8 @@ import Testing
     expectEqual(
       results.anomalies.first?.examples.first?.circumstances,
       [
-        "1 message that contained value 3 was lost: message 3 from n1 to n0 at 0.042 s (packet loss). The value was not sent again."
+        "The last steps of value 3:", "At 0.040 s, n1 sent `push` to n0, but it was lost (message 3).",
+        "No message that contained value 3 reached n0.",
       ])
   }
 

@@ -10,6 +10,8 @@ final class FakeReruns: Reruns {
     self.results = results
   }
 
+  func flags(of variant: RunVariant) -> String? { nil }
+
   func rerun(_ variant: RunVariant, next: [RunVariant]) -> Rerun? {
     results(variant).map { Rerun(json: Rerun($0).json) }
   }

@@ -46,7 +46,7 @@ import Testing
   }
 
   @Test func aRecurringExceptionIsQuotedWithItsFrames() {
-    let found = compare(log("request failed\nError: closed\n  at send (/a/app.js:3:1)", at: 20, 50, 90))
+    let found = compare(log("request ended\nError: closed\n  at send (/a/app.js:3:1)", at: 20, 50, 90))
     expectEqual(found.map { $0.hasSuffix("in send at app.js:3:\n| Error: closed") }, [true])
   }
 
@@ -73,9 +73,11 @@ import Testing
     expectEqual(compare(log("giving up", at: 8)), [])
   }
 
-  @Test func anIdentifierOfTheFailureIsLookedUp() {
-    let found = compare(log("took 123456", at: 4) + log("took 1234567", at: 12), with: [])
-    expectEqual(found, ["app was the last to log 123456, at 4.000 s:\n| took 123456"])
+  @Test func theFirstErrorAfterTheFaultIsQuoted() {
+    let lines = log("old error", at: 2) + log("error: usual", at: 6) + log("read error #", at: 7, 8)
+    expectEqual(
+      compare(lines, with: [log("error: usual", at: 6)]),
+      ["app logged the first error after the fault, at 7.000 s:\n| read error 7"])
   }
 
   @Test func anExceptionBeforeARestartComesLast() {

@@ -20,6 +20,8 @@ public struct Anomaly: Sendable {
     package var witnesses: Set<Int> = []
     /// The value concerned, if messages between nodes may carry it.
     public var value: RawJSON?
+    /// The key concerned, if the operations access others too.
+    package var key: JSONValue?
     /// Whether every earlier operation and fault is relevant, as for a counter's sum.
     public var concernsWholeRun = false
     /// Sentences about relevant faults and messages; see `Results.explained(by:)` of EddyDiagnosis.

@@ -11,6 +11,9 @@ package protocol Reruns: AnyObject {
   ///
   /// - Parameter next: Variants that may be asked for later, the likeliest first. They affect only the speed.
   func rerun(_ variant: RunVariant, next: [RunVariant]) -> Rerun?
+
+  /// The flags that turn the replay command into this variant, quoted for a shell; nil if there are no such flags.
+  func flags(of variant: RunVariant) -> String?
 }
 
 /// What an explanation needs to know of a rerun. It can be sent to another process.

@@ -15,8 +15,7 @@ package struct RunVariant: Hashable, Sendable {
   package var removedConditions: Set<Int> = []
   /// The lost messages that arrive.
   package var deliveries: Set<Int> = []
-  /// Whether disks keep all writes at a power loss.
-  package var keepsPower = false
+  package var keptWrites: [KeptWrites] = []
   /// Whether services only restart instead of getting new containers.
   package var keepsContainers = false
   package private(set) var timing: Timing?

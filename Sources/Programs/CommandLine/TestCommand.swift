@@ -113,7 +113,7 @@ struct TestCommand: ParsableCommand {
       !program.needsDirectory
     {
       throw ValidationError(
-        "\(fault) would be the same as kill: there is no data directory. Use kill instead"
+        "\(fault) would lose no more data than kill: there is no data directory. Use kill instead"
           + (bins.isEmpty ? "" : ", or add {dir} to the program's arguments")
       )
     }

@@ -15,6 +15,8 @@ extension ProgramDisk {
     scan()
     forgetMappings()
     if faults.conditions.faults.contains(.tear) { tear() }
+    lossCount += 1
+    for file in faults.conditions.keptFiles(inLoss: lossCount) { keep(file) }
     let inodes = journal.unsynced.filter(\.isUnsynced)
     tree.findOtherNames(
       of: inodes + inodes.flatMap(\.direntChanges).flatMap { [$0.old, $0.new].compactMap(\.self) })
@@ -31,6 +33,29 @@ extension ProgramDisk {
     for sync in syncs.takeAll() { report(sync, .cut) }
     let omitted = max(0, numbers.count - 2 * half)
     owner.report(now, .loss(lost.sorted { $0.number < $1.number }.map(\.change), omitted: omitted))
+  }
+
+  /// Makes the data and the name of a file durable, or those of all files if `title` is empty.
+  private func keep(_ title: String) {
+    var entries: [Int: [String]] = [:]
+    for inode in journal.unsynced {
+      if !inode.data.changes.isEmpty, title.isEmpty || inode.title == title {
+        inode.data = FileData(size: inode.data.size())
+      }
+      for change in inode.direntChanges {
+        entries[change.number, default: []].append(Inode.Place(directory: inode, name: change.name).title)
+      }
+    }
+    // A name needs its directories, and a rename needs the earlier changes of both names.
+    var names: Set<String> = Set(
+      title.indices.filter { title[$0] == "/" }.map { String(title[..<$0]) } + [title])
+    var numbers: Set<Int> = []
+    for (number, touched) in entries.sorted(by: { $0.key > $1.key })
+    where title.isEmpty || !names.isDisjoint(with: touched) {
+      numbers.insert(number)
+      names.formUnion(touched)
+    }
+    for inode in journal.unsynced { tree.commitNames(of: inode, numbered: numbers) }
   }
 
   private typealias Lost = (number: Int, change: LostChange)

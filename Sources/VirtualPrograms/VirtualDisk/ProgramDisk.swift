@@ -49,6 +49,7 @@ package final class ProgramDisk {
   var faults: DiskFaults
   /// Draws what a power loss leaves. It changes no other draw.
   var losses: SeededGenerator
+  var lossCount: Int = 0
   private(set) var now = Instant.zero
   private var nextScan = Instant.zero
   private var callsUntilCount = 0

@@ -51,7 +51,7 @@ package struct RunPolicy: Sendable {
       && !options.keepsFaults && !ProgressRule(options).needsMajority
     looksForLoops =
       options.hasChallengeRules && !options.keepsFaults && !raft.retriesRequests
-      && options.messageChanges == MessageChanges()
+      && options.messageChanges.drops.isEmpty && options.messageChanges.delays.isEmpty
     if let bound = options.livenessBound {
       livenessBound = bound
     } else if isLab, options.rate > 0 {

@@ -8,14 +8,14 @@ import EddyStore
 
 /// Searches for a smaller run that has the same failure as a given run.
 package struct FailureShrinker {
-  /// What replacing the power losses of a shrunk run with kills has shown.
+  /// What a rerun of the shrunk run has shown in which power losses discard no writes.
   package enum PowerLossFinding: Equatable {
     /// The shrunk run has no power loss.
     case absent
-    /// The run passes with kills, so the failure needs what the disks lose.
+    /// The rerun passes, so the failure needs what the disks lose.
     case needed
     case sameFailure
-    /// The run with kills has another failure; nil if it traps.
+    /// The rerun has another failure; nil if it traps.
     case otherFailure(Symptom?)
   }
 
@@ -69,8 +69,8 @@ package struct FailureShrinker {
   package func examinePowerLoss(of plan: SimulationPlan) -> PowerLossFinding? {
     guard original.plan.options.has(.powerLoss), trapReason == nil else { return nil }
     guard plan.losesPower else { return .absent }
-    let kills = plan.keepingPower
-    guard runner.trap(of: kills) == nil, let outcome = try? runner.run(kills) else {
+    let milder = plan.keepingPower
+    guard runner.trap(of: milder) == nil, let outcome = try? runner.run(milder) else {
       return .otherFailure(nil)
     }
     guard let symptom = outcome.symptom else { return .needed }

@@ -17,18 +17,22 @@ public final class FaultTrials {
   /// The number of runs that the budget of a self-driven test has room for, up to ten times the usual one. It is enough
   /// to find one fault among a hundred.
   private static let selfDrivenTrials = 15
-  /// A rerun may come to more faults than the first run. This many further numbers are skipped.
-  private static let furtherFaults = 2_000
+  /// A rerun may come to more faults than the first run, so further numbers are skipped, up to a multiple of this.
+  private static let faultBlock: Int = 5_000
   /// How far a fault that waits for an event may move in a rerun, and still count as the same fault.
   private static let tolerance = Duration.milliseconds(250)
   /// Up to this many faults must start at the same system calls as in the first run. Of many, some always meet other calls.
   private static let mostExactFaults = 2
   /// The most reruns with other timings. They do not count for the budget, because a cause without them is only a guess.
   private static let timingLimit: Int = 12
+  /// The most reruns that keep writes. They have their own budget, because often only they can identify a file.
+  private static let keepingLimit: Int = 10
 
   private let outcome: SimulationOutcome
   private let conditions: [RunCondition]
   private let limit: Int
+  /// What is left for the reruns that keep writes.
+  private var keepingBudget: Int
   private let carryOut: (SimulationPlan) -> SimulationOutcome?
   private var spent = 0
   /// The largest cost of a run so far, which is expected of the next one.
@@ -58,6 +62,7 @@ public final class FaultTrials {
     let few = min(
       Self.selfDrivenTrials * outcome.cost, limit.multipliedReportingOverflow(by: 10).partialValue)
     self.limit = outcome.results.clients == nil ? max(limit, few) : limit
+    keepingBudget = Self.keepingLimit * min(outcome.cost, limit)
     self.carryOut = carryOut
     longest = outcome.cost
   }
@@ -91,6 +96,7 @@ public final class FaultTrials {
   private func admit(_ variant: RunVariant) -> Bool {
     guard outcome.failure == nil, outcome.reproducibility?.isCertain ?? true else { return false }
     if variant.timing != nil { return timingCount < Self.timingLimit }
+    if !variant.keptWrites.isEmpty { return outcome.cost <= keepingBudget }
     if !variant.deliveries.isEmpty { return spent + longest <= limit / 2 }
     if spent + longest <= limit { return true }
     if variant.removedConditions.isEmpty { isCutShort = true }
@@ -98,7 +104,13 @@ public final class FaultTrials {
   }
 
   private func spend(_ cost: Int?, on variant: RunVariant) {
-    if variant.timing == nil { spent += cost ?? longest } else { timingCount += 1 }
+    if variant.timing != nil {
+      timingCount += 1
+    } else if variant.keptWrites.isEmpty {
+      spent += cost ?? longest
+    } else {
+      keepingBudget -= outcome.cost
+    }
     longest = max(longest, cost ?? 0)
   }
 
@@ -137,18 +149,28 @@ public final class FaultTrials {
     return true
   }
 
+  /// The numbers of the faults that a variant leaves out.
+  private func skippedFaults(in variant: RunVariant) -> Set<Int> {
+    let numbers: [Int?] = outcome.run.faultNumbers
+    let kept: [Int] = numbers.indices.filter { variant.faults.contains($0) }.compactMap { numbers[$0] }
+    let options: TestOptions = outcome.plan.options
+    let started: Int = outcome.run.startedFaultCount
+    // A script whose faults have all started cannot cause any more.
+    let isComplete: Bool =
+      options.faults.isEmpty && options.longPause == nil && !options.script.contains(where: \.isTriggered)
+      && options.script.map(\.fault) == outcome.run.history.faults.map(\.fault)
+    let end: Int = isComplete ? started : (started / Self.faultBlock + 2) * Self.faultBlock
+    return (variant.allowsNewFaults ? Set(numbers.compactMap(\.self)) : Set(0..<end)).subtracting(kept)
+  }
+
   private func plan(of variant: RunVariant) -> SimulationPlan {
     var plan = outcome.plan
-    let numbers = outcome.run.faultNumbers
-    let kept: [Int] = numbers.indices.filter { variant.faults.contains($0) }.compactMap { numbers[$0] }
-    let end: Int = outcome.run.startedFaultCount + Self.furtherFaults
-    let all: Set<Int> = variant.allowsNewFaults ? Set(numbers.compactMap(\.self)) : Set(0..<end)
-    plan.options.skippedFaults.formUnion(all.subtracting(kept))
+    plan.options.skippedFaults.formUnion(skippedFaults(in: variant))
     plan.options.messageChanges.deliveries.formUnion(variant.deliveries)
     for index in conditions.indices where variant.removedConditions.contains(index) {
       conditions[index].remove(&plan)
     }
-    if variant.keepsPower { plan = plan.keepingPower }
+    if !variant.keptWrites.isEmpty { plan = plan.keeping(variant.keptWrites) }
     if variant.keepsContainers { plan = plan.keepingContainers }
     guard let timing = variant.timing else { return plan }
     return plan.withOtherTiming(
@@ -158,6 +180,22 @@ public final class FaultTrials {
 
 extension FaultTrials: Reruns {
   package var conditionNames: [String] { conditions.map { $0.name(in: outcome.plan) } }
+
+  package func flags(of variant: RunVariant) -> String? {
+    guard !ThisProgram.hasFixedFlags, variant.timing == nil, variant.removedConditions.isEmpty,
+      !variant.keptWrites.contains(where: { $0.file.contains(";") })
+    else { return nil }
+    var values: [(PlanOption, String?)] = [
+      (.withoutFaults, PlanOption.text(of: skippedFaults(in: variant))),
+      (.deliver, PlanOption.text(of: variant.deliveries)),
+    ]
+    values += variant.keptWrites.map { (.keepWrites, $0.text) }
+    var words: [String] = values.compactMap { option, text in
+      text.map { "--\(option.name) \($0.shellQuoted)" }
+    }
+    if variant.keepsContainers { words.append("--\(PlanOption.keepContainers.name)") }
+    return words.isEmpty ? nil : words.joined(separator: " ")
+  }
 
   /// Only the variants that are asked for count for the budget, so an explanation is the same with any number of jobs.
   package func rerun(_ variant: RunVariant, next: [RunVariant]) -> Rerun? {
@@ -182,7 +220,8 @@ extension FaultTrials: Reruns {
       reply["cost"] = cost.map(JSONValue.integer)
       if let trial {
         let comparesLogs: Bool =
-          variant.timing == nil && (outcome.results.clients == nil || outcome.results.assertions != nil)
+          variant.timing == nil && variant.keptWrites.isEmpty
+          && (outcome.results.clients == nil || outcome.results.assertions != nil)
         let log: [LogLine] = (comparesLogs ? trial.log : []).map {
           LogLine(time: Instant.zero + ($0.time - trial.run.origin), node: $0.node, text: $0.text)
         }

@@ -114,7 +114,7 @@ final class NodeHost: VirtualNodes {
     guard let disks else { return }
     // A separate generator, so that a run without disks does not depend on them.
     var random = SeededGenerator(seed: seed ^ 0xD15C)
-    self.disks = (0..<count).map { _ in SimulatedDisk(disks, random.split()) }
+    self.disks = watch.names.map { SimulatedDisk(disks.of(node: $0), random.split()) }
   }
 
   deinit { for node in slots.indices { discard(node) } }

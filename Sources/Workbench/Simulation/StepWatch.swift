@@ -34,7 +34,7 @@ package final class StepWatch {
 
   // The watching thread reads these, which do not change.
   private let seed: UInt64
-  private let names: [String]
+  let names: [String]
   private let limit: Limit?
 
   @exclusivity(unchecked) private var steps: UnsafeMutablePointer<eddy_steps>!

@@ -7,7 +7,8 @@ final class ConnectionReader {
   /// Segments that follow each other faster are one write. This is just below the default latency.
   private static let writeGap = 900_000
 
-  private var calls: [TCPCall] = []
+  /// The calls that have ended.
+  private(set) var calls: [TCPCall] = []
   private var reader = ProtocolReader()
   /// The first call that has no subject yet.
   private var transactionStart = 0
@@ -25,6 +26,9 @@ final class ConnectionReader {
       start: record.sent.nanoseconds
     )
   }
+
+  /// The `id` of the message that opened it.
+  var id: Int { call.connection }
 
   /// True if the last segment was the first of a request, false for that of a reply, and otherwise nil.
   private(set) var beganRequest: Bool?

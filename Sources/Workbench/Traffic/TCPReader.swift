@@ -20,7 +20,8 @@ package final class TCPReader {
   /// Ends all connections, and returns their calls in the order of their starts.
   func finish() -> [TCPCall] { all.flatMap { $0.finish() }.sorted { $0.start < $1.start } }
 
-  private func add(_ record: MessageRecord) -> ConnectionReader? {
+  /// Returns the connection of the segment; nil for any other message.
+  func add(_ record: MessageRecord) -> ConnectionReader? {
     let segment: Message = record.parsed
     guard let (kind, from, to) = segment.segmentHeader else { return nil }
     if kind == "connect", (try? segment.integer("repetition")) == nil {

@@ -175,7 +175,7 @@ import Testing
         echo content > db/object; printf '\\1' >> counter; echo x > other; sync other; sleep 100
         """)
       let text = try project.eddy("simulate compose.yaml --fault 'power-loss app 2..3'").text
-      expectContains(text, "changes to /data/db/object:")
+      expectContains(text, "app did not fsync `/data/db/object`")
     }
 
     @Test func `the body of an HTTP request has the request's label`() throws {

@@ -171,7 +171,7 @@ import Testing
         """)
       #expect(code == 1 && text.hasSuffix("The replay matches the stored run.\n"), "\(text)")
       #expect(!text.contains("differs:") && !text.contains("Rerunning"), "\(text)")
-      expectContains(text, "The failure disappears in a rerun without faults.")
+      expectContains(text, "The failure disappears in a rerun without faults (")
       #expect(text.contains(/[Cc]ause: .*fault 0/), "\(text)")
     }
 

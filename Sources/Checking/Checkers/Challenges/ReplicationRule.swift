@@ -44,7 +44,9 @@ package struct ReplicationRule {
       let readers: [String] = finals.compactMap { $0.entry.node }
       if Set(readers).count < nodeCount { unreadCount += 1 }
       let other = nodeCount == 1 ? overwritten(key, written, finals, history) : unshared(key, written, finals)
-      if let example = missing(key, written, finals) ?? other { examples.append(example) }
+      guard var example = missing(key, written, finals) ?? other else { continue }
+      example.key = key
+      examples.append(example)
     }
     if keys.isEmpty {
       unchecked.append(UncheckedRule(name: name, reason: "no write was acknowledged"))

@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyCheckers
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
@@ -107,6 +108,11 @@ final class RunFlags: ParsableArguments {
         plan.target == .compose
         ? "Choose from \(options.nodes.enumerated(limit: 10))" : "Only a Compose test has services"
       throw ValidationError("--exclude-faults: there is no service \"\(name)\". \(advice)")
+    }
+    for kept in plan.conditions.disks?.keptWrites ?? [] where !options.nodes.contains(where: kept.applies) {
+      throw ValidationError(
+        "--keep-writes: there is no node or service \(kept.node). Choose from \(options.nodes.enumerated(limit: 10))"
+      )
     }
     guard options.readOnlyNodes > 0 else { return }
     guard PlanOption.readOnlyNodes.matters(to: plan) else {

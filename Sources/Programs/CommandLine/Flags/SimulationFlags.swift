@@ -84,6 +84,8 @@ final class SimulationFlags: ParsableArguments {
   @Option(repeated: .drop) var drop: [PlanArgument] = []
   @Option(repeated: .deliver) var deliver: [PlanArgument] = []
   @Option(repeated: .delay) var delay: [PlanArgument] = []
+  @Option(repeated: .keepWrites) var keepWrites: [PlanArgument] = []
+  @Flag(help: ArgumentHelp(PlanOption.keepContainers.help)) var keepContainers = false
   @Option(.nemesisDelay) var nemesisDelay: PlanArgument?
   @Option(.atCalls) var atCalls: PlanArgument?
   @Option(.uptime) var uptime: PlanArgument?

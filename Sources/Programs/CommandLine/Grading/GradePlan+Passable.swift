@@ -50,11 +50,6 @@ extension GradePlan {
       throw Problem(
         "\(task.name): \"flags\" leave no operations to check. Raise --rate or --time-limit above 0")
     }
-    if !task.restrictions.isEmpty, Self.number("--node-count", in: task.flags) == 1,
-      Self.value(of: ["--nemesis"], in: task.flags + task.faultFlags)?.contains("partition") == true
-    {
-      throw Problem("\(task.name): its partitions require two nodes, but \"flags\" leave only one")
-    }
     if isRealTime, let seconds = Self.number("--time-limit", in: task.flags), seconds >= bounds.time {
       throw Problem(
         "\(task.name): \"time\" must be greater than the \(seconds.shortest) s that a run takes in real time")

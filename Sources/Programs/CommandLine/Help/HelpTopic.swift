@@ -92,6 +92,7 @@ struct HelpTopic {
       "Replay commands",
       hidden: """
         --without-faults --faults --without --operations --drop --deliver --delay --optional-faults --final-latency --ctl-needs
+        --keep-writes --keep-containers
         """),
     HelpTopic("Raft", hidden: "--raft --election-timeout --snapshot-entries --client-retries --retry-node"),
   ]

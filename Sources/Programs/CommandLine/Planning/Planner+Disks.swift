@@ -46,7 +46,7 @@ extension Planner {
       throw OptionError("--ctl-needs disk requires disks. Remove --no-disk")
     }
     if let fault = Fault.needingDisks.first(where: plan.options.has) {
-      let refusal = "\(fault) would be the same as kill: "
+      let refusal = "\(fault) would lose no more data than kill: "
       if flags.simulation.noDisk {
         throw OptionError(refusal + "--no-disk disables disks. Remove --no-disk, or use kill instead")
       }

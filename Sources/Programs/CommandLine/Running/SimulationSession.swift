@@ -326,7 +326,7 @@ struct SimulationSession {
 
 extension FailureShrinker.PowerLossFinding {
   fileprivate var sentence: String {
-    let rerun = "If power losses discard no writes, the run"
+    let rerun = "If power losses discard no writes (--keep-writes all), the run"
     return switch self {
     case .absent: "The run also fails without any power loss."
     case .needed: "\(rerun) passes. The failure needs the loss of unsynced data."

@@ -10,6 +10,10 @@ final class CauseFinding {
   private(set) var cause: FailureCause?
   /// The faults to describe.
   private(set) var named: [Int] = []
+  /// The start of the deciding fault; nil if that is not known.
+  private(set) var start: Instant?
+  /// What power losses discarded; nil if the failure needs no fault.
+  private(set) var disk: DiskCause?
   /// What the logs show of the damage, and what to do about it.
   private(set) var pointers: [String] = []
   /// What the reruns have shown.
@@ -19,7 +23,7 @@ final class CauseFinding {
   private var search: CauseSearch
   private let output: OutputHints
   private let numbers: [Int]
-  private let disks: [NodeDisk]
+  private let values: [LostValue]
   private let time: Instant
   /// The faults that had started before the failure.
   private let suspects: [Int]
@@ -31,15 +35,19 @@ final class CauseFinding {
   /// The most faults that are described without evidence.
   private static let guessLimit: Int = 3
 
-  init(_ recording: Recording, _ search: CauseSearch, _ output: OutputHints, until time: Instant) {
+  init(
+    _ recording: Recording, _ search: CauseSearch, _ output: OutputHints, values: [LostValue],
+    until time: Instant
+  ) {
     (self.recording, self.search, self.output, self.time) = (recording, search, output, time)
     numbers = recording.faultNumbers
-    disks = NodeDisk.all(in: recording.disks, of: recording.nodes)
+    self.values = values
     let all: [FaultInterval] = search.faults
     suspects = all.indices.filter { all[$0].start <= time && all[$0].record.isEffective }
     find(among: search.removable(suspects))
-    let since: Instant = named.first.map { all[$0].start } ?? .zero
-    pointers = LogComparison(recording, passing: passing, since: since, failure: time).sentences + pointers
+    if suspects.count == 1, named == suspects { start = all[suspects[0]].start }
+    guard let start else { return }
+    pointers = LogComparison(recording, passing: passing, since: start, failure: time).sentences + pointers
   }
 
   private func find(among candidates: [Int]) {
@@ -48,23 +56,27 @@ final class CauseFinding {
     if candidates.isEmpty || recording.testRecord.hasPasses {
       named = Array(suspects.suffix(Self.guessLimit))
       if !faults.isEmpty, suspects.isEmpty { sentences = ["No fault had started before the failure."] }
-      if !search.conditions.isEmpty { cause = search.causeAmongConditions() ?? needless }
+      disk = diskCause(during: .zero...max(.zero, time))
+      if candidates.isEmpty, !search.conditions.isEmpty { cause = search.causeAmongConditions() ?? needless }
       return
     }
     let controls: [RunVariant] = CauseSearch.withoutFaults.withOtherTimings(
       CauseSearch.controlCount, from: nil)
-    let favorite: Int? = candidates.first { missingSync(before: $0) != nil }
+    let lost: [LostFile] = LostFile.all(
+      in: recording.disks, of: recording.nodes, during: .zero...max(.zero, time), seeking: values)
+    let favorite: Int? = lost.filter(\.isNeglected).compactMap(fault).filter(candidates.contains).min()
+    let flags: String = search.citation(of: CauseSearch.withoutFaults)
     // Each step of the bisection waits for the one before, so it starts first. The controls can run beside any step.
     let next: [RunVariant] = search.firstPrefix(of: candidates, favorite: favorite) + controls
     switch search.answer(CauseSearch.withoutFaults, next: next) {
     case .unknown: return guess(among: suspects, "It is unknown whether the failure depends on a fault.")
     case .same:
-      sentences = ["This failure also occurs without \(search.noun)s."]
+      sentences = ["This failure also occurs without \(search.noun)s\(flags)."]
       cause = search.causeAmongConditions() ?? needless
       return
-    case .passes: sentences = ["The failure disappears in a rerun without faults."]
+    case .passes: sentences = ["The failure disappears in a rerun without faults\(flags)."]
     case .other(let failure):
-      sentences = ["A rerun without faults fails in another way:".quoting([failure.title])]
+      sentences = ["A rerun without faults\(flags) fails in another way:".quoting([failure.title])]
     }
     search.upcoming = controls
     let prefix: Bisection = search.lastingPrefix(of: candidates, favorite: favorite)
@@ -77,7 +89,7 @@ final class CauseFinding {
   private func explain(_ last: Int, endOf prefix: Bisection, isOnlyFault: Bool) {
     let failing = RunVariant(faults: prefix.undecided + [last])
     search.upcoming += failing.withOtherTimings(CauseSearch.timingCount, from: last)
-    let clause: (text: String, isGuess: Bool) = describe(last, in: failing)
+    var clause: (text: String, isGuess: Bool) = describe(last, in: failing)
     var found: Bisection = prefix
     // Usually one fault is enough, which a single rerun can show.
     let alone: RunVariant = search.keeping(conditions: [], in: RunVariant(faults: [last]))
@@ -95,25 +107,41 @@ final class CauseFinding {
     if confirmation == .occursWithout {
       sentences.append("With another timing, it also occurs without faults.")
       let text: String =
-        "The failure needs no \(search.noun). Fault \(numbers[last]) may only shift the timing."
+        "The failure needs no \(search.noun), only a certain timing."
       cause = FailureCause(text, isConfirmed: false)
       pointers = []
       return
     }
+    start = faults[last].start
     passing = [prefix.undecided, []].uniqued().compactMap {
       search.reruns?.rerun(RunVariant(faults: $0), next: [])?.log
     }
-    if !isOnlyFault {
-      sentences.append(
-        enough.faults.count == 1
-          ? "It still occurs with only fault \(numbers[last])."
-          : "It occurs if the faults end with fault \(numbers[last]), but not if they end before it.")
+    if !isOnlyFault { sentences.append(necessity(of: last, in: failing, isAlone: enough.faults.count == 1)) }
+    var rest: String = companions(found, conditions, isConfirmed: confirmation == .confirmed)
+    // The damage of an earlier power loss may only show after the last fault.
+    let first: Int = (found.deciding + named).min() ?? last
+    disk = diskCause(during: faults[first].start...faults[last].start)
+    disk?.examine(failing, search)
+    if let disk, let culprit = disk.culprit, let index = fault(of: culprit) {
+      let text: String = "\(culprit.clause) (fault \(numbers[index]))"
+      if index != last { rest = ". After that, \(clause.text)" }
+      named = (named + [index]).uniqued()
+      clause = (text, !disk.isConfirmed)
     }
-    let rest: String = companions(found, conditions, isConfirmed: confirmation == .confirmed)
     sentences.append(Self.sentence(on: confirmation))
     cause = FailureCause(
       "\(clause.text)\(rest).", faults: named.sorted().map { numbers[$0] },
       isConfirmed: confirmation == .confirmed && !clause.isGuess)
+  }
+
+  private func necessity(of last: Int, in failing: RunVariant, isAlone: Bool) -> String {
+    // The search may have removed the conditions too, which no command can do.
+    let alone: RunVariant = RunVariant(faults: [last])
+    if isAlone, search.occurs(in: alone) == true {
+      return "It still occurs with only fault \(numbers[last])\(search.citation(of: alone))."
+    }
+    return
+      "It occurs if the faults end with fault \(numbers[last])\(search.citation(of: failing)), but not if they end before it."
   }
 
   private static func sentence(on confirmation: CauseSearch.Confirmation) -> String {
@@ -121,7 +149,7 @@ final class CauseFinding {
     case .confirmed: "It follows the fault under \(CauseSearch.timingCount) other timings too."
     case .untested: "The cause is a guess, because it was not tested under other timings."
     case .missingWith, .occursWithout:
-      "The cause is a guess: under another timing the failure did not follow the fault, which may only shift the timing."
+      "The cause is a guess: under another timing the failure did not follow the fault."
     }
   }
 
@@ -147,87 +175,60 @@ final class CauseFinding {
       text += ". Before that, " + earlier.map(clause(on:)).joined(separator: ", and ")
       named += earlier.reversed()
     } else if earlier.count == 1 {
-      doubtful.append(missingSync(before: earlier[0]) ?? clause(on: earlier[0]))
+      doubtful.append(clause(on: earlier[0]))
     } else {
       doubtful += earlier.reversed().map { "fault \(numbers[$0])" }
     }
     if !doubtful.isEmpty {
-      sentences.append("These may contribute, or only affect the timing: \(doubtful.enumerated(limit: 5)).")
+      sentences.append("Reruns neither confirmed nor ruled out: \(doubtful.enumerated(limit: 5)).")
     }
     return text
   }
 
   /// Names what a fault changed, unless a rerun shows that being down is enough.
   private func describe(_ index: Int, in failing: RunVariant) -> (text: String, isGuess: Bool) {
-    let change: FaultChange? = FaultChange(of: index, in: recording, output)
-    guard let text = change?.clause ?? missingSync(before: index) else { return (clause(on: index), false) }
-    var milder: RunVariant = failing
-    (milder.keepsPower, milder.keepsContainers) = (change == nil, change != nil)
-    let answer: CauseSearch.Answer = search.answer(milder)
-    let isDowntimeEnough: Bool = answer == .same
-    guard isDowntimeEnough || answer == .passes else { return (text, true) }
-    let swap: String =
-      change == nil ? "a power loss that discards no writes" : "a restart of the same container"
-    sentences.append("It \(isDowntimeEnough ? "also occurs" : "disappears") with \(swap).")
-    if isDowntimeEnough, change == nil {
-      sentences.append("A reboot also resets memory, connections and monotonic clocks.")
+    guard let change = FaultChange(of: index, in: recording, output) else {
+      return (clause(on: index), false)
     }
-    if isDowntimeEnough { return (clause(on: index), false) }
-    pointers += change?.advice ?? []
-    // No rerun shows which of a disk's lost changes mattered.
-    return (text, change == nil)
+    var milder: RunVariant = failing
+    milder.keepsContainers = true
+    guard let isCured = search.isCured(by: milder) else { return (change.clause, true) }
+    sentences.append(
+      "It \(isCured ? "disappears" : "also occurs") with a restart of the same container\(search.citation(of: milder))."
+    )
+    if isCured { pointers += change.advice }
+    return (isCured ? change.clause : clause(on: index), false)
   }
 
-  /// Lists first the faults that lost data or messages, and then the latest ones.
+  /// Lists the power loss that discarded the failure's ID, the faults during which most messages were lost, and the latest ones.
   private func guess(among open: [Int], _ reason: String) {
-    let ranked: [Int] = harmful(among: open) + Array(open.reversed())
+    disk = diskCause(during: .zero...max(.zero, time))
+    let drops: [Instant] = recording.messages.compactMap { $0.dropped.first?.time }
+    let counts: [(Int, Int)] = open.map { index in (drops.count { faults[index].overlaps($0...$0) }, index) }
+    var ranked: [Int] = counts.sorted(by: >).map(\.1)
+    if let culprit = disk?.culprit, let index = fault(of: culprit) {
+      ranked.insert(index, at: 0)
+      cause = FailureCause(
+        "\(culprit.clause) (fault \(numbers[index])).", faults: [numbers[index]], isConfirmed: false)
+    }
     named = Array(ranked.uniqued().prefix(Self.guessLimit))
     sentences.append(reason)
     if open.count > named.count {
       sentences.append("\(suspects.count.counted("fault")) had started before the failure.")
     }
-    if let first = ranked.first, let clause = missingSync(before: first) {
-      cause = FailureCause("\(clause).", faults: [numbers[first]], isConfirmed: false)
-    }
   }
 
   // MARK: What a fault did
 
-  /// The faults that lost unsynced data, then those during which most messages were lost. O(faults × lost messages).
-  private func harmful(among candidates: [Int]) -> [Int] {
-    let drops: [Instant] = recording.messages.compactMap { $0.dropped.first?.time }
-    let ranks: [(Int, Int, Int)] = candidates.compactMap { index in
-      let fault = faults[index]
-      let lostData = losses(to: index).isEmpty ? 0 : missingSync(before: index) == nil ? 1 : 2
-      let lostMessages = drops.count(where: { fault.overlaps($0...$0) })
-      if lostData == 0, lostMessages == 0 { return nil }
-      return (-lostData, -lostMessages, index)
-    }
-    return ranks.sorted(by: <).map { $0.2 }
+  private func diskCause(during span: ClosedRange<Instant>) -> DiskCause {
+    DiskCause(recording.disks, of: recording.nodes, isCluster: false, during: span, values: values, output)
   }
 
-  /// What the disks of its victims lost when a fault started.
-  private func losses(to index: Int) -> [(node: String, loss: NodeDisk.Loss)] {
-    let fault = faults[index]
-    guard fault.fault.endsNodes else { return [] }
-    var found: [(node: String, loss: NodeDisk.Loss)] = []
-    for disk in disks where fault.record.victims.contains(disk.name) {
-      for loss in disk.losses where loss.count > 0 && fault.overlaps(loss.time...loss.time) {
-        found.append((node: disk.name, loss: loss))
-      }
+  private func fault(of lost: LostFile) -> Int? {
+    suspects.last {
+      faults[$0].start <= lost.loss.time && faults[$0].fault.endsNodes
+        && faults[$0].record.victims.contains(lost.disk.name)
     }
-    return found
-  }
-
-  /// A clause on the fsync that would have saved data from a fault; nil if none was missing.
-  private func missingSync(before index: Int) -> String? {
-    for (node, loss) in losses(to: index) {
-      guard let object = FileLoss.all(of: loss, output).compactMap({ $0.missingSync(at: loss.time) }).first
-      else { continue }
-      return
-        "\(node) did not fsync \(object) before the power loss at \(loss.time.seconds) (fault \(numbers[index]))"
-    }
-    return nil
   }
 
   private func clause(on index: Int) -> String {

@@ -32,23 +32,38 @@ final class EventCauses {
     let span = AnomalyScope(example, recording.history)?.span
     guard let time = prelude?.failure.time ?? span?.upperBound else { return anomaly }
     let output = OutputHints(failure: example.explanation, logs: recording.logs)
-    let finding = CauseFinding(recording, search, output, until: time)
+    let values: [LostValue] =
+      LostValue.all(in: example, recording.history)
+      + LostValue.all(at: prelude?.failure.entry, time: time, recording.testRecord)
+    let trails: [Trail] = Trail.all(of: values, in: recording)
+    let sought: [LostValue] = (values.filter { $0.written != nil } + trails.map(\.value)).uniqued()
+    let finding = CauseFinding(recording, search, output, values: sought, until: time)
+    // Of several lost IDs, the deciding fault may explain only one.
+    let nearest: Trail? = finding.start.flatMap { start in
+      trails.min { $0.distance(to: start) < $1.distance(to: start) }
+    }
+    let trail: AnomalyAccount = (nearest ?? trails.first)?.account(around: finding.start) ?? AnomalyAccount()
+    let disk: [String] = (finding.disk?.sentences ?? []) + (finding.disk?.findings ?? [])
+    let isOfDisk: Bool = finding.disk?.culprit != nil
     let named: [Int] = finding.named
     anomaly.examples[0].cause =
       anomaly.signatures.count > 1 ? finding.cause?.limited(to: search.signature) : finding.cause
     let losses = hinderedMessages(by: named.map { faults[$0] }, until: time)
     var effects: [Sentence] =
-      losses.map(\.sentence) + diskLosses(to: named.map { faults[$0] }, until: time, output)
-      + (prelude?.eventSentences ?? [])
+      losses.map(\.sentence) + (prelude?.eventSentences ?? [])
     effects += actions(until: time)
     let periods: [String] = named.filter { finding.cause?.faults.contains(numbers[$0]) != true }.compactMap {
       faults[$0].sentence(concerning: recording.nodes, number: numbers[$0])
     }
     let timeline: [String] = periods + effects.sorted { $0.time < $1.time }.map(\.text)
     let waits = recording.waits(at: prelude?.failure)
-    anomaly.examples[0].circumstances =
-      waits.sentences + finding.pointers + timeline + (prelude?.commandSentences ?? []) + finding.sentences
-    anomaly.examples[0].messages = waits.messages + losses.flatMap(\.messages)
+    let parts: [[String]] = [
+      isOfDisk ? disk : [], waits.sentences, trail.sentences, finding.pointers, timeline,
+      prelude?.commandSentences ?? [],
+      isOfDisk ? [] : disk, finding.sentences,
+    ]
+    anomaly.examples[0].circumstances = Array(parts.joined())
+    anomaly.examples[0].messages = (waits.messages + trail.messages + losses.flatMap(\.messages)).uniqued()
     return anomaly
   }
 
@@ -95,36 +110,6 @@ final class EventCauses {
         "Starting at \(first.sent.seconds), \(count) \(fate($0.count))\($0.count == 1 ? ":" : ". One of the messages was") "
         + "`\(named.type.visible(limit: 60))` to \(named.destination) (message \(named.id))."
       return ((first.end, text), ([named.id] + $0.prefix(3).map(\.id)).uniqued())
-    }
-  }
-
-  /// For each disk, the power loss of a file that the output mentions, or else the loss of the most changes.
-  private func diskLosses(to faults: [FaultInterval], until time: Instant, _ output: OutputHints)
-    -> [Sentence]
-  {
-    NodeDisk.all(in: recording.disks, of: recording.nodes).compactMap { disk in
-      let losses = disk.losses.filter { loss in
-        loss.time <= time && loss.count > 0 && faults.contains { $0.overlaps(loss.time...loss.time) }
-      }
-      let ranked = losses.map { (loss: $0, file: FileLoss.all(of: $0, output).first) }
-      func weight(_ loss: NodeDisk.Loss, _ file: FileLoss?) -> (Int, Int) {
-        (file.map { output.weight(of: $0.file) } ?? 0, loss.count)
-      }
-      guard let (loss, first) = ranked.max(by: { weight($0.loss, $0.file) < weight($1.loss, $1.file) }) else {
-        return nil
-      }
-      let link = loss.count == 1 ? "in" : "including changes to"
-      let file = first.map { ", \(link) \($0.line)" } ?? ""
-      // A program that buffers its output may call fsync before the data reaches the file.
-      let early = first?.changes.first { $0.kind == .write && $0.cause == .unsynced }.flatMap { write in
-        disk.syncs.last { $0.outcome == .done && $0.end == write.start && !$0.file.hasSuffix("/") }
-      }
-      let hint =
-        early.map { " The first lost write came right after an fsync of \($0.quotedObject) had ended." } ?? ""
-      return (
-        loss.time,
-        "On \(disk.name), \(loss.phrase), and its disk lost \(loss.count.counted("change"))\(file).\(hint)"
-      )
     }
   }
 }

@@ -7,8 +7,8 @@ import EddyWire
 /// Which operations a node could know of when it answered another.
 ///
 /// A node can know of an operation once it has received a message that the operation's invocation happened before
-/// (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978). Only the programs know the
-/// content of the message.
+/// (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978). The message need not be about
+/// the operation, so only the absence of such a message proves anything.
 struct CausalKnowledge {
   /// A client's operation on a node.
   private struct Call {
@@ -40,7 +40,7 @@ struct CausalKnowledge {
   }
 
   /// Says which of some operations on different nodes a node could not know of when it answered another. If each was
-  /// known: how, or that the two overlapped.
+  /// possibly known: which of them overlapped.
   ///
   /// - Complexity: O(events).
   private func account(of operations: [Int]) -> AnomalyAccount {
@@ -63,7 +63,7 @@ struct CausalKnowledge {
     // What the node with the wrong answer did not know matters most.
     let own = unaware.filter { $0.0.invocation == wrong }
     for (one, other) in (own.isEmpty ? unaware : own).prefix(Self.limit) {
-      add(one, knew: other, to: &account)
+      add(one, missed: other, to: &account)
     }
     if let (one, other) = own.first, isFinalTransaction(one.number) {
       // The write had time to arrive, and a node that must stay available cannot wait for others.
@@ -90,13 +90,7 @@ struct CausalKnowledge {
         """
     }
     guard unaware.isEmpty else { return account }
-    for pair in pairs where !pair.earlier.isRead {
-      if let overlap = overlap(pair) {
-        account.sentences.append(overlap)
-      } else {
-        add(pair.later, knew: pair.earlier, to: &account)
-      }
-    }
+    account.sentences = pairs.filter { !$0.earlier.isRead }.compactMap(overlap)
     return account
   }
 
@@ -125,7 +119,7 @@ struct CausalKnowledge {
     }
     var account = AnomalyAccount()
     for add in unknown.prefix(Self.limit).compactMap({ call($0.index) }) {
-      self.add(read, knew: add, to: &account)
+      self.add(read, missed: add, to: &account)
     }
     guard !unknown.isEmpty else { return losses(to: read.node) }
     let reason =
@@ -143,11 +137,7 @@ struct CausalKnowledge {
         "\(read.node) also could not have known about \(rest.counted("more acknowledged add")).")
     }
     if let difference = difference(to: read, besides: unknown), difference != 0 {
-      account.sentences.append(
-        """
-        \(read.node) received a message after each of the other adds, but its total for those adds is \
-        still short by \(difference).
-        """)
+      account.sentences.append("Apart from those adds, its total is still short by \(difference).")
     }
     return account
   }
@@ -168,14 +158,7 @@ struct CausalKnowledge {
       $0.destination == node && $0.received.isEmpty && !$0.dropped.isEmpty
         && recording.nodes.contains($0.source)
     }
-    guard !lost.isEmpty else {
-      // Nodes that tell each other nothing lack nothing that a message would have told them.
-      let isTold = recording.messages.contains {
-        $0.destination == node && recording.nodes.contains($0.source)
-      }
-      return AnomalyAccount(
-        sentences: isTold ? ["\(node) received a message after each acknowledged add."] : [])
-    }
+    guard !lost.isEmpty else { return AnomalyAccount() }
     let named = lost.prefix(Self.limit)
     let list = named.map { "message \($0.id) (`\($0.type)`, \($0.dropped[0].reason.words))" }
     let rest = lost.count > named.count ? " and \(lost.count - named.count) more" : ""
@@ -226,9 +209,8 @@ extension CausalKnowledge {
     later.answer.map { earlier.future[$0] } ?? true
   }
 
-  /// Adds whether one operation's node could know of another operation, with the first message that told or would have
-  /// told it.
-  private func add(_ later: Call, knew earlier: Call, to account: inout AnomalyAccount) {
+  /// Adds that one operation's node could not know of another operation, with the first message that could have told it.
+  private func add(_ later: Call, missed earlier: Call, to account: inout AnomalyAccount) {
     guard let answer = later.answer else { return }
     let node = trace.events[answer].lane
     let carriers = recording.messages.indices.filter {
@@ -236,22 +218,18 @@ extension CausalKnowledge {
         && !trace.isClient(trace.links[$0].from) && Self.canTell(recording.messages[$0])
     }
     let first = carriers.min { (trace.arrival(of: $0) ?? .max, $0) < (trace.arrival(of: $1) ?? .max, $1) }
-    if earlier.future[answer], first.flatMap(trace.arrival).map({ $0 < answer }) != true { return }
     // An operation with a greater number seems to follow the answer, so the sentence gives its start.
     let begin =
       earlier.number > later.number
       ? ", which started at \(trace.events[earlier.invocation].time.seconds)," : ""
-    let verb = earlier.future[answer] ? "could have known" : "could not have known"
-    let conclusion = earlier.future[answer] ? ", so the network is probably not the cause" : ""
     let evidence =
       first.map { fate(of: recording.messages[$0]) } ?? "no message had been sent to it since that operation"
     account.sentences.append(
       """
-      \(later.node) \(verb) about operation \(earlier.number)\(begin) when it answered operation \
-      \(later.number)\(conclusion): \(evidence).
+      \(later.node) could not have known about operation \(earlier.number)\(begin) when it answered operation \
+      \(later.number): \(evidence).
       """)
     account.messages += first.map { [recording.messages[$0].id] } ?? []
-    guard !earlier.future[answer] else { return }
     account.losses += carriers.filter { trace.arrival(of: $0) == nil }.map { recording.messages[$0].id }
   }
 

@@ -50,6 +50,22 @@ struct CauseSearch {
     return answer == .unknown ? nil : answer == .same
   }
 
+  /// Whether a change makes the failure disappear. Nil if that is not known, or if it only leads to another failure.
+  func isCured(by variant: RunVariant, next: [RunVariant] = []) -> Bool? {
+    let answer: Answer = answer(variant, next: next)
+    return answer == .same ? false : answer == .passes ? true : nil
+  }
+
+  /// The flags with which a user can repeat a rerun, in parentheses and after a space; empty if there are none.
+  func citation(of variant: RunVariant) -> String { reruns?.flags(of: variant).map { " (`\($0)`)" } ?? "" }
+
+  /// A sentence on a rerun without the failure. Other values may still have the anomaly there.
+  func disappearance(in variant: RunVariant, _ change: String) -> String {
+    let hasOthers: Bool = reruns?.rerun(variant, next: [])?.signatures.contains(signature) ?? false
+    let result: String = hasOthers ? "Only other values are affected" : "The failure disappears"
+    return "\(result) in a rerun that \(change)\(citation(of: variant))."
+  }
+
   /// The search for the first of several failures that needs a fault. The others would fail without Eddy too.
   func choosing(among failures: [FailureSignature]) -> CauseSearch {
     let hasChoice: Bool = failures.count > 1 && faults.contains(where: \.record.isInjected)

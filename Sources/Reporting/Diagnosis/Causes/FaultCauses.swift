@@ -28,22 +28,23 @@ struct FaultCauses {
   /// Whether a rerun has shown that an anomaly occurs without faults.
   func needsNoFault(_ name: String) -> Bool { told.contains(name) }
 
-  /// Adds the causes among the faults to an account, and before them what the disks tell, unless the anomaly occurs also
-  /// when no node ends.
+  /// Adds the causes among the faults and the discarded writes to an account.
   mutating func add(
-    to account: inout AnomalyAccount, _ disk: DiskAccount?, _ search: CauseSearch, _ scope: AnomalyScope
+    to account: inout AnomalyAccount, of values: [LostValue], _ search: CauseSearch, _ scope: AnomalyScope
   ) {
-    let restarts: Set<Int> = Set(faults.indices.filter { faults[$0].fault.endsNodes })
-    guard let disk, search.occurs(in: RunVariant(ofFaults: faults.count, without: restarts)) != true else {
-      return add(to: &account, search, scope)
-    }
-    // What nodes could know of a write does not matter once they have lost it.
-    if disk.namesChange, account.causes.isEmpty { account = AnomalyAccount() }
-    let isOpen = account.headline == nil || account.causes == [.forgotten]
     add(to: &account, search, scope)
-    if isOpen || disk.namesChange && !account.isConfirmed { account.headline = disk.headline }
-    account.isConfirmed = account.isConfirmed || disk.namesChange
-    account.sentences = disk.sentences + account.sentences
+    guard !account.isConfirmed, !needsNoFault(search.signature.name) else { return }
+    // Reruns cannot tell apart the examples that have no value, so they must keep the writes of all.
+    let isOfOneWrite: Bool =
+      search.value != nil && !values.isEmpty && scope.span.lowerBound < scope.span.upperBound
+    let span: ClosedRange<Instant> = isOfOneWrite ? scope.span : .zero...max(.zero, scope.span.upperBound)
+    let disk: DiskCause = DiskCause(
+      recording.disks, of: recording.nodes, isCluster: true, during: span, values: values)
+    disk.examine(RunVariant(ofFaults: faults.count), search)
+    account.sentences += disk.sentences + disk.findings
+    guard let culprit = disk.culprit else { return }
+    account.headline = "\(culprit.clause)."
+    account.isConfirmed = true
   }
 
   /// Adds the causes among the faults to an account, before its other sentences. If the anomaly needs no fault,
@@ -57,7 +58,8 @@ struct FaultCauses {
     if isNeeded == false {
       if !account.losses.isEmpty { account = AnomalyAccount() }
       if told.insert(search.signature.name).inserted {
-        account.sentences.append("This failure also occurs without faults.")
+        account.sentences.append(
+          "This failure also occurs without faults\(search.citation(of: CauseSearch.withoutFaults)).")
       }
       return
     }
@@ -80,7 +82,8 @@ struct FaultCauses {
       {
         causes = (suspects + causes).uniqued().sorted(by: >)
         account.sentences.append(
-          "This kind of anomaly occurs with fault \(numbers[last]), and also with only the later faults.")
+          "This kind of anomaly occurs with fault \(numbers[last]), and also with only the later faults"
+            + "\(search.citation(of: RunVariant(faults: search.removable(suspects)))).")
       }
       examineLosses(of: &account, search)
     }
@@ -98,10 +101,11 @@ struct FaultCauses {
     let variant = RunVariant(ofFaults: faults.count, delivering: messages)
     guard !messages.isEmpty, canArrive, let occurs = search.occurs(in: variant) else { return }
     if occurs {
-      account = AnomalyAccount()
+      // The anomaly in the rerun may be that of another key.
+      if !account.isOfOneKey { account = AnomalyAccount() }
     } else {
       let subject = messages.count == 1 ? "message \(account.losses[0])" : "the lost messages"
-      account.sentences.append("The failure disappears in a rerun that delivers \(subject).")
+      account.sentences.append(search.disappearance(in: variant, "delivers \(subject)"))
       account.isConfirmed = true
     }
   }
@@ -111,7 +115,8 @@ struct FaultCauses {
       sentence($0, concerning: scope.nodes) ?? sentence($0, concerning: [])
     }
     let rest = causes.count - Self.limit
-    return sentences + (rest > 0 ? ["\(rest.counted("earlier fault")) may matter too."] : [])
+    return sentences
+      + (rest > 0 ? ["\(rest.counted("earlier fault")) \(rest == 1 ? "is" : "are") not shown."] : [])
   }
 
   private func sentence(_ index: Int, concerning nodes: [String]) -> String? {
@@ -146,7 +151,6 @@ struct FaultCauses {
 extension Recording {
   /// The message with an `id`; nil if it is not recorded.
   func message(_ id: Int) -> MessageRecord? {
-    let index = messages.partitioningIndex { $0.id >= id }
-    return messages.indices.contains(index) && messages[index].id == id ? messages[index] : nil
+    index(ofMessage: id).map { messages[$0] }
   }
 }

@@ -2,7 +2,6 @@ import EddyHistory
 import EddyNetwork
 import EddyTiming
 import EddyVerdicts
-import EddyWire
 
 /// The log lines that point at a defect: those that still distinguish a failing run from its passing reruns after the faults
 /// have ended. Lines that differ only in numbers and IDs count as the same.
@@ -51,11 +50,10 @@ final class LogComparison {
   private static let onsetLimit: Duration = .seconds(30)
   /// A node that is silent for less time may just be idle.
   private static let quietTime: Duration = .seconds(5)
-  /// A word that is in more lines does not identify one request.
-  private static let mentionLimit: Int = 10
+  private static let errorWords: [String] = ["error", "exception", "fail", "fatal", "panic", "corrupt"]
 
   /// - Parameters:
-  ///   - passing: The logs of reruns without the failure. If there are none, only the failure's IDs are looked up.
+  ///   - passing: The logs of reruns without the failure. The last one has no faults.
   ///   - since: The start of the fault that decides the failure.
   /// - Complexity: O(log lines + messages) for each node.
   init(_ recording: Recording, passing: [[LogLine]], since: Instant, failure: Instant) {
@@ -65,12 +63,12 @@ final class LogComparison {
     failing = Log(recording.marks.filter { !isOfTest($0) })
     self.passing = passing.map { Log($0.filter { !isOfTest($0) }) }
     let differences: [String] = passing.isEmpty ? [] : recurringLines() + silence()
-    sentences = Array((lastMention() + differences).prefix(Self.sentenceLimit))
+    sentences = Array((differences + firstError(besides: differences)).prefix(Self.sentenceLimit))
   }
 
   /// Matches what test commands print, which is logged after a label such as `[sh] `, and what a failed service's
   /// failure already quotes.
-  private static func testOutput(in recording: Recording) -> (LogLine) -> Bool {
+  static func testOutput(in recording: Recording) -> (LogLine) -> Bool {
     let record: TestRecord = recording.testRecord
     let printed: Set<String> = Set(record.commands.flatMap(\.output))
     let quoted: Set<String> = Set(record.endedServices.filter { $0.failure != nil }.flatMap(\.output))
@@ -82,32 +80,17 @@ final class LogComparison {
     return { line in labels.contains(line.text.prefix { $0 != " " }) || quoted.contains(line.text) }
   }
 
-  /// The last trace of a job or a request that the failure names by its ID.
-  private func lastMention() -> [String] {
-    func identifiers(in text: String) -> [Substring] {
-      text.prefix(1_000).split { !$0.isLetter && !$0.isNumber }
-        .filter { $0.count >= 6 && $0.count(where: \.isNumber) >= 4 }
+  /// The first error since the fault, unless the service also logs it in its setup or without faults.
+  private func firstError(besides quoted: [String]) -> [String] {
+    let line: LogLine? = failing.lines.first { (line: LogLine) -> Bool in
+      guard line.time >= since, line.time <= failure else { return false }
+      return Self.errorWords.contains(where: line.text.prefix(400).lowercased().contains)
+        && failing[Pattern(line)][0].time >= .zero && passing.last?[Pattern(line)].isEmpty ?? true
     }
-    var output: [String] = recording.testRecord.commands.filter { $0.end == failure && $0.failure != nil }
-      .flatMap { $0.output.reversed() }
-    for observation in recording.testRecord.observations where observation.time == failure {
-      guard case .assertion(let assertion) = observation.kind, assertion.fails else { continue }
-      output.append(assertion.details?.description ?? "")
-    }
-    let named: [Substring] = output.flatMap(identifiers)
-    guard !named.isEmpty else { return [] }
-    var mentions: [Substring: [LogLine]] = [:]
-    for id in named { mentions[id] = [] }
-    for line in failing.lines where line.time <= failure {
-      for id in identifiers(in: line.text).uniqued() { mentions[id]?.append(line) }
-    }
-    for id in named {
-      guard let lines = mentions[id], lines.count <= Self.mentionLimit, let last = lines.last else {
-        continue
-      }
-      return [quote(last, "was the last to log \(id), at \(last.time.seconds)")]
-    }
-    return []
+    guard let line else { return [] }
+    let sentence: String = quote(line, "logged the first error after the fault, at \(line.time.seconds)")
+    let pattern: Substring = sentence.withoutIdentifiers.drop { $0 != "\n" }
+    return quoted.contains { $0.withoutIdentifiers.hasSuffix(pattern) } ? [] : [sentence]
   }
 
   /// For each node, a line that it keeps logging. Exceptions come first, and then the lines that began first.

@@ -98,6 +98,8 @@ struct LoggedException {
 }
 
 extension Recording {
+  typealias ExceptionReport = (sentence: String, isUncaught: Bool, isBeforeRestart: Bool)
+
   private struct Occurrence {
     let exception: LoggedException
     let node: Int
@@ -109,10 +111,10 @@ extension Recording {
 
   /// The earliest exception in the nodes' logs, with a sentence; nil if there is none. Those that ended a thread come first,
   /// and those whose node restarted before the failure come last.
-  var exception: (sentence: String, isUncaught: Bool)? { exception(ignoring: []) }
+  var exception: ExceptionReport? { exception(ignoring: []) }
 
   /// Like ``exception``, but without the handled exceptions that first occurred before the operations began.
-  var exceptionAfterStartup: (sentence: String, isUncaught: Bool)? {
+  var exceptionAfterStartup: ExceptionReport? {
     exception(ignoring: Set(marks.lazy.filter { $0.time < .zero }.map(\.text)))
   }
 
@@ -144,7 +146,7 @@ extension Recording {
     }.min { $0.rank < $1.rank }
   }
 
-  private func exception(ignoring ignored: Set<String>) -> (sentence: String, isUncaught: Bool)? {
+  private func exception(ignoring ignored: Set<String>) -> ExceptionReport? {
     let found: [Occurrence] = logs.indices.prefix(nodes.count).compactMap {
       occurrence(on: $0, ignoring: ignored)
     }
@@ -154,14 +156,14 @@ extension Recording {
       .map { nodes[$0.node] }
     let subject = exception.isUncaught ? "A thread of \(name) died from an uncaught" : "\(name) logged an"
     let when: String = first.time.map { " at \($0.seconds)" } ?? ""
-    let doubt: String =
-      first.isBeforeRestart ? " This may be unrelated, because \(name) restarted later." : ""
+    let restart: String =
+      first.isBeforeRestart ? " \(name) restarted later." : ""
     let also =
       others.isEmpty ? "" : " An exception with the same stack occurred on \(others.enumerated(limit: 4))."
     let summary = """
-      \(subject) exception\(when), in \(exception.stack).\(doubt)\(also) See line \(exception.line + 1) of \
+      \(subject) exception\(when), in \(exception.stack).\(restart)\(also) See line \(exception.line + 1) of \
       node-logs/\(name).log:
       """
-    return (summary.quoting([exception.text]), exception.isUncaught)
+    return (summary.quoting([exception.text]), exception.isUncaught, first.isBeforeRestart)
   }
 }

@@ -108,14 +108,14 @@ struct MistakenTimeouts {
     let sentence =
       """
       \(first.request.source) sent \(first.words), the reply was lost (message \(reply.id)), and \
-      \(first.request.source) retried (message \(second.request.id)).
+      \(first.request.source) sent another one (message \(second.request.id)).
       """
     return AnomalyAccount(
       causes: [.mistakenTimeout], sentences: [sentence],
       messages: [first.request.id, reply.id, second.request.id],
       losses: lost.compactMap(\.reply?.id),
       headline:
-        "A retried request was counted twice. \(sentence) \(node) must deduplicate retries."
+        "The sum on \(node) is too high by \(excess), after a lost reply. \(sentence) A node must deduplicate retries."
     )
   }
 

@@ -42,9 +42,8 @@ extension Results {
     // A finding on Raft is its own explanation. Guesses from the pattern of messages would only distract from it.
     if anomalies.first?.category == .raft { return withObviousCauses(in: recording, mistakes: mistakes) }
     let raft = RaftChecker(recording.raft, recording.history, RaftLabOptions(), disks: recording.disks)
-    var explainer = Explainer(recording, anomalies.flatMap(\.examples))
+    var explainer = Explainer(recording, anomalies, followsKeys: true)
     var faults = FaultCauses(recording)
-    var disks = DiskCauses(recording.disks, recording.history, nodes: recording.nodes)
     var headlines: [String: String] = [:]
     var results = mapAnomalies { anomaly in
       if let own, anomaly.examples[0].sighting != nil {
@@ -54,7 +53,7 @@ extension Results {
         guard let scope = AnomalyScope(example, recording.history) else { return (example, AnomalyAccount()) }
         var account = explainer.account(of: example, anomaly.category)
         faults.add(
-          to: &account, disks?.account(of: example, anomaly.category),
+          to: &account, of: explainer.values(of: example, anomaly.category),
           search(for: anomaly, of: example.value), scope)
         var example = example
         example.circumstances = [raft.deposedLeader(in: example)].compactMap(\.self) + account.sentences
@@ -91,7 +90,9 @@ extension Results {
     var results = self
     // The fault of a suite causes exceptions in correct programs too.
     let isExpected: Bool = recording.testRecord.hasPasses && anomalies.allSatisfy { $0.category == .suite }
-    let exception: String? = recording.exception.flatMap { $0.isUncaught && !isExpected ? $0.sentence : nil }
+    let exception: String? = recording.exception.flatMap {
+      $0.isUncaught && !$0.isBeforeRestart && !isExpected ? $0.sentence : nil
+    }
     results.likelyCauses = (mistakes + [exception].compactMap(\.self)).map { .init($0, operations: []) }
     return results
   }
@@ -99,7 +100,7 @@ extension Results {
   /// The causes of the anomalies, as far as the messages tell, the first one first.
   package func causes(by recording: Recording) -> [AnomalyCause] {
     guard clients != nil, anomalies.first?.category != .raft else { return [] }
-    var explainer = Explainer(recording, anomalies.flatMap(\.examples))
+    var explainer = Explainer(recording, anomalies, followsKeys: false)
     return anomalies.flatMap { anomaly in
       anomaly.examples.filter { AnomalyScope($0, recording.history) != nil }
         .flatMap { explainer.account(of: $0, anomaly.category).causes }
@@ -110,7 +111,11 @@ extension Results {
 /// Finds what the messages of a run tell of its anomalies.
 private struct Explainer {
   private let recording: Recording
-  private var deliveries: ValueDeliveries
+  private let anomalies: [Anomaly]
+  private let followsKeys: Bool
+  private lazy var deliveries = ValueDeliveries(
+    recording,
+    of: anomalies.flatMap { anomaly in anomaly.examples.flatMap { values(of: $0, anomaly.category) } })
   private lazy var trace = Trace(recording)
   private lazy var knowledge = CausalKnowledge(trace)
   private lazy var store = ServiceCauses(trace)
@@ -119,13 +124,14 @@ private struct Explainer {
   /// Of the sums that are wrong: whether the first is explained; nil before it.
   private var isSumExplained: Bool?
 
-  init(_ recording: Recording, _ examples: [Anomaly.Example]) {
-    self.recording = recording
-    deliveries = ValueDeliveries(recording)
-    for example in examples {
-      if let scope = AnomalyScope(example, recording.history) { deliveries.track(example.value, scope) }
-    }
-    deliveries.readMessages()
+  /// - Parameter followsKeys: Whether to follow the values of keys, which takes too long for each step of shrinking.
+  init(_ recording: Recording, _ anomalies: [Anomaly], followsKeys: Bool) {
+    (self.recording, self.anomalies, self.followsKeys) = (recording, anomalies, followsKeys)
+  }
+
+  func values(of example: Anomaly.Example, _ category: AnomalyCategory) -> [LostValue] {
+    example.value != nil || followsKeys && category.missesValues
+      ? LostValue.all(in: example, recording.history, messages: recording.messages) : []
   }
 
   /// The anomalies that do not come from what a node did not know.
@@ -133,7 +139,10 @@ private struct Explainer {
 
   mutating func account(of example: Anomaly.Example, _ category: AnomalyCategory) -> AnomalyAccount {
     if let timeout = mistakenTimeout(in: example, category) { return timeout }
-    var account = deliveries.account(of: example.value)
+    let trails: [AnomalyAccount] = values(of: example, category).map { deliveries.account(of: $0) }
+    let trail: AnomalyAccount =
+      trails.first { $0.headline != nil } ?? trails.first { !$0.isEmpty } ?? trails.first ?? AnomalyAccount()
+    var account: AnomalyAccount = trail
     if account.causes == [.unsent], let add = example.operations.min() {
       tellPendingCall(during: add, to: &account)
     }
@@ -148,8 +157,18 @@ private struct Explainer {
       }
     }
     // Only a record of all messages shows what a node could not know.
-    guard account.isEmpty, recording.hasAllMessages, !Self.local.contains(category) else { return account }
+    guard account.isEmpty || example.value == nil && !example.concernsWholeRun, recording.hasAllMessages,
+      !Self.local.contains(category)
+    else { return account }
     account = knowledge.account(of: example)
+    if !trail.isEmpty {
+      // No retry would help a node that answers without asking the others.
+      let isAboutDelivery: Bool = category.needsFinalReads || trail.causes == [.overtaken]
+      let headline: String? =
+        isAboutDelivery ? trail.headline ?? account.headline : account.headline ?? trail.headline
+      account = trail
+      account.headline = headline
+    }
     // Ids need no coordination, and neither do the weakest models of transactions.
     let needsNone = [.interleaved, .dirtyRead, .duplicated].contains(category)
     if needsNone { account.headline = nil }
@@ -249,7 +268,7 @@ extension FaultInterval {
 
 /// A kind of cause of an anomaly. Two runs that fail in the same way may do so for different causes.
 package enum AnomalyCause {
-  case oldAnswer, lostUpdate, ignoredRefusal, lostMessage, mistakenTimeout
+  case oldAnswer, lostUpdate, ignoredRefusal, lostMessage, overtaken, mistakenTimeout
   /// A value that no message contained, that reached other nodes only, or that arrived all the same.
   case unsent, undelivered, forgotten
 }
@@ -268,6 +287,8 @@ struct AnomalyAccount {
   var headline: String?
   /// Whether a repetition of the run, or a change that a disk lost, has confirmed the cause.
   var isConfirmed = false
+  /// Whether it follows a value of a key, which a rerun cannot tell from other values with the same anomaly.
+  var isOfOneKey = false
   /// Whether the sentences name faults as a cause.
   var blamesFaults = false
 

@@ -64,6 +64,6 @@ extension Results {
     )
     .filter(recording.history.indices.contains).compactMap { recording.history[$0].node }
     return recording.disks.troubles(of: (clients?.silent?.nodes ?? []) + stuck, among: recording.nodes)
-      .map { "A node stopped answering, perhaps because of its disk. \($0)" }
+      .map { "A node stopped answering. \($0)" }
   }
 }

@@ -1,5 +1,6 @@
 package import EddyHistory
 import EddyTiming
+import EddyTraffic
 import EddyVerdicts
 
 /// The changes to one file that a power loss discarded.
@@ -32,26 +33,6 @@ package struct FileLoss {
   var isTextLog: Bool {
     let written = changes.lazy.filter { !$0.bytes.isEmpty }.prefix(8)
     return written.contains(where: \.isLogLine) && written.allSatisfy(\.bytes.isText)
-  }
-
-  /// The file or directory that the program had not begun to fsync by the time of the power loss, in words. Nil if there
-  /// is none, or if the file seems to need no durability.
-  func missingSync(at time: Instant) -> String? {
-    guard !isTextLog, !isLock else { return nil }
-    // A correct program can lose power between a change and its fsync.
-    let older = changes.filter { $0.time + .milliseconds(1) <= time }
-    if older.contains(where: { $0.cause == .unsynced && !$0.isOfName }) { return file.quotedFileName }
-    // The fsync of the directory follows that of the file.
-    if changes.contains(where: { $0.cause == .syncRunning }) { return nil }
-    let hasLostName = older.contains { $0.cause == .unsynced || $0.cause == .directoryUnsynced }
-    return hasLostName ? file.quotedDirectory : nil
-  }
-
-  /// Whether it grows at its end, as a log of writes does.
-  var isAppendedTo: Bool {
-    let ranges = changes.filter { $0.kind == .write }.map(\.range)
-    return (ranges.last?.lowerBound ?? 0) > 0
-      && zip(ranges, ranges.dropFirst()).allSatisfy { $0.upperBound <= $1.upperBound && $0 != $1 }
   }
 
   /// Such as "its creation and 3 writes (120 bytes)".
@@ -97,6 +78,19 @@ package struct FileLoss {
 
   /// All of it on a line.
   package var line: String { "\(file.asFileName): \(what), \(when); \(why)" }
+}
+
+extension LostChange {
+  /// Whether it changes a directory.
+  var isOfName: Bool { kind == .creation || kind == .renaming || kind == .removal }
+
+  /// Whether its bytes look like lines for people: text with a time of day or with words, in a file that is named as a log.
+  fileprivate var isLogLine: Bool {
+    guard [".log", ".out", ".err", "LOG"].contains(where: file.hasSuffix), bytes.isText else { return false }
+    let start: String = String(decoding: bytes.prefix(400), as: UTF8.self)
+    return start.withoutIdentifiers.contains("#:#:#")
+      || start.split(separator: " ").count { $0.count > 1 && $0.allSatisfy(\.isLetter) } >= 3
+  }
 }
 
 extension NodeDisk {

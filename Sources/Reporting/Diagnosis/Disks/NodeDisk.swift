@@ -79,31 +79,12 @@ package struct NodeDisk {
       .filter { $0.start >= start && $0.outcome == .done }
   }
 
-  /// Whether a file seems to need no durability, like shared memory or a table behind a log of writes: the node has never
-  /// synced it, and keeps syncing another one.
-  func isSideFile(_ file: String, at time: Instant) -> Bool {
-    guard lastSync(of: file, .done, until: time) == nil else { return false }
-    let end = syncs.partitioningIndex { $0.end > time }
-    let recent = syncs[..<end].suffix(20).filter { $0.end > time - .seconds(5) && !$0.file.hasSuffix("/") }
-    return recent.contains { one in one.file != file && recent.count { $0.file == one.file } >= 3 }
-  }
-
   /// The last sync of a file, or of all files, that had ended in this way by a time.
   package func lastSync(of file: String, _ outcome: DiskEvent.SyncOutcome, until time: Instant) -> Sync? {
     [file, ""].compactMap { name in
       let all = syncsOfFile[name] ?? []
       return all[..<all.partitioningIndex { syncs[$0].end > time }].last { syncs[$0].outcome == outcome }
     }.max().map { syncs[$0] }
-  }
-
-  /// The first sync of a file, or of all files, that ended in this way from `start` to `end`.
-  func firstSync(of file: String, _ outcome: DiskEvent.SyncOutcome, from start: Instant, to end: Instant)
-    -> Sync?
-  {
-    [file, ""].compactMap { name in
-      let all = syncsOfFile[name] ?? []
-      return all[all.partitioningIndex { syncs[$0].end >= start }...].first { syncs[$0].outcome == outcome }
-    }.min().flatMap { syncs[$0].end <= end ? syncs[$0] : nil }
   }
 }
 
@@ -116,9 +97,6 @@ extension String {
 
   /// The directory that has this file, in words.
   var directoryInWords: String { Self.directory(named: directoryPart) }
-
-  /// The same with the name in backticks.
-  var quotedDirectory: String { Self.directory(named: directoryPart, isQuoted: true) }
 
   private var directoryPart: Substring { self[..<(lastIndex(of: "/") ?? startIndex)] }
 

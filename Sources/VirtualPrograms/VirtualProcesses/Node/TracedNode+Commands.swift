@@ -23,7 +23,7 @@ extension TracedNode {
       }
       kernel.net.losePower()
       power.cut()
-      stop(losingPower: setup.disks?.conditions.keepsPower != true)
+      stop(losingPower: true)
     case .order(.terminate): terminate()
     case .order(.wipe): wipe()
     case .order(.recreate): break  // The driver sends a version and an endpoint instead.

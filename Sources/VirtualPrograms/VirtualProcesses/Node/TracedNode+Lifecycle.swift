@@ -288,6 +288,6 @@ extension TracedNode {
         DiskTree(folder: "\($0.folder)/\($0.all[node].name)", name: "volumes", ofService: name)
       }
       ?? DiskTree(folder: folder, name: name)
-    return ProgramDisk(conditions, below: tree, seed: seed, owner: owner)
+    return ProgramDisk(conditions.of(node: name), below: tree, seed: seed, owner: owner)
   }
 }

@@ -198,7 +198,8 @@ extension TestRun {
       if isThinned { return item(.nemesis, kind.rawValue, rows: own, need: .optional, ifNone: removed) }
       var need: Evidence.Need = own.isEmpty ? .run : need(ofStarted: kind)
       // As in Maelstrom, a partition of one or two nodes may separate none of them, and the run is valid all the same.
-      let isRequired: Bool = options.hasChallengeRules && !own.contains(where: \.record.isEffective)
+      let isRequired: Bool =
+        options.hasChallengeRules && options.nodes.count > 1 && !own.contains(where: \.record.isEffective)
       if workloadDriver != nil, kind == .partition, !own.isEmpty, !isRequired { need = .sweep }
       if isExcused(.random(kind), isAlways: kind.mayMeetNoTraffic && !own.isEmpty) { need = .optional }
       // The user of a swarm has passed neither --nemesis nor --at-calls.

@@ -103,8 +103,7 @@ public struct DiskConditions: Sendable, Equatable {
   public var isStrict = false
   /// Whether the run has the fault `power-loss`, so that a kill is never a loss of power.
   package var areKillsHarmless = false
-  /// Whether the disks keep all writes when their hosts lose power: for a comparison with the run in which they do not.
-  package var keepsPower = false
+  package var keptWrites: [KeptWrites] = []
 
   /// How often a slow disk's sync takes how much longer, and the longest time for which a disk is full.
   package static let slowness = (probability: 0.1, factor: 10)
@@ -121,6 +120,18 @@ public struct DiskConditions: Sendable, Equatable {
 }
 
 extension DiskConditions {
+  /// The conditions of one node's disk.
+  package func of(node: String) -> DiskConditions {
+    var own: DiskConditions = self
+    own.keptWrites.removeAll { !$0.applies(to: node) }
+    return own
+  }
+
+  /// The files that keep their changes in a node's power loss, which is counted from 1. An empty name stands for all.
+  package func keptFiles(inLoss number: Int) -> [String] {
+    keptWrites.filter { $0.firstLoss <= number }.map(\.file)
+  }
+
   private static let switches: [(name: String, path: any WritableKeyPath<Self, Bool> & Sendable)] = [
     ("fail", \.syncsFail), ("strict", \.isStrict),
   ]

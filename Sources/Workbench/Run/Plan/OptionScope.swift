@@ -98,6 +98,8 @@ extension PlanOption {
     case Self.atCalls.name:
       plan.options.faults.contains(where: { TestOptions.faultsAtCalls.contains($0) })
         ? nil : "--nemesis kill, power-loss, stop, pause, partition or stall"
+    case Self.keepWrites.name:
+      !plan.losesPower && plan.options.controlNeeds.isEmpty ? "the fault power-loss" : nil
     case Self.retryNode.name: plan.options.raft.retriesRequests ? nil : "--client-retries"
     case Self.processingDelay.name: plan.conditions.slowNodes > 0 ? nil : "--slow-nodes"
     default: nil

@@ -18,7 +18,7 @@ extension PlanOption {
       slowNodes, processingDelay,
       longestStall,
       linkSpread, finalLatency, disk, noDisk, diskLatency,
-      diskFaults, atCalls, excludeFaults, optionalFaults, controlNeeds,
+      diskFaults, keepWrites, keepContainers, atCalls, excludeFaults, optionalFaults, controlNeeds,
     ] + ofThreads + ofRaft + ofCheckers + [seed]
 
   private static let workloadsWithKeys = ["kafka", "lin-kv", "txn-list-append", "txn-rw-register"]

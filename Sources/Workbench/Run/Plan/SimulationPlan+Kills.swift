@@ -1,19 +1,21 @@
+package import EddyCheckers
 import EddyHistory
 
 // Plans with milder faults. They show which part of a fault a failure needs.
 
 extension SimulationPlan {
-  /// The same run, except that power losses discard no writes. Hosts still reboot. No command replays it.
-  package var keepingPower: SimulationPlan {
+  /// The same run, except that power losses discard no writes. Hosts still reboot.
+  package var keepingPower: SimulationPlan { keeping([.all]) }
+
+  package func keeping(_ writes: [KeptWrites]) -> SimulationPlan {
     var plan = self
     plan.giveDisks()
-    plan.conditions.disks?.areKillsHarmless = true
-    plan.conditions.disks?.keepsPower = true
+    plan.conditions.disks?.keptWrites += writes
     return plan
   }
 
   /// The same run, except that injected faults and upgrades restart a service in its old container, with the same files,
-  /// address and version. No command replays it.
+  /// address and version.
   package var keepingContainers: SimulationPlan {
     var plan = self
     plan.options.keepsContainers = true

@@ -40,6 +40,7 @@ struct SimulatedDisk {
   private var running: RunningSync?
   /// The number of pending operations whose sync the device has refused.
   private var refused = 0
+  private var lossCount: Int = 0
   private var isFullUntil = Instant.zero
   /// Whether the device has refused a sync since the node's start. The node must not go on.
   private(set) var hasFailed = false
@@ -166,7 +167,10 @@ extension SimulatedDisk {
 
   /// Loses the operations that are not durable; with the fault `tear`, perhaps only some.
   mutating func losePower(at now: Instant) {
-    guard !conditions.keepsPower else { return close(at: now) }
+    lossCount += 1
+    if conditions.keptFiles(inLoss: lossCount).contains(where: { $0.isEmpty || $0 == Self.fileName }) {
+      writeFirst(pending.count)
+    }
     let tears =
       conditions.faults.contains(.tear) && (!conditions.faults.contains(.lose) || random.chance(0.5))
     let kept = tears && !pending.isEmpty ? random.below(pending.count) : 0

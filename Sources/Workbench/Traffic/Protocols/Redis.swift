@@ -23,17 +23,28 @@ enum Redis {
     }
   }
 
-  static func read(_ call: inout TCPCall) {
-    call.wire = .redis
-    var rest: ArraySlice<UInt8> = call.requestBytes[...]
-    // The first change stands for a pipeline.
+  /// The words of each command of a request.
+  static func commands(in bytes: [UInt8]) -> [[ArraySlice<UInt8>]] {
+    var rest: ArraySlice<UInt8> = bytes[...]
+    var commands: [[ArraySlice<UInt8>]] = []
     while let header = rest.popLine(), let count = Int(header.dropFirst()) {
-      var words: [String] = []
+      var words: [ArraySlice<UInt8>] = []
       while words.count < count, let line = rest.popLine(), let size = UInt32(line.dropFirst()) {
-        words.append(String(decoding: rest.prefix(min(Int(size), 100)), as: UTF8.self))
+        words.append(rest.prefix(Int(size)))
         rest = rest.dropFirst(Int(size) + 2)
       }
-      guard let name = words.first?.uppercased() else { break }
+      guard !words.isEmpty else { break }
+      commands.append(words)
+    }
+    return commands
+  }
+
+  static func read(_ call: inout TCPCall) {
+    call.wire = .redis
+    // The first change stands for a pipeline.
+    for command in commands(in: call.requestBytes) {
+      let words: [String] = command.prefix(2).map { String(decoding: $0.prefix(100), as: UTF8.self) }
+      let name: String = words[0].uppercased()
       call.commands.append(name)
       if ["MULTI", "EXEC", "DISCARD"].contains(name) { call.isInTransaction = name == "MULTI" }
       guard call.effect != .change, !setup.contains(name[...]) else { continue }
@@ -43,7 +54,7 @@ enum Redis {
       call.effect = reads.contains(name[...]) ? .read : .change
     }
     if call.isInTransaction, call.effect == .change { call.effect = .tentative }
-    rest = call.answerBytes[...]
+    var rest: ArraySlice<UInt8> = call.answerBytes[...]
     call.body = Array(rest.drop { $0 != 0x0A }.dropFirst())
     while let line = rest.popLine() {
       if call.status.isEmpty { call.status = line.visible(limit: 60) }

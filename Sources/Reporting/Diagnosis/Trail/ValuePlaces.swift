@@ -1,6 +1,7 @@
 import EddyHistory
 package import EddyNetwork
 import EddyTiming
+import EddyTraffic
 package import EddyWire
 
 /// Learns from a run which fields of the messages between nodes hold the values that clients add, and which hold other
@@ -10,6 +11,9 @@ package import EddyWire
 /// holds something else
 /// - if a node sent in it what it could not know as a value: no client had told it, and no message, or
 /// - if a type of message has a place for values, and this field is not where a node puts a new one.
+///
+/// In a workload with keys, a place is a pair of paths: that of a key, and that of a value. It holds values only if it has
+/// told a node something new, unlike an offset in an acknowledgment.
 package struct ValuePlaces {
   package struct Place: Hashable {
     var type: String
@@ -23,7 +27,11 @@ package struct ValuePlaces {
     case unclear
   }
 
+  /// The keys that clients write; nil in a workload without keys.
+  let keys: Set<String>?
   private var others: Set<Place> = []
+  /// The places in which a message had a value that its receiver did not know.
+  private var informative: Set<Place> = []
   /// The types of messages with a place where nodes put new values.
   private var typesWithValues: Set<String> = []
 
@@ -31,9 +39,10 @@ package struct ValuePlaces {
   private static let limit = (messages: 2_000, bytes: 512 << 10)
   private static let passLimit = 5
 
-  /// - Complexity: O(1): it reads no more than the first messages.
-  package init(_ recording: Recording) {
-    let lesson = Lesson(recording, messages: Self.limit.messages, bytes: Self.limit.bytes)
+  /// - Complexity: O(operations). It reads only the first messages.
+  package init(_ recording: Recording, isKeyed: Bool = false) {
+    let lesson = Lesson(recording, isKeyed: isKeyed, messages: Self.limit.messages, bytes: Self.limit.bytes)
+    keys = lesson.keys
     // Fields found to hold no values do not count as a source of knowledge in the next pass, which may then find
     // others.
     for _ in 0..<Self.passLimit {
@@ -43,7 +52,12 @@ package struct ValuePlaces {
     }
   }
 
+  static func text(of value: String, key: String?) -> String { key.map { "\($0) \(value)" } ?? value }
+
   package func meaning(of place: Place) -> Meaning {
+    if keys != nil {
+      return others.contains(place) ? .other : informative.contains(place) ? .value : .unclear
+    }
     if !others.contains(place) { return .value }
     return typesWithValues.isEmpty ? .unclear : .other
   }
@@ -64,10 +78,13 @@ package struct ValuePlaces {
       case .told(let text): learn(text, event.node)
       case .received(let message):
         for (place, text) in lesson.texts[message] where !others.contains(place) { learn(text, event.node) }
-      case .sent(let message):
+      case .sent(let message, let receiver):
         let type = lesson.messageTypes[message]
         for (place, text) in lesson.texts[message]
         where place.path != nil && known[event.node]?.contains(text) != true { others.insert(place) }
+        for (place, text) in lesson.texts[message] where known[receiver]?.contains(text) != true {
+          informative.insert(place)
+        }
         guard let new = news[event.node]?[type], !new.isEmpty else { continue }
         news[event.node]?[type] = []
         chances[type, default: 0] += 1
@@ -76,7 +93,7 @@ package struct ValuePlaces {
         }
       }
     }
-    judge(lesson, chances, hits)
+    if keys == nil { judge(lesson, chances, hits) }
   }
 
   /// Three chances at least, because a small number may be a value by accident.
@@ -101,7 +118,7 @@ private struct Lesson {
       /// A client's request had this text as its value.
       case told(String)
       case received(Int)
-      case sent(Int)
+      case sent(Int, receiver: String)
 
       /// The order at one instant: a node sends what it has just learnt.
       var rank: Int { if case .sent = self { 1 } else { 0 } }
@@ -118,29 +135,41 @@ private struct Lesson {
   private(set) var messageTypes: [String] = []
   let types: [String]
   let places: Set<ValuePlaces.Place>
+  let keys: Set<String>?
 
-  init(_ recording: Recording, messages limit: Int, bytes: Int) {
+  init(_ recording: Recording, isKeyed: Bool, messages limit: Int, bytes: Int) {
+    var written: Set<String> = []
+    for operation in recording.history.clientEntries
+    where operation.kind == .invoke && operation.function != "poll" {
+      guard let node = operation.node else { continue }
+      let items: [Accesses.Item] = isKeyed ? Accesses(operation.index, recording.history).writes : []
+      written.formUnion(items.map(\.key))
+      for case let text? in items.map({ ValuePlaces.text(of: $0.value, key: $0.key) }) + [
+        operation.value?.plainText
+      ] {
+        events.append(Event(time: operation.time, node: node, kind: .told(text)))
+      }
+    }
+    keys = isKeyed ? written : nil
     let nodes = Set(recording.nodes)
     var rest = bytes
     for message in recording.messages
     where nodes.contains(message.source) && nodes.contains(message.destination) {
       guard texts.count < limit, rest > 0 else { break }
       rest -= message.line.count
-      events.append(Event(time: message.sent, node: message.source, kind: .sent(texts.count)))
+      events.append(
+        Event(
+          time: message.sent, node: message.source, kind: .sent(texts.count, receiver: message.destination)))
       for time in message.received {
         events.append(Event(time: time, node: message.destination, kind: .received(texts.count)))
       }
       messageTypes.append(message.type)
       var found: [(ValuePlaces.Place, String)] = []
-      message.visitPlainTexts { found.append(($0, $1)) }
+      message.visitValues(ofKeys: keys) { found.append(($0, $1)) }
       texts.append(found)
     }
     types = messageTypes.uniqued()
     places = Set(texts.lazy.joined().map(\.place))
-    for operation in recording.history.clientEntries where operation.kind == .invoke {
-      guard let node = operation.node, let text = operation.value?.plainText else { continue }
-      events.append(Event(time: operation.time, node: node, kind: .told(text)))
-    }
     events = events.enumerated().sorted { a, b in
       (a.element.time, a.element.kind.rank, a.offset) < (b.element.time, b.element.kind.rank, b.offset)
     }.map(\.element)
@@ -150,6 +179,14 @@ private struct Lesson {
 // MARK: - Texts of messages
 
 extension MessageRecord {
+  /// Visits what may be a value, or a value of one of the keys.
+  func visitValues(ofKeys keys: Set<String>?, _ body: (ValuePlaces.Place, String) -> Void) {
+    guard let keys else { return visitPlainTexts(body) }
+    parsed.body.visitItems(of: keys) {
+      body(ValuePlaces.Place(type: type, path: $0), ValuePlaces.text(of: $1.value, key: $1.key))
+    }
+  }
+
   /// The numbers and strings in the fields of the body, without those of the protocol and of arrays.
   var fieldTexts: [String] {
     var texts: [String] = []
@@ -184,7 +221,7 @@ extension RawJSON {
 
 extension JSONReader {
   /// The keys of a body that are the protocol's. Deeper in it the same names may hold values.
-  private static let protocolKeys: Set = ["type", "msg_id", "in_reply_to"]
+  static let protocolKeys: Set = ["type", "msg_id", "in_reply_to"]
 
   /// Reads a message's line, and visits the plain texts of its body.
   fileprivate mutating func visitBody(

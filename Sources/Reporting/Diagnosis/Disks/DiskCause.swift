@@ -1,0 +1,112 @@
+package import EddyHistory
+import EddyTiming
+package import EddyVerdicts
+
+/// What the writes that power losses discarded have to do with a failure.
+///
+/// Every database with a write-ahead log has unsynced files. So a file is accused only if the failure disappears in a rerun
+/// that keeps it, or if no rerun decides and one of its discarded writes contains the lost value.
+final class DiskCause {
+  private(set) var culprit: LostFile?
+  /// Whether a rerun has identified the culprit.
+  private(set) var isConfirmed: Bool = false
+  /// What the reruns have shown.
+  private(set) var findings: [String] = []
+
+  private var files: [LostFile]
+  private let start: Instant
+  /// Whether all nodes run one program, so that a file needs the same fix on each.
+  private let isCluster: Bool
+
+  /// - Parameter span: The time of the power losses in question.
+  init(
+    _ record: DiskRecord, of nodes: [String], isCluster: Bool, during span: ClosedRange<Instant>,
+    values: [LostValue],
+    _ output: OutputHints = OutputHints()
+  ) {
+    files = LostFile.all(in: record, of: nodes, during: span, seeking: values, output)
+    (start, self.isCluster) = (span.lowerBound, isCluster)
+    // Only a history says that the value was acknowledged.
+    culprit = files.first { $0.changeWithValue != nil && (isCluster || $0.isNeglected) }
+  }
+
+  /// Reruns a failing variant with some files kept.
+  func examine(_ failing: RunVariant, _ search: CauseSearch) {
+    guard !files.isEmpty else { return }
+    let groups: [[String]: [LostFile]] = Dictionary(grouping: files, by: identity)
+    let candidates: [[LostFile]] = files.map(identity).uniqued().compactMap { groups[$0] }
+    func variant(_ kept: [Int]) -> RunVariant {
+      keeping(kept.sorted().flatMap { candidates[$0] }, in: failing)
+    }
+    func isCured(_ kept: [Int], next: [[Int]] = []) -> Bool? {
+      search.isCured(by: variant(kept), next: next.map(variant))
+    }
+    func accuse(_ index: Int) { (culprit, isConfirmed) = (candidates[index][0], true) }
+    func accuseAlone(_ index: Int) {
+      accuse(index)
+      findings = [search.disappearance(in: variant([index]), "keeps the writes to that file")]
+    }
+    if culprit != nil, isCured([0]) == true { return accuseAlone(0) }
+    let whole: RunVariant = keeping(files, wholeDisks: true, in: failing)
+    guard let isNeeded = search.isCured(by: whole) else { return }
+    guard isNeeded else {
+      (culprit, files) = (nil, [])
+      findings = [
+        "The failure also occurs in a rerun that keeps the unsynced writes\(search.citation(of: whole))."
+      ]
+      return
+    }
+    findings = [search.disappearance(in: whole, "keeps the unsynced writes")]
+    let found: Bisection = Bisection(
+      Array(candidates.indices), favorite: 0, startsEarly: true, fails: isCured)
+    guard let last = found.deciding.first else { return }
+    if isCured([last]) == true { return accuseAlone(last) }
+    guard isCured(found.undecided + [last]) == true else { return }
+    accuse(last)
+    findings.append("Keeping only that file is not enough.")
+  }
+
+  /// What the culprit lost. Without a culprit, the files that no rerun has cleared.
+  var sentences: [String] {
+    if let culprit { return culprit.sentences }
+    return files.map(\.disk.name).uniqued().prefix(3).map { (node: String) -> String in
+      let own: [LostFile] = files.filter { $0.disk.name == node }
+      let count: Int = Set(own.map(\.loss.time)).count
+      let event: String = count == 1 ? "\(own[0].loss.phrase), which" : "\(count.grouped) power losses"
+      let names: [String] = own.map(\.file.file).uniqued().map(\.quotedFileName)
+      return "On \(node), \(event) discarded unsynced changes to \(names.enumerated(limit: 3))."
+    }
+  }
+
+  private func identity(of lost: LostFile) -> [String] { [isCluster ? "" : lost.disk.name, lost.file.file] }
+
+  private func keeping(_ kept: [LostFile], wholeDisks: Bool = false, in failing: RunVariant) -> RunVariant {
+    var variant: RunVariant = failing
+    variant.keptWrites = kept.map { (lost: LostFile) -> KeptWrites in
+      let earlier: Int = lost.disk.losses.count { $0.time < start }
+      // In a cluster, the rerun may catch another node with unsynced writes.
+      let node: String = isCluster && start == .zero ? KeptWrites.all.node : lost.disk.name
+      return KeptWrites(node: node, firstLoss: earlier + 1, file: wholeDisks ? "" : lost.file.file)
+    }.uniqued()
+    return variant
+  }
+}
+
+extension Results {
+  /// The mistake with the file that lost the value of the first anomaly; nil if no discarded write contains it.
+  ///
+  /// - Parameter disks: The events, on the history's clock.
+  package func briefCause(in disks: DiskRecord, _ history: History, nodes: [String]) -> String? {
+    guard clients != nil, !disks.events.isEmpty, let anomaly = anomalies.first, anomaly.category.missesValues
+    else { return nil }
+    let values: [LostValue] = anomaly.examples.flatMap { LostValue.all(in: $0, history) }
+    let cause: DiskCause = DiskCause(
+      disks, of: nodes, isCluster: true, during: .zero...Instant(nanoseconds: .max), values: values)
+    return cause.culprit?.mistake.replacing("`", with: "")
+  }
+}
+
+extension AnomalyCategory {
+  /// Whether an operation can show it by missing a write.
+  var missesValues: Bool { [.lost, .unread, .duplicated, .stale, .other].contains(self) }
+}

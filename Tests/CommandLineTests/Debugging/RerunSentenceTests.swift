@@ -1,0 +1,84 @@
+import Expectations
+import Skipping
+import TestThreads
+import Testing
+
+/// A sentence about a rerun is true of the replay command with the flags that it cites.
+@Suite(.threaded, .needsNamespaces) struct RerunSentenceTests {
+  /// Returns the explanation, after running the command of each sentence.
+  private func check(_ project: ProjectFolder, _ arguments: String, sentences count: Int) throws -> String {
+    let text = try project.eddy("simulate \(arguments) --seed 1").text
+    let replay = try #require(text.firstMatch(of: /\nreplay: \S+ (.*)/), "\(text)").1
+    let sentences = text.matches(of: /\n(.*) \(`(--.*)`\)/)
+    expectEqual(sentences.count, count, "\(text)")
+    for sentence in sentences {
+      let rerun = try project.eddy("\(replay) \(sentence.2) --no-reruns")
+      expectEqual(rerun.code, sentence.1.contains("disappears") ? 0 : 1, "\(sentence.0)\n\(rerun.text)")
+    }
+    return text
+  }
+
+  /// `app` runs one command at 1 s, and fails after a restart unless the other succeeds. `cache` never syncs.
+  private func project(first: String, afterRestart: String) throws -> ProjectFolder {
+    let project = try ProjectFolder(
+      services: """
+        cache: {command: [sh, -c, 'sleep 1; echo 1 > /c/a; sleep 99'], volumes: [/c]}
+        app: {command: [sh, /p/script], volumes: ['.:/p:ro', 'data:/data']}
+        """)
+    try project.write(
+      "script",
+      """
+      cd /data
+      if [ -e started ]; then \(afterRestart) || exit 1; else : > started; sync; sleep 1; \(first); fi
+      sleep 99
+      """)
+    return project
+  }
+
+  private static let powerLoss = "compose.yaml --time-limit 5 --fault 'power-loss cache,app 2..3'"
+
+  @Test func `the file that a rerun must keep is accused`() throws {
+    let project = try project(
+      first: "seq 9 > busy; mkdir d; echo 1 > d/new; mv d/new 'd/a b'", afterRestart: "[ -s 'd/a b' ]")
+    let text = try check(project, Self.powerLoss, sentences: 2)
+    expectContains(text, "\nCause: app did not fsync `/data/d/a b`")
+    #expect(try !project.eddy("simulate \(Self.powerLoss) --no-reruns").text.contains("did not fsync"))
+  }
+
+  @Test(arguments: [
+    ("db", "there is no node or service db"), ("app@0", "must be all"), ("app:", "must be all"),
+  ])
+  func `wrong entries of --keep-writes are rejected`(entry: String, message: String) throws {
+    try expectContains(
+      project(first: ":", afterRestart: ":").eddy("simulate \(Self.powerLoss) --keep-writes \(entry)").text,
+      message)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = RerunSentenceTests()
+
+    @Test func `discarded writes that do not matter are left out`() throws {
+      let project = try suite.project(first: "seq 9 > busy", afterRestart: "false")
+      let text = try suite.check(project, RerunSentenceTests.powerLoss, sentences: 2)
+      #expect(text.contains("also occurs") && !text.contains("busy"), "\(text)")
+    }
+
+    @Test func `a new container among other faults and conditions`() throws {
+      let project = try suite.project(first: ": > /state", afterRestart: "[ -e /state ]")
+      let flags = "--time-limit 5 --clock-skew 100 --fault 'pause cache 0.5..1; recreate app 2..3'"
+      try expectContains(suite.check(project, "compose.yaml \(flags)", sentences: 3), "--keep-containers")
+    }
+
+    @Test(arguments: [("2", "The failure disappears"), ("10", "Only other values")])
+    func `a message that is delivered`(operations: String, words: String) throws {
+      let project = try ProjectFolder(services: "")
+      try project.shell("rm compose.yaml")
+      let flags =
+        "--node-count 2 --time-limit 4 --fault 'partition n0|n1 0..4' --rate 10 --operations \(operations)"
+      try expectContains(
+        suite.check(
+          project, "-w broadcast --bin \(Files.example("BuggyNodes/flood.py")) \(flags)", sentences: 1), words
+      )
+    }
+  }
+}
