@@ -32,12 +32,9 @@ import Testing
     }
   }
 
-  @Test func onlyChallengeRulesRequireAPartition() throws {
-    try expectEqual(partitioned(nodes: 1, seed: 1).results.validity, .unknown)
-    try expectEqual(partitioned(nodes: 1, seed: 1, hasRules: false).results.validity, .valid)
-    let plan: String = #"{"challenges": [{"challenge": "3c", "points": 1, "flags": ["--node-count", "1"]}]}"#
-    let problem = #expect(throws: GradePlan.Problem.self) { try GradePlan(plan) }
-    expectContains(problem?.description ?? "", "two nodes")
+  /// A course's plan may run a challenge on one node.
+  @Test func aSingleNodeNeedsNoPartition() throws {
+    try expectEqual(partitioned(nodes: 1, seed: 1).results.validity, .valid)
   }
 
   /// Passes each value around a ring of eight nodes, after 10 ms.

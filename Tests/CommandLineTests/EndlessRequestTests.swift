@@ -11,7 +11,7 @@ import Testing
 /// A request that loops fails a challenge. A slow or lost one does not, whatever the nodes send periodically.
 @Suite(.threaded) struct EndlessRequestTests {
   enum Work: Sendable {
-    case staleCas, readsKey, rejectedByPeer, ignoredByPeer, peerLoops, backAndForth, nothing
+    case staleCas, readsKey, rejectedByPeer, ignoredByPeer, peerLoops, backAndForth, nothing, dropsEverywhere
   }
 
   /// Echoes. For its fifth request, n0 first works for the given time, or forever.
@@ -37,7 +37,7 @@ import Testing
         count += 1
         if count == 1 { startPeriodicWork(on: node) }
         let answer: (Node) -> Void = { $0.reply(to: message, type: "echo_ok") { $0.field("echo", echo) } }
-        guard count == 5, node.id == "n0" else { return answer(node) }
+        guard count == 5, node.id == "n0" || work == .dropsEverywhere else { return answer(node) }
         loop(work, echo, on: node)
         guard let duration else { return }
         node.after(duration) {
@@ -68,7 +68,7 @@ import Testing
       case .ignoredByPeer: node.call("n1", type: "copy", then: { again($1) })
       case .peerLoops: node.send(to: "n1", type: "forward")
       case .backAndForth: node.send(to: "n1", type: "bounce") { $0.field("echo", echo) }
-      case .nothing: break
+      case .nothing, .dropsEverywhere: break
       }
     }
   }
@@ -97,6 +97,10 @@ import Testing
     expectEqual(results.anomalies.map(\.name), ["endless-request"])
     expectContains(results.consoleText, "n0 never answered `echo`")
     expectContains(results.consoleText, words)
+  }
+
+  @Test func nodesThatAreNeverIdleMayStillGossip() throws {
+    try expectEqual(run(.dropsEverywhere).validity, .valid)
   }
 
   @Test func aLoopNeedsNoPause() throws {

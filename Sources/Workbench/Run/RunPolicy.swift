@@ -1,4 +1,3 @@
-import EddyNetwork
 import EddyRaftLab
 
 /// What a run's options imply for its clients, its final phases and its verdict.
@@ -51,7 +50,6 @@ package struct RunPolicy: Sendable {
       && !options.keepsFaults && !ProgressRule(options).needsMajority
     looksForLoops =
       options.hasChallengeRules && !options.keepsFaults && !raft.retriesRequests
-      && options.messageChanges.drops.isEmpty && options.messageChanges.delays.isEmpty
     if let bound = options.livenessBound {
       livenessBound = bound
     } else if isLab, options.rate > 0 {

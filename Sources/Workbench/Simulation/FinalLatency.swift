@@ -41,7 +41,7 @@ struct FinalLatency {
     run.network.latency = run.options.latency
     let text = """
       --final-latency was undone, so the final reads had the earlier latency. The nodes sent more than \
-      \(limit.grouped) messages within \(Self.burstDuration.short). If a node polls in a loop, add a pause.
+      \(limit.grouped) messages within \(Self.burstDuration.short). Check whether a node polls or retries in a loop.
       """
     run.warn(.warning(.unusedFlag, text, about: PlanOption.finalLatency.name))
   }

@@ -40,7 +40,7 @@ final class ChallengeGrader: TaskGrader {
   private func firstJob(at index: Int, replacing slowRun: Grade.Run? = nil) -> Job {
     let words = arguments(at: index, drawsTiming: slowRun == nil)
     let hasAddedDelays = words != arguments(at: index, drawsTiming: false)
-    var job = GradedRun.job(words, bounds: setup.bounds) { [self] run in
+    var job = GradedRun.job(words, bounds: bounds) { [self] run in
       var first = result(of: run, at: index, limits: task.limits)
       if hasAddedDelays, run.end.obstacle == nil, run.results.map(RunFigures.init)?.mayOnlyBeSlow == true {
         slow[index] = first
@@ -60,8 +60,17 @@ final class ChallengeGrader: TaskGrader {
     return job
   }
 
+  /// The plan's time does not include the wait for unanswered requests.
+  private var bounds: Job.Bounds {
+    var bounds: Job.Bounds = setup.bounds
+    if setup.isRealTime, !task.restrictions.isEmpty {
+      bounds.time += Double(LoopWatch.longestWait.components.seconds)
+    }
+    return bounds
+  }
+
   private func faultyJob(at index: Int, after first: Grade.Run) -> Job {
-    var bounds = setup.bounds
+    var bounds = bounds
     // The plan's time was chosen for the first run, which may be shorter.
     if setup.isRealTime, let text = GradePlan.value(of: ["--time-limit"], in: task.faultFlags) {
       bounds.time += TimeText.number(text) ?? 0

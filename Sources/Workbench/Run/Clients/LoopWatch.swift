@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyNetwork
 import EddyTiming
 import EddyWire
 
@@ -6,7 +7,7 @@ import EddyWire
 ///
 /// If requests are open when the clients are done, the run continues without load and faults. A slow node then answers, and
 /// a node that has lost a request sends only its periodic messages.
-final class LoopWatch {
+package final class LoopWatch {
   enum Decision {
     case wait, noLoop
     case loop(EndlessRequest)
@@ -33,10 +34,11 @@ final class LoopWatch {
   /// A loop without a pause is expensive to run, so with this many messages it gets only ``longestPause``.
   private static let manyMessages: Int = 2_000
   /// Nodes that still send late replies after this time are slow.
-  private static let longestWait: Duration = .seconds(90)
+  package static let longestWait: Duration = .seconds(90)
 
   private let nodes: Set<String>
   private let needsMajority: Bool
+  private let dropsMessages: Bool
   private var open: [CallID: OpenRequest] = [:]
   private var openCounts: [String: Int] = [:]
   private var hasPeerMessages: Bool = false
@@ -54,12 +56,18 @@ final class LoopWatch {
   init(_ options: TestOptions) {
     nodes = Set(options.nodes)
     needsMajority = ProgressRule(options).needsMajority
+    dropsMessages = !options.messageChanges.drops.isEmpty
   }
 
   var hasOpenRequests: Bool { !open.isEmpty }
   var isWaiting: Bool { start != nil }
 
-  func beginWaiting(at now: Instant) { (start, lastProgress) = (now, now) }
+  /// The counts before the wait, whose messages must not raise the messages per operation.
+  private(set) var statistics: NetworkStatistics?
+
+  func beginWaiting(at now: Instant, after statistics: NetworkStatistics) {
+    (start, lastProgress, self.statistics) = (now, now, statistics)
+  }
 
   // MARK: Messages
 
@@ -111,10 +119,6 @@ final class LoopWatch {
     let active: [RepeatedMessage] = repeated.values.filter { now - $0.last <= Self.longestPause }.sorted {
       ($0.isRejected ? 0 : 1, $0.number) < ($1.isRejected ? 0 : 1, $1.number)
     }
-    // A node without open requests sends only periodic messages, unless it works for another node.
-    let periodic: [RepeatedMessage.Kind] = active.map(\.kind).filter {
-      openCounts[$0.sender, default: 0] == 0
-    }
     let requests: [Suspect] = open.values.sorted { $0.number < $1.number }.map { request in
       let time: Instant = .zero + (request.time - origin)
       let message = Message(accepted: request.line)
@@ -123,13 +127,8 @@ final class LoopWatch {
     }
     var decision: Decision = .noLoop
     for series in active {
-      let isPeriodic: Bool =
-        sentByIdleNode.contains(series.kind)
-        || periodic.contains { kind in
-          kind.type == series.kind.type
-            && (kind.destination == series.kind.destination || nodes.contains(kind.destination))
-        }
-      let owners: [Suspect] = requests.filter { explains($0, series, mayBePeriodic: isPeriodic) }
+      let mayBePeriodic: Bool = mayBePeriodic(series, among: active)
+      let owners: [Suspect] = requests.filter { explains($0, series, mayBePeriodic: mayBePeriodic) }
       guard !owners.isEmpty else { continue }
       if waited < Self.patience { decision = .wait }
       guard series.count >= (waited < Self.patience ? Self.manyMessages : 3) else { continue }
@@ -154,7 +153,7 @@ final class LoopWatch {
 
   /// Partitions do not affect services, and a node may drop requests during an election.
   private func mayBeLost(at time: Instant, _ faults: [FaultInterval]) -> Bool {
-    if needsMajority, hasPeerMessages { return true }
+    if dropsMessages || needsMajority && hasPeerMessages { return true }
     return faults.contains { fault in
       (hasPeerMessages || fault.fault != .partition)
         && fault.overlaps(time...time + TestOptions.requestTimeout)
@@ -164,8 +163,20 @@ final class LoopWatch {
   private func explains(_ request: Suspect, _ series: RepeatedMessage, mayBePeriodic: Bool) -> Bool {
     let isToPeer: Bool = nodes.contains(series.kind.destination)
     if isToPeer, series.isRejected || series.carries(request.payload) { return true }
-    // A service also rejects the periodic attempts to take a lease.
-    guard !request.mayBeLost else { return false }
-    return series.isRejected || !mayBePeriodic && series.kind.sender == request.message.destination
+    guard !request.mayBeLost, !mayBePeriodic else { return false }
+    return series.isRejected || series.kind.sender == request.message.destination
+  }
+
+  private func mayBePeriodic(_ series: RepeatedMessage, among active: [RepeatedMessage]) -> Bool {
+    let alike: [RepeatedMessage] = active.filter {
+      $0.kind.type == series.kind.type
+        && ($0.kind.destination == series.kind.destination || nodes.contains($0.kind.destination))
+    }
+    // A service rejects the attempts to take a lease that another node keeps renewing.
+    if series.isRejected { return alike.contains { !$0.isRejected && $0.kind.key == series.kind.key } }
+    // Only a node without open requests shows which messages are periodic.
+    let idle: Set<String> = nodes.filter { openCounts[$0, default: 0] == 0 }
+    return idle.isEmpty || sentByIdleNode.contains(series.kind)
+      || alike.contains { idle.contains($0.kind.sender) }
   }
 }

@@ -49,7 +49,9 @@ final class RepeatedMessage {
   /// Whether the message forwards a request with these fields.
   func carries(_ request: JSONObject) -> Bool {
     // Only the values of broadcasts are unique, so that they can be recognized under another name.
-    if let value = request["message"], unchangedCount > 1, payload.contains(where: { $0.value == value }) {
+    if let value = request["message"], unchangedCount > 1, payload.count == 1,
+      payload.contains(where: { $0.value == value })
+    {
       return true
     }
     let objects: [JSONValue] = [.object(payload)] + payload.map(\.value)

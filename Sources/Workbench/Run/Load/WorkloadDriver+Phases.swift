@@ -1,5 +1,6 @@
 import EddyCheckers
 import EddyHistory
+import EddyNetwork
 import EddyTiming
 import EddyWire
 
@@ -78,7 +79,7 @@ extension WorkloadDriver {
     else { return run.finish() }
     run.heal()
     run.phase = .recovering
-    loops.beginWaiting(at: run.now)
+    loops.beginWaiting(at: run.now, after: run.network.statistics)
     checkForLoops(run)
   }
 

@@ -52,7 +52,8 @@ final class WorkloadDriver: LoadDriver {
   func results(of run: TestRun, checker: any Checker) -> Results {
     let result = checker.check(run.history).includingChallengeRules(run.history, run.options)
     var results = Results(
-      history: run.history, network: run.network.statistics, availability: run.options.availability,
+      history: run.history, network: run.context.loops?.statistics ?? run.network.statistics,
+      availability: run.options.availability,
       workload: FixedResult(result), stats: WorkloadRegistry.statsChecker(run.options))
     if run.policy.probesAfterFailures {
       results.liveness?.details["all-replied"] = .bool(!run.context.replies.hasUnanswered)
