@@ -162,7 +162,7 @@ import Testing
         ),
         (
           "-w g-counter --time-limit 4 --rate 20 --nemesis loss --nemesis-interval 9", "counted-again",
-          "after a lost reply|operation \\d+ twice"
+          "after a lost reply|repeated a request"
         ),
         (
           "-w broadcast --time-limit 2 --rate 20 --latency 100 --concurrency 3n", "busy",
@@ -175,13 +175,13 @@ import Testing
         ("-w g-counter --time-limit 2", "no-key", "got an error from lin-kv, and .* as the initial value"),
         (
           "-w g-counter \(slow)", "again",
-          #"A timeout was treated as a failure\. n\d executed operation \d+ twice"#
+          #"n\d repeated a request for operation \d+"#
         ),
         (
           "-w g-counter \(slow)", "false-failure",
-          #"A timeout was treated as a failure\. n\d told its client"#
+          #"n\d told its client"#
         ),
-        ("-w kafka \(slow)", "sent-again", #"A timeout was treated as a failure\. .* `send` to n0"#),
+        ("-w kafka \(slow)", "sent-again", #"repeated a request .* `send` to n0"#),
         ("-w broadcast \(partitions)", "flood.py", "A lost message was not retried"),
         (
           "-w broadcast --time-limit 5 --latency 50 --nemesis kill --nemesis-interval 2", "flood.py",

@@ -77,5 +77,5 @@ test("a node that does not start again has what its disk lost in the report", { 
 
 test("the line of a seed names the file", { skip }, () => {
   assert.match(printed("simulate", "-w", "g-set", "--seeds", "1..1", "--store", join(store, "sweep"), ...forgetful("set")),
-    /^seed 1: lost; n0 did not fsync requests: /m);
+    /^seed 1: lost; a power loss on n0 discarded the value from requests: /m);
 });

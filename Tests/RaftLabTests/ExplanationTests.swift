@@ -71,7 +71,7 @@ import Testing
   @Test func aLateLineIsToldFromAnEarlyCommit() {
     let start = TraceScript.election + "n0 log=1:1\n"
     let end = "n0 commit=1\n200 n1 log=1:1\n"
-    #expect(text(start + "n1 sends\n" + end).hasPrefix("The state lines of n1 seem to be late"))
+    #expect(text(start + "n1 sends\n" + end).hasPrefix("A state line of n1 came late"))
     #expect(!text(start + end).contains("late"))
     let unclear = text(start + "n1 sends\n" + end + "200 n1 sends")
     #expect(unclear.hasPrefix("n0 committed entry 1") && unclear.contains("could also be late"))
@@ -82,11 +82,11 @@ import Testing
     expectContains(text(TraceScript.election + "n1 sends\n" + rounds.joined()), "only its log has grown")
     let burst: [String] = (1...30).map { "100 n0 role=leader term=1 vote=n0 log=\($0):1\n" }
     let voters = "n1 role=follower term=1 vote=n0\nn2 role=follower term=1 vote=n0"
-    #expect(text(burst.joined() + voters).hasPrefix("The standard error of n0 seems to be buffered"))
+    #expect(text(burst.joined() + voters).hasPrefix("The first 30 state lines of n0 all arrived"))
   }
 
   @Test(arguments: [
-    ("role=follower vote=- log=5:1", "n1 withheld its vote from n0 in term 3"),
+    ("role=follower vote=- log=5:1", "n1 logged no vote for n0 in term 3"),
     ("role=follower vote=- log=1:1,3:2", "n1 never became a candidate"),
     ("role=follower vote=n0", "n0 did not become the leader of term 3"),
     ("role=candidate vote=n1", "n0 and n1 split the vote"), ("role=2 vote=n1", "n1 logged `role=2`"),

@@ -196,7 +196,8 @@ import Testing
     expectEqual(nothing?.line, "Cause: The failure needs no fault.")
     let unknown = cause(conditions: all) { $0.removedConditions.isEmpty ? true : nil }
     expectEqual(
-      unknown?.line, "Likely cause: The failure needs no fault, but may need slow nodes or clock jumps.")
+      unknown?.line,
+      "Likely cause: The failure needs no fault. Reruns have not ruled out slow nodes or clock jumps.")
   }
 
   @Test func theCauseComesFirstAndItsFaultStandsOut() throws {

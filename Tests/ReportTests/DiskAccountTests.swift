@@ -84,7 +84,7 @@ extension Recording {
       ])
     expectEqual(
       results.briefCause(in: recording.disks, recording.history, nodes: recording.nodes),
-      "n0 did not fsync wal")
+      "a power loss on n0 discarded the value from wal")
   }
 
   static let mistakes: [(DiskEvent, String)] = [
@@ -99,7 +99,9 @@ extension Recording {
       "n0 did not fsync the directory of `d/wal`"
     ),
     (
-      powerLoss(change("set", 4170, "[17]", .renaming, .directoryUnsynced, from: "new")),
+      powerLoss(
+        change("new", 4150, "[17]", .creation, .directoryUnsynced),
+        change("set", 4170, "[17]", .renaming, .directoryUnsynced, from: "new")),
       "n0 did not fsync the directory of `set`"
     ),
     (powerLoss(change("map", 4150, "17", .mappedWrite)), "n0 did not fsync `map`"),
@@ -138,8 +140,28 @@ extension Recording {
     let text = text([powerLoss(change("a", 4150), change("b", 4150), change("c", 4150))]) {
       $0 == ["n0"] || $0.starts(with: ["n0:a", "n0:b"])
     }
-    expectContains(text, "Likely cause: n0 did not fsync `b`")
-    expectContains(text, "Keeping only that file is not enough.")
+    expectContains(text, "Likely cause: n0 did not fsync `a`")
+    expectContains(text, "keeps the writes to `a` and `b`.")
+  }
+
+  @Test func thePowerLossThatTheRerunsNeedIsNamed() {
+    let faults: [Operation] = [100, 4900].flatMap {
+      [Operation.nemesis("kill", $0, #"["n0"]"#), .nemesis("start", $0 + 5, #"["n0"]"#)]
+    }
+    let recording = Recording(
+      [add("3", 4100...4200), finalRead("0", 9000...9010)],
+      disks: [powerLoss(change("sum", 50), at: 100), powerLoss(change("sum", 4150))], nemesis: faults)
+    let results = Results(history: recording.history, workload: CounterChecker())
+    let valid = Results(history: recording.history, workload: FixedResult(CheckResult(.valid)))
+    let reruns = FakeReruns { $0.faults.contains(1) && $0.keptWrites.isEmpty ? results : valid }
+    expectContains(
+      results.explained(by: recording, reruns: reruns).consoleText, "`sum` before the power loss at 4.900 s")
+  }
+
+  @Test func aLostDeletionIsNoMissingFsync() {
+    expectContains(
+      text([powerLoss(change("lock", 4150, "", .removal))]) { !$0.isEmpty },
+      "Likely cause: n0 had deleted `lock`, but")
   }
 
   @Test func aRerunClearsAFileThatHasTheValue() {

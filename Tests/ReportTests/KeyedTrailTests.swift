@@ -30,6 +30,7 @@ import Testing
       isKafka
       ? op("poll", #"[["poll"]]"#, result: #"[["poll",{"9":[[0,1],[2,3]]}]]"#, 100...200, on: "n1")
       : op("txn", #"[["r",9,null]]"#, result: #"[["r",9,[1,3]]]"#, 100...101, on: "n1")
+    trips = zip(0..., trips).flatMap { [message("c\($0)", "n0", "write", $1.sent, $1.sent), $1] }
     let function = isKafka ? "poll" : "txn"
     trips += [message("c3", "n1", function, 100, 100), message("n1", "c3", function + "_ok", 100, 101)]
     let recording = Recording(nodes: ["n0", "n1"], writes + [read], trips)
@@ -46,12 +47,14 @@ import Testing
       text(workload, format: format, arrival: nil), "Likely cause: A lost message was not retried.")
     let late = try text(workload, format: format, arrival: 150)
     expectContains(late, "Likely cause: A message was overtaken.")
-    expectContains(late, "2 of key 9 reached it at 0.150 s (message 1)")
+    expectContains(late, "2 of key 9 reached it at 0.150 s (message 3)")
     let timely = try text(workload, format: format, arrival: 25)
     #expect(!timely.contains("Likely cause") && !timely.contains("network"), "\(timely)")
   }
 
-  @Test func nothingIsSaidAboutAnUnknownEncoding() throws {
+  @Test func ofAnUnknownEncodingOnlyALossDuringTheWriteIsKnown() throws {
+    try expectContains(
+      self.text("kafka", format: #""9/V""#, arrival: nil), "During the write of record 2 of key 9, n0 sent")
     let text = try text("kafka", format: #""9/V""#, arrival: 25)
     #expect(text.contains("Invalid") && !text.contains("message"), "\(text)")
   }

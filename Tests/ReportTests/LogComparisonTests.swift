@@ -41,7 +41,7 @@ import Testing
     expectEqual(
       found,
       [
-        "app kept logging this, unlike in a passing rerun (3 times from 20.000 s to 90.000 s):\n| timeout 20"
+        "app kept logging this, unlike in a rerun without the failure (3 times from 20.000 s to 90.000 s):\n| timeout 20"
       ])
   }
 
@@ -63,7 +63,7 @@ import Testing
     expectEqual(
       found,
       [
-        "app stopped logging this at 1.000 s, but a passing rerun has 3 more:\n| job 1",
+        "app stopped logging this at 1.000 s, but a rerun without the failure has 3 more:\n| job 1",
         "app logged this at 11.000 s, and then nothing until the failure:\n| connected",
       ])
   }
@@ -77,7 +77,7 @@ import Testing
     let lines = log("old error", at: 2) + log("error: usual", at: 6) + log("read error #", at: 7, 8)
     expectEqual(
       compare(lines, with: [log("error: usual", at: 6)]),
-      ["app logged the first error after the fault, at 7.000 s:\n| read error 7"])
+      ["app logged this after the fault, at 7.000 s:\n| read error 7"])
   }
 
   @Test func anExceptionBeforeARestartComesLast() {

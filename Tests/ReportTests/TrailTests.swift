@@ -53,7 +53,9 @@ import Testing
   private func example(_ output: String = "job 73310452 is lost", log: [String] = []) -> Anomaly.Example {
     var recording = Recording(nodes: ["app", "db"], trips)
     var command = CommandRun(node: 0, name: "check", start: .zero)
-    (command.end, command.ending, command.output) = (9000.ms, .exited(code: 1), [output])
+    (command.end, command.ending, command.output) = (
+      9000.ms, .exited(code: 1), output.split(separator: "\n").map(String.init)
+    )
     recording.testRecord.commands = [command]
     recording.marks = log.map { LogLine(time: 8000.ms, node: 0, text: $0) }
     return Results(
@@ -75,7 +77,7 @@ import Testing
       [
         "The last steps of 73310452:",
         "At 0.021 s, db got `RPUSH jobs 73310452` from app, and answered `1` (message 2).",
-        "At 0.070 s, db sent it in the reply to `BLPOP jobs` to app, but a fault discarded it (message 7).",
+        "At 0.070 s, db sent it, in the reply to `BLPOP jobs`, to app, but a fault discarded it (message 7).",
         "At 8.000 s, app logged `missed 73310452`.",
       ])
     expectEqual(found.messages, [2, 3, 7, 6])
@@ -87,7 +89,15 @@ import Testing
     send("0452\n", isLost: true)
     send("0452\n")
     expectEqual(
-      example().circumstances.dropFirst(), ["At 0.041 s, db got `put 73310452` from app (message 4)."])
+      example().circumstances.dropFirst(), ["At 0.040 s, app sent `put 73310452` to db (message 4)."])
+  }
+
+  @Test func aCallThatRepeatsTheIDIsOneStep() {
+    connect()
+    send("POST /73310452 HTTP/1.1\r\n\r\n")
+    send("73310452")
+    send("HTTP/1.1 201 Created\r\n\r\n73310452", isReply: true)
+    expectEqual(example().circumstances.count, 2)
   }
 
   @Test(arguments: [true, false]) func aConnectionWithoutItsSetupIsPointedOut(selectsAgain: Bool) {
@@ -97,6 +107,22 @@ import Testing
     if selectsAgain { call("SELECT 1", "+OK") }
     call("sadd jobs 73310452", ":1")
     expectEqual(example().text.contains("`SELECT 1` on its first connection"), !selectsAgain)
+  }
+
+  @Test func aRequestWithoutAReplyMayNotHaveReachedTheProgram() {
+    connect()
+    call("set job-7-b new", "+OK")
+    call("set job-1234567 new", "+OK")
+    send(array("set job-7 new"))
+    expectEqual(
+      example("job-1234567 ok\njob-7 is lost").circumstances.dropFirst(),
+      ["At 0.060 s, app sent `SET job-7` to db, and got no reply (message 6)."])
+  }
+
+  @Test func pushedDataIsNoReply() {
+    connect()
+    call("subscribe news", array("message news 73310452"))
+    expectContains(example().text, "db sent `")
   }
 
   @Test func pollingDoesNotDisplaceTheWrite() {
@@ -110,12 +136,13 @@ import Testing
 
   @Test(arguments: [
     ("lost: 1,02edfe2fa9 and order_7.", ["02edfe2fa9", "order_7"]),
+    ("order:4711 is lost", ["4711"]),
     ("expected [4711, 4712], got [4711]", ["4712"]),
     (
       #"{"id":4711,"of":"0b5a2f10-aaaa-bbbb-cccc-ddddeeeeffff"}"#,
-      ["4711", "0b5a2f10-aaaa-bbbb-cccc-ddddeeeeffff"]
+      ["0b5a2f10-aaaa-bbbb-cccc-ddddeeeeffff", "4711"]
     ),
-    ("2026-01-01T00:00:01.123456 python3 utf-8 db:6379 line 1234 0x7f001234 17", []),
+    ("2026-01-01T00:00:01.123456 python3 utf-8 db:6379 line 1234 0x7f001234 17 5000 ms a.py:1234", []),
   ])
-  func theIDsOfALine(line: String, ids: [String]) { expectEqual(line.printedIDs, ids) }
+  func theIDsOfALine(line: String, ids: [String]) { expectEqual(line.printedIDs(hosts: ["db"]), ids) }
 }

@@ -38,9 +38,11 @@ extension ProgramDisk {
   /// Makes the data and the name of a file durable, or those of all files if `title` is empty.
   private func keep(_ title: String) {
     var entries: [Int: [String]] = [:]
+    var isFound: Bool = title.isEmpty
     for inode in journal.unsynced {
       if !inode.data.changes.isEmpty, title.isEmpty || inode.title == title {
         inode.data = FileData(size: inode.data.size())
+        isFound = true
       }
       for change in inode.direntChanges {
         entries[change.number, default: []].append(Inode.Place(directory: inode, name: change.name).title)
@@ -56,6 +58,10 @@ extension ProgramDisk {
       names.formUnion(touched)
     }
     for inode in journal.unsynced { tree.commitNames(of: inode, numbered: numbers) }
+    guard !isFound, !entries.values.joined().contains(title) else { return }
+    owner.warn(
+      "--keep-writes kept nothing of \(title) in power loss \(lossCount): no such file had unsynced changes",
+      about: "keep-writes \(title)")
   }
 
   private typealias Lost = (number: Int, change: LostChange)

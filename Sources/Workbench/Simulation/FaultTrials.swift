@@ -18,7 +18,7 @@ public final class FaultTrials {
   /// to find one fault among a hundred.
   private static let selfDrivenTrials = 15
   /// A rerun may come to more faults than the first run, so further numbers are skipped, up to a multiple of this.
-  private static let faultBlock: Int = 5_000
+  static let faultBlock: Int = 5_000
   /// How far a fault that waits for an event may move in a rerun, and still count as the same fault.
   private static let tolerance = Duration.milliseconds(250)
   /// Up to this many faults must start at the same system calls as in the first run. Of many, some always meet other calls.

@@ -126,14 +126,32 @@ extension SimulationOutcome {
   package var unusedNumbers: [Diagnostic] {
     let (options, count) = (plan.options, run.network.journal.messageCount)
     let messages = "the run has \(count.counted("message")), numbered from 0"
+    // An explanation cites a long range for all further faults.
+    let unstarted: Set<Int> = options.skippedFaults.filter { $0 >= run.startedFaultCount }
     return [
       Self.note(on: .drop, options.messageChanges.drops.filter { $0 >= count }, messages),
       Self.note(on: .deliver, options.messageChanges.deliveries.filter { $0 >= count }, messages),
       Self.note(on: .delay, Set(options.messageChanges.delays.keys.filter { $0 >= count }), messages),
       Self.note(
-        on: .withoutFaults, options.skippedFaults.filter { $0 >= run.startedFaultCount },
+        on: .withoutFaults, unstarted.count >= FaultTrials.faultBlock ? [] : unstarted,
         "\(run.startedFaultCount.counted("fault")) would have started, numbered from 0"),
-    ].compactMap(\.self)
+    ].compactMap(\.self) + unusedKeeping
+  }
+
+  private var unusedKeeping: [Diagnostic] {
+    var reasons: [(PlanOption, String)] = []
+    for kept in plan.conditions.disks?.keptWrites ?? [] {
+      let count: Int = run.disks.events.count {
+        if case .loss = $0.kind { kept.applies(to: run.options.nodes[$0.node]) } else { false }
+      }
+      guard count < kept.firstLoss else { continue }
+      reasons.append((.keepWrites, "\(kept.node) had only \(count) power \(count == 1 ? "loss" : "losses")"))
+    }
+    let replacing: [Fault] = [.recreate, .wipe, .upgrade, .rollback]
+    if plan.options.keepsContainers, !run.history.faults.contains(where: { replacing.contains($0.fault) }) {
+      reasons.append((.keepContainers, "no fault replaced a container"))
+    }
+    return reasons.map { .warning(.unusedFlag, "--\($0.name) has no effect: \($1).", about: $0.name) }
   }
 
   /// A note on the numbers given with `--without` that no operation of the run has; nil if there are none.

@@ -9,6 +9,9 @@ package struct Mention {
   package fileprivate(set) var command: String
   /// Whether the token is in the reply to ``command``, and not in the request.
   package fileprivate(set) var isReply: Bool = false
+  /// Whether a reply shows that the request reached the program, and whether the protocol requires one that did not come.
+  package fileprivate(set) var isAnswered: Bool = false
+  package fileprivate(set) var lacksAnswer: Bool = false
   /// A short form of the reply that the sender of the request received; nil if there is none.
   package fileprivate(set) var answer: String?
   /// The `id` of the first message of the call in the other direction.
@@ -52,17 +55,20 @@ package final class MentionSearch {
     sessions = SessionSettings(reader.finish())
   }
 
-  /// The mentions of the token with this index, in the order of sending. A reply that only echoes it is left out.
+  /// The mentions of the token with this index, in the order of sending. A call counts once, unless a part of it was lost.
   package func mentions(ofToken index: Int) -> [Mention] {
-    hits[index].compactMap { (hit: Hit) -> Mention? in
+    var seen: Set<[Int]> = []
+    return hits[index].compactMap { (hit: Hit) -> Mention? in
       guard let call = hit.connection?.calls[hit.call] else { return hit.mention }
       var mention: Mention = hit.mention
       let isRequest: Bool = mention.message.source == call.caller
-      if isRequest { mention.answer = call.shortAnswer }
+      let isUnderstood: Bool = call.wire != .opaque && (isRequest || !call.precedesPushes)
+      let identity: [Int] = [call.connection, hit.call, mention.message.received.isEmpty ? 0 : 1]
+      guard !isUnderstood || seen.insert(identity).inserted else { return nil }
+      if isRequest { (mention.isAnswered, mention.answer) = (!call.answerBytes.isEmpty, call.shortAnswer) }
+      guard isUnderstood else { return mention }
+      mention.lacksAnswer = isRequest && !mention.isAnswered
       mention.counterpart = call.writes.first { $0.isRequest != isRequest }?.messages.first
-      guard call.wire != .opaque else { return mention }
-      let isEcho: Bool = !isRequest && call.shortAnswer != nil && tokens[index].occurs(in: call.requestBytes)
-      if isEcho, !mention.message.received.isEmpty { return nil }
       mention.isReply = !isRequest
       mention.command = call.command(with: tokens[index])
       mention.omittedSetup = sessions.missing(before: call)

@@ -22,6 +22,12 @@ extension TCPCall {
     }
   }
 
+  /// Whether what the server sends next may be a stream of its own, and no reply.
+  var precedesPushes: Bool {
+    effect == .setup || label.hasSuffix("SUBSCRIBE")
+      || ["REPLCONF", "PSYNC", "SYNC", "MONITOR", "LISTEN"].contains(label)
+  }
+
   /// Nil if there was no reply, or if it has no short form.
   var shortAnswer: String? {
     guard !answerBytes.isEmpty else { return nil }

@@ -30,6 +30,13 @@ package struct Token {
     ].map {
       data.indices.contains($0) ? data[$0] : UInt8(ascii: " ")
     }
+    // `job-7` is not `job-7-b`, but `4711` may stand in `order-4711`.
+    let hyphen: UInt8 = UInt8(ascii: "-")
+    if bytes.count < 32, bytes.contains(hyphen),
+      around[2] == hyphen && around[3].joins(0) || around[1] == hyphen && around[0].joins(0)
+    {
+      return false
+    }
     // Binary formats put lengths and tags, which may be letters, right beside a string.
     if bytes.count >= 8 { return bytes.count >= 32 || !around[1].isDigit && !around[2].isDigit }
     guard !around[1].joins(around[0]), !around[2].joins(around[3]) else { return false }

@@ -80,7 +80,7 @@ import Testing
       services: "app: {command: [sh, /p/script], volumes: ['.:/p:ro', 'data:/data']}")
     try project.write(
       "script",
-      "cd /data; [ -e new ] && exit 1; sleep 1; : > tmp; sync tmp; echo late >> tmp; mv tmp new; sync .; sleep 9"
+      "cd /data; [ -e new ] && exec test -s new; sleep 1; : > tmp; sync tmp; echo late >> tmp; mv tmp new; sync .; sleep 9"
     )
     let text = try project.eddy("simulate compose.yaml --fault 'power-loss app 2..3'").text
     expectContains(text, "came right after an fsync of `/data/tmp` had ended")

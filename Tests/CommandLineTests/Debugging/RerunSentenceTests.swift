@@ -13,7 +13,9 @@ import Testing
     expectEqual(sentences.count, count, "\(text)")
     for sentence in sentences {
       let rerun = try project.eddy("\(replay) \(sentence.2) --no-reruns")
-      expectEqual(rerun.code, sentence.1.contains("disappears") ? 0 : 1, "\(sentence.0)\n\(rerun.text)")
+      // A project that has no test commands checks nothing without its fault.
+      let codes: [Int32] = sentence.1.contains("disappears") ? [0, 2] : [1]
+      #expect(codes.contains(rerun.code), "\(sentence.0)\n\(rerun.text)")
     }
     return text
   }
@@ -47,8 +49,9 @@ import Testing
 
   @Test(arguments: [
     ("db", "there is no node or service db"), ("app@0", "must be all"), ("app:", "must be all"),
+    ("app:typo", "kept nothing of typo"), ("app@2", "app had only 1 power loss"),
   ])
-  func `wrong entries of --keep-writes are rejected`(entry: String, message: String) throws {
+  func `wrong entries of --keep-writes are reported`(entry: String, message: String) throws {
     try expectContains(
       project(first: ":", afterRestart: ":").eddy("simulate \(Self.powerLoss) --keep-writes \(entry)").text,
       message)

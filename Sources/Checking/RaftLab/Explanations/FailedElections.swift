@@ -70,7 +70,7 @@ struct FailedElections {
       let logs = last == .zero ? "" : " and the log of \(name) was at least as up to date as its own"
       return RaftCause(
         sentence:
-          "\(trace.nodes[voter.node]) withheld its vote from \(name) in term \(term), although it had not voted\(logs).",
+          "\(trace.nodes[voter.node]) logged no vote for \(name) in term \(term), although it had not voted\(logs).",
         question: last == .zero
           ? "When must a node grant its vote?"
           : "Does a voter compare the last terms first, and the last indexes only if the terms are equal?",

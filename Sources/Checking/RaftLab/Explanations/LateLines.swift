@@ -38,7 +38,7 @@ struct LateLines {
     guard trace.isOrdered, finding.dependsOnTimes, let moment = finding.moment else { return finding }
     var finding = finding
     if let sentence = trace.nodes.indices.lazy.compactMap({ buffering(on: $0) }).first {
-      finding.facts = [sentence, "According to the late lines, \(finding.facts[0])"]
+      finding.facts = [sentence, "According to these lines, \(finding.facts[0])"]
       finding.question = "Does the node flush standard error after each state line?"
       return finding
     }
@@ -54,7 +54,7 @@ struct LateLines {
     finding.lines.append(first.line)
     if let sign = first.sign {
       finding.facts = [
-        "The state lines of \(name) seem to be late: it logged \(missing.words) only at \(next.time.seconds), \(sign).",
+        "A state line of \(name) came late: it logged \(missing.words) only at \(next.time.seconds), \(sign).",
         "According to the lines until then, \(finding.facts[0])",
       ]
       finding.question = question
@@ -72,8 +72,8 @@ struct LateLines {
     guard finding.name == "committed-without-majority", isPeriodic else { return finding }
     var result = finding
     result.facts = [
-      "The state lines seem to be late: the nodes print them only at intervals.",
-      "According to the late lines, \(finding.facts[0])",
+      "The nodes print their state lines only at intervals.",
+      "According to these lines, \(finding.facts[0])",
     ]
     result.question = "Does a node print every change before it sends its messages?"
     return result
@@ -85,7 +85,7 @@ struct LateLines {
     let count = times.prefix { $0 == first }.count
     guard count >= Self.linesPerBuffer else { return nil }
     return
-      "The standard error of \(trace.nodes[node]) seems to be buffered: its first \(count) state lines all arrived at \(first.seconds)."
+      "The first \(count) state lines of \(trace.nodes[node]) all arrived at \(first.seconds), as with a buffered standard error."
   }
 
   /// A node's next line, if it has what was missing and the node may have replied before it.

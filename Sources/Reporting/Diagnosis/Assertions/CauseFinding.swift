@@ -121,7 +121,7 @@ final class CauseFinding {
     // The damage of an earlier power loss may only show after the last fault.
     let first: Int = (found.deciding + named).min() ?? last
     disk = diskCause(during: faults[first].start...faults[last].start)
-    disk?.examine(failing, search)
+    disk?.examine(failing, search, deciding: named.map { faults[$0] })
     if let disk, let culprit = disk.culprit, let index = fault(of: culprit) {
       let text: String = "\(culprit.clause) (fault \(numbers[index]))"
       if index != last { rest = ". After that, \(clause.text)" }

@@ -34,8 +34,10 @@ final class EventCauses {
     let output = OutputHints(failure: example.explanation, logs: recording.logs)
     let values: [LostValue] =
       LostValue.all(in: example, recording.history)
-      + LostValue.all(at: prelude?.failure.entry, time: time, recording.testRecord)
-    let trails: [Trail] = Trail.all(of: values, in: recording)
+      + LostValue.all(at: prelude?.failure.entry, time: time, recording)
+    let all: [Trail] = Trail.all(of: values, in: recording)
+    // Earlier lines may name IDs that are not lost.
+    let trails: [Trail] = all.filter { $0.value.context == all[0].value.context }
     let sought: [LostValue] = (values.filter { $0.written != nil } + trails.map(\.value)).uniqued()
     let finding = CauseFinding(recording, search, output, values: sought, until: time)
     // Of several lost IDs, the deciding fault may explain only one.

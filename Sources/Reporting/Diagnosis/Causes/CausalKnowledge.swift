@@ -124,8 +124,8 @@ struct CausalKnowledge {
     guard !unknown.isEmpty else { return losses(to: read.node) }
     let reason =
       account.losses.isEmpty
-      ? "No node sent it the update."
-      : "Messages to \(read.node) were lost, and no later message resent the update."
+      ? "No chain of messages led from that add to its final read."
+      : "The messages that could have told it were lost."
     account.headline =
       """
       \(read.node) never learned about \(unknown.count.counted("acknowledged add")), such as \

@@ -168,7 +168,7 @@ struct CauseSearch {
     let start: String = "The failure needs no \(noun)"
     guard open.isEmpty else {
       return FailureCause(
-        "\(start), but may need \(words(needed + open, conjunction: "or")).", isConfirmed: false)
+        "\(start). Reruns have not ruled out \(words(needed + open, conjunction: "or")).", isConfirmed: false)
     }
     let enough: RunVariant = keeping(conditions: needed, in: Self.withoutFaults)
     switch confirm(enough, from: nil, against: keeping(conditions: [], in: enough)) {

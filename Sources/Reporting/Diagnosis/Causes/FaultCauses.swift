@@ -32,7 +32,7 @@ struct FaultCauses {
   mutating func add(
     to account: inout AnomalyAccount, of values: [LostValue], _ search: CauseSearch, _ scope: AnomalyScope
   ) {
-    add(to: &account, search, scope)
+    let causes: [Int] = add(to: &account, search, scope)
     guard !account.isConfirmed, !needsNoFault(search.signature.name) else { return }
     // Reruns cannot tell apart the examples that have no value, so they must keep the writes of all.
     let isOfOneWrite: Bool =
@@ -40,7 +40,7 @@ struct FaultCauses {
     let span: ClosedRange<Instant> = isOfOneWrite ? scope.span : .zero...max(.zero, scope.span.upperBound)
     let disk: DiskCause = DiskCause(
       recording.disks, of: recording.nodes, isCluster: true, during: span, values: values)
-    disk.examine(RunVariant(ofFaults: faults.count), search)
+    disk.examine(RunVariant(ofFaults: faults.count), search, deciding: causes.map { faults[$0] })
     account.sentences += disk.sentences + disk.findings
     guard let culprit = disk.culprit else { return }
     account.headline = "\(culprit.clause)."
@@ -48,12 +48,12 @@ struct FaultCauses {
   }
 
   /// Adds the causes among the faults to an account, before its other sentences. If the anomaly needs no fault,
-  /// messages lost to faults are no cause either.
+  /// messages lost to faults are no cause either. Returns the indices of the causes.
   private mutating func add(
     to account: inout AnomalyAccount, _ search: CauseSearch, _ scope: AnomalyScope
-  ) {
+  ) -> [Int] {
     let earlier = faults.indices.filter { faults[$0].start <= scope.span.upperBound }
-    guard !earlier.isEmpty else { return }
+    guard !earlier.isEmpty else { return [] }
     let isNeeded: Bool? = search.occurs(in: CauseSearch.withoutFaults).map { !$0 }
     if isNeeded == false {
       if !account.losses.isEmpty { account = AnomalyAccount() }
@@ -61,7 +61,7 @@ struct FaultCauses {
         account.sentences.append(
           "This failure also occurs without faults\(search.citation(of: CauseSearch.withoutFaults)).")
       }
-      return
+      return []
     }
     let meanwhile = earlier.filter { faults[$0].overlaps(scope.span) }
     let inForce = meanwhile.filter { sentence($0, concerning: scope.nodes) != nil }
@@ -89,6 +89,7 @@ struct FaultCauses {
     }
     account.sentences = sentences(on: causes, scope) + account.sentences
     account.blamesFaults = isNeeded == true || !causes.isEmpty
+    return causes
   }
 
   /// Repeats the run with the account's lost messages delivered. If the anomaly occurs again, they are no cause, and the account

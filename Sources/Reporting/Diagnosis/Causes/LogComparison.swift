@@ -88,7 +88,7 @@ final class LogComparison {
         && failing[Pattern(line)][0].time >= .zero && passing.last?[Pattern(line)].isEmpty ?? true
     }
     guard let line else { return [] }
-    let sentence: String = quote(line, "logged the first error after the fault, at \(line.time.seconds)")
+    let sentence: String = quote(line, "logged this after the fault, at \(line.time.seconds)")
     let pattern: Substring = sentence.withoutIdentifiers.drop { $0 != "\n" }
     return quoted.contains { $0.withoutIdentifiers.hasSuffix(pattern) } ? [] : [sentence]
   }
@@ -116,7 +116,8 @@ final class LogComparison {
       let place: String = stacks[lines[0].text].map { ", in \($0)" } ?? ""
       return quote(
         lines[0],
-        "kept logging this, unlike in a passing rerun (\(lines.count.counted("time")) \(span))\(place)")
+        "kept logging this, unlike in a rerun without the failure (\(lines.count.counted("time")) \(span))\(place)"
+      )
     }
   }
 
@@ -130,7 +131,10 @@ final class LogComparison {
       else { continue }
       let what: String = last == nil ? "never logged this" : "stopped logging this at \(stop.seconds)"
       let words: LogLine? = failing.lines.last { $0.node == pattern.node && $0.time <= failure }
-      return [quote(last ?? rests[0][0], "\(what), but a passing rerun has \(rests[0].count.grouped) more")]
+      return [
+        quote(
+          last ?? rests[0][0], "\(what), but a rerun without the failure has \(rests[0].count.grouped) more")
+      ]
         + [words].compactMap(\.self).filter { $0.time > stop && $0.time >= since }.map(quoteAsLast)
     }
     guard recording.hasAllMessages, calm < failure else { return [] }

@@ -43,15 +43,13 @@ struct MistakenTimeouts {
         }
         let sentence =
           """
-          \(node) executed operation \(entry) twice. It sent \(first.words), \(reason), and retried \
-          (message \(second.request.id)). Both requests took effect.
+          \(node) repeated a request for operation \(entry). It sent \(first.words), \(reason), and retried \
+          (message \(second.request.id)). Both requests succeeded.
           """
-        let mistaken = first.request.received.count > 1 ? "The rejection of a duplicate" : "A timeout"
         return AnomalyAccount(
           causes: [.mistakenTimeout], sentences: [sentence],
           messages: [first.request, first.reply, second.request, second.reply].compactMap { $0?.id },
-          headline:
-            "\(mistaken) was treated as a failure. \(sentence)")
+          headline: sentence)
       }
     }
     return AnomalyAccount()
@@ -70,14 +68,14 @@ struct MistakenTimeouts {
       let sentence =
         """
         \(node) told its client at \(end.time.seconds) that operation \(entry) had failed, while its \
-        \(call.words) was still unanswered. That request took effect.
+        \(call.words) was still unanswered. That request succeeded.
         """
       return AnomalyAccount(
         causes: [.mistakenTimeout], sentences: [sentence],
         messages: [call.request, call.reply].compactMap { $0?.id },
         headline:
           """
-          A timeout was treated as a failure. \(sentence) Reply with error 0 (timeout) instead, which \
+          \(sentence) Reply with error 0 (timeout) instead, which \
           means that the outcome is unknown.
           """
       )
@@ -115,7 +113,7 @@ struct MistakenTimeouts {
       messages: [first.request.id, reply.id, second.request.id],
       losses: lost.compactMap(\.reply?.id),
       headline:
-        "The sum on \(node) is too high by \(excess), after a lost reply. \(sentence) A node must deduplicate retries."
+        "The sum on \(node) is too high by \(excess), after a lost reply. \(sentence)"
     )
   }
 

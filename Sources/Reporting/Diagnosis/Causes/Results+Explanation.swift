@@ -44,7 +44,7 @@ extension Results {
     let raft = RaftChecker(recording.raft, recording.history, RaftLabOptions(), disks: recording.disks)
     var explainer = Explainer(recording, anomalies, followsKeys: true)
     var faults = FaultCauses(recording)
-    var headlines: [String: String] = [:]
+    var headline: String?
     var results = mapAnomalies { anomaly in
       if let own, anomaly.examples[0].sighting != nil {
         return own.explained(anomaly, by: search(for: anomaly))
@@ -57,7 +57,7 @@ extension Results {
           search(for: anomaly, of: example.value), scope)
         var example = example
         example.circumstances = [raft.deposedLeader(in: example)].compactMap(\.self) + account.sentences
-        example.messages = account.messages
+        example.messages = (example.messages + account.messages).uniqued()
         example.blamesFaults = account.blamesFaults
         return (example, account)
       }
@@ -65,7 +65,9 @@ extension Results {
       let ordered = explained.enumerated().sorted {
         (-$0.element.account.weight, $0.offset) < (-$1.element.account.weight, $1.offset)
       }.map(\.element)
-      headlines[anomaly.name] = ordered[0].account.headline
+      if anomaly.name == anomalies[0].name || headline == nil && ordered[0].account.isConfirmed {
+        headline = ordered[0].account.headline ?? headline
+      }
       var anomaly = anomaly
       anomaly.examples = ordered.map(\.example)
       if !anomaly.examples[0].blamesFaults,
@@ -79,7 +81,7 @@ extension Results {
       return anomaly
     }
     results.likelyCauses = likelyCauses(
-      in: recording, mistakes: mistakes, headline: anomalies.first.flatMap { headlines[$0.name] },
+      in: recording, mistakes: mistakes, headline: headline,
       needsNoFault: anomalies.first.map { faults.needsNoFault($0.name) } ?? false
     ) { explainer.calls }
     return results
@@ -163,9 +165,8 @@ private struct Explainer {
     account = knowledge.account(of: example)
     if !trail.isEmpty {
       // No retry would help a node that answers without asking the others.
-      let isAboutDelivery: Bool = category.needsFinalReads || trail.causes == [.overtaken]
       let headline: String? =
-        isAboutDelivery ? trail.headline ?? account.headline : account.headline ?? trail.headline
+        category.needsFinalReads ? trail.headline ?? account.headline : account.headline ?? trail.headline
       account = trail
       account.headline = headline
     }

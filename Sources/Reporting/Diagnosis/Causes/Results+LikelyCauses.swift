@@ -36,7 +36,8 @@ extension Results {
     {
       let calls = calls()
       causes += [Deadlock(recording, calls)?.cause].compactMap(\.self)
-      if causes.isEmpty, isStuck, validity != .valid {
+      // An anomaly that cites messages already names its stuck request.
+      if causes.isEmpty, isStuck, validity != .valid, anomalies.first?.examples[0].messages.isEmpty ?? true {
         let standstill = Standstill(recording, calls, ignoresFaults: needsNoFault)
         causes += [standstill.passedError ?? standstill.unanswered ?? standstill.idleRefusal].compactMap(
           \.self)

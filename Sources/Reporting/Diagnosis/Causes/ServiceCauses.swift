@@ -131,7 +131,7 @@ extension ServiceCauses {
       account.headline =
         account.headline
           ?? """
-          \(call.node) treated a stale read from \(call.key.service) as the current value of \
+          \(call.node) answered after \(call.key.service) had given it a stale value of \
           \(call.key.name) (message \(message.id)). \(call.key.service) is \
           \(Self.kind(of: call.key.service)), so it can return stale values.
           """
@@ -160,8 +160,7 @@ extension ServiceCauses {
     account.sentences.append(
       """
       During operation \(operation), \(last.key.service) rejected \(last.node)'s compare-and-set of \
-      \(last.key.name) (message \(first)) and accepted a retry (message \(second)). Check whether the \
-      reply to the client still uses the result of the first attempt.
+      \(last.key.name) (message \(first)) and accepted a retry (message \(second)).
       """
     )
     account.messages += [first, second]
@@ -197,7 +196,9 @@ extension ServiceCauses {
       account.messages.append(message.id)
       account.headline =
         account.headline
-        ?? account.sentences.last.map { "A failed compare-and-set was treated as a success. \($0)" }
+        ?? account.sentences.last.map {
+          "An add was acknowledged after its compare-and-set had failed. \($0)"
+        }
     }
     let rest = ignored.count - Self.limit
     if rest > 0 {

@@ -31,7 +31,9 @@ final class DiskCause {
   }
 
   /// Reruns a failing variant with some files kept.
-  func examine(_ failing: RunVariant, _ search: CauseSearch) {
+  ///
+  /// - Parameter deciding: The faults that the failure needs, which tell which of the losses of a file matters.
+  func examine(_ failing: RunVariant, _ search: CauseSearch, deciding: [FaultInterval]) {
     guard !files.isEmpty else { return }
     let groups: [[String]: [LostFile]] = Dictionary(grouping: files, by: identity)
     let candidates: [[LostFile]] = files.map(identity).uniqued().compactMap { groups[$0] }
@@ -41,9 +43,14 @@ final class DiskCause {
     func isCured(_ kept: [Int], next: [[Int]] = []) -> Bool? {
       search.isCured(by: variant(kept), next: next.map(variant))
     }
-    func accuse(_ index: Int) { (culprit, isConfirmed) = (candidates[index][0], true) }
+    func accuse(_ suspects: [LostFile]) {
+      let own: LostFile? = suspects.first { lost in
+        deciding.contains { $0.start == lost.loss.time && $0.record.victims.contains(lost.disk.name) }
+      }
+      (culprit, isConfirmed) = (suspects.first { $0.changeWithValue != nil } ?? own ?? suspects[0], true)
+    }
     func accuseAlone(_ index: Int) {
-      accuse(index)
+      accuse(candidates[index])
       findings = [search.disappearance(in: variant([index]), "keeps the writes to that file")]
     }
     if culprit != nil, isCured([0]) == true { return accuseAlone(0) }
@@ -57,13 +64,16 @@ final class DiskCause {
       return
     }
     findings = [search.disappearance(in: whole, "keeps the unsynced writes")]
-    let found: Bisection = Bisection(
+    var found: Bisection = Bisection(
       Array(candidates.indices), favorite: 0, startsEarly: true, fails: isCured)
-    guard let last = found.deciding.first else { return }
-    if isCured([last]) == true { return accuseAlone(last) }
-    guard isCured(found.undecided + [last]) == true else { return }
-    accuse(last)
-    findings.append("Keeping only that file is not enough.")
+    found.minimize(fails: isCured)
+    guard !found.deciding.isEmpty, isCured(found.deciding + found.undecided) == true else { return }
+    if found.undecided.isEmpty, found.deciding.count == 1 { return accuseAlone(found.deciding[0]) }
+    let needed: [Int] = found.deciding.sorted()
+    accuse(needed.flatMap { candidates[$0] })
+    guard found.undecided.isEmpty else { return }
+    let names: String = needed.map { candidates[$0][0].file.file.quotedFileName }.enumerated(limit: 4)
+    findings = [search.disappearance(in: variant(needed), "keeps the writes to \(names)")]
   }
 
   /// What the culprit lost. Without a culprit, the files that no rerun has cleared.
@@ -93,7 +103,7 @@ final class DiskCause {
 }
 
 extension Results {
-  /// The mistake with the file that lost the value of the first anomaly; nil if no discarded write contains it.
+  /// The file that lost the value of the first anomaly; nil if no discarded write contains it.
   ///
   /// - Parameter disks: The events, on the history's clock.
   package func briefCause(in disks: DiskRecord, _ history: History, nodes: [String]) -> String? {
@@ -102,7 +112,9 @@ extension Results {
     let values: [LostValue] = anomaly.examples.flatMap { LostValue.all(in: $0, history) }
     let cause: DiskCause = DiskCause(
       disks, of: nodes, isCluster: true, during: .zero...Instant(nanoseconds: .max), values: values)
-    return cause.culprit?.mistake.replacing("`", with: "")
+    return cause.culprit.map {
+      "a power loss on \($0.disk.name) discarded the value from \($0.file.file.asFileName)"
+    }
   }
 }
 

@@ -25,7 +25,10 @@ final class LostFile {
     var ranked: [(rank: [Int], file: LostFile)] = []
     for disk in NodeDisk.all(in: record, of: nodes) {
       for loss in disk.losses where span.contains(loss.time) {
-        for (place, file) in FileLoss.all(of: loss, output).enumerated() {
+        // A renamed file stands for its temporary name too.
+        let formerNames: Set<String> = Set(loss.changes.compactMap(\.formerName))
+        for (place, file) in FileLoss.all(of: loss, output).enumerated()
+        where !formerNames.contains(file.file) || file.changes.contains(where: { $0.kind != .creation }) {
           let lost: LostFile = LostFile(disk, loss, file, values)
           let isOrigin: Bool = disk.name == values.first?.origin
           ranked.append(([lost.changeWithValue == nil ? 1 : 0, place, isOrigin ? 0 : 1, ranked.count], lost))
@@ -52,7 +55,7 @@ final class LostFile {
   }
 
   /// Such as "db did not fsync `/data/log`".
-  var mistake: String {
+  private var mistake: String {
     let name: String = file.file.quotedFileName
     let object: String = change.isOfName ? "the directory of \(name)" : name
     return switch change.cause {
@@ -64,6 +67,11 @@ final class LostFile {
 
   /// The mistake and the time of the power loss, without a final period.
   var clause: String {
+    // Recovery must often cope with a leftover file, such as a lock, so an fsync need not be the fix.
+    if change.kind == .removal {
+      return
+        "\(disk.name) had deleted \(file.file.quotedFileName), but the power loss at \(loss.time.seconds) restored it"
+    }
     let damage: String = file.changes.contains(where: \.isTorn) ? ", which tore a write" : ""
     return "\(mistake) before the power loss at \(loss.time.seconds)\(damage)"
   }

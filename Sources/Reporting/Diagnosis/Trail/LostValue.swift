@@ -21,6 +21,10 @@ struct LostValue: Hashable {
   /// The node that was given it, and the node that missed it.
   var origin: String?
   var reader: String?
+  /// What the reader returned instead, as ``ValuePlaces`` spells it.
+  var returned: Set<String> = []
+  /// The same for IDs of one form that are printed with the same words.
+  var context: [String] = []
 
   private static let limit: Int = 6
 
@@ -82,7 +86,8 @@ struct LostValue: Hashable {
               text: item.value, key: item.key, label: label, span: history[write].time...end,
               written: history.time(of: write).upperBound,
               isUnique: own.isOfKafka || history[write].function == "txn",
-              origin: history[write].node, reader: history[reader].node))
+              origin: history[write].node, reader: history[reader].node,
+              returned: Set(own.reads.map { ValuePlaces.text(of: $0.value, key: $0.key) })))
         }
       }
     }
@@ -112,7 +117,8 @@ struct LostValue: Hashable {
   }
 
   /// The IDs in the output of a failed command or service, or in the details of an assertion.
-  static func all(at sighting: Anomaly.Sighting?, time: Instant, _ record: TestRecord) -> [LostValue] {
+  static func all(at sighting: Anomaly.Sighting?, time: Instant, _ recording: Recording) -> [LostValue] {
+    let record: TestRecord = recording.testRecord
     var lines: [String] = []
     switch sighting {
     case .command(let index): lines = record.commands[index].output
@@ -123,9 +129,13 @@ struct LostValue: Hashable {
       }
     case nil: break
     }
-    let ids: [String] = lines.reversed().flatMap(\.printedIDs).uniqued()
-    return (ids.filter(\.isLongID) + ids.filter { !$0.isLongID }).prefix(limit).map {
-      LostValue(text: $0, label: $0, span: Instant(nanoseconds: .min)...time)
+    let ids: [LostValue] = lines.reversed().flatMap { (line: String) -> [LostValue] in
+      line.printedIDs(hosts: recording.nodes).prefix(limit).map {
+        LostValue(
+          text: $0, label: $0, span: Instant(nanoseconds: .min)...time,
+          context: [line.withoutIdentifiers, $0.withoutIdentifiers])
+      }
     }
+    return Array(ids.uniqued().prefix(limit))
   }
 }

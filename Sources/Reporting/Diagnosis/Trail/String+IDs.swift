@@ -1,3 +1,5 @@
+import EddyHistory
+
 extension String {
   /// Whether a word can hardly be a count, a port or a name.
   var isLongID: Bool {
@@ -5,7 +7,9 @@ extension String {
   }
 
   /// The words of a line that look like IDs, such as `4711`, `job-7` or a UUID.
-  var printedIDs: [String] {
+  ///
+  /// - Parameter hosts: The names that a port may follow.
+  func printedIDs(hosts: [String]) -> [String] {
     let line: Substring = prefix(4_000)
     let words: [Substring] = line.split {
       !$0.isASCII || !$0.isLetter && !$0.isNumber && $0 != "-" && $0 != "_"
@@ -13,10 +17,7 @@ extension String {
     let ids: [String] = words.filter { (word: Substring) -> Bool in
       let digits: Int = word.reversed().prefix(while: \.isNumber).count
       guard word.count <= 100, word.count >= 4, digits > 0 || String(word).isLongID else { return false }
-      let before: Substring = line[..<word.startIndex].suffix(2)
-      // A fraction, a port or the number of a line.
-      let isSuffix: Bool = before.last == "." || before.last == ":" && before.first != "\"" && word.count <= 5
-      if digits == word.count { return !isSuffix && !line[..<word.startIndex].hasSuffix("line ") }
+      if digits == word.count { return !line.hasQuantity(word, hosts: hosts) }
       let isDate: Bool = word.prefix(10).map { $0.isNumber ? "0" : $0 } == Array("0000-00-00")
       return !isDate && !word.hasPrefix("0x") && word.lowercased() != "utf-8"
         && (String(word).isLongID || word.dropLast(digits).last?.isLetter == false)
@@ -24,6 +25,23 @@ extension String {
     // A line that compares two lists has most IDs twice.
     let counts: [String: Int] = Dictionary(ids.map { ($0, 1) }, uniquingKeysWith: +)
     let unpaired: [String] = ids.filter { counts[$0] != 2 }
-    return unpaired.isEmpty ? ids : unpaired
+    let chosen: [String] = unpaired.isEmpty ? ids : unpaired
+    return (chosen.filter(\.isLongID) + chosen.filter { Int($0) == nil } + chosen).uniqued()
+  }
+}
+
+extension Substring {
+  /// Whether a number in the text is a fraction, a port, the number of a line, or a measurement.
+  fileprivate func hasQuantity(_ number: Substring, hosts: [String]) -> Bool {
+    let before: Substring = self[..<number.startIndex].suffix(60)
+    let unit: Substring = self[number.endIndex...].dropFirst().prefix(while: \.isLetter)
+    if before.last == "." || before.hasSuffix("line ")
+      || ["ms", "s", "seconds", "bytes", "times"].contains(unit)
+    {
+      return true
+    }
+    guard before.last == ":", number.count <= 5 else { return false }
+    let name: Substring = before.dropLast().split { " /@('\"".contains($0) }.last ?? ""
+    return name.contains(".") || (hosts + ["localhost"]).contains(String(name))
   }
 }

@@ -32,7 +32,7 @@ struct Trail {
     log: [LogLine]
   ) {
     self.value = value
-    steps = carriers.map { Step($0, with: $0.type.asCode, recording) } + mentions.map { Step($0, recording) }
+    steps = carriers.map { Step($0, recording) } + mentions.map { Step($0, recording) }
     for file in LostFile.all(in: recording.disks, of: recording.nodes, during: value.span, seeking: [value]) {
       guard let change = file.changeWithValue else { continue }
       let words: String = "a power loss on \(file.disk.name) discarded it from \(change.file.quotedFileName)"
@@ -95,22 +95,32 @@ struct Trail {
 }
 
 extension Trail.Step {
-  fileprivate init(
-    _ message: MessageRecord, with content: String, answer: String? = nil, _ recording: Recording
+  fileprivate init(_ message: MessageRecord, _ recording: Recording) {
+    self.init(message, with: message.type.asCode, isRead: true, recording)
+  }
+
+  /// - Parameter isRead: Whether a message that reached the host is known to have reached the program too.
+  private init(
+    _ message: MessageRecord, with content: String, isRead: Bool, outcome: String = "", _ recording: Recording
   ) {
-    let sent: String = "\(message.source) sent \(content) to \(message.destination)"
-    if let arrival = message.received.first {
-      let reply: String = answer.map { ", and answered \($0.asCode)" } ?? ""
-      self.init(time: arrival, words: "\(message.destination) got \(content) from \(message.source)\(reply)")
+    if let arrival = message.received.first, isRead {
+      self.init(
+        time: arrival, words: "\(message.destination) got \(content) from \(message.source)\(outcome)")
     } else {
-      self.init(time: message.sent, words: "\(sent), but \(recording.fate(ofUndelivered: message))")
+      let end: String = message.received.isEmpty ? ", but \(recording.fate(ofUndelivered: message))" : outcome
+      self.init(
+        time: message.sent, words: "\(message.source) sent \(content) to \(message.destination)\(end)")
     }
     messages = [message.id]
   }
 
   fileprivate init(_ mention: Mention, _ recording: Recording) {
-    let content: String = (mention.isReply ? "it in the reply to " : "") + mention.command.asCode
-    self.init(mention.message, with: content, answer: mention.answer, recording)
+    let content: String =
+      mention.isReply ? "it, in the reply to \(mention.command.asCode)," : mention.command.asCode
+    let outcome: String =
+      mention.answer.map { ", and answered \($0.asCode)" }
+      ?? (mention.lacksAnswer ? ", and got no reply" : "")
+    self.init(mention.message, with: content, isRead: mention.isAnswered, outcome: outcome, recording)
     messages += [mention.counterpart].compactMap(\.self)
     let caller: String = mention.isReply ? mention.message.destination : mention.message.source
     remark = mention.omittedSetup.map {
@@ -120,7 +130,7 @@ extension Trail.Step {
 }
 
 extension Recording {
-  fileprivate func fate(ofUndelivered message: MessageRecord) -> String {
+  func fate(ofUndelivered message: MessageRecord) -> String {
     guard let drop = message.dropped.first else { return "it was still in flight at the end" }
     switch drop.reason {
     case .partition: return "a partition dropped it"

@@ -12,6 +12,7 @@ import EddyWire
 /// recognized, so the sentences say in which form no message contained a value.
 final class ValueDeliveries {
   private let recording: Recording
+  private var places: ValuePlaces?
   /// By the text of a value: the indices of the messages that have it, and what it means there.
   private var occurrences: [String: [(message: Int, meaning: ValuePlaces.Meaning)]] = [:]
   /// Whether nodes talk in a protocol of their own, whose messages may contain a value in another form.
@@ -26,6 +27,7 @@ final class ValueDeliveries {
     let isKeyed: Bool = values[0].key != nil
     let nodes: Set<String> = Set(recording.nodes)
     let places: ValuePlaces = ValuePlaces(recording, isKeyed: isKeyed)
+    self.places = places
     let keys: [Token] = values.compactMap(\.key).uniqued().map(Token.init)
     for (index, message) in recording.messages.enumerated()
     where nodes.contains(message.source) && nodes.contains(message.destination) {
@@ -54,9 +56,12 @@ final class ValueDeliveries {
     if isOpaque, carriers.isEmpty, let trail = Trail.all(of: [value], in: recording).first {
       return trail.account()
     }
+    if value.key != nil, carriers.isEmpty || isAmbiguous, let lost = lossDuringWrite(of: value) {
+      return lost
+    }
     guard let reader = value.reader, !isAmbiguous, value.isUnique else { return trail(of: value, []) }
     let isWhole: Bool = recording.hasAllMessages && !isOpaque
-    let fate: ValueFate = ValueFate(value, reader: reader, carriers: carriers, recording)
+    let fate: ValueFate = ValueFate(value, reader: reader, carriers: carriers, places, recording)
     var account: AnomalyAccount = trail(of: value, fate.decisiveMessages)
     account.losses = fate.losses.map(\.id)
     account.messages =
@@ -75,6 +80,25 @@ final class ValueDeliveries {
       account.sentences.append("No message that contained \(value.label) reached \(reader).")
     }
     return account
+  }
+
+  /// For an encoding that is not recognized: a message to the reader that was sent during the write, if none of them arrived.
+  private func lossDuringWrite(of value: LostValue) -> AnomalyAccount? {
+    guard let end = value.written, value.isUnique, !isOpaque else { return nil }
+    let sent: [MessageRecord] = recording.messages.filter {
+      $0.sent >= value.span.lowerBound && $0.sent <= end && $0.source == value.origin
+        && $0.destination == value.reader
+    }
+    guard let first = sent.first, sent.allSatisfy({ $0.received.isEmpty && !$0.dropped.isEmpty }) else {
+      return nil
+    }
+    let sentence: String = """
+      During the write of \(value.label), \(first.source) sent \(first.type.asCode) to \(first.destination), but \
+      \(recording.fate(ofUndelivered: first)) (message \(first.id)).
+      """
+    return AnomalyAccount(
+      sentences: [sentence], messages: [first.id], losses: sent.map(\.id),
+      headline: "A message was lost. \(sentence)", isOfOneKey: true)
   }
 
   private func trail(of value: LostValue, _ carriers: [MessageRecord]) -> AnomalyAccount {

@@ -13,11 +13,16 @@ final class ValueFate {
   private let value: LostValue
   private let reader: String
   private let carriers: [MessageRecord]
+  private let places: ValuePlaces?
   private let recording: Recording
   /// When the reader last got the value before its answer; nil if it did not.
   private let possession: Instant?
 
-  init(_ value: LostValue, reader: String, carriers: [MessageRecord], _ recording: Recording) {
+  init(
+    _ value: LostValue, reader: String, carriers: [MessageRecord], _ places: ValuePlaces?,
+    _ recording: Recording
+  ) {
+    self.places = places
     (self.value, self.reader, self.carriers, self.recording) = (value, reader, carriers, recording)
     arrivals = carriers.filter { $0.destination == reader && !$0.received.isEmpty }
       .sorted { ($0.received[0], $0.id) < ($1.received[0], $1.id) }
@@ -44,15 +49,19 @@ final class ValueFate {
     return !own.isEmpty || possession != nil ? own : losses.isEmpty ? carriers.suffix(3) : losses
   }
 
-  /// A message of the same kind that was sent after the first carrier, but reached the reader in time. One with the same
-  /// key is preferred.
+  /// A message that was sent after the first carrier but arrived in time, with a value that the reader returned.
   private(set) lazy var overtaker: MessageRecord? = {
-    guard possession == nil, let late = arrivals.first else { return nil }
-    let earlier: [MessageRecord] = recording.messages.filter {
-      $0.id > late.id && $0.received.contains(where: value.span.contains)
-        && ($0.source, $0.destination, $0.type) == (late.source, reader, late.type)
+    guard possession == nil, let late = arrivals.first, let places else { return nil }
+    return recording.messages.first { (message: MessageRecord) -> Bool in
+      guard message.id > late.id, message.received.contains(where: value.span.contains),
+        (message.source, message.destination) == (late.source, reader)
+      else { return false }
+      var isReturned: Bool = false
+      message.visitValues(ofKeys: places.keys) {
+        if value.returned.contains($1), places.meaning(of: $0) == .value { isReturned = true }
+      }
+      return isReturned
     }
-    return earlier.first { $0.fieldTexts.contains(value.key ?? "") } ?? earlier.first
   }()
 
   /// It assumes that all messages are recorded.
@@ -68,7 +77,7 @@ final class ValueFate {
         """
     }
     if carriers.isEmpty {
-      return "No node forwarded \(value.label). No message between nodes contained that value."
+      return "No node forwarded \(value.label) as a number or a string."
     }
     guard let loss = losses.last(where: { $0.destination == reader }) ?? losses.last(where: isFinal) else {
       guard value.key == nil, !carriers.contains(where: { $0.destination == reader }) else { return nil }

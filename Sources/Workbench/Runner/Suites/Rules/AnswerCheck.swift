@@ -97,7 +97,7 @@ struct AnswerCheck {
     case .stillFails?, .expired?: return nil
     case .repaired?:
       return story.excused(
-        "It passes if it waits five minutes, in which the services finish the work", witness)
+        "It passes if it waits five minutes", witness)
     case .unclear?: return unclear("the suite failed, but passes if it waits five minutes")
     }
   }
@@ -133,12 +133,12 @@ struct AnswerCheck {
 extension AnswerRules.Doubt {
   fileprivate var words: String {
     switch self {
-    case .lateError: "the suite got an error after the fault, which may come from a swallowed one"
+    case .lateError: "the suite got an error after the fault, but none if the other half of the call was lost"
     case .testClient: "only a lost reply fails the suite, but the unsafe retry may be that of a test client"
     case .noRetry: "only a lost reply fails the suite, although it does not send the request again"
     case .repeatedWrite: "the suite failed after a write was repeated that had already succeeded"
     case .ignoredError:
-      "the suite failed because an error was ignored, by the code under test or by a fixture"
+      "the suite failed after a reset of its own connection"
     case .unmatched: "the suite failed, but its calls cannot be matched with those of the run without faults"
     case .changedAnswer: "the suite failed after an answer that is either wrong or a report of the fault"
     }

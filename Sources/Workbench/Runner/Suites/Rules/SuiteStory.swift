@@ -27,7 +27,7 @@ struct SuiteStory {
     if fault.peer != nil, let request {
       claim = "a test fails if a reply is lost, but passes if the request is lost"
       answer =
-        "your code or a fixture sent \(request.fullWords) again, although the first one had taken effect"
+        "your code or a fixture sent \(request.fullWords) again, although the server had answered the first one"
     } else if let request {
       answer = "\(request.callee) answered \(request.answerWords), and reported no error"
     }
