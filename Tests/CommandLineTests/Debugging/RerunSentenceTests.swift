@@ -72,7 +72,7 @@ import Testing
       try expectContains(suite.check(project, "compose.yaml \(flags)", sentences: 3), "--keep-containers")
     }
 
-    @Test(arguments: [("2", "The failure disappears"), ("10", "Only other values")])
+    @Test(arguments: [("3", "The failure disappears"), ("10", "Only other values")])
     func `a message that is delivered`(operations: String, words: String) throws {
       let project = try ProjectFolder(services: "")
       try project.shell("rm compose.yaml")
