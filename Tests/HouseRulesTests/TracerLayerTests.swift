@@ -3,7 +3,8 @@ import Foundation
 import TestThreads
 import Testing
 
-/// The layers of the C tracer: a file may use the functions of its own layer and of lower layers.
+/// The layers of the C tracer: a file may use the functions of its own layer and of lower layers,
+/// and no files use each other in a cycle.
 @Suite(.threaded) struct TracerLayerTests {
   private static let tracer = "Sources/VirtualPrograms/CVirtualProcess"
 
@@ -27,16 +28,21 @@ import Testing
     layers.firstIndex(of: folder(of: file)) ?? -1
   }
 
-  /// The layer that defines each non-static `eddy_` function.
-  private static func definitions() throws -> [String: Int] {
+  /// The file that defines each non-static `eddy_` function.
+  private static func definitions() throws -> [String: SourceFile] {
     let definition = try Pattern(#"(?m)^(?!static\b)\w[\w *]*\b(eddy_\w+)\([^;{]*\)\s*\{"#)
-    var result: [String: Int] = [:]
+    var result: [String: SourceFile] = [:]
     for file in try files() where file.path.hasSuffix(".c") {
       for name in definition.matches(in: file.code.joined(separator: "\n"), group: 1) {
-        result[name] = layer(of: file)
+        result[name] = file
       }
     }
     return result
+  }
+
+  /// The `eddy_` names that a file mentions, sorted.
+  private static func names(in file: SourceFile) throws -> [String] {
+    Set(try Pattern(#"\beddy_\w+"#).matches(in: file.code.joined(separator: "\n"))).sorted()
   }
 
   @Test func everyFileIsInALayer() throws {
@@ -44,23 +50,42 @@ import Testing
     expectEqual(strays.map(\.path), [])
   }
 
-  /// Without this check, a pattern that finds nothing would pass the next test.
+  /// Without this check, a pattern that finds nothing would pass the next tests.
   @Test func theFunctionsOfEveryLayerAreFound() throws {
     let definitions = try Self.definitions()
     #expect(definitions.count > 120)
-    expectEqual(Set(definitions.values).count, Self.layers.count)
+    expectEqual(Set(definitions.values.map(Self.layer)).count, Self.layers.count)
   }
 
   @Test func noFileUsesAFunctionOfAHigherLayer() throws {
     let definitions = try Self.definitions()
-    let identifier = try Pattern(#"\beddy_\w+"#)
     var violations: [String] = []
     for file in try Self.files() {
       let layer = Self.layer(of: file)
-      for name in Set(identifier.matches(in: file.code.joined(separator: "\n"))).sorted() {
-        if let other = definitions[name], other > layer { violations.append("\(file.path) uses \(name)") }
+      for name in try Self.names(in: file) {
+        if let other = definitions[name], Self.layer(of: other) > layer {
+          violations.append("\(file.path) uses \(name)")
+        }
       }
     }
     expectEqual(violations, [])
+  }
+
+  @Test func noFilesUseEachOtherInACycle() throws {
+    let definitions: [String: SourceFile] = try Self.definitions()
+    var uses: [String: Set<String>] = [:]
+    for file in try Self.files() {
+      let used: [String] = try Self.names(in: file).compactMap { definitions[$0]?.path }
+      uses[file.path] = Set(used).subtracting([file.path])
+    }
+    let inCycles: [String] = uses.keys.filter { start in
+      var reached: Set<String> = []
+      var pending: [String] = [start]
+      while let path = pending.popLast() {
+        pending += uses[path, default: []].filter { reached.insert($0).inserted }
+      }
+      return reached.contains(start)
+    }
+    expectEqual(inCycles.sorted(), [])
   }
 }

@@ -19,7 +19,7 @@ int32_t eddy_trace_get_registers(int32_t thread, eddy_registers *registers) {
   return -ENOSYS;
 }
 
-int32_t eddy_trace_set_registers(int32_t thread, const eddy_registers *registers) {
+int32_t eddy_traced_set_registers(int32_t thread, const eddy_registers *registers) {
   (void)thread, (void)registers;
   return -ENOSYS;
 }
@@ -53,23 +53,13 @@ int32_t eddy_trace_skip_call(int32_t thread, int64_t result) {
   return -ENOSYS;
 }
 
-int32_t eddy_trace_replace_call(int32_t thread, const eddy_call *call) {
-  (void)thread, (void)call;
+int32_t eddy_traced_set_arguments(int32_t thread, const eddy_call *call, bool is_before) {
+  (void)thread, (void)call, (void)is_before;
   return -ENOSYS;
 }
 
-int32_t eddy_trace_finish_call(int32_t thread, const eddy_call *call) {
-  (void)thread, (void)call;
-  return -ENOSYS;
-}
-
-int32_t eddy_trace_restart_call(int32_t thread) {
+int32_t eddy_traced_restart_call(int32_t thread) {
   (void)thread;
-  return -ENOSYS;
-}
-
-int32_t eddy_trace_repeat_call(int32_t thread, const eddy_call *call) {
-  (void)thread, (void)call;
   return -ENOSYS;
 }
 

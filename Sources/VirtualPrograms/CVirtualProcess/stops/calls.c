@@ -1,18 +1,47 @@
-/// Signals, and the call and registers of a stopped thread, for both kinds of stop.
+/// What callers ask of a thread at either kind of stop. A notification is converted first where necessary.
 #define _GNU_SOURCE
 #include "eddy_notifications.h"
 #include "eddy_result.h"
+#include "eddy_waits.h"
 #include "stops.h"
 
 #include <signal.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
-// MARK: Stops
+// MARK: Continuing
 
-int32_t eddy_trace_continue(int32_t thread, int32_t signal) { return eddy_resume(thread, PTRACE_CONT, signal); }
+static bool sends_signal(uint64_t call) {
+  return call == SYS_kill || call == SYS_tkill || call == SYS_tgkill || call == SYS_rt_sigqueueinfo ||
+         call == SYS_rt_tgsigqueueinfo || call == SYS_pidfd_send_signal;
+}
 
-int32_t eddy_trace_step_call(int32_t thread) { return eddy_resume(thread, PTRACE_SYSCALL, 0); }
+/// Continues a thread by PTRACE_CONT or PTRACE_SYSCALL, whichever way it has stopped.
+static int32_t resume(int32_t thread, enum __ptrace_request request, int32_t signal) {
+  bool needs_ptrace = request != PTRACE_CONT;
+  eddy_tracee *tracee = needs_ptrace ? eddy_stop_by_ptrace(thread) : eddy_tracee_find(thread);
+  if (tracee == NULL) return eddy_ptrace(request, thread, 0, (void *)(intptr_t)signal);
+  if (needs_ptrace) eddy_charge(tracee);
+  // A parent learns of a stop, and of its end, in later turns of the child's threads.
+  if (signal == SIGSTOP || signal == SIGTSTP || signal == SIGTTIN || signal == SIGTTOU) eddy_expose(tracee);
+  // A signal may end the process.
+  if (signal != 0 || (tracee->place == EDDY_PLACE_TRACED && sends_signal(tracee->call.number))) {
+    eddy_notifications_expect_signal(thread);
+  }
+  return eddy_proceed_in_family(tracee, request, signal);
+}
+
+int32_t eddy_trace_continue(int32_t thread, int32_t signal) { return resume(thread, PTRACE_CONT, signal); }
+
+int32_t eddy_trace_step_call(int32_t thread) { return resume(thread, PTRACE_SYSCALL, 0); }
+
+// MARK: Interrupts and signals
+
+int32_t eddy_trace_interrupt(int32_t thread) {
+  eddy_tracee *tracee = eddy_stop_by_ptrace(thread);
+  if (tracee != NULL) tracee->is_interrupted = true;
+  return eddy_ptrace(PTRACE_INTERRUPT, thread, 0, NULL);
+}
 
 int32_t eddy_trace_kill(int32_t process) {
   eddy_notifications_expect_signal(process);
@@ -32,61 +61,34 @@ int32_t eddy_trace_signal(int32_t process, int32_t thread, int32_t signal, uint6
 
 #if EDDY_VIRTUAL_TIME
 
-int32_t eddy_trace_skip_call(int32_t thread, int64_t result) {
-  eddy_tracee *tracee = eddy_tracee_find(thread);
-  if (tracee != NULL && tracee->place == EDDY_PLACE_NOTIFIED) {
-    tracee->is_skipped = true;
-    tracee->result = result;
-    return 0;
-  }
-  if (tracee != NULL) tracee->call.number = UINT64_MAX;
-  // Two registers take less than half as long as all.
-  int32_t error = set_register(thread, offsetof(struct user_regs_struct, orig_rax), UINT64_MAX);
-  return error < 0 ? error : set_register(thread, offsetof(struct user_regs_struct, rax), (uint64_t)result);
-}
-
-/// Sets the registers of a call's arguments.
-static int32_t set_arguments(int32_t thread, const eddy_call *call, bool is_before) {
-  eddy_registers registers;
-  int32_t result = eddy_trace_get_registers(thread, &registers);
-  if (result < 0) return result;
-  if (is_before) registers.orig_rax = call->number;
-  registers.rdi = call->arguments[0];
-  registers.rsi = call->arguments[1];
-  registers.rdx = call->arguments[2];
-  registers.r10 = call->arguments[3];
-  registers.r8 = call->arguments[4];
-  registers.r9 = call->arguments[5];
-  return eddy_trace_set_registers(thread, &registers);
-}
-
-int32_t eddy_trace_replace_call(int32_t thread, const eddy_call *call) { return set_arguments(thread, call, true); }
-
-int32_t eddy_trace_finish_call(int32_t thread, const eddy_call *call) { return set_arguments(thread, call, false); }
-
-int32_t eddy_trace_restart_call(int32_t thread) {
-  eddy_registers registers;
-  int32_t result = eddy_trace_get_registers(thread, &registers);
-  if (result < 0) return result;
-  // As the kernel does it: the instruction is two bytes long.
-  registers.rip -= 2;
-  registers.rax = registers.orig_rax;
-  registers.orig_rax = UINT64_MAX;
-  return eddy_trace_set_registers(thread, &registers);
-}
-
 int32_t eddy_trace_get_registers(int32_t thread, eddy_registers *registers) {
   eddy_stop_by_ptrace(thread);
   return eddy_ptrace(PTRACE_GETREGS, thread, 0, registers);
 }
 
+#endif
+
 int32_t eddy_trace_set_registers(int32_t thread, const eddy_registers *registers) {
-  eddy_tracee *tracee = eddy_stop_by_ptrace(thread);
-  if (tracee != NULL && tracee->place == EDDY_PLACE_TRACED) {
-    const eddy_registers *new = registers;
-    tracee->call = (eddy_call){new->orig_rax, {new->rdi, new->rsi, new->rdx, new->r10, new->r8, new->r9}};
-  }
-  return eddy_ptrace(PTRACE_SETREGS, thread, 0, (void *)registers);
+  eddy_stop_by_ptrace(thread);
+  return eddy_traced_set_registers(thread, registers);
 }
 
-#endif
+int32_t eddy_trace_replace_call(int32_t thread, const eddy_call *call) {
+  eddy_stop_by_ptrace(thread);
+  return eddy_traced_set_arguments(thread, call, true);
+}
+
+int32_t eddy_trace_finish_call(int32_t thread, const eddy_call *call) {
+  eddy_stop_by_ptrace(thread);
+  return eddy_traced_set_arguments(thread, call, false);
+}
+
+int32_t eddy_trace_restart_call(int32_t thread) {
+  eddy_stop_by_ptrace(thread);
+  return eddy_traced_restart_call(thread);
+}
+
+int32_t eddy_trace_repeat_call(int32_t thread, const eddy_call *call) {
+  eddy_stop_by_ptrace(thread);
+  return eddy_traced_repeat_call(thread, call);
+}

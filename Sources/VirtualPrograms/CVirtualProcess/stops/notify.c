@@ -1,26 +1,19 @@
-/// Seccomp's user notification: the filter, its way into a process that runs, and the wait for either kind of stop.
+/// Seccomp's user notification: the calls that it serves, the listener, and the wait for either kind of stop.
 #define _GNU_SOURCE
-#include "../inject/scratch.h"
 #include "eddy_notifications.h"
 #include "eddy_result.h"
 #include "eddy_waits.h"
 #include "stops.h"
 
-#include <fcntl.h>
-#include <linux/kcmp.h>
 #include <linux/seccomp.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
-// Older headers lack these: Linux has the first since 5.19, the others since 6.6.
-#ifndef SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV
-#define SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV (1UL << 5)
-#endif
+// Older headers lack these: Linux has them since 6.6.
 #ifndef SECCOMP_IOCTL_NOTIF_SET_FLAGS
 #define SECCOMP_IOCTL_NOTIF_SET_FLAGS SECCOMP_IOW(4, __u64)
 #define SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP 1UL
@@ -28,10 +21,7 @@
 
 // MARK: The filter
 
-/// The upper half of the sixth argument of a call that is not notified.
-static const uint32_t MARK = 0xEDD75709;
-
-uint64_t eddy_marked(uint64_t argument) { return (uint64_t)MARK << 32 | (uint32_t)argument; }
+uint64_t eddy_marked(uint64_t argument) { return (uint64_t)EDDY_MARK << 32 | (uint32_t)argument; }
 
 static void copy_rules(eddy_notified_calls *notified, const eddy_rule *rules, int32_t count) {
   free(notified->rules);
@@ -54,19 +44,15 @@ void eddy_notifications_allow(int32_t thread, int32_t threshold, const eddy_rule
   if (!tracee->family->notified.is_installed) copy_rules(&tracee->family->notified, rules, rule_count);
 }
 
+void eddy_notifications_forgo(int32_t thread) {
+  eddy_tracee *tracee = eddy_tracee_find(thread);
+  if (tracee != NULL) tracee->family->threshold = 0;
+}
+
 bool eddy_is_notified(const eddy_tracee *tracee) {
   const eddy_notified_calls *notified = &tracee->family->notified;
   int skipped = notified->skipped[tracee->call.number % EDDY_RULE_INDEX_SIZE];
   return skipped < notified->count && eddy_rules_have(notified->rules + skipped, notified->count - skipped, &tracee->call);
-}
-
-static const uint64_t FILTER_PLACE = EDDY_SCRATCH_ADDRESS(filter);
-
-/// Writes the filter into a process. A notification takes precedence over the stop that the first filter asks for.
-static bool write_filter(const eddy_tracee *tracee) {
-  const eddy_notified_calls *notified = &tracee->family->notified;
-  const eddy_filter filter = {.rules = notified->rules, .rule_count = notified->count, .notifies_unless = MARK};
-  return eddy_filter_write(&filter, tracee->id, FILTER_PLACE, EDDY_SCRATCH_SIZE(filter)) == 0;
 }
 
 // MARK: Waiting
@@ -107,7 +93,7 @@ static void eddy_listener_release(eddy_listener *listener) {
   if (--listener_count == 0) sigaction(SIGCHLD, &usual_action, NULL);
 }
 
-static eddy_listener *make_listener(int32_t descriptor) {
+eddy_listener *eddy_listener_make(int32_t descriptor) {
   eddy_listener *listener = malloc(sizeof *listener);
   if (listener == NULL) abort();
   *listener = (eddy_listener){.descriptor = descriptor, .release = eddy_listener_release};
@@ -179,55 +165,4 @@ bool eddy_listener_has_call(int32_t thread) {
   if (tracee == NULL || tracee->listener == NULL) return false;
   struct pollfd listener = {.fd = tracee->listener->descriptor, .events = POLLIN};
   return eddy_poll_now(&listener, 1) == 1 && (listener.revents & POLLIN) != 0;
-}
-
-// MARK: Installing
-
-/// Makes a call in a thread that ptrace has stopped before its own, and takes it back there. Returns the result.
-static int64_t make_before(eddy_tracee *tracee, eddy_call other) {
-  const eddy_call own = tracee->call;
-  eddy_stop stop;
-  eddy_registers registers;
-  if (eddy_trace_replace_call(tracee->id, &other) < 0 || eddy_trace_step_call(tracee->id) < 0 ||
-      !eddy_await_trap(tracee->id, &stop) || eddy_trace_get_registers(tracee->id, &registers) < 0) {
-    return -ESRCH;
-  }
-  return eddy_trace_repeat_call(tracee->id, &own) < 0 ? -ESRCH : (int64_t)registers.rax;
-}
-
-/// Installs the filter in all threads of a process, and moves its descriptor here. Returns that descriptor.
-static int32_t install_filter(eddy_tracee *tracee, int32_t process, int32_t handle) {
-  const uint64_t flags = SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV |
-                         SECCOMP_FILTER_FLAG_TSYNC | SECCOMP_FILTER_FLAG_TSYNC_ESRCH;
-  // A filter cannot be removed, and without a listener its calls fail. So the descriptor must be within reach, and have room.
-  if (tracee->id != process && syscall(SYS_kcmp, process, tracee->id, KCMP_FILES, 0, 0) != 0) return -EPERM;
-  int spare = fcntl(handle, F_DUPFD_CLOEXEC, 0);
-  if (spare < 0) return -errno;
-  int64_t own = write_filter(tracee)
-                    ? make_before(tracee, (eddy_call){SYS_seccomp, {SECCOMP_SET_MODE_FILTER, flags, FILTER_PLACE}}) : -EFAULT;
-  close(spare);
-  if (own < 0) return (int32_t)own;
-  int32_t descriptor = eddy_descriptor_take(handle, (int32_t)own);
-  if (descriptor < 0) return kill(process, SIGKILL), descriptor;
-  make_before(tracee, (eddy_call){SYS_close, {(uint64_t)own}});
-  return descriptor;
-}
-
-bool eddy_listener_install(eddy_tracee *tracee) {
-  if (!eddy_has_pidfd_getfd()) return false;
-  int32_t process = eddy_process_of(tracee->id);
-  int32_t handle = process < 0 ? process : eddy_process_descriptor(process);
-  if (handle < 0) return false;
-  int32_t descriptor = install_filter(tracee, process, handle);
-  close(handle);
-  if (descriptor < 0) return false;
-  tracee->family->notified.is_installed = true;
-  eddy_listener *listener = make_listener(descriptor);
-  for (eddy_tracee *other = NULL; (other = eddy_tracee_next(tracee->family, other)) != NULL;) {
-    // Signal 0 only asks whether the process has the thread.
-    if (other != tracee && syscall(SYS_tgkill, process, other->id, 0) < 0 && errno == ESRCH) continue;
-    other->listener = listener;
-    listener->references++;
-  }
-  return true;
 }

@@ -1,4 +1,4 @@
-/// Waits until a thread sleeps or stops, and repeats a call.
+/// Waits until a thread sleeps or stops.
 #define _GNU_SOURCE
 #include "eddy_waits.h"
 #include "eddy_result.h"
@@ -43,35 +43,3 @@ bool eddy_await_trap(int32_t thread, eddy_stop *stop) {
   }
   return change.si_code == CLD_TRAPPED && eddy_plain_wait(thread, false, stop) == 1;
 }
-
-#if EDDY_VIRTUAL_TIME
-
-// MARK: Repeating a call
-
-/// Continues a thread until it stops before a call. Stop signals, which cannot be blocked, have no effect.
-static int32_t run_to_call(int32_t thread) {
-  eddy_stop stop;
-  while (eddy_trace_continue(thread, 0) == 0 && eddy_await_trap(thread, &stop)) {
-    if (stop.kind == EDDY_STOP_CALL) return 0;
-  }
-  return -ESRCH;
-}
-
-int32_t eddy_trace_repeat_call(int32_t thread, const eddy_call *call) {
-  eddy_tracee *tracee = eddy_stop_by_ptrace(thread);
-  uint64_t mask, all = UINT64_MAX;
-  int32_t result = eddy_ptrace(PTRACE_GETSIGMASK, thread, sizeof mask, &mask);
-  if (result < 0) return result;
-  // It is ptrace that stops the call, whichever filters the thread has by now.
-  eddy_call marked = *call;
-  marked.arguments[5] = eddy_marked(call->arguments[5]);
-  result = eddy_trace_replace_call(thread, &marked);
-  if (result == 0) result = eddy_trace_restart_call(thread);
-  if (result == 0) result = eddy_ptrace(PTRACE_SETSIGMASK, thread, sizeof all, &all);
-  if (result == 0) result = run_to_call(thread);
-  if (result == 0) result = eddy_set_last_argument(thread, call->arguments[5]);
-  if (result == 0 && tracee != NULL) tracee->place = EDDY_PLACE_TRACED, tracee->call = *call;
-  return result < 0 ? result : eddy_ptrace(PTRACE_SETSIGMASK, thread, sizeof mask, &mask);
-}
-
-#endif
