@@ -222,6 +222,11 @@ import Testing
     #expect(runs.count { Set($0).count > 1 } > 10)
   }
 
+  @Test func aShortTestOftenHasADemotion() {
+    let runs = (1...UInt64(400)).map { interleaving(.priorities, seed: $0, count: 6) }
+    #expect(runs.count { Set($0).count > 1 || (1...5).contains($0[0]) } > 100)
+  }
+
   /// A thread that waits for another by offering its turn would otherwise wait for ever.
   @Test func aThreadThatOffersItsTurnComesLast() {
     for seed in 1...10 as ClosedRange<UInt64> {

@@ -10,14 +10,19 @@ struct ThreadPriorities {
   /// The most stops between two demotions. It is chosen once for each node, because some races need a demotion between two
   /// consecutive calls, and other races need a long time without a demotion.
   private let longestGap: Int
+  /// Like ``longestGap``, for the next gap. On half of the nodes it starts small and doubles, because a short test would
+  /// otherwise end before its first demotion.
+  private var nextLimit: Int
   /// The number of stops until the next demotion.
   private var gap: Int
   private var lowest = 0
 
   init(seed: UInt64) {
     random = SeededGenerator(seed: seed)
-    longestGap = 1 << (3 + random.below(10))
-    gap = 1 + random.below(longestGap)
+    let startsSmall: Bool = random.chance(0.5)
+    longestGap = 1 << ((startsSmall ? 3 : 8) + random.below(5))
+    nextLimit = startsSmall ? 8 : longestGap
+    gap = 1 + random.below(nextLimit)
   }
 
   /// Gives a new thread a random priority.
@@ -29,7 +34,8 @@ struct ThreadPriorities {
   mutating func countStop(of thread: VirtualThread) {
     gap -= 1
     guard gap == 0 else { return }
-    gap = 1 + random.below(longestGap)
+    nextLimit = min(longestGap, 2 * nextLimit)
+    gap = 1 + random.below(nextLimit)
     demote(thread)
   }
 
