@@ -2,85 +2,43 @@
 #define _GNU_SOURCE
 #include "base.h"
 #include "eddy_spins.h"
+#include "elf_file.h"
 
-#include <elf.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
-/// An executable mapping, and the whole content of its file.
+/// An executable mapping of a file, and the visitor of its functions.
 typedef struct {
   uint64_t start, end, offset;
   const char *path;
-  const uint8_t *bytes;
-  uint64_t size;
+  eddy_function_visitor visit;
+  void *context;
 } mapping;
 
-/// Null if the range is not inside the file.
-static const void *part_of(const mapping *file, uint64_t offset, uint64_t size) {
-  return offset <= file->size && size <= file->size - offset ? file->bytes + offset : NULL;
+static void visit_symbol(const char *name, const Elf64_Sym *symbol, const Elf64_Shdr *code, void *context) {
+  const mapping *file = context;
+  const uint64_t offset = symbol->st_value - code->sh_addr + code->sh_offset;
+  if (offset - file->offset >= file->end - file->start) return;
+  file->visit(&(eddy_function){name, file->path, file->start + offset - file->offset, symbol->st_size, offset}, file->context);
 }
 
-static void visit_symbols(const mapping *file, eddy_function_visitor visit, void *context) {
-  const Elf64_Ehdr *header = part_of(file, 0, sizeof *header);
-  if (header == NULL || memcmp(header->e_ident, ELFMAG, SELFMAG) != 0) return;
-  const Elf64_Shdr *sections = part_of(file, header->e_shoff, header->e_shnum * sizeof *sections);
-  for (int i = 0; sections != NULL && i < header->e_shnum; i++) {
-    const Elf64_Shdr *table = &sections[i];
-    if ((table->sh_type != SHT_SYMTAB && table->sh_type != SHT_DYNSYM) || table->sh_link >= header->e_shnum) continue;
-    const Elf64_Shdr *strings = &sections[table->sh_link];
-    const Elf64_Sym *symbols = part_of(file, table->sh_offset, table->sh_size);
-    const char *names = part_of(file, strings->sh_offset, strings->sh_size);
-    if (symbols == NULL || names == NULL || strings->sh_size == 0 || names[strings->sh_size - 1] != 0) continue;
-    for (const Elf64_Sym *symbol = symbols; symbol < symbols + table->sh_size / sizeof *symbol; symbol++) {
-      if (ELF64_ST_TYPE(symbol->st_info) != STT_FUNC || symbol->st_name >= strings->sh_size) continue;
-      if (symbol->st_shndx == SHN_UNDEF || symbol->st_shndx >= header->e_shnum) continue;
-      const Elf64_Shdr *code = &sections[symbol->st_shndx];
-      const uint64_t offset = symbol->st_value - code->sh_addr + code->sh_offset;
-      if (offset - file->offset >= file->end - file->start) continue;
-      visit(&(eddy_function){names + symbol->st_name, file->path, file->start + offset - file->offset, symbol->st_size, offset},
-            context);
-    }
-  }
-}
-
-static bool map_file(const char *path, int flags, mapping *file) {
-  const int descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | flags);
-  if (descriptor < 0) return false;
-  struct stat status;
-  file->size = fstat(descriptor, &status) < 0 ? 0 : (uint64_t)status.st_size;
-  file->bytes = mmap(NULL, file->size, PROT_READ, MAP_PRIVATE, descriptor, 0);
-  close(descriptor);
-  return file->bytes != MAP_FAILED;
-}
-
-static void visit_file(int32_t process, mapping *file, eddy_function_visitor visit, void *context) {
-  visit(&(eddy_function){"", file->path, file->start, file->end - file->start, file->offset}, context);
+static void visit_file(int32_t process, mapping *file) {
+  file->visit(&(eddy_function){"", file->path, file->start, file->end - file->start, file->offset}, file->context);
   char path[PATH_MAX + 32];
   snprintf(path, sizeof path, "/proc/%d/root%s", process, file->path);
-  if (!map_file(path, O_NOFOLLOW, file)) return;
-  visit_symbols(file, visit, context);
-  munmap((void *)file->bytes, file->size);
+  const eddy_bytes bytes = eddy_map_file(path, O_NOFOLLOW);
+  eddy_visit_symbols(bytes, SHT_DYNSYM, visit_symbol, file);
+  eddy_visit_symbols(bytes, SHT_SYMTAB, visit_symbol, file);
+  eddy_unmap_file(bytes);
 }
 
 bool eddy_file_has_symbol(const char *path, const char *prefix) {
-  mapping file;
-  if (!map_file(path, 0, &file)) return false;
-  const Elf64_Ehdr *header = part_of(&file, 0, sizeof *header);
-  const int count = header != NULL ? header->e_shnum : 0;
-  const Elf64_Shdr *sections = count > 0 ? part_of(&file, header->e_shoff, count * sizeof *sections) : NULL;
-  bool is_found = sections == NULL && memmem(file.bytes, file.size, prefix, strlen(prefix)) != NULL;
-  for (int i = 0; sections != NULL && i < count && !is_found; i++) {
-    const char *names = sections[i].sh_type == SHT_STRTAB ? part_of(&file, sections[i].sh_offset, sections[i].sh_size) : NULL;
-    is_found = names != NULL && memmem(names, sections[i].sh_size, prefix, strlen(prefix)) != NULL;
-  }
-  munmap((void *)file.bytes, file.size);
+  const eddy_bytes file = eddy_map_file(path, 0);
+  const bool is_found = eddy_mentions_symbol(file, prefix);
+  eddy_unmap_file(file);
   return is_found;
 }
 
@@ -91,17 +49,14 @@ void eddy_visit_functions(int32_t process, eddy_function_visitor visit, void *co
   if (maps == NULL) return;
   while (fgets(line, sizeof line, maps) != NULL) {
     line[strcspn(line, "\n")] = 0;
-    mapping file = {.path = strchr(line, '/')};
+    mapping file = {.path = strchr(line, '/'), .visit = visit, .context = context};
     if (sscanf(line, "%" SCNx64 "-%" SCNx64 " %4s %" SCNx64, &file.start, &file.end, permissions, &file.offset) != 4) continue;
-    if (file.path != NULL && permissions[2] == 'x') visit_file(process, &file, visit, context);
+    if (file.path != NULL && permissions[2] == 'x') visit_file(process, &file);
   }
   fclose(maps);
 }
 
 // MARK: Describing an address
-
-/// In the C++ library, which Swift's runtime brings along.
-extern char *__cxa_demangle(const char *name, char *buffer, size_t *length, int *status) __attribute__((weak));
 
 typedef struct {
   uint64_t address;
@@ -118,10 +73,9 @@ static void describe(const eddy_function *function, void *context) {
     snprintf(wanted->text, wanted->capacity, "%s+0x%" PRIx64, file, function->offset + distance);
     return;
   }
-  const bool is_mangled = strncmp(function->name, "_Z", 2) == 0 && __cxa_demangle != NULL;
-  char *plain = is_mangled ? __cxa_demangle(function->name, NULL, NULL, NULL) : NULL;
-  snprintf(wanted->text, wanted->capacity, "%.120s (%s)", plain != NULL ? plain : function->name, file);
-  free(plain);
+  char name[121];
+  eddy_demangle(function->name, name, sizeof name);
+  snprintf(wanted->text, wanted->capacity, "%s (%s)", name, file);
 }
 
 bool eddy_describe_code(int32_t process, uint64_t address, char *text, size_t capacity) {
