@@ -9,7 +9,7 @@ import Testing
   private static let tracer = "Sources/VirtualPrograms/CVirtualProcess"
 
   /// The folders of the layers, lowest first. The empty name stands for the files at the top.
-  private static let layers = ["base", "ptrace", "stops", "inject", "sandbox", ""]
+  private static let layers = ["base", "ptrace", "stops", "inject", "sites", "sandbox", ""]
 
   /// The sources and private headers. The stubs of `unsupported.c` belong to every layer, so it is left out.
   private static func files() throws -> [SourceFile] {

@@ -3,6 +3,7 @@ import EddyCheckers
 /// Answers each rerun with the results that a test chooses.
 final class FakeReruns: Reruns {
   let conditionNames: [String]
+  let delaySiteCount = 0
   private let results: (RunVariant) -> Results?
 
   init(conditions: [String] = [], results: @escaping (RunVariant) -> Results?) {

@@ -35,10 +35,11 @@ import Testing
       "clock-jump": "100", "switch-at-locks": "yes", "thread-priorities": "yes", "clock-skew": "5",
       "clock-drift": "5",
       "slow-nodes": "1", "stalls": "5", "disk-faults": "slow", "capacity": "1000", "stale-seq-kv": "yes",
-      "link-spread": "40", "uptime": "1", "bandwidth": "1mbit",
+      "link-spread": "40", "uptime": "1", "bandwidth": "1mbit", "delay-threads": "yes",
     ])
     try #require(RunCondition.all(in: plan) == RunCondition.table)
-    let failed: SimulationOutcome = try #require(plan.run(makeHandler: { _ in Generator(step: 0) }))
+    var failed: SimulationOutcome = try #require(plan.run(makeHandler: { _ in Generator(step: 0) }))
+    failed.delays.add(program: "node", hasSites: true)
     let passed: SimulationOutcome = try #require(plain.run(makeHandler: { _ in Generator(step: 1) }))
 
     let trials = FaultTrials(of: failed) { condition.isSet(in: $0) ? failed : passed }

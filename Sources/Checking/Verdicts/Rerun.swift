@@ -7,6 +7,9 @@ package protocol Reruns: AnyObject {
   /// The run's conditions in words, such as "clock jumps (--clock-jump)".
   var conditionNames: [String] { get }
 
+  /// The number of sites at which the run has delayed threads.
+  var delaySiteCount: Int { get }
+
   /// Returns nil if the variant cannot be run, or if its run proves nothing.
   ///
   /// - Parameter next: Variants that may be asked for later, the likeliest first. They affect only the speed.
@@ -18,7 +21,9 @@ package protocol Reruns: AnyObject {
 
 /// What an explanation needs to know of a rerun. It can be sent to another process.
 package struct Rerun {
-  package let signatures: [FailureSignature]
+  package var signatures: [FailureSignature]
+  /// The functions and lines at which threads were delayed, if the rerun has kept only a few.
+  package var siteNames: [String] = []
   /// On the history's clock.
   package let log: [LogLine]
   /// By anomaly: the values that have it, if the checker lists them.
@@ -42,11 +47,15 @@ package struct Rerun {
     let lines: [JSONValue] = log.map {
       [JSONValue($0.time.nanoseconds), JSONValue($0.node), .string($0.text)]
     }
-    return ["signatures": .array(signatures.map(\.json)), "values": values, "log": .array(lines)]
+    return [
+      "signatures": .array(signatures.map(\.json)), "values": values, "log": .array(lines),
+      "sites": .array(siteNames.map { .string($0) }),
+    ]
   }
 
   package init(json: JSONValue) {
     signatures = (json["signatures"]?.elements ?? []).compactMap(FailureSignature.init(json:))
+    siteNames = json["sites"]?.strings ?? []
     values = json["values"] ?? .null
     log = (json["log"]?.elements ?? []).map(\.elements).map { (line: [JSONValue]) -> LogLine in
       LogLine(

@@ -18,6 +18,8 @@ package struct RunVariant: Hashable, Sendable {
   package var keptWrites: [KeptWrites] = []
   /// Whether services only restart instead of getting new containers.
   package var keepsContainers = false
+  /// The sites that still delay threads, by their indices among those of the run; nil for all.
+  package var delaySites: Set<Int>?
   package private(set) var timing: Timing?
 
   package init(faults: [Int]) { self.faults = Set(faults) }

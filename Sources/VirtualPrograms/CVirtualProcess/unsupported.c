@@ -1,5 +1,6 @@
 /// Stubs for CPUs other than x86-64, on which no program can be traced. They stand in for functions of every layer.
 #include "eddy_locks.h"
+#include "eddy_sites.h"
 #include "eddy_spins.h"
 #include "eddy_status.h"
 #include "eddy_waits.h"
@@ -91,10 +92,31 @@ int32_t eddy_trace_refuse_cpuid(int32_t thread) {
   return -ENOSYS;
 }
 
-int32_t eddy_trace_restore_fault_action(int32_t thread, const void *action) {
-  (void)thread, (void)action;
+int32_t eddy_trace_restore_fault_action(int32_t thread, int32_t signal, const void *action) {
+  (void)thread, (void)signal, (void)action;
   return -ENOSYS;
 }
+
+bool eddy_sites_expect_threads(int32_t process) { return (void)process, false; }
+uint64_t eddy_sites_load_bias(int32_t process) { return (void)process, 0; }
+
+int32_t eddy_sites_sample(int32_t process, uint64_t seed, const int32_t quotas[EDDY_SITE_CLASS_COUNT], eddy_site *sites) {
+  (void)process, (void)seed, (void)quotas, (void)sites;
+  return 0;
+}
+
+void eddy_sites_describe(int32_t process, uint64_t address, char *text, size_t capacity) {
+  (void)process, (void)address, (void)text, (void)capacity;
+}
+
+bool eddy_breakpoint_set(int32_t process, uint64_t address, uint8_t original, bool is_armed) {
+  (void)process, (void)address, (void)original, (void)is_armed;
+  return false;
+}
+
+bool eddy_breakpoint_is_hit(int32_t thread) { return (void)thread, false; }
+bool eddy_instruction_is_shared(int32_t process, uint64_t address) { return (void)process, (void)address, false; }
+eddy_step eddy_instruction_step(int32_t thread) { return (void)thread, (eddy_step){0}; }
 
 int eddy_install_user_filter(void) { return errno = ENOSYS, -1; }
 bool eddy_pretend_user(eddy_tracee *tracee) { return (void)tracee, false; }

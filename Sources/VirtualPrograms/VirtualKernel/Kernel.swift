@@ -47,6 +47,7 @@ package final class Kernel {
   package var hasDisk = false
   /// Whether the node gets Maelstrom's messages on standard input.
   package var readsMessages = false
+  package var delaysThreads: Bool = false
   /// Whether data has moved between sockets or pipes since the driver last reset this flag.
   package var hasMovedData = false
 

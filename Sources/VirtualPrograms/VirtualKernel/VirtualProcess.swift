@@ -10,7 +10,7 @@ package final class VirtualProcess {
   package let parent: VirtualProcess?
 
   /// The number of the address space. The child of vfork(2) shares its parent's address space until it calls exec.
-  var addressSpace: Int
+  package internal(set) var addressSpace: Int
   /// In the order of their creation.
   package internal(set) var threads: [VirtualThread] = []
   var children: [VirtualProcess] = []
@@ -22,8 +22,9 @@ package final class VirtualProcess {
   var unreportedChange: Int32 = 0
   /// Nil unless the process is `eddy-ctl`.
   var control: PendingControl?
-  /// Whether the process is a Maelstrom node in Go. See ``GoRuntime``.
-  var isGoNode = false
+  /// More than one only for Go. See ``GoRuntime``.
+  var cpuCount: Int = 1
+  package var isParallelGo: Bool { cpuCount > 1 }
   package var isNodeJS: Bool = false
 
   /// The number of signals that a redirected `rdtsc` would have saved.
@@ -49,8 +50,8 @@ package final class VirtualProcess {
   package var random: RandomSource
   /// The signals whose handlers have `SA_RESTART`.
   var restartingSignals: UInt64 = 0
-  /// The program's action for `SIGSEGV`. Nil if the program has not set an action.
-  package var segvAction: SignalAction?
+  /// The actions that the program has set for the signals that the tracer provokes, `SIGSEGV` and `SIGTRAP`.
+  package var faultActions: [Int32: SignalAction] = [:]
   /// Whether the process may have a signalfd.
   package internal(set) var hasSignalfd = false
 

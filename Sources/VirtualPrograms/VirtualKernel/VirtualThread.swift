@@ -37,6 +37,8 @@ package final class VirtualThread {
   package var repeatsCall = false
   /// The time before which the thread gets no turn.
   package var stallEnd: Instant?
+  /// The address of the breakpoint at which the thread is delayed.
+  package var delayedAt: UInt64?
   /// The call that was decided last.
   package internal(set) var currentCall: SyscallNumber?
   package internal(set) var recentCalls = RecentCalls()

@@ -61,6 +61,7 @@ package final class TracedNodes: ServiceHosts {
   package private(set) var isHostFull = false
   /// Whether ``switchesAtLocks`` has reached any process.
   package private(set) var hasHookedLocks = false
+  package private(set) var delays = DelayRecord()
   package private(set) var clockJumpTimes: [Instant] = []
   /// By node: the first reason why lines for the test may have been lost.
   private var lostLines: [Int: String] = [:]
@@ -132,6 +133,9 @@ extension TracedNodes {
     get { setup.switchesAtLocks }
     set { setup.switchesAtLocks = newValue }
   }
+
+  /// - Parameter sites: The only sites that delay threads; nil for all that the seed chooses.
+  package func delayThreads(onlyAt sites: Set<UInt64>?) { setup.delays = (seeds[0], sites) }
 
   /// Whether the invariants of the models are checked after every step.
   package var checksInvariants: Bool {
@@ -453,6 +457,11 @@ extension TracedNodes {
       let call = TrappedCall(owner, node: node, thread: thread, text: event.text)
       if let end = callObserver?(call, now) { tell(node, .stall(thread: thread, until: end)) }
     case .hookedLocks: hasHookedLocks = true
+    case .threadedCode(let hasSites): delays.add(program: event.text, hasSites: hasSites)
+    case .spunOnDelay:
+      delays.spinningFunction = event.text
+      fail(.notStarted(reason: "a thread waits for a delayed thread"), node)
+    case .delayed(let site): delays.add(site: site, name: event.text)
     case .clockJumped: clockJumpTimes.append(time)
     case .inspected: endAtBreakpoint()
     case .ended(let purpose): pass(endOf: purpose, report)

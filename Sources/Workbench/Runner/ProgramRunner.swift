@@ -104,6 +104,7 @@ struct ProgramRunner {
     defer { nodes.end() }
     nodes.recordsLines = programs.verifies
     nodes.switchesAtLocks = plan.conditions.switchesAtLocks
+    if plan.conditions.hasDelays { nodes.delayThreads(onlyAt: plan.conditions.delaySites) }
     nodes.date = programs.date
     nodes.dataDirectory = directory.exists ? directory.path : nil
     nodes.schedule(programs.execs)
@@ -148,9 +149,18 @@ struct ProgramRunner {
         "--budget ran out before the first seed. Raise it, or look for a hang with --seed 0."
       throw Runner.Problem(description: reason, isOutOfTime: true)
     }
+    if let function = nodes.delays.spinningFunction {
+      nodes.end()
+      var plain: SimulationPlan = plan
+      plain.conditions.delaySites = []
+      var repeated = try run(plain, test, in: directory, settings)
+      repeated?.outcome.noteSkippedDelays(becauseOf: function)
+      return repeated
+    }
     outcome?.interruption = System.deferredInterruption
     nodes.finishDebugging()
     outcome?.hasHookedLocks = nodes.hasHookedLocks
+    outcome?.delays = nodes.delays
     if let run = outcome?.run { outcome?.clockJumpCount = run.countTested(nodes.clockJumpTimes) }
     outcome?.addEvidenceOfConditions()
     outcome?.warn(nodes.warningsOnExecs)

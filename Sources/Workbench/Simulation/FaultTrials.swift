@@ -27,12 +27,15 @@ public final class FaultTrials {
   private static let timingLimit: Int = 12
   /// The most reruns that keep writes. They have their own budget, because often only they can identify a file.
   private static let keepingLimit: Int = 10
+  /// The same for reruns with fewer thread delays. It is enough to find four sites among a few hundred.
+  private static let delayLimit: Int = 48
 
   private let outcome: SimulationOutcome
   private let conditions: [RunCondition]
   private let limit: Int
   /// What is left for the reruns that keep writes.
   private var keepingBudget: Int
+  private var delayBudget: Int
   private let carryOut: (SimulationPlan) -> SimulationOutcome?
   private var spent = 0
   /// The largest cost of a run so far, which is expected of the next one.
@@ -57,12 +60,13 @@ public final class FaultTrials {
     carryOut: @escaping (SimulationPlan) -> SimulationOutcome?
   ) {
     self.outcome = outcome
-    conditions = RunCondition.all(in: outcome.plan)
+    conditions = RunCondition.all(in: outcome.plan).filter { $0 != .threadDelays || outcome.hasDelaySites }
     // Only reruns tell which faults a self-driven test needs, so a few of them may take longer.
     let few = min(
       Self.selfDrivenTrials * outcome.cost, limit.multipliedReportingOverflow(by: 10).partialValue)
     self.limit = outcome.results.clients == nil ? max(limit, few) : limit
     keepingBudget = Self.keepingLimit * min(outcome.cost, limit)
+    delayBudget = Self.delayLimit * min(outcome.cost, limit)
     self.carryOut = carryOut
     longest = outcome.cost
   }
@@ -94,7 +98,9 @@ public final class FaultTrials {
   }
 
   private func admit(_ variant: RunVariant) -> Bool {
-    guard outcome.failure == nil, outcome.reproducibility?.isCertain ?? true else { return false }
+    guard outcome.reproducibility?.isCertain ?? true else { return false }
+    if variant.delaySites != nil { return outcome.cost <= delayBudget }
+    guard outcome.failure == nil else { return false }
     if variant.timing != nil { return timingCount < Self.timingLimit }
     if !variant.keptWrites.isEmpty { return outcome.cost <= keepingBudget }
     if !variant.deliveries.isEmpty { return spent + longest <= limit / 2 }
@@ -104,7 +110,9 @@ public final class FaultTrials {
   }
 
   private func spend(_ cost: Int?, on variant: RunVariant) {
-    if variant.timing != nil {
+    if variant.delaySites != nil {
+      delayBudget -= outcome.cost
+    } else if variant.timing != nil {
       timingCount += 1
     } else if variant.keptWrites.isEmpty {
       spent += cost ?? longest
@@ -122,7 +130,8 @@ public final class FaultTrials {
     if !failures.isEmpty { changed.conditions.awaitedFailures = Set(failures) }
     guard let trial = carryOut(changed) else { return (nil, nil) }
     let isUsable: Bool =
-      trial.failure == nil && (variant.allowsNewFaults || hasOnlyFaults(of: variant, trial))
+      (trial.failure == nil || variant.delaySites != nil)
+      && (variant.allowsNewFaults || hasOnlyFaults(of: variant, trial))
     return (isUsable ? trial : nil, trial.cost)
   }
 
@@ -170,6 +179,11 @@ public final class FaultTrials {
     for index in conditions.indices where variant.removedConditions.contains(index) {
       conditions[index].remove(&plan)
     }
+    if let kept = variant.delaySites {
+      plan.conditions.delaysThreads = true
+      // No site has the ID 0. Unlike `none`, it keeps the breakpoints and the CPUs of Go.
+      plan.conditions.delaySites = kept.isEmpty ? [0] : Set(kept.map { outcome.delays.sites[$0] })
+    }
     if !variant.keptWrites.isEmpty { plan = plan.keeping(variant.keptWrites) }
     if variant.keepsContainers { plan = plan.keepingContainers }
     guard let timing = variant.timing else { return plan }
@@ -181,6 +195,8 @@ public final class FaultTrials {
 extension FaultTrials: Reruns {
   package var conditionNames: [String] { conditions.map { $0.name(in: outcome.plan) } }
 
+  package var delaySiteCount: Int { outcome.delays.sites.count }
+
   package func flags(of variant: RunVariant) -> String? {
     guard !ThisProgram.hasFixedFlags, variant.timing == nil, variant.removedConditions.isEmpty,
       !variant.keptWrites.contains(where: { $0.file.contains(";") })
@@ -190,6 +206,9 @@ extension FaultTrials: Reruns {
       (.deliver, PlanOption.text(of: variant.deliveries)),
     ]
     values += variant.keptWrites.map { (.keepWrites, $0.text) }
+    if variant.delaySites != nil {
+      values.append((.delaySites, PlanOption.delaySites.text(plan(of: variant))))
+    }
     var words: [String] = values.compactMap { option, text in
       text.map { "--\(option.name) \($0.shellQuoted)" }
     }
@@ -215,17 +234,20 @@ extension FaultTrials: Reruns {
     taskIDs[variant] = id
     return RerunTask(id: id) { [unowned self] in
       // The searches for all failures share this rerun, so it must not end at the first one.
-      let (trial, cost) = run(variant, until: outcome.results.signatures)
+      let (trial, cost) = run(variant, until: outcome.failure == nil ? outcome.results.signatures : [])
       var reply = JSONObject()
       reply["cost"] = cost.map(JSONValue.integer)
       if let trial {
         let comparesLogs: Bool =
-          variant.timing == nil && variant.keptWrites.isEmpty
+          variant.timing == nil && variant.keptWrites.isEmpty && variant.delaySites == nil
           && (outcome.results.clients == nil || outcome.results.assertions != nil)
         let log: [LogLine] = (comparesLogs ? trial.log : []).map {
           LogLine(time: Instant.zero + ($0.time - trial.run.origin), node: $0.node, text: $0.text)
         }
-        reply["rerun"] = Rerun(trial.results, log: log).json
+        var rerun = Rerun(trial.results, log: log)
+        if let abort = trial.abortSignature { rerun.signatures.append(abort) }
+        rerun.siteNames = trial.delays.siteNames
+        reply["rerun"] = rerun.json
       }
       return Array(JSONValue.object(reply).description.utf8)
     }

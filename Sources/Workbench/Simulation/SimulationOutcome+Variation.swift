@@ -40,5 +40,25 @@ extension SimulationOutcome {
       let text: String = "--\(fault.option.name) had no effect: \(effect.reasonForNone(plan))."
       add(Evidence.Item(option: fault.option.name, count: effect.count(self), need: .run, ifNever: text))
     }
+    // Otherwise the evidence or the line `Never varied:` says so.
+    guard delays.hasSites || plan.options.nodes.count == 1 && areDelaysOptional,
+      !delays.unvariedPrograms.isEmpty
+    else { return }
+    let names: String = delays.unvariedPrograms.sorted().map { $0.visible(limit: 60) }.enumerated(limit: 4)
+    reproducibility?.add(
+      remark: "threads were not delayed in \(names): \(RunCondition.delayRequirement)", about: "no sites")
   }
+
+  /// Notes that this run replaces one whose delays made a thread spin.
+  package mutating func noteSkippedDelays(becauseOf function: String) {
+    let reason: String =
+      "a thread ran in \(function.visible(limit: 160)) without a system call, and may have been waiting for a delayed thread"
+    reproducibility?.add(
+      remark: "the run started over without thread delays, because \(reason)", about: "skipped delays")
+    guard !areDelaysOptional else { return }
+    let name: String = PlanOption.delayThreads.name
+    add(Evidence.Item(option: name, count: 0, need: .run, ifNever: "--\(name) was skipped: \(reason)."))
+  }
+
+  private var areDelaysOptional: Bool { plan.options.optionalFaults.contains(.condition(.threadDelays)) }
 }

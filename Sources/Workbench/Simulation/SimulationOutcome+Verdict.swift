@@ -19,6 +19,8 @@ extension SimulationOutcome {
   /// The distinct failures, including an abort.
   package var signatures: [FailureSignature] { verdict().newFailures }
 
+  package var abortSignature: FailureSignature? { failure.map(signature(ofAbort:)) }
+
   private func signature(ofAbort failure: RunFailure) -> FailureSignature {
     let name: String = failure.cause.kind
     if case .notStarted = failure.cause {

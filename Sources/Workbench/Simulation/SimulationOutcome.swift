@@ -43,6 +43,8 @@ public struct SimulationOutcome: ConditionEffects {
   package var unmetNeed: (need: ControlNeed, call: String)?
   /// Whether `--switch-at-locks` has reached any process.
   package var hasHookedLocks = false
+  package var delays = DelayRecord()
+  package var hasDelaySites: Bool { delays.hasSites }
   /// How often the wall clock of a program has jumped before the last check.
   package var clockJumpCount = 0
   /// The number of the signal that has cut the run short. Its results then mean nothing.
@@ -150,6 +152,10 @@ extension SimulationOutcome {
     let replacing: [Fault] = [.recreate, .wipe, .upgrade, .rollback]
     if plan.options.keepsContainers, !run.history.faults.contains(where: { replacing.contains($0.fault) }) {
       reasons.append((.keepContainers, "no fault replaced a container"))
+    }
+    if plan.conditions.delaysThreads, plan.conditions.delaySites?.isEmpty == false, delays.sites.isEmpty {
+      reasons.append(
+        (.delaySites, "no thread was delayed there. The sites depend on the seed and on the build"))
     }
     return reasons.map { .warning(.unusedFlag, "--\($0.name) has no effect: \($1).", about: $0.name) }
   }

@@ -107,6 +107,8 @@ final class SimulationFlags: ParsableArguments {
   @Flag(help: ArgumentHelp(PlanOption.randomSchedule.help)) var randomSchedule = false
   @Flag(help: ArgumentHelp(PlanOption.threadPriorities.help)) var threadPriorities = false
   @Flag(help: ArgumentHelp(PlanOption.switchAtLocks.help)) var switchAtLocks = false
+  @Flag(help: ArgumentHelp(PlanOption.delayThreads.help)) var delayThreads = false
+  @Option(.delaySites) var delaySites: PlanArgument?
 
   @Flag(help: ArgumentHelp(PlanOption.disk.help)) var disk = false
   @Flag(help: ArgumentHelp(PlanOption.noDisk.help)) var noDisk = false

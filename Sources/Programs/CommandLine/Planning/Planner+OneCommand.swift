@@ -29,9 +29,9 @@ extension Planner {
     ]
     let (order, atLocks) = schedules[Int(plan.options.seed % UInt64(schedules.count))]
     plan.conditions.threadOrder = order
-    guard atLocks else { return }
     let given: [RunCondition] = RunCondition.all(in: plan)
-    plan.conditions.switchesAtLocks = true
+    if atLocks { plan.conditions.switchesAtLocks = true }
+    if !plan.options.seed.isMultiple(of: 2) { plan.conditions.delaysThreads = true }
     plan.options.optionalFaults += RunCondition.all(in: plan).filter { !given.contains($0) }.map {
       .condition($0)
     }

@@ -22,7 +22,9 @@ final class RerunSearch {
   /// Returns the results of `explain`, and notes on what has kept it from an answer.
   ///
   /// - Parameter willRerun: Called before the first rerun, unless this process is a job, whose output nobody watches.
-  func run(willRerun: @escaping () -> Void, explain: (FaultTrials) -> Results) -> (Results, notes: [String]) {
+  func run<Found>(willRerun: @escaping () -> Void, explain: (FaultTrials) -> Found) -> (
+    Found, notes: [String]
+  ) {
     let logs: LogFlags = session.logs
     let trials = FaultTrials(of: outcome, carryOut: { [session] plan in try? session.runner.run(plan) })
     let pool = RerunPool(session.runner, jobs: session.flags.simulation.jobs ?? System.processorCount)
@@ -44,7 +46,7 @@ final class RerunSearch {
       return bytes
     }
     defer { trials.execute = nil }
-    let results: Results = explain(trials)
+    let results: Found = explain(trials)
     guard let reason = obstacle(to: trials, unanswered: unanswered) else { return (results, []) }
     return (results, ["Some faults in the explanation may be unrelated: \(reason)."])
   }

@@ -144,7 +144,7 @@ struct RunConclusion {
     // A failed start has no line on reproducibility, but a preemption may be its cause.
     let remarks: [String] =
       run.hasNotStarted ? noteOnReproducibility : reproducibility?.notes.map(\.text) ?? []
-    let reason = ([reason, recording.storm].compactMap(\.self) + remarks).joined(separator: "\n")
+    var reason = ([reason, recording.storm].compactMap(\.self) + remarks).joined(separator: "\n")
     console.print(code == .notCarriedOut ? Anomaly.failureLabel + reason.hanging : reason)
     for warning in run.evidence.warnings { console.print(warning) }
     for line in nextSteps + linesOnFiles { console.report(line) }
@@ -152,6 +152,11 @@ struct RunConclusion {
       console.report("depends on: \(dependencies)")
     }
     files.write(failure: reason, of: recording)
+    if let line = raceBehindAbort(recording)?.cause.line {
+      console.report(line)
+      reason += "\n\(line)"
+      files.write(failure: reason, of: recording)
+    }
     let abort = RunVerdict.Abort(
       FailureSignature(name: run.failure?.cause.kind ?? "interrupted"), reason: reason, node: nil)
     reports?.write(
@@ -160,6 +165,14 @@ struct RunConclusion {
     console.print(lastLine(files))
     if let reproducibility, !run.hasNotStarted { console.report("reproducible: \(reproducibility)") }
     return code
+  }
+
+  private func raceBehindAbort(_ recording: Recording) -> ThreadRace? {
+    guard let search, search.outcome.hasDelaySites, let abort = search.outcome.abortSignature else {
+      return nil
+    }
+    defer { console.clear() }
+    return search.run(willRerun: {}, explain: { ThreadRace(behind: abort, recording, reruns: $0) }).0
   }
 
   /// The end of the log of a node that had stopped answering: an exception in one of its threads does not end it.

@@ -50,14 +50,18 @@ final class CauseFinding {
     pointers = LogComparison(recording, passing: passing, since: start, failure: time).sentences + pointers
   }
 
+  private func causeWithoutFaults() -> FailureCause {
+    search.causeAmongDelays() ?? search.causeAmongConditions()
+      ?? FailureCause("The failure needs no \(search.noun).", isConfirmed: true)
+  }
+
   private func find(among candidates: [Int]) {
-    let needless = FailureCause("The failure needs no \(search.noun).", isConfirmed: true)
     // A run of `--suite` has one fault, and its baseline has passed.
     if candidates.isEmpty || recording.testRecord.hasPasses {
       named = Array(suspects.suffix(Self.guessLimit))
       if !faults.isEmpty, suspects.isEmpty { sentences = ["No fault had started before the failure."] }
       disk = diskCause(during: .zero...max(.zero, time))
-      if candidates.isEmpty, !search.conditions.isEmpty { cause = search.causeAmongConditions() ?? needless }
+      if candidates.isEmpty, !search.conditions.isEmpty { cause = causeWithoutFaults() }
       return
     }
     let controls: [RunVariant] = CauseSearch.withoutFaults.withOtherTimings(
@@ -72,7 +76,7 @@ final class CauseFinding {
     case .unknown: return guess(among: suspects, "It is unknown whether the failure depends on a fault.")
     case .same:
       sentences = ["This failure also occurs without \(search.noun)s\(flags)."]
-      cause = search.causeAmongConditions() ?? needless
+      cause = causeWithoutFaults()
       return
     case .passes: sentences = ["The failure disappears in a rerun without faults\(flags)."]
     case .other(let failure):
@@ -104,11 +108,12 @@ final class CauseFinding {
     let confirmation = search.confirm(failing, from: last, against: CauseSearch.withoutFaults)
     search.upcoming = []
     named = [last]
+    let race: ThreadRace? = isEnough ? nil : ThreadRace(search, in: failing)
     if confirmation == .occursWithout {
       sentences.append("With another timing, it also occurs without faults.")
       let text: String =
         "The failure needs no \(search.noun), only a certain timing."
-      cause = FailureCause(text, isConfirmed: false)
+      cause = race?.cause ?? FailureCause(text, isConfirmed: false)
       pointers = []
       return
     }
@@ -129,8 +134,10 @@ final class CauseFinding {
       clause = (text, !disk.isConfirmed)
     }
     sentences.append(Self.sentence(on: confirmation))
+    if let race, !race.cause.isConfirmed { sentences.append(race.cause.sentence) }
+    let delays: String = race.flatMap { $0.cause.isConfirmed ? " \($0.cause.sentence)" : nil } ?? ""
     cause = FailureCause(
-      "\(clause.text)\(rest).", faults: named.sorted().map { numbers[$0] },
+      "\(clause.text)\(rest).\(delays)", faults: named.sorted().map { numbers[$0] },
       isConfirmed: confirmation == .confirmed && !clause.isGuess)
   }
 

@@ -158,6 +158,11 @@ struct CauseSearch {
     return (found.deciding, found.undecided)
   }
 
+  /// The thread delays behind a failure that needs no fault.
+  func causeAmongDelays() -> FailureCause? {
+    ThreadRace(self, in: faults.isEmpty ? RunVariant(ofFaults: 0) : Self.withoutFaults)?.cause
+  }
+
   /// The conditions behind a failure that needs no fault; nil if it needs none of them.
   func causeAmongConditions() -> FailureCause? {
     var search: CauseSearch = self

@@ -74,9 +74,13 @@ extension Results {
         recording.history.faults.isEmpty || faults.needsNoFault(anomaly.name)
       {
         // The messages say more than a guess about conditions would.
-        anomaly.examples[0].cause = search(for: anomaly).causeAmongConditions().flatMap {
-          $0.isConfirmed ? $0 : nil
-        }
+        anomaly.examples[0].cause =
+          search(for: anomaly).causeAmongDelays()
+          ?? search(for: anomaly).causeAmongConditions().flatMap { $0.isConfirmed ? $0 : nil }
+      } else if let race = ThreadRace(
+        search(for: anomaly), in: RunVariant(ofFaults: recording.history.faults.count))
+      {
+        anomaly.examples[0].circumstances.append(race.cause.sentence)
       }
       return anomaly
     }

@@ -1,7 +1,7 @@
 /// The lowest layer: thin wrappers around /proc, process memory, descriptors, the CPU and seccomp filters. It makes no ptrace
 /// request and keeps no record of traced threads.
 ///
-/// The layers are, from the lowest: base, ptrace, stops, inject, sandbox, and the files at the top. A function may call only
+/// The layers are, from the lowest: base, ptrace, stops, inject, sites, sandbox, and the files at the top. A function may call only
 /// its own layer and lower ones.
 #ifndef EDDY_BASE_H
 #define EDDY_BASE_H
@@ -36,6 +36,20 @@ typedef struct {
 
 /// Returns false for an instruction that enters the kernel, would notice a single step, or writes at unknown addresses.
 bool eddy_decode_operands(const uint8_t code[32], const eddy_registers *registers, eddy_operands *operands);
+
+/// How a thread can go on from an instruction, as far as a single step does not show that.
+typedef struct {
+  /// The length of a conditional jump or of a repeated string instruction; otherwise 0.
+  int length;
+  bool is_jump, is_call, is_indirect_jump;
+  /// From the end of the jump to its target.
+  int32_t distance;
+} eddy_flow;
+
+eddy_flow eddy_decode_flow(const uint8_t code[32]);
+
+/// Whether an instruction seems to access memory that is neither on the stack nor thread-local.
+bool eddy_decode_shared_access(const uint8_t code[32]);
 
 // MARK: symbols.c
 

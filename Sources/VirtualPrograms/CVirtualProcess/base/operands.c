@@ -1,4 +1,4 @@
-/// Decodes enough of an x86-64 instruction to tell which memory it may write.
+/// Decodes enough of an x86-64 instruction to tell which memory it may access, and where it may jump.
 #include "base.h"
 
 #include <string.h>
@@ -102,6 +102,40 @@ bool eddy_decode_operands(const uint8_t code[32], const eddy_registers *register
   // If the instruction has no ModRM byte, this only adds a needless address.
   add_memory_operand(code, &head, registers, operands);
   return is_supported(&head, code[head.length]);
+}
+
+eddy_flow eddy_decode_flow(const uint8_t code[32]) {
+  const head head = read_head(code, &(eddy_registers){0});
+  const uint8_t *rest = code + head.length;
+  if (head.map == 1 && head.opcode >> 4 == 8) {
+    eddy_flow flow = {.length = head.length + 4, .is_jump = true};
+    memcpy(&flow.distance, rest, sizeof flow.distance);
+    return flow;
+  }
+  if (head.map != 0) return (eddy_flow){0};
+  if (head.opcode >> 4 == 7) return (eddy_flow){.length = head.length + 1, .is_jump = true, .distance = (int8_t)rest[0]};
+  if (head.has_repeat && IS_ONE_OF(head.opcode, "\xA4\xA5\xA6\xA7\xAA\xAB")) return (eddy_flow){.length = head.length};
+  const int group = head.opcode == 0xFF ? rest[0] >> 3 & 7 : 0;
+  return (eddy_flow){.is_call = head.opcode == 0xE8 || group == 2, .is_indirect_jump = group == 4};
+}
+
+static bool has_data_operand(const head *head) {
+  const uint8_t opcode = head->opcode;
+  // All but system instructions, no-ops, vzeroupper, jumps and bswap.
+  if (head->map == 1) return opcode >= 0x10 && !IS_ONE_OF(opcode, "\x1E\x1F\x31\x77\xA2") && opcode >> 4 != 8 && opcode >> 3 != 0x19;
+  // Arithmetic, comparisons and moves.
+  return head->map != 0 || (opcode < 0x40 && (opcode & 7) < 4) || (0x80 <= opcode && opcode <= 0x8B) ||
+         IS_ONE_OF(opcode, "\x63\x69\x6B\xC6\xC7\xF6\xF7\xFE\xFF");
+}
+
+bool eddy_decode_shared_access(const uint8_t code[32]) {
+  const head head = read_head(code, &(eddy_registers){.fs_base = 1});
+  const uint8_t *rest = code + head.length;
+  const unsigned mode = rest[0] >> 6, has_sib = (rest[0] & 7) == 4, base = (rest[has_sib] & 7) | (head.rex & 1) << 3;
+  if (!has_data_operand(&head) || mode == 3 || head.segment != 0) return false;
+  // Without a frame pointer, rbp is an ordinary register, whose displacements are rarely negative.
+  const bool is_below_frame = base == 5 && mode != 0 && rest[has_sib + (mode == 1 ? 1 : 4)] >= 0x80;
+  return base != 4 && !is_below_frame;
 }
 
 #endif

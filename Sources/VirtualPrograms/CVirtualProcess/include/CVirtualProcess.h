@@ -253,9 +253,9 @@ bool eddy_file_has_symbol(const char *path, const char *prefix);
 /// process that creates its first thread: a launcher has then loaded the JVM, but not started it.
 void eddy_hide_counter_from_java(int32_t process);
 
-/// Gives a process its action at SIGSEGV back, a struct sigaction of the kernel, and blocks the signal for the thread.
+/// Gives a process its action at a signal back, a struct sigaction of the kernel, and blocks a handled signal for the thread.
 /// The kernel takes both away when an instruction raises the signal while the thread blocks it.
-int32_t eddy_trace_restore_fault_action(int32_t thread, const void *action);
+int32_t eddy_trace_restore_fault_action(int32_t thread, int32_t signal, const void *action);
 
 // MARK: The clock page
 

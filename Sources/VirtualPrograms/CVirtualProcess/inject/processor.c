@@ -71,15 +71,15 @@ int32_t eddy_trace_refuse_cpuid(int32_t thread) {
   return result;
 }
 
-int32_t eddy_trace_restore_fault_action(int32_t thread, const void *action) {
+int32_t eddy_trace_restore_fault_action(int32_t thread, int32_t signal, const void *action) {
   const uint64_t place = EDDY_SCRATCH_ADDRESS(fault_action);
   const size_t size = EDDY_SCRATCH_SIZE(fault_action);
   if (eddy_memory_write(thread, place, action, size) != (int64_t)size) return -EFAULT;
-  const uint64_t arguments[6] = {SIGSEGV, place, 0, sizeof(uint64_t)};
+  const uint64_t arguments[6] = {(uint64_t)signal, place, 0, sizeof(uint64_t)};
   int64_t result = eddy_call_unseen(thread, SYS_rt_sigaction, arguments);
   uint64_t mask = 0;
   if (result == 0) result = eddy_ptrace(PTRACE_GETSIGMASK, thread, sizeof mask, &mask);
-  mask |= 1ULL << (SIGSEGV - 1);
+  if (*(const sighandler_t *)action != SIG_IGN) mask |= 1ULL << (signal - 1);
   if (result == 0) result = eddy_ptrace(PTRACE_SETSIGMASK, thread, sizeof mask, &mask);
   return (int32_t)result;
 }

@@ -18,6 +18,7 @@ let WNOWAIT: Int32 = 0x100_0000
 
 // signal(7)
 let SIGKILL: Int32 = 9
+let SIGTRAP: Int32 = 5
 let SIGSEGV: Int32 = 11
 let SIGPIPE: Int32 = 13
 let SIGTERM: Int32 = 15

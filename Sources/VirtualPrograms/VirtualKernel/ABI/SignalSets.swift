@@ -40,6 +40,6 @@ package struct SignalAction: BitwiseCopyable, Equatable, Sendable {
   package var restorer: UInt64
   package var mask: UInt64
 
-  /// Whether the action is neither `SIG_DFL` (0) nor `SIG_IGN` (1).
-  package var hasHandler: Bool { handler > 1 }
+  /// Whether the action is `SIG_DFL`.
+  package var isDefault: Bool { handler == 0 }
 }

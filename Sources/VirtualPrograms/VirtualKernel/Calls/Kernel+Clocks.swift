@@ -206,7 +206,7 @@ extension Kernel {
     let arguments = SleepArguments(call)
     return .catching { () throws(ErrorNumber) in
       let time = try host.timespec(at: arguments.request, of: thread.process)
-      if thread.process.isGoNode, time == GoRuntime.stealDelay { return yield(thread) }
+      if thread.process.isParallelGo, time == GoRuntime.stealDelay { return yield(thread) }
       let isWallClock = arguments.isAbsolute && arguments.clock == .realtime
       let end =
         arguments.isAbsolute

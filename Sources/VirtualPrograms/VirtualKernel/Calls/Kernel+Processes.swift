@@ -37,7 +37,7 @@ extension Kernel {
     child.clockUpdateTime = parent.clockUpdateTime
     child.clock = parent.clock
     child.restartingSignals = parent.restartingSignals
-    child.segvAction = parent.segvAction
+    child.faultActions = parent.faultActions
     child.hasSignalfd = parent.hasSignalfd
     _ = addThread(id: id, to: child, createdBy: creator)
     parent.children.append(child)
@@ -61,8 +61,8 @@ extension Kernel {
     process.hasClockPage = false
     process.sharedClock = nil
     process.restartingSignals = 0
-    process.segvAction = nil
-    process.isGoNode = false
+    process.faultActions = [:]
+    process.cpuCount = 1
     for thread in process.threads { endCall(of: thread) }
     let leader = caller.id == process.id ? caller : VirtualThread(id: process.id, process: process)
     leader.clearChildTID = 0

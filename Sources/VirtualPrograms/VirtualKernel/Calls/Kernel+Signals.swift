@@ -14,13 +14,13 @@ extension Kernel {
     return mayEndStop || SignalSets.stopSignals.contains(signal) ? .observe : .passThrough
   }
 
-  /// Records whether a handler has `SA_RESTART`, and the action for `SIGSEGV`.
+  /// Records whether a handler has `SA_RESTART`, and the actions for `SIGSEGV` and `SIGTRAP`.
   func sigaction(_ call: Syscall, _ process: VirtualProcess) -> Decision {
     let (signal, address) = call.sigaction
     guard address != 0, (1...64).contains(signal),
       let action = host.load(SignalAction.self, at: address, of: process)
     else { return .passThrough }
-    if signal == SIGSEGV { process.segvAction = action }
+    if signal == SIGSEGV || signal == SIGTRAP { process.faultActions[signal] = action }
     if action.flags & SA_RESTART != 0 {
       process.restartingSignals |= SignalSets.bit(signal)
     } else {

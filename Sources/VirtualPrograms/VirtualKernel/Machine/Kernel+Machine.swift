@@ -57,12 +57,14 @@ extension Kernel {
         processCount: 100)
       return host.returning(information, at: address, of: process)
     case .getAffinity(let size, let mask):
-      if readsMessages, size == GoRuntime.affinitySize {
+      if delaysThreads, size == GoRuntime.affinitySize {
+        process.cpuCount = GoRuntime.cpusWithDelays
+      } else if readsMessages, size == GoRuntime.affinitySize {
         // A server that a node starts has no pipe or socket as its input.
         let input: OpenFile.Channel = host.inspect(0, forWriting: false, by: thread)?.channel ?? .other
-        if input != .other { process.isGoNode = true }
+        if input != .other { process.cpuCount = 2 }
       }
-      let cpus: UInt64 = process.isGoNode ? 0b11 : 0b1
+      let cpus: UInt64 = (1 << process.cpuCount) - 1
       guard size >= MemoryLayout<UInt64>.size else { return .fail(.EINVAL) }
       return host.store(cpus, at: mask, of: process)
         ? .emulate(MemoryLayout<UInt64>.size) : .fail(.EFAULT)

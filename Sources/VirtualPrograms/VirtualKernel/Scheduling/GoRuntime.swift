@@ -9,4 +9,6 @@ enum GoRuntime {
   /// The nanoseconds that an idle slot sleeps before it steals a goroutine. The model yields instead, as Go itself does on
   /// systems with coarse timers.
   static let stealDelay: Int = 3_000
+  /// A delayed thread keeps its slot, so other goroutines need further slots to overtake it.
+  static let cpusWithDelays: Int = 4
 }

@@ -75,6 +75,16 @@ package struct RunQueue {
     return random.below(2) == 0
   }
 
+  /// Draws whether a thread's turn ends as soon as it has woken another thread. Otherwise it runs up to its next call, as it
+  /// could on a second CPU. Some races need the one, and some the other.
+  package mutating func switchesAfterWakeup(by thread: VirtualThread) -> Bool {
+    switch order {
+    case .fair: false
+    case .random: random.below(4) == 0
+    case .priorities: threads.contains { $0.outranks(thread) } && random.below(2) == 0
+    }
+  }
+
   /// Counts a stop of the running thread. Returns whether a thread with a higher priority is runnable.
   package mutating func isOutranked(atStopOf thread: VirtualThread) -> Bool {
     guard priorities != nil, !isEmpty else { return false }

@@ -12,6 +12,8 @@ enum Ptrace {
 
   /// `SIGSEGV`.
   static let segmentationFault: Int32 = 11
+  /// `SIGTRAP`.
+  static let trap: Int32 = 5
 
   enum Stop {
     /// The thread is about to make an intercepted system call.

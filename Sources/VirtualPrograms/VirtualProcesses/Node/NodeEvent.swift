@@ -53,6 +53,12 @@ struct NodeEvent {
     case ended(SideProgram.Purpose?)
     /// The threads of a process stop at locks from now on.
     case hookedLocks
+    /// The text is the name of a program or library that runs on several threads under `--delay-threads`.
+    case threadedCode(hasSites: Bool)
+    /// The text names the function in which a thread seems to wait for a delayed thread. The node has halted.
+    case spunOnDelay
+    /// The first delay at a site. The text names the site, or is empty.
+    case delayed(site: UInt64)
     /// The wall clock of a running program has jumped.
     case clockJumped
     /// The text names a call that a trap has selected.

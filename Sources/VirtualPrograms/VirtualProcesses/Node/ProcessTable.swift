@@ -3,6 +3,7 @@ import EddyContainers
 import EddyEventLoop
 import EddyProcess
 import EddyServices
+import EddySimulation
 import EddyVirtualKernel
 import EddyWire
 
@@ -29,6 +30,8 @@ final class ProcessTable {
   var sessions: [Int32: ExecSession] = [:]
   /// The IDs of the processes whose writes to the standard streams stop, because the streams are redirected.
   var redirected: Set<Int32> = []
+  /// Nil without `--delay-threads`.
+  var delays: ThreadDelays?
 
   init(
     node: Int, _ setup: NodeSetup, _ namespaces: Namespaces?, _ kernel: Kernel, _ host: TracedHost,
@@ -47,6 +50,13 @@ final class ProcessTable {
   /// The sessions whose first process is alive, in the order of their starts.
   var runningSessions: [ExecSession] {
     processes.compactMap { process in sessions[process.id].flatMap { $0.process === process ? $0 : nil } }
+  }
+
+  /// False for health checks and `--exec`.
+  func isUnderTest(_ process: VirtualProcess) -> Bool {
+    guard let session = sessions[process.id] else { return true }
+    guard case .command = session.purpose else { return false }
+    return true
   }
 
   var isOverLimit: Bool {
@@ -94,6 +104,9 @@ extension ProcessTable {
 
   func addThread(id: Int32, createdBy creator: VirtualThread) {
     Ptrace.waitForFirstStop(of: id)
+    if creator.process.threads.count == 1, isUnderTest(creator.process) {
+      delays?.willAddSecondThread(to: creator.process)
+    }
     scheduler.enqueue(kernel.addThread(id: id, createdBy: creator))
   }
 
@@ -101,6 +114,7 @@ extension ProcessTable {
     Ptrace.waitForFirstStop(of: id)
     let child = kernel.addChild(id: id, innerID: eddy_inner_id(id), createdBy: creator, isVFork: isVFork)
     processes.append(child)
+    delays?.didFork(child, from: creator.process)
     if redirected.contains(creator.process.id) { redirected.insert(id) }
     sessions[id] = sessions[creator.process.id]
     if isVFork { vforkParents[id] = creator }
@@ -135,6 +149,7 @@ extension ProcessTable {
     process.hasClockPage = result > 0 && result != EDDY_CLOCK_MISSING.rawValue
     process.sharedClock = result == EDDY_CLOCK_SHARED.rawValue ? shared?.clock : nil
     process.clock = page
+    delays?.didExecute(process)
     let executable = "/proc/\(process.id)/exe"
     if let path = try? FileSystem.targetOfLink(executable) {
       // Maelstrom nodes often have this name too. The symbol is node::Start.
@@ -180,6 +195,7 @@ extension ProcessTable {
   func remove(_ process: VirtualProcess) {
     processes.removeAll { $0 === process }
     redirected.remove(process.id)
+    delays?.forget(process)
     sessions[process.id] = nil
   }
 }

@@ -170,6 +170,8 @@ final class Scheduler {
   /// Returns whether the running thread's turn ends at a lock, before its time slice does.
   func switchesAtLock() -> Bool { queue.switchesAtLock() }
 
+  func switchesAfterWakeup(by thread: VirtualThread) -> Bool { queue.switchesAfterWakeup(by: thread) }
+
   /// Exempts a directory listing from the time slice.
   func exemptListing() { freeFileAccesses += 1 }
 

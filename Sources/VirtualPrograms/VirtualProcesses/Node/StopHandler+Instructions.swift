@@ -16,7 +16,7 @@ extension StopHandler {
     eddy_answer_cpuid(&registers)
     registers.rip += 2
     _ = eddy_trace_set_registers(thread.id, &registers)
-    restoreSegvHandler(of: thread)
+    restoreAction(for: signal, of: thread)
     Ptrace.resume(thread.id)
     return true
   }
@@ -45,7 +45,7 @@ extension StopHandler {
     }
     registers.rip += instruction == EDDY_INSTRUCTION_RDTSCP ? 3 : 2
     _ = eddy_trace_set_registers(thread.id, &registers)
-    restoreSegvHandler(of: thread)
+    restoreAction(for: signal, of: thread)
     return delay.map { scheduler.sleep(thread, nil, for: $0) } ?? run(thread)
   }
 
@@ -62,12 +62,12 @@ extension StopHandler {
     return scheduler.requeue(thread, nil)
   }
 
-  /// Linux resets the handler of `SIGSEGV` if an instruction raises the signal while the thread blocks it.
-  private func restoreSegvHandler(of thread: VirtualThread) {
-    guard var action = thread.process.segvAction, action.hasHandler,
-      host.signals(of: thread).caught & SignalSets.bit(Ptrace.segmentationFault) == 0
-    else { return }
-    _ = eddy_trace_restore_fault_action(thread.id, &action)
+  /// Linux resets the action of a signal if an instruction raises it while the thread blocks or ignores it.
+  func restoreAction(for signal: Int32, of thread: VirtualThread) {
+    guard var action = thread.process.faultActions[signal], !action.isDefault else { return }
+    let sets: SignalSets = host.signals(of: thread)
+    guard (sets.caught | sets.ignored) & SignalSets.bit(signal) == 0 else { return }
+    _ = eddy_trace_restore_fault_action(thread.id, signal, &action)
   }
 
   /// Makes `cpuid` deny `rdrand` and `rdseed`, so that the program uses getrandom(2) instead.

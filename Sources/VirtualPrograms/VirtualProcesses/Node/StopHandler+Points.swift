@@ -34,11 +34,7 @@ extension StopHandler {
   func holds(_ thread: VirtualThread, at point: FaultPoint, call: Syscall? = nil, resumption: Resumption?)
     -> Bool
   {
-    guard !points.traps.isEmpty else { return false }
-    // Health checks and `--exec` are not under test.
-    if let session = table.sessions[thread.process.id] {
-      guard case .command = session.purpose else { return false }
-    }
+    guard !points.traps.isEmpty, table.isUnderTest(thread.process) else { return false }
     let traps = points.visit(point, by: thread, at: scheduler.now)
     let before: [CallTrap.Owner] = traps.filter { $0.isForStall }.map(\.owner)
     let after: [CallTrap.Owner] = traps.filter { !$0.isForStall }.map(\.owner)

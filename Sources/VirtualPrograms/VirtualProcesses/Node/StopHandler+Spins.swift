@@ -70,7 +70,9 @@ extension StopHandler {
     guard result > 0 else { return result == 0 ? .computes : .signal(-result) }
     if thread.spinWait.count == 0 { scheduler.charge(CPUBudget.spinCost) }
     let pause = thread.spinWait.countCycle(of: result, canYield: scheduler.hasRunnableThreads)
-    if let delay = scheduler.charge(.sched_yield, to: thread) ?? pause {
+    if let delay = scheduler.charge(.sched_yield, to: thread) ?? table.delays?.pauseInSpinWait(
+      at: scheduler.now) ?? pause
+    {
       scheduler.sleep(thread, nil, for: delay)
     } else {
       _ = scheduler.yield(thread, nil)
@@ -131,7 +133,7 @@ extension StopHandler {
       "Eddy interrupted a long write of \(node.name) while it looked for a spin wait")
   }
 
-  private func function(of thread: VirtualThread) -> String {
+  func function(of thread: VirtualThread) -> String {
     var text = [UInt8](repeating: 0, count: 256)
     let address = UInt64(Ptrace.registers(of: thread.id).rip)
     guard eddy_describe_code(thread.process.id, address, &text, text.count) else { return "generated code" }

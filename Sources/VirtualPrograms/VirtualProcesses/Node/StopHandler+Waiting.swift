@@ -49,9 +49,10 @@ extension StopHandler {
           return nil
         }
         if computation == nil { computation = Computation(of: thread.process, memory: memory) }
+        let limit: Duration = mayWaitForDelay(thread) ? Self.spinOnDelayLimit : computationLimit
         // A probe would cut a long write short.
-        switch computation?.check(memory: memory, limit: computationLimit, mayProbe: !hasOutput) {
-        case .preempt: return preempt(thread)
+        switch computation?.check(memory: memory, limit: limit, mayProbe: !hasOutput) {
+        case .preempt: return mayWaitForDelay(thread) ? giveUpDelays(thread) : preempt(thread)
         case .probe(let steps):
           guard let stop = Ptrace.stopUnnoticed(thread.id) else { continue }
           guard case .interrupted = stop else { return stop }

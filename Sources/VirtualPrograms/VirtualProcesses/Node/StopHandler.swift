@@ -62,7 +62,7 @@ final class StopHandler: SyscallHandler {
     freeCallCount = 0
     kernel.updateClock(of: thread.process)
     switch thread.resumption.take() {
-    case nil: return continueSpinWait(of: thread) ?? run(thread)
+    case nil: return endDelay(of: thread) ?? continueSpinWait(of: thread) ?? run(thread)
     case .passThrough: return passThrough(thread)
     case .emulate(let result): return emulate(result, thread)
     case .restart:
@@ -71,7 +71,10 @@ final class StopHandler: SyscallHandler {
     case .decide:
       let wasPostponed = thread.blocked == nil
       guard let call = thread.blocked?.call ?? Ptrace.call(of: thread.id) else { return run(thread) }
-      let step = apply(kernel.decide(call, by: thread), to: thread, isPreempted: false)
+      let step =
+        wasPostponed
+        ? decide(call, by: thread, isPreempted: false)
+        : apply(kernel.decide(call, by: thread), to: thread, isPreempted: false)
       // A signal may have arrived while the thread was not blocked.
       if wasPostponed, thread.blocked != nil { wakeUps.hasSignalled = true }
       return step
@@ -83,13 +86,21 @@ final class StopHandler: SyscallHandler {
       wakeUps.noteProgress()
       guard let stop = waitForStop(of: thread) else { return nil }
       if answersCPUID(at: stop, of: thread) { continue }
+      if case .signal(Ptrace.trap) = stop { freeCallCount += chargeCachedCalls(to: thread) }
+      if let step = handleBreakpoint(stop, of: thread) {
+        guard step == .runs, mayRun else { return nil }
+        continue
+      }
       var call: Syscall?
       if case .call = stop { call = Ptrace.call(of: thread.id) }
       if let call, answersCacheMiss(call, of: thread) || notesSignalSource(call, of: thread) { continue }
       freeCallCount += chargeCachedCalls(to: thread)
       if setup.trapsCalls, case .call = stop, holdsAtCall(thread) { return nil }
       guard let call, freeCallCount < Self.freeCallLimit, let step = handleFreeCall(call, of: thread)
-      else { return stop }
+      else {
+        wakeUps.checkAfterWrite()
+        return stop
+      }
       freeCallCount += 1
       guard step == .runs, mayRun else { return nil }
     }
@@ -136,11 +147,12 @@ final class StopHandler: SyscallHandler {
       thread.hostSleepCount = 0
       if let lock = LockCall(call) { return reached(lock, by: thread, isPreempted: isPreempted) }
       if let step = delayIfBusy(call, thread) { return step }
-      expectSignal(of: call, by: thread)
-      let decision = kernel.decide(call, by: thread)
-      if isPreempted, kernel.postpone(decision, of: thread) { return scheduler.requeue(thread, .decide) }
-      isBlockedInPoll = decision == .block && [.poll, .epoll_wait, .epoll_pwait].contains(call.number)
-      return apply(decision, to: thread, isPreempted: isPreempted)
+      table.delays?.countCall(by: thread)
+      // Other threads must be able to overtake the effect of the call, such as a listen(2) or an exit.
+      if isPreempted, setup.order != .fair, thread.blocked == nil {
+        return scheduler.requeue(thread, .decide)
+      }
+      return decide(call, by: thread, isPreempted: isPreempted)
     case .cloned(let id) where kernel.isCreatingThread(thread):
       hookLocks(of: thread.process)
       if thread.process.threads.count == 1 { eddy_hide_counter_from_java(thread.process.id) }
@@ -153,6 +165,22 @@ final class StopHandler: SyscallHandler {
     case .exited(let exit): return exited(thread, exit)
     case .interrupted, .callReturned: return run(thread)
     }
+  }
+
+  private func decide(_ call: Syscall, by thread: VirtualThread, isPreempted: Bool) -> Step {
+    expectSignal(of: call, by: thread)
+    let decision = kernel.decide(call, by: thread)
+    if isPreempted, kernel.postpone(decision, of: thread) { return scheduler.requeue(thread, .decide) }
+    if call.number == .futex, case .emulate(let woken) = decision, woken > 0,
+      scheduler.switchesAfterWakeup(by: thread)
+    {
+      return scheduler.requeue(thread, .emulate(woken))
+    }
+    if setup.order != .fair, call.number.isOutput || call.number == .sendto || call.number == .sendmsg {
+      wakeUps.noteWrite()
+    }
+    isBlockedInPoll = decision == .block && [.poll, .epoll_wait, .epoll_pwait].contains(call.number)
+    return apply(decision, to: thread, isPreempted: isPreempted)
   }
 
   /// Collects what the program has written, and wakes the threads that wait for it.

@@ -99,6 +99,9 @@ final class TracedNode {
     kernel = Kernel(host: host, sockets: sockets, node: number, hosts: setup.hosts)
     scheduler = Scheduler(setup.order, seed: random.next())
     table = ProcessTable(node: number, setup, namespaces, kernel, host, scheduler, report: report)
+    table.delays = shared.sites.map {
+      ThreadDelays($0, keeping: setup.delays?.keptSites, seed: seed, report: report)
+    }
     output = OutputCollector(node: number, setup, scheduler, table, eventFile, report: report)
     wakeUps = WakeUps(kernel, scheduler, table, output)
     disk = Self.makeDisk(of: number, setup, seed: seed ^ 0xD15C, table, report: report)
@@ -142,6 +145,7 @@ final class TracedNode {
     }
     kernel.hasDisk = disk != nil
     kernel.readsMessages = setup.stdout == .messages && setup.services == nil
+    kernel.delaysThreads = setup.delays != nil
     kernel.nodeName = name
     kernel.totalMemory = setup.limits.nodeMemory
     kernel.serviceMounts = namespaces?.serviceMounts

@@ -12,6 +12,9 @@ final class WakeUps {
   /// The interval at which calls are retried although no simulated thread has run. A process of the host may hold a lock.
   private static let retryInterval = Duration.milliseconds(50)
 
+  /// After this many writes, only one in as many is checked at once.
+  private static let checkedWrites: Int = 64
+
   private let kernel: Kernel
   private let scheduler: Scheduler
   private let table: ProcessTable
@@ -24,6 +27,8 @@ final class WakeUps {
   /// Whether a thread has made progress, or has sent a signal, since the last check.
   private var hasRun = false
   var hasSignalled = false
+  private var writeCount: Int = 0
+  private var hasUncheckedWrite: Bool = false
   /// The threads that sleep in Linux until the other end of a FIFO is opened.
   var fifoOpeners: [VirtualThread] = []
   private(set) var nextRetry: Instant?
@@ -58,6 +63,19 @@ final class WakeUps {
   func noteProgress() {
     hasRun = true
     hasNewsForPeers = true
+  }
+
+  /// Notes a write whose reader should be able to overtake the writer's next call.
+  func noteWrite() {
+    guard table.processes.count > 1 || table.processes.first?.threads.count != 1 else { return }
+    writeCount += 1
+    hasUncheckedWrite = writeCount <= Self.checkedWrites || writeCount.isMultiple(of: Self.checkedWrites)
+  }
+
+  func checkAfterWrite() {
+    guard hasUncheckedWrite else { return }
+    hasUncheckedWrite = false
+    checkDescriptors()
   }
 
   /// Resumes the threads that wait for something that another node may have done through a shared file.

@@ -30,6 +30,8 @@ struct NodeSetup {
   let order: RunQueue.Order
   /// Whether threads stop at the lock functions of the C library.
   var switchesAtLocks = false
+  /// What chooses the sites at which threads are delayed, and `--delay-sites`; nil without `--delay-threads`.
+  var delays: (seed: UInt64, keptSites: Set<UInt64>?)?
   /// The wall clocks at the start, in seconds since 1970; nil for the usual date.
   var date: Int?
   var limits = ResourceLimits()

@@ -6,6 +6,8 @@ import EddyVirtualKernel
 /// What the nodes of a run have in common through the host's file system and CPU.
 final class SharedHost {
   let fileTimes: FileTimes
+  /// Nil without `--delay-threads`.
+  let sites: SiteSelection?
   /// When and where a thread was first preempted.
   var firstPreemption: String?
   /// Whether Linux may send signals that no stop announces, such as those of a terminal.
@@ -21,6 +23,7 @@ final class SharedHost {
     let hasOwnRoots = setup.services != nil
     fileTimes = FileTimes(
       startTime: setup.date.map { $0 * 1_000_000_000 } ?? NodeClock.defaultDate, hasOwnRoots: hasOwnRoots)
+    sites = setup.delays.map { SiteSelection(seed: $0.seed) }
     let services = setup.services?.all ?? []
     peers = setup.hosts.names.indices.map { node in
       services.indices.filter { $0 != node && Self.shareWritableFiles(services[node], services[$0]) }

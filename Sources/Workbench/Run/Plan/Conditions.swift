@@ -32,6 +32,11 @@ public struct Conditions: Sendable, Equatable {
   package var threadOrder = ThreadOrder.fair
   /// Whether threads also switch, and can stall, before they take a lock of the C library.
   package var switchesAtLocks = false
+  /// Whether threads are delayed at instructions that the seed chooses.
+  package var delaysThreads: Bool = false
+  /// The IDs of the only such instructions that delay threads; nil for all.
+  package var delaySites: Set<UInt64>?
+  package var hasDelays: Bool { delaysThreads && delaySites != [] }
 
   /// The nodes' disks; nil if they have none.
   public var disks: DiskConditions?

@@ -100,6 +100,8 @@ extension PlanOption {
         ? nil : "--nemesis kill, power-loss, stop, pause, partition or stall"
     case Self.keepWrites.name:
       !plan.losesPower && plan.options.controlNeeds.isEmpty ? "the fault power-loss" : nil
+    case Self.delaySites.name:
+      plan.conditions.delaysThreads || plan.conditions.delaySites == [] ? nil : "--delay-threads"
     case Self.retryNode.name: plan.options.raft.retriesRequests ? nil : "--client-retries"
     case Self.processingDelay.name: plan.conditions.slowNodes > 0 ? nil : "--slow-nodes"
     default: nil

@@ -1,7 +1,9 @@
+import EddyHistory
+
 // The options that choose how the threads of programs interleave.
 
 extension PlanOption {
-  static let ofThreads = [randomSchedule, threadPriorities, switchAtLocks]
+  static let ofThreads = [randomSchedule, threadPriorities, switchAtLocks, delayThreads, delaySites]
 
   package static let randomSchedule = selecting(
     .random, "random-schedule",
@@ -21,6 +23,38 @@ extension PlanOption {
       library.
       """
   ).limited(to: .threads)
+
+  package static let delayThreads = PlanOption(
+    switch: "delay-threads", \.conditions.delaysThreads,
+    help: """
+      Delay threads at instructions that the seed chooses. Finds races between goroutines, and between the threads of \
+      compiled programs that are not stripped.
+      """
+  ).limited(to: .threads)
+
+  package static let delaySites = PlanOption(
+    "delay-sites", \.conditions.delaySites, .optional(siteList), onlySimulated: true,
+    help: """
+      Keep only these delays of --delay-threads. Takes the sites in an explanation, or none, which also takes delays \
+      out of --swarm.
+      """
+  ).limited(to: .threads)
+
+  private static let siteList = OptionFormat<Set<UInt64>>(
+    valueName: "sites",
+    parse: { (text) throws(OptionError) in
+      if text == "none" { return [] }
+      let parts: [String] = text.lowercased().split(separator: ",", omittingEmptySubsequences: false).map(
+        \.trimmingSpaces)
+      let numbers: [UInt64] = parts.compactMap {
+        $0.hasPrefix("0x") ? UInt64($0.dropFirst(2), radix: 16) : nil
+      }
+      guard numbers.count == parts.count else {
+        throw OptionError("must be none, or sites such as 0x3f000011a9,0x3f000011c0")
+      }
+      return Set(numbers)
+    },
+    print: { $0.isEmpty ? "none" : $0.sorted().map { "0x" + String($0, radix: 16) }.joined(separator: ",") })
 
   private static func selecting(_ order: ThreadOrder, _ name: String, help: String) -> PlanOption {
     PlanOption(

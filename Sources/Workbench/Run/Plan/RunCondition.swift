@@ -24,6 +24,7 @@ package struct RunCondition: Sendable {
     RunCondition(
       options: [.clockJump], words: "clock jumps", variation: "clock jumps", isFault: true, effect: jumps,
       unset: { $0.conditions.clockJump = 0 }),
+    threadDelays,
     RunCondition(
       options: [.switchAtLocks], words: "thread switches at locks", variation: "switches at locks",
       effect: hooks,
@@ -53,6 +54,16 @@ package struct RunCondition: Sendable {
       options: [.staleSeqKV], words: "stale reads after a restart",
       unset: { $0.options.hasStaleRestarts = false }),
   ]
+
+  package static let threadDelays: RunCondition = RunCondition(
+    options: [.delayThreads], words: "thread delays, or several CPUs for Go", variation: "thread delays",
+    effect: Effect(
+      count: { $0.hasDelaySites ? 1 : 0 },
+      reasonForNone: { _ in "\(delayRequirement), and no such program started a thread" }),
+    unset: { if $0.conditions.hasDelays { $0.conditions.delaysThreads = false } })
+
+  package static let delayRequirement: String =
+    "delays reach only the executables of Go 1.18 or later, and of other compiled programs that are not stripped"
 
   private static let jumps: Effect = Effect(
     count: { $0.clockJumpCount },
@@ -97,5 +108,6 @@ extension RunCondition: Hashable {
 /// What a finished run knows of the effects of its conditions.
 package protocol ConditionEffects {
   var hasHookedLocks: Bool { get }
+  var hasDelaySites: Bool { get }
   var clockJumpCount: Int { get }
 }

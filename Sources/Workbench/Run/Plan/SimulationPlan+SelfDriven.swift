@@ -43,6 +43,8 @@ extension SimulationPlan {
     let orders: [ThreadOrder] = [.fair, .random, .random, .priorities, .priorities]
     conditions.threadOrder = random.pick(orders)!
     conditions.switchesAtLocks = random.chance(0.15)
+    // A single program has little else to vary.
+    conditions.delaysThreads = random.chance(options.nodes.count == 1 ? 0.7 : 0.3)
   }
 
   mutating func drawLoadAndNetwork(_ random: inout SeededGenerator) {

@@ -1,0 +1,153 @@
+/// The sites of a process's executable, and their names. See eddy_sites.h.
+#define _GNU_SOURCE
+#include "sites.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#if EDDY_VIRTUAL_TIME
+
+static const char *const thread_starters[] = {
+    "pthread_create", "thrd_create", "_M_start_thread", "GOMP_parallel", "__kmpc_fork_call", NULL};
+
+/// The code of an interpreter is not the user's. A FIPS build of BoringSSL checks its code, and would notice a breakpoint.
+static const char *const excluding_symbols[] = {
+    "Py_BytesMain", "_ZN4node5StartEiPPc", "JLI_Launch", "ruby_run_node", "erl_start", "hostfxr_main", "BORINGSSL_bcm_text_start",
+    NULL};
+
+/// The mangled names of C++ and Rust. Other names with an underscore belong to the C library or the compiler.
+static const char *const mangled_names[] = {"_Z", "_R", NULL};
+
+/// The standard libraries of C++, Rust and Swift.
+static const char *const library_names[] = {
+    "_ZSt", "_ZNS", "_ZNKS", "_ZN9__gnu_cxx", "_ZN3std", "_ZN4core", "_ZN5alloc", "$ss", "$sS", "swift_", NULL};
+
+/// Rust's standard library, as the crate of a v0 name and as the type of a trait's method in a legacy name.
+static const char *const rust_crates[] = {"_3std", "_4core", "_5alloc", "_7___rustc", NULL};
+static const char *const rust_types[] = {"$LT$std..", "$LT$core..", "$LT$alloc..", NULL};
+
+static eddy_bytes map_executable(int32_t process) {
+  char path[64];
+  snprintf(path, sizeof path, "/proc/%d/exe", process);
+  return eddy_map_file(path, 0);
+}
+
+static bool mentions_any(eddy_bytes file, const char *const *symbols) {
+  while (*symbols != NULL && !eddy_mentions_symbol(file, *symbols)) symbols++;
+  return *symbols != NULL;
+}
+
+static bool has_functions(eddy_bytes file) {
+  return !eddy_is_go(file) && eddy_section_named(file, ".symtab") != NULL && !mentions_any(file, excluding_symbols);
+}
+
+bool eddy_sites_expect_threads(int32_t process) {
+  const eddy_bytes file = map_executable(process);
+  const bool result = has_functions(file) && mentions_any(file, thread_starters);
+  eddy_unmap_file(file);
+  return result;
+}
+
+uint64_t eddy_sites_load_bias(int32_t process) {
+  const eddy_bytes file = map_executable(process);
+  const uint64_t entry = eddy_number_at(file, offsetof(Elf64_Ehdr, e_entry), 8);
+  eddy_unmap_file(file);
+  return eddy_auxiliary_value(process, AT_ENTRY) - entry;
+}
+
+// MARK: Sampling
+
+typedef struct {
+  uint64_t seed;
+  /// Where a statically linked C library begins, because the linker puts it after the program.
+  uint64_t libc_start;
+  eddy_sample samples[EDDY_SITE_CLASS_COUNT];
+} sampling;
+
+static void find_libc(const char *name, const Elf64_Sym *symbol, const Elf64_Shdr *code, void *context) {
+  (void)code;
+  if (strcmp(name, "__libc_start_main") == 0) ((sampling *)context)->libc_start = symbol->st_value;
+}
+
+static bool is_library_name(const char *name) {
+  // An optimizer inlines the closure of a thread into these functions of the library.
+  if (strstr(name, "6_M_run") != NULL || strstr(name, "begin_short_backtrace") != NULL) return false;
+  const char *crate = strncmp(name, "_R", 2) == 0 ? strstr(name, "Cs") : NULL;
+  if (crate != NULL) return eddy_has_any_prefix(strchrnul(crate, '_'), rust_crates);
+  return eddy_has_any_prefix(name, library_names) || eddy_has_any_prefix(strchrnul(name, '$'), rust_types);
+}
+
+static void offer_function(const char *name, const Elf64_Sym *symbol, const Elf64_Shdr *code, void *context) {
+  sampling *all = context;
+  const uint64_t offset = symbol->st_value - code->sh_addr;
+  if ((code->sh_flags & SHF_EXECINSTR) == 0 || offset >= code->sh_size) return;
+  if (symbol->st_size == 0 || symbol->st_size > code->sh_size - offset) return;
+  if (name[0] == '_' && !eddy_has_any_prefix(name, mangled_names)) return;
+  const eddy_site_class class = symbol->st_value > all->libc_start || is_library_name(name) ? EDDY_SITE_LIBRARY : EDDY_SITE_OWN;
+  eddy_sample_offer(&all->samples[class], (eddy_site){symbol->st_value, symbol->st_size, eddy_site_key(all->seed, name)});
+}
+
+int32_t eddy_sites_sample(int32_t process, uint64_t seed, const int32_t quotas[EDDY_SITE_CLASS_COUNT], eddy_site *sites) {
+  sampling all = {.seed = seed, .libc_start = UINT64_MAX};
+  for (int i = 0; i < EDDY_SITE_CLASS_COUNT; i++) {
+    const size_t quota = (size_t)quotas[i];
+    all.samples[i] = (eddy_sample){.sites = calloc(2 * quota + 1, sizeof *sites), .quota = quota, .highest_key = UINT64_MAX};
+    if (all.samples[i].sites == NULL) abort();
+  }
+  const eddy_bytes file = map_executable(process);
+  if (eddy_is_go(file)) {
+    const eddy_go_table table = eddy_go_find_table(file, process, eddy_sites_load_bias(process));
+    eddy_go_offer_sites(file, &table, seed, all.samples);
+  } else if (has_functions(file)) {
+    eddy_visit_symbols(file, SHT_SYMTAB, find_libc, &all);
+    eddy_visit_symbols(file, SHT_SYMTAB, offer_function, &all);
+  }
+  eddy_unmap_file(file);
+  int32_t count = 0;
+  for (eddy_sample *sample = all.samples; sample < all.samples + EDDY_SITE_CLASS_COUNT; sample++) {
+    eddy_sample_trim(sample);
+    for (size_t i = 0; i < sample->count; i++) sites[count++] = sample->sites[i];
+    free(sample->sites);
+  }
+  return count;
+}
+
+// MARK: Names
+
+typedef struct {
+  uint64_t address, entry;
+  const char *function;
+  eddy_source_line source;
+} place;
+
+static void match_function(const char *name, const Elf64_Sym *symbol, const Elf64_Shdr *code, void *context) {
+  (void)code;
+  place *wanted = context;
+  if (wanted->address - symbol->st_value >= symbol->st_size) return;
+  wanted->function = name;
+  wanted->entry = symbol->st_value;
+}
+
+void eddy_sites_describe(int32_t process, uint64_t address, char *text, size_t capacity) {
+  const eddy_bytes file = map_executable(process);
+  place place = {.address = address, .function = "", .source = {.file = ""}};
+  if (eddy_is_go(file)) {
+    const eddy_go_table table = eddy_go_find_table(file, process, eddy_sites_load_bias(process));
+    place.function = eddy_go_locate(&table, address, &place.source);
+  } else {
+    eddy_visit_symbols(file, SHT_SYMTAB, match_function, &place);
+    place.source = eddy_dwarf_line(file, address);
+  }
+  char name[161];
+  eddy_demangle(place.function, name, sizeof name);
+  if (place.source.file[0] == 0) {
+    snprintf(text, capacity, "%s+0x%" PRIx64, name, address - place.entry);
+  } else {
+    snprintf(text, capacity, "%s (%s:%" PRIu64 ")", name, basename(place.source.file), place.source.line);
+  }
+  eddy_unmap_file(file);
+}
+
+#endif

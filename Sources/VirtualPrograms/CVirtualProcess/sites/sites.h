@@ -1,0 +1,82 @@
+/// The sites layer: finds and names the sites of executables, and sets breakpoints at them. See eddy_sites.h.
+#ifndef EDDY_SITES_LAYER_H
+#define EDDY_SITES_LAYER_H
+
+#include "../base/elf_file.h"
+#include "../inject/inject.h"
+#include "eddy_sites.h"
+
+typedef struct {
+  /// Empty if it is not known.
+  const char *file;
+  uint64_t line;
+} eddy_source_line;
+
+// MARK: dwarf_lines.c
+
+eddy_source_line eddy_dwarf_line(eddy_bytes file, uint64_t address);
+
+// MARK: go_table.c
+
+/// The `pclntab` of Go 1.18 or later, which stripped programs have too.
+typedef struct {
+  uint64_t function_count;
+  /// The address from which the entries of functions count.
+  uint64_t text;
+  eddy_bytes names, units, files, values, functions;
+} eddy_go_table;
+
+/// A value, such as a line number, that holds up to an address.
+typedef struct {
+  eddy_bytes rest;
+  uint64_t end;
+  uint32_t value;
+} eddy_go_value;
+
+/// A function, and a cursor on its rows. A row is a range of instructions from one line of source.
+typedef struct {
+  const char *name;
+  uint64_t entry, end, unit;
+  uint64_t row_start, row_end;
+  eddy_source_line source;
+  eddy_go_value file, line;
+} eddy_go_function;
+
+bool eddy_is_go(eddy_bytes file);
+
+/// It has no functions if its version is not supported.
+eddy_go_table eddy_go_find_table(eddy_bytes file, int32_t process, uint64_t bias);
+
+/// The cursor is before the first row.
+eddy_go_function eddy_go_function_at(const eddy_go_table *table, uint64_t index);
+
+/// Returns false after the last row.
+bool eddy_go_next_row(const eddy_go_table *table, eddy_go_function *function);
+
+// MARK: sample.c
+
+/// The sites of one class with the lowest keys so far.
+typedef struct {
+  /// Has room for twice the quota.
+  eddy_site *sites;
+  size_t count, quota;
+  uint64_t highest_key;
+} eddy_sample;
+
+uint64_t eddy_site_key(uint64_t seed, const char *name);
+void eddy_sample_offer(eddy_sample *sample, eddy_site site);
+
+/// Sorts the sites, and drops those beyond the quota.
+void eddy_sample_trim(eddy_sample *sample);
+
+/// Whether a text begins with any of the prefixes, which end with a null pointer.
+bool eddy_has_any_prefix(const char *text, const char *const *prefixes);
+
+// MARK: go_sites.c
+
+void eddy_go_offer_sites(eddy_bytes file, const eddy_go_table *table, uint64_t seed, eddy_sample *samples);
+
+/// Returns the name of the function. Code that is inlined from the standard library counts for the line before it.
+const char *eddy_go_locate(const eddy_go_table *table, uint64_t address, eddy_source_line *source);
+
+#endif

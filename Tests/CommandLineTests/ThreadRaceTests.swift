@@ -1,0 +1,126 @@
+import Expectations
+import Foundation
+import Skipping
+import TestPaths
+import TestThreads
+import Testing
+
+/// Races inside a process, with the scenes of races.c and races.go.
+@Suite(.threaded, .needsPtrace, .needsNamespaces, .needs("cc")) struct ThreadRaceTests {
+  private static let single = "simulate --bin ./races --check none --node-count 1"
+  private static let search = "--seeds 1..100 --until-failure -j 1"
+  private static let plain = "cc -pthread -o races races.c"
+  private static let line = "`draw (races.c:34)`"
+
+  private func build(_ command: String = plain, services: String = "") throws -> ProjectFolder {
+    let folder = try ProjectFolder(services: services)
+    let built = try folder.shell(
+      "cp '\(TestPath.root.path)'/Tests/CommandLineTests/Nodes/races.* . && \(command)")
+    try #require(built.code == 0, "\(built.text)")
+    return folder
+  }
+
+  @Test(arguments: ["exit", "futex", "pipe"], ["--thread-priorities", "--random-schedule"])
+  func anotherThreadOvertakesAnExitOrAWakeup(scene: String, order: String) throws {
+    let run = try build().eddy("\(Self.single) \(order) \(Self.search) --no-reruns -- \(scene)")
+    expectContains(run.text, "Assertion")
+  }
+
+  @Test(arguments: [
+    ("-fPIE -pie", "", "`draw+0x"), ("-no-pie -gdwarf-4", "fork", line), ("-O2 -gdwarf-5", "exec", line),
+    ("-O2", "main", "`main+0x"), ("-static", "", "`draw+0x"), ("", "switch", "`draw_in_second_case+0x"),
+  ])
+  func aRaceIsFoundAndNamed(flags: String, scene: String, place: String) throws {
+    let run = try build("\(Self.plain) \(flags)").eddy(
+      "\(Self.single) --delay-threads \(Self.search) -- \(scene)")
+    expectContains(run.text, "Cause: The failure occurs when a thread is delayed at \(place)")
+  }
+
+  @Test func theSeedOfASwarmReplaysAndNeedsTheCitedSites() throws {
+    let folder = try build()
+    let text = try folder.eddy("\(Self.single) --swarm \(Self.search)").text
+    let command = try #require(text.firstMatch(of: /replay: \S+ (.*)/)).1
+    let digest = try #require(text.firstMatch(of: /digest: \d+/)).0
+    let sites = try #require(text.firstMatch(of: /--delay-sites 0x\w+/)).0
+    try expectContains(folder.eddy("replay").text, String(digest))
+    try expectContains(folder.eddy("\(command) --no-reruns").text, String(digest))
+    try expectEqual(folder.eddy("\(command) --no-reruns \(sites)").code, 1)
+    try expectContains(folder.eddy("replay").text, "Assertion")
+    try expectEqual(folder.eddy("\(command) --delay-sites none").code, 0)
+    try expectContains(folder.eddy("\(command) --delay-sites 0x1").text, "--delay-sites has no effect")
+    try expectContains(folder.eddy("\(command) --delay-sites draw").text, "must be none, or sites")
+  }
+
+  @Test func theCrashOfAMaelstromNodeIsExplained() throws {
+    let folder = try build("\(Self.plain) -g")
+    let echo = TestPath.root.appending(path: "Tests/CommandLineTests/Nodes/echo.py").path
+    try folder.write("node", "#!/bin/sh\n'\(folder.url.path)/races' && exec '\(echo)'\n")
+    let run = try folder.eddy(
+      "simulate -w echo --bin ./node --node-count 1 --time-limit 1 --delay-threads \(Self.search)")
+    expectContains(run.text, "is delayed at \(Self.line)")
+  }
+
+  @Test(arguments: ["", "--without-service '*' --run ./races"])
+  func aServiceAndACommandOnTheHostAreDelayed(flags: String) throws {
+    let folder = try build("\(Self.plain) -g", services: "job: {command: /app/races, volumes: ['.:/app']}")
+    let run = try folder.eddy("simulate \(flags.isEmpty ? "--swarm" : flags) \(Self.search)")
+    expectContains(run.text, "is delayed at \(Self.line)")
+  }
+
+  @Test(arguments: ["safe-deadline", "safe-spin", "safe-signals", "safe-children"])
+  func aCorrectProgramPassesReproducibly(scene: String) throws {
+    let run = try build().eddy("\(Self.single) --delay-threads --seeds 1..8 --verify -- \(scene)")
+    expectEqual(run.code, 0, "\(run.text)")
+    #expect(!run.text.contains("not reproducible"))
+  }
+
+  @Test func aSpinLockThatCountsMakesTheRunStartOverWithoutDelays() throws {
+    let folder = try build()
+    for seed in 1...30 {
+      let run = try folder.eddy("\(Self.single) --delay-threads --seed \(seed) -- safe-counting")
+      try #require(run.text.contains("reproducible: yes"), "\(run.text)")
+      guard run.code != 0 else { continue }
+      expectContains(run.text, "--delay-threads was skipped: a thread ran in draw_with_counting_lock")
+      expectContains(run.text, "--delay-sites none")
+      return expectEqual(run.code, 2)
+    }
+    Issue.record("No seed delayed the holder of the lock.")
+  }
+
+  @Test func theLastOfManyProgramsIsDelayed() throws {
+    let folder = try build("\(Self.plain) && cp races other && rm compose.yaml")
+    try folder.writeScript("all", "for i in {1..20}; do ./other safe-deadline || exit; done; ./races")
+    let run = try folder.eddy("simulate --run ./all --delay-threads \(Self.search) --no-reruns")
+    expectContains(run.text, "Assertion `next == 2' failed")
+  }
+
+  @Test func aSharedLibraryIsReported() throws {
+    let folder = try build(
+      "cc -shared -fPIC -o own.so races.c && \(Self.plain) -Wl,--no-as-needed $PWD/own.so")
+    try expectContains(
+      folder.eddy("\(Self.single) --delay-threads -- safe-spin").text, "not delayed in own.so")
+  }
+
+  @Test func aProgramWithoutSitesIsReported() throws {
+    let folder = try build("\(Self.plain) -s && rm compose.yaml")
+    let run = try folder.eddy("\(Self.single) --delay-threads")
+    expectEqual(run.code, 2)
+    expectContains(run.text, "--delay-threads had no effect")
+    for command in ["simulate --run ./races", "\(Self.single) --swarm"] {
+      try expectContains(folder.eddy("\(command) --seeds 1..4").text, "threads were not delayed in races")
+    }
+  }
+
+  @Test(.needs("go")) func goroutinesOfAStrippedProgramRace() throws {
+    let folder = try build("go build -ldflags='-s -w' -o races races.go")
+    let flags = "\(Self.single) --env GOMAXPROCS= --delay-threads"
+    let deadlock = try folder.eddy("\(flags) \(Self.search) -- deadlock").text
+    expectContains(deadlock, "all goroutines are asleep")
+    #expect(deadlock.contains(/`main.transfer \(races.go:1[23]\)`/), "\(deadlock)")
+    try expectContains(
+      folder.eddy("\(flags) \(Self.search) --no-reruns -- map").text, "concurrent map writes")
+    try expectEqual(folder.eddy("\(flags) --seeds 1..10 --verify -- safe").code, 0)
+    try expectContains(
+      folder.eddy("\(Self.single) --env GOMAXPROCS=1 --delay-threads -- safe").text, "has GOMAXPROCS=1")
+  }
+}

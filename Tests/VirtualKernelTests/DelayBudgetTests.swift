@@ -1,0 +1,34 @@
+import EddyTiming
+import EddyVirtualKernel
+import Expectations
+import TestThreads
+import Testing
+
+@Suite(.threaded) struct DelayBudgetTests {
+  @Test func delaysRangeFromAMicrosecondToATimeSlice() {
+    let lengths = (0..<UInt64(100)).map { scale in
+      var budget = DelayBudget()
+      return budget.takeDelay(scale: scale, jitter: scale < 50 ? 0 : .max, at: .zero).nanoseconds / 1_000
+    }
+    expectEqual(lengths.min(), 1)
+    expectEqual(lengths.max(), 4_194)
+  }
+
+  @Test func aThreadLosesAboutATwentiethOfItsTime() {
+    var budget = DelayBudget()
+    var now = Instant.zero
+    for visit in 0..<UInt64(1_000) {
+      now = now + budget.takeDelay(scale: visit, jitter: 0, at: now) + .milliseconds(1)
+    }
+    #expect((1_040...1_060).contains(now.nanoseconds / 1_000_000))
+  }
+
+  @Test func onlyCallsEarnMoreWork() {
+    var budget = DelayBudget()
+    while budget.hasCredit { budget.spend(on: .step) }
+    for _ in 0..<7 { budget.countCall() }
+    #expect(!budget.hasCredit)
+    budget.countCall()
+    #expect(budget.hasCredit)
+  }
+}
