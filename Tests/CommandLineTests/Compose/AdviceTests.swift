@@ -6,7 +6,7 @@ import Testing
 /// What Eddy suggests must fit the kind of test.
 @Suite(.threaded) struct AdviceTests {
   @Test(arguments: [
-    ("--shard=1/2", "use --part 2/4"), ("--suite true --timeout 5", "use --budget\n"),
+    ("--shards=2", "use --part 2/4"), ("--suite true --timeout 5", "use --budget\n"),
     ("--timeout 5", "use --time-limit"), ("--suite true --shrink", "select fewer tests"),
     ("--suite true --fault 'lose-reply a>b SET'", "Use --suite-fault 'lose-reply a>b SET'"),
     ("--suite true --fault 'partition db'", "Use --suite-fault 'partition db'"),

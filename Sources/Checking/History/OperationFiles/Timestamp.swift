@@ -1,5 +1,5 @@
 /// The `time` of an operation as it was written: a number in some unit, or a date.
-struct Timestamp {
+package struct Timestamp {
   enum Form: UInt8 {
     case integer, decimal
     /// ISO 8601 with a time zone, and without. The number counts seconds since 1970.
@@ -45,6 +45,11 @@ struct Timestamp {
       return nil
     }
     self = timestamp
+  }
+
+  /// The seconds since 1970 of a date with a time, which is in UTC unless it has a zone. Nil for any other text.
+  package static func unixTime(of date: String) -> Int? {
+    Array(date.utf8).withUnsafeBytes { Self(date: $0)?.whole }
   }
 
   private init(whole: Int, fraction: Int32, form: Form) {

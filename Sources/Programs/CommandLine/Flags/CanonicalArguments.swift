@@ -1,8 +1,8 @@
 import EddyRun
 import EddyText
 
-/// Writes `-j` as `--jobs` and times as bare numbers, because jobs, replay commands and the identity of a sweep derive
-/// from the command line. The parser reports invalid values.
+/// Writes `-j` as `--jobs`, `--shard` as `--part`, times as bare numbers and faults on one line, because jobs, replay
+/// commands and the identity of a sweep derive from the command line. The parser reports invalid values.
 enum CanonicalArguments {
   static func of(_ arguments: [String]) -> [String] {
     var rest: ArraySlice<String> = arguments[...]
@@ -13,18 +13,21 @@ enum CanonicalArguments {
         words += ["--jobs", String(word.dropFirst(2))]
       } else if head == "-j" {
         words.append("--jobs\(word.dropFirst(2))")
-      } else if let value = withoutUnits(String(word.dropFirst(head.count + 1)), of: head) {
+      } else if head == "--shard", arguments.first == "simulate" {
+        words.append("--part\(word.dropFirst(head.count))")
+      } else if let value = canonical(String(word.dropFirst(head.count + 1)), of: head) {
         words.append("\(head)=\(value)")
       } else {
-        words.append(withoutUnits(word, of: words.last ?? "") ?? word)
+        words.append(canonical(word, of: words.last ?? "") ?? word)
       }
     }
     return words + Array(rest)
   }
 
-  /// Nil unless the text is a value of the flag with a unit of time.
-  private static func withoutUnits(_ text: String, of flag: String) -> String? {
-    guard zip(text, text.dropFirst()).contains(where: { $0.0.isNumber && $0.1.isLetter }) else { return nil }
+  /// Nil unless the text is a value of the flag with a unit of time, or faults with a line break.
+  private static func canonical(_ text: String, of flag: String) -> String? {
+    let hasUnit: Bool = zip(text, text.dropFirst()).contains { $0.0.isNumber && $0.1.isLetter }
+    guard hasUnit || flag == "--fault" && text.contains(where: \.isNewline) else { return nil }
     if flag == "--exec" || flag == "--step-timeout" {
       let time = String(text.prefix { $0 != ":" })
       guard Double(time) == nil, let seconds = TimeText.number(time) else { return nil }

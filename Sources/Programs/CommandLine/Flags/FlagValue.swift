@@ -1,5 +1,6 @@
 import ArgumentParser
 import EddyHistory
+import EddyStore
 
 /// Parsers of flag values. Each throws the reason if it refuses a value.
 enum FlagValue {
@@ -40,6 +41,25 @@ enum FlagValue {
       throw ValidationError("must be a positive multiple of \(unit.short)")
     }
     return whole
+  }
+
+  /// A Unix time in seconds, or a date with an optional time and zone.
+  static func date(_ text: String) throws -> Int {
+    if let seconds = Int(text) { return seconds }
+    let day: Substring = text.prefix(10)
+    var time: String = String(text.dropFirst(day.count)).replacing(" UTC", with: "")
+    if time.isEmpty { time = "T00:00" }
+    if time.dropFirst(6).first != ":" { time = "\(time.prefix(6)):00\(time.dropFirst(6))" }
+    guard let midnight = Timestamp.unixTime(of: "\(day)T00:00:00"),
+      let seconds = Timestamp.unixTime(of: day + time)
+    else {
+      throw ValidationError("must be a date such as 2027-03-01 or 2027-03-01T12:30, or a Unix timestamp")
+    }
+    // A day beyond the end of its month comes back as a day of the next month.
+    if ProgramFlags.dates.contains(midnight), !CalendarTime(.seconds(midnight)).readable.hasPrefix(day) {
+      throw ValidationError("that month has no day \(day.suffix(2))")
+    }
+    return seconds
   }
 
   /// Non-negative whole numbers, separated by commas.

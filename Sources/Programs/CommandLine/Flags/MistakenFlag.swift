@@ -5,7 +5,7 @@ import EddyRun
 /// Advice on a flag whose meaning is clear, where the parser would suggest an unrelated one with a similar spelling.
 enum MistakenFlag {
   private static let ofSimulate: [(flags: [String], advice: String)] = [
-    (["--shard", "--shards"], "To run the second of four shards, use --part 2/4"),
+    (["--shards"], "To run the second of four shards, use --part 2/4"),
     (["--parallel", "--workers"], "To run several seeds at a time, use --jobs"),
     (["--fail-fast", "--failfast", "--bail"], "To stop at the first failing seed, use --until-failure"),
     (["--runs", "--iterations", "--repeat"], "To run 100 seeds, use --seeds 1..100"),

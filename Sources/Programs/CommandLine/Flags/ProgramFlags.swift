@@ -27,8 +27,10 @@ final class ProgramFlags: ParsableArguments {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "The wall-clock time at the start of the run, as a Unix timestamp. (default: 2026-01-01 00:00 UTC)",
-      valueName: "timestamp"))
+      """
+      The wall-clock time at the start of the run, in UTC: 2027-03-01, 2027-03-01T12:30 or a Unix timestamp. \
+      (default: 2026-01-01)
+      """, valueName: "date"), transform: FlagValue.date)
   var date: Int?
 
   @Flag(
@@ -84,8 +86,8 @@ final class ProgramFlags: ParsableArguments {
       )
     }
     try Self.checkEnvironment(env)
-    if let date, !(0...Self.latestDate).contains(date) {
-      throw ValidationError("--date must be from 0 to \(Self.latestDate)")
+    if let date, !Self.dates.contains(date) {
+      throw ValidationError("--date must be from 0 to \(Self.dates.upperBound) (1970-01-01 to 2100-01-01)")
     }
   }
 
@@ -101,8 +103,8 @@ final class ProgramFlags: ParsableArguments {
     }
   }
 
-  /// 2100-01-01: early enough that a wait for a time is not cut.
-  private static let latestDate = 4_102_444_800
+  /// Up to 2100-01-01: early enough that a wait for a time is not cut.
+  static let dates: ClosedRange<Int> = 0...4_102_444_800
 
   /// The words of the command line that repeat these flags.
   var words: [String] {

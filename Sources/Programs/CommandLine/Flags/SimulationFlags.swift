@@ -25,7 +25,7 @@ final class SimulationFlags: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "Run one shard of --seeds: 2/8 is the second of eight.",
+      "Run one shard of --seeds: 2/8 is the second of eight. Also spelled --shard.",
       valueName: "number/count"),
     transform: SimulationFlags.part)
   var part: SweepPart?

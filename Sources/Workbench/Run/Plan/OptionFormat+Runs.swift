@@ -164,15 +164,15 @@ extension OptionFormat<[Int: Duration]> {
 }
 
 extension OptionFormat<[ScriptedFault]> {
-  /// Faults at fixed times, separated by semicolons.
+  /// Faults at fixed times, separated by semicolons or line breaks.
   static var script: Self {
     Self(
       valueName: "fault", notation: .statements,
       parse: { (text) throws(OptionError) in
         var faults: [ScriptedFault] = []
-        for part in text.split(separator: ";", omittingEmptySubsequences: false) {
+        for part in statements(in: text) {
           do throws(ScriptedFault.Refusal) {
-            faults.append(try ScriptedFault(parsing: part.trimmingSpaces))
+            faults.append(try ScriptedFault(parsing: part))
           } catch {
             throw OptionError("\(error)")
           }
@@ -180,5 +180,21 @@ extension OptionFormat<[ScriptedFault]> {
         return faults
       },
       print: { $0.isEmpty ? nil : $0.map(\.description).joined(separator: "; ") })
+  }
+
+  /// Skips blank lines, and continues a line that ends with a comma or a colon. Any other empty statement remains, so that
+  /// the parser rejects it: it may be a shell variable that is not set.
+  private static func statements(in text: String) -> [String] {
+    var statements: [String] = []
+    for part in text.split(separator: ";", omittingEmptySubsequences: false) {
+      var lines: [String] = []
+      for line in part.split(whereSeparator: \.isNewline) where !line.allSatisfy(\.isWhitespace) {
+        let words: String = line.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        let continues: Bool = lines.last?.last == "," || lines.last?.last == ":"
+        if continues { lines[lines.count - 1] += " \(words)" } else { lines.append(words) }
+      }
+      statements += lines.isEmpty && !part.contains(where: \.isNewline) ? [""] : lines
+    }
+    return statements.isEmpty ? [""] : statements
   }
 }
