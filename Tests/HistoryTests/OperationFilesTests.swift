@@ -81,6 +81,14 @@ import Testing
       ])
   }
 
+  @Test(arguments: [
+    ("'unseen': {}, 'poll-ms': 1000", 0), ("'exception': {}, 'error': 'x'", 0), ("'exception': {}", 1),
+  ])
+  func `the fields that Maelstrom writes cause no warning`(fields: String, warnings: Int) throws {
+    let outcome: Outcome = try read(Self.invocation.replacing("'f'", with: "\(fields), 'f'") + "\n")
+    expectEqual(outcome.report.warnings.count, warnings)
+  }
+
   @Test func `a log keeps faults, clients and completions without an invocation`() throws {
     let lines: String = """
       {'process': 0, 'type': 'ok', 'f': 'read', 'client': 'c1', 'time': 2}

@@ -12,6 +12,11 @@ final class OperationLineParser {
     case jepsenFinal = "final?"
     /// Jepsen's mark of an `assign` that starts at the beginning of each log.
     case seeksBeginning = "seek-to-beginning?"
+    /// What Maelstrom's kafka generator notes for itself.
+    case unseen
+    case pollTime = "poll-ms"
+    /// The stack trace that Jepsen adds to an `error`.
+    case exception
   }
 
   /// False during a run, when Eddy itself numbers the entries and names the clients.
@@ -38,6 +43,7 @@ final class OperationLineParser {
   func loadedLine(limitsNesting: Bool = true) throws(MalformedEntry) -> ParsedLine {
     var line = ParsedLine()
     var hasType = false
+    var exception: Int?
     for index in 0..<fields.count {
       let value = JSONText(validated: fields.bytes(index))
       switch field(at: index) {
@@ -56,10 +62,14 @@ final class OperationLineParser {
       case .index where readsFiles && !value.hasParts && !value.isString: line.index = value.integer
       case .client where readsFiles && (value.isString || value.isNull):
         line.client = try name(value, at: index)
-      case .seeksBeginning, .index, .client, nil: line.unknownFields.append(fields.key(index))
+      case .unseen where readsFiles, .pollTime where readsFiles: break
+      case .exception where readsFiles: exception = index
+      case .seeksBeginning, .index, .client, .unseen, .pollTime, .exception, nil:
+        line.unknownFields.append(fields.key(index))
       }
     }
     guard hasType else { throw MalformedEntry(missingField: "type") }
+    if let exception, line.error == nil { line.unknownFields.append(fields.key(exception)) }
     // The writer may believe that this field pairs the lines.
     if line.process == nil, line.client.take() != nil { line.unknownFields.append("client") }
     return line
