@@ -149,6 +149,7 @@ public final class FaultTrials {
       let isKept = kept.contains { (original: FaultInterval, originalNumber: Int?) -> Bool in
         var record = fault.record
         record.lookups = original.record.lookups
+        record.signals = original.record.signals
         if kept.count > Self.mostExactFaults { record.call = original.record.call }
         guard record == original.record else { return false }
         return window.contains(original.start) || (areNumbersStable && number == originalNumber)

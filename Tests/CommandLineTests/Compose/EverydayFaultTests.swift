@@ -29,6 +29,24 @@ import Testing
     }
   }
 
+  @Test func `a stop names the service's own signal`() throws {
+    let project = try ProjectFolder(
+      services: """
+        slow: {command: sh -c 'trap true USR1; while sleep 1; do true; done', stop_signal: SIGUSR1}
+        broken: {command: sh -c 'trap "exit 3" HUP; sleep infinity & wait', stop_signal: SIGHUP}
+        bare: {command: sleep infinity, stop_signal: SIGINT}
+        client: {command: sleep 3}
+        """)
+    let text: String = try project.eddy(
+      "simulate . --until client --fault 'stop slow 1..2; stop bare,broken 1..2'"
+    ).text
+    for part in ["10 s of SIGUSR1", "shut down after SIGHUP", "ignored its stop signal SIGINT"] {
+      expectContains(text, part)
+    }
+    let report: String = try project.text(of: "store/latest/index.html")
+    #expect(report.contains("stopped with SIGUSR1") && !report.contains("SIGTERM"))
+  }
+
   /// The client takes one read for the whole reply.
   private func download(of count: Int, fault: String) throws -> String {
     let project = try ProjectFolder(

@@ -43,7 +43,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
     traits: [.needsSimulation], storage: "a simulated disk")
   /// Nodes get SIGTERM, then SIGKILL after ``gracePeriod``, and later start again.
   package static let stop = Fault(
-    "stop", .nodes(.terminated, "stopped with SIGTERM"), entries: ("terminate", "start-terminated"),
+    "stop", .nodes(.terminated, "stopped"), entries: ("terminate", "start-terminated"),
     ending: "restart", help: "SIGTERM and restart", traits: [.hitsOneNode, .endsGracefully])
   /// Services are stopped, and later start in a new container, with a new address and an empty writable layer.
   package static let recreate = Fault(

@@ -46,6 +46,9 @@ extension History {
         open[fault]?.removeAll { ended.contains($0) }
       case nil:
         if let call = FaultCodec.call(of: entry) { calls[intervals.count] = call }
+        if let signal = StopSignal(entry), let index = open[.stop]?.last {
+          intervals[index].record.signals.append(signal)
+        }
         guard let lookup = SlowLookup(entry) else { continue }
         for index in open[.dns] ?? [] where intervals[index].record.victims.contains(lookup.node) {
           intervals[index].record.lookups.append(lookup)

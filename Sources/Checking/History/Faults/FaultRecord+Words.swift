@@ -43,6 +43,7 @@ extension FaultRecord {
     case .nodes(let condition, let word):
       let concerned = nodes.isEmpty ? victims : nodes.filter(victims.contains)
       guard !concerned.isEmpty else { return nil }
+      let word: String = word + means(on: concerned)
       let state = word == condition.words ? word : "\(condition.words) (\(word))"
       return "\(concerned.enumerated(limit: 4)) \(concerned.count == 1 ? "was" : "were") \(state)"
     case .messages(.split): return "long TCP writes arrived in pieces (\(label))"
@@ -52,6 +53,13 @@ extension FaultRecord {
       }
       return share == nil ? "a TCP connection was \(end)" : "TCP connections were \(end) at random (\(label))"
     }
+  }
+
+  /// Such as ` with SIGINT` for a stop; empty for other faults.
+  private func means(on nodes: [String]) -> String {
+    guard fault == .stop, !nodes.isEmpty else { return "" }
+    let names: [String] = nodes.map { node in signals.first { $0.node == node }?.name ?? StopSignal.standard }
+    return " with \(names.uniqued().enumerated(limit: 4))"
   }
 
   /// The tints of nodes' lanes while it is in force.
@@ -73,7 +81,7 @@ extension FaultRecord {
     }
     return switch fault.effect {
     case .links: links.legend(among: nodes)
-    case .nodes(let condition, let word): [FaultLegend(tint: condition.tint, text: word)]
+    case .nodes(let condition, let word): [FaultLegend(tint: condition.tint, text: word + means(on: victims))]
     case .messages(.late): [FaultLegend(tint: .bar, text: "messages delayed at random")]
     case .messages(.split): [FaultLegend(tint: .bar, text: "TCP writes delivered in pieces")]
     case .messages: [FaultLegend(tint: .bar, text: "messages lost or duplicated at random")]

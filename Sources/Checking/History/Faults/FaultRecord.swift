@@ -16,6 +16,8 @@ package struct FaultRecord: Equatable, Sendable {
   package var call: String?
   /// What `dns` has delayed. Only a fault that is read from a history has them.
   package var lookups: [SlowLookup] = []
+  /// The signals of `stop` other than SIGTERM. Only a fault that is read from a history has them.
+  package var signals: [StopSignal] = []
   /// Whether the test has caused it with `eddy-ctl`. Such a fault is independent of the injected faults of its kind.
   package var isByTest = false
 

@@ -223,8 +223,9 @@ extension TracedNode: NodeLifecycle {
   }
 
   private func shutdownWarning(after exit: ChildProcess.Exit) -> String? {
-    guard stopPolicy != nil else { return exit.warningAfterSIGTERM(to: name) }
-    return exit == .code(0) ? nil : "\(name) failed while it shut down after its stop signal (\(exit))."
+    guard let signal = stopPolicy?.signal else { return exit.warningAfterSIGTERM(to: name) }
+    return exit == .code(0)
+      ? nil : "\(name) failed while it shut down after \(StopPolicy.signalName(signal)) (\(exit))."
   }
 
   func checkHostSpace() {

@@ -39,6 +39,15 @@ extension TestRun {
       let isStop = Self.gracefulFaults.contains { $0.entries.start == entry.function }
       recordRestarts(stoppedAgain: isStop ? victims(of: entry) : [])
       context.history.append(entry)
+      recordSignals(after: entry)
+    }
+  }
+
+  private func recordSignals(after entry: Operation) {
+    guard hasServices, case .start? = FaultCodec([.stop]).decode(entry) else { return }
+    for node in victims(of: entry) {
+      guard case let name = driver.stopSignal(of: node), name != StopSignal.standard else { continue }
+      context.history.append(StopSignal(name, to: options.nodes[node]).entry(at: entry.time))
     }
   }
 
@@ -156,11 +165,11 @@ extension TestRun {
   package func warnOfSlowStop(of node: Int, after gracePeriod: Duration, wasIgnored: Bool = false) {
     let name: String = options.nodes[node]
     let seconds: String = (gracePeriod.milliseconds / 1000).shortest
-    let signal: String = hasServices ? "its stop signal" : "SIGTERM"
+    let signal: String = driver.stopSignal(of: node)
     var text = "\(name) did not exit within \(seconds) s of \(signal), so Eddy killed it."
     if wasIgnored {
       text = """
-        \(name) ignored its stop signal, so Eddy killed it. In a container, the main process gets only the signals \
+        \(name) ignored its stop signal \(signal), so Eddy killed it. In a container, the main process gets only the signals \
         that it handles. Add a handler or init: true. If a script starts the program, use exec.
         """
     }

@@ -28,6 +28,8 @@ package protocol LoadDriver: AnyObject {
   /// Called after the orders of faults that have started or ended.
   func faultsDidChange(_ run: TestRun)
   func status(of node: Int) -> NodeStatus
+  /// The name of the signal that stops a node.
+  func stopSignal(of node: Int) -> String
   /// When something other than the history was last checked; nil if nothing was. Later faults have not been tested.
   func timeOfLastCheck(_ run: TestRun) -> Instant?
   /// Starts the remaining test commands later than they were drawn.
@@ -41,6 +43,7 @@ package protocol LoadDriver: AnyObject {
 extension LoadDriver {
   package func intercept(_ packet: SocketTransmission, id: Int) -> Bool { false }
   package func delayCommands(by delay: Duration) {}
+  package func stopSignal(of node: Int) -> String { StopSignal.standard }
 }
 
 /// What a driver knows of a node beyond the active faults.

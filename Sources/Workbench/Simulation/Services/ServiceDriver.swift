@@ -33,6 +33,8 @@ final class ServiceDriver: LoadDriver {
     return .earliest(course.nextDeadline(after: lastInstant), project.nextDeadline)
   }
 
+  func stopSignal(of node: Int) -> String { StopPolicy.signalName(project.states[node].service.stop.signal) }
+
   func begin(_ run: TestRun) { project.begin(run) }
 
   func advance(_ run: TestRun) {
