@@ -133,8 +133,9 @@ function messagesOf({ completion, requests }, messages) {
 
 function compareStories(run, { messages, operations }, directory) {
   const examples = anomaliesIn(JSON.parse(textOf(directory, "results.json"))).flatMap((anomaly) => anomaly.examples);
-  assert.equal(run.stories.length, Math.min(12, examples.filter((example) => example.operations.length > 0).length));
-  for (const [number, story] of run.stories.entries()) {
+  const stories = run.stories.filter(({ isRoute }) => !isRoute);
+  assert.equal(stories.length, Math.min(12, examples.filter((example) => example.operations.length > 0).length));
+  for (const [number, story] of stories.entries()) {
     const proof = [...story.proof];
     const example = examples.find((each) => `${[...new Set(each.operations)]}` === `${proof}`) ?? assert.fail(`story ${number} is of no example`);
     const cited = operations.filter(({ invocation, completion }) => proof.includes(invocation.index) || proof.includes(completion?.index));

@@ -100,6 +100,8 @@ test("of many nodes the page says which are in view, and shows the others", { sk
   assert.equal(await few.value("document.querySelector('.lanes').hidden"), true);
   await few.close();
   const page = await open(simulate("broadcast", "--node-count", "25", "--time-limit", "2", "--rate", "20"));
+  await page.value(`${explorer}.show(null)`);
+  await page.frame();
   const note = "document.querySelector('.lanes span').textContent";
   assert.match(await page.value(note), /^n0 to n\d+ of 25 nodes are in view$/);
   const arrows = "Array.from(document.querySelectorAll('.lanes button'), (arrow) => arrow.disabled)";
@@ -121,8 +123,24 @@ test("the report of the README's broadcast is small, starts with the diagram, an
   const sent = new Map(linesOf(run, "messages.jsonl").map(({ id, message }) => [id, JSON.stringify(message.body)]));
   const bodies = await page.value(`Array.from(${explorer}.run.number, (id, index) => [id, ${explorer}.run.bodyOf(index)]).filter(([, body]) => body)`);
   assert.ok(bodies.length > 1500, `${bodies.length} bodies`);
-  for (const [id, body] of bodies) assert.equal(body, sent.get(id).replace(/^(.{400}).+/, "$1…"));
+  for (const [id, body] of bodies) assert.ok([sent.get(id), sent.get(id).replace(/^(.{400}).+/, "$1…")].includes(body), body);
   await page.close("first-command");
+});
+
+test("the diagram of the README's broadcast opens on one value that reaches all nodes", { skip }, async () => {
+  const run = simulate("broadcast", "--node-count", "25", "--rate", "100", "--latency", "100", "--time-limit", "20");
+  const page = await open(run);
+  const heading = await page.value("document.querySelector('.details').textContent");
+  assert.match(heading, /^How value \d+ reached all nodes/);
+  const value = Number(/\d+/.exec(heading)[0]);
+  const ids = await page.value(`${explorer}.diagram.arrows.map(({ message }) => ${explorer}.run.number[message])`);
+  const drawn = linesOf(run, "messages.jsonl").filter(({ id, dest }) => ids.includes(id) && dest.startsWith("n"));
+  assert.deepEqual([drawn.length, new Set(drawn.map(({ dest }) => dest)).size], [25, 25]);
+  for (const { message: { body } } of drawn) assert.ok(body.message === value || body.entries.some((row) => row.includes(value, 3)));
+  assert.ok((await page.value(`${explorer}.svg()`)).includes(`gossip with ${value}`));
+  assert.equal(await page.value(`${explorer}.filter.mark.some(Boolean)`), false);
+  assert.equal(await page.value("document.querySelector('.lanes').hidden"), true);
+  await page.close();
 });
 
 test("a fault that the account names stands out", { skip }, async () => {

@@ -93,6 +93,10 @@ class Details {
   // The account of the anomaly whose story is shown, with its links, as it stands above.
   #account() {
     const { story } = this.explorer.filter;
+    if (story?.isRoute) {
+      return [element("h3", {}, visible(`How value ${story.value} reached all nodes`)),
+        element("p", {}, "Time runs downward. Each arrow to a node is the first message that brought it this value.")];
+    }
     const account = accountOf(this.run, story);
     if (account === null) return [];
     const text = element("div", { class: "account" });

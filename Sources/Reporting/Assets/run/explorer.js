@@ -69,8 +69,10 @@ class Explorer {
       element("div", { class: "split" }, element("div", { class: "frame" }, this.canvas),
         element("aside", { "aria-label": "Selection" }, this.details.element, this.operationList.element)),
       this.status, this.statePanel.element, buildKeys(run));
-    // A finding shares the first screen with the diagram, so the controls follow it.
-    if (document.getElementById("finding")) this.root.prepend(this.lanesBar, this.canvas.closest(".split"), this.shownNote.parentNode);
+    // The diagram of a finding or a route belongs on the first screen, so the controls follow it.
+    if (document.getElementById("finding") || run.stories[0]?.isRoute) {
+      this.root.prepend(this.lanesBar, this.canvas.closest(".split"), this.shownNote.parentNode);
+    }
     this.root.hidden = false;
   }
 
@@ -119,7 +121,7 @@ class Explorer {
     const margin = Math.max(1, (LABEL_ROOM * (end - start)) / (view.length - 2 * LABEL_ROOM));
     // Servers talk to each other before operations begin.
     const begin = (run.operations.length > 0 && !hasSetup) || (run.signs.length > 0 && run.end > 0) ? Math.max(start, view.layout.startOf(0)) : start;
-    if (story !== null || end - start + 2 <= readable) view.show(start - margin, Math.max(end + margin, start + view.length / WIDE_STEP));
+    if (story !== null || end - start + 2 <= readable) view.show(start - margin, Math.max(end + margin, start + view.length / (story?.isRoute ? 2 * WIDE_STEP : WIDE_STEP)));
     else if (run.abort) view.show(end + 3 - readable, end + 3);
     else view.show(begin, begin + readable);
     view.shift = 0;
@@ -135,7 +137,8 @@ class Explorer {
     view.layout = new Layout(this.run, view.layout.compact, filter);
     view.arrange(filter);
     view.clamp();
-    setText(this.shownNote, `${filter.summary}${filter.story === null ? "." : ", filtered to the explanation."}`);
+    const subject = filter.story?.isRoute ? "one value" : "the explanation";
+    setText(this.shownNote, `${filter.summary}${filter.story === null ? "." : `, filtered to ${subject}.`}`);
     this.wholeButton.hidden = filter.story === null;
     this.schedule();
   }

@@ -48,7 +48,8 @@ function valueOf(body, about = undefined) {
     // Built-in gossip has values only in `entries`, whose rows are [node, incarnation, first number, values…].
     const rows = content.type === "gossip" && ((content.has || content.counts) && "incarnation" in content ? content.entries ?? [] : content.push && content.entries);
     if (Array.isArray(rows) && rows.every((row) => Array.isArray(row) && row.length > 3)) {
-      return rows.flatMap((row) => row.slice(3)).map((value) => JSON.stringify(value)).join(", ");
+      const values = rows.flatMap((row) => row.slice(3)).map((value) => JSON.stringify(value));
+      return values.length > 1 && values.includes(about) ? `with ${about}` : values.join(", ");
     }
     return Object.entries(content).filter(([key]) => !PROTOCOL_FIELDS.has(key)).map(([key, value]) => {
       if (typeof value === "string") return value;

@@ -97,7 +97,9 @@ class Labels {
   }
 
   #labelMessages() {
-    for (const arrow of this.arrows) {
+    // One label is enough for the arrows of a route that start at one point.
+    const fans = () => new Map(this.arrows.map((each) => [`${each.x1} ${each.y1} ${this.run.type[each.message]}`, each]));
+    for (const arrow of this.scene.filter.story?.isRoute ? fans().values() : this.arrows) {
       if (arrow.copy > 0 || arrow.opacity < 1) continue;
       const [dx, dy] = [arrow.x2 - arrow.x1, arrow.y2 - arrow.y1];
       const room = Math.floor((this.view.isAcross ? Math.hypot(dx, dy) / 0.7 : Math.abs(dx) - 18) / LETTER);

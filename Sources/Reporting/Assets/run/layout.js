@@ -71,7 +71,10 @@ class Layout {
       }
       const kind = run.kind[event];
       const place = filter.placeOf.get(run.lane[event]);
-      position[event] = Math.max(row, kind === DROP ? row : last[place] + step * stepsBetween(run, before[place], event));
+      // On a route, what a node sends at one instant fans out from one point.
+      const isFan = filter.story?.isRoute && kind === SEND && run.kind[before[place]] === SEND;
+      const steps = isFan || kind === DROP ? 0 : stepsBetween(run, before[place], event);
+      position[event] = Math.max(row, kind === DROP ? row : last[place] + step * steps);
       if (kind === RECEIVE || kind === DROP) position[event] = Math.max(position[event], position[run.send[run.subject[event]]] + step);
       if (kind !== DROP) {
         last[place] = position[event];

@@ -9,8 +9,8 @@ struct EmbeddedBodies {
   static let budget = 500_000
   /// The maximum length of one text, in bytes.
   static let lengthLimit = 400
-  /// The same for HTTP, whose headers alone may be longer.
-  private static let httpLengthLimit: Int = 2_000
+  /// The same for HTTP, whose headers alone may be longer, and for the messages of a story.
+  private static let extendedLengthLimit: Int = 2_000
   /// A shorter text is written whole, because comparing it would cost more than it saves.
   private static let shortestCompared: Int = 100
 
@@ -31,7 +31,10 @@ struct EmbeddedBodies {
     var rest = budget
     for index in Self.order(messages, around: focus, first: first) {
       let message: MessageRecord = recording.messages[index]
-      let bytes = message.body(upTo: message.startsHTTPMessage ? Self.httpLengthLimit : Self.lengthLimit)
+      // The many messages of a large story must all fit.
+      let isCited: Bool = first.count * Self.extendedLengthLimit <= budget / 2 && first.contains(index)
+      let bytes = message.body(
+        upTo: isCited || message.startsHTTPMessage ? Self.extendedLengthLimit : Self.lengthLimit)
       let text = ByteString(String(decoding: bytes, as: UTF8.self))
       if let known = indexOfText[text] {
         indexOfMessage[index] = known

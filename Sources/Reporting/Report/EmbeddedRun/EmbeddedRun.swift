@@ -32,11 +32,16 @@ struct EmbeddedRun {
   private var history: History { report.recording.history }
 
   /// - Complexity: O(n log n) in the events of the run.
-  init(_ report: Report, _ trace: Trace, messageLimit: Int = EmbeddedWindow.messageLimit) {
+  init(
+    _ report: Report, _ trace: Trace, route: ValueRoute? = nil,
+    messageLimit: Int = EmbeddedWindow.messageLimit
+  ) {
     self.report = report
     self.trace = trace
     let focus = Self.focus(report, trace)
-    stories = report.stories.map { EmbeddedStory(name: $0.name, $0.example, trace) }
+    stories =
+      route.map { [EmbeddedStory($0, trace)] }
+      ?? report.stories.map { EmbeddedStory(name: $0.name, $0.example, trace) }
     record = EmbeddedRecord(report, trace)
     let references = report.references
     let messages =

@@ -60,10 +60,14 @@ public struct Report {
     let figures = (results?.anomalies ?? []).flatMap(\.examples).compactMap(\.figure).enumerated().map {
       $0.element.picture("figure-\($0.offset + 1)")
     }
-    let valuePictures = self.valuePictures
-    let diagram = LamportDiagram(trace, filter: filter)
+    let spread: ValueSpread? = self.spread
+    let valuePictures: [Picture] = [spread?.picture, CounterPlot(recording.history)?.picture].compactMap {
+      $0
+    }
+    let route: ValueRoute? = isUneventful ? spread.flatMap { ValueRoute($0.values, trace) } : nil
+    let diagram = LamportDiagram(trace, filter: route?.filter ?? filter)
     let page = ReportPage(
-      self, trace, diagram, valuePictures: valuePictures, operationPlots: operationPlots,
+      self, trace, diagram, route: route, valuePictures: valuePictures, operationPlots: operationPlots,
       messagePlots: messagePlots)
     return [
       ("index.html", page.html),
@@ -77,12 +81,15 @@ public struct Report {
   /// Whether Eddy's clients generated the load. An aborted run has no results, so its options tell.
   var hasClients: Bool { results.map { $0.clients != nil } ?? (options["workload"] != "own-test") }
 
-  /// Pictures of the workload's values: the spread of each value of a set, the range of a counter.
-  private var valuePictures: [Picture] {
-    let hasLosses = results?.summary.lostValues != nil
-    // That picture follows values through the requests of Eddy's clients.
-    let spread: Picture? = hasClients ? ValueSpread(recording, hasLosses: hasLosses)?.picture : nil
-    return [spread, CounterPlot(recording.history)?.picture].compactMap { $0 }
+  /// Nil unless Eddy's clients added values to a set.
+  private var spread: ValueSpread? {
+    hasClients ? ValueSpread(recording, hasLosses: results?.summary.lostValues != nil) : nil
+  }
+
+  /// Whether the diagram has neither a failure nor a fault to show.
+  private var isUneventful: Bool {
+    results?.validity == .valid && recording.abortReason == nil && stories.isEmpty
+      && recording.history.faults.isEmpty
   }
 
   /// The maximum number of stories on a page.

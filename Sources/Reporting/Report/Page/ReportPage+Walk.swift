@@ -28,7 +28,7 @@ extension ReportPage {
 
   func writeData(_ body: inout Markup) {
     body.element("script", ["type": "application/json", "id": "run-data"]) {
-      $0.raw(EmbeddedRun(report, trace).json)
+      $0.raw(EmbeddedRun(report, trace, route: route).json)
     }
   }
 }

@@ -9,6 +9,7 @@ final class ReportPage {
   let report: Report
   let trace: Trace
   let diagram: LamportDiagram
+  let route: ValueRoute?
   let valuePictures: [Picture]
   let operationPlots: [Picture]
   let messagePlots: [Picture]
@@ -18,12 +19,13 @@ final class ReportPage {
   var history: History { report.recording.history }
 
   init(
-    _ report: Report, _ trace: Trace, _ diagram: LamportDiagram, valuePictures: [Picture],
+    _ report: Report, _ trace: Trace, _ diagram: LamportDiagram, route: ValueRoute?, valuePictures: [Picture],
     operationPlots: [Picture], messagePlots: [Picture]
   ) {
     self.report = report
     self.trace = trace
     self.diagram = diagram
+    self.route = route
     self.valuePictures = valuePictures
     self.operationPlots = operationPlots
     self.messagePlots = messagePlots

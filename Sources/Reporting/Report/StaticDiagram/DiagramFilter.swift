@@ -20,6 +20,8 @@ public struct DiagramFilter: Sendable, Hashable {
   package var sighting: Anomaly.Sighting?
   /// A broken rule of Raft that is shown with the messages that lead up to it; nil for none.
   package var moment: Anomaly.Moment?
+  /// The value that ``messages`` take to all nodes. If there is one, no other message and no log line is shown.
+  var value: String?
   /// Whether the limit keeps the last messages instead of the first.
   package var keepsEnd = false
   /// The earliest time shown; nil for no restriction.

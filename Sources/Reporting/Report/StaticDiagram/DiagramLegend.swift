@@ -60,7 +60,9 @@ struct DiagramLegend {
       operations == 0 && entries > 0 ? nil : part(selection.operations.count, of: operations, "operation"),
       entries == 0 ? nil : part(record.count, of: entries, "mark"),
     ]
-    title = "\(parts.compactMap(\.self).enumerated(limit: 3)) shown, \(from) to \(to)"
+    let counts: String = "\(parts.compactMap(\.self).enumerated(limit: 3)) shown"
+    let subject: String = selection.value.map { "How value \($0) reached all nodes" } ?? counts
+    title = "\(subject), \(from) to \(to)"
     let types = Self.types(trace, selection)
     classOfType = types.classOfType
     let notShown = selection.omissions.map(\.description).joined(separator: "; ")

@@ -31,6 +31,9 @@ final class DiagramSelection {
   /// The broken rule of Raft that the picture is about; nil if it is about none.
   var moment: Anomaly.Moment? { filter.moment }
 
+  /// The value whose route the picture shows; nil if it shows none.
+  var value: String? { filter.value }
+
   private let scene: FailureScene?
   /// Whether the limit ends the picture before the end that the filter demands.
   private var isCut = false
@@ -67,7 +70,7 @@ final class DiagramSelection {
       messages = withinLimit(matchingMessages(named: []))
     } else {
       let named = filter.messages.compactMap(trace.recording.index(ofMessage:))
-      essential = Self.messages(of: invocations.uniqued(), and: named, trace)
+      essential = value == nil ? Self.messages(of: invocations.uniqued(), and: named, trace) : Set(named)
       cone = filter.isNarrow ? nil : CausalCone(trace, around: filter.around, messages: named)
       messages = nearest(matchingMessages(named: Set(named)), in: cone)
     }
@@ -166,7 +169,7 @@ extension DiagramSelection {
     let (own, others) = (candidates.filter(essential.contains), candidates.filter { !essential.contains($0) })
     guard let cone else {
       let reason = moment == nil ? "unrelated to the anomaly" : "other than those of the last state changes"
-      omit(others.count, .message, reason)
+      omit(others.count, .message, routeReason ?? reason)
       return own
     }
     let related = others.filter { cone.hasInPast($0, trace) || cone.hasInFuture($0, trace) }
@@ -181,6 +184,8 @@ extension DiagramSelection {
     let byDistance = related.map { (cone.distance(of: $0, trace), $0) }.sorted(by: <)
     return (own + byDistance.prefix(room).map(\.1)).sorted()
   }
+
+  private var routeReason: String? { value.map { "outside the route of value \($0)" } }
 
   private var limitReason: String { "because at most \(filter.limit.grouped) are drawn" }
 
@@ -231,7 +236,7 @@ extension DiagramSelection {
     omit(others.count - room, .operation, limitReason)
     omit(
       history.invocationCount - kept.count, .operation,
-      filter.isNarrow ? "unrelated to the anomaly" : "outside the range shown")
+      filter.isNarrow ? routeReason ?? "unrelated to the anomaly" : "outside the range shown")
     return (kept.filter(cited.contains) + (filter.keepsEnd ? others.suffix(room) : others.prefix(room)))
       .sorted()
   }
@@ -247,6 +252,10 @@ extension DiagramSelection {
   }
 
   private func findMarks(_ cone: CausalCone?, thinsLogs: Bool) -> [Int] {
+    if let routeReason {
+      omit(trace.logLineCount, .logLine, routeReason)
+      return []
+    }
     let busyTimes = filter.isNarrow ? busyTimes : nil
     let start = trace.events.partitioningIndex { $0.time >= window.lowerBound }
     let end = trace.events.partitioningIndex { $0.time > window.upperBound }

@@ -1,0 +1,67 @@
+import EddyHistory
+import EddyNetwork
+import EddyTiming
+import EddyTraffic
+
+/// The messages that took one value of a set from its client to all nodes. The diagram of a healthy run opens on them.
+struct ValueRoute {
+  /// Earlier values meet a cluster that is still starting, and resemble the small numbers of its protocol.
+  private static let preferredValue: Int = 100
+  private static let candidateLimit: Int = 8
+  /// The number of bytes of messages that are searched for one value.
+  private static let searchLimit: Int = 8 << 20
+
+  let filter: DiagramFilter
+
+  /// Nil unless the messages show how one of a few values reached all nodes.
+  init?(_ values: [ValueSpread.Value], _ trace: Trace) {
+    let first: Int = min(Self.preferredValue, values.count / 2)
+    var places: ValuePlaces?
+    for value in values[first...].prefix(Self.candidateLimit) where value.known != nil {
+      guard trace.events(ofOperation: value.add) != nil,
+        let request = trace.requests[value.add].first.map({ Int($0) }),
+        let carriers = Self.carriers(of: value.text, after: request, trace, &places)
+      else { continue }
+      let messages: [Int] = carriers + trace.calls.replies(to: request)
+      var filter = DiagramFilter(
+        around: [value.add], messages: messages.map { trace.recording.messages[$0].id })
+      (filter.isNarrow, filter.value) = (true, value.text)
+      self.filter = filter
+      return
+    }
+    return nil
+  }
+
+  /// For each node, the index of the first message that brought it the value. Nil if a node got none, or if a node sent
+  /// the same text before it had the value, because the text then has another meaning too.
+  private static func carriers(
+    of value: String, after request: Int, _ trace: Trace, _ places: inout ValuePlaces?
+  ) -> [Int]? {
+    let (recording, token): (Recording, Token) = (trace.recording, Token(value))
+    // The lanes of the nodes come first.
+    let nodeCount: Int = recording.nodes.count
+    guard let start = recording.messages[request].received.first else { return nil }
+    var arrivals: [Int: (time: Instant, message: Int)] = [trace.links[request].to: (start, request)]
+    var (latest, searched): (Instant, Int) = (start, 0)
+    for (index, message) in recording.messages.enumerated() {
+      if arrivals.count == nodeCount, message.sent >= latest { break }
+      let (from, to): (Int, Int) = (trace.links[index].from, trace.links[index].to)
+      guard from < nodeCount, to < nodeCount else { continue }
+      searched += message.line.count
+      guard searched <= searchLimit else { return nil }
+      guard token.occurs(in: message.line) else { continue }
+      var isCarrier: Bool = false
+      message.visitPlainTexts { place, text in
+        guard text == value else { return }
+        if place.path != nil, places == nil { places = ValuePlaces(recording) }
+        if place.path == nil || places?.meaning(of: place) == .value { isCarrier = true }
+      }
+      guard isCarrier else { continue }
+      guard let known = arrivals[from]?.time, known <= message.sent else { return nil }
+      guard let time = message.received.first, arrivals[to].map({ time < $0.time }) ?? true else { continue }
+      arrivals[to] = (time, index)
+      latest = max(latest, time)
+    }
+    return arrivals.count == nodeCount ? arrivals.values.map(\.message).sorted() : nil
+  }
+}
