@@ -13,9 +13,9 @@ import Testing
 
   private var run: String { store.appending(path: "latest").path }
 
-  private func simulate() throws {
+  private func simulate(rate: String = "10") throws {
     let result = try eddy([
-      "simulate", "-w", "broadcast", "--node-count", "3", "--rate", "10", "--time-limit", "2", "--latency",
+      "simulate", "-w", "broadcast", "--node-count", "3", "--rate", rate, "--time-limit", "2", "--latency",
       "50", "--seed", "1", "--store", store.path,
     ])
     try #require(result.code == 0, "\(result.text)")
@@ -25,9 +25,11 @@ import Testing
     try String(contentsOf: store.appending(path: "latest/\(name)"), encoding: .utf8)
   }
 
-  @Test func itDrawsWhatTheRunItselfDrew() throws {
-    try simulate()
+  @Test(arguments: [("1", false), ("30", true)])
+  func itDrawsWhatTheRunItselfDrew(rate: String, hasRoute: Bool) throws {
+    try simulate(rate: rate)
     let drawn = try svg("messages.svg")
+    expectEqual(drawn.contains("reached all nodes"), hasRoute)
     try expectContains(svg("index.html"), "eddy simulate")
     let result = try eddy(["diagram", run])
     expectEqual(result.code, 0)

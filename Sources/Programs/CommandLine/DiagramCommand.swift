@@ -14,7 +14,8 @@ struct DiagramCommand: ParsableCommand {
     abstract: "Draw a run's messages as a Lamport diagram.",
     discussion: """
       By default, the diagram shows the messages around the first anomaly of an invalid run, the end of an \
-      aborted run, or the start of any other run. Select another part with --around, --from or --to.
+      aborted run, one value of a broadcast without faults, or else the start. Select another part with \
+      --around, --from or --to.
 
         eddy diagram latest
         eddy diagram latest --from 2 --to 3 --nodes n0,n1
@@ -163,6 +164,10 @@ struct DiagramCommand: ParsableCommand {
     }
     let isWhole = [around == nil, from == nil, to == nil, nodes == nil, self.types == nil].allSatisfy(\.self)
     let isNarrowed = around != nil || from != nil || to != nil || format == .perfetto
+    if isWhole, limit == nil, format == .svg, run.proof == nil, let route = DiagramFilter.route(in: recording)
+    {
+      return route
+    }
     var filter = (isNarrowed ? nil : run.proof) ?? DiagramFilter(around: around ?? [])
     // Whoever chooses what to draw wants more than the proof.
     filter.isNarrow = filter.isNarrow && isWhole && limit == nil

@@ -64,7 +64,7 @@ public struct Report {
     let valuePictures: [Picture] = [spread?.picture, CounterPlot(recording.history)?.picture].compactMap {
       $0
     }
-    let route: ValueRoute? = isUneventful ? spread.flatMap { ValueRoute($0.values, trace) } : nil
+    let route: ValueRoute? = stories.isEmpty ? spread.flatMap { ValueRoute($0.values, trace) } : nil
     let diagram = LamportDiagram(trace, filter: route?.filter ?? filter)
     let page = ReportPage(
       self, trace, diagram, route: route, valuePictures: valuePictures, operationPlots: operationPlots,
@@ -84,12 +84,6 @@ public struct Report {
   /// Nil unless Eddy's clients added values to a set.
   private var spread: ValueSpread? {
     hasClients ? ValueSpread(recording, hasLosses: results?.summary.lostValues != nil) : nil
-  }
-
-  /// Whether the diagram has neither a failure nor a fault to show.
-  private var isUneventful: Bool {
-    results?.validity == .valid && recording.abortReason == nil && stories.isEmpty
-      && recording.history.faults.isEmpty
   }
 
   /// The maximum number of stories on a page.

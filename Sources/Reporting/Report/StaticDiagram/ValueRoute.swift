@@ -13,8 +13,9 @@ struct ValueRoute {
 
   let filter: DiagramFilter
 
-  /// Nil unless the messages show how one of a few values reached all nodes.
+  /// Nil unless the messages show how one of a few values reached all nodes. A fault or an abort matters more.
   init?(_ values: [ValueSpread.Value], _ trace: Trace) {
+    guard trace.recording.abortReason == nil, trace.recording.history.faults.isEmpty else { return nil }
     let first: Int = min(Self.preferredValue, values.count / 2)
     var places: ValuePlaces?
     for value in values[first...].prefix(Self.candidateLimit) where value.known != nil {
@@ -63,5 +64,12 @@ struct ValueRoute {
       latest = max(latest, time)
     }
     return arrivals.count == nodeCount ? arrivals.values.map(\.message).sorted() : nil
+  }
+}
+
+extension DiagramFilter {
+  /// The filter of a run's ``ValueRoute``; nil if it has none.
+  package static func route(in recording: Recording) -> DiagramFilter? {
+    ValueSpread(recording, hasLosses: false).flatMap { ValueRoute($0.values, Trace(recording))?.filter }
   }
 }
