@@ -23,6 +23,8 @@ run() {
 draw() {
   name=$1
   shift
+  # Each node logs this line after its start, which says nothing about the algorithm.
+  [ ! -f "$store/latest/logs.jsonl" ] || sed -i '/has caught up/d' "$store/latest/logs.jsonl"
   eddy diagram "$store/latest" --output "$images/challenge-$name.svg" "$@"
 }
 
