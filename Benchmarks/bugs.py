@@ -203,7 +203,7 @@ def main() -> int:
             passed = all([check_known_run(corpus, row) for row in rows if row[1] in projects])
         else:
             passed = True
-            for title, is_held_back in ("Main set", False), ("Held-back set", True):
+            for title, is_held_back in ("Main set", False), ("Not used for tuning", True):
                 if group := [project for project in projects if (project in HELD_BACK) == is_held_back]:
                     print(f"\n{title}:\n")
                     passed &= measure(corpus, group, options.seeds, options.fixed_seeds, options.flags, not options.no_causes)
