@@ -71,7 +71,12 @@ public struct SimulationOutcome: ConditionEffects {
     func add(_ bytes: some Sequence<UInt8>) {
       for byte in bytes { digest = (digest ^ UInt64(byte)) &* 0x100_0000_01B3 }
     }
-    HistoryFile.encode(run.history) { add($0) }
+    // The entries that name a stop signal only describe the run, and the stored digests of 0.4.0 lack them.
+    var history: History = run.history
+    if let signal: Operation = history.faults.flatMap(\.record.signals).first?.entry(at: run.now) {
+      history = History(history.filter { $0.process != signal.process || $0.function != signal.function })
+    }
+    HistoryFile.encode(history) { add($0) }
     // A test of elections may have an empty history.
     for change in run.policy.requiresRaftStates ? run.raftTrace.changes : [] {
       add("\(change.node) \(change.time.nanoseconds) \(change.state?.term ?? 0)".utf8)
