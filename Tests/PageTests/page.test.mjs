@@ -143,6 +143,14 @@ test("the diagram of the README's broadcast opens on one value that reaches all 
   await page.close();
 });
 
+test("the first screen shows a value's whole route", { skip }, async () => {
+  const run = simulate("broadcast", "--node-count", "25", "--rate", "100", "--latency", "100", "--time-limit", "3");
+  const page = await open(run, { width: 1200, height: 800 });
+  const bottom = await page.value(`${explorer}.canvas.getBoundingClientRect().top + Math.max(...${explorer}.diagram.arrows.map(({ y2 }) => y2))`);
+  assert.ok(bottom > 0 && bottom < 800, `${bottom}`);
+  await page.close();
+});
+
 test("a fault that the account names stands out", { skip }, async () => {
   const page = await open(simulate("broadcast", "--bin", join(root, "Examples/BuggyNodes/flood.py"), "--node-count", "3", "--rate", "3",
     "--time-limit", "2", "--latency", "100", "--nemesis", "partition", "--partitions", "one", "--nemesis-interval", "2"));

@@ -121,7 +121,11 @@ class Explorer {
     const margin = Math.max(1, (LABEL_ROOM * (end - start)) / (view.length - 2 * LABEL_ROOM));
     // Servers talk to each other before operations begin.
     const begin = (run.operations.length > 0 && !hasSetup) || (run.signs.length > 0 && run.end > 0) ? Math.max(start, view.layout.startOf(0)) : start;
-    if (story !== null || end - start + 2 <= readable) view.show(start - margin, Math.max(end + margin, start + view.length / (story?.isRoute ? 2 * WIDE_STEP : WIDE_STEP)));
+    if (story?.isRoute && !view.isAcross) {
+      // A route ends on the first screen, unless that leaves it less than half of the diagram.
+      const below = Math.max(0, this.canvas.getBoundingClientRect().bottom + scrollY - innerHeight);
+      view.show(start - margin, start - margin + (end - start + 2 * margin) / Math.max(0.5, 1 - (below + 2 * LABEL_ROOM) / view.length));
+    } else if (story !== null || end - start + 2 <= readable) view.show(start - margin, Math.max(end + margin, start + view.length / WIDE_STEP));
     else if (run.abort) view.show(end + 3 - readable, end + 3);
     else view.show(begin, begin + readable);
     view.shift = 0;
