@@ -151,6 +151,17 @@ test("the first screen shows a value's whole route", { skip }, async () => {
   await page.close();
 });
 
+test("write skew is not explained by later copies of a value", { skip }, async () => {
+  const run = simulate("txn-list-append", "--bin", join(root, "Examples/BuggyNodes/txn.py"), "--consistency-models", "serializable",
+    "--node-count", "3", "--concurrency", "2", "--rate", "5", "--time-limit", "4", "--latency", "100", "--receivers", "independent",
+    "--key-count", "2", "--max-txn-length", "2", "--seed", "24");
+  const page = await open(run);
+  const account = await page.value("document.querySelector('.details').textContent");
+  assert.match(account, /G2-item/);
+  assert.doesNotMatch(account, /last steps/);
+  await page.close();
+});
+
 test("a fault that the account names stands out", { skip }, async () => {
   const page = await open(simulate("broadcast", "--bin", join(root, "Examples/BuggyNodes/flood.py"), "--node-count", "3", "--rate", "3",
     "--time-limit", "2", "--latency", "100", "--nemesis", "partition", "--partitions", "one", "--nemesis-interval", "2"));

@@ -18,6 +18,8 @@ struct LostValue: Hashable {
   var written: Instant?
   /// Whether no other operation writes the same value to the key.
   var isUnique: Bool = true
+  /// Whether a transaction was still writing it when the reader began, so that the reader was free to miss it.
+  var isConcurrent: Bool = false
   /// The node that was given it, and the node that missed it.
   var origin: String?
   var reader: String?
@@ -86,6 +88,8 @@ struct LostValue: Hashable {
               text: item.value, key: item.key, label: label, span: history[write].time...end,
               written: history.time(of: write).upperBound,
               isUnique: own.isOfKafka || history[write].function == "txn",
+              isConcurrent: history[write].function == "txn" && history.span(at: write).outcome == .ok
+                && history.time(of: write).upperBound > history[reader].time,
               origin: history[write].node, reader: history[reader].node,
               returned: Set(own.reads.map { ValuePlaces.text(of: $0.value, key: $0.key) })))
         }

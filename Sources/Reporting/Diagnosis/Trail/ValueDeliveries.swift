@@ -62,6 +62,7 @@ final class ValueDeliveries {
     guard let reader = value.reader, !isAmbiguous, value.isUnique else { return trail(of: value, []) }
     let isWhole: Bool = recording.hasAllMessages && !isOpaque
     let fate: ValueFate = ValueFate(value, reader: reader, carriers: carriers, places, recording)
+    if value.isConcurrent, fate.losses.isEmpty, fate.overtaker == nil { return AnomalyAccount() }
     var account: AnomalyAccount = trail(of: value, fate.decisiveMessages)
     account.losses = fate.losses.map(\.id)
     account.messages =
