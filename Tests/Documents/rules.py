@@ -11,7 +11,7 @@ VALID, INVALID, UNKNOWN, CRASHED = 0, 1, 2, 255
 
 # A command is run only if it begins so.
 KNOWN = re.compile(
-    r"(eddy|parallel eddy|cat|cd|chmod|cp|diff|export|grep|head|ls|mkdir|patch|python3|rm -rf store|sed|tail|tar"
+    r"(eddy|parallel eddy|cat|cc|cd|chmod|cp|diff|export|grep|head|ls|mkdir|patch|python3|rm -rf store|sed|tail|tar"
     r"|make maelstrom-\S+|\S+/test\.sh)(\s|$)"
 )
 
