@@ -67,7 +67,7 @@ import Testing
     expectContains(run.text, "is delayed at \(Self.line)")
   }
 
-  @Test(arguments: ["safe-deadline", "safe-spin", "safe-signals", "safe-children"])
+  @Test(arguments: ["safe-deadline", "safe-spin", "safe-polling", "safe-signals", "safe-children"])
   func aCorrectProgramPassesReproducibly(scene: String) throws {
     let run = try build().eddy("\(Self.single) --delay-threads --seeds 1..8 --verify -- \(scene)")
     expectEqual(run.code, 0, "\(run.text)")
@@ -82,6 +82,19 @@ import Testing
       guard run.code != 0 else { continue }
       expectContains(run.text, "--delay-threads was skipped: a thread ran in draw_with_counting_lock")
       expectContains(run.text, "--delay-sites none")
+      return expectEqual(run.code, 2)
+    }
+    Issue.record("No seed delayed the holder of the lock.")
+  }
+
+  @Test func aFailureBeforeSuchASpinLockMakesTheSweepUnknown() throws {
+    let folder = try build("\(Self.plain) && rm compose.yaml")
+    try folder.writeScript(
+      "both", "./races || { always drawn false; for i in {1..20}; do ./races safe-counting; done; }; true")
+    for seed in 1...100 {
+      let run = try folder.eddy("simulate --run ./both --swarm --seeds \(seed) --no-reruns")
+      guard run.text.contains("started over") else { continue }
+      expectContains(run.text, "Before that, an assertion or a command had failed.")
       return expectEqual(run.code, 2)
     }
     Issue.record("No seed delayed the holder of the lock.")

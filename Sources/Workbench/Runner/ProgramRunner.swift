@@ -45,8 +45,11 @@ struct ProgramRunner {
     var again = settings
     again.log = nil
     again.isInterruptible = false
+    // The first run may have started over without its delays.
+    var same: SimulationPlan = plan
+    same.conditions.delaySites = first.plan.conditions.delaySites
     if programs.verifies, outcome.interruption == nil,
-      let (second, others) = try run(plan, test, in: directory, again)
+      let (second, others) = try run(same, test, in: directory, again)
     {
       let difference: String? =
         PrintedLine.firstDifference(lines.output, others.output, nodes: plan.options.nodes)
@@ -154,7 +157,7 @@ struct ProgramRunner {
       var plain: SimulationPlan = plan
       plain.conditions.delaySites = []
       var repeated = try run(plain, test, in: directory, settings)
-      repeated?.outcome.noteSkippedDelays(becauseOf: function)
+      repeated?.outcome.noteSkippedDelays(becauseOf: function, after: outcome?.run.testRecord)
       return repeated
     }
     outcome?.interruption = System.deferredInterruption

@@ -132,7 +132,8 @@ public final class FaultTrials {
     let isUsable: Bool =
       (trial.failure == nil || variant.delaySites != nil)
       && (variant.allowsNewFaults || hasOnlyFaults(of: variant, trial))
-    return (isUsable ? trial : nil, trial.cost)
+    let hasLostDelays: Bool = changed.conditions.hasDelays && trial.plan.conditions.delaySites == []
+    return (isUsable && !hasLostDelays ? trial : nil, trial.cost)
   }
 
   /// Faults that wait for events can change when earlier faults are left out. Such a rerun proves nothing.

@@ -1,4 +1,5 @@
-import EddyHistory
+import EddyCheckers
+package import EddyHistory
 import EddyRun
 
 extension SimulationOutcome {
@@ -50,15 +51,28 @@ extension SimulationOutcome {
   }
 
   /// Notes that this run replaces one whose delays made a thread spin.
-  package mutating func noteSkippedDelays(becauseOf function: String) {
+  package mutating func noteSkippedDelays(becauseOf function: String, after record: TestRecord?) {
     let reason: String =
       "a thread ran in \(function.visible(limit: 160)) without a system call, and may have been waiting for a delayed thread"
     reproducibility?.add(
       remark: "the run started over without thread delays, because \(reason)", about: "skipped delays")
-    guard !areDelaysOptional else { return }
+    let hadFailure: Bool = record?.hasFailure == true
+    guard !areDelaysOptional || hadFailure else { return }
     let name: String = PlanOption.delayThreads.name
-    add(Evidence.Item(option: name, count: 0, need: .run, ifNever: "--\(name) was skipped: \(reason)."))
+    let failure: String = hadFailure ? " Before that, an assertion or a command had failed." : ""
+    let text: String =
+      "--\(name) was skipped: \(reason).\(failure) A replay asks for no delays, so it can be Valid."
+    add(Evidence.Item(option: name, count: 0, need: hadFailure ? .everyRun : .run, ifNever: text))
   }
 
   private var areDelaysOptional: Bool { plan.options.optionalFaults.contains(.condition(.threadDelays)) }
+}
+
+extension TestRecord {
+  fileprivate var hasFailure: Bool {
+    commands.contains { $0.failure != nil }
+      || observations.contains {
+        if case .assertion(let assertion) = $0.kind { assertion.fails } else { false }
+      }
+  }
 }

@@ -142,6 +142,11 @@ int main(int count, char **arguments) {
     assert(next == 2);
   } else if (strcmp(scene, "safe-counting") == 0) {
     run_twice(draw_with_counting_lock);
+  } else if (strcmp(scene, "safe-polling") == 0) {
+    char byte;
+    assert(pipe(ends) == 0);
+    start(draw);
+    for (int round = 0; next == 0; round++) assert(round < 2000 && write(ends[1], "", 1) == 1 && read(ends[0], &byte, 1) == 1);
   } else if (strcmp(scene, "safe-signals") == 0) {
     signal(SIGTRAP, count_trap);
     run_twice(draw_without_signals);

@@ -6,8 +6,8 @@ extension StopHandler {
   /// The CPU time after which a thread is taken to wait for a delayed thread, in a loop that changes its state.
   static let spinOnDelayLimit: Duration = .seconds(2)
 
-  func mayWaitForDelay(_ thread: VirtualThread) -> Bool {
-    table.delays != nil && thread.process.threads.contains { $0.delayedAt != nil }
+  var hasDelayedThread: Bool {
+    table.delays != nil && table.processes.contains { $0.threads.contains { $0.delayedAt != nil } }
   }
 
   /// Ends the run, which starts over without delays. A preemption would make it irreproducible.

@@ -18,6 +18,8 @@ final class ThreadDelays {
 
   /// Looking up a line is slow, so only a run with at most this many `--delay-sites` names them.
   private static let namedLimit: Int = 16
+  /// Calls take no virtual time, so without a limit, any number of them would fit into the shortest delay.
+  private static let callsPerDelay: Int = 256
 
   private let selection: SiteSelection
   private let keptSites: Set<UInt64>?
@@ -27,6 +29,7 @@ final class ThreadDelays {
   /// By the ID of the process. A child of vfork(2) shares the table of its parent.
   private var tables: [Int32: BreakpointTable] = [:]
   private var lastDelayEnd: Instant = .zero
+  private var callsDuringDelay: (count: Int, time: Instant) = (0, .zero)
   /// By their prefixes: the executables that have got breakpoints, and those that have started a thread.
   private var armedPrograms: Set<UInt64> = []
   private var threadedPrograms: Set<UInt64> = []
@@ -109,6 +112,13 @@ final class ThreadDelays {
     guard lastDelayEnd > now else { return nil }
     budget.spend(on: .spinProbe)
     return lastDelayEnd - now
+  }
+
+  /// The same for a thread that is about to make a call, in a loop that may wait for a delayed thread.
+  func pauseBeforeCall(at now: Instant) -> Duration? {
+    guard lastDelayEnd > now else { return nil }
+    callsDuringDelay = (callsDuringDelay.time == now ? callsDuringDelay.count + 1 : 1, now)
+    return callsDuringDelay.count > Self.callsPerDelay ? pauseInSpinWait(at: now) : nil
   }
 
   private func armWaiting(in process: VirtualProcess) {

@@ -49,10 +49,10 @@ extension StopHandler {
           return nil
         }
         if computation == nil { computation = Computation(of: thread.process, memory: memory) }
-        let limit: Duration = mayWaitForDelay(thread) ? Self.spinOnDelayLimit : computationLimit
+        let limit: Duration = hasDelayedThread ? Self.spinOnDelayLimit : computationLimit
         // A probe would cut a long write short.
         switch computation?.check(memory: memory, limit: limit, mayProbe: !hasOutput) {
-        case .preempt: return mayWaitForDelay(thread) ? giveUpDelays(thread) : preempt(thread)
+        case .preempt: return hasDelayedThread ? giveUpDelays(thread) : preempt(thread)
         case .probe(let steps):
           guard let stop = Ptrace.stopUnnoticed(thread.id) else { continue }
           guard case .interrupted = stop else { return stop }

@@ -127,7 +127,10 @@ final class StopHandler: SyscallHandler {
 
   /// Charges a call to the node's CPU. If the node is busy, the thread sleeps and then makes the call again.
   private func delayIfBusy(_ call: Syscall, _ thread: VirtualThread) -> Step? {
-    guard let delay = scheduler.charge(call.number, to: thread) else { return nil }
+    guard
+      let delay = scheduler.charge(call.number, to: thread)
+        ?? table.delays?.pauseBeforeCall(at: scheduler.now)
+    else { return nil }
     if scheduler.slowdown > 1, !hasWarnedOfSlowdown {
       hasWarnedOfSlowdown = true
       kernel.warn(
