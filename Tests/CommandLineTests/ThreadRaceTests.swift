@@ -15,7 +15,7 @@ import Testing
   private func build(_ command: String = plain, services: String = "") throws -> ProjectFolder {
     let folder = try ProjectFolder(services: services)
     let built = try folder.shell(
-      "cp '\(TestPath.root.path)'/Tests/CommandLineTests/Nodes/races.* . && \(command)")
+      "cp '\(TestPath.root.path)'/Tests/CommandLineTests/Nodes/{races.c,GoRaces/races.go} . && \(command)")
     try #require(built.code == 0, "\(built.text)")
     return folder
   }

@@ -12,7 +12,7 @@
 bool eddy_is_notified(const eddy_tracee *tracee);
 
 /// The upper half of the sixth argument of a call that is not notified.
-static const uint32_t EDDY_MARK = 0xEDD75709;
+#define EDDY_MARK UINT32_C(0xEDD75709)
 
 /// The sixth argument with the mark, by which ptrace stops a call that would be notified. Such a call ignores the mark.
 uint64_t eddy_marked(uint64_t argument);
