@@ -26,7 +26,7 @@ import Testing
   @Test func onlyCallsEarnMoreWork() {
     var budget = DelayBudget()
     while budget.hasCredit { budget.spend(on: .step) }
-    for _ in 0..<7 { budget.countCall() }
+    for _ in 0..<15 { budget.countCall() }
     #expect(!budget.hasCredit)
     budget.countCall()
     #expect(budget.hasCredit)

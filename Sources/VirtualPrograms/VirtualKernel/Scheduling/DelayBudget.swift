@@ -14,7 +14,7 @@ package struct DelayBudget {
   }
 
   private static let workAllowance: Int = 4_096
-  private static let callsPerCredit: Int = 8
+  private static let callsPerCredit: Int = 16
   private static let creditPerProcess: Int = 64
 
   /// Computation takes no virtual time, so the shortest delay already lets all other threads run until they block. The

@@ -22,7 +22,7 @@ final class BreakpointTable {
   private static let breakpointByte: UInt8 = 0xCC
   /// The number of visits after which a breakpoint joins the slow queue. Scarce credit is kept for code that has not run yet.
   private static let eagerVisits: (usual: Int, scarce: Int) = (32, 2)
-  private static let callsPerSlowTurn: Int = 64
+  private static let callsPerSlowTurn: Int = 128
 
   /// What the process adds to the addresses of its executable.
   let bias: UInt64
