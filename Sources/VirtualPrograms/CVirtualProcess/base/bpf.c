@@ -85,7 +85,7 @@ typedef struct {
 } rule_labels;
 
 static bool is_valid(const eddy_rule *rule) {
-  if (rule->error < 0 || (uint32_t)rule->error > SECCOMP_RET_DATA) return false;
+  if (rule->error != EDDY_RULE_IGNORES && (uint32_t)rule->error > SECCOMP_RET_DATA) return false;
   if (rule->test_count < 0 || rule->test_count > MAXIMUM_TESTS) return false;
   for (int i = 0; i < rule->test_count; i++) {
     if (rule->tests[i].word >= ARGUMENT_WORDS) return false;
@@ -123,7 +123,7 @@ static void append_body(assembler *a, const eddy_filter *filter, int index, cons
   if (rule->error == 0) {
     jump(a, labels->stop);
   } else {
-    finish(a, SECCOMP_RET_ERRNO | (uint32_t)rule->error);
+    finish(a, SECCOMP_RET_ERRNO | (rule->error == EDDY_RULE_IGNORES ? 0 : (uint32_t)rule->error));
   }
   if (rule->test_count == 0) return;
   place(a, failure);

@@ -56,12 +56,15 @@ typedef struct {
   uint32_t mask, low, high;
 } eddy_test;
 
+/// The `error` of a rule whose call returns 0 and has no effect.
+enum { EDDY_RULE_IGNORES = INT32_MIN };
+
 /// A rule of a seccomp filter. It matches a call that has this number and passes all tests.
 ///
 /// Several rules may have the same number: the first match wins. A call that matches no rule runs.
 typedef struct {
   uint32_t number;
-  /// 0 if the call stops. Otherwise the call fails with this errno.
+  /// 0 if the call stops. Otherwise the call fails with this errno, unless it is `EDDY_RULE_IGNORES`.
   int32_t error;
   int32_t test_count;
   eddy_test tests[2];
