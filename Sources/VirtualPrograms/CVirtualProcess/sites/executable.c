@@ -17,8 +17,11 @@ static const char *const excluding_symbols[] = {
     "Py_BytesMain", "_ZN4node5StartEiPPc", "JLI_Launch", "ruby_run_node", "erl_start", "hostfxr_main", "BORINGSSL_bcm_text_start",
     NULL};
 
-/// The mangled names of C++ and Rust. Other names with an underscore belong to the C library or the compiler.
+/// The mangled names of C++ and Rust.
 static const char *const mangled_names[] = {"_Z", "_R", NULL};
+
+/// Functions of the C library and the compiler that the linker may put among those of the program.
+static const char *const reserved_names[] = {"__", "_dl_", "_nl_", "_IO_", "_Unwind_", "_GLOBAL_", NULL};
 
 /// The standard libraries of C++, Rust and Swift.
 static const char *const library_names[] = {
@@ -84,8 +87,10 @@ static void offer_function(const char *name, const Elf64_Sym *symbol, const Elf6
   const uint64_t offset = symbol->st_value - code->sh_addr;
   if ((code->sh_flags & SHF_EXECINSTR) == 0 || offset >= code->sh_size) return;
   if (symbol->st_size == 0 || symbol->st_size > code->sh_size - offset) return;
-  if (name[0] == '_' && !eddy_has_any_prefix(name, mangled_names)) return;
-  const eddy_site_class class = symbol->st_value > all->libc_start || is_library_name(name) ? EDDY_SITE_LIBRARY : EDDY_SITE_OWN;
+  if (eddy_has_any_prefix(name, reserved_names) || strcmp(name, "_start") == 0) return;
+  const bool is_of_libc = symbol->st_value > all->libc_start;
+  if (is_of_libc && name[0] == '_' && !eddy_has_any_prefix(name, mangled_names)) return;
+  const eddy_site_class class = is_of_libc || is_library_name(name) ? EDDY_SITE_LIBRARY : EDDY_SITE_OWN;
   eddy_sample_offer(&all->samples[class], (eddy_site){symbol->st_value, symbol->st_size, eddy_site_key(all->seed, name)});
 }
 
@@ -130,6 +135,12 @@ static void match_function(const char *name, const Elf64_Sym *symbol, const Elf6
   wanted->entry = symbol->st_value;
 }
 
+/// Rust's legacy names end in `::h` and 16 hexadecimal digits.
+static void remove_rust_hash(char *name) {
+  char *last = strrchr(name, ':');
+  if (last != NULL && last > name && last[1] == 'h' && strspn(last + 2, "0123456789abcdef") == 16 && last[18] == 0) last[-1] = 0;
+}
+
 void eddy_sites_describe(int32_t process, uint64_t address, char *text, size_t capacity) {
   const eddy_bytes file = map_executable(process);
   place place = {.address = address, .function = "", .source = {.file = ""}};
@@ -138,10 +149,11 @@ void eddy_sites_describe(int32_t process, uint64_t address, char *text, size_t c
     place.function = eddy_go_locate(&table, address, &place.source);
   } else {
     eddy_visit_symbols(file, SHT_SYMTAB, match_function, &place);
-    place.source = eddy_dwarf_line(file, address);
+    place.source = eddy_dwarf_line(file, place.entry, address);
   }
   char name[161];
   eddy_demangle(place.function, name, sizeof name);
+  remove_rust_hash(name);
   if (place.source.file[0] == 0) {
     snprintf(text, capacity, "%s+0x%" PRIx64, name, address - place.entry);
   } else {

@@ -37,6 +37,12 @@ static bool has_suffix(const char *text, const char *suffix) {
   return strlen(text) >= strlen(suffix) && strcmp(text + strlen(text) - strlen(suffix), suffix) == 0;
 }
 
+/// Whether it initializes a package, which happens before the program has goroutines. A method can be named `init` too.
+static bool is_initializer(const char *name) {
+  const char *slash = strrchr(name, '/');
+  return strcmp(strchrnul(slash != NULL ? slash : name, '.'), ".init") == 0;
+}
+
 static void find_runtime(program *program) {
   for (uint64_t i = 0; i < program->table->function_count; i++) {
     eddy_go_function function = eddy_go_function_at(program->table, i);
@@ -118,7 +124,7 @@ void eddy_go_offer_sites(eddy_bytes file, const eddy_go_table *table, uint64_t s
     if (!eddy_go_next_row(table, &function) || !has_suffix(function.source.file, ".go")) continue;
     if (eddy_has_any_prefix(function.name, map_writers)) {
       offer_map_lines(&program, &function, eddy_site_key(seed, function.name), samples);
-    } else if (!is_standard(&program, &function) && !has_suffix(function.name, ".init")) {
+    } else if (!is_standard(&program, &function) && !is_initializer(function.name)) {
       offer_lines(&program, &function, eddy_site_key(seed, function.name), samples);
     }
   }

@@ -14,7 +14,9 @@ typedef struct {
 
 // MARK: dwarf_lines.c
 
-eddy_source_line eddy_dwarf_line(eddy_bytes file, uint64_t address);
+/// For code that is inlined from a standard library, it gives the last line before it that is not, within the function that
+/// begins at `entry`.
+eddy_source_line eddy_dwarf_line(eddy_bytes file, uint64_t entry, uint64_t address);
 
 // MARK: go_table.c
 
