@@ -110,12 +110,28 @@ extension SweepFinding {
 
 extension RunVerdict {
   /// The table of a single run, which is that of a sweep of its seed.
-  package func table(seed: UInt64, command: String) -> CheckTable {
+  ///
+  /// - Parameter explained: The results with their causes; nil if these are not known yet.
+  package func table(seed: UInt64, command: String, explained: Results? = nil) -> CheckTable {
     var tally = SweepTally()
+    for message in explained?.causeMessages(of: seed) ?? [] { tally.add(message) }
     tally.add(.checks(SeedChecks(seed: seed, planSeed: seed, command: command, checks: checks)))
     tally.add(.finding(SweepFinding(self, seed: seed, text: "", command: command)))
     var table: CheckTable = tally.table(of: 1, verdict: validity, isComplete: true)
     (table.title, table.doubt) = (command, gap?.text)
     return table
+  }
+}
+
+extension Results {
+  /// The cause of each anomaly that has one.
+  package func causeMessages(of seed: UInt64) -> [JobMessage] {
+    // The anomalies of a Maelstrom workload have only the likely cause of the whole run.
+    let guess: String? = likelyCauses.first.map { "\(causeLabel): \($0.explanation)" }
+    return anomalies.enumerated().compactMap { (index: Int, anomaly: Anomaly) -> JobMessage? in
+      let own: FailureCause? = anomaly.examples[0].cause
+      guard let cause = own?.line ?? (index == 0 ? guess : nil) else { return nil }
+      return .explained(seed: seed, failure: own?.failure ?? anomaly.signatures[0], cause: cause)
+    }
   }
 }

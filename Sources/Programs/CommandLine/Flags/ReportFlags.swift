@@ -108,11 +108,12 @@ struct ReportFlags: ParsableArguments {
 
   /// Writes the files of one run.
   func write(
-    _ verdict: RunVerdict, warnings: [Diagnostic], notes: [Diagnostic] = [], seed: UInt64, command: String,
-    arguments: [String], _ console: Console
+    _ verdict: RunVerdict, explained: Results?, warnings: [Diagnostic], notes: [Diagnostic] = [],
+    seed: UInt64,
+    command: String, arguments: [String], _ console: Console
   ) {
     guard !paths.isEmpty else { return }
-    var table: CheckTable = verdict.table(seed: seed, command: command)
+    var table: CheckTable = verdict.table(seed: seed, command: command, explained: explained)
     table.arguments = arguments
     table.warnings = (warnings + notes.map { Diagnostic.note(.remark, $0.text) }).map(\.line)
     write([table], console)
@@ -124,7 +125,8 @@ struct ReportFlags: ParsableArguments {
     _ console: Console
   ) {
     write(
-      RunVerdict(results), warnings: results.warnings, notes: notes, seed: seed, command: command,
+      RunVerdict(results), explained: results, warnings: results.warnings, notes: notes, seed: seed,
+      command: command,
       arguments: arguments, console)
   }
 }

@@ -160,7 +160,8 @@ struct RunConclusion {
     let abort = RunVerdict.Abort(
       FailureSignature(name: run.failure?.cause.kind ?? "interrupted"), reason: reason, node: nil)
     reports?.write(
-      RunVerdict(nil, .aborted(abort)), warnings: [], seed: run.options.seed, command: command,
+      RunVerdict(nil, .aborted(abort)), explained: nil, warnings: [], seed: run.options.seed,
+      command: command,
       arguments: arguments, console)
     console.print(lastLine(files))
     if let reproducibility, !run.hasNotStarted { console.report("reproducible: \(reproducibility)") }

@@ -144,19 +144,28 @@ struct SimulationSession {
       verdict.takeChecks(of: outcome.verdict())
     }
     logs.show(outcome, on: console, hasPrintedLog: printsLogAtOnce)
+    var explaining: SimulationSession = self
     if !isSweep {
-      command.reports.write(
-        verdict, warnings: outcome.results.warnings, notes: test.allNotes(on: outcome) + verdict.notes,
-        seed: outcome.plan.options.seed, command: outcome.command,
-        arguments: ["simulate"] + outcome.plan.neededArguments, console)
+      // The search for causes may be interrupted, so the reports do not wait for it.
+      writeReports(verdict, of: outcome, explained: nil)
+      if command.reports.areRegularFiles {
+        explaining.didExplain = { [verdict, outcome] in writeReports(verdict, of: outcome, explained: $0) }
+      }
     }
     printOutput(of: outcome)
     let defersSignals: Bool = !logs.batch && !outcome.results.anomalies.isEmpty && interruption.begin()
     defer { if defersSignals { interruption.end() } }
-    storeAndExplain(outcome, of: plan)
+    explaining.storeAndExplain(outcome, of: plan)
     for note in verdict.notes { console.report(note) }
     if verdict.areAllKnown, let gap = verdict.gap { console.report("Unknown: \(gap.text)") }
     return ExitCode(verdict)
+  }
+
+  private func writeReports(_ verdict: RunVerdict, of outcome: SimulationOutcome, explained: Results?) {
+    command.reports.write(
+      verdict, explained: explained, warnings: outcome.results.warnings,
+      notes: test.allNotes(on: outcome) + verdict.notes, seed: outcome.plan.options.seed,
+      command: outcome.command, arguments: ["simulate"] + outcome.plan.neededArguments, console)
   }
 
   /// Prints the results of a run and writes its files.
@@ -261,7 +270,7 @@ struct SimulationSession {
       console.report(outcome.run.network.journal.transcript(log: hasPrograms ? named : outcome.log))
     }
     if planner.runsCommandAlone, !isSweep, !logs.batch, !logs.logStderr {
-      for line in planner.hostOutput(of: outcome) { console.report(line) }
+      for line in planner.commandOutput(of: outcome) { console.report(line) }
     }
     guard !flags.programs.exec.isEmpty else { return }
     for line in outcome.log where line.text.hasPrefix(SideProgram.execLabel) {

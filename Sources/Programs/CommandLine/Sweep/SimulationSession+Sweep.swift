@@ -151,7 +151,7 @@ extension SimulationSession {
       session.didStore = { mailbox.send(.stored(directory: $0.path, command: "")) }
       // The cause of a shrunk run is not that of the seed's own run.
       if seed != first || !flags.simulation.shrink {
-        session.didExplain = { Self.sendCauses(of: $0, in: seed, to: mailbox) }
+        session.didExplain = { for message in $0.causeMessages(of: seed) { mailbox.send(message) } }
       }
       defer {
         for message in mailbox.messages {
@@ -187,18 +187,6 @@ extension SimulationSession {
       }
     }
     return isConfirmed
-  }
-
-  private static func sendCauses(of results: Results, in seed: UInt64, to mailbox: ForkMailbox) {
-    // The anomalies of a Maelstrom workload have only the likely cause of the whole run.
-    let guess: String? = results.likelyCauses.first.map { "\(results.causeLabel): \($0.explanation)" }
-    for (index, anomaly) in results.anomalies.enumerated() {
-      let own: String? = anomaly.examples[0].cause?.line
-      guard let cause = own ?? (index == 0 ? guess : nil) else { continue }
-      mailbox.send(
-        .explained(
-          seed: seed, failure: anomaly.examples[0].cause?.failure ?? anomaly.signatures[0], cause: cause))
-    }
   }
 
   /// The most runs that are stored so that the sweep's report can link to them.
