@@ -5,6 +5,7 @@ import EddyRun
 import EddyRunner
 import EddyServices
 import EddySimulation
+import EddyVerdicts
 
 // `--run` without services, which runs one test under many thread schedules, and the errors that lead there.
 
@@ -37,9 +38,16 @@ extension Planner {
     }
   }
 
-  /// What the command of `--run` has printed, if it ran on the host.
-  func hostOutput(of outcome: SimulationOutcome) -> [String] {
-    guard flags.project.runsOnHost else { return [] }
+  /// What the command of `--run` has printed.
+  func commandOutput(of outcome: SimulationOutcome) -> [String] {
+    guard flags.project.runsOnHost else {
+      guard !flags.project.run.isEmpty, let command = outcome.run.testRecord.commands.first(where: \.isDriver)
+      else { return [] }
+      let label: String = SideProgram.label(ofCommand: command.arguments)
+      return outcome.log.filter { $0.node == command.node && $0.text.hasPrefix(label) }.map {
+        String($0.text.dropFirst(label.count))
+      }
+    }
     let host: Int? = target.project?.test.composition.hostCommand?.service
     return outcome.log.filter { $0.node == host && !$0.text.hasPrefix(SideProgram.execLabel) }.map { line in
       // A label such as `[pytest] ` precedes each line.

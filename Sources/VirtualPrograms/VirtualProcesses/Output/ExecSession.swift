@@ -29,10 +29,9 @@ final class ExecSession {
     process = try start(pipe.writeEnd.number)
     self.output = output
     purpose = program.purpose
-    let name = program.arguments.first?.split(separator: "/").last ?? ""
     label =
       switch purpose {
-      case .command: "[\(name)] "
+      case .command: SideProgram.label(ofCommand: program.arguments)
       case .exec: SideProgram.execLabel
       case .healthCheck: nil
       }

@@ -13,6 +13,11 @@ package struct SideProgram: Sendable {
   /// What precedes each line of the output of `--exec` in a node's log.
   package static let execLabel = "[exec] "
 
+  /// The same for a test command, such as `[pytest] `.
+  package static func label(ofCommand arguments: [String]) -> String {
+    "[\(arguments.first?.split(separator: "/").last ?? "")] "
+  }
+
   package var purpose: Purpose
   package var arguments: [String]
 

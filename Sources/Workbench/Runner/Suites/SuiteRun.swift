@@ -108,7 +108,7 @@ struct SuiteRun {
   /// All that the log has of a pass's output. O(log).
   func output(of pass: Pass) -> [String] {
     guard let (lines, origin) = log else { return pass.command.output }
-    let label: String = "[\(pass.command.arguments.first?.split(separator: "/").last ?? "")] "
+    let label: String = SideProgram.label(ofCommand: pass.command.arguments)
     let span: ClosedRange<Int> = pass.span.lowerBound...pass.span.upperBound
     return lines.filter {
       $0.node == pass.command.node && span.contains(($0.time - origin).nanoseconds)
