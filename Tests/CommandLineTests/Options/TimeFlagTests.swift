@@ -23,6 +23,7 @@ import Testing
     ("--fault", "\n\tkill a 1..2\r\n\n  pause b 3..4;\n", "kill a 1..2; pause b 3..4"),
     ("--fault", "kill a at 1,\n  restart at 2", "kill a 1..2"),
     ("--exec", "1m:db:sleep 1s", "60:db:sleep 1s"), ("--concurrency", "3n", "3n"), ("--latency", "3x", "3x"),
+    ("--date", "1970-01-02", "86400"),
   ])
   func aCommandLineHasBareNumbers(flag: String, typed: String, bare: String) {
     expectEqual(CanonicalArguments.of([flag, typed, "--", flag, typed]), [flag, bare, "--", flag, typed])

@@ -1,8 +1,8 @@
 import EddyRun
 import EddyText
 
-/// Writes `-j` as `--jobs`, `--shard` as `--part`, times as bare numbers and faults on one line, because jobs, replay
-/// commands and the identity of a sweep derive from the command line. The parser reports invalid values.
+/// Writes `-j` as `--jobs`, `--shard` as `--part`, times and dates as bare numbers and faults on one line, because jobs,
+/// replay commands and the identity of a sweep derive from the command line. The parser reports invalid values.
 enum CanonicalArguments {
   static func of(_ arguments: [String]) -> [String] {
     var rest: ArraySlice<String> = arguments[...]
@@ -24,8 +24,9 @@ enum CanonicalArguments {
     return words + Array(rest)
   }
 
-  /// Nil unless the text is a value of the flag with a unit of time, or faults with a line break.
+  /// Nil unless the text is a value of the flag with a unit of time, a date, or faults with a line break.
   private static func canonical(_ text: String, of flag: String) -> String? {
+    if flag == "--date" { return (try? FlagValue.date(text)).map { String($0) } }
     let hasUnit: Bool = zip(text, text.dropFirst()).contains { $0.0.isNumber && $0.1.isLetter }
     guard hasUnit || flag == "--fault" && text.contains(where: \.isNewline) else { return nil }
     if flag == "--exec" || flag == "--step-timeout" {

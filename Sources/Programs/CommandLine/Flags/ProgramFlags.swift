@@ -2,6 +2,7 @@ import ArgumentParser
 import EddyEventLoop
 import EddyProcess
 import EddyRunner
+import EddyText
 import EddyTiming
 import EddyVirtualProcesses
 
@@ -77,6 +78,16 @@ final class ProgramFlags: ParsableArguments {
     [
       ("--env", !env.isEmpty), ("--date", date != nil), ("--verify", verify), ("--exec", !exec.isEmpty),
     ].filter(\.1).map(\.0)
+  }
+
+  /// A warning about a `--date` such as 20270301, which is a Unix timestamp.
+  var dateWarning: Diagnostic? {
+    guard let date, (2000...2100).contains(date) || (20_000_101...21_000_101).contains(date) else {
+      return nil
+    }
+    return .warning(
+      .plan, "--date \(date) is a Unix timestamp in 1970. Write a date with hyphens, as in --date 2027-03-01."
+    )
   }
 
   func validate() throws {

@@ -68,6 +68,7 @@ extension Planner {
       texts[PlanOption.noHeal.name] = nil
       warnings.append(PlanOption.noHeal.warning(because: reason))
     }
+    if let warning = flags.programs.dateWarning { warnings.append(warning) }
     self.texts = texts
     self.warnings = warnings
   }
