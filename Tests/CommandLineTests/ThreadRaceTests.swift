@@ -10,7 +10,7 @@ import Testing
   private static let single = "simulate --bin ./races --check none --node-count 1"
   private static let search = "--seeds 1..100 --until-failure -j 1"
   private static let plain = "cc -pthread -o races races.c"
-  private static let line = "`draw (races.c:34)`"
+  private static let line = "`draw (races.c:35)`"
 
   private func build(_ command: String = plain, services: String = "") throws -> ProjectFolder {
     let folder = try ProjectFolder(services: services)
@@ -29,6 +29,7 @@ import Testing
   @Test(arguments: [
     ("-fPIE -pie", "", "`draw+0x"), ("-no-pie -gdwarf-4", "fork", line), ("-O2 -gdwarf-5", "exec", line),
     ("-O2", "main", "`main+0x"), ("-static", "", "`draw+0x"), ("", "switch", "`draw_in_second_case+0x"),
+    ("-Ddraw=_draw", "", "`_draw+0x"),
   ])
   func aRaceIsFoundAndNamed(flags: String, scene: String, place: String) throws {
     let run = try build("\(Self.plain) \(flags)").eddy(
@@ -47,7 +48,11 @@ import Testing
     try expectEqual(folder.eddy("\(command) --no-reruns \(sites)").code, 1)
     try expectContains(folder.eddy("replay").text, "Assertion")
     try expectEqual(folder.eddy("\(command) --delay-sites none").code, 0)
-    try expectContains(folder.eddy("\(command) --delay-sites 0x1").text, "--delay-sites has no effect")
+    let undelayed = try folder.eddy("\(Self.single) --delay-threads --delay-sites 0x1")
+    expectContains(undelayed.text, "--delay-sites has no effect")
+    expectEqual(undelayed.code, 2)
+    _ = try folder.eddy("\(command) --junit one.xml")
+    try expectContains(folder.text(of: "one.xml"), "Cause: The failure occurs when a thread is delayed")
     try expectContains(folder.eddy("\(command) --delay-sites draw").text, "must be none, or sites")
   }
 
@@ -87,17 +92,58 @@ import Testing
     Issue.record("No seed delayed the holder of the lock.")
   }
 
-  @Test func aFailureBeforeSuchASpinLockMakesTheSweepUnknown() throws {
+  @Test(arguments: [("always drawn false", 2)])
+  func aFailureBeforeSuchASpinLockMakesTheSweepUnknown(failure: String, code: Int32) throws {
     let folder = try build("\(Self.plain) && rm compose.yaml")
     try folder.writeScript(
-      "both", "./races || { always drawn false; for i in {1..20}; do ./races safe-counting; done; }; true")
+      "both",
+      """
+      operation invoke write '["x", 1]'; operation ok write '["x", 1]'
+      ./races || { \(failure); for i in {1..20}; do ./races safe-counting; done; }
+      operation invoke read '["x", null]'; operation ok read '["x", 1]'
+      """)
     for seed in 1...100 {
-      let run = try folder.eddy("simulate --run ./both --swarm --seeds \(seed) --no-reruns")
+      let run = try folder.eddy("simulate --run ./both --check lin-kv --swarm --seeds \(seed) --no-reruns")
       guard run.text.contains("started over") else { continue }
-      expectContains(run.text, "Before that, an assertion or a command had failed.")
-      return expectEqual(run.code, 2)
+      expectEqual(run.text.contains("Before that, a check had failed."), code == 2, "\(run.text)")
+      return expectEqual(run.code, code)
     }
     Issue.record("No seed delayed the holder of the lock.")
+  }
+
+  @Test(.needs("setpriv")) func aProgramCannotHideItsMemoryFromAnUnprivilegedTracer() throws {
+    let run = try build().shell(
+      """
+      [ $(id -u) != 0 ] || restricted='setpriv --bounding-set -sys_ptrace'
+      timeout -s KILL \(hangLimit) $restricted eddy \(Self.single) --delay-threads --seeds 1..2 -- safe-private
+      """)
+    expectEqual(run.code, 0, "\(run.text)")
+  }
+
+  @Test func aSeedThatChoosesNoSiteOfASmallProgramIsValidWithAWarning() throws {
+    let folder = try build()
+    for seed in 1...40 {
+      let run = try folder.eddy("\(Self.single) --delay-threads --seed \(seed) -- safe-spin")
+      expectEqual(run.code, 0, "\(run.text)")
+      guard run.text.contains("no thread came to a site that the seed chose") else { continue }
+      return try expectEqual(
+        folder.eddy("\(Self.single) --delay-threads --seeds \(seed) -- safe-spin").code, 2)
+    }
+    Issue.record("Every seed delayed a thread.")
+  }
+
+  @Test func anIgnoredSIGTRAPStaysIgnoredAfterExec() throws {
+    let run = try build("\(Self.plain) && rm compose.yaml").eddy(
+      #"simulate --run "trap '' TRAP; ./races safe-ignoring" --delay-threads --seeds 1..2"#)
+    expectEqual(run.code, 0, "\(run.text)")
+  }
+
+  @Test func aHealthCheckIsNotDelayed() throws {
+    let folder = try build(
+      services:
+        "db: {command: sleep 3, volumes: ['.:/app'], healthcheck: {test: [CMD, /app/races], interval: 1s}}")
+    try expectContains(
+      folder.eddy("simulate --delay-threads --seeds 1..3").text, "--delay-threads had no effect")
   }
 
   @Test func theLastOfManyProgramsIsDelayed() throws {
@@ -132,8 +178,65 @@ import Testing
     #expect(deadlock.contains(/`main.transfer \(races.go:1[23]\)`/), "\(deadlock)")
     try expectContains(
       folder.eddy("\(flags) \(Self.search) --no-reruns -- map").text, "concurrent map writes")
+    try expectContains(
+      folder.eddy("\(flags) \(Self.search) -- init").text, "delayed at `main.(*pool).init (races.go:")
     try expectEqual(folder.eddy("\(flags) --seeds 1..10 --verify -- safe").code, 0)
     try expectContains(
       folder.eddy("\(Self.single) --env GOMAXPROCS=1 --delay-threads -- safe").text, "has GOMAXPROCS=1")
+  }
+
+  @Suite(.long) struct Long {
+    @Test(arguments: [
+      (#"operation invoke read '["x", null]'; operation ok read '["x", 7]'"#, 2), ("true", 0),
+    ])
+    func onlyAnAnomalyBeforeASpinLockMakesTheSweepUnknown(failure: String, code: Int32) throws {
+      try ThreadRaceTests().aFailureBeforeSuchASpinLockMakesTheSweepUnknown(failure: failure, code: code)
+    }
+
+    /// The line of an atomic operation is in the standard library, which inlines it.
+    @Test(arguments: [
+      (
+        "c++ -g -pthread -ffunction-sections -Wl,--gc-sections", "races.cpp", "`draw() (races.cpp:5)`",
+        """
+        #include <atomic>
+        #include <cassert>
+        #include <pthread.h>
+        std::atomic<int> next;
+        void draw() { next.store(next.load() + 1); }
+        int main() {
+          pthread_t threads[2];
+          for (auto &thread : threads) pthread_create(&thread, 0, [](void *result) { return draw(), result; }, 0);
+          for (auto &thread : threads) pthread_join(thread, 0);
+          assert(next == 2);
+        }
+        void discarded() {
+        \(String(repeating: "  next++;\n", count: 600))}
+        """
+      ),
+      (
+        "rustc -g -O", "races.rs", "`races::draw (races.rs:4)`",
+        """
+        use std::sync::atomic::{AtomicI32, Ordering::SeqCst};
+        static NEXT: AtomicI32 = AtomicI32::new(0);
+        #[inline(never)]
+        fn draw() { for _ in 0..4 { NEXT.store(NEXT.load(SeqCst) + 1, SeqCst) } }
+        fn main() {
+            for thread in [std::thread::spawn(draw), std::thread::spawn(draw)] { thread.join().unwrap() }
+            assert_eq!(NEXT.load(SeqCst), 8);
+        }
+        """
+      ),
+    ])
+    func aRaceInAnotherLanguageIsNamed(compiler: String, file: String, place: String, source: String) throws {
+      let folder = try ProjectFolder(services: "")
+      let name = compiler.prefix { $0 != " " }
+      guard try folder.shell("\(name) --version").code == 0 else {
+        return try skip("\(name) is not installed")
+      }
+      try folder.write(file, source)
+      try expectEqual(folder.shell("\(compiler) -o races \(file)").code, 0)
+      try expectContains(
+        folder.eddy("\(ThreadRaceTests.single) --delay-threads \(ThreadRaceTests.search)").text, place)
+    }
   }
 }

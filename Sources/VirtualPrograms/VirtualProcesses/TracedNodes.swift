@@ -458,9 +458,9 @@ extension TracedNodes {
       if let end = callObserver?(call, now) { tell(node, .stall(thread: thread, until: end)) }
     case .hookedLocks: hasHookedLocks = true
     case .threadedCode(let hasSites): delays.add(program: event.text, hasSites: hasSites)
-    case .spunOnDelay:
-      delays.spinningFunction = event.text
-      fail(.notStarted(reason: "a thread waits for a delayed thread"), node)
+    case .abandonedDelays:
+      delays.obstacle = event.text
+      fail(.notStarted(reason: event.text), node)
     case .delayed(let site): delays.add(site: site, name: event.text)
     case .clockJumped: clockJumpTimes.append(time)
     case .inspected: endAtBreakpoint()

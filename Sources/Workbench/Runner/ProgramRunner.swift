@@ -152,12 +152,12 @@ struct ProgramRunner {
         "--budget ran out before the first seed. Raise it, or look for a hang with --seed 0."
       throw Runner.Problem(description: reason, isOutOfTime: true)
     }
-    if let function = nodes.delays.spinningFunction {
+    if let obstacle = nodes.delays.obstacle {
       nodes.end()
       var plain: SimulationPlan = plan
       plain.conditions.delaySites = []
       var repeated = try run(plain, test, in: directory, settings)
-      repeated?.outcome.noteSkippedDelays(becauseOf: function, after: outcome?.run.testRecord)
+      repeated?.outcome.noteSkippedDelays(because: obstacle, after: outcome)
       return repeated
     }
     outcome?.interruption = System.deferredInterruption

@@ -6,8 +6,8 @@ package struct DelayRecord {
   private(set) var unvariedPrograms: [String] = []
   /// The IDs of the sites at which threads were delayed, in the order of their first delays.
   private(set) var sites: [UInt64] = []
-  /// Where a thread seemed to wait for a delayed thread, if that has ended the run.
-  package var spinningFunction: String?
+  /// Why the run could not go on with delays, if it has ended for that reason.
+  package var obstacle: String?
   private var names: [UInt64: String] = [:]
 
   package init() {}

@@ -197,7 +197,7 @@ public final class FaultTrials {
 extension FaultTrials: Reruns {
   package var conditionNames: [String] { conditions.map { $0.name(in: outcome.plan) } }
 
-  package var delaySiteCount: Int { outcome.delays.sites.count }
+  package var delaySiteCount: Int { outcome.delaySiteCount }
 
   package func flags(of variant: RunVariant) -> String? {
     guard !ThisProgram.hasFixedFlags, variant.timing == nil, variant.removedConditions.isEmpty,

@@ -31,7 +31,8 @@ public struct Reproducibility: Equatable, Sendable {
   package mutating func add(remark text: String, about subject: String) {
     guard !remarks.contains(text) else { return }
     remarks.append(text)
-    notes.append(Diagnostic.note(.virtualTime, "Virtual time: \(text).", about: subject))
+    let period: String = text.hasSuffix(".") ? "" : "."
+    notes.append(Diagnostic.note(.virtualTime, "Virtual time: \(text)\(period)", about: subject))
   }
 
   public static func == (a: Self, b: Self) -> Bool {

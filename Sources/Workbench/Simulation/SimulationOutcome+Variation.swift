@@ -1,5 +1,5 @@
 import EddyCheckers
-package import EddyHistory
+import EddyHistory
 import EddyRun
 
 extension SimulationOutcome {
@@ -38,8 +38,15 @@ extension SimulationOutcome {
     for condition in RunCondition.all(in: plan) {
       let fault: OptionalFault = .condition(condition)
       guard let effect = condition.effect, !plan.options.optionalFaults.contains(fault) else { continue }
-      let text: String = "--\(fault.option.name) had no effect: \(effect.reasonForNone(plan))."
-      add(Evidence.Item(option: fault.option.name, count: effect.count(self), need: .run, ifNever: text))
+      // A seed takes only some of the sites, and a small program may have none of those.
+      let isByChance: Bool =
+        condition == .threadDelays && delays.hasSites && plan.conditions.delaySites == nil
+      let reason: String =
+        isByChance ? "no thread came to a site that the seed chose" : effect.reasonForNone(plan)
+      add(
+        Evidence.Item(
+          option: fault.option.name, count: effect.count(self), need: isByChance ? .sweep : .run,
+          ifNever: "--\(fault.option.name) had no effect: \(reason)."))
     }
     // Otherwise the evidence or the line `Never varied:` says so.
     guard delays.hasSites || plan.options.nodes.count == 1 && areDelaysOptional,
@@ -50,16 +57,15 @@ extension SimulationOutcome {
       remark: "threads were not delayed in \(names): \(RunCondition.delayRequirement)", about: "no sites")
   }
 
-  /// Notes that this run replaces one whose delays made a thread spin.
-  package mutating func noteSkippedDelays(becauseOf function: String, after record: TestRecord?) {
-    let reason: String =
-      "a thread ran in \(function.visible(limit: 160)) without a system call, and may have been waiting for a delayed thread"
+  /// Notes that this run replaces one that could not go on with its delays.
+  package mutating func noteSkippedDelays(because reason: String, after abandoned: SimulationOutcome?) {
     reproducibility?.add(
       remark: "the run started over without thread delays, because \(reason)", about: "skipped delays")
-    let hadFailure: Bool = record?.hasFailure == true
+    let hadFailure: Bool =
+      abandoned.map { $0.run.testRecord.hasFailure || !$0.results.anomalies.isEmpty } ?? false
     guard !areDelaysOptional || hadFailure else { return }
     let name: String = PlanOption.delayThreads.name
-    let failure: String = hadFailure ? " Before that, an assertion or a command had failed." : ""
+    let failure: String = hadFailure ? " Before that, a check had failed." : ""
     let text: String =
       "--\(name) was skipped: \(reason).\(failure) A replay asks for no delays, so it can be Valid."
     add(Evidence.Item(option: name, count: 0, need: hadFailure ? .everyRun : .run, ifNever: text))

@@ -45,6 +45,7 @@ public struct SimulationOutcome: ConditionEffects {
   package var hasHookedLocks = false
   package var delays = DelayRecord()
   package var hasDelaySites: Bool { delays.hasSites }
+  package var delaySiteCount: Int { delays.sites.count }
   /// How often the wall clock of a program has jumped before the last check.
   package var clockJumpCount = 0
   /// The number of the signal that has cut the run short. Its results then mean nothing.

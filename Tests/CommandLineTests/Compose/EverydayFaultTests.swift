@@ -40,7 +40,9 @@ import Testing
     let text: String = try project.eddy(
       "simulate . --until client --fault 'stop slow 1..2; stop bare,broken 1..2'"
     ).text
-    for part in ["10 s of SIGUSR1", "shut down after SIGHUP", "ignored its stop signal SIGINT"] {
+    for part in [
+      "10 s of SIGUSR1", "shut down after SIGHUP (exit status 3).\n", "ignored its stop signal SIGINT",
+    ] {
       expectContains(text, part)
     }
     let report: String = try project.text(of: "store/latest/index.html")

@@ -11,6 +11,7 @@ import Testing
     ("true", "--fault 'on mkdir in db: kill it for 1'", ["Unknown"]),
     ("true", "--seeds 1..1", ["1 seed, 0 failing", "Valid"]),
     ("false", "--seeds 1..2", ["seed 1: ", "seed 2: ", "2 seeds, 2 failing", "Invalid"]),
+    ("false", "--seeds 1..9 --until-failure --jobs 1", ["1 of 9 seeds, 1 failing"]),
   ])
   func `lines keep their beginnings`(command: String, flags: String, prefixes: [String]) throws {
     let project = try ProjectFolder(
@@ -18,7 +19,7 @@ import Testing
         db: {command: sleep infinity}
         client: {command: sh -c 'sleep 1; \(command)'}
         """)
-    let text: String = try project.eddy("simulate . --until client --no-reruns \(flags)").text
+    let text: String = try project.eddy("simulate . --until client --no-reruns \(flags) 2>/dev/null").text
     for prefix in prefixes { expectContains("\n" + text, "\n" + prefix) }
   }
 }

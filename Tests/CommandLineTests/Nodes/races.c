@@ -7,6 +7,7 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -158,6 +159,12 @@ int main(int count, char **arguments) {
     if (fork() == 0) _exit(draw(NULL) != NULL);
     assert(wait(&status) > 0 && status == 0 && system("exit 0") == 0);
     pthread_join(thread, NULL);
+  } else if (strcmp(scene, "safe-private") == 0) {
+    prctl(PR_SET_DUMPABLE, 0);
+    run_twice(draw_with_mutex);
+  } else if (strcmp(scene, "safe-ignoring") == 0) {
+    run_twice(draw_with_mutex);
+    assert(signal(SIGTRAP, SIG_DFL) == SIG_IGN);
   } else {
     run_twice(strcmp(scene, "switch") == 0 ? draw_in_second_case : draw);
     assert(next == 2);

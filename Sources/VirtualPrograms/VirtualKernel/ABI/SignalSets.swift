@@ -42,4 +42,6 @@ package struct SignalAction: BitwiseCopyable, Equatable, Sendable {
 
   /// Whether the action is `SIG_DFL`.
   package var isDefault: Bool { handler == 0 }
+  /// Whether it is `SIG_IGN`, which survives exec.
+  var isIgnored: Bool { handler == 1 }
 }

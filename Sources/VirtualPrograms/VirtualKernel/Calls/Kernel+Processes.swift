@@ -61,7 +61,7 @@ extension Kernel {
     process.hasClockPage = false
     process.sharedClock = nil
     process.restartingSignals = 0
-    process.faultActions = [:]
+    process.faultActions = process.faultActions.filter(\.value.isIgnored)
     process.cpuCount = 1
     for thread in process.threads { endCall(of: thread) }
     let leader = caller.id == process.id ? caller : VirtualThread(id: process.id, process: process)

@@ -85,12 +85,11 @@ final class BreakpointTable {
     instructions[address]?.isArmed = eddy_breakpoint_set(process.id, address, instruction.firstByte, true)
   }
 
-  /// Lets a thread execute an instruction.
-  func disarm(_ address: UInt64, in process: VirtualProcess) {
-    guard let instruction = instructions[address], instruction.isArmed else { return }
+  /// Lets a thread execute an instruction. Returns false if the process's memory has become inaccessible.
+  func disarm(_ address: UInt64, in process: VirtualProcess) -> Bool {
+    guard let instruction = instructions[address], instruction.isArmed else { return true }
     instructions[address]?.isArmed = false
-    // The thread would stop there forever.
-    if !eddy_breakpoint_set(process.id, address, instruction.firstByte, false) { instructions[address] = nil }
+    return eddy_breakpoint_set(process.id, address, instruction.firstByte, false)
   }
 
   /// Queues the breakpoint of an instruction that a thread passes, if it is still needed.

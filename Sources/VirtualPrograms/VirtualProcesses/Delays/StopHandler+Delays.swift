@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyVirtualKernel
 
 // Carries out what ``ThreadDelays`` decides. A stop at a breakpoint does not count against the time slice.
@@ -13,9 +14,15 @@ extension StopHandler {
   /// Ends the run, which starts over without delays. A preemption would make it irreproducible.
   func giveUpDelays(_ thread: VirtualThread) -> Ptrace.Stop? {
     if let other = Ptrace.stop(thread.id) { return other }
-    points.report(NodeEvent(.spunOnDelay, function(of: thread)))
-    node.halt()
+    let place: String = function(of: thread).visible(limit: 160)
+    abandonDelays(
+      "a thread ran in \(place) without a system call, and may have been waiting for a delayed thread")
     return nil
+  }
+
+  private func abandonDelays(_ reason: String) {
+    points.report(NodeEvent(.abandonedDelays, reason))
+    node.halt()
   }
 
   /// Nil for any other stop.
@@ -32,6 +39,10 @@ extension StopHandler {
 
   private func carryOut(_ action: ThreadDelays.Action, _ thread: VirtualThread) -> Step {
     if case .deliver(let signal) = action { return deliver(signal, to: thread) }
+    if case .stuck = action {
+      abandonDelays("Eddy could not remove a breakpoint from the program's memory")
+      return .waits
+    }
     // Go has a handler, but never runs the program's code while it blocks the signal.
     if !thread.process.isParallelGo { restoreAction(for: Ptrace.trap, of: thread) }
     guard case .sleep(let length) = action else { return run(thread) }

@@ -14,6 +14,8 @@ final class ThreadDelays {
     case sleep(Duration)
     /// The thread has stopped at a signal for the program.
     case deliver(Int32)
+    /// The breakpoint cannot be removed, so the thread cannot pass it.
+    case stuck
   }
 
   /// Looking up a line is slow, so only a run with at most this many `--delay-sites` names them.
@@ -148,7 +150,7 @@ final class ThreadDelays {
     while let instruction = table[address] {
       let hasCredit: Bool = process.threads.count > 1 ? budget.hasCredit : budget.hasSpareCredit
       if address != start, let action = delay(thread, at: address, table, now) { return action }
-      table.disarm(address, in: process)
+      guard table.disarm(address, in: process) else { return .stuck }
       guard hasCredit, !instruction.isExplored else {
         table.pass(address, isExplored: instruction.isExplored, budget)
         break

@@ -55,8 +55,8 @@ struct NodeEvent {
     case hookedLocks
     /// The text is the name of a program or library that runs on several threads under `--delay-threads`.
     case threadedCode(hasSites: Bool)
-    /// The text names the function in which a thread seems to wait for a delayed thread. The node has halted.
-    case spunOnDelay
+    /// The text says why the node cannot go on with its thread delays. It has halted.
+    case abandonedDelays
     /// The first delay at a site. The text names the site, or is empty.
     case delayed(site: UInt64)
     /// The wall clock of a running program has jumped.

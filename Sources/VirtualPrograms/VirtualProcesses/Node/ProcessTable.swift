@@ -53,11 +53,7 @@ final class ProcessTable {
   }
 
   /// False for health checks and `--exec`.
-  func isUnderTest(_ process: VirtualProcess) -> Bool {
-    guard let session = sessions[process.id] else { return true }
-    guard case .command = session.purpose else { return false }
-    return true
-  }
+  func isUnderTest(_ process: VirtualProcess) -> Bool { sessions[process.id]?.purpose.isUnderTest ?? true }
 
   var isOverLimit: Bool {
     processes.reduce(processes.count) { $0 + kernel.countZombies(of: $1) } > Self.processLimit
@@ -94,10 +90,11 @@ extension ProcessTable {
   }
 
   /// Adds the process that ``spawn(_:streams:incarnation:)`` has started.
-  func addProgram(id: Int32, random: SeededGenerator) -> VirtualProcess {
+  func addProgram(id: Int32, random: SeededGenerator, isUnderTest: Bool) -> VirtualProcess {
     let process = kernel.addProgram(id: id, innerID: eddy_inner_id(id), random: random)
     processes.append(process)
     prepare(process)
+    if isUnderTest { delays?.didExecute(process) }
     scheduler.enqueue(process.threads[0])
     return process
   }
@@ -127,6 +124,7 @@ extension ProcessTable {
     scheduler.remove(process)
     let leader = kernel.executed(process, by: thread)
     prepare(process)
+    if isUnderTest(process) { delays?.didExecute(process) }
     process.clockUpdateTime = nil
     kernel.updateClock(of: process)
     if let parent = vforkParents.removeValue(forKey: process.id) { scheduler.enqueue(parent) }
@@ -149,7 +147,6 @@ extension ProcessTable {
     process.hasClockPage = result > 0 && result != EDDY_CLOCK_MISSING.rawValue
     process.sharedClock = result == EDDY_CLOCK_SHARED.rawValue ? shared?.clock : nil
     process.clock = page
-    delays?.didExecute(process)
     let executable = "/proc/\(process.id)/exe"
     if let path = try? FileSystem.targetOfLink(executable) {
       // Maelstrom nodes often have this name too. The symbol is node::Start.
@@ -198,4 +195,8 @@ extension ProcessTable {
     delays?.forget(process)
     sessions[process.id] = nil
   }
+}
+
+extension SideProgram.Purpose {
+  var isUnderTest: Bool { if case .command = self { true } else { false } }
 }

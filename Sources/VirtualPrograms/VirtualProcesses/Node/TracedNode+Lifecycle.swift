@@ -40,7 +40,7 @@ extension TracedNode {
           program, streams: (input, ends.output.number, ends.errors.number), incarnation: incarnation)
       }
       table.linkStreams(of: id)
-      table.main = addProgram(id: id)
+      table.main = addProgram(id: id, isUnderTest: true)
       if setup.onExit == .report { report(NodeEvent(.started)) }
     } catch let error as ProgramLaunch.CannotStart {
       fail(.notStarted(reason: error.reason), exit: nil)
@@ -67,7 +67,8 @@ extension TracedNode {
       }
       let null = try Descriptor.null()
       let session = try ExecSession(command) { pipe in
-        addProgram(id: try table.spawn(program, streams: (null.number, pipe, pipe), incarnation: incarnation))
+        let id: Int32 = try table.spawn(program, streams: (null.number, pipe, pipe), incarnation: incarnation)
+        return addProgram(id: id, isUnderTest: command.purpose.isUnderTest)
       }
       if let process = session.process { table.sessions[process.id] = session }
     } catch {
@@ -88,9 +89,10 @@ extension TracedNode {
     return program
   }
 
-  private func addProgram(id: Int32) -> VirtualProcess {
+  private func addProgram(id: Int32, isUnderTest: Bool) -> VirtualProcess {
     var random = random.split()
-    return table.addProgram(id: id, random: SeededGenerator(seed: random.next() ^ addedEntropy))
+    return table.addProgram(
+      id: id, random: SeededGenerator(seed: random.next() ^ addedEntropy), isUnderTest: isUnderTest)
   }
 }
 

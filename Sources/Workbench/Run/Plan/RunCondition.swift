@@ -58,8 +58,8 @@ package struct RunCondition: Sendable {
   package static let threadDelays: RunCondition = RunCondition(
     options: [.delayThreads], words: "thread delays, or several CPUs for Go", variation: "thread delays",
     effect: Effect(
-      count: { $0.hasDelaySites ? 1 : 0 },
-      reasonForNone: { _ in "\(delayRequirement), and no such program started a thread" }),
+      count: { $0.delaySiteCount },
+      reasonForNone: { _ in "no thread came to a site; \(delayRequirement), once they have several threads" }),
     unset: { if $0.conditions.hasDelays { $0.conditions.delaysThreads = false } })
 
   package static let delayRequirement: String =
@@ -108,6 +108,7 @@ extension RunCondition: Hashable {
 /// What a finished run knows of the effects of its conditions.
 package protocol ConditionEffects {
   var hasHookedLocks: Bool { get }
-  var hasDelaySites: Bool { get }
+  /// The number of sites at which threads were delayed.
+  var delaySiteCount: Int { get }
   var clockJumpCount: Int { get }
 }

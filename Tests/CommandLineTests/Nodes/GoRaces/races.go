@@ -1,4 +1,4 @@
-// Two goroutines move money between two accounts, in the way that the first argument selects.
+// Two goroutines move money between two accounts or open a pool, in the way that the first argument selects.
 package main
 
 import (
@@ -17,10 +17,39 @@ func transfer(from, to *sync.Mutex, done *sync.WaitGroup) {
 	done.Done()
 }
 
+type pool struct {
+	lock    sync.Mutex
+	isReady bool
+	opened  int
+}
+
+//go:noinline
+func (p *pool) init(done *sync.WaitGroup) {
+	p.lock.Lock()
+	isReady := p.isReady
+	p.lock.Unlock()
+	if !isReady {
+		p.lock.Lock()
+		p.isReady = true
+		if p.opened++; p.opened > 1 {
+			panic("opened twice")
+		}
+		p.lock.Unlock()
+	}
+	done.Done()
+}
+
 func main() {
 	var a, b, c, d sync.Mutex
 	var done sync.WaitGroup
 	done.Add(2)
+	if os.Args[1] == "init" {
+		var p pool
+		go p.init(&done)
+		go p.init(&done)
+		done.Wait()
+		return
+	}
 	go transfer(&a, &b, &done)
 	switch os.Args[1] {
 	case "deadlock":
