@@ -121,15 +121,15 @@ import Testing
   }
 
   @Test func aSeedThatChoosesNoSiteOfASmallProgramIsValidWithAWarning() throws {
-    let folder = try build()
-    for seed in 1...40 {
-      let run = try folder.eddy("\(Self.single) --delay-threads --seed \(seed) -- safe-spin")
+    let (folder, flags) = (try build(), "\(Self.single) --delay-threads")
+    var seeds: [String] = []
+    for seed in 1...40 where seeds.count < 2 {
+      let run = try folder.eddy("\(flags) --seed \(seed) -- safe-spin")
       expectEqual(run.code, 0, "\(run.text)")
-      guard run.text.contains("no thread came to a site that the seed chose") else { continue }
-      return try expectEqual(
-        folder.eddy("\(Self.single) --delay-threads --seeds \(seed) -- safe-spin").code, 2)
+      if run.text.contains("no thread came to a site that the seed chose") { seeds.append("\(seed)") }
     }
-    Issue.record("Every seed delayed a thread.")
+    let sweep = try folder.eddy("\(flags) --seeds \(seeds.joined(separator: ",")) -- safe-spin")
+    expectContains(sweep.text, "Unknown: in every seed, --delay-threads had no effect")
   }
 
   @Test func anIgnoredSIGTRAPStaysIgnoredAfterExec() throws {
