@@ -12,13 +12,21 @@ import Testing
     ("--suite true --fault 'partition db'", "Use --suite-fault 'partition db'"),
     ("--suite true --list-faults --findings f", "takes no --findings"),
     ("-w echo --time-limit 1 --nodes 3", "use --node-count 3"),
-    ("--run 'db: true' --date 20270301", "is a Unix timestamp in 1970"),
-    ("--run 'db: echo Ran 0 tests in 0.0s'", "Unknown: a test runner ran no test"),
-    ("--run 'db: cd / && echo Ran 0 tests in 0.0s'", "Unknown: a test runner ran no test"),
   ])
   func aMistakeLeadsToTheRightFlag(flags: String, advice: String) throws {
     let project = try ProjectFolder(services: "db: {command: sleep infinity}")
     expectContains(try project.eddy("simulate \(flags)").text, advice)
+  }
+
+  @Test(
+    .needsPtrace, .needsNamespaces,
+    arguments: [
+      ("--run 'db: true' --date 20270301", "is a Unix timestamp in 1970"),
+      ("--run 'db: echo Ran 0 tests in 0.0s'", "Unknown: a test runner ran no test"),
+      ("--run 'db: cd / && echo Ran 0 tests in 0.0s'", "Unknown: a test runner ran no test"),
+    ])
+  func aRunPointsOutAMistake(flags: String, advice: String) throws {
+    try aMistakeLeadsToTheRightFlag(flags: flags, advice: advice)
   }
 
   @Test(arguments: ["--suite 'tests: t'", "--run 'tests: t'", "--test tests:t", "--until tests"])
