@@ -10,7 +10,7 @@ import Testing
   private static let single = "simulate --bin ./races --check none --node-count 1"
   private static let search = "--seeds 1..100 --until-failure -j 1"
   private static let plain = "cc -pthread -o races races.c"
-  private static let line = "`draw (races.c:35)`"
+  private static let line = "`draw (races.c:36)`"
 
   private func build(_ command: String = plain, services: String = "") throws -> ProjectFolder {
     let folder = try ProjectFolder(services: services)
@@ -51,8 +51,10 @@ import Testing
     let undelayed = try folder.eddy("\(Self.single) --delay-threads --delay-sites 0x1")
     expectContains(undelayed.text, "--delay-sites has no effect")
     expectEqual(undelayed.code, 2)
-    _ = try folder.eddy("\(command) --junit one.xml")
-    try expectContains(folder.text(of: "one.xml"), "Cause: The failure occurs when a thread is delayed")
+    _ = try folder.eddy("\(command) --junit one.xml --sarif one.sarif")
+    for report in ["one.xml", "one.sarif"] {
+      try expectContains(folder.text(of: report), "Cause: The failure occurs when a thread is delayed")
+    }
     try expectContains(folder.eddy("\(command) --delay-sites draw").text, "must be none, or sites")
   }
 
@@ -118,6 +120,32 @@ import Testing
       timeout -s KILL \(hangLimit) $restricted eddy \(Self.single) --delay-threads --seeds 1..2 -- safe-private
       """)
     expectEqual(run.code, 0, "\(run.text)")
+  }
+
+  /// Root has no CAP_SYS_PTRACE in a default container.
+  @Test(.needs("setpriv"), arguments: ["safe-other-user", "safe-other-user-sleeping"])
+  func aRunHasNoVerdictIfTheTracerLosesItsAccess(scene: String) throws {
+    let folder = try build()
+    guard try folder.shell("setpriv --reuid 1000 true").code == 0 else { return try skip("it needs root") }
+    let run = try folder.shell(
+      "timeout -s KILL \(hangLimit) setpriv --bounding-set -sys_ptrace eddy \(Self.single) -- \(scene)")
+    expectContains(run.text, "--cap-add SYS_PTRACE")
+    expectEqual(run.code, 255, "\(run.text)")
+  }
+
+  @Test(.needs("setpriv")) func anUnreadableExecutableIsNamed() throws {
+    let run = try build("\(Self.plain) && chmod 111 races").shell(
+      """
+      [ $(id -u) != 0 ] || restricted='setpriv --bounding-set -sys_ptrace,-dac_override,-dac_read_search'
+      $restricted eddy \(Self.single) -- safe-spin
+      """)
+    expectContains(run.text, "chmod +r")
+  }
+
+  @Test func aBreakpointThatCannotBeRemovedMakesTheRunStartOver() throws {
+    let run = try build().eddy("\(Self.single) --delay-threads -- safe-unreadable-code")
+    expectContains(run.text, "--delay-threads was skipped: Eddy could not remove a breakpoint")
+    expectEqual(run.code, 2, "\(run.text)")
   }
 
   @Test func aSeedThatChoosesNoSiteOfASmallProgramIsValidWithAWarning() throws {
@@ -196,7 +224,7 @@ import Testing
     /// The line of an atomic operation is in the standard library, which inlines it.
     @Test(arguments: [
       (
-        "c++ -g -pthread -ffunction-sections -Wl,--gc-sections", "races.cpp", "`draw() (races.cpp:5)`",
+        "c++ -g -pthread -ffunction-sections -Wl,--gc-sections", "races.cpp", "`draw() (near races.cpp:5)`",
         """
         #include <atomic>
         #include <cassert>
@@ -214,7 +242,7 @@ import Testing
         """
       ),
       (
-        "rustc -g -O", "races.rs", "`races::draw (races.rs:4)`",
+        "rustc -g -O", "races.rs", "`races::draw (near races.rs:4)`",
         """
         use std::sync::atomic::{AtomicI32, Ordering::SeqCst};
         static NEXT: AtomicI32 = AtomicI32::new(0);

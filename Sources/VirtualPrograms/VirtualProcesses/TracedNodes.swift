@@ -59,6 +59,8 @@ package final class TracedNodes: ServiceHosts {
   private var audit = Reproducibility()
   /// Whether the run was ended because the file system of ``dataDirectory`` is full.
   package private(set) var isHostFull = false
+  /// The node whose memory became inaccessible, if that has ended the run.
+  package private(set) var inaccessibleNode: Int?
   /// Whether ``switchesAtLocks`` has reached any process.
   package private(set) var hasHookedLocks = false
   package private(set) var delays = DelayRecord()
@@ -501,6 +503,9 @@ extension TracedNodes {
     case .hostFull:
       isHostFull = true
       fail(.notStarted(reason: "the host file system is full"), node)
+    case .lostAccess:
+      inaccessibleNode = node
+      fail(.notStarted(reason: "its memory is inaccessible"), node)
     case .warning(let length):
       let subject = String(decoding: event.bytes[..<length], as: UTF8.self)
       audit.add(remark: String(decoding: event.bytes[length...], as: UTF8.self), about: subject)

@@ -181,6 +181,14 @@ struct ProgramRunner {
           + "Eddy keeps the nodes' files and volumes in \(directory.path). Free some space there and run again."
       )
     }
+    if let node = nodes.inaccessibleNode {
+      throw Runner.Problem(
+        description: """
+          Eddy lost access to the memory of a program on \(plan.options.nodes[node]), so the run has no verdict. If the \
+          program changes its user, Eddy needs CAP_SYS_PTRACE, as with docker run --cap-add SYS_PTRACE. If its \
+          executable is not readable, use chmod +r.
+          """)
+    }
     return outcome.map { ($0, (nodes.lines, nodes.logLines)) }
   }
 

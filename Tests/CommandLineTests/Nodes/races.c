@@ -7,6 +7,7 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
@@ -161,6 +162,16 @@ int main(int count, char **arguments) {
     pthread_join(thread, NULL);
   } else if (strcmp(scene, "safe-private") == 0) {
     prctl(PR_SET_DUMPABLE, 0);
+    run_twice(draw_with_mutex);
+  } else if (strcmp(scene, "safe-other-user") == 0) {
+    assert(setuid(1000) == 0);
+    run_twice(draw_with_mutex);
+  } else if (strcmp(scene, "safe-other-user-sleeping") == 0) {
+    assert(setuid(1000) == 0 && usleep(1000) == 0);
+  } else if (strcmp(scene, "safe-unreadable-code") == 0) {
+    extern char etext[];
+    char *page = (char *)((size_t)draw_with_mutex & -4096UL);
+    assert(mprotect(page, (size_t)(etext - page), PROT_EXEC) == 0);
     run_twice(draw_with_mutex);
   } else if (strcmp(scene, "safe-ignoring") == 0) {
     run_twice(draw_with_mutex);

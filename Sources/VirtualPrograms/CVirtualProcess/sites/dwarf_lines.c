@@ -203,10 +203,11 @@ eddy_source_line eddy_dwarf_line(eddy_bytes file, uint64_t entry, uint64_t addre
   for (eddy_bytes section = eddy_section_bytes(file, eddy_section_named(file, ".debug_line")); section.size > 0;) {
     const unit unit = take_unit(&section);
     if (unit.version < 2 || unit.version > 5 || unit.line_range == 0) continue;
-    row found = find_row(unit, address);
-    if (found.line == 0) continue;
-    if (entry != 0 && is_standard_file(file, unit, found.file)) found = last_own_row(file, unit, entry, address, found);
-    return (eddy_source_line){file_entry(file, unit, found.file).path, found.line};
+    const row exact = find_row(unit, address);
+    if (exact.line == 0) continue;
+    const bool is_inlined = entry != 0 && is_standard_file(file, unit, exact.file);
+    const row found = is_inlined ? last_own_row(file, unit, entry, address, exact) : exact;
+    return (eddy_source_line){file_entry(file, unit, found.file).path, found.line, .is_near = found.file != exact.file};
   }
   return (eddy_source_line){.file = ""};
 }

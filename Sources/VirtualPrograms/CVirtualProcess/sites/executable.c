@@ -157,7 +157,8 @@ void eddy_sites_describe(int32_t process, uint64_t address, char *text, size_t c
   if (place.source.file[0] == 0) {
     snprintf(text, capacity, "%s+0x%" PRIx64, name, address - place.entry);
   } else {
-    snprintf(text, capacity, "%s (%s:%" PRIu64 ")", name, basename(place.source.file), place.source.line);
+    const char *near = place.source.is_near ? "near " : "";
+    snprintf(text, capacity, "%s (%s%s:%" PRIu64 ")", name, near, basename(place.source.file), place.source.line);
   }
   eddy_unmap_file(file);
 }

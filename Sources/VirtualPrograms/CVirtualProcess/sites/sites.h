@@ -10,6 +10,8 @@ typedef struct {
   /// Empty if it is not known.
   const char *file;
   uint64_t line;
+  /// Whether it is the line of earlier code, which may belong to another branch.
+  bool is_near;
 } eddy_source_line;
 
 // MARK: dwarf_lines.c

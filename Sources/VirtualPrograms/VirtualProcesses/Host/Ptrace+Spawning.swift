@@ -40,8 +40,11 @@ extension Ptrace {
       return result
     }
     let error = Errno(code: -result)
-    if let sentence = service?.explain(error, at: String(cString: eddy_trace_failed_step())) {
-      throw ProgramLaunch.CannotStart(reason: sentence)
+    let step: String = String(cString: eddy_trace_failed_step())
+    if let sentence = service?.explain(error, at: step) { throw ProgramLaunch.CannotStart(reason: sentence) }
+    // Linux hides the memory of a program whose executable the user may not read.
+    if step == "process_vm_readv", (try? FileSystem.open(path, for: .read)) == nil {
+      throw ProgramLaunch.CannotStart(reason: "virtual time requires that \(path) is readable. Use chmod +r")
     }
     if let obstacle = ProgramLaunch.Obstacle(ofStart: result) { throw obstacle }
     throw ProgramLaunch.CannotStart(reason: error.explanation(ofStarting: path))

@@ -36,6 +36,8 @@ final class TracedHost: DiskHost {
   /// Reused by ``areReady(_:)``.
   private var pollBuffer: [pollfd] = []
   var signalCache: SignalCache = SignalCache()
+  /// Whether Linux has refused access to the memory of a process. The models' answers to it are wrong from then on.
+  private(set) var hasLostAccess: Bool = false
   private let shared: SharedHost
 
   init(_ shared: SharedHost) { self.shared = shared }
@@ -76,12 +78,18 @@ final class TracedHost: DiskHost {
   func read(_ process: VirtualProcess, at address: UInt64, into buffer: UnsafeMutableRawBufferPointer) -> Bool
   {
     guard let base = buffer.baseAddress else { return true }
-    return eddy_memory_read(process.id, address, base, buffer.count) == buffer.count
+    return isComplete(eddy_memory_read(process.id, address, base, buffer.count), buffer.count)
   }
 
   func write(_ process: VirtualProcess, at address: UInt64, _ bytes: UnsafeRawBufferPointer) -> Bool {
     guard let base = bytes.baseAddress else { return true }
-    return eddy_memory_write(process.id, address, base, bytes.count) == bytes.count
+    return isComplete(eddy_memory_write(process.id, address, base, bytes.count), bytes.count)
+  }
+
+  private func isComplete(_ result: Int64, _ count: Int) -> Bool {
+    if result == count { return true }
+    if result == ErrorNumber.EPERM.result { hasLostAccess = true }
+    return false
   }
 
   func sharedLocation(of address: UInt64, of process: VirtualProcess) -> SharedLocation? {

@@ -23,6 +23,8 @@ struct NodeEvent {
     case lostLines
     /// The host's file system that holds the nodes' files is full.
     case hostFull
+    /// Linux has refused access to the memory of a process. The node has halted.
+    case lostAccess
     /// The text is the path of an executable that a process runs.
     case executed(length: Int)
     /// The bytes are a message with an event of its disk.

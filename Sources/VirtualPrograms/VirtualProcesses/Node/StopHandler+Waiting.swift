@@ -21,6 +21,11 @@ extension StopHandler {
     var computation: Computation?
     var knownCallCount = 0
     while true {
+      if host.hasLostAccess {
+        points.report(NodeEvent(.lostAccess))
+        node.halt()
+        return nil
+      }
       switch Ptrace.wait(for: thread.id) {
       case .stopped(let stop):
         // It does not end a computation, just as on a machine that cannot trap it.
