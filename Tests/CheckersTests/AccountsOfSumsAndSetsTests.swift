@@ -16,14 +16,14 @@ import Testing
     let adds = amounts.enumerated().map { add("\($1)", (2 * $0)...(2 * $0 + 1), on: "n\($0 % 30)") }
     let sum = amounts.reduce(0, +)
     let result = CounterChecker().check(History(adds + [finalRead("\(sum + 1)", 2000...2001)]))
-    let example = try #require(result.anomalies.first?.examples.first)
+    let example = try require(result.anomalies.first?.examples.first)
     let (claim, steps, _) = example.parts
     let terms = steps.flatMap { step in
       step.matches(of: /(\d+) × (\d+)/).map { Int($0.1)! * Int($0.2)! }
         + step.matches(of: /^A client added (\d+)/).map { Int($0.1)! }
     }
     expectEqual(terms.reduce(0, +), sum)
-    #expect(steps.count <= 25 && steps.allSatisfy { $0.contains(/operation \d/) })
+    expectTrue(steps.count <= 25 && steps.allSatisfy { $0.contains(/operation \d/) })
     expectContains(claim, "1 too high")
     expectEqual(example.operations.count, count == 4 ? 5 : 1)
   }
@@ -38,7 +38,7 @@ import Testing
   @Test func anImpossibleSumListsTheAddsUntilThen() throws {
     let result = Self.impossibleSum
     expectEqual(result.names, ["impossible-sum"])
-    let example = try #require(result.anomalies.first?.examples.first)
+    let example = try require(result.anomalies.first?.examples.first)
     expectEqual(example.parts.steps.count, 2)
     expectEqual(example.operations, [7, 1, 2])
   }

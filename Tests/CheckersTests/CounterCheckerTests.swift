@@ -42,7 +42,7 @@ import Testing
   @Test func withoutAFinalReadNothingCanBeTold() {
     let result = noFinalRead
     expectEqual(result.validity, .unknown)
-    #expect(result.anomalies.isEmpty && !result.needsMore)
+    expectTrue(result.anomalies.isEmpty && !result.needsMore)
   }
 
   @Test func theLastReadOfANodeIsFinalIfNoneIsMarked() {
@@ -123,7 +123,7 @@ import Testing
   @Test func withoutAnAddNothingCanBeTold() {
     let result = noAdd
     expectEqual(result.validity, .unknown)
-    #expect(result.anomalies.isEmpty && result.needsMore)
+    expectTrue(result.anomalies.isEmpty && result.needsMore)
   }
 
   /// A history file may hold any integers.
@@ -132,7 +132,7 @@ import Testing
     let result = check(
       add(great, 0...5), add(great, 0...5), add(great, 0...5, .info), add("\(Int.min)", 0...5, .info),
       finalRead("\(Int.max - 1)", 10...12))
-    #expect(result.validity == .valid || result.names == ["wrong-sum"])
+    expectTrue(result.validity == .valid || result.names == ["wrong-sum"])
   }
 
   @Test func aSumBetweenTheRangesIsWrong() {

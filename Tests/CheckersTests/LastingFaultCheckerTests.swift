@@ -26,7 +26,7 @@ import Testing
   @Test func aNodeWhoseFinalReadsFailMakesTheVerdictUnknown() {
     let results = failedFinalRead
     expectEqual(results.validity, .unknown)
-    #expect(results.anomalies.isEmpty)
+    expectEmpty(results.anomalies)
   }
 
   private func finalTransaction(_ value: Int, on node: String) -> Span {
@@ -95,7 +95,7 @@ import Testing
   @Test func withoutARunningNodeTheVerdictIsUnknown() {
     let results = noRunningNode
     expectEqual(results.validity, .unknown)
-    #expect(results.anomalies.isEmpty)
+    expectEmpty(results.anomalies)
   }
 }
 

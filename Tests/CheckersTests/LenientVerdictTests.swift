@@ -35,8 +35,8 @@ import Testing
       op("txn", #"[["w",1,10]]"#, 0...1), op("txn", #"[["w",2,30],["w",1,20]]"#, 2...3),
       op("txn", #"[["r",2,null],["r",1,null]]"#, result: #"[["r",2,30],["r",1,10]]"#, 4...7),
       op("txn", #"[["r",1,null]]"#, result: #"[["r",1,20]]"#, 5...6))
-    let anomaly = try #require(RWRegisterChecker([.strictSerializable]).check(history).anomalies.first)
-    #expect(anomaly.operations.contains(7) && !anomaly.operations.contains(6))
+    let anomaly = try require(RWRegisterChecker([.strictSerializable]).check(history).anomalies.first)
+    expectTrue(anomaly.operations.contains(7) && !anomaly.operations.contains(6))
   }
 
   @Test(arguments: [0, 1]) func nodesThatReadOnlyTheirOwnWritesGetANote(shift: Int) {

@@ -97,13 +97,13 @@ import Testing
   }
 
   @Test func aHistoryThatDemandsNothingIsNotJudged() {
-    #expect(LivenessChecker().check(History(op("generate", 0...1))) == nil)
+    expectNil(LivenessChecker().check(History(op("generate", 0...1))))
   }
 
   @Test(arguments: ["0", "-1", "1e300", "\"2\"", "null"]) func aDemandThatMakesNoSenseIsNone(bound: String)
     throws
   {
-    #expect(try check([], bound: bound) == nil)
+    expectNil(try check([], bound: bound))
   }
 }
 

@@ -21,7 +21,7 @@ import Testing
   @Test func aCustomCheckersReasonsDifferByMoreThanCounts() {
     func cause(_ reason: String) -> String { CheckResult(.unknown, reason: reason).cause }
     expectEqual(cause("Only 2 tickets were sold."), cause("Only 3 tickets were sold."))
-    #expect(cause("Only 2 tickets were sold.") != cause("No ticket was returned."))
+    expectNotEqual(cause("Only 2 tickets were sold."), cause("No ticket was returned."))
   }
 
   @Test func everyPartStandsUnderMaelstromsName() {
@@ -44,7 +44,7 @@ import Testing
       add("1", 0...5), op("add", "2", 6...7, .info, error: "malformed-reply"),
       op("add", "3", 8...9, .info, error: "net-timeout"),
       op("add", "4", 8...9, .info, error: "malformed-reply"), read("[1]", 10...12))
-    let found = try #require(results.json["exceptions"])
+    let found = try require(results.json["exceptions"])
     expectEqual(found["valid?"], true)
     expectEqual(found["exceptions"]?[0]?["count"], 2)
     expectEqual(found["exceptions"]?[0]?["class"], "malformed-reply")
@@ -61,9 +61,9 @@ import Testing
 
   @Test func theTextIsLaidOutForPeople() {
     let text = results(add("1", 0...5), add("2", 0...5), read("[]", 10...12)).text
-    #expect(text.hasPrefix("{\n  \"perf\": {\n    \"latencies\": {\n      \"add\": {\n"))
+    expectPrefix(text, "{\n  \"perf\": {\n    \"latencies\": {\n      \"add\": {\n")
     expectContains(text, "\n    \"lost\": [1, 2],\n")
-    #expect(text.hasSuffix(",\n  \"valid?\": false\n}\n"))
+    expectSuffix(text, ",\n  \"valid?\": false\n}\n")
   }
 
   @Test func theWorstPartDecides() {
@@ -89,7 +89,7 @@ import Testing
   }
 
   @Test func oneOperationIsInTheSingular() {
-    #expect(results(add("1", 0...5)).consoleText.hasPrefix("1 operation, 1 ok; "))
+    expectPrefix(results(add("1", 0...5)).consoleText, "1 operation, 1 ok; ")
   }
 
   @Test func theVerdictOfAnInvalidRunSaysFirstWhatIsWrong() {
@@ -98,15 +98,16 @@ import Testing
     ).consoleText.split(separator: "\n")
     expectEqual(lines.first, "FAILED  lost: Value 1 was lost.")
     expectEqual(lines.dropFirst().first?.hasPrefix("  It was acknowledged on n0 at 0.005 s"), true)
-    #expect(lines.contains("FAILED  unavailable: Only 2 of 3 operations succeeded."))
-    #expect(lines.contains("  The availability check requires every operation to succeed."))
+    expectContains(lines, "FAILED  unavailable: Only 2 of 3 operations succeeded.")
+    expectContains(lines, "  The availability check requires every operation to succeed.")
     expectEqual(lines.last, "Invalid: 1 lost value, 1 unsuccessful operation.")
   }
 
   @Test func theVerdictOfAnUnknownRunSaysSo() {
-    #expect(
-      results(add("1", 0...5)).consoleText.hasSuffix(
-        "Unknown: no read returned a value that a client had submitted.\n"))
+    expectSuffix(
+
+      results(add("1", 0...5)).consoleText, "Unknown: no read returned a value that a client had submitted.\n"
+    )
   }
 
   @Test func theVerdictCountsWhatIsWrongAndNotTheExamples() {
@@ -115,7 +116,7 @@ import Testing
       history: History(adds + [read("[1990,1991,1992]", 10...12)]), network: NetworkStatistics(),
       workload: SetFullChecker(add: "add")
     ).consoleText
-    #expect(text.hasSuffix("Invalid: 3 unexpected values, 1,990 lost values.\n"))
+    expectSuffix(text, "Invalid: 3 unexpected values, 1,990 lost values.\n")
     // Two anomalies with three examples each, a remark on Maelstrom, the statistics and the verdict.
     expectEqual(text.split(separator: "\n").count, 18)
   }
@@ -129,7 +130,7 @@ import Testing
       let results = Results(history: History(), network: NetworkStatistics(), workload: checker)
       expectEqual(results.validity, .unknown)
       expectContains(results.consoleText, "\nUnknown: no operation was invoked.\n")
-      #expect(results.json["stats"]?["reason"] != nil)
+      expectTrue(results.json["stats"]?["reason"] != nil)
     }
   }
 

@@ -31,7 +31,7 @@ import Testing
     let result = unansweredAtEnd
     expectEqual(result.validity, .valid)
     expectEqual(result.details["by-f"]?["read"]?["info-count"], 1)
-    #expect(result.anomalies.isEmpty && result.remark != nil)
+    expectTrue(result.anomalies.isEmpty && result.remark != nil)
   }
 
   @Test func malformedRepliesAreCalledSo() {
@@ -52,10 +52,10 @@ import Testing
   @Test func legalAnswersAreNoMistake() {
     let failures = legalFailures
     let alone = onlyLegalFailures
-    #expect(alone.validity == .unknown && alone.anomalies.isEmpty)
-    #expect(alone.reason != nil && alone.remark == nil)
+    expectTrue(alone.validity == .unknown && alone.anomalies.isEmpty)
+    expectTrue(alone.reason != nil && alone.remark == nil)
     let beside = legalFailuresAndAWrite
-    #expect(beside.validity == .valid && beside.remark != nil)
+    expectTrue(beside.validity == .valid && beside.remark != nil)
     expectEqual(StatsChecker().check(History(failures + [cas("not-supported")])).names, ["never-ok"])
     expectEqual(
       StatsChecker().check(History(add("1", 0...1), op("read", 0...1, .fail, error: "key-does-not-exist")))
@@ -117,9 +117,9 @@ import Testing
     let results = twoMalformedReplies
     expectEqual(results.validity, .valid)
     let lines = results.consoleText.split(separator: "\n")
-    let remark = try #require(results.malformedReplies)
+    let remark = try require(results.malformedReplies)
     let block = remark.replacing(". ", with: ".\n  ")
-    #expect(results.consoleText.hasPrefix("note: \(block)\n"))
+    expectPrefix(results.consoleText, "note: \(block)\n")
     expectEqual(results.exceptions.details["exceptions"]?[0]?["count"], 2)
     expectEqual(lines.last, "Valid: all checks passed.")
   }

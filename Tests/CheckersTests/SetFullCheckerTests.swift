@@ -21,7 +21,7 @@ import Testing
     expectEqual(result.detail("attempt-count"), "2")
     expectEqual(result.detail("stable-latencies"), #"{"0":0,"0.5":0,"0.95":0,"0.99":0,"1":0}"#)
     expectEqual(result.detail("lost-latencies"), "absent")
-    #expect(result.anomalies.isEmpty)
+    expectEmpty(result.anomalies)
   }
 
   /// A valid history, and some details of its result as JSON.
@@ -99,14 +99,14 @@ import Testing
     entry(4_000_000, 2, .invoke, "read", nil)
     entry(5_000_000, 2, .ok, "read", "[1]")
     let result = SetFullChecker(add: "add").check(history)
-    #expect(result.detail("stable-latencies").hasPrefix(#"{"0":\#(latency),"#))
+    expectPrefix(result.detail("stable-latencies"), #"{"0":\#(latency),"#)
   }
 
   @Test func anAddOfWhichNobodyKnowsIsKnownFromItsFirstRead() {
     let result = check(
       add("1", 0...5000, .info), read("[1]", 100...200), read("[]", 300...310), read("[1]", 400...410))
     expectEqual(result.validity, .valid)
-    #expect(result.detail("stable-latencies").hasPrefix(#"{"0":100,"#))
+    expectPrefix(result.detail("stable-latencies"), #"{"0":100,"#)
   }
 
   @Test func withoutAnythingStableNothingCanBeTold() {
@@ -156,7 +156,7 @@ import Testing
       add("1", 0...5), read("[1]", 10...20), read("[1]", 400...450), read("[]", 500...510))
     expectEqual(result.names, ["lost"])
     // From when it was known to the last invocation that saw it.
-    #expect(result.detail("lost-latencies").hasPrefix(#"{"0":395,"#))
+    expectPrefix(result.detail("lost-latencies"), #"{"0":395,"#)
   }
 
   @Test func aDuplicateInOneReadIsAnError() {

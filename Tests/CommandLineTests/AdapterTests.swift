@@ -18,10 +18,10 @@ import Testing
   /// Where `localhost` leads depends on the machine's settings.
   @Test func noAdapterAsksAResolverForItsOwnServer() throws {
     let names = try FileManager.default.contentsOfDirectory(atPath: Self.adapters.path)
-    #expect(names.contains("server.py"))
+    expectContains(names, "server.py")
     for name in names where name.hasSuffix(".py") {
       let text = try String(contentsOf: Self.adapters.appending(path: name), encoding: .utf8)
-      #expect(!text.contains("localhost"), "\(name)")
+      expectLacks(text, "localhost", "\(name)")
     }
   }
 
@@ -94,7 +94,7 @@ import Testing
       print(postgresql.query("n0"))
       """
     let text = try python(Self.postgreSQL, code)
-    #expect(text.hasPrefix("C ") && text.contains(" -X"), "\(text)")
+    expectTrue(text.hasPrefix("C ") && text.contains(" -X"), "\(text)")
   }
 
   @Test func aDatabaseThatCannotBeCreatedEndsTheStartWithTheReason() throws {
@@ -130,6 +130,6 @@ import Testing
           program("pg_basebackup", half + ' && touch "$2/rest"')
           node.start()
       """
-    #expect(try python(Self.postgreSQL, code).hasSuffix("['PG_VERSION', 'rest']\n"))
+    try expectSuffix(python(Self.postgreSQL, code), "['PG_VERSION', 'rest']\n")
   }
 }

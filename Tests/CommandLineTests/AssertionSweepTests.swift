@@ -64,7 +64,7 @@ import Testing
     expectEqual(lines, ["failed always 2 2 a", "never seen reachable 0 0 b"])
     try expectContains(text("junit.xml"), "replay: replay 2")
     try expectEqual(run("summary 0 1 --junit ./1").code, 254)
-    #expect(try text("1").hasPrefix(title))
+    try expectPrefix(text("1"), title)
   }
 
   @Test(.needsNamespaces) func aSweepHasTheSameTableInPartsContinuedAndWithMoreJobs() throws {
@@ -72,7 +72,7 @@ import Testing
     let whole = try run("\(sweep) --jobs 2 --junit junit.xml --sarif out/log.sarif --findings all 6")
     expectEqual(whole.code, 1, "\(whole.text)")
     expectContains(whole.text, #": assertion "few requests": "#)
-    #expect(
+    expectTrue(
       table(whole.text).first?.wholeMatch(of: /failed always [1-3] [1-3] few requests/) != nil,
       "\(whole.text)")
     expectEqual(whole.text.matches(of: /outcome +kind/).count, 1, "the replay prints no second table")
@@ -83,7 +83,7 @@ import Testing
       [
         "artifactLocation": ["uri": "a%20node.py"], "region": ["startLine": 7],
       ])
-    let page = try #require(whole.text.firstMatch(of: /Sweep report: (.*)/))
+    let page = try require(whole.text.firstMatch(of: /Sweep report: (.*)/))
     try expectContains(text(String(page.1)), "never ␁&lt;so&gt;")
     // The last batch was run, but is not marked as done.
     let results = try text("all").split(separator: "\n").filter { !$0.contains(#""explained""#) }
@@ -100,7 +100,7 @@ import Testing
     expectContains(calm.text, "1 assertion was never seen. This is common")
     try expectEqual(run("\(echo) --seeds 1 --findings all --require-seen --junit junit.xml 100").code, 1)
     try expectEqual(cases(), ["always", "sometimes failure", "judge"])
-    #expect(try run("summary all").code == 0 && run("summary all --require-seen").code == 1)
+    expectTrue(try run("summary all").code == 0 && run("summary all --require-seen").code == 1)
   }
 
   @Test func runsAndSweepsWithoutAssertionsHaveACaseForTheirJudge() throws {
@@ -132,10 +132,10 @@ import Testing
         _ = try suite.run("\(search) --jobs \(jobs) --findings \(jobs) 1000")
         return try suite.text("\(jobs)").split(separator: "\n").filter { $0.contains(#""checks""#) }.sorted()
       }
-      #expect(runs[0] == runs[1] && runs[0].count == 12)
+      expectTrue(runs[0] == runs[1] && runs[0].count == 12)
       let lines = try runs[0].map { try JSONValue(parsing: String($0)) }
-      let taker = try #require(lines.first { $0["plan"] != nil })
-      let giver = try #require(lines.first { $0["seed"] == taker["plan"] })
+      let taker = try require(lines.first { $0["plan"] != nil })
+      let giver = try require(lines.first { $0["seed"] == taker["plan"] })
       let commands = [taker, giver].map { "\($0["command"] ?? "")".replacing(/--seed \d+/, with: "") }
       expectEqual(commands[0], commands[1])
     }

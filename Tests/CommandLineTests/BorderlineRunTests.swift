@@ -76,8 +76,9 @@ import Testing
   func aTestWithoutAProgramRunsEddysOwnNode(flags: String, option: String) throws {
     let words = "--node-count 1 --rate 50 --time-limit 2 --seed 1 " + flags
     let run = try WorkbenchRun(words.split(separator: " ").map(String.init))
-    #expect([0, 2].contains(try run.exitCode()), "\(run.output) \(run.errors)")
-    #expect(run.stored("options.json").contains("/eddy-node") && run.stored("options.json").contains(option))
+    expectContains([0, 2], try run.exitCode(), "\(run.output) \(run.errors)")
+    expectTrue(
+      run.stored("options.json").contains("/eddy-node") && run.stored("options.json").contains(option))
   }
 
   @Test(.needsPtrace) func aRunNamesTheExecutablesThatItDependsOn() throws {
@@ -85,7 +86,7 @@ import Testing
     #expect(end.text.contains(/\ndepends on: the versions of \S*python3\S* \(.* bytes\)/), "\(end.text)")
     // A valid run lists them only in its results.
     let valid = try run("simulate -w echo --node-count 1 --time-limit 1 --bin ./odd -- plain")
-    #expect(valid.code == 0 && !valid.text.contains("depends on:"), "\(valid.text)")
+    expectTrue(valid.code == 0 && !valid.text.contains("depends on:"), "\(valid.text)")
     let results = try String(
       contentsOf: directory.appending(path: "store/latest/results.json"), encoding: .utf8)
     #expect(results.contains(/"executables": \{[^}]*python3[^"]*": \d+/))
@@ -132,7 +133,7 @@ import Testing
 
   @Test func aCheckAdvisesNoFlagThatItLacks() throws {
     let end = try check("-w txn-rw-register", [":f :txn :value [[:w 1 1]]"])
-    #expect(end.code == 2 && !end.text.contains("--rate"), "\(end.text)")
+    expectTrue(end.code == 2 && !end.text.contains("--rate"), "\(end.text)")
   }
 
   // MARK: Files
@@ -148,8 +149,8 @@ import Testing
     try write(#"{"challenges": [{"challenge": "1", "points": 1}]}"#, to: "file")
     if command.contains("latest") { _ = try run("simulate -w echo --time-limit 1") }
     let end = try run(command)
-    #expect(end.code == 254 && end.text.contains("file/x") && !end.text.contains("Usage"), "\(end.text)")
-    #expect(!end.text.contains("seed 1"), "nothing is run in vain")
+    expectTrue(end.code == 254 && end.text.contains("file/x") && !end.text.contains("Usage"), "\(end.text)")
+    expectLacks(end.text, "seed 1", "nothing is run in vain")
   }
 
   @Test(.needsPtrace) func aGradeQuotesALogThatIsJSON() throws {

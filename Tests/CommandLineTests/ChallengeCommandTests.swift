@@ -27,7 +27,7 @@ import Testing
     let table = try challenge()
     expectEqual(table.code, 0)
     #expect(table.text.contains(/\n1 +echo +valid/))
-    #expect(table.text.hasSuffix("Next: eddy challenge 2 --bin ./node.py\n"))
+    expectSuffix(table.text, "Next: eddy challenge 2 --bin ./node.py\n")
   }
 
   @Test(.needsPtrace, arguments: [true, false])
@@ -77,7 +77,7 @@ import Testing
     let result = try challenge("1", "--bin", "./missing")
     expectEqual(result.code, 254)
     expectContains(result.text, "there is no program ./missing")
-    #expect(!result.text.contains("is not solved"))
+    expectLacks(result.text, "is not solved")
   }
 
   @Suite(.long) struct Long {
@@ -88,7 +88,7 @@ import Testing
       let result = try suite.challenge("3a", "--bin", daemon, "--simulate", "--seeds", "7", "--", "broadcast")
       expectContains(result.text, "--seeds 7..7 ")
       expectContains(result.text, "\n1 seed, 0 failing")
-      #expect(
+      expectTrue(
         result.text.contains("Next: eddy challenge 3b --bin \(daemon) ") && !result.text.contains("eddy new"))
     }
 
@@ -132,14 +132,14 @@ import Testing
           "simulate", "-w", "broadcast", "--node-count", "3", "--time-limit", "1", "--draw-timing", "--seed",
           "\(seed)", "--store", store.path,
         ])
-        let replay = try #require(line("replay: eddy ", run.text))
-        #expect(!replay.contains("draw-timing"))
+        let replay = try require(line("replay: eddy ", run.text))
+        expectLacks(replay, "draw-timing")
         latencies.formUnion(replay.matches(of: /--latency [0-9]+/).map { String($0.output) })
         let again = try eddy(replay.split(separator: " ").map(String.init) + ["--store", store.path])
-        #expect(
+        expectTrue(
           line("digest: ", run.text) != nil && line("digest: ", run.text) == line("digest: ", again.text))
       }
-      #expect(latencies.count > 1)
+      expectGreater(latencies.count, 1)
       let given = try eddy([
         "simulate", "-w", "broadcast", "--latency", "77", "--time-limit", "1", "--draw-timing", "--store",
         store.path,
@@ -158,7 +158,7 @@ import Testing
       "valid?": valid, "net": ["servers": ["msgs-per-op": messages]],
       "workload": ["stable-latencies": ["0.5": 376, "1": longest]], "availability": ["ok-fraction": 1],
     ]
-    let challenge = try #require(Challenge.named("3d").first)
+    let challenge = try require(Challenge.named("3d").first)
     return ChallengeVerdict(row: .init(challenge, RunFigures(results: results))) {
       "eddy challenge \($0.word)"
     }.text
@@ -178,7 +178,7 @@ import Testing
 
   @Test func aMissedLimitIsNamedWithAdvice() throws {
     let slow = try text(longest: 1712)
-    #expect(slow.hasPrefix("Challenge 3d is not solved: the run missed a limit.\n"))
+    expectPrefix(slow, "Challenge 3d is not solved: the run missed a limit.\n")
     expectContains(
       slow, "\n  1712 ms maximum latency, over the limit of 600 ms\nNext: run 'eddy open', find a value")
     try expectContains(text(messages: 31.2), "over the limit of 30")
@@ -186,7 +186,7 @@ import Testing
 
   @Test func anInvalidRunPointsToItsAccount() throws {
     let invalid = try text(valid: false)
-    #expect(invalid.hasPrefix("Challenge 3d is not solved: the run is invalid.\n"))
+    expectPrefix(invalid, "Challenge 3d is not solved: the run is invalid.\n")
     expectContains(invalid, "Next: read the explanation above")
   }
 }

@@ -21,7 +21,7 @@ import Testing
     ])
     plan.options.hasChallengeRules = hasRules
     let outcome = plan.run(makeHandler: { _ in LazyNode("echo", .nothing, LazyNode.State()) })
-    return try #require(outcome)
+    return try require(outcome)
   }
 
   @Test(arguments: [2, 3, 5, 25]) func everyPartitionSeparatesNodes(nodes: Int) throws {
@@ -59,7 +59,7 @@ import Testing
       "workload": "broadcast", "seed": "1", "node-count": "8", "time-limit": "2", "rate": "100",
       "latency": "100",
     ])
-    let outcome = try #require(plan.run(makeHandler: { _ in RingNode() }))
+    let outcome = try require(plan.run(makeHandler: { _ in RingNode() }))
     let results: JSONValue = outcome.results.json
     let row = ChallengeTable.Row(Challenge.named("3d")[0], RunFigures(results: results))
     let slowest = SlowestValue(Recording(outcome.run, log: []), results: results)
@@ -71,7 +71,7 @@ import Testing
 
   @Test(.needsPtrace, arguments: ["3d --simulate", "3e"]) func theLimitsComeFirst(words: String) throws {
     let (_, text) = try ProjectFolder(services: "").eddy("challenge \(words) --bin /bin/false")
-    #expect(text.contains("--latency 100") && !text.contains("--nemesis"), "\(text)")
+    expectTrue(text.contains("--latency 100") && !text.contains("--nemesis"), "\(text)")
   }
 
   /// The node never answers `init`.
@@ -89,6 +89,6 @@ import Testing
     if command.hasPrefix("grade") { text = try project.text(of: "grades/junit.xml") }
     expectContains(text, "The timeout was")
     expectEqual(text.contains("--init-timeout"), command.hasPrefix("simulate"), "\(text)")
-    #expect(!text.contains("torn writes") && !text.contains(ThisProgram.fixedFlagsWord), "\(text)")
+    expectTrue(!text.contains("torn writes") && !text.contains(ThisProgram.fixedFlagsWord), "\(text)")
   }
 }

@@ -7,7 +7,7 @@ import Testing
 
 @Suite(.threaded) struct ChallengeTableTests {
   private func challenge(_ name: String) throws -> Challenge {
-    try #require(Challenge.all.first { $0.name == name })
+    try require(Challenge.all.first { $0.name == name })
   }
 
   private func results(
@@ -31,7 +31,7 @@ import Testing
 
   @Test func figuresStandBesideTheLimitsThatTheyKeep() throws {
     let row = try row("broadcast-3d", results())
-    #expect(row.isSolved)
+    expectTrue(row.isSolved)
     let words = line(row).split(separator: "  ").map { $0.drop { $0 == " " } }
     expectEqual(
       words,
@@ -52,44 +52,44 @@ import Testing
       results(
         messages: changes["messages"] ?? 1.0, median: changes["median"] ?? 376,
         longest: changes["longest"] ?? 581))
-    #expect(!row.isSolved)
-    #expect(line(row).contains(cell))
-    #expect(line(row).hasSuffix("missed"))
+    expectTrue(!row.isSolved)
+    expectContains(line(row), cell)
+    expectSuffix(line(row), "missed")
   }
 
   @Test func oneFailedOperationMissesTotalAvailabilityAndLooksSo() throws {
     let row = try row("txn-6c", results(ok: 0.99999))
-    #expect(!row.isSolved)
+    expectTrue(!row.isSolved)
     expectContains(line(row), "99.99 < 100 %")
   }
 
   @Test(arguments: [(false, "invalid"), ("unknown", "unknown"), (nil, "unknown")] as [(JSONValue, String)])
   func aRunThatIsNotValidSolvesNothing(valid: JSONValue, word: String) throws {
     let row = try row("g-counter", results(valid))
-    #expect(!row.isSolved)
+    expectTrue(!row.isSolved)
     expectContains(line(row), " \(word) ")
   }
 
   @Test func aRunWithoutResultsToSpeakOfIsNotValid() throws {
-    #expect(try !row("echo", ["failure": "n1 crashed", "valid?": "unknown"]).isSolved)
-    #expect(try !row("echo", nil).isSolved)
+    expectTrue(try !row("echo", ["failure": "n1 crashed", "valid?": "unknown"]).isSolved)
+    expectTrue(try !row("echo", nil).isSolved)
   }
 
   @Test func whatWasNotRunIsListed() throws {
     let row = ChallengeTable.Row(try challenge("kafka-5a"), nil)
-    #expect(!row.isSolved)
-    #expect(line(row).hasSuffix("not run"))
+    expectTrue(!row.isSolved)
+    expectSuffix(line(row), "not run")
   }
 
   @Test func theSentenceCountsWhatIsWrong() throws {
     let good = try row("echo", results())
-    #expect(ChallengeTable([good, good]).text.hasSuffix("\nAll 2 runs are valid and meet their limits.\n"))
+    expectSuffix(ChallengeTable([good, good]).text, "\nAll 2 runs are valid and meet their limits.\n")
     let table = ChallengeTable([
       good, try row("broadcast-3e", results(median: 1000)), try row("g-counter", results(false)),
       .init(try challenge("txn-6a"), nil),
     ])
-    #expect(!table.isSolved)
-    #expect(table.text.hasSuffix("\nOf 4 runs: 1 not run, 1 not valid, 1 missed a limit.\n"))
+    expectTrue(!table.isSolved)
+    expectSuffix(table.text, "\nOf 4 runs: 1 not run, 1 not valid, 1 missed a limit.\n")
   }
 
   @Test func columnsLineUp() throws {

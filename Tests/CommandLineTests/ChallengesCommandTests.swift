@@ -43,7 +43,7 @@ import Testing
     for challenge in Challenge.all { try write(Self.good, of: challenge.name) }
     let result = try challenges()
     expectEqual(result.code, 0)
-    #expect(result.text.hasSuffix("All \(Challenge.all.count) runs are valid and meet their limits.\n"))
+    expectSuffix(result.text, "All \(Challenge.all.count) runs are valid and meet their limits.\n")
   }
 
   @Test func oneRunOfMaelstromsThatMissesALimitIsEnoughForAnExitCode() throws {
@@ -63,12 +63,12 @@ import Testing
     try write(Self.good, of: "echo")
     let result = try challenges()
     expectEqual(result.code, 1)
-    #expect(result.text.hasSuffix("Of \(Challenge.all.count) runs: \(Challenge.all.count - 1) not run.\n"))
+    expectSuffix(result.text, "Of \(Challenge.all.count) runs: \(Challenge.all.count - 1) not run.\n")
   }
 
   @Test func theChaptersOfMaelstromFollowEachOther() {
     let row = ChallengeTable.Row(Challenge.named("lin-kv")[0], RunFigures(results: ["valid?": true]))
-    #expect(ChallengeVerdict(row: row) { $0.word }.text.hasSuffix("Next: txn-list-append"))
+    expectSuffix(ChallengeVerdict(row: row) { $0.word }.text, "Next: txn-list-append")
   }
 
   @Test func theMakefileRunsEveryChallengeInOrder() throws {
@@ -77,7 +77,7 @@ import Testing
       list.split(whereSeparator: \.isWhitespace).dropFirst().map(String.init),
       (Challenge.all + Challenge.further).map(\.name))
     for challenge in Challenge.all + Challenge.further {
-      let line = try #require(
+      let line = try require(
         make("maelstrom-\(challenge.name)").split(separator: "\n").last { $0.contains("eddy test -w ") })
       let words = line.split(separator: " ").drop { $0 != "-w" }.prefix { $0 != "--" }.map(String.init)
       expectEqual(Self.pairs(words).filter { $0.key != "--bin" }, Self.pairs(challenge.flags))
@@ -98,6 +98,6 @@ import Testing
   }
 
   @Test func aChallengesFaultCanBeTurnedOff() throws {
-    #expect(try !make("maelstrom-broadcast-3c", "NEMESIS=").contains("--nemesis"))
+    try expectLacks(make("maelstrom-broadcast-3c", "NEMESIS="), "--nemesis")
   }
 }

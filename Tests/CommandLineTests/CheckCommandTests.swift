@@ -76,7 +76,7 @@ import Testing
     expectEqual(text("store/latest/results.json"), results)
     try expectEqual(check("\(latest)/history.edn", "-w", "txn-rw-register", "--output", output).code, 1)
     try expectEqual(check(latest, "--consistency-models", "strict-serializable", "--output", output).code, 1)
-    #expect(text("store/latest/results.edn").hasPrefix("{:perf {"))
+    expectPrefix(text("store/latest/results.edn"), "{:perf {")
   }
 
   @Test(arguments: [["--consistency-models", "strict-serializable"], ["--edn"]])
@@ -90,11 +90,11 @@ import Testing
     let original = files()
     let result = try eddy(["check", "latest", "--store", store] + flags)
     expectEqual(files(), original)
-    let path = try #require(result.text.firstMatch(of: /Page: (.*)/)).1
+    let path = try require(result.text.firstMatch(of: /Page: (.*)/)).1
     let isOriginal = try String(contentsOfFile: String(path), encoding: .utf8) == original[0]
     let writesEDN = flags == ["--edn"]
     expectEqual(isOriginal, writesEDN)
-    #expect(text("store/latest/history.edn").isEmpty != writesEDN)
+    expectNotEqual(text("store/latest/history.edn").isEmpty, writesEDN)
   }
 
   @Test func ednKeepsAReportWithAnotherVerdict() throws {
@@ -106,8 +106,8 @@ import Testing
     let result = try check("latest", "--store", store, "--edn")
     expectEqual(text("store/latest/index.html"), report)
     expectEqual(text("store/latest/results.json"), results)
-    let other = try #require(result.text.firstMatch(of: /Page: (.*)index\.html/)).1
-    #expect(FileManager.default.fileExists(atPath: "\(other)results.edn"))
+    let other = try require(result.text.firstMatch(of: /Page: (.*)index\.html/)).1
+    expectTrue(FileManager.default.fileExists(atPath: "\(other)results.edn"))
   }
 
   @Test func aRunIsFoundByItsName() throws {
@@ -134,7 +134,7 @@ import Testing
   @Test func aHistoryWithoutOperationsIsSaidToBeEmpty() throws {
     let result = try check("/dev/null", "-w", "echo", "--output", output)
     expectEqual(result.code, 2)
-    #expect(result.text.contains("/dev/null has no client operations") && !result.text.contains("--rate"))
+    expectTrue(result.text.contains("/dev/null has no client operations") && !result.text.contains("--rate"))
   }
 
   /// The page of the run has more than a check could write: the command that repeats it, and which faults matter.
@@ -270,7 +270,7 @@ import Testing
         "--latency", "100", "--fault", "partition n0|n1,n2 0..2", "--seed", "3", "--store", store,
       ])
       let again = try suite.check("\(store)/latest", "--store", store)
-      let account = try #require(run.text.firstMatch(of: /Explanation of lost:\n((?:  .*\n)*)/)).1
+      let account = try require(run.text.firstMatch(of: /Explanation of lost:\n((?:  .*\n)*)/)).1
       #expect(account.contains("fault 0"))
       // A check recalls what the reruns have shown.
       let rerun = " in a rerun that delivers the lost messages ("
@@ -289,7 +289,7 @@ import Testing
     func aHistoryOfListsThatJepsenRecordedIsJudged(run: String, code: Int32) throws {
       let result = try suite.check(suite.recorded(run), "-w", "txn-list-append", "--output", suite.output)
       expectEqual(result.code, code)
-      #expect(result.text.contains(code == 0 ? "Valid" : "G-nonadjacent-item"), "\(result.text)")
+      expectContains(result.text, code == 0 ? "Valid" : "G-nonadjacent-item", "\(result.text)")
     }
   }
 }

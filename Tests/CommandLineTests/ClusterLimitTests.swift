@@ -37,17 +37,17 @@ import Testing
     limits.logFiles = 1 << 20
     let (report, log) = try broken("logs_too_much", limits: limits)
     expectEqual(report?.description.contains("exit status 3"), true, "the node has logged everything")
-    #expect(log.count > 1 << 19 && log.count < 4 << 20)
-    #expect(!log.contains(0), "the gap is closed")
+    expectTrue(log.count > 1 << 19 && log.count < 4 << 20)
+    expectLacks(log, 0, "the gap is closed")
     let notes = String(decoding: log, as: UTF8.self).split(separator: "\n").filter { $0.hasPrefix("… ") }
-    #expect(notes.count == 1 && notes[0].hasSuffix(" bytes are left out here."))
+    expectTrue(notes.count == 1 && notes[0].hasSuffix(" bytes are left out here."))
   }
 
   /// Every program takes more than a MiB.
   @Test func aNodeThatTakesTooMuchMemoryEndsTheRun() throws {
     var limits = ResourceLimits()
     limits.nodeMemory = 1 << 20
-    let words = try #require(try broken("reads_nothing", limits: limits).report).description
+    let words = try require(try broken("reads_nothing", limits: limits).report).description
     expectContains(words, "MiB of memory. The limit is 1 MiB")
   }
 
@@ -55,7 +55,7 @@ import Testing
     var limits = ResourceLimits()
     limits.unreadInput = 1 << 20
     let (report, _) = try broken("reads_nothing", limits: limits)
-    let words = try #require(report).description
+    let words = try require(report).description
     expectContains(words, "node n0 has 1 MiB of unread messages")
     expectContains(words, #"of them "noise" to n0"#)
   }

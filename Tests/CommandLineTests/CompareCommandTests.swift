@@ -32,8 +32,8 @@ import Testing
     let lines = text.split(separator: "\n").filter {
       $0.contains(#""type":"gossip""#) && !$0.contains(#""received":[]"#)
     }
-    let line = try #require(lines.dropFirst(lines.count / 2).first)
-    return try #require(line.firstMatch(of: /"id":(\d+)/).flatMap { Int($0.1) })
+    let line = try require(lines.dropFirst(lines.count / 2).first)
+    return try require(line.firstMatch(of: /"id":(\d+)/).flatMap { Int($0.1) })
   }
 
   @Test func aRunIsComparedWithTheSameRunWithoutAMessage() throws {

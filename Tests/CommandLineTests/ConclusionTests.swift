@@ -24,9 +24,9 @@ import Testing
   @Test func theLastLineNamesThePage() throws {
     let result = try shell("$EDDY simulate -w echo --time-limit 1 --store $STORE")
     expectEqual(result.code, 0)
-    let page = try #require(
+    let page = try require(
       result.text.split(separator: "\n").last?.wholeMatch(of: /Page: (.+\/index\.html)/))
-    #expect(FileManager.default.fileExists(atPath: String(page.1)))
+    expectTrue(FileManager.default.fileExists(atPath: String(page.1)))
   }
 
   // A limit on the size of files stands in for a full disk: both fail in a write.
@@ -40,8 +40,8 @@ import Testing
     expectEqual(result.code, code, "\(result.text)")
     expectContains(result.text, "operations, ")
     let last = result.text.split(separator: "\n").last ?? ""
-    #expect(
-      last.hasPrefix("error: the files of this run are incomplete: cannot write \(store.path)"), "\(last)")
+    expectPrefix(
+      last, "error: the files of this run are incomplete: cannot write \(store.path)", "\(last)")
     #expect(last.contains("EFBIG"))
   }
 
@@ -49,7 +49,7 @@ import Testing
     let result = try shell("$EDDY simulate -w echo --time-limit 1 --store /dev/null/x")
     expectEqual(result.code, 0)
     let lines = result.text.split(separator: "\n")
-    #expect(lines.contains("Valid: all checks passed."), "\(result.text)")
+    expectContains(lines, "Valid: all checks passed.", "\(result.text)")
     expectEqual(lines.last?.hasPrefix("error: this run was not stored: cannot write /dev/null/x"), true)
   }
 
@@ -60,7 +60,7 @@ import Testing
     let result = try shell("$EDDY simulate -w unique-ids --time-limit 5 \(flags) --store $STORE")
     let sentence = "warning: --nemesis \(missing) had no effect"
     let beforeVerdict = result.text.split(separator: "\n").prefix { !$0.hasPrefix("Valid") }
-    #expect(beforeVerdict.contains { $0.hasPrefix(sentence) }, "\(result.text)")
+    expectAny(beforeVerdict, "\(result.text)") { $0.hasPrefix(sentence) }
     let page = try String(contentsOf: store.appending(path: "latest/index.html"), encoding: .utf8)
     expectContains(page, sentence)
   }
@@ -93,10 +93,10 @@ import Testing
       let result = try suite.shell(
         "$EDDY simulate -w broadcast --time-limit 20 --nemesis partition,kill,pause,loss,duplicate --nemesis-interval 1 --store $STORE"
       )
-      #expect(
+      expectTrue(
         result.text.contains("operations, ") && !result.text.contains("had no effect"), "\(result.text)")
       let page = try String(contentsOf: suite.store.appending(path: "latest/index.html"), encoding: .utf8)
-      #expect(!page.contains("had no effect") && !page.contains("never occurred"))
+      expectTrue(!page.contains("had no effect") && !page.contains("never occurred"))
     }
 
     @Test func shrinkingSaysWhatItRemoved() throws {
@@ -122,7 +122,7 @@ import Testing
     let run = try WorkbenchRun(
       "echo", on: "lingering", "--node-count", "1", "--time-limit", "0.5", "--rate", "20", "--quiet")
     try run.start()
-    try #require(holdsSoon { !run.nodeProcesses(1).isEmpty })
+    try require(holdsSoon { !run.nodeProcesses(1).isEmpty })
     // It is none of the node's processes, which the run kills.
     let tracer = Process()
     tracer.executableURL = URL(filePath: Files.node("lingering"))

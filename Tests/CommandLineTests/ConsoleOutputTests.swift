@@ -36,7 +36,7 @@ import Testing
     let places = labels.compactMap { label in lines.firstIndex { $0.hasPrefix(label) } }
     expectEqual(places.count, labels.count, "\(lines)")
     expectEqual(places, places.sorted(), "\(lines)")
-    #expect(lines.contains { $0.wholeMatch(of: /Invalid: \d+ lost values\./) != nil })
+    expectAny(lines) { $0.wholeMatch(of: /Invalid: \d+ lost values\./) != nil }
     expectEqual(lines.filter { $0.hasPrefix("  ") && $0.contains(". ") }, [])
   }
 
@@ -58,7 +58,7 @@ import Testing
     for words in ["simulate --run 'client: true'", "replay"] {
       let (code, text) = try project.eddy(words)
       let count: Int = text.count(where: { $0 == "\n" })
-      #expect(code == 0 && count <= 8 && !text.contains("note:"), "\(text)")
+      expectTrue(code == 0 && count <= 8 && !text.contains("note:"), "\(text)")
     }
     try expectContains(project.text(of: "store/latest/index.html"), "ignored keys: ports")
     try expectContains(project.eddy("replay --verbose").text, "ignored keys: ports")
@@ -73,8 +73,8 @@ import Testing
     }
     for path in ["j.xml", "s.json", "store/latest/index.html"] { texts.append(try project.text(of: path)) }
     for text in texts {
-      #expect(text.contains("ERROR got 5") && !text.contains("[1;31m"))
-      #expect(!text.contains("singleton_driver"))
+      expectTrue(text.contains("ERROR got 5") && !text.contains("[1;31m"))
+      expectLacks(text, "singleton_driver")
     }
   }
 
@@ -89,11 +89,11 @@ import Testing
   @Test(arguments: ["NO_COLOR=1", "TERM=dumb"]) func colorsCanBeTurnedOff(variable: String) throws {
     let text = try onTerminal(Self.failingRun, environment: [variable])
     expectContains(text, "FAILED  lost: ")
-    #expect(!text.contains("\u{1B}[0m"))
+    expectLacks(text, "\u{1B}[0m")
   }
 
   @Test func aPipeGetsNoEscapeSequences() throws {
-    #expect(try !piped(Self.failingRun).contains("\u{1B}"))
+    try expectLacks(piped(Self.failingRun), "\u{1B}")
   }
 
   @Test func quotedOutputGetsNoColor() {
@@ -122,7 +122,7 @@ import Testing
     @Test func aSweepShowsItsProgressUnlessItIsQuiet() throws {
       let sweep = ["simulate", "-w", "echo", "--time-limit", "1", "--seeds", "1..8"]
       try expectContains(suite.onTerminal(sweep), "sweeping: 0/8 seeds done")
-      #expect(try !suite.onTerminal(sweep + ["--quiet"]).contains("sweeping"))
+      try expectLacks(suite.onTerminal(sweep + ["--quiet"]), "sweeping")
     }
   }
 }

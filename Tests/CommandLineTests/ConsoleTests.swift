@@ -41,8 +41,8 @@ import Testing
     )
     for width in 30..<90 {
       let text = ProgressReport.text(Self.parts, fitting: width)
-      #expect(text.count <= width)
-      #expect(text.hasPrefix("running") && text.hasSuffix("partition"))
+      expectAtMost(text.count, width)
+      expectTrue(text.hasPrefix("running") && text.hasSuffix("partition"))
     }
   }
 

@@ -28,12 +28,12 @@ import Testing
 
   @Test(arguments: [[], ["--simple"]]) func `the retransmit timer repeats a value`(flags: [String]) throws {
     let (first, second, delay) = try batches(of: start(flags, values: 7..<8))
-    #expect(first.contains("7]") && second.contains("7]") && delay >= 100)
+    expectTrue(first.contains("7]") && second.contains("7]") && delay >= 100)
   }
 
   @Test func `the flush timer sends what has arrived meanwhile as one batch`() throws {
     let (first, second, delay) = try batches(of: start(["--retransmit", "10000"], values: 7..<10))
-    #expect(first.contains(",0,7]") && second.contains(",1,8,9]") && delay >= 200)
+    expectTrue(first.contains(",0,7]") && second.contains(",1,8,9]") && delay >= 200)
   }
 
   @Test func `the end of input flushes the batch`() throws {
@@ -53,7 +53,7 @@ import Testing
     daemon.child.signal(.continue)
     let outcome = try daemon.waitForEnd()
     expectEqual(outcome.exit, .code(1))
-    #expect(outcome.log.contains { $0.contains("neither stored nor handed over") })
+    expectAny(outcome.log) { $0.contains("neither stored nor handed over") }
   }
 
   @Test(arguments: [
@@ -63,7 +63,7 @@ import Testing
   func `an ambiguous workload names its argument`(workload: String, read: String, update: String) throws {
     for requests in [[update], [read, update]] {
       let outcome = try DaemonProcess.run([], on: [Line.initialize] + requests.map(Line.request))
-      #expect(outcome.exit == .code(1) && outcome.log.contains { $0.contains("Add '-- \(workload)'") })
+      expectTrue(outcome.exit == .code(1) && outcome.log.contains { $0.contains("Add '-- \(workload)'") })
     }
   }
 

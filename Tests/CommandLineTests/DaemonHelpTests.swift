@@ -12,13 +12,14 @@ import Testing
   ])
   func everyOptionIsDescribedAndNoDefaultIsANumberForAName(workload: String) throws {
     let help = try DaemonProcess.run([workload, "--help"], on: []).output
-    #expect(help.contains { $0.contains("(values: debug, info, warning, error; default: info)") })
-    #expect(!help.contains { $0.contains("default: 1)") || $0.contains("9223372036854775807") })
-    #expect(!help.contains { $0.hasSuffix(" - ") }, "a value without a description")
-    #expect(help.contains("COMMON OPTIONS:"))
-    #expect(
-      help.contains { $0.hasPrefix("Example: eddy-node \(workload)") })
-    #expect(help.allSatisfy { $0.count <= 80 || $0.hasPrefix("USAGE") })
+    expectAny(help) { $0.contains("(values: debug, info, warning, error; default: info)") }
+    expectTrue(!help.contains { $0.contains("default: 1)") || $0.contains("9223372036854775807") })
+    expectTrue(!help.contains { $0.hasSuffix(" - ") }, "a value without a description")
+    expectContains(help, "COMMON OPTIONS:")
+    expectAny(
+      help
+    ) { $0.hasPrefix("Example: eddy-node \(workload)") }
+    expectEach(help) { $0.count <= 80 || $0.hasPrefix("USAGE") }
   }
 
   @Test func theWorkloadsAreGrouped() throws {
@@ -33,7 +34,7 @@ import Testing
       let words = try DaemonProcess.run([workload, "--help"], on: []).output.flatMap {
         $0.split(separator: " ")
       }
-      #expect(words.contains("\(window))"), "\(workload)")
+      expectContains(words, "\(window))", "\(workload)")
     }
     let broadcast = try DaemonProcess.run(["broadcast", "--help"], on: []).output.joined(separator: " ")
     #expect(broadcast.contains(/default\s+is\s+200,\s+2000\s+with\s+--direct/), "\(broadcast)")

@@ -41,7 +41,7 @@ import Testing
     let (output, log) = try run(on: line, Line.echo(2))
     expectEqual(output, [Line.echoReply(2)])
     expectEqual(log.count, 1)
-    #expect(log[0].hasPrefix("warning "))
+    expectPrefix(log[0], "warning ")
     expectContains(log[0], "dropped a line offset=")
     expectContains(log[0], "reason=")
   }
@@ -56,20 +56,20 @@ import Testing
 
   @Test func aMalformedBodyGetsError12() throws {
     let (output, _) = try run(on: Line.request(#""type":"echo","msg_id":2"#), Line.echo(3))
-    #expect(isError(12, to: 2, output[0]))
+    expectTrue(isError(12, to: 2, output[0]))
     expectEqual(output[1], Line.echoReply(3))
   }
 
   @Test func anUnknownTypeGetsError10() throws {
     let (output, _) = try run(on: Line.request(#""type":"fly","msg_id":2"#), Line.echo(3))
-    #expect(isError(10, to: 2, output[0]))
+    expectTrue(isError(10, to: 2, output[0]))
     expectEqual(output[1], Line.echoReply(3))
   }
 
   @Test func aRequestBeforeInitGetsError11() throws {
     let outcome = try DaemonProcess.run(on: [Line.echo(1), Line.initialize])
     expectEqual(outcome.output.count, 2)
-    #expect(isError(11, to: 1, outcome.output[0]))
+    expectTrue(isError(11, to: 1, outcome.output[0]))
     expectEqual(outcome.output[1], Line.initializeReply)
   }
 
@@ -83,7 +83,7 @@ import Testing
     let other = Line.request(#""type":"init","msg_id":2,"node_id":"n2","node_ids":["n2"]"#)
     let (output, _) = try run(on: Line.initialize, other, Line.echo(3))
     expectEqual(output[0], Line.initializeReply)
-    #expect(isError(12, to: 2, output[1]))
+    expectTrue(isError(12, to: 2, output[1]))
     expectEqual(output[2], Line.echoReply(3))
   }
 
@@ -118,7 +118,7 @@ import Testing
 
   @Test func aWrongLogLevelIsAnsweredWithTheRightOnes() throws {
     let outcome = try DaemonProcess.run(["echo", "--log-level", "loud"], on: [])
-    #expect(outcome.exit != .code(0))
+    expectNotEqual(outcome.exit, .code(0))
     for level in LogLevel.allCases { expectContains(outcome.log[0], "'\(level)'") }
   }
 
@@ -135,7 +135,7 @@ import Testing
 
   @Test func aNodesTimersFireWithoutInput() throws {
     // The later ones are retransmissions.
-    #expect(try gossip([], count: 3).count >= 3)
+    try expectAtLeast(gossip([], count: 3).count, 3)
   }
 
   @Test func aSeedFixesANodesRandomness() throws {
@@ -143,11 +143,11 @@ import Testing
     func id(_ arguments: String...) throws -> String {
       let request = Line.request(#""type":"generate","msg_id":2"#)
       let outcome = try DaemonProcess.run(["unique-ids"] + arguments, on: [Line.initialize, request])
-      return try #require(outcome.output.last)
+      return try require(outcome.output.last)
     }
     let first = try id("--seed", "7")
     try expectEqual(id("--seed", "7"), first)
-    #expect(try id("--seed", "8") != first)
-    #expect(try id() != id())
+    try expectNotEqual(id("--seed", "8"), first)
+    try expectNotEqual(id(), id())
   }
 }

@@ -74,13 +74,13 @@ import Testing
     // Bits of O_NONBLOCK in the octal flags that the kernel shows.
     func isNonBlocking(_ descriptor: Int32) throws -> Bool {
       let flags = try field("flags", of: "/proc/self/fdinfo/\(descriptor)")
-      return try #require(Int(flags, radix: 8)) & Int(O_NONBLOCK) != 0
+      return try require(Int(flags, radix: 8)) & Int(O_NONBLOCK) != 0
     }
     let daemon = try DaemonProcess()
     _ = try daemon.ask(Line.initialize)
-    #expect(try isNonBlocking(daemon.sharedInput))
+    expectTrue(try isNonBlocking(daemon.sharedInput))
     daemon.child.signal(.terminate)
     try expectEqual(daemon.waitForEnd().exit, .code(0))
-    #expect(try !isNonBlocking(daemon.sharedInput))
+    expectTrue(try !isNonBlocking(daemon.sharedInput))
   }
 }

@@ -85,7 +85,7 @@ import Testing
         let (_, exit) = try shell("< \(path) \(redirections)")
         expectEqual(exit, .code(0))
       }
-      #expect(try !shell("< \(path) 2>&1 >&-").0.contains("init_ok"))
+      try expectLacks(shell("< \(path) 2>&1 >&-").0, "init_ok")
       let (output, exit) = try shell("< \(path) 2>&-")
       expectEqual(output, Line.initializeReply + "\n")
       expectEqual(exit, .code(0))
@@ -110,7 +110,7 @@ import Testing
     let daemon = try DaemonProcess()
     _ = try daemon.ask(Line.initialize)
     let status = "/proc/\(daemon.child.id)/status"
-    let before = try #require(Int(try field("VmHWM", of: status).split(separator: " ")[0]))
+    let before = try require(Int(try field("VmHWM", of: status).split(separator: " ")[0]))
 
     // Nothing is read until the daemon, whose own queue is full, takes no more input.
     daemon.outputReader?.pause()
@@ -122,12 +122,12 @@ import Testing
       try daemon.loop.runOnce(maximumWait: .milliseconds(20))
       if daemon.input.count == queued { break }
     }
-    #expect(daemon.input.count > 20_000_000)
+    expectGreater(daemon.input.count, 20_000_000)
     daemon.outputReader?.resume()
     try daemon.run { daemon.output.count > ids.count }
 
-    let after = try #require(Int(try field("VmHWM", of: status).split(separator: " ")[0]))
-    #expect(after - before < 8_000)
+    let after = try require(Int(try field("VmHWM", of: status).split(separator: " ")[0]))
+    expectLess(after - before, 8_000)
     let outcome = try daemon.finish()
     expectEqual(outcome.exit, .code(0))
     expectEqual(outcome.output.dropFirst(), ids.map { Line.echoReply($0, payload) }[...])
@@ -142,7 +142,7 @@ import Testing
     for id in 2..<32 { daemon.write(Line.echo(id, payload)) }
     try daemon.run { daemon.input.count <= 20_000_000 }
     for _ in 0..<500 { try daemon.loop.runOnce(maximumWait: .milliseconds(1)) }
-    #expect(daemon.input.count > 10_000_000)
+    expectGreater(daemon.input.count, 10_000_000)
     daemon.outputReader?.resume()
     try expectEqual(daemon.finish().output.count, 31)
   }
@@ -161,8 +161,8 @@ import Testing
     expectEqual(outcome.exit, .code(0))
     let notices = outcome.log.filter { $0.hasPrefix("warning - - dropped ") }
     expectEqual(notices.count, 1)
-    let notice = try #require(notices.first)
-    let dropped = try #require(Int(notice.split(separator: " ")[4]))
+    let notice = try require(notices.first)
+    let dropped = try require(Int(notice.split(separator: " ")[4]))
     expectEqual(dropped + outcome.log.count - notices.count, count)
   }
 }

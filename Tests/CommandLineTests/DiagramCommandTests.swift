@@ -18,7 +18,7 @@ import Testing
       "simulate", "-w", "broadcast", "--node-count", "3", "--rate", rate, "--time-limit", "2", "--latency",
       "50", "--seed", "1", "--store", store.path,
     ])
-    try #require(result.code == 0, "\(result.text)")
+    try require(result.code == 0, "\(result.text)")
   }
 
   private func svg(_ name: String) throws -> String {
@@ -49,7 +49,7 @@ import Testing
     expectContains(result.text, "of types that were not selected")
     let drawn = try svg("few.svg")
     expectContains(drawn, "gossip")
-    #expect(!drawn.contains("read_ok"))
+    expectLacks(drawn, "read_ok")
   }
 
   @Test func otherFormatsAreWrittenBesideThePicture() throws {
@@ -60,7 +60,7 @@ import Testing
     expectEqual(mermaid.code, 0, "\(mermaid.text)")
     expectContains(mermaid.text, "messages.mmd: 20 messages")
     let text = try svg("messages.mmd")
-    #expect(text.hasPrefix("sequenceDiagram\n") && text.contains("Note over p0,p"))
+    expectTrue(text.hasPrefix("sequenceDiagram\n") && text.contains("Note over p0,p"))
     expectEqual(text.matches(of: /p\d+->>p\d+:/).count, 20)
     let large = try eddy(["diagram", run, "--format", "mermaid", "--limit", "5000", "-o", "/dev/null"])
     expectEqual(large.code, 0)
@@ -69,8 +69,8 @@ import Testing
     expectContains(perfetto.text, "trace.json: ")
     let object = try JSONSerialization.jsonObject(
       with: Data(contentsOf: store.appending(path: "latest/trace.json")))
-    let events = try #require((object as? [String: Any])?["traceEvents"] as? [[String: Any]])
-    #expect(events.count { $0["cat"] as? String == "operation" } > 10)
+    let events = try require((object as? [String: Any])?["traceEvents"] as? [[String: Any]])
+    expectGreater(events.count { $0["cat"] as? String == "operation" }, 10)
     try expectEqual(eddy(["diagram", run, "--format", "png"]).code, 254)
   }
 
@@ -83,9 +83,9 @@ import Testing
         run,
       ],
       in: store)
-    #expect(result.code == 0 && result.text.hasPrefix("sequenceDiagram\n"), "\(result.text)")
-    #expect(!result.text.contains("standard output"))
-    #expect(!FileManager.default.fileExists(atPath: store.appending(path: "-").path))
+    expectTrue(result.code == 0 && result.text.hasPrefix("sequenceDiagram\n"), "\(result.text)")
+    expectLacks(result.text, "standard output")
+    expectTrue(!FileManager.default.fileExists(atPath: store.appending(path: "-").path))
     try expectContains(
       eddy(["diagram", run, "--format", "mermaid", "--limit", "1", "-o", "-"]).text,
       "standard output: 1 message\n")
@@ -93,7 +93,7 @@ import Testing
 
   @Test func aDirectoryWithoutARunIsNamed() throws {
     let result = try eddy(["diagram", "/nowhere"])
-    #expect(result.code != 0)
+    expectNotEqual(result.code, 0)
     expectContains(
       result.text, "cannot find the run /nowhere, either as a path or in the results directory store")
   }

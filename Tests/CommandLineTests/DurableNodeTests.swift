@@ -63,7 +63,7 @@ import Testing
     )
     expectEqual(outcome.output, [refusal, refusal])
     expectEqual(outcome.exit, .code(1))
-    #expect(outcome.log.contains { $0.contains("another process uses the data directory") })
+    expectAny(outcome.log) { $0.contains("another process uses the data directory") }
     try expectContains(first.ask(add(1)), "add_ok")
   }
 
@@ -90,8 +90,8 @@ import Testing
     damaged.write(Line.initialize)
     let outcome = try damaged.waitForEnd()
     expectEqual(outcome.exit, .code(1))
-    #expect(outcome.output.count == 1 && outcome.output[0].contains("the entry at byte 20 is damaged"))
-    #expect(outcome.log.contains { $0.hasPrefix("error ") && $0.contains("is damaged") })
+    expectTrue(outcome.output.count == 1 && outcome.output[0].contains("the entry at byte 20 is damaged"))
+    expectAny(outcome.log) { $0.hasPrefix("error ") && $0.contains("is damaged") }
   }
 
   /// A disk of lin-kv in the format that has no marks: a term and a vote, and entries that write "k" and then change it
@@ -105,7 +105,7 @@ import Testing
   @Test func aDiskOfAnEarlierVersionIsReadAndGoesOnWithMarks() throws {
     try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
     let file = directory.appending(path: "log")
-    try #require(Data(base64Encoded: Self.diskWithoutMarks)).write(to: file)
+    try require(Data(base64Encoded: Self.diskWithoutMarks)).write(to: file)
     for value in 8...9 {
       let node = try DaemonProcess(["lin-kv", "--data-dir", directory.path])
       try expectEqual(node.ask(Line.initialize), Line.initializeReply)
@@ -116,7 +116,7 @@ import Testing
       try expectContains(node.ask(write), "cas_ok")
       try expectEqual(node.finish().exit, .code(0))
     }
-    #expect(try RecordLog.read(Array(Data(contentsOf: file))).log.hasMarks)
+    expectTrue(try RecordLog.read(Array(Data(contentsOf: file))).log.hasMarks)
   }
 
   /// A node that went on without the command would have another state than the others.
@@ -133,9 +133,9 @@ import Testing
     node.write(Line.initialize)
     let outcome = try node.waitForEnd()
     expectEqual(outcome.exit, .code(1))
-    #expect(
-      outcome.log.contains { $0.contains("cannot read the committed command [") && $0.contains("frobnicate") }
-    )
+    expectAny(
+      outcome.log
+    ) { $0.contains("cannot read the committed command [") && $0.contains("frobnicate") }
   }
 
   /// Maelstrom starts all nodes with the same arguments.
@@ -147,7 +147,7 @@ import Testing
     for request in [write, read] {
       let node = try DaemonProcess(arguments)
       try expectEqual(node.ask(Line.initialize), Line.initializeReply)
-      #expect(try node.ask(request).contains(request == write ? "write_ok" : #""value":7"#))
+      try expectContains(node.ask(request), request == write ? "write_ok" : #""value":7"#)
       kill(node.child.id, SIGKILL)
     }
     try expectEqual(FileManager.default.contentsOfDirectory(atPath: directory.path), ["n1-data"])
@@ -165,9 +165,9 @@ import Testing
 
   @Test func aWorkloadThatStoresNothingRefusesADirectory() throws {
     let outcome = try DaemonProcess.run(["echo", "--data-dir", directory.path], on: [])
-    #expect(outcome.exit != .code(0))
-    #expect(outcome.log.contains { $0.contains("--data-dir is not supported: echo nodes store nothing") })
-    #expect(!FileManager.default.fileExists(atPath: directory.path))
+    expectNotEqual(outcome.exit, .code(0))
+    expectAny(outcome.log) { $0.contains("--data-dir is not supported: echo nodes store nothing") }
+    expectTrue(!FileManager.default.fileExists(atPath: directory.path))
   }
 
   // MARK: Under eddy test
@@ -191,7 +191,7 @@ import Testing
     expectEqual(durable.process.terminationStatus, 0, "\(durable.errors)")
     expectEqual(forgetful.process.terminationStatus, 1, "\(forgetful.errors)")
     let log = durable.directory.appending(path: "latest/node-data/n0/log")
-    #expect(try RecordLog.read(Array(Data(contentsOf: log))).recovered.snapshot != nil)
+    expectTrue(try RecordLog.read(Array(Data(contentsOf: log))).recovered.snapshot != nil)
     expectContains(durable.stored("messages.jsonl"), #""restarted":true"#)
   }
 }

@@ -31,7 +31,7 @@ import Testing
     first.child.wait()
     let second = try start(workload)
     try expectEqual(second.ask(Line.initialize), Line.initializeReply)
-    #expect(try second.ask(Line.request(read + #","msg_id":3"#)).contains(value))
+    try expectContains(second.ask(Line.request(read + #","msg_id":3"#)), value)
   }
 
   @Test func theDirectoryOfAnotherWorkloadStopsTheNode() throws {
@@ -43,6 +43,6 @@ import Testing
     second.write(Line.initialize)
     let outcome = try second.waitForEnd()
     expectEqual(outcome.exit, .code(1))
-    #expect(outcome.log.contains { $0.contains("it holds the data of another workload") }, "\(outcome.log)")
+    expectAny(outcome.log, "\(outcome.log)") { $0.contains("it holds the data of another workload") }
   }
 }

@@ -23,10 +23,10 @@ import Testing
     try sweep.run()
     var batch: Int32?
     while batch == nil, sweep.isRunning { batch = batches(of: sweep.processIdentifier).first }
-    kill(try #require(batch), SIGKILL)
+    kill(try require(batch), SIGKILL)
     let text = String(decoding: pipe.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
     sweep.waitUntilExit()
-    #expect(sweep.terminationStatus != 0)
+    expectNotEqual(sweep.terminationStatus, 0)
     for seed in 1...16 { expectContains(text, "seed \(seed): ") }
     expectContains(text, "\n16 seeds, 16 failing")
   }

@@ -83,7 +83,7 @@ import Testing
     ]
     let plan = try SimulationPlan(common.merging(flags) { $1 })
     let outcome = plan.run(makeHandler: { _ in LoopingNode(work, pause: pause, duration: duration) })
-    return try #require(outcome).results
+    return try require(outcome).results
   }
 
   @Test(arguments: [

@@ -26,14 +26,14 @@ import Testing
     try file.write(contentsOf: Data((0..<30).map { "line \($0)\n" }.joined().utf8))
     let deadline = ContinuousClock.now + .seconds(120)
     expectEqual(report(log).logTail, (10..<30).map { "line \($0)" })
-    #expect(.now < deadline)
+    expectLess(.now, deadline)
   }
 
   @Test func aLongLineIsCutWhereItIsShown() {
     let line = String(repeating: "é", count: 5_000)
     let report = FailureReport(
       RunFailure(.ended, node: "n0"), unfinishedLine: [], log: ["short", line], logPath: "n0.log")
-    #expect(report.description.hasSuffix("\n| short\n| \(line.prefix(199))… (10,000 bytes)"))
+    expectSuffix(report.description, "\n| short\n| \(line.prefix(199))… (10,000 bytes)")
     expectEqual(report.logTail[1], line)
   }
 
@@ -72,7 +72,7 @@ import Testing
         expectEqual(text[1], "The error in its log:")
         expectEqual(text[2], "| fatal error: concurrent map writes")
         expectEqual(text[3], "Its log, starting at the error (\(log.path)):")
-        #expect(text[4] == "| fatal error: concurrent map writes" && text.count <= 24)
+        expectTrue(text[4] == "| fatal error: concurrent map writes" && text.count <= 24)
       }
     }
   }

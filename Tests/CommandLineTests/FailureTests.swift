@@ -21,7 +21,7 @@ import Testing
     expectContains(run.errors, "node n0 crashed: exit status 3")
     expectContains(run.errors, "I am about to exit")
     expectContains(run.errors, "node-logs/n0.log")
-    #expect(try run.history().operations.count >= 5, "what happened before is kept")
+    try expectAtLeast(run.history().operations.count, 5, "what happened before is kept")
   }
 
   @Test func aCrashThatIsReportedLateIsNoClosedStream() throws {
@@ -32,7 +32,7 @@ import Testing
   @Test func aNodeThatEndsByItselfHasNotCrashed() throws {
     let errors = try broken("ends").errors
     expectContains(errors, "node n0 exited with code 0 before the run was over.")
-    #expect(!errors.contains("crash"))
+    expectLacks(errors, "crash")
   }
 
   @Test func aCrashIsExplainedBySignal() throws {
@@ -50,7 +50,7 @@ import Testing
       "echo", on: "broken", faults: [fault], "--node-count", "1", "--concurrency", "3", "--rate", "50",
       "--time-limit", "2", "--quiet")
     let code = try run.exitCode()
-    #expect(code == 0 || code == 2)
+    expectTrue(code == 0 || code == 2)
     expectContains(run.output, "stopped reading the output of n0")
     expectContains(run.stored("index.html"), "stopped reading the output of n0")
     return run.output
@@ -67,7 +67,7 @@ import Testing
     let errors = try broken("prints_overlong_line").errors
     let length = errors.firstMatch(of: /a line of (\d+) bytes\. The limit is 67108864/).flatMap { Int($0.1) }
     // The line has 65 MiB. It may be noticed before all of it has come.
-    #expect((67_108_865...68_157_440).contains(try #require(length)), "\(errors)")
+    expectContains((67_108_865...68_157_440), try require(length), "\(errors)")
   }
 
   @Test func aMessageToNobodyIsShown() throws {
@@ -134,8 +134,8 @@ import Testing
   func badArgumentsAreRejected(_ arguments: [String]) throws {
     let run = try WorkbenchRun(arguments)
     try expectEqual(run.exitCode(), 254)
-    #expect(run.errors.hasPrefix("error: "))
-    #expect(run.stored("options.json").isEmpty, "nothing was run")
+    expectPrefix(run.errors, "error: ")
+    expectEmpty(run.stored("options.json"), "nothing was run")
   }
 
   @Test func aMissingProgramIsNamed() throws {

@@ -32,10 +32,10 @@ import Testing
   @Test func everyKeyIsReadAtTheEndWithAllThatWasAcknowledged() throws {
     let steps = try run("--final-reads")
     let appends = steps.others.filter { $0[0] == "append" }
-    #expect(appends.count > 20)
-    #expect(steps.final.allSatisfy { $0[0] == "r" })
+    expectGreater(appends.count, 20)
+    expectEach(steps.final) { $0[0] == "r" }
     for append in appends {
-      let read = try #require(steps.final.first { $0[1] == append[1] }, "no final read of the key")
+      let read = try require(steps.final.first { $0[1] == append[1] }, "no final read of the key")
       guard case .array(let elements)? = read[2] else {
         Issue.record("\(read) lacks \(append)")
         continue
@@ -46,6 +46,6 @@ import Testing
 
   @Test func thereAreNoneUnlessTheyAreAskedFor() throws {
     let steps = try run()
-    #expect(steps.final.isEmpty && !steps.others.isEmpty)
+    expectTrue(steps.final.isEmpty && !steps.others.isEmpty)
   }
 }

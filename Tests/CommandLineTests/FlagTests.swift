@@ -18,7 +18,7 @@ import Testing
   private static let echo = ["-w", "echo", "--bin", "/bin/cat"]
 
   private func parse(_ arguments: [String]) throws -> TestCommand {
-    try #require(try EddyCommand.parseAsRoot(["test"] + arguments) as? TestCommand)
+    try require(try EddyCommand.parseAsRoot(["test"] + arguments) as? TestCommand)
   }
 
   /// The long flags that a text names.
@@ -42,7 +42,7 @@ import Testing
     let file = TestPath.root.appending(path: "Tests/ParityTests/README.md")
     let document = try String(contentsOf: file, encoding: .utf8)
     let sections = document.components(separatedBy: "\n## ")
-    let table = try #require(sections.first { $0.hasPrefix("Flags\n") })[...]
+    let table = try require(sections.first { $0.hasPrefix("Flags\n") })[...]
     let named = flags(in: table)
     let taken = flags(in: EddyCommand.helpMessage(for: TestCommand.self, includeHidden: true)[...])
     let simulated = flags(in: EddyCommand.helpMessage(for: SimulateCommand.self, includeHidden: true)[...])
@@ -68,7 +68,7 @@ import Testing
     ("-w echo --read-only-nodes 1", "not supported for the workload echo"),
   ])
   func aLoadThatCannotBeAppliedIsRefused(flags: String, reason: String) {
-    #expect(refusal(["simulate"] + flags.split(separator: " ").map(String.init)).contains(reason))
+    expectContains(refusal(["simulate"] + flags.split(separator: " ").map(String.init)), reason)
   }
 
   @Test func anUnknownFlagWithAValueIsNamed() {
@@ -132,8 +132,8 @@ import Testing
   }
 
   @Test func severalThatDoNothingSaySoInOneLine() throws {
-    let remark = try #require(try parse(Self.echo + ["--no-ssh", "--logging-json"]).ignored.remark?.line)
-    #expect(remark.hasPrefix("warning: ignored flags: --no-ssh, --logging-json."))
+    let remark = try require(try parse(Self.echo + ["--no-ssh", "--logging-json"]).ignored.remark?.line)
+    expectPrefix(remark, "warning: ignored flags: --no-ssh, --logging-json.")
   }
 
   @Test func theProgramsArgumentsNeedNoDashes() throws {
@@ -216,9 +216,9 @@ import Testing
   func helpExplainsEveryFlagInWords(command: String) throws {
     let help = try eddy([command, "--help-hidden"]).text
     expectContains(help, "Usage: eddy \(command)", "this is the help of another command")
-    #expect(!help.contains("\(Int.max)"))
-    #expect(!help.contains("- \n"))
-    #expect(help.split(separator: "\n").allSatisfy { $0.count <= 80 })
+    expectLacks(help, "\(Int.max)")
+    expectLacks(help, "- \n")
+    expectEach(help.split(separator: "\n")) { $0.count <= 80 }
     // A flag with nothing behind it and nothing below it.
     #expect(!help.contains(/\n  --?[^\s,]+(, --\S+)?( <\S+>)?\n  \S/))
   }

@@ -50,7 +50,7 @@ import Testing
         "{:process 0, :type :invoke, :f :txn, :value [[:append :x 1]]}",
         "{:process 0, :type :ok, :f :txn, :value [[:append :x 1]]}", requested, completion,
       ], "-w", "txn-list-append")
-    #expect(
+    expectTrue(
       result.code == 2 && result.text.contains(/operation [23] does not fit/),
       "\(result.text)")
   }

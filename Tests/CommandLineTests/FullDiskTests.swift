@@ -66,11 +66,12 @@ import Testing
       try node.run { node.output.count > acknowledged + 1 || node.log.contains { $0.contains(Self.full) } }
       acknowledged = node.output.count - 1
     }
-    #expect((1...16).contains(acknowledged))
-    #expect(
-      node.log.contains {
-        $0.hasPrefix("error ") && $0.contains("cannot write \(path)/data/log: \(Self.full)")
-      })
+    expectContains((1...16), acknowledged)
+    expectAny(
+      node.log
+    ) {
+      $0.hasPrefix("error ") && $0.contains("cannot write \(path)/data/log: \(Self.full)")
+    }
     try expectContains(node.ask(Self.write(acknowledged + 2)), #""code":11"#)
     try makeRoom(node)
     try node.run { node.output.count == acknowledged + 3 }
@@ -101,7 +102,7 @@ import Testing
     try makeRoom(node)
     try node.run { node.output.count == added + 1 }
     let whole = try RecordLog.read(Array(Data(contentsOf: URL(filePath: data + "/log")))).recovered
-    #expect(whole.snapshot != nil && whole.records.isEmpty)
+    expectTrue(whole.snapshot != nil && whole.records.isEmpty)
     try expectEqual(node.finish().exit, .code(0))
   }
 
@@ -111,9 +112,9 @@ import Testing
     node.write(Line.initialize)
     let outcome = try node.waitForEnd()
     expectEqual(outcome.exit, .code(1))
-    #expect(outcome.output.count == 1 && outcome.output[0].contains(#""code":13"#))
+    expectTrue(outcome.output.count == 1 && outcome.output[0].contains(#""code":13"#))
     expectEqual(outcome.output.first?.contains(Self.full), true)
-    #expect(outcome.log.contains { $0.hasPrefix("error ") && $0.contains(Self.full) })
+    expectAny(outcome.log) { $0.hasPrefix("error ") && $0.contains(Self.full) }
   }
 
   // MARK: A limit on the length of files
@@ -132,12 +133,13 @@ import Testing
     let outcome = try node.waitForEnd()
     expectEqual(outcome.exit, .code(1))
     let words = "cannot write \(path)/log: File too large (EFBIG)"
-    #expect(
-      outcome.log.contains {
-        $0.hasPrefix("error ") && $0.contains("cannot use the disk") && $0.contains(words)
-      })
+    expectAny(
+      outcome.log
+    ) {
+      $0.hasPrefix("error ") && $0.contains("cannot use the disk") && $0.contains(words)
+    }
     let acknowledged = outcome.output.count - 1
-    #expect(
+    expectTrue(
       outcome.output.dropFirst().allSatisfy { $0.contains("write_ok") } && (1..<40).contains(acknowledged))
     let next = try DaemonProcess(["lin-kv", "--data-dir", path])
     try expectEqual(next.ask(Line.initialize), Line.initializeReply)

@@ -93,9 +93,9 @@ import Testing
     expectContains(problems[3], "more than 20 processes")
     let junit = try XMLDocumentCheck(result("junit.xml"))
     expectEqual(junit.counts, ["testsuite": 4, "testcase": 8, "failure": 6])
-    #expect(
-      try result("summary.md").hasPrefix(
-        "| submission | points | one |\n| --- | --- | --- |\n| right | 3 of 3 |"))
+    try expectPrefix(
+
+      result("summary.md"), "| submission | points | one |\n| --- | --- | --- |\n| right | 3 of 3 |")
     try expectContains(result("index.html"), "href=\"./wrong/grade.html\"")
     try expectContains(result("wrong/grade.html"), "report for this run")
   }
@@ -110,7 +110,7 @@ import Testing
   func gradesThatCannotBeReadAreNotReplaced(text: String) throws {
     let file = try write("grades/grades.json", Data(text.utf8))
     let graded = try grade(write("plan.json", Data(Self.quickPlan.utf8)), "--bin", Files.node("echo"))
-    #expect(graded.code == 254 && graded.text.hasPrefix("error: \(file): "), "\(graded.text)")
+    expectTrue(graded.code == 254 && graded.text.hasPrefix("error: \(file): "), "\(graded.text)")
     try expectEqual(result("grades.json"), text)
   }
 
@@ -167,7 +167,7 @@ import Testing
     func exists(_ path: String) -> Bool {
       FileManager.default.fileExists(atPath: "\(directory.path)/\(path)")
     }
-    #expect(exists("renamed") && !exists("big"))
+    expectTrue(exists("renamed") && !exists("big"))
     expectEqual(exists(isDirectory ? "old/log" : "old"), isUsers)
   }
 
@@ -205,7 +205,7 @@ import Testing
     let plan = try write("plan.json", Data(text.utf8))
     let graded = try eddy(
       ["grade", plan, "--output", directory.path + "/grades"] + arguments + ["/bin/false"])
-    #expect(graded.code == 254 && graded.text.hasPrefix("error: \(plan): \(reason)"), "\(graded.text)")
+    expectTrue(graded.code == 254 && graded.text.hasPrefix("error: \(plan): \(reason)"), "\(graded.text)")
   }
 
   @Test func aChallengeTakesAsManySeedsAsItHasRuns() throws {
@@ -292,7 +292,7 @@ import Testing
     let plan = try GradePlan(text)
     let plain = try GradePlan(text.replacing(flag, with: "--rate=20"))
     expectEqual(plan.warnings.first?.text.contains(warning), true)
-    #expect(plain.warnings.isEmpty)
+    expectEmpty(plain.warnings)
   }
 
   @Test(.needsPtrace) func theTablesTellWhatDidNotBuildOrStart() throws {
@@ -312,7 +312,7 @@ import Testing
       ("summary.md", "did not build"),
       ("bom/results.json", "(BOM)"), ("crlf/results.json", "(CRLF)"), ("empty/results.json", "install: "),
     ] {
-      #expect(try result(file).contains(part), "\(file): \(part)")
+      try expectContains(result(file), part, "\(file): \(part)")
     }
   }
 
@@ -322,7 +322,7 @@ import Testing
     try expectContains(result("submission/results.json"), "Not graded")
     _ = try grade(write("plan.json", Data(Self.quickPlan.utf8)), "--bin", "/bin/false")
     let finished = try result("submission/results.json")
-    #expect(try grade(broken, "--bin", "/bin/false").code != 0)
+    try expectNotEqual(grade(broken, "--bin", "/bin/false").code, 0)
     try expectEqual(result("submission/results.json"), finished)
   }
 
@@ -337,10 +337,10 @@ import Testing
     let root = TestPath.root
     let manual = try String(
       contentsOf: root.appending(path: "docs/guides/grade-a-course.md"), encoding: .utf8)
-    let plan = try #require(manual.firstMatch(of: /```json\n([^`]*)```/))
+    let plan = try require(manual.firstMatch(of: /```json\n([^`]*)```/))
     try expectEqual(GradePlan(String(plan.1)).tasks.map(\.name), ["3b", "3d", "a node is killed"])
-    let last = try #require(manual.matches(of: /```json\n([^`]*)```/).last)
-    #expect(try GradePlan(String(last.1)).bounds.memory < 768_000_000)
+    let last = try require(manual.matches(of: /```json\n([^`]*)```/).last)
+    try expectLess(GradePlan(String(last.1)).bounds.memory, 768_000_000)
     let commands = manual.matches(
       of: /(?:^|- run: |- |timeout 540 )eddy (grade [^\n#]*)/.anchorsMatchLineEndings())
     expectEqual(commands.count, 7)
@@ -393,8 +393,8 @@ import Testing
       let paths = [try suite.submission("crashing", "1 / 0"), suite.directory.appending(path: "absent").path]
       try expectEqual(suite.grade(plan, "--bin", "{submission}/node.py", paths[0], paths[1]).code, 1)
       let messages = try suite.result("junit.xml").matches(of: /<failure message="([^"]*)"/).map(\.1)
-      try #require(messages.count == 2)
-      #expect(
+      try require(messages.count == 2)
+      expectTrue(
         messages[0].hasPrefix("did not start: node n0 ") && messages[1].contains("there is no program"),
         "\(messages)")
     }
@@ -426,7 +426,7 @@ import Testing
       expectContains(graded.text, "more than 2 MB of disk space")
       // The run may be stopped between a rename and its report.
       let left = try FileManager.default.contentsOfDirectory(atPath: shared)
-      #expect(left.contains("kept") && left.count <= 2, "\(left)")
+      expectTrue(left.contains("kept") && left.count <= 2, "\(left)")
     }
 
     @Test(.needsPtrace, arguments: [1, 3])
@@ -466,7 +466,7 @@ import Testing
         open("\(suite.directory.path)/finished", "w").close()
         """
       try suite.gradeInTurn(runs: 1, suite.submission("removing", program))
-      #expect(FileManager.default.fileExists(atPath: suite.directory.path + "/finished"))
+      expectTrue(FileManager.default.fileExists(atPath: suite.directory.path + "/finished"))
     }
 
     /// From its second start on the node takes all memory.

@@ -15,7 +15,7 @@ import Testing
     .map { Array($0.path.dropFirst()) }
 
   private func info(_ command: [String]) throws -> CommandInfo {
-    try #require(CommandInfo(selectedBy: command, of: EddyCommand.self))
+    try require(CommandInfo(selectedBy: command, of: EddyCommand.self))
   }
 
   /// The description of a flag in the long help, on one line.
@@ -29,7 +29,7 @@ import Testing
     let help = try eddy(command + ["-h"])
     let lines = help.text.split(separator: "\n", omittingEmptySubsequences: false).dropLast()
     expectEqual(help.code, 0)
-    #expect((5...60).contains(lines.count))
+    expectContains((5...60), lines.count)
     expectEqual(lines.filter { $0.count > 80 }, [])
   }
 
@@ -38,17 +38,17 @@ import Testing
     let arguments = try info(command).arguments
     expectContains(help, "Usage: \((["eddy"] + command).joined(separator: " "))")
     expectEqual(arguments.map(\.synopsis).filter { !help.contains("\n  \($0)\n      ") }, [])
-    #expect(!help.contains("--batch"))
+    expectLacks(help, "--batch")
   }
 
   @Test(arguments: commands) func theLongHelpHasAtMost200Lines(command: [String]) throws {
     let info = try info(command)
     let help: String = HelpText(command: info, detail: HelpText.Detail.long).text
     let lines = help.split(separator: "\n", omittingEmptySubsequences: false)
-    #expect(lines.count <= 200)
+    expectAtMost(lines.count, 200)
     expectEqual(lines.filter { $0.count > 80 }, [])
     let isComplete: Bool = help == HelpText(command: info, detail: .complete).text
-    #expect(help.contains("--help-hidden") != isComplete)
+    expectNotEqual(help.contains("--help-hidden"), isComplete)
   }
 
   @Test func theHelpCommandPrintsTheLongHelp() throws {
@@ -58,7 +58,7 @@ import Testing
   @Test(arguments: ["simulate", "test", "check"]) func everyFlagHasOneTopic(command: String) throws {
     let flags = try info([command]).arguments.compactMap(\.flag)
     let listed = HelpTopic.topics(of: command).flatMap { $0.entries(.complete) }
-    #expect(flags.count > 10)
+    expectGreater(flags.count, 10)
     expectEqual(flags.filter { flag in listed.count { $0 == flag } != 1 }, [])
   }
 
@@ -70,13 +70,13 @@ import Testing
   func aMissingArgumentShowsOnlyTheUsageOfItsCommand(arguments: [String]) throws {
     let text = try eddy(arguments).text
     expectContains(text, "\nUsage: eddy check [options] <")
-    #expect(text.hasSuffix("See 'eddy check --help' for more information.\n"), "\(text)")
+    expectSuffix(text, "See 'eddy check --help' for more information.\n", "\(text)")
   }
 
   @Test func aUsageErrorShowsTheUsageOfItsCommand() throws {
     let result = try eddy(["test"])
     expectEqual(result.code, 254)
-    #expect(result.text.hasPrefix("error: ") && result.text.contains("\nUsage: eddy test [options]"))
+    expectTrue(result.text.hasPrefix("error: ") && result.text.contains("\nUsage: eddy test [options]"))
   }
 
   @Test func anErrorKeepsTextThatLooksLikeAUsage() throws {
@@ -84,7 +84,7 @@ import Testing
   }
 
   @Test func anAliasHasTheHelpOfItsCommand() throws {
-    #expect(try eddy(["image", "ls", "-h"]).text.contains("Usage: eddy image list"))
+    try expectContains(eddy(["image", "ls", "-h"]).text, "Usage: eddy image list")
   }
 
   @Test func helpAfterOtherFlagsIsThatOfTheCommand() throws {
@@ -98,13 +98,13 @@ import Testing
   func defaultsAreGivenForEachKindOfTarget(flag: String, usual: String, ofCompose: String) throws {
     let simulated = try description(of: flag, in: "simulate")
     expectContains(simulated, "(default: \(usual); in a Compose test")
-    #expect(simulated.hasSuffix(": \(ofCompose))"))
-    #expect(try description(of: flag, in: "test").hasSuffix("(default: \(usual))"))
+    expectSuffix(simulated, ": \(ofCompose))")
+    try expectSuffix(description(of: flag, in: "test"), "(default: \(usual))")
   }
 
   @Test func aFlagSaysWhichTargetsItIsNotFor() throws {
     try expectContains(description(of: "--node-count", in: "simulate"), "Not for Compose tests.")
-    #expect(try !description(of: "--node-count", in: "test").contains("Compose"))
+    try expectLacks(description(of: "--node-count", in: "test"), "Compose")
   }
 
   @Suite(.long) struct Long {

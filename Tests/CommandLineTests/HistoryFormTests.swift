@@ -131,7 +131,7 @@ import Testing
   ]
 
   @Test(arguments: ["mutex"]) func `a checker has one verdict`(checker: String) throws {
-    let row = try #require(Self.scripts.first { $0.checkers.split(separator: " ").contains(checker[...]) })
+    let row = try require(Self.scripts.first { $0.checkers.split(separator: " ").contains(checker[...]) })
     var random = SeededGenerator(seed: checker.utf8.reduce(0) { $0 + UInt64($1) })
     for (text, code) in [(row.right, 0 as Int32), (row.wrong, 1)] {
       let script: String = row.script.replacing("?", with: text).replacing(

@@ -83,7 +83,8 @@ import Testing
   @Test func `an exported history does not hide a log that has grown`() throws {
     let script = "head -2 h > d/h.jsonl; eddy check d --check register --output d --edn; cp h d/h.jsonl; "
     let result = try run(script + "eddy check d --check register", register(firstRead: 7))
-    #expect(result.code != 0 && result.text.contains("d/h.jsonl has lines that look like"), "\(result.text)")
+    expectTrue(
+      result.code != 0 && result.text.contains("d/h.jsonl has lines that look like"), "\(result.text)")
   }
 
   @Test(arguments: [
@@ -109,7 +110,7 @@ import Testing
     let whole = try run("eddy check h --check \(checker)", operations)
     let parts = try run(
       "head -n -2 h > d/h.log.1; tail -2 h > d/h.log; eddy check d --check \(checker)", operations)
-    #expect(parts.code == whole.code && whole.code != 1, "\(parts.text)")
+    expectTrue(parts.code == whole.code && whole.code != 1, "\(parts.text)")
   }
 
   @Test func `a copied part without times does not count twice`() throws {
@@ -155,8 +156,8 @@ import Testing
       ("'f': 'acquire', 'time': 100", "'time': 105"), ("'f': 'acquire', 'time': 9000", "'time': 9005"),
     ]
     let result = try run("eddy check h --check lease --lease-duration 2 \(flags)", acquires)
-    #expect(result.code == (code == 64 ? try run("eddy check --bogus", []).code : code), "\(result.text)")
-    #expect(code != 2 || result.text.contains("--time-unit ms"))
+    expectEqual(result.code, (code == 64 ? try run("eddy check --bogus", []).code : code), "\(result.text)")
+    expectTrue(code != 2 || result.text.contains("--time-unit ms"))
   }
 
   @Suite(.long) struct Long {

@@ -23,7 +23,7 @@ import Testing
       eddy image add root.tar; eddy image add root a:1; eddy image add b:2 root; gzip < root.tar | eddy image add - --name c
       eddy image remove a:1; eddy image list | cut -d ' ' -f 1 | xargs; eddy image remove a:1
       """)
-    #expect(text.hasPrefix("Added root:latest: 2 files, 1 kB, sha256:"))
+    expectPrefix(text, "Added root:latest: 2 files, 1 kB, sha256:")
     expectContains(text, "Removed a:1\nname b:2 c:latest root:latest\n")
     expectEqual(code, 254)
     expectContains(text, "image a:1 not found")

@@ -24,7 +24,7 @@ import Testing
       eddy simulate -w \(workload) --node-count 3 --concurrency 2n --rate 50 --time-limit 3 --seed 1 &&
       cp -rL store/latest copy && \(filter) store/latest/history.jsonl > copy/history.jsonl
       """)
-    try #require(made.code == 0, "\(made.text)")
+    try require(made.code == 0, "\(made.text)")
   }
 
   @Test(
@@ -39,7 +39,7 @@ import Testing
 
   @Test func theOriginalReportIsKeptAndTheNewReportStaysUnknown() throws {
     try copyRun(of: "lin-kv", filter: "head -n 100")
-    let page = try #require(try shell("eddy check copy").text.firstMatch(of: /Page: (\S+)\/index.html/)).1
+    let page = try require(try shell("eddy check copy").text.firstMatch(of: /Page: (\S+)\/index.html/)).1
     let comparison = try shell(
       "cmp store/latest/results.json copy/results.json && cmp store/latest/index.html copy/index.html")
     expectEqual(comparison.code, 0, "\(comparison.text)")

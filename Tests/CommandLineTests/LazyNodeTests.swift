@@ -72,23 +72,23 @@ import Testing
   static let controls: [Attempt] = Set(attempts.map(\.challenge)).sorted().map { Attempt($0, .nothing, nil) }
 
   @Test(arguments: attempts + controls) func onlyACompleteNodeSolvesAChallenge(attempt: Attempt) throws {
-    let challenge = try #require(Challenge.named(attempt.challenge).first)
+    let challenge = try require(Challenge.named(attempt.challenge).first)
     let results = try run(challenge, challenge.flags, attempt.shortcut)
     let row = ChallengeTable.Row(challenge, RunFigures(results: results.json))
     let names = results.anomalies.map(\.name)
     let isCorrect = attempt.anomaly == nil
     expectEqual(row.isSolved, isCorrect, "\(results.consoleText)")
-    if let anomaly = attempt.anomaly { #expect(names.contains(anomaly)) }
+    if let anomaly = attempt.anomaly { expectContains(names, anomaly) }
   }
 
   @Test(arguments: ["3d", "3e"]) func anEfficientBroadcastMustSurvivePartitions(number: String) throws {
-    let challenge = try #require(Challenge.named(number).first)
+    let challenge = try require(Challenge.named(number).first)
     let flags = challenge.flags + challenge.faultFlags + ["--node-count", "5"]
     try expectEqual(run(challenge, flags, .sendsOnce).validity, .invalid)
   }
 
   @Test(arguments: [true, false]) func consensusMustSurviveTheLossOfAnyNode(hasFixedLeader: Bool) throws {
-    let challenge = try #require(Challenge.named("lin-kv").first)
+    let challenge = try require(Challenge.named("lin-kv").first)
     let flags = challenge.flags + challenge.faultFlags
     let results = try run(challenge, flags, hasFixedLeader ? .asksFirst : .nothing)
     let expected: [String] = hasFixedLeader ? ["stuck-majority"] : []
@@ -100,7 +100,7 @@ import Testing
     Attempt("lin-kv", .rejects("cas"), "rarely-ok"),
   ])
   func aRuleWithTooFewOperationsIsNamed(attempt: Attempt) throws {
-    let rule = try #require(attempt.anomaly)
+    let rule = try require(attempt.anomaly)
     let result = try checkRules(afterPlainRunOf: attempt.challenge, attempt.shortcut)
     expectEqual(result.validity, .valid)
     expectEqual(result.remark?.contains("\(rule) was not fully checked"), true)
@@ -119,7 +119,7 @@ import Testing
     let shared = LazyNode.State()
     let shortcut = LazyNode.Shortcut.onlyFirstServesReads
     let outcome = plan.run(makeHandler: { _ in LazyNode("txn-rw-register", shortcut, shared) })
-    let history = try #require(outcome).run.history
+    let history = try require(outcome).run.history
     let result = CheckResult(.valid).includingChallengeRules(history, plan.options)
     expectEqual(result.validity, .unknown)
     expectEqual(result.reason?.contains("no final `txn` succeeded on n1"), true)
@@ -134,7 +134,7 @@ import Testing
     ])
     let shared = LazyNode.State()
     let outcome = plan.run(makeHandler: { _ in LazyNode(workload, shortcut, shared) })
-    let history = try #require(outcome).run.history
+    let history = try require(outcome).run.history
     var options = plan.options
     options.hasChallengeRules = true
     return CheckResult(.valid).includingChallengeRules(history, options)
@@ -157,6 +157,6 @@ import Testing
     let outcome = try SimulationPlan(texts).run(makeHandler: { _ in
       LazyNode(challenge.workload, shortcut, shared)
     })
-    return try #require(outcome).results
+    return try require(outcome).results
   }
 }

@@ -56,7 +56,7 @@ import Testing
     ])
   func theFirstCauseNamesTheMistake(flags: String, program: String, pattern: String) throws {
     let lines = try report(flags, program)
-    let cause = try #require(block(after: "Likely cause: ", in: lines), "\(lines)")
+    let cause = try require(block(after: "Likely cause: ", in: lines), "\(lines)")
     #expect(cause.contains(try Regex(pattern)), "\(cause)")
     let results = try JSONValue(
       parsing: String(contentsOf: store.appending(path: "latest/results.json"), encoding: .utf8))
@@ -65,7 +65,7 @@ import Testing
     let header = page.firstMatch(of: /(?s)<header.*?<\/header>/)?.0.replacing(/<[^>]*>/, with: "") ?? ""
     #expect(header.contains("Likely cause: \(cause.prefix { !"`\"".contains($0) })"))
     let checked = try eddy(["check", "latest", "--store", store.path]).text
-    let checkedCause = try #require(block(after: "Likely cause: ", in: checked.split(separator: "\n")))
+    let checkedCause = try require(block(after: "Likely cause: ", in: checked.split(separator: "\n")))
     #expect(checkedCause.contains(try Regex(pattern)), "\(checked)")
   }
 
@@ -102,7 +102,7 @@ import Testing
   @Test(arguments: ["broadcast"])
   func aValidRunOfARightNodeHasNoCause(workload: String) throws {
     let text = try eddy(["simulate", "-w", workload, "--store", store.path, "--swarm", "--seed", "4"]).text
-    #expect(
+    expectTrue(
       text.contains("\nValid")
         && !text.contains(/Likely cause|form a cycle|showed a commit|listed offsets only/),
       "\(text)")
@@ -130,7 +130,7 @@ import Testing
       return try eddy(["check", file.path, "-w", workload, "--output", store.appending(path: "out").path])
         .code
     }
-    #expect(codes.contains(2) && Set(codes).isSubset(of: [0, 2]), "\(codes)")
+    expectTrue(codes.contains(2) && Set(codes).isSubset(of: [0, 2]), "\(codes)")
   }
 
   @Suite(.long) struct Long {
@@ -214,16 +214,18 @@ import Testing
     @Test(.needsPtrace) func theLimitOfRepetitionsIsToldInRepetitions() throws {
       let text = try suite.report(
         "-w broadcast --time-limit 12 --nemesis partition --nemesis-interval 0.3 --latency 20", "flood.py")
-      #expect(
-        text.contains { $0.contains("may be unrelated: Eddy stopped after 4 reruns") },
-        "\(text)")
+      expectAny(
+        text,
+        "\(text)"
+      ) { $0.contains("may be unrelated: Eddy stopped after 4 reruns") }
     }
 
     @Test(.needsPtrace) func aFloodIsNamed() throws {
       let lines = try suite.report("-w broadcast --time-limit 1 --rate 4 --latency 2 --node-count 2", "flood")
-      #expect(
-        lines.prefix(3).contains { $0.contains("keep sending each other the same messages") },
-        "\(lines.prefix(4))")
+      expectAny(
+        lines.prefix(3),
+        "\(lines.prefix(4))"
+      ) { $0.contains("keep sending each other the same messages") }
     }
 
     @Test(
@@ -269,7 +271,7 @@ import Testing
       try Data(program.utf8).write(to: file)
       let flags = ["-w", "echo", "--time-limit", "1", "--store", suite.store.path]
       let (code, text) = try eddy(["simulate"] + flags + ["--bin", "python3", "--", file.path])
-      #expect(code == 1 && !text.contains("ValueError: init"), "\(text)")
+      expectTrue(code == 1 && !text.contains("ValueError: init"), "\(text)")
       expectEqual(text.contains("ValueError: echo"), failingTypes.contains("echo"), "\(text)")
     }
   }

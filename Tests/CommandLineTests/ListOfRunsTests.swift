@@ -12,11 +12,12 @@ import Testing
     try FileManager.default.createDirectory(at: store, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: store) }
     let events = FileHandle(fileDescriptor: inotify_init1(Int32(IN_CLOEXEC)), closeOnDealloc: true)
-    #expect(inotify_add_watch(events.fileDescriptor, store.path, UInt32(IN_MOVED_FROM | IN_MOVED_TO)) >= 0)
+    expectAtLeast(
+      inotify_add_watch(events.fileDescriptor, store.path, UInt32(IN_MOVED_FROM | IN_MOVED_TO)), 0)
     let run = try eddy([
       command, "-w", "echo", "--node-count", "1", "--time-limit", "0.1", "--store", store.path,
     ])
-    try #require(run.text.contains("Page: "), "\(run.text)")
+    try require(run.text.contains("Page: "), "\(run.text)")
     let names = String(decoding: events.availableData, as: UTF8.self).split(separator: "\0")
     expectEqual(names.count { $0 == "index.html" }, 1)
   }

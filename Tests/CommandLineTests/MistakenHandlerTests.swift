@@ -31,7 +31,7 @@ import Testing
     #expect(
       text.contains(/Seed 7: the code of n0 has not returned for 3 s .* in the phase "running"/), "\(text)")
     #expect(text.contains(/node n0 crashed: its code did not return within --step-timeout, at \d/), "\(text)")
-    #expect(FileManager.default.fileExists(atPath: store.appending(path: "latest/index.html").path))
+    expectTrue(FileManager.default.fileExists(atPath: store.appending(path: "latest/index.html").path))
   }
 
   @Test func aReplyFromAnotherThreadIsNamedInVirtualTime() throws {
@@ -45,7 +45,7 @@ import Testing
     // The input stays open: at its end the daemon could exit before the task runs.
     try daemon.run { !daemon.log.isEmpty || daemon.output.count > 3 }
     expectEqual(daemon.log.first?.contains("a node was used from another thread"), true)
-    #expect(try daemon.waitForEnd().exit != .code(0))
+    try expectNotEqual(daemon.waitForEnd().exit, .code(0))
   }
 
   @Test func aTaskThatWaitsForTheMachinesClockIsNamedInVirtualTime() throws {
@@ -62,9 +62,9 @@ import Testing
   @Test func whatAHandlerPrintsIsItsLog() throws {
     let outcome = try daemon("print").finish()
     expectEqual(outcome.log, ["request 3"])
-    #expect(outcome.output.allSatisfy { $0.hasPrefix("{") })
+    expectEach(outcome.output) { $0.hasPrefix("{") }
     let (code, text) = try simulate("--seed 1 -- print")
-    #expect(code == 0 && !text.contains("request 3"), "\(text)")
+    expectTrue(code == 0 && !text.contains("request 3"), "\(text)")
     try expectContains(
       String(contentsOf: store.appending(path: "latest/node-logs/n0.log"), encoding: .utf8), "request 3\n")
   }

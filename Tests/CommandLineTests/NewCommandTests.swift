@@ -31,30 +31,30 @@ import Testing
   @Test(.needsPtrace, arguments: [("echo", true), ("3c", false)])
   func theScriptRunsTheChallenge(name: String, isSolved: Bool) throws {
     let result = try new(name)
-    #expect(result.text.hasSuffix("Next: cd '\(folder.path)' && ./test.sh\n"))
-    #expect(result.text.contains("Fill in the handlers") != isSolved)
+    expectSuffix(result.text, "Next: cd '\(folder.path)' && ./test.sh\n")
+    expectNotEqual(result.text.contains("Fill in the handlers"), isSolved)
     let tested = try test("1..1")
     expectEqual(tested.code == 0, isSolved, "\(tested.text)")
-    #expect(
-      tested.text.contains(isSolved ? "Challenge 1 is solved" : "topology is not implemented"),
+    expectContains(
+      tested.text, isSolved ? "Challenge 1 is solved" : "topology is not implemented",
       "\(tested.text)")
   }
 
   @Test(arguments: ["python", "go", "rust", "ruby", "js"])
   func eachChallengeHasHandlersToFillIn(name: String) throws {
-    let language = try #require(TemplateLanguage(argument: name))
+    let language = try require(TemplateLanguage(argument: name))
     for challenge in Challenge.all + Challenge.further where challenge.workload != "echo" {
-      let files = try #require(NodeTemplate(challenge.word, in: language)).files
+      let files = try require(NodeTemplate(challenge.word, in: language)).files
       expectContains(files[0].text, "Request: {")
-      #expect(!files[0].text.contains("echo"))
-      #expect(files.contains { $0.text.contains("${2:-\(challenge.word)}") })
+      expectLacks(files[0].text, "echo")
+      expectAny(files) { $0.text.contains("${2:-\(challenge.word)}") }
     }
   }
 
   @Test func aSwiftPackageDependsOnThisClone() throws {
     try expectEqual(new("4", "-l", "swift").code, 0)
     let manifest = try String(contentsOf: folder.appending(path: "Package.swift"), encoding: .utf8)
-    #expect(manifest.contains(TestPath.root.resolvingSymlinksInPath().path.debugDescription))
+    expectContains(manifest, TestPath.root.resolvingSymlinksInPath().path.debugDescription)
     let main = try String(contentsOf: folder.appending(path: "Sources/Starter/Main.swift"), encoding: .utf8)
     expectContains(main, "Daemon.run(CounterNode())")
   }
@@ -66,16 +66,16 @@ import Testing
       atPath: isClone ? clone + "/Sources/Eddy" : clone, withIntermediateDirectories: true)
     let words = ["EDDY_SOURCE=\(clone)", Files.executable("eddy"), "new", "4", "-l", "swift", folder.path]
     let result = try output(of: "/usr/bin/env", words)
-    #expect(result.text.contains("Set EDDY_SOURCE") != isClone)
+    expectNotEqual(result.text.contains("Set EDDY_SOURCE"), isClone)
     let manifest = try String(contentsOf: folder.appending(path: "Package.swift"), encoding: .utf8)
     expectEqual(manifest.contains("/my-clone"), isClone)
   }
 
   @Test(arguments: [("3a", "n0"), ("3b", "n1")])
   func theSwiftTestAsksNoMoreThanItsChallenge(name: String, reader: String) throws {
-    let files = try #require(NodeTemplate(name, in: .swift)).files
+    let files = try require(NodeTemplate(name, in: .swift)).files
     let line = "let reader = \"\(reader)\""
-    #expect(files.contains { $0.text.contains(line) })
+    expectAny(files) { $0.text.contains(line) }
   }
 
   @Test(arguments: [
@@ -141,7 +141,7 @@ import Testing
       ])
     func eachLanguageAnswersOnlyEcho(name: String, tool: String) throws {
       guard canRun(tool) else { return try skip("\(tool) is not installed") }
-      let language = try #require(TemplateLanguage(argument: name))
+      let language = try require(TemplateLanguage(argument: name))
       try expectEqual(suite.new("1", "-l", name).code, 0)
       if language == .go {
         // The build must include the files that a user adds.
@@ -171,7 +171,7 @@ import Testing
       let program = suite.folder.appending(path: "node").path
       let sources = TestPath.root.appending(path: "Tests/Starters")
       let built = try output(of: "/bin/sh", ["-c", "\(tool) \(flags) \"$0\" \(file)", program], in: sources)
-      try #require(built.code == 0, "\(built.text)")
+      try require(built.code == 0, "\(built.text)")
       for challenge in ["3c", "4"] {
         let words = [
           "challenge", challenge, "--bin", program, "--simulate", "--seeds", "1..1", "--", "{workload}",

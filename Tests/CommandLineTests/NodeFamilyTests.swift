@@ -50,19 +50,19 @@ import Testing
       counts.append(hops)
       return counts.count > 10 && Set(counts.suffix(10)).count == 1
     }
-    #expect(!isGone)
+    expectTrue(!isGone)
     kill(run.process.processIdentifier, signal)
     run.end()
-    if signal == SIGINT { #expect(isGone) }
+    if signal == SIGINT { expectTrue(isGone) }
     try eventually("the end of all processes") { isGone }
   }
 
   @Test func allGoOnAfterAPause() throws {
     let run = try family(["--time-limit", "6000", "--fault", "pause n0 0.1..0.2"])
     try run.start()
-    #expect(holdsSoon { run.stored("history.jsonl").contains("resume") })
+    expectTrue(holdsSoon { run.stored("history.jsonl").contains("resume") })
     let before = hops
-    #expect(try holdsSoon { try areStopped() == [false, false, false, false] && hops > before + 1 })
+    expectTrue(try holdsSoon { try areStopped() == [false, false, false, false] && hops > before + 1 })
     kill(run.process.processIdentifier, SIGKILL)
     try eventually("the end of all processes") { isGone }
   }
@@ -76,17 +76,17 @@ import Testing
     (stranger.executableURL, stranger.arguments) = (URL(filePath: "/bin/sleep"), ["6000"])
     try stranger.run()
     defer { kill(stranger.processIdentifier, SIGKILL) }
-    #expect(try run.exitCode() <= 2, "\(run.errors)")
-    #expect(try run.history().operations.contains { $0.function == "start" })
-    #expect(isGone)
-    #expect(isRunning(stranger.processIdentifier))
+    try expectAtMost(run.exitCode(), 2, "\(run.errors)")
+    try expectAny(run.history().operations) { $0.function == "start" }
+    expectTrue(isGone)
+    expectTrue(isRunning(stranger.processIdentifier))
   }
 
   @Test func childrenEndWithANodeThatEndsByItself() throws {
     let run = try family([], ["ends"])
     try expectEqual(run.exitCode(), 255)
     expectContains(run.errors, "exit status 3")
-    #expect(isGone)
+    expectTrue(isGone)
   }
 
   @Suite(.long) struct Long {
@@ -115,7 +115,7 @@ import Testing
       let run = try eddy(
         command + flags + ["--store", suite.directory.path, "--bin", "\(folder)/sharing.py", file])
       expectEqual(run.code, 0, "\(run.text)")
-      #expect(!FileManager.default.fileExists(atPath: file))
+      expectTrue(!FileManager.default.fileExists(atPath: file))
     }
   }
 }

@@ -88,11 +88,11 @@ import Testing
         let other = ["--store", directory.appending(path: "\(number)-other").path]
         let alone = try eddy(["simulate"] + flags + ["--seed", "\(seed)"] + store)
         let title = Comment(rawValue: "\(flags.joined(separator: " ")) --seed \(seed)\n\(alone.text)")
-        if promise == .right { #expect(alone.code != 1, title) }
-        if promise == .refuses { #expect(alone.code != 0, title) }
+        if promise == .right { expectNotEqual(alone.code, 1, title) }
+        if promise == .refuses { expectNotEqual(alone.code, 0, title) }
         let sweep = try eddy(["simulate"] + flags + ["--seeds", "\(seed)..\(seed)"] + other)
         expectEqual(sweep.code, alone.code, title)
-        let replay = try #require(alone.text.firstMatch(of: /\nreplay: eddy (.*)\n|^replay: eddy (.*)\n/))
+        let replay = try require(alone.text.firstMatch(of: /\nreplay: eddy (.*)\n|^replay: eddy (.*)\n/))
         let words = String(replay.1 ?? replay.2 ?? "").split(separator: " ").map {
           $0.trimmingCharacters(in: CharacterSet(charactersIn: "'"))
         }

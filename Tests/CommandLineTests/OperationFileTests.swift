@@ -48,7 +48,7 @@ import Testing
       file("sdk.jsonl", stale, encoding: .utf16), "--check", "lin-kv", "--initial-value", "0")
     expectEqual(first.code, 1, "\(first.text)")
     expectContains(first.text, "operation 1 had already written 1")
-    let page = try #require(first.text.firstMatch(of: /Page: (.*)\/index.html/)?.1)
+    let page = try require(first.text.firstMatch(of: /Page: (.*)\/index.html/)?.1)
     let again = try check(String(page))
     expectEqual(again.code, 1, "\(again.text)")
     expectContains(again.text, "operation 1 had already written 1")
@@ -58,9 +58,9 @@ import Testing
     let failure =
       "{'antithesis_assert': {'assert_type': 'always', 'id': 'sum', 'hit': true, 'must_hit': true, 'condition': false}}"
     let first = try check(file("sdk.jsonl", ["starting", failure]))
-    #expect(first.code == 1 && !first.text.contains("starting"), "\(first.text)")
+    expectTrue(first.code == 1 && !first.text.contains("starting"), "\(first.text)")
     try expectEqual(
-      check(String(try #require(first.text.firstMatch(of: /Page: (.*)\/index.html/)?.1))).code, 1)
+      check(String(try require(first.text.firstMatch(of: /Page: (.*)\/index.html/)?.1))).code, 1)
   }
 
   @Test func `clients that do not overlap share a column of the page`() throws {

@@ -43,7 +43,7 @@ import Testing
     ])
   func whatWouldDoNothingIsRefused(command: String, reason: String) throws {
     let error = try #require(throws: (any Error).self) { try EddyCommand.parseAsRoot(words(command)) }
-    #expect(EddyCommand.message(for: error).contains(reason))
+    expectContains(EddyCommand.message(for: error), reason)
   }
 
   @Test(.needsPtrace, arguments: ["power-loss", "kill"]) func onlyAPowerLossRestartsTheMonotonicClocks(
@@ -59,9 +59,9 @@ import Testing
     let starts = text.split(separator: "\n").filter { $0.contains("clocks ") }.map {
       $0.split(separator: " ").suffix(4).compactMap { Int($0) }
     }
-    let first = try #require(starts.first?.first)
+    let first = try require(starts.first?.first)
     let second = fault == "kill" ? first + 9 : 0
-    #expect(first > 3600)
+    expectGreater(first, 3600)
     expectEqual(starts, [[first, first, first, 0], [second, second, second, 9]])
   }
 
@@ -74,7 +74,7 @@ import Testing
         plans.contains { $0.conditions.slowNodes > 1 && $0.conditions.processingDelay > 300 }, isBuiltIn)
       expectEqual(Set(plans.map(\.conditions.longestUptime)), [0, 90])
     }
-    #expect(
+    expectTrue(
       try !plans("-w g-counter --swarm", seeds: 1...60).contains { $0.arguments.contains("--client-retries") }
     )
   }
@@ -94,17 +94,17 @@ import Testing
     ])
   func aRunWithDisksIsRepeatedByItsCommandAndByItsFile(flags: String) throws {
     let plan = try plans(flags, seeds: 1...1)[0]
-    #expect(plan.disks != nil && plan.losesPower)
+    expectTrue(plan.disks != nil && plan.losesPower)
     try expectEqual(Planner(SimulateCommand.parse(plan.arguments).flags).plan(), plan)
     try expectEqual(SimulationPlan(json: plan.json), plan)
   }
 
   @Test(.needsPtrace) func aSwarmDrawsForProgramsOnlyWhatEveryRightServerSurvives() throws {
     let plans = try plans("\(Self.program) --swarm -- {dir}", seeds: 1...40)
-    #expect((8...25).contains(plans.count { $0.losesPower }))
+    expectContains((8...25), plans.count { $0.losesPower })
     for plan in plans {
       expectEqual(plan.disks != nil, plan.options.has(.powerLoss))
-      #expect(plan.disks?.faultNames.allSatisfy { $0 == "slow" } ?? true)
+      expectTrue(plan.disks?.faultNames.allSatisfy { $0 == "slow" } ?? true)
     }
   }
 
@@ -119,7 +119,7 @@ import Testing
 
   @Test(.needsPtrace) func aStrictSwarmAlwaysLosesPower() throws {
     for plan in try plans("\(Self.program) --swarm --disk-faults strict -- {dir}", seeds: 1...10) {
-      #expect(plan.losesPower)
+      expectTrue(plan.losesPower)
     }
   }
 
@@ -140,24 +140,26 @@ import Testing
 
     @Test func aSwarmKillsBroadcastNodesOnlyIfTheyHaveDisks() throws {
       let plans = try suite.plans("-w broadcast --swarm", seeds: 1...40)
-      #expect(plans.contains { $0.options.has(.kill) })
-      #expect(plans.allSatisfy { !$0.options.faults.contains(.kill) || $0.disks != nil })
+      expectAny(plans) { $0.options.has(.kill) }
+      expectEach(plans) { !$0.options.faults.contains(.kill) || $0.disks != nil }
       let diskless = try suite.plans("-w broadcast --swarm --no-disk", seeds: 1...40)
-      #expect(diskless.allSatisfy { !$0.options.faults.contains(.kill) })
+      expectEach(diskless) { !$0.options.faults.contains(.kill) }
     }
 
     @Test func aSwarmFitsItsNodesAndItsLoadToTheFlags() throws {
       func options(_ flags: String) throws -> [TestOptions] {
         try suite.plans(flags, seeds: 1...30).map(\.options)
       }
-      #expect(try options("-w broadcast --swarm --no-heal").contains { $0.livenessBound != nil })
-      #expect(try options("-w broadcast --swarm --read-only-nodes 2").allSatisfy { $0.nodes.count > 2 })
-      #expect(
-        try options("-w broadcast --swarm --no-heal -- --ack replicated").allSatisfy {
-          $0.livenessBound == nil
-        })
-      #expect(
-        try options("\(PowerLossFlagTests.program) --swarm --no-heal").allSatisfy { $0.capacity == nil })
+      try expectAny(options("-w broadcast --swarm --no-heal")) { $0.livenessBound != nil }
+      try expectEach(options("-w broadcast --swarm --read-only-nodes 2")) { $0.nodes.count > 2 }
+      try expectEach(
+        options("-w broadcast --swarm --no-heal -- --ack replicated")
+      ) {
+        $0.livenessBound == nil
+      }
+      try expectEach(
+        options("\(PowerLossFlagTests.program) --swarm --no-heal")
+      ) { $0.capacity == nil }
     }
 
     @Test(arguments: ["lin-kv", "txn-list-append"])

@@ -26,7 +26,7 @@ import Testing
   @Test func nodesDieWithAKilledWorkbench() throws {
     let run = try longRun()
     let nodes = run.nodeProcesses(3)
-    #expect(nodes.allSatisfy(isRunning))
+    expectEach(nodes, satisfies: isRunning)
     kill(run.process.processIdentifier, SIGKILL)
     run.end()
     try expectNoneRuns(nodes, after: run)
@@ -39,10 +39,10 @@ import Testing
     try run.waitForOperations()
     let helpers = try (0..<2).map { node in
       let log = run.stored("node-logs/n\(node).log")
-      let match = try #require(log.firstMatch(of: /helper (\d+)/))
-      return try #require(Int32(match.1))
+      let match = try require(log.firstMatch(of: /helper (\d+)/))
+      return try require(Int32(match.1))
     }
-    #expect(helpers.allSatisfy(isRunning))
+    expectEach(helpers, satisfies: isRunning)
     kill(run.process.processIdentifier, signal)
     run.end()
     try run.wait(for: "the helpers' end") { !helpers.contains(where: isRunning) }
@@ -57,7 +57,7 @@ import Testing
     expectEqual(run.process.terminationReason, .exit)
     expectEqual(run.process.terminationStatus, exitCode)
     try expectNoneRuns(nodes, after: run)
-    #expect(try !run.history().operations.isEmpty)
+    expectTrue(try !run.history().operations.isEmpty)
     try expectEqual(run.results()["valid?"], "unknown")
     expectContains(run.errors, "interrupted by signal \(signal)")
   }
@@ -88,7 +88,7 @@ import Testing
     let functions = Set(try run.history().operations.map(\.function))
     #expect(functions.isSuperset(of: ["kill", "start", "pause", "resume"]))
     let starts = run.stored("node-logs/n0.log").split(separator: "\n").filter { $0.hasPrefix("pid") }
-    #expect(starts.count > 1, "a log goes on where the node's last life ended")
+    expectGreater(starts.count, 1, "a log goes on where the node's last life ended")
   }
 
   @Test func theSameSeedInvokesTheSameOperations() throws {
@@ -100,15 +100,15 @@ import Testing
       let invocations = try run.history().operations.filter { $0.kind == .invoke }
       sequences.append(invocations.map { "\($0.function) \($0.value?.description ?? "")" })
     }
-    let length = try #require(sequences.map(\.count).min())
-    #expect(length > 20)
+    let length = try require(sequences.map(\.count).min())
+    expectGreater(length, 20)
     expectEqual(sequences[0].prefix(length), sequences[1].prefix(length))
   }
 
   @Test func theSeedIsTheFirstThingPrinted() throws {
     let run = try WorkbenchRun("echo", on: "echo", "--time-limit", "0.2")
     _ = try run.exitCode()
-    let seed = try #require(run.output.firstMatch(of: /^Seed: (\d+)\n/))
+    let seed = try require(run.output.firstMatch(of: /^Seed: (\d+)\n/))
     try expectEqual(JSONValue(parsing: run.stored("options.json"))["seed"], .string(String(seed.1)))
   }
 
@@ -119,9 +119,9 @@ import Testing
     try expectEqual(run.exitCode(), 0)
     try expectEqual(run.results()["workload"]?["lost-count"], 0)
     let gossip = try run.messages().filter { $0.type == "gossip" }
-    #expect(!gossip.isEmpty)
-    #expect(gossip.allSatisfy { $0.received.count == 1 })
-    #expect(gossip.allSatisfy { $0.received[0] - $0.sent >= .milliseconds(30) })
+    expectTrue(!gossip.isEmpty)
+    expectEach(gossip) { $0.received.count == 1 }
+    expectEach(gossip) { $0.received[0] - $0.sent >= .milliseconds(30) }
     try expectEqual(run.results()["net"]?["servers"]?["msg-count"], .integer(gossip.count))
   }
 
@@ -131,7 +131,7 @@ import Testing
         "echo", on: "echo", faults: faults, "--nodes", "left,right", "--time-limit", "0.2", "--rate", "100",
         "--test-count", "2", "--seed", "7")
       let exitCode = try run.exitCode()
-      #expect(!run.stored("node-logs/right.log").isEmpty)
+      expectTrue(!run.stored("node-logs/right.log").isEmpty)
       return (exitCode, run.output.matches(of: /Seed: (\d+)/).map(\.1))
     }
     #expect(try seeds([]) == (0, ["7", "8"]))

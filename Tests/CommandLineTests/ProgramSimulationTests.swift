@@ -53,7 +53,7 @@ import Testing
     expectEqual(line("digest", runs[0].lines), line("digest", runs[1].lines))
     try expectContains(file("results.json"), "\"certain\": true")
     try expectContains(file("index.html"), "# reproducible: yes")
-    try expectContains(#require(line("replay", runs[0].lines)), "--bin \(Files.node("echo"))")
+    try expectContains(require(line("replay", runs[0].lines)), "--bin \(Files.node("echo"))")
   }
 
   @Test(.needsPtrace, arguments: ["n0", "n4"]) func aFailureIsToldOfEachNode(_ name: String) throws {
@@ -67,7 +67,7 @@ import Testing
       exec sleep 100
       """)
     let run = try simulate("echo", program, "--node-count", "5", "--time-limit", "1")
-    #expect(
+    expectTrue(
       run.code != 0 && run.lines.contains { $0.contains("node \(name) crashed: exit status 3") },
       "\(run.lines)")
     try expectContains(file("node-logs/\(name).log"), "broken")
@@ -88,9 +88,9 @@ import Testing
               print("NameError: name 'uid' is not defined", file=sys.stderr)
       """)
     let run = try simulate("echo", node, "--node-count", "1", "--time-limit", "12", "--seed", "1")
-    #expect(run.code != 0)
-    #expect(run.lines.contains("note: The log of n0 ends with:"), "\(run.lines)")
-    #expect(run.lines.contains("  | NameError: name 'uid' is not defined"))
+    expectNotEqual(run.code, 0)
+    expectContains(run.lines, "note: The log of n0 ends with:", "\(run.lines)")
+    expectContains(run.lines, "  | NameError: name 'uid' is not defined")
   }
 
   /// After `chroot`, whose directory is no mount, a namespace of files would lead out of it again.
@@ -175,7 +175,7 @@ import Testing
       """)
     let run = try simulate("echo", program, "--node-count", "1", "--operations", "1", "--verify")
     expectEqual(run.code, failure == "exit" ? 255 : 1)
-    #expect(line("reproducible: no", run.lines) != nil, "\(run.lines)")
+    expectTrue(line("reproducible: no", run.lines) != nil, "\(run.lines)")
   }
 
   @Test(.needsNamespaces) func aRunThatANodeEndsSaysWhetherItCanBeRepeated() throws {
@@ -183,7 +183,7 @@ import Testing
     let program = try write("ending.sh", "#!/bin/sh\nread line\nexit 3\n")
     let run = try simulate("echo", program, "--node-count", "1", "--time-limit", "1")
     expectEqual(run.code, 255)
-    #expect(run.lines.contains("reproducible: yes") && line("digest", run.lines) != nil, "\(run.lines)")
+    expectTrue(run.lines.contains("reproducible: yes") && line("digest", run.lines) != nil, "\(run.lines)")
   }
 
   @Test(.needsPtrace) func aProgramThatCannotBeStartedIsExplainedInOneSentence() throws {
@@ -199,7 +199,7 @@ import Testing
     expectEqual(line("replay", other.lines), nil, "\(other.lines)")
     expectEqual(line("digest", other.lines), nil, "\(other.lines)")
     let reason = "(ENOEXEC): the first line of a script must be #! and its interpreter"
-    #expect(other.lines.contains { $0.contains(reason) }, "\(other.lines)")
+    expectAny(other.lines, "\(other.lines)") { $0.contains(reason) }
   }
 
   @Test func aVariableThatIsMissingIsRefused() throws {
@@ -258,9 +258,9 @@ import Testing
     try eventually("the node") { FileManager.default.fileExists(atPath: note.path) }
     let place = try String(contentsOf: note, encoding: .utf8).trimmingCharacters(in: .newlines)
     let data = URL(filePath: place).deletingLastPathComponent().path
-    #expect(data.hasPrefix("/tmp/eddy-data-") && FileManager.default.fileExists(atPath: place))
+    expectTrue(data.hasPrefix("/tmp/eddy-data-") && FileManager.default.fileExists(atPath: place))
     run.signal(signal)
-    #expect(run.wait(until: System.monotonicNow + .seconds(hangLimit)) != nil)
+    expectTrue(run.wait(until: System.monotonicNow + .seconds(hangLimit)) != nil)
     let rest = [data, data + ".lock"]
     // A run of another test may take the same path as soon as it is free.
     try eventually("the removal of \(data)") { !rest.contains { FileManager.default.fileExists(atPath: $0) } }
@@ -292,7 +292,7 @@ import Testing
       }
       expectContains(runs[0].text, "reproducible: yes")
       let digests = runs.map { $0.text.split(separator: "\n").first { $0.hasPrefix("digest") } }
-      #expect(digests[0] != nil && digests[0] == digests[1])
+      expectTrue(digests[0] != nil && digests[0] == digests[1])
       expectEqual(runs[0].log, runs[1].log)
     }
 
@@ -324,7 +324,7 @@ import Testing
         expectEqual(run.code, 0, "\(run.text)")
         return run.text.split(separator: "\n").first { $0.hasPrefix("digest") }
       }
-      #expect(digests[0] != nil && digests.allSatisfy { $0 == digests[0] }, "\(digests)")
+      expectTrue(digests[0] != nil && digests.allSatisfy { $0 == digests[0] }, "\(digests)")
     }
 
     @Test(.needsNamespaces) func aWrongProgramIsFoundAndReplayed() throws {
@@ -334,12 +334,12 @@ import Testing
         "broadcast", flood, "--node-count", "3", "--time-limit", "4", "--rate", "5", "--nemesis", "partition",
         "--nemesis-interval", "1", "--latency", "50", "--seeds", "1..3")
       expectEqual(sweep.code, 1)
-      #expect(suite.line("3 seeds", sweep.lines) != nil, "\(sweep.lines)")
-      let replay = try #require(suite.line("replay: eddy simulate ", sweep.lines)).dropFirst(
+      expectTrue(suite.line("3 seeds", sweep.lines) != nil, "\(sweep.lines)")
+      let replay = try require(suite.line("replay: eddy simulate ", sweep.lines)).dropFirst(
         "replay: eddy ".count)
       let again = try eddy(replay.split(separator: " ").map(String.init) + ["--store", suite.directory.path])
       expectEqual(again.code, 1)
-      #expect(again.text.contains(try #require(suite.line("digest", sweep.lines))))
+      expectContains(again.text, try require(suite.line("digest", sweep.lines)))
       expectContains(again.text, "reproducible: yes")
     }
 
@@ -350,7 +350,8 @@ import Testing
         "1..2",
         "--verify")
       for seed in 1...2 {
-        #expect(suite.line("not reproducible: seed \(seed): a second run", run.lines) != nil, "\(run.lines)")
+        expectTrue(
+          suite.line("not reproducible: seed \(seed): a second run", run.lines) != nil, "\(run.lines)")
       }
       expectEqual(suite.line("2 seeds, ", run.lines)?.hasSuffix(", 2 not reproducible"), true, "\(run.lines)")
     }

@@ -35,7 +35,7 @@ import Testing
   func staleRestartsWithoutKillsAreReported(seeds: String) throws {
     let run = "-w g-counter --time-limit 2 --stale-seq-kv \(seeds)"
     try expectContains(simulate("\(run) --nemesis pause"), "--stale-seq-kv had no effect")
-    #expect(try !simulate("\(run) --nemesis kill").contains("had no effect"))
+    try expectLacks(simulate("\(run) --nemesis kill"), "had no effect")
   }
 
   @Test(arguments: ["broadcast", "g-set"])
@@ -46,10 +46,10 @@ import Testing
       "note: The \(workload) nodes keep values in memory, so a kill loses any value that has not reached another node. "
       + "With '-- --ack replicated', a value survives the crash of any one node. "
       + "To make values survive any crash, use 'eddy simulate --disk' or 'eddy-node --data-dir'."
-    #expect(isSaidBeforeTheVerdict(note, local), "\(local)")
-    #expect(try page().contains(note))
+    expectTrue(isSaidBeforeTheVerdict(note, local), "\(local)")
+    try expectContains(page(), note)
     let replicated = try simulate("\(run) -- --ack replicated")
-    #expect(!unwrapped(replicated).contains(note))
+    expectLacks(unwrapped(replicated), note)
     expectContains(replicated, "--ack replicated, \(workload) keeps each acknowledged value")
   }
 
@@ -59,7 +59,7 @@ import Testing
     "-w txn-rw-register --nemesis kill --consistency-models read-committed",
   ])
   func nothingIsSaidOfWhatIsPromised(flags: String) throws {
-    #expect(!(try simulate("\(flags) --time-limit 2 --nemesis-interval 1").contains("note:")))
+    expectTrue(!(try simulate("\(flags) --time-limit 2 --nemesis-interval 1").contains("note:")))
   }
 
   @Suite(.long) struct Long {
@@ -76,16 +76,16 @@ import Testing
       let note =
         "note: Transactions are checked for read-atomic, which the built-in nodes guarantee. "
         + "Use --consistency-models to check other models."
-      #expect(suite.isSaidBeforeTheVerdict(note, standard), "\(standard)")
+      expectTrue(suite.isSaidBeforeTheVerdict(note, standard), "\(standard)")
       expectContains(standard, "\nValid: ")
       #expect(standard.contains(/replay: .*--consistency-models read-atomic/))
       let strict = try suite.simulate("\(run) --consistency-models read-committed,strict-serializable")
       let warning =
         "note: The built-in nodes guarantee only read-atomic, but this run also checks strict-serializable."
-      #expect(suite.isSaidBeforeTheVerdict(warning, strict), "\(strict)")
+      expectTrue(suite.isSaidBeforeTheVerdict(warning, strict), "\(strict)")
       expectContains(strict, "\nInvalid: ")
       #expect(strict.contains(/replay: .*--consistency-models read-committed,strict-serializable/))
-      #expect(try suite.page().contains(warning))
+      try expectContains(suite.page(), warning)
       let swarm = ["simulate", "-w", "txn-rw-register", "--swarm", "--seeds", "1..10", "--batch"]
       try expectEqual(eddy(swarm).code, 0)
       try expectEqual(eddy(swarm + ["--consistency-models", "strict-serializable"]).code, 1)
@@ -105,14 +105,14 @@ import Testing
       }
       let standard = try test([])
       expectContains(standard, "\nInvalid: ")
-      let note = try #require(
+      let note = try require(
         suite.unwrapped(standard).firstMatch(
           of:
             /note: The history was checked for strict-serializable, Maelstrom's default for --consistency-models. The strongest models that this history satisfies: (.+)\./
         ))
-      #expect(note.1.contains("read-atomic") || note.1.contains("serializable") || note.1.contains("view"))
+      expectTrue(note.1.contains("read-atomic") || note.1.contains("serializable") || note.1.contains("view"))
       #expect(try suite.page().contains(note.0))
-      #expect(!(try test(["--consistency-models", "strict-serializable"]).contains("note:")))
+      expectTrue(!(try test(["--consistency-models", "strict-serializable"]).contains("note:")))
     }
   }
 }

@@ -21,11 +21,11 @@ import Testing
   }
 
   @Test(.needsPtrace) func theStarterFailsTheFirstStep() throws {
-    #expect(try run("new raft-1").text.hasPrefix("raft: node.py, runtime.py, README.md\n"))
+    try expectPrefix(run("new raft-1").text, "raft: node.py, runtime.py, README.md\n")
     let result = try run("challenge raft --bin raft/node.py")
     expectEqual(result.code, 1, "\(result.text)")
     expectContains(result.text, "\nChallenge raft-1 is not solved")
-    #expect(result.text.contains("\nPage: ") && !result.text.contains("raft-2"))
+    expectTrue(result.text.contains("\nPage: ") && !result.text.contains("raft-2"))
   }
 
   @Test(
@@ -44,10 +44,10 @@ import Testing
     let schedules = RaftStep.all[4].schedules
     expectEqual(rows.count, schedules.count)
     for (row, schedule) in zip(rows, schedules) {
-      #expect(row.hasPrefix("\(schedule.name)\t\(schedule.seedCount)\teddy simulate "))
+      expectPrefix(row, "\(schedule.name)\t\(schedule.seedCount)\teddy simulate ")
       #expect(row.contains("--election-timeout 600"))
     }
-    #expect(try run("challenge raft-5 --list --bin x").text.hasSuffix(" --bin x -- '{dir}'\n"))
+    try expectSuffix(run("challenge raft-5 --list --bin x").text, " --bin x -- '{dir}'\n")
   }
 
   @Test(arguments: [
@@ -95,8 +95,8 @@ import Testing
       expectContains(result.text, "| raft | 0 of 3 | failed |")
       let page = try String(
         contentsOf: suite.directory.appending(path: "grades/raft/grade.html"), encoding: .utf8)
-      let link = try #require(page.firstMatch(of: /href="([^"]*)">report/))
-      #expect(FileManager.default.fileExists(atPath: "\(suite.directory.path)/grades/raft/\(link.1)"))
+      let link = try require(page.firstMatch(of: /href="([^"]*)">report/))
+      expectTrue(FileManager.default.fileExists(atPath: "\(suite.directory.path)/grades/raft/\(link.1)"))
     }
 
     @Test(

@@ -37,7 +37,7 @@ import Testing
       expectEqual(text.split(separator: "\n").count, 1, "\(text)")
       expectContains(text, "requires ptrace")
       expectContains(text, "--cap-add SYS_PTRACE")
-      #expect(text.lowercased().contains(way), "\(text)")
+      expectContains(text.lowercased(), way, "\(text)")
     }
     try expectEqual(
       FileManager.default.contentsOfDirectory(atPath: directory.path).sorted(), ["grades", "plan.json"])
@@ -52,10 +52,10 @@ import Testing
     let flags = "simulate -w broadcast --node-count 2 --time-limit 1 --rate 20 --seed 1 --bin"
     let words: [String] = flags.split(separator: " ").map(String.init) + [Files.executable("eddy-node")]
     let free = try output(of: Files.executable("eddy"), words, in: directory).text
-    let digest = try #require(free.split(separator: "\n").first { $0.hasPrefix("digest:") })
+    let digest = try require(free.split(separator: "\n").first { $0.hasPrefix("digest:") })
     let (code, text) = try output(
       of: Files.node("forbid"), [calls, Files.executable("eddy")] + words, in: directory)
-    #expect(code == 0 && text.contains(digest) && !text.contains("bug in Eddy"), "\(text)")
+    expectTrue(code == 0 && text.contains(digest) && !text.contains("bug in Eddy"), "\(text)")
   }
 
   @Test func nodesWithoutNamespacesListenOnTheSamePort() throws {

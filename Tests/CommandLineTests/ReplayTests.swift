@@ -13,7 +13,7 @@ import Testing
 
   /// The first lines of a run's output: the command, and the digest of the history.
   private func take(_ text: String) throws -> (command: String, digest: Substring) {
-    let lines = try #require(text.firstMatch(of: /replay: (eddy simulate .*)\ndigest: (\d+)/), "\(text)")
+    let lines = try require(text.firstMatch(of: /replay: (eddy simulate .*)\ndigest: (\d+)/), "\(text)")
     return (String(lines.1), lines.2)
   }
 
@@ -41,7 +41,7 @@ import Testing
     let second = try replay(first.command)
     expectEqual(first.digest, second.digest)
     expectEqual(first.command, second.command)
-    #expect(first.command.hasSuffix(" -- --window 300"))
+    expectSuffix(first.command, " -- --window 300")
   }
 
   @Test(arguments: ["g-counter"], 1...4)
@@ -50,9 +50,9 @@ import Testing
       eddy(["simulate", "-w", workload, "--store", store.path, "--swarm", "--seed", "\(seed)"]).text)
     let command = first.command
     try expectEqual(replay(command).digest, first.digest)
-    #expect(!command.contains("--topology") && (workload == "kafka" || !command.contains("--kafka-start")))
-    #expect(command.contains("--slow-nodes") || !command.contains("--processing-delay"))
-    #expect(command.contains(/--nemesis \S*partition/) || !command.contains("--partitions"))
+    expectTrue(!command.contains("--topology") && (workload == "kafka" || !command.contains("--kafka-start")))
+    expectTrue(command.contains("--slow-nodes") || !command.contains("--processing-delay"))
+    expectTrue(command.contains(/--nemesis \S*partition/) || !command.contains("--partitions"))
   }
 
   @Suite(.long) struct Long {

@@ -64,7 +64,7 @@ import Testing
   private func run(_ plan: SimulationPlan, trips: @escaping (Message, Node) -> Int) throws -> Results {
     let node = LazyNode(plan.options.workload, .nothing, LazyNode.State())
     let outcome = plan.run(makeHandler: { _ in SlowNode(node, trips: trips) })
-    return try #require(outcome).results
+    return try require(outcome).results
   }
 
   private func longFinalReads(_ request: Message, _ node: Node) -> Int {
@@ -91,9 +91,9 @@ import Testing
   func aFailedFinalReadIsReportedWithItsError(workload: String) throws {
     let results = try run(plan(workload), trips: longFinalReads)
     let text = results.consoleText
-    #expect(results.validity != .valid && text.contains("deadline exceeded"), "\(text)")
+    expectTrue(results.validity != .valid && text.contains("deadline exceeded"), "\(text)")
     if workload == "kafka" {
-      #expect(
+      expectTrue(
         text.contains(/(\d+) of \1 final polls failed/) && text.contains(/asked for \d+ keys/), "\(text)")
     }
   }
@@ -102,7 +102,7 @@ import Testing
     let results = try run(plan("kafka", ["rate": "1000", "concurrency": "2"])) {
       $0.type == "list_committed_offsets" ? longFinalReads($0, $1) : 0
     }
-    let reason = try #require(results.reason, "\(results.consoleText)")
+    let reason = try require(results.reason, "\(results.consoleText)")
     expectContains(reason, "no final `list_committed_offsets` succeeded on n0 (crash: deadline exceeded)")
   }
 
@@ -129,7 +129,7 @@ import Testing
   /// The other requests take no time, as those of a client that wins every race for a key.
   @Test(arguments: [true, false]) func aTimeoutEarnsARerunOnlyIfTheReplyWasLate(replies: Bool) throws {
     let plan = try plan("unique-ids", ["availability": "total", "final-latency": "0"])
-    let results = try #require(plan.run(makeHandler: { _ in StarvedNode(replies: replies) })).results
+    let results = try require(plan.run(makeHandler: { _ in StarvedNode(replies: replies) })).results
     expectEqual(results.anomalies.map(\.name), ["unavailable"])
     expectEqual(RunFigures(results: results.json).mayOnlyBeSlow, replies)
   }
@@ -140,7 +140,7 @@ import Testing
     let flags = ["final-latency": "20", "time-limit": "15", "concurrency": "5"]
     let results = try run(plan(workload, flags)) { _, node in node.now < Instant.zero + .seconds(20) ? 100 : 0
     }
-    #expect(results.anomalies.map(\.name).contains("rarely-ok"), "\(results.consoleText)")
+    expectContains(results.anomalies.map(\.name), "rarely-ok", "\(results.consoleText)")
     expectEqual(RunFigures(results: results.json).mayOnlyBeSlow, workload == "txn-rw-register")
   }
 

@@ -20,7 +20,7 @@ import Testing
   private func check(_ command: String) throws {
     for (fault, lines) in [("stop", "start 0 stopped start 1"), ("wipe", "start 0 start 0")] {
       let text = try run(command, "\(fault) n0 1..1.005", "linger")
-      #expect(text.contains("Valid: ") && text.hasSuffix("\n\(lines)\n"), "\(text)")
+      expectTrue(text.contains("Valid: ") && text.hasSuffix("\n\(lines)\n"), "\(text)")
     }
     try expectContains(run(command, "stop n0 0.1..1", "crash"), "SIGABRT")
     try expectContains(run(command, "stop n0 0.1..1", "fail"), "n0 failed while it shut down")
@@ -35,7 +35,7 @@ import Testing
 
   @Test(.needsPtrace) func `a node that ignores SIGTERM is killed`() throws {
     let text = try run("simulate", "stop n0 1..1.5", "ignore")
-    #expect(
+    expectTrue(
       text.contains("n0 did not exit within 10 s of SIGTERM") && text.hasSuffix("start 0 start 1\n"),
       "\(text)")
   }
@@ -48,7 +48,7 @@ import Testing
       grep start-terminated store/latest/history.jsonl
       """
     ).text
-    #expect(text.contains(/"time":11\d{9},.*"n0"/) && text.contains(/"time":12\d{9},.*"n1"/), "\(text)")
+    expectTrue(text.contains(/"time":11\d{9},.*"n0"/) && text.contains(/"time":12\d{9},.*"n1"/), "\(text)")
   }
 
   @Test func `a stop of a dead node has no effect`() throws {

@@ -13,13 +13,13 @@ import Testing
     defer { cluster.end() }
     // Some time after it is elected a leader answers reads itself.
     try cluster.write(1, at: 0)
-    let old = try #require(cluster.leaders.last)
+    let old = try require(cluster.leaders.last)
     try expectEqual(cluster.read(at: old), 1)
 
     cluster.stop(old)
     // The others elect another, after the lease of the old one. Until then they give up requests with an error.
     try cluster.write(2, at: (old + 1) % 3)
-    #expect(cluster.leaders.last != old)
+    expectNotEqual(cluster.leaders.last, old)
 
     // The read is the first that the old leader sees, before any word of the new one.
     let read = cluster.send(#""type":"read","key":7"#, to: old)
@@ -27,8 +27,8 @@ import Testing
     try cluster.run { cluster.daemons[old].inputIsRead }
     cluster.release(old)
     try cluster.run { cluster.replies[read] != nil }
-    let reply = try #require(cluster.replies[read])
-    #expect(reply.value == 2 || reply.code == 11, "\(reply)")
+    let reply = try require(cluster.replies[read])
+    expectTrue(reply.value == 2 || reply.code == 11, "\(reply)")
   }
 }
 
@@ -78,7 +78,7 @@ private final class DaemonCluster {
     }
     takenLog[node] = daemons[node].log.count
     for line in daemons[node].output[taken[node]...] {
-      let message = try #require(try JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any])
+      let message = try require(try JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any])
       let (receiver, body) = (message["dest"] as? String ?? "", message["body"] as? [String: Any] ?? [:])
       if let peer = receiver.hasPrefix("n") ? Int(receiver.dropFirst()) : nil {
         if held[peer] == nil { daemons[peer].write(line) } else { held[peer]?.append(line) }

@@ -21,7 +21,7 @@ import Testing
   func `a run keeps its verdict and its log`(name: String, code: Int32, verdict: String, line: String) throws
   {
     let check = try project.eddy("check old/runs/\(name)")
-    #expect(try check.code == code && check.text.contains(Regex(verdict)), "\(check.text)")
+    expectTrue(try check.code == code && check.text.contains(Regex(verdict)), "\(check.text)")
     let logs = try project.eddy("logs old/runs/\(name)")
     expectEqual(logs.code, 0, "\(logs.text)")
     expectContains(logs.text, line)
@@ -30,7 +30,8 @@ import Testing
   @Test(arguments: ["broadcast-no-heal", "raft-lab"])
   func `a run is drawn, and its replay names both versions`(name: String) throws {
     let diagram = try project.eddy("diagram old/runs/\(name)")
-    #expect(diagram.code == 0 && diagram.text.contains(/messages.svg: [1-9]\d* messages/), "\(diagram.text)")
+    expectTrue(
+      diagram.code == 0 && diagram.text.contains(/messages.svg: [1-9]\d* messages/), "\(diagram.text)")
     let (code, text) = try project.eddy("replay --directory . old/runs/\(name)")
     expectEqual(code, 0, "\(text)")
     expectContains(text, "version is \(EddyVersion.current), and was 0.2.0")
@@ -39,7 +40,7 @@ import Testing
   @Test func `a replay tells two builds of one version apart`() throws {
     try project.shell("eddy replay --directory . old/runs/broadcast-no-heal")
     let same = try project.eddy("replay").text
-    #expect(same.contains("The replay matches") && !same.contains("differs:"), "\(same)")
+    expectTrue(same.contains("The replay matches") && !same.contains("differs:"), "\(same)")
     let other = try project.shell(#"sed -i 's/"build": "/&1/' store/latest/replay.json; eddy replay"#).text
     expectContains(other, "differs: another build of Eddy")
   }
@@ -56,7 +57,7 @@ import Testing
     try expectEqual(node.ask(Line.initialize), Line.initializeReply)
     let replies = try requests.map { try node.ask(Line.request(#""msg_id":2,\#($0)"#)) }
     _ = try node.finish()
-    #expect(replies.allSatisfy { $0.contains(#"_ok""#) }, "\(replies)")
+    expectEach(replies, "\(replies)") { $0.contains(#"_ok""#) }
     return try JSONValue(parsing: replies[replies.count - 1])["body"]
   }
 

@@ -32,7 +32,7 @@ import Testing
 
   @Test func partsFindTogetherWhatOneSweepFinds() throws {
     let whole = try run([])
-    #expect(whole.code == 1 && findings(whole.text).count > 5)
+    expectTrue(whole.code == 1 && findings(whole.text).count > 5)
     let files = (1...3).map { "\(directory)/\($0).jsonl" }
     let parts = try files.enumerated().map { try run(["--part", "\($0 + 1)/3", "--findings", $1]) }
     expectEqual(parts.flatMap { findings($0.text) }, findings(whole.text))
@@ -40,10 +40,10 @@ import Testing
     let summary = try eddy(["summary"] + files)
     expectEqual(summary.code, 1)
     expectContains(summary.text, "  40 seeds, \(findings(whole.text).count) failing")
-    let digest = try #require(whole.text.firstMatch(of: /digest: (\d+)/))
+    let digest = try require(whole.text.firstMatch(of: /digest: (\d+)/))
     expectContains(summary.text, "  digests: \(digest.1) (seed ")
     let groups = [whole.text, summary.text].map { $0.matches(of: /\n  \d+ seeds?: .*/).map(\.output) }
-    #expect(!groups[0].isEmpty && groups[0] == groups[1], "\(summary.text)")
+    expectTrue(!groups[0].isEmpty && groups[0] == groups[1], "\(summary.text)")
     let some = try eddy(["summary", files[0], files[2]])
     expectContains(some.text, "  27 of 40 seeds")
     expectContains(some.text, "not run: 15..27")
@@ -59,9 +59,9 @@ import Testing
     try expectContains(opened(), "/sweeps/")
     try expectContains(
       String(contentsOfFile: "\(directory)/sweeps/latest", encoding: .utf8), "Report of seed")
-    let short = try #require(sweep.firstMatch(of: /\n  1 seed: .*: eddy (.* --node-count 2 --seed \d+)\n/))
+    let short = try require(sweep.firstMatch(of: /\n  1 seed: .*: eddy (.* --node-count 2 --seed \d+)\n/))
     let words: [String] = short.1.split(separator: " ").map(String.init)
-    let digest = try #require(sweep.firstMatch(of: /digest: \d+/))
+    let digest = try require(sweep.firstMatch(of: /digest: \d+/))
     #expect(try eddy(words + ["--store", directory]).text.contains(digest.output))
     try expectContains(opened(), "/index.html")
   }
@@ -85,7 +85,7 @@ import Testing
       $0.contains("done")
     }
     let first = lines.count { $0.contains("done") }
-    #expect(grown <= first + 1, "no seed is run again")
+    expectAtMost(grown, first + 1, "no seed is run again")
   }
 
   @Test func theFileOfAnotherSweepIsNotContinued() throws {
@@ -205,7 +205,7 @@ import Testing
     var text = ""
     while !text.contains("seed 1: ") {
       let data = pipe.fileHandleForReading.availableData
-      try #require(!data.isEmpty, "\(text)")
+      try require(!data.isEmpty, "\(text)")
       text += String(decoding: data, as: UTF8.self)
     }
     var processes: [Int32] = []
@@ -222,8 +222,8 @@ import Testing
         /\n\d+ of 1000000 seeds, [1-9]\d* failing(, \d+ unknown)? \([\d,]+ seeds were not run\)\n/), "\(text)"
     )
     expectContains(text, "interrupted by signal 15 (SIGTERM)")
-    #expect(!text.contains("killed by signal"), "an interrupted batch has not crashed")
-    for process in processes { #expect(!isRunning(process)) }
+    expectLacks(text, "killed by signal", "an interrupted batch has not crashed")
+    for process in processes { expectTrue(!isRunning(process)) }
   }
 
   @Test func flagsForTheFirstFailingRunAreNotIgnoredInSilence() throws {
@@ -247,14 +247,14 @@ import Testing
       try sweep.run()
       var victim: Int32?
       while victim == nil, sweep.isRunning { victim = batches(of: sweep.processIdentifier).first }
-      kill(try #require(victim), SIGKILL)
+      kill(try require(victim), SIGKILL)
       sweep.waitUntilExit()
       expectEqual(sweep.terminationStatus, 1)
       let first = try SweepFile(path: file)
       expectEqual(first.findings.map(\.kind), [.ended])
       expectEqual(first.done.count, 30)
       try expectEqual(eddy(arguments).code, 0)
-      #expect(try SweepFile(path: file).done.count == 40 && SweepFile(path: file).findings == [])
+      expectTrue(try SweepFile(path: file).done.count == 40 && SweepFile(path: file).findings == [])
     }
   }
 }

@@ -22,7 +22,7 @@ import Testing
 
   private func step(_ fields: String = "", plan: String = #""seeds": [1, 2]"#) throws -> GradedStep {
     let plan = try GradePlan(#"{\#(plan), "challenges": [{"challenge": "raft-1", "points": 10\#(fields)}]}"#)
-    return try #require(plan.steps.first)
+    return try require(plan.steps.first)
   }
 
   /// Starts all jobs at once and ends them in reverse order.
@@ -41,7 +41,7 @@ import Testing
       job.ended(Job.End())
     }
     while let replay = grader.nextJob(in: 0) { replay.ended(Job.End(exit: .code(1), lines: ["explanation"])) }
-    return try #require(grader.results)
+    return try require(grader.results)
   }
 
   private func failures(_ names: [String]) -> [SweepFinding] {
@@ -73,37 +73,37 @@ import Testing
   @Test func theFirstFailureDoesNotDependOnWhichJobEndsFirst() throws {
     let step = try step(#", "limit-points": 2"#)
     let results = try grade(step, inLimits: false, failures(["two-votes", "two-leaders"]))
-    let first = try #require(step.lab.schedules.first { !$0.isLimit })
+    let first = try require(step.lab.schedules.first { !$0.isLimit })
     expectEqual(
       results[0].figures.filter { $0.hasPrefix("failed") }, ["failed   \(first.name) (seed 1): two-votes"])
-    #expect(results[0].command.hasSuffix("--bin ./lin-kv"))
+    expectSuffix(results[0].command, "--bin ./lin-kv")
     expectEqual(results[1].problem, results[0].problem)
   }
 
   @Test func anUncheckedLimitScheduleCostsTheStep() throws {
     let gap = SweepFinding(seed: 1, kind: .undecided, text: "a state line is unreadable.")
-    #expect(try grade(step(#", "limit-points": 2"#), inLimits: true, [gap]).allSatisfy { $0.problem != nil })
+    try expectEach(grade(step(#", "limit-points": 2"#), inLimits: true, [gap])) { $0.problem != nil }
   }
 
   @Test func aMissedLimitDoesNotHideAnUncheckedSeed() throws {
     let findings = failures(["too-slow"]) + [SweepFinding(seed: 2, kind: .undecided, text: "unreadable.")]
-    #expect(try grade(step(#", "limit-points": 2"#), inLimits: true, findings)[0].problem != nil)
+    expectTrue(try grade(step(#", "limit-points": 2"#), inLimits: true, findings)[0].problem != nil)
   }
 
   @Test func theFilesOfARunningJobDoNotCountForOtherJobs() throws {
     let shared = JobFiles.Created()
     let (writer, other) = (JobFiles(shared), JobFiles(shared))
     let path: String = #filePath
-    let inode = try #require(FileStatus(path)).inode
+    let inode = try require(FileStatus(path)).inode
     writer.add(path, inode: inode, isReplacement: false, origin: nil)
-    #expect(writer.leftoverSize > 0 && other.leftoverSize == 0)
+    expectTrue(writer.leftoverSize > 0 && other.leftoverSize == 0)
   }
 
   @Test func oneSeedCanSupplyTheEvidenceOfASchedule() throws {
     let gaps = [1, 2].map { SweepFinding(seed: $0, kind: .incomplete, text: "no rivals.") }
     try expectEqual(grade(step(), inLimits: false, [gaps[0]])[0].problem, nil)
-    let problem = try #require(try grade(step(), inLimits: false, gaps)[0].problem)
-    #expect(problem.hasPrefix("The result is unknown: ") && problem.ranges(of: "no rivals").count == 1)
+    let problem = try require(try grade(step(), inLimits: false, gaps)[0].problem)
+    expectTrue(problem.hasPrefix("The result is unknown: ") && problem.ranges(of: "no rivals").count == 1)
   }
 
   @Test(arguments: [(SweepFinding.Kind.incomplete, "passed", 3), (.undecided, "unknown", 1)])
@@ -116,7 +116,7 @@ import Testing
       job.reported(.ran(seed))
       job.ended(Job.End())
     }
-    #expect(seed == count && sweep.line.hasPrefix(status))
+    expectTrue(seed == count && sweep.line.hasPrefix(status))
   }
 
   @Test func aHangingSubmissionDoesNotRunEverySeed() throws {
@@ -150,7 +150,7 @@ import Testing
       if passes { job.reported(.stored(directory: directory.path, command: "")) }
       job.ended(Job.End(exit: .code(passes ? 0 : 1), lines: ["lost"]))
     }
-    let runs = try #require(grader.results)
+    let runs = try require(grader.results)
     let problem: String? = survives ? nil : "In a second run, with added partitions: lost"
     expectEqual(runs.map(\.points), [4])
     expectEqual(runs.map(\.problem), [problem])
@@ -170,11 +170,11 @@ import Testing
     let task = try GradePlan(#"{"runs": 1, "challenges": [{"challenge": "3a", "points": 1}]}"#).tasks[0]
     let grader = ChallengeGrader(task, Self.setup)
     for drawsTiming in [true, false] {
-      let job = try #require(grader.nextJob(in: 0))
+      let job = try require(grader.nextJob(in: 0))
       expectEqual(job.arguments.contains("--draw-timing"), drawsTiming)
       try endAsSlow(job)
     }
-    let runs = try #require(grader.results)
+    let runs = try require(grader.results)
     expectEqual(runs.map(\.seconds), [4])
   }
 
@@ -210,7 +210,7 @@ import Testing
   @Test func theExamplePlanHasAllSteps() throws {
     let plan = try GradePlan(String(contentsOfFile: Files.example("Raft/plan.json"), encoding: .utf8))
     expectEqual(plan.steps.map(\.name), RaftStep.all.map(\.name))
-    #expect(plan.hasExampleSecret)
+    expectTrue(plan.hasExampleSecret)
   }
 
   @Test func linKVForbidsServicesAndSoIsAnotherPlan() throws {
@@ -218,7 +218,7 @@ import Testing
       #"{"runs":1,"challenges":[{"challenge":"lin-kv","points":2},{"challenge":"3d","points":1}]}"#)
     expectEqual(
       plan.tasks.map { $0.command(seed: 1, isRealTime: false).contains("--no-services") }, [true, false])
-    #expect(plan.digest != "91c41f84aea28ec6", "the digest of this plan when services were allowed")
+    expectNotEqual(plan.digest, "91c41f84aea28ec6", "the digest of this plan when services were allowed")
   }
 }
 

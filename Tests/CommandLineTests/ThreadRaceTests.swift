@@ -16,7 +16,7 @@ import Testing
     let folder = try ProjectFolder(services: services)
     let built = try folder.shell(
       "cp '\(TestPath.root.path)'/Tests/CommandLineTests/Nodes/{races.c,GoRaces/races.go} . && \(command)")
-    try #require(built.code == 0, "\(built.text)")
+    try require(built.code == 0, "\(built.text)")
     return folder
   }
 
@@ -40,9 +40,9 @@ import Testing
   @Test func theSeedOfASwarmReplaysAndNeedsTheCitedSites() throws {
     let folder = try build()
     let text = try folder.eddy("\(Self.single) --swarm \(Self.search)").text
-    let command = try #require(text.firstMatch(of: /replay: \S+ (.*)/)).1
-    let digest = try #require(text.firstMatch(of: /digest: \d+/)).0
-    let sites = try #require(text.firstMatch(of: /--delay-sites 0x\w+/)).0
+    let command = try require(text.firstMatch(of: /replay: \S+ (.*)/)).1
+    let digest = try require(text.firstMatch(of: /digest: \d+/)).0
+    let sites = try require(text.firstMatch(of: /--delay-sites 0x\w+/)).0
     try expectContains(folder.eddy("replay").text, String(digest))
     try expectContains(folder.eddy("\(command) --no-reruns").text, String(digest))
     try expectEqual(folder.eddy("\(command) --no-reruns \(sites)").code, 1)
@@ -78,14 +78,14 @@ import Testing
   func aCorrectProgramPassesReproducibly(scene: String) throws {
     let run = try build().eddy("\(Self.single) --delay-threads --seeds 1..8 --verify -- \(scene)")
     expectEqual(run.code, 0, "\(run.text)")
-    #expect(!run.text.contains("not reproducible"))
+    expectLacks(run.text, "not reproducible")
   }
 
   @Test func aSpinLockThatCountsMakesTheRunStartOverWithoutDelays() throws {
     let folder = try build()
     for seed in 1...30 {
       let run = try folder.eddy("\(Self.single) --delay-threads --seed \(seed) -- safe-counting")
-      try #require(run.text.contains("reproducible: yes"), "\(run.text)")
+      try require(run.text.contains("reproducible: yes"), "\(run.text)")
       guard run.code != 0 else { continue }
       expectContains(run.text, "--delay-threads was skipped: a thread ran in draw_with_counting_lock")
       expectContains(run.text, "--delay-sites none")

@@ -34,7 +34,7 @@ import Testing
   @Test func aTrapStopsASweepUntilFailure() throws {
     let (code, text) = try simulate(
       "--node-count 2 --rate 50 --seeds 1..40 --jobs 1 --until-failure --planted-trap 60")
-    #expect(code != 0)
+    expectNotEqual(code, 0)
     expectContains(text, "1 of 40 seeds, 1 failing (stopped at the first failure")
   }
 
@@ -76,7 +76,7 @@ import Testing
       ).text
     }
     try expectContains(start([]), "--data-dir {dir}")
-    #expect(try !start(["--data-dir", "{dir}"]).contains("--data-dir {dir}"))
+    try expectLacks(start(["--data-dir", "{dir}"]), "--data-dir {dir}")
   }
 
   @Suite(.long) struct Long {

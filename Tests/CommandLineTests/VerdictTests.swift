@@ -52,7 +52,7 @@ import Testing
       "broadcast", on: "broadcast", faults: ["drops"], "--node-count", "3", "--rate", "50",
       "--time-limit", "2", "--seed", "1")
     try expectEqual(run.exitCode(), 1)
-    #expect(try run.anomalies().contains("lost"))
+    try expectContains(run.anomalies(), "lost")
   }
 
   @Test func aReadThatHoldsAValueTwiceIsInvalid() throws {

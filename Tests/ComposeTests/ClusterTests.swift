@@ -89,7 +89,7 @@ import Testing
   ])
   func `only a swarm spares a service whose real image is unknown`(keys: String, isSpared: Bool) throws {
     let service = try project(["a": keys]).service()
-    #expect(service.hasUnknownVolumes == isSpared && service.sparedFrom.isEmpty)
+    expectTrue(service.hasUnknownVolumes == isSpared && service.sparedFrom.isEmpty)
   }
 
   @Test func inactiveServicesAreReadOnlyOnRequest() throws {
@@ -104,8 +104,8 @@ import Testing
     let composition = try project.read()
     expectEqual(composition.services.map(\.name), ["a", "b", "d"])
     expectEqual(composition.onDemand, [1, 2])
-    #expect(composition.notes.contains { $0.text.hasSuffix("their profiles: c") })
-    #expect(composition.services[0].dependencies.isEmpty)
+    expectAny(composition.notes) { $0.text.hasSuffix("their profiles: c") }
+    expectEmpty(composition.services[0].dependencies)
     expectEqual(composition.groups[2].problem?.contains("image missing not found"), true)
   }
 
@@ -127,7 +127,7 @@ import Testing
       (["a": "scale: 2", "a-1": ""], "3: the service name a-1 conflicts with a replica of a"),
     ]
     for (services, start) in cases {
-      #expect(try project(services).refusal.hasPrefix("compose.yaml:" + start))
+      try expectPrefix(project(services).refusal, "compose.yaml:" + start)
     }
   }
 
@@ -176,9 +176,9 @@ import Testing
     try expectEqual(project.service().program.arguments, ["new"])
     try expectEqual(project.environment(), ["A=1", "B=2"])
     project.file.path = project.path + "/empty"
-    #expect(
-      project.refusal.hasPrefix(
-        "no Compose file found in empty or its antithesis/config (looked for compose.yaml"))
+    expectPrefix(
+
+      project.refusal, "no Compose file found in empty or its antithesis/config (looked for compose.yaml")
   }
 
   @Test(arguments: [

@@ -67,8 +67,8 @@ import Testing
       expectEqual(composition.name, expected.name, "\(directory)")
       expectEqual(composition.services.map(\.name).sorted(), expected.services.keys.sorted(), "\(directory)")
       for definition in composition.services {
-        let image = try #require(outlines.first { $0.name == definition.name }?.image)
-        let fields = try [service(definition, image), #require(expected.services[definition.name])].map {
+        let image = try require(outlines.first { $0.name == definition.name }?.image)
+        let fields = try [service(definition, image), require(expected.services[definition.name])].map {
           Mirror(reflecting: try withoutKnownDifferences($0, in: directory)).children
         }
         for (ours, docker) in zip(fields[0], fields[1]) {
@@ -144,9 +144,9 @@ import Testing
           Self.count,
         ])
       generator.waitUntilExit()
-      try #require(generator.terminationStatus == 0)
+      try require(generator.terminationStatus == 0)
       let names = try FileManager.default.contentsOfDirectory(atPath: output)
-      #expect(!names.isEmpty)
+      expectTrue(!names.isEmpty)
       for name in names {
         #expect(throws: Never.self, "project \(name)") { try compare(in: "\(output)/\(name)") }
       }

@@ -59,6 +59,6 @@ import Testing
   func `a setting with a similar name is inherited`(name: String) throws {
     let project = try project("check")
     project.file.variables = [name: "1"]
-    #expect(try project.environment("host").contains("\(name)=1"))
+    try expectContains(project.environment("host"), "\(name)=1")
   }
 }

@@ -24,7 +24,7 @@ import Testing
   @Test func thePreviousImageIsPulledAndNotBuilt() throws {
     let project = try ProjectFolder(service: "build: .\npull_policy: build\nx-eddy: {previous: {image: old}}")
     let outline = try project.file.outline().services[0]
-    let request = try #require(outline.previousImage)
+    let request = try require(outline.previousImage)
     expectEqual(request.name, "old")
     expectEqual(request.build, nil)
     expectEqual(request.pullPolicy, .ifMissing)
@@ -41,7 +41,7 @@ import Testing
   ])
   func aWrongDeclarationIsRejected(_ text: String, _ problem: String) throws {
     let project = try ProjectFolder(service: "x-eddy: \(text)")
-    #expect(project.refusal.contains(problem))
+    expectContains(project.refusal, problem)
   }
 
   @Test(arguments: [

@@ -1,6 +1,7 @@
 import EddyCompose
 import EddyServices
 import EddyText
+import Expectations
 import Foundation
 import Testing
 
@@ -57,7 +58,7 @@ final class ProjectFolder {
   }
 
   func service(_ name: String = "a") throws -> ServiceDefinition {
-    try #require(try read().services.first { $0.name == name })
+    try require(try read().services.first { $0.name == name })
   }
 
   /// The variables of a service, without the two that each has.

@@ -39,7 +39,7 @@ import Testing
     let program = try project.service().program
     let path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
     expectEqual(program.environment, ["A=image", "B=file", "C=own=1", "HOSTNAME=h", path])
-    #expect(program.user == "db" && program.workingDirectory == "/srv" && !program.keepsInputOpen)
+    expectTrue(program.user == "db" && program.workingDirectory == "/srv" && !program.keepsInputOpen)
   }
 
   @Test func aServiceMayTakeTheMachinesFilesInPlaceOfItsImage() throws {
@@ -51,7 +51,7 @@ import Testing
     expectEqual(service.program.environment, ["HOSTNAME=a", "PATH=/opt"])
     expectEqual(service.program.user, "1:2")
     expectEqual(service.program.workingDirectory, "/b")
-    #expect(service.program.keepsInputOpen)
+    expectTrue(service.program.keepsInputOpen)
   }
 
   @Test func aHealthCheckTakesFromTheImageWhatItDoesNotSay() throws {
@@ -94,7 +94,7 @@ import Testing
         .init(file, at: "/logs/a", isReadOnly: true), run,
         .init(file, at: "/run/secrets/key", isReadOnly: true), .init(.memory, at: "/t"),
       ])
-    #expect(mounts.contains { $0.target == "/none" })
+    expectAny(mounts) { $0.target == "/none" }
     try expectEqual(project.notes(), ["missing bind mount sources were replaced with new volumes: ./none"])
   }
 
@@ -133,7 +133,7 @@ import Testing
   func `a memory limit is read without a note`(keys: String) throws {
     let project = try withImage(keys)
     try expectEqual(project.service().memoryLimit, 536_870_912)
-    #expect(try project.notes().isEmpty)
+    expectEmpty(try project.notes())
   }
 
   @Test(arguments: [
@@ -182,7 +182,7 @@ import Testing
 
   @Test(arguments: policies) func `the restart policy is read`(keys: String, policy: RestartPolicy) throws {
     let service = try withImage(keys).service()
-    #expect(service.restart == policy && service.hasExplicitRestart)
+    expectTrue(service.restart == policy && service.hasExplicitRestart)
   }
 
   @Test(arguments: [
@@ -217,6 +217,6 @@ import Testing
     ("scale: 999", "too many services (the limit is 250)"),
   ])
   func whatCannotBeRunIsRefusedWithItsLine(keys: String, start: String) throws {
-    #expect(try ProjectFolder(service: keys).refusal.hasPrefix("compose.yaml:3: " + start))
+    try expectPrefix(ProjectFolder(service: keys).refusal, "compose.yaml:3: " + start)
   }
 }

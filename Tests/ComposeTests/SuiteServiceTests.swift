@@ -26,7 +26,7 @@ import Testing
 
   @Test func `a command that prepares the container still runs`() throws {
     let composition = try read("command: sh -c 'install && sleep infinity'")
-    #expect(composition.suite?.service == 0 && composition.services[0].program.arguments[0] == "sh")
+    expectTrue(composition.suite?.service == 0 && composition.services[0].program.arguments[0] == "sh")
   }
 
   @Test(arguments: [
@@ -38,13 +38,13 @@ import Testing
   ])
   func `an application gets an idle copy`(keys: String) throws {
     let composition = try read("\(keys), volumes: [/data]")
-    let suite = try #require(composition.suite)
+    let suite = try require(composition.suite)
     let (original, copy) = (composition.services[0], composition.services[suite.service])
     expectEqual(copy.name, "a-suite")
     expectEqual(copy.files, original.files)
     expectEqual(copy.host.localhost, 0)
-    #expect(copy.healthCheck == nil && copy.host.aliases.isEmpty && copy.host.publishedPorts.isEmpty)
-    #expect(original.sparedFrom.isEmpty && original.previous == nil)
+    expectTrue(copy.healthCheck == nil && copy.host.aliases.isEmpty && copy.host.publishedPorts.isEmpty)
+    expectTrue(original.sparedFrom.isEmpty && original.previous == nil)
   }
 
   @Test func `only the dependencies in its profile start`() throws {

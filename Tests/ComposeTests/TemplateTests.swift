@@ -75,7 +75,7 @@ import Testing
   func aWrongFlagIsRefused(flag: String, start: String) throws {
     let project = try project()
     project.file.tests = [flag]
-    #expect(project.refusal.hasPrefix("--test \(flag): \(start)"))
+    expectPrefix(project.refusal, "--test \(flag): \(start)")
   }
 
   @Test(arguments: [
@@ -87,8 +87,8 @@ import Testing
   func aFileThatIsNoCommandIsNamed(name: String, text: String, mode: Int, cause: String) throws {
     let project = try project()
     try project.write("v1/main/" + name, text, mode: mode)
-    #expect(project.refusal.hasPrefix("v1/main/\(name) (\(root)/main/\(name) in service b): "))
-    #expect(project.refusal.contains(cause))
+    expectPrefix(project.refusal, "v1/main/\(name) (\(root)/main/\(name) in service b): ")
+    expectContains(project.refusal, cause)
   }
 
   @Test func aFolderInATemplateIsPassedOverUnlessItIsNamedAsACommand() throws {
@@ -103,8 +103,8 @@ import Testing
   @Test func aLinkInACircleIsNamed() throws {
     let project = try project()
     try project.link("v1/main/first_a", to: "first_a")
-    #expect(
-      project.refusal.hasPrefix(
-        "\(root)/main/first_a in service b: the target of this symbolic link does not exist"))
+    expectPrefix(
+
+      project.refusal, "\(root)/main/first_a in service b: the target of this symbolic link does not exist")
   }
 }

@@ -37,7 +37,7 @@ import Testing
     let project = try ProjectFolder(service: "environment: ['V=\(written)']")
     project.file.variables = ["S": "s", "E": "", "D": "$S"]
     try expectEqual(project.environment(), ["V=" + meant])
-    #expect(try project.notes().isEmpty)
+    expectEmpty(try project.notes())
   }
 
   @Test func theProcessCountsBeforeDotEnvAndAMissingVariableIsNoted() throws {
@@ -80,7 +80,7 @@ import Testing
     ("\n\nA=${U:?set it}", "a.env:3: environment variable U is not set: set it"),
   ])
   func aMistakeInAnEnvironmentFileHasItsLine(text: String, start: String) throws {
-    #expect(try ProjectFolder(service: "env_file: a.env", ["a.env": text]).refusal.hasPrefix(start))
+    try expectPrefix(ProjectFolder(service: "env_file: a.env", ["a.env": text]).refusal, start)
   }
 
   @Test(arguments: [String.Encoding.utf8, .utf16LittleEndian, .utf16BigEndian])
@@ -93,11 +93,11 @@ import Testing
     let clean = try project.read()
     for (name, text) in files {
       let saved = "\u{FEFF}" + text.replacingOccurrences(of: "\n", with: "\r\n")
-      try project.write(name, bytes: #require(saved.data(using: encoding)))
+      try project.write(name, bytes: require(saved.data(using: encoding)))
     }
     try expectEqual(project.read(), clean)
     try project.write(".env", bytes: Data("A=1\nB=".utf8) + [0xE9])
-    #expect(project.refusal.hasPrefix(".env:2: this line is not valid UTF-8 text"))
+    expectPrefix(project.refusal, ".env:2: this line is not valid UTF-8 text")
   }
 
   @Test(arguments: [
@@ -115,7 +115,7 @@ import Testing
     ("x-a: " + String(repeating: "${A:-", count: 100), "1: ${…} is nested more than 32 levels deep"),
   ])
   func aFileThatCannotBeReadIsRefusedWithItsLine(text: String, start: String) throws {
-    #expect(try ProjectFolder(text).refusal.hasPrefix("compose.yaml:" + start))
+    try expectPrefix(ProjectFolder(text).refusal, "compose.yaml:" + start)
   }
 
   @Test func whatComesAlongFromAWebPageIsNamed() throws {

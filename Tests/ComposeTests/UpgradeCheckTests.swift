@@ -49,7 +49,7 @@ import Testing
   @Test func aHiddenConfigurationIsAWarningUnlessNothingElseDiffers() throws {
     let keys = "command: server -c app.conf, working_dir: /app, volumes: ['./src/main.py:/app/app.conf']"
     let real = try check(keys, changed: ["app/app.conf", "bin/server"])
-    #expect(reason(real).isEmpty)
+    expectEmpty(reason(real))
     expectEqual(real.warnings.count, 1)
     let unchanged = try check(keys, changed: ["app/app.conf"])
     expectContains(reason(unchanged), "hides /app/app.conf")
@@ -58,7 +58,7 @@ import Testing
   @Test(arguments: ["", ", volumes: ['./copy:/app']"])
   func copiesAreTheSameVersion(_ previous: String) throws {
     let composition = try check("command: run, volumes: ['./src:/app']", previous: previous, changed: [])
-    #expect(reason(composition).hasPrefix("both versions have the same"))
+    expectPrefix(reason(composition), "both versions have the same")
   }
 
   @Test(arguments: [
@@ -68,7 +68,7 @@ import Testing
   func aRealUpgradePasses(_ previous: String, _ changed: String) throws {
     let keys = "command: run, working_dir: /app, volumes: ['./src:/app', 'data:/data']"
     let composition = try check(keys, previous: previous, changed: [changed])
-    #expect(reason(composition).isEmpty)
-    #expect(composition.warnings.isEmpty)
+    expectEmpty(reason(composition))
+    expectEmpty(composition.warnings)
   }
 }

@@ -75,8 +75,8 @@ extension Simulation {
     cluster.advance(by: .seconds(1))
     let start = cluster.now
     expectEqual(cluster.error("ask")?.code, 0)
-    #expect(cluster.now - start >= .milliseconds(300))
-    #expect(cluster.now - start < .milliseconds(400))
+    expectAtLeast(cluster.now - start, .milliseconds(300))
+    expectLess(cluster.now - start, .milliseconds(400))
   }
 
   @Test func severalCallsWaitAtOnceInATaskGroupAndAsConstants() throws {
@@ -106,7 +106,7 @@ extension Simulation {
     let group = try cluster.request("n0", "group")
     expectEqual(group["names"], ["n1", "n2", "n3", "n4"])
     // One way after the other would take 80 ms.
-    #expect(cluster.now - start < .milliseconds(30))
+    expectLess(cluster.now - start, .milliseconds(30))
     let pair = try cluster.request("n0", "pair")
     expectEqual(pair["names"], ["n1", "n2"])
   }
@@ -147,7 +147,7 @@ extension Simulation {
     cluster.advance(by: .seconds(1))
     let start = cluster.now
     try cluster.request("n0", "race")
-    #expect(cluster.now - start < .milliseconds(150))
+    expectLess(cluster.now - start, .milliseconds(150))
   }
 
   /// A loop that tries again whatever the error is, as many are written, would never let another step run.
@@ -185,7 +185,7 @@ extension Simulation {
     let cluster = Simulation(nodes: 1, seed: 1) { Gate() }
     let entering = cluster.post("n0", "enter")
     cluster.advance(by: .seconds(1))
-    #expect(cluster.reply(to: entering) == nil)
+    expectNil(cluster.reply(to: entering))
     cluster.post("n0", "open")
     cluster.advance(by: .milliseconds(1))
     expectEqual(cluster.reply(to: entering)?.type, "enter_ok")
@@ -243,7 +243,7 @@ extension Simulation {
       return cluster.transcript()
     }
     let first = transcript()
-    #expect(first.count > 10_000)
+    expectGreater(first.count, 10_000)
     expectEqual(first, transcript())
   }
 
@@ -290,8 +290,8 @@ extension Simulation {
       expectEqual(made.count { $0.handler != nil }, 2)
       cluster.restart(0)
       expectEqual(made.count, 3)
-      #expect(made[0].handler == nil)
+      expectNil(made[0].handler)
     }
-    #expect(made.allSatisfy { $0.handler == nil })
+    expectEach(made) { $0.handler == nil }
   }
 }

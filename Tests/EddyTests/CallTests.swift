@@ -154,7 +154,7 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
   @Test func theSleepOfAnyOtherTaskTakesRealTime() async throws {
     let start = ContinuousClock.now
     try await Task.sleep(for: .milliseconds(20))
-    #expect(ContinuousClock.now - start >= .milliseconds(20))
+    expectAtLeast(ContinuousClock.now - start, .milliseconds(20))
   }
 }
 

@@ -129,7 +129,7 @@ import Testing
       .nemesis(function, 1, order), .nemesis(function, 2, outcome), .nemesis(stop, 3), .nemesis(stop, 4),
     ]).faults
     expectEqual(faults.count, 1)
-    let fault = try #require(faults.first)
+    let fault = try require(faults.first)
     expectSame(record, fault.record)
     #expect((fault.start, fault.end) == (1.ms, 3.ms))
   }
@@ -145,13 +145,13 @@ import Testing
     ("kill", "null"), ("kill", "[1,2]"), ("start-loss", "0.5"), ("start-loss", #""very much""#),
   ])
   func whatAnEntryDoesNotSayStaysEmpty(function: String, value: String) throws {
-    let fault = try #require(History([.nemesis(function, 1, value)]).faults.first)
+    let fault = try require(History([.nemesis(function, 1, value)]).faults.first)
     expectEqual(fault.record.title, fault.fault.rawValue)
     expectEqual(fault.record.label, fault.record.title)
   }
 
   @Test func clientsStartNoFaults() {
-    #expect(History([op("kill", #"["n0"]"#, 1...2), op("start", 3...4)]).faults.isEmpty)
+    expectEmpty(History([op("kill", #"["n0"]"#, 1...2), op("start", 3...4)]).faults)
   }
 
   /// An entry is found by its function alone.

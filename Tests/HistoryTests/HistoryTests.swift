@@ -48,7 +48,7 @@ import Testing
     expectEqual(history.count, operations.count)
     for entries in [Array(history), history.operations] {
       let wrong = zip(entries, operations).first { $0.text != $1.text }
-      #expect(wrong == nil)
+      expectNil(wrong)
     }
     expectEqual(history.clientEntries.count { $0.kind == .invoke }, history.invocationCount)
   }

@@ -28,10 +28,10 @@ import Testing
       for second in arrays {
         var (interner, list) = (JSONInterner(), ElementList())
         for array in [first, second, first] {
-          #expect(interner.read(array, into: &list))
+          expectTrue(interner.read(array, into: &list))
           expectEqual(list.ids, interner.ids(ofElements: array), "\(first), then \(second)")
         }
-        #expect(!interner.read(RawJSON(12), into: &list))
+        expectTrue(!interner.read(RawJSON(12), into: &list))
       }
     }
   }

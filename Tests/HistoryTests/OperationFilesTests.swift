@@ -52,7 +52,7 @@ import Testing
     let outcome = try read(line + "\n")
     expectEqual(outcome.values, [#"[1,"a b"]"#])
     expectEqual(outcome.history.count, 1)
-    #expect(outcome.report.warnings.isEmpty && outcome.report.gaps.isEmpty)
+    expectTrue(outcome.report.warnings.isEmpty && outcome.report.gaps.isEmpty)
   }
 
   @Test(arguments: [
@@ -65,14 +65,14 @@ import Testing
     "{'eddy_operation': {'type': 'invoke', 'f': 'read'}}\n{'eddy_operation': {'type': 'ok', 'result': 5}}",
   ])
   func `a line that only resembles an operation cannot be used`(line: String) throws {
-    #expect(try read(line + "\n").has(.unusable))
+    expectTrue(try read(line + "\n").has(.unusable))
   }
 
   @Test func `other lines and unknown fields are reported`() throws {
     let outcome = try read(
       "starting\n\n{'type': 'info', 'message': 'up'}\n\(Self.invocation.replacing("'f'", with: "'host': 1, 'f'"))\n"
     )
-    #expect(outcome.history.count == 1 && outcome.report.gaps.isEmpty)
+    expectTrue(outcome.history.count == 1 && outcome.report.gaps.isEmpty)
     expectEqual(
       outcome.report.warnings,
       [
@@ -109,12 +109,12 @@ import Testing
 
   @Test func `a cut line leaves a gap, and missing operations if other files continue`() throws {
     let cut = write(at: "1.0", "2.0").dropLast(9)
-    #expect(try read(String(cut)).report.gaps.count == 1 && !read(String(cut)).has(.missingInput))
-    #expect(try read(String(cut), write(at: "3.0", "4.0")).has(.missingInput))
+    expectTrue(try read(String(cut)).report.gaps.count == 1 && !read(String(cut)).has(.missingInput))
+    expectTrue(try read(String(cut), write(at: "3.0", "4.0")).has(.missingInput))
   }
 
   @Test func `zeros in place of lines are missing operations`() throws {
-    #expect(try read(String(repeating: "\0", count: 100) + Self.invocation).has(.missingInput))
+    expectTrue(try read(String(repeating: "\0", count: 100) + Self.invocation).has(.missingInput))
     try expectEqual(read("\0\0" + Self.invocation).report.warnings.count, 1)
   }
 
@@ -130,10 +130,10 @@ import Testing
     func log(_ lines: (String, String)...) -> String {
       lines.map { prefix.replacing("%", with: $0) + $1 + "\n" }.joined()
     }
-    #expect(
+    expectTrue(
       try read(log(("a", Self.invocation), ("a", ok), ("b", Self.invocation), ("b", ok))).has(.uncertainOrder)
     )
-    #expect(
+    expectTrue(
       try !read(log(("a", Self.invocation), ("b", Self.invocation), ("a", ok), ("b", ok))).has(
         .uncertainOrder))
   }
@@ -218,8 +218,9 @@ import Testing
   @Test func `a clock that was set back is told from shuffled lines`() throws {
     let lines = (0..<20).map { write(at: "\($0).1", "\($0).2") }
     let setBack = try read((lines[10...] + lines[..<10]).joined())
-    #expect(setBack.has(.uncertainOrder) && setBack.report.warnings.first?.contains("f0:21") == true)
+    expectTrue(setBack.has(.uncertainOrder) && setBack.report.warnings.first?.contains("f0:21") == true)
     let reversed = try read(lines.reversed().joined())
-    #expect(try !reversed.has(.uncertainOrder) && reversed.milliseconds == read(lines.joined()).milliseconds)
+    expectTrue(
+      try !reversed.has(.uncertainOrder) && reversed.milliseconds == read(lines.joined()).milliseconds)
   }
 }

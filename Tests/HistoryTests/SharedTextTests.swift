@@ -29,7 +29,7 @@ import Testing
       let text = reply(elements, id: step)
       kept.append((text, sharing.share(text) { Self.reads }))
     }
-    #expect(kept.allSatisfy { $0.shared.bytes == $0.text })
+    expectEach(kept) { $0.shared.bytes == $0.text }
   }
 
   @Test(arguments: ["]", "[", "][", "[]", "no array", "[1,[2],", "{\"a\":\"]\",\"b\":[1]}"])
@@ -49,14 +49,14 @@ import Testing
   @Test func aReadThatMissesTheNewestElementsSharesTheOthers() {
     var sharing = TextSharing()
     _ = sharing.share(reply(0..<1_000)) { Self.reads }
-    #expect(sharing.share(reply(0..<900)) { Self.reads }.ownCount < 100)
-    #expect(sharing.share(reply([Int](0..<900) + [7])) { Self.reads }.ownCount < 100)
+    expectLess(sharing.share(reply(0..<900)) { Self.reads }.ownCount, 100)
+    expectLess(sharing.share(reply([Int](0..<900) + [7])) { Self.reads }.ownCount, 100)
   }
 
   @Test func textsOfAnotherOriginDoNotDisturb() {
     var sharing = TextSharing()
     for length in 500..<600 {
-      #expect(sharing.share(reply(0..<length)) { Self.reads }.ownCount < 100)
+      expectLess(sharing.share(reply(0..<length)) { Self.reads }.ownCount, 100)
       _ = sharing.share(reply((0..<500).reversed())) { .init("n1", "read_ok") }
       _ = sharing.share(reply(length..<length + 500)) { .init("n0", "gossip") }
     }

@@ -8,7 +8,7 @@ import Testing
 @Suite(.threaded) struct StateRecordTests {
   /// The difference between two states, which must not be equal.
   private static func difference(_ old: String, _ new: String) throws -> StateRecord {
-    try #require(optionalDifference(old, new))
+    try require(optionalDifference(old, new))
   }
 
   private static func optionalDifference(_ old: String, _ new: String) -> StateRecord? {
@@ -38,8 +38,8 @@ import Testing
   func cutsAreBetweenCharacters(old: String, new: String) throws {
     let record = try Self.difference(old, new)
     expectEqual(Self.text(record, after: old), new)
-    #expect(String(validating: Array(old.utf8).prefix(record.prefix), as: UTF8.self) != nil)
-    #expect(String(validating: Array(old.utf8).suffix(record.suffix), as: UTF8.self) != nil)
+    expectTrue(String(validating: Array(old.utf8).prefix(record.prefix), as: UTF8.self) != nil)
+    expectTrue(String(validating: Array(old.utf8).suffix(record.suffix), as: UTF8.self) != nil)
   }
 
   @Test func anyTwoStatesAreJoinedByTheirDifference() {
@@ -64,7 +64,7 @@ import Testing
     let difference = [UInt8]([0x61, 0xff, 0x62]).withUnsafeBytes { new in
       [UInt8]("ab".utf8).withUnsafeBytes { StateRecord(time: .zero, node: 0, from: $0, to: new) }
     }
-    let record = try #require(difference)
+    let record = try require(difference)
     expectEqual(Self.text(record, after: "ab"), "a\u{fffd}b")
   }
 
@@ -74,7 +74,7 @@ import Testing
       time: Instant(nanoseconds: -5), node: 3, prefix: 12, suffix: 1, middle: middle)
     var writer = JSONWriter()
     writer.value(record)
-    #expect(!writer.bytes.contains(UInt8(ascii: "\n")))
+    expectLacks(writer.bytes, UInt8(ascii: "\n"))
     try expectEqual(StateRecord(parsing: writer.bytes), record)
     record.skippedSteps = 7
     writer.removeAll()
@@ -93,7 +93,7 @@ import Testing
   ])
   func aRecordThatCannotFollowTheOthersIsRefused(line: String) throws {
     var chain = StateChain(nodes: 2)
-    #expect(try chain.take(StateRecord(time: .zero, node: 1, prefix: 0, suffix: 0, middle: "{1}")))
+    expectTrue(try chain.take(StateRecord(time: .zero, node: 1, prefix: 0, suffix: 0, middle: "{1}")))
     let record = try StateRecord(parsing: Array(line.utf8))
     #expect(throws: StateChain.Break.self) { try chain.take(record) }
   }

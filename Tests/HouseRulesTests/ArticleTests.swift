@@ -13,7 +13,7 @@ import Testing
     let article = try SourceTree.text("Sources/Raft/Documentation.docc/HostingTheEngine.md")
     let blocks = try Pattern("(?s)```swift\n(.*?)```").matches(in: article, group: 1).map(unindented)
     let sources = try SourceTree.files(["Examples/Bank/Sources"]).map { unindented($0.text) }
-    #expect(blocks.count >= 5)
+    expectAtLeast(blocks.count, 5)
     expectEqual(blocks.filter { block in !sources.contains { $0.contains(block) } }, [])
   }
 }

@@ -61,7 +61,7 @@ import Testing
   #if arch(x86_64)
     @Test(.needs("clang")) func theConstantsMatchTheHeaders() throws {
       let all = try assertions()
-      #expect(all.count > 300)
+      expectGreater(all.count, 300)
       try expectEqual(compile(all), "")
     }
   #endif

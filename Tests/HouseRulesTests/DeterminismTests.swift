@@ -21,7 +21,7 @@ import Testing
 
   @Test func whatNodesAndTheWorkbenchAreMadeOfIsDeterministic() throws {
     let files = try SourceTree.files(Self.deterministic)
-    #expect(files.count > 50)
+    expectGreater(files.count, 50)
     let rules = try Determinism()
     let found = try files.flatMap(rules.violations)
     expectEqual(found, [])

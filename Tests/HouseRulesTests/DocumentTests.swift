@@ -8,7 +8,7 @@ import Testing
   @Test func theExampleNodeIsTheOneThatIsBuilt() throws {
     let example = try SourceTree.text("Examples/Greeter/Sources/Greeter/Greeter.swift")
     let blocks = try Document("docs/guides/swift-nodes.md").blocks("swift")
-    #expect(blocks.contains(example))
+    expectContains(blocks, example)
   }
 
   /// Targets are shown in blocks of commands, and between backquotes in sentences and tables.
@@ -16,7 +16,7 @@ import Testing
     let makefile = try SourceTree.makefiles()
     let target = try Pattern("(?m)(?:^|`)make ([a-z0-9][a-z0-9-]*)")
     let tutorial = try SourceTree.text("docs/tutorials/run-the-daemon.md")
-    #expect(target.matches(in: tutorial).count >= 10)
+    expectAtLeast(target.matches(in: tutorial).count, 10)
     for document in try Document.all() {
       // The README of an example may show the targets of the Makefile next to it.
       let neighbor = Link(destination: "Makefile", from: document.path).path
@@ -46,9 +46,9 @@ import Testing
   /// A build has the version of the changelog's newest release only if nothing has changed since.
   @Test func theVersionFollowsTheChangelog() throws {
     let source = try SourceTree.text("Sources/Node/EddyVersion.swift")
-    let version = try #require(source.firstMatch(of: /current = "([\d.]+)(-dev)?"/))
+    let version = try require(source.firstMatch(of: /current = "([\d.]+)(-dev)?"/))
     let changelog = try SourceTree.text("CHANGELOG.md")
-    let released = try #require(changelog.firstMatch(of: /## \[([\d.]+)\] –/)).1
+    let released = try require(changelog.firstMatch(of: /## \[([\d.]+)\] –/)).1
     let isReleased = !changelog.contains("## [Unreleased]")
     expectEqual(version.2 == nil, isReleased)
     expectEqual(
@@ -59,7 +59,7 @@ import Testing
   @Test func everyFunctionOnThePathOfAMessageExists() throws {
     let steps = try SourceTree.text("docs/internals/design.md").matches(
       of: /\[`(\w+)\.(\w+)(?:\(([\w:]*)\))?`\]\(\.\.\/\.\.\/(Sources\/[\w\/+-]+\.swift)\)/)
-    #expect(steps.count >= 35)
+    expectAtLeast(steps.count, 35)
     let missing = try steps.filter { step in
       let text = try SourceTree.text(String(step.4))
       let type = try Pattern("\\b(?:struct|class|enum|protocol|extension) \(step.1)\\b")
@@ -73,11 +73,11 @@ import Testing
   @Test(arguments: ["docs/reference/workloads.md", "docs/internals/node-protocols.md"])
   func everyExampleMessageIsOne(path: String) throws {
     let lines = try Document(path).blocks("json").flatMap { $0.split(separator: "\n") }
-    #expect(lines.count >= 10)
+    expectAtLeast(lines.count, 10)
     for line in lines {
       let message = try JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any]
-      #expect(message?["src"] is String && message?["dest"] is String, "\(line)")
-      #expect((message?["body"] as? [String: Any])?["type"] is String, "\(line)")
+      expectTrue(message?["src"] is String && message?["dest"] is String, "\(line)")
+      expectTrue((message?["body"] as? [String: Any])?["type"] is String, "\(line)")
     }
   }
 
@@ -87,7 +87,7 @@ import Testing
     let contributing = try SourceTree.text("CONTRIBUTING.md")
     // From the phrase to the next heading.
     let section = try Pattern(#"(?s)have\s+their\s+tests\s+elsewhere.*?(?:\n#|\z)"#)
-    let elsewhere = try #require(section.matches(in: contributing).first)
+    let elsewhere = try require(section.matches(in: contributing).first)
     let untested = try SourceTree.modules().map { $0.split(separator: "/").last! }.filter {
       !tests.contains("\($0)Tests") && !elsewhere.contains("`\($0)`")
     }
@@ -96,13 +96,13 @@ import Testing
 
   @Test func thePictureOfTheLayersNamesEveryDirectory() throws {
     let pictures = try Document("docs/internals/design.md").blocks("text")
-    let picture: String = try #require(pictures.first)
+    let picture: String = try require(pictures.first)
     let rows: [[String]] = picture.components(separatedBy: "\n").map { $0.components(separatedBy: " ") }
     for module in try SourceTree.modules() {
       let names = module.components(separatedBy: "/")
       let words: [String] = [names[1] + "/"] + Array(names.dropFirst(2))
       let isShown = rows.contains { Set(words).isSubset(of: $0) }
-      #expect(isShown, "\(module)")
+      expectTrue(isShown, "\(module)")
     }
   }
 

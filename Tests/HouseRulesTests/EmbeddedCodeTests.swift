@@ -1,3 +1,4 @@
+import Expectations
 import Foundation
 import TestPaths
 import TestThreads
@@ -15,6 +16,6 @@ import Testing
         count += 1
       }
     }
-    #expect(count > 0)
+    expectGreater(count, 0)
   }
 }

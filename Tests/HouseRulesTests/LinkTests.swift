@@ -23,7 +23,7 @@ import Testing
       for link in try document.links() {
         guard let anchor = link.anchor, let known = anchors[link.path] else { continue }
         let exists = known.contains(anchor)
-        #expect(exists, "\(document.path) links to \(link.path)#\(anchor)")
+        expectTrue(exists, "\(document.path) links to \(link.path)#\(anchor)")
       }
     }
   }
@@ -35,7 +35,7 @@ import Testing
     let exempt = try Pattern(#"^docs/(?:README\.md|tutorials/\w+/\d)"#)
     let pages = try Document.pages().map(\.path)
     let unlinked = pages.filter { !linked.contains($0) && !exempt.isFound(in: $0) }
-    #expect(pages.count > 30)
+    expectGreater(pages.count, 30)
     expectEqual(unlinked, [])
   }
 }

@@ -8,7 +8,7 @@ import Testing
   @Test func everyTargetIsInTheHelp() throws {
     let makefile = try SourceTree.makefiles()
     let targets = makefile.matches(of: /^\.PHONY: (.+)$/.anchorsMatchLineEndings()).map(\.1)
-    #expect(targets.count > 10)
+    expectGreater(targets.count, 10)
     // `runner` is only a prerequisite of other targets.
     expectEqual(targets.filter { $0 != "runner" && !makefile.contains("\n## \($0): ") }, [])
   }
@@ -16,7 +16,7 @@ import Testing
   @Test func aChallengeSaysFirstWhoRunsIt() throws {
     let makefile = try SourceTree.text("Makefile")
     let challenges = makefile.matches(of: /^maelstrom-.+: (.*)$/.anchorsMatchLineEndings()).map(\.1)
-    #expect(challenges.count >= 8)
+    expectAtLeast(challenges.count, 8)
     // A target may be a second name of another.
     expectEqual(challenges.filter { !$0.hasPrefix("runner ") && !$0.hasPrefix("maelstrom-") }, [])
   }

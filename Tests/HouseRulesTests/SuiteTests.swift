@@ -25,14 +25,14 @@ import Testing
   /// With only the trait a test would never run, and with only the name it would run twice.
   @Test func theTraitAndTheNameOfLongSuitesGoTogether() throws {
     let named = try lines(matching: #".*(?:struct|class) Long \{"#)
-    #expect(!named.isEmpty)
+    expectTrue(!named.isEmpty)
     try expectEqual(lines(matching: #".*[( ]\.long[,)]"#), named)
   }
 
   @Test(arguments: 0..<3 * ThreadPool.size) func onlyAFewCasesRunAtATime(_: Int) async throws {
     let running = Self.running.add(1, ordering: .sequentiallyConsistent).newValue
     defer { Self.running.subtract(1, ordering: .sequentiallyConsistent) }
-    #expect(running <= ThreadPool.size)
+    expectAtMost(running, ThreadPool.size)
     try await Task.sleep(for: .milliseconds(20))
   }
 

@@ -53,7 +53,7 @@ import Testing
   /// Without this check, a pattern that finds nothing would pass the next tests.
   @Test func theFunctionsOfEveryLayerAreFound() throws {
     let definitions = try Self.definitions()
-    #expect(definitions.count > 120)
+    expectGreater(definitions.count, 120)
     expectEqual(Set(definitions.values.map(Self.layer)).count, Self.layers.count)
   }
 

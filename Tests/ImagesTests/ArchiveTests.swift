@@ -93,7 +93,7 @@ import Testing
     for file in layout.with(index: list) { try scene.write("layout/\(file.path)", file.content) }
     try expectEqual(scene.store.add("\(scene.folder)/layout").entries.map(\.name), ["layout:v2"])
     let digest: String? = if case .string(let text)? = list["digest"] { text } else { nil }
-    let pinned = try #require(digest)
+    let pinned = try require(digest)
     try expectEqual(listing(scene.find("layout:v2@\(pinned)").root), files)
   }
 
@@ -118,7 +118,7 @@ import Testing
         var files = files
         files[index].content[files[index].content.count > 1024 ? 513 : 3] ^= 1
         let words = scene.refusal(files.archive)
-        #expect(words.contains(files[index].path) && words.contains("the file is corrupt"))
+        expectTrue(words.contains(files[index].path) && words.contains("the file is corrupt"))
       }
     }
   }
@@ -160,7 +160,7 @@ import Testing
       try scene.add(root.archive, as: "root")
       return try scene.find("root").digest
     }
-    #expect(
+    expectTrue(
       digests[0] == "sha256:fc3173df7b9e70c90a2a7c3fec7a06227df1d353c62dfbe42b02b3176e794a2c"
         && digests[1] == digests[0])
     expectEqual(Set(digests).count, 4)

@@ -51,7 +51,7 @@ import Testing
     try scene.add(archive("1", "a"))
     let root = try scene.find("a").root
     try scene.add(archive("2", "a"))
-    #expect(try listing(root) == ["f=1"] && listing(scene.find("a").root) == ["f=2"])
+    expectTrue(try listing(root) == ["f=1"] && listing(scene.find("a").root) == ["f=2"])
   }
 
   @Test func aStoreOfTheFirstFormatOpensAndALaterOneIsLeftAlone() throws {
@@ -97,7 +97,7 @@ import Testing
     try scene.write("x.tgz", archive("2"))
     try expectEqual(listing(scene.find("./x.tgz").root), ["f=2"])
     try expectEqual(scene.store.list().map(\.name), ["\(scene.folder)/x.tgz"])
-    #expect(try scene.store.remove("\(scene.folder)/x.tgz").count == 1 && scene.store.list() == [])
+    expectTrue(try scene.store.remove("\(scene.folder)/x.tgz").count == 1 && scene.store.list() == [])
   }
 
   @Test func runsThatAskAtTheSameTimeUnpackOnce() async throws {
@@ -143,7 +143,7 @@ import Testing
       "Available images: etcd:3, redis:6, redis:7",
       "notes.tar: not a tar archive",
     ] {
-      #expect(advice.contains(words))
+      expectContains(advice, words)
     }
   }
 }

@@ -91,7 +91,7 @@ import Testing
     ([.extended("path=" + String(repeating: "n", count: 300)), .file("x")], "File name too long"),
   ])
   func aBadEntryIsRefusedWithItsName(layer: [Tar], words: String) throws {
-    #expect(try Scene().refusal(TestImage.saved(TestImage(layers: [layer])).archive).contains(words))
+    try expectContains(Scene().refusal(TestImage.saved(TestImage(layers: [layer])).archive), words)
   }
 
   private static let owned: [[Tar]] = [
@@ -121,7 +121,7 @@ import Testing
     let root = try scene.unpack(Self.owned)
     let files = ["shut", "shadow", "su"].map { status("\(root)/\($0)") }
     expectEqual(files.map { $0.st_mode & 0o7777 }, [0o755, 0o400, 0o6755])
-    #expect(files.allSatisfy { $0.st_uid == getuid() })
+    expectEach(files) { $0.st_uid == getuid() }
   }
 
   @Test(arguments: ["gnu", "pax", "ustar"]) func theFormatsOfTarGiveTheFolder(format: String) throws {

@@ -76,7 +76,7 @@ struct Bank: System {
         mistake == .tornRead ? "wrong-total" : mistake == .overdraws ? "negative-balance" : "wrong-balance"
       expectEqual(result.names.first, name, "seed \(seed)")
       guard let victim = bank.victim else { continue }
-      let cited = history[try #require(result.cited.last)]
+      let cited = history[try require(result.cited.last)]
       if mistake == .tornRead {
         expectEqual(history.invocation(of: cited)?.time.nanoseconds, victim.start * 1_000_000)
       } else if !result.account.contains("Other transfers") {
@@ -89,7 +89,7 @@ struct Bank: System {
     let result = Cases.lostTransfer
     expectEqual(result.names, ["wrong-balance"])
     expectEqual(result.counts, [1])
-    #expect(result.cited == [9, 3, 1] && result.anomalies.first?.examples[0].figure != nil)
+    expectTrue(result.cited == [9, 3, 1] && result.anomalies.first?.examples[0].figure != nil)
   }
 
   @Test(
@@ -110,7 +110,7 @@ struct Bank: System {
     }
     expectEqual(result.names.first, anomaly)
     expectEqual(result.validity, anomaly == nil ? .valid : .invalid)
-    #expect(anomaly == nil || result.cited.first == 5)
+    expectTrue(anomaly == nil || result.cited.first == 5)
   }
 
   @Test func aProcessMayReadUntilAReplicaHasCaughtUp() {
@@ -164,13 +164,13 @@ struct Bank: System {
         let isSnapshot = (0...ops[reader].end).contains { isPossible(from: $0, to: $0) }
         let isLast = transfers.allSatisfy { ops[$0].outcome != .ok || ops[$0].end < ops[reader].start }
         let isAccepted = checker.check(ops: ops).validity != .invalid
-        #expect(isLast ? isAccepted == isSnapshot : isAccepted || !isSnapshot, "\(ops)")
+        expectTrue(isLast ? isAccepted == isSnapshot : isAccepted || !isSnapshot, "\(ops)")
         if round % 2 == 0 { ops[reader].isFinal = true } else { checker.demandsFreshReads = true }
         let isFresh = isPossible(from: ops[reader].start, to: ops[reader].end)
         expectEqual(checker.check(ops: ops).validity != .invalid, isFresh, "\(ops)")
         if !isFresh { invalid += 1 }
       }
-      #expect(400..<1_600 ~= invalid)
+      expectTrue(400..<1_600 ~= invalid)
     }
   }
 }

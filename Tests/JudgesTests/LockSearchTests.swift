@@ -145,7 +145,7 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
       Op(process: 1, function: "acquire", argument: #"{"owner":"b"}"#, result: "1", start: 2, end: 7),
       Op(process: 2, function: "release", argument: #"{"owner":"a"}"#, start: 3, end: 4),
     ])
-    #expect(blocked.contains("received the lower token 1") && !blocked.contains("No acquire by owner a"))
+    expectTrue(blocked.contains("received the lower token 1") && !blocked.contains("No acquire by owner a"))
   }
 
   @Test(arguments: [
@@ -157,7 +157,7 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
   func `an unused field is reported`(_ argument: String, _ result: String, _ validity: Validity) {
     let found = MutexChecker().check { $0(0, "acquire", argument, returns: result) }
     expectEqual(found.validity, validity)
-    #expect(validity == .unknown || found.remark?.contains(#""attempt""#) == true)
+    expectTrue(validity == .unknown || found.remark?.contains(#""attempt""#) == true)
   }
 
   @Test func `unsigned 64-bit tokens are compared exactly`() {
@@ -191,10 +191,11 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
         }
         // Whether a late release may succeed is tested with one duration, in LockTests.
         let isInvalid = LeaseChecker().check(ops: ops).validity == .invalid
-        #expect(isInvalid ? !isAllowed(forgivesReleases: false) : isAllowed(forgivesReleases: true), "\(ops)")
+        expectTrue(
+          isInvalid ? !isAllowed(forgivesReleases: false) : isAllowed(forgivesReleases: true), "\(ops)")
         if isInvalid { invalid += 1 } else { valid += 1 }
       }
-      #expect(invalid > 500 && valid > 500)
+      expectTrue(invalid > 500 && valid > 500)
     }
 
     @Test(arguments: [false, true], [nil, 40])
@@ -227,11 +228,12 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
         guard !steps.isEmpty else { continue }
         byCases += 1
         // Each case has an order and a reason.
-        #expect(
-          steps.allSatisfy { $0.sentences.count > 1 || $0.hasPrefix("The checker ruled out") }, "\(steps)")
-        #expect(example.operations.count > 1, "\(example.explanation)")
+        expectEach(
+          steps, "\(steps)"
+        ) { $0.sentences.count > 1 || $0.hasPrefix("The checker ruled out") }
+        expectGreater(example.operations.count, 1, "\(example.explanation)")
       }
-      #expect(byCases > 20)
+      expectGreater(byCases, 20)
     }
   }
 }

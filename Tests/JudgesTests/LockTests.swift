@@ -118,7 +118,7 @@ private struct Orders {
       expectEqual(result.names, [mistake.rawValue], "seed \(seed): \(result.account)")
       let function =
         mistake == .releasesForAnyone ? "release" : mistake == .renewsForAnyone ? "renew" : "acquire"
-      expectEqual(history[try #require(result.cited.first)].function, function)
+      expectEqual(history[try require(result.cited.first)].function, function)
     }
   }
 
@@ -198,9 +198,9 @@ private struct Orders {
     }
     let checkers: [any Checker] = [MutexChecker(), LeaseChecker(duration: .milliseconds(50))]
     ops.append(Op(process: 0, function: "acquire", start: 900, end: 901))
-    #expect(checkers.allSatisfy { $0.check(ops: ops).validity == .valid })
+    expectEach(checkers) { $0.check(ops: ops).validity == .valid }
     ops.append(Op(process: 1, function: "acquire", start: 902, end: 903))
-    #expect(checkers.allSatisfy { $0.check(ops: ops).names == ["two-holders"] })
+    expectEach(checkers) { $0.check(ops: ops).names == ["two-holders"] }
   }
 
   @Suite(.long) struct Long {
@@ -224,7 +224,7 @@ private struct Orders {
         expectEqual(result.validity != .invalid, isAllowed, "\(ops)")
         if !isAllowed { invalid += 1 }
       }
-      #expect(400..<2_100 ~= invalid)
+      expectTrue(400..<2_100 ~= invalid)
     }
   }
 }

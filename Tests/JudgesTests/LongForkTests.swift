@@ -77,16 +77,16 @@ struct Replicas: System {
       guard result.validity == .invalid else { continue }
       invalid += 1
       let cited = result.cited.map { $0 / 2 - writers.uniqued().count }.filter { $0 >= 0 }
-      #expect(!isAllowed(cited.map { reads[$0] }), "the cited reads are a proof")
+      expectTrue(!isAllowed(cited.map { reads[$0] }), "the cited reads are a proof")
     }
-    #expect(400..<1_600 ~= invalid)
+    expectTrue(400..<1_600 ~= invalid)
   }
 
   @Test(arguments: [false, true]) func replicasThatLagAreValidUnlessTheyFork(forks: Bool) {
     for seed in 0..<5 {
       var replicas = Replicas(forks: forks)
       let result = LongForkChecker().check(ops: replicas.run(seed: seed, count: 600))
-      #expect(forks ? result.names == ["long-fork"] && result.cited.count == 4 : result.validity == .valid)
+      expectTrue(forks ? result.names == ["long-fork"] && result.cited.count == 4 : result.validity == .valid)
     }
   }
 

@@ -69,7 +69,7 @@ import Testing
         )
       }
       let result = checker.check(ops: ops)
-      #expect(result.validity == .valid || !result.account.isEmpty)
+      expectTrue(result.validity == .valid || !result.account.isEmpty)
     }
   }
 }

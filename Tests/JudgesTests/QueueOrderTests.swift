@@ -160,7 +160,7 @@ private struct QueueModel {
         if result.names == ["reordered"] { reordered += 1 }
         if result.validity == .valid { valid += 1 }
       }
-      #expect(reordered > 30 && valid > 30)
+      expectTrue(reordered > 30 && valid > 30)
     }
 
     @Test func `acknowledgments get the verdict of trying every order`() {
@@ -183,7 +183,7 @@ private struct QueueModel {
         if result.names == ["lost"] { lost += 1 }
         if result.validity == .valid { valid += 1 }
       }
-      #expect(lost > 30 && valid > 30)
+      expectTrue(lost > 30 && valid > 30)
     }
   }
 }

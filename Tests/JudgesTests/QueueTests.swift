@@ -89,7 +89,7 @@ private func canHappen(
     for seed in 0..<30 {
       var broker = Broker(hasAcks: hasAcks)
       var ops = broker.run(seed: seed, count: 150)
-      #expect(QueueChecker(.exactlyOnce).check(ops: ops).validity != .invalid, "seed \(seed)")
+      expectNotEqual(QueueChecker(.exactlyOnce).check(ops: ops).validity, .invalid, "seed \(seed)")
       broker.finish(&ops, with: "drain")
       expectEqual(
         QueueChecker(.exactlyOnce, demandsOrder: true).check(ops: ops).validity, .valid, "seed \(seed)")
@@ -121,7 +121,7 @@ private func canHappen(
       op(1, "dequeue", returns: #"{"a": 2, "b": 1}"#)
       op(1, "dequeue", nil, .fail, error: error)
     }
-    #expect(result.validity == validity && result.cited == (validity == .invalid ? [7, 1] : []))
+    expectTrue(result.validity == validity && result.cited == (validity == .invalid ? [7, 1] : []))
   }
 
   @Test func theOrderCountsOnlyIfItIsDemanded() {
@@ -199,16 +199,16 @@ private func canHappen(
         let isAccepted = QueueChecker(guarantee).check(ops: ops).validity != .invalid
         // Of equal messages only the numbers are compared, so a loss may hide behind another's delivery.
         let isExact = round % 2 == 0 || guarantee == .atMostOnce
-        #expect(isExact ? isAccepted == isAllowed : isAccepted || !isAllowed, "\(ops)")
+        expectTrue(isExact ? isAccepted == isAllowed : isAccepted || !isAllowed, "\(ops)")
         if !isAccepted { invalid += 1 }
         guard isAccepted, QueueChecker(guarantee, demandsOrder: true).check(ops: ops).validity == .invalid
         else { continue }
-        #expect(
+        expectTrue(
           !canHappen(
             ops.filter { $0.outcome != .fail }, mayLose: guarantee == .atMostOnce,
             mayRepeat: guarantee == .atLeastOnce, isOrdered: true), "\(ops)")
       }
-      #expect(400..<1_700 ~= invalid)
+      expectTrue(400..<1_700 ~= invalid)
     }
   }
 }

@@ -37,7 +37,7 @@ import Testing
   func ofAnyRunTheFirstAndTheLastMessagesAreKeptAndTheOthersCounted(count: Int, delay: Int) {
     let journal = journal(count, budget: .init(messages: 80), delay: delay)
     let ids = journal.messages.map(\.id)
-    #expect(ids.count <= 80)
+    expectAtMost(ids.count, 80)
     expectEqual(ids.count + journal.omitted.count, count)
     expectEqual(journal.messageCount, count)
     let head = ids.prefix(40)
@@ -55,7 +55,7 @@ import Testing
       journal.sent(.init(id: id, line: line, source: .client(1), destination: .node(0)), at: Self.at(id))
     }
     let ids = journal.messages.map(\.id)
-    #expect(ids.count <= 20 && ids.count >= 15)
+    expectTrue(ids.count <= 20 && ids.count >= 15)
     expectEqual(Array(ids.prefix(10)), Array(0..<10))
     expectEqual(ids.last, 999)
     expectEqual(ids.count + journal.omitted.count, 1000)
@@ -109,7 +109,7 @@ import Testing
       }
       expectEqual(lines.bytes, encoded.bytes)
       taken += records
-      #expect(journal.messages.count <= 40)
+      expectAtMost(journal.messages.count, 40)
     }
     taken += journal.records(since: Self.at(5))
     let whole = self.journal(count, budget: .init(messages: 80), delay: delay)
@@ -125,8 +125,8 @@ import Testing
   @Test func bytesCountToo() {
     let journal = journal(1000, budget: .init(messages: 1000, bytes: 8000))
     let bytes = journal.messages.reduce(0) { $0 + $1.line.count }
-    #expect((4000...8200).contains(bytes))
-    #expect(journal.omitted.count > 500)
+    expectContains((4000...8200), bytes)
+    expectGreater(journal.omitted.count, 500)
   }
 
   @Test func whatIsNewIsToldEvenWhenMuchIsLeftOut() {
@@ -147,7 +147,7 @@ import Testing
       let line = Array(#"{"src":"n\#(sender)","dest":"n2","body":{"type":"gossip"}}"#.utf8)
       journal.sent(.init(id: id, line: line, source: .node(sender), destination: .node(2)), at: Self.at(id))
     }
-    let sentence = try #require(journal.omission(nodes: ["n0", "n1", "n2"], operations: 4))
+    let sentence = try require(journal.omission(nodes: ["n0", "n1", "n2"], operations: 4))
     let omitted = journal.omitted.count
     let worst = journal.omitted.kinds[0].count
     expectEqual(

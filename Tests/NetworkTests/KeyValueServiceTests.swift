@@ -136,7 +136,7 @@ struct Bench<S: Service> {
     let line = #"{"src":"n0","dest":"lin-kv","body":{"type":"\#(type)","key":1,"value":2\#(id)}}"#
     network.send(Array(line.utf8), from: .node(0), to: .service("lin-kv"), at: .zero)
     let delivered = network.deliver(at: .zero)
-    services.serve(try #require(delivered), from: "n0", through: &network, at: .zero)
+    services.serve(try require(delivered), from: "n0", through: &network, at: .zero)
     return network.deliver(at: .zero)?.message.rawBody.description
   }
 
@@ -164,12 +164,12 @@ struct Bench<S: Service> {
       let reader = "n\(value % 2)"
       guard bench.errorCode(#"{"type":"read","key":"x"}"#, from: reader) == nil else { continue }
       let read = try bench.read("x", from: reader)
-      #expect(read >= seen[reader, default: 0])
-      #expect(read > value - 32)
+      expectAtLeast(read, seen[reader, default: 0])
+      expectGreater(read, value - 32)
       if read < value { stale += 1 }
       seen[reader] = read
     }
-    #expect(stale > 100)
+    expectGreater(stale, 100)
   }
 
   /// The store says of each answer whether the newest state would have given another.
@@ -178,7 +178,7 @@ struct Bench<S: Service> {
     var marked = 0
     for value in 0..<300 {
       try bench.write("x", value, from: "writer")
-      #expect(!bench.service.hasAnsweredFromOldState)
+      expectTrue(!bench.service.hasAnsweredFromOldState)
       let reader = "n\(value)"
       let isCurrent =
         bench.errorCode(#"{"type":"read","key":"x"}"#, from: reader) == nil
@@ -186,16 +186,16 @@ struct Bench<S: Service> {
       if let isCurrent { expectEqual(bench.service.hasAnsweredFromOldState, !isCurrent) }
       // Nothing has changed this key, so that an older state gives the same answer.
       expectEqual(bench.errorCode(#"{"type":"read","key":"y"}"#, from: reader), 20)
-      #expect(!bench.service.hasAnsweredFromOldState)
+      expectTrue(!bench.service.hasAnsweredFromOldState)
       // A refusal that the newest state would not give.
       let swap = bench.errorCode(
         #"{"type":"cas","key":"x","from":\#(value),"to":\#(value)}"#, from: "s\(value)")
       expectEqual(bench.service.hasAnsweredFromOldState, swap != nil)
       if bench.service.hasAnsweredFromOldState { marked += 1 }
     }
-    #expect(marked > 100)
+    expectGreater(marked, 100)
     _ = bench.errorCode(#"{"type":"read"}"#)
-    #expect(!bench.service.hasAnsweredFromOldState, "of the last request")
+    expectTrue(!bench.service.hasAnsweredFromOldState, "of the last request")
   }
 
   @Test func aClientReadsItsOwnWrites() throws {
@@ -214,7 +214,7 @@ struct Bench<S: Service> {
     var last = 0
     for _ in 0..<100 {
       let read = try bench.read("x", from: "late")
-      #expect(read >= max(last, 199 - 31))
+      expectAtLeast(read, max(last, 199 - 31))
       last = read
     }
   }
@@ -281,7 +281,7 @@ struct Bench<S: Service> {
         last = read
       }
     }
-    #expect(wentBackwards)
+    expectTrue(wentBackwards)
   }
 
   @Test func anAnswerOfAReplicaThatLacksTheNewestValueIsMarked() throws {
@@ -290,12 +290,12 @@ struct Bench<S: Service> {
     for value in 1...100 {
       try bench.write("x", value)
       for _ in 0..<3 where bench.errorCode(#"{"type":"read","key":"x"}"#) != nil {
-        #expect(bench.service.hasAnsweredFromOldState, "the other replica has the key")
+        expectTrue(bench.service.hasAnsweredFromOldState, "the other replica has the key")
       }
       if bench.service.hasAnsweredFromOldState { marked += 1 }
     }
     for _ in 0..<100 { _ = bench.errorCode(#"{"type":"read","key":"x"}"#) }
-    #expect(marked > 5 && !bench.service.hasAnsweredFromOldState, "the replicas agree at last")
+    expectTrue(marked > 5 && !bench.service.hasAnsweredFromOldState, "the replicas agree at last")
   }
 
   @Test func replicasAgreeOnceWritesEnd() throws {

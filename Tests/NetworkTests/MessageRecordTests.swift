@@ -27,18 +27,18 @@ import Testing
   @Test mutating func aDeliveryIsRecordedWithBothTimes() throws {
     try send(Self.hello, at: Self.at(95))
     deliverAll(at: Self.at(105))
-    let record = try #require(records.first)
+    let record = try require(records.first)
     expectEqual(record.sent, Instant(nanoseconds: -5_000_000), "before operations began")
     expectEqual(record.received, [Self.at(5)])
-    #expect(record.dropped.isEmpty)
+    expectEmpty(record.dropped)
     #expect((record.source, record.destination, record.type) == ("n0", "n1", "hello"))
     expectEqual(record.line, Array(Self.hello.utf8))
   }
 
   @Test mutating func aMessageUnderWayIsNeitherReceivedNorDropped() throws {
     try send(Self.hello, at: Self.at(100))
-    #expect(records[0].received.isEmpty)
-    #expect(records[0].dropped.isEmpty)
+    expectEmpty(records[0].received)
+    expectEmpty(records[0].dropped)
   }
 
   @Test mutating func aDuplicateIsReceivedTwice() throws {
@@ -57,7 +57,7 @@ import Testing
     deliverAll(at: Self.at(111))
     expectEqual(records.map { $0.dropped.map(\.reason) }, [[.loss], [.partition]])
     expectEqual(records.map { $0.dropped.map(\.time) }, [[Self.at(0)], [Self.at(11)]])
-    #expect(!records.contains { !$0.received.isEmpty })
+    expectTrue(!records.contains { !$0.received.isEmpty })
   }
 
   @Test mutating func recordsReadBackAsTheyWereWritten() throws {
@@ -80,7 +80,7 @@ import Testing
     }
     expectEqual(records.count, 200)
     expectEqual(Set(records.flatMap(\.dropped).map(\.reason)), [.loss, .partition])
-    #expect(records.contains { $0.received.count == 2 })
+    expectAny(records) { $0.received.count == 2 }
   }
 
   @Test(arguments: [

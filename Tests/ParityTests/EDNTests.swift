@@ -31,7 +31,7 @@ import Testing
       for (mark, text) in Self.unkept where recorded.contains(mark) { recorded.replace(text, with: "") }
       return written != recorded
     }
-    #expect(different.isEmpty)
+    expectEmpty(different)
   }
 
   @Test(arguments: RecordedRun.short.prefix(3))
@@ -41,7 +41,7 @@ import Testing
     defer { try? FileManager.default.removeItem(atPath: path) }
     try Data(text(history).joined(separator: "\n").utf8).write(to: URL(filePath: path))
     let again = try HistoryReader(path: path)
-    #expect(again.warnings.isEmpty)
+    expectEmpty(again.warnings)
     expectEqual(HistoryFile.encode(again.history), HistoryFile.encode(history))
   }
 

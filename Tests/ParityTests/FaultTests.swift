@@ -8,9 +8,9 @@ import Testing
 /// The partitions in histories that Maelstrom recorded.
 @Suite(.threaded) struct FaultTests {
   @Test func aPartitionHasItsKindAndItsNodes() throws {
-    let run = try #require(RecordedRun.all.first { $0.name == "g-set-own" })
+    let run = try require(RecordedRun.all.first { $0.name == "g-set-own" })
     let history = try run.history()
-    let fault = try #require(history.faults.first)
+    let fault = try require(history.faults.first)
     expectEqual(fault.record.title, "partition (majority)")
     expectEqual(fault.record.scope(among: ["n0", "n1", "n2", "n3", "n4"]), "n0 n4 | n1 n2 n3")
     expectEqual(fault.start, history.operations[0].time)
@@ -27,8 +27,8 @@ import Testing
       let starts = history.operations.count { $0.function == "start-partition" }
       expectEqual(history.faults.count, starts / 2)
       for (index, fault) in history.faults.enumerated() {
-        #expect(fault.record.isEffective)
-        #expect(fault.record.links.kind != nil)
+        expectTrue(fault.record.isEffective)
+        expectTrue(fault.record.links.kind != nil)
         let isOpen = FaultTests.cutOff.contains(run.name) && index == history.faults.count - 1
         expectEqual(fault.end.map { fault.start < $0 }, isOpen ? nil : true)
       }

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyRun
 import EddyTransactions
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -19,7 +20,7 @@ import Testing
       .contains { run.name == "txn-list-append-\($0)" }
   }
 
-  @Test func theRunsAreThere() { #expect(Self.registers.count == 9 && Self.lists.count == 6) }
+  @Test func theRunsAreThere() { expectTrue(Self.registers.count == 9 && Self.lists.count == 6) }
 
   @Suite(.long) struct Long {
     private func check<Judge: TransactionChecker>(_ run: RecordedRun, _ checker: Judge.Type) throws {
@@ -31,10 +32,11 @@ import Testing
           model.isImplied(by: $0) || model.whatItRulesOut.isSubset(of: $0.whatItRulesOut)
         }
         let isKnown = result.validity == .valid && result.remark == nil
-        #expect(!isKnown || isCovered, "\(model.rawValue) \(strongest.map(\.rawValue))")
-        #expect(result.validity != .invalid || !isCovered, "\(model.rawValue) \(strongest.map(\.rawValue))")
+        expectTrue(!isKnown || isCovered, "\(model.rawValue) \(strongest.map(\.rawValue))")
+        expectTrue(
+          result.validity != .invalid || !isCovered, "\(model.rawValue) \(strongest.map(\.rawValue))")
       }
-      for model in strongest { #expect(!strongest.contains { $0 != model && model.isImplied(by: $0) }) }
+      for model in strongest { expectTrue(!strongest.contains { $0 != model && model.isImplied(by: $0) }) }
     }
 
     @Test(arguments: registers)

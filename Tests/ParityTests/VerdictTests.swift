@@ -73,7 +73,7 @@ import Testing
   ]
 
   private func results(_ run: RecordedRun) throws -> Results {
-    let workload = try #require(WorkloadRegistry.workload(run.options))
+    let workload = try require(WorkloadRegistry.workload(run.options))
     return Results(
       history: try run.history(), network: NetworkStatistics(), availability: run.options.availability,
       workload: workload.checker)
@@ -87,7 +87,7 @@ import Testing
     let names = results.names(of: run.options.workload)
     // A cycle that is found may stand for others: whatever we name in addition is judged by the verdict.
     if run.options.workload.hasPrefix("txn-"), !run.anomalies.isEmpty {
-      #expect(names.isEmpty == run.anomalies.isEmpty || difference?.verdict != nil, "\(names)")
+      expectTrue(names.isEmpty == run.anomalies.isEmpty || difference?.verdict != nil, "\(names)")
       #expect(run.anomalies.filter { !$0.isCycle }.isSubset(of: names.union(difference?.fewer ?? [])))
       return
     }
@@ -98,7 +98,7 @@ import Testing
   @Test func everyRunThatIsListedIsThere() {
     let names = Set(RecordedRun.all.map(\.name))
     expectEqual(names.count, 143)
-    #expect(Self.differences.keys.allSatisfy(names.contains))
+    expectEach(Self.differences.keys, satisfies: names.contains)
   }
 
   @Suite(.long) struct Long {

@@ -32,10 +32,10 @@ import Testing
   static func markAndCloseDescriptors() {
     let descriptors = (0..<40).map { _ in fcntl(0, F_DUPFD, 980) }
     defer { for descriptor in descriptors { close(descriptor) } }
-    #expect(descriptors.allSatisfy { $0 >= 980 && fcntl($0, F_GETFD) == 0 })
+    expectEach(descriptors) { $0 >= 980 && fcntl($0, F_GETFD) == 0 }
     expectEqual(eddy_close_one_by_one(981, true), 0)
     expectEqual(fcntl(descriptors[0], F_GETFD), 0)
-    #expect(descriptors.dropFirst().allSatisfy { fcntl($0, F_GETFD) == FD_CLOEXEC })
+    expectEach(descriptors.dropFirst()) { fcntl($0, F_GETFD) == FD_CLOEXEC }
     expectEqual(eddy_close_one_by_one(981, false), 0)
     expectEqual(descriptors.map { fcntl($0, F_GETFD) }, [0] + Array(repeating: -1, count: 39))
   }
@@ -157,7 +157,7 @@ import Testing
       }, Unmanaged.passUnretained(spawner).toOpaque())
     expectEqual(start, 0)
     pthread_join(thread, nil)
-    try expectEqual(#require(spawner.child).get().wait(), .signal(.kill))
+    try expectEqual(require(spawner.child).get().wait(), .signal(.kill))
   }
 
   @Test func aStoppedChildGoesOn() throws {

@@ -88,7 +88,7 @@ import Testing
 
   @Test func theWorkingDirectoryIsARealPath() throws {
     let path = try FileSystem.workingDirectory()
-    #expect(path.hasPrefix("/"))
+    expectPrefix(path, "/")
     try expectEqual(FileSystem.realPath("."), path)
   }
 }

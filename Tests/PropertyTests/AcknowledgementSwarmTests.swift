@@ -19,7 +19,7 @@ import Testing
   func whatIsAcknowledgedOutlivesEveryNode(workload: String, seeds: ClosedRange<UInt64>) throws {
     let (add, field, values) =
       workload == "g-set" ? ("add", "element", "value") : ("broadcast", "message", "messages")
-    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: ["--ack", "replicated"]))
+    let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: ["--ack", "replicated"]))
     for seed in seeds {
       var random = SeededGenerator(seed: seed)
       let nodes = 2 + random.below(5)
@@ -42,7 +42,7 @@ import Testing
         cluster.journal.messages.compactMap { envelope in
           envelope.message.type == add + "_ok" ? envelope.message.inReplyTo.flatMap { given[$0] } : nil
         })
-      #expect(acknowledged.count > given.count / 2)
+      expectGreater(acknowledged.count, given.count / 2)
       for node in cluster.nodes {
         guard case .array(let known)? = try cluster.request(node, "read")[values] else {
           throw RPCError.malformedRequest("\(values) is no array")

@@ -34,16 +34,16 @@ import Testing
       latency: latency, faults: faults, partitions: partitions, nemesisInterval: interval, seed: seed)
     if let topology { options.topology = topology }
     if let receivers { options.deliveryOrder = receivers }
-    let makeHandler = try #require(try HandlerRegistry.factory("broadcast", arguments: arguments))
+    let makeHandler = try require(try HandlerRegistry.factory("broadcast", arguments: arguments))
     var conditions = Conditions()
     conditions.longestStall = stalls
     let plan = SimulationPlan(options, conditions: conditions)
-    let results = try #require(plan.run { _ in makeHandler() }).results
+    let results = try require(plan.run { _ in makeHandler() }).results
     expectEqual(results.workload.validity, .valid)
-    let stable = try #require(results.workload.details["stable-latencies"])
+    let stable = try require(results.workload.details["stable-latencies"])
     return Figures(
-      messagesAnOperation: try #require(Self.double(results.net.details["servers"]?["msgs-per-op"])),
-      median: try #require(Self.integer(stable["0.5"])), longest: try #require(Self.integer(stable["1"])),
+      messagesAnOperation: try require(Self.double(results.net.details["servers"]?["msgs-per-op"])),
+      median: try require(Self.integer(stable["0.5"])), longest: try require(Self.integer(stable["1"])),
       longestConnected: Self.integer(results.workload.details["connected-latencies"]?["1"]))
   }
 
@@ -59,15 +59,15 @@ import Testing
   @Test(arguments: [UInt64(1)])
   func aWindowOf400MeetsChallenge3dInOneMessageAnOperation(seed: UInt64) throws {
     let figures = try run(seed: seed, arguments: ["--window", "400"])
-    #expect(figures.messagesAnOperation <= 1.15)
-    #expect(figures.median < 400)
-    #expect(figures.longest < 550)
+    expectAtMost(figures.messagesAnOperation, 1.15)
+    expectLess(figures.median, 400)
+    expectLess(figures.longest, 550)
   }
 
   @Test(arguments: [UInt64(1)], [0, 150])
   func `the default meets challenge 3d on a busy machine too`(seed: UInt64, stalls: Int) throws {
     let figures = try run(seed: seed, stalls: stalls)
-    #expect(
+    expectTrue(
       figures.messagesAnOperation <= 2.5 && figures.median < 400
         && figures.longest < (stalls == 0 ? 400 : 600))
   }
@@ -75,22 +75,22 @@ import Testing
   /// Fly.io's challenge 3e asks for less than 20 messages an operation, 1 s and 2 s.
   @Test func aLongWindowMeetsChallenge3eInTwoMessagesEveryFiveOperations() throws {
     let figures = try run(seed: 1, arguments: ["--window", "1550"])
-    #expect(figures.messagesAnOperation <= 0.44)
-    #expect(figures.median < 1000)
-    #expect(figures.longest < 2000)
+    expectAtMost(figures.messagesAnOperation, 0.44)
+    expectLess(figures.median, 1000)
+    expectLess(figures.longest, 2000)
   }
 
   /// A batch that a busy machine had delayed waited for another window: 2,971 ms.
   @Test func aBusyMachineKeepsTheFiguresOfALongWindow() throws {
     let figures = try run(seed: 1, stalls: 100, arguments: ["--window", "1550"])
-    #expect(figures.messagesAnOperation <= 0.44)
-    #expect(figures.longest < 2000)
+    expectAtMost(figures.messagesAnOperation, 0.44)
+    expectLess(figures.longest, 2000)
   }
 
   @Test func directBroadcastTakesOneLatency() throws {
     let figures = try run(seed: 1, arguments: ["--direct"])
-    #expect(figures.messagesAnOperation <= 13)
-    #expect(figures.longest <= 105)
+    expectAtMost(figures.messagesAnOperation, 13)
+    expectAtMost(figures.longest, 105)
   }
 
   /// Every node hears another majority here: what a node that has lost its root tells others at once has to
@@ -100,16 +100,16 @@ import Testing
     let figures = try run(
       nodes: nodes, seed: seed, faults: [.partition], partitions: [.majoritiesRing],
       arguments: ["--window", "400"])
-    #expect(try #require(figures.longestConnected) <= 1200)
-    #expect(figures.messagesAnOperation <= (nodes == 5 ? 0.6 : 12))
+    try expectAtMost(require(figures.longestConnected), 1200)
+    expectAtMost(figures.messagesAnOperation, (nodes == 5 ? 0.6 : 12))
   }
 
   @Test(arguments: [8] as [UInt64])
   func `the default takes a detour within a second and a window`(seed: UInt64) throws {
     let figures = try run(
       seed: seed, faults: [.partition], partitions: [.majoritiesRing], receivers: .independent)
-    #expect(try #require(figures.longestConnected) <= 1200)
-    #expect(figures.messagesAnOperation <= 12)
+    try expectAtMost(require(figures.longestConnected), 1200)
+    expectAtMost(figures.messagesAnOperation, 12)
   }
 
   @Suite(.long) struct Long {
@@ -128,23 +128,23 @@ import Testing
     /// Promised rounds came one after the other without a pause, at 55 to 61 messages an operation.
     @Test func roundsWithoutAWindowGoOnlyWhenThereIsNews() throws {
       let figures = try suite.run(seed: 1, arguments: ["--window", "0"])
-      #expect(figures.messagesAnOperation <= 13)
-      #expect(figures.longest <= 205)
+      expectAtMost(figures.messagesAnOperation, 13)
+      expectAtMost(figures.longest, 205)
     }
 
     /// Rounds that come late by chance must not make nodes give up their hub.
     @Test(arguments: 2...3 as ClosedRange<UInt64>)
     func exponentialLatenciesCostLittleMore(seed: UInt64) throws {
       let latency = Latency(mean: 100, distribution: .exponential)
-      #expect(
-        try suite.run(seed: seed, latency: latency, arguments: ["--window", "400"]).messagesAnOperation
-          <= 1.98)
+      try expectAtMost(
+
+        suite.run(seed: seed, latency: latency, arguments: ["--window", "400"]).messagesAnOperation, 1.98)
     }
 
     @Test(arguments: 1...5 as ClosedRange<UInt64>)
     func `the default keeps exponential latencies short`(seed: UInt64) throws {
       let latency = Latency(mean: 100, distribution: .exponential)
-      #expect(try suite.run(seed: seed, latency: latency, receivers: .independent).longest < 1500)
+      try expectLess(suite.run(seed: seed, latency: latency, receivers: .independent).longest, 1500)
     }
 
     /// Components are whole here: within each everybody hears everybody.
@@ -152,7 +152,7 @@ import Testing
     func valuesSpreadWithinAComponentAndAfterHealingInASecond(seed: UInt64) throws {
       let figures = try suite.run(
         nodes: 10, seed: seed, faults: [.partition], partitions: [.one, .minorityThird, .majority])
-      #expect(try #require(figures.longestConnected) <= 1000)
+      try expectAtMost(require(figures.longestConnected), 1000)
     }
 
     @Test(arguments: [(5, 2), (5, 3), (25, 1)] as [(Int, UInt64)])
@@ -170,8 +170,8 @@ import Testing
       let figures = try suite.run(
         nodes: 9, seed: seed, faults: [.partition], partitions: [.minorityThird], interval: .seconds(10),
         topology: .line, arguments: ["--topology", "given", "--window", "400"])
-      #expect(figures.messagesAnOperation <= 1.2)
-      #expect(try #require(figures.longestConnected) <= 1500)
+      expectAtMost(figures.messagesAnOperation, 1.2)
+      try expectAtMost(require(figures.longestConnected), 1500)
     }
   }
 }

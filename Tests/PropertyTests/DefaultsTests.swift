@@ -17,15 +17,15 @@ import Testing
     let standard = [
       "workload": words[0], "node-count": "3", "concurrency": "4n", "rate": "100", "time-limit": "5",
     ]
-    let makeHandler = try #require(try HandlerRegistry.factory(words[0], arguments: Array(words.dropFirst())))
-    let outcome = try #require(try SimulationPlan(standard.merging(flags) { $1 }).run { _ in makeHandler() })
+    let makeHandler = try require(try HandlerRegistry.factory(words[0], arguments: Array(words.dropFirst())))
+    let outcome = try require(try SimulationPlan(standard.merging(flags) { $1 }).run { _ in makeHandler() })
     expectEqual(outcome.results.validity, .valid, "\(outcome.results.consoleText)")
-    #expect(!outcome.run.history.operations.contains { $0.error?.name == "net-timeout" })
+    expectTrue(!outcome.run.history.operations.contains { $0.error?.name == "net-timeout" })
     return outcome
   }
 
   private func number(_ value: JSONValue?) throws -> Double {
-    try #require(value.flatMap { Double($0.description) })
+    try require(value.flatMap { Double($0.description) })
   }
 
   @Test(
@@ -38,9 +38,10 @@ import Testing
     throws
   {
     let perf = try run(write.0, ["latency": "\(latency)", "node-count": "5"]).results.perf
-    #expect(
-      try number(perf.details["latencies"]?[write.1]?["ok"]?["quantiles"]?["0.5"])
-        <= Double((write.2 + 1) * 2 * latency) + 0.001)
+    try expectAtMost(
+
+      number(perf.details["latencies"]?[write.1]?["ok"]?["quantiles"]?["0.5"]),
+      Double((write.2 + 1) * 2 * latency) + 0.001)
   }
 
   @Test(
@@ -52,7 +53,7 @@ import Testing
     let flags = [
       "concurrency": clients, "rate": rate, "time-limit": "20", "node-count": subject == "kafka" ? "2" : "3",
     ]
-    #expect(try number(run(subject, flags).results.net.details["servers"]?["msgs-per-op"]) <= limit)
+    try expectAtMost(number(run(subject, flags).results.net.details["servers"]?["msgs-per-op"]), limit)
   }
 
   private static let challenge = [
@@ -117,10 +118,11 @@ import Testing
       for seed in 1...seeds {
         flags["seed"] = "\(seed)"
         let details = try suite.run("broadcast " + words, flags).results.workload.details
-        #expect(
-          try suite.number(
-            details[flags["nemesis"] == nil ? "stable-latencies" : "connected-latencies"]?["1"])
-            <= limit, "seed \(seed)")
+        try expectAtMost(
+
+          suite.number(
+            details[flags["nemesis"] == nil ? "stable-latencies" : "connected-latencies"]?["1"]), limit,
+          "seed \(seed)")
       }
     }
 

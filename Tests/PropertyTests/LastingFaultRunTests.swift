@@ -20,8 +20,8 @@ import Testing
       "workload": workload, "node-count": "3", "rate": "20", "time-limit": "10", "latency": "20",
     ]
     let plan = try SimulationPlan(standard.merging(flags) { $1 })
-    let makeHandler = try handler ?? #require(try HandlerRegistry.factory(workload, arguments: []))
-    return try #require(plan.run { _ in makeHandler() })
+    let makeHandler = try handler ?? require(try HandlerRegistry.factory(workload, arguments: []))
+    return try require(plan.run { _ in makeHandler() })
   }
 
   /// Sends its values straight to all other nodes, again and again, and never relays.
@@ -98,15 +98,15 @@ import Testing
         $0.hasPrefix("--\(flag) had no effect")
       }
     }
-    #expect(try isReported("echo"))
-    #expect(try !isReported(affected))
+    expectTrue(try isReported("echo"))
+    expectTrue(try !isReported(affected))
   }
 
   @Test func onlyNodesThatReachAMajorityMustAnswerUnderConsensus() throws {
     let outcome = try run("lin-kv", ["fault": "partition n0,n1|n2 2..", "no-heal": "yes"])
     expectEqual(outcome.results.liveness?.validity, .valid)
     let operations = outcome.run.history.operations
-    let probes = operations[try #require(operations.firstIndex { $0.function == "liveness" })...]
+    let probes = operations[try require(operations.firstIndex { $0.function == "liveness" })...]
     expectEqual(Set(probes.compactMap(\.node)), ["n0", "n1"])
   }
 
@@ -132,20 +132,20 @@ import Testing
   @Test func theProbesOfKafkaAreFunctionsOfItsHistory() throws {
     let history = try run("kafka", ["fault": "kill n0 5..", "no-heal": "yes"]).run.history
     let functions = Set(history.operations.filter(\.isClient).map(\.function))
-    #expect(functions.contains("commit-offsets"))
+    expectContains(functions, "commit-offsets")
     #expect(functions.isSubset(of: WorkloadRegistry.functions(of: "kafka")))
   }
 
   @Test func anIdlePeriodLongerThanTheRunBeginsInItsFirstHalf() throws {
     let history = try run("echo", ["idle": "1000"]).run.history
-    #expect(try #require(history.operations.last { $0.kind == .invoke }).time <= .zero + .seconds(5))
+    try expectAtMost(require(history.operations.last { $0.kind == .invoke }).time, .zero + .seconds(5))
   }
 
   @Test func clientsPauseForTheIdlePeriod() throws {
     let history = try run("echo", ["idle": "3", "time-limit": "30"]).run.history
     let times = history.operations.filter { $0.kind == .invoke }.map(\.time)
     let pauses = zip(times, times.dropFirst()).map { $1 - $0 }.filter { $0 > .milliseconds(100) }
-    #expect(pauses.count >= 4 && pauses.allSatisfy { (.seconds(3) ... .milliseconds(3100)).contains($0) })
+    expectTrue(pauses.count >= 4 && pauses.allSatisfy { (.seconds(3) ... .milliseconds(3100)).contains($0) })
   }
 
   @Test(arguments: ["broadcast", "pn-counter", "kafka", "lin-kv", "txn-list-append"])
@@ -157,7 +157,7 @@ import Testing
         || "\($0.value ?? .null)".contains("append")
     }
     expectEqual(Set(writes.compactMap(\.node)), ["n0", "n1"])
-    #expect(invocations.count { $0.node == "n2" } > 20)
+    expectGreater(invocations.count { $0.node == "n2" }, 20)
     expectEqual(outcome.results.validity, .valid)
   }
 
@@ -166,10 +166,10 @@ import Testing
     let outcome = try run("g-set", ["capacity": "4", "receivers": "independent"]) { DirectSender() }
     let arrivals = outcome.run.network.journal.records(since: .zero).filter { $0.type == "values" }.flatMap(
       \.received)
-    #expect(
+    expectTrue(
       arrivals.count > 70 && zip(arrivals, arrivals.dropFirst()).allSatisfy { $1 - $0 == .milliseconds(250) })
     expectEqual(outcome.results.validity, .invalid)
-    #expect(outcome.run.remarks.contains { $0.contains("still overloaded") })
+    expectAny(outcome.run.remarks) { $0.contains("still overloaded") }
   }
 
   @Test(arguments: [("0.5 Mbit/s", Validity.valid), ("500bit", .invalid)])
@@ -211,10 +211,10 @@ import Testing
 
   @Test(arguments: HandlerRegistry.all.map { $0.workload }, [UInt64(1)...1])
   func noSeedOfASwarmWithLastingFaultsFails(workload: String, seeds: ClosedRange<UInt64>) throws {
-    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+    let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
     for seed in seeds {
       let plan = try SimulationPlan.drawn(workload, ["no-heal": "yes"], seed: seed)
-      let outcome = try #require(plan.run { _ in makeHandler() })
+      let outcome = try require(plan.run { _ in makeHandler() })
       expectEqual(outcome.symptom, nil, "seed \(seed): \(outcome.results.consoleText)")
       expectEqual(LastingFaults(outcome.run.history)?.isEmpty, false, "seed \(seed)")
     }
@@ -237,8 +237,8 @@ import Testing
           "disk": "yes",
         ]
         let outcome = try suite.run(workload, flags)
-        let lasting = try #require(LastingFaults(outcome.run.history))
-        #expect(!lasting.isEmpty && lasting.allowsProgress, "seed \(seed)")
+        let lasting = try require(LastingFaults(outcome.run.history))
+        expectTrue(!lasting.isEmpty && lasting.allowsProgress, "seed \(seed)")
         expectEqual(outcome.results.liveness?.validity, .valid, "seed \(seed)")
       }
     }
@@ -248,10 +248,10 @@ import Testing
       let outcome = try suite.run(
         "broadcast", ["node-count": "50", "capacity": "200", "time-limit": "100"], handler: batching())
       expectEqual(outcome.results.validity, .valid)
-      #expect(
+      expectLess(
         outcome.run.network.journal.records(since: .zero).count {
           !$0.source.hasPrefix("c") && !$0.destination.hasPrefix("c")
-        } < 100 * 185)
+        }, 100 * 185)
     }
 
     @Test(
@@ -268,9 +268,10 @@ import Testing
       let late = outcome.run.network.journal.records(since: outcome.run.origin).filter {
         $0.type == "gossip" && (.zero + .seconds(50)..<(.zero + .seconds(54))).contains($0.sent)
       }
-      #expect(!late.isEmpty)
-      #expect(late.count <= 26 * (nodes - 1), "two messages per node and window, and some acknowledgements")
-      #expect(late.allSatisfy { $0.received.first ?? $0.sent + .seconds(9) < $0.sent + .milliseconds(300) })
+      expectTrue(!late.isEmpty)
+      expectAtMost(
+        late.count, 26 * (nodes - 1), "two messages per node and window, and some acknowledgements")
+      expectEach(late) { $0.received.first ?? $0.sent + .seconds(9) < $0.sent + .milliseconds(300) }
     }
 
     @Test(arguments: HandlerRegistry.all.map { $0.workload })

@@ -64,9 +64,9 @@ import Testing
     let outcome = try SimulationPlan(flags.merging(run.0) { $1 }).run { _ in
       Absent(for: run.1, sendsErrors: sendsErrors)
     }
-    let results = try #require(outcome).results
+    let results = try require(outcome).results
     expectEqual(results.liveness?.validity, run.2 ? .valid : .invalid)
-    #expect(
+    expectTrue(
       run.2
         || results.consoleText.contains(
           /n1 completed none of the \d+ `echo` requests that clients sent/)
@@ -81,10 +81,10 @@ import Testing
       bound = plan.options.livenessBound
       found = try run(plan, trigger).results.liveness?.anomalies.first
     }
-    let anomaly = try #require(found, "no seed found it")
+    let anomaly = try require(found, "no seed found it")
     expectEqual(anomaly.name, "unresponsive")
-    let example = try #require(anomaly.examples.first).explanation
-    let said = try #require(
+    let example = try require(anomaly.examples.first).explanation
+    let said = try require(
       example.firstMatch(
         of: /(n\d) completed no `(\w+)` request successfully within (\d+) s after all faults had healed/))
     expectEqual(Int(said.3).map { .seconds($0) }, bound)
@@ -96,13 +96,13 @@ import Testing
 
   /// The nodes of a plan with a planted bug.
   private func run(_ plan: SimulationPlan, _ trigger: Trigger) throws -> SimulationOutcome {
-    let makeHandler = try #require(try HandlerRegistry.factory(plan.options.workload, arguments: []))
+    let makeHandler = try require(try HandlerRegistry.factory(plan.options.workload, arguments: []))
     var starts: [Int: Int] = [:]
     let outcome = plan.run { node in
       starts[node, default: 0] += 1
       return Mute(makeHandler(), trigger, starts: starts[node]!)
     }
-    return try #require(outcome)
+    return try require(outcome)
   }
 
   /// Nobody answers anything, from the start.
@@ -116,38 +116,38 @@ import Testing
   func nodesThatNeverAnswerFailFromEverySeed(workload: String) throws {
     for seed in 1...4 as ClosedRange<UInt64> {
       let plan = try SimulationPlan.promised(workload, faults: [], seed: seed)
-      let outcome = try #require(plan.run { _ in Deaf() })
-      #expect(outcome.symptom != nil, "seed \(seed)")
+      let outcome = try require(plan.run { _ in Deaf() })
+      expectTrue(outcome.symptom != nil, "seed \(seed)")
       expectEqual(outcome.results.validity, .invalid)
       let functions = Set(outcome.run.history.operations.filter(\.isClient).map(\.function))
       let unanswered = outcome.results.liveness?.anomalies.count ?? 0
-      #expect(unanswered > 0 && functions.isEmpty == false)
+      expectTrue(unanswered > 0 && functions.isEmpty == false)
     }
   }
 
   /// What is asked then is asked of every node, and is part of the history.
   @Test(arguments: workloads)
   func everyNodeIsAskedEveryFunction(workload: String) throws {
-    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+    let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
     var options = TestOptions(
       workload: workload, nodes: TestOptions.nodeNames(4), concurrency: 1, timeLimit: .seconds(2),
       faults: [.partition], nemesisInterval: .seconds(10), seed: 7)
     options.consistencyModels = [.readAtomic]
     options.livenessBound = .seconds(3)
-    let outcome = try #require(SimulationPlan(options).run { _ in makeHandler() })
+    let outcome = try require(SimulationPlan(options).run { _ in makeHandler() })
     expectEqual(outcome.results.liveness?.validity, .valid)
     expectEqual(outcome.symptom, nil)
     let operations = outcome.run.history.operations
-    let start = try #require(operations.firstIndex { $0.function == "liveness" })
+    let start = try require(operations.firstIndex { $0.function == "liveness" })
     expectEqual(operations[start - 1].function, "stop-partition", "all faults have healed")
     let asked = operations[start...].filter { $0.kind == .ok && !$0.isFinal }
-    for function in try #require(WorkloadRegistry.workload(options)).probedFunctions.joined() {
+    for function in try require(WorkloadRegistry.workload(options)).probedFunctions.joined() {
       expectEqual(Set(asked.filter { $0.function == function }.compactMap(\.node)), Set(options.nodes))
     }
     let invoked = operations.filter { $0.kind == .invoke }.map(\.process)
     let crashed = operations.filter { $0.isClient && $0.kind == .info }
     for crash in crashed {
-      #expect(operations[(crash.index + 1)...].allSatisfy { $0.process != crash.process })
+      expectEach(operations[(crash.index + 1)...]) { $0.process != crash.process }
     }
     expectEqual(invoked.count, operations.filter { $0.isClient && $0.kind != .invoke }.count)
   }

@@ -26,9 +26,9 @@ import Testing
   /// Under their faults nothing of some function succeeds, and one of its operations is refused for its length.
   @Test(arguments: [("lin-kv", 1076), ("lin-kv", 1145), ("txn-list-append", 1311)] as [(String, UInt64)])
   func theRefusalOfALongValueIsNoMistake(workload: String, seed: UInt64) throws {
-    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
-    let outcome = try #require(try plan(workload, seed: seed).run { _ in makeHandler() })
-    #expect(outcome.run.history.operations.contains { $0.error?.name == "too-long" })
+    let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
+    let outcome = try require(try plan(workload, seed: seed).run { _ in makeHandler() })
+    expectAny(outcome.run.history.operations) { $0.error?.name == "too-long" }
     expectEqual(outcome.symptom, nil)
   }
 
@@ -44,19 +44,19 @@ import Testing
       (plan.options.maximumLineLength, plan.options.valueSize) = (nil, nil)
       expectEqual(plan, plain)
     }
-    #expect((30...70).contains(count))
+    expectContains((30...70), count)
   }
 
   /// The history has the short values whether or not they are padded, also for nodes that compare them.
   @Test(arguments: ["echo", "lin-kv", "txn-list-append"]) func paddingChangesNoHistory(workload: String)
     throws
   {
-    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+    let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
     var options = TestOptions(
       workload: workload, nodes: ["n0"], concurrency: 4, timeLimit: .seconds(3), rate: 50)
-    let plain = try #require(SimulationPlan(options).run { _ in makeHandler() })
+    let plain = try require(SimulationPlan(options).run { _ in makeHandler() })
     options.valueSize = 3000
-    let padded = try #require(SimulationPlan(options).run { _ in makeHandler() })
+    let padded = try require(SimulationPlan(options).run { _ in makeHandler() })
     expectEqual(padded.run.history.operations.map(\.value), plain.run.history.operations.map(\.value))
     expectEqual(padded.symptom, nil)
   }
@@ -72,7 +72,7 @@ import Testing
   @Test func aDamagedValueIsFound() throws {
     var options = TestOptions(workload: "echo", nodes: ["n0"], timeLimit: .seconds(3), rate: 50)
     options.valueSize = 3000
-    let outcome = try #require(SimulationPlan(options).run { _ in Truncating() })
+    let outcome = try require(SimulationPlan(options).run { _ in Truncating() })
     expectEqual(outcome.results.validity, .invalid)
   }
 
@@ -80,11 +80,11 @@ import Testing
     private let suite = LongValueSwarmTests()
 
     @Test(arguments: workloads) func noSeedViolatesTheWorkload(workload: String) throws {
-      let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+      let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
       var refused = 0
       // Registers have few values. With the last seed one of them is beyond the limit.
       for seed in Array(1...12) + [1076] as [UInt64] {
-        let outcome = try #require(try suite.plan(workload, seed: seed).run { _ in makeHandler() })
+        let outcome = try require(try suite.plan(workload, seed: seed).run { _ in makeHandler() })
         expectEqual(outcome.symptom, nil, "\(outcome.plan.command)")
         // A compare-and-set with two long values is longer than a line itself.
         if workload != "lin-kv" {
@@ -92,7 +92,7 @@ import Testing
         }
         refused += outcome.run.history.operations.count { $0.error?.text?.contains("limit") == true }
       }
-      #expect(refused > 0 || workload == "echo")
+      expectTrue(refused > 0 || workload == "echo")
     }
   }
 }

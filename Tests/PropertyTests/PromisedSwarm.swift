@@ -3,6 +3,7 @@ import EddyHistory
 import EddyRegistry
 import EddyRun
 import EddySimulation
+import Expectations
 import Testing
 
 extension SimulationPlan {
@@ -10,7 +11,7 @@ extension SimulationPlan {
   ///
   /// - Parameter faults: The faults to draw from; those that the nodes survive if nil.
   static func promised(_ workload: String, faults: [Fault]? = nil, seed: UInt64) throws -> SimulationPlan {
-    let promise = try #require(try HandlerRegistry.flags(workload, arguments: [])).promise
+    let promise = try require(try HandlerRegistry.flags(workload, arguments: [])).promise
     let survived = Fault.allCases.filter {
       promise.isDurable || !$0.endsNodes || promise.lossWhenKilled == nil
     }
@@ -24,7 +25,7 @@ extension SimulationPlan {
   static func drawn(_ workload: String, _ flags: [String: String] = [:], seed: UInt64) throws
     -> SimulationPlan
   {
-    let promise = try #require(try HandlerRegistry.flags(workload, arguments: [])).promise
+    let promise = try require(try HandlerRegistry.flags(workload, arguments: [])).promise
     var target = SwarmTarget()
     target.nodes.survivesKills = promise.lossWhenKilled == nil
     (target.nodes.isDurable, target.nodes.isDiskOptional) = (promise.isDurable, promise.isDiskOptional)

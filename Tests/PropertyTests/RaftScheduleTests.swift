@@ -31,9 +31,9 @@ import Testing
         var plan = try plan(schedule, electionTimeout: timeout)
         plan.options.seed = seed
         expectEqual(plan.options.conflict, nil)
-        let outcome = try #require(
+        let outcome = try require(
           plan.run { _ in schedule.workload == "lin-kv" ? LinKV() as any Handler : TxnListAppend() })
-        #expect(
+        expectTrue(
           outcome.results.validity == .valid || outcome.results.isIncomplete,
           "\(plan.command)\n\(outcome.results.consoleText)")
       }
@@ -45,7 +45,7 @@ import Testing
       "workload": "txn-list-append", "node-count": "3", "concurrency": "30", "time-limit": "2", "rate": "10",
       "key-count": "2", "final-reads": "yes", "raft": "replication",
     ])
-    let outcome = try #require(plan.run { _ in TxnListAppend() })
+    let outcome = try require(plan.run { _ in TxnListAppend() })
     let reads = outcome.run.history.filter { $0.isFinal && $0.kind == .invoke }
     let nodes: [String] = reads.compactMap { $0.node }
     expectEqual(nodes.sorted(), ["n0", "n1", "n2"])
@@ -59,11 +59,12 @@ import Testing
       "final-reads": "yes", "client-retries": "yes", "snapshot-entries": "5", "raft": "snapshots,retry",
       "fault": "hold n1 1..3; hold n1 4..6",
     ])
-    let outcome = try #require(plan.run { _ in TxnListAppend() })
+    let outcome = try require(plan.run { _ in TxnListAppend() })
     let history = outcome.run.history
     expectEqual(outcome.results.validity, .valid, "\(outcome.results.consoleText)")
-    #expect(
-      history.contains { $0.kind == .ok && $0.node == "n2" && history.invocation(of: $0)?.node == "n1" })
+    expectAny(
+      history
+    ) { $0.kind == .ok && $0.node == "n2" && history.invocation(of: $0)?.node == "n1" }
   }
 
   @Suite(.long) struct Long {

@@ -15,28 +15,28 @@ import Testing
   /// A node that has yet to answer its `init` is handed that, and answers to what it has asked itself.
   @Test(arguments: HandlerRegistry.all.map { $0.workload }.sorted().prefix(1))
   func nothingButInitReachesANodeBeforeItsInitOK(workload: String) throws {
-    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+    let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
     var restarts = 0
     for seed in 1...10 as ClosedRange<UInt64> {
       var plan = try SimulationPlan.promised(workload, faults: [.kill], seed: seed)
       plan.options.faults = [.kill]
       plan.options.nemesisInterval = .milliseconds(300)
       plan.options.timeLimit = .seconds(3)
-      let run = try #require(plan.run { _ in makeHandler() }).run
+      let run = try require(plan.run { _ in makeHandler() }).run
       restarts += run.history.operations.count { $0.function == "start" }
       expectEqual(Self.earlyMessages(of: run), [], "seed \(seed)")
     }
-    #expect(restarts > 50)
+    expectGreater(restarts, 50)
   }
 
   /// The node answers `init` after an fsync, which ends more than 10 s after its start.
   @Test func aPauseDoesNotUseUpTheTimeForInit() throws {
-    let makeHandler = try #require(try HandlerRegistry.factory("lin-kv", arguments: []))
+    let makeHandler = try require(try HandlerRegistry.factory("lin-kv", arguments: []))
     let plan = try SimulationPlan([
       "workload": "lin-kv", "node-count": "3", "time-limit": "14", "disk-latency": "50",
       "fault": "wipe n1 1..2; pause n1 1.5..11.99",
     ])
-    try expectEqual(#require(plan.run { _ in makeHandler() }).failure, nil)
+    try expectEqual(require(plan.run { _ in makeHandler() }).failure, nil)
   }
 
   private final class MuteAfterRestart: Handler {
@@ -48,8 +48,8 @@ import Testing
     let plan = try SimulationPlan([
       "workload": "echo", "node-count": "2", "time-limit": "14", "fault": "kill n1 1..2; pause n1 2.5..3",
     ])
-    let run = try #require(plan.run { _ in MuteAfterRestart() }).run
-    #expect(run.failure != nil && run.now < run.origin + .seconds(14))
+    let run = try require(plan.run { _ in MuteAfterRestart() }).run
+    expectTrue(run.failure != nil && run.now < run.origin + .seconds(14))
   }
 
   /// The types of what nodes were handed between their start and their `init_ok`, or while they were down.

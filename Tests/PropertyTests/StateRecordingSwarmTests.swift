@@ -50,7 +50,7 @@ import Testing
 
   @Test(arguments: HandlerRegistry.all.map { $0.workload }.prefix(3))
   func theDifferencesMakeTheStateAfterEachStep(workload: String) throws {
-    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+    let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
     var restarts = 0
     for seed in 1...4 as ClosedRange<UInt64> {
       var plan = try SimulationPlan.promised(workload, seed: seed)
@@ -58,11 +58,11 @@ import Testing
       plan.options.nemesisInterval = .milliseconds(400)
       plan.options.timeLimit = .seconds(3)
       let notes = Witness.Notes()
-      let outcome = try #require(plan.run(recordsStates: true) { _ in Witness(makeHandler(), notes) })
-      let plain = try #require(plan.run { _ in makeHandler() })
+      let outcome = try require(plan.run(recordsStates: true) { _ in Witness(makeHandler(), notes) })
+      let plain = try require(plan.run { _ in makeHandler() })
       expectEqual(outcome.digest, plain.digest)
       expectEqual(outcome.run.network.journal.transcript(), plain.run.network.journal.transcript())
-      #expect(plain.states.records.isEmpty)
+      expectEmpty(plain.states.records)
       let records = outcome.states.records
       expectEqual(records.isEmpty, workload == "echo")
       let kept = Set(records.map(\.node))
@@ -77,7 +77,7 @@ import Testing
         for text in made.suffix(3) { #expect(throws: Never.self) { try RawJSON(parsing: text) } }
       }
     }
-    #expect(workload == "echo" || restarts > 0)
+    expectTrue(workload == "echo" || restarts > 0)
   }
 
   /// The texts without those that say the same as the one before, or that offer nothing.

@@ -17,10 +17,10 @@ import Testing
   /// A workload joins by a line in `HandlerRegistry.all`. `make simulate` runs ten thousand seeds of each.
   @Test(arguments: HandlerRegistry.all.map { $0.workload }, [UInt64(1)...2])
   func noSeedOfASwarmViolatesTheWorkload(workload: String, seeds: ClosedRange<UInt64>) throws {
-    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+    let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
     for seed in seeds {
       let plan = try SimulationPlan.drawn(workload, seed: seed)
-      let outcome = try #require(plan.run { _ in makeHandler() })
+      let outcome = try require(plan.run { _ in makeHandler() })
       expectEqual(outcome.symptom, nil, "seed \(seed): \(outcome.results.consoleText)")
     }
   }
@@ -28,14 +28,14 @@ import Testing
   @Test(
     arguments: ["kill", "partition", "power-loss", "stop", "wipe", "pause", "loss"], ["lin-kv", "g-set"])
   func anExcludedFaultIsInNoPlan(name: String, workload: String) throws {
-    let fault = try #require(Fault(rawValue: name))
+    let fault = try require(Fault(rawValue: name))
     func count(_ flags: [String: String]) throws -> Int {
       try (UInt64(1)...100).count { seed in
         let plan = try SimulationPlan.drawn(workload, flags, seed: seed)
         return fault == .powerLoss ? plan.losesPower : plan.options.has(fault)
       }
     }
-    #expect(try count([:]) > 0)
+    try expectGreater(count([:]), 0)
     try expectEqual(count(["exclude-faults": name]), 0)
   }
 
@@ -44,7 +44,7 @@ import Testing
   {
     for seed in UInt64(1)...100 {
       let options = try SimulationPlan.drawn(workload, ["time-limit": "5"], seed: seed).options
-      #expect(
+      expectTrue(
         options.timeLimit == .seconds(5) && options.script.allSatisfy { $0.start < .seconds(5) },
         "seed \(seed)")
     }
@@ -53,18 +53,18 @@ import Testing
   /// Without a warm-up, these seeds lose their majority before any operation has succeeded.
   @Test(arguments: ["lin-kv", "txn-list-append"], [9, 45, 115] as [UInt64])
   func aSwarmCommitsSomethingBeforeItDestroysTheCluster(workload: String, seed: UInt64) throws {
-    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
-    let outcome = try #require(try SimulationPlan.drawn(workload, seed: seed).run { _ in makeHandler() })
-    #expect(outcome.plan.kills && outcome.plan.disks == nil)
+    let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
+    let outcome = try require(try SimulationPlan.drawn(workload, seed: seed).run { _ in makeHandler() })
+    expectTrue(outcome.plan.kills && outcome.plan.disks == nil)
     expectEqual(outcome.results.validity, .valid, "\(outcome.results.conclusion)")
   }
 
   /// Without a warm-up, all clients of these seeds wait for killed nodes before any add has succeeded.
   @Test(arguments: [103, 137] as [UInt64])
   func aShortRunWithoutProbesAddsSomethingBeforeItsKills(seed: UInt64) throws {
-    let makeHandler = try #require(try HandlerRegistry.factory("g-counter", arguments: []))
+    let makeHandler = try require(try HandlerRegistry.factory("g-counter", arguments: []))
     let plan = try SimulationPlan.drawn("g-counter", ["no-heal": "yes"], seed: seed)
-    let outcome = try #require(plan.run { _ in makeHandler() })
+    let outcome = try require(plan.run { _ in makeHandler() })
     expectEqual(outcome.results.validity, .valid, "\(outcome.results.conclusion)")
   }
 
@@ -73,7 +73,7 @@ import Testing
   ])
   func aSwarmDoesNotPostponeGivenFaultsOrSpendAGivenLoad(flags: [String: String]) throws {
     let large = try SimulationPlan.drawn("broadcast", flags, seed: 232).options
-    #expect(large.timeLimit - (large.nemesisDelay ?? .zero) > .seconds(1))
+    expectGreater(large.timeLimit - (large.nemesisDelay ?? .zero), .seconds(1))
     guard flags["nemesis"] == nil else { return }
     try expectEqual(SimulationPlan.drawn("txn-list-append", flags, seed: 9).options.nemesisDelay, nil)
   }
@@ -81,23 +81,24 @@ import Testing
   @Test func aSwarmLeavesTimeForFaultsAfterAGivenDelay() throws {
     for seed in UInt64(1)...30 {
       let options = try SimulationPlan.drawn("lin-kv", ["nemesis-delay": "50"], seed: seed).options
-      #expect(options.timeLimit > .seconds(50) && options.script.allSatisfy { $0.start >= .seconds(50) })
+      expectTrue(options.timeLimit > .seconds(50) && options.script.allSatisfy { $0.start >= .seconds(50) })
     }
   }
 
   @Test func aKillDoesNotCutThePowerOfAnExcludedNode() throws {
     for seed in UInt64(1)...50 {
       let flags = ["node-count": "3", "exclude-faults": "n1:power-loss"]
-      #expect(try SimulationPlan.drawn("lin-kv", flags, seed: seed).disks?.faults.contains(.lose) != true)
+      try expectNotEqual(
+        SimulationPlan.drawn("lin-kv", flags, seed: seed).disks?.faults.contains(.lose), true)
     }
   }
 
   @Test func aLargeClusterHasFewRestartsButRapidOnes() throws {
     let options = try SimulationPlan.drawn("broadcast", seed: 232).options
-    #expect(
+    expectTrue(
       options.nodes.count == 70 && options.faults.contains(.kill)
         && options.nemesisInterval == .milliseconds(100))
-    #expect(options.timeLimit - (options.nemesisDelay ?? .zero) <= .seconds(1))
+    expectAtMost(options.timeLimit - (options.nemesisDelay ?? .zero), .seconds(1))
   }
 
   @Test func `some swarms wipe a node while the others are stale or paused`() throws {
@@ -106,7 +107,7 @@ import Testing
       let faults: [Fault] = plan.options.script.map(\.fault)
       return faults == [.kill, .pause, .wipe]
     }
-    #expect(isDrawn)
+    expectTrue(isDrawn)
   }
 
   /// A node without a disk that was killed, and then heard no leader, set a timer without end for what it had to tell it.
@@ -114,8 +115,8 @@ import Testing
   @Test(arguments: [1384, 2139, 8064, 8645] as [UInt64]) func aSeedThatHasFailedOncePasses(seed: UInt64)
     throws
   {
-    let makeHandler = try #require(try HandlerRegistry.factory("lin-kv", arguments: []))
-    let outcome = try #require(try SimulationPlan.promised("lin-kv", seed: seed).run { _ in makeHandler() })
+    let makeHandler = try require(try HandlerRegistry.factory("lin-kv", arguments: []))
+    let outcome = try require(try SimulationPlan.promised("lin-kv", seed: seed).run { _ in makeHandler() })
     expectEqual(outcome.symptom, nil, "\(outcome.results.consoleText)")
   }
 
@@ -128,26 +129,27 @@ import Testing
       let delay =
         Int(plan.options.latency.mean) + conditions.longestStall
         + (conditions.slowNodes > 0 ? conditions.processingDelay : 0)
-      let bound = try #require(plan.options.livenessBound)
-      #expect(delay < 100 ? bound == .seconds(10) : (.seconds(11) ... .seconds(17)).contains(bound))
+      let bound = try require(plan.options.livenessBound)
+      expectTrue(delay < 100 ? bound == .seconds(10) : (.seconds(11) ... .seconds(17)).contains(bound))
       slow += delay < 100 ? 0 : 1
     }
-    #expect((20..<180).contains(slow))
+    expectContains((20..<180), slow)
   }
 
   /// Nodes that forget what they promised, in any number. What is left answers, or refuses with the reason.
   @Test(arguments: ["lin-kv"])
   func nodesThatAreKilledWithoutDisksAreNeverWrongAndNeverMute(workload: String) throws {
-    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+    let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
     var count = 0
     for seed in 1...400 as ClosedRange<UInt64> where count < 12 {
       var plan = try SimulationPlan.promised(workload, seed: seed)
       guard plan.kills, plan.conditions.disks == nil, plan.options.livenessBound == nil else { continue }
       count += 1
       plan.options.livenessBound = .seconds(10)
-      let outcome = try #require(plan.run { _ in makeHandler() })
+      let outcome = try require(plan.run { _ in makeHandler() })
       expectEqual(outcome.failure, nil, "seed \(seed)")
-      #expect(outcome.results.workload.validity != .invalid, "seed \(seed): \(outcome.results.consoleText)")
+      expectNotEqual(
+        outcome.results.workload.validity, .invalid, "seed \(seed): \(outcome.results.consoleText)")
       let end = outcome.run.history.operations.lastIndex { $0.function == "liveness" } ?? 0
       let answers = outcome.run.history.operations[end...].filter {
         $0.isClient && $0.kind != .invoke && $0.error?.name != "net-timeout"
@@ -163,14 +165,14 @@ import Testing
       workload: "broadcast", nodes: TestOptions.nodeNames(5), timeLimit: .seconds(5), rate: 20,
       latency: Latency(mean: 50, distribution: .exponential), faults: [.partition, .loss],
       nemesisInterval: .seconds(1), seed: 42)
-    let makeHandler = try #require(try HandlerRegistry.factory("broadcast", arguments: []))
-    let outcome = try #require(SimulationPlan(options).run { _ in makeHandler() })
+    let makeHandler = try require(try HandlerRegistry.factory("broadcast", arguments: []))
+    let outcome = try require(SimulationPlan(options).run { _ in makeHandler() })
     expectEqual(outcome.digest, 1_137_968_330_040_854_185)
   }
 
   @Test(arguments: HandlerRegistry.all.map { $0.workload }.prefix(3))
   func sameSeedGivesTheSameHistoryToTheByte(workload: String) throws {
-    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+    let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
     let plan = try SimulationPlan.drawn(workload, seed: 4711)
     let digests = (0..<2).compactMap { _ in plan.run { _ in makeHandler() }?.digest }
     expectEqual(digests.count, 2)
@@ -182,11 +184,11 @@ import Testing
 
     @Test(arguments: ["lin-kv", "txn-list-append", "txn-rw-register", "g-counter"])
     func fewSeedsOfASwarmAreUnknown(workload: String) throws {
-      let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+      let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
       let unknown = try (UInt64(1)...100).filter { seed in
         try SimulationPlan.drawn(workload, seed: seed).run { _ in makeHandler() }?.results.validity != .valid
       }
-      #expect(unknown.count <= 2, "\(unknown)")
+      expectAtMost(unknown.count, 2, "\(unknown)")
     }
 
     @Test(arguments: ["txn-list-append"])
@@ -198,7 +200,7 @@ import Testing
     /// every time: it must not put the batch off for as long as rounds go on.
     @Test(arguments: ["g-counter", "pn-counter"], [0, 5_000, 20_000])
     func newsOfANodeWithASlowClockAreSent(workload: String, slowness: Int) throws {
-      let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+      let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
       let cluster = Simulation(nodes: 3, seed: 1, latency: Latency(mean: 1), handler: makeHandler)
       cluster.setClockDrift(-slowness, of: 2)
       var slowest = Duration.zero
@@ -216,7 +218,7 @@ import Testing
         slowest = max(slowest, cluster.now - start)
       }
       // It is gathered with others for 500 ms, and waits for a round of 2 s, or for the one after it.
-      #expect(slowest < .seconds(5))
+      expectLess(slowest, .seconds(5))
     }
 
     @Test(arguments: HandlerRegistry.all.map { $0.workload })

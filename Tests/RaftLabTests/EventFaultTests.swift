@@ -18,7 +18,7 @@ import Testing
       "receivers": "independent",
       "disk": "yes", "raft": "replication", "fault": fault,
     ]
-    return try #require(SimulationPlan(standard.merging(flags) { $1 }).run { _ in LinKV() })
+    return try require(SimulationPlan(standard.merging(flags) { $1 }).run { _ in LinKV() })
   }
 
   /// The first state of each leader.
@@ -66,7 +66,7 @@ import Testing
 
   @Test func eachPartitionEndsThePreviousPartition() throws {
     let faults = try run("on leader: partition it|others").run.history.faults
-    #expect(faults.count > 2 && faults.dropLast().map(\.end) == faults.dropFirst().map(\.start))
+    expectTrue(faults.count > 2 && faults.dropLast().map(\.end) == faults.dropFirst().map(\.start))
   }
 
   @Test func faultsCanBeLeftOut() throws {

@@ -65,16 +65,16 @@ import Testing
       | n1 logged at 0.050 s: role=follower term=2 vote=n0
       | n1 logged at 0.070 s: INFO role=follower term=1 vote=-
       """
-    #expect(text(Self.complete + "n1 INFO role=follower term=1 vote=-").hasSuffix(quotes))
+    expectSuffix(text(Self.complete + "n1 INFO role=follower term=1 vote=-"), quotes)
   }
 
   @Test func aLateLineIsToldFromAnEarlyCommit() {
     let start = TraceScript.election + "n0 log=1:1\n"
     let end = "n0 commit=1\n200 n1 log=1:1\n"
-    #expect(text(start + "n1 sends\n" + end).hasPrefix("A state line of n1 came late"))
-    #expect(!text(start + end).contains("late"))
+    expectPrefix(text(start + "n1 sends\n" + end), "A state line of n1 came late")
+    expectLacks(text(start + end), "late")
     let unclear = text(start + "n1 sends\n" + end + "200 n1 sends")
-    #expect(unclear.hasPrefix("n0 committed entry 1") && unclear.contains("could also be late"))
+    expectTrue(unclear.hasPrefix("n0 committed entry 1") && unclear.contains("could also be late"))
   }
 
   @Test func omittedAndBufferedLinesAreNamed() {
@@ -82,7 +82,7 @@ import Testing
     expectContains(text(TraceScript.election + "n1 sends\n" + rounds.joined()), "only its log has grown")
     let burst: [String] = (1...30).map { "100 n0 role=leader term=1 vote=n0 log=\($0):1\n" }
     let voters = "n1 role=follower term=1 vote=n0\nn2 role=follower term=1 vote=n0"
-    #expect(text(burst.joined() + voters).hasPrefix("The first 30 state lines of n0 all arrived"))
+    expectPrefix(text(burst.joined() + voters), "The first 30 state lines of n0 all arrived")
   }
 
   @Test(arguments: [
@@ -96,8 +96,8 @@ import Testing
       "n0 role=candidate term=\($0) vote=n0 log=1:1,2:2\nn1 term=\($0) \(fields)\n"
     }
     let results = TraceScript(terms.joined(), nodes: 2, end: 4000).results(.elections)
-    let anomaly = try #require(results.anomalies.first)
-    #expect(anomaly.name == "no-leader" && anomaly.explanation.hasPrefix(start), "\(anomaly.explanation)")
+    let anomaly = try require(results.anomalies.first)
+    expectTrue(anomaly.name == "no-leader" && anomaly.explanation.hasPrefix(start), "\(anomaly.explanation)")
   }
 
   @Test(arguments: [("n1", "before the leader n1 had committed"), ("n2", "whose leader n0 was deposed")])
@@ -106,7 +106,8 @@ import Testing
     let history = History(op("read", "[0,null]", 200...210, on: node))
     let causes = ReadCauses(trace: TraceScript(TraceScript.election + lines).trace, history: history)
     let anomaly = causes.explaining(Anomaly("nonlinearizable", "It was stale.", operations: [1]))
-    #expect(anomaly.explanation.hasPrefix("\(node) answered a read") && anomaly.explanation.contains(words))
+    expectTrue(
+      anomaly.explanation.hasPrefix("\(node) answered a read") && anomaly.explanation.contains(words))
     let other = causes.explaining(Anomaly("incompatible-order", "The lists differ.", operations: [1]))
     expectEqual(other.explanation, "The lists differ.")
   }
@@ -126,7 +127,7 @@ import Testing
 
   @Test func theOptionsOfAScheduleNameItsStep() throws {
     for step in RaftStep.all {
-      let schedule = try #require(step.schedules.last)
+      let schedule = try require(step.schedules.last)
       var texts = schedule.optionTexts(electionTimeout: 600)
       let stored = try TestOptions(json: SimulationPlan(texts).options.json)
       expectEqual(stored.raftStepTitle, "\(step.name) (\(schedule.name))")

@@ -55,26 +55,27 @@ import Testing
     ("n2 snapshot=3:1\nn2 snapshot=2:1", .snapshotWentBack, "older snapshot of entry 2"),
   ])
   func theFirstSentenceNamesTheBug(script: String, rule: RaftRule, words: String) throws {
-    let finding = try #require(TraceScript(Self.committed + script).violation)
-    #expect(finding.name == rule.rawValue && finding.facts[0].contains(words), "\(finding.facts)")
+    let finding = try require(TraceScript(Self.committed + script).violation)
+    expectTrue(finding.name == rule.rawValue && finding.facts[0].contains(words), "\(finding.facts)")
   }
 
   @Test(arguments: ["log=", "last="])
   func anExplanationShowsTheLogs(field: String) {
     let script = Self.committed + "n2 log=1:1\nn1 term=2 vote=n2\nn2 role=leader term=2 vote=n2"
-    #expect(
-      TraceScript(script.replacing("log=", with: field)).results().consoleText.hasPrefix(
-        """
-        FAILED  leader-lacks-committed: n1 voted for n2, whose log was less up to date than its own (last entry 1:1 against 3:1).
-          n2 became the leader of term 2 at 0.100 s without entries 2 to 3 of term 1, which n0 had committed.
-          Does a voter compare the candidate's log with its own, the last term first?
-          See section 5.4.1 of the Raft paper.
-          | index  1   2-3
-          | n0     t1  t1   leader of term 1, commit 3
-          | n1     t1  t1   follower in term 2, voted for n2
-          | n2     t1       leader of term 2
+    expectPrefix(
 
-        """))
+      TraceScript(script.replacing("log=", with: field)).results().consoleText,
+      """
+      FAILED  leader-lacks-committed: n1 voted for n2, whose log was less up to date than its own (last entry 1:1 against 3:1).
+        n2 became the leader of term 2 at 0.100 s without entries 2 to 3 of term 1, which n0 had committed.
+        Does a voter compare the candidate's log with its own, the last term first?
+        See section 5.4.1 of the Raft paper.
+        | index  1   2-3
+        | n0     t1  t1   leader of term 1, commit 3
+        | n1     t1  t1   follower in term 2, voted for n2
+        | n2     t1       leader of term 2
+
+      """)
   }
 
   @Test(arguments: [
@@ -105,10 +106,11 @@ import Testing
   @Test func inRealTimeTheOrderOfNodesDoesNotCount() {
     let script =
       TraceScript.election + "n1 role=leader term=2 vote=n1 log=1:2 commit=1\nn2 term=2 vote=n1 log=1:2\n"
-    #expect(TraceScript(script).violation != nil)
-    #expect(
-      TraceScript(script, isOrdered: false).results().conclusion.hasPrefix(
-        "Valid: all checks passed. Only eddy simulate"))
+    expectTrue(TraceScript(script).violation != nil)
+    expectPrefix(
+
+      TraceScript(script, isOrdered: false).results().conclusion,
+      "Valid: all checks passed. Only eddy simulate")
     expectEqual(
       TraceScript(script + "n0 role=leader term=2", isOrdered: false).violation?.name, "two-leaders")
   }

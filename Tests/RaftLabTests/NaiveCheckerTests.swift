@@ -32,11 +32,11 @@ import Testing
         let agrees = finding.map {
           broken.map(\.rawValue).contains($0.name) && $0.moment?.time == .zero + .milliseconds(step)
         }
-        #expect(
+        expectTrue(
           agrees ?? broken.isEmpty,
           "seed \(seed): \(broken), \(finding?.facts ?? []), after \(lines.suffix(8))"
         )
-        #expect(cluster.mistake < 10 || broken.isEmpty, "seed \(seed) has no mistake")
+        expectTrue(cluster.mistake < 10 || broken.isEmpty, "seed \(seed) has no mistake")
       }
       let expected = RaftRule.allCases.filter { $0 != .snapshotWentBack && $0 != .acknowledgedWithoutCommit }
       expectEqual(Set(found.keys), Set(expected.map(\.rawValue) + ["none"]), "\(found)")

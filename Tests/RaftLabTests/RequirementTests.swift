@@ -22,9 +22,10 @@ import Testing
     expectEqual(names(TraceScript(Self.followers, end: 3000).results(.elections)), [])
     let stale = TraceScript(TraceScript.election, end: 4000)
     expectEqual(stale.results(.elections).validity, .valid)
-    #expect(
-      stale.results(.elections, history: Self.isolation).consoleText.hasPrefix(
-        "FAILED  no-leader: n1 and n2 had no common leader from 0.100 s"))
+    expectPrefix(
+
+      stale.results(.elections, history: Self.isolation).consoleText,
+      "FAILED  no-leader: n1 and n2 had no common leader from 0.100 s")
   }
 
   @Test(arguments: [
@@ -97,8 +98,8 @@ import Testing
       return names(TraceScript(script).results(.elections))
     }
     expectEqual(findings([310, 320, 330]), ["constant-timeout"])
-    #expect(findings([310, 320, 330], lastDelay: 20).isEmpty)
-    #expect(findings([310, 310, 330]).isEmpty)
+    expectEmpty(findings([310, 320, 330], lastDelay: 20))
+    expectEmpty(findings([310, 310, 330]))
   }
 
   @Test func missingFieldsAndSituationsMakeTheVerdictUnknown() {

@@ -9,8 +9,8 @@ import Testing
   private static let plain = "n0 role=leader term=3 vote=n1 log=5:1,9:3 commit=7"
 
   @Test func aLineGivesTheState() throws {
-    let state = try #require(TraceScript(Self.plain).lastState)
-    #expect(state.leads(3) && state.vote == .node(1) && state.commit == 7)
+    let state = try require(TraceScript(Self.plain).lastState)
+    expectTrue(state.leads(3) && state.vote == .node(1) && state.commit == 7)
     expectEqual([5, 6, 9, 10].map { state.log?.term(at: $0) }, [1, 3, 3, nil])
   }
 
@@ -79,7 +79,7 @@ import Testing
   func aLoggersSuffixIsNotPartOfTheChecksum(line: String) {
     let lines = ["n0", "n1"].map { "\($0) \(line.replacing("X", with: $0))\n" }
     let script = TraceScript(TraceScript.election + lines.joined())
-    #expect(script.lastState?.checksum != nil && script.results().validity == .valid)
+    expectTrue(script.lastState?.checksum != nil && script.results().validity == .valid)
   }
 
   /// In real time, lines have the same time if Eddy reads them at once, even if they come from different handlers.
@@ -96,7 +96,7 @@ import Testing
     let script = TraceScript.election + "n0 log=1:1"
     let inferred = TraceScript(script.replacing("log=", with: "last="))
     expectContains(inferred.results().conclusion, "logs-do-not-match was not checked")
-    #expect(!TraceScript(script).results().conclusion.contains("logs-do-not-match"))
+    expectLacks(TraceScript(script).results().conclusion, "logs-do-not-match")
     let trace = inferred.trace
     expectEqual(RaftTrace(header: trace.header, changes: trace.changes, nodes: trace.nodes), trace)
   }
@@ -172,6 +172,6 @@ import Testing
       RaftTrace.Change($0.json(nodes: trace.nodes), nodes: trace.nodes)
     }
     expectEqual(RaftTrace(header: trace.header, changes: changes, nodes: trace.nodes), trace)
-    #expect(RaftTrace(header: trace.header, changes: changes.dropLast(), nodes: trace.nodes).gap != nil)
+    expectTrue(RaftTrace(header: trace.header, changes: changes.dropLast(), nodes: trace.nodes).gap != nil)
   }
 }

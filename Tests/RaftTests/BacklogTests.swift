@@ -16,7 +16,7 @@ import Testing
     cluster.network.latency = 10_000_000...10_000_000
     cluster.startAll()
     cluster.run(untilMilliseconds: 1_000)
-    return (cluster, try #require(cluster.leader))
+    return (cluster, try require(cluster.leader))
   }
 
   /// Writes at a node every 5 ms.
@@ -56,7 +56,7 @@ import Testing
     cluster.run(untilMilliseconds: 4_000)
     expectEqual(cluster.completedCount, 400)
     expectEqual(cluster.violation, nil)
-    #expect(sent < 2 * 400 * 3 / 2)
+    expectLess(sent, 2 * 400 * 3 / 2)
   }
 
   /// The leader's rounds arrive, and the follower's reports are still on their way.
@@ -71,7 +71,7 @@ import Testing
       sent += node.pass(milliseconds: 200).map(\.0)
     }
     let copies = sent.count { if case .report(let report) = $0.body { report.batch != nil } else { false } }
-    #expect((2...4).contains(copies))
+    expectContains((2...4), copies)
   }
 
   @Test func aDeadFollowerIsSentNoBytesOfASnapshot() throws {
@@ -85,7 +85,7 @@ import Testing
     }
     write(cluster, at: leader, from: 1_000, to: 4_000)
     cluster.run(untilMilliseconds: 5_000)
-    #expect(direct > 0 && relayed > 0 && bytes == 0)
+    expectTrue(direct > 0 && relayed > 0 && bytes == 0)
   }
 
   /// The leader has fallen silent before, and no client wakes it.
@@ -132,7 +132,7 @@ import Testing
       }
     }
     expectEqual(state.count, 200_000)
-    #expect((100_000...400_000).contains(written))
+    expectContains((100_000...400_000), written)
   }
 
   @Test func aFollowerThatLagsALittleNeedsNoSnapshotHoweverLargeTheState() throws {

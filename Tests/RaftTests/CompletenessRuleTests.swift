@@ -21,12 +21,12 @@ import Testing
     _ = node.pass(milliseconds: 100)
     _ = node.raft.propose([1], token: 1, at: node.now)
     node.raft.flush(isComplete: true, at: node.now)
-    let report = try #require(reports(node.pass(milliseconds: 0)).first)
-    let batch = try #require(report.batch)
-    #expect(report.isComplete)
+    let report = try require(reports(node.pass(milliseconds: 0)).first)
+    let batch = try require(report.batch)
+    expectTrue(report.isComplete)
     // The client is answered, and may ask again soon: the answer waits for that.
     node.append([Entry(term: 1, batch: batch)], after: .zero, commit: 1)
-    #expect(reports(node.pass(milliseconds: 90)).isEmpty)
+    expectEmpty(reports(node.pass(milliseconds: 90)))
     expectEqual(reports(node.pass(milliseconds: 10)).map(\.isComplete), [false])
   }
 
@@ -41,7 +41,7 @@ import Testing
     node.raft.flush(isComplete: true, at: node.now)
     expectEqual(reports(node.pass(milliseconds: 0)).map(\.read), [number])
     node.append([], after: Position(term: 1, index: 1), commit: 1, confirmedRead: number)
-    #expect(reports(node.pass(milliseconds: 90)).isEmpty)
+    expectEmpty(reports(node.pass(milliseconds: 90)))
     expectEqual(reports(node.pass(milliseconds: 10)).map(\.isComplete), [false])
   }
 
@@ -52,9 +52,9 @@ import Testing
     _ = node.pass(milliseconds: 100)
     _ = node.raft.propose([1], token: 1, at: node.now)
     node.raft.flush(isComplete: true, at: node.now)
-    let batch = try #require(reports(node.pass(milliseconds: 0)).first?.batch)
+    let batch = try require(reports(node.pass(milliseconds: 0)).first?.batch)
     node.append([Entry(term: 1, batch: batch), Entry(term: 1)], after: .zero, commit: 1)
-    #expect(reports(node.pass(milliseconds: 10)).isEmpty)
+    expectEmpty(reports(node.pass(milliseconds: 10)))
     _ = node.raft.requestRead(at: node.now)
     node.raft.flush(isComplete: true, at: node.now)
     expectEqual(reports(node.pass(milliseconds: 0)).map(\.outcome), [.matches(2)])
@@ -71,13 +71,13 @@ import Testing
           isComplete: true, read: 0, isActive: true, isLearner: false))
     }
     node.receive(report(batch), term: node.raft.term, from: 1)
-    #expect(appends(node.pass(milliseconds: 0)).contains { !$0.entries.isEmpty })
+    expectAny(appends(node.pass(milliseconds: 0))) { !$0.entries.isEmpty }
     // The entry is committed, and the next append says so: all who are known to have clients wait for it.
     node.receive(report(nil), term: node.raft.term, from: 1)
-    #expect(appends(node.pass(milliseconds: 0)).contains { $0.commit == node.raft.lastPosition.index })
+    expectAny(appends(node.pass(milliseconds: 0))) { $0.commit == node.raft.lastPosition.index }
     _ = node.raft.propose([2], token: 1, at: node.now)
     node.raft.flush(isComplete: true, at: node.now)
-    #expect(appends(node.pass(milliseconds: 190)).isEmpty)
-    #expect(appends(node.pass(milliseconds: 10)).contains { !$0.entries.isEmpty })
+    expectEmpty(appends(node.pass(milliseconds: 190)))
+    expectAny(appends(node.pass(milliseconds: 10))) { !$0.entries.isEmpty }
   }
 }

@@ -92,9 +92,9 @@ import Testing
     _ = node.pass(milliseconds: 400)
     if isDoubted { node.receive(.doubt, term: 1, from: 3) }
     node.receive(request(), term: 2, from: 2)
-    let answer = try #require(
+    let answer = try require(
       node.pass(milliseconds: 100).first { if case .vote = $0.0.body { true } else { false } })
     guard case .vote(let vote) = answer.0.body else { return }
-    #expect(vote.isGranted && vote.isPreliminary == isPreliminary && answer.1 == 2)
+    expectTrue(vote.isGranted && vote.isPreliminary == isPreliminary && answer.1 == 2)
   }
 }

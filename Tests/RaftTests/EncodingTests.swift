@@ -113,7 +113,7 @@ import Testing
   @Test func damagedMessagesAreRefusedOrAreOthersThatAnEngineSurvives() {
     var leader = RaftNode(.recovered([.vote(term: 2, candidate: nil)]))
     leader.becomeLeader()
-    #expect(leader.raft.isLeader && leader.raft.term == 3)
+    expectTrue(leader.raft.isLeader && leader.raft.term == 3)
     for bytes in Self.messages.flatMap({ damaged($0.1) }) {
       guard let message = try? RaftMessage(decoding: bytes) else { continue }
       expectEqual(message.encoded, bytes)
@@ -126,7 +126,7 @@ import Testing
 
   @Test func damagedRecordsAreRefusedOrAreOthersThatAnEngineSurvives() {
     let whole = Self.records.map(\.0)
-    #expect(RaftRecord.areWellFormed(whole, count: 3))
+    expectTrue(RaftRecord.areWellFormed(whole, count: 3))
     for place in whole.indices {
       for bytes in damaged(Self.records[place].1) {
         guard let record = try? RaftRecord(decoding: bytes) else { continue }
@@ -142,7 +142,7 @@ import Testing
 
   @Test func entriesMayNeitherLeaveAGapNorReplaceASnapshot() {
     for index in [0, 2] {
-      #expect(!RaftRecord.areWellFormed([Self.records[0].0, .entries(after: index, [])], count: 3))
+      expectTrue(!RaftRecord.areWellFormed([Self.records[0].0, .entries(after: index, [])], count: 3))
     }
   }
 

@@ -17,7 +17,7 @@ import Testing
       let times = try stride(from: 2_000, to: 2_400, by: 10).map {
         try time(toCommitAfter: $0, count: count, isKilled: isKilled, isBusy: isBusy)
       }
-      #expect(times.max()! <= 1_000, "\(times) ms")
+      expectAtMost(times.max()!, 1_000, "\(times) ms")
     }
   }
 
@@ -27,7 +27,7 @@ import Testing
     cluster.network.latency = 100_000_000...100_000_000
     cluster.startAll()
     cluster.run(untilMilliseconds: 1_500)
-    let leader = try #require(cluster.leader)
+    let leader = try require(cluster.leader)
     for time in stride(
       from: isBusy ? 1_500 : moment - 300, to: isBusy ? 4_000 : moment, by: isBusy ? 30 : 300)
     {
@@ -41,7 +41,7 @@ import Testing
     while !isCommitted(after: term, in: cluster) {
       time += 10
       cluster.run(untilMilliseconds: time)
-      try #require(time < moment + 5_000)
+      try require(time < moment + 5_000)
     }
     expectEqual(cluster.violation, nil)
     return time - moment
@@ -66,13 +66,13 @@ import Testing
       while cluster.pendingCount > 0 {
         time += 50
         cluster.run(untilMilliseconds: time)
-        try #require(time < 30_000)
+        try require(time < 30_000)
       }
       longest = max(longest, time - 7_800)
       expectEqual(cluster.violation, nil)
     }
     // An election takes up to 2 s here, and one may fail. Without an order of candidates several do.
-    #expect(longest <= 6_000, "\(longest) ms")
+    expectAtMost(longest, 6_000, "\(longest) ms")
   }
 
   /// A follower of an idle leader waits for an answer as long as its estimate of the round trip suggests.
@@ -83,13 +83,13 @@ import Testing
     cluster.network.latency = 5_000_000...5_000_000
     cluster.startAll()
     cluster.run(untilMilliseconds: 1_000)
-    let leader = try #require(cluster.leader)
+    let leader = try require(cluster.leader)
     let follower = (leader + 1) % 3
     cluster.write(0, at: follower)
     cluster.pause(follower)
     cluster.at(4_000) { cluster.resume(follower) }
     cluster.run(untilMilliseconds: 15_000)
-    try #require(cluster.leader == leader && cluster.pendingCount == 0)
+    try require(cluster.leader == leader && cluster.pendingCount == 0)
 
     cluster.kill(leader)
     cluster.write(0, at: follower)

@@ -17,6 +17,6 @@ import Testing
     progress.noteMatch(14)
     expectEqual(progress.next, 15)
     expectEqual(progress.toldCommit, 14)
-    #expect(progress.isInOrder(upTo: 20))
+    expectTrue(progress.isInOrder(upTo: 20))
   }
 }

@@ -27,7 +27,7 @@ import Testing
   @Test(.enabled(if: RaftCampaign.seeds != nil, "only for make raft-campaign")) func theSeedsThatAreAskedFor()
     throws
   {
-    let seeds = try #require(RaftCampaign.seeds)
+    let seeds = try require(RaftCampaign.seeds)
     for seed in seeds {
       let campaign = RaftCampaign(seed: seed)
       let file = seeds.count == 1 ? ProcessInfo.processInfo.environment["RAFT_TRANSCRIPT"] : nil

@@ -12,13 +12,14 @@ import Testing
     let request = RaftMessage.VoteRequest(last: .zero, isPreliminary: false, isTransfer: true)
     node.raft.receive(RaftMessage(term: 1, .voteRequest(request)), from: 1, at: node.now)
     let directives = node.raft.takeDirectives()
-    #expect(directives.contains(.persist(.vote(term: 1, candidate: 1))))
-    #expect(node.sent(in: directives).isEmpty)
+    expectContains(directives, .persist(.vote(term: 1, candidate: 1)))
+    expectEmpty(node.sent(in: directives))
     node.raft.noteDurable(RaftNode.records(in: directives), at: node.now)
-    #expect(
-      node.sent(in: node.raft.takeDirectives()).contains {
-        if case .vote(let vote) = $0.body { vote.isGranted } else { false }
-      })
+    expectAny(
+      node.sent(in: node.raft.takeDirectives())
+    ) {
+      if case .vote(let vote) = $0.body { vote.isGranted } else { false }
+    }
   }
 
   /// Paper, section 5.2. Who has the vote is told of it again if it asks again.
@@ -100,9 +101,9 @@ import Testing
     var node = RaftNode(.new)
     let number = node.raft.requestRead(at: node.now)
     let first = node.append([Entry(term: 1)], after: .zero, commit: 2, confirmedRead: number)
-    #expect(!first.contains(.serveReads(through: number)))
+    expectLacks(first, .serveReads(through: number))
     let second = node.append([Entry(term: 1)], after: Position(term: 1, index: 1), commit: 3)
-    #expect(second.contains(.serveReads(through: number)))
+    expectContains(second, .serveReads(through: number))
     expectEqual(node.raft.readability(at: node.now), .nothing)
   }
 
@@ -112,7 +113,7 @@ import Testing
     node.append([Entry(term: 1), Entry(term: 1)], after: .zero, commit: 2)
     expectEqual(node.raft.commit, 2)
     let directives = node.snapshot(at: Position(term: 1, index: 1), sessions: [0, 0, 0])
-    #expect(!directives.contains { if case .restore = $0 { true } else { false } })
+    expectTrue(!directives.contains { if case .restore = $0 { true } else { false } })
     expectEqual(node.raft.commit, 2)
   }
 

@@ -41,7 +41,7 @@ import Testing
     let cluster = cluster(4, latency: 300)
     cluster.startAll()
     cluster.run(untilMilliseconds: 2_500)
-    let leader = try #require(cluster.leader)
+    let leader = try require(cluster.leader)
     record(cluster)
     cluster.kill(leader)
     cluster.run(untilMilliseconds: 5_000)
@@ -53,7 +53,7 @@ import Testing
     let cluster = cluster()
     cluster.startAll()
     cluster.run(untilMilliseconds: 500)
-    let leader = try #require(cluster.leader)
+    let leader = try require(cluster.leader)
     record(cluster)
     cluster.isolate([leader])
     cluster.write(0, at: leader)
@@ -69,7 +69,7 @@ import Testing
     let cluster = cluster()
     cluster.startAll()
     cluster.run(untilMilliseconds: 500)
-    let other = (try #require(cluster.leader) + 1) % 3
+    let other = (try require(cluster.leader) + 1) % 3
     cluster.isolate([other])
     cluster.run(untilMilliseconds: 3_000)
     record(cluster)
@@ -87,7 +87,7 @@ import Testing
     let cluster = cluster(options: options)
     cluster.startAll()
     cluster.run(untilMilliseconds: 500)
-    let other = (try #require(cluster.leader) + 1) % 3
+    let other = (try require(cluster.leader) + 1) % 3
     cluster.kill(other)
     for step in 0..<40 {
       cluster.write(step % 4, at: (other + 1) % 3)
@@ -116,7 +116,7 @@ import Testing
     cluster.syncTime = 50_000_000...50_000_000
     cluster.startAll()
     cluster.run(untilMilliseconds: 1_500)
-    let leader = try #require(cluster.leader)
+    let leader = try require(cluster.leader)
     record(cluster)
     cluster.isolate([leader])
     // The vote is given at 1,830 and durable at 1,880.

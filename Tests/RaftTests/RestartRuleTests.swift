@@ -60,8 +60,8 @@ import Testing
         }
         return report.batch
       }
-      return try #require(batches.first).session
+      return try require(batches.first).session
     }
-    #expect(sessions[0] > 1_000 && sessions[1] > sessions[0])
+    expectTrue(sessions[0] > 1_000 && sessions[1] > sessions[0])
   }
 }

@@ -19,7 +19,7 @@ import Testing
     cut(cluster)
     cluster.startAll()
     cluster.run(untilMilliseconds: 5_000)
-    let leader = try #require(cluster.leader)
+    let leader = try require(cluster.leader)
     for node in 0..<3 { cluster.write(node, at: node) }
     cluster.run(untilMilliseconds: 8_000)
     expectEqual(cluster.pendingCount, 0)

@@ -34,7 +34,7 @@ import Testing
     cluster.network.latency = 50_000_000...50_000_000
     cluster.startAll()
     cluster.run(untilMilliseconds: 1_000)
-    let leader = try #require(cluster.leader)
+    let leader = try require(cluster.leader)
     let other = (leader + 1) % 3
     cluster.kill(other)
     for time in stride(from: 1_000, to: 15_000, by: 40) {
@@ -49,7 +49,7 @@ import Testing
     }
     cluster.run(untilMilliseconds: 12_000)
     let commits = cluster.processes.map { $0!.raft.commit }
-    #expect(commits[leader] - commits[other] < 10, "\(commits)")
+    expectLess(commits[leader] - commits[other], 10, "\(commits)")
     expectEqual(cluster.violation, nil)
   }
 }

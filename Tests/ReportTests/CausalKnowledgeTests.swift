@@ -48,11 +48,12 @@ import Testing
 
   /// What n0 sent before the write says nothing of it; what n2 sends after it has heard from n0 may.
   @Test func onlyMessagesAfterTheOperationCount() {
-    #expect(
-      account([message("n0", "n1", "update", 5, 35)])[0].hasSuffix(
-        "no message had been sent to it since that operation."))
+    expectSuffix(
+
+      account([message("n0", "n1", "update", 5, 35)])[0],
+      "no message had been sent to it since that operation.")
     let passedOn = [message("n0", "n2", "update", 15, 20), message("n2", "n1", "update", 25, 48)]
-    #expect(account(passedOn)[0].hasSuffix("message 3 (`update`) arrived at 0.048 s."))
+    expectSuffix(account(passedOn)[0], "message 3 (`update`) arrived at 0.048 s.")
   }
 
   @Test func aReplyThatWasSentBeforeAnOperationIsNotItsAnswer() {
@@ -96,9 +97,9 @@ import Testing
 
   @Test(arguments: ["error", "tcp reset", "tcp accept"])
   func aMessageWithoutContentTellsNothing(type: String) {
-    #expect(account([message("n0", "n1", type, 15, 25)]).isEmpty)
+    expectEmpty(account([message("n0", "n1", type, 15, 25)]))
     let both = account([message("n0", "n1", type, 15, 45), message("n0", "n1", "update", 16, 55)])
-    #expect(both.count == 1 && both[0].contains("(`update`) arrived"))
+    expectTrue(both.count == 1 && both[0].contains("(`update`) arrived"))
   }
 
   @Test func ofOperationsAtTheSameTimeTheWrongOnesIgnoranceIsTold() {
@@ -134,7 +135,7 @@ import Testing
         message("n0", "c0", "write_ok", 20, 20), message("c1", "n1", "cas", 30, 30),
       ])
     let example = Anomaly.Example("", operations: [3, 0])
-    #expect(CausalKnowledge(Trace(recording)).account(of: example).sentences.isEmpty)
+    expectEmpty(CausalKnowledge(Trace(recording)).account(of: example).sentences)
   }
 
   /// A read has nothing to tell.
@@ -146,7 +147,7 @@ import Testing
         message("c1", "n1", "read", 30, 30), message("n1", "c1", "read_ok", 40, 40),
       ])
     let example = Anomaly.Example("", operations: [1, 3])
-    #expect(CausalKnowledge(Trace(recording)).account(of: example).sentences.isEmpty)
+    expectEmpty(CausalKnowledge(Trace(recording)).account(of: example).sentences)
   }
 
   /// 3 on n0, of which n1 cannot know, and 2 on n1 itself.

@@ -59,7 +59,7 @@ import Testing
   @Test(arguments: [(0, 6), (37, 11), (99, 10)]) func oneFaultTakesFewRerunsToFind(fault: Int, limit: Int) {
     let found = cause { $0.faults.contains(fault) }
     expectEqual(found?.faults, [fault])
-    #expect(reruns.count <= limit)
+    expectAtMost(reruns.count, limit)
   }
 
   @Test func twoFaultsAreNamedOnlyIfBothAreNeeded() {
@@ -204,8 +204,8 @@ import Testing
     let results = explain { $0.faults.contains(3) }
     expectContains(results.consoleText, "(fault 3).\n\nFAILED")
     let files = Report(recording, results: results, options: [:], command: "").files
-    let page = try #require(files.first(where: { $0.name == "index.html" })).text
-    let header = try #require(page.split(separator: "</header>").first)
+    let page = try require(files.first(where: { $0.name == "index.html" })).text
+    let header = try require(page.split(separator: "</header>").first)
     #expect(header.contains("Cause: "))
     #expect(header.contains("99 other faults"))
     #expect(header.contains("<rect class=\"fault deciding\""))

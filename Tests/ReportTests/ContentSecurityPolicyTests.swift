@@ -11,7 +11,7 @@ import Testing
     expectContains(policy, "default-src 'none'")
     expectContains(policy, "style-src 'sha256-")
     expectContains(policy, "script-src 'sha256-bhHHL3z2vDgxUt0W3dWQOrprscmda2Y5pLsLg4GF+pI='")
-    #expect(!PageShell(title: "", stylesheet: "p{}").text { _ in }.contains("script-src"))
-    #expect(!policy.contains("unsafe"))
+    expectLacks(PageShell(title: "", stylesheet: "p{}").text { _ in }, "script-src")
+    expectLacks(policy, "unsafe")
   }
 }

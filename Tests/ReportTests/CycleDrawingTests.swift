@@ -26,7 +26,7 @@ import Testing
   ]
 
   private func picture(_ spans: [Span], _ checker: some Checker) throws -> Element {
-    try parse(xml: try #require(files(spans, checker)["figure-1.svg"]))
+    try parse(xml: try require(files(spans, checker)["figure-1.svg"]))
   }
 
   private func texts(_ picture: Element) -> [String] {
@@ -36,12 +36,12 @@ import Testing
   @Test func aCycleOverListsShowsItsTransactionsAndWhatMakesItsEdges() throws {
     let picture = try picture(readSkew, ListAppendChecker([.serializable]))
     let texts = texts(picture)
-    #expect(texts.contains("G-single-item: each transaction precedes the next"))
+    expectContains(texts, "G-single-item: each transaction precedes the next")
     for text in ["T1", "T2", "r 7 null", "r 8 [1]", "append 8 1", "append 7 2"] {
-      #expect(texts.contains(text))
+      expectContains(texts, text)
     }
-    #expect(texts.contains("key 7: read without 2"))
-    #expect(texts.contains("key 8: 1, then read"))
+    expectContains(texts, "key 7: read without 2")
+    expectContains(texts, "key 8: 1, then read")
     expectEqual(picture.elements("path", style: "rw").filter { $0.style.contains("edge") }.count, 1)
     expectEqual(picture.elements("path", style: "wr").filter { $0.style.contains("edge") }.count, 1)
   }
@@ -52,8 +52,8 @@ import Testing
         op("txn", #"[["r",7,null],["r",8,null]]"#, result: #"[["r",7,null],["r",8,1]]"#, 0...9),
         op("txn", #"[["w",8,1],["w",7,2]]"#, 0...9),
       ], RWRegisterChecker([.serializable]))
-    #expect(texts(picture).contains("w 8 1"))
-    #expect(texts(picture).contains("key 7: read before 2"))
+    expectContains(texts(picture), "w 8 1")
+    expectContains(texts(picture), "key 7: read before 2")
   }
 
   /// An arrow begins below the micro-operation that makes it, and ends above the other one.
@@ -62,12 +62,12 @@ import Testing
     let steps = picture.elements("rect", style: "step").map {
       (Double($0.attributes["x"]!)!, Double($0.attributes["width"]!)!)
     }
-    let arrow = try #require(picture.elements("path", style: "rw").first { $0.style.contains("edge") })
+    let arrow = try require(picture.elements("path", style: "rw").first { $0.style.contains("edge") })
     let numbers = arrow.attributes["d"]!.split { !"0123456789.".contains($0) }.compactMap { Double($0) }
     let middle = { (step: Int) in steps[step].0 + steps[step].1 / 2 }
     // T1 read key 7 first; T2 appended to it second.
-    #expect(abs(numbers[0] - middle(0)) < 0.2)
-    #expect(abs(numbers[numbers.count - 2] - middle(3)) < 0.2)
+    expectLess(abs(numbers[0] - middle(0)), 0.2)
+    expectLess(abs(numbers[numbers.count - 2] - middle(3)), 0.2)
   }
 
   @Test func aLongCycleIsDrawnWhole() throws {
@@ -88,7 +88,7 @@ import Testing
         op("txn", #"[["r",1,null]]"#, result: #"[["r",1,null]]"#, 3...4),
       ], ListAppendChecker([.strongSnapshotIsolation]))
     expectEqual(picture.elements("path", style: "realtime").filter { $0.style.contains("edge") }.count, 1)
-    #expect(texts(picture).contains("completed before the next began"))
+    expectContains(texts(picture), "completed before the next began")
   }
 
   @Test func everythingIsInsideThePicture() throws {
@@ -102,11 +102,11 @@ import Testing
           "txn", #"[["r",2,null],["r",\#(key),null]]"#, result: #"[["r",2,[1]],["r",\#(key),\#(seen)]]"#,
           0...9),
       ], ListAppendChecker([.serializable]))
-    #expect(texts(picture).contains { $0.contains("…") && $0.hasSuffix("28,29]") })
-    let width = try #require(Double(picture.attributes["width"] ?? ""))
-    #expect(width <= 900)
+    expectAny(texts(picture)) { $0.contains("…") && $0.hasSuffix("28,29]") }
+    let width = try require(Double(picture.attributes["width"] ?? ""))
+    expectAtMost(width, 900)
     for rect in picture.elements("rect", style: "box") + picture.elements("rect", style: "step") {
-      #expect(Double(rect.attributes["x"]!)! + Double(rect.attributes["width"]!)! <= width)
+      expectAtMost(Double(rect.attributes["x"]!)! + Double(rect.attributes["width"]!)!, width)
     }
   }
 
@@ -118,13 +118,13 @@ import Testing
         op("txn", "[\(appends)]", 0...9),
       ], ListAppendChecker([.serializable]))
     expectContains(texts(picture).joined(separator: "|"), "9 more|append 10 1|19 more|append 30 1|10 more")
-    #expect(try #require(Double(picture.attributes["width"] ?? "")) <= 900)
+    try expectAtMost(require(Double(picture.attributes["width"] ?? "")), 900)
   }
 
   @Test func thePageShowsThePictureBelowItsWords() throws {
-    let page = try #require(files(readSkew, ListAppendChecker([.serializable]))["index.html"])
-    let words = try #require(page.range(of: "T1 precedes T2"))
-    let picture = try #require(page.range(of: "each transaction precedes the next"))
-    #expect(words.lowerBound < picture.lowerBound)
+    let page = try require(files(readSkew, ListAppendChecker([.serializable]))["index.html"])
+    let words = try require(page.range(of: "T1 precedes T2"))
+    let picture = try require(page.range(of: "each transaction precedes the next"))
+    expectLess(words.lowerBound, picture.lowerBound)
   }
 }

@@ -70,7 +70,7 @@ import Testing
     let recording = sequence(
       [("c12", op("write", "1", 0...1000, .info, error: "net-timeout")), ("c29", op("read", 1000...1010))],
       [message("c12", "n0", "write", 0, 0), message("c29", "n0", "read", 1000, 1000)])
-    #expect(try parse(xml: LamportDiagram(recording).svg).texts.contains("c29"))
+    try expectContains(parse(xml: LamportDiagram(recording).svg).texts, "c29")
     expectContains(MermaidDiagram(recording).text, "participant p1 as c29\n")
     expectContains(String(decoding: TraceEventFile(recording).json, as: UTF8.self), #"{"name":"c29"}"#)
   }
@@ -120,7 +120,7 @@ import Testing
   @Test func theAxisTruncatesTimesAsAccountsDo() throws {
     var recording = Recording(nodes: ["n0", "n1"], [message("n0", "n1", "gossip", 355, 2000)])
     recording.messages[0].sent = Instant(nanoseconds: 355_900_000)
-    #expect(try parse(xml: LamportDiagram(recording).svg).texts.contains("0.355 s"))
+    try expectContains(parse(xml: LamportDiagram(recording).svg).texts, "0.355 s")
   }
 
   @Test(arguments: [
@@ -132,7 +132,7 @@ import Testing
     let recording = Recording(nodes: ["n0"], [op(function, 0...5, .fail, error: error)], [])
     let files = Report(recording, results: nil, options: [:], command: "").files
     for (name, element) in [("messages.svg", "g"), ("rate.svg", "path")] {
-      let svg = try parse(xml: try #require(files.first { $0.name == name }).text)
+      let svg = try parse(xml: try require(files.first { $0.name == name }).text)
       expectEqual(["legal", "fail"].filter { !svg.elements(element, style: $0).isEmpty }, [style])
     }
   }
@@ -159,9 +159,9 @@ import Testing
     let report = Report(
       Recording(nodes: ["n0", "n1"], trips), results: nil, failure: "node n1 crashed\nIts log", options: [:],
       command: "")
-    let svg = try parse(xml: try #require(report.files.first { $0.name == "messages.svg" }).text)
+    let svg = try parse(xml: try require(report.files.first { $0.name == "messages.svg" }).text)
     expectEqual(svg.messageNames.last, "last  n0 → n1")
-    #expect(svg.texts.contains("0.100 s, aborted: node n1 crashed"))
+    expectContains(svg.texts, "0.100 s, aborted: node n1 crashed")
   }
 
   /// The clock of real processes does not begin at zero.

@@ -31,16 +31,17 @@ import Testing
 
   /// The entry of the history at which the read was invoked.
   private func read() throws -> Int {
-    try #require(chain.history.operations.first { $0.function == "read" }).index
+    try require(chain.history.operations.first { $0.function == "read" }).index
   }
 
   private func write() throws -> Int {
-    try #require(chain.history.operations.first { $0.function == "write" }).index
+    try require(chain.history.operations.first { $0.function == "write" }).index
   }
 
   @Test func aroundAnOperationIsItsCausalPastAndFuture() throws {
-    #expect(
-      try names(DiagramFilter(around: [read()])) == [
+    try expectEqual(
+      names(DiagramFilter(around: [read()])),
+      [
         // The past, with what was lost in it.
         "write  c1 → n0", "gossip  n0 → n1", "gossip  n1 → n2", "gossip  n1 → n3", "read  c0 → n2",
         "read_ok  n2 → c0",
@@ -48,13 +49,13 @@ import Testing
         "pong  n2 → n3",
       ])
     // What n3 told n1 and n2 came too late to matter; the write's reply mattered to nobody else.
-    #expect(
-      LamportDiagram(chain, filter: DiagramFilter(around: [try read()])).omissions.map(\.count).contains(3))
+    expectContains(
+      LamportDiagram(chain, filter: DiagramFilter(around: [try read()])).omissions.map(\.count), 3)
   }
 
   @Test func aroundACompletionIsAroundItsOperation() throws {
     let read = try read()
-    let completion = try #require(chain.history.completion(of: chain.history.operations[read])).index
+    let completion = try require(chain.history.completion(of: chain.history.operations[read])).index
     try expectEqual(names(DiagramFilter(around: [read])), names(DiagramFilter(around: [completion])))
   }
 
@@ -68,7 +69,7 @@ import Testing
   @Test func timesNarrowToWhatIsUnderWayBetweenThem() throws {
     try expectEqual(names(DiagramFilter(from: 51.ms)), ["ping  n3 → n2", "pong  n2 → n3"])
     try expectEqual(names(DiagramFilter(to: 4.ms)), ["write  c1 → n0", "write_ok  n0 → c1"])
-    #expect(try names(DiagramFilter(from: 23.ms, to: 29.ms)).isEmpty)
+    expectEmpty(try names(DiagramFilter(from: 23.ms, to: 29.ms)))
   }
 
   @Test func nodesNarrowToThemAndTheirClients() throws {
@@ -92,7 +93,7 @@ import Testing
     expectEqual(diagram.messageCount, 2)
     try expectEqual(names(DiagramFilter(limit: 2)), ["write  c1 → n0", "write_ok  n0 → c1"])
     expectEqual(
-      "\(try #require(diagram.omissions.first))",
+      "\(try require(diagram.omissions.first))",
       "8 messages sent from 0.005 s on, because at most 2 are drawn")
   }
 
@@ -106,14 +107,14 @@ import Testing
 
   /// What an anomaly is about: its operations with their requests and replies, and the messages that matter.
   @Test func aNarrowFilterHasNothingElse() throws {
-    let lostGossip = try #require(chain.messages.first { !$0.dropped.isEmpty }).id
+    let lostGossip = try require(chain.messages.first { !$0.dropped.isEmpty }).id
     var filter = try DiagramFilter(around: [read()], messages: [lostGossip])
     filter.isNarrow = true
     try expectEqual(names(filter), ["gossip  n1 → n3", "read  c0 → n2", "read_ok  n2 → c0"])
   }
 
   @Test func aLimitKeepsTheMessagesThatMatter() throws {
-    let first = try #require(chain.messages.first { $0.type == "gossip" }).id
+    let first = try require(chain.messages.first { $0.type == "gossip" }).id
     #expect(try names(DiagramFilter(around: [read()], limit: 3)).isDisjoint(with: ["gossip  n0 → n1"]))
     try expectEqual(
       names(DiagramFilter(around: [read()], messages: [first], limit: 3)),
@@ -152,7 +153,7 @@ import Testing
                   diagram.omissions.filter { $0.subject == subject }.reduce(0) { $0 + $1.count }
                 }
                 expectEqual(svg.messages.count, diagram.messageCount)
-                #expect(diagram.messageCount <= limit || !around.isEmpty)
+                expectTrue(diagram.messageCount <= limit || !around.isEmpty)
                 expectEqual(diagram.messageCount + omitted(.message), recording.messages.count)
                 expectEqual(svg.operations.count + omitted(.operation), invocations.count)
                 let head = svg.texts.joined(separator: " ")

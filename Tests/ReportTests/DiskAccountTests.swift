@@ -120,11 +120,11 @@ extension Recording {
   func withoutEvidenceTheFilesAreOnlyListed(content: String) {
     let text = text([powerLoss(change("server.log", 4150, content))])
     expectContains(text, "discarded unsynced changes to `server.log`.")
-    #expect(!text.contains("Likely cause"), "\(text)")
+    expectLacks(text, "Likely cause", "\(text)")
   }
 
   @Test(arguments: [4000, 9500]) func aPowerLossAtAnotherTimeIsNotMentioned(time: Int) {
-    #expect(!text([powerLoss(change("wal", time - 100, "17"), at: time)]).contains("wal"))
+    expectLacks(text([powerLoss(change("wal", time - 100, "17"), at: time)]), "wal")
   }
 
   @Test(arguments: ["a", "b", "table"]) func aRerunDecidesAmongTheFiles(file: String) {
@@ -167,13 +167,13 @@ extension Recording {
   @Test func aRerunClearsAFileThatHasTheValue() {
     let text = text([powerLoss(change("wal", 4150, "17"))]) { _ in false }
     expectContains(text, "also occurs in a rerun that keeps the unsynced writes")
-    #expect(!text.contains("fsync "), "\(text)")
+    expectLacks(text, "fsync ", "\(text)")
   }
 
   @Test func aDigitInBinaryDataIsNoProof() {
     let noise = [UInt8](repeating: 1, count: 4000)
-    #expect(!Token("7").occurs(in: noise + "7\u{2}".utf8))
-    #expect(Token("789").occurs(in: noise + "789\u{2}".utf8))
+    expectTrue(!Token("7").occurs(in: noise + "7\u{2}".utf8))
+    expectTrue(Token("789").occurs(in: noise + "789\u{2}".utf8))
   }
 
   static let workloads: [(String, [Span], String)] = [
@@ -217,7 +217,7 @@ extension Recording {
 
   @Test(arguments: workloads.indices) func eachWorkloadNamesTheWriteThatWasLost(index: Int) throws {
     let (workload, spans, label) = Self.workloads[index]
-    let checker = try #require(WorkloadRegistry.workload(TestOptions(workload: workload, nodes: ["n0"])))
+    let checker = try require(WorkloadRegistry.workload(TestOptions(workload: workload, nodes: ["n0"])))
       .checker
     let recording = Recording(spans, disks: [powerLoss(change("wal", 4115, "1"), change("wal", 4150, "17"))])
     let results = explained(recording, by: checker)
@@ -272,9 +272,10 @@ extension Recording {
     let dense = (0..<2000).map { sync("db", 4300 + $0 / 10...4301 + $0 / 10) }
     let shown = files(dense + [sync("<b>", 4800...4801, .failed), powerLoss(change("<b>", 4150, "17"))])
     expectContains(shown[0], ##"<a href="#loss-4.900">power was lost at 4.900 s</a>"##)
-    #expect(shown[0].contains(#"<tr id="loss-4.900">"#) && shown[0].contains("<code>&lt;b&gt;</code>"))
+    expectTrue(shown[0].contains(#"<tr id="loss-4.900">"#) && shown[0].contains("<code>&lt;b&gt;</code>"))
     expectContains(shown[1], "fsync of db, 4.300 s to 4.500 s, 2,000 times")
-    #expect(shown[1].contains("failed fsync of &lt;b&gt;") && shown[1].contains("power loss, 1 change lost"))
-    #expect(!files([])[0].contains(#"id="disks""#) && !files([])[0].contains(#""disks":"#))
+    expectTrue(
+      shown[1].contains("failed fsync of &lt;b&gt;") && shown[1].contains("power loss, 1 change lost"))
+    expectTrue(!files([])[0].contains(#"id="disks""#) && !files([])[0].contains(#""disks":"#))
   }
 }

@@ -75,8 +75,8 @@ import Testing
 
   /// Of a run of Maelstrom no message is recorded, and of a long run not every one.
   @Test func whatNoMessageDidIsSaidOnlyIfAllAreRecorded() {
-    #expect(circumstances([]).isEmpty)
-    #expect(circumstances([gossip(30, "[30]")], omitted: 1).isEmpty)
+    expectEmpty(circumstances([]))
+    expectEmpty(circumstances([gossip(30, "[30]")], omitted: 1))
     expectEqual(
       circumstances([message("n0", "n2", "gossip", 30, 35, payload: "29")], omitted: 1).last,
       "At 0.035 s, n2 got `gossip` from n0 (message 1).")
@@ -92,7 +92,7 @@ import Testing
   @Test func whatServersDidNotSayIsNotKnown() {
     var segment = message("n0", "n1", "tcp", 30, 35)
     segment.body = #"{"type":"tcp","tcp":"data","bytes":"AAAA"}"#
-    #expect(circumstances([segment]).isEmpty)
+    expectEmpty(circumstances([segment]))
   }
 
   @Test func whatArrivedAndWasForgottenIsSaidToHaveArrived() {
@@ -127,7 +127,7 @@ import Testing
     trip.body = #"{"type":"gossip","msg_id":29,"in_reply_to":29}"#
     expectEqual(
       circumstances([trip]), ["No message between nodes contained value 29 as a separate number or string."])
-    #expect(circumstances([message("n0", "n1", "gossip", 3, 4, payload: "29"), gossip(30)]).isEmpty)
+    expectEmpty(circumstances([message("n0", "n1", "gossip", 3, 4, payload: "29"), gossip(30)]))
     expectEqual(
       circumstances([message("c0", "n0", "broadcast", 11, 12, payload: "29")]),
       ["No message between nodes contained value 29 as a separate number or string."])
@@ -336,7 +336,7 @@ import Testing
       return request
     }
     let recording = Recording(nodes: ["n0", "n1"], [counter], writes)
-    #expect(LostUpdates(Trace(recording), ServiceCalls(recording)).sentences.isEmpty)
+    expectEmpty(LostUpdates(Trace(recording), ServiceCalls(recording)).sentences)
   }
 
   @Test func faultsOfOthersAndOfOtherTimesAreNot() {
@@ -344,7 +344,7 @@ import Testing
       .nemesis("kill", 50, #"["n2"]"#), .nemesis("start", 60, #"["n2"]"#), .nemesis("pause", 1, #"["n0"]"#),
       .nemesis("resume", 2, #"["n0"]"#), .nemesis("kill", 300, #"["n0"]"#),
     ]
-    #expect(circumstances([], nemesis: faults).isEmpty)
+    expectEmpty(circumstances([], nemesis: faults))
   }
 
   @Test func aValidRunIsLeftAsItIs() {

@@ -57,9 +57,9 @@ import Testing
       $0.versions = (from: "v2", to: "v1")
       $0.discardedPaths = ["/srv/shop.db"]
     }
-    let words: FaultChange = try #require(found)
+    let words: FaultChange = try require(found)
     expectEqual(words.clause.contains("shop.db"), isMentioned)
-    #expect(words.advice[0].contains("shop.db") != isMentioned)
+    expectNotEqual(words.advice[0].contains("shop.db"), isMentioned)
   }
 
   @Test func `a kill changes no container`() {

@@ -55,6 +55,6 @@ import Testing
     expectEqual("abcdef".shortened(to: 6), "abcdef")
     expectEqual("abcdefg".shortened(to: 6), "abcde…")
     expectEqual("👩‍👩‍👧👩‍👩‍👧👩‍👩‍👧".shortened(to: 2), "👩‍👩‍👧…")
-    #expect("".shortened(to: 1).isEmpty)
+    expectEmpty("".shortened(to: 1))
   }
 }

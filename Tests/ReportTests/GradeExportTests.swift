@@ -23,11 +23,11 @@ import Testing
     ("a\r\n# b\u{1B}\u{202E}", #"`a\u{d} # b\u{1b}\u{202e}`"#),
   ])
   func outputIsACodeSpanInMarkdown(output: String, expected: String) {
-    #expect([grade(problem: output)].markdown.hasSuffix("\n- ada, raft-1: \(expected)\n"))
+    expectSuffix([grade(problem: output)].markdown, "\n- ada, raft-1: \(expected)\n")
   }
 
   @Test func aSummaryLeavesOutTheTableOfABrokenRule() {
-    #expect([grade(problem: "no-leader: Why?\n| n0  follower")].consoleText.hasSuffix(": no-leader: Why?\n"))
+    expectSuffix([grade(problem: "no-leader: Why?\n| n0  follower")].consoleText, ": no-leader: Why?\n")
   }
 
   @Test func aNameStaysInItsCell() {
@@ -36,7 +36,7 @@ import Testing
   }
 
   @Test func theConsoleHasNoMarkdownEscapes() {
-    #expect([grade("a_b", problem: "1 < 2")].consoleText.hasSuffix("\n- a_b, raft-1: 1 < 2\n"))
+    expectSuffix([grade("a_b", problem: "1 < 2")].consoleText, "\n- a_b, raft-1: 1 < 2\n")
   }
 
   @Test(arguments: [
@@ -51,14 +51,14 @@ import Testing
 
   @Test func thePagesEscapeNamesAndOutput() {
     let grade = grade("<img a>", problem: "<img b>")
-    #expect(
-      !(GradePage(grade, title: "Lab").html + GradePage.overview([grade], title: "Lab")).contains("<img"))
+    expectLacks(
+      (GradePage(grade, title: "Lab").html + GradePage.overview([grade], title: "Lab")), "<img")
   }
 
   @Test func gradescopeGetsATestForEachChallenge() throws {
     let json = try JSONValue(parsing: grade(problem: "<b>\0").gradescope(title: "Lab"))
     expectEqual(json["score"]?.number, 2.5)
-    let test = try #require(json["tests"]?[1])
+    let test = try require(json["tests"]?[1])
     expectEqual([test["score"]?.number, test["max_score"]?.number], [0, 10])
     expectEqual(["name", "status", "output_format"].map { test[$0]?.text }, ["raft-1", "failed", "text"])
     expectEqual(test["output"]?.text, "raft-1: failed\n<b>\\u{0}\nreplay: eddy b")

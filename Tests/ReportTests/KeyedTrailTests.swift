@@ -34,7 +34,7 @@ import Testing
     let function = isKafka ? "poll" : "txn"
     trips += [message("c3", "n1", function, 100, 100), message("n1", "c3", function + "_ok", 100, 101)]
     let recording = Recording(nodes: ["n0", "n1"], writes + [read], trips)
-    let checker = try #require(WorkloadRegistry.workload(TestOptions(workload: workload, nodes: ["n0"])))
+    let checker = try require(WorkloadRegistry.workload(TestOptions(workload: workload, nodes: ["n0"])))
       .checker
     return Results(history: recording.history, workload: checker).explained(by: recording).consoleText
   }
@@ -49,13 +49,13 @@ import Testing
     expectContains(late, "Likely cause: A message was overtaken.")
     expectContains(late, "2 of key 9 reached it at 0.150 s (message 3)")
     let timely = try text(workload, format: format, arrival: 25)
-    #expect(!timely.contains("Likely cause") && !timely.contains("network"), "\(timely)")
+    expectTrue(!timely.contains("Likely cause") && !timely.contains("network"), "\(timely)")
   }
 
   @Test func ofAnUnknownEncodingOnlyALossDuringTheWriteIsKnown() throws {
     try expectContains(
       self.text("kafka", format: #""9/V""#, arrival: nil), "During the write of record 2 of key 9, n0 sent")
     let text = try text("kafka", format: #""9/V""#, arrival: 25)
-    #expect(text.contains("Invalid") && !text.contains("message"), "\(text)")
+    expectTrue(text.contains("Invalid") && !text.contains("message"), "\(text)")
   }
 }

@@ -24,19 +24,21 @@ import Testing
         "write  c0 → n0", "replicate  n0 → n1", "replicate_ok  n1 → n0", "write_ok  n0 → c0",
       ])
     expectContains(svg.messages[1], "sent 0.015 s\nreceived 0.025 s, after 10 ms\n")
-    #expect(svg.messages[1].hasSuffix(#"{"src":"n0","dest":"n1","body":{"type":"replicate","payload":{}}}"#))
+    expectSuffix(svg.messages[1], #"{"src":"n0","dest":"n1","body":{"type":"replicate","payload":{}}}"#)
     expectEqual(svg.operations.count, 1)
-    #expect(
-      svg.operations[0].hasPrefix(
-        "operation 0: write 7\nby process 0 on n0, as c0\ninvoked 0.010 s\nok 0.040 s, after 30 ms"))
-    #expect(svg.texts.contains("write 7"))
+    expectPrefix(
+
+      svg.operations[0],
+      "operation 0: write 7\nby process 0 on n0, as c0\ninvoked 0.010 s\nok 0.040 s, after 30 ms")
+    expectContains(svg.texts, "write 7")
   }
 
   @Test func theStructureOfASmallDiagramIsAsItWas() throws {
     let svg = try parse(xml: LamportDiagram(pair).svg)
     let shapes = svg.children.map { "\($0.name) \($0.style.joined(separator: " "))" }
-    #expect(
-      shapes == [
+    expectEqual(
+      shapes,
+      [
         "title ", "style ", "rect paper", "g ",
         // The axis: four times.
         "line row", "text time", "line row", "text time", "line row", "text time", "line row", "text time",
@@ -60,13 +62,13 @@ import Testing
     expectEqual(messages.map { $0.elements("path", style: "cross").count }, [1, 1])
     expectContains(svg.messages[0], "lost 0.000 s: random packet loss")
     expectContains(svg.messages[1], "lost 0.009 s: the receiver was cut off by a partition")
-    #expect(svg.texts.contains("lost"))
+    expectContains(svg.texts, "lost")
   }
 
   @Test func aDuplicateIsAnArrowOfItsOwn() throws {
     let svg = try parse(
       xml: LamportDiagram(Recording(nodes: ["n0", "n1"], [message("n0", "n1", "gossip", 0, 10, 30)])).svg)
-    let message = try #require(svg.elements("g", style: "m").first { $0.title != nil })
+    let message = try require(svg.elements("g", style: "m").first { $0.title != nil })
     expectEqual(message.elements("path", style: "dup").count, 1)
     expectContains(svg.messages[0], "received 0.010 s, after 10 ms\nreceived 0.030 s, after 30 ms")
   }
@@ -75,7 +77,7 @@ import Testing
     let svg = try parse(
       xml: LamportDiagram(Recording(nodes: ["n0", "n1"], [message("n0", "n1", "gossip", 0)])).svg)
     expectContains(svg.messages[0], "never received")
-    #expect(svg.texts.contains("in flight at the end"))
+    expectContains(svg.texts, "in flight at the end")
   }
 
   @Test func aDeadNodeIsShadedAndGetsNothing() throws {
@@ -105,7 +107,7 @@ import Testing
       [
         "n1 is connected only to n2", "n2 is connected only to n1",
       ])
-    #expect(svg.all.contains { $0.title?.hasPrefix("partition (majority), 0.010 s to 0.040 s") == true })
+    expectAny(svg.all) { $0.title?.hasPrefix("partition (majority), 0.010 s to 0.040 s") == true }
   }
 
   @Test func theLegendOfAPartitionWithoutSidesNamesNone() throws {
@@ -125,7 +127,7 @@ import Testing
     expectEqual(tints, [true, true, true])
     let entries = ["some incoming links blocked", "killed", "messages lost or duplicated at random"]
     expectEqual(svg.texts.filter(entries.contains), entries)
-    #expect(!svg.texts.contains("one side of a partition"))
+    expectLacks(svg.texts, "one side of a partition")
   }
 
   @Test func logLinesAreMarksOnTheirLane() throws {
@@ -135,14 +137,14 @@ import Testing
     let svg = try parse(xml: LamportDiagram(recording).svg)
     let marks = svg.elements("g", style: "warning").compactMap(\.title)
     expectEqual(marks, ["0.004500 s\nwarning 4.500 ms n0 suspects its parent parent=n1"])
-    #expect(svg.texts.contains("suspects its parent"))
+    expectContains(svg.texts, "suspects its parent")
   }
 
   @Test func aLogLineOfAMegabyteIsShortened() {
     let recording = Recording(
       nodes: ["n0", "n1"], [message("n0", "n1", "gossip", 0, 10)],
       logs: [["info 1.000 ms n0 " + String(repeating: "y", count: 1_000_000)], []])
-    #expect(LamportDiagram(recording).svg.utf8.count < 20_000)
+    expectLess(LamportDiagram(recording).svg.utf8.count, 20_000)
   }
 
   @Test(arguments: [
@@ -159,13 +161,13 @@ import Testing
       $0.value >= 0x20 && !(0x7F...0x9F).contains($0.value) && $0 != "\u{FFFE}"
     }
     let drawn = svg.messages[0].unicodeScalars
-    #expect(printable.allSatisfy { drawn.contains($0) })
+    expectEach(printable) { drawn.contains($0) }
   }
 
   @Test func noTextTurnsTheDirectionOfWriting() {
     let recording = Recording(nodes: ["n0", "n1"], [message("n0", "n1", "\u{202E}evil\u{2066}", 0, 5)])
     let svg = LamportDiagram(recording).svg
-    #expect(svg.unicodeScalars.filter { $0.changesDirection }.isEmpty)
+    expectEmpty(svg.unicodeScalars.filter { $0.changesDirection })
     expectContains(svg, #"\u{202e}evil\u{2066}"#)
   }
 
@@ -173,22 +175,22 @@ import Testing
     let first = LamportDiagram(.broadcast().recording).svg
     let second = LamportDiagram(.broadcast().recording).svg
     expectEqual(first, second)
-    #expect(first.utf8.count > 10_000)
+    expectGreater(first.utf8.count, 10_000)
   }
 
   @Test func anEmptyRunIsAPictureToo() throws {
     let svg = try parse(xml: LamportDiagram(Recording(nodes: ["n0"], [])).svg)
-    #expect(svg.messages.isEmpty)
+    expectEmpty(svg.messages)
   }
 
   @Test func everyArrowOfARunWithFaultsPointsDownwards() throws {
     let svg = try parse(xml: LamportDiagram(.broadcast().recording).svg)
     let lines = svg.elements("path", style: "hit").compactMap { $0.attributes["d"] }
-    #expect(lines.count > 100)
+    expectGreater(lines.count, 100)
     for line in lines where !line.contains("C") {
       let numbers = line.split { "ML ".contains($0) }.compactMap { Double($0) }
       expectEqual(numbers.count, 4)
-      #expect(numbers[3] > numbers[1])
+      expectGreater(numbers[3], numbers[1])
     }
   }
 }

@@ -108,7 +108,7 @@ import Testing
   func theExceptionIsFoundWithThePlacesInTheProgram(
     log: String, text: String, places: [String], isUncaught: Bool
   ) throws {
-    let found = try #require(
+    let found = try require(
       LoggedException.all(in: ["started"] + log.split(separator: "\n").map(String.init) + ["received 7"]).last
     )
     expectEqual(found.text, text)
@@ -121,5 +121,5 @@ import Testing
     ["Traceback (most recent call last):", #"  File "node.py", line 3, in run"#],
     ["Traceback (most recent call last):", #"  File "node.py", line 3, in run"#, "KeyboardInterrupt"],
   ])
-  func otherLinesAreNoException(log: [String]) { #expect(LoggedException.all(in: log).isEmpty) }
+  func otherLinesAreNoException(log: [String]) { expectEmpty(LoggedException.all(in: log)) }
 }

@@ -111,7 +111,7 @@ private struct SequenceDiagram {
     expectEqual(read.lines.count, 5)
     expectEqual(read.notes, diagram.omissions.map { "not shown: \($0)" })
     expectEqual(read.notes.first?.contains("15 messages sent from"), true)
-    #expect(try SequenceDiagram(MermaidDiagram(Recording(nodes: ["n0"], [])).text).lines.isEmpty)
+    expectEmpty(try SequenceDiagram(MermaidDiagram(Recording(nodes: ["n0"], [])).text).lines)
   }
 
   /// Signs that mean something to Mermaid, to HTML or to a terminal.
@@ -125,17 +125,17 @@ private struct SequenceDiagram {
   ]
 
   @Test(arguments: hostile) func whatNodesWriteStaysInItsLabel(text: String) throws {
-    let type = try #require(RawJSON(string: text).decoded().description.isEmpty ? nil : text)
+    let type = try require(RawJSON(string: text).decoded().description.isEmpty ? nil : text)
     let recording = Recording(
       nodes: ["n0", "n1"], [op("write", RawJSON(string: text).description, 1...9)],
       [Trip(source: "n0", destination: "n1", type: type, sent: 2, received: [3])])
     let diagram = try read(recording)
     expectEqual(diagram.lines.count, 1)
-    #expect(diagram.participants.values.allSatisfy { ["c0", "n0", "n1"].contains($0) })
+    expectEach(diagram.participants.values) { ["c0", "n0", "n1"].contains($0) }
     let all = MermaidDiagram(recording).text
-    #expect(all.unicodeScalars.allSatisfy { $0 == "\n" || $0.properties.generalCategory != .control })
-    #expect(!all.unicodeScalars.contains { $0.properties.generalCategory == .format })
-    #expect(all.unicodeScalars.count < 20_000)
-    if text == "a;b" { #expect(diagram.lines[0].label.hasPrefix("a;b 0.002 s")) }
+    expectEach(all.unicodeScalars) { $0 == "\n" || $0.properties.generalCategory != .control }
+    expectTrue(!all.unicodeScalars.contains { $0.properties.generalCategory == .format })
+    expectLess(all.unicodeScalars.count, 20_000)
+    if text == "a;b" { expectPrefix(diagram.lines[0].label, "a;b 0.002 s") }
   }
 }

@@ -18,7 +18,7 @@ import Testing
     let places = svg.matches(of: /translate\(([\d.]+),([\d.]+)\)"><circle\/><text[^>]*>([^<]*)</).map {
       (Double($0.1)!, Double($0.2)!, String($0.3))
     }
-    return (Double(try #require(svg.firstMatch(of: /height="([\d.]+)"/)).1)!, places)
+    return (Double(try require(svg.firstMatch(of: /height="([\d.]+)"/)).1)!, places)
   }
 
   @Test func aShortLegendStandsBesideTheTitle() throws {
@@ -30,9 +30,9 @@ import Testing
   @Test func aLongLegendHasRowsAndNothingOfItIsCutOff() throws {
     let (height, keys) = try keys(12)
     expectEqual(keys.count, 12)
-    #expect(keys.allSatisfy { $0.x + 14 + textWidth($0.text, size: 12) <= PlotFrame.width })
+    expectEach(keys) { $0.x + 14 + textWidth($0.text, size: 12) <= PlotFrame.width }
     let rows = Set(keys.map(\.y)).sorted()
-    #expect(rows.count > 1)
+    expectGreater(rows.count, 1)
     expectEqual(height, PlotFrame.height + (rows.last ?? 0) - 14)
   }
 }

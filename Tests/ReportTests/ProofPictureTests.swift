@@ -40,7 +40,7 @@ import Testing
     let types = try parse(xml: LamportDiagram(recording, filter: filter).svg).messageNames.map {
       String($0.prefix { $0 != " " })
     }
-    #expect(types.contains("read") && types.contains("read_ok"))
+    expectTrue(types.contains("read") && types.contains("read_ok"))
     return types.filter { !$0.hasPrefix("read") }
   }
 
@@ -56,7 +56,7 @@ import Testing
     try expectEqual(ownTypes(recording), calls.map(\.type))
     let around = try parse(xml: LamportDiagram(recording, filter: DiagramFilter(around: [0], limit: 5)).svg)
     expectEqual(around.messages.count, 82)
-    #expect(around.texts.contains { $0.hasPrefix("82 of 182 messages and 1 operation shown") })
+    expectAny(around.texts) { $0.hasPrefix("82 of 182 messages and 1 operation shown") }
   }
 
   @Test func aLostCallIsFollowedThroughItsRepetitions() throws {
@@ -93,7 +93,7 @@ import Testing
       call("lin-kv", "n1", "put_ok", 40, 50, #""in_reply_to":2"#),
     ]
     let recording = recording(trips)
-    let put = try #require(recording.messages.first { $0.type == "put" }).id
+    let put = try require(recording.messages.first { $0.type == "put" }).id
     try expectEqual(ownTypes(recording, named: [put]), trips.map(\.type))
   }
 
@@ -129,19 +129,19 @@ import Testing
         history: recording.history, network: NetworkStatistics(),
         workload: Citing(entries: cited.map { 2 * $0 + 1 }))
       let files = Report(recording, results: results, options: [:], command: "").files
-      let page = try #require(files.first { $0.name == "index.html" }).text
-      let data = try #require(
+      let page = try require(files.first { $0.name == "index.html" }).text
+      let data = try require(
         page.components(separatedBy: #"id="run-data">"#).last?.components(separatedBy: "<").first)
       let run = try JSONValue(parsing: data)
       let embedded = Set(run["operations"]?.elements.compactMap { $0["end"]?.integer } ?? [])
-      #expect(embedded.count < count && embedded.isSuperset(of: cited.map { 2 * $0 + 1 } + [12001]))
+      expectTrue(embedded.count < count && embedded.isSuperset(of: cited.map { 2 * $0 + 1 } + [12001]))
       expectEqual(run["messages"]?["count"]?.integer, trips.count)
 
-      let picture = try parse(xml: try #require(files.first { $0.name == "messages.svg" }).text)
+      let picture = try parse(xml: try require(files.first { $0.name == "messages.svg" }).text)
       expectEqual(picture.operations.count, cited.count)
       expectEqual(picture.messages.count, trips.count)
       expectEqual(picture.elements("g", style: "wrong").map { $0.title?.prefix(15) }, ["operation 49998"])
-      #expect(picture.texts.contains("wrong answer"))
+      expectContains(picture.texts, "wrong answer")
     }
   }
 }

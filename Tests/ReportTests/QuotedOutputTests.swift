@@ -58,7 +58,7 @@ import Testing
   @Test func theReportShowsTheOutputOfAFailureAsABlock() throws {
     let recording = Recording(nodes: ["n0", "n1"], [message("n0", "n1", "gossip", 10, 20)])
     let files = Report(recording, results: nil, failure: failure, options: [:], command: "eddy").files
-    let page = try #require(files.first).text
+    let page = try require(files.first).text
     expectContains(page, "Its last output:</p><pre class=\"quote\">&lt;b&gt; operation 2\n")
     expectContains(files[1].text, "aborted: n0 crashed (operation 1).<")
   }

@@ -64,7 +64,7 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
 
   @Test func theDiagramShowsTheMessagesAndRolesThatLeadToTheMoment() throws {
     let svg = try diagram()
-    #expect(svg.messages.count == 2 && svg.messageNames.allSatisfy { $0.contains("vote") })
+    expectTrue(svg.messages.count == 2 && svg.messageNames.allSatisfy { $0.contains("vote") })
     let labels = svg.elements("text", style: "role").map(\.text)
     #expect(Set(labels).isSuperset(of: ["leader, term 2", "candidate, term 3", "leader, term 3"]))
     expectEqual(svg.elements("rect", style: "role-leader").compactMap(\.title).count, 2)
@@ -83,7 +83,7 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
       change(705, 0, voter), RaftTrace.Change(time: 705.ms, node: 0, kind: .stopped),
     ]
     let labels = try parse(xml: LamportDiagram(recording).svg).elements("text", style: "where").map(\.text)
-    #expect(labels.contains("voted for n1") && labels.contains("down, term 3"))
+    expectTrue(labels.contains("voted for n1") && labels.contains("down, term 3"))
   }
 
   @Test func heartbeatsAreIdleExceptForTheFirstLoss() {
@@ -101,9 +101,9 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
     let columns = LogColumns.of([
       state(.leader, 500, log: long, commit: 777), state(.follower, 1, log: [(Int.max, 1)]),
     ])
-    #expect(columns.count <= LogColumns.limit && columns[0].lowerBound == 1)
-    #expect(zip(columns, columns.dropFirst()).allSatisfy { $0.upperBound + 1 == $1.lowerBound })
-    for index in [10, 11, 777, 5000, Int.max] { #expect(columns.contains(index...index)) }
+    expectTrue(columns.count <= LogColumns.limit && columns[0].lowerBound == 1)
+    expectEach(zip(columns, columns.dropFirst())) { $0.upperBound + 1 == $1.lowerBound }
+    for index in [10, 11, 777, 5000, Int.max] { expectContains(columns, index...index) }
   }
 
   @Test func crashesWithoutStatesLeaveThePageAsItIs() {
@@ -118,12 +118,12 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
     let raft: JSONValue = ["anomalies": [["name": "two-leaders", "examples": [example]]]]
     let summary = RunSummary(["workload": ["anomalies": [["name": "stale-read"]]], "raft": raft])
     expectEqual(summary.anomalies.map(\.moment), [moment, nil])
-    let failure = try #require(recording.failurePoint(operations: [], moment: moment))
+    let failure = try require(recording.failurePoint(operations: [], moment: moment))
     expectEqual(failure.time, moment.time)
     expectEqual(failure.node, 1)
     expectEqual(
       recording.mergedLog(failure: failure).map(\.text), ["the anomaly shows in the Raft state of n1"])
-    #expect(recording.failurePoint(operations: [], moment: Anomaly.Moment(time: .zero, node: 3)) == nil)
+    expectNil(recording.failurePoint(operations: [], moment: Anomaly.Moment(time: .zero, node: 3)))
   }
 
   @Suite(.long) struct Long {
@@ -134,7 +134,7 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
       recording.raft.changes = (1...100_000).map { change($0, $0 % 3, state(.leader, $0, log: [($0, $0)])) }
       recording.raft.end = 100_000.ms
       let page = suite.page(recording)
-      #expect(page.utf8.count < 1_700_000)
+      expectLess(page.utf8.count, 1_700_000)
       expectContains(page, #""total":100000"#)
     }
   }

@@ -17,8 +17,8 @@ import Testing
     let results = Results(
       history: recording.history, network: NetworkStatistics(), workload: LinearizabilityChecker())
     let report = Report(recording, results: results, options: [:], command: "eddy")
-    let file = try #require(report.files.first { $0.name == "figure-1.svg" })
-    let page = try #require(report.files.first { $0.name == "index.html" })
+    let file = try require(report.files.first { $0.name == "figure-1.svg" })
+    let page = try require(report.files.first { $0.name == "index.html" })
     expectContains(page.text, ") cannot be linearized")
     return try parse(xml: file.text)
   }
@@ -41,9 +41,9 @@ import Testing
       "r 1, process 3 on n0, invoked at 0.004 s (operation 6), completed at 0.006 s (operation 7)")
     expectEqual(picture.elements("rect", style: "known").count, 2)
     expectEqual(picture.elements("text", style: "rank").map(\.text), ["1", "2"])
-    #expect(picture.texts.contains("key 7: the red operation (r 1) cannot be linearized"))
-    for label in ["w 1", "w 2", "r 1"] { #expect(picture.texts.contains(label)) }
-    #expect(!picture.texts.contains("w 5"))
+    expectContains(picture.texts, "key 7: the red operation (r 1) cannot be linearized")
+    for label in ["w 1", "w 2", "r 1"] { expectContains(picture.texts, label) }
+    expectLacks(picture.texts, "w 5")
   }
 
   /// Circles stand within the bars, in the order of their numbers.
@@ -53,7 +53,7 @@ import Testing
     let bars = picture.elements("rect", style: "known")
     expectEqual(circles, circles.sorted())
     for (circle, bar) in zip(circles, bars) {
-      #expect(circle > number(bar, "x") && circle < number(bar, "x") + number(bar, "width"))
+      expectTrue(circle > number(bar, "x") && circle < number(bar, "x") + number(bar, "width"))
     }
   }
 
@@ -62,10 +62,11 @@ import Testing
     let states = picture.elements("rect", style: "state")
     expectEqual(states.map(\.title), ["key 7 is null", "key 7 is 1", "key 7 is 2"])
     // During the offender's time it is another than the one needed.
-    let offender = try #require(picture.elements("rect", style: "wrong").first)
-    let last = try #require(states.last)
-    #expect(number(last, "x") < number(offender, "x"))
-    #expect(number(last, "x") + number(last, "width") >= number(offender, "x") + number(offender, "width"))
+    let offender = try require(picture.elements("rect", style: "wrong").first)
+    let last = try require(states.last)
+    expectLess(number(last, "x"), number(offender, "x"))
+    expectAtLeast(
+      number(last, "x") + number(last, "width"), number(offender, "x") + number(offender, "width"))
   }
 
   @Test func anOperationOfUnknownOutcomeNeverEnds() throws {
@@ -74,10 +75,10 @@ import Testing
       op("read", "[7,null]", result: "[7,1]", 2...3),
       op("write", "[7,2]", 4...5), op("read", "[7,null]", result: "[7,1]", 6...7),
     ])
-    let unknown = try #require(picture.elements("rect", style: "unknown").first)
-    let offender = try #require(picture.elements("rect", style: "wrong").first)
-    #expect(
-      number(unknown, "x") + number(unknown, "width") > number(offender, "x") + number(offender, "width"))
+    let unknown = try require(picture.elements("rect", style: "unknown").first)
+    let offender = try require(picture.elements("rect", style: "wrong").first)
+    expectGreater(
+      number(unknown, "x") + number(unknown, "width"), number(offender, "x") + number(offender, "width"))
     expectEqual(unknown.title?.contains("outcome unknown"), true)
   }
 
@@ -87,6 +88,6 @@ import Testing
     let picture = try picture(spans)
     expectEqual(picture.elements("rect", style: "known").count, 2)
     expectEqual(picture.elements("rect", style: "state").first?.title, "key 1 is ?")
-    #expect(picture.texts.contains { $0.contains("are shown (3 of 101)") })
+    expectAny(picture.texts) { $0.contains("are shown (3 of 101)") }
   }
 }

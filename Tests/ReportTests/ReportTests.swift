@@ -39,15 +39,15 @@ import Testing
 
   @Test func aFailingRunSaysWhatIsWrongFirst() throws {
     let (recording, results) = failing
-    let page = try #require(report(recording, results)["index.html"])
+    let page = try require(report(recording, results)["index.html"])
     // The numbers in it are links.
-    let explanation = try #require(
+    let explanation = try require(
       results.anomalies.first?.explanation.components(separatedBy: "operation").first)
-    let wrong = try #require(page.range(of: explanation))
-    let diagram = try #require(page.range(of: "class=\"lamport\""))
-    let plot = try #require(page.range(of: "id=\"operations-over-time\""))
+    let wrong = try require(page.range(of: explanation))
+    let diagram = try require(page.range(of: "class=\"lamport\""))
+    let plot = try require(page.range(of: "id=\"operations-over-time\""))
     expectContains(page, ">Invalid</p>")
-    #expect(wrong.lowerBound < diagram.lowerBound && diagram.lowerBound < plot.lowerBound)
+    expectTrue(wrong.lowerBound < diagram.lowerBound && diagram.lowerBound < plot.lowerBound)
     expectContains(page, "eddy simulate -w broadcast --seed 5")
     expectContains(page, "&lt;started&gt; &amp; well")
   }
@@ -55,7 +55,7 @@ import Testing
   /// The operations that prove an anomaly stand with what they returned; of a long list with what matters of it.
   @Test func anAnomalyHasItsOperationsWithTheirResults() throws {
     let (recording, results) = failing
-    let page = try #require(report(recording, results)["index.html"])
+    let page = try require(report(recording, results)["index.html"])
     expectContains(page, "<td><code>broadcast 1</code></td><td>ok</td>")
     expectContains(page, "<td><code>read</code></td><td>ok <code>[]</code></td>")
     expectContains(page, ##"<a href="#story-0">"##)
@@ -66,7 +66,7 @@ import Testing
     let long = Recording(nodes: ["n0"], adds + [op("read", result: rest, 30...45)], [])
     let lost = Results(
       history: long.history, network: NetworkStatistics(), workload: SetFullChecker(add: "broadcast"))
-    try expectContains(#require(report(long, lost)["index.html"]), "ok 19 values, without 19</td>")
+    try expectContains(require(report(long, lost)["index.html"]), "ok 19 values, without 19</td>")
   }
 
   @Test func manyCasesOfOneAnomalyAreOneCard() throws {
@@ -74,7 +74,7 @@ import Testing
     let recording = Recording(nodes: ["n0"], adds + [op("read", result: "[1990]", 30...45)], [])
     let results = Results(
       history: recording.history, network: NetworkStatistics(), workload: SetFullChecker(add: "broadcast"))
-    let page = try #require(report(recording, results)["index.html"])
+    let page = try require(report(recording, results)["index.html"])
     expectEqual(page.components(separatedBy: "<article class=\"anomaly\">").count, 3)
     expectContains(page, "Invalid: 1 unexpected value, 1,990 lost values.")
     expectContains(page, "<h3>lost: 1,990 lost values</h3>")
@@ -87,43 +87,44 @@ import Testing
       nodes: ["n0"], [op("broadcast", "1", 10...20), op("broadcast", "2", 10...20), read("[1]", 30...45)], [])
     let results = Results(
       history: recording.history, network: NetworkStatistics(), workload: SetFullChecker(add: "broadcast"))
-    let page = try #require(report(recording, results)["index.html"])
-    #expect(!page.contains("until stable") && page.contains("<dt>value lost</dt><dd>1</dd>"))
-    #expect(!results.consoleText.contains("stable after") && results.consoleText.contains("; 1 value lost."))
+    let page = try require(report(recording, results)["index.html"])
+    expectTrue(!page.contains("until stable") && page.contains("<dt>value lost</dt><dd>1</dd>"))
+    expectTrue(
+      !results.consoleText.contains("stable after") && results.consoleText.contains("; 1 value lost."))
   }
 
   @Test func aPassingRunSaysSo() throws {
     let (recording, results, _) = Recording.broadcast(faults: [])
     expectEqual(results.validity, .valid)
-    let page = try #require(report(recording, results)["index.html"])
+    let page = try require(report(recording, results)["index.html"])
     expectContains(page, ">Valid</p>")
     expectContains(page, "Valid: all checks passed.")
   }
 
   @Test func aRunThatBrokeOffSaysWhy() throws {
     let recording = Recording(nodes: ["n0"], [message("c0", "n0", "init", 0, 0)])
-    let page = try #require(report(recording, nil, failure: "node n0 crashed: exit <1>")["index.html"])
+    let page = try require(report(recording, nil, failure: "node n0 crashed: exit <1>")["index.html"])
     expectContains(page, ">Aborted</p>")
     expectContains(page, "node n0 crashed: exit &lt;1&gt;")
   }
 
   @Test func thePageNeedsNothingBesideItself() throws {
     let (recording, results) = failing
-    let page = try #require(report(recording, results)["index.html"])
+    let page = try require(report(recording, results)["index.html"])
       .replacingOccurrences(of: "\"http://www.w3.org/2000/svg\"", with: "")
     for outside in ["<script src", "src=\"", "http:", "https:", "@import", "url(", "<link"] {
-      #expect(!page.contains(outside), "\(outside)")
+      expectLacks(page, outside, "\(outside)")
     }
   }
 
   /// A text of the run can end neither the data nor the script that stands after it.
   @Test func theEmbeddedDataHasNoMarkup() throws {
     let (recording, results) = failing
-    let page = try #require(report(recording, results)["index.html"])
-    let data = try #require(
+    let page = try require(report(recording, results)["index.html"])
+    let data = try require(
       page.components(separatedBy: #"id="run-data">"#).last?.components(separatedBy: "</script>").first)
     expectContains(data, #"\u003c/title>\u003cscript>alert(1)"#)
-    #expect(!data.contains("<"))
+    expectLacks(data, "<")
     expectEqual(page.components(separatedBy: "<script").count, 3)
   }
 
@@ -141,12 +142,12 @@ import Testing
     expectEqual(whole.excerpt, nil)
     expectEqual(whole.messages.count, 50)
     expectEqual(whole.events.count, trace.events.count)
-    let focus = try #require(trace.events.lastIndex { $0.kind == .complete })
+    let focus = try require(trace.events.lastIndex { $0.kind == .complete })
     let window = EmbeddedWindow(trace, around: focus, limit: 10)
-    #expect(window.messages.count < 20 && window.events.contains(focus))
+    expectTrue(window.messages.count < 20 && window.events.contains(focus))
     let embedded = Set(window.events)
     for message in window.messages {
-      #expect(
+      expectTrue(
         embedded.contains(trace.sends[message])
           && embedded.isSuperset(of: trace.arrivals[message].map { Int($0) }))
     }
@@ -159,8 +160,8 @@ import Testing
     let run = Recording.broadcast()
     for (recording, results) in [failing, (run.recording, run.results)] {
       let pictures = report(recording, results).filter { $0.key.hasSuffix(".svg") }
-      #expect(pictures.keys.contains("messages.svg"))
-      #expect(pictures.keys.contains("message-links.svg"))
+      expectContains(pictures.keys, "messages.svg")
+      expectContains(pictures.keys, "message-links.svg")
       for (name, svg) in pictures { #expect(throws: Never.self, "\(name)") { try parse(xml: svg) } }
     }
   }
@@ -174,8 +175,8 @@ import Testing
     let run = Recording.broadcast(faults: [.partition])
     let files = report(run.recording, run.results)
     let faults = run.recording.history.operations.count { $0.function == "start-partition" }
-    let rate = try parse(xml: try #require(files["rate.svg"]))
-    #expect(faults > 0)
+    let rate = try parse(xml: try require(files["rate.svg"]))
+    expectGreater(faults, 0)
     expectEqual(rate.elements("rect", style: "fault").filter { $0.title != nil }.count, faults)
   }
 
@@ -188,20 +189,20 @@ import Testing
       ], [])
     let results = Results(
       history: recording.history, network: NetworkStatistics(), workload: SetFullChecker(add: "broadcast"))
-    let plot = try parse(xml: try #require(report(recording, results)["latency-raw.svg"]))
+    let plot = try parse(xml: try require(report(recording, results)["latency-raw.svg"]))
     let marks = plot.children.filter { $0.style.contains("dot") }.flatMap(\.children).compactMap {
       $0.attributes["class"]
     }
     expectEqual(marks, ["ok", "info", "fail"])
-    #expect(plot.texts.contains("failed") && plot.texts.contains("indeterminate"))
+    expectTrue(plot.texts.contains("failed") && plot.texts.contains("indeterminate"))
   }
 
   @Test func aMatrixOfManyNodesKeepsTheBusiest() throws {
     let nodes = TestOptions.nodeNames(60)
     let recording = Recording(
       nodes: nodes, nodes.dropFirst().enumerated().map { message($1, "n0", "gossip", $0, $0 + 5) })
-    let matrix = try parse(xml: try #require(report(recording, nil)["message-links.svg"]))
-    #expect(matrix.texts.contains("10 others"))
-    #expect(matrix.all.contains { $0.title == "10 others → n0: 10 messages" })
+    let matrix = try parse(xml: try require(report(recording, nil)["message-links.svg"]))
+    expectContains(matrix.texts, "10 others")
+    expectAny(matrix.all) { $0.title == "10 others → n0: 10 messages" }
   }
 }

@@ -37,10 +37,10 @@ import Testing
       "slow-nodes": "1", "stalls": "5", "disk-faults": "slow", "capacity": "1000", "stale-seq-kv": "yes",
       "link-spread": "40", "uptime": "1", "bandwidth": "1mbit", "delay-threads": "yes",
     ])
-    try #require(RunCondition.all(in: plan) == RunCondition.table)
-    var failed: SimulationOutcome = try #require(plan.run(makeHandler: { _ in Generator(step: 0) }))
+    try require(RunCondition.all(in: plan) == RunCondition.table)
+    var failed: SimulationOutcome = try require(plan.run(makeHandler: { _ in Generator(step: 0) }))
     failed.delays.add(program: "node", hasSites: true)
-    let passed: SimulationOutcome = try #require(plain.run(makeHandler: { _ in Generator(step: 1) }))
+    let passed: SimulationOutcome = try require(plain.run(makeHandler: { _ in Generator(step: 1) }))
 
     let trials = FaultTrials(of: failed) { condition.isSet(in: $0) ? failed : passed }
     let results = failed.results.explained(

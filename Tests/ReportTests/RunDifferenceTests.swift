@@ -25,7 +25,7 @@ import Testing
 
   @Test func equalRunsHaveNoDifference() {
     let difference = RunDifference(recording(trips), recording(trips))
-    #expect(difference.isEmpty && difference.time == nil)
+    expectTrue(difference.isEmpty && difference.time == nil)
     expectEqual(difference.words(("A", "B")), "The runs are identical (8 steps each).")
   }
 
@@ -61,7 +61,7 @@ import Testing
       recording([], [op("write", "[\(padding)222]", 10...40)]))
     for difference in [ofMessages, ofEntries] {
       let texts: [String] = difference.sides.map { $0.next ?? "" }
-      #expect(texts[0].contains("111") && texts[1].contains("222") && texts[0].count < 200, "\(texts)")
+      expectTrue(texts[0].contains("111") && texts[1].contains("222") && texts[0].count < 200, "\(texts)")
     }
   }
 
@@ -85,8 +85,8 @@ import Testing
     let difference = RunDifference(recording(trips), recording(Array(trips.dropLast())))
     expectContains(difference.words(("A", "B")), "Next in run A: 0.040 s, n0 sends c0 write_ok (message 2)")
     let nothing = RunDifference(recording(trips), recording([], []))
-    #expect(nothing.words(("A", "B")).hasPrefix("The runs differ from the start."))
-    #expect(nothing.words(("A", "B")).hasSuffix("Run B ends there."))
+    expectPrefix(nothing.words(("A", "B")), "The runs differ from the start.")
+    expectSuffix(nothing.words(("A", "B")), "Run B ends there.")
   }
 
   private func stored(_ recording: Recording, _ options: JSONObject) -> Comparison.Run {
@@ -116,9 +116,9 @@ import Testing
     }
     let same = compare("7").difference
     #expect(same.isEmpty)
-    #expect(same.words(("A", "B")).hasPrefix("Real-time runs always differ in timing"))
-    #expect(
-      same.words(("A", "B")).hasSuffix("\nThe client histories are identical (1 operation each)."))
+    expectPrefix(same.words(("A", "B")), "Real-time runs always differ in timing")
+    expectSuffix(
+      same.words(("A", "B")), "\nThe client histories are identical (1 operation each).")
     let different = compare("8")
     expectEqual(different.difference.time, 40.ms)
     let next = """
@@ -137,7 +137,7 @@ import Testing
       latency: Latency(mean: 30), seed: 5)
     options.messageChanges.drops = drops
     let plan = SimulationPlan(options)
-    let outcome = try #require(plan.run { _ in Broadcast() })
+    let outcome = try require(plan.run { _ in Broadcast() })
     var json = plan.json
     json["replay"] = .string(plan.command)
     return Comparison.Run(
@@ -148,7 +148,7 @@ import Testing
   @Test func thePageHasBothRunsWithTheDifferenceAtOneHeight() throws {
     let whole = try simulated([])
     let messages = whole.recording.messages
-    let message = try #require(
+    let message = try require(
       messages.dropFirst(messages.count / 2).first { $0.type == "gossip" && $0.received.count == 1 })
     let comparison = Comparison(whole, try simulated([message.id]))
     expectEqual(comparison.difference.time, message.received[0])
@@ -159,19 +159,20 @@ import Testing
     let spaces = html.matches(of: /<svg width="1" height="([0-9.]+)"/).compactMap { Double($0.1) }
     expectEqual(marks.count, 2)
     expectEqual(spaces.count, 2)
-    #expect(abs(marks[0] + spaces[0] - marks[1] - spaces[1]) < 0.3)
+    expectLess(abs(marks[0] + spaces[0] - marks[1] - spaces[1]), 0.3)
     expectEqual(html.matches(of: /<figcaption>/).count, 2)
     // Of the options only what was dropped differs.
     let rows = html.matches(of: /<tr><th scope="row">([^<]*)<\/th>/).map { String($0.1) }
     expectEqual(
       rows, ["directory", "verdict", "anomalies", "command", "messages", "history entries", "drop"])
-    #expect(html.contains("store/&lt;b&gt;&amp;amp;") && !html.contains("<b>"))
+    expectTrue(html.contains("store/&lt;b&gt;&amp;amp;") && !html.contains("<b>"))
     expectContains(html, "--drop \(message.id)")
   }
 
   @Test func equalRunsHaveAPageWithoutDiagrams() throws {
     let run = try simulated([])
     let html = Comparison(run, run).html
-    #expect(html.contains("The runs are identical") && !html.contains("<figure>") && html.contains("None."))
+    expectTrue(
+      html.contains("The runs are identical") && !html.contains("<figure>") && html.contains("None."))
   }
 }

@@ -93,10 +93,10 @@ import Testing
   @Test func anAccountClaimsOnlyWhatRepetitionsHaveShown() {
     let needless = account { _ in true }
     expectEqual(needless.last, "This failure also occurs without faults.")
-    #expect(!needless.contains { $0.hasPrefix("From") || $0.hasPrefix("Starting at") })
+    expectTrue(!needless.contains { $0.hasPrefix("From") || $0.hasPrefix("Starting at") })
     expectEqual(account { _ in nil }.last, "It is unknown whether the failure depends on a fault.")
-    #expect(
-      account { $0.count < 2 }.contains("It still occurs with only fault 0."))
+    expectContains(
+      account { $0.count < 2 }, "It still occurs with only fault 0.")
     expectEqual(
       account { $0.count < 2 ? nil : false }.last?.hasSuffix("It is unknown which faults it depends on."),
       true)
@@ -104,30 +104,30 @@ import Testing
 
   @Test func aPageHasTablesAndNothingAboutClients() throws {
     let files = files(recording)
-    let page = try #require(files["index.html"])
-    let text = try #require(page.split(separator: "<main>").last?.split(separator: "</main>").first)
+    let page = try require(files["index.html"])
+    let text = try require(page.split(separator: "<main>").last?.split(separator: "</main>").first)
     #expect(
       text.contains("<td>&lt;once&gt;</td><td>always</td><td>1</td><td>1</td><td><code>orders.py:26</code>"))
     #expect(
       text.contains("<td>serial_driver_clean in client</td><td>2</td><td>0</td><td><code>&lt;b&gt;said"))
     for link in ["event-2", "event-1", "command-2", "story-0"] { #expect(text.contains("href=\"#\(link)\"")) }
     for word in [" clients", ">clients", "operation", "latency"] { #expect(!text.contains(word), "\(word)") }
-    #expect(!page.contains("<once>") && !page.contains("<b>said"))
+    expectTrue(!page.contains("<once>") && !page.contains("<b>said"))
     expectEqual(files.keys.sorted().filter { !$0.hasPrefix("message") }, ["index.html"])
   }
 
   @Test func thePictureShowsTheFailureAndWhatItsAccountNames() throws {
-    let picture = try #require(files(recording)["messages.svg"])
+    let picture = try require(files(recording)["messages.svg"])
     for text in [">false: &lt;once&gt;</text>", ">reached: again</text>", "POST /", "class=\"command ok\""] {
-      #expect(picture.contains(text), "\(text)")
+      expectContains(picture, text, "\(text)")
     }
-    #expect(!picture.contains("finally_all"))
+    expectLacks(picture, "finally_all")
   }
 
   @Test func aFailureOfTheSetUpNeedsNeitherMessagesNorFaults() throws {
     var recording = Recording(nodes: Self.nodes, [])
     recording.testRecord.commands = [command("first_fill", -900, -100, code: 1)]
-    try expectContains(#require(files(recording)["messages.svg"]), ">first_fill exited with code 1</text>")
+    try expectContains(require(files(recording)["messages.svg"]), ">first_fill exited with code 1</text>")
   }
 
   @Test func aRecordWithoutInstantsHasNoStory() throws {
@@ -136,7 +136,7 @@ import Testing
       Observation(
         .assertion(Assertion(.always, id: "a", message: "a", condition: false)), time: .zero, node: 0)
     ]
-    #expect(try !#require(files(recording)["index.html"]).contains("href=\"#story-0"))
+    try expectLacks(require(files(recording)["index.html"]), "href=\"#story-0")
   }
 
   @Test func anAccountHasWhatWaitedAtAPausedNode() {
@@ -161,7 +161,7 @@ import Testing
     let results = Results(
       selfDriven: recording.history, record: TestRecord(), nodes: Self.nodes, network: nil, checker: Refusal()
     ).explained(by: recording)
-    #expect(results.anomalies[0].examples[0].circumstances.isEmpty && results.likelyCauses.isEmpty)
+    expectTrue(results.anomalies[0].examples[0].circumstances.isEmpty && results.likelyCauses.isEmpty)
     expectContains(
       Report(recording, results: results, options: [:], command: "").files[0].text, "href=\"#story-0")
   }
@@ -190,9 +190,9 @@ import Testing
       recording.testRecord.commands = (0..<4000).map {
         suite.command("driver", $0, $0 + 3, code: $0 == 3900 ? 1 : 0)
       }
-      let page = try #require(suite.files(recording)["index.html"]).utf8
-      #expect(page.count < 1_700_000)
-      #expect(
+      let page = try require(suite.files(recording)["index.html"]).utf8
+      expectLess(page.count, 1_700_000)
+      expectTrue(
         page.firstRange(of: "\"command-3899\"".utf8) != nil
           && page.firstRange(of: "\"command-10\"".utf8) == nil
       )

@@ -21,7 +21,7 @@ import Testing
 
   @Test func svgFilesNeedNoCustomProperties() {
     for css in [Stylesheet.plotFile, Stylesheet.raftDiagramFile] {
-      #expect(css.contains(".paper{fill:#") && !css.contains("var("))
+      expectTrue(css.contains(".paper{fill:#") && !css.contains("var("))
     }
   }
 
@@ -30,7 +30,7 @@ import Testing
       let parts: [Substring] = css.split(whereSeparator: { $0 == "(" || $0 == ")" })
       for name in Set(parts) where name.hasPrefix("--") {
         let definition = "\(name):"
-        #expect(css.contains(definition))
+        expectContains(css, definition)
       }
     }
   }
@@ -39,7 +39,7 @@ import Testing
     for (name, count) in [("kind", Theme.kindCount), ("side", Theme.sideCount)] {
       let last = "--\(name)\(count - 1):"
       let next = "--\(name)\(count):"
-      #expect(Stylesheet.store.contains(last) && !Stylesheet.store.contains(next))
+      expectTrue(Stylesheet.store.contains(last) && !Stylesheet.store.contains(next))
     }
   }
 }

@@ -14,9 +14,9 @@ import Testing
     Any]]
   {
     let file = TraceEventFile(recording, filter: filter)
-    let object = try #require(try JSONSerialization.jsonObject(with: Data(file.json)) as? [String: Any])
+    let object = try require(try JSONSerialization.jsonObject(with: Data(file.json)) as? [String: Any])
     expectEqual(object["displayTimeUnit"] as? String, "ms")
-    return try #require(object["traceEvents"] as? [[String: Any]])
+    return try require(object["traceEvents"] as? [[String: Any]])
   }
 
   private func number(_ event: [String: Any], _ key: String) -> Double? {
@@ -40,7 +40,7 @@ import Testing
       (event["args"] as? [String: Any])?["name"] as? String
     }
     expectEqual(names.sorted(), ["c0", "n0", "n1"])
-    let slice = try #require(events.first { $0["cat"] as? String == "operation" })
+    let slice = try require(events.first { $0["cat"] as? String == "operation" })
     expectEqual(slice["ph"] as? String, "X")
     expectEqual(slice["name"] as? String, "write 7")
     expectEqual(number(slice, "ts"), 10_000)
@@ -59,14 +59,15 @@ import Testing
     expectEqual(ends.compactMap { number($0, "ts") }.sorted(), [10_000, 30_000, 35_000])
     for flow in begins + ends {
       // A flow belongs to a slice of the same thread that is open at its time.
-      #expect(
-        events.contains {
-          $0["ph"] as? String == "X" && number($0, "tid") == number(flow, "tid")
-            && number($0, "ts") == number(flow, "ts")
-        })
+      expectAny(
+        events
+      ) {
+        $0["ph"] as? String == "X" && number($0, "tid") == number(flow, "tid")
+          && number($0, "ts") == number(flow, "ts")
+      }
       expectEqual(flow["bp"] as? String, "e")
     }
-    let loss = try #require(events.first { $0["ph"] as? String == "i" })
+    let loss = try require(events.first { $0["ph"] as? String == "i" })
     expectEqual(loss["name"] as? String, "lost gossip: partition")
     expectEqual(number(loss, "ts"), 25_000)
   }
@@ -75,7 +76,7 @@ import Testing
     let faults = try events(recording).filter { $0["cat"] as? String == "fault" }
     expectEqual(faults.compactMap { $0["ph"] as? String }, ["b", "e"])
     expectEqual(faults.compactMap { number($0, "ts") }, [21_000, 28_000])
-    #expect(faults.allSatisfy { $0["name"] as? String == "partition (one)" && number($0, "id") == 0 })
+    expectEach(faults) { $0["name"] as? String == "partition (one)" && number($0, "id") == 0 }
   }
 
   @Test func timesAreExactToTheNanosecondAndNeverNegative() throws {
@@ -84,14 +85,14 @@ import Testing
     var recording = recording
     recording.messages = [try MessageRecord(parsing: Array(line.utf8))]
     let events = try events(recording, DiagramFilter(from: Instant(nanoseconds: -10_000)))
-    #expect(events.allSatisfy { (number($0, "ts") ?? 0) >= 0 })
+    expectEach(events) { (number($0, "ts") ?? 0) >= 0 }
     let (send, receive) = (
       events.first { ($0["name"] as? String) == "send x" },
       events.first { ($0["name"] as? String) == "receive x" }
     )
-    let times = try (#require(send), #require(receive))
-    let distance = try #require(number(times.1, "ts")) - #require(number(times.0, "ts"))
-    #expect(abs(distance - 4.001) < 1e-9)
+    let times = try (require(send), require(receive))
+    let distance = try require(number(times.1, "ts")) - require(number(times.0, "ts"))
+    expectLess(abs(distance - 4.001), 1e-9)
   }
 
   @Test(arguments: MermaidDiagramTests.hostile) func whatNodesWriteIsText(text: String) throws {
@@ -99,11 +100,11 @@ import Testing
       nodes: ["n0", "n1"], [op("write", RawJSON(string: text).description, 1...9)],
       [Trip(source: "n0", destination: "n1", type: text, sent: 2, received: [3])])
     let events = try events(recording)
-    let sent = try #require(events.first { ($0["name"] as? String)?.hasPrefix("send ") == true })
-    let name = try #require(sent["name"] as? String)
-    #expect(!name.unicodeScalars.contains { [.control, .format].contains($0.properties.generalCategory) })
-    #expect(name.count < 500)
+    let sent = try require(events.first { ($0["name"] as? String)?.hasPrefix("send ") == true })
+    let name = try require(sent["name"] as? String)
+    expectTrue(!name.unicodeScalars.contains { [.control, .format].contains($0.properties.generalCategory) })
+    expectLess(name.count, 500)
     let json = TraceEventFile(recording).json
-    #expect(!json.contains(where: { $0 < 0x20 }) && json.count < 60_000)
+    expectTrue(!json.contains(where: { $0 < 0x20 }) && json.count < 60_000)
   }
 }

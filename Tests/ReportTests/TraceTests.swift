@@ -30,7 +30,7 @@ import Testing
     let recording = Recording(
       nodes: ["n0"], [op("assign", "[1]", 10...10), op("assign", "[2]", 10...10)],
       [message("c0", "n0", "earlier", 5, 6), message("n0", "c0", "earlier_ok", 8, 10)])
-    #expect(clientsOutOfOrder(Trace(recording)).isEmpty)
+    expectEmpty(clientsOutOfOrder(Trace(recording)))
   }
 
   /// Without latency many events share an instant.
@@ -41,8 +41,8 @@ import Testing
     let run = TestRun(options, workload: KafkaWorkload(options))
     let cluster = SimulatedRun(run) { _ in Kafka() }
     cluster.runToEnd()
-    #expect(run.history.operations.contains { $0.function == "assign" })
-    #expect(clientsOutOfOrder(Trace(Recording(run, log: cluster.log))).isEmpty)
+    expectAny(run.history.operations) { $0.function == "assign" }
+    expectEmpty(clientsOutOfOrder(Trace(Recording(run, log: cluster.log))))
   }
 
   @Suite(.long) struct Long {
@@ -63,11 +63,11 @@ import Testing
       let recording = Recording(nodes: ["n0"], concurrency: 100, history: History(entries), messages: [])
       let trace = Trace(recording, around: [299_999, 120_000])
       expectEqual(trace.lanes.count, 101)
-      #expect((100_000...110_000).contains(trace.events.count))
-      for entry in [299_999, 299_998, 120_000, 160_000] { #expect(trace.eventOfEntry[entry] != nil) }
+      expectContains((100_000...110_000), trace.events.count)
+      for entry in [299_999, 299_998, 120_000, 160_000] { expectTrue(trace.eventOfEntry[entry] != nil) }
       expectEqual(trace.eventOfEntry[0], nil)
-      #expect(Trace(recording).eventOfEntry[0] != nil)
-      #expect(suite.clientsOutOfOrder(trace).isEmpty)
+      expectTrue(Trace(recording).eventOfEntry[0] != nil)
+      expectEmpty(suite.clientsOutOfOrder(trace))
     }
   }
 }

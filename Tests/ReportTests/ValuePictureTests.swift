@@ -14,7 +14,7 @@ import Testing
 /// Where values got to, and what a counter may be.
 @Suite(.threaded) struct ValuePictureTests {
   private func texts(_ recording: Recording) throws -> [[String?]] {
-    let spread = try #require(ValueSpread(recording, hasLosses: false))
+    let spread = try require(ValueSpread(recording, hasLosses: false))
     return recording.nodes.indices.map { node in
       spread.values.indices.map { value -> String? in
         guard let delay = spread.fate(of: value, on: node).delay else { return "never" }
@@ -31,13 +31,13 @@ import Testing
         op("broadcast", "1", 0...10), read("[1]", 90...100, on: "n1"), read("[1]", 190...200, on: "n2"),
         op("broadcast", "2", 300...310), op("broadcast", "3", 400...410, .fail),
       ], [])
-    let spread = try #require(ValueSpread(recording, hasLosses: false))
+    let spread = try require(ValueSpread(recording, hasLosses: false))
     let plot = try parse(xml: spread.picture.svg)
     let paths: [String] = plot.children.filter { $0.style.contains("dot") }.compactMap {
       $0.children.first?.attributes["d"]
     }
     expectEqual(paths, ["M64 162h0", "M64 62h0", "M711 62m0 -5l5 9h-10z"])
-    #expect(plot.texts.contains("not seen on all nodes"))
+    expectContains(plot.texts, "not seen on all nodes")
   }
 
   @Test func messagesAndReadsTellWhenAValueReachedANode() throws {
@@ -64,9 +64,9 @@ import Testing
     let recording = Recording(
       nodes: ["n0", "n1"], [op("broadcast", "29", 10...20), op("read", result: "[]", 200...210, on: "n1")],
       [lost("n0", "n1", "gossip", 30, at: 31, .partition)])
-    let matrix = try #require(ValueSpread(recording)?.losses)
+    let matrix = try require(ValueSpread(recording)?.losses)
     expectEqual(matrix.rows[1].cells[0]?.tone, .bad)
-    #expect(matrix.rows[0].cells[0]?.tone != .bad)
+    expectNotEqual(matrix.rows[0].cells[0]?.tone, .bad)
   }
 
   /// n1 receives 1 and forgets it. The add of 2 fails, that of 3 times out without a trace. n2 has no final read.
@@ -78,7 +78,7 @@ import Testing
         op("broadcast", "3", 50...60, .info),
         read("[1]", 70...80, on: "n1"), finalRead("[1]", 200...210), finalRead("[]", 200...210, on: "n1"),
       ], [message("n0", "n1", "gossip", 20, 25, payload: "[1]")])
-    let rows = try #require(ValueSpread(recording)?.losses).rows
+    let rows = try require(ValueSpread(recording)?.losses).rows
     let cells = rows.map { $0.cells.map { $0?.tone } }
     expectEqual(cells, [[.good], [.bad], [.plain]])
     expectEqual(rows[1].cells.map { $0?.text }, ["lost"])
@@ -98,7 +98,7 @@ import Testing
       let difference = old.withBytes { old in
         new.withBytes { StateRecord(time: time.ms, node: 1, from: old, to: $0) }
       }
-      recording.states.append(try #require(difference))
+      recording.states.append(try require(difference))
       (old, time) = (new, time + 10)
     }
     try expectEqual(texts(recording)[1], ["40", "50"])
@@ -123,26 +123,26 @@ import Testing
   }
 
   @Test func otherHistoriesHaveNoSpread() {
-    #expect(ValueSpread(Recording(nodes: ["n0", "n1"], [op("echo", "1", 10...20)], [])) == nil)
-    #expect(ValueSpread(Recording(nodes: ["n0", "n1"], [op("add", "1", 10...20)], [])) == nil)
-    #expect(
+    expectNil(ValueSpread(Recording(nodes: ["n0", "n1"], [op("echo", "1", 10...20)], [])))
+    expectNil(ValueSpread(Recording(nodes: ["n0", "n1"], [op("add", "1", 10...20)], [])))
+    expectNil(
+
       ValueSpread(
-        Recording(nodes: ["n0", "n1"], [op("add", "1", 10...20), op("read", result: "1", 30...40)], []))
-        == nil)
+        Recording(nodes: ["n0", "n1"], [op("add", "1", 10...20), op("read", result: "1", 30...40)], [])))
   }
 
   @Test func aCounterHasARange() throws {
     let recording = Recording(
       nodes: ["n0"], [op("add", "5", 10...20), op("add", "-2", 15...25), op("read", result: "3", 30...40)], []
     )
-    let svg = try #require(CounterPlot(recording.history)).picture.svg
+    let svg = try require(CounterPlot(recording.history)).picture.svg
     expectContains(svg, "counter-range")
     expectContains(svg, "class=\"dot neutral\"")
-    #expect(CounterPlot(Recording(nodes: ["n0"], [op("broadcast", "5", 10...20)], []).history) == nil)
-    #expect(
+    expectNil(CounterPlot(Recording(nodes: ["n0"], [op("broadcast", "5", 10...20)], []).history))
+    expectNil(
+
       CounterPlot(
-        Recording(nodes: ["n0"], [op("add", "5", 10...20), op("read", result: "[5]", 30...40)], []).history)
-        == nil)
+        Recording(nodes: ["n0"], [op("add", "5", 10...20), op("read", result: "[5]", 30...40)], []).history))
   }
 
   /// A wrong node may return any number. The fuzzer found a read of 2⁶³ − 1, whose axis ends above it.
@@ -150,12 +150,12 @@ import Testing
   func aCounterMayBeAnyNumber(read: String) throws {
     let history = Recording(nodes: ["n0"], [op("add", "5", 10...20), op("read", result: read, 30...40)], [])
       .history
-    try expectContains(#require(CounterPlot(history)).picture.svg, "dot neutral")
+    try expectContains(require(CounterPlot(history)).picture.svg, "dot neutral")
   }
 
   @Test func numbersWithoutAFiniteSumHaveNoPlot() {
     let reads = [op("read", result: "1e308", 30...40), op("read", result: "-1e308", 50...60)]
-    #expect(CounterPlot(Recording(nodes: ["n0"], [op("add", "5", 10...20)] + reads, []).history) == nil)
+    expectNil(CounterPlot(Recording(nodes: ["n0"], [op("add", "5", 10...20)] + reads, []).history))
   }
 }
 

@@ -15,14 +15,14 @@ import Testing
     options.faults = [.stop]
     options.spared.byStops = ["spared"]
     var injector = FaultInjector(options, profile: .services)
-    let drawn = try #require(injector.nextDeadline)
+    let drawn = try require(injector.nextDeadline)
     injector.step(at: drawn)
-    #expect(injector.activeFaults.isEmpty)
+    expectEmpty(injector.activeFaults)
     for _ in 0..<16 { _ = injector.notePacket(from: isBusy ? 1 : 0, at: drawn) }
-    let due = try #require(injector.nextDeadline)
+    let due = try require(injector.nextDeadline)
     expectEqual(due == drawn, isBusy)
     injector.step(at: due)
-    #expect(
+    expectTrue(
       injector.table.activeRows.contains(where: { row in row.state.stopped.contains(1) })
         && !injector.table.activeRows.contains(where: { row in row.state.stopped.contains(0) }))
   }

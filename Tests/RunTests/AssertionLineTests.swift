@@ -46,7 +46,7 @@ private struct Observed {
     run =
       options.isSelfDriven
       ? TestRun(options, driver: driver)
-      : TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
+      : TestRun(options, workload: try require(WorkloadRegistry.workload(options)))
   }
 
   var results: Results { Results(of: run, checker: judge) }
@@ -120,7 +120,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     let place =
       #""location": {"file": "bank.py", "function": "check", "begin_line": 12}, "details": {"sum": 99}"#
     test.write(assertion: members("always", "balance", false) + ", " + place, at: 1500, command: 0)
-    let anomaly = try #require(test.results.anomalies.first)
+    let anomaly = try require(test.results.anomalies.first)
     expectEqual(anomaly.examples[0].sighting, .observation(0))
     expectEqual(
       test.results.consoleText,
@@ -167,8 +167,9 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     expectEqual(test.write(#"{"antithesis_setup": {"status": "complete"}}"#.utf8), ["antithesis_setup"])
     for line in ["", "hello", "[1]"] { expectEqual(test.write(line.utf8), []) }
     expectEqual(test.results.assertions?.validity, .valid)
-    #expect(test.run.remarks.count == 1 && test.run.remarks[0].contains("could not read 2 test output lines"))
-    #expect(test.run.remarks[0].hasSuffix("hello"))
+    expectTrue(
+      test.run.remarks.count == 1 && test.run.remarks[0].contains("could not read 2 test output lines"))
+    expectSuffix(test.run.remarks[0], "hello")
   }
 
   @Test func floodsAreCountedAndNotKeptAndHideNoFailure() throws {
@@ -201,7 +202,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     let test = try Observed()
     test.add("a", .exited(code: 0))
     test.add("b", .killed)
-    #expect(test.results.anomalies.isEmpty)
+    expectEmpty(test.results.anomalies)
     test.run.testRecord.knownCommands = [CommandRun(node: 1, name: "z", start: .zero)]
     expectEqual(test.results.checks.prefix(3).map(\.cells[0]), ["passed", "killed", "never ran"])
     test.add("c", .exited(code: 3), output: ["trying", "no answer", ""])
@@ -213,26 +214,26 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
       anomalies.map(\.name), ["c", "d", "e"].map { "command \($0) in client" } + ["service client"])
     expectEqual(
       anomalies.map(\.examples[0].sighting), [.command(2), .command(3), .command(4), .endedService(1)])
-    #expect(
-      anomalies[0].explanation.hasPrefix("Test command c (service client) exited with code 3 at 2.000 s"))
-    #expect(anomalies[0].explanation.hasSuffix("\n| trying\n| no answer"))
+    expectPrefix(
+      anomalies[0].explanation, "Test command c (service client) exited with code 3 at 2.000 s")
+    expectSuffix(anomalies[0].explanation, "\n| trying\n| no answer")
   }
 
   @Test func aRunThatChecksNothingIsUnknown() throws {
     var test = try Observed()
-    #expect(test.results.conclusion.hasPrefix("Unknown: nothing was checked"))
+    expectPrefix(test.results.conclusion, "Unknown: nothing was checked")
     test.add("a", .exited(code: 0))
     expectEqual(test.results.validity, .valid)
     test.judge = StatsChecker()
-    #expect(test.results.conclusion.hasPrefix("Unknown: the checker of --check had nothing to check"))
+    expectPrefix(test.results.conclusion, "Unknown: the checker of --check had nothing to check")
   }
 
   @Test func operationsInARunOfAWorkloadGetOneRemark() throws {
     let test = try Observed(workload: "echo")
     expectEqual(test.results.json["assertions"], nil)
     for _ in 0..<2 { test.write(#"{"eddy_operation": {"type": "invoke", "f": "read"}}"#.utf8) }
-    #expect(test.run.history.isEmpty)
-    #expect(test.run.remarks.count == 1 && test.run.remarks[0].contains("--check"))
+    expectEmpty(test.run.history)
+    expectTrue(test.run.remarks.count == 1 && test.run.remarks[0].contains("--check"))
   }
 
   @Test(arguments: [

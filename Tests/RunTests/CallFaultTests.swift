@@ -41,9 +41,9 @@ import Testing
   @Test func aNumberMeansTheSameFaultWhenAllOthersAreLeftOut() throws {
     var options = makeOptions([.kill, .pause, .stall])
     let all = faults(options)
-    #expect(all.values.allSatisfy { $0.record.victims != ["client"] })
+    expectEach(all.values) { $0.record.victims != ["client"] }
     let pauses: [Int] = all.filter { $0.value.fault == .pause }.keys.sorted()
-    let kept = try #require(pauses.last)
+    let kept = try require(pauses.last)
     options.skippedFaults = Set(0..<1000).subtracting([kept])
     let left = faults(options)
     expectEqual(Array(left.keys), [kept])
@@ -53,10 +53,10 @@ import Testing
   @Test func someCrashesAreFollowedByACrashOfAPeer() {
     let all = Array(faults(makeOptions([.kill])).values)
     let followUps = all.filter { $0.record.call == nil }
-    #expect(!followUps.isEmpty)
+    expectTrue(!followUps.isEmpty)
     for followUp in followUps {
       let active = all.filter { $0.overlaps(followUp.start...followUp.start) }
-      #expect(active.contains { $0.record.victims != followUp.record.victims })
+      expectAny(active) { $0.record.victims != followUp.record.victims }
     }
   }
 
@@ -67,7 +67,7 @@ import Testing
       options.seed = seed
       var injector = FaultInjector(options)
       injector.step(at: .zero)
-      let first = try #require(injector.callTraps.first)
+      let first = try require(injector.callTraps.first)
       let call = TrappedCall(first.owner, node: first.node, thread: 1, text: "unlink /log")
       injector.take(call, leader: nil, at: .zero)
       guard let next = injector.callTraps.first else { continue }
@@ -76,7 +76,7 @@ import Testing
       expectEqual(next.period.lowerBound, restart)
       recoveries += 1
     }
-    #expect((1..<20).contains(recoveries))
+    expectContains((1..<20), recoveries)
   }
 
   @Test func aRuleCountsTheCallsOfItsNode() throws {
@@ -85,7 +85,7 @@ import Testing
     options.script = [try ScriptedFault(parsing: text)]
     expectEqual(options.script[0].description, text)
     let all = faults(options)
-    let fault = try #require(all[0])
+    let fault = try require(all[0])
     expectEqual(all.count, 1)
     expectEqual(fault.record.victims, ["db"])
     expectEqual(fault.record.call, "unlink /log")
@@ -97,6 +97,6 @@ import Testing
   func aRuleThatCannotWorkIsRejected(text: String) throws {
     var options = makeOptions([])
     options.script = [try ScriptedFault(parsing: text)]
-    #expect(options.conflict != nil)
+    expectTrue(options.conflict != nil)
   }
 }

@@ -50,8 +50,8 @@ import Testing
     SimulatedRun(run) { _ in Echo() }.runToEnd()
     let processes = run.history.clientEntries.filter { $0.kind == .invoke }.map(\.process)
     expectEqual(processes.count { $0 == .client(0) }, 5)
-    #expect(processes.count { $0 == .client(2) } > 100)
-    #expect(processes.allSatisfy { $0 == .client(0) || $0 == .client(2) })
+    expectGreater(processes.count { $0 == .client(2) }, 100)
+    expectEach(processes) { $0 == .client(0) || $0 == .client(2) }
   }
 
   @Test func aRunWhoseThreadsHaveNothingLeftEndsAtItsTimeLimit() throws {
@@ -71,7 +71,7 @@ import Testing
     SimulatedRun(run) { _ in Echo() }.runToEnd()
     let processes = run.history.clientEntries.filter { $0.kind == .invoke }.map(\.process)
     let turns = [0, 1, 2, 3, 0].map { Operation.Process.client($0) }
-    #expect(processes.count > 100)
+    expectGreater(processes.count, 100)
     for (index, process) in processes.enumerated() { expectEqual(process, turns[index % 5]) }
   }
 }

@@ -61,20 +61,20 @@ import Testing
   }
 
   @Test func aLogWithoutAReasonHasNone() {
-    #expect(reason("started\nvalue 7 (new)\n  ValueError: in a stack\nread 3 keys").isEmpty)
+    expectEmpty(reason("started\nvalue 7 (new)\n  ValueError: in a stack\nread 3 keys"))
     expectEqual(reason("p\nno panic: here\nAssertion faile"), [])
     expectEqual(reason("ü AsAssertion failed"), ["ü AsAssertion failed"])
   }
 
   /// ThreadSanitizer lets the program continue.
   @Test func aDataRaceIsNoReasonForACrash() {
-    #expect(reason("WARNING: ThreadSanitizer: data race (pid=2)\ncannot open the database").isEmpty)
+    expectEmpty(reason("WARNING: ThreadSanitizer: data race (pid=2)\ncannot open the database"))
   }
 
   /// The program has caught it, and was ended by something else.
   @Test func anExceptionDoesNotExplainASignal() {
     let log = "Traceback (most recent call last):\n  File \"a.py\", line 3, in f\nKeyError: 'x'"
-    #expect(reason(log, isKilled: true).isEmpty)
+    expectEmpty(reason(log, isKilled: true))
     expectEqual(
       reason(log + "\nFatal Python error: Segmentation fault", isKilled: true),
       [

@@ -22,9 +22,9 @@ import Testing
   func theCommandOfRunIsKnownByItsEarlierName(name: String, program: String) {
     let signature = FailureSignature(name: "command \(name) in api", message: "wrong sum")
     let earlier: String = "command singleton_driver_\(program) in api"
-    #expect(signature.matches(known: earlier) && signature.matches(known: "\(earlier): wrong sum"))
-    #expect(!signature.matches(known: "\(earlier): timeout"))
-    #expect(CommandRun(node: 0, name: name, start: .zero).isDriver)
+    expectTrue(signature.matches(known: earlier) && signature.matches(known: "\(earlier): wrong sum"))
+    expectTrue(!signature.matches(known: "\(earlier): timeout"))
+    expectTrue(CommandRun(node: 0, name: name, start: .zero).isDriver)
   }
 
   static let pairs: [(String, String, Bool)] = [
@@ -120,7 +120,7 @@ import Testing
     expectEqual(areKnown(signatures(known, .broken("SIGSEGV", signal: 11))), [true, false])
     expectEqual(
       areKnown(signatures(String(repeating: known, count: FailedTests.lineLimit + 20))), [true, false])
-    #expect(!signatures("", .exited(code: 4))[0].matches(known: "a: exited with code 3"))
+    expectTrue(!signatures("", .exited(code: 4))[0].matches(known: "a: exited with code 3"))
   }
 
   static let entries: [(String, String, Bool)] = [
@@ -199,7 +199,7 @@ import Testing
   func aCheckCountsHoweverTheScriptEnds(count: Int, ending: CommandRun.Ending) {
     let found = signatures("FAIL: lost\n" + String(repeating: "more\n", count: count) + "too late", ending)
     expectEqual(found.count, 2)
-    #expect(found.contains { $0.message == "FAIL: lost" })
+    expectAny(found) { $0.message == "FAIL: lost" }
   }
 
   @Test(arguments: ["PASS: sum", "Testing invalid input\n✅ sum", "=== Done ===", "----"], [1, 30])

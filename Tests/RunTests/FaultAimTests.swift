@@ -40,7 +40,7 @@ import Testing
       latency: Latency(mean: 10), faults: faults, nemesisInterval: .milliseconds(400), seed: seed)
     options.script = try script.map { try ScriptedFault(parsing: $0) }
     options.nemesisTarget = target
-    return try #require(SimulationPlan(options).run { _ in Leading(shifts) }).run
+    return try require(SimulationPlan(options).run { _ in Leading(shifts) }).run
   }
 
   private func intervals(_ run: TestRun) -> [String] {
@@ -83,7 +83,7 @@ import Testing
       ["pause leader 1.5..1.7", "kill leader 2.5..2.6", "partition leader|others 3.5..4"],
       shifts: ["n1": 1, "n2": 0])
     expectEqual(intervals(run), ["n1: 1.5 to 1.7", "n2: 2.5 to 2.6", "n0 n2 n3 | n1: 3.5 to 4.0"])
-    #expect(run.faultsThatNeverStarted.isEmpty)
+    expectEmpty(run.faultsThatNeverStarted)
   }
 
   @Test func withoutALeaderNothingIsDone() throws {
@@ -99,13 +99,13 @@ import Testing
     let others = try run([], faults: [.pause], shifts: shifts, seed: seed)
     expectEqual(aimed.history.faults.map(\.start), others.history.faults.map(\.start))
     let victims = Set(aimed.history.faults.dropFirst().map { $0.record.scope(among: []) })
-    #expect(!victims.isEmpty && victims.isSubset(of: ["n1", "n2"]))
+    expectTrue(!victims.isEmpty && victims.isSubset(of: ["n1", "n2"]))
   }
 
   @Test func aNodeMayBeNamedLeader() throws {
     var options = TestOptions(workload: "echo", nodes: ["leader", "others"], timeLimit: .seconds(3))
     options.script = [try ScriptedFault(parsing: "pause leader 1..2")]
-    let run = try #require(SimulationPlan(options).run { _ in Leading([:]) }).run
+    let run = try require(SimulationPlan(options).run { _ in Leading([:]) }).run
     expectEqual(run.history.faults.map { $0.record.scope(among: []) }, ["leader"])
   }
 }

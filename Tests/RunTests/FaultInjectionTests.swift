@@ -29,10 +29,10 @@ import Testing
           .order(.recreate, _), .countEffects:
           Issue.record("unexpected \(directive)")
         case .setShare(.duplicated, let probability): duplication = probability
-        case .order(.kill, let node), .order(.cutPower, let node): #expect(down.insert(node).inserted)
-        case .order(.start, let node): #expect(down.remove(node) != nil)
-        case .order(.pause, let node): #expect(paused.insert(node).inserted)
-        case .order(.resume, let node): #expect(paused.remove(node) != nil)
+        case .order(.kill, let node), .order(.cutPower, let node): expectTrue(down.insert(node).inserted)
+        case .order(.start, let node): expectTrue(down.remove(node) != nil)
+        case .order(.pause, let node): expectTrue(paused.insert(node).inserted)
+        case .order(.resume, let node): expectTrue(paused.remove(node) != nil)
         case .record: Issue.record("a fault says what is recorded, and whoever starts it records that")
         }
       }
@@ -81,20 +81,21 @@ import Testing
     let options = TestOptions(
       workload: "echo", nodes: TestOptions.nodeNames(1), timeLimit: .seconds(20), rate: 10,
       faults: [.blackout], nemesisInterval: .seconds(2))
-    let run = TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
+    let run = TestRun(options, workload: try require(WorkloadRegistry.workload(options)))
     SimulatedRun(run) { _ in Parrot() }.runToEnd()
     expectEqual(run.phase, .finished)
 
     let faults = run.history.faults(FaultCodec(Fault.allCases + [.blackout]))
-    #expect(faults.count > 2)
-    #expect(faults.allSatisfy { $0.fault == .blackout && $0.record.effect(on: []) == "n0 was paused (dark)" })
-    #expect(run.history.faults.isEmpty, "for who does not know it, it is no fault")
+    expectGreater(faults.count, 2)
+    expectEach(faults) { $0.fault == .blackout && $0.record.effect(on: []) == "n0 was paused (dark)" }
+    expectEmpty(run.history.faults, "for who does not know it, it is no fault")
     let isPaused = { (instant: Instant) in
       faults.contains { $0.start < instant && instant < $0.end ?? Instant(nanoseconds: .max) }
     }
-    #expect(
-      run.history.clientEntries.allSatisfy { $0.kind != .ok || !isPaused($0.time) },
-      "no node answers meanwhile")
+    expectEach(
+      run.history.clientEntries,
+      "no node answers meanwhile"
+    ) { $0.kind != .ok || !isPaused($0.time) }
   }
 
   private final class Parrot: Handler {

@@ -40,9 +40,9 @@ import Testing
     expectEqual(faults, Set(Swarm.allFaults + [.dns]))
     let words = Set(drawn.flatMap(\.arguments))
     for flag in ["--at-calls", "--switch-at-locks", "--clock-jump-target", "--long-pause", "--time-limit"] {
-      #expect(words.contains(flag))
+      expectContains(words, flag)
     }
-    #expect(drawn.allSatisfy { $0.options.faults.count <= 3 })
+    expectEach(drawn) { $0.options.faults.count <= 3 }
   }
 
   @Test func excludingResetsExcludesEveryEndOfAConnection() throws {
@@ -63,7 +63,7 @@ import Testing
       )
       expectEqual(plan, plain)
     }
-    #expect(replacedStops > 0 && scripted >= 8)
+    expectTrue(replacedStops > 0 && scripted >= 8)
   }
 
   @Test func aSingleRecreationPrefersABackend() throws {
@@ -71,8 +71,8 @@ import Testing
       $0.fault == .recreate
     }
     let hits: Int = script.count { $0.nodes == ["db"] }
-    #expect(hits * 2 > script.count)
-    #expect(hits < script.count)
+    expectGreater(hits * 2, script.count)
+    expectLess(hits, script.count)
   }
 
   private func plansWithLosses(_ seeds: ClosedRange<UInt64>, _ flags: [String: String] = [:]) throws
@@ -95,12 +95,12 @@ import Testing
   }
 
   @Test func seedsLoseExactlyWhatIsDeclared() throws {
-    #expect(try plans(1...60).allSatisfy { !$0.options.keepsFaults })
+    try expectEach(plans(1...60)) { !$0.options.keepsFaults }
     let drawn: [TestOptions] = try plansWithLosses(0...119, ["no-heal": "yes"]).map(\.options)
     expectEqual(drawn.count, 120)
     for options in drawn {
       expectEqual(options.script.map { $0.nodes[0].prefix(1) }, ["a", "b", "b"])
-      #expect(options.faults.isEmpty && options.conflict == nil)
+      expectTrue(options.faults.isEmpty && options.conflict == nil)
     }
     expectEqual(Set(drawn.map { Set($0.script.map { $0.nodes[0] }) }).count, 20)
   }
@@ -113,9 +113,9 @@ import Testing
     let plans = try plans().filter { !outages(in: [$0]).isEmpty }
     expectEqual(outages(in: plans).map(\.effect), [.kill(["db"]), .partition([["db"], ["api", "client"]])])
     for plan in plans {
-      let end = try #require(plan.options.script[0].end)
-      #expect(end - plan.options.script[0].start <= .seconds(1_200))
-      #expect(plan.options.faults.isEmpty && plan.options.timeLimit > end + .seconds(120))
+      let end = try require(plan.options.script[0].end)
+      expectAtMost(end - plan.options.script[0].start, .seconds(1_200))
+      expectTrue(plan.options.faults.isEmpty && plan.options.timeLimit > end + .seconds(120))
     }
   }
 
@@ -123,36 +123,36 @@ import Testing
     ["time-limit": "20"], ["rate": "5"], ["nemesis": "kill"], ["exclude-faults": "db:kill,partition"],
   ])
   func someFlagsRuleOutALongOutage(flags: [String: String]) throws {
-    #expect(outages(in: try plans(1...27, flags)).isEmpty)
+    expectEmpty(outages(in: try plans(1...27, flags)))
   }
 
   @Test func aSuiteGetsNoFaultThatWouldComeAfterIt() throws {
     let plans = try plans(isSuite: true)
-    #expect(outages(in: plans).isEmpty && plans.allSatisfy { $0.options.longPause == nil })
-    #expect(try self.plans().contains { $0.options.longPause != nil })
+    expectTrue(outages(in: plans).isEmpty && plans.allSatisfy { $0.options.longPause == nil })
+    try expectAny(self.plans()) { $0.options.longPause != nil }
   }
 
   @Test func `a service with unknown volumes is recreated only on request`() throws {
     let drawn = try plans(1...108, ["exclude-faults": "api:pause"], edit: { $0.keptContainers = ["db"] })
     let recreating: [SimulationPlan] = drawn.filter { $0.options.faults.contains(.recreate) }
-    #expect(!recreating.isEmpty)
-    for plan in recreating { #expect(plan.neededArguments.contains("api:pause,db:recreate")) }
-    for plan in drawn { #expect(!plan.command.contains("recreate db")) }
+    expectTrue(!recreating.isEmpty)
+    for plan in recreating { expectContains(plan.neededArguments, "api:pause,db:recreate") }
+    for plan in drawn { expectLacks(plan.command, "recreate db") }
     let asked = try plans(1...27, ["nemesis": "recreate"], edit: { $0.keptContainers = ["db"] })
-    for plan in asked { #expect(plan.options.excludedFaults.isEmpty) }
+    for plan in asked { expectEmpty(plan.options.excludedFaults) }
   }
 
   @Test func `faults begin within a short suite`() throws {
     let timing = SuiteTiming(nanoseconds: [4_000_000, 40_000_000])
     let drawn = try plans(1...100, isSuite: true, edit: { $0.suiteTiming = timing })
     for options in drawn.map(\.options) {
-      for kind in options.faults { #expect(options.startsAtCalls(kind)) }
+      for kind in options.faults { expectTrue(options.startsAtCalls(kind)) }
       for fault in options.script {
-        #expect(fault.start.milliseconds < 4 * options.latency.mean)
+        expectLess(fault.start.milliseconds, 4 * options.latency.mean)
         try expectEqual(ScriptedFault(parsing: "\(fault)"), fault)
       }
     }
-    for kind in Swarm.allFaults { #expect(drawn.contains { $0.options.has(kind) }) }
+    for kind in Swarm.allFaults { expectAny(drawn) { $0.options.has(kind) } }
   }
 
   @Test func `a long suite keeps its random faults`() throws {
@@ -180,17 +180,17 @@ import Testing
     let faults = Set(drawn.flatMap(\.options.faults))
     let quiet = drawn.filter { $0.options.faults.isEmpty }
     expectEqual(faults, Set(possible))
-    #expect(quiet.count <= 3)
-    #expect(drawn.allSatisfy { $0.options.timeLimit == .seconds(20) && $0.options.longPause == nil })
+    expectAtMost(quiet.count, 3)
+    expectEach(drawn) { $0.options.timeLimit == .seconds(20) && $0.options.longPause == nil }
   }
 
   @Test(arguments: [Fault.loss, Fault.duplicate]) func aSingleKindOfFaultMeetsManyConditions(fault: Fault)
     throws
   {
     let drawn = try plans(1...40, ["nemesis": fault.rawValue])
-    #expect(Set(drawn.map(\.options.latency.mean)).count > 2)
-    #expect(drawn.contains { !$0.conditions.switchesAtLocks })
-    #expect(drawn.allSatisfy { $0.conditions.clockJump == 0 })
+    expectGreater(Set(drawn.map(\.options.latency.mean)).count, 2)
+    expectAny(drawn) { !$0.conditions.switchesAtLocks }
+    expectEach(drawn) { $0.conditions.clockJump == 0 }
   }
 
   @Test func seedsVaryTheThreadOrderAndAreStoredWithIt() throws {

@@ -45,7 +45,7 @@ import Testing
 
   private func verdicts(of workload: String, on history: History) throws -> [Validity] {
     try [["workload": workload], ["workload": TestOptions.selfDriven, "check": workload]].map { flags in
-      try #require(WorkloadRegistry.checker(try SimulationPlan(flags).options)).check(history).validity
+      try require(WorkloadRegistry.checker(try SimulationPlan(flags).options)).check(history).validity
     }
   }
 
@@ -74,7 +74,7 @@ import Testing
         verdicts(of: workload, on: history(of: workload, reads)), [expected, expected], "\(reads)")
       if isStale { invalid += 1 }
     }
-    #expect((50..<250).contains(invalid))
+    expectContains((50..<250), invalid)
   }
 
   @Test(arguments: ["g-set", "pn-counter"])

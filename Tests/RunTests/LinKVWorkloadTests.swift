@@ -71,7 +71,7 @@ import Testing
       default: break
       }
     }
-    #expect(written.count > 300 && Set(written).count == written.count)
+    expectTrue(written.count > 300 && Set(written).count == written.count)
   }
 
   // MARK: Requests and replies
@@ -131,7 +131,7 @@ import Testing
   @Test func anOperationWithoutAnAnswerTakesASecond() {
     let history = history(nodes: 1, concurrency: 2, silentEach: 1, seconds: 3)
     let ends = history.clientEntries.filter { $0.kind != .invoke }
-    #expect(!ends.isEmpty)
+    expectTrue(!ends.isEmpty)
     for end in ends {
       let start = history.invocation(of: end)?.time ?? .zero
       expectEqual(end.time - start, .seconds(1))
@@ -149,7 +149,7 @@ import Testing
       expectEqual(operation.function == "read", process < 3)
       expectEqual(key(operation), process / 6)
     }
-    #expect(abs(Double(invocations.count { key($0) == 0 }) / Double(invocations.count) - 0.5) < 0.03)
+    expectLess(abs(Double(invocations.count { key($0) == 0 }) / Double(invocations.count) - 0.5), 0.03)
   }
 
   @Test func valuesAreFromZeroToFourEachAsOften() {
@@ -160,7 +160,7 @@ import Testing
     }
     for value in 0..<5 {
       let count = values.count { $0 == JSONValue(value) }
-      #expect(abs(Double(count) / Double(values.count) - 0.2) < 0.02)
+      expectLess(abs(Double(count) / Double(values.count) - 0.2), 0.02)
     }
   }
 
@@ -170,10 +170,10 @@ import Testing
     let history = history(nodes: nodes, concurrency: concurrency, silentEach: 20)
     var processes: [Int: Set<Operation.Process>] = [:]
     for operation in invocations(history) { processes[key(operation), default: []].insert(operation.process) }
-    #expect(processes.count > 2)
+    expectGreater(processes.count, 2)
     // Any order: each key is judged alone.
-    for (_, all) in processes { #expect(all.count <= limit) }
-    #expect(processes.values.map(\.count).max() ?? 0 > limit / 2)
+    for (_, all) in processes { expectAtMost(all.count, limit) }
+    expectGreater(processes.values.map(\.count).max() ?? 0, limit / 2)
   }
 
   @Test(arguments: [1]) func anyNumberOfClientsIsEnough(concurrency: Int) {
@@ -194,10 +194,10 @@ import Testing
     @Test(arguments: [(3, 12, 0.25), (1, 2, 0.5)])
     func theMixOfFunctionsIsMaelstroms(nodes: Int, concurrency: Int, reads: Double) {
       let invocations = suite.invocations(suite.history(nodes: nodes, concurrency: concurrency))
-      #expect(invocations.count > 5000)
-      #expect(abs(share("read", of: invocations) - reads) < 0.02)
-      #expect(abs(share("write", of: invocations) - (1 - reads) / 3) < 0.02)
-      #expect(abs(share("cas", of: invocations) - (1 - reads) * 2 / 3) < 0.02)
+      expectGreater(invocations.count, 5000)
+      expectLess(abs(share("read", of: invocations) - reads), 0.02)
+      expectLess(abs(share("write", of: invocations) - (1 - reads) / 3), 0.02)
+      expectLess(abs(share("cas", of: invocations) - (1 - reads) * 2 / 3), 0.02)
     }
 
     @Test(arguments: [(1, 2, 20), (11, 22, 22)])
@@ -208,10 +208,10 @@ import Testing
     @Test func keysInUseCanBeGivenByNumber() {
       let one = suite.invocations(suite.history(nodes: 3, concurrency: 12, keyCount: 1))
       expectEqual(Set(one.map(suite.key)), [0])
-      #expect(abs(share("read", of: one) - 0.5) < 0.03)
+      expectLess(abs(share("read", of: one) - 0.5), 0.03)
       let many = suite.invocations(suite.history(nodes: 3, concurrency: 12, keyCount: 1000))
-      #expect(Set(many.map(suite.key)).count > 900)
-      #expect(abs(share("read", of: many) - 0.25) < 0.03)
+      expectGreater(Set(many.map(suite.key)).count, 900)
+      expectLess(abs(share("read", of: many) - 0.25), 0.03)
     }
 
     @Test(arguments: [2, 3, 5, 7, 13, 20]) func anyNumberOfClientsIsEnough(concurrency: Int) {

@@ -42,7 +42,7 @@ import Testing
     let echo = request.contains("echo") ? #","echo":\#(try request.raw("echo"))"# : ""
     let line =
       #"{"src":"\#(request.destination)","dest":"\#(request.source)","body":"#
-      + #"{"type":"\#(request.type)_ok","in_reply_to":\#(try #require(request.id))\#(echo)}}"#
+      + #"{"type":"\#(request.type)_ok","in_reply_to":\#(try require(request.id))\#(echo)}}"#
     say(frame(line), from: request.destination == "n0" ? 0 : 1, at: milliseconds)
   }
 
@@ -93,8 +93,8 @@ import Testing
     _ = try start()
     say(#"{"src":"n0","dest":"n1","body":\#(body)}"#, at: 2)
     let actions = run.takeActions()
-    guard case .deliver(let line, 1)? = actions.last else { return #expect(Bool(false), "\(actions)") }
-    #expect(String(decoding: line, as: UTF8.self).hasSuffix(#""body":\#(body == "null" ? "{}" : body)}"#))
+    guard case .deliver(let line, 1)? = actions.last else { return expectTrue(Bool(false), "\(actions)") }
+    expectSuffix(String(decoding: line, as: UTF8.self), #""body":\#(body == "null" ? "{}" : body)}"#)
     expectEqual(run.network.journal.messages.last?.message.type, type)
     expectEqual(run.phase, .running)
   }
@@ -110,7 +110,7 @@ import Testing
     expectEqual(run.phase, .running)
     expectEqual(run.progress.ok, 0)
     run.advance(to: Self.at(6_000))
-    #expect(run.progress.indeterminate > 0)
+    expectGreater(run.progress.indeterminate, 0)
   }
 
   // MARK: Lines after which a node is not read any more
@@ -130,11 +130,11 @@ import Testing
     expectEqual(run.phase, .running)
     expectEqual(run.progress.ok, 1, "nobody reads n0")
     for (_, request) in try requests() where request.destination == "n1" { try answer(request, at: 5) }
-    #expect(run.progress.ok > 1, "n1 is read")
+    expectGreater(run.progress.ok, 1, "n1 is read")
     expectEqual(run.remarks.count, 1)
-    #expect(run.remarks[0].hasPrefix("node n0 "))
-    #expect(
-      run.remarks[0].hasSuffix("Eddy stopped reading the output of n0 at 0.002 s, as Maelstrom does."))
+    expectPrefix(run.remarks[0], "node n0 ")
+    expectSuffix(
+      run.remarks[0], "Eddy stopped reading the output of n0 at 0.002 s, as Maelstrom does.")
   }
 
   /// Whoever prints something beside each answer does not wait for the end of the run.
@@ -143,19 +143,19 @@ import Testing
     say(line, at: 2)
     expectEqual(run.phase, .running)
     say("debug", from: 1, at: 3)
-    guard case .failed(let failure) = run.phase else { return #expect(Bool(false), "\(run.phase)") }
+    guard case .failed(let failure) = run.phase else { return expectTrue(Bool(false), "\(run.phase)") }
     expectEqual(failure.node, "n0")
   }
 
   @Test(arguments: refused) func aNodeThatHasNotAnsweredItsInitEndsTheRunAtOnce(line: String) {
     say(line, at: 1)
-    guard case .failed(let failure) = run.phase else { return #expect(Bool(false), "\(run.phase)") }
+    guard case .failed(let failure) = run.phase else { return expectTrue(Bool(false), "\(run.phase)") }
     expectEqual(failure.node, "n0")
   }
 
   @Test func anInitAnsweredWithATextForItsNumberEndsTheRunAtOnce() throws {
     say(#"{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":"1"}}"#, at: 1)
-    guard case .failed(let failure) = run.phase else { return #expect(Bool(false), "\(run.phase)") }
+    guard case .failed(let failure) = run.phase else { return expectTrue(Bool(false), "\(run.phase)") }
     expectContains("\(failure)", "expected an integer")
   }
 
@@ -173,9 +173,9 @@ import Testing
       #"  { "src":"n0","dest":"n1","body":{"type":"x"}}"#,
     ] {
       say(line, at: 2)
-      let told = try #require(requests().last { $0.message.type == "x" })
-      let id = try #require(run.network.journal.messages.last { $0.message.type == "x" }?.id)
-      #expect(
+      let told = try require(requests().last { $0.message.type == "x" })
+      let id = try require(run.network.journal.messages.last { $0.message.type == "x" }?.id)
+      expectTrue(
         told.line.hasPrefix(#"{"id":\#(id),"src":"n0""#) || told.line.hasPrefix(#"{"id":\#(id),"src": "n0""#))
       expectEqual(told.line.split(separator: #""id""#).count, 2, "\(told.line)")
     }

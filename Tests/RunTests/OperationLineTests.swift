@@ -40,7 +40,7 @@ private struct Written {
 
   func judged(by name: String, _ flags: [String: String] = [:]) throws -> CheckResult {
     let plan = try SimulationPlan(flags.merging(["workload": TestOptions.selfDriven, "check": name]) { $1 })
-    return try #require(WorkloadRegistry.checker(plan.options)).check(history)
+    return try require(WorkloadRegistry.checker(plan.options)).check(history)
   }
 }
 
@@ -162,7 +162,7 @@ private struct Written {
     ("txn-list-append", "'f': 'txn', 'value': [['w', 1, 1]]"), ("kafka", "'f': 'send', 'value': ['x', 1]"),
   ])
   func `an entry that does not fit is named with the form`(judge: String, operation: String) throws {
-    let reason = try #require(Written(operations: [operation]).judged(by: judge).reason)
+    let reason = try require(Written(operations: [operation]).judged(by: judge).reason)
     expectContains(reason, "(operation ")
     expectContains(reason, "does not fit the \(judge) checker")
     expectContains(reason, "The checker expects `")
@@ -251,9 +251,9 @@ private struct Written {
         }
         guard LineAmbiguity.unusable.entries(in: written.history).isEmpty else { continue }
         certain += 1
-        #expect(pairs.allSatisfy { written.history.partner(of: $0.key) == $0.value })
+        expectEach(pairs) { written.history.partner(of: $0.key) == $0.value }
       }
-      #expect([.goroutines, .children].contains(writers) ? (30..<150).contains(certain) : certain == 150)
+      expectTrue([.goroutines, .children].contains(writers) ? (30..<150).contains(certain) : certain == 150)
     }
   }
 }

@@ -122,7 +122,7 @@ import Testing
       if count > 2 { node.reply(to: request, type: "take_ok") }
     }
     expectEqual(zip(times, times.dropFirst()).prefix(2).map { $1 - $0 }, [.seconds(6), .seconds(11)])
-    try expectEqual(#require(takes(outcome).first).kind, .ok)
+    try expectEqual(require(takes(outcome).first).kind, .ok)
   }
 
   @Test func aSecondReplyIsMentioned() {

@@ -75,7 +75,7 @@ import Testing
     for node in ["n0", "n1", "n1"] { giveUp(node, at: 0, until: 2) }
     bench.run(for: 2)
     table.endDue(at: bench.now) { $0 == .diskError }
-    #expect(table.takeDirectives().isEmpty)
+    expectEmpty(table.takeDirectives())
     table.endDue(at: .zero + .seconds(2)) { $0 == .diskError }
     bench.take(table.takeDirectives())
     expectEqual(bench.orders, ["cutPower 1", "start 0"])
@@ -103,14 +103,14 @@ import Testing
   @Test func halfOfTheLossesHitARunningSync() throws {
     let losses = Bench(try options([.powerLoss]), activity: Self.syncing).run(for: 100)
     let hits = losses.filter { Self.syncing(2, $0.start).syncEnd != nil }
-    #expect(losses.count > 40 && (35...65).contains(100 * hits.count / losses.count))
-    #expect(hits.count { !$0.record.victims.contains("n2") } <= 1)
+    expectTrue(losses.count > 40 && (35...65).contains(100 * hits.count / losses.count))
+    expectAtMost(hits.count { !$0.record.victims.contains("n2") }, 1)
   }
 
   @Test func mostLossesOfOneNodeHitOneThatHasSomethingToLose() throws {
     let bench = Bench(try options([.powerLoss])) { node, _ in DiskActivity(hasUnsynced: node == 1) }
     let victims = bench.run(for: 100).map(\.record.victims).filter { $0.count == 1 }
-    #expect((70..<100).contains(100 * victims.count { $0 == ["n1"] } / victims.count))
+    expectContains((70..<100), 100 * victims.count { $0 == ["n1"] } / victims.count)
   }
 
   @Test func lossesThatAreAimedAtTheLeaderHitIt() throws {
@@ -119,7 +119,7 @@ import Testing
     let losses = Bench(options, activity: Self.syncing).run(for: 20, leader: 0).filter {
       $0.fault == .powerLoss
     }
-    #expect(losses.count > 5 && losses.allSatisfy { $0.record.victims == ["n0"] })
+    expectTrue(losses.count > 5 && losses.allSatisfy { $0.record.victims == ["n0"] })
   }
 
   /// Else a number of `--without-faults` would mean another fault once the run has changed.
@@ -166,7 +166,7 @@ import Testing
           && majority(before).intersection(majority(after)) == Set(loss.record.victims)
           && faults.allSatisfy { 2 * $0.record.victims.count < nodes }
       }
-      #expect((12...28).contains(count))
+      expectContains((12...28), count)
     }
   }
 }

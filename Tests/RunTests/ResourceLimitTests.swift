@@ -59,7 +59,7 @@ import Testing
     ) {
       Storm()
     }
-    let words = try #require(failure).description
+    let words = try require(failure).description
     expectEqual(run.network.load.messages, 2_001)
     expectContains(words, "sent the last of 2,001 messages (0 MiB) that are in flight at once")
     expectContains(words, "The limit is 2,000 messages or 1024 MiB")
@@ -71,8 +71,8 @@ import Testing
     var limits = ResourceLimits()
     limits.inFlight = NetworkLoad(messages: 1_000_000, bytes: 10_000)
     let (failure, run) = failure(nodes: 5, limits: limits) { Storm() }
-    #expect(failure != nil)
-    #expect((10_001...10_200).contains(run.network.load.bytes))
+    expectTrue(failure != nil)
+    expectContains((10_001...10_200), run.network.load.bytes)
   }
 
   @Test func alsoMessagesAtOneInstantNameTheirSenders() throws {
@@ -102,14 +102,14 @@ import Testing
     cluster.runToEnd()
     expectEqual(run.phase, .finished)
     for (node, log) in cluster.log.byNode(of: 2).enumerated() {
-      #expect(log.reduce(0) { $0 + $1.utf8.count } < 5_000)
+      expectLess(log.reduce(0) { $0 + $1.utf8.count }, 5_000)
       // The beginning, a note, and the end.
-      let gap = try #require(log.firstIndex { $0.hasPrefix("… ") })
-      let omitted = try #require(Int(log[gap].dropFirst(2).prefix { $0 != " " }))
-      #expect(gap > 5 && log.count - gap > 5 && omitted + log.count > 1_900, "node \(node)")
+      let gap = try require(log.firstIndex { $0.hasPrefix("… ") })
+      let omitted = try require(Int(log[gap].dropFirst(2).prefix { $0 != " " }))
+      expectTrue(gap > 5 && log.count - gap > 5 && omitted + log.count > 1_900, "node \(node)")
     }
     let times = cluster.log.map(\.time)
-    #expect(times == times.sorted() && times.last! > .zero + .milliseconds(1900))
+    expectTrue(times == times.sorted() && times.last! > .zero + .milliseconds(1900))
   }
 
   @Test func whatAPausedNodeOfASimulationHasNotReadIsBounded() {

@@ -87,14 +87,14 @@ import Testing
   /// Under Maelstrom, too, `1.0` is no reply to 1: its client waits in vain.
   @Test(arguments: ["in_reply_to", "msg_id"])
   func aFractionWhereTheProtocolHasAnIntegerIsNoMessage(field: String) throws {
-    let words = try #require(
+    let words = try require(
       failure(#"{"src":"n0","dest":"c0","body":{"type":"init_ok","\#(field)":1.0}}"#))
     expectContains(words, "expected an integer, without fraction and exponent")
   }
 
   @Test func onlyTheSurroundingsOfAnErrorAreShown() throws {
-    let words = try #require(failure("{" + String(repeating: " ", count: 500) + "7}"))
-    #expect(words.split(separator: "\n").allSatisfy { $0.count < 130 })
+    let words = try require(failure("{" + String(repeating: " ", count: 500) + "7}"))
+    expectEach(words.split(separator: "\n")) { $0.count < 130 }
   }
 
   /// Answers every message of another node with one.

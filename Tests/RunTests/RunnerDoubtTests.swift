@@ -60,7 +60,7 @@ import Testing
   }
 
   @Test(arguments: ["go", "cargo"]) func namesakesAreKnownByTheirTitles(runner: String) throws {
-    let real = try #require(RecordedOutput.all(in: runner).first { $0.command.hasPrefix("BUG=twin") })
+    let real = try require(RecordedOutput.all(in: runner).first { $0.command.hasPrefix("BUG=twin") })
     let run: CommandRun = run(real.lines, code: real.exitCode)
     let titles: [String] = run.signatures(named: "a").map(\.title)
     expectEqual([result(run, known: titles), result(run, known: [titles[0]])], ["excused", "new"])
@@ -162,7 +162,7 @@ import Testing
       expectEqual(result(run, known: row.known), row.expected, "\(run.output)")
       switch run.doubt(named: "a", known: row.known) {
       case .unaccounted(let text)?, .stoppedEarly(let text)?:
-        #expect(row.advice.isEmpty || text.contains(row.advice))
+        expectTrue(row.advice.isEmpty || text.contains(row.advice))
       case nil: break
       }
     }
@@ -171,7 +171,7 @@ import Testing
   @Test func aLongSuiteIsCheckedFromAShortExcerpt() {
     let run: CommandRun = run(["1..2500", "not ok 1 refund"] + (2...2_500).map { "ok \($0) sum" })
     expectEqual(result(run), "excused")
-    #expect(run.output.count < 20)
+    expectLess(run.output.count, 20)
   }
 
   @Test(arguments: [

@@ -95,7 +95,7 @@ import Testing
 
   private func run(_ script: [String], faults: [Fault] = [], seed: UInt64 = 1) throws -> TestRun {
     let plan = SimulationPlan(try options(script, faults: faults, seed: seed))
-    return try #require(plan.run { _ in Broadcast() }).run
+    return try require(plan.run { _ in Broadcast() }).run
   }
 
   private func entries(_ run: TestRun) -> [String] {
@@ -135,14 +135,14 @@ import Testing
         let time = Double(drop.time.nanoseconds) / 1e9
         switch drop.reason {
         case .partition:
-          #expect(record.source == "n0" && record.destination == "n1" && (1...3).contains(time))
-        case .down: #expect(record.destination == "n2" && (2...4).contains(time))
+          expectTrue(record.source == "n0" && record.destination == "n1" && (1...3).contains(time))
+        case .down: expectTrue(record.destination == "n2" && (2...4).contains(time))
         case .loss: #expect((4.5...5).contains(time))
         case .request: Issue.record("nothing is dropped by request")
         }
       }
       let isCut = record.source == "n0" && record.destination == "n1"
-      #expect(!isCut || !record.received.contains { (1.0..<3).contains(Double($0.nanoseconds) / 1e9) })
+      expectTrue(!isCut || !record.received.contains { (1.0..<3).contains(Double($0.nanoseconds) / 1e9) })
     }
     let reasons = Set(run.network.journal.events.map(\.kind))
     #expect(reasons.isSuperset(of: [.dropped(.partition), .dropped(.down), .dropped(.loss)]))
@@ -160,7 +160,7 @@ import Testing
     expectEqual(scripted.map { $0.end?.nanoseconds }, [4_000_000_000])
     for interval in both.history.faults
     where interval.fault == .partition && interval.record.label != "partition (scripted)" {
-      #expect((interval.end ?? .zero) <= .zero + .seconds(2) || interval.start >= .zero + .seconds(4))
+      expectTrue((interval.end ?? .zero) <= .zero + .seconds(2) || interval.start >= .zero + .seconds(4))
     }
     func outside(_ run: TestRun) -> [String] {
       run.history.faults.filter {
@@ -173,7 +173,7 @@ import Testing
   @Test func oneOfTheScriptCanBeLeftOut() throws {
     var options = try options(["kill n1 1..2", "pause n2 2..3", "kill n3 3..4"])
     options.skippedFaults = [1]
-    let run = try #require(SimulationPlan(options).run { _ in Broadcast() }).run
+    let run = try require(SimulationPlan(options).run { _ in Broadcast() }).run
     expectEqual(run.history.faults.map(\.record.label), ["kill n1", "kill n3"])
   }
 }

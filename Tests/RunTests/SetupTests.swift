@@ -11,7 +11,7 @@ import Testing
   @Test(arguments: ["echo", "broadcast"])
   func aFewNodesAtATimeAreStarted(workload: String) throws {
     let options = TestOptions(workload: workload, nodes: TestOptions.nodeNames(200))
-    let run = TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
+    let run = TestRun(options, workload: try require(WorkloadRegistry.workload(options)))
     var started: [Int] = []
     var requests: [Message] = []
     func take() throws {
@@ -32,8 +32,8 @@ import Testing
       let request = requests.removeFirst()
       let reply =
         #"{"src":"\#(request.destination)","dest":"\#(request.source)","body":"#
-        + #"{"type":"\#(request.type)_ok","in_reply_to":\#(try #require(request.id))}}"#
-      let node = try #require(options.nodes.firstIndex(of: request.destination))
+        + #"{"type":"\#(request.type)_ok","in_reply_to":\#(try require(request.id))}}"#
+      let node = try require(options.nodes.firstIndex(of: request.destination))
       Array(reply.utf8).withUnsafeBytes { run.receive($0, from: node, at: .zero) }
       try take()
     }

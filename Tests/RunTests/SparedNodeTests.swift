@@ -57,9 +57,9 @@ import Testing
 
   @Test func driversBeginBeforeTheFirstFault() throws {
     let options = options([.kill], seed: 1)
-    let first = try #require(
+    let first = try require(
       FaultInjector(options, profile: .services).nextDeadline)
-    #expect(first > .zero && first <= .zero + options.nemesisInterval)
+    expectTrue(first > .zero && first <= .zero + options.nemesisInterval)
   }
 
   @Test func eachPartitionOfTwoServicesSeparatesThem() {
@@ -69,7 +69,7 @@ import Testing
     let changes = directives(&injector, until: 60).count {
       if case .setPartition = $0.1 { true } else { false }
     }
-    #expect(changes >= 2 * injector.table.nextNumber - 1 && injector.table.nextNumber > 20)
+    expectTrue(changes >= 2 * injector.table.nextNumber - 1 && injector.table.nextNumber > 20)
   }
 
   @Test func mostPartitionsLetClientsSeeBothSides() {
@@ -80,7 +80,7 @@ import Testing
     let cut = (0..<300).count { _ in
       faults.draw(.partition, &random).links.isolated.contains { $0.node == "client" }
     }
-    #expect((70...130).contains(cut))
+    expectContains((70...130), cut)
   }
 
   @Test func messagesOfASparedNodeAreNotLost() {
@@ -101,12 +101,14 @@ import Testing
     injector.step(at: .zero)
     expectEqual(injector.activeFaults, [.partition, .kill])
     injector.table.suspend(at: .zero, until: .zero + .seconds(10))
-    #expect(
-      injector.table.takeDirectives().contains { if case .order(.start, _) = $0 { true } else { false } })
-    #expect(directives(&injector, until: 10).isEmpty && injector.activeFaults.isEmpty)
+    expectAny(
+      injector.table.takeDirectives()
+    ) { if case .order(.start, _) = $0 { true } else { false } }
+    expectTrue(directives(&injector, until: 10).isEmpty && injector.activeFaults.isEmpty)
     injector.step(at: .zero + .seconds(10))
-    #expect(injector.activeFaults.contains(.pause))
-    #expect(
-      directives(&injector, until: 30).contains { if case .order(.kill, _) = $0.1 { true } else { false } })
+    expectContains(injector.activeFaults, .pause)
+    expectAny(
+      directives(&injector, until: 30)
+    ) { if case .order(.kill, _) = $0.1 { true } else { false } }
   }
 }

@@ -11,7 +11,7 @@ import Testing
       let text: String = message.lines.joined()
       let expected: [String] = run.expected.split(separator: " ").map { String($0) }
       expectEqual(message.place.map { "\($0.file):\($0.line)" } ?? "none", expected[0], "\(run.command)")
-      #expect(!text.contains("noise"), "\(run.command)")
+      expectLacks(text, "noise", "\(run.command)")
       guard expected.count > 1 else { continue }
       expectContains(text, expected[1])
       expectEqual(message.isCertain, laterLines == 0 || message.test != nil, "\(run.command)")
@@ -23,7 +23,7 @@ import Testing
     for run in try RecordedOutput.all(in: runner) where run.expected == "excused" {
       let message = TestMessage(output: run.lines, excerpt: run.lines)
       expectContains(message.lines.joined(), part)
-      #expect(message.place != nil, "\(run.command)")
+      expectTrue(message.place != nil, "\(run.command)")
     }
   }
 }

@@ -24,7 +24,7 @@ import Testing
   }
 
   private func outcome(_ plan: SimulationPlan) throws -> SimulationOutcome {
-    try #require(plan.run { _ in Broadcast() })
+    try require(plan.run { _ in Broadcast() })
   }
 
   private func lines(_ outcome: SimulationOutcome) -> [Substring] {
@@ -42,7 +42,7 @@ import Testing
 
   /// A message between nodes that arrives, from the middle of the run.
   private func message(of records: [MessageRecord]) throws -> MessageRecord {
-    try #require(
+    try require(
       records.dropFirst(records.count / 3).first {
         $0.type == "gossip" && $0.received.count == 1 && $0.dropped.isEmpty
       })
@@ -57,15 +57,15 @@ import Testing
     without.options.messageChanges = MessageChanges(drops: [message.id])
     let changed = try outcome(without)
     let (old, new) = (lines(whole), lines(changed))
-    let first = try #require(zip(old, new).enumerated().first { $0.element.0 != $0.element.1 })
+    let first = try require(zip(old, new).enumerated().first { $0.element.0 != $0.element.1 })
     #expect(first.element.0.contains(" ─▶ "))
     #expect(String(first.element.0).replacing(" ─▶ ", with: " ─✕ ") == first.element.1)
-    #expect(first.element.0.hasPrefix("\(message.received[0]) \(message.source)"))
+    expectPrefix(first.element.0, "\(message.received[0]) \(message.source)")
     expectEqual(log(whole, before: message.received[0]), log(changed, before: message.received[0]))
     let record = records(changed)[message.id]
     expectEqual(record.dropped.map(\.time), message.received)
     expectEqual(record.dropped.map(\.reason), [.request])
-    #expect(record.received.isEmpty)
+    expectEmpty(record.received)
     // The file of messages has the reason, and reads it back.
     var writer = JSONWriter()
     writer.value(record)
@@ -82,10 +82,10 @@ import Testing
     late.options.messageChanges = MessageChanges(delays: [message.id: .milliseconds(250)])
     let changed = try outcome(late)
     let (old, new) = (lines(whole), lines(changed))
-    let first = try #require(zip(old, new).first { $0 != $1 })
-    #expect(first.0.hasPrefix("\(message.received[0]) \(message.source) ─▶ \(message.destination) "))
+    let first = try require(zip(old, new).first { $0 != $1 })
+    expectPrefix(first.0, "\(message.received[0]) \(message.source) ─▶ \(message.destination) ")
     expectEqual(records(changed)[message.id].received, [message.received[0] + .milliseconds(250)])
-    #expect(!changed.run.network.journal.events.contains { $0.kind == .dropped(.request) })
+    expectTrue(!changed.run.network.journal.events.contains { $0.kind == .dropped(.request) })
   }
 
   /// Until the first loss that a change prevents, the run is the same. Those that a dead receiver misses stay lost.
@@ -93,15 +93,15 @@ import Testing
   func aMessageIsDeliveredThatAFaultWouldTake(order: DeliveryOrder, fault: Fault) throws {
     var plan = plan(order, seed: 6, faults: [fault])
     let whole = try outcome(plan)
-    let lost = try #require(records(whole).first { !$0.dropped.isEmpty })
+    let lost = try require(records(whole).first { !$0.dropped.isEmpty })
     plan.options.messageChanges.deliveries = [lost.id]
     let changed = try outcome(plan)
     let record = records(changed)[lost.id]
-    #expect(record.received.count == 1 && record.dropped.isEmpty && record.sent == lost.sent)
+    expectTrue(record.received.count == 1 && record.dropped.isEmpty && record.sent == lost.sent)
     let (old, new) = (lines(whole), lines(changed))
-    let first = try #require(zip(old, new).first { $0 != $1 })
+    let first = try require(zip(old, new).first { $0 != $1 })
     #expect(first.0.contains(" ─✕ "), "\(first)")
-    #expect(records(changed).contains { !$0.dropped.isEmpty }, "all others are lost as before")
+    expectAny(records(changed), "all others are lost as before") { !$0.dropped.isEmpty }
   }
 
   @Test func whatIsLateIsLostWithItsReceiver() throws {
@@ -110,16 +110,16 @@ import Testing
     let early = records(try outcome(plan)).last {
       $0.destination == "n1" && $0.received.contains { $0 < .zero + .seconds(2) }
     }
-    let message = try #require(early)
+    let message = try require(early)
     plan.options.messageChanges.delays = [message.id: .seconds(1)]
     let record = records(try outcome(plan))[message.id]
-    #expect(record.received.isEmpty && record.dropped.map(\.reason) == [.down])
+    expectTrue(record.received.isEmpty && record.dropped.map(\.reason) == [.down])
   }
 
   @Test func everyCopyOfAMessageIsDropped() throws {
     var plan = plan(.independent, seed: 1, faults: [])
     plan.options.script = [try ScriptedFault(parsing: "duplicate 100% 1..2")]
-    let twice = try #require(records(try outcome(plan)).first { $0.received.count == 2 })
+    let twice = try require(records(try outcome(plan)).first { $0.received.count == 2 })
     var without = plan
     without.options.messageChanges.drops = [twice.id]
     expectEqual(records(try outcome(without))[twice.id].dropped.map(\.time), twice.received)
@@ -137,9 +137,9 @@ import Testing
     expectEqual(lines(after), lines(before))
     let notes = after.unusedChanges
     expectEqual(notes.count, 4)
-    #expect(notes[0].hasPrefix("--drop 1000000-1000001 has no effect: the run has "))
-    #expect(notes[1].hasPrefix("--delay 2000000 has no effect"))
-    #expect(notes[2].hasPrefix("--without-faults 1000 has no effect"))
+    expectPrefix(notes[0], "--drop 1000000-1000001 has no effect: the run has ")
+    expectPrefix(notes[1], "--delay 2000000 has no effect")
+    expectPrefix(notes[2], "--without-faults 1000 has no effect")
     expectEqual(
       notes[3], "the fault \"pause n1 9..\" never started: operations ended after 4 s. Raise --time-limit.")
   }
@@ -158,7 +158,7 @@ import Testing
   @Test(arguments: [1, 2, 3, 4, 5] as [UInt64]) func withoutAFaultTheOthersAreTheSame(seed: UInt64) throws {
     let plan = plan(.blocking, seed: seed, faults: Fault.allCases)
     let all = faults(try outcome(plan))
-    #expect(all.count > 5)
+    expectGreater(all.count, 5)
     for numbers in [[0], [1, 3], Set(all.indices)] as [Set<Int>] {
       var without = plan
       without.options.skippedFaults = numbers

@@ -118,14 +118,14 @@ import Testing
   @Test(arguments: ["g-set", "g-counter", "pn-counter"])
   func onlyReadsCanBeTakenForFailed(name: String) throws {
     let client = workload(name).makeClient(process: 0, node: "n0")
-    #expect(client.isIdempotent(Invocation("read")))
-    #expect(!client.isIdempotent(Invocation("add", "1".json)))
+    expectTrue(client.isIdempotent(Invocation("read")))
+    expectTrue(!client.isIdempotent(Invocation("add", "1".json)))
     var random = SeededGenerator(seed: 1)
-    var final = try #require(
+    var final = try require(
       workload(name).makeFinalOperations(for: ClientThread(index: 0, count: 1, process: 0)))
-    let next = try #require(final.next(at: .zero, &random))
-    #expect(next.invocation.function == "read" && next.invocation.isFinal)
-    #expect(final.next(at: .zero, &random) == nil)
+    let next = try require(final.next(at: .zero, &random))
+    expectTrue(next.invocation.function == "read" && next.invocation.isFinal)
+    expectNil(final.next(at: .zero, &random))
   }
 
   // MARK: Generators
@@ -133,18 +133,18 @@ import Testing
   @Test func setsAreGivenEachElementOnce() {
     let adds = invocations(2000, of: "g-set").filter { $0.function == "add" }.map(\.value)
     expectEqual(adds, adds.indices.map { RawJSON($0) })
-    #expect((900...1100).contains(adds.count))
+    expectContains((900...1100), adds.count)
   }
 
   @Test(arguments: [("g-counter", 0...4, 1.0 / 3), ("pn-counter", -5...4, 0.5)])
   func countersAddEachDeltaAsOften(name: String, deltas: ClosedRange<Int>, share: Double) {
     let adds = invocations(9000, of: name).filter { $0.function == "add" }.map(\.value)
-    #expect(abs(Double(adds.count) - 9000 * share) < 300)
+    expectLess(abs(Double(adds.count) - 9000 * share), 300)
     for delta in deltas {
       let count = adds.count { $0 == RawJSON(delta) }
-      #expect(abs(Double(count) * Double(deltas.count) / Double(adds.count) - 1) < 0.2)
+      expectLess(abs(Double(count) * Double(deltas.count) / Double(adds.count) - 1), 0.2)
     }
-    #expect(adds.allSatisfy { deltas.contains(Int($0?.description ?? "") ?? .max) })
+    expectEach(adds) { deltas.contains(Int($0?.description ?? "") ?? .max) }
   }
 
   @Test(arguments: [("txn-rw-register", "w"), ("txn-list-append", "append")])
@@ -168,7 +168,7 @@ import Testing
       }
     }
     expectEqual(lengths, Set(1...6))
-    #expect(written.count > 100)
+    expectGreater(written.count, 100)
     for (_, values) in written {
       expectEqual(values, [1, 2, 3].prefix(values.count).map { JSONValue.integer($0) })
     }
@@ -195,20 +195,20 @@ import Testing
     }
     var keys: [Int] = []
     for thread in threads {
-      var operations = try #require(workload.makeFinalOperations(for: thread))
+      var operations = try require(workload.makeFinalOperations(for: thread))
       while let (invocation, due) = operations.next(at: 7.ms, &random) {
-        #expect(invocation.isFinal && invocation.function == "txn" && due == 7.ms)
+        expectTrue(invocation.isFinal && invocation.function == "txn" && due == 7.ms)
         guard case .array(let steps)? = invocation.value?.decoded() else { continue }
-        #expect((1...8).contains(steps.count))
+        expectContains((1...8), steps.count)
         for step in steps {
-          #expect(step[0] == "r" && step[2] == .null)
+          expectTrue(step[0] == "r" && step[2] == .null)
           if case .integer(let key)? = step[1] { keys.append(key) }
         }
       }
     }
     // A key may be in the pool and not have been drawn yet.
     expectEqual(keys.sorted(), Array(0..<keys.count))
-    #expect(highest > 20 && (highest + 1...highest + 5).contains(keys.count))
-    #expect(self.workload(name).makeFinalOperations(for: threads[0]) == nil)
+    expectTrue(highest > 20 && (highest + 1...highest + 5).contains(keys.count))
+    expectNil(self.workload(name).makeFinalOperations(for: threads[0]))
   }
 }

@@ -49,7 +49,7 @@ import Testing
     for seed in UInt64(1)...30 {
       for start in starts(schedule(repeated, seed: seed), longest: longest) {
         pairs.formUnion(start.beside.map { [start.kind, $0] })
-        #expect(start.beside.count { $0 == start.kind } < 3)
+        expectLess(start.beside.count { $0 == start.kind }, 3)
       }
     }
     let withAnytime = repeated.flatMap { [[$0, .anytime], [.anytime, $0]] }
@@ -58,8 +58,8 @@ import Testing
 
   @Test func theRateIsKeptAndEachCommandRunsEarly() {
     let runs = (UInt64(1)...20).map { starts(schedule(repeated, seed: $0), longest: .microseconds(1)) }
-    #expect((3_800...4_200).contains(runs.joined().count))
-    #expect(runs.allSatisfy { Set($0.prefix(5).map(\.kind)) == Set(repeated) })
+    expectContains((3_800...4_200), runs.joined().count)
+    expectEach(runs) { Set($0.prefix(5).map(\.kind)) == Set(repeated) }
   }
 
   /// At random instants one fault in eight would have a start in the 64 ms before it.
@@ -67,7 +67,7 @@ import Testing
     let faults = (1...30).map { Instant.zero + .seconds(3 * $0) }
     let times = starts(schedule(repeated, seed: 1), longest: .milliseconds(20), faults: faults).map(\.time)
     let met = faults.count { fault in times.contains { $0 <= fault && fault < $0 + .milliseconds(64) } }
-    #expect(met > 20)
+    expectGreater(met, 20)
   }
 
   @Test func commandsThatAreLeftOutMoveNoOther() {
@@ -84,6 +84,6 @@ import Testing
     for schedule in schedules where schedule.singleton != nil {
       expectEqual(Set(starts(schedule, longest: .seconds(1)).map(\.kind)), [.anytime])
     }
-    #expect((UInt64(1)...10).allSatisfy { schedule([.singletonDriver], seed: $0).singleton != nil })
+    expectEach((UInt64(1)...10)) { schedule([.singletonDriver], seed: $0).singleton != nil }
   }
 }

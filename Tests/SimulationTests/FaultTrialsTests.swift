@@ -48,7 +48,7 @@ import Testing
 
   @Test func aRunIsRepeatedWithoutTheFaultsThatItsHistoryNumbers() throws {
     for skipped in [[], [0]] as [Set<Int>] {
-      let outcome = try #require(carryOut(plan(skipping: skipped)))
+      let outcome = try require(carryOut(plan(skipping: skipped)))
       expectEqual(outcome.results.validity, .invalid)
       let trials = FaultTrials(of: outcome, carryOut: carryOut)
       let partition = 1 - skipped.count
@@ -60,7 +60,7 @@ import Testing
   @Test func aVariantHasOnlyItsFaultsAndConditions() throws {
     var skewed = try plan()
     skewed.conditions.clockSkew = 5
-    let outcome = try #require(carryOut(skewed))
+    let outcome = try require(carryOut(skewed))
     var skews: [Int] = []
     let trials = FaultTrials(of: outcome) { changed in
       skews.append(changed.conditions.clockSkew)
@@ -73,11 +73,11 @@ import Testing
     expectEqual(trials.rerun(variant, next: [])?.signatures.isEmpty, false)
     expectEqual(skews, [5, 0])
     let withOtherFaults = FaultTrials(of: outcome) { _ in outcome }
-    #expect(withOtherFaults.rerun(variant, next: []) == nil)
+    expectNil(withOtherFaults.rerun(variant, next: []))
   }
 
   @Test func aFaultThatWaitsLongerInARerunIsTheSameFault() throws {
-    let outcome = try #require(carryOut(plan()))
+    let outcome = try require(carryOut(plan()))
     let later = try ScriptedFault(parsing: "partition n0|n1 0.9..1.4")
     let trials = FaultTrials(of: outcome) { changed in
       var moved = changed
@@ -88,11 +88,11 @@ import Testing
   }
 
   @Test func aRunIsRepeatedWithMessagesThatWereLost() throws {
-    let outcome = try #require(carryOut(plan()))
+    let outcome = try require(carryOut(plan()))
     let trials = FaultTrials(of: outcome, carryOut: carryOut)
     let lost = outcome.run.network.journal.records(since: .zero).filter { !$0.dropped.isEmpty }
       .map(\.id)
-    try #require(lost.count > 1)
+    try require(lost.count > 1)
     expectEqual(trials.results(delivering: Set(lost))?.validity, .valid)
     expectEqual(
       trials.results(delivering: [lost[0]])?.validity, .invalid, "the other values are still missing")
@@ -100,7 +100,7 @@ import Testing
 
   /// The budget suffices for two of the three runs, which have fewer messages than the whole one or as many.
   @Test func noTrialBeginsThatWouldExceedTheBudget() throws {
-    let outcome = try #require(carryOut(plan()))
+    let outcome = try require(carryOut(plan()))
     var runs = 0
     func counted(_ plan: SimulationPlan) -> SimulationOutcome? {
       runs += 1
@@ -108,10 +108,10 @@ import Testing
     }
     let messages = outcome.run.network.journal.messageCount
     let trials = FaultTrials(of: outcome, within: messages * 5 / 2, carryOut: counted)
-    #expect(trials.results(without: [0]) != nil && trials.results(without: [1]) != nil)
-    #expect(!trials.isCutShort)
-    #expect(trials.results(without: [2]) == nil && trials.isCutShort)
-    #expect(trials.results(without: [1]) != nil, "known already")
+    expectTrue(trials.results(without: [0]) != nil && trials.results(without: [1]) != nil)
+    expectTrue(!trials.isCutShort)
+    expectTrue(trials.results(without: [2]) == nil && trials.isCutShort)
+    expectTrue(trials.results(without: [1]) != nil, "known already")
     expectEqual(runs, 2)
   }
 }

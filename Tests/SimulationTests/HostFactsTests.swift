@@ -27,16 +27,16 @@ import Testing
     ]
     expectEqual(other.differences(from: facts()), expected)
     expectEqual(other.values["cpu"], "Haswell (family 6, model 60)")
-    #expect(other.hasOtherCPU(than: facts()) && !facts(limit: 2048).hasOtherCPU(than: facts()))
+    expectTrue(other.hasOtherCPU(than: facts()) && !facts(limit: 2048).hasOtherCPU(than: facts()))
   }
 
   @Test func `limits above those that programs get do not differ`() {
-    #expect(facts(limit: 65536).differences(from: facts(limit: 1 << 20)).isEmpty)
+    expectEmpty(facts(limit: 65536).differences(from: facts(limit: 1 << 20)))
   }
 
   @Test func `facts that an earlier version did not record do not differ`() {
     var earlier: HostFacts = facts()
     earlier.values = [:]
-    #expect(facts().differences(from: earlier).isEmpty && !facts().hasOtherCPU(than: earlier))
+    expectTrue(facts().differences(from: earlier).isEmpty && !facts().hasOtherCPU(than: earlier))
   }
 }

@@ -42,7 +42,9 @@ import Testing
       [
         .sync(file: "log", start: time(0), outcome: .done), .sync(file: "log", start: time(5), outcome: .cut),
       ])
-    guard case .loss(let changes, omitted: 0)? = events.last else { return #expect(Bool(false), "\(events)") }
+    guard case .loss(let changes, omitted: 0)? = events.last else {
+      return expectTrue(Bool(false), "\(events)")
+    }
     expectEqual(texts(changes.map(\.bytes)), ["b", "c"])
     expectEqual(changes.map(\.cause), [.syncRunning, .unsynced])
     expectEqual(changes.map(\.time), [time(5), time(6)])
@@ -60,9 +62,9 @@ import Testing
       disk.endSync(failed: false)
       count += 1
     }
-    #expect((301..<2_000).contains(count))
+    expectContains((301..<2_000), count)
     if isLost { disk.losePower(at: time(count)) }
-    #expect(disk.recover().records.count == count - (isLost ? 1 : 0) && !disk.hasFailed)
+    expectTrue(disk.recover().records.count == count - (isLost ? 1 : 0) && !disk.hasFailed)
   }
 
   // MARK: Unit tests of nodes
@@ -81,7 +83,7 @@ import Testing
     cluster.restart(0)
     try expectEqual(cluster.request("n0", "read")["value"], .array((0..<kept).map { .integer($0) }))
     expectEqual(cluster.history.faults.count, kills && cuts ? 2 : 1)
-    #expect(cluster.history.faults.allSatisfy { $0.end != nil })
+    expectEach(cluster.history.faults) { $0.end != nil }
   }
 
   // MARK: Runs
@@ -97,15 +99,15 @@ import Testing
   }
 
   private func run(_ plan: SimulationPlan, _ rule: DurableSet.Rule) throws -> SimulationOutcome {
-    try #require(plan.run { _ in DurableSet(rule) })
+    try require(plan.run { _ in DurableSet(rule) })
   }
 
   @Test func aLossOfPowerLosesWhatAKillAtTheSameInstantKeeps() throws {
     let plan = plan([.powerLoss])
-    #expect(!plan.command.contains("disk"))
+    expectLacks(plan.command, "disk")
     try expectEqual(run(plan, .earlyAcknowledgement).symptom, .anomalies(["lost"]))
     let killed = try run(plan.keepingPower, .earlyAcknowledgement)
-    #expect(killed.symptom == nil && killed.run.history.faults.count > 3)
+    expectTrue(killed.symptom == nil && killed.run.history.faults.count > 3)
   }
 
   @Test func besideLossesOfPowerAKillLosesNothing() throws {
@@ -129,8 +131,8 @@ import Testing
     plan.options.script = [ScriptedFault(.loss(percent: 1), from: .seconds(7))]
     let outcome = try run(plan, .whenDurable)
     let faults = outcome.run.history.faults
-    #expect(outcome.symptom == nil && outcome.log.contains { $0.text.contains("cannot use the disk") })
-    #expect(faults.first?.fault == .givingUp && faults.first?.end == faults[0].start + .seconds(1))
+    expectTrue(outcome.symptom == nil && outcome.log.contains { $0.text.contains("cannot use the disk") })
+    expectTrue(faults.first?.fault == .givingUp && faults.first?.end == faults[0].start + .seconds(1))
 
     // It has no number among the faults that a trial leaves out.
     var skipped: Set<Int> = []
@@ -138,7 +140,7 @@ import Testing
       skipped = $0.options.skippedFaults
       return nil
     }
-    _ = trials.results(without: [try #require(faults.firstIndex { $0.fault == .loss })])
+    _ = trials.results(without: [try require(faults.firstIndex { $0.fault == .loss })])
     expectEqual(skipped, [0])
   }
 
@@ -199,11 +201,11 @@ import Testing
       let plan = SimulationPlan.swarm(workload: "g-set", faults: Fault.allCases, seed: seed)
       var drawn = plan
       drawn.drawPowerLoss()
-      #expect(
+      expectTrue(
         plan.disks == nil && (drawn == plan || drawn.options.faults == plan.options.faults + [.powerLoss]))
       return drawn != plan
     }
-    #expect((25...55).contains(count))
+    expectContains((25...55), count)
   }
 
   @Test func theShrinkerPrefersKillsThatLoseNothing() {
@@ -227,7 +229,7 @@ import Testing
     expectEqual(shrinker.shrink(plan).disks?.faultNames, ["strict"])
     // Without losses of power a command line would refuse `strict`.
     shrinker = Shrinker { $0.disks?.syncsFail == true && $0.disks?.isStrict == true }
-    #expect(shrinker.shrink(plan).losesPower)
+    expectTrue(shrinker.shrink(plan).losesPower)
   }
 
   @Suite(.long) struct Long {
@@ -236,7 +238,7 @@ import Testing
       let options = TestOptions(
         workload: "g-set", nodes: TestOptions.nodeNames(3), concurrency: 30, timeLimit: .seconds(3), rate: 20,
         latency: Latency(mean: 2), faults: [.partition, .powerLoss], nemesisInterval: .seconds(1), seed: seed)
-      let history = try #require(SimulationPlan(options).run { _ in QuorumSet(syncs: syncs) }).run.history
+      let history = try require(SimulationPlan(options).run { _ in QuorumSet(syncs: syncs) }).run.history
       let done = history.clientEntries.filter { $0.kind == .ok }
       return history.faults.allSatisfy { $0.record.victims.count < 2 }
         && done.filter { $0.function == "read" }.contains { read in
@@ -252,8 +254,8 @@ import Testing
 
     @Test func randomSeedsFindAMajorityThatForgets() throws {
       let seeds = try (1...10).filter { try forgets(seed: $0, syncs: false) }
-      #expect(seeds.count >= 3)
-      for seed in seeds { #expect(try !forgets(seed: seed, syncs: true)) }
+      expectAtLeast(seeds.count, 3)
+      for seed in seeds { expectTrue(try !forgets(seed: seed, syncs: true)) }
     }
   }
 }

@@ -32,7 +32,7 @@ import Testing
     expectEqual(options.timeLimit, .milliseconds(2_300))
     expectEqual(options.rate, 20)
     expectEqual(options.keyCount, 2)
-    #expect(!options.finalReads)
+    expectTrue(!options.finalReads)
     expectEqual(options.maxTxnLength, 3)
     expectEqual(options.maxWritesPerKey, 5)
     expectEqual(options.faults, [.partition])
@@ -73,7 +73,7 @@ import Testing
   }
 
   @Test func aSymptomIsTheWholeSetOfNamesOrTheKindOfCause() {
-    #expect(Symptom.anomalies(["lost", "stale"]) != .anomalies(["lost"]))
+    expectNotEqual(Symptom.anomalies(["lost", "stale"]), .anomalies(["lost"]))
     expectEqual(Symptom.anomalies(["lost", "stale"]).description, "lost, stale")
     expectEqual(Symptom.failure(kind: "crashed").description, "ended early (crashed)")
   }

@@ -29,9 +29,9 @@ import Testing
 
   @Test func aSyncTakesTheDisksLatencyAndOneWithNothingToWriteNone() throws {
     var disk = disk()
-    #expect(disk.take(work(1...2, sync: false), at: zero) == nil)
+    expectNil(disk.take(work(1...2, sync: false), at: zero))
     let taken = disk.take(work(3...3), at: zero)
-    let first = try #require(taken)
+    let first = try require(taken)
     expectEqual(first.end, zero + .milliseconds(2))
     expectEqual(first.error, nil)
     disk.endSync(failed: false)
@@ -112,8 +112,8 @@ import Testing
       outcomes[disk.recover(), default: 0] += 1
     }
     expectEqual(outcomes.count, 2)
-    #expect(outcomes[RecoveredStorage(records: [record(1), record(2)])] ?? 0 > 50)
-    #expect(outcomes[RecoveredStorage(snapshot: [1], records: [record(2)])] ?? 0 > 50)
+    expectGreater(outcomes[RecoveredStorage(records: [record(1), record(2)])] ?? 0, 50)
+    expectGreater(outcomes[RecoveredStorage(snapshot: [1], records: [record(2)])] ?? 0, 50)
   }
 
   @Test func someSyncsOfASlowDiskTakeTenTimesAsLong() {
@@ -125,7 +125,7 @@ import Testing
       times[end - zero, default: 0] += 1
     }
     expectEqual(times.keys.sorted(), [.milliseconds(2), .milliseconds(20)])
-    #expect((10...60).contains(times[.milliseconds(20)]!))
+    expectContains((10...60), times[.milliseconds(20)]!)
   }
 
   @Test func aFullDiskKeepsWhatItCouldNotWriteForTheNextSync() {
@@ -138,7 +138,7 @@ import Testing
       failures += error == nil ? 0 : 1
       now = end + .milliseconds(50)
     }
-    #expect((10...250).contains(failures))
+    expectContains((10...250), failures)
     while let (end, error) = disk.take(StorageWork(operations: [], sync: 300), at: now), error != nil {
       disk.endSync(failed: true)
       now = end + .milliseconds(50)
@@ -167,7 +167,7 @@ import Testing
     let id = cluster.post("n0", "add", ["element": 1])
     cluster.pause(0)
     cluster.advance(by: .seconds(1))
-    #expect(cluster.reply(to: id) == nil)
+    expectNil(cluster.reply(to: id))
     cluster.resume(0)
     cluster.advance(by: .milliseconds(1))
     expectEqual(cluster.reply(to: id)?.type, "add_ok")
@@ -194,7 +194,7 @@ import Testing
     options.livenessBound = .seconds(10)
     var conditions = Conditions()
     conditions.disks = disks
-    return try #require(
+    return try require(
       SimulationPlan(options, conditions: conditions).run { _ in DurableSet(rule) })
   }
 
@@ -210,12 +210,12 @@ import Testing
   func aSetThatIsWrongAboutItsDiskIsCaughtLosing(mistake: DurableSet.Rule) throws {
     let disks = DiskConditions(latency: .milliseconds(20), faults: [.lose, .full])
     let symptoms = try (1...10).map { try run(mistake, disks, seed: $0).symptom }
-    #expect(symptoms.contains(.anomalies(["lost"])), "\(symptoms)")
+    expectContains(symptoms, .anomalies(["lost"]), "\(symptoms)")
   }
 
   @Test func aSetWithoutADiskIsCaughtLosing() throws {
     let symptoms = try (1...5).map { try run(.whenDurable, nil, seed: $0).symptom }
-    #expect(symptoms.contains { $0?.contains("lost") == true }, "\(symptoms)")
+    expectAny(symptoms, "\(symptoms)") { $0?.contains("lost") == true }
   }
 
   @Test func theSameSeedGivesTheSameHistoryToTheByte() throws {
@@ -235,7 +235,7 @@ import Testing
     for seed in 1...200 as ClosedRange<UInt64> {
       let plan = swarm(seed)
       if plan.options.faults.contains(.kill) {
-        #expect(plan.conditions.disks != nil)
+        expectTrue(plan.conditions.disks != nil)
       } else {
         disks.insert(plan.conditions.disks != nil)
       }
@@ -251,7 +251,7 @@ import Testing
     plan.options.nodes = ["n0"]
     plan.options.concurrency = 3
     plan.conditions.slowNodes = 0
-    return try #require(plan.run { _ in DurableSet(rule) })
+    return try require(plan.run { _ in DurableSet(rule) })
   }
 
   @Test func aSwarmFindsAnEarlyAcknowledgementAndTheShrinkerKeepsTheDiskThatLoses() throws {
@@ -260,7 +260,7 @@ import Testing
       plan.conditions.disks != nil
         && (try? run(plan, .earlyAcknowledgement).symptom) == .anomalies(["lost"])
     }
-    let plan = try #require((1...100 as ClosedRange<UInt64>).lazy.map { swarm($0) }.first(where: isLost))
+    let plan = try require((1...100 as ClosedRange<UInt64>).lazy.map { swarm($0) }.first(where: isLost))
     var shrinker = Shrinker(attempts: 200, fails: isLost)
     let smallest = shrinker.shrink(plan)
     // Only a disk that loses or tears loses.

@@ -63,7 +63,7 @@ import Testing
     cluster.kill(1)
     try cluster.request("n0", "put")
     cluster.advance(by: .seconds(1))
-    #expect(cluster.journal.events.contains { $0.kind == .dropped(.down) })
+    expectAny(cluster.journal.events) { $0.kind == .dropped(.down) }
     #expect(throws: RPCError.timeout()) { try cluster.request("n1", "count") }
     cluster.restart(1)
     try expectEqual(count("n1"), 0)
@@ -98,9 +98,9 @@ import Testing
   @Test func advancingUntilAConditionStopsThere() {
     cluster.post("n0", "put")
     let isThere = cluster.advance(until: { cluster.journal.events.last?.time ?? .zero > .zero })
-    #expect(isThere)
+    expectTrue(isThere)
     expectEqual(cluster.now, .zero + .milliseconds(100))
-    #expect(!cluster.advance(until: { false }, limit: .seconds(1)))
+    expectTrue(!cluster.advance(until: { false }, limit: .seconds(1)))
     expectEqual(cluster.now, .zero + .milliseconds(1100))
   }
 
@@ -119,6 +119,6 @@ import Testing
       return cluster.transcript()
     }
     try expectEqual(transcript(seed: 3), transcript(seed: 3))
-    #expect(try transcript(seed: 3) != transcript(seed: 4))
+    try expectNotEqual(transcript(seed: 3), transcript(seed: 4))
   }
 }

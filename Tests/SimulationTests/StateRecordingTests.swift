@@ -47,7 +47,7 @@ import Testing
     _ options: TestOptions, records: Bool = true, _ limit: (inout ResourceLimits) -> Void = { _ in },
     _ make: @escaping () -> any Handler
   ) throws -> SimulatedRun {
-    let run = TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
+    let run = TestRun(options, workload: try require(WorkloadRegistry.workload(options)))
     limit(&run.limits)
     let cluster = SimulatedRun(run, recordsStates: records) { _ in make() }
     cluster.runToEnd()
@@ -67,18 +67,18 @@ import Testing
     let cluster = try Self.cluster(Self.options()) { Counting() }
     let records = cluster.states.records
     expectEqual(cluster.states.end, nil)
-    #expect(zip(records, records.dropFirst()).allSatisfy { $0.time <= $1.time })
+    expectEach(zip(records, records.dropFirst())) { $0.time <= $1.time }
     for node in 0...1 {
       let states = try Self.states(records).filter { $0.node == node }.map(\.state)
-      #expect(states.allSatisfy { $0["name"] == .string("n\(node)") })
-      #expect(states.allSatisfy { $0["text"] == "</script>\u{0}\u{202e}\"" })
+      expectEach(states) { $0["name"] == .string("n\(node)") }
+      expectEach(states) { $0["text"] == "</script>\u{0}\u{202e}\"" }
       // A record for each message and for each tick: none is skipped, and none is there twice.
       let counts = states.map { ($0["requests"], $0["ticks"]) }
       let received = cluster.run.network.journal.messages.count {
         $0.message.destination == "n\(node)" && $0.message.type == "echo"
       }
-      #expect(received > 10)
-      #expect(counts.count { $0.0 == counts[0].0 } >= 1)
+      expectGreater(received, 10)
+      expectAtLeast(counts.count { $0.0 == counts[0].0 }, 1)
       expectEqual(states.last?["requests"], .integer(received))
       expectEqual(Set(counts.map { "\($0.0 ?? .null)/\($0.1 ?? .null)" }).count, counts.count)
       let ticks = (states.last?["ticks"]).flatMap { if case .integer(let count) = $0 { count } else { nil } }
@@ -92,9 +92,9 @@ import Testing
     let fresh = try zip(cluster.states.records, Self.states(cluster.states.records)).filter {
       $0.1.state["requests"] == 0 && $0.1.state["ticks"] == 0
     }
-    #expect(starts > 3)
+    expectGreater(starts, 3)
     expectEqual(fresh.count, starts)
-    #expect(fresh.allSatisfy { $0.0.prefix == 0 && $0.0.suffix == 0 })
+    expectEach(fresh) { $0.0.prefix == 0 && $0.0.suffix == 0 }
   }
 
   @Test func aHandlerWithoutStateHasNoRecords() throws {
@@ -107,7 +107,7 @@ import Testing
     try expectEqual(Self.cluster(Self.options(), records: false) { Counting() }.states.records, [])
     let plan = SimulationPlan(Self.options())
     expectEqual(plan.run { _ in Counting() }?.states.records, [])
-    #expect(plan.run(recordsStates: true) { _ in Counting() }?.states.records != [])
+    expectNotEqual(plan.run(recordsStates: true) { _ in Counting() }?.states.records, [])
   }
 
   @Test func recordingStopsAtTheLimitOfMemory() throws {
@@ -117,8 +117,8 @@ import Testing
     } _: {
       Counting()
     }.states
-    let end = try #require(cut.end)
-    #expect(!cut.records.isEmpty)
+    let end = try require(cut.end)
+    expectTrue(!cut.records.isEmpty)
     expectEqual(cut.records, Array(whole.records.prefix(cut.records.count)))
     expectEqual(end, whole.records[cut.records.count].time)
     expectEqual(cut.omission(since: .zero)?.contains("only before \(end)"), true)
@@ -153,7 +153,7 @@ import Testing
     let options = TestOptions(
       workload: "echo", nodes: ["n0", "n1", "n2"], timeLimit: .seconds(operations / 100), rate: 100,
       faults: faults, nemesisInterval: .seconds(1), seed: 5)
-    let run = TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
+    let run = TestRun(options, workload: try require(WorkloadRegistry.workload(options)))
     (run.limits.statesWritten, run.limits.statesWrittenPerStep) = (budget, 50)
     let cluster = SimulatedRun(run, recordsStates: true) { _ in Remembering(work) }
     cluster.runToEnd()
@@ -176,8 +176,8 @@ import Testing
     let (short, long) = (Remembering.Work(), Remembering.Work())
     _ = try Self.run(operations: 500, short).states
     _ = try Self.run(operations: 5000, long).states
-    #expect(long.bytes > 2 * short.bytes)
-    #expect(long.bytes < 12 * short.bytes)
+    expectGreater(long.bytes, 2 * short.bytes)
+    expectLess(long.bytes, 12 * short.bytes)
   }
 
   @Test(arguments: [[], [Fault.kill, .pause]])
@@ -186,13 +186,13 @@ import Testing
     let sampled = try Self.run(operations: 1000, .init(), faults: faults).states
     expectEqual(whole.omissions(since: .zero), [])
     expectEqual(sampled.end, nil)
-    #expect(sampled.records.count < whole.records.count / 2)
+    expectLess(sampled.records.count, whole.records.count / 2)
     for (all, some) in zip(Self.states(whole.records), Self.states(sampled.records)) {
       expectEqual(some.last?.text, all.last?.text)
       for state in some {
         // A node that goes on after a pause takes many steps at one instant.
         let next = zip(all, all.dropFirst().map(\.time) + [state.time])
-        #expect(next.contains { $0.text == state.text && $0.time <= state.time && $1 >= state.time })
+        expectAny(next) { $0.text == state.text && $0.time <= state.time && $1 >= state.time }
       }
     }
   }
@@ -200,15 +200,15 @@ import Testing
   /// Otherwise a node would seem to lack what it had only not been asked for.
   @Test func allNodesAreRecordedAtTheSameInstants() throws {
     let records = try Self.run(operations: 2000, .init()).states.records
-    let first = try #require(records.firstIndex { $0.skippedSteps > 10 })
+    let first = try require(records.firstIndex { $0.skippedSteps > 10 })
     let nodes = Dictionary(grouping: records[first...], by: \.time).values.map { Set($0.map(\.node)) }
-    #expect(nodes.count > 3)
-    #expect(nodes.allSatisfy { $0.count == 3 })
+    expectGreater(nodes.count, 3)
+    expectEach(nodes) { $0.count == 3 }
   }
 
   @Test func aSentenceSaysSinceWhenStatesAreSampled() throws {
     let states = try Self.run(operations: 1000, .init()).states
-    let first = try #require(states.records.firstIndex { $0.skippedSteps > 0 })
+    let first = try require(states.records.firstIndex { $0.skippedSteps > 0 })
     let time = states.records[first - 1].time
     expectEqual(states.omissions(since: .zero).count, 1)
     expectEqual(

@@ -65,13 +65,13 @@ import Testing
       workload: "echo", nodes: ["n0"], concurrency: 5_000, timeLimit: .nanoseconds(Int(count / rate * 1e9)),
       rate: rate)
     let invoked = Double(run(options, delay: .seconds(1)).progress.invoked)
-    #expect(abs(invoked / count - 1) < 0.05)
+    expectLess(abs(invoked / count - 1), 0.05)
   }
 
   @Test(arguments: [0, .leastNonzeroMagnitude, 1e-12]) func hardlyAnyOperationsAreNoneOrOne(rate: Double) {
     let run = run(options(rate: rate), delay: .seconds(1))
     expectEqual(run.phase, .finished)
-    #expect(run.progress.invoked <= 1)
+    expectAtMost(run.progress.invoked, 1)
   }
 
   /// A run of nothing but faults goes through all its phases.
@@ -81,7 +81,7 @@ import Testing
       workload: workload, nodes: ["n0"], timeLimit: .seconds(3), rate: 0, faults: Fault.allWithDisks,
       nemesisInterval: .milliseconds(500))
     options.livenessBound = .seconds(1)
-    let run = TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
+    let run = TestRun(options, workload: try require(WorkloadRegistry.workload(options)))
     SimulatedRun(run) { _ in Silent() }.runToEnd()
     expectEqual(run.phase, .finished)
     expectEqual(LivenessChecker().check(run.history)?.validity, .invalid)

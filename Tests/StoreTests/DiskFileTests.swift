@@ -56,8 +56,8 @@ import Testing
 
   @Test func aRunWithoutEventsHasNoFile() throws {
     try storeRun(hasEvents: false)
-    #expect(!FileManager.default.fileExists(atPath: path))
-    #expect(try StoredRun(path: store).recording.disks.events.isEmpty)
+    expectTrue(!FileManager.default.fileExists(atPath: path))
+    expectEmpty(try StoredRun(path: store).recording.disks.events)
   }
 
   @Test(arguments: [
@@ -81,7 +81,7 @@ import Testing
     try Data(contentsOf: URL(filePath: path)).dropLast(9).write(to: URL(filePath: path))
     let recording = try StoredRun(path: store).recording
     expectEqual(recording.disks.events.count, 2)
-    #expect(recording.notes.contains { $0.hasPrefix("disks.jsonl is truncated") })
+    expectAny(recording.notes) { $0.hasPrefix("disks.jsonl is truncated") }
   }
 
   @Test func oldSyncsThatSucceededAreDroppedFirst() {
@@ -92,7 +92,7 @@ import Testing
     expectEqual(record.events.map(\.time.nanoseconds), [1, 4, 5, 6])
     expectEqual(record.lastDroppedSync?.nanoseconds, 3)
     for time in 7...99 { record.append(sync(time, .failed)) }
-    #expect(record.events.count <= 6)
+    expectAtMost(record.events.count, 6)
   }
 
   @Test func lossesKeepTheirCountsBeyondTheLimits() {

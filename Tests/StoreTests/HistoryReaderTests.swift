@@ -47,7 +47,7 @@ import Testing
     let (edn, json) = (try read(Self.edn), try read(Self.json))
     expectEqual(HistoryFile.encode(edn.history), HistoryFile.encode(json.history))
     expectEqual(String(decoding: HistoryFile.encode(edn.history), as: UTF8.self), Self.json)
-    #expect(edn.warnings.isEmpty && json.warnings.isEmpty)
+    expectTrue(edn.warnings.isEmpty && json.warnings.isEmpty)
   }
 
   /// A line that is an operation is read at once; anything else is split first.
@@ -65,7 +65,7 @@ import Testing
     ] {
       expectEqual(HistoryFile.encode(try read(text).history), HistoryFile.encode(plain))
     }
-    #expect(message(lines[0] + "\n\n" + lines[1].dropLast() + "\n" + lines[2]).hasPrefix("PATH, line 3: "))
+    expectPrefix(message(lines[0] + "\n\n" + lines[1].dropLast() + "\n" + lines[2]), "PATH, line 3: ")
     expectEqual(
       message(lines[0] + "\n" + lines[2].replacing(#""f""#, with: #""g""#)),
       #"PATH, line 2: missing field "f""#)
@@ -183,7 +183,7 @@ import Testing
     ),
   ])
   func damageIsNamedByFileLineAndReason(text: String, expected: String) {
-    #expect(message(text).hasPrefix(expected), "\(message(text))")
+    expectPrefix(message(text), expected, "\(message(text))")
   }
 
   @Test(arguments: [edn, json])
@@ -196,7 +196,7 @@ import Testing
       expectEqual(reader.history.operations.count, count)
       expectEqual(reader.history.operations.map(\.value), whole.operations.prefix(count).map(\.value))
       let isCut = length > 0 && !ends.contains { [0, 1].contains(length - $0.utf16Offset(in: text)) }
-      #expect(reader.warnings.isEmpty != isCut)
+      expectNotEqual(reader.warnings.isEmpty, isCut)
     }
   }
 
@@ -231,7 +231,7 @@ import Testing
   /// Has every workload's checker judge a history.
   private func judge(_ history: History) throws {
     for name in WorkloadRegistry.names {
-      let workload = try #require(WorkloadRegistry.workload(TestOptions(workload: name, nodes: ["n0"])))
+      let workload = try require(WorkloadRegistry.workload(TestOptions(workload: name, nodes: ["n0"])))
       _ = workload.checker.check(history)
     }
   }

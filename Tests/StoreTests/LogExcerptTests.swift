@@ -24,16 +24,16 @@ import Testing
     let lines = try excerpt(of: all.map { $0 + "\n" }.joined())
     guard let gap = lines.firstIndex(where: { $0.hasPrefix("… ") }) else {
       expectEqual(lines, all)
-      #expect(count < 21_000, "512 KiB and what is read at a time are kept")
+      expectLess(count, 21_000, "512 KiB and what is read at a time are kept")
       return
     }
-    let omitted = try #require(Int(lines[gap].dropFirst(2).prefix { $0 != " " }))
+    let omitted = try require(Int(lines[gap].dropFirst(2).prefix { $0 != " " }))
     expectEqual(lines[gap], "… \(omitted) lines omitted. See the log file.")
     let (head, tail) = (lines[..<gap], lines[(gap + 1)...])
     expectEqual(Array(head), Array(all.prefix(head.count)))
     expectEqual(Array(tail), Array(all.suffix(tail.count)))
     expectEqual(head.count + omitted + tail.count, count)
-    #expect(head.count >= 5_000 && tail.count >= 5_000 && head.count + tail.count < 16_000)
+    expectTrue(head.count >= 5_000 && tail.count >= 5_000 && head.count + tail.count < 16_000)
   }
 
   @Test func aLastLineWithoutItsEndIsALine() throws {

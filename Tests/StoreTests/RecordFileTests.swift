@@ -61,7 +61,7 @@ import Testing
   @Test func aRecordIsReadBackWhole() throws {
     let written = try storeRun()
     let read = try StoredRun(directory: store).recording.testRecord
-    #expect(written.commands[0].start < .zero)
+    expectLess(written.commands[0].start, .zero)
     expectEqual("\(read)", "\(written)")
   }
 
@@ -76,7 +76,7 @@ import Testing
 
   @Test func anEmptyRecordLeavesNoFile() throws {
     try storeRun(hasRecord: false)
-    #expect(!FileManager.default.fileExists(atPath: path))
+    expectTrue(!FileManager.default.fileExists(atPath: path))
     #expect(try StoredRun(directory: store).recording.testRecord.isEmpty)
   }
 
@@ -98,6 +98,6 @@ import Testing
     try (lines[0] + "\n").write(toFile: path, atomically: false, encoding: .utf8)
     expectEqual(problem(), "\(path) is truncated at line 2. The run wrote 9 lines")
     try FileManager.default.removeItem(atPath: path)
-    #expect(problem().hasPrefix("\(path) is missing"))
+    expectPrefix(problem(), "\(path) is missing")
   }
 }

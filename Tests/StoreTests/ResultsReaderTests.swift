@@ -42,7 +42,7 @@ import Testing
 
   @Test func maelstromsResultsHaveTheSameKeys() throws {
     try write(Self.edn, to: "results.edn")
-    let results = try #require(try read())
+    let results = try require(try read())
     expectEqual(results["net"]?["servers"]?["msgs-per-op"], 1.15)
     expectEqual(results["workload"]?["stable-latencies"], ["0": 0, "0.5": 376, "0.95": 520, "1": 581])
     expectEqual(results["workload"]?["worst-stale"], [])

@@ -37,7 +37,7 @@ import Testing
   @Test func twoRunsOfOneMillisecondDoNotShareADirectory() throws {
     let first = try RunDirectory(store: store, workload: "echo", time: time)
     let second = try RunDirectory(store: store, workload: "echo", time: time)
-    #expect(first.path != second.path)
+    expectNotEqual(first.path, second.path)
   }
 
   @Test func aStoreThatCannotBeWrittenIsNamed() throws {
@@ -91,7 +91,7 @@ import Testing
     try directory.write(history)
     let read = try HistoryFile.decode(Array(text("latest/history.jsonl").utf8))
     expectEqual(read.operations.count, 1000)
-    #expect(read.operations.allSatisfy { $0.value == value })
+    expectEach(read.operations) { $0.value == value }
   }
 
   @Test func optionsAreKeptUnderTheNamesOfTheirFlags() throws {
@@ -116,7 +116,7 @@ import Testing
   /// A run with its results, as its simulation judged it.
   private func finishedRun() throws -> SimulationOutcome {
     let options = TestOptions(workload: "echo", nodes: ["n0"], timeLimit: .seconds(1), rate: 5, seed: 1)
-    return try #require(SimulationPlan(options).run { _ in Echo() })
+    return try require(SimulationPlan(options).run { _ in Echo() })
   }
 
   @Test func aRunIsConcludedWithAllItsFiles() throws {
@@ -141,6 +141,6 @@ import Testing
     expectEqual(error?.path, "\(directory.path)/history.jsonl")
     try expectEqual(text("latest/results.json"), outcome.results.text)
     // Without a command of its own, the page has the one that started this process.
-    #expect(try text("latest/index.html").contains(CommandLine.arguments[0]))
+    try expectContains(text("latest/index.html"), CommandLine.arguments[0])
   }
 }

@@ -44,8 +44,8 @@ import Testing
 
   @Test func statesAreReadBackAsTheyWereRecorded() throws {
     let (recording, directory) = try run()
-    #expect(recording.states.count > 10)
-    #expect(recording.states[0].time < Instant(nanoseconds: 1))
+    expectGreater(recording.states.count, 10)
+    expectLess(recording.states[0].time, Instant(nanoseconds: 1))
     expectContains(recording.states[0].middle, "</script>\\u0000\u{202e}")
     let stored = try StoredRun(directory: directory.path)
     expectEqual(stored.recording.states, recording.states)
@@ -73,7 +73,7 @@ import Testing
     try rewrite({ $0[$0.count - 1] = $0[$0.count - 1].dropLast(3) }, end: "")
     let stored = try StoredRun(directory: directory.path).recording
     expectEqual(stored.states, Array(recording.states.dropLast()))
-    #expect(stored.notes.contains { $0.contains("states.jsonl is truncated") })
+    expectAny(stored.notes) { $0.contains("states.jsonl is truncated") }
   }
 
   @Test(arguments: [

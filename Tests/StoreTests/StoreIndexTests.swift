@@ -103,8 +103,8 @@ import Testing
       results: #"{"valid?":"unknown","failure":"</td></table><script>alert(2)</script>"}"#)
     try make("a\" onclick=\"x/20261123T011400.000+0000")
     let page = try page()
-    #expect(!page.contains("<script>alert") && !page.contains("<img") && !page.contains("<b>"))
-    #expect(!page.contains("</td></table><"))
+    expectTrue(!page.contains("<script>alert") && !page.contains("<img") && !page.contains("<b>"))
+    expectLacks(page, "</td></table><")
     expectEqual(page.matches(of: /<script>/).count, 1)
     expectEqual(
       page.matches(of: /<a href="([^"]*)"/).map { String($0.1) },
@@ -121,7 +121,7 @@ import Testing
     expectEqual(page.matches(of: /aria-sort="descending"/).count, 1)
     expectContains(page, "Content-Security-Policy")
     expectContains(page, "default-src 'none'")
-    #expect(!page.contains("unsafe-inline") && page.contains("script-src 'sha256-"))
+    expectTrue(!page.contains("unsafe-inline") && page.contains("script-src 'sha256-"))
   }
 
   @Test func noPartOfItIsLeftBehind() throws {

@@ -43,12 +43,12 @@ import Testing
   @Test func aRunReadFromItsFilesIsDrawnAsTheRunItself() throws {
     let (recording, results, directory) = try run()
     let stored = try StoredRun(directory: directory.path)
-    #expect(!recording.marks.isEmpty)
+    expectTrue(!recording.marks.isEmpty)
     // Logs tell times to the microsecond only.
     let marks = recording.marks.sorted { ($0.node, $0.time) < ($1.node, $1.time) }
     expectEqual(stored.recording.marks.map(\.text), marks.map(\.text))
     for (mark, original) in zip(stored.recording.marks, marks) {
-      #expect((0..<1000).contains((mark.time - original.time).nanoseconds))
+      expectContains((0..<1000), (mark.time - original.time).nanoseconds)
     }
     let (unmarked, original) = (stored.recording.unmarked, recording.unmarked)
     expectEqual(LamportDiagram(unmarked).svg, LamportDiagram(original).svg)
@@ -60,7 +60,7 @@ import Testing
     try FileManager.default.removeItem(atPath: directory.nodeLogs)
     let stored = try StoredRun(directory: directory.path)
     expectEqual(stored.recording.logs, [[], [], []])
-    #expect(stored.recording.marks.isEmpty)
+    expectEmpty(stored.recording.marks)
   }
 
   @Test func aDirectoryThatIsNoRunsIsNamed() throws {
@@ -110,7 +110,7 @@ import Testing
     let directory = try run().directory
     try Data("{".utf8).write(to: URL(filePath: "\(directory.path)/results.json"))
     let stored = try StoredRun(directory: directory.path)
-    #expect(stored.anomalies.isEmpty)
+    expectEmpty(stored.anomalies)
     expectEqual(stored.warnings.count, 1)
     expectEqual(stored.warnings.first?.hasSuffix(". The run is treated as unchecked"), true)
   }

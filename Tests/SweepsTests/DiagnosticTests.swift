@@ -12,7 +12,7 @@ import Testing
   private func merged(_ lines: [String]) throws -> [EvidenceSum.Line] {
     var sum = EvidenceSum()
     for line in lines.reversed() {
-      let fields = try #require(JSONFields(line.utf8))
+      let fields = try require(JSONFields(line.utf8))
       guard case .evidence(let run)? = JobMessage(fields) else { continue }
       sum.add(run.evidence, notes: run.notes, seed: run.seed)
     }
@@ -73,7 +73,7 @@ import Testing
       Evidence.Item(.command, "a", count: 0, need: .run, gap: gap, cause: cause).warning?.key
     }
     expectEqual(key("some words"), key("another wording"))
-    #expect(key("some words") != key("some words", cause: "killed"))
+    expectNotEqual(key("some words"), key("some words", cause: "killed"))
   }
 
   @Test func theKeyOfANoteOnVirtualTimeIsItsSubject() {
@@ -82,6 +82,6 @@ import Testing
     audit.add(remark: "another wording", about: "a")
     audit.add(remark: "option 2", about: "b")
     expectEqual(audit.notes[0].key, audit.notes[1].key)
-    #expect(audit.notes[0].key != audit.notes[2].key)
+    expectNotEqual(audit.notes[0].key, audit.notes[2].key)
   }
 }

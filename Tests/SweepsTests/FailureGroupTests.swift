@@ -24,7 +24,7 @@ import Testing
     var tally = SweepTally()
     for message in messages {
       let stored: JobMessage? = JSONFields(message.json.utf8).flatMap { JobMessage($0) }
-      tally.add(try #require(stored))
+      tally.add(try require(stored))
     }
     let scope = SweepConclusion.Scope(
       seedCount: 5, isComplete: true, isWhole: isWhole, areDrawn: true, requiresSeen: false,
@@ -127,10 +127,10 @@ import Testing
   @Test func aKnownFailureIsReportedAndPasses() throws {
     let sweep = try conclude([failure(1, [], known: ["lost"])], known: ["lost"])
     expectEqual(sweep.verdict, .valid)
-    #expect(sweep.warnings.isEmpty)
+    expectEmpty(sweep.warnings)
     expectContains([sweep.table].junit, "<skipped message=\"Known failure.")
     let sarif = SARIFLog(version: "1", quote: { $0 }, locate: { $0 }).text(of: [sweep.table])
-    #expect(sarif.contains("Known failure.") && !sarif.contains("\"error\""))
+    expectTrue(sarif.contains("Known failure.") && !sarif.contains("\"error\""))
   }
 
   @Test func aKnownFailureHidesNoOtherOfTheSameChecker() throws {

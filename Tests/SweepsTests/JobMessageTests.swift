@@ -17,13 +17,13 @@ import Testing
     #"{"directory":"d","command":"c"}"#, #"{"created":"a","inode":7,"replaces":true,"origin":"b"}"#,
   ])
   func aMessageIsWrittenAsItWasRead(line: String) throws {
-    let fields = try #require(JSONFields(line.utf8))
+    let fields = try require(JSONFields(line.utf8))
     expectEqual(JobMessage(fields)?.json, line)
   }
 
   @Test(arguments: ["{}", #"{"ran":-1}"#, #"{"done":[2,1]}"#, #"{"seed":1,"kind":"new","text":""}"#])
   func otherObjectsAreRejected(line: String) throws {
-    let fields = try #require(JSONFields(line.utf8))
+    let fields = try require(JSONFields(line.utf8))
     expectEqual(JobMessage(fields)?.json, nil)
   }
 }

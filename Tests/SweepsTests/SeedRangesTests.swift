@@ -10,11 +10,11 @@ import Testing
     for (first, count, parts) in [(1, 1000, 7), (0, 3, 3), (5, 2, 4)] {
       let all = UInt64(first)...UInt64(first + count - 1)
       let ranges = try (1...parts).compactMap {
-        try #require(SweepPart("\($0)/\(parts)")).seeds(of: SeedRanges([all]))?.contiguous
+        try require(SweepPart("\($0)/\(parts)")).seeds(of: SeedRanges([all]))?.contiguous
       }
       expectEqual(ranges.flatMap(\.self), Array(all))
       let (fewest, most): (Int, Int) = (ranges.map(\.count).min() ?? 0, ranges.map(\.count).max() ?? 0)
-      #expect(most - fewest <= 1)
+      expectAtMost(most - fewest, 1)
     }
     for text in ["0/3", "4/3", "1/0", "1", "1/2/3", "a/2", "-1/2", ""] {
       expectEqual(SweepPart(text), nil, "\(text)")

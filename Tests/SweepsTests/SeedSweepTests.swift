@@ -144,7 +144,7 @@ import Testing
     let jobs: [Job] = startJobs(of: sweep)
     expectEqual(ranges(of: jobs), ["8..8", "1..3", "4..6", "7..7", "9..11", "12..12"])
     for job in jobs { play(job, failing: [2, 8]) }
-    #expect(sweep.isComplete)
+    expectTrue(sweep.isComplete)
     expectEqual(takeSeeds(from: sweep), [2, 8])
   }
 
@@ -168,7 +168,7 @@ import Testing
     play(startJobs(of: sweep)[0])
     expectEqual(sweep.progress, "3/12 seeds done, 0 failing; about 3 min left")
     sweep.pace.deadline = Instant(nanoseconds: 80_000_000_000)
-    #expect(sweep.progress.hasSuffix("about 20 s left"))
+    expectSuffix(sweep.progress, "about 20 s left")
   }
 
   /// Seed 1 takes 10 s, and seed 2 does not end.
@@ -180,9 +180,9 @@ import Testing
     if budget > 10 { first?.reported(.ran(1)) }
     seconds = budget
     first?.ended(Job.End(wasStopped: true))
-    #expect(startJobs(of: sweep).isEmpty)
+    expectEmpty(startJobs(of: sweep))
     sweep.add(.outOfTime(gap: sweep.budgetGap))
-    #expect(sweep.isComplete && sweep.summary.contains("of 12 seeds, 0 failing (stopped by --budget; "))
+    expectTrue(sweep.isComplete && sweep.summary.contains("of 12 seeds, 0 failing (stopped by --budget; "))
     let expected: Validity = budget == 15 ? .valid : .unknown
     let merged: SweepConclusion = try summary().conclusion(requiresSeen: false)
     expectEqual(verdict(of: sweep), expected)
@@ -193,7 +193,7 @@ import Testing
     let rest: [Job] = startJobs(of: try makeSweep())
     expectEqual(ranges(of: rest)[0], budget > 10 ? "2..4" : "1..3")
     play(rest[0])
-    #expect(try !summary().isComplete)
+    expectTrue(try !summary().isComplete)
     for job in rest.dropFirst() { play(job) }
     try expectEqual(summary().conclusion(requiresSeen: false).verdict, .valid)
   }

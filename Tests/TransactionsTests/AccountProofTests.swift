@@ -39,8 +39,8 @@ import Testing
           for example in anomaly.examples {
             let account = "\(name), \(model.rawValue), \(anomaly.name): \(example.explanation)"
             let (isProof, falsehoods) = (audit.isProof(example, under: model), audit.falsehoods(in: example))
-            #expect(isProof != false, "\(account)")
-            #expect(falsehoods.isEmpty, "\(account)")
+            expectNotEqual(isProof, false, "\(account)")
+            expectEmpty(falsehoods, "\(account)")
             proven += isProof == true ? 1 : 0
             skipped += isProof == nil ? 1 : 0
             unproven += isProof == false ? 1 : 0
@@ -51,7 +51,7 @@ import Testing
     }
 
     func expect(atLeast count: Int) {
-      #expect(proven >= count && skipped * 10 < proven, "\(self)")
+      expectTrue(proven >= count && skipped * 10 < proven, "\(self)")
     }
   }
 

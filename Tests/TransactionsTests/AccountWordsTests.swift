@@ -9,7 +9,7 @@ import Testing
 /// Which operations the explanations of transactions cite. `TransactionTranscriptTests` covers their wording.
 @Suite(.threaded) struct AccountWordsTests {
   private func example(_ name: String, _ result: CheckResult) throws -> Anomaly.Example {
-    try #require(result.anomalies.first { $0.name == name }, "\(result.names)").examples[0]
+    try require(result.anomalies.first { $0.name == name }, "\(result.names)").examples[0]
   }
 
   // MARK: Cycles
@@ -61,7 +61,7 @@ import Testing
   ])
   func aLostAppendIsCitedWithTheReadThatLacksIt(model: ConsistencyModel, name: String) throws {
     let example = try example(name, ListAppendCases.lostAppend(model))
-    #expect(example.operations == (name == "lost-append" ? [19, 13] : [19, 13, 17]))
+    expectEqual(example.operations, (name == "lost-append" ? [19, 13] : [19, 13, 17]))
   }
 
   @Test func whatFollowsFromAForgottenAppendBeginsWithIt() {
@@ -104,7 +104,7 @@ import Testing
       [
         ProofOutline("lost-append", citing: [3, 1]), ProofOutline("G-single-item-realtime", citing: [3, 1]),
       ])
-    #expect(!result.explanations.contains("is lost"))
+    expectLacks(result.explanations, "is lost")
   }
 
   // MARK: Transactions in prose

@@ -142,8 +142,8 @@ import Testing
       ("effect without cause", .causalCerone), ("long fork", .prefix), ("write skew", .updateSerializable),
     ] as [(String, ConsistencyModel)])
   func whatMaelstromDoesNotLookForSaysSo(name: String, model: ConsistencyModel) throws {
-    let phenomenon = try #require(Self.phenomena.first { $0.name == name })
-    let history = try #require(phenomenon.histories.first { $0.contains(where: \.isOverLists) })
+    let phenomenon = try require(Self.phenomena.first { $0.name == name })
+    let history = try require(phenomenon.histories.first { $0.contains(where: \.isOverLists) })
     func remarks(_ model: ConsistencyModel) -> [Bool] {
       checkLists([model], history).anomalies.map {
         $0.explanation.hasSuffix("Maelstrom does not check for this anomaly.")
@@ -156,7 +156,7 @@ import Testing
   @Test func everyModelForbidsSomethingThatAWeakerOneAllows() {
     // Adya's two models of single reads are judged by what they share with monotonic-atomic-view, and say so.
     let named = Set(Self.phenomena.flatMap(\.forbidden))
-    #expect(named.count >= 21)
+    expectAtLeast(named.count, 21)
     for model in [ConsistencyModel.monotonicView, .monotonicSnapshotRead] {
       let result = checkLists([model], [txn("ax1"), txn("lx1")])
       expectEqual(result.validity, .valid)
@@ -185,19 +185,19 @@ import Testing
       for (model, isSatisfied) in VisibilityReference(transactions).verdicts {
         let result = check([model], transactions)
         let script = "\(model.rawValue): \(transactions.map(\.steps)) \(result.names)"
-        if isSatisfied { #expect(result.validity != .invalid, "\(script)") }
+        if isSatisfied { expectNotEqual(result.validity, .invalid, "\(script)") }
         if !isSatisfied, model == .readAtomic { expectEqual(result.validity, .invalid, "\(script)") }
         // What is not found is not called proven.
-        if !isSatisfied { #expect(result.validity != .valid || result.remark != nil, "\(script)") }
+        if !isSatisfied { expectTrue(result.validity != .valid || result.remark != nil, "\(script)") }
         wrong += isSatisfied ? 0 : 1
         found += result.validity == .invalid ? 1 : 0
       }
       let isStrict = VisibilityReference(transactions, isOrdered: true).isSatisfied([.everything])
       let strict = check([.strictSerializable], transactions)
-      if isStrict { #expect(strict.validity != .invalid, "\(transactions) \(strict.names)") }
-      if !isStrict { #expect(strict.validity != .valid || strict.remark != nil, "\(transactions)") }
+      if isStrict { expectNotEqual(strict.validity, .invalid, "\(transactions) \(strict.names)") }
+      if !isStrict { expectTrue(strict.validity != .valid || strict.remark != nil, "\(transactions)") }
     }
-    #expect(wrong > 40 && found * 10 > wrong * 9, "\(found) of \(wrong)")
+    expectTrue(wrong > 40 && found * 10 > wrong * 9, "\(found) of \(wrong)")
   }
 
   /// Three or four transactions of one to three steps, each reading what some transaction before or after it wrote.
@@ -244,14 +244,14 @@ import Testing
           guard result.validity == .invalid || ConsistencyModelTests.showsAllAppends(transactions) else {
             continue
           }
-          #expect(
-            (result.validity == .invalid) != isSatisfied,
+          expectNotEqual(
+            (result.validity == .invalid), isSatisfied,
             "\(model.rawValue): \(transactions.map(\.steps)) \(result.names)")
         }
       }
       ListHistories(of: 2, from: ["ax ay", "lx ly", "ly ax", "lx ax", "ax lx"]).visit(judge)
       ListHistories(of: 3, from: ["ax ay", "lx ly", "ly ax"]).visit(judge)
-      #expect(tally[true, default: 0] > 100 && tally[false, default: 0] > 100, "\(tally)")
+      expectTrue(tally[true, default: 0] > 100 && tally[false, default: 0] > 100, "\(tally)")
     }
 
     @Test(arguments: 1..<4)

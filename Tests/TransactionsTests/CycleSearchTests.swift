@@ -42,15 +42,15 @@ import Testing
         if result.names.contains("cyclic-versions") { continue }
         let found = result.names.filter { $0.hasPrefix("G") && $0 != "G1a" && $0 != "G1b" }
         let isCyclic = cycles.contains { expected[$0] == true }
-        if isCyclic { #expect(!found.isEmpty, "\(model): \(script(transactions))") }
+        if isCyclic { expectTrue(!found.isEmpty, "\(model): \(script(transactions))") }
         cyclic += found.isEmpty ? 0 : 1
         // Stronger models imply an order of versions that the definitions leave open.
         if model.impliesVersionOrder { continue }
-        #expect(found.isEmpty || isCyclic, "\(model): \(script(transactions))")
+        expectTrue(found.isEmpty || isCyclic, "\(model): \(script(transactions))")
         for name in found { expectEqual(expected[name], true, "\(name): \(script(transactions))") }
       }
     }
-    #expect(cyclic > 20)
+    expectGreater(cyclic, 20)
   }
 
   // MARK: Right histories
@@ -64,10 +64,10 @@ import Testing
     for _ in 0..<60 {
       let transactions = strictlySerializable(&random)
       let result = check([.strictSerializable], transactions)
-      #expect(result.anomalies.isEmpty, "\(result.explanations): \(script(transactions))")
+      expectEmpty(result.anomalies, "\(result.explanations): \(script(transactions))")
       judged += result.validity == .valid ? 1 : 0
     }
-    #expect(judged > 40)
+    expectGreater(judged, 40)
   }
 
   private func strictlySerializable(_ random: inout SeededGenerator) -> [Txn] {

@@ -31,7 +31,7 @@ import Testing
         let isRight =
           satisfied.contains(model)
           ? result.validity != .invalid : result.validity == .invalid || !isList && result.remark != nil
-        #expect(isRight, "\(model.rawValue): \(script(transactions)) \(result.names)")
+        expectTrue(isRight, "\(model.rawValue): \(script(transactions)) \(result.names)")
       }
     }
   }
@@ -59,7 +59,7 @@ import Testing
         let models = (0..<3).map { _ in ConsistencyModel.allCases.randomElement(using: &random)! }
         let broken = models.filter { suite.judge([$0], transactions, isList).validity == .invalid }
         let result = suite.judge(models, transactions, isList)
-        #expect(broken.isEmpty || result.validity == .invalid, "\(models): \(suite.script(transactions))")
+        expectTrue(broken.isEmpty || result.validity == .invalid, "\(models): \(suite.script(transactions))")
       }
     }
 

@@ -26,13 +26,13 @@ import Testing
   }
 
   @Test(arguments: ["lx_", "lx"]) func anEmptyListAndNullAreTheSame(read: String) {
-    #expect(names(txn(read, 0...1), txn("ax1", 2...3), txn("lx1", 4...5)).isEmpty)
-    #expect(names(txn("ax1", 0...1), txn(read, 2...3)).contains("lost-append"))
+    expectEmpty(names(txn(read, 0...1), txn("ax1", 2...3), txn("lx1", 4...5)))
+    expectContains(names(txn("ax1", 0...1), txn(read, 2...3)), "lost-append")
   }
 
   @Test func withoutDependenciesNothingIsShown() {
     let result = ListAppendCases.noDependencies
-    #expect(result.validity == .unknown && result.needsMore)
+    expectTrue(result.validity == .unknown && result.needsMore)
   }
 
   // MARK: Elements
@@ -52,7 +52,7 @@ import Testing
   ])
   func anElementThatWasAppendedOnceMustNotBeThereTwice(transactions: [Txn]) {
     expectEqual(checkLists([.readUncommitted], transactions).names, ["duplicate-elements"])
-    #expect(checkLists([.strictSerializable], transactions).names.contains("duplicate-elements"))
+    expectContains(checkLists([.strictSerializable], transactions).names, "duplicate-elements")
   }
 
   @Test func eachReadOfAListWithDuplicatesCounts() {
@@ -74,7 +74,7 @@ import Testing
   func listsThatContradictEachOtherHaveIncompatibleOrders(transactions: [Txn]) {
     let result = checkLists([.readCommitted], transactions)
     expectEqual(result.names.first, "incompatible-order")
-    #expect(checkLists([.readUncommitted], transactions).names.filter { !$0.hasPrefix("G0") }.isEmpty)
+    expectEmpty(checkLists([.readUncommitted], transactions).names.filter { !$0.hasPrefix("G0") })
   }
 
   // MARK: Aborted and intermediate versions
@@ -85,8 +85,8 @@ import Testing
     [txn("ax1", .fail), txn("ax2"), txn("lx12")],
   ])
   func readingAnAbortedAppendIsG1a(transactions: [Txn]) {
-    #expect(checkLists([.readCommitted], transactions).names.contains("G1a"))
-    #expect(checkLists([.readUncommitted], transactions).validity != .invalid)
+    expectContains(checkLists([.readCommitted], transactions).names, "G1a")
+    expectNotEqual(checkLists([.readUncommitted], transactions).validity, .invalid)
   }
 
   @Test(arguments: [
@@ -107,11 +107,11 @@ import Testing
   ])
   func readingBetweenTwoAppendsOfATransactionIsG1b(transactions: [Txn]) {
     expectEqual(checkLists([.readCommitted], transactions).names, ["G1b"])
-    #expect(checkLists([.readUncommitted], transactions).validity != .invalid)
+    expectNotEqual(checkLists([.readUncommitted], transactions).validity, .invalid)
   }
 
   @Test func aTransactionMaySeeItsOwnIntermediateState() {
-    #expect(names(txn("ax1 lx1 ax2 lx12", 0...1), txn("lx12", 2...3)).isEmpty)
+    expectEmpty(names(txn("ax1 lx1 ax2 lx12", 0...1), txn("lx12", 2...3)))
   }
 
   // MARK: Inside a transaction
@@ -124,14 +124,14 @@ import Testing
     [txn("ax1 ax2 lx12"), txn("ax3 ax4 lx1234 lx123")],
   ])
   func aReadThatForgetsWhatItsTransactionKnewIsInternal(transactions: [Txn]) {
-    #expect(checkLists([.readAtomic], transactions).names.contains("internal"))
-    #expect(!checkLists([.readCommitted], transactions).names.contains("internal"))
+    expectContains(checkLists([.readAtomic], transactions).names, "internal")
+    expectLacks(checkLists([.readCommitted], transactions).names, "internal")
   }
 
   @Test(arguments: [[txn("lx1 ax1")], [txn("ax1"), txn("lx12 ay1 ax2")], [txn("lx1 lx1 ax1")]])
   func readingWhatItAppendsLaterIsAFutureRead(transactions: [Txn]) {
     expectEqual(checkLists([.readCommitted], transactions).names, ["future-read"])
-    #expect(checkLists([.readUncommitted], transactions).validity != .invalid)
+    expectNotEqual(checkLists([.readUncommitted], transactions).validity, .invalid)
   }
 
   // MARK: Lost appends and updates
@@ -145,7 +145,7 @@ import Testing
   func anAcknowledgedAppendThatNoLaterReadShowsIsLost(transactions: [Txn]) {
     expectEqual(
       Set(checkLists([.strictSerializable], transactions).names), ["lost-append", "G-single-item-realtime"])
-    #expect(!checkLists([.serializable], transactions).names.contains("lost-append"))
+    expectLacks(checkLists([.serializable], transactions).names, "lost-append")
   }
 
   @Test func anAppendThatOneLaterReadShowsIsNotLostButMissed() {
@@ -153,9 +153,9 @@ import Testing
   }
 
   @Test func anAppendOfUnknownOutcomeOrWithoutALaterReadIsNotLost() {
-    #expect(names(txn("ax1", 0...1, .info), txn("lx_", 2...3), txn("ax2 lx2", 4...5)).isEmpty)
-    #expect(names(txn("lx_", 0...1), txn("ax1", 2...3)).isEmpty)
-    #expect(names(txn("ax1", 0...2), txn("lx_", 1...3)).isEmpty)
+    expectEmpty(names(txn("ax1", 0...1, .info), txn("lx_", 2...3), txn("ax2 lx2", 4...5)))
+    expectEmpty(names(txn("lx_", 0...1), txn("ax1", 2...3)))
+    expectEmpty(names(txn("ax1", 0...2), txn("lx_", 1...3)))
   }
 
   @Test(arguments: [
@@ -164,8 +164,8 @@ import Testing
   ])
   func appendingAfterTheSameReadIsALostUpdate(transactions: [Txn]) {
     expectEqual(checkLists([.cursorStability], transactions).names, ["lost-update"])
-    #expect(checkLists([.snapshotIsolation], transactions).names.contains("lost-update"))
-    #expect(checkLists([.readAtomic], transactions).validity != .invalid)
+    expectContains(checkLists([.snapshotIsolation], transactions).names, "lost-update")
+    expectNotEqual(checkLists([.readAtomic], transactions).validity, .invalid)
   }
 
   // MARK: Cycles
@@ -255,7 +255,7 @@ import Testing
   ])
   func cyclesAgainstProcessesHaveTheirName(transactions: [Txn], kind: String) {
     expectEqual(checkLists([.strongSessionSerializable], transactions).names, ["\(kind)-process"])
-    #expect(checkLists([.serializable], transactions).validity != .invalid)
+    expectNotEqual(checkLists([.serializable], transactions).validity, .invalid)
     // Whatever contradicts a process contradicts time; the strongest of what is found may be another one.
     expectEqual(checkLists([.strictSerializable], transactions).validity, .invalid)
   }
@@ -291,7 +291,7 @@ import Testing
   ])
   func cyclesAgainstTimeHaveTheirName(transactions: [Txn], model: ConsistencyModel, kind: String) {
     expectEqual(checkLists([model], transactions).names, ["\(kind)-realtime"])
-    #expect(checkLists([.strongSessionSerializable], transactions).validity != .invalid)
+    expectNotEqual(checkLists([.strongSessionSerializable], transactions).validity, .invalid)
   }
 
   // MARK: Unknown outcomes
@@ -303,7 +303,7 @@ import Testing
     // Its element is not the last one of any list.
     expectEqual(
       names(txn("ax1 ay1", 0...1, outcome), txn("ax2", 0...3), txn("lx12 ly_", 4...5)), ["G-single-item"])
-    #expect(names(txn("ax1 ay1", 0...1, outcome), txn("lx_ ly_", 2...3), txn("ax2", 4...5)).isEmpty)
+    expectEmpty(names(txn("ax1 ay1", 0...1, outcome), txn("lx_ ly_", 2...3), txn("ax2", 4...5)))
   }
 
   // MARK: Replies
@@ -343,6 +343,6 @@ import Testing
 
   @Test func anElementThatTwoTransactionsAppendedTellsNothing() {
     let result = ListAppendCases.elementAppendedTwice
-    #expect(result.validity == .unknown && !result.needsMore)
+    expectTrue(result.validity == .unknown && !result.needsMore)
   }
 }

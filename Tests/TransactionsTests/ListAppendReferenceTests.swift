@@ -27,9 +27,9 @@ import Testing
       guard !isSerializable else { return true }
       let isIsolated = reference.isSnapshotIsolated
       let isAccused = checkLists([.snapshotIsolation], transactions).validity == .invalid
-      if isAccused { #expect(!isIsolated, "\(script(transactions))") }
+      if isAccused { expectTrue(!isIsolated, "\(script(transactions))") }
       // Of appends that no read shows the order is unknown, and so is what it would forbid.
-      if !isIsolated, hasKnownOrder(transactions) { #expect(isAccused, "\(script(transactions))") }
+      if !isIsolated, hasKnownOrder(transactions) { expectTrue(isAccused, "\(script(transactions))") }
       return false
     }
 
@@ -85,7 +85,7 @@ import Testing
         ListHistories(of: 4, from: Self.pairs.filter { $0.contains("x") && $0.contains("y") }).visit(judge)
         ListHistories(of: 3, from: ["ax", "lx", "ax ax", "ax lx", "lx ax", "lx lx"]).visit(judge)
       }
-      #expect(judged.valid > 500 && judged.invalid > 500, "\(judged)")
+      expectTrue(judged.valid > 500 && judged.invalid > 500, "\(judged)")
     }
 
     /// Transactions one after the other and overlapping, by one process and by several, and of every outcome.
@@ -96,7 +96,7 @@ import Testing
       }
       ListHistories(of: 2, from: Self.steps + Self.pairs, inOrder: true).visit(judge)
       ListHistories(of: Self.isThorough ? 4 : 3, from: Self.steps, inOrder: true).visit(judge)
-      #expect(judged.valid > 500 && judged.invalid > 500, "\(judged)")
+      expectTrue(judged.valid > 500 && judged.invalid > 500, "\(judged)")
     }
 
     @Test func everyCycleOverListsIsFoundAndNoOther() {
@@ -112,7 +112,7 @@ import Testing
       let pairs = Self.steps + Self.pairs
       ListHistories(of: 2, from: pairs, inOrder: true).visit(judge(1))
       ListHistories(of: 3, from: Self.isThorough ? pairs : Self.steps, inOrder: true).visit(judge(2))
-      #expect(cyclic > 500)
+      expectGreater(cyclic, 500)
     }
   }
 }

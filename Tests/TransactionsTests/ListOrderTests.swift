@@ -29,14 +29,14 @@ import Testing
       expectEqual(result.proofOutlines, [ProofOutline("G-single-item", citing: writers)], "\(model)")
     }
     expectEqual(checkLists([.updateAtomic], transactions).names, ["missed-conflict"])
-    #expect(isValid(.causalCerone, transactions))
+    expectTrue(isValid(.causalCerone, transactions))
   }
 
   /// The second transaction saw the first, so it appended later, and had read the key before.
   @Test func anAppendThatNoReadShowsMayBeALostUpdate() {
     let result = checkLists([.cursorStability], [txn("ay1 ax2"), txn("lx_ ly1 ax1")])
     expectEqual(result.names, ["lost-update"])
-    #expect(isValid(.cursorStability, [txn("ay1 ax2"), txn("lx_ ax1"), txn("ly1")]))
+    expectTrue(isValid(.cursorStability, [txn("ay1 ax2"), txn("lx_ ax1"), txn("ly1")]))
   }
 
   /// A reader that lacks several appends of which it saw an effect.
@@ -48,6 +48,6 @@ import Testing
   ])
   func anEffectWithoutItsCauseIsFoundHoweverMuchIsMissing(transactions: [Txn]) {
     expectEqual(checkLists([.causalCerone], transactions).names, ["causality-violation"])
-    #expect(isValid(.readAtomic, transactions))
+    expectTrue(isValid(.readAtomic, transactions))
   }
 }

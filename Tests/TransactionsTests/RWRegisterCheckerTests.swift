@@ -45,13 +45,13 @@ import Testing
   ]
 
   @Test(arguments: rightHistories) func aRightHistoryHasNoAnomaly(rule: String, transactions: [Txn]) {
-    #expect(check([.strictSerializable], transactions).names.isEmpty)
+    expectEmpty(check([.strictSerializable], transactions).names)
   }
 
   @Test func anIndeterminateWriteMayBeReadOrNot() {
     for seen in ["1", "_"] {
-      #expect(names(txn("wx1", 0...1, .info), txn("rx\(seen) wy1", 2...3)).isEmpty)
-      #expect(names(txn("wx1", 0...1, nil), txn("rx\(seen) wy1", 2...3)).isEmpty)
+      expectEmpty(names(txn("wx1", 0...1, .info), txn("rx\(seen) wy1", 2...3)))
+      expectEmpty(names(txn("wx1", 0...1, nil), txn("rx\(seen) wy1", 2...3)))
     }
   }
 
@@ -68,7 +68,7 @@ import Testing
   ])
   func readingOfAnAbortedTransactionIsG1a(transactions: [Txn]) {
     expectEqual(check([.readCommitted], transactions).names, ["G1a"])
-    #expect(check([.readUncommitted], transactions).names.isEmpty)
+    expectEmpty(check([.readUncommitted], transactions).names)
   }
 
   @Test(arguments: [
@@ -78,14 +78,14 @@ import Testing
   ])
   func readingWhatItsWriterOverwroteIsG1b(transactions: [Txn]) {
     expectEqual(check([.readCommitted], transactions).names, ["G1b"])
-    #expect(check([.readUncommitted], transactions).names.isEmpty)
+    expectEmpty(check([.readUncommitted], transactions).names)
   }
 
   @Test(arguments: ["wx1 rx_", "rx7 rx8", "wx1 rx7", "rx_ wx1 wx2 rx1", "rx_ rx7"])
   func forgettingWhatOneReadOrWroteIsInternal(steps: String) {
     let writers = [txn("wx7", 0...1), txn("rx7 wx8", 2...3)]
-    #expect(check([.readAtomic], writers + [txn(steps, 0...9)]).names.contains("internal"))
-    #expect(isValid(.cursorStability, writers + [txn(steps, 0...9)]))
+    expectContains(check([.readAtomic], writers + [txn(steps, 0...9)]).names, "internal")
+    expectTrue(isValid(.cursorStability, writers + [txn(steps, 0...9)]))
   }
 
   @Test(arguments: ["rx5", "wx1 rx1 ry5"])
@@ -97,7 +97,7 @@ import Testing
   @Test(arguments: [[txn("rx1 wx1"), txn("rx1")], [txn("wy1 rx2 wx2"), txn("ry1")]])
   func readingOnesOwnFutureIsCalledSo(transactions: [Txn]) {
     expectEqual(check([.readCommitted], transactions).names, ["future-read"])
-    #expect(check([.readUncommitted], transactions).names.isEmpty)
+    expectEmpty(check([.readUncommitted], transactions).names)
   }
 
   @Test func anAnswerToAnotherTransactionIsAltered() {
@@ -107,7 +107,7 @@ import Testing
       expectEqual(RWRegisterChecker([.readUncommitted]).check(history).names, ["altered"], "\(answer)")
     }
     let respelled = History(op("txn", #"[["w","x",1]]"#, result: #"[ ["w", "\u0078", 1] ]"#, 0...1))
-    #expect(RWRegisterChecker([.readUncommitted]).check(respelled).names.isEmpty)
+    expectEmpty(RWRegisterChecker([.readUncommitted]).check(respelled).names)
   }
 
   // MARK: Updates
@@ -120,7 +120,7 @@ import Testing
     expectEqual(check([.cursorStability], transactions).names, ["lost-update"])
     expectEqual(check([.updateAtomic], transactions).names, ["lost-update"])
     expectEqual(check([.repeatableRead], transactions).names, ["lost-update", "G2-item"])
-    #expect(isValid(.readAtomic, transactions))
+    expectTrue(isValid(.readAtomic, transactions))
   }
 
   @Test(arguments: [
@@ -142,7 +142,7 @@ import Testing
   ])
   func aCycleOfWritesIsG0(transactions: [Txn]) {
     expectEqual(check([.readUncommitted], transactions).names, ["G0"])
-    #expect(check([.strictSerializable], transactions).names.contains("G0"))
+    expectContains(check([.strictSerializable], transactions).names, "G0")
   }
 
   /// Maelstrom's issue 56: both transactions wrote between writes of the other.
@@ -203,7 +203,7 @@ import Testing
     expectEqual(result.detail("not"), #"["parallel-snapshot-isolation","consistent-view","repeatable-read"]"#)
     expectEqual(check([.snapshotIsolation], transactions).names, ["G-single-item"])
     expectEqual(check([.readAtomic], transactions).names, ["fractured-read"])
-    #expect(isValid(.readCommitted, transactions))
+    expectTrue(isValid(.readCommitted, transactions))
   }
 
   // MARK: Repeated reads
@@ -221,7 +221,7 @@ import Testing
     ] {
       expectEqual(check([model], transactions).names, ["G-single-item"], "\(model)")
     }
-    #expect(isValid(.cursorStability, transactions))
+    expectTrue(isValid(.cursorStability, transactions))
   }
 
   @Test func twoValuesOfOneKeyAreExplainedWithoutTheirOrder() {
@@ -236,7 +236,7 @@ import Testing
       [
         ProofOutline("observed-transaction-vanishes", citing: [3, 2])
       ])
-    #expect(isValid(.monotonicAtomicView, [txn("wx1"), txn("rx_ rx1")]))
+    expectTrue(isValid(.monotonicAtomicView, [txn("wx1"), txn("rx_ rx1")]))
   }
 
   // MARK: Processes and real time
@@ -315,7 +315,7 @@ import Testing
 
   @Test func otherProcessesMayMissWhatOneKnows() {
     let transactions = [txn("wx1", 0...1, by: 1), txn("rx_ ry1", 2...3, by: 2), txn("wy1", 2...3, by: 3)]
-    #expect(isValid(.strongSessionSerializable, transactions))
+    expectTrue(isValid(.strongSessionSerializable, transactions))
     expectEqual(check([.strictSerializable], transactions).names, ["G-single-item-realtime"])
   }
 
@@ -335,12 +335,12 @@ import Testing
         [txn("wx1", 0...9, outcome), txn("wy1"), txn("rx1 ry_"), txn("rx_ ry1")]
       ).names, ["G-nonadjacent-item"])
     // It missed what was there before: nobody knows, for what it read is unknown.
-    #expect(names(txn("wx1", 0...1), txn("rx_ wy1", 2...3, outcome), txn("ry1", 4...5)).isEmpty)
+    expectEmpty(names(txn("wx1", 0...1), txn("rx_ wy1", 2...3, outcome), txn("ry1", 4...5)))
   }
 
   @Test func aTransactionOfUnknownOutcomeMayTakeEffectLongAfterItsEnd() {
-    #expect(
-      names(txn("wx1", 0...1, .info), txn("rx_", 2...3), txn("rx1", 4...5), txn("rx1 wx2", 6...7)).isEmpty)
+    expectEmpty(
+      names(txn("wx1", 0...1, .info), txn("rx_", 2...3), txn("rx1", 4...5), txn("rx1 wx2", 6...7)))
     // Once seen it must not be missed.
     expectEqual(
       names(txn("wx1", 0...1, .info), txn("rx1", 2...3), txn("rx_", 4...5)), ["G-single-item-realtime"])
@@ -349,7 +349,7 @@ import Testing
   /// Under read-uncommitted a read proves no commit: it may have been dirty.
   @Test func whereDirtyReadsAreAllowedAReadProvesNothing() {
     let overwritten = [txn("rx1 wx2", 0...1), txn("wx1", 2...3, .info)]
-    #expect(check([.strongReadUncommitted], overwritten).names.isEmpty)
+    expectEmpty(check([.strongReadUncommitted], overwritten).names)
     expectEqual(check([.strongReadCommitted], overwritten).names, ["G0-realtime"])
   }
 

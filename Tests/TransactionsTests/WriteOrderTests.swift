@@ -72,7 +72,7 @@ import Testing
           }
         }
       }
-      #expect(byOrders > 10)
+      expectGreater(byOrders, 10)
     }
   }
 }

@@ -76,7 +76,7 @@ import Testing
     expectEqual(fixture.call(.clock_nanosleep, 1, 1, 0x3000), .block)
     expectEqual(fixture.call(.clock_nanosleep, 0, 1, 0x3000, by: fixture.addThread(1)), .block)
     fixture.advance(to: 1_000_000)
-    #expect(fixture.takeWoken().isEmpty)
+    expectEmpty(fixture.takeWoken())
   }
 
   /// POSIX: an absolute time of the wall clock is one that this clock shows, and a relative one does not change.
@@ -91,13 +91,13 @@ import Testing
     expectEqual(fixture.call(.clock_nanosleep, 0, 0, 0x3100, by: threads[2]), .block)
     fixture.kernel.moveWallClock(by: 200_000_000, of: [fixture.process])
     fixture.advance(to: 99)
-    #expect(fixture.takeWoken().isEmpty)
+    expectEmpty(fixture.takeWoken())
     fixture.advance(to: 100)
     expectEqual(fixture.takeWoken().map(\.thread), [1, 2])
     expectEqual(fixture.again(threads[0]), .emulate(0))
     fixture.kernel.moveWallClock(by: -100_000_000, of: [fixture.process])
     fixture.advance(to: 399)
-    #expect(fixture.takeWoken().isEmpty)
+    expectEmpty(fixture.takeWoken())
     fixture.advance(to: 400)
     expectEqual(fixture.takeWoken().map(\.thread), [3])
   }
@@ -110,7 +110,7 @@ import Testing
     expectEqual(fixture.call(.nanosleep, 0x3000), .block)
     // A fast clock's second is shorter.
     let end = fixture.kernel.nextDeadline!
-    #expect(end > .zero + .milliseconds(1998) && end < .zero + .milliseconds(2000))
+    expectTrue(end > .zero + .milliseconds(1998) && end < .zero + .milliseconds(2000))
   }
 
   @Test func theWallClockMayBeAhead() {
@@ -139,11 +139,12 @@ import Testing
     expectEqual(page.pointee.step, ClockPage.step)
     expectEqual(fixture.get(Int.self, at: ClockPage.address), nil)
     let child = fixture.kernel.addChild(id: 200, innerID: 3, createdBy: fixture.main, isVFork: false)
-    #expect(child.sharedClock === fixture.process.sharedClock, "a child has its parent's memory of the clock")
+    expectTrue(
+      child.sharedClock === fixture.process.sharedClock, "a child has its parent's memory of the clock")
     _ = fixture.kernel.executed(fixture.process, by: fixture.main)
-    #expect(!isFree)
+    expectTrue(!isFree)
     fixture.kernel.processExited(child)
-    #expect(isFree)
+    expectTrue(isFree)
   }
 
   @Test func aClockThatIsNoneIsAnError() {
@@ -154,14 +155,14 @@ import Testing
 
   @Test func processorTimeIsInvented() {
     let first = time(2)!
-    #expect(time(3)! > first)
+    expectGreater(time(3)!, first)
   }
 
   @Test func aSleepEndsInTime() {
     fixture.setTime(0, 250_000_000, at: 0x3000)
     expectEqual(fixture.call(.nanosleep, 0x3000), .block)
     fixture.advance(to: 249)
-    #expect(fixture.takeWoken().isEmpty)
+    expectEmpty(fixture.takeWoken())
     fixture.advance(to: 250)
     expectEqual(fixture.takeWoken().map(\.resumption), [.decide])
     expectEqual(fixture.again(), .emulate(0))
@@ -195,7 +196,7 @@ import Testing
     fixture.setTime(.max, 0, at: 0x3000)
     expectEqual(fixture.call(.nanosleep, 0x3000), .block)
     fixture.advance(to: 1_000_000)
-    #expect(fixture.takeWoken().isEmpty)
+    expectEmpty(fixture.takeWoken())
   }
 
   @Test func yieldingForEverLetsTimeGoOn() {
@@ -227,9 +228,9 @@ import Testing
           let thread = threads.first { $0.id == id }!
           while read(thread) != .block {}
         }
-        #expect(suite.fixture.kernel.overdueThread(of: suite.fixture.process) == nil)
+        expectNil(suite.fixture.kernel.overdueThread(of: suite.fixture.process))
       }
-      #expect(suite.fixture.kernel.now > .zero + .milliseconds(4))
+      expectGreater(suite.fixture.kernel.now, .zero + .milliseconds(4))
     }
   }
 }

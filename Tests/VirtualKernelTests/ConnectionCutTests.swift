@@ -84,7 +84,7 @@ import Testing
     let last = try prepare("HTTP|<HTTP/1.0 200~~!")
     two.hosts[1].kernel.net.faults.chances[.closed] = 1
     write(last)
-    let fin = try #require(two.run(until: 10).first?.segment)
+    let fin = try require(two.run(until: 10).first?.segment)
     two.hosts[1].kernel.net.receive(
       Segment(from: fin.to, to: fin.from, content: .syn).line(from: "n0", to: "n1"))
     write(">more")

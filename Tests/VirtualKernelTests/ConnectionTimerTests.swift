@@ -88,20 +88,20 @@ import Testing
     set(Self.userTimeout)
     write()
     expectEnd(at: 2200)
-    #expect(two.run(until: 200_000).isEmpty)
+    expectEmpty(two.run(until: 200_000))
   }
 
   @Test func aLateCopyDoesNotResetAConnectionThatHasEnded() throws {
     try two.connect()
     write()
-    let copy = try #require(two.lines.first)
+    let copy = try require(two.lines.first)
     for host in two.hosts {
       host.machine.sockets.links[0]?.written = [.closed]
       host.kernel.net.flush()
       two.deliver()
     }
     two.hosts[1].kernel.net.receive(copy.line)
-    #expect(two.lines.isEmpty)
+    expectEmpty(two.lines)
   }
 
   // MARK: Requests
@@ -124,7 +124,7 @@ import Testing
     two.run(until: 500, isCut: true)
     client.machine.sockets.links[0]?.written = [.closed]
     client.kernel.net.flush()
-    #expect(two.run(until: 200_000).isEmpty)
+    expectEmpty(two.run(until: 200_000))
   }
 
   @Test func aTimeoutEndsTheCallAndNotTheRequest() throws {

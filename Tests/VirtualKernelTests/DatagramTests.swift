@@ -17,7 +17,7 @@ import Testing
 
   /// Sends a byte from socket 6 of host 0.
   private func send(to text: String) throws -> Decision {
-    let (address, host) = (try #require(SocketAddress(text[...])), two.hosts[0])
+    let (address, host) = (try require(SocketAddress(text[...])), two.hosts[0])
     let name = address.bytes(isV6: false)
     _ = name.withUnsafeBytes { host.machine.write(host.process, at: 0x5000, $0) }
     defer { two.deliver() }

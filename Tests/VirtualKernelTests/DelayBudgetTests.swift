@@ -20,15 +20,15 @@ import Testing
     for visit in 0..<UInt64(1_000) {
       now = now + budget.takeDelay(scale: visit, jitter: 0, at: now) + .milliseconds(1)
     }
-    #expect((1_040...1_060).contains(now.nanoseconds / 1_000_000))
+    expectContains((1_040...1_060), now.nanoseconds / 1_000_000)
   }
 
   @Test func onlyCallsEarnMoreWork() {
     var budget = DelayBudget()
     while budget.hasCredit { budget.spend(on: .step) }
     for _ in 0..<15 { budget.countCall() }
-    #expect(!budget.hasCredit)
+    expectTrue(!budget.hasCredit)
     budget.countCall()
-    #expect(budget.hasCredit)
+    expectTrue(budget.hasCredit)
   }
 }

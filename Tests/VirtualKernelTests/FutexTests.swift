@@ -43,7 +43,7 @@ import Testing
     expectEqual(fixture.takeWoken().map(\.thread), [1])
     fixture.set(UInt32(5), at: word)
     fixture.kernel.threadExited(fixture.addThread(10))
-    #expect(fixture.takeWoken().isEmpty)
+    expectEmpty(fixture.takeWoken())
   }
 
   @Test func aWakeFindsTheOnesThatWaitedLongest() {
@@ -90,7 +90,7 @@ import Testing
     fixture.setTime(0, 20_000_000, at: 0x4000)
     expectEqual(wait(5, by: fixture.main, timeout: 0x4000), .block)
     fixture.advance(to: 19)
-    #expect(fixture.takeWoken().isEmpty)
+    expectEmpty(fixture.takeWoken())
     fixture.advance(to: 20)
     expectEqual(fixture.takeWoken().map(\.resumption), [.emulate(-110)])
     expectEqual(wake(1), .emulate(0))
@@ -168,7 +168,7 @@ import Testing
     let clearsID: UInt64 = 0x20_0000
     let isThread: UInt64 = 0x1_0000
     expectEqual(fixture.call(.clone, clearsID | isThread, 0, 0, word), .passThrough)
-    #expect(fixture.kernel.isCreatingThread(fixture.main))
+    expectTrue(fixture.kernel.isCreatingThread(fixture.main))
     let thread = fixture.addThread(5)
     fixture.set(UInt32(5), at: word)
     expectEqual(wait(5, by: fixture.main), .block)

@@ -25,16 +25,16 @@ import Testing
   @Test(arguments: ["127.0.0.1:8080", "[::1]:8080"])
   func `only a suite reaches a published port`(address: String) throws {
     let two = makeHosts(localhost: 0)
-    #expect(try connect(two, to: address, server: "0.0.0.0:80"))
+    expectTrue(try connect(two, to: address, server: "0.0.0.0:80"))
     expectEqual(two.address(.getpeername, 7, on: 0), address)
-    #expect(try !connect(makeHosts(localhost: nil), to: address, server: "0.0.0.0:80"))
-    #expect(try !connect(makeHosts(localhost: 0), to: address, server: "127.0.0.1:80"))
+    expectTrue(try !connect(makeHosts(localhost: nil), to: address, server: "0.0.0.0:80"))
+    expectTrue(try !connect(makeHosts(localhost: 0), to: address, server: "127.0.0.1:80"))
   }
 
   @Test(arguments: ["127.0.0.1", "[::1]"])
   func `a copy is a local client of its application`(host: String) throws {
     let two = makeHosts(localhost: 1)
-    #expect(try connect(two, to: "127.0.0.1:90", server: "\(host):90"))
+    expectTrue(try connect(two, to: "127.0.0.1:90", server: "\(host):90"))
     two.hosts[1].machine.descriptors[9] = .init(file: OpenFile(.stream))
     two.hosts[1].kernel.returned(Syscall(.accept4, [8, 0, 0, 0, 0, 0]), 9, by: two.hosts[1].main)
     expectEqual(two.address(.getpeername, 9, on: 1), "\(host):32768")

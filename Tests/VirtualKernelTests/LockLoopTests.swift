@@ -1,3 +1,4 @@
+import Expectations
 import TestThreads
 import Testing
 
@@ -10,16 +11,16 @@ import Testing
 
   @Test(arguments: [true, false]) func aComputationIsSlowedDownOnlyAfterABillionLocks(hasState: Bool) {
     var loop = LockLoop()
-    #expect(time(of: 54_000, in: &loop) { hasState ? $0 : nil } <= Duration.seconds(27))
-    #expect(!loop.isSlowedDown)
-    #expect(time(of: 2_000, in: &loop) { hasState ? $0 : nil } > Duration.seconds(60))
-    #expect(loop.isSlowedDown)
+    expectAtMost(time(of: 54_000, in: &loop) { hasState ? $0 : nil }, Duration.seconds(27))
+    expectTrue(!loop.isSlowedDown)
+    expectGreater(time(of: 2_000, in: &loop) { hasState ? $0 : nil }, Duration.seconds(60))
+    expectTrue(loop.isSlowedDown)
   }
 
   @Test func aWaitIsSlowedDownUntilItEnds() {
     var loop = LockLoop()
-    #expect(time(of: 1_600, in: &loop) { $0 % 3 } > Duration.seconds(60))
-    #expect(!loop.isSlowedDown)
-    #expect(time(of: 1_000, in: &loop) { $0 + 3 } < Duration.seconds(4))
+    expectGreater(time(of: 1_600, in: &loop) { $0 % 3 }, Duration.seconds(60))
+    expectTrue(!loop.isSlowedDown)
+    expectLess(time(of: 1_000, in: &loop) { $0 + 3 }, Duration.seconds(4))
   }
 }

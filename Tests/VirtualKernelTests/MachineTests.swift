@@ -15,10 +15,10 @@ import Testing
   /// Packages that Python loads at each start draw some.
   @Test func randomNumbersDoNotDependOnRequestsOfAnotherLength() {
     let first = random(16, of: fixture)
-    #expect(random(16, of: fixture) != first)
+    expectNotEqual(random(16, of: fixture), first)
     let other = Fixture()
     _ = random(2_496, of: other) + random(24, of: other)
     expectEqual(random(16, of: other), first)
-    #expect(random(16, of: Fixture(seed: 2)) != first)
+    expectNotEqual(random(16, of: Fixture(seed: 2)), first)
   }
 }

@@ -15,13 +15,13 @@ import Testing
     fixture.kernel.events.remove(fixture.main.blocked!.timer!)
     fixture.main.blocked?.timer = nil
     fixture.advance(to: 249)
-    #expect(fixture.kernel.overdueThread(of: fixture.process) == nil)
+    expectNil(fixture.kernel.overdueThread(of: fixture.process))
     fixture.advance(to: 250)
-    #expect(fixture.takeWoken().isEmpty)
-    #expect(fixture.kernel.overdueThread(of: fixture.process) === fixture.main)
+    expectEmpty(fixture.takeWoken())
+    expectTrue(fixture.kernel.overdueThread(of: fixture.process) === fixture.main)
     fixture.kernel.timeOut(fixture.main)
     expectEqual(fixture.takeWoken().map(\.resumption), [.decide])
     expectEqual(fixture.again(), .emulate(0))
-    #expect(fixture.kernel.overdueThread(of: fixture.process) == nil)
+    expectNil(fixture.kernel.overdueThread(of: fixture.process))
   }
 }

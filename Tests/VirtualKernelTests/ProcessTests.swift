@@ -41,7 +41,7 @@ import Testing
   @Test func aChildHasRandomNumbersOfItsOwn() {
     let child = addChild(200, inner: 3)
     var (own, childs) = (fixture.process.random.generator, child.random.generator)
-    #expect(own.next() != childs.next())
+    expectNotEqual(own.next(), childs.next())
   }
 
   @Test func aChildsFutexesAreItsOwn() {
@@ -169,7 +169,7 @@ import Testing
 
   @Test func theRandomOrderFollowsFromTheSeed() {
     expectEqual(order(.random, seed: 1), order(.random, seed: 1))
-    #expect(order(.random, seed: 1) != order(.random, seed: 2))
+    expectNotEqual(order(.random, seed: 1), order(.random, seed: 2))
     expectEqual(order(.random, seed: 1).sorted(), Array(1...20))
   }
 
@@ -179,8 +179,8 @@ import Testing
     var random = RunQueue(.random, seed: 1)
     expectEqual(Set((1...1000).map { _ in fair.quantum() }), [32])
     let drawn = (1...1000).map { _ in random.quantum() }
-    #expect(drawn.count { $0 == 1 } > 100 && drawn.count { $0 > 16 } > 100)
-    #expect(drawn.allSatisfy { (1...64).contains($0) })
+    expectTrue(drawn.count { $0 == 1 } > 100 && drawn.count { $0 > 16 } > 100)
+    expectEach(drawn) { (1...64).contains($0) }
   }
 
   /// The numbers of stops of the first thread before each stop of the second: both stop `count` times.
@@ -210,7 +210,7 @@ import Testing
       interleaving(order, seed: seed, count: 300).last == 0
     }
     let seeds = 1...100 as ClosedRange<UInt64>
-    #expect(seeds.count { isLate(.priorities, $0) } > 10)
+    expectGreater(seeds.count { isLate(.priorities, $0) }, 10)
     expectEqual(seeds.count { isLate(.random, $0) }, 0)
   }
 
@@ -219,12 +219,12 @@ import Testing
     let runs = seeds.map { interleaving(.priorities, seed: $0, count: 300) }
     expectEqual(runs, seeds.map { interleaving(.priorities, seed: $0, count: 300) })
     // In some runs a thread is overtaken in the middle.
-    #expect(runs.count { Set($0).count > 1 } > 10)
+    expectGreater(runs.count { Set($0).count > 1 }, 10)
   }
 
   @Test func aShortTestOftenHasADemotion() {
     let runs = (1...UInt64(400)).map { interleaving(.priorities, seed: $0, count: 6) }
-    #expect(runs.count { Set($0).count > 1 || (1...5).contains($0[0]) } > 100)
+    expectGreater(runs.count { Set($0).count > 1 || (1...5).contains($0[0]) }, 100)
   }
 
   /// A thread that waits for another by offering its turn would otherwise wait for ever.
@@ -235,7 +235,7 @@ import Testing
       let first = queue.next()!
       queue.yielded(first)
       queue.add(first)
-      #expect(queue.next() !== first && queue.next() !== first)
+      expectTrue(queue.next() !== first && queue.next() !== first)
     }
   }
 
@@ -245,8 +245,8 @@ import Testing
     expectEqual(plain.filter { $0.number == .write }.map(\.tests), [[.isNoStandardStream]])
     expectEqual(withDisk.filter { $0.number == .write }.map(\.tests), [[]])
     expectEqual(Set(withDisk.map(\.number)), Set(SyscallNumber.allCases))
-    #expect(!plain.contains { $0.error != nil } && withDisk.contains { $0.error == .EOPNOTSUPP })
-    #expect(withDisk.allSatisfy { $0.tests.count <= 2 })
+    expectTrue(!plain.contains { $0.error != nil } && withDisk.contains { $0.error == .EOPNOTSUPP })
+    expectEach(withDisk) { $0.tests.count <= 2 }
     expectEqual(Fixture().call(.write, 1), .passThrough)
   }
 }

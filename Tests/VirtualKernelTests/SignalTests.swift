@@ -56,7 +56,7 @@ import Testing
   @Test func aBlockedSignalInterruptsNothing() {
     expectEqual(fixture.call(.poll, 0, 0, UInt64(bitPattern: -1)), .block)
     raise(blocked: true)
-    #expect(fixture.takeWoken().isEmpty)
+    expectEmpty(fixture.takeWoken())
   }
 
   @Test func aSignalOfTheProcessIsTakenByOneThread() {
@@ -78,7 +78,7 @@ import Testing
     fixture.set(UInt64(1) << (signal - 1), at: 0x3000)
     expectEqual(fixture.call(.rt_sigsuspend, 0x3000), .block)
     raise()
-    #expect(fixture.takeWoken().isEmpty)
+    expectEmpty(fixture.takeWoken())
     fixture.set(UInt64(0), at: 0x3000)
     expectEqual(fixture.call(.rt_sigsuspend, 0x3000, by: fixture.addThread(7)), .block)
   }
@@ -116,7 +116,7 @@ import Testing
     fixture.setTime(1, 0, at: 0x3000)
     expectEqual(fixture.call(.ppoll, 0, 0, 0x3000, 0x6000, 8), .block)
     raise()
-    #expect(fixture.takeWoken().isEmpty)
+    expectEmpty(fixture.takeWoken())
     fixture.advance(to: 1000)
     expectEqual(fixture.again(), .emulate(0))
     expectEqual(fixture.get(Int.self, at: 0x3000), 0, "nothing is left of the timeout")

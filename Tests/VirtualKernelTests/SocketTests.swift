@@ -31,9 +31,9 @@ import Testing
       // Each comes twice, the last one first.
       lines = lines.reversed() + lines
     }
-    let link = try #require(two.hosts[1].machine.sockets.links[0])
+    let link = try require(two.hosts[1].machine.sockets.links[0])
     expectEqual(link.received, written)
-    #expect(link.hasEnded && !link.isClosed)
+    expectTrue(link.hasEnded && !link.isClosed)
   }
 
   @Test func aSlowReaderStopsTheWriter() throws {
@@ -78,7 +78,7 @@ import Testing
     two.socket(7, on: 0)
     try expectEqual(two.call(.connect, 7, "10.0.0.2:81", on: 0), .block)
     two.hosts[0].advance(to: 126_000)
-    #expect(two.hosts[0].takeWoken().isEmpty)
+    expectEmpty(two.hosts[0].takeWoken())
     two.hosts[0].advance(to: 127_000)
     expectEqual(two.hosts[0].again(), .emulate(-110))
   }
@@ -89,7 +89,7 @@ import Testing
     try expectEqual(two.call(.connect, 7, "10.0.0.3:80", on: 0), .emulate(-101))
     // AF_VSOCK.
     expectEqual(two.hosts[0].call(.socket, 40, 1), .emulate(-97))
-    #expect(two.lines.isEmpty)
+    expectEmpty(two.lines)
     expectEqual(two.hosts[0].remarks.first?.contains("93.184.216.34:80"), true)
   }
 
@@ -128,7 +128,7 @@ import Testing
     two.hosts[0].kernel.net.flush()
     expectEqual(two.hosts[0].machine.sockets.links[1]?.received, [1, 2, 3])
     expectEqual(two.hosts[0].machine.sockets.links[1]?.hasEnded, true)
-    #expect(two.lines.isEmpty)
+    expectEmpty(two.lines)
   }
 
   /// A socket without SO_REUSEADDR finds its port taken for a minute after its last connection.
@@ -229,7 +229,7 @@ import Testing
     "0.0.0.0:0", "10.0.0.1:65535", "[::]:80", "[::1]:1", "[fd00::1]:2380", "[1:2:3:4:5:6:7:8]:9",
   ])
   func anAddressIsReadAsItIsWritten(text: String) throws {
-    let address = try #require(SocketAddress(text[...]))
+    let address = try require(SocketAddress(text[...]))
     expectEqual(address.description, text)
     expectEqual(SocketAddress(address.bytes(isV6: address.host.v4 == nil)), address)
   }
@@ -238,8 +238,8 @@ import Testing
   func whatIsNoAddressIsNotRead(text: String) { expectEqual(SocketAddress(text[...]), nil) }
 
   @Test func aSegmentIsReadAsItIsWritten() throws {
-    let from = try #require(SocketAddress("10.0.0.1:32768"))
-    let to = try #require(SocketAddress("10.0.0.2:80"))
+    let from = try require(SocketAddress("10.0.0.1:32768"))
+    let to = try require(SocketAddress("10.0.0.2:80"))
     let all = [UInt8](0...255)
     let contents: [Segment.Content] =
       [

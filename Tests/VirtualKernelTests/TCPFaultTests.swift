@@ -27,10 +27,10 @@ import Testing
     net.faults.chances[.split] = 1
     let bytes = try write(count: count)
     let first = received.count
-    #expect(first > 0 && first < count)
-    #expect(first.isMultiple(of: 1448) && !hasEnded)
+    expectTrue(first > 0 && first < count)
+    expectTrue(first.isMultiple(of: 1448) && !hasEnded)
     two.run(until: 10)
-    #expect(received == bytes && hasEnded)
+    expectTrue(received == bytes && hasEnded)
   }
 
   @Test func `a write that fits into a frame is not split`() throws {
@@ -47,7 +47,7 @@ import Testing
     expectEqual(two.error(of: 9, on: 1), 0)
     two.run(until: 1000)
     expectEqual(two.error(of: 9, on: 1), 104)
-    #expect(received.isEmpty)
+    expectEmpty(received)
   }
 
   @Test(arguments: [0, 1]) func `the connections of a spared node have no fault`(node: Int) throws {

@@ -19,7 +19,7 @@ import Testing
     fixture.advance(to: 1_000)
     expectEqual(fixture.call(.alarm, 2), .emulate(2), "the seconds that were left")
     fixture.advance(to: 2_999)
-    #expect(fixture.machine.sent.isEmpty)
+    expectEmpty(fixture.machine.sent)
     fixture.advance(to: 9_000)
     expectEqual(fixture.machine.sent, [TimerSignal(number: 14)])
     expectEqual(fixture.call(.alarm, 0), .emulate(0))
@@ -87,7 +87,7 @@ import Testing
     expectEqual(fixture.takeWoken().map(\.resumption), [.decide])
     expectEqual(fixture.again(), .emulate(8))
     expectEqual(fixture.get(UInt64.self, at: 0x2000), 3)
-    #expect(fixture.machine.dueTimers.isEmpty)
+    expectEmpty(fixture.machine.dueTimers)
     expectEqual(fixture.kernel.nextDeadline, .zero + .milliseconds(40))
   }
 
@@ -137,7 +137,7 @@ import Testing
     expectEqual(fixture.machine.dueTimers, [6])
     setTimes((0, 0), (0, 0), at: 0x4000)
     expectEqual(fixture.call(.timerfd_settime, 6, 0, 0x4000, 0), .emulate(0))
-    #expect(fixture.machine.dueTimers.isEmpty)
+    expectEmpty(fixture.machine.dueTimers)
     expectEqual(fixture.call(.read, 6, 0x2000, 8), .block)
     expectEqual(fixture.call(.timerfd_settime, 7, 0, 0x4000, 0), .passThrough)
   }

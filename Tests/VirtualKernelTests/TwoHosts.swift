@@ -73,7 +73,7 @@ final class TwoHosts {
   /// Makes a call that names an address.
   @discardableResult
   func call(_ call: SyscallNumber, _ number: Int32, _ address: String, on host: Int) throws -> Decision {
-    let address = try #require(SocketAddress(address[...]))
+    let address = try require(SocketAddress(address[...]))
     let bytes = address.bytes(isV6: address.host.v4 == nil)
     let fixture = hosts[host]
     _ = bytes.withUnsafeBytes { fixture.machine.write(fixture.process, at: 0x5000, $0) }

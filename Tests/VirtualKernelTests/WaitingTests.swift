@@ -41,11 +41,11 @@ import Testing
     open(0)
     expectEqual(fixture.call(.read, 0, 0x2000, 10), .block)
     fixture.kernel.recheck([fixture.process])
-    #expect(fixture.takeWoken().isEmpty)
+    expectEmpty(fixture.takeWoken())
     becomeReadable(0)
     expectEqual(fixture.takeWoken().map(\.resumption), [.decide])
     expectEqual(fixture.again(), .passThrough)
-    #expect(fixture.main.blocked == nil)
+    expectNil(fixture.main.blocked)
   }
 
   @Test func theEndOfAPipeIsReadAtOnce() {
@@ -107,7 +107,7 @@ import Testing
       expectEqual(fixture.call(.read, 3, 0x3000, 8), .emulate(8))
       return [fixture.get(at: 0x2000)!, fixture.get(at: 0x3000)!]
     }
-    #expect(bytes(1) == bytes(1) && bytes(1) != bytes(2) && bytes(1)[0] != bytes(1)[1])
+    expectTrue(bytes(1) == bytes(1) && bytes(1) != bytes(2) && bytes(1)[0] != bytes(1)[1])
     expectEqual(fixture.call(.getrandom, 0x2000, 3), .emulate(3))
     expectEqual(fixture.get(UInt32.self, at: 0x2000), nil, "only three bytes were written")
   }
@@ -118,7 +118,7 @@ import Testing
     expectEqual(fixture.machine.polled.count, 1)
     becomeReadable(0)
     expectEqual(fixture.again(), .passThrough)
-    #expect(fixture.machine.polled.isEmpty)
+    expectEmpty(fixture.machine.polled)
   }
 
   @Test func aThreadThatHasJustLookedIsNotAskedAgain() {
@@ -126,7 +126,7 @@ import Testing
     expectEqual(fixture.call(.read, 0, 0x2000, 10), .block)
     fixture.machine.descriptors[0]?.found = POLLIN
     fixture.kernel.recheck([fixture.process], besides: fixture.main)
-    #expect(fixture.takeWoken().isEmpty)
+    expectEmpty(fixture.takeWoken())
   }
 
   // MARK: poll
@@ -157,7 +157,7 @@ import Testing
     setEntry(3, 1, at: 0x2000)
     expectEqual(fixture.call(.poll, 0x2000, 1, 30), .block)
     fixture.advance(to: 30)
-    #expect(fixture.takeWoken().isEmpty)
+    expectEmpty(fixture.takeWoken())
     fixture.advance(to: 31)
     expectEqual(fixture.takeWoken().map(\.resumption), [.decide])
     expectEqual(fixture.again(), .emulate(0))

@@ -25,9 +25,9 @@ import Testing
     var budget = CPUBudget()
     var now = Instant.zero
     _ = spin(&budget, from: &now, count: 200_000)
-    #expect(now == .zero && !budget.isBusy(at: now))
+    expectTrue(now == .zero && !budget.isBusy(at: now))
     _ = spin(&budget, from: &now, count: 800_000)
-    #expect(
+    expectTrue(
       (Duration.milliseconds(799)...Duration.milliseconds(801)).contains(now - .zero)
         && budget.isBusy(at: now))
   }
@@ -35,8 +35,8 @@ import Testing
   @Test func anEndlessLoopIsSlowedDownUntilItRests() {
     var budget = CPUBudget()
     var now = Instant.zero
-    #expect((4_000_000...5_500_000).contains(spin(&budget, from: &now)))
-    #expect(budget.slowdown(at: now) > 20)
+    expectContains((4_000_000...5_500_000), spin(&budget, from: &now))
+    expectGreater(budget.slowdown(at: now), 20)
     budget.charge(1_000, at: now + .seconds(1))
     expectEqual(budget.slowdown(at: now + .seconds(1)), 1)
   }
@@ -48,7 +48,7 @@ import Testing
       computed = computed + backoff.computationLimit(at: now)
       now = now + backoff.countComputation(at: now)
     }
-    #expect(computed < .seconds(4))
+    expectLess(computed, .seconds(4))
     expectEqual(backoff.computationLimit(at: now + .seconds(2)), .milliseconds(500))
   }
 }

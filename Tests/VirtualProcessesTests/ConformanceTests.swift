@@ -78,9 +78,9 @@ extension ProgramTests {
       run.runToEnd()
       let expected = try native(nativeArguments ?? arguments)
       expectEqual(run.failure, .ended)
-      #expect(expected.count > 5)
+      expectGreater(expected.count, 5)
       for (index, line) in expected.enumerated() {
-        #expect(
+        expectTrue(
           index < run.lines.count && run.lines[index] == line,
           "line \(index + 1): \(line), not \(run.lines.dropFirst(index).first ?? "nothing")")
       }
@@ -101,8 +101,8 @@ extension ProgramTests {
         run.runToEnd()
         return run.lines
       }
-      #expect(numbers(1) == numbers(1) && numbers(1) != numbers(2))
-      #expect(try native(["numbers"]) != numbers(1))
+      expectTrue(numbers(1) == numbers(1) && numbers(1) != numbers(2))
+      try expectNotEqual(native(["numbers"]), numbers(1))
     }
 
     @Test(arguments: (probes + socketProbes).prefix(3), [RunQueue.Order.random, .priorities])
@@ -112,7 +112,7 @@ extension ProgramTests {
         run.runToEnd()
         return run
       }
-      #expect(runs[0].lines == runs[1].lines && runs[0].now == runs[1].now)
+      expectTrue(runs[0].lines == runs[1].lines && runs[0].now == runs[1].now)
     }
 
     @Suite(.long) struct Long {

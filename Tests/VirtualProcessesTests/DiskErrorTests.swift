@@ -31,7 +31,7 @@ extension ProgramTests {
       run.program.host.endDiskFaults()
       run.run("pwrite(f, b'n', 0); fsync(f)", for: .seconds(60))
       run.order(.cutPower)
-      #expect(run.tree.hasPrefix("a=no") && run.tree.hasSuffix("oold"))
+      expectTrue(run.tree.hasPrefix("a=no") && run.tree.hasSuffix("oold"))
       expectEqual(run.lost.map(\.cause), [.syncFailed])
     }
 
@@ -41,7 +41,7 @@ extension ProgramTests {
       run.program.host.endDiskFaults()
       run.run("pwrite(f, b'!', 4099); fsync(f)")
       run.order(.cutPower)
-      #expect(run.tree.hasSuffix("onew!") && run.lost.isEmpty)
+      expectTrue(run.tree.hasSuffix("onew!") && run.lost.isEmpty)
     }
 
     @Test func anAppendWhoseSyncFailedIsZerosAfterTheNextOne() throws {
@@ -52,13 +52,13 @@ extension ProgramTests {
           "EIO None"
         ])
       run.order(.cutPower)
-      #expect(run.tree.hasSuffix("old___"))
+      expectSuffix(run.tree, "old___")
     }
 
     @Test func aProgramThatEndsAfterAnErrorGivesUpAndOtherwiseFails() throws {
       let run = try failingRun()
       run.run("system('sleep 100 &'); write(f, b'n'); fsync(f)")
-      #expect(run.hasGivenUp && run.program.failure == nil)
+      expectTrue(run.hasGivenUp && run.program.failure == nil)
       run.order(.start)
       expectEqual(run.run("print(1)"), ["1"])
       run.run("1 / 0")
@@ -81,7 +81,7 @@ extension ProgramTests {
         print(fstat(f).st_size)
         """, for: .seconds(30))
       expectEqual(results, ["3996 ENOSPC 1", "9000 ENOSPC None", "4097"])
-      #expect(run.events.contains { if case .full = $0.kind { true } else { false } })
+      expectAny(run.events) { if case .full = $0.kind { true } else { false } }
     }
 
     @Test func whatIsSetUpTakesNoTimeAndMeetsNoError() throws {

@@ -44,7 +44,7 @@ extension ProgramTests {
           Issue.record("\(path): \(String(describing: run.failure))")
           continue
         }
-        #expect(reason.contains(error) && reason.contains(path))
+        expectTrue(reason.contains(error) && reason.contains(path))
       }
     }
 
@@ -60,7 +60,7 @@ extension ProgramTests {
       let run = python("import os; os.preadv(os.pipe()[0], [bytearray(1)], -1)", until: .seconds(5))
       expectEqual(run.failure, nil)
       let probes = run.host.reproducibility?.reasons.map(\.count) ?? []
-      #expect(probes.count == 1 && (1...40).contains(probes[0]))
+      expectTrue(probes.count == 1 && (1...40).contains(probes[0]))
     }
 
     @Test(.needs("/usr/bin/python3"))
@@ -72,7 +72,7 @@ extension ProgramTests {
         Issue.record("\(String(describing: run.failure))")
         return
       }
-      #expect(bytes > 256 << 20)
+      expectGreater(bytes, 256 << 20)
     }
 
     /// It fills the pipe as fast as it is read, and makes no call that stops.
@@ -81,9 +81,10 @@ extension ProgramTests {
       run.host.limits.logsInMemory = 1 << 20
       expectEqual(finished(run, until: .seconds(1)).failure, nil)
       expectEqual(run.host.log.first?.text, "first")
-      #expect(
-        run.host.log.contains { $0.text.hasPrefix("… ") })
-      #expect(run.host.log.reduce(0) { $0 + $1.text.utf8.count } <= 1 << 20)
+      expectAny(
+        run.host.log
+      ) { $0.text.hasPrefix("… ") }
+      expectAtMost(run.host.log.reduce(0) { $0 + $1.text.utf8.count }, 1 << 20)
     }
 
     /// The run fails at the limit, when it takes the lines.
@@ -135,7 +136,7 @@ extension ProgramTests {
         """)
       expectEqual(run.lines, ["2"])
       expectEqual(run.failure, .ended)
-      #expect(run.now >= .zero + .seconds(7) && run.now < .zero + .seconds(8))
+      expectTrue(run.now >= .zero + .seconds(7) && run.now < .zero + .seconds(8))
       expectEqual(run.host.reproducibility?.isCertain, true)
     }
 
@@ -171,7 +172,7 @@ extension ProgramTests {
           Issue.record("\(String(describing: output.failure))")
           return
         }
-        #expect(length > limit && length < limit + limit / 10)
+        expectTrue(length > limit && length < limit + limit / 10)
         let log = suite.shell("head -c 70000000 /dev/zero >&2; echo >&2; sleep 5; echo end; sleep 100")
         expectEqual(log.failure, nil)
         expectEqual(log.lines, ["end"])

@@ -68,7 +68,7 @@ extension ProgramTests {
         host = made
         return made
       }
-      return try #require(outcome)
+      return try require(outcome)
     }
 
     @Test(arguments: all.prefix(1)) func theSameSeedGivesTheSameRun(_ language: Language) throws {
@@ -78,7 +78,7 @@ extension ProgramTests {
       expectEqual(runs[0].results.validity, .valid)
       expectEqual(runs[0].reproducibility?.description, "yes")
       expectEqual(runs[0].digest, runs[1].digest)
-      #expect(runs[0].run.history.operations.count > 40)
+      expectGreater(runs[0].run.history.operations.count, 40)
       expectEqual(runs[0].log.map(\.text), runs[1].log.map(\.text))
     }
 
@@ -96,8 +96,8 @@ extension ProgramTests {
         let echoes = [
           try suite.run(language, "echo", seed: 1), try suite.run(language, "echo", seed: 2, order: .random),
         ]
-        #expect(echoes.allSatisfy { $0.results.validity == .valid })
-        #expect(echoes[0].digest != echoes[1].digest)
+        expectEach(echoes) { $0.results.validity == .valid }
+        expectNotEqual(echoes[0].digest, echoes[1].digest)
       }
     }
   }

@@ -16,19 +16,19 @@ extension ProgramTests {
       expectEqual(run.host.hasHookedLocks, switches)
       expectEqual(run.host.reproducibility?.isCertain, true)
       let number: Int? = run.lines.last.flatMap { Int($0) }
-      return try #require(number)
+      return try require(number)
     }
 
     @Test func oppositeLockOrdersDeadlock() throws {
       try expectEqual(count("invert", switches: false), 0)
-      #expect(try count("invert") > 0)
+      try expectGreater(count("invert"), 0)
     }
 
     @Test func aHotLockSwitchesRarelyAndReproducibly() throws {
       // Without the flag, the 400,000 locks switch only when their countdown ends.
-      #expect(try (19...25).contains(count("alternate", switches: false)))
+      try expectContains((19...25), count("alternate", switches: false))
       let switches = try count("alternate")
-      #expect((100...2_500).contains(switches))
+      expectContains((100...2_500), switches)
       try expectEqual(count("alternate", notifiesAfter: 0), switches)
     }
 

@@ -43,7 +43,7 @@ extension ProgramTests {
       let server = #"from socket import *; create_server(("", 80)).accept()[0].recv(1)"#
       run.run("\(DiskRun.interpreter) -ISc '\(server)'")
       expectEqual(run.run("bash -c 'cat </dev/tcp/a/80; echo closed'", on: 2), "")
-      #expect(run.host.hasAcceptedConnection(0) && !run.host.hasAcceptedConnection(2))
+      expectTrue(run.host.hasAcceptedConnection(0) && !run.host.hasAcceptedConnection(2))
       run.host.carryOut(.kill, on: 0, at: .zero)
       run.host.setEndpoint(.removed, of: 0)
       if moves {

@@ -40,13 +40,13 @@ extension ProgramTests {
     private func compare(_ traced: ProgramRun, _ notified: ProgramRun) throws {
       expectEqual(traced.failure, .ended)
       expectEqual(notified.failure, .ended)
-      #expect(traced.lines.count > 500 && traced.now == notified.now)
+      expectTrue(traced.lines.count > 500 && traced.now == notified.now)
       let difference = zip(traced.lines, notified.lines).dropLast().enumerated().first { $1.0 != $1.1 }
-      #expect(difference == nil && traced.lines.count == notified.lines.count)
-      #expect(!notified.lines.contains { $0.contains("changed register") })
+      expectTrue(difference == nil && traced.lines.count == notified.lines.count)
+      expectTrue(!notified.lines.contains { $0.contains("changed register") })
       guard Self.isAvailable, notified.host.reproducibility?.isCertain == true else { return }
       expectEqual(
-        notified.lines.last.flatMap { Int($0) }, (try #require(traced.lines.last.flatMap { Int($0) })) + 1)
+        notified.lines.last.flatMap { Int($0) }, (try require(traced.lines.last.flatMap { Int($0) })) + 1)
     }
 
     @Test(arguments: scenes.prefix(1), [RunQueue.Order.fair, .random, .priorities])
@@ -62,8 +62,8 @@ extension ProgramTests {
     @Test(arguments: ["full", "listener"]) func aProgramThatCanHaveNoListenerStaysWithPtrace(_ scene: String)
     {
       let runs = [0, 8].map { finished(["turns", scene], .random, after: $0) }
-      #expect(runs[0].lines == runs[1].lines && runs[1].lines.count > 500)
-      #expect(!Self.isAvailable || !runs[1].lines.contains { $0.hasPrefix("-1 filter -") })
+      expectTrue(runs[0].lines == runs[1].lines && runs[1].lines.count > 500)
+      expectTrue(!Self.isAvailable || !runs[1].lines.contains { $0.hasPrefix("-1 filter -") })
     }
 
     @Test func aProgramIsPausedKilledAndStartedAgainInTheSameWay() throws {
@@ -83,7 +83,7 @@ extension ProgramTests {
       arguments: (ConformanceTests.probes + ConformanceTests.socketProbes + ["batches", "local"]).prefix(3))
     func eachCallReturnsTheSame(_ probe: String) {
       let runs = [0, 1].map { finished([probe], .fair, after: $0) }
-      #expect(runs[0].lines == runs[1].lines && runs[0].now == runs[1].now && runs[1].failure == .ended)
+      expectTrue(runs[0].lines == runs[1].lines && runs[0].now == runs[1].now && runs[1].failure == .ended)
     }
 
     @Suite(.long) struct Long {

@@ -86,7 +86,7 @@ extension ProgramTests {
       let run = try DiskRun(DiskConditions(latency: .milliseconds(40)), setup: Self.setup)
       expectEqual(run.run("put('a', b'1', sync=True); print('synced')", for: .milliseconds(10)), [])
       let activity = run.program.host.diskActivity(of: 0)
-      #expect(activity.hasUnsynced && (activity.syncEnd ?? .zero) > run.program.now)
+      expectTrue(activity.hasUnsynced && (activity.syncEnd ?? .zero) > run.program.now)
       run.order(order)
       expectEqual(run.lost.map(\.cause), order == .kill ? [] : [.syncRunning])
       run.program.wait(.seconds(1))
@@ -178,8 +178,8 @@ extension ProgramTests {
         for seed in 1...25 {
           let expected = run.run("SEED = \(seed)\n" + PowerLossTests.randomCalls, for: .seconds(1))
           run.order(.cutPower, .start)
-          try #require(run.program.failure == nil, "\(run.program.host.log.map(\.text))")
-          try #require(
+          try require(run.program.failure == nil, "\(run.program.host.log.map(\.text))")
+          try require(
             run.tree.split(separator: " ").map(String.init).sorted() == expected.sorted(), "seed \(seed)")
         }
         expectEqual(run.program.host.reproducibility?.remarks, [])
@@ -193,16 +193,16 @@ extension ProgramTests {
           run.run(
             "put('a', b'o' * 4096, O_TRUNC); sync(); f = open('a', O_WRONLY); pwrite(f, b'n' * 4096, 2048)")
           run.order(.cutPower, .start)
-          let bytes = try #require(run.bytes("a"))
+          let bytes = try require(run.bytes("a"))
           let sectors = stride(from: 0, to: bytes.count, by: 512).map { Set(bytes[$0..<$0 + 512]) }
-          #expect(sectors.allSatisfy { $0.count == 1 })
+          expectEach(sectors) { $0.count == 1 }
           let shape = String(decoding: sectors.compactMap(\.first).map { $0 == 0 ? 95 : $0 }, as: UTF8.self)
-          #expect(shape.wholeMatch(of: /o{4}[on]{4}[n_]{0,4}/) != nil, "\(shape)")
+          expectTrue(shape.wholeMatch(of: /o{4}[on]{4}[n_]{0,4}/) != nil, "\(shape)")
           expectEqual(run.lost.isEmpty, shape == "oooonnnnnnnn")
-          #expect(run.lost.allSatisfy { $0.isTorn == shape.contains("n") })
+          expectEach(run.lost) { $0.isTorn == shape.contains("n") }
           shapes.insert(shape)
         }
-        #expect(shapes.isSuperset(of: ["oooooooo", "oooonnnnnnnn", "oooooooo____"]) && shapes.count > 8)
+        expectTrue(shapes.isSuperset(of: ["oooooooo", "oooonnnnnnnn", "oooooooo____"]) && shapes.count > 8)
       }
 
       @Test func aTornJournalKeepsItsOrder() throws {
@@ -211,10 +211,10 @@ extension ProgramTests {
         for _ in 0..<20 {
           run.run("for n in listdir(): unlink(n)\nsync()\nfor n in '123': put(n, b'')")
           run.order(.cutPower, .start)
-          #expect("1= 2= 3=".hasPrefix(run.tree))
+          expectPrefix("1= 2= 3=", run.tree)
           counts.insert(run.tree.count)
         }
-        #expect(counts.count > 2)
+        expectGreater(counts.count, 2)
       }
     }
   }

@@ -1,4 +1,5 @@
 import EddyTiming
+import Expectations
 import TestThreads
 import Testing
 
@@ -16,14 +17,14 @@ import Testing
   @Test func aLongLineIsShownWhereItDiffers() throws {
     let start = String(repeating: "x", count: 1000)
     let lines = difference([start + "17", start + "18"], [5, 5])
-    try #require(lines.count == 3)
-    #expect(lines[1].hasSuffix("x17") && lines[2].hasSuffix("x18"))
+    try require(lines.count == 3)
+    expectTrue(lines[1].hasSuffix("x17") && lines[2].hasSuffix("x18"))
   }
 
   @Test func aLineAtAnotherNanosecondIsCalledSo() throws {
     let lines = difference(["a", "a"], [1_000_000_001, 1_000_000_002])
-    try #require(lines.count == 3)
+    try require(lines.count == 3)
     #expect(lines[0].contains("the same output at a different time"))
-    #expect(lines[1].contains("1,000,000,001 ns") && lines[2].contains("1,000,000,002 ns"))
+    expectTrue(lines[1].contains("1,000,000,001 ns") && lines[2].contains("1,000,000,002 ns"))
   }
 }

@@ -105,12 +105,13 @@ extension ProgramTests {
         run.run("id -un; id -g; echo $HOME; pwd -P; umask; ls /run"),
         "app|1001|/home/app|/run/work|0022|app|work")
       expectEqual(run.run("id -G"), ServiceRun.isRoot ? "1001 7" : "1001")
-      #expect(
-        run.run("cat /var/lib/app/seed; echo second > /state/seed; ls -ld /var/lib/app").hasPrefix(
-          "first|drwxr-x--- 2 app"))
+      expectPrefix(
+
+        run.run("cat /var/lib/app/seed; echo second > /state/seed; ls -ld /var/lib/app"),
+        "first|drwxr-x--- 2 app")
       expectEqual(
         run.run("id -u; id -gn; echo $HOME; cat /etc/hostname; echo > /tmp/x", on: 1), "4000|logs|/|b")
-      #expect(run.run("cat /etc/hosts").hasSuffix("localhost|10.0.0.1 a"))
+      expectSuffix(run.run("cat /etc/hosts"), "localhost|10.0.0.1 a")
       expectEqual(
         FileManager.default.contents(atPath: run.folder + "/a/volumes/state/seed"), Data("second\n".utf8))
       expectEqual(image.text("var/lib/app/seed"), "first\n")
@@ -177,7 +178,7 @@ extension ProgramTests {
         ServiceRun([.shell("a", .init(.volume("v"), at: "/data"))]).run(
           "cat /proc/mounts /proc/self/mountinfo")
       }
-      #expect(seen[0] == seen[1] && seen[0].contains("/dev/sda1 / ext4"))
+      expectTrue(seen[0] == seen[1] && seen[0].contains("/dev/sda1 / ext4"))
     }
 
     @Test(
@@ -194,7 +195,7 @@ extension ProgramTests {
         by: #"echo > plain; echo '#!/bin/none -e' > lacks; printf '#!/bin/sh\r\n' > dos; chmod +x lacks dos"#)
       var service = ServiceDefinition.shell(user: user, .init(.path(folder.path), at: "/x"))
       service.program.arguments = [program]
-      #expect("\(ServiceRun([service]).failure as Any)".contains(words))
+      expectContains("\(ServiceRun([service]).failure as Any)", words)
     }
 
     @Test func aMountThatCannotBeMadeIsExplained() {
@@ -224,7 +225,7 @@ extension ProgramTests {
         ]
         let status = try ServiceRun.status(
           of: ["/bin/sh", "-c", #""$@" > "$0/log" 2>&1"#, log.path] + ServiceRootTests.asNobody + command)
-        let text = try #require(log.text("log"))
+        let text = try require(log.text("log"))
         expectEqual(status, 0, "\(text)")
         expectContains(text, "Suite \(suite) passed")
       }

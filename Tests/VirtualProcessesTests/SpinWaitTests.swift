@@ -15,7 +15,7 @@ extension ProgramTests {
       let run = ProgramRun(ConformanceTests.path, ["spins", scene], computation: computation)
       run.runToEnd()
       let time: Int? = run.lines.last.flatMap { Int($0) }
-      return (try #require(time), try #require(run.host.reproducibility).description)
+      return (try require(time), try require(run.host.reproducibility).description)
     }
 
     @Test(arguments: [
@@ -24,20 +24,20 @@ extension ProgramTests {
     func aLoopEndsSoonAndReproducibly(_ scene: String) throws {
       let first = try run(scene)
       expectEqual(first.reproducible, "yes")
-      #expect(first.nanoseconds < 50_000_000)
+      expectLess(first.nanoseconds, 50_000_000)
       #expect(try run(scene) == first)
     }
 
     @Test func aPreemptionNamesTheNodeTheTimeAndTheFunction() throws {
       let result = try run("counter", computation: .milliseconds(500))
       expectContains(result.reproducible, "first in n0, 0 ms after the run began, in count_while_waiting (")
-      #expect(result.nanoseconds < 50_000_000)
+      expectLess(result.nanoseconds, 50_000_000)
     }
 
     @Test(arguments: ["count-locks", "count-locks-in-memory"])
     func freeLocksTakeAboutTheirNativeTime(_ scene: String) throws {
       let result = try run(scene)
-      #expect(result.reproducible == "yes" && result.nanoseconds < 1_000_000_000)
+      expectTrue(result.reproducible == "yes" && result.nanoseconds < 1_000_000_000)
     }
 
     /// The wait would take over a billion locks at their native speed.
@@ -76,7 +76,7 @@ extension ProgramTests {
         expectEqual(run.host.reproducibility?.isCertain, true)
         return run.lines
       }
-      #expect(numbers[0] == numbers[1] && numbers[0] != numbers[2])
+      expectTrue(numbers[0] == numbers[1] && numbers[0] != numbers[2])
     }
   }
 }

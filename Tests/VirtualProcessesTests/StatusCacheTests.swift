@@ -26,14 +26,14 @@ extension ProgramTests {
           decoding: (try? FileHandle(forReadingAtPath: "/proc/" + path)?.readToEnd()) ?? Data(), as: UTF8.self
         )
       }
-      let process = try #require(
+      let process = try require(
         FileManager.default.contentsOfDirectory(atPath: "/proc").first {
           text("\($0)/cmdline").contains(name)
         })
-      let line = try #require(
+      let line = try require(
         text("\(process)/status").split(separator: "\n").first { $0.hasPrefix("voluntary_ctxt_switches") })
-      let stops = try #require(Int(line.filter(\.isNumber)))
-      #expect(run.lines == ["done"] && stops < 4_000)
+      let stops = try require(Int(line.filter(\.isNumber)))
+      expectTrue(run.lines == ["done"] && stops < 4_000)
     }
 
     /// The program `stat` uses statx(2), which has no cache. The rename changes nothing in the real file.
@@ -48,7 +48,7 @@ extension ProgramTests {
             os.system('stat -c "%d %i %s %Y %Z" a')
         """
       let lines = lines(of: script)
-      #expect(lines.count == 9 && lines.indices.allSatisfy { lines[$0] == lines[$0 / 3 * 3] }, "\(lines)")
+      expectTrue(lines.count == 9 && lines.indices.allSatisfy { lines[$0] == lines[$0 / 3 * 3] }, "\(lines)")
     }
 
     /// 2 µs each, less the allowance of 200 ms.
@@ -84,7 +84,7 @@ extension ProgramTests {
           "/usr/bin/python3", ["-Sc", "import os\nfor _ in range(60): sum(range(3000000)), os.fstat(0)"],
           computation: .milliseconds(500))
         run.runToEnd()
-        #expect(try #require(run.host.reproducibility).description.hasSuffix("yes"))
+        try expectSuffix(require(run.host.reproducibility).description, "yes")
       }
     }
   }

@@ -28,8 +28,8 @@ extension ProgramTests {
         run.wait(.seconds(seconds))
         return run.lines[0]
       }
-      #expect(lines(.stopped, for: 30).isEmpty)
-      #expect(lines(.behind, for: 1).isEmpty)
+      expectEmpty(lines(.stopped, for: 30))
+      expectEmpty(lines(.behind, for: 1))
       expectEqual(lines(.behind, for: 3), ["select 3 3", "alarm 4 4"])
       expectEqual(lines(.normal, for: 1).last, "sleep 35 35")
     }

@@ -37,6 +37,6 @@ import Testing
       expectEqual(fast.offset.map { $0 + 1 }, plain.offset, "\(rest)")
       accepted += fast.reason == nil ? 1 : 0
     }
-    #expect((400..<3_600).contains(accepted))
+    expectContains((400..<3_600), accepted)
   }
 }

@@ -15,7 +15,7 @@ import Testing
     var generator = JSONGenerator(seed: seed)
     for _ in 0..<1_000 {
       let text = generator.text(depth: 4)
-      #expect(isAccepted(text), "\(String(decoding: text, as: UTF8.self))")
+      expectTrue(isAccepted(text), "\(String(decoding: text, as: UTF8.self))")
       compare(text)
     }
   }
@@ -48,7 +48,7 @@ import Testing
     let theirs = try? JSONSerialization.jsonObject(with: Data(text), options: .fragmentsAllowed)
     let agree =
       if let value, let theirs { value.isSame(as: theirs) } else { (value == nil) == (theirs == nil) }
-    #expect(
+    expectTrue(
       agree || KnownDeviation.allCases.contains { $0.explains(text, readAs: value) },
       "\(String(decoding: text, as: UTF8.self)): \(value as Any) is not \(theirs as Any)")
   }

@@ -66,9 +66,9 @@ import Testing
 
   @Test(arguments: accepted)
   func whatTheGrammarAllowsIsAccepted(text: String) throws {
-    #expect(isAccepted(Array(text.utf8)))
+    expectTrue(isAccepted(Array(text.utf8)))
     let trimmed = text.drop { " \t\r\n".utf8.contains($0.utf8.first!) }
-    #expect(try trimmed.hasPrefix(RawJSON(parsing: text).description))
+    try expectPrefix(trimmed, RawJSON(parsing: text).description)
     #expect(throws: Never.self) { try JSONValue(parsing: text) }
     let line = #"{"src":"a","dest":"b","other":\#(text),"body":{"type":"t","x":\#(text)}}"#
     #expect(throws: Never.self) { try Message(parsing: line) }
@@ -76,7 +76,7 @@ import Testing
 
   @Test(arguments: rejected)
   func whatTheGrammarForbidsIsRejected(text: String) {
-    #expect(!isAccepted(Array(text.utf8)))
+    expectTrue(!isAccepted(Array(text.utf8)))
     #expect(throws: JSONError.self) { try RawJSON(parsing: text) }
     #expect(throws: JSONError.self) { try JSONValue(parsing: text) }
   }
@@ -89,11 +89,11 @@ import Testing
         let quoted =
           [0x22] + [UInt8](repeating: 0x61, count: before) + bytes + [UInt8](repeating: 0x61, count: after)
           + [0x22]
-        #expect(!isAccepted(quoted))
-        #expect(!isAccepted([0x7B] + quoted + [0x3A, 0x31, 0x7D]), "as a key")
+        expectTrue(!isAccepted(quoted))
+        expectTrue(!isAccepted([0x7B] + quoted + [0x3A, 0x31, 0x7D]), "as a key")
       }
     }
-    #expect(!isAccepted(bytes + [0x31]), "outside of strings")
+    expectTrue(!isAccepted(bytes + [0x31]), "outside of strings")
   }
 
   @Test func firstAndLastScalarsOfEachLengthAreAccepted() throws {
@@ -133,17 +133,17 @@ import Testing
         return Array(
           (String(repeating: open, count: depth) + inner + String(repeating: close, count: depth)).utf8)
       }
-      #expect(isAccepted(nested(512)))
-      #expect(!isAccepted(nested(513)))
-      #expect(!isAccepted(nested(100_000)))
+      expectTrue(isAccepted(nested(512)))
+      expectTrue(!isAccepted(nested(513)))
+      expectTrue(!isAccepted(nested(100_000)))
     }
-    #expect(!isAccepted([UInt8](repeating: 0x5B, count: 1_000_000)))
+    expectTrue(!isAccepted([UInt8](repeating: 0x5B, count: 1_000_000)))
   }
 
   @Test func everyPrefixOfAValueIsRejectedAtItsEnd() {
     let text = #"{"a":[1.5e+3,-20,"x\u00e9\n☃"],"b":{"c":[true,false,null]},"d":"0123456789"}"#
     let bytes = Array(text.utf8)
-    #expect(isAccepted(bytes))
+    expectTrue(isAccepted(bytes))
     for count in 0..<bytes.count {
       var reader = JSONReader(bytes[..<count])
       let error = #expect(throws: JSONError.self) { try reader.skip() }

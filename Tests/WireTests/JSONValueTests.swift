@@ -8,7 +8,7 @@ import Testing
     try expectEqual(RawJSON(parsing: "[1, 2]").description, "[1, 2]")
     expectEqual(RawJSON(string: "[1, 2]").description, #""[1, 2]""#)
     try expectEqual(RawJSON(parsing: "null"), .null)
-    #expect(RawJSON(string: "null") != .null)
+    expectNotEqual(RawJSON(string: "null"), .null)
   }
 
   @Test func kindsOfNumbersAreKeptApart() throws {
@@ -24,7 +24,7 @@ import Testing
       return
     }
     expectEqual(zero.sign, .minus)
-    #expect(JSONValue.integer(1) != .double(1))
+    expectNotEqual(JSONValue.integer(1), .double(1))
   }
 
   @Test func literalsBuildTrees() throws {
@@ -49,9 +49,9 @@ import Testing
     let (a, b) = (try JSONValue(parsing: #"{"x":1,"y":2}"#), try JSONValue(parsing: #"{"y":2,"x":1}"#))
     expectEqual(a, b)
     expectEqual(Set([a, b]).count, 1)
-    #expect(try a != JSONValue(parsing: #"{"x":1,"y":3}"#))
-    #expect(try a != JSONValue(parsing: #"{"x":1}"#))
-    #expect(try a != JSONValue(parsing: #"{"x":1,"z":2}"#))
+    try expectNotEqual(a, JSONValue(parsing: #"{"x":1,"y":3}"#))
+    try expectNotEqual(a, JSONValue(parsing: #"{"x":1}"#))
+    try expectNotEqual(a, JSONValue(parsing: #"{"x":1,"z":2}"#))
   }
 
   /// RFC 8259, section 8.3. `String` by itself would call them the same.
@@ -59,8 +59,8 @@ import Testing
     let value = try JSONValue(parsing: "{\"\u{E9}\":1,\"e\u{301}\":2}")
     expectEqual(value["\u{E9}"], 1)
     expectEqual(value["e\u{301}"], 2)
-    #expect(JSONValue.string("\u{E9}") != .string("e\u{301}"))
-    #expect(RawJSON(string: "\u{E9}") != RawJSON(string: "e\u{301}"))
+    expectNotEqual(JSONValue.string("\u{E9}"), .string("e\u{301}"))
+    expectNotEqual(RawJSON(string: "\u{E9}"), RawJSON(string: "e\u{301}"))
     expectEqual(Set([RawJSON(string: "\u{E9}"), RawJSON(string: "e\u{301}")]).count, 2)
   }
 
@@ -100,9 +100,9 @@ import Testing
 
   @Test func equalityGoesByBytes() throws {
     try expectEqual(RawJSON(parsing: "1"), RawJSON(1))
-    #expect(try RawJSON(parsing: "1") != RawJSON(parsing: "1.0"))
+    try expectNotEqual(RawJSON(parsing: "1"), RawJSON(parsing: "1.0"))
     try expectEqual(RawJSON(parsing: #""A""#), RawJSON(string: "A"))
-    #expect(try RawJSON(parsing: #""\u0041""#) != RawJSON(string: "A"))
+    try expectNotEqual(RawJSON(parsing: #""\u0041""#), RawJSON(string: "A"))
     try expectEqual(Set([RawJSON(1), RawJSON(parsing: "1"), RawJSON(2)]).count, 2)
   }
 

@@ -80,7 +80,7 @@ import Testing
   func aNumberBeyond64BitsIsReferredToAsItWasWritten(number: String) throws {
     let request = try message(body: #"{"type":"t","msg_id":\#(number)}"#)
     let reply = try message(body: #"{"type":"t_ok","in_reply_to":\#(number)}"#)
-    #expect(request.id != nil)
+    expectTrue(request.id != nil)
     expectEqual(request.id, reply.inReplyTo)
     var writer = JSONWriter()
     request.writeID(into: &writer)
@@ -122,7 +122,7 @@ import Testing
     let bytes = Array(line.utf8)
     for count in 0..<bytes.count {
       let error = #expect(throws: JSONError.self) { try Message(parsing: Array(bytes[..<count])) }
-      #expect(error?.offset ?? 0 <= count)
+      expectAtMost(error?.offset ?? 0, count)
     }
   }
 
@@ -133,7 +133,7 @@ import Testing
         var changed = bytes
         changed[position] = byte
         if (try? Message(parsing: changed)) != nil {
-          #expect(isAccepted(changed), "byte \(byte) at \(position)")
+          expectTrue(isAccepted(changed), "byte \(byte) at \(position)")
         }
       }
     }
@@ -155,7 +155,7 @@ import Testing
     try expectEqual(message.integer("i"), -3)
     try expectEqual(message.double("d"), 1.5)
     try expectEqual(message.double("i"), -3)
-    #expect(try message.bool("b"))
+    expectTrue(try message.bool("b"))
     try expectEqual(message.raw("a").description, "[1, 2.0]")
     try expectEqual(message.value("a"), [1, 2.0])
     try expectEqual(message.value("n"), nil)
@@ -164,7 +164,7 @@ import Testing
     try expectEqual(Array(slices.readSlice()), Array("[1, 2.0]".utf8))
     var reader = try message.reader("a")
     try reader.beginArray()
-    #expect(try reader.nextElement())
+    expectTrue(try reader.nextElement())
     try expectEqual(reader.readInt(), 1)
   }
 
@@ -244,7 +244,7 @@ import Testing
   @Test func storageOfADroppedMessageIsReused() throws {
     var pool: MessageStorage?
     _ = try parse(line(0), &pool)
-    let first = try #require(pool.map(ObjectIdentifier.init))
+    let first = try require(pool.map(ObjectIdentifier.init))
     for number in 1..<100 {
       let message = try parse(line(number), &pool)
       expectEqual(message.source, "c\(number)")
@@ -291,9 +291,9 @@ import Testing
   @Test func aHugeBufferIsNotKept() throws {
     var pool: MessageStorage?
     _ = try parse(line(1, padding: 2_000_000), &pool)
-    #expect(try #require(pool).capacity > 2_000_000)
+    try expectGreater(require(pool).capacity, 2_000_000)
     _ = try parse(line(2), &pool)
-    #expect(try #require(pool).capacity < 1000)
+    try expectLess(require(pool).capacity, 1000)
   }
 }
 
@@ -325,11 +325,11 @@ import Testing
       let value = String(decoding: generator.text(depth: 2), as: UTF8.self)
       let text = #"{\#(id)"src":"\#(name)","dest":"n0","body":{\#(header),"longer than a word":\#(value)}}"#
       if meaning(Array(text.utf8)) != nil { quick += 1 }
-      #expect(isReadAlike(Array(text.utf8)), "\(text)")
+      expectTrue(isReadAlike(Array(text.utf8)), "\(text)")
       let damaged = generator.mutated(Array(text.utf8))
-      #expect(isReadAlike(damaged), "\(String(decoding: damaged, as: UTF8.self))")
+      expectTrue(isReadAlike(damaged), "\(String(decoding: damaged, as: UTF8.self))")
     }
-    #expect(quick > 1_000)
+    expectGreater(quick, 1_000)
   }
 
   @Test(arguments: 1..<20)

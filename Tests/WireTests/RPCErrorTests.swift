@@ -28,7 +28,7 @@ import Testing
   @Test(arguments: [-1, 2, 15, 23, 31, 999, 1000, 4711])
   func unknownAndCustomCodesAreIndefinite(code: Int) {
     let error = RPCError(code: code, text: "why")
-    #expect(!error.isDefinite)
+    expectTrue(!error.isDefinite)
     expectEqual(error.name, nil)
     expectEqual(error.description, "\(code): why")
   }

@@ -48,7 +48,7 @@ import Testing
       let cluster = cluster(workload, 3)
       try add(1, at: node, cluster, workload)
       expectEqual(cluster.now, .zero + .milliseconds(200), "one round trip")
-      #expect(try cluster.nodes.count { try read(cluster, $0, workload) == [1] } >= 2)
+      try expectAtLeast(cluster.nodes.count { try read(cluster, $0, workload) == [1] }, 2)
     }
   }
 
@@ -57,7 +57,7 @@ import Testing
   func whatHasOnlyBeenSentIsNotAcknowledged(workload: SetWorkload) throws {
     let node = ScriptedNode(workload.make())
     let request = node.receive(workload.add, [workload.field: 1])
-    let incarnation = try #require(node.take("gossip")).integer("incarnation")
+    let incarnation = try require(node.take("gossip")).integer("incarnation")
     func hear(at stamp: Int, _ have: JSONValue) {
       node.receive(
         "gossip", ["incarnation": 5, "at": JSONValue(stamp), "has": have],
@@ -65,7 +65,7 @@ import Testing
     }
     hear(at: 1, [])
     hear(at: 2, [1, 5, 9, 0, JSONValue(incarnation - 1), 9])
-    #expect(node.take(workload.add + "_ok") == nil)
+    expectNil(node.take(workload.add + "_ok"))
     hear(at: 3, [0, JSONValue(incarnation), 1])
     expectEqual(node.take(workload.add + "_ok")?.inReplyTo, request)
   }
@@ -132,7 +132,7 @@ import Testing
       return cluster.messages(ofType: "gossip").count
     }
     let rounds = 5_000 / 400
-    #expect(gossipMessages(.replicated) <= gossipMessages(.local) + 2 * rounds)
+    expectAtMost(gossipMessages(.replicated), gossipMessages(.local) + 2 * rounds)
   }
 
   @Suite(.long) struct Long {

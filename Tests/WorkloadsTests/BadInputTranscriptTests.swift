@@ -74,7 +74,7 @@ import Testing
     table += try answers({ Echo() }, to: early, isInitialized: false)
     for (name, make) in Self.workloads {
       table += ["", "# \(name)"]
-      for body in try #require(Self.bodies[name]) {
+      for body in try require(Self.bodies[name]) {
         table += try answers(make, to: #"{"src":"c1","dest":"n0","body":{\#(body),"msg_id":9}}"#)
       }
     }
@@ -96,9 +96,9 @@ import Testing
     _ = node.takeLog()
     node.receive(line, at: .zero)
     var answers = try printed(by: node).map { "  → \($0)" }
-    #expect(!answers.contains { $0.contains("_ok") }, "it is taken for good")
+    expectTrue(!answers.contains { $0.contains("_ok") }, "it is taken for good")
     answers += node.takeLog().map { "  ⚠ " + $0 }
-    #expect(!answers.isEmpty, "\(line) is passed over in silence")
+    expectTrue(!answers.isEmpty, "\(line) is passed over in silence")
     return [line.count > 200 ? "\(line.prefix(20))… (\(line.count) characters)" : line] + answers
   }
 

@@ -29,7 +29,7 @@ import Testing
     let cluster = cluster(5)
     try cluster.request("n3", "broadcast", ["message": 42])
     cluster.advance(by: .milliseconds(200))
-    #expect(try everybodyKnows([42], cluster))
+    expectTrue(try everybodyKnows([42], cluster))
   }
 
   @Test(arguments: ["null", #""text""#, #"{"a":[1,2]}"#, "1.5", "true", "[]", #""\u00e9\"""#])
@@ -38,7 +38,7 @@ import Testing
     let cluster = cluster(3)
     try cluster.request("n1", "broadcast", ["message": value])
     cluster.advance(by: .seconds(1))
-    #expect(try everybodyKnows([value], cluster))
+    expectTrue(try everybodyKnows([value], cluster))
   }
 
   @Test func sameValueBroadcastTwiceIsReadOnce() throws {
@@ -47,7 +47,7 @@ import Testing
     try cluster.request("n2", "broadcast", ["message": 1])
     try cluster.request("n1", "broadcast", ["message": 1])
     cluster.advance(by: .seconds(2))
-    #expect(try everybodyKnows([1], cluster))
+    expectTrue(try everybodyKnows([1], cluster))
   }
 
   @Test func roundCostsAtMostTwoMessagesANodeHoweverManyValuesThereAre() throws {
@@ -68,7 +68,7 @@ import Testing
       publishEverywhere()
       cluster.advance(by: .milliseconds(50))
     }
-    #expect(cluster.messages(ofType: "gossip").count - before <= 10 * 2 * 9 + 9)
+    expectAtMost(cluster.messages(ofType: "gossip").count - before, 10 * 2 * 9 + 9)
   }
 
   @Test func clusterThatKnowsEverythingFallsSilent() throws {
@@ -89,8 +89,8 @@ import Testing
     cluster.partition([[0, 1, 2]])
     try cluster.request("n5", "broadcast", ["message": "cut off"])
     cluster.advance(by: .seconds(1))
-    for node in 3...6 { #expect(try read(cluster, node).contains("cut off")) }
-    #expect(try !read(cluster, 0).contains("cut off"))
+    for node in 3...6 { try expectContains(read(cluster, node), "cut off") }
+    try expectLacks(read(cluster, 0), "cut off")
   }
 
   /// Each of two nodes stood in for the root that both had lost, and neither heard of the other: their values met
@@ -129,7 +129,7 @@ import Testing
     }
     cluster.heal()
     cluster.advance(by: .milliseconds(1350))
-    #expect(try everybodyKnows(["before", 1, 4, 5], cluster))
+    expectTrue(try everybodyKnows(["before", 1, 4, 5], cluster))
   }
 
   @Test func nodeThatWasRestartedLearnsEverythingAgain() throws {
@@ -139,7 +139,7 @@ import Testing
     for node in [2, 0] {
       cluster.restart(node)
       cluster.advance(by: .seconds(5))
-      #expect(try everybodyKnows([1], cluster))
+      expectTrue(try everybodyKnows([1], cluster))
     }
   }
 
@@ -150,10 +150,10 @@ import Testing
       cluster.advance(by: .milliseconds(20))
     }
     cluster.advance(by: .seconds(2))
-    #expect(try everybodyKnows(Set((0..<100).map { .integer($0) }), cluster))
+    expectTrue(try everybodyKnows(Set((0..<100).map { .integer($0) }), cluster))
     let gossip = cluster.messages(ofType: "gossip")
     let ofRoot = gossip.filter { $0.source == "n0" || $0.destination == "n0" }
-    #expect(ofRoot.count * 5 < gossip.count, "\(ofRoot.count) of \(gossip.count)")
+    expectLess(ofRoot.count * 5, gossip.count, "\(ofRoot.count) of \(gossip.count)")
   }
 
   /// Maelstrom ends a run in which a node speaks to one that has yet to start. A real clock does not
@@ -166,7 +166,7 @@ import Testing
       at: start)
     node.drainOutput { _ in }
     while let next = node.nextDeadline, next < start + .seconds(1) { node.fireTimers(at: next) }
-    #expect(!node.hasOutput)
+    expectTrue(!node.hasOutput)
   }
 
   @Test func valuesOfARestartedNodeAreNotTakenForThoseOfItsFormerLife() throws {
@@ -176,7 +176,7 @@ import Testing
     cluster.restart(1)
     try cluster.request("n1", "broadcast", ["message": "second life"])
     cluster.advance(by: .seconds(5))
-    #expect(try everybodyKnows(["first life", "second life"], cluster))
+    expectTrue(try everybodyKnows(["first life", "second life"], cluster))
   }
 
   @Test func oneWaySilenceOfTheRootIsNoticed() throws {
@@ -201,7 +201,7 @@ import Testing
       }
       cluster.loss = 0
       cluster.advance(by: .seconds(8))
-      #expect(try everybodyKnows(Set((0..<20).map { .integer($0) }), cluster))
+      expectTrue(try everybodyKnows(Set((0..<20).map { .integer($0) }), cluster))
     }
   }
 
@@ -213,7 +213,7 @@ import Testing
     for node in cluster.nodes { try cluster.request(node, "topology", ["topology": line]) }
     try cluster.request("n0", "broadcast", ["message": 1])
     cluster.advance(by: .seconds(3))
-    #expect(try everybodyKnows([1], cluster))
+    expectTrue(try everybodyKnows([1], cluster))
     let links = Set(cluster.messages(ofType: "gossip").map { Set([$0.source, $0.destination]) })
     #expect(links.isSubset(of: [["n0", "n1"], ["n1", "n2"], ["n2", "n3"], ["n3", "n4"]]))
   }
@@ -227,7 +227,7 @@ import Testing
     let cluster = cluster(2)
     let error = #expect(throws: RPCError.self) { try cluster.request("n0", type, fields) }
     expectEqual(error?.code, 12)
-    #expect(try read(cluster, 0).isEmpty)
+    expectEmpty(try read(cluster, 0))
   }
 }
 

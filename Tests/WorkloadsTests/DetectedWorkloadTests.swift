@@ -11,10 +11,10 @@ import Testing
     let node = ScriptedNode(DetectedWorkload(), place: 1, of: 2)
     node.receive("read")
     node.advance(by: .milliseconds(600))
-    _ = try #require(node.take("which_workload"))
+    _ = try require(node.take("which_workload"))
     while node.take("gossip") != nil {}
     ScriptedPeer("n0").say(["ask": true, "entries": [[0, 1, 0, 7]]], to: node)
-    #expect(node.take("gossip") == nil)
+    expectNil(node.take("gossip"))
     expectEqual(node.take("which_workload")?.destination, "n0")
   }
 
@@ -23,7 +23,7 @@ import Testing
     node.stop()
     ScriptedPeer("n0").say(
       ["workload": "broadcast", "ask": true, "has": [0, 7, 1], "entries": [[0, 7, 0, 1]]], to: node)
-    #expect(node.take("gossip") == nil)
+    expectNil(node.take("gossip"))
   }
 
   @Test(arguments: [true, false]) func `the guess of a peer confirms nothing`(hasGuessed: Bool) {

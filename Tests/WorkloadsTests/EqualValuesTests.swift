@@ -35,7 +35,7 @@ private final class LoneNode {
       if let reply = sent.first(where: { $0.destination == "c1" }) { return reply }
       for request in sent where request.destination == "lin-kv" { try answer(request) }
       guard !node.hasOutput else { continue }
-      now = max(now, try #require(node.nextDeadline, "the node answers"))
+      now = max(now, try require(node.nextDeadline, "the node answers"))
       node.fireTimers(at: now)
     }
   }
@@ -53,7 +53,7 @@ private final class LoneNode {
       fields = #""type":"error","code":\#(error.code),"text":"""#
     }
     node.receive(
-      #"{"src":"lin-kv","dest":"n0","body":{"in_reply_to":\#(try #require(request.id)),\#(fields)}}"#, at: now
+      #"{"src":"lin-kv","dest":"n0","body":{"in_reply_to":\#(try require(request.id)),\#(fields)}}"#, at: now
     )
   }
 }
@@ -72,8 +72,8 @@ private final class LoneNode {
   private func json(_ text: String) throws -> RawJSON { try RawJSON(parsing: text) }
 
   @Test func theyAreWrittenInTwoWays() throws {
-    #expect(try Self.pairs.count { try json($0.0) != json($0.1) } > 75)
-    for (one, other) in Self.pairs { #expect(try json(one).means(json(other)), "\(one) \(other)") }
+    try expectGreater(Self.pairs.count { try json($0.0) != json($0.1) }, 75)
+    for (one, other) in Self.pairs { expectTrue(try json(one).means(json(other)), "\(one) \(other)") }
   }
 
   // MARK: Nodes
@@ -109,7 +109,7 @@ private final class LoneNode {
       try expectEqual(written.value("txn")[1]?[2], JSONValue(index), "\(one) \(other)")
       let read = try node.ask(#""type":"txn","txn":[["r",\#(other),null]]"#)
       try expectEqual(read.value("txn")[0]?[2], JSONValue(index), "\(one) \(other)")
-      #expect(try read.rawArray("txn")[0].description.contains(other), "keys come back as they were sent")
+      try expectContains(read.rawArray("txn")[0].description, other, "keys come back as they were sent")
     }
     _ = try node.ask(#""type":"txn","txn":[["w",\#(Self.composed),-1],["w",\#(Self.decomposed),-2]]"#)
     let read = try node.ask(

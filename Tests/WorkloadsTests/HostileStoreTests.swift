@@ -47,7 +47,7 @@ import Testing
     var draw = Draw(random: SeededGenerator(seed: seed))
     let stored = draw.list([2, 2, 2, 1, 3][draw.random.below(5)]) { $0.number() }
     let node = ScriptedNode(Counter(.init(growsOnly: false)))
-    node.answer(try #require(node.take("read")), "read_ok", ["value": stored])
+    node.answer(try require(node.take("read")), "read_ok", ["value": stored])
     guard let write = node.take("cas") else {
       node.receive("add", ["delta": 1])
       try expectEqual(code(node.take("error")), 11)
@@ -65,8 +65,8 @@ import Testing
       try expectEqual(code(node.take("error")), 22)
       return
     }
-    node.answer(try #require(node.take("cas")), "cas_ok")
-    #expect(node.take("add_ok") != nil)
+    node.answer(try require(node.take("cas")), "cas_ok")
+    expectTrue(node.take("add_ok") != nil)
     node.receive("read")
     try expectEqual(node.take("read_ok")?.integer("value"), Int(total) + 1)
   }
@@ -86,8 +86,8 @@ import Testing
       try answerReads(of: node, from: slots)
       write = node.take("cas")
     }
-    node.answer(try #require(write), "cas_ok")
-    let offset = try #require(try node.take("send_ok")?.integer("offset"))
+    node.answer(try require(write), "cas_ok")
+    let offset = try require(try node.take("send_ok")?.integer("offset"))
     node.receive("poll", ["offsets": ["a": 0]])
     guard case .array(let records)? = try node.take("poll_ok")?.value("msgs")["a"] else {
       Issue.record("no records")
@@ -128,7 +128,7 @@ import Testing
       node.advance(by: .seconds(2))
       node.receive("poll", ["offsets": [:]])
     }
-    #expect(kafka.store.isCatchingUp)
+    expectTrue(kafka.store.isCatchingUp)
     expectEqual(kafka.store.waiters?.count, 0)
   }
 }

@@ -14,7 +14,7 @@ import Testing
     for number in 0..<2 {
       let state = try JSONValue(parsing: node.state)
       node.receive("generate")
-      #expect(state["next"] != .null)
+      expectNotEqual(state["next"], .null)
       expectEqual(state["next"], try node.take("generate_ok")?.value("id"))
       expectEqual(state["count"], .integer(number))
     }
@@ -40,11 +40,11 @@ import Testing
 
   @Test func theCounterOffersWhatIsStoredAndWhatWaits() throws {
     let node = ScriptedNode(Counter(.init(growsOnly: false)))
-    node.answer(try #require(node.take("read")), error: 20)
+    node.answer(try require(node.take("read")), error: 20)
     node.receive("add", ["delta": 5])
     node.receive("add", ["delta": -2])
     expectEqual(node.state, #"{"value":0,"parts":{},"pending":[5,-2],"role":"root","parent":null}"#)
-    node.answer(try #require(node.take("cas")), "cas_ok")
+    node.answer(try require(node.take("cas")), "cas_ok")
     node.advance(by: .milliseconds(600))
     while let write = node.take("cas") { node.answer(write, "cas_ok") }
     expectEqual(node.state, #"{"value":3,"parts":{"n0":3},"pending":[],"role":"root","parent":null}"#)
@@ -52,7 +52,7 @@ import Testing
 
   @Test func kafkaOffersLogsWithOffsetsAndCommittedOffsets() throws {
     let node = ScriptedNode(Kafka())
-    node.answer(try #require(node.take("read")), error: 20)
+    node.answer(try require(node.take("read")), error: 20)
     for (key, message) in [("10", 7), ("9", 8), ("10", 9)] {
       node.receive("send", ["key": .string(key), "msg": .integer(message)])
     }
@@ -84,7 +84,7 @@ import Testing
       Issue.record("no stamps")
       return
     }
-    #expect(first < last)
+    expectLess(first, last)
   }
 
   @Test func consensusOffersItsRoleAndItsLog() {
@@ -92,11 +92,11 @@ import Testing
     node.receive("write", ["key": 10, "value": "x"])
     node.receive("write", ["key": 9, "value": 1])
     node.advance(by: .seconds(1))
-    #expect(node.state.hasPrefix(#"{"role":"leader","term":1,"leader":"n0","log_end":"#))
-    #expect(node.state.hasSuffix(#","values":{"9":1,"10":"x"}}"#))
+    expectPrefix(node.state, #"{"role":"leader","term":1,"leader":"n0","log_end":"#)
+    expectSuffix(node.state, #","values":{"9":1,"10":"x"}}"#)
     let lists = ScriptedNode(TxnListAppend(), of: 1)
     lists.receive("txn", ["txn": [["append", 1, 2], ["append", 1, 3]]])
     lists.advance(by: .seconds(1))
-    #expect(lists.state.hasSuffix(#","lists":{"1":[2,3]}}"#))
+    expectSuffix(lists.state, #","lists":{"1":[2,3]}}"#)
   }
 }

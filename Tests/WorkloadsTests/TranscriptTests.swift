@@ -143,7 +143,7 @@ import Testing
       expectEqual(failure?.diagram, "\(directory)/scene.svg")
       expectEqual(failure?.description.hasSuffix("\nDiagram of the messages: \(directory)/scene.svg"), true)
       let picture = try String(contentsOfFile: "\(directory)/scene.svg", encoding: .utf8)
-      #expect(picture.hasPrefix("<svg") || picture.hasPrefix("<?xml"))
+      expectTrue(picture.hasPrefix("<svg") || picture.hasPrefix("<?xml"))
       expectContains(picture, "gossip")
     }
   }
@@ -151,7 +151,7 @@ import Testing
   @Test func aFailingExpectationIsDrawnToo() throws {
     try withCluster { cluster, directory in
       withKnownIssue { try cluster.drawingFailures("scene", in: directory) { expectEqual(1, 2) } }
-      #expect(FileManager.default.fileExists(atPath: "\(directory)/scene.svg"))
+      expectTrue(FileManager.default.fileExists(atPath: "\(directory)/scene.svg"))
     }
   }
 
@@ -167,7 +167,7 @@ import Testing
         return true
       }
       let texts = comments.withLock { $0 }
-      #expect(texts.contains { $0.hasPrefix("n0 answered read with [1]. Diagram") }, "\(texts)")
+      expectAny(texts, "\(texts)") { $0.hasPrefix("n0 answered read with [1]. Diagram") }
     }
   }
 
@@ -175,7 +175,7 @@ import Testing
     try withCluster { cluster, directory in
       let value = try cluster.drawingFailures("scene", in: directory) { 7 }
       expectEqual(value, 7)
-      #expect(!FileManager.default.fileExists(atPath: directory))
+      expectTrue(!FileManager.default.fileExists(atPath: directory))
     }
   }
 
@@ -184,7 +184,7 @@ import Testing
       let picture = try String(contentsOfFile: cluster.draw("scene", in: directory), encoding: .utf8)
       expectContains(picture, ">c0<")
       expectContains(picture, "broadcast 1")
-      #expect(!picture.contains(">setup<"))
+      expectLacks(picture, ">setup<")
     }
   }
 }

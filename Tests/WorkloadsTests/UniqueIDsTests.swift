@@ -24,17 +24,18 @@ import Testing
     }
     expectEqual(ids.count, 600)
     expectEqual(Set(ids).count, 600)
-    #expect(ids.allSatisfy { $0 >= 0 })
+    expectEach(ids) { $0 >= 0 }
   }
 
   @Test func noMessageGoesBetweenNodes() throws {
     let cluster = Simulation(nodes: 3, seed: 5) { UniqueIDs() }
     cluster.partition([[0], [1], [2]])
     for node in cluster.nodes { _ = try generate(cluster, node) }
-    #expect(
-      cluster.journal.messages.allSatisfy {
-        $0.message.source.hasPrefix("c") || $0.message.destination.hasPrefix("c")
-      })
+    expectEach(
+      cluster.journal.messages
+    ) {
+      $0.message.source.hasPrefix("c") || $0.message.destination.hasPrefix("c")
+    }
   }
 
   @Test func aNodeThatUsedUpItsCountDrawsAFreshPrefix() throws {
@@ -54,6 +55,6 @@ import Testing
       node.receive(#"{"src":"c","dest":"n0","body":{"type":"generate","msg_id":1}}"#, at: .zero)
       node.drainOutput { _ in }
     }
-    #expect(try prefix() != first)
+    try expectNotEqual(prefix(), first)
   }
 }

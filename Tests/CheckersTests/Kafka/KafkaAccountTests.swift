@@ -100,20 +100,20 @@ import Testing
         for example in anomaly.examples {
           count += 1
           let text = example.explanation
-          #expect(isProof(anomaly.name, example, history), "\(anomaly.name): \(text)")
+          expectTrue(isProof(anomaly.name, example, history), "\(anomaly.name): \(text)")
           expectEqual(
             Set(text.matches(of: /operation (\d+)/).compactMap { Int($0.1) }), Set(example.operations),
             "\(text)")
           let seen = example.operations.flatMap { records(history[$0]) }
           for pair in text.matches(of: /offset (\d+) \(record (-?\d+)\)/) {
-            #expect(seen.contains { $0.offset == Int(pair.1) && $0.record == Int(pair.2) }, "\(text)")
+            expectAny(seen, "\(text)") { $0.offset == Int(pair.1) && $0.record == Int(pair.2) }
           }
           // The page would take it for a message of the network.
           #expect(!text.contains(/message \d/), "\(text)")
         }
       }
     }
-    #expect(count >= 10)
+    expectAtLeast(count, 10)
   }
 
   @Test func aRecordWithTwoOffsetsIsADuplicateAndNoMore() {

@@ -19,7 +19,7 @@ import Testing
     expectEqual(check { _ in }.validity, .unknown)
     let result = nothingSent
     expectEqual(result.validity, .unknown)
-    #expect(result.anomalies.isEmpty && result.needsMore)
+    expectTrue(result.anomalies.isEmpty && result.needsMore)
   }
 
   /// What is read back as something else is missed at its offset, too: the cause comes first.
@@ -30,7 +30,7 @@ import Testing
       $0.poll(1, "a", (0, 77), (1, 2))
     }
     expectEqual(result.names.first, "unwritten-read")
-    #expect(result.names.contains("lost-write"))
+    expectContains(result.names, "lost-write")
   }
 
   @Test func unseenMessagesAreCountedOneByOne() {
@@ -52,7 +52,7 @@ import Testing
       $0.poll(1, "a", (2, 3), (3, 4), (4, 5))
     }
     expectEqual(result.validity, .valid)
-    #expect(result.anomalies.isEmpty)
+    expectEmpty(result.anomalies)
     expectEqual(result.detail("error-types"), "[]")
   }
 
@@ -262,7 +262,7 @@ import Testing
     let result = KafkaChecker().check(script.history)
     expectEqual(result.validity, .invalid)
     for anomaly in result.anomalies {
-      #expect(anomaly.operations.allSatisfy { script.history.operations.indices.contains($0) })
+      expectEach(anomaly.operations) { script.history.operations.indices.contains($0) }
       expectEqual(anomaly.explanation.last, ".")
     }
   }

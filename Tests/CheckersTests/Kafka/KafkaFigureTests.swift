@@ -9,7 +9,7 @@ import Testing
 @Suite(.threaded) struct KafkaFigureTests {
   private func matrix(_ name: String, _ build: (inout KafkaScript) -> Void) throws -> Matrix {
     let result = KafkaChecker().check(KafkaScript(build).history)
-    let example = try #require(result.anomalies.first { $0.name == name }?.examples.first)
+    let example = try require(result.anomalies.first { $0.name == name }?.examples.first)
     guard case .matrix(let matrix)? = example.figure else {
       Issue.record("no matrix")
       throw CancellationError()
@@ -39,7 +39,7 @@ import Testing
       $0.poll(2, "a", (0, 1), (1, 2), (2, 3))
       $0.poll(1, "a", (0, 1), (2, 3))
     }
-    let poll = try #require(matrix.rows.first { $0.cells.contains { $0?.tone == .late } })
+    let poll = try require(matrix.rows.first { $0.cells.contains { $0?.tone == .late } })
     expectEqual(poll.cells.map { $0?.text }, ["1", "–", "3"])
   }
 

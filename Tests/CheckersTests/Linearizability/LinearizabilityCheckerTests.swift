@@ -54,8 +54,8 @@ import Testing
   @Test func aReadThatFindsNoKeyAfterAWriteIsStale() {
     let absent = op("read", "[1,null]", 2...3, .fail, error: "key-does-not-exist")
     expectEqual(RegisterCases.missingKey.proofOutlines, [ProofOutline("nonlinearizable", citing: [3, 2, 1])])
-    #expect(check(op("write", "[1,4]", 0...3), absent).validity != .invalid)
-    #expect(check(op("write", "[1,4]", 4...5), absent).validity != .invalid)
+    expectNotEqual(check(op("write", "[1,4]", 0...3), absent).validity, .invalid)
+    expectNotEqual(check(op("write", "[1,4]", 4...5), absent).validity, .invalid)
   }
 
   @Test func aReadOfNullDuringTheFirstWriteIsRight() {
@@ -164,7 +164,7 @@ import Testing
   @Test func tooManyPossibleStatesAreUnknownWithTheReason() {
     expectEqual(RegisterCases.manyStates(limit: nil).validity, .invalid)
     let result = RegisterCases.manyStates(limit: 10)
-    #expect(result.validity == .unknown && result.reason != nil)
+    expectTrue(result.validity == .unknown && result.reason != nil)
     expectEqual(result.detail("undecided"), "[1]")
   }
 

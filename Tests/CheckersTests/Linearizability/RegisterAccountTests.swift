@@ -70,13 +70,13 @@ import Testing
           continue
         }
         let cited = trace(example.operations, history)
-        try #require(cited.operations.count < 24, "\(example.explanation)")
-        #expect(!LinearizabilityReference.isLinearizable(cited), "\(example.explanation)")
+        try require(cited.operations.count < 24, "\(example.explanation)")
+        expectTrue(!LinearizabilityReference.isLinearizable(cited), "\(example.explanation)")
         let named = example.explanation.matches(of: /operation (\d+)/).compactMap { Int($0.1) }
         expectEqual(trace(named, history).operations, cited.operations, "\(example.explanation)")
         sizes.append(cited.operations.count)
       }
-      #expect(sizes.sorted()[50] <= 4)
+      expectAtMost(sizes.sorted()[50], 4)
     }
   }
 }

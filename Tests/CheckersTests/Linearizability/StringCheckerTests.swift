@@ -83,7 +83,7 @@ private func hasOrder(_ operations: [StringOperation], from value: [UInt8] = [])
     script.operations[gets[gets.count - 1]].text = script.operations[gets[gets.count / 2]].text
     let trace = StringTrace(script.operations, initial: [])
     expectEqual(StringVerdict(trace, limit: 0), .impossible)
-    #expect(StringVerdict.proof(of: trace, limit: StringVerdict.workLimit).count <= 4)
+    expectAtMost(StringVerdict.proof(of: trace, limit: StringVerdict.workLimit).count, 4)
   }
 
   @Test func `a long history of repeated texts is searched`() {
@@ -128,7 +128,7 @@ private func hasOrder(_ operations: [StringOperation], from value: [UInt8] = [])
         var search = StringSearch(Array(trace.operations.indices.dropFirst()), of: trace)
         expectEqual(search.run(limit: .max), expected, "\(script.operations)")
         var relaxed = StringSearch(Array(trace.operations.indices.dropFirst()), of: trace, countsUses: false)
-        #expect(relaxed.run(limit: .max) == true || !expected, "\(script.operations)")
+        expectTrue(relaxed.run(limit: .max) == true || !expected, "\(script.operations)")
         guard !expected else { continue }
         invalid += 1
         let proof = StringVerdict.proof(of: trace, limit: StringVerdict.workLimit)
@@ -138,9 +138,9 @@ private func hasOrder(_ operations: [StringOperation], from value: [UInt8] = [])
           (operation.invocation, operation.completion) = (-1, RegisterOperation.never)
           return operation.function == .get ? nil : operation
         }
-        #expect(!hasOrder(free), "\(script.operations)")
+        expectTrue(!hasOrder(free), "\(script.operations)")
       }
-      #expect((250..<1_250).contains(invalid))
+      expectContains((250..<1_250), invalid)
     }
   }
 }

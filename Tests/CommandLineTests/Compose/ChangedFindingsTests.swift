@@ -77,7 +77,7 @@ import Testing
       \(sweep) --part 2/2 --findings b.jsonl; \(sweep) --part 1/2 --findings a.jsonl
       eddy summary a.jsonl b.jsonl
       """)
-    #expect(code == 0 && text.contains("resuming") && !text.contains("differ"), "\(text)")
+    expectTrue(code == 0 && text.contains("resuming") && !text.contains("differ"), "\(text)")
   }
 
   @Test(.needsNamespaces) func aVirtualEnvironmentHidesOnlyItsOwnFiles() throws {

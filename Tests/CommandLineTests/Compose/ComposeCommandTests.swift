@@ -107,7 +107,7 @@ import Testing
       ])
     let (code, text) = try project.simulate("--check lin-kv --time-limit 60 --rate 5 --operations 3 --seed 4")
     expectEqual(code, 1, "\(text)")
-    let replay = try #require(text.firstMatch(of: /replay: eddy (.*)/)).1
+    let replay = try require(text.firstMatch(of: /replay: eddy (.*)/)).1
     let again = try project.eddy(String(replay))
     expectEqual(
       again.text.firstMatch(of: /digest: \d+/)?.0, text.firstMatch(of: /digest: \d+/)?.0, "\(again.text)")
@@ -178,8 +178,8 @@ import Testing
         ])
       let (code, text) = try project.simulate(
         "--nemesis pause --time-limit 5 --rate 2 --operations 5 --seed 1 --shrink")
-      let replay = try #require(text.firstMatch(of: /replay: .*/)).0
-      #expect(
+      let replay = try require(text.firstMatch(of: /replay: .*/)).0
+      expectTrue(
         code == 1 && text.contains(/after: +1 service, 3 test command runs, no faults/)
           && !replay.contains("--nemesis "),
         "\(text)")

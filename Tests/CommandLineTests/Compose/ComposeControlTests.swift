@@ -61,18 +61,18 @@ import Testing
     expectContains(text, "running=db")
     expectContains(text, "depends on:")
     for words in ["sick is unhealthy", "No faults were requested", "/eddy-ctl ("] {
-      #expect(!text.contains(words), "\(text)")
+      expectLacks(text, words, "\(text)")
     }
     let log = try project.shell("eddy logs | grep -oE 'eddy-ctl restart|starts: stop [a-z]+' | xargs").text
     let order = "eddy-ctl restart starts: stop db eddy-ctl restart starts: stop db starts: stop api"
-    #expect(log.contains(order), "\(log)")
+    expectContains(log, order, "\(log)")
   }
 
   @Test func `a power loss by the test conflicts with --no-disk`() throws {
     let project = try makeProject()
     try project.writeScript("run", "eddy-ctl fault power-loss db")
     let result = try project.eddy("simulate compose.yaml --run 'client: /run.sh' --no-disk")
-    #expect(result.code != 0 && result.text.contains("Remove --no-disk"), "\(result.text)")
+    expectTrue(result.code != 0 && result.text.contains("Remove --no-disk"), "\(result.text)")
     let replay = try project.eddy("replay").text
     expectContains(replay, "Remove --no-disk")
     expectContains(replay, "The replay matches")

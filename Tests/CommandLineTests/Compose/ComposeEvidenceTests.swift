@@ -87,7 +87,7 @@ import Testing
       expectEqual(code, expected, "\(text)")
       expectEqual(text.contains("it affected no files"), expected == 2, "\(text)")
       expectEqual(text.contains("before the first write of db"), expected == 2, "\(text)")
-      #expect(!text.contains("Keep the data in"), "\(text)")
+      expectLacks(text, "Keep the data in", "\(text)")
     }
 
     @Test(arguments: ["--seeds 1..1", "--seeds 1..4 --part 1/2"])
@@ -115,9 +115,10 @@ import Testing
       expectEqual(summary.code, 2, "\(summary.text)")
       expectContains(summary.text, warning)
       for text in try ["sweep.xml", "summary.xml"].map(project.text) {
-        #expect(text.contains(warning) && text.contains(/<error message="[^"]*affected no files/), "\(text)")
+        expectTrue(
+          text.contains(warning) && text.contains(/<error message="[^"]*affected no files/), "\(text)")
       }
-      #expect(try project.text(of: "summary.sarif").contains(warning))
+      try expectContains(project.text(of: "summary.sarif"), warning)
       try expectContains(project.shell("cat store/sweeps/*.html").text, warning)
       try expectContains(project.text(of: "store/latest/index.html"), "do not affect the volume data")
       let stored = try project.eddy("check store/latest")
@@ -130,7 +131,7 @@ import Testing
         services: suite.client + "\na: {command: sleep infinity}\nb: {command: sleep infinity}",
         commands: ["parallel_driver_a": "sleep 0.5", "finally_b": "true"])
       let (code, text) = try project.simulate("--nemesis kill --faults 1 --time-limit 6 --seeds 1..5")
-      #expect(
+      expectTrue(
         code == 0
           && text.contains(/warning \(\d seeds?, first in seed \d\): finally_b in client did not run/),
         "\(text)")
@@ -141,7 +142,7 @@ import Testing
         services: suite.client,
         commands: ["singleton_driver_a": "[ $((SRANDOM % 3)) = 0 ] && sleep infinity; sleep 20"])
       let (code, text) = try project.simulate("--swarm --nemesis pause --time-limit 20 --seeds 1..8")
-      #expect(
+      expectTrue(
         code == 2 && text.contains(/0 failing, [1-7] unknown/) && text.contains("It may be hanging"),
         "\(text)")
     }
@@ -202,7 +203,7 @@ import Testing
     @Test func aShrunkRunKeepsTheFaultAndTheFailure() throws {
       let project = try ProjectFolder(services: suite.client, commands: suite.durability)
       let (code, text) = try project.simulate("\(suite.powerLoss) --seed 1 --shrink")
-      #expect(
+      expectTrue(
         code == 1 && text.contains(/replay: .*power-loss/)
           && text.contains("needs the loss of unsynced data"),
         "\(text)")
@@ -219,8 +220,8 @@ import Testing
           "eventually_check": "[ $(cat /data/log 2>&- | wc -l) -ge 3 ]",
         ])
       let (code, text) = try project.simulate("\(suite.powerLoss) --seed 1 --shrink")
-      #expect(code == 1 && text.contains(/replay: .*power-loss/), "\(text)")
-      #expect(!text.contains("also fails without") && !text.contains("also occurs without"), "\(text)")
+      expectTrue(code == 1 && text.contains(/replay: .*power-loss/), "\(text)")
+      expectTrue(!text.contains("also fails without") && !text.contains("also occurs without"), "\(text)")
     }
 
     @Test func slowNodesDelayPackets() throws {
@@ -253,7 +254,7 @@ import Testing
         unshare -m sh -ec 'mount -t tmpfs spare /mnt; cp compose.yaml "$(command -v eddy)" /mnt; cd /mnt
           mount -t tmpfs -o size=8m,mode=1777 small /tmp; ./eddy simulate \(flags)'
         """)
-      #expect(
+      expectTrue(
         code == 255 && text.contains("The host's /tmp is full") && !text.contains("1 failing"), "\(text)")
     }
   }

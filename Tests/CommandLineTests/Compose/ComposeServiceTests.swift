@@ -33,7 +33,7 @@ import Testing
       sleep infinity
       """#)
     let (code, text) = try project.simulate("--time-limit 1 --verbose")
-    #expect(code == 0 && !text.contains("no service reported that setup is complete"), "\(text)")
+    expectTrue(code == 0 && !text.contains("no service reported that setup is complete"), "\(text)")
     try expectEqual(project.log(), ["[first_a] 12"])
   }
 
@@ -63,7 +63,7 @@ import Testing
     let made = try output(
       of: "/bin/sh", ["-ec", "mkdir root; cc -static -o root/probe probe.c; tar -cf small.tar -C root ."],
       in: project.url)
-    try #require(made.code == 0, "\(made.text)")
+    try require(made.code == 0, "\(made.text)")
     let (code, text) = try project.eddy("simulate compose.yaml")
     expectEqual(code, 0, "\(text)")
     // The console lists the dependencies only if the run is not valid.
@@ -110,7 +110,7 @@ import Testing
     {
       let (code, text) = try ProjectFolder(services: "client: \(service)", commands: ["anytime_a": "true"])
         .simulate()
-      #expect(code != 0 && text.contains(words), "\(text)")
+      expectTrue(code != 0 && text.contains(words), "\(text)")
     }
 
     @Test(arguments: [("sys.stdout", 0, 0), ("open(os.environ['ANTITHESIS_SDK_LOCAL_OUTPUT'], 'a')", 1, 1)])

@@ -24,7 +24,7 @@ import Testing
     expectEqual(skipped.code, 0, "\(skipped.text)")
     let commandCount = try project.log().count
     _ = try project.simulate("--time-limit 4 --rate 2")
-    #expect(try project.log().count < commandCount)
+    try expectLess(project.log().count, commandCount)
   }
 
   @Test func aDiskIsNeverFullInAQuietPeriod() throws {
@@ -50,7 +50,7 @@ import Testing
       services: "client: {command: sleep infinity, volumes: ['data:/data']}",
       commands: ["singleton_driver_a": "$ANTITHESIS_STOP_FAULTS 3; sleep \(time); \(sync)"])
     let (code, text) = try project.simulate("--disk-faults slow --seed 1")
-    #expect(code == 0 && text.contains("slow had no effect") != isTested, "\(text)")
+    expectTrue(code == 0 && text.contains("slow had no effect") != isTested, "\(text)")
   }
 
   @Test(arguments: [
@@ -74,8 +74,8 @@ import Testing
     let (code, text) = try project.simulate(
       "--time-limit 12 --clock-jump 100000000 --clock-jump-target servers")
     expectEqual(code, 0, "\(text)")
-    let line = try #require(try project.log("db").first)
-    #expect(line.hasPrefix("[db] 202") && line != "[db] 2026-01-01.00:00")
+    let line = try require(try project.log("db").first)
+    expectTrue(line.hasPrefix("[db] 202") && line != "[db] 2026-01-01.00:00")
   }
 
   /// Seed 3 chooses kills at system calls.
@@ -100,7 +100,7 @@ import Testing
         client: {command: sleep infinity, labels: {com.antithesis.exclude_from_faults: all}}
         """, commands: ["singleton_driver_a": "sleep 5"])
     let (code, text) = try project.simulate("--swarm --seed 2 \(flags)")
-    #expect(code == expected && text.contains("--nemesis stall"), "\(text)")
+    expectTrue(code == expected && text.contains("--nemesis stall"), "\(text)")
   }
 
   /// The idle service makes no call, so the faults that seed 3 chooses cannot start at one.
@@ -120,7 +120,7 @@ import Testing
     let project = try ProjectFolder(services: "client: {command: 'false'}")
     let (code, text) = try project.eddy("simulate --until client --swarm --seed 9 --time-limit 0.2 --shrink")
     expectEqual(code, 1, "\(text)")
-    for flag in ["--rate", "--concurrency", "--operations"] { #expect(!text.contains(flag), "\(text)") }
+    for flag in ["--rate", "--concurrency", "--operations"] { expectLacks(text, flag, "\(text)") }
   }
 
   @Test func locksAreNotVariedInProgramsWithoutThreads() throws {
@@ -143,7 +143,7 @@ import Testing
     let (code, text) = try project.eddy("simulate --until client --seed 1 --clock-jump 500")
     expectEqual(code, 2, "\(text)")
     expectContains(text, "--clock-jump had no effect")
-    #expect(!text.contains("No faults"), "\(text)")
+    expectLacks(text, "No faults", "\(text)")
   }
 
   @Test func aSweepMustTestADeclaredLoss() throws {
@@ -159,7 +159,7 @@ import Testing
   @Test func aLossLastsWithoutTestCommands() throws {
     let project = try ProjectFolder(services: "a: {command: sleep 99}\nclient: {command: sleep 3}")
     let (code, text) = try project.eddy("simulate --until client --no-heal --fault 'kill a 1..'")
-    #expect(code == 0 && !text.contains("no effect"), "\(text)")
+    expectTrue(code == 0 && !text.contains("no effect"), "\(text)")
   }
 
   @Test func aPassingSweepNamesWhatNoSeedVaried() throws {

@@ -45,8 +45,9 @@ import Testing
   @Test(arguments: ["0", "1000"]) func `process 1 has the service's output`(user: String) throws {
     let project = try expectSuccess(
       "(echo reached$((1 + 1)) > /proc/1/fd/1) > /dev/null", keys: "user: '\(user)'")
-    #expect(
-      try project.lines("node-logs/app.log").contains { $0.hasSuffix("reached2") && !$0.contains("echo") })
+    try expectAny(
+      project.lines("node-logs/app.log")
+    ) { $0.hasSuffix("reached2") && !$0.contains("echo") }
   }
 
   @Test func `a tmpfs has its owner, mode and size`() throws {

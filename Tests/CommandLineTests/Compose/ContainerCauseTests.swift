@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -19,7 +20,7 @@ import Testing
     try project.writeScript("check", check)
     let (code, text) = try project.eddy("simulate . --run 'client: /p/check' --time-limit 3 \(flags)")
     let cause: Substring = text.split(separator: "\n").first { $0.hasPrefix("Cause: ") } ?? ""
-    #expect(code == 1 && cause.contains(words), "\(text)")
+    expectTrue(code == 1 && cause.contains(words), "\(text)")
   }
 
   @Test func `the discarded files`() throws {

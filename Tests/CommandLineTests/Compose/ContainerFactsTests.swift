@@ -28,7 +28,7 @@ import Testing
       test $(($(cut -d' ' -f22 /proc/self/stat) - $(cut -d' ' -f22 /proc/$$/stat))) -ge 1000
       """#
     let (passes, text) = try simulate(script)
-    #expect(passes && !text.contains("the host's setting"), "\(text)")
+    expectTrue(passes && !text.contains("the host's setting"), "\(text)")
   }
 
   @Test func `soft limits of the host do not reach a service`() throws {
@@ -51,12 +51,12 @@ import Testing
       test $(ulimit -Hu) -le 15000
       """
     let (passes, text) = try simulate(script)
-    #expect(passes, "\(text)")
+    expectTrue(passes, "\(text)")
   }
 
   @Test func `a UDP socket can connect to an outside address but not send to it`() throws {
     let (passes, text) = try simulate("exec 3> /dev/udp/192.0.2.1/9; if echo >&3; then exit 1; fi")
-    #expect(passes, "\(text)")
+    expectTrue(passes, "\(text)")
   }
 
   @Test func `the cgroup shows mem_limit and the machine has room for it`() throws {
@@ -67,7 +67,7 @@ import Testing
       grep "MemTotal: *$((12 << 20)) kB" /proc/meminfo
       """#
     let (passes, text) = try simulate(script, keys: "mem_limit: 12g")
-    #expect(passes, "\(text)")
+    expectTrue(passes, "\(text)")
   }
 
   @Test(arguments: [0, 1]) func `only a failed run suggests a date for a new certificate`(code: Int) throws {
@@ -115,7 +115,7 @@ import Testing
       let (passes, text) = try suite.simulate(
         "stdbuf -o0 node --trace-osr -e \"\(loop)\" > /dev/shm/out; sed '/^end/,$d' /dev/shm/out | grep -i 'OSR - entry'"
       )
-      #expect(passes, "\(text)")
+      expectTrue(passes, "\(text)")
     }
 
     @Test(.needs("java")) func `the JVM takes seeds from the kernel, unless the user objects`() throws {
@@ -128,13 +128,13 @@ import Testing
         java -XshowSettings:properties -version |& grep 'secureRandomSeed = false'
         """
       let (passes, text) = try suite.simulate(script)
-      #expect(passes, "\(text)")
+      expectTrue(passes, "\(text)")
     }
 
     @Test(.needs("java")) func `the JVM sizes its heap by mem_limit`() throws {
       let script = "java -XX:+PrintFlagsFinal -version | grep ' MaxHeapSize *= 268435456 '"
       let (passes, text) = try suite.simulate(script, keys: "mem_limit: 1g")
-      #expect(passes, "\(text)")
+      expectTrue(passes, "\(text)")
     }
   }
 }

@@ -77,14 +77,14 @@ import Testing
       let log = try JSONDecoder().decode(Log.self, from: Data(project.text(of: "app/out.sarif").utf8))
       expectEqual(log.runs.count, 20)
       expectEqual(Set(log.runs.map(\.automationDetails.id)).count, 20)
-      #expect(log.runs.flatMap(\.results).allSatisfy { $0.ruleId.utf8.count <= 255 })
+      expectEach(log.runs.flatMap(\.results)) { $0.ruleId.utf8.count <= 255 }
       let places = log.runs.map {
         $0.results.map(\.locations[0].physicalLocation).map {
           "\($0.artifactLocation.uri):\($0.region.startLine)"
         }
       }
       expectEqual(places[0], ["app/test/first_a:7", "app/test/anytime_b:1", "app/compose.yaml:3"])
-      #expect(places[1] == ["app/1.findings:1"] && places[19].count == 3)
+      expectTrue(places[1] == ["app/1.findings:1"] && places[19].count == 3)
     }
   }
 }

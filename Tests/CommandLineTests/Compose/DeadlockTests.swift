@@ -41,7 +41,7 @@ import Testing
     twoThreads + "signal.signal(signal.SIGTERM, lambda *_: l.release()); t.join()",
   ]) func anIdleServerIsNoDeadlock(python: String) throws {
     let (code, text) = try simulate(python, "")
-    #expect(code == 0 && text.contains("nothing was checked") && !text.contains("deadlock"), "\(text)")
+    expectTrue(code == 0 && text.contains("nothing was checked") && !text.contains("deadlock"), "\(text)")
   }
 
   @Test(.needs("cc"), .needs("gdb")) func aDeadlockIsStoredWithItsStacks() throws {

@@ -18,7 +18,7 @@ import Testing
       "simulate . --until client --fault 'stop handler 1..2; stop bare 1..2; stop wrapped 1..2'")
     expectEqual(code, 0, "\(text)")
     expectContains(text, "bare ignored its stop signal")
-    #expect(!text.contains("shut down"), "\(text)")
+    expectLacks(text, "shut down", "\(text)")
     let log = try project.text(of: "store/latest/node-logs/handler.log")
     expectContains(log, "drained")
     // The test waits for the end of the grace period, although the client has exited.
@@ -46,7 +46,7 @@ import Testing
       expectContains(text, part)
     }
     let report: String = try project.text(of: "store/latest/index.html")
-    #expect(report.contains("stopped with SIGUSR1") && !report.contains("SIGTERM"))
+    expectTrue(report.contains("stopped with SIGUSR1") && !report.contains("SIGTERM"))
   }
 
   @Test func `the name of a stop signal is not part of the digest`() throws {
@@ -57,7 +57,7 @@ import Testing
           client: {command: sleep 3}
           """)
       let text: String = try project.eddy("simulate . --until client --fault 'stop db 1..2'").text
-      return try #require(text.split(separator: "\n").first { $0.hasPrefix("digest:") })
+      return try require(text.split(separator: "\n").first { $0.hasPrefix("digest:") })
     }
     expectEqual(digests[0], digests[1])
   }

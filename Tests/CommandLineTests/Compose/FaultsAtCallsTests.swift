@@ -37,8 +37,8 @@ import Testing
     let (code, text) = try project.eddy(
       "simulate . --until client --fault 'on \(event) in db: kill it for 1'")
     expectEqual(code, 0, "\(text)")
-    #expect(try project.log("db").contains("[found] /data/a /data/b /data/old"))
-    #expect(try project.text(of: "store/latest/history.jsonl").contains(call))
+    try expectContains(project.log("db"), "[found] /data/a /data/b /data/old")
+    try expectContains(project.text(of: "store/latest/history.jsonl"), call)
   }
 
   @Test func aFaultCanFollowARestart() throws {

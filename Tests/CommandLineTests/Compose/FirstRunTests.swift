@@ -86,7 +86,7 @@ import Testing
       )
       expectEqual(code, 1, "\(text)")
       expectContains(text, "3 seeds, 3 failing")
-      let replay = try #require(text.split(separator: "\n").first { $0.hasPrefix("replay: ") })
+      let replay = try require(text.split(separator: "\n").first { $0.hasPrefix("replay: ") })
       try expectContains(project.shell(String(replay.dropFirst(8))).text, "exited with code 7")
     }
 

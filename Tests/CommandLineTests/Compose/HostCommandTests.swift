@@ -30,7 +30,7 @@ import Testing
       """)
     expectContains(text, "\nkept\ncontent\n")
     expectContains(text, "The replay matches the stored run.")
-    #expect(!text.contains("hunter"))
+    expectLacks(text, "hunter")
     expectEqual(try project.text(of: "kept"), "content\n")
   }
 

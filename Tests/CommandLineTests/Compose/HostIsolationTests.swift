@@ -193,7 +193,7 @@ import Testing
     expectEqual(firstLog, secondLog)
     let firstDigest = first.text.split(separator: "\n").first { $0.hasPrefix("digest:") }
     let secondDigest = second.text.split(separator: "\n").first { $0.hasPrefix("digest:") }
-    #expect(firstDigest != nil && firstDigest == secondDigest, "\(first.text) \(second.text)")
+    expectTrue(firstDigest != nil && firstDigest == secondDigest, "\(first.text) \(second.text)")
   }
 
   /// Builds an image from the host's programs and their libraries.
@@ -315,7 +315,7 @@ import Testing
       expectEqual(suite.values("renamed", in: log), ["3"])
       expectEqual(suite.values("explicit", in: log), ["-1,5"])
       let birth = suite.values("birth", in: log)
-      #expect(birth == ["1"] || birth == ["none"])
+      expectTrue(birth == ["1"] || birth == ["none"])
     }
 
     @Test func `inode and device numbers are the same in every run`() throws {
@@ -336,7 +336,7 @@ import Testing
       // These files take the inodes that the first run has freed.
       try project.shell("mkdir filler; cd filler; touch {1..200}")
       try expectEqual(suite.run(project), first)
-      #expect(
+      expectTrue(
         suite.values("a", in: first) == suite.values("link", in: first)
           && suite.values("a", in: first) != suite.values("c", in: first))
       expectEqual(suite.values("listed", in: first), ["True"])
@@ -380,10 +380,10 @@ import Testing
         """#)
       expectEqual(first.code, 0, "\(first.text) \(second.text)")
       expectEqual(second.code, 0, "\(first.text) \(second.text)")
-      #expect(firstLog.count > 10)
+      expectGreater(firstLog.count, 10)
       try expectEqual(project.lines("node-logs/app.log"), firstLog)
       let digests = [first, second].compactMap { $0.text.firstMatch(of: /digest: \d+/)?.output }
-      #expect(digests.count == 2 && digests[0] == digests[1], "\(digests)")
+      expectTrue(digests.count == 2 && digests[0] == digests[1], "\(digests)")
     }
 
     @Test(arguments: ["SOCK_DGRAM"], ["plain", "through proc", "not UTF-8"])

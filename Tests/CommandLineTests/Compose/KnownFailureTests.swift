@@ -19,7 +19,7 @@ import Testing
     for part in [1, 2, 2] {
       let shard = try project.simulate(
         "--seeds 1..3 --until-failure --jobs 1 --part \(part)/2 --findings \(part).jsonl")
-      #expect(shard.code == 0 && !shard.text.contains("did not occur"), "\(shard.text)")
+      expectTrue(shard.code == 0 && !shard.text.contains("did not occur"), "\(shard.text)")
     }
     let (code, text) = try project.eddy("summary 1.jsonl 2.jsonl")
     expectEqual(code, 0, "\(text)")
@@ -76,7 +76,7 @@ import Testing
     let (code, text) = try project.eddy("\(lossy) --known-failure los")
     expectEqual(code, 1, "\(text)")
     expectContains(text, "los did not occur")
-    #expect(text.contains("It failed with lost") || text.contains("that occurred: lost"), "\(text)")
+    expectTrue(text.contains("It failed with lost") || text.contains("that occurred: lost"), "\(text)")
   }
 
   @Test(.needsNamespaces, arguments: [("init: true", false), ("known-failures: [a]", true)])

@@ -25,7 +25,7 @@ import Testing
   @Test func `a project without an SDK starts once`() throws {
     let project = try ProjectFolder(services: "db: {command: echo one}")
     let text = try project.shell("eddy simulate compose.yaml --until db --log-stderr").text
-    #expect(text.contains("\ndb: one") && !text.contains("(trial run)"), "\(text)")
+    expectTrue(text.contains("\ndb: one") && !text.contains("(trial run)"), "\(text)")
   }
 
   @Test func `a failed start says why it may not be reproducible`() throws {
@@ -47,7 +47,7 @@ import Testing
     let restarts: [Substring] = lines.filter { $0.contains("Starting again") }
     expectEqual(digests.count, 3, "\(text)")
     expectEqual(Set(digests).count, 1, "\(text)")
-    #expect(restarts.count == 1 && !text.contains("after the test had begun"), "\(text)")
+    expectTrue(restarts.count == 1 && !text.contains("after the test had begun"), "\(text)")
   }
 
   @Test func `a replay waits for the setup only if the stored run did`() throws {

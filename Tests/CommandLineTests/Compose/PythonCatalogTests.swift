@@ -22,14 +22,14 @@ import Testing
     let project = try project(
       services: "first: {command: /bin/true, environment: {PATH: /nowhere}, volumes: ['.:/site']}")
     let (code, text) = try project.eddy("simulate --seeds 1..1 --require-seen")
-    #expect(code == 1 && !text.contains("cannot report unreached"), "\(text)")
+    expectTrue(code == 1 && !text.contains("cannot report unreached"), "\(text)")
   }
 
   @Test func aListerThatFailsIsNamedAndRequireSeenDoesNotPass() throws {
     let project = try project()
     try project.write("antithesis/catalog.py", "raise SystemExit('too old')")
     let single = try project.eddy("simulate")
-    #expect(
+    expectTrue(
       single.code == 0 && single.text.contains(/warning: .*unreached Python assertions.*too old/),
       "\(single.text)")
     try expectEqual(project.eddy("simulate --seeds 1..1 --require-seen").code, 2)
@@ -40,7 +40,7 @@ import Testing
     let project = try project()
     try project.shell("rm -r antithesis; echo '\(line)' > main.py")
     let (code, text) = try project.eddy("simulate")
-    #expect(code == 0 && !text.contains("warning"), "\(text)")
+    expectTrue(code == 0 && !text.contains("warning"), "\(text)")
   }
 
   @Suite(.long) struct Long {
@@ -52,7 +52,7 @@ import Testing
       try project.shell("mkdir .venv data; seq 2100 | xargs -I N touch .venv/N data/N")
       try expectEqual(project.eddy("simulate").text.firstMatch(of: /digest: \d+/)?.0, before)
       let (code, text) = try project.eddy("simulate --seeds 1..1 --require-seen")
-      #expect(code == 1 && text.contains(/never seen +sometimes.*recovery/), "\(text)")
+      expectTrue(code == 1 && text.contains(/never seen +sometimes.*recovery/), "\(text)")
     }
   }
 }

@@ -134,7 +134,7 @@ import Testing
       let starts = try project.lines("node-logs/app.log").compactMap {
         $0.split(separator: " ").last.flatMap { Int($0) }
       }
-      #expect(
+      expectTrue(
         code == 0 && starts.count > 1 && starts[1] - starts[0] == 5 && starts.count == Set(starts).count,
         "\(starts) \(text)")
     }
@@ -154,7 +154,7 @@ import Testing
       let (code, text) = try suite.run(services(required: false), "--until app")
       expectEqual(code, 0, "\(text)")
       expectContains(text, "warning: ")
-      #expect(try suite.run(services(required: true), "--until app").code >= 254)
+      try expectAtLeast(suite.run(services(required: true), "--until app").code, 254)
     }
   }
 }

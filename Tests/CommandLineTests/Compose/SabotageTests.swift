@@ -113,10 +113,10 @@ import Testing
   )
     throws
   {
-    let project = try #require(Self.projects[name])
+    let project = try require(Self.projects[name])
     for (hasBug, expected) in [(false, 0), (true, 1)] as [(Bool, Int32)] {
       let (code, text) = try project.run(hasBug: hasBug, "--seed 1")
-      #expect(code == expected && (hasBug || !text.contains("warning")), "\(text)")
+      expectTrue(code == expected && (hasBug || !text.contains("warning")), "\(text)")
     }
   }
 
@@ -137,7 +137,7 @@ import Testing
     {
       for sabotage in SabotageTests.sabotages
       where ["remove the SDK's file", "empty /tmp"].contains(sabotage.name) {
-        var project = try #require(SabotageTests.projects[name])
+        var project = try require(SabotageTests.projects[name])
         sabotage.apply(&project)
         let (code, text) = try project.run(hasBug: false, "--seed 1")
         expectEqual(code, 0, "\(sabotage.name): \(text)")
@@ -155,7 +155,7 @@ import Testing
           random.chance(0.5) ? $0 : nil
         }
         let applied = [first, second].compactMap(\.self)
-        var project = try #require(SabotageTests.projects[name])
+        var project = try require(SabotageTests.projects[name])
         for sabotage in applied { sabotage.apply(&project) }
         let seed = random.below(1_000)
         let mode = random.chance(0.25) ? "--seeds \(seed)..\(seed + 1) --jobs 1" : "--seed \(seed)"
@@ -164,7 +164,7 @@ import Testing
         let isNamed = applied.compactMap(\.warning).contains { words in
           warnings.contains { $0.contains(words) }
         }
-        #expect([1, 2].contains(code) || code == 0 && isNamed, "\(applied.map(\.name)) \(mode): \(text)")
+        expectTrue([1, 2].contains(code) || code == 0 && isNamed, "\(applied.map(\.name)) \(mode): \(text)")
       }
     }
   }

@@ -32,11 +32,11 @@ import Testing
 
   private func expectValid(_ sanitizer: String) throws {
     let built = try Self.build(sanitizer)
-    let project = try #require(built)
+    let project = try require(built)
     let (code, text) = try project.shell("timeout \(hangLimit) eddy simulate . --until app")
     expectEqual(code, 0, "\(text)")
     let log = try project.lines("node-logs/app.log")
-    #expect(log.contains { $0.hasSuffix("finished") }, "\(log)")
+    expectAny(log, "\(log)") { $0.hasSuffix("finished") }
   }
 
   fileprivate static func isAvailable(_ sanitizer: String) -> Bool { (try? build(sanitizer)) != nil }

@@ -1,3 +1,4 @@
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -23,6 +24,6 @@ import Testing
       echo used: $(find /tmp /mnt/own /var/tmp -maxdepth 0 -newermt @1)
       """)
     let (code, text) = try project.shell("unshare -Urmpf --mount-proc ./run \(fileSystems)")
-    #expect(code == 0 && text.hasSuffix("used: \(expected)\n"), "\(text)")
+    expectTrue(code == 0 && text.hasSuffix("used: \(expected)\n"), "\(text)")
   }
 }

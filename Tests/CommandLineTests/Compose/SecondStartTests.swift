@@ -45,7 +45,7 @@ import Testing
   func `a call gets what it needs`(script: String, padding: Int, need: String) throws {
     let project = try makeProject(script + "\n#" + String(repeating: "x", count: padding))
     let (code, text) = try project.shell(simulate)
-    #expect(code == 0 && !text.contains("No faults were requested"), "\(text)")
+    expectTrue(code == 0 && !text.contains("No faults were requested"), "\(text)")
     expectEqual(lines(with: "Starting again with --ctl-needs \(need).", in: text).count, 1, "\(text)")
     expectEqual(text.contains("services not started"), need != "profiles", "\(text)")
   }
@@ -53,7 +53,7 @@ import Testing
   @Test func `a call that needs nothing changes nothing`() throws {
     let project = try makeProject("eddy-ctl restart -t 0 db && eddy-ctl down -t 0 db")
     let (code, text) = try project.shell(simulate)
-    #expect(code == 0 && !text.contains("Starting again") && !text.contains("No faults were"), "\(text)")
+    expectTrue(code == 0 && !text.contains("Starting again") && !text.contains("No faults were"), "\(text)")
   }
 
   @Test(arguments: ["always early false", "eddy-ctl stop nobody"])
@@ -61,7 +61,7 @@ import Testing
     // Only a start without the call's need has the finding.
     let project = try makeProject("\(lacksSpare) && \(finding)\neddy-ctl up -d spare")
     let (code, text) = try project.shell(simulate)
-    #expect(code == (finding.hasPrefix("always") ? 1 : 2) && !text.contains("Starting again"), "\(text)")
+    expectTrue(code == (finding.hasPrefix("always") ? 1 : 2) && !text.contains("Starting again"), "\(text)")
     for words in ["the run ended at `eddy-ctl up -d spare`", "add --ctl-needs profiles."] {
       expectContains(text, words)
     }
@@ -111,7 +111,7 @@ import Testing
     let project = try makeProject(
       "c=eddy; $c-ctl up -d spare; sleep 2", volume: "{type: tmpfs, target: /data}")
     let (code, text) = try project.shell("\(simulate) \(flag)")
-    #expect(code == 0 && !text.contains("Starting again"), "\(text)")
+    expectTrue(code == 0 && !text.contains("Starting again"), "\(text)")
   }
 
   @Suite(.long) struct Long {
@@ -130,16 +130,16 @@ import Testing
       var needy = 0
       for seed in 1...6 {
         let alone = try project.shell("\(simulate) --seed \(seed)").text
-        let command = try #require(tests.lines(with: "replay: ", in: alone).first).dropFirst("replay: ".count)
+        let command = try require(tests.lines(with: "replay: ", in: alone).first).dropFirst("replay: ".count)
         expectContains(found, "\"\(command)\"", "\(command) \(found)")
         guard alone.contains("Starting again") else { continue }
         needy += 1
         let again = try project.shell("eddy replay; \(command)").text
         let digests = tests.lines(with: "digest:", in: alone + again)
-        #expect(
+        expectTrue(
           digests.count == 3 && Set(digests).count == 1 && !again.contains("Starting again"), "\(again)")
       }
-      #expect((1...5).contains(needy))
+      expectContains((1...5), needy)
     }
 
     @Test func `replays and findings files notice a change of an inactive service`() throws {
@@ -149,7 +149,7 @@ import Testing
       let replay = try project.shell("eddy replay").text
       expectContains(replay, "differs: the file ./spare has changed")
       let resumed = try project.shell(sweep)
-      #expect(resumed.code != 0 && resumed.text.contains("./spare"), "\(resumed.text)")
+      expectTrue(resumed.code != 0 && resumed.text.contains("./spare"), "\(resumed.text)")
     }
 
     @Test func `a stored run can have inactive services without the flag`() throws {
@@ -159,7 +159,7 @@ import Testing
       expectContains(options, "\"ctl-needs\"")
       try project.write("store/latest/options.json", options.replacing("\"ctl-needs\"", with: "\"unknown\""))
       let text = try project.shell("eddy replay").text
-      #expect(text.contains("--ctl-needs profiles") && !text.contains("differs"), "\(text)")
+      expectTrue(text.contains("--ctl-needs profiles") && !text.contains("differs"), "\(text)")
     }
   }
 }

@@ -62,19 +62,19 @@ import Testing
       expectEqual(code, 1, "\(text)")
       expectContains(text, "FAILED  wrong-answer api>db PUT")
       expectContains(text, message)
-      #expect(command != "replay" || text.contains("The replay matches the stored run."), "\(text)")
+      expectTrue(command != "replay" || text.contains("The replay matches the stored run."), "\(text)")
       for words in [
         "Never varied", "No faults were requested", "singleton_driver", "Rerunning", "Replaying",
         "--suite-cache",
       ] {
-        #expect(!text.contains(words), "\(text)")
+        expectLacks(text, words, "\(text)")
       }
     }
     let page: String = try project.text(of: "store/latest/index.html")
     let header: String = page.components(separatedBy: "</header>")[0]
     expectContains(header, "and reported no error")
     expectEqual(page.components(separatedBy: "and reported no error").count, 2)
-    #expect(!page.contains("<b>lost"))
+    expectLacks(page, "<b>lost")
     expectContains(try project.eddy("summary f.jsonl").text, message)
     expectContains(try project.eddy("logs").text, "Eddy holds the suite for 30 s")
     for words in [message, #"p/app.py""#, #""startLine": 9"#] {
@@ -110,7 +110,7 @@ import Testing
     let (project, name) = (try makeProject(), "lose-request api>db PUT /note for PUT /note")
     expectContains(try project.eddy("\(simulate) --list-faults").text, "2     \(name)")
     let (code, text) = try project.eddy("\(simulate) --suite-fault '\(name)'")
-    #expect(code == 1 && text.contains("tests' --suite-fault '\(name)'\n"), "\(text)")
+    expectTrue(code == 1 && text.contains("tests' --suite-fault '\(name)'\n"), "\(text)")
     let handler = "        return call(b\"db\", method)"
     // Seed 2 is now a harmless fault in another call.
     let audit = "        try: call(b'db', b'POST')\n        except OSError: pass\n\(handler)"
@@ -122,7 +122,7 @@ import Testing
     try project.write("p/app.py", Self.program.replacing("/note", with: "/memo"))
     for command in ["replay", "\(simulate) --suite-fault '\(name)'"] {
       let (code, text) = try project.eddy(command)
-      #expect(code == 2 && text.contains("cannot be injected"), "\(text)")
+      expectTrue(code == 2 && text.contains("cannot be injected"), "\(text)")
     }
   }
 
@@ -141,7 +141,7 @@ import Testing
     expectEqual(try project.eddy("\(simulate) --suite-fault '\(name)'").code, 1)
     try arrange("PUT GET DEL PUT DEL")
     let (code, text) = try project.eddy("replay")
-    #expect(code == 1 && !text.contains("did not occur"), "\(text)")
+    expectTrue(code == 1 && !text.contains("did not occur"), "\(text)")
   }
 
   @Test(.needsNamespaces, .needs("python3")) func laterSeedsDoNotSeeAStoredRun() throws {
@@ -157,7 +157,7 @@ import Testing
     let honest = #"assert all(call(b"api", verb) != 503 for verb in b"ADD DEL SET".split()) and "#
     try project.write("p/app.py", Self.program.replacing("assert ", with: honest))
     let (code, text) = try project.eddy("\(simulate) --until-failure --jobs 2 --findings f.jsonl")
-    #expect(code == 1 && text.contains("Tried 1 fault,"), "\(text)")
+    expectTrue(code == 1 && text.contains("Tried 1 fault,"), "\(text)")
     _ = try project.eddy("summary f.jsonl --html new/out.html")
     let page = try project.text(of: "new/out.html")
     for words in ["db DEL /note for DEL /note", "failed: ", "not tried: "] { expectContains(page, words) }
@@ -167,7 +167,7 @@ import Testing
     let project = try makeProject()
     for command in ["\(simulate) --env FIXED=1 --seeds 1..999 --findings f.jsonl", "summary f.jsonl"] {
       let (code, text) = try project.eddy(command)
-      #expect(code == 0 && text.contains("tested only recovery.") && !text.contains("Left out"), "\(text)")
+      expectTrue(code == 0 && text.contains("tested only recovery.") && !text.contains("Left out"), "\(text)")
     }
     let (code, text) = try project.eddy("\(simulate) --seed 999")
     expectEqual(code, 254, "\(text)")
@@ -229,7 +229,7 @@ import Testing
     }
     for flags in ["--seeds 2 \(known)", "--seed 2 \(known.replacing("unclear", with: "wrong"))"] {
       let (code, text) = try project.eddy("\(simulate) \(flags) --junit out.xml")
-      #expect(code == 0 && !text.contains("did not occur"), "\(text)")
+      expectTrue(code == 0 && !text.contains("did not occur"), "\(text)")
       expectContains(try project.text(of: "out.xml"), #"failures="0" errors="0""#)
     }
   }
@@ -239,7 +239,7 @@ import Testing
     try project.write("p/app.py", Self.program.replacing(#"call(b"api""#, with: #"call(b"db""#))
     for command in ["\(simulate) --findings f.jsonl", "summary f.jsonl --html out.html"] {
       let (code, text) = try project.eddy(command)
-      #expect(code == 0 && text.contains("Excused 6 failures"), "\(text)")
+      expectTrue(code == 0 && text.contains("Excused 6 failures"), "\(text)")
     }
     expectContains(try project.text(of: "out.html"), "lost the reply to PUT /note from db to tests")
   }

@@ -13,7 +13,7 @@ import Testing
   @Test(.needsNamespaces, arguments: ["", "--swarm --seeds 1..2", "--node-count 3 --topology line"])
   func aComposeFileInTheWorkingDirectoryIsTested(flags: String) throws {
     let (code, text) = try project("'false'").eddy("simulate \(flags)")
-    #expect(
+    expectTrue(
       code == 1 && text.hasPrefix("Testing the Compose project sample (compose.yaml): 1 service"), "\(text)")
     expectEqual(text.contains("warning: --topology has no effect"), flags.contains("--topology"), "\(text)")
   }
@@ -30,7 +30,7 @@ import Testing
     ]) func theFirstLineSaysWhatIsTested(command: String, line: String) throws
   {
     let (code, text) = try project("'false'").eddy(command)
-    #expect(code == 0 && text.hasPrefix(line + "\n"), "\(text)")
+    expectTrue(code == 0 && text.hasPrefix(line + "\n"), "\(text)")
   }
 
   @Test(
@@ -112,7 +112,7 @@ import Testing
   ) throws {
     let project = try project()
     let (code, text) = try project.shell("COMPOSE_PROJECT_NAME=\(name) eddy simulate . && eddy check latest")
-    #expect(code == 0 && !text.contains("error:"), "\(text)")
+    expectTrue(code == 0 && !text.contains("error:"), "\(text)")
   }
 
   @Test(.needsNamespaces) func aQuietRunKeepsItsData() throws {
@@ -147,7 +147,7 @@ import Testing
       ]) func aFaultThatNeverHappensDoesNotPassForWorkloadsEither(flags: String) throws
     {
       let (code, text) = try suite.project().eddy("simulate --time-limit 2 \(flags)")
-      #expect(code == 2 && text.contains(/Unknown: .*(had no effect|never started)/), "\(text)")
+      expectTrue(code == 2 && text.contains(/Unknown: .*(had no effect|never started)/), "\(text)")
     }
 
     @Test(
@@ -169,12 +169,12 @@ import Testing
         services: "a: {command: [sh, -c, 'sleep 5; false']}\nb: {command: sleep infinity}")
       let (code, text) = try project.eddy(
         "simulate --nemesis partition --nemesis-interval 1 --partitions one --shrink")
-      #expect(code == 1 && !text.contains("has no effect"), "\(text)")
+      expectTrue(code == 1 && !text.contains("has no effect"), "\(text)")
     }
 
     @Test func aSwarmOfBuiltInNodesDoesNotDescribeTheFaultsOfEachSeed() throws {
       let (code, text) = try suite.project().eddy("simulate -w broadcast --swarm --seeds 31..40")
-      #expect(code == 0 && !text.contains("warning") && !text.contains("not healed"), "\(text)")
+      expectTrue(code == 0 && !text.contains("warning") && !text.contains("not healed"), "\(text)")
     }
 
     @Test(.needs("cc"), .needsNamespaces) func aSweepStaysOnTheCPUsThatItIsAllowed() throws {

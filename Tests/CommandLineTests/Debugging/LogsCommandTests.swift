@@ -12,7 +12,7 @@ import Testing
         """,
       commands: ["singleton_driver_check": "sleep 5; echo checking; always balanced false"])
     let (code, text) = try project.simulate("--fault 'pause a 2.5..3'")
-    try #require(code == 1, "\(text)")
+    try require(code == 1, "\(text)")
     return project
   }
 
@@ -31,21 +31,21 @@ import Testing
       #"a | red \x1b[2J"#,
       "client | [singleton_driver_check] checking", "client * test command singleton_driver_check finished",
     ]
-    #expect(Set(all).isSuperset(of: expected), "\(all)")
+    expectTrue(Set(all).isSuperset(of: expected), "\(all)")
     expectEqual(all.filter { $0.hasSuffix("hello") }, Array(expected.prefix(2)))
-    let failure = try #require(
+    let failure = try require(
       all.firstIndex { $0.hasPrefix("client ! assertion false: balanced (always, ") }, "\(all)")
-    #expect(try #require(all.firstIndex(of: expected[3])) < failure)
+    try expectLess(require(all.firstIndex(of: expected[3])), failure)
   }
 
   @Test func `filters select by service and time`() throws {
     let project = try makeRun()
-    #expect(try lines("--service client", in: project).allSatisfy { $0.hasPrefix("client ") })
+    try expectEach(lines("--service client", in: project)) { $0.hasPrefix("client ") }
     let pause = ["* fault 0 starts: pause a", "* fault 0 ends: pause a"]
     try expectEqual(lines("--node a", in: project).filter { !$0.hasPrefix("a ") }, pause)
     try expectEqual(
       lines("--since 2.5 --until 3000ms --node a", in: project).filter { $0.hasPrefix("*") }, pause)
-    #expect(try !lines("--since 2.501", in: project).contains(pause[0]))
+    try expectLacks(lines("--since 2.501", in: project), pause[0])
     let json = try project.eddy("logs --json --since 2.5 --until 2.5 --node a").text
     expectContains(
       json, #"{"time":2500000000,"node":null,"kind":"fault","failed":false,"text":"fault 0 starts: pause a"}"#

@@ -15,14 +15,14 @@ import Testing
     let texts: [String] = try ["--jobs 1", "--jobs 3"].map { try simulate("\($0) | grep -v ^Page:") }
     expectEqual(texts[0], texts[1])
     let parts: [Substring] = texts[0].split(separator: "\nInvalid: ")
-    try #require(parts.count == 2, "\(texts[0])")
-    #expect(parts[0].contains("FAILED  lost") && !parts[0].contains("fault 1"), "\(texts[0])")
-    #expect(parts[1].contains("fault 1") && !parts[1].contains("FAILED"), "\(texts[0])")
+    try require(parts.count == 2, "\(texts[0])")
+    expectTrue(parts[0].contains("FAILED  lost") && !parts[0].contains("fault 1"), "\(texts[0])")
+    expectTrue(parts[1].contains("fault 1") && !parts[1].contains("FAILED"), "\(texts[0])")
   }
 
   @Test func `a flag skips the reruns`() throws {
     let text: String = try simulate("--no-reruns")
-    #expect(text.contains("\nInvalid: ") && !text.contains("Explanation of"), "\(text)")
+    expectTrue(text.contains("\nInvalid: ") && !text.contains("Explanation of"), "\(text)")
   }
 
   /// Without its kill, the service keeps the rerun busy for a very long time.
@@ -37,7 +37,7 @@ import Testing
       test -s store/latest/results.json -a -s store/latest/index.html && grep -q ^Invalid: out && echo early
       kill $! $!; wait $!; code=$?; cat out; exit $code
       """)
-    #expect(code == 1 && text.hasPrefix("early\n"), "\(text)")
+    expectTrue(code == 1 && text.hasPrefix("early\n"), "\(text)")
     expectContains(text, "the reruns were interrupted by signal 15")
     expectContains(text, "\nPage: ")
   }

@@ -8,14 +8,14 @@ import Testing
   /// Returns the explanation, after running the command of each sentence.
   private func check(_ project: ProjectFolder, _ arguments: String, sentences count: Int) throws -> String {
     let text = try project.eddy("simulate \(arguments) --seed 1").text
-    let replay = try #require(text.firstMatch(of: /\nreplay: \S+ (.*)/), "\(text)").1
+    let replay = try require(text.firstMatch(of: /\nreplay: \S+ (.*)/), "\(text)").1
     let sentences = text.matches(of: /\n(.*) \(`(--.*)`\)/)
     expectEqual(sentences.count, count, "\(text)")
     for sentence in sentences {
       let rerun = try project.eddy("\(replay) \(sentence.2) --no-reruns")
       // A project that has no test commands checks nothing without its fault.
       let codes: [Int32] = sentence.1.contains("disappears") ? [0, 2] : [1]
-      #expect(codes.contains(rerun.code), "\(sentence.0)\n\(rerun.text)")
+      expectContains(codes, rerun.code, "\(sentence.0)\n\(rerun.text)")
     }
     return text
   }
@@ -44,7 +44,7 @@ import Testing
       first: "seq 9 > busy; mkdir d; echo 1 > d/new; mv d/new 'd/a b'", afterRestart: "[ -s 'd/a b' ]")
     let text = try check(project, Self.powerLoss, sentences: 2)
     expectContains(text, "\nCause: app did not fsync `/data/d/a b`")
-    #expect(try !project.eddy("simulate \(Self.powerLoss) --no-reruns").text.contains("did not fsync"))
+    try expectLacks(project.eddy("simulate \(Self.powerLoss) --no-reruns").text, "did not fsync")
   }
 
   @Test(arguments: [
@@ -63,7 +63,7 @@ import Testing
     @Test func `discarded writes that do not matter are left out`() throws {
       let project = try suite.project(first: "seq 9 > busy", afterRestart: "false")
       let text = try suite.check(project, RerunSentenceTests.powerLoss, sentences: 2)
-      #expect(text.contains("also occurs") && !text.contains("busy"), "\(text)")
+      expectTrue(text.contains("also occurs") && !text.contains("busy"), "\(text)")
     }
 
     @Test func `a new container among other faults and conditions`() throws {

@@ -43,7 +43,7 @@ import Testing
   func optionsOfThreadsAreStoredAndReplayed(_ name: String) throws {
     var plan = try SimulationPlan([name: "yes"])
     plan.programFlags = ["--bin", "node"]
-    #expect(plan.neededArguments.contains("--" + name))
+    expectContains(plan.neededArguments, "--" + name)
     try expectEqual(SimulationPlan(json: plan.json), plan)
   }
 
@@ -55,12 +55,12 @@ import Testing
       plans.append(
         try Swarm(.swarm, target: SwarmTarget(), asked: SimulationPlan(flags), given: flags).plan())
     }
-    var plan = try #require(plans.first { $0.options.faults.count > 1 })
+    var plan = try require(plans.first { $0.options.faults.count > 1 })
     let kinds: String = plan.options.faults.map(\.rawValue).joined(separator: ",")
     expectContains(plan.command, "--optional-faults \(kinds) --")
     try expectEqual(SimulationPlan(json: plan.json), plan)
     plan.options.faults = []
-    #expect(!plan.command.contains("--optional-faults"))
+    expectLacks(plan.command, "--optional-faults")
   }
 
   @Test func theThreadOrderOfAnEarlierVersionIsRead() throws {
@@ -74,8 +74,8 @@ import Testing
   @Test func everyOptionHasANameOfItsOwnAndAHelp() {
     expectEqual(Set(PlanOption.all.map(\.name)).count, PlanOption.all.count)
     for option in PlanOption.all {
-      #expect(option.help.count > 10 && !option.help.contains("\(Int.max)"))
-      #expect(option.standard?.contains("\(Int.max)") != true)
+      expectTrue(option.help.count > 10 && !option.help.contains("\(Int.max)"))
+      expectNotEqual(option.standard?.contains("\(Int.max)"), true)
     }
   }
 
@@ -121,7 +121,7 @@ import Testing
     ("key-count", "0", "must be positive"), ("workload", "no", "must be one of broadcast, echo"),
   ])
   func aBadValueIsToldWhatIsWrong(name: String, text: String, reason: String) throws {
-    let option = try #require(PlanOption.all.first { $0.name == name })
+    let option = try require(PlanOption.all.first { $0.name == name })
     let error = #expect(throws: OptionError.self) { try option.check(text) }
     expectEqual(error?.description.contains(reason), true, "\(String(describing: error))")
   }

@@ -80,8 +80,8 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     let subject = Subject(initialized: false)
     subject.receive(request(#""type":"ping""#))
     let output = subject.output()
-    #expect(errorReply(11, in: output))
-    #expect(output[0].hasPrefix(#"{"src":"n1","dest":"c9""#))
+    expectTrue(errorReply(11, in: output))
+    expectPrefix(output[0], #"{"src":"n1","dest":"c9""#)
   }
 
   @Test func identicalSecondInitIsAnsweredButDoesNotStartAgain() {
@@ -100,7 +100,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   func differentSecondInitGetsError12AndStartsNothing(fields: String) {
     let subject = Subject()
     subject.receive(request(fields))
-    #expect(errorReply(12, in: subject.output()))
+    expectTrue(errorReply(12, in: subject.output()))
     expectEqual(subject.probe.started, 1)
     expectEqual(subject.node.id, "n1")
     expectEqual(subject.node.cluster, ["n0", "n1"])
@@ -120,8 +120,8 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   func malformedInitGetsError12AndLeavesTheNodeUninitialized(fields: String) {
     let subject = Subject(initialized: false)
     subject.receive(request(fields))
-    #expect(errorReply(12, in: subject.output()))
-    #expect(subject.node.id.isEmpty)
+    expectTrue(errorReply(12, in: subject.output()))
+    expectEmpty(subject.node.id)
     expectEqual(subject.probe.started, 0)
     subject.receive(request(#""type":"init","node_id":"n1","node_ids":["n1"]"#))
     expectEqual(subject.output().count, 1)
@@ -134,7 +134,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     let subject = Subject()
     subject.receive(request(#""type":"frobnicate""#))
     let output = subject.output()
-    #expect(errorReply(10, in: output))
+    expectTrue(errorReply(10, in: output))
     expectContains(output[0], #""text":"this node has no handler for \"frobnicate\"""#)
   }
 
@@ -142,14 +142,14 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   func malformedBodyGetsError12(fields: String) {
     let subject = Subject()
     subject.receive(request(fields))
-    #expect(errorReply(12, in: subject.output()))
+    expectTrue(errorReply(12, in: subject.output()))
   }
 
   @Test func errorsAreNotSentToWhoAskedForNoReply() {
     let subject = Subject()
     subject.receive(request(#""type":"frobnicate""#, id: nil))
-    #expect(subject.output().isEmpty)
-    #expect(subject.node.takeLog().contains { $0.hasPrefix("warning") && $0.contains("not-supported") })
+    expectEmpty(subject.output())
+    expectAny(subject.node.takeLog()) { $0.hasPrefix("warning") && $0.contains("not-supported") }
   }
 
   @Test(arguments: [
@@ -158,7 +158,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   func lineThatIsNoMessageIsLoggedAndDropped(line: String) {
     let subject = Subject()
     subject.receive(line)
-    #expect(subject.output().isEmpty)
+    expectEmpty(subject.output())
     let log = subject.node.takeLog()
     expectEqual(log.count, 1)
     expectContains(log[0], "dropped a line offset=")
@@ -225,8 +225,8 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     let messages = try subject.output().map { try Message(parsing: $0) }
     expectEqual(messages.map(\.type), Array(repeating: #"say "hi""#, count: 3))
     expectEqual(messages.map(\.inReplyTo), [7, nil, nil])
-    #expect(messages[2].id != nil)
-    #expect(try messages[0].integer("a") == 1 && messages[2].integer("b") == 2)
+    expectTrue(messages[2].id != nil)
+    expectTrue(try messages[0].integer("a") == 1 && messages[2].integer("b") == 2)
   }
 
   @Test func callTimesOutAndALateReplyIsIgnored() {
@@ -240,7 +240,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     let id = subject.node.nextCallID
     subject.receive(request(#""type":"tell""#, id: nil), at: 100)
     subject.fire(at: 399)
-    #expect(results.isEmpty)
+    expectEmpty(results)
     subject.fire(at: 400)
     expectEqual(results, [true])
     subject.receive(#"{"src":"lin-kv","dest":"n1","body":{"type":"read_ok","in_reply_to":\#(id)}}"#, at: 401)
@@ -251,7 +251,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   @Test func incarnationsOfANodeDoNotShareTheIdsOfTheirCalls() {
     let ids = (0..<1000).map { Node(Probe(), seed: $0).nextCallID }
     expectEqual(Set(ids).count, 1000)
-    #expect(ids.allSatisfy { (1...(1 << 31)).contains($0) })
+    expectEach(ids) { (1...(1 << 31)).contains($0) }
   }
 
   @Test func finishedCallReleasesItsClosure() {
@@ -267,9 +267,9 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
       subject.receive(request(#""type":"tell""#, id: nil))
       subject.probe.onMessage = { _, _ in }
     }
-    #expect(weakToken != nil)
+    expectTrue(weakToken != nil)
     subject.fire(at: 1)
-    #expect(weakToken == nil)
+    expectNil(weakToken)
   }
 }
 
@@ -298,7 +298,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     }
     subject.receive(request(#""type":"tell""#, id: nil))
     subject.fire(at: 10)
-    #expect(!ran)
+    expectTrue(!ran)
     expectEqual(subject.node.nextDeadline, nil)
   }
 
@@ -353,7 +353,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
       (0..<8).map { _ in a.next() }, (0..<8).map { _ in b.next() }, (0..<8).map { _ in c.next() }
     )
     expectEqual(first, second)
-    #expect(first != third)
+    expectNotEqual(first, third)
     // Fixed for ever: a stored seed must replay on any machine.
     expectEqual(first[0], 1_546_998_764_402_558_742)
   }
@@ -362,14 +362,14 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     var random = SeededGenerator(seed: 7)
     var counts = [Int](repeating: 0, count: 6)
     for _ in 0..<60_000 { counts[random.below(6)] += 1 }
-    #expect(counts.allSatisfy { (9_500...10_500).contains($0) })
+    expectEach(counts) { (9_500...10_500).contains($0) }
   }
 
   @Test func shuffleKeepsEveryElement() {
     var random = SeededGenerator(seed: 7)
     let shuffled = random.shuffle(Array(0..<100))
     expectEqual(shuffled.sorted(), Array(0..<100))
-    #expect(shuffled != Array(0..<100))
+    expectNotEqual(shuffled, Array(0..<100))
   }
 }
 

@@ -34,12 +34,12 @@ final class Conversation {
   func request() throws -> Message {
     let messages = try sent()
     expectEqual(messages.count, 1)
-    return try #require(messages.first)
+    return try require(messages.first)
   }
 
   /// Answers a request with a body that lacks `in_reply_to` only.
   func answer(_ request: Message, _ body: String) throws {
-    let id = try #require(request.id)
+    let id = try require(request.id)
     let end = body.dropFirst()
     node.receive(
       #"{"src":"\#(request.destination)","dest":"n1","body":{"in_reply_to":\#(id),\#(end)}"#, at: now)
@@ -91,8 +91,8 @@ private final class Outcomes<Success> {
     let outcomes = Outcomes<Int?>()
     store.read("sum", as: Int.self, on: conversation.node, then: outcomes.note)
     try conversation.answer(try conversation.request(), #"{"type":"read_ok","value":"42"}"#)
-    let error = try #require(outcomes.all.first?.failure)
-    #expect(error.code == 13 && !error.isDefinite)
+    let error = try require(outcomes.all.first?.failure)
+    expectTrue(error.code == 13 && !error.isDefinite)
     expectContains(error.text, #"lin-kv sent a malformed read_ok: the field "value""#)
   }
 
@@ -113,7 +113,7 @@ private final class Outcomes<Success> {
     conversation.pass(store.timeout)
     let second = try conversation.request()
     expectEqual(second.body["key"], "x")
-    #expect(first.id != second.id)
+    expectNotEqual(first.id, second.id)
     try conversation.answer(second, #"{"type":"read_ok","value":7}"#)
     try conversation.answer(first, #"{"type":"read_ok","value":6}"#)
     expectEqual(outcomes.all, [.success(RawJSON(7))])
@@ -125,10 +125,10 @@ private final class Outcomes<Success> {
     store.read("x", attempts: 3, on: conversation.node, then: outcomes.note)
     for backoff in [1, 2, 4] {
       _ = try conversation.request()
-      #expect(outcomes.all.isEmpty)
+      expectEmpty(outcomes.all)
       conversation.pass(store.timeout * backoff)
     }
-    #expect(try conversation.sent().isEmpty)
+    expectEmpty(try conversation.sent())
     expectEqual(outcomes.all.map { $0.failure?.isDefinite }, [false])
   }
 
@@ -142,7 +142,7 @@ private final class Outcomes<Success> {
       conversation.dropOutput()
       conversation.pass(patient.timeout)
     }
-    #expect(outcomes.all.isEmpty)
+    expectEmpty(outcomes.all)
     try conversation.answer(try conversation.request(), #"{"type":"read_ok","value":7}"#)
     expectEqual(outcomes.all, [.success(RawJSON(7))])
   }
@@ -153,7 +153,7 @@ private final class Outcomes<Success> {
     let outcomes = Outcomes<RawJSON?>()
     store.read("x", attempts: .max, on: conversation.node, then: outcomes.note)
     try conversation.answer(try conversation.request(), #"{"type":"error","code":0,"text":"busy"}"#)
-    #expect(try conversation.sent().isEmpty)
+    expectEmpty(try conversation.sent())
     expectEqual(outcomes.all.map { $0.failure }, [.timeout("busy")])
   }
 
@@ -171,7 +171,7 @@ private final class Outcomes<Success> {
     store.write("x", [1, 2], on: conversation.node, then: outcomes.note)
     try expectEqual(conversation.request().fields, ["type": "write", "key": "x", "value": [1, 2]])
     conversation.pass(store.timeout)
-    #expect(try conversation.sent().isEmpty)
+    expectEmpty(try conversation.sent())
     expectEqual(outcomes.all.map { $0.failure?.isDefinite }, [false])
 
     store.write("y", 3, attempts: 2, on: conversation.node, then: outcomes.note)
@@ -188,8 +188,8 @@ private final class Outcomes<Success> {
     _ = try conversation.request()
     conversation.pass(store.timeout)
     try conversation.answer(try conversation.request(), #"{"type":"error","code":11,"text":"busy"}"#)
-    let error = try #require(outcomes.all.first?.failure)
-    #expect(!error.isDefinite)
+    let error = try require(outcomes.all.first?.failure)
+    expectTrue(!error.isDefinite)
     expectContains(error.text, "11 temporarily-unavailable: busy")
   }
 
@@ -207,7 +207,7 @@ private final class Outcomes<Success> {
       "x", from: 1, to: 2, createIfNotExists: true, on: conversation.node, then: outcomes.note)
     try expectEqual(conversation.request().body["create_if_not_exists"], true)
     conversation.pass(store.timeout)
-    #expect(try conversation.sent().isEmpty, "asked again, it could fail because it had succeeded")
+    expectEmpty(try conversation.sent(), "asked again, it could fail because it had succeeded")
     expectEqual(outcomes.all.last?.failure?.isDefinite, false)
   }
 }

@@ -47,7 +47,7 @@ private final class Keeper: Handler {
     initialize()
     expectEqual(seen, RecoveredStorage(snapshot: [1], records: [[2], [3]]))
     expectEqual(storage.recovered, RecoveredStorage())
-    #expect(Node(keeper, seed: 1).storage == nil)
+    expectNil(Node(keeper, seed: 1).storage)
   }
 
   @Test func operationsAreTakenInOrderAndOnce() {
@@ -55,11 +55,11 @@ private final class Keeper: Handler {
     storage.append([4])
     storage.replaceAll(snapshot: [5], records: [[6]])
     storage.append([7])
-    #expect(node.hasStorageWork)
+    expectTrue(node.hasStorageWork)
     let work = node.takeStorageWork()
     expectEqual(work?.operations, [.append([4]), .replaceAll(snapshot: [5], records: [[6]]), .append([7])])
     expectEqual(work?.sync, nil)
-    #expect(node.takeStorageWork() == nil && !node.hasStorageWork)
+    expectTrue(node.takeStorageWork() == nil && !node.hasStorageWork)
   }
 
   @Test func aSyncCallsBackOnceWhenTheDriverSaysSoAndNeverWithinTheCall() {
@@ -84,7 +84,7 @@ private final class Keeper: Handler {
     expectEqual(next?.sync, 1)
     node.storageDidSync(through: 1, at: zero)
     expectEqual(calls, ["first", "second", "third"])
-    #expect(node.takeStorageWork() == nil)
+    expectNil(node.takeStorageWork())
   }
 
   @Test func appendsDuringASyncShareTheNextOne() {
@@ -133,7 +133,7 @@ private final class Keeper: Handler {
     storage.sync { error, _ in errors.append(error?.reason) }
     node.storageDidFail(StorageError("the disk is full"), through: 1, at: zero)
     expectEqual(errors, ["the disk is full"])
-    #expect(node.takeLog().contains { $0.contains("the disk is full") })
+    expectAny(node.takeLog()) { $0.contains("the disk is full") }
     expectEqual(node.takeStorageWork()?.sync, 2)
     node.storageDidSync(through: 2, at: zero)
     expectEqual(errors, ["the disk is full", nil])
@@ -148,10 +148,10 @@ private final class Keeper: Handler {
       witness = strong
       storage.sync { _, _ in _ = strong }
     }
-    #expect(witness != nil)
+    expectTrue(witness != nil)
     _ = node.takeStorageWork()
     node.storageDidSync(through: 0, at: zero)
-    #expect(witness == nil)
+    expectNil(witness)
   }
 
   @Test func aCallbackSeesTheTimeOfTheSyncsEnd() {
@@ -165,9 +165,9 @@ private final class Keeper: Handler {
 
   @Test func aNodeWhoseDiskCannotBeOpenedRefusesEveryInitAndNeverStarts() {
     node.storageHasFailed("cannot open /data: Permission denied", at: zero)
-    #expect(!node.hasRefusedInit)
+    expectTrue(!node.hasRefusedInit)
     initialize()
-    #expect(node.hasRefusedInit)
+    expectTrue(node.hasRefusedInit)
     expectEqual(
       output(),
       #"{"src":"n1","dest":"c0","body":{"type":"error","in_reply_to":1,"code":13,"text":"cannot open /data: Permission denied"}}"#
@@ -195,16 +195,16 @@ private final class Keeper: Handler {
     expectEqual(events, [])
     expectEqual(node.nextDeadline, nil)
     expectEqual(output(), "")
-    #expect(node.takeStorageWork() == nil && !node.hasStorageWork)
+    expectTrue(node.takeStorageWork() == nil && !node.hasStorageWork)
   }
 
   @Test func aRestartIsKnownFromTheInitAlone() {
     initialize()
-    #expect(!node.isRestart)
+    expectTrue(!node.isRestart)
     let restarted = Node(keeper, seed: 1)
     restarted.receive(
       #"{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"],"restarted":true}}"#,
       at: zero)
-    #expect(restarted.isRestart)
+    expectTrue(restarted.isRestart)
   }
 }

@@ -126,7 +126,7 @@ import Testing
     }
     var file = bytes(Self.records)
     var contents = try RecordLog.read(file)
-    #expect(contents.recovered.records == Self.records && !contents.log.hasMarks)
+    expectTrue(contents.recovered.records == Self.records && !contents.log.hasMarks)
     var log = contents.log
     log.markSynced(in: &file)
     log.append([9], to: &file)
@@ -154,7 +154,7 @@ import Testing
     // Zeroes in place of an entry, as from a block that was never written.
     var changed = bytes
     for offset in ends[0]..<ends[1] { changed[offset] = 0 }
-    #expect(try RecordLog.read(changed).recovered.records.isEmpty)
+    expectEmpty(try RecordLog.read(changed).recovered.records)
     var log = try RecordLog.read(bytes).log
     log.markSynced(in: &changed)
     expectEqual(damage(of: changed)?.contains("is damaged, and all before byte \(ends[4]) was durable"), true)
@@ -187,7 +187,7 @@ import Testing
     for offset in 0..<RecordLog.headerLength {
       var changed = bytes
       changed[offset] ^= 0x04
-      #expect(damage(of: changed) != nil)
+      expectTrue(damage(of: changed) != nil)
     }
   }
 

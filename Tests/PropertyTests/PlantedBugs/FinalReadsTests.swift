@@ -27,16 +27,16 @@ import Testing
     var options = TestOptions(
       workload: workload, nodes: ["n0"], concurrency: 3, timeLimit: .seconds(5), rate: 20, seed: 3)
     options.finalReads = finalReads
-    return try #require(SimulationPlan(options).run { _ in Dozing() })
+    return try require(SimulationPlan(options).run { _ in Dozing() })
   }
 
   @Test func appendsThatAreLostAfterTheLastTransactionAreFoundByFinalReadsOnly() throws {
     try expectEqual(run("txn-list-append", finalReads: false).results.validity, .valid)
     let outcome = try run("txn-list-append", finalReads: true)
     expectEqual(outcome.results.validity, .invalid)
-    #expect(outcome.results.workload.anomalies.map(\.name).contains("lost-append"))
+    expectContains(outcome.results.workload.anomalies.map(\.name), "lost-append")
     let finals = outcome.run.history.operations.filter { $0.isFinal && $0.kind == .ok }
-    #expect(!finals.isEmpty && finals.allSatisfy { $0.time >= .zero + .seconds(15) })
+    expectTrue(!finals.isEmpty && finals.allSatisfy { $0.time >= .zero + .seconds(15) })
   }
 
   @Test func registersThatAreLostAfterTheLastTransactionAreFoundByFinalReadsOnly() throws {

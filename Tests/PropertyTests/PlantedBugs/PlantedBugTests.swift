@@ -152,25 +152,25 @@ import Testing
   func simulationFindsItAndShrinksIt(design: Design) throws {
     func symptom(_ plan: SimulationPlan) -> Symptom? { plan.run { _ in design.make() }?.symptom }
 
-    let wanted = try #require(design.symptom)
+    let wanted = try require(design.symptom)
     // The lightest runs first: the lighter the failing run, the less there is to shrink.
     let plans = (1...30 as ClosedRange<UInt64>).map(design.plan).sorted { $0.load < $1.load }
     let failing = plans.first { symptom($0)?.contains(wanted) == true }
-    let plan = try #require(failing, "no seed found it")
+    let plan = try require(failing, "no seed found it")
     let whole = symptom(plan)
     var shrinker = Shrinker { symptom($0) == whole }
     let smallest = shrinker.shrink(plan)
-    let outcome = try #require(smallest.run { _ in design.make() })
+    let outcome = try require(smallest.run { _ in design.make() })
     expectEqual(outcome.symptom, whole)
-    #expect(smallest.options.nodes.count <= 5)
-    #expect(outcome.run.progress.invoked - smallest.options.concurrency <= 10)
+    expectAtMost(smallest.options.nodes.count, 5)
+    expectAtMost(outcome.run.progress.invoked - smallest.options.concurrency, 10)
     expectEqual(outcome.results.anomalies.first?.operations.isEmpty, false)
   }
 
   @Test(arguments: right.prefix(1))
   func aDesignWithoutTheMistakeIsValid(design: Design) throws {
     for seed in 1...6 as ClosedRange<UInt64> {
-      let outcome = try #require(design.plan(seed: seed).run { _ in design.make() })
+      let outcome = try require(design.plan(seed: seed).run { _ in design.make() })
       expectEqual(outcome.symptom, nil, "seed \(seed): \(outcome.results.consoleText)")
     }
   }

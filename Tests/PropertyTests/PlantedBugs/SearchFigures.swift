@@ -1,6 +1,7 @@
 import EddyNode
 import EddyRun
 import EddySimulation
+import Expectations
 import Foundation
 import Skipping
 import TestThreads
@@ -26,7 +27,7 @@ import Testing
     .enabled(if: ProcessInfo.processInfo.environment["SEARCH_FIGURES"] != nil, "only for make search-figures")
   )
   func runsUntilABugIsFound() throws {
-    let path = try #require(ProcessInfo.processInfo.environment["SEARCH_FIGURES"])
+    let path = try require(ProcessInfo.processInfo.environment["SEARCH_FIGURES"])
     let repetitions = 20
     var rows = [
       """
@@ -80,7 +81,7 @@ import Testing
         }
         return counts.reduce(0, +)
       }
-      #expect(3 * totals[1] < 2 * totals[0], "\(totals)")
+      expectLess(3 * totals[1], 2 * totals[0], "\(totals)")
     }
   }
 }

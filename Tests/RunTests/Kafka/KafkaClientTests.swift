@@ -57,7 +57,7 @@ import Testing
     }
     _ = talk.invoke("assign", #"["1","3"]"#)
     let outcome = try talk.receive(#"{"type":"list_committed_offsets_ok","offsets":\#(offsets)}"#)
-    #expect(outcome == (isLegal ? #"ok ["1","3"]"# : "fail uncommitted-offset"))
+    expectEqual(outcome, (isLegal ? #"ok ["1","3"]"# : "fail uncommitted-offset"))
   }
 
   @Test func aSendIsCompletedByItsOffset() throws {
@@ -102,7 +102,7 @@ import Testing
     _ = talk.invoke("assign", #"["1"]"#)
     _ = try talk.receive(#"{"type":"list_committed_offsets_ok","offsets":{}}"#)
     _ = talk.invoke("poll", #"[["poll"]]"#)
-    #expect(try talk.receive(#"{"type":"poll_ok","msgs":{"1":[[0,9]]}}"#).hasPrefix("commit_offsets"))
+    try expectPrefix(talk.receive(#"{"type":"poll_ok","msgs":{"1":[[0,9]]}}"#), "commit_offsets")
     expectEqual(talk.invoke("poll", #"[["poll"]]"#), #"poll {"offsets":{"1":0}}"#)
   }
 
@@ -139,9 +139,9 @@ import Testing
 
   @Test func onlyAnAssignCanBeTakenAsFailed() {
     let talk = talk()
-    #expect(talk.client.isIdempotent(Invocation("assign")))
-    #expect(!talk.client.isIdempotent(Invocation("poll")))
-    #expect(!talk.client.isIdempotent(Invocation("send")))
+    expectTrue(talk.client.isIdempotent(Invocation("assign")))
+    expectTrue(!talk.client.isIdempotent(Invocation("poll")))
+    expectTrue(!talk.client.isIdempotent(Invocation("send")))
   }
 
   @Test(arguments: [

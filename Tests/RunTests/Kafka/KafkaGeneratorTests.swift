@@ -35,15 +35,15 @@ import Testing
   @Test func operationsComeInMaelstromsProportions() {
     let counts = Dictionary(grouping: invocations(options()), by: \.function).mapValues(\.count)
     // One crash in 30 s for each of 10 clients, at 100 operations a second; one assign in 64.
-    #expect((40...95).contains(counts["crash"] ?? 0))
-    #expect((260...370).contains(counts["assign"] ?? 0))
-    #expect((9_300...10_300).contains(counts["send"] ?? 0))
-    #expect((9_300...10_300).contains(counts["poll"] ?? 0))
+    expectContains((40...95), counts["crash"] ?? 0)
+    expectContains((260...370), counts["assign"] ?? 0)
+    expectContains((9_300...10_300), counts["send"] ?? 0)
+    expectContains((9_300...10_300), counts["poll"] ?? 0)
   }
 
   @Test func atALowRateAtMostEveryOtherOperationIsACrash() {
     let count = invocations(options(rate: 0.01), count: 2_000).count { $0.function == "crash" }
-    #expect((850...1_150).contains(count))
+    expectContains((850...1_150), count)
   }
 
   @Test func noMessageIsSentTwiceAndKeysRetire() {
@@ -51,15 +51,15 @@ import Testing
     for (key, message) in invocations(options(maxWritesPerKey: 5)).compactMap(sent) {
       messages[key, default: []].append(message)
     }
-    #expect(messages.count > 1_000)
-    #expect(messages.values.allSatisfy { $0 == Array(1...$0.count) && $0.count <= 5 })
-    #expect(messages.values.count { $0.count < 5 } <= 10)
+    expectGreater(messages.count, 1_000)
+    expectEach(messages.values) { $0 == Array(1...$0.count) && $0.count <= 5 }
+    expectAtMost(messages.values.count { $0.count < 5 }, 10)
   }
 
   @Test func theLastKeyIsTheMostPopular() {
     let keys = invocations(options(keyCount: 4, maxWritesPerKey: 1_000_000)).compactMap(sent).map(\.key)
     let shares = (0..<4).map { key in Double(keys.count { $0 == key }) / Double(keys.count) }
-    for (share, expected) in zip(shares, [1.0, 2, 4, 8]) { #expect(abs(share - expected / 15) < 0.02) }
+    for (share, expected) in zip(shares, [1.0, 2, 4, 8]) { expectLess(abs(share - expected / 15), 0.02) }
   }
 
   @Test func anAssignTakesInWhatNobodyHasPolled() throws {
@@ -94,7 +94,7 @@ import Testing
   }
 
   @Test func everyThreadStartsAfreshAndPollsUntilItHasSeenAll() throws {
-    var final = try #require(
+    var final = try require(
       finalOperations([
         ("send", #"[["send","10",[5,1]]]"#), ("poll", #"[["poll",{"9":[[3,1]],"10":[[2,0]]}]]"#),
       ]))
@@ -123,7 +123,7 @@ import Testing
   }
 
   @Test func pollsGoOnForTenSecondsAtMost() throws {
-    var final = try #require(finalOperations([("send", #"[["send","1",[5,1]]]"#)]))
+    var final = try require(finalOperations([("send", #"[["send","1",[5,1]]]"#)]))
     var random = SeededGenerator(seed: 7)
     var now = Instant.zero
     var polls = 0
@@ -131,13 +131,13 @@ import Testing
       now = max(now, next.due)
       polls += next.invocation.function == "poll" ? 1 : 0
     }
-    #expect((35...70).contains(polls))
-    #expect(now < .zero + .seconds(10))
+    expectContains((35...70), polls)
+    expectLess(now, .zero + .seconds(10))
   }
 
   /// The process that takes the place of a crashed one has no keys, and would poll nothing.
   @Test func afterACrashInAFinalPollTheKeysAreAssignedAgain() throws {
-    var final = try #require(
+    var final = try require(
       finalOperations([("send", #"[["send","1",[5,1]]]"#), ("send", #"[["send","2",[0,1]]]"#)]))
     var random = SeededGenerator(seed: 7)
     func next(at now: Instant) -> String? {
@@ -163,7 +163,7 @@ import Testing
   )
     throws
   {
-    var final = try #require(finalOperations([("send", #"[["send","1",[100000,1]]]"#)]))
+    var final = try require(finalOperations([("send", #"[["send","1",[100000,1]]]"#)]))
     var random = SeededGenerator(seed: 7)
     var (now, offset) = (Instant.zero, 0)
     while let next = final.next(at: now, &random) {
@@ -178,8 +178,8 @@ import Testing
   }
 
   @Test func whereNothingHappenedThereIsNothingToPoll() throws {
-    var final = try #require(finalOperations([]))
+    var final = try require(finalOperations([]))
     var random = SeededGenerator(seed: 7)
-    #expect(final.next(at: .zero, &random) == nil)
+    expectNil(final.next(at: .zero, &random))
   }
 }

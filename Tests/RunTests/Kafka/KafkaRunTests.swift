@@ -17,7 +17,7 @@ import Testing
     let options = TestOptions(
       workload: "kafka", nodes: TestOptions.nodeNames(nodes), concurrency: 2 * nodes, timeLimit: .seconds(10),
       rate: 100, latency: Latency(mean: 20, distribution: .exponential), seed: seed)
-    let outcome = try #require(SimulationPlan(options).run { _ in ToyLog(design) })
+    let outcome = try require(SimulationPlan(options).run { _ in ToyLog(design) })
     expectEqual(outcome.run.phase, .finished)
     return outcome
   }
@@ -27,8 +27,8 @@ import Testing
     expectEqual(outcome.results.validity, .valid, "\(outcome.results.consoleText)")
     expectEqual(outcome.results.stats.details["by-f"]?["send"]?["valid?"], true)
     let history = outcome.run.history.operations
-    #expect(history.contains { $0.function == "assign" && $0.isFinal })
-    #expect(history.contains { $0.function == "poll" && $0.isFinal && $0.kind == .ok })
+    expectAny(history) { $0.function == "assign" && $0.isFinal }
+    expectAny(history) { $0.function == "poll" && $0.isFinal && $0.kind == .ok }
   }
 
   static let wrongDesigns: [(String, ToyLog.Design, String)] = [
@@ -44,7 +44,7 @@ import Testing
   func aWrongDesignIsInvalid(mistake: String, design: ToyLog.Design, anomaly: String) throws {
     let results = try run(design).results
     expectEqual(results.workload.validity, .invalid)
-    #expect(results.workload.names.contains(anomaly))
+    expectContains(results.workload.names, anomaly)
   }
 
   /// Assignments count, too, of which a client needs one before it polls.
@@ -61,14 +61,14 @@ import Testing
       plan.conditions.clockSkew = 5_000
       return plan
     }.sorted { Self.load($0.options) < Self.load($1.options) }
-    let failing = try #require(plans.first { shown($0)?.contains(symptom) == true }, "no seed found it")
+    let failing = try require(plans.first { shown($0)?.contains(symptom) == true }, "no seed found it")
     let whole = shown(failing)
     var shrinker = Shrinker { shown($0) == whole }
     let smallest = shrinker.shrink(failing)
-    let outcome = try #require(smallest.run { _ in ToyLog(design) })
+    let outcome = try require(smallest.run { _ in ToyLog(design) })
     expectEqual(outcome.symptom, whole)
-    #expect(smallest.options.nodes.count <= 5)
-    #expect(outcome.run.history.operations.count { $0.kind == .invoke && !$0.isFinal } <= 15)
+    expectAtMost(smallest.options.nodes.count, 5)
+    expectAtMost(outcome.run.history.operations.count { $0.kind == .invoke && !$0.isFinal }, 15)
   }
 
   /// Grows with what a run costs; more than five nodes count as more than any number of operations.
@@ -79,9 +79,9 @@ import Testing
   @Test func theWorkloadsOwnCrashesAreCounted() throws {
     let options = TestOptions(
       workload: "kafka", nodes: ["n0"], concurrency: 4, timeLimit: .seconds(30), rate: 50)
-    let run = try #require(SimulationPlan(options).run { _ in ToyLog(.leader) }).run
+    let run = try require(SimulationPlan(options).run { _ in ToyLog(.leader) }).run
     let crashes = run.history.operations.count { $0.function == "crash" && $0.kind == .info }
-    #expect(crashes > 0)
+    expectGreater(crashes, 0)
     expectEqual(run.progress.crashed, crashes)
   }
 
@@ -99,7 +99,7 @@ import Testing
         let workload = try suite.run(.localClock, seed: $0).results.workload
         return workload.validity == .invalid && workload.names.contains("poll-skip")
       }
-      #expect(seen)
+      expectTrue(seen)
     }
 
     @Test(

@@ -22,8 +22,8 @@ import Testing
     "SSL error: certificate verify failed",
   ])
   func `the hint names the service and both dates`(line: String) throws {
-    let text = try #require(hint(line))
-    #expect(text.hasPrefix("web "))
+    let text = try require(hint(line))
+    expectPrefix(text, "web ")
     expectContains(text, "2026-01-01 00:00 UTC")
     expectContains(text, "--date 1800000060")
     expectEqual(hint(line, date: 1_800_000_060), nil)

@@ -59,7 +59,7 @@ import Testing
   @Test(arguments: [("stop", "kill"), ("stop", "pause"), ("pause", "pause")])
   func aFaultOnAStoppedServiceIsNoEvidence(verb: String, fault: String) throws {
     let result = try run(makeProject("\(verb) db"), faults: ["\(fault) db 3..4"])
-    #expect(result.outcome.isUnknown(because: "the test kept db stopped"))
+    expectTrue(result.outcome.isUnknown(because: "the test kept db stopped"))
   }
 
   @Test(arguments: ["restart db", "restart --no-deps db"])
@@ -77,7 +77,7 @@ import Testing
 
   @Test func aFaultOfTheTestNeedsAnEffect() throws {
     let result = try run(makeProject("fault reset", "heal"))
-    #expect(result.outcome.isUnknown(because: "`eddy-ctl fault reset` had no effect"))
+    expectTrue(result.outcome.isUnknown(because: "`eddy-ctl fault reset` had no effect"))
   }
 
   @Test func onlyUnpauseEndsAPauseOfTheTest() throws {
@@ -96,8 +96,8 @@ import Testing
       .init(on: "api", .completedSuccessfully), .init(on: "db", .healthy),
     ]
     let result = try run(project)
-    let restart: Instant = try #require(result.hosts.startTimes[1]?.dropFirst().first)
-    #expect(restart < Instant.zero + Duration.seconds(5))
+    let restart: Instant = try require(result.hosts.startTimes[1]?.dropFirst().first)
+    expectLess(restart, Instant.zero + Duration.seconds(5))
     expectEqual(result.outcome.results.validity, .valid)
   }
 
@@ -107,8 +107,8 @@ import Testing
     let outcome = try project.run(["nemesis": "pause", "nemesis-interval": "0.2"])
     let victims: [String] = outcome.run.history.faults.flatMap { $0.record.victims }
     let rows: [String] = outcome.results.checks.map { $0.id }
-    #expect(victims.contains("db") && !victims.contains("api"))
-    #expect(rows.contains("db") && !rows.contains("api"))
+    expectTrue(victims.contains("db") && !victims.contains("api"))
+    expectTrue(rows.contains("db") && !rows.contains("api"))
   }
 
   @Test func upStartsAnInactiveServiceAfterItsDependency() throws {
@@ -126,8 +126,8 @@ import Testing
   func waitingForAnUnhealthyServiceFails(call: String, words: String) throws {
     var project = makeProject("restart db", call)
     project.programs["check-db"] = [.exits(), .exits(1)]
-    let reply = try #require(try run(project).hosts.replies.last)
-    #expect(reply.code == 1 && reply.stderr.contains(words))
+    let reply = try require(try run(project).hosts.replies.last)
+    expectTrue(reply.code == 1 && reply.stderr.contains(words))
   }
 
   @Test func aStopDuringTheSetupLastsIntoTheTest() throws {
@@ -163,8 +163,8 @@ import Testing
   func aWrongCallFailsAndChangesNothing(call: String, words: String) throws {
     let result = try run(makeProject(call))
     expectEqual(result.hosts.replies.map(\.code), [1])
-    #expect(result.outcome.isUnknown(because: words))
-    #expect(result.outcome.run.history.faults.isEmpty)
+    expectTrue(result.outcome.isUnknown(because: words))
+    expectEmpty(result.outcome.run.history.faults)
   }
 
   @Test(arguments: [
@@ -182,7 +182,7 @@ import Testing
     let result = try run(project)
     expectEqual(result.outcome.unmetNeed?.need, ControlNeed(rawValue: need))
     expectEqual(result.hosts.replies.count, need.isEmpty ? 1 : 0)
-    #expect(need.isEmpty || result.outcome.run.history.faults.isEmpty)
+    expectTrue(need.isEmpty || result.outcome.run.history.faults.isEmpty)
   }
 
   @Test func otherSeedsMakeUpOnlyForAFaultWithoutATarget() throws {
@@ -197,13 +197,13 @@ import Testing
     let lost = ControlReply(stderr: "eddy-ctl: had no effect on db, which was not running\n")
     expectEqual(result.hosts.replies, [ControlReply(), lost, lost])
     for words in ["--file has no", "--project-name has no", "--env-file has no", "HUP db` had no effect"] {
-      #expect(result.outcome.warns(of: words))
+      expectTrue(result.outcome.warns(of: words))
     }
     expectEqual(result.outcome.results.validity, .valid)
   }
 
   @Test func aSignalThatPID1IgnoresGetsAWarning() throws {
-    #expect(try run(makeProject("kill -s USR2 db")).outcome.warns(of: "db ignored SIGUSR2"))
+    expectTrue(try run(makeProject("kill -s USR2 db")).outcome.warns(of: "db ignored SIGUSR2"))
   }
 
   @Test(arguments: [9, 15, 11]) func aPolicyRestartsAfterASignalThatIsNoCrash(signal: Int) throws {
@@ -218,7 +218,7 @@ import Testing
 
   @Test func flagsAreReadAsByDockerCompose() throws {
     let removal = try ControlCommand(["-f", "a.yaml", "--profile=x", "rm", "db", "-fsv"])
-    #expect(removal.operands == ["db"] && removal.profiles == ["x"] && removal.has(.stop))
+    expectTrue(removal.operands == ["db"] && removal.profiles == ["x"] && removal.has(.stop))
     try expectEqual(ControlCommand(["stop", "-t5"]).timeout, Duration.seconds(5))
     try expectEqual(ControlCommand(["up", "--help"]).verb, .help)
   }

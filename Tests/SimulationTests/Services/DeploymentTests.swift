@@ -82,7 +82,7 @@ struct FakeShop {
     expectEqual(rerun.outcome.run.faultNumbers, original.outcome.run.faultNumbers)
     expectEqual(rerun.hosts.startTimes, original.hosts.startTimes)
     expectEqual(rerun.validity, original.validity)
-    #expect(rerun.hosts.versions.isEmpty && original.hosts.versions.count == 3)
+    expectTrue(rerun.hosts.versions.isEmpty && original.hosts.versions.count == 3)
     expectEqual(rerun.hosts.network.number(of: db), Hosts.number(of: db))
   }
   private static let ways = [
@@ -105,12 +105,12 @@ struct FakeShop {
   @Test(arguments: ways) func aDependentStopsBeforeANewContainerAndStartsOnceThatIsHealthy(way: String) throws
   {
     let result = try deployAPI(by: way)
-    let stop = try #require(result.outcome.run.history.faults.first { $0.record.victims == ["proxy"] })
-    let start = try #require(result.starts(of: api).first)
-    let restart = try #require(result.starts(of: proxy).first)
-    #expect(result.hosts.runs(api, at: result.outcome.run.origin + (stop.start - .zero) + .seconds(1)))
-    #expect(restart > start + 0.9 && stop.end.map { ($0 - .zero).milliseconds / 1000 } == restart)
-    #expect(!stop.record.isInjected && result.validity == .valid && !result.codes.contains(1))
+    let stop = try require(result.outcome.run.history.faults.first { $0.record.victims == ["proxy"] })
+    let start = try require(result.starts(of: api).first)
+    let restart = try require(result.starts(of: proxy).first)
+    expectTrue(result.hosts.runs(api, at: result.outcome.run.origin + (stop.start - .zero) + .seconds(1)))
+    expectTrue(restart > start + 0.9 && stop.end.map { ($0 - .zero).milliseconds / 1000 } == restart)
+    expectTrue(!stop.record.isInjected && result.validity == .valid && !result.codes.contains(1))
     let hasMoved = result.hosts.network.number(of: api) != Hosts.number(of: api)
     expectEqual(hasMoved, way.hasPrefix("fault"))
   }
@@ -119,23 +119,24 @@ struct FakeShop {
     way: String, fault: String
   ) throws {
     let result = try deployAPI(by: way, fault: "\(fault) db 0.5..25")
-    #expect(try #require(result.starts(of: api).first) >= 25)
-    #expect(result.validity == .valid && !result.codes.contains(1))
+    try expectAtLeast(require(result.starts(of: api).first), 25)
+    expectTrue(result.validity == .valid && !result.codes.contains(1))
   }
 
   @Test func aDependentThatIsExemptFromStopsKeepsItsDependencysAddress() throws {
     var shop = FakeShop()
     shop.services[proxy].sparedFrom = .stop
     let result = try shop.run("recreate api 1..2")
-    #expect(result.starts(of: proxy).isEmpty && result.hosts.network.number(of: api) == Hosts.number(of: api))
+    expectTrue(
+      result.starts(of: proxy).isEmpty && result.hosts.network.number(of: api) == Hosts.number(of: api))
   }
 
   @Test func aDeploymentThatWaitsInVainIsNotValid() throws {
     var shop = FakeShop()
     shop.project.programs["check-db"] = [.exits(), .exits(1)]
     let result = try shop.run("recreate api 1..2")
-    #expect(result.outcome.isUnknown(because: "waited in vain for its dependency db"))
-    #expect(result.hosts.isUp(api) && result.hosts.isUp(proxy))
+    expectTrue(result.outcome.isUnknown(because: "waited in vain for its dependency db"))
+    expectTrue(result.hosts.isUp(api) && result.hosts.isUp(proxy))
   }
 
   @Test(arguments: [
@@ -193,7 +194,7 @@ struct FakeShop {
     var shop = FakeShop(["stop db"] + Array(repeating: "ps", count: 18) + ["start db"])
     if fault.isEmpty { shop.declareUpgrade(of: api) }
     let result = try shop.run(fault)
-    #expect(try #require(result.starts(of: api).first) >= 20)
+    try expectAtLeast(require(result.starts(of: api).first), 20)
     expectEqual(result.validity, .valid)
   }
 
@@ -209,8 +210,8 @@ struct FakeShop {
     shop.project.programs["migrate"] = [.exits(after: 200)]
     shop.project.test.composition.templates[0].commands.append(.init(.finally, service: 0, path: "finally_b"))
     let result = try shop.run()
-    let last = try #require(result.outcome.run.testRecord.commands.last)
-    #expect(last.start > result.outcome.run.origin + .seconds(200) && result.validity == .valid)
+    let last = try require(result.outcome.run.testRecord.commands.last)
+    expectTrue(last.start > result.outcome.run.origin + .seconds(200) && result.validity == .valid)
   }
 
   @Test(arguments: [("client|proxy", Validity.invalid), ("migrate|db", .valid)])
@@ -232,7 +233,7 @@ struct FakeShop {
   @Test func aMigrationIsNotUpgradedWhileTheTestHasItsDatabaseStopped() throws {
     var shop = FakeShop(["stop db"])
     shop.declareUpgrade(of: migrate)
-    #expect(try shop.run().outcome.isUnknown(because: "the test kept its dependency db stopped"))
+    expectTrue(try shop.run().outcome.isUnknown(because: "the test kept its dependency db stopped"))
   }
 
   @Test(arguments: ["", "kill db 0.1..0.5"]) func aRerunJobIsRetriedAfterItsDatabaseRestarts(fault: String)
@@ -252,7 +253,7 @@ struct FakeShop {
     if !hasFinished { shop.project.programs["migrate"] = [.endless] }
     let outcome = try shop.run().outcome
     expectEqual(outcome.isUnknown(because: "migrate did not finish"), !hasFinished)
-    #expect(outcome.run.now < outcome.run.origin + .seconds(100))
+    expectLess(outcome.run.now, outcome.run.origin + .seconds(100))
   }
 
   @Test(arguments: [(1.0, Validity.valid), (30.0, .invalid)])
@@ -273,9 +274,9 @@ struct FakeShop {
     shop.project.programs["finally_b"] = [FakeProgram(seconds: 3, calls: ["upgrade", "fault pause db"])]
     shop.project.test.composition.templates[0].commands.append(.init(.finally, service: 0, path: "finally_b"))
     let outcome = try shop.run().outcome
-    #expect(outcome.isUnknown(because: "migrate did not finish"))
+    expectTrue(outcome.isUnknown(because: "migrate did not finish"))
     // The command's fault must not use up the migration's time.
-    let pause = try #require(outcome.run.history.faults.last)
+    let pause = try require(outcome.run.history.faults.last)
     expectEqual(pause.end, pause.start + .seconds(1))
   }
 
@@ -333,6 +334,6 @@ struct FakeShop {
       ServiceGroup(name: "web", nodes: [proxy, api]), ServiceGroup(name: "workers", nodes: [migrate, db]),
     ]
     let outcome = try shop.run().outcome
-    #expect(outcome.warns(of: "proxy never got a connection") && !outcome.warns(of: "workers"))
+    expectTrue(outcome.warns(of: "proxy never got a connection") && !outcome.warns(of: "workers"))
   }
 }

@@ -15,7 +15,7 @@ import Testing
   @Test func servicesThatOnlyRunCheckNothing() throws {
     let outcome = try FakeProject(services: ["server", "workload"], ["workload": [.exits(1, after: 25)]])
       .run()
-    #expect(
+    expectTrue(
       outcome.isUnknown(because: "nothing was checked") && outcome.warns(of: "--until, or raise --time-limit")
     )
   }
@@ -24,7 +24,7 @@ import Testing
     var project = FakeProject(services: ["server", "job"], ["job": [.exits()]])
     try expectEqual(project.run().results.validity, .valid)
     project.test.composition.services[0].dependencies = [.init(on: "job", .completedSuccessfully)]
-    #expect(try project.run().isUnknown(because: "nothing was checked"))
+    expectTrue(try project.run().isUnknown(because: "nothing was checked"))
   }
 
   @Test(arguments: [(0.0, "during setup"), (40, "at 10.000 s")])
@@ -36,7 +36,7 @@ import Testing
         "parallel_driver_a": [.exits()],
       ])
     project.test.awaitsSetup = true
-    #expect(try project.run().warns(of: "worker exited with code 0 \(time)"))
+    expectTrue(try project.run().warns(of: "worker exited with code 0 \(time)"))
     project.test.composition.services[1].hasExplicitRestart = true
     let stillWarns: Bool = try project.run().warns(of: "worker exited")
     expectEqual(stillWarns, seconds > 0)
@@ -48,26 +48,27 @@ import Testing
       ["check-db": [.exits(), .exits(1, "locked")], "parallel_driver_a": [.exits()]])
     if !hasTemplate { project.test.composition.templates = [] }
     let anomalies = try project.run(["fault": "kill db 1.."]).results.anomalies
-    #expect(anomalies.map(\.name) == ["service db"] && anomalies[0].explanation.contains("locked"))
+    expectTrue(anomalies.map(\.name) == ["service db"] && anomalies[0].explanation.contains("locked"))
   }
 
   @Test func aServiceMayNeedMoreChecksThanItsRetriesToRecover() throws {
     let checks = [FakeProgram.exits()] + Array(repeating: .exits(1), count: 12) + [.exits()]
     let outcome = try FakeProject(services: ["db"], ["check-db": checks]).run(["fault": "kill db 1..2"])
-    #expect(outcome.results.validity == .valid && outcome.warns(of: "the only check was"))
+    expectTrue(outcome.results.validity == .valid && outcome.warns(of: "the only check was"))
   }
 
   @Test func aServiceThatBecomesUnhealthyWithoutARestartLeavesTheRunUnknown() throws {
     let project = FakeProject(
       services: ["client", "db"], ["check-db": [.exits(), .exits(1)], "parallel_driver_a": [.exits()]])
-    #expect(try project.run().isUnknown(because: "db was unhealthy"))
+    expectTrue(try project.run().isUnknown(because: "db was unhealthy"))
   }
 
   @Test func aHealthCheckThatNeverPassedIsNotBlamedOnARestart() throws {
     let project = FakeProject(
       services: ["client", "db"],
       ["client": [.saysSetup(after: 0.01)], "check-db": [.exits(127)], "parallel_driver_a": [.exits()]])
-    #expect(try project.run(["fault": "kill db 2..3"]).isUnknown(because: "db never passed its health check"))
+    expectTrue(
+      try project.run(["fault": "kill db 2..3"]).isUnknown(because: "db never passed its health check"))
   }
 
   @Test(arguments: [(FakeProgram.endless, true), (.exits(), false)])
@@ -81,7 +82,7 @@ import Testing
   @Test func oneSlowRunDoesNotExcuseALaterHang() throws {
     let runs = [FakeProgram.exits(after: 15)] + Array(repeating: .exits(), count: 8) + [.endless]
     let project = FakeProject(["parallel_driver_a": runs, "eventually_b": [.exits()]])
-    #expect(try project.run().isUnknown(because: "It may be hanging"))
+    expectTrue(try project.run().isUnknown(because: "It may be hanging"))
   }
 
   @Test func anAnytimeCommandMayLoop() throws {
@@ -89,13 +90,13 @@ import Testing
       "parallel_driver_a": [.exits()], "anytime_b": [.endless], "eventually_c": [.exits()],
     ])
     let outcome = try project.run()
-    #expect(outcome.results.validity == .valid && outcome.warns(of: "anytime_b in client never exited"))
+    expectTrue(outcome.results.validity == .valid && outcome.warns(of: "anytime_b in client never exited"))
   }
 
   @Test func aResultFromARestartedServiceGetsAWarning() throws {
     var project = FakeProject(["client": [.exits(1, after: 8), .exits()]])
     project.test.until = 0
-    #expect(try project.run(["fault": "kill client 2..3"]).warns(of: "comes from the restarted service"))
+    expectTrue(try project.run(["fault": "kill client 2..3"]).warns(of: "comes from the restarted service"))
   }
 
   @Test(arguments: [
@@ -104,7 +105,7 @@ import Testing
     (["without": "900"], "--without 900 has no effect"),
   ]) func aRequestThatMeetsNothingGetsAWarning(flags: [String: String], words: String) throws {
     let outcome = try FakeProject(services: ["client", "db"], ["anytime_a": [.exits()]]).run(flags)
-    #expect(outcome.results.validity == .valid && outcome.warns(of: words))
+    expectTrue(outcome.results.validity == .valid && outcome.warns(of: words))
   }
 
   @Test func aServiceThatCrashesAfterItsLastRestartFails() throws {
@@ -124,7 +125,7 @@ import Testing
     for index in 0...2 { project.test.composition.services[index].sparedFrom = index == 0 ? .pause : .all }
     try expectEqual(project.run().results.validity, .valid)
     let outcome = try project.run(flags)
-    #expect(
+    expectTrue(
       outcome.isUnknown(because: words) && outcome.results.isIncomplete, "\(outcome.results.conclusion)")
   }
 
@@ -146,11 +147,13 @@ import Testing
       }
       return sum.gaps(isWhole: isWhole, needsCatalog: false).map(\.text)
     }
-    #expect(gaps(.run, [0, 1]).isEmpty && gaps(.sweep, [1, 0]).isEmpty && gaps(.optional, [0, 0]).isEmpty)
+    expectTrue(
+      gaps(.run, [0, 1]).isEmpty && gaps(.sweep, [1, 0]).isEmpty && gaps(.optional, [0, 0]).isEmpty)
     expectEqual(gaps(.run, [0, 0]).count, 1)
     expectEqual(gaps(.sweep, [0, 0]).count, 1)
     expectEqual(gaps(.everyRun, [1, 0, 1]), ["in seed 1, it is missing."])
-    #expect(gaps(.run, [0, 0], gap: nil).count == 1 && gaps(.run, [0, 0], isWhole: false, gap: nil).isEmpty)
+    expectTrue(
+      gaps(.run, [0, 0], gap: nil).count == 1 && gaps(.run, [0, 0], isWhole: false, gap: nil).isEmpty)
   }
 
   @Test(arguments: [
@@ -171,7 +174,7 @@ import Testing
     expectEqual(outcome.results.anomalies.first?.examples.last?.signatures.first?.message, "stuck")
     let failures = outcome.verdict(known: ["command parallel_driver_a in client: job 9 is late"])
     expectEqual(failures.newFailures.map(\.message), ["stuck"])
-    #expect(!failures.areAllKnown)
+    expectTrue(!failures.areAllKnown)
   }
 
   @Test func aScriptedFaultDoesNotStandInForARandomOne() throws {
@@ -185,7 +188,7 @@ import Testing
       services: ["client", "db"],
       ["db": [.exits(3, after: 4)], "singleton_driver_a": [.exits(after: 9)], "eventually_b": [.exits()]])
     let failures = try project.run().verdict(known: ["service db"])
-    #expect(failures.areAllKnown)
+    expectTrue(failures.areAllKnown)
     expectEqual(failures.gap?.text.contains("eventually_b"), true)
     expectEqual(failures.gap?.weight, .excusable)
   }

@@ -37,8 +37,8 @@ import Testing
     let hosts = FakeHosts(project.test.composition.services, project.programs)
     let outcome = try project.plan(flags.merging(["no-heal": "yes"]) { $1 }).run(project.test, on: hosts)
     expectEqual(outcome.results.validity, .valid, "\(outcome.results.conclusion)")
-    let last: CommandRun = try #require(outcome.run.testRecord.commands.last)
-    #expect(last.start < .zero + .seconds(55) && outcome.run.now < last.end + .seconds(10))
+    let last: CommandRun = try require(outcome.run.testRecord.commands.last)
+    expectTrue(last.start < .zero + .seconds(55) && outcome.run.now < last.end + .seconds(10))
     return [0, 1, 2].filter { !hosts.runs($0, at: last.start) }
   }
 
@@ -65,7 +65,8 @@ import Testing
   @Test(arguments: [quiet, restart])
   func anInterruptedFaultResumesBeforeTheFinalCommand(program: FakeProgram) throws {
     try expectEqual(lost(in: makeProject(driver: program), ["fault": "kill a 2.."]), [1])
-    #expect(try run(makeProject(last: program), "kill a 2..").isUnknown(because: "the test ended the fault"))
+    expectTrue(
+      try run(makeProject(last: program), "kill a 2..").isUnknown(because: "the test ended the fault"))
   }
 
   @Test func aLossWaitsForTheRollout() throws {
@@ -93,9 +94,9 @@ import Testing
 
   @Test func aLossWithoutACheckIsUnknown() throws {
     let short = FakeProject(services: ["client", "a"], ["singleton_driver_x": [.exits()]])
-    #expect(try run(short, "kill a 2..").isUnknown(because: "no check ran"))
-    #expect(try run(makeProject(), "pause client 2..").isUnknown(because: "the test runs in that service"))
-    #expect(try run(makeProject(), "kill client 9..").isUnknown(because: "the test runs in that service"))
+    expectTrue(try run(short, "kill a 2..").isUnknown(because: "no check ran"))
+    expectTrue(try run(makeProject(), "pause client 2..").isUnknown(because: "the test runs in that service"))
+    expectTrue(try run(makeProject(), "kill client 9..").isUnknown(because: "the test runs in that service"))
   }
 
   @Test func aFailureNamesTheLostServices() throws {

@@ -5,6 +5,7 @@ import EddyServices
 import EddySimulation
 import EddyTiming
 import EddyVirtualKernel
+import Expectations
 import Testing
 
 /// What a program of ``FakeHosts`` does.
@@ -108,7 +109,7 @@ final class FakeHosts: ServiceHosts {
     self.now = now
     switch order {
     case .start:
-      #expect(!isUp(node))
+      expectTrue(!isUp(node))
       pausedNodes.remove(node)
       startTimes[node, default: []].append(now)
       schedule(after: 0, -1, nil) { [self] in hostReported(.started, node) }

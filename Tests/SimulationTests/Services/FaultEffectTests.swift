@@ -62,7 +62,7 @@ import Testing
     ] as [(String, String?)])
   func eachFaultNeedsItsOwnEffect(script: String, reason: String?) throws {
     let outcome = try makeProject().run(["fault": script])
-    #expect(
+    expectTrue(
       reason.map(outcome.isUnknown) ?? (outcome.results.validity == .valid), "\(outcome.results.conclusion)")
   }
 
@@ -75,7 +75,7 @@ import Testing
     ] as [([String: String], String?)])
   func aQuietPeriodCanLeaveAFaultNoTime(flags: [String: String], reason: String?) throws {
     let outcome = try makeProject(quietFor: 8).run(flags)
-    #expect(
+    expectTrue(
       reason.map(outcome.isUnknown) ?? (outcome.results.validity == .valid), "\(outcome.results.conclusion)")
   }
 
@@ -93,7 +93,7 @@ import Testing
     first.lines = [(0, #"{"eddy_stop_faults": "6"}"#)]
     let project = FakeProject(services: ["client", "db"], ["first_a": [first], "anytime_b": [.exits()]])
     let faults = try project.run(["nemesis": "pause", "nemesis-interval": "0.2"]).run.history.faults
-    #expect(try #require(faults.first).start >= .zero + .seconds(5))
+    try expectAtLeast(require(faults.first).start, .zero + .seconds(5))
   }
 
   @Test func theLongPauseWaitsForTheEndOfAQuietPeriod() throws {
@@ -103,7 +103,7 @@ import Testing
     let outcome = try project.run(["long-pause": "3600"])
     expectEqual(outcome.run.history.faults.map(\.start), [.zero + .seconds(100)])
     expectEqual(outcome.results.validity, .valid)
-    #expect(try !notVaried(project, ["long-pause": "3600"]).contains("a long pause"))
+    try expectLacks(notVaried(project, ["long-pause": "3600"]), "a long pause")
   }
 
   @Test(arguments: [true, false]) func aFailureOrAHangTestsTheFaultsBeforeIt(fails: Bool) throws {
@@ -112,18 +112,18 @@ import Testing
     project.programs["db"] = [.endless, fails ? .exits(1) : .endless]
     let results = try project.run(["fault": "kill db 1..2"]).results
     expectEqual(results.validity, fails ? .invalid : .unknown)
-    let fault = try #require(results.evidence.items.first { $0.kind == .fault })
+    let fault = try require(results.evidence.items.first { $0.kind == .fault })
     expectEqual(fault.count, 1)
     expectEqual(fault.gap, nil)
   }
 
   @Test func aFaultAfterTheLastCheckIsNotTested() throws {
     let paused = try makeProject().run(["long-pause": "3600"])
-    #expect(paused.isUnknown(because: "--long-pause was not tested: no check ran during or after it"))
-    #expect(try notVaried(makeProject(), ["long-pause": "3600"]).contains("a long pause"))
+    expectTrue(paused.isUnknown(because: "--long-pause was not tested: no check ran during or after it"))
+    try expectContains(notVaried(makeProject(), ["long-pause": "3600"]), "a long pause")
     let project = FakeProject(services: ["client", "db"], ["parallel_driver_a": [.exits()]])
     let late = try project.run(["operations": "2", "fault": "kill db 15..16"])
-    #expect(late.isUnknown(because: "no check ran during or after it") && late.notVaried.contains("kill"))
+    expectTrue(late.isUnknown(because: "no check ran during or after it") && late.notVaried.contains("kill"))
   }
 
   @Test(arguments: [true, false]) func aMonitorChecksForAsLongAsItRuns(isEvaluated: Bool) throws {
@@ -133,7 +133,7 @@ import Testing
     let project = FakeProject(services: ["client", "db"], ["db": [monitor], "first_a": [.exits()]])
     try expectEqual(
       project.run(["fault": "pause db 5..6"]).results.validity, isEvaluated ? .valid : .unknown)
-    #expect(try project.run(["long-pause": "3600"]).isUnknown(because: "was not tested"))
+    expectTrue(try project.run(["long-pause": "3600"]).isUnknown(because: "was not tested"))
   }
 
   @Test func anAssertionChecksOnlyWhileItsProgramRuns() throws {
@@ -143,9 +143,9 @@ import Testing
       try FakeProject(services: ["client", "db", "job"], ["job": [monitor], "first_a": [.exits()]]).run(flags)
     }
     let job = FakeProgram(seconds: 2, lines: [(1, line)])
-    #expect(try run(job, ["fault": "pause db 5..6"]).isUnknown(because: "no check ran during or after it"))
+    expectTrue(try run(job, ["fault": "pause db 5..6"]).isUnknown(because: "no check ran during or after it"))
     let late = FakeProgram(lines: [(100, line)])
-    #expect(try !run(late, ["long-pause": "3600"]).isUnknown(because: "was not tested"))
+    expectTrue(try !run(late, ["long-pause": "3600"]).isUnknown(because: "was not tested"))
   }
 
   @Test(arguments: [("partition,kill", true), ("partition", false)])
@@ -157,7 +157,7 @@ import Testing
 
   @Test func aLimitThatIsNeverReachedExcusesNoFault() throws {
     let outcome = try makeProject().run(["nemesis": "reset", "faults": "100000"])
-    #expect(outcome.isUnknown(because: "--nemesis reset had no effect"))
+    expectTrue(outcome.isUnknown(because: "--nemesis reset had no effect"))
   }
 
   @Test(arguments: [(899, true), (900, false)]) func aLongOutageIsListedUntilOneIsTested(
@@ -180,6 +180,6 @@ import Testing
     }
     expectEqual(victims(of: .kill), ["client", "db", "cache"])
     expectEqual(victims(of: .powerLoss), ["client", "cache"])
-    #expect(victims(of: .recreate) == ["db"] && victims(of: .pause).isEmpty)
+    expectTrue(victims(of: .recreate) == ["db"] && victims(of: .pause).isEmpty)
   }
 }

@@ -45,7 +45,7 @@ import Testing
   @Test func anEntryForATimeoutCoversADeadlock() throws {
     var project = FakeProject(["client": [deadlock]])
     project.test.until = 0
-    #expect(
+    expectTrue(
       try project.run().verdict(known: ["service client: was still running at its timeout"]).areAllKnown)
   }
 

@@ -26,7 +26,7 @@ extension SimulationOutcome {
     ])
     project.test.isOnlySetup = true
     let trial = try project.run()
-    #expect(trial.isSetupSaid && trial.commandNames.isEmpty)
+    expectTrue(trial.isSetupSaid && trial.commandNames.isEmpty)
     project.test.isOnlySetup = false
     project.test.awaitsSetup = true
     let outcome = try project.run()
@@ -56,14 +56,14 @@ extension SimulationOutcome {
   @Test func aSetupThatIsAwaitedInVainLeavesTheRunUnknown() throws {
     var project = FakeProject(["singleton_driver_a": [.exits()]])
     project.test.awaitsSetup = true
-    #expect(try project.run().isUnknown(because: "--init-timeout"))
+    expectTrue(try project.run().isUnknown(because: "--init-timeout"))
   }
 
   @Test func aReportOfTheSetupAfterTheTestHasBegunGetsAWarning() throws {
     let project = FakeProject([
       "client": [.saysSetup(after: 10)], "check-client": [.exits()], "parallel_driver_a": [.exits()],
     ])
-    #expect(try project.run().warns(of: "only after the test had begun. Raise --init-timeout"))
+    expectTrue(try project.run().warns(of: "only after the test had begun. Raise --init-timeout"))
   }
 
   @Test(arguments: [(0, Validity.valid), (1, .invalid)])
@@ -78,26 +78,26 @@ extension SimulationOutcome {
 
   @Test func aSingletonThatNeverEndsLeavesTheRunUnknown() throws {
     let outcome = try FakeProject(["singleton_driver_a": [.endless], "eventually_b": [.exits()]]).run()
-    #expect(outcome.isUnknown(because: "--time-limit") && !outcome.results.isIncomplete)
+    expectTrue(outcome.isUnknown(because: "--time-limit") && !outcome.results.isIncomplete)
   }
 
   @Test func aSingletonThatOutlivesTheFaultsGetsAWarning() throws {
     let project = FakeProject(services: ["client", "db"], ["singleton_driver_a": [.exits(after: 100)]])
-    #expect(
+    expectTrue(
       try project.run(["fault": "kill db 1..2"]).warns(of: "singleton_driver_a kept running without faults"))
   }
 
   @Test func aSingletonThatAFaultKillsLeavesTheRunIncomplete() throws {
     let project = FakeProject(["singleton_driver_a": [.exits(after: 5)], "eventually_b": [.exits()]])
     let outcome = try project.run(["fault": "kill client 1..2"])
-    #expect(outcome.isUnknown(because: "exclude_from_faults") && outcome.results.isIncomplete)
+    expectTrue(outcome.isUnknown(because: "exclude_from_faults") && outcome.results.isIncomplete)
   }
 
   @Test(arguments: ["eventually_b", "finally_b"])
   func aDriverThatHangsAfterEarlierRunsOfItHaveEndedLeavesTheRunUnknown(last: String) throws {
     let project = FakeProject(["parallel_driver_a": [.exits(), .exits(), .endless], last: [.exits()]])
     let outcome = try project.run()
-    #expect(outcome.isUnknown(because: "It may be hanging") && !outcome.results.isIncomplete)
+    expectTrue(outcome.isUnknown(because: "It may be hanging") && !outcome.results.isIncomplete)
     expectEqual(outcome.commandNames.contains(last), last.hasPrefix("eventually"))
   }
 
@@ -105,7 +105,7 @@ extension SimulationOutcome {
     let project = FakeProject(["parallel_driver_a": [.exits(after: 3)], "eventually_b": [.exits()]])
     let outcome = try project.run(["rate": "5"])
     let commands = outcome.run.testRecord.commands
-    #expect(outcome.results.validity == .valid && commands.contains { $0.ending == .killed })
+    expectTrue(outcome.results.validity == .valid && commands.contains { $0.ending == .killed })
     expectEqual(commands.last?.start, outcome.run.origin + .seconds(20))
   }
 
@@ -113,7 +113,7 @@ extension SimulationOutcome {
     let project = FakeProject(["parallel_driver_a": [.exits(after: 2)], "finally_b": [.exits(1)]])
     try expectEqual(project.run(["rate": "5"]).results.validity, .invalid)
     let outcome = try project.run(["rate": "5", "fault": "kill client 5..6"])
-    #expect(outcome.isUnknown(because: "finally_b in client did not run") && outcome.results.isIncomplete)
+    expectTrue(outcome.isUnknown(because: "finally_b in client did not run") && outcome.results.isIncomplete)
   }
 
   @Test func anEventuallyTakesThePlaceOfAFinallyAfterAKill() throws {
@@ -123,8 +123,8 @@ extension SimulationOutcome {
     let outcomes = try (1...8).map {
       try project.run(["rate": "5", "fault": "kill client 5..6", "seed": "\($0)"])
     }
-    #expect(outcomes.allSatisfy { $0.results.validity == .valid && $0.commandNames.last == "eventually_c" })
-    #expect(outcomes.contains { $0.warns(of: "eventually_c ran instead") })
+    expectEach(outcomes) { $0.results.validity == .valid && $0.commandNames.last == "eventually_c" }
+    expectAny(outcomes) { $0.warns(of: "eventually_c ran instead") }
   }
 
   @Test(arguments: ["eventually_b", "finally_b"]) func theLastCommandNeedsADriverThatHasStarted(last: String)
@@ -133,12 +133,12 @@ extension SimulationOutcome {
     let outcome = try FakeProject(["parallel_driver_a": [.exits()], last: [.exits(1)]]).run([
       "operations": "0"
     ])
-    #expect(outcome.commandNames.isEmpty && outcome.isUnknown(because: "no driver command started"))
+    expectTrue(outcome.commandNames.isEmpty && outcome.isUnknown(because: "no driver command started"))
   }
 
   @Test func aTemplateWithoutDriversStillRunsItsLastCommand() throws {
     let outcome = try FakeProject(["eventually_b": [.exits()]]).run()
-    #expect(outcome.results.validity == .valid && outcome.warns(of: "has no driver"))
+    expectTrue(outcome.results.validity == .valid && outcome.warns(of: "has no driver"))
   }
 
   @Test func aLastCommandWhoseServiceHasExitedLeavesTheRunUnknown() throws {
@@ -146,7 +146,7 @@ extension SimulationOutcome {
       "client": [.exits(after: 10)], "check-client": [.exits()], "parallel_driver_a": [.exits(after: 0)],
       "eventually_b": [.exits(1)],
     ])
-    #expect(try project.run().isUnknown(because: "its service had exited"))
+    expectTrue(try project.run().isUnknown(because: "its service had exited"))
   }
 
   @Test func aValidRunSaysWhichCommandsItsSeedDidNotChoose() throws {

@@ -27,7 +27,7 @@ import Testing
       return outcome
     }
     let rerun = trials.rerun(RunVariant(faults: []), next: [])
-    return (commands, try #require(rerun).signatures.map(\.title))
+    return (commands, try require(rerun).signatures.map(\.title))
   }
 
   @Test func itEndsAtTheLastOfTheFailedAssertions() throws {
@@ -45,7 +45,7 @@ import Testing
     let original = FakeProject(["serial_driver_a": [.exits(1, "too late"), .exits()]])
     let changed = FakeProject(["serial_driver_a": [.exits(1, "lost"), .exits(1, "too late"), .exits()]])
     let (commands, failures) = try rerun(of: original, as: changed)
-    #expect(try changed.run().run.testRecord.commands.count > 3)
+    try expectGreater(changed.run().run.testRecord.commands.count, 3)
     expectEqual(commands.count { $0.ending != .killed }, 2)
     expectEqual(failures.last?.hasSuffix("too late"), true)
   }

@@ -26,14 +26,14 @@ import Testing
   @Test func aStepWaitsForHealthAndTheLoadOutlastsTheRollout() throws {
     let project = makeProject(["parallel_driver_a": [.exits()], "check-db": [.exits(after: 25)]])
     let outcome = try project.run(["rate": "5"])
-    try #require(labels(outcome) == ["upgrade db", "upgrade api"])
+    try require(labels(outcome) == ["upgrade db", "upgrade api"])
     let faults = outcome.run.history.faults
     let wait: Duration = faults[1].start - faults[0].start
-    #expect(wait > Duration.seconds(25))
-    let last = try #require(outcome.run.testRecord.commands.last)
-    let end = try #require(faults[1].end)
+    expectGreater(wait, Duration.seconds(25))
+    let last = try require(outcome.run.testRecord.commands.last)
+    let end = try require(faults[1].end)
     let lastStart: Instant = Instant.zero + (last.start - outcome.run.origin)
-    #expect(lastStart > end)
+    expectGreater(lastStart, end)
     expectEqual(outcome.results.validity, .valid)
     let text: String = outcome.notes.map(\.text).joined()
     expectContains(text, "api ran its previous version, then the new one from \(end.seconds)")
@@ -47,12 +47,12 @@ import Testing
     project.test.composition.services[1].dependencies = [.init(on: "db", .completedSuccessfully)]
     let outcome = try project.run(["rate": "5"])
     let steps: [String] = code == 0 ? ["upgrade db", "upgrade api"] : ["upgrade db"]
-    try #require(labels(outcome) == steps)
+    try require(labels(outcome) == steps)
     expectEqual(outcome.results.validity, code == 0 ? .valid : .invalid)
     guard code == 0 else { return }
     let faults = outcome.run.history.faults
     let wait: Duration = faults[1].start - faults[0].start
-    #expect(wait >= Duration.seconds(25))
+    expectAtLeast(wait, Duration.seconds(25))
   }
 
   @Test func anUnhealthyNewVersionStopsTheRolloutAndFails() throws {
@@ -63,7 +63,7 @@ import Testing
 
   @Test func aTestThatEndsBeforeTheUpgradeIsUnknown() throws {
     let outcome = try makeProject(["singleton_driver_a": [.exits()]]).run()
-    #expect(labels(outcome).isEmpty)
+    expectEmpty(labels(outcome))
     expectEqual(outcome.results.validity, .unknown)
   }
 

@@ -83,12 +83,12 @@ import Testing
       if up != names.filter({ !hosts.network.resolve($0).isEmpty }) { problems.append(reply.stdout) }
     }
     SimulatedRun(run, conditions: plan.conditions, nodes: hosts).runToEnd()
-    #expect(problems.isEmpty && listings > 0 && run.phase == .finished, "seed \(seed): \(problems)")
-    #expect(
+    expectTrue(problems.isEmpty && listings > 0 && run.phase == .finished, "seed \(seed): \(problems)")
+    expectTrue(
       !driver.project.isAnyStarting && !driver.project.states.contains(where: \.isReserved), "seed \(seed)")
     expectEqual(run.history.faults.count, run.faultNumbers.count, "seed \(seed)")
     let hasGivenUp = run.evidence.items.contains { $0.name.hasPrefix("deployment") }
-    #expect(!hasGivenUp, "seed \(seed)")
+    expectTrue(!hasGivenUp, "seed \(seed)")
   }
 
   @Test func theStateMachinePsDNSAndTheHostAgreeAfterEveryEvent() throws {

@@ -71,7 +71,7 @@ extension SimulationOutcome {
   {
     let outcome = try FakeSuite(fault).run().outcome
     expectEqual(outcome.course, course)
-    #expect(outcome.results.validity == .valid && outcome.results.warnings.isEmpty)
+    expectTrue(outcome.results.validity == .valid && outcome.results.warnings.isEmpty)
   }
 
   @Test func aResetHitsOnlyItsWrite() throws {
@@ -122,7 +122,7 @@ extension SimulationOutcome {
   }
 
   @Test func aFaultWhoseWriteNeverComesLeavesTheRunUnknown() throws {
-    #expect(try FakeSuite(.killSender(message: 3)).run().outcome.isUnknown(because: "never started"))
+    expectTrue(try FakeSuite(.killSender(message: 3)).run().outcome.isUnknown(because: "never started"))
   }
 
   @Test func theSeedChangesNothing() throws {

@@ -50,7 +50,7 @@ import Testing
       return SeedReport($0, known: known).messages(with: evidence)
     }
     let stored = try messages.reversed().map {
-      try #require(JSONFields(Array($0.json.utf8)).flatMap { JobMessage($0) })
+      try require(JSONFields(Array($0.json.utf8)).flatMap { JobMessage($0) })
     }
     let sweeps = [messages, stored].map { messages in
       var tally = SweepTally()
@@ -76,7 +76,7 @@ import Testing
     let rows = text.split(separator: "\n").map { $0.split(separator: " ").map(String.init) }.filter {
       $0[0] == start
     }
-    #expect(!rows.isEmpty)
+    expectTrue(!rows.isEmpty)
     for row in rows {
       let own = Self.commands[start].map { "command \($0) in test" } ?? "service test"
       let name = ["loop": "service db", "start-loop": "service db", "abort": "not started"][row[1]] ?? own
@@ -100,7 +100,7 @@ import Testing
     ("stops stops ends", "2 0 0 error 1"), ("hides ends passes", "2 2 2 error 1"),
   ]) func knownTestsMustAccountForAWholeRun(seeds: String, expected: String) throws {
     let projects = try seeds.split(separator: " ").map {
-      FakeProject(["singleton_driver_a": [try #require(Self.runners[String($0)])]])
+      FakeProject(["singleton_driver_a": [try require(Self.runners[String($0)])]])
     }
     let found = try cells(projects, known: ["command singleton_driver_a in client: test_old"])
     expectEqual(found.joined(separator: " "), expected)

@@ -47,11 +47,11 @@ import Testing
         loss: ["request": .request, "reply": .reply, "part": .partOfReply][row[0]],
         peer: ["inside": .dependency, "client": .unclear][row[1]],
         hasNewError: !["quiet", "redone"].contains(row[1]),
-        answers: try #require(answers.first { "\($0)" == row[2] }), repeatsWrite: row[1] == "redone",
+        answers: try require(answers.first { "\($0)" == row[2] }), repeatsWrite: row[1] == "redone",
         answer: .init(code: 200, shape: 0))
       let decision = rules.decide { loss in
         let end = row[loss == .request ? 3 : 4]
-        #expect(end != "-", "\(line)")
+        expectNotEqual(end, "-", "\(line)")
         guard end != "none" else { return nil }
         return .init(
           hasPassed: end == "passes" || end == "copes", hasErrors: end == "errs" || end == "copes",

@@ -26,7 +26,7 @@ import Testing
   @Test func eachNameSelectsItsOwnSeed() throws {
     let baseline = baseline("aba")
     for (index, fault) in baseline.faults.enumerated() {
-      expectEqual(baseline.seeds(named: try #require(SuiteFaultName(fault.name.text))), [index + 1])
+      expectEqual(baseline.seeds(named: try require(SuiteFaultName(fault.name.text))), [index + 1])
     }
     for text in ["", "outage", "kill db 1..2", "lose-reply a>b SET (3 of 2)"] {
       expectEqual(SuiteFaultName(text), nil)
@@ -38,7 +38,7 @@ import Testing
   ])
   func aNameOutlivesAnEdit(paths: String, positions: [String]) throws {
     let (baseline, call) = (baseline(paths), "lose-reply api>redis INCR for PUT /a")
-    let seeds = baseline.seeds(named: try #require(SuiteFaultName("\(call) (2 of 2)")))
+    let seeds = baseline.seeds(named: try require(SuiteFaultName("\(call) (2 of 2)")))
     expectEqual(names(seeds, baseline), positions.map { call + $0 })
   }
 
@@ -49,7 +49,7 @@ import Testing
     let order = baseline.order(nil, suspects: [])
     expectEqual(
       names(order.prefix(2), baseline), ["lose-request api>redis DECR for POST /order", "outage redis"])
-    #expect(order[0] > 60 && Set(order).isSuperset(of: 1...60))
+    expectTrue(order[0] > 60 && Set(order).isSuperset(of: 1...60))
     expectEqual(baseline.order([1, 2], suspects: []), [1, 2])
   }
 
@@ -57,7 +57,7 @@ import Testing
     let baseline = baseline("abcdefghijklmnopqrstuvwxyz") { run in
       run.http("GET /a") { run.redis("GET a", "+" + String(repeating: "a", count: 40)) }
     }
-    #expect(baseline.faults.drop { $0.cut == .reset }.allSatisfy { $0.cut != .reset })
+    expectEach(baseline.faults.drop { $0.cut == .reset }) { $0.cut != .reset }
     let order = baseline.order(nil, suspects: [])
     expectEqual(order.count, 80)
     expectEqual(

@@ -49,7 +49,7 @@ import Testing
       return traffic
     }
     let (baseline, run) = (play(":1", rounds: 0).baseline, play(nil, rounds: 1).run)
-    let fault = try #require(
+    let fault = try require(
       baseline.faults.first { $0.kind == .reset && $0.subject == "DEL" && $0.isRequest })
     let story = SuiteStory(baseline: baseline, run: run, fault: fault, pass: run.tests[0])
     expectEqual(WriteEvidence(story).lines.map { $0.prefix(7) }, ["Missing"])
@@ -94,7 +94,7 @@ import Testing
       }
       return traffic.run.tests[0].calls
     }
-    let witness: CallMatch = try #require(CallMatch.all(calls(own), with: calls(usual)).witness)
+    let witness: CallMatch = try require(CallMatch.all(calls(own), with: calls(usual)).witness)
     let shown = AnswerEvidence.matches(witness, calls: calls(own), baseline: calls(usual), after: 0)
     expectEqual(shown.map(\.words), ["\(call) got HTTP 200 2 instead of HTTP 200 1"])
   }

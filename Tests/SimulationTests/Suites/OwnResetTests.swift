@@ -30,7 +30,7 @@ import Testing
 
   @Test func theNextCallOfTheSameKindIsNoRetry() throws {
     let baseline = play([":1", ":2"]).baseline
-    let fault = try #require(baseline.faults.first { $0.peer != nil })
+    let fault = try require(baseline.faults.first { $0.peer != nil })
     let twin = SuiteControl(play([nil, ":1"]).run, fault.scene, of: fault, baseline)
     let verdicts = baseline.check(play([nil, ":2"], code: 1).run, of: fault) { _ in twin }
     expectContains(verdicts[0].text, "does not send the request again")
@@ -38,7 +38,7 @@ import Testing
 
   @Test func aRetryIsComparedWithItsOwnCall() throws {
     let baseline = play(["-NOSCRIPT", ":1"]) { $0.redis("GET b", ":7", from: "tests") }.baseline
-    let fault = try #require(baseline.faults.first { $0.peer != nil && $0.owner == 1 })
+    let fault = try require(baseline.faults.first { $0.peer != nil && $0.owner == 1 })
     let traffic = play(["-NOSCRIPT", nil], code: 1) { run in
       for (command, reply) in [("INCR c", ":2"), ("DEL b", ":1"), ("GET b", ":0")] {
         run.redis(command, reply, from: "tests")
@@ -52,7 +52,7 @@ import Testing
 
   @Test func aRetryOfAWholeBlockIsNotExcused() throws {
     let baseline = play([":1"]) { $0.redis("SET b c", from: "tests") }.baseline
-    let fault = try #require(baseline.faults.first { $0.peer != nil && $0.subject == "SET" })
+    let fault = try require(baseline.faults.first { $0.peer != nil && $0.subject == "SET" })
     let traffic = play([":1"], code: 1) {
       $0.redis("SET b c", nil, from: "tests")
       $0.redis("INCR a", ":2", from: "tests")
@@ -80,9 +80,9 @@ import Testing
       play([]) { $0.http("POST /a") }.baseline.faults.map(\.peer), Array(repeating: .unclear, count: 4))
     let custom = play([]) { $0.exchange(on: $0.connect("tests", "api"), "add", "ok") }
     expectEqual(custom.baseline.faults.map(\.peer), Array(repeating: .unclear, count: 4))
-    #expect(custom.baseline.warnings.contains { $0.text.contains("can only reset") })
+    expectAny(custom.baseline.warnings) { $0.text.contains("can only reset") }
     let mixed = play([":1"]) { run in run.http("GET /a") { run.redis("GET a") } }
-    #expect(mixed.baseline.warnings.contains { $0.text.contains("look like fixtures") })
+    expectAny(mixed.baseline.warnings) { $0.text.contains("look like fixtures") }
   }
 
   @Test func itsResetsComeAfterTheOlderSeedsButRunByDefault() {

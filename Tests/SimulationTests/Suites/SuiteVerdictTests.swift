@@ -139,16 +139,16 @@ import Testing
     }
     let baseline: SuiteBaseline = play(losesMessage: false).baseline
     let resets: [SuiteFault] = baseline.faults.filter { $0.kind == .reset }
-    let fault: SuiteFault = try #require(resets.first)
+    let fault: SuiteFault = try require(resets.first)
     expectEqual(fault.clause, "a connection reset lost a published message from redis to worker")
     let traffic: Traffic = play(losesMessage: true)
     traffic.faults = [fault.time]
     let result: SuiteVerdict = baseline.check(traffic.run, of: fault, control: Script().control)[0]
     if case .failed(let finding, _) = result {
-      #expect(!isClosed)
+      expectTrue(!isClosed)
       expectContains(finding.story, "Differs: SUBSCRIBE got no further message")
     } else {
-      #expect(isClosed)
+      expectTrue(isClosed)
     }
   }
 

@@ -1,15 +1,47 @@
 package import Testing
 
-// The two most common forms of `#expect`, as functions. A call compiles several times as fast as the macro. They take the
-// caller's location in parts, because `#_sourceLocation` is a macro too.
+// The common forms of `#expect` and `#require`, as functions. A call compiles several times as fast as the macro. They take
+// the caller's location in parts, because `#_sourceLocation` is a macro too.
 
-/// Like `#expect(actual == expected)`. A failure shows both values, and for arrays their difference.
+/// Like `#expect(condition)`. A failure shows the caller's line.
+package func expectTrue(
+  _ condition: Bool, _ comment: @autoclosure () -> Comment? = nil,
+  fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
+) {
+  if !condition { Caller(fileID, filePath, line).fail("it is false", comment()) }
+}
+
+/// Like `#require(condition)`.
+package func require(
+  _ condition: Bool, _ comment: @autoclosure () -> Comment? = nil,
+  fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
+) throws {
+  if !condition { try Caller(fileID, filePath, line).stop("it is false", comment()) }
+}
+
+/// Like `#require(optional)`.
+@discardableResult package func require<Value>(
+  _ optional: Value?, _ comment: @autoclosure () -> Comment? = nil,
+  fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
+) throws -> Value {
+  guard let optional else { try Caller(fileID, filePath, line).stop("it is nil", comment()) }
+  return optional
+}
+
+package func expectNil<Value>(
+  _ optional: Value?, _ comment: @autoclosure () -> Comment? = nil,
+  fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
+) {
+  if let optional { Caller(fileID, filePath, line).fail("\(optional) is not nil", comment()) }
+}
+
+/// For arrays, a failure also shows their difference.
 package func expectEqual<Value: Equatable>(
   _ actual: Value, _ expected: Value, _ comment: @autoclosure () -> Comment? = nil,
-  fileID: String = #fileID, filePath: String = #filePath, line: Int = #line, column: Int = #column
+  fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
 ) {
   if actual == expected { return }
-  let caller = SourceLocation(fileID: fileID, filePath: filePath, line: line, column: column)
+  let caller: SourceLocation = Caller(fileID, filePath, line).location
   if let array = actual as? any EquatableArray, array.reportDifference(from: expected, comment(), at: caller)
   {
     return
@@ -17,14 +49,43 @@ package func expectEqual<Value: Equatable>(
   #expect(actual == expected, comment(), sourceLocation: caller)
 }
 
-/// Like `#expect(text.contains(part))`. A failure shows both texts.
-package func expectContains(
-  _ text: String, _ part: String, _ comment: @autoclosure () -> Comment? = nil,
-  fileID: String = #fileID, filePath: String = #filePath, line: Int = #line, column: Int = #column
+package func expectNotEqual<Value: Equatable>(
+  _ actual: Value, _ other: Value, _ comment: @autoclosure () -> Comment? = nil,
+  fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
 ) {
-  let caller = SourceLocation(fileID: fileID, filePath: filePath, line: line, column: column)
-  #expect(!part.isEmpty, "every text contains the empty text", sourceLocation: caller)
-  #expect(text.contains(part), comment(), sourceLocation: caller)
+  if actual == other { Caller(fileID, filePath, line).fail("both are \(actual)", comment()) }
+}
+
+package func expectLess<Value: Comparable>(
+  _ actual: Value, _ bound: Value, _ comment: @autoclosure () -> Comment? = nil,
+  fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
+) {
+  if !(actual < bound) {
+    Caller(fileID, filePath, line).fail("\(actual) is not less than \(bound)", comment())
+  }
+}
+
+package func expectAtMost<Value: Comparable>(
+  _ actual: Value, _ bound: Value, _ comment: @autoclosure () -> Comment? = nil,
+  fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
+) {
+  if !(actual <= bound) { Caller(fileID, filePath, line).fail("\(actual) exceeds \(bound)", comment()) }
+}
+
+package func expectGreater<Value: Comparable>(
+  _ actual: Value, _ bound: Value, _ comment: @autoclosure () -> Comment? = nil,
+  fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
+) {
+  if !(actual > bound) {
+    Caller(fileID, filePath, line).fail("\(actual) does not exceed \(bound)", comment())
+  }
+}
+
+package func expectAtLeast<Value: Comparable>(
+  _ actual: Value, _ bound: Value, _ comment: @autoclosure () -> Comment? = nil,
+  fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
+) {
+  if !(actual >= bound) { Caller(fileID, filePath, line).fail("\(actual) is less than \(bound)", comment()) }
 }
 
 /// `#expect` shows a difference only where it knows that the values are collections.

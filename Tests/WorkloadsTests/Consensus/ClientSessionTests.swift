@@ -38,7 +38,7 @@ import Testing
     try write(40_000..<40_961, to: &state)
     try write(40_000..<40_961, to: &restored)
     let isSame = state.snapshot == restored.snapshot
-    #expect(
+    expectTrue(
       isSame
         && state.snapshot.starts(
           with: #"{"clients":{"old":1},"rest":[1,1],"expiring":{"\#(40_961 - 32_768)":1,"#.utf8)
@@ -53,6 +53,6 @@ import Testing
       for value in 0..<300 { last = cluster.post(node, "write", ["key": 1, "value": JSONValue(value)]) }
       cluster.advance(until: { cluster.reply(to: last) != nil })
     }
-    #expect(cluster.reply(to: last)?.type == "write_ok" && traffic.count < 30)
+    expectTrue(cluster.reply(to: last)?.type == "write_ok" && traffic.count < 30)
   }
 }

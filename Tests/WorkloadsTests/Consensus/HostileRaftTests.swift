@@ -50,7 +50,7 @@ import Testing
     let report = #""type":"report","term":1,"matches":1,"at":1000"#
     script.receive("n1", report + #","echo":\#(Self.vastNumber)"#)
     script.receive("c1", #""type":"read","msg_id":2,"key":1"#)
-    #expect(!script.output.contains("key does not exist"))
+    expectLacks(script.output, "key does not exist")
   }
 
   @Test func aFollowerReportsNoCommandsOfAnotherNode() {
@@ -59,7 +59,7 @@ import Testing
     script.receive(
       "n1", #""type":"report","term":1,"matches":1,"echo":0,"at":1,"commands":[2,900,900,["write",1,"no"]]"#)
     script.advance(1000)
-    #expect(!script.output.contains(#""no""#))
+    expectLacks(script.output, #""no""#)
   }
 
   private func append(_ after: String, _ entries: String, commit: Int) -> String {
@@ -72,7 +72,7 @@ import Testing
     expectContains(script.output, #""matches":2"#)
     script.output = ""
     script.receive("n1", append("[1,1]", #"[[0,1,900,901,["write",1,5]]]"#, commit: 2))
-    #expect(script.output.isEmpty)
+    expectEmpty(script.output)
     script.receive("n1", append("[1,2]", #"[[1]]"#, commit: 3))
     expectContains(script.output, #""matches":3"#)
   }
@@ -82,14 +82,14 @@ import Testing
   func aNodeStopsAtACommittedCommandThatItCannotRead(command: String) {
     let script = Script()
     script.receive("n1", append("[0,0]", "[[1],[1,1,900,900,\(command)]]", commit: 1))
-    #expect(!script.node.hasStopped)
+    expectTrue(!script.node.hasStopped)
     script.receive("n1", append("[1,2]", "[]", commit: 2))
-    #expect(script.node.hasStopped)
+    expectTrue(script.node.hasStopped)
     expectEqual(script.node.storageFailure?.hasPrefix("cannot read the committed command \(command)"), true)
     script.output = ""
     script.receive("c1", #""type":"read","msg_id":2,"key":1"#)
     script.advance(2000)
-    #expect(script.output.isEmpty)
+    expectEmpty(script.output)
   }
 
   @Test(arguments: [#"{}"#, "[1]", "[]7"]) func aNodeStopsAtASnapshotThatItCannotRead(state: String) {
@@ -121,7 +121,7 @@ import Testing
   @Test func commandsOfThisProcessThatItHasNotSentAreRefused() {
     let script = Script()
     script.receive("n1", append("[0,0]", #"[[1],[1,0,1,1,["write",1,4]]]"#, commit: 2))
-    #expect(!script.output.contains("matches"))
+    expectLacks(script.output, "matches")
   }
 
   @Test(arguments: [Int.max, vastNumber, 3]) func aSnapshotMayHaveAnyNumbersOfCommands(number: Int) {

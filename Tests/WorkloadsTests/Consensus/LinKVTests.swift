@@ -44,7 +44,7 @@ import Testing
     node.advance(by: .milliseconds(sent))
     node.receive("write", ["key": 1, "value": 1])
     node.advance(by: .milliseconds(rejected - sent - 10))
-    #expect(node.take("error") == nil)
+    expectNil(node.take("error"))
     node.advance(by: .milliseconds(20))
     try expectEqual(node.take("error")?.integer("code"), 11)
   }
@@ -109,7 +109,7 @@ import Testing
         "append_entries", ["term": 1, "after": [0, 0], "commit": 0, "at": 1, "grant": 0], from: "n1")
     }
     node.receive("read", ["key": 1])
-    #expect(node.take("error") == nil)
+    expectNil(node.take("error"))
     expectEqual(node.node.takeLog().count { $0.contains("older version") && $0.contains("n1") }, 1)
   }
 

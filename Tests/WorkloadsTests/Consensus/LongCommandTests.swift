@@ -29,7 +29,7 @@ import Testing
     func read(_ key: Int, at node: Int, of cluster: ShortLineCluster) throws -> String? {
       let fields =
         self == .linKV ? #""type":"read","key":\#(key)"# : #""type":"txn","txn":[["r",\#(key),null]]"#
-      let reply = try #require(cluster.ask(fields, to: node), "no answer from node \(node)")
+      let reply = try require(cluster.ask(fields, to: node), "no answer from node \(node)")
       guard self == .listAppend else { return (try? reply.raw("value"))?.description }
       let list = try reply.value("txn", as: [[RawJSON]].self)[0][2]
       return list == .null
@@ -47,7 +47,7 @@ import Testing
   func aRequestThatJustFitsIsRefusedWithTheLimitAndOneAtTheLimitIsReplicated(workload: Workload) throws {
     let cluster = ShortLineCluster(names: Self.names, line: 4096) { workload.handler() }
     let value = Self.string(4096 - cluster.request(workload.write(1, ""), to: 0).utf8.count)
-    let refusal = RPCError(reply: try #require(cluster.ask(workload.write(1, value), to: 0)))
+    let refusal = RPCError(reply: try require(cluster.ask(workload.write(1, value), to: 0)))
     expectEqual(refusal.code, 12)
     expectContains(refusal.text, "the limit of 3704: a line between nodes has at most 4096 bytes")
     let longest = 3704 - (workload == .linKV ? #"["write",1,]"# : #"[["append",1,]]"#).count
@@ -80,7 +80,7 @@ import Testing
       let list = try reply?.value("txn", as: [[RawJSON]].self)[0][2].decoded(as: [RawJSON].self)
       expectEqual(list?.map(\.description), Array(repeating: value, count: 20))
     }
-    #expect(cluster.overlong == [] && cluster.counts["snapshot", default: 0] > 50)
+    expectTrue(cluster.overlong == [] && cluster.counts["snapshot", default: 0] > 50)
   }
 
   /// The node that is away is sent a snapshot that has the first pieces of the command.
@@ -95,7 +95,7 @@ import Testing
     cluster.advance(1_000)
     let id = cluster.post(workload.write(1, value), to: 1)
     for _ in 0..<5_000 where !cluster.hasSnapshot(0, beginningWith: #"{"state":"#) { cluster.advance(1) }
-    #expect(cluster.hasSnapshot(0, beginningWith: #"{"state":"#) && cluster.replies[id] == nil)
+    expectTrue(cluster.hasSnapshot(0, beginningWith: #"{"state":"#) && cluster.replies[id] == nil)
     for node in [0, 2] { cluster.start(node) }
     expectEqual(cluster.ask(workload.write(2, "1"), to: 1)?.type.hasSuffix("_ok"), true)
     for node in 0..<3 { try expectEqual(workload.read(1, at: node, of: cluster), value) }
@@ -106,7 +106,7 @@ import Testing
     let value = Self.string(3 << 20)
     expectEqual(cluster.ask(Workload.linKV.write(1, value), to: 1)?.type, "write_ok")
     try expectEqual(Workload.linKV.read(1, at: 2, of: cluster), value)
-    #expect(cluster.longestLine < 300_000)
+    expectLess(cluster.longestLine, 300_000)
   }
 
   @Test(arguments: Workload.allCases) func entriesFromATimeOfLongerLinesTravelInParts(workload: Workload)
@@ -121,7 +121,7 @@ import Testing
     (cluster.line, cluster.loss) = (2048, 0.2)
     for node in 0..<3 { cluster.start(node) }
     for key in 0..<3 { try expectEqual(workload.read(key, at: 2, of: cluster), value) }
-    #expect(cluster.overlong == [] && cluster.counts["entry_part"] != nil)
+    expectTrue(cluster.overlong == [] && cluster.counts["entry_part"] != nil)
   }
 
   @Test(arguments: [#""part":[1,1],"data":"""#, #""part":[0,1],"data":"?""#, #""part":[0,1],"data":"e30=""#])
@@ -131,7 +131,7 @@ import Testing
       #"{"src":"c0","dest":"n0","body":{"type":"init","node_id":"n0","node_ids":["n0","n1"]}}"#, at: .zero)
     let append = #""type":"entry_part","term":1,"after":[0,0],"commit":0,"at":1"#
     node.receive(#"{"src":"n1","dest":"n0","body":{\#(append),\#(fields)}}"#, at: .zero)
-    #expect(node.takeLog().contains { $0.contains("malformed-request") })
+    expectAny(node.takeLog()) { $0.contains("malformed-request") }
   }
 
   /// Messages with all fields and the greatest numbers, as full as the engine makes them.
@@ -176,8 +176,8 @@ import Testing
     }
     var lengths: [Int] = []
     node.drainOutput { lengths = $0.split(separator: 10).map(\.count) }
-    #expect(budget.commandLimit > line / 2)
-    #expect(lengths.count == 6 && lengths.allSatisfy { $0 <= line }, "\(lengths)")
+    expectGreater(budget.commandLimit, line / 2)
+    expectTrue(lengths.count == 6 && lengths.allSatisfy { $0 <= line }, "\(lengths)")
   }
 }
 
@@ -237,7 +237,7 @@ extension LongCommandTests {
     for (key, write) in writes.enumerated() {
       let found = Set(try names.indices.map { try workload.read(key, at: $0, of: cluster) })
       switch cluster.replies[write.id]?.type {
-      case nil: #expect(found == [nil] || found == [write.value], "key \(key)")
+      case nil: expectTrue(found == [nil] || found == [write.value], "key \(key)")
       case "error": expectEqual(found, [nil], "key \(key)")
       default: expectEqual(found, [write.value], "key \(key)")
       }
@@ -245,6 +245,7 @@ extension LongCommandTests {
     expectEqual(cluster.overlong, [])
     expectEqual(cluster.counts["entry_part"], nil)
     let answers = writes.compactMap { cluster.replies[$0.id] }
-    #expect(answers.contains { $0.type != "error" } && answers.contains { (try? $0.integer("code")) == 12 })
+    expectTrue(
+      answers.contains { $0.type != "error" } && answers.contains { (try? $0.integer("code")) == 12 })
   }
 }

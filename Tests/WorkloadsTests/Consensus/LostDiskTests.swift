@@ -27,14 +27,14 @@ import Testing
     }
     cluster.heal()
     cluster.advance(by: .seconds(10))
-    #expect(try subject.count(at: 2, cluster) == 2 && hasRejoined(cluster))
+    expectTrue(try subject.count(at: 2, cluster) == 2 && hasRejoined(cluster))
   }
 
   @Test(arguments: 0..<3) func `an idle cluster readmits a node`(node: Int) throws {
     let cluster = try Subject.raft[0].cluster(hasDisks: true)
     cluster.wipe(node)
     cluster.restart(node)
-    #expect(cluster.advance(until: { hasRejoined(cluster) }, limit: .seconds(5)))
+    expectTrue(cluster.advance(until: { hasRejoined(cluster) }, limit: .seconds(5)))
   }
 
   @Test func `a majority is not enough to give a vote back`() throws {
@@ -45,9 +45,9 @@ import Testing
     cluster.restart(1)
     try subject.add(0, at: 1, cluster)
     cluster.advance(by: .seconds(20))
-    #expect(!hasRejoined(cluster))
+    expectTrue(!hasRejoined(cluster))
     cluster.restart(4)
-    #expect(cluster.advance(until: { hasRejoined(cluster) }, limit: .seconds(10)))
+    expectTrue(cluster.advance(until: { hasRejoined(cluster) }, limit: .seconds(10)))
   }
 
   @Test func `a new machine whose clock is behind serves its clients`() throws {
@@ -60,7 +60,7 @@ import Testing
     cluster.setClockDrift(-9000, of: 1)
     cluster.restart(1)
     try subject.add(1, at: 1, cluster)
-    #expect(cluster.advance(until: { hasRejoined(cluster) }, limit: .seconds(5)))
+    expectTrue(cluster.advance(until: { hasRejoined(cluster) }, limit: .seconds(5)))
     try expectEqual(subject.count(at: 1, cluster), 2)
   }
 

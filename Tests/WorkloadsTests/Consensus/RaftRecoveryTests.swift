@@ -84,7 +84,7 @@ import Testing
     cluster.advance(by: .seconds(2))
     try cluster.request("n2", "write", ["key": 2, "value": 2])
     expectEqual(read(on: "n2", cluster, attempts: 1), 1)
-    #expect(cluster.log.contains { $0.node == 2 && $0.text.contains("takes part as a learner") })
+    expectAny(cluster.log) { $0.node == 2 && $0.text.contains("takes part as a learner") }
     cluster.advance(by: .seconds(10))
     expectEqual(cluster.traffic { cluster.advance(by: .seconds(30)) }.count, 0)
   }
@@ -101,8 +101,8 @@ import Testing
     }
     while cluster.now < .zero + .milliseconds(latency * 60) { _ = write(on: "n1") }
     let start = cluster.now
-    #expect(cluster.nodes.allSatisfy(write))
-    #expect(!cluster.log.contains { $0.time > start && $0.text.contains("becomes") })
+    expectEach(cluster.nodes, satisfies: write)
+    expectTrue(!cluster.log.contains { $0.time > start && $0.text.contains("becomes") })
   }
 
   @Test func probesOfADeadFollowerBackOff() throws {
@@ -114,7 +114,7 @@ import Testing
     }
     try keepBusy(seconds: 20)
     let probes = try cluster.traffic { try keepBusy(seconds: 20) }.filter { $0.destination == "n2" }
-    #expect((1...12).contains(probes.count))
+    expectContains((1...12), probes.count)
   }
 
   /// n0 reaches only n4, and n1 reaches only n2 and n3: from n0 to n1 a message would need two relays.

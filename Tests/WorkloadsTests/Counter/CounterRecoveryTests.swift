@@ -12,19 +12,19 @@ import Testing
   @Test func aStateOfAnEarlierProcessIsNotTakenForTheNodesOwnWrite() throws {
     let node = ScriptedNode(Counter(.init(growsOnly: true)), of: 1)
     node.receive("add", ["delta": 1])
-    node.answer(try #require(node.take("read")), "read_ok", ["value": [2, 1]])
-    let refused = try #require(node.take("cas"))
+    node.answer(try require(node.take("read")), "read_ok", ["value": [2, 1]])
+    let refused = try require(node.take("cas"))
     node.answer(refused, error: 22)
     // The earlier process has written exactly what this one has tried to write.
-    node.answer(try #require(node.take("read")), "read_ok", ["value": try refused.value("to")])
-    #expect(node.take("add_ok") == nil)
+    node.answer(try require(node.take("read")), "read_ok", ["value": try refused.value("to")])
+    expectNil(node.take("add_ok"))
     var stored = try refused.value("to")
     while let write = node.take("cas") {
       expectEqual(write.body["from"], stored)
       stored = try write.value("to")
       node.answer(write, "cas_ok")
     }
-    #expect(node.take("add_ok") != nil)
+    expectTrue(node.take("add_ok") != nil)
     expectEqual(stored[1], 2)
   }
 
@@ -35,12 +35,12 @@ import Testing
     for _ in 0..<200 {
       while let read = node.take("read"), writes < 1000 {
         node.answer(read, "read_ok", ["value": [1, 0]])
-        node.answer(try #require(node.take("cas")), error: code)
+        node.answer(try require(node.take("cas")), error: code)
         writes += 1
       }
       node.advance(by: .milliseconds(100))
     }
-    #expect((8...25).contains(writes))
+    expectContains((8...25), writes)
   }
 
   @Test(arguments: [510, 1500, 4000]) func addsAreStoredOverASlowNetwork(latency: Int) throws {
@@ -54,7 +54,7 @@ import Testing
   @Test func addsThatWaitForTheStoreAreBounded() throws {
     let node = ScriptedNode(Counter(.init(growsOnly: true)), of: 1)
     for _ in 0..<8192 { node.receive("add", ["delta": 1]) }
-    #expect(node.take("error") == nil)
+    expectNil(node.take("error"))
     node.receive("add", ["delta": 1])
     try expectEqual(node.take("error")?.integer("code"), 11)
   }
@@ -79,7 +79,7 @@ import Testing
       try cluster.request("n1", "read")
       cluster.advance(by: .seconds(10))
     }
-    #expect(rollCall.allSatisfy { $0.type == "gossip" } && rollCall.count <= 10)
+    expectTrue(rollCall.allSatisfy { $0.type == "gossip" } && rollCall.count <= 10)
     expectEqual(cluster.traffic { cluster.advance(by: .seconds(60)) }.count, 0)
   }
 }

@@ -10,7 +10,7 @@ import Testing
   /// A node whose shard has been found to hold `total`, and stored anew under version 8.
   private func started(holding total: Int) throws -> ScriptedNode {
     let node = ScriptedNode(Counter(.init(growsOnly: false)))
-    node.answer(try #require(node.take("read")), "read_ok", ["value": [7, JSONValue(total)]])
+    node.answer(try require(node.take("read")), "read_ok", ["value": [7, JSONValue(total)]])
     try node.expectWrite(from: [7, JSONValue(total)], to: [8, JSONValue(total)], answer: .done)
     return node
   }
@@ -22,27 +22,27 @@ import Testing
 
   @Test func aShardThatDoesNotExistIsCreatedUnlessThereIsOneAfterAll() throws {
     let node = ScriptedNode(Counter(.init(growsOnly: false)))
-    node.answer(try #require(node.take("read")), error: 20)
-    let write = try #require(node.take("cas"))
+    node.answer(try require(node.take("read")), error: 20)
+    let write = try require(node.take("cas"))
     expectEqual(write.body["from"], .null)
     expectEqual(write.body["to"], [1, 0])
-    #expect(try write.bool("create_if_not_exists"))
+    expectTrue(try write.bool("create_if_not_exists"))
     // The read was answered from a time when there was none.
     node.answer(write, error: 22)
-    node.answer(try #require(node.take("read")), "read_ok", ["value": [3, 40]])
+    node.answer(try require(node.take("read")), "read_ok", ["value": [3, 40]])
     try node.expectWrite(from: [3, 40], to: [4, 40], answer: .done)
     try expectEqual(node.sum(), 40)
   }
 
   @Test func aReadFromThePastLosesNothing() throws {
     let node = ScriptedNode(Counter(.init(growsOnly: false)))
-    node.answer(try #require(node.take("read")), "read_ok", ["value": [3, 10]])
+    node.answer(try require(node.take("read")), "read_ok", ["value": [3, 10]])
     node.receive("add", ["delta": 1])
     try node.expectWrite(from: [3, 10], to: [4, 10], answer: .refused)
-    node.answer(try #require(node.take("read")), "read_ok", ["value": [5, 30]])
+    node.answer(try require(node.take("read")), "read_ok", ["value": [5, 30]])
     try node.expectWrite(from: [5, 30], to: [6, 30], answer: .done)
     try node.expectWrite(from: [6, 30], to: [7, 31], answer: .done)
-    #expect(node.take("add_ok") != nil)
+    expectTrue(node.take("add_ok") != nil)
     try expectEqual(node.sum(), 31)
   }
 
@@ -50,11 +50,11 @@ import Testing
     let node = try started(holding: 5)
     let request = node.receive("add", ["delta": 3])
     try node.expectWrite(from: [8, 5], to: [9, 8], answer: .none)
-    #expect(node.take("add_ok") == nil)
+    expectNil(node.take("add_ok"))
     node.advance(by: .seconds(1))
-    node.answer(try #require(node.take("read")), "read_ok", ["value": [9, 8]])
+    node.answer(try require(node.take("read")), "read_ok", ["value": [9, 8]])
     expectEqual(node.take("add_ok")?.inReplyTo, request)
-    #expect(node.take("cas") == nil)
+    expectNil(node.take("cas"))
     try expectEqual(node.sum(), 8)
   }
 
@@ -63,9 +63,9 @@ import Testing
     node.receive("add", ["delta": 3])
     try node.expectWrite(from: [8, 5], to: [9, 8], answer: .none)
     node.advance(by: .seconds(1))
-    node.answer(try #require(node.take("read")), "read_ok", ["value": [8, 5]])
+    node.answer(try require(node.take("read")), "read_ok", ["value": [8, 5]])
     try node.expectWrite(from: [8, 5], to: [9, 8], answer: .done)
-    #expect(node.take("add_ok") != nil)
+    expectTrue(node.take("add_ok") != nil)
     try expectEqual(node.sum(), 8)
   }
 
@@ -77,11 +77,11 @@ import Testing
     try node.expectWrite(from: [8, 5], to: [9, 8], answer: .none)
     let second = node.receive("add", ["delta": 10], from: "c2")
     node.advance(by: .seconds(1))
-    node.answer(try #require(node.take("read")), "read_ok", ["value": [8, 5]])
+    node.answer(try require(node.take("read")), "read_ok", ["value": [8, 5]])
     try node.expectWrite(from: [8, 5], to: [9, 18], answer: .refused)
-    node.answer(try #require(node.take("read")), "read_ok", ["value": [9, 8]])
+    node.answer(try require(node.take("read")), "read_ok", ["value": [9, 8]])
     expectEqual(node.take("add_ok")?.inReplyTo, first)
-    #expect(node.take("add_ok") == nil)
+    expectNil(node.take("add_ok"))
     try node.expectWrite(from: [9, 8], to: [10, 18], answer: .done)
     expectEqual(node.take("add_ok")?.inReplyTo, second)
     try expectEqual(node.sum(), 18)
@@ -93,8 +93,8 @@ import Testing
     let node = try started(holding: 5)
     node.receive("add", ["delta": 3])
     try node.expectWrite(from: [8, 5], to: [9, 8], answer: .refused)
-    node.answer(try #require(node.take("read")), "read_ok", ["value": [9, 8]])
-    #expect(node.take("add_ok") != nil)
+    node.answer(try require(node.take("read")), "read_ok", ["value": [9, 8]])
+    expectTrue(node.take("add_ok") != nil)
     try expectEqual(node.sum(), 8)
   }
 
@@ -103,8 +103,8 @@ import Testing
     node.receive("add", ["delta": 1])
     node.advance(by: .seconds(30))
     let requests = node.takeAll("read")
-    #expect((8...10).contains(requests.count))
-    node.answer(try #require(requests.last), "read_ok", ["value": [3, 10]])
+    expectContains((8...10), requests.count)
+    node.answer(try require(requests.last), "read_ok", ["value": [3, 10]])
     try node.expectWrite(from: [3, 10], to: [4, 10], answer: .done)
     try node.expectWrite(from: [4, 10], to: [5, 11], answer: .done)
     expectEqual(node.takeAll("add_ok").count, 1)
@@ -119,22 +119,22 @@ import Testing
     let node = ScriptedNode(Counter(.init(growsOnly: false)))
     let early = node.receive("add", ["delta": 3])
     for pause in [500, 1000, 2000] {
-      node.answer(try #require(node.take("read")), "read_ok", ["value": value])
+      node.answer(try require(node.take("read")), "read_ok", ["value": value])
       node.advance(by: .milliseconds(pause))
     }
-    let refusal = try #require(node.take("error"))
+    let refusal = try require(node.take("error"))
     expectEqual(refusal.inReplyTo, early)
     try expectEqual(refusal.integer("code"), 11)
     node.receive("add", ["delta": 3])
     try expectEqual(node.take("error")?.integer("code"), 11, "nothing piles up")
-    #expect(node.take("cas") == nil)
+    expectNil(node.take("cas"))
     try expectEqual(node.sum(), 0)
     // Whoever wrote that takes it back.
-    node.answer(try #require(node.take("read")), "read_ok", ["value": [3, 10]])
+    node.answer(try require(node.take("read")), "read_ok", ["value": [3, 10]])
     node.receive("add", ["delta": 1])
     try node.expectWrite(from: [3, 10], to: [4, 10], answer: .done)
     try node.expectWrite(from: [4, 10], to: [5, 11], answer: .done)
-    #expect(node.take("add_ok") != nil)
+    expectTrue(node.take("add_ok") != nil)
     try expectEqual(node.sum(), 11)
   }
 
@@ -145,11 +145,11 @@ import Testing
     try node.expectWrite(from: [8, 5], to: [9, 8], answer: .none)
     let second = node.receive("add", ["delta": 10], from: "c2")
     node.advance(by: .seconds(1))
-    node.answer(try #require(node.take("read")), "read_ok", ["value": "text"])
+    node.answer(try require(node.take("read")), "read_ok", ["value": "text"])
     expectEqual(node.take("error")?.inReplyTo, second)
-    #expect(node.take("error") == nil)
+    expectNil(node.take("error"))
     node.advance(by: .seconds(1))
-    node.answer(try #require(node.take("read")), "read_ok", ["value": [9, 8]])
+    node.answer(try require(node.take("read")), "read_ok", ["value": [9, 8]])
     expectEqual(node.take("add_ok")?.inReplyTo, first)
     try expectEqual(node.sum(), 8)
   }
@@ -157,12 +157,12 @@ import Testing
   @Test func addsThatCancelEachOtherOutCostNoWrite() throws {
     let node = try started(holding: 5)
     node.receive("add", ["delta": 3], from: "c1")
-    let write = try #require(node.take("cas"))
+    let write = try require(node.take("cas"))
     node.receive("add", ["delta": 4], from: "c2")
     node.receive("add", ["delta": -4], from: "c3")
     node.answer(write, "cas_ok")
     expectEqual(node.takeAll("add_ok").count, 3)
-    #expect(node.take("cas") == nil)
+    expectNil(node.take("cas"))
     try expectEqual(node.sum(), 8)
   }
 }
@@ -174,7 +174,7 @@ private enum Answer {
 
 extension ScriptedNode {
   fileprivate func expectWrite(from: JSONValue, to: JSONValue, answer: Answer) throws {
-    let write = try #require(take("cas"))
+    let write = try require(take("cas"))
     expectEqual(write.body["from"], from)
     expectEqual(write.body["to"], to)
     switch answer {
@@ -192,6 +192,6 @@ extension ScriptedNode {
 
   fileprivate func sum() throws -> Int {
     receive("read")
-    return try #require(take("read_ok")).integer("value")
+    return try require(take("read_ok")).integer("value")
   }
 }

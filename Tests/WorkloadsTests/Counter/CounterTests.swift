@@ -37,13 +37,13 @@ import Testing
 
   @Test func sumsOfAllNodesAreReadEverywhere() throws {
     let cluster = cluster(3)
-    #expect(try everybodyReads(0, cluster))
+    expectTrue(try everybodyReads(0, cluster))
     try add(cluster, "n1", -7)
     try expectEqual(read(cluster, "n1"), -7, "it is read at once where it was added")
     try add(cluster, "n0", 5)
     try add(cluster, "n2", 11)
     cluster.advance(by: .seconds(5))
-    #expect(try everybodyReads(9, cluster))
+    expectTrue(try everybodyReads(9, cluster))
   }
 
   @Test func addsOnBothSidesOfAPartitionAreKnownEverywhereAfterwards() throws {
@@ -55,7 +55,7 @@ import Testing
     try expectEqual(read(cluster, "n4"), 9)
     cluster.heal()
     cluster.advance(by: .seconds(5))
-    #expect(try everybodyReads(15, cluster))
+    expectTrue(try everybodyReads(15, cluster))
   }
 
   // MARK: - Durability
@@ -67,9 +67,9 @@ import Testing
     let received = cluster.journal.events.filter { $0.kind == .received }.map {
       cluster.journal.messages[$0.message].message
     }
-    let stored = try #require(received.lastIndex { $0.type == "cas_ok" })
-    let acknowledged = try #require(received.firstIndex { $0.type == "add_ok" && $0.inReplyTo == request })
-    #expect(stored < acknowledged)
+    let stored = try require(received.lastIndex { $0.type == "cas_ok" })
+    let acknowledged = try require(received.firstIndex { $0.type == "add_ok" && $0.inReplyTo == request })
+    expectLess(stored, acknowledged)
   }
 
   @Test(arguments: [UInt64(1), 2, 3])
@@ -89,7 +89,7 @@ import Testing
       }
     }
     cluster.advance(by: .seconds(10))
-    #expect(try everybodyReads(JSONValue(sum), cluster))
+    expectTrue(try everybodyReads(JSONValue(sum), cluster))
   }
 
   @Test func whatIsAcknowledgedSurvivesTheDeathOfAllAtOnce() throws {
@@ -98,7 +98,7 @@ import Testing
     for node in 0..<3 { cluster.kill(node) }
     for node in 0..<3 { cluster.restart(node) }
     cluster.advance(by: .seconds(5))
-    #expect(try everybodyReads(9, cluster))
+    expectTrue(try everybodyReads(9, cluster))
   }
 
   @Test(arguments: 1...20)
@@ -113,8 +113,8 @@ import Testing
     cluster.loss = 0
     cluster.advance(by: .seconds(20))
     let replies = cluster.journal.messages.map(\.message).filter { $0.type == "add_ok" }
-    #expect(ids.allSatisfy { id in replies.count { $0.inReplyTo == id } == 1 })
-    #expect(try everybodyReads(465, cluster))
+    expectEach(ids) { id in replies.count { $0.inReplyTo == id } == 1 }
+    expectTrue(try everybodyReads(465, cluster))
   }
 
   // MARK: - Cost
@@ -195,7 +195,7 @@ import Testing
     expectEqual(error?.code, 22)
     try add(cluster, "n1", 2)
     cluster.advance(by: .seconds(5))
-    #expect(try everybodyReads(.integer(.max), cluster))
+    expectTrue(try everybodyReads(.integer(.max), cluster))
   }
 
   @Test func nodesThatExceed64BitsTogetherAgreeAllTheSame() throws {
@@ -204,10 +204,10 @@ import Testing
     for node in cluster.nodes { try add(cluster, node, .integer(.max)) }
     cluster.heal()
     cluster.advance(by: .seconds(5))
-    #expect(try everybodyReads(-2, cluster))
+    expectTrue(try everybodyReads(-2, cluster))
     try add(cluster, "n0", 3)
     cluster.advance(by: .seconds(5))
-    #expect(try everybodyReads(1, cluster))
+    expectTrue(try everybodyReads(1, cluster))
   }
 
   @Test func onlyTheCounterThatShrinksTakesNegativeDeltas() throws {

@@ -30,12 +30,12 @@ import Testing
 
   @Test func anElementIsReadAtOnceWhereItWasAddedAndSoonEverywhere() throws {
     let cluster = cluster(5)
-    #expect(try everybodyHas([], cluster))
+    expectTrue(try everybodyHas([], cluster))
     cluster.advance(by: .seconds(2))
     try add(cluster, "n3", 1)
     try expectEqual(read(cluster, "n3"), [1])
     cluster.advance(by: .milliseconds(200))
-    #expect(try everybodyHas([1], cluster))
+    expectTrue(try everybodyHas([1], cluster))
   }
 
   @Test func elementsMayBeAnyJSONValues() throws {
@@ -43,14 +43,14 @@ import Testing
     let elements: [JSONValue] = [nil, "text", ["a": [1, 2]], 1.5, true, [], 1, "1"]
     for (number, element) in elements.enumerated() { try add(cluster, "n\(number % 3)", element) }
     cluster.advance(by: .seconds(2))
-    #expect(try everybodyHas(Set(elements), cluster))
+    expectTrue(try everybodyHas(Set(elements), cluster))
   }
 
   @Test func anElementAddedTwiceIsThereOnce() throws {
     let cluster = cluster(3)
     for node in ["n1", "n1", "n2", "n0"] { try add(cluster, node, 1) }
     cluster.advance(by: .seconds(2))
-    #expect(try everybodyHas([1], cluster))
+    expectTrue(try everybodyHas([1], cluster))
   }
 
   @Test func bothSidesOfAPartitionGrowAndConvergeWithinASecondOfHealing() throws {
@@ -64,7 +64,7 @@ import Testing
     try expectEqual(read(cluster, "n3"), ["before", "n2", "n3", "n4"])
     cluster.heal()
     cluster.advance(by: .seconds(1))
-    #expect(try everybodyHas(["before", "n0", "n1", "n2", "n3", "n4"], cluster))
+    expectTrue(try everybodyHas(["before", "n0", "n1", "n2", "n3", "n4"], cluster))
   }
 
   @Test func whatHasSpreadSurvivesTheDeathOfEachNodeInTurn() throws {
@@ -75,7 +75,7 @@ import Testing
       cluster.restart(node)
       cluster.advance(by: .seconds(5))
     }
-    #expect(try everybodyHas(["n0", "n1", "n2"], cluster))
+    expectTrue(try everybodyHas(["n0", "n1", "n2"], cluster))
   }
 
   @Test(

@@ -120,7 +120,7 @@ private final class DiskNode {
     node.send("txn", ["txn": [.array(write)]])
     node.sync()
     let reply = node.replies().first
-    #expect(depth <= 254 ? reply?["type"] == "txn_ok" : reply?["code"] == 12)
+    expectTrue(depth <= 254 ? reply?["type"] == "txn_ok" : reply?["code"] == 12)
     expectEqual(DiskNode(TxnRegister(), disk: node.disk).node.storageFailure, nil)
   }
 
@@ -155,7 +155,7 @@ private final class DiskNode {
     func failure(_ node: DiskNode) -> String { node.node.storageFailure ?? "none" }
     var damaged = owner.disk
     damaged.records.remove(at: 1)
-    #expect(failure(DiskNode(GSet(), disk: damaged)).hasSuffix("a record is missing"))
+    expectSuffix(failure(DiskNode(GSet(), disk: damaged)), "a record is missing")
   }
 
   @Test(arguments: UInt64(1)...10) func acknowledgedTransactionsSurviveAPowerLossOfAllNodes(seed: UInt64)

@@ -60,7 +60,7 @@ import Testing
 
   @Test(arguments: Workload.allCases.map(\.rawValue), UInt64(1)...2)
   func theyHoldAfterEveryEvent(workload: String, seed: UInt64) throws {
-    let workload = try #require(Workload(rawValue: workload))
+    let workload = try require(Workload(rawValue: workload))
     var random = SeededGenerator(seed: seed)
     let latency = Latency(mean: 50, distribution: seed % 2 == 0 ? .exponential : .constant)
     var watched = Watched(workload, nodes: 4, seed: seed, latency: latency)
@@ -79,7 +79,7 @@ import Testing
     for node in dead { cluster.restart(node) }
     watched.advance(by: .seconds(4))
     expectEqual(watched.found, [])
-    #expect(stampsGrow(cluster))
+    expectTrue(stampsGrow(cluster))
   }
 
   private func strike(_ cluster: Simulation, _ dead: inout [Int], _ random: inout SeededGenerator) {

@@ -12,12 +12,12 @@ import Testing
     let node = ScriptedNode(Broadcast(), place: 1, of: 2)
     let hub = ScriptedPeer("n0")
     node.receive("broadcast", ["message": 3])
-    let batch = try #require(node.take("gossip"))
+    let batch = try require(node.take("gossip"))
     node.advance(by: .seconds(1))
     node.receive("broadcast", ["message": 5])
     while node.take("gossip") != nil {}
     try hub.answer(batch, to: node, having: [1, try batch.value("incarnation"), 1])
-    #expect(try sends(5, to: hub, node))
+    expectTrue(try sends(5, to: hub, node))
   }
 
   /// The value is too long for a probe, and so old that n1 is assumed to have it.
@@ -25,11 +25,11 @@ import Testing
     let node = ScriptedNode(Broadcast(), place: 2, of: 3)
     let value = longValue(0, length: 2000)
     node.receive("broadcast", ["message": value])
-    let batch = try #require(node.take("gossip"))
+    let batch = try require(node.take("gossip"))
     try ScriptedPeer("n0").answer(batch, to: node, having: [2, try batch.value("incarnation"), 1])
     node.advance(by: .seconds(10))
     node.receive("broadcast", ["message": "second"])
-    #expect(try sends(value, to: ScriptedPeer("n1"), node))
+    expectTrue(try sends(value, to: ScriptedPeer("n1"), node))
   }
 
   @Test func aRestartedPeerIsToldTheTreeAlthoughItEchoesAnEarlierMessage() throws {
@@ -40,7 +40,7 @@ import Testing
       node.receive("broadcast", ["message": incarnation])
       node.advance(by: .milliseconds(200))
       try ScriptedPeer("n1", incarnation: incarnation).answer(
-        #require(node.take("gossip")), to: node, having: [])
+        require(node.take("gossip")), to: node, having: [])
     }
     while node.take("gossip") != nil {}
     node.advance(by: .seconds(1))
@@ -50,8 +50,8 @@ import Testing
   @Test func aReplicaThatConfirmsNothingIsNotAskedAgainAtOnce() throws {
     let node = ScriptedNode(try Subject("broadcast --ack replicated").factory()())
     node.receive("broadcast", ["message": 1])
-    try ScriptedPeer("n1").answer(#require(node.take("gossip")), to: node, having: [])
-    #expect(node.take("gossip") == nil)
+    try ScriptedPeer("n1").answer(require(node.take("gossip")), to: node, having: [])
+    expectNil(node.take("gossip"))
   }
 
   /// n0 publishes 2 while it is given its own entry 1.

@@ -20,27 +20,27 @@ import Testing
   @Test func processesWithTheSameSeedAndClockGetDifferentNames() {
     let nodes = [Node(Echo(), seed: 1), Node(Echo(), seed: 1)]
     nodes[1].entropy = 0x1234_5678_9ABC
-    #expect(nodes[0].drawName(bits: 31) != nodes[1].drawName(bits: 31))
+    expectNotEqual(nodes[0].drawName(bits: 31), nodes[1].drawName(bits: 31))
   }
 
   @Test func anEchoOfAFormerIncarnationIsNoAnswer() throws {
     let node = ScriptedNode(Broadcast(), place: 0, of: 2)
     node.receive("broadcast", ["message": 1])
     ScriptedPeer("n1").say(["echo": [0, 1_000_000_000, 0]], to: node)
-    try expectEqual(#require(messages(to: "n1", node, within: 2).last).value("unreached"), [1])
+    try expectEqual(require(messages(to: "n1", node, within: 2).last).value("unreached"), [1])
   }
 
   @Test func aLateMessageOfAFormerIncarnationIsNoRestart() throws {
     let node = ScriptedNode(Broadcast(), place: 0, of: 2)
     node.receive("broadcast", ["message": "known"])
-    let round = try #require(node.take("gossip"))
+    let round = try require(node.take("gossip"))
     try ScriptedPeer("n1", incarnation: 300).answer(
       round, to: node, having: [0, round.value("incarnation"), 1])
     _ = messages(to: "n1", node)
     // Its entries still count, but its vector does not.
     ScriptedPeer("n1", incarnation: 200).say(
       ["has": [1, 200, 1], "entries": [[1, 200, 0, "late"]]], to: node)
-    #expect(messages(to: "n1", node).allSatisfy { !$0.description.contains("known") }, "the peer has it")
+    expectEach(messages(to: "n1", node), "the peer has it") { !$0.description.contains("known") }
     node.receive("read")
     try expectEqual(node.take("read_ok")?.value("messages"), ["known", "late"])
   }
@@ -50,13 +50,13 @@ import Testing
     let node = ScriptedNode(Broadcast(.init(acknowledgement: .replicated)), place: 1, of: 2)
     let hub = ScriptedPeer("n0")
     node.receive("broadcast", ["message": "early"])
-    let first = try #require(node.take("gossip")).integer("incarnation")
+    let first = try require(node.take("gossip")).integer("incarnation")
     hub.say(["echo": [JSONValue(first + 1000), 0, 0]], to: node)
     node.receive("broadcast", ["message": "later"])
-    let last = try #require(messages(to: "n0", node).last)
-    #expect(try last.integer("incarnation") > first + 1000 && last.description.contains("early"))
+    let last = try require(messages(to: "n0", node).last)
+    expectTrue(try last.integer("incarnation") > first + 1000 && last.description.contains("early"))
     try hub.answer(last, to: node, having: last.value("has"))
-    #expect(node.take("broadcast_ok") != nil && node.take("broadcast_ok") != nil)
+    expectTrue(node.take("broadcast_ok") != nil && node.take("broadcast_ok") != nil)
   }
 
   /// The sender believes that this node has the entry that supersedes the forgotten ones.
@@ -64,8 +64,8 @@ import Testing
     let node = ScriptedNode(Broadcast(), place: 1, of: 2)
     ScriptedPeer("n0").say(
       ["has": [0, 7, 5, 0, 3, 1], "forgotten": [[0, 7, 0, 4]], "entries": [[0, 7, 4, "kept"]]], to: node)
-    let answer = try #require(node.take("gossip"))
-    #expect(try answer.contains("missing") && answer.value("has") == [])
+    let answer = try require(node.take("gossip"))
+    expectTrue(try answer.contains("missing") && answer.value("has") == [])
   }
 
   @Test func manyRestartsDoNotLengthenTheMessages() throws {
@@ -82,7 +82,7 @@ import Testing
       try cluster.request("n1", "add", ["element": "last"])
       cluster.advance(by: .seconds(5))
     }
-    #expect(!traffic.isEmpty && traffic.allSatisfy { $0.line.count < 400 })
+    expectTrue(!traffic.isEmpty && traffic.allSatisfy { $0.line.count < 400 })
     for node in cluster.nodes { try expectEqual(cluster.request(node, "read")["value"]?.listed.count, 102) }
   }
 }

@@ -217,8 +217,8 @@ private final class Scene {
     let probes = try scene.cluster.traffic { try keepBusy(seconds: 30) }.filter {
       $0.destination == "n\(victim)"
     }
-    #expect((1...60).contains(probes.count))
-    #expect(probes.allSatisfy { $0.line.count < 1300 })
+    expectContains((1...60), probes.count)
+    expectEach(probes) { $0.line.count < 1300 }
   }
 
   @Test(arguments: workloads) func aClusterIsSilentAgainAfterItsFaultsHaveHealed(workload: String) throws {

@@ -12,7 +12,7 @@ import Testing
     let peer = ScriptedPeer("n1", isLegacy: true)
     var offer: JSONObject = ["has": [1, 7, 3], "backlog": true]
     peer.say(offer, to: node)
-    let id = try #require(node.take("gossip")?.value("pull")[1])
+    let id = try require(node.take("gossip")?.value("pull")[1])
     func send(_ text: String, as index: JSONValue) {
       node.receive(
         "gossip", ["part": [id, index, 2], "end": 2, "data": .string(Array(text.utf8).base64)], from: "n1")
@@ -21,7 +21,7 @@ import Testing
     node.advance(by: .seconds(3))
     peer.say(offer, to: node)
     while let message = node.take("gossip") {
-      try #require(!message.contains("pull"))
+      try require(!message.contains("pull"))
       offer["echo"] = [try message.value("incarnation"), try message.value("at"), 0]
     }
     peer.say(offer, to: node)
@@ -34,7 +34,7 @@ import Testing
   @Test func `it gets a backlog once, in one message with a full vector`() throws {
     let node = ScriptedNode(Broadcast())
     node.receive("broadcast", ["message": 0])
-    let round = try #require(node.take("gossip"))
+    let round = try require(node.take("gossip"))
     try ScriptedPeer("n1", isLegacy: true).answer(round, to: node, having: round.value("has"))
     for number in 1...10 { node.receive("broadcast", ["message": longValue(number, length: 10_000)]) }
     node.advance(by: .seconds(2))

@@ -14,7 +14,7 @@ extension Simulation {
   }
 
   fileprivate func read(_ key: JSONValue, at node: Int) throws -> JSONValue {
-    try #require(request(nodes[node], "txn", ["txn": [["r", key, nil]]])["txn"]?[0]?[2])
+    try require(request(nodes[node], "txn", ["txn": [["r", key, nil]]])["txn"]?[0]?[2])
   }
 
   /// The time until a node has a value for the key.
@@ -66,11 +66,11 @@ extension Simulation {
     let traffic = try cluster.traffic {
       let transmission = Duration.milliseconds(Backlog.bytes * 8 / backlog.kilobits)
       let time = try cluster.wait(for: backlog.lastKey, at: backlog.receiver)
-      #expect(time < transmission * 2 + .seconds(3) + .milliseconds(backlog.latency.mean * 20))
+      expectLess(time, transmission * 2 + .seconds(3) + .milliseconds(backlog.latency.mean * 20))
       cluster.advance(by: .seconds(10))
     }
     let bytes = traffic.reduce(0) { $0 + $1.line.count }
-    #expect(bytes <= Backlog.bytes * 5 / 2)
+    expectAtMost(bytes, Backlog.bytes * 5 / 2)
     expectEqual(cluster.traffic { cluster.advance(by: .seconds(10)) }.count, 0)
   }
 
@@ -81,7 +81,7 @@ extension Simulation {
     cluster.advance(by: .seconds(2))
     for value: JSONValue in [1, 2, 3] { cluster.write(value, to: "new", at: writer) }
     let time = try cluster.wait(for: "new", at: reader)
-    #expect(time <= .milliseconds(1250))
+    expectAtMost(time, .milliseconds(1250))
     try expectEqual(cluster.read(backlog.lastKey, at: 2), .null)
   }
 
@@ -91,9 +91,9 @@ extension Simulation {
     let backlog = Backlog(nodes: 4, receiver: 0, hasOverwrite: hasOverwrite)
     let cluster = backlog.begin()
     let traffic = cluster.traffic { cluster.advance(by: .seconds(2)) }
-    let sender = try #require(traffic.last { $0.line.count > backlog.valueLength }).source
-    cluster.kill(try #require(cluster.nodes.firstIndex(of: sender)))
-    #expect(try cluster.wait(for: backlog.lastKey, at: 0) < .seconds(8))
+    let sender = try require(traffic.last { $0.line.count > backlog.valueLength }).source
+    cluster.kill(try require(cluster.nodes.firstIndex(of: sender)))
+    try expectLess(cluster.wait(for: backlog.lastKey, at: 0), .seconds(8))
   }
 
   @Test func `another peer gets its turn if the first sender is slow`() throws {
@@ -105,7 +105,7 @@ extension Simulation {
       node.advance(by: .milliseconds(500))
       while node.take("gossip") != nil {}
       other.say(["has": [1, 7, 1000], "more": 9, "ask": true], to: node)
-      return try #require(node.take("gossip")).contains("skip")
+      return try require(node.take("gossip")).contains("skip")
     }
     expectEqual([isSkipping[1], isSkipping[6]], [true, false])
   }
@@ -135,7 +135,7 @@ extension Simulation {
       cluster.advance(by: .milliseconds(50))
       if step > 100, step % 10 == 0 { seen.insert(try cluster.read(0, at: 1)) }
     }
-    #expect(seen.count >= 3)
+    expectAtLeast(seen.count, 3)
   }
 
   @Test func `a request is served while a long message is being delivered`() throws {
@@ -143,7 +143,7 @@ extension Simulation {
     let values = (0..<10_000).map { JSONValue($0) }
     ScriptedPeer("n1").say(["has": [1, 7, 10_000], "entries": [.array([1, 7, 0] + values)]], to: node)
     node.receive("read")
-    #expect(try #require(node.take("read_ok")).value("messages").listed.count < 5000)
+    try expectLess(require(node.take("read_ok")).value("messages").listed.count, 5000)
     node.advance(by: .zero)
     node.receive("read")
     try expectEqual(node.take("read_ok")?.value("messages"), .array(values))
@@ -154,7 +154,7 @@ extension Simulation {
     cluster.advance(by: .seconds(10))
     cluster.write(1, to: "last", at: 1)
     let traffic = cluster.traffic { cluster.stop(1) }
-    #expect(traffic.allSatisfy { $0.line.count < 1000 })
+    expectEach(traffic) { $0.line.count < 1000 }
     try expectEqual(cluster.read("last", at: 0), 1)
   }
 

@@ -12,9 +12,9 @@ import Testing
   @Test(arguments: [65, 100, 1000]) func nobodyInALargeClusterHasManyChildren(count: Int) {
     let parents = SpanningTree.balanced(count).parents
     let children = Dictionary(grouping: parents.compactMap(\.self)) { $0 }.mapValues(\.count)
-    #expect(children.values.allSatisfy { $0 * $0 <= count + 2 * $0 })
+    expectEach(children.values) { $0 * $0 <= count + 2 * $0 }
     expectEqual(parents[0], nil)
-    #expect(parents.dropFirst().allSatisfy { $0 == 0 || parents[$0!] == 0 }, "two hops to the root at most")
+    expectEach(parents.dropFirst(), "two hops to the root at most") { $0 == 0 || parents[$0!] == 0 }
   }
 
   @Test func smallClusterIsAStar() {
@@ -44,12 +44,12 @@ import Testing
     for start in grid.indices {
       var (node, hops) = (start, 0)
       while let parent = tree.parents[node] {
-        #expect(grid[node].contains(parent))
+        expectContains(grid[node], parent)
         node = parent
         hops += 1
       }
       expectEqual(node, tree.root)
-      #expect(hops <= side - 1)
+      expectAtMost(hops, side - 1)
     }
   }
 }

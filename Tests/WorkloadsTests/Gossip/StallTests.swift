@@ -2,6 +2,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Expectations
 import Skipping
 import TestThreads
 import Testing
@@ -35,15 +36,15 @@ import Testing
   /// messages.
   @Test func aLeafThatWasFrozenSendsAFewMessagesAPeer() {
     let messages = thaw(5, after: .seconds(45))
-    #expect(messages.byVictim <= 4 * 24 + 6)
-    #expect(messages.total <= 15 * 24)
+    expectAtMost(messages.byVictim, 4 * 24 + 6)
+    expectAtMost(messages.total, 15 * 24)
   }
 
   @Test(arguments: [Duration.seconds(3)])
   func aRootThatWasFrozenSendsAFewMessagesAPeer(duration: Duration) {
     let messages = thaw(0, after: duration)
-    #expect(messages.byVictim <= 10 * 24)
-    #expect(messages.total <= 18 * 24)
+    expectAtMost(messages.byVictim, 10 * 24)
+    expectAtMost(messages.total, 18 * 24)
   }
 
   /// Whichever of the two the event loop sees to first.
@@ -52,7 +53,7 @@ import Testing
     let node = ScriptedNode(Broadcast())
     let peer = ScriptedPeer("n1")
     node.receive("broadcast", ["message": 1])
-    let round = try #require(node.take("gossip"))
+    let round = try require(node.take("gossip"))
     let vector = try round.value("has")
     try peer.answer(round, to: node, having: vector)
     node.advance(by: .seconds(1))
@@ -61,8 +62,8 @@ import Testing
     if timersFirst { node.advance(by: .zero) }
     for _ in 0..<22 { peer.say(["has": vector, "ask": true], to: node) }
     node.advance(by: .seconds(1))
-    #expect(node.take("gossip") != nil)
-    #expect(node.take("gossip") == nil)
+    expectTrue(node.take("gossip") != nil)
+    expectNil(node.take("gossip"))
   }
 
   @Suite(.long) struct Long {

@@ -45,7 +45,7 @@ import Testing
     let hasLogged = cluster.advance(until: {
       cluster.log[start...].contains { $0.text.hasSuffix("n2 has caught up") }
     })
-    #expect(hasLogged)
+    expectTrue(hasLogged)
     try expectEqual(subject.count(at: 2, cluster), 4)
   }
 
@@ -73,7 +73,7 @@ import Testing
         }
       }
     }
-    #expect(messages < 50)
+    expectLess(messages, 50)
     expectEqual(nodes.map { $0.takeLog().count { $0.contains("node_ids") } }, [1, 1])
   }
 }

@@ -18,7 +18,7 @@ import Testing
   private func losesData(stopping node: Int, _ cluster: Simulation) -> Bool {
     let start = cluster.now
     cluster.stop(node)
-    #expect(cluster.now - start <= .seconds(3))
+    expectAtMost(cluster.now - start, .seconds(3))
     return cluster.log.contains { $0.node == node && $0.text.contains("neither stored nor handed over") }
   }
 
@@ -32,17 +32,17 @@ import Testing
   }
 
   @Test(arguments: local) func `an isolated node loses its update`(subject: Subject) throws {
-    #expect(try losesUpdateInIsolation(subject))
+    expectTrue(try losesUpdateInIsolation(subject))
   }
 
   @Test(arguments: others) func `an update that is stored elsewhere or not acknowledged is no loss`(
     subject: Subject
   ) throws {
-    #expect(try !losesUpdateInIsolation(subject))
+    expectTrue(try !losesUpdateInIsolation(subject))
   }
 
   @Test(arguments: Subject.durable) func `a node with a disk loses nothing`(subject: Subject) throws {
-    #expect(try !losesUpdateInIsolation(subject, hasDisks: true))
+    expectTrue(try !losesUpdateInIsolation(subject, hasDisks: true))
   }
 
   @Test(arguments: local + others, 0..<3) func `what spread before a partition is no loss`(
@@ -52,7 +52,7 @@ import Testing
     try subject.add(0, at: 1, cluster)
     cluster.advance(by: .seconds(5))
     cluster.partition([[0], [1], [2]])
-    #expect(!losesData(stopping: node, cluster))
+    expectTrue(!losesData(stopping: node, cluster))
   }
 
   @Test(arguments: Subject.replicatedSets) func `a peer that never had an update does not keep it`(
@@ -69,7 +69,7 @@ import Testing
     ScriptedPeer("n1").say(["has": [1, 7, 1], "entries": [[1, 7, 0, "before"]]], to: node)
     node.stop()
     node.receive("gossip", ["push": true, "entries": [[2, 7, 0, "after"]]], from: "n2")
-    #expect(!node.reportDataLoss())
+    expectTrue(!node.reportDataLoss())
   }
 
   /// The signal and a peer's hand-over can arrive in the same turn of the loop.
@@ -79,14 +79,14 @@ import Testing
     ScriptedPeer("n1").say(
       ["has": [1, 7, 1], "entries": [[1, 7, 0, "last copy"]], "ask": true, "leaving": true], to: node)
     #expect(try #require(node.take("gossip")).contains("leaving"))
-    #expect(node.node.isReadyToExit)
+    expectTrue(node.node.isReadyToExit)
   }
 
   @Test(arguments: local) func `one peer is enough`(subject: Subject) throws {
     let cluster = try subject.cluster()
     cluster.kill(2)
     try subject.add(0, at: 0, cluster)
-    #expect(!losesData(stopping: 0, cluster))
+    expectTrue(!losesData(stopping: 0, cluster))
   }
 
   @Test(arguments: Subject.sets + Subject.replicatedSets) func `the last node to stop loses the data`(
@@ -100,7 +100,7 @@ import Testing
   @Test(arguments: Subject.durable, [false, true]) func `a single node needs a disk once it has data`(
     subject: Subject, hasDisks: Bool
   ) throws {
-    #expect(try !losesData(stopping: 0, subject.cluster(nodes: 1, hasDisks: hasDisks)))
+    expectTrue(try !losesData(stopping: 0, subject.cluster(nodes: 1, hasDisks: hasDisks)))
     let cluster = try subject.cluster(nodes: 1, hasDisks: hasDisks)
     try subject.add(0, at: 0, cluster)
     expectEqual(losesData(stopping: 0, cluster), !hasDisks)
@@ -111,11 +111,11 @@ import Testing
     while let read = node.take("read") { node.answer(read, error: 20) }
     node.receive("send", ["key": "a", "msg": 1])
     node.advance(by: .milliseconds(100))
-    node.answer(try #require(node.take("cas")), "cas_ok")
+    node.answer(try require(node.take("cas")), "cas_ok")
     node.receive("commit_offsets", ["offsets": ["a": 0]])
     node.stop()
-    #expect(node.reportDataLoss())
-    node.answer(try #require(node.take("write")), "write_ok")
-    #expect(!node.reportDataLoss())
+    expectTrue(node.reportDataLoss())
+    node.answer(try require(node.take("write")), "write_ok")
+    expectTrue(!node.reportDataLoss())
   }
 }

@@ -105,7 +105,7 @@ private func answers(_ subject: Subject, side: [Int]) throws {
 private func needsSecondNode(_ subject: Subject) throws {
   let cluster = try subject.cluster()
   cluster.partition([[0], [1], [2]])
-  for node in 0..<2 { #expect((try? subject.add(node, at: node, cluster)) == nil) }
+  for node in 0..<2 { expectNil((try? subject.add(node, at: node, cluster))) }
 }
 
 private func repliesAtOnce(_ subject: Subject) throws {
@@ -128,9 +128,9 @@ private func retransmits(_ subject: Subject, after tick: Int) throws {
       cluster.advance(by: .seconds(8))
     }
     let times = traffic.filter { $0.destination == "n\(1 - sender)" && $0.carriesUpdates }.map(\.sent)
-    try #require(times.count > 2)
+    try require(times.count > 2)
     #expect((Duration.milliseconds(tick) ... .milliseconds(2 * tick)).contains(times[1] - times[0]))
-    #expect(times.count < 30, "retries back off")
+    expectLess(times.count, 30, "retries back off")
   }
 }
 
@@ -144,7 +144,7 @@ private func fallsSilent(_ subject: Subject) throws {
   let cluster = try subject.cluster()
   for node in 0..<3 { try subject.add(node, at: node, cluster) }
   cluster.advance(by: .seconds(15))
-  #expect(cluster.traffic { cluster.advance(by: .seconds(30)) }.isEmpty)
+  expectEmpty(cluster.traffic { cluster.advance(by: .seconds(30)) })
 }
 
 private func isDetected(_ subject: Subject) throws {
@@ -173,7 +173,7 @@ private func restartsInTurn(_ subject: Subject, hasDisks: Bool) throws {
     for number in 0..<3 { try subject.add(3 * node + number, at: node, cluster) }
     let start = cluster.now
     cluster.stop(node)
-    #expect(cluster.now - start < .seconds(1))
+    expectLess(cluster.now - start, .seconds(1))
     cluster.restart(node)
   }
   try expect(9, at: 0, subject, cluster)
@@ -249,7 +249,7 @@ private func stopsInTime(_ subject: Subject) throws {
   _ = try? subject.add(0, at: 0, cluster)
   let start = cluster.now
   cluster.stop(0)
-  #expect(cluster.now - start <= .seconds(3))
+  expectAtMost(cluster.now - start, .seconds(3))
 }
 
 private func rejectsWhileStopping(_ subject: Subject) throws {
@@ -286,7 +286,7 @@ private func replacesDisks(_ subject: Subject) throws {
     cluster.restart(node)
     cluster.advance(by: .seconds(10))
   }
-  #expect(cluster.traffic { cluster.advance(by: .seconds(10)) }.isEmpty)
+  expectEmpty(cluster.traffic { cluster.advance(by: .seconds(10)) })
   (0..<3).forEach(cluster.restart)
   try expect(3, at: 0, subject, cluster)
 }
@@ -295,7 +295,7 @@ private func replacesDisks(_ subject: Subject) throws {
 
 private func checksOwner(_ subject: Subject) throws {
   let first = try NodeOnDisk(subject, cluster: ["n0", "n1"])
-  #expect(first.replies.isEmpty, "init_ok waits until the owner is durable")
+  expectEmpty(first.replies, "init_ok waits until the owner is durable")
   first.sync()
   first.send(subject.update(0))
   first.sync()
@@ -311,7 +311,7 @@ private func checksOwner(_ subject: Subject) throws {
     ] {
       let stranger = try NodeOnDisk(workload, owner.disk, name: name, cluster: cluster)
       stranger.sync()
-      #expect(
+      expectTrue(
         stranger.replies.map { $0["code"] } == [13] && stranger.node.hasStopped && stranger.disk == owner.disk
       )
     }
@@ -350,7 +350,7 @@ private func rejectsOrKeeps(_ subject: Subject) throws {
     fields["seq"] = JSONValue(number)
     let id = cluster.post("n1", type, fields)
     cluster.advance(by: .seconds(1))
-    codes.append(try #require(cluster.reply(to: id)).body["code"])
+    codes.append(try require(cluster.reply(to: id)).body["code"])
   }
   let deepest = ["kafka": 251, "txn-rw-register": 254][subject.name] ?? 256
   expectEqual(codes, (250...257).map { $0 <= deepest ? nil : 12 } + [12])

@@ -49,15 +49,15 @@ import Testing
     let healthy = try Scene(subject, .healthy, of: 4).replies()
     // A kafka node whose records reach the owner late stores them itself, and so competes with it.
     let margin = Scene.roundTrip * (subject.name == "kafka" && trouble.delaysOutput ? 5 : 1)
-    #expect(replies.median <= max(dead.median, healthy.median) + margin)
-    #expect(replies.longest <= max(dead.longest, healthy.longest) + margin)
+    expectAtMost(replies.median, max(dead.median, healthy.median) + margin)
+    expectAtMost(replies.longest, max(dead.longest, healthy.longest) + margin)
   }
 
   @Test(arguments: ["broadcast"] as [Subject], [Trouble.distant(1200)])
   func `two nodes delay updates no more than two dead ones`(subject: Subject, trouble: Trouble) throws {
     let dead = try Scene(subject, .dead, of: 3, 4).longestSpread()
     let spread = try Scene(subject, trouble, of: 3, 4).longestSpread()
-    #expect(spread <= dead + Scene.pollInterval)
+    expectAtMost(spread, dead + Scene.pollInterval)
   }
 
   @Suite(.long) struct Long {
@@ -86,7 +86,7 @@ import Testing
     ) throws {
       let replies = try Scene(subject, trouble, of: 2, nodes: 3).replies()
       let healthy = try Scene(subject, .healthy, of: 2, nodes: 3).replies()
-      #expect(replies.median <= healthy.median * 3 / 2)
+      expectAtMost(replies.median, healthy.median * 3 / 2)
     }
 
     @Test(arguments: subjects, troubles)
@@ -95,13 +95,13 @@ import Testing
       expectEqual(replies.failures, 0)
       if case .stopping = trouble {
         let dead = try Scene(subject, .dead, of: 0).replies()
-        #expect(replies.longest <= dead.longest + Scene.roundTrip)
+        expectAtMost(replies.longest, dead.longest + Scene.roundTrip)
       } else if (Subject.raft + Subject.replicatedSets).contains(where: {
         $0.testDescription == subject.testDescription
       }) {
-        #expect(replies.longest <= (Scene.roundTrip + trouble.delay) * 3)
+        expectAtMost(replies.longest, (Scene.roundTrip + trouble.delay) * 3)
       } else {
-        #expect(replies.longest <= .seconds(1))
+        expectAtMost(replies.longest, .seconds(1))
       }
     }
 
@@ -110,7 +110,7 @@ import Testing
     {
       let dead = try Scene(subject, .dead, of: 4).longestSpread()
       let spread = try Scene(subject, trouble, of: 4).longestSpread()
-      #expect(spread <= dead + Scene.pollInterval)
+      expectAtMost(spread, dead + Scene.pollInterval)
     }
 
     @Test(arguments: Subject.gossiping + ["kafka"], troubles)
@@ -123,7 +123,7 @@ import Testing
       // A batch that a slow hub reads late misses its round.
       let extra: Duration =
         subject.name == "kafka" || trouble.delay == .zero ? .zero : .milliseconds(window) + trouble.delay * 2
-      #expect(spread <= .milliseconds(1000 + window) + extra)
+      expectAtMost(spread, .milliseconds(1000 + window) + extra)
     }
   }
 
@@ -137,7 +137,7 @@ import Testing
     scene.cluster.advance(by: .seconds(1))
     let start = scene.cluster.now
     try scene.subject.add(1, at: follower % 4 + 1, scene.cluster)
-    #expect(scene.cluster.now - start <= Scene.roundTrip * 3)
+    expectAtMost(scene.cluster.now - start, Scene.roundTrip * 3)
   }
 }
 
@@ -213,7 +213,7 @@ private struct Scene {
     }
     cluster.advance(until: { collect() || waiting.isEmpty }, limit: .seconds(15))
     latencies.sort()
-    let longest = try #require(latencies.last)
+    let longest = try require(latencies.last)
     return Replies(median: latencies[latencies.count / 2], longest: longest, failures: errors + waiting.count)
   }
 
@@ -226,7 +226,7 @@ private struct Scene {
       try subject.add(number, at: healthy[number % healthy.count], cluster)
       let start = cluster.now
       while try healthy.contains(where: { try subject.count(at: $0, cluster) <= number }) {
-        try #require(cluster.now - start < .seconds(10))
+        try require(cluster.now - start < .seconds(10))
         cluster.advance(by: Self.pollInterval)
       }
       longest = max(longest, cluster.now - start)

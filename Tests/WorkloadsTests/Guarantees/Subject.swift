@@ -4,6 +4,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Expectations
 import Testing
 
 /// A built-in workload with flags, and requests that treat it as a set of the numbers 0 to 9.
@@ -30,7 +31,7 @@ struct Subject: Sendable, ExpressibleByStringLiteral, CustomTestStringConvertibl
   private var words: [String] { command.split(separator: " ").map(String.init) }
 
   func factory() throws -> () -> any Handler {
-    try #require(try HandlerRegistry.factory(name, arguments: Array(words.dropFirst())))
+    try require(try HandlerRegistry.factory(name, arguments: Array(words.dropFirst())))
   }
 
   /// A cluster that has started and fallen silent.

@@ -11,12 +11,12 @@ import Testing
   /// What lin-kv holds after `count` segments of one record each, all of them written by one node.
   private func store(after count: Int) throws -> [String: JSONValue] {
     let node = ScriptedNode(Kafka(), of: 1)
-    node.answer(try #require(node.take("read")), error: 20)
+    node.answer(try require(node.take("read")), error: 20)
     var store: [String: JSONValue] = [:]
     for number in 0..<count {
       node.receive("send", ["key": "a", "msg": JSONValue(number)])
       node.advance(by: .milliseconds(100))
-      let write = try #require(node.take("cas"))
+      let write = try require(node.take("cas"))
       store[try write.string("key")] = write.body["to"]
       node.answer(write, "cas_ok")
       if let chunk = node.take("write") { store[try chunk.string("key")] = chunk.body["value"] }
@@ -56,7 +56,7 @@ import Testing
     let (reads, node) = try start(on: store)
     try expectAll(300, on: node)
     // Four chunks, the 44 segments behind them, and some attempts at what is not there.
-    #expect(reads < 80)
+    expectLess(reads, 80)
   }
 
   @Test(arguments: [nil, 7, [], [["slot": 64]]] as [JSONValue?])
@@ -65,10 +65,10 @@ import Testing
     store["kafka/chunk/1"] = chunk
     let (reads, node) = try start(on: store)
     try expectAll(300, on: node)
-    #expect(reads > 64)
+    expectGreater(reads, 64)
     // Its writer stores it anew, and no other.
     try expectEqual(node.take("write")?.string("key"), "kafka/chunk/1")
-    #expect(node.take("write") == nil)
+    expectNil(node.take("write"))
   }
 
   @Test func aSlotThatHoldsNoSegmentIsAnEmptyOneInItsChunk() throws {
@@ -79,7 +79,7 @@ import Testing
     let left = try records(node)
     // All records behind the hole are missing their predecessor.
     expectEqual(left.count, 3)
-    store["kafka/chunk/0"] = try #require(node.take("write")).body["value"]
+    store["kafka/chunk/0"] = try require(node.take("write")).body["value"]
     try expectEqual(records(start(on: store).node), left)
   }
 }

@@ -33,7 +33,7 @@ import Testing
     cluster.partition([[0]])
     let start = cluster.now
     try expectEqual(send(cluster, "n1", "cut off"), 1)
-    #expect(cluster.now - start < .milliseconds(1_000))
+    expectLess(cluster.now - start, .milliseconds(1_000))
     try expectEqual(send(cluster, "n2", "behind the new owner"), 2)
   }
 
@@ -78,7 +78,7 @@ import Testing
     cluster.heal()
     cluster.advance(by: .seconds(2))
     let replies = cluster.journal.messages.map(\.message).filter { $0.type == "send_ok" }
-    #expect(replies.contains { $0.inReplyTo == first } && replies.contains { $0.inReplyTo == second })
+    expectTrue(replies.contains { $0.inReplyTo == first } && replies.contains { $0.inReplyTo == second })
     _ = try log(cluster, "n1")
     cluster.advance(by: .milliseconds(100))
     guard case .array(let records)? = try log(cluster, "n1") else {
@@ -137,7 +137,7 @@ import Testing
     cluster.loss = 0
     cluster.advance(by: .seconds(10))
     let replies = cluster.journal.messages.map(\.message).filter { $0.type == "send_ok" }
-    #expect(ids.allSatisfy { id in replies.contains { $0.inReplyTo == id } })
+    expectEach(ids) { id in replies.contains { $0.inReplyTo == id } }
     expectEqual(Set(replies.map { $0.body["offset"] }).count, 100)
     for node in cluster.nodes {
       _ = try log(cluster, node)
@@ -154,7 +154,7 @@ import Testing
   @Test(arguments: 1...3)
   func swarm(seed: UInt64) throws {
     let plan = SimulationPlan.swarm(workload: "kafka", faults: Fault.allCases, seed: seed)
-    let outcome = try #require(plan.run { _ in Kafka() })
+    let outcome = try require(plan.run { _ in Kafka() })
     expectEqual(outcome.symptom, nil, "\(outcome.results.consoleText)")
   }
 
@@ -164,9 +164,9 @@ import Testing
       workload: "kafka", nodes: TestOptions.nodeNames(3), concurrency: 6, timeLimit: .seconds(60), rate: 50,
       latency: Latency(mean: 20, distribution: .exponential), faults: Fault.allCases,
       nemesisInterval: .seconds(5), seed: seed)
-    let outcome = try #require(SimulationPlan(options).run { _ in Kafka() })
+    let outcome = try require(SimulationPlan(options).run { _ in Kafka() })
     expectEqual(outcome.symptom, nil, "\(outcome.results.consoleText)")
-    #expect(outcome.run.progress.ok > 500)
+    expectGreater(outcome.run.progress.ok, 500)
   }
 
   @Suite(.long) struct Long {

@@ -122,8 +122,8 @@ import Testing
   /// A node that has found `value` in slot 0, and nothing in slots 1 and 2.
   private func node(found value: JSONValue) throws -> ScriptedNode {
     let node = ScriptedNode(Kafka())
-    node.answer(try #require(node.take("read")), "read_ok", ["value": value])
-    for _ in 0..<2 { node.answer(try #require(node.take("read")), error: 20) }
+    node.answer(try require(node.take("read")), "read_ok", ["value": value])
+    for _ in 0..<2 { node.answer(try require(node.take("read")), error: 20) }
     return node
   }
 
@@ -135,7 +135,7 @@ import Testing
   func aSlotThatHoldsNoSegmentCountsAsEmptyAndTheNodeGoesOn(value: JSONValue) throws {
     let node = try node(found: value)
     node.receive("send", ["key": "a", "msg": 1])
-    let write = try #require(node.take("cas"))
+    let write = try require(node.take("cas"))
     expectEqual(write.body["key"], "kafka/segment/1")
     node.answer(write, "cas_ok")
     try expectEqual(node.take("send_ok")?.integer("offset"), 0)
@@ -143,14 +143,14 @@ import Testing
 
   @Test func recordsOfAnotherNodeOfTheSameIncarnationDoNoHarm() throws {
     let twin = ScriptedNode(Kafka())
-    twin.answer(try #require(twin.take("read")), error: 20)
+    twin.answer(try require(twin.take("read")), error: 20)
     twin.receive("send", ["key": "a", "msg": "x"])
-    let write = try #require(twin.take("cas"))
-    let segment = try #require(write.body["to"])
+    let write = try require(twin.take("cas"))
+    let segment = try require(write.body["to"])
     // The same seed gives the same incarnation.
     let node = try node(found: segment)
     node.receive("send", ["key": "a", "msg": "y"])
-    node.answer(try #require(node.take("cas")), "cas_ok")
+    node.answer(try require(node.take("cas")), "cas_ok")
     try expectEqual(node.take("send_ok")?.integer("offset"), 1)
   }
 

@@ -29,10 +29,10 @@ import Testing
 
   @Test func anOffsetIsRejectedOnlyAfterLinKVHasConfirmedTheEnd() throws {
     let node = ScriptedNode(Kafka(), of: 1)
-    node.answer(try #require(node.take("read")), error: 20)
+    node.answer(try require(node.take("read")), error: 20)
     node.receive("poll", ["offsets": ["k": 1]])
-    #expect(node.take("error") == nil)
-    node.answer(try #require(node.take("read")), error: 20)
+    expectNil(node.take("error"))
+    node.answer(try require(node.take("read")), error: 20)
     try expectEqual(node.take("error")?.integer("code"), 22)
     node.receive("poll", ["offsets": ["k": 1]])
     node.advance(by: .seconds(3))
@@ -41,9 +41,9 @@ import Testing
 
   @Test(arguments: [true, false]) func requestsThatWaitForLinKVAreBounded(isStarted: Bool) throws {
     let node = ScriptedNode(Kafka(), of: 1)
-    if isStarted { node.answer(try #require(node.take("read")), error: 20) }
+    if isStarted { node.answer(try require(node.take("read")), error: 20) }
     for number in 0..<8192 { node.receive("send", ["key": "k", "msg": JSONValue(number)]) }
-    #expect(node.take("error") == nil)
+    expectNil(node.take("error"))
     node.receive("send", ["key": "k", "msg": 0])
     try expectEqual(node.take("error")?.integer("code"), 11)
   }
@@ -66,12 +66,13 @@ import Testing
     cluster.kill(2)
     _ = try receivers(seconds: 10)
     let whileDead = try receivers(seconds: 15)
-    #expect(whileDead.filter { $0.destination == "n2" }.allSatisfy { $0.type == "ping" })
-    #expect(whileDead.count { $0.destination == "n2" } <= 5)
-    #expect(
-      whileDead.count { $0.destination == "n1" && $0.type == "segment" }
-        >= whileDead.count { $0.type == "cas" })
+    expectEach(whileDead.filter { $0.destination == "n2" }) { $0.type == "ping" }
+    expectAtMost(whileDead.count { $0.destination == "n2" }, 5)
+    expectAtLeast(
+
+      whileDead.count { $0.destination == "n1" && $0.type == "segment" }, whileDead.count { $0.type == "cas" }
+    )
     cluster.restart(2)
-    #expect(try receivers(seconds: 5).contains { $0.destination == "n2" && $0.type == "segment" })
+    try expectAny(receivers(seconds: 5)) { $0.destination == "n2" && $0.type == "segment" }
   }
 }

@@ -26,9 +26,9 @@ import Testing
   @Test func `a stop during recovery does not overwrite the offsets of the previous stop`() {
     let node = ScriptedNode(Kafka(), place: 1)
     node.receive("append", ["batch": [0, 1, 0], "commits": ["b": 0]], from: "n0")
-    #expect(node.take("error") == nil)
+    expectNil(node.take("error"))
     node.stop()
-    #expect(node.take("write") == nil)
+    expectNil(node.take("write"))
   }
 
   @Test(arguments: [(1, 0), (3, 0), (3, 1)], [true, false])

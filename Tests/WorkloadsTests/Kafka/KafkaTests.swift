@@ -69,9 +69,9 @@ import Testing
     let received = cluster.journal.events.filter { $0.kind == .received }.map {
       cluster.journal.messages[$0.message].message
     }
-    let stored = try #require(received.firstIndex { $0.type == "cas_ok" })
-    let acknowledged = try #require(received.firstIndex { $0.type == "send_ok" && $0.inReplyTo == request })
-    #expect(stored < acknowledged)
+    let stored = try require(received.firstIndex { $0.type == "cas_ok" })
+    let acknowledged = try require(received.firstIndex { $0.type == "send_ok" && $0.inReplyTo == request })
+    expectLess(stored, acknowledged)
   }
 
   @Test func whatIsAcknowledgedSurvivesTheDeathOfEveryNode() throws {
@@ -143,8 +143,8 @@ import Testing
         "n\(message % 3)", "send", ["key": .string("k\(message % 7)"), "msg": .integer(message)])
     }
     cluster.advance(by: .seconds(2))
-    #expect(cluster.messages(ofType: "cas").count <= 3)
-    #expect(cluster.messages(ofType: "append").count <= 4)
+    expectAtMost(cluster.messages(ofType: "cas").count, 3)
+    expectAtMost(cluster.messages(ofType: "append").count, 4)
   }
 
   @Test func anIdleClusterIsSilent() throws {
@@ -163,13 +163,13 @@ import Testing
     let options = TestOptions(
       workload: "kafka", nodes: TestOptions.nodeNames(2), concurrency: 4, timeLimit: .seconds(3), rate: 1_000,
       seed: seed)
-    let outcome = try #require(SimulationPlan(options).run { _ in Kafka() })
+    let outcome = try require(SimulationPlan(options).run { _ in Kafka() })
     expectEqual(outcome.results.validity, .valid, "\(outcome.results.consoleText)")
-    #expect(outcome.run.progress.ok > 2_500)
+    expectGreater(outcome.run.progress.ok, 2_500)
     guard case .double(let cost)? = outcome.results.net.details["servers"]?["msgs-per-op"] else {
       throw RPCError.crash("the run's messages were counted")
     }
-    #expect(cost < 0.5)
+    expectLess(cost, 0.5)
   }
 
   // MARK: - Bad requests

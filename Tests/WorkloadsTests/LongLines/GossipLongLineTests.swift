@@ -96,7 +96,7 @@ import Testing
     cluster.loss = loss
     cluster.advance(by: .seconds(loss > 0 ? 15 : 3))
     try expectEqual(Keeper.broadcast.values(at: "n4", of: cluster, count: count).count, count)
-    #expect(cluster.bytes(to: "n4") - before < count * 2000)
+    expectLess(cluster.bytes(to: "n4") - before, count * 2000)
   }
 
   @Test func aNodeThatIsDownCostsSmallProbes() throws {
@@ -106,7 +106,7 @@ import Testing
     cluster.advance(by: .seconds(3))
     let before = cluster.bytes(to: "n2")
     cluster.advance(by: .seconds(10))
-    #expect(cluster.bytes(to: "n2") - before < 20_000)
+    expectLess(cluster.bytes(to: "n2") - before, 20_000)
   }
 
   @Test(arguments: Keeper.allCases)
@@ -114,7 +114,7 @@ import Testing
     let cluster = cluster(keeper)
     let (type, fields) = keeper.write(longValue(0, length: Self.line - 100), as: 0)
     let limit = try cluster.limit(refusing: type, fields)
-    #expect(limit > Self.line - 400)
+    expectGreater(limit, Self.line - 400)
     var accepted: Set<JSONValue> = []
     for (number, length) in ((limit - 40)...(limit + 1)).enumerated() {
       let value = longValue(number, length: length)
@@ -122,7 +122,7 @@ import Testing
       if (try? cluster.request("n1", type, fields)) != nil { accepted.insert(value) }
     }
     // The entry of a transaction has its stamp and its keys too.
-    #expect(keeper == .registers ? (1..<41).contains(accepted.count) : accepted.count == 41)
+    expectTrue(keeper == .registers ? (1..<41).contains(accepted.count) : accepted.count == 41)
     cluster.advance(by: .seconds(3))
     for node in cluster.nodes {
       try expectEqual(keeper.values(at: node, of: cluster, count: 50).symmetricDifference(accepted).count, 0)
@@ -180,7 +180,7 @@ import Testing
         }
       },
       limit: .seconds(3))
-    try #require(isFetching)
+    try require(isFetching)
     cluster.loss = 0.2
     cluster.advance(by: .milliseconds(50))
     cluster.kill(0)

@@ -22,7 +22,7 @@ import Testing
       var offsets = JSONObject()
       offsets[key] = JSONValue(messages.count)
       let reply = try cluster.request(node, "poll", ["offsets": .object(offsets)])
-      #expect(JSONValue.object(reply).description.utf8.count < Self.line - 50)
+      expectLess(JSONValue.object(reply).description.utf8.count, Self.line - 50)
       guard let records = reply["msgs"]?[key]?.listed else { return messages }
       expectEqual(records.map { $0.listed[0] }, records.indices.map { JSONValue(messages.count + $0) })
       messages += records.map { $0.listed[1] }
@@ -50,7 +50,7 @@ import Testing
     for key in cluster.nodes { try expectEqual(messages(of: key, at: "n1").elementsEqual(values), true) }
     expectEqual(cluster.droppedLines, 0)
     let backlog = 3 * values.reduce(0) { $0 + $1.description.utf8.count + 10 }
-    #expect(cluster.bytes(to: "lin-kv") < 3 * backlog)
+    expectLess(cluster.bytes(to: "lin-kv"), 3 * backlog)
   }
 
   @Test(arguments: ["n0", "n1"]) func moreOffsetsThanALineHoldsAreStored(node: String) throws {
@@ -73,7 +73,7 @@ import Testing
   func aRecordIsRefusedWithTheLimitOrStored(filler: (text: String, length: Int), isKey: Bool) throws {
     let limit = try cluster.limit(
       refusing: "send", ["key": "a", "msg": longValue(0, length: Self.line - 100)])
-    #expect(limit > Self.line - 400)
+    expectGreater(limit, Self.line - 400)
     func record(_ count: Int) -> JSONObject {
       let text = JSONValue.string(String(repeating: filler.text, count: count))
       return isKey ? ["key": text, "msg": 10_000] : ["key": "a", "msg": text]
@@ -109,7 +109,7 @@ import Testing
 
   @Test func aSegmentThatTakesLongerThanTheTimeoutCounts() throws {
     let node = ScriptedNode(Kafka(), of: 1)
-    let first = try #require(node.take("read"))
+    let first = try require(node.take("read"))
     node.advance(by: .milliseconds(2500))
     while node.take("read") != nil {}
     let batch: JSONValue = [0, 1, 0, ["a", longValue(0, length: 100_000)]]

@@ -18,9 +18,9 @@ extension Simulation {
 
   /// The limit that the refusal of a request names.
   func limit(refusing type: String, _ fields: JSONObject, at node: String = "n1") throws -> Int {
-    let error = try #require(#expect(throws: RPCError.self) { try request(node, type, fields) })
+    let error = try require(#expect(throws: RPCError.self) { try request(node, type, fields) })
     expectEqual(error.code, 12)
-    return try #require(error.text.firstMatch(of: /limit of (\d+)/).flatMap { Int($0.1) })
+    return try require(error.text.firstMatch(of: /limit of (\d+)/).flatMap { Int($0.1) })
   }
 }
 

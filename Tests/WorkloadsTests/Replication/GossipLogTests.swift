@@ -81,7 +81,7 @@ import Testing
     for number in 0..<10_000 {
       let id = log.append(RawJSON(string: "x"), origin: 0)
       if number > 0 { log.forget(EntryID(origin: 0, number: id.number - 1), for: .sameOrigin) }
-      #expect(log.keptCount <= 3)
+      expectAtMost(log.keptCount, 3)
     }
     expectEqual(lacking(log, beyond: 0), #"0: 9999 forgotten, 9999: "x""#)
   }

@@ -16,7 +16,7 @@ import Testing
     clients.hear("c2", at: at(10))
     let withoutOne = clients.isComplete(at: at(20), Set<String>(["c1"]).contains)
     let withAll = clients.isComplete(at: at(20), Set<String>(["c1", "c2", "c3"]).contains)
-    #expect(!withoutOne && withAll)
+    expectTrue(!withoutOne && withAll)
   }
 
   @Test func whoIsSilentForLongIsForgotten() {
@@ -38,8 +38,8 @@ import Testing
       clients.hear("c\(number)", at: at(number * millisecondsApart))
       largest = max(largest, clients.count)
     }
-    #expect(largest <= GroupCommit.capacity)
-    if millisecondsApart >= 7 { #expect(largest <= 2 * 1000 / millisecondsApart + 64) }
+    expectAtMost(largest, GroupCommit.capacity)
+    if millisecondsApart >= 7 { expectAtMost(largest, 2 * 1000 / millisecondsApart + 64) }
   }
 
   /// Forgetting is allowed to make a batch wait, never to send it while somebody is awaited.
@@ -64,7 +64,7 @@ import Testing
         #expect(awaited.allSatisfy(waiting.contains))
       }
     }
-    #expect(names > 10 || completed > 10)
+    expectTrue(names > 10 || completed > 10)
   }
 
   @Suite(.long) struct Long {

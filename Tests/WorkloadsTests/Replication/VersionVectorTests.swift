@@ -11,11 +11,11 @@ import Testing
     a.raise(0, to: 3)
     b.raise(0, to: 1)
     b.raise(2, to: 5)
-    #expect(!a.covers(b))
+    expectTrue(!a.covers(b))
     a.merge(b)
     #expect((a[0], a[1], a[2], a[9]) == (3, 0, 5, 0))
-    #expect(a.covers(b))
-    #expect(!b.covers(a))
+    expectTrue(a.covers(b))
+    expectTrue(!b.covers(a))
   }
 
   @Test func vectorNeverShrinks() {

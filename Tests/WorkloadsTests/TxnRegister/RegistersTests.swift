@@ -31,7 +31,7 @@ import Testing
     let last = JSONValue.integer(TransactionStamp.times.upperBound - 1)
     peer.say(["entries": [[1, 7, 0, [last, 5, ["x", 1]]]]], to: node)
     node.receive("txn", ["txn": [["w", "x", 2]]])
-    #expect(node.take("txn_ok") == nil, "what nobody would take in is not acknowledged")
+    expectNil(node.take("txn_ok"), "what nobody would take in is not acknowledged")
     try expectEqual(node.take("error")?.integer("code"), 11)
     node.receive("txn", ["txn": [["r", "x", nil]]])
     try expectEqual(node.take("txn_ok")?.value("txn"), [["r", "x", 1]])
@@ -111,7 +111,7 @@ import Testing
     let original = set(17, 81_726, ("x", 1), ("y", 2))
     let entry = RawJSON(encoding: original)
     expectEqual(entry.description, #"[17,81726,["x",1],["y",2]]"#)
-    let copy = try #require(WriteSet(entry))
+    let copy = try require(WriteSet(entry))
     expectEqual(copy.stamp, original.stamp)
     expectEqual(copy.writes.map(\.key), original.writes.map(\.key))
     expectEqual(copy.writes.map(\.value), original.writes.map(\.value))
@@ -123,6 +123,6 @@ import Testing
       "[9223372036854775807,2]",
     ])
   func whatIsNoWriteSetIsNoneAtAll(text: String) throws {
-    #expect(WriteSet(try RawJSON(parsing: text)) == nil)
+    expectNil(WriteSet(try RawJSON(parsing: text)))
   }
 }

@@ -58,8 +58,8 @@ import Testing
   @Test func readsSendNothing() throws {
     let cluster = cluster(3)
     cluster.advance(by: .seconds(5))
-    #expect(
-      try cluster.traffic { for node in cluster.nodes { _ = try read(cluster, node, "x", "y") } }.isEmpty)
+    expectEmpty(
+      try cluster.traffic { for node in cluster.nodes { _ = try read(cluster, node, "x", "y") } })
   }
 
   // MARK: - Many nodes
@@ -90,7 +90,7 @@ import Testing
         }
       }
     }
-    #expect(seen.count > 5, "they were seen while they came")
+    expectGreater(seen.count, 5, "they were seen while they came")
   }
 
   @Test func ofConcurrentWritesTheSameOneWinsEverywhere() throws {
@@ -141,8 +141,8 @@ import Testing
     try expectEqual(read(cluster, "n1", 0, 1, 2), ["x", "x", "x"])
     let told = cluster.messages(ofType: "gossip").dropFirst(known).filter { $0.source == "n0" }
     let writes = told.map { $0.description.matches(of: /"x"/).count }
-    #expect(writes.contains(3))
-    #expect(writes.allSatisfy { $0 <= 3 })
+    expectContains(writes, 3)
+    expectEach(writes) { $0 <= 3 }
   }
 
   /// A node that comes back must not take what it wrote in its former life for older than it is.
@@ -164,12 +164,12 @@ import Testing
       workload: "txn-rw-register", nodes: TestOptions.nodeNames(2), concurrency: 4, timeLimit: .seconds(20),
       rate: 100, faults: [.partition], availability: .total, seed: seed)
     options.consistencyModels = [.readCommitted]
-    let outcome = try #require(SimulationPlan(options).run { _ in TxnRegister() })
+    let outcome = try require(SimulationPlan(options).run { _ in TxnRegister() })
     expectEqual(outcome.results.validity, .valid, "\(outcome.results.consoleText)")
     guard case .double(let cost)? = outcome.results.net.details["servers"]?["msgs-per-op"] else {
       throw RPCError.crash("the run's messages were counted")
     }
-    #expect(cost <= 0.2)
+    expectAtMost(cost, 0.2)
   }
 
   // MARK: - Bad requests
