@@ -123,7 +123,8 @@ import Testing
   }
 
   /// Root has no CAP_SYS_PTRACE in a default container.
-  @Test(.needs("setpriv"), arguments: ["safe-other-user", "safe-other-user-sleeping"])
+  @Test(
+    .needs("setpriv"), arguments: ["safe-other-user", "safe-other-user-sleeping", "safe-other-user-exec"])
   func aRunHasNoVerdictIfTheTracerLosesItsAccess(scene: String) throws {
     let folder = try build()
     guard try folder.shell("setpriv --reuid 1000 true").code == 0 else { return try skip("it needs root") }
@@ -131,6 +132,14 @@ import Testing
       "timeout -s KILL \(hangLimit) setpriv --bounding-set -sys_ptrace eddy \(Self.single) -- \(scene)")
     expectContains(run.text, "--cap-add SYS_PTRACE")
     expectEqual(run.code, 255, "\(run.text)")
+  }
+
+  @Test(.needs("setpriv")) func aServiceOfAnotherUserAsksForTheCapability() throws {
+    let folder = try build(
+      services: "job: {command: /app/races, user: '1000', volumes: ['./races:/app/races']}")
+    guard try folder.shell("setpriv --reuid 1000 true").code == 0 else { return try skip("it needs root") }
+    let run = try folder.shell("setpriv --bounding-set -sys_ptrace eddy simulate")
+    expectContains(run.text, "--cap-add SYS_PTRACE")
   }
 
   @Test(.needs("setpriv")) func anUnreadableExecutableIsNamed() throws {

@@ -168,6 +168,8 @@ int main(int count, char **arguments) {
     run_twice(draw_with_mutex);
   } else if (strcmp(scene, "safe-other-user-sleeping") == 0) {
     assert(setuid(1000) == 0 && usleep(1000) == 0);
+  } else if (strcmp(scene, "safe-other-user-exec") == 0) {
+    assert(setuid(1000) == 0 && execl("/bin/true", "true", NULL) == 0);
   } else if (strcmp(scene, "safe-unreadable-code") == 0) {
     extern char etext[];
     char *page = (char *)((size_t)draw_with_mutex & -4096UL);

@@ -43,7 +43,7 @@ extension Ptrace {
     let step: String = String(cString: eddy_trace_failed_step())
     if let sentence = service?.explain(error, at: step) { throw ProgramLaunch.CannotStart(reason: sentence) }
     // Linux hides the memory of a program whose executable the user may not read.
-    if step == "process_vm_readv", (try? FileSystem.open(path, for: .read)) == nil {
+    if step == "process_vm_readv", service == nil, (try? FileSystem.open(path, for: .read)) == nil {
       throw ProgramLaunch.CannotStart(reason: "virtual time requires that \(path) is readable. Use chmod +r")
     }
     if let obstacle = ProgramLaunch.Obstacle(ofStart: result) { throw obstacle }

@@ -86,6 +86,11 @@ final class TracedHost: DiskHost {
     return isComplete(eddy_memory_write(process.id, address, base, bytes.count), bytes.count)
   }
 
+  /// Updates ``hasLostAccess``. Linux checks the permission before the address.
+  func checkAccess(to process: VirtualProcess) {
+    withUnsafeTemporaryAllocation(byteCount: 1, alignment: 1) { _ = read(process, at: 0, into: $0) }
+  }
+
   private func isComplete(_ result: Int64, _ count: Int) -> Bool {
     if result == count { return true }
     if result == ErrorNumber.EPERM.result { hasLostAccess = true }

@@ -144,6 +144,7 @@ extension ProcessTable {
       eddy_trace_prepare(
         process.id, &raw, shared?.index ?? -1, $0.baseAddress!.assumingMemoryBound(to: UInt8.self))
     }
+    if result < 0 { host.checkAccess(to: process) }
     process.hasClockPage = result > 0 && result != EDDY_CLOCK_MISSING.rawValue
     process.sharedClock = result == EDDY_CLOCK_SHARED.rawValue ? shared?.clock : nil
     process.clock = page
