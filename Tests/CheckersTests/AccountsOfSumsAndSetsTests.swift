@@ -23,7 +23,8 @@ import Testing
         + step.matches(of: /^A client added (\d+)/).map { Int($0.1)! }
     }
     expectEqual(terms.reduce(0, +), sum)
-    expectTrue(steps.count <= 25 && steps.allSatisfy { $0.contains(/operation \d/) })
+    expectAtMost(steps.count, 25)
+    expectEach(steps) { $0.contains(/operation \d/) }
     expectContains(claim, "1 too high")
     expectEqual(example.operations.count, count == 4 ? 5 : 1)
   }

@@ -42,7 +42,8 @@ import Testing
   @Test func withoutAFinalReadNothingCanBeTold() {
     let result = noFinalRead
     expectEqual(result.validity, .unknown)
-    expectTrue(result.anomalies.isEmpty && !result.needsMore)
+    expectEmpty(result.anomalies)
+    expectTrue(!result.needsMore)
   }
 
   @Test func theLastReadOfANodeIsFinalIfNoneIsMarked() {
@@ -123,7 +124,8 @@ import Testing
   @Test func withoutAnAddNothingCanBeTold() {
     let result = noAdd
     expectEqual(result.validity, .unknown)
-    expectTrue(result.anomalies.isEmpty && result.needsMore)
+    expectEmpty(result.anomalies)
+    expectTrue(result.needsMore)
   }
 
   /// A history file may hold any integers.
@@ -132,7 +134,7 @@ import Testing
     let result = check(
       add(great, 0...5), add(great, 0...5), add(great, 0...5, .info), add("\(Int.min)", 0...5, .info),
       finalRead("\(Int.max - 1)", 10...12))
-    expectTrue(result.validity == .valid || result.names == ["wrong-sum"])
+    #expect(result.validity == .valid || result.names == ["wrong-sum"], "\(result.validity) \(result.names)")
   }
 
   @Test func aSumBetweenTheRangesIsWrong() {

@@ -14,7 +14,7 @@ import Testing
     var checker = CounterChecker()
     checker.staleReads = .counted
     expectEqual(checker.check(stale).validity, .valid)
-    expectEqual(checker.check(stale).coverage.last?.hasPrefix("1 stale read allowed"), true)
+    expectPrefix(checker.check(stale).coverage.last, "1 stale read allowed")
     checker.staleReads = .forbidden
     expectEqual(checker.check(stale).names, ["stale-read"])
     expectEqual(checker.check(concurrent).validity, .valid)
@@ -36,7 +36,8 @@ import Testing
       op("txn", #"[["r",2,null],["r",1,null]]"#, result: #"[["r",2,30],["r",1,10]]"#, 4...7),
       op("txn", #"[["r",1,null]]"#, result: #"[["r",1,20]]"#, 5...6))
     let anomaly = try require(RWRegisterChecker([.strictSerializable]).check(history).anomalies.first)
-    expectTrue(anomaly.operations.contains(7) && !anomaly.operations.contains(6))
+    expectContains(anomaly.operations, 7)
+    expectLacks(anomaly.operations, 6)
   }
 
   @Test(arguments: [0, 1]) func nodesThatReadOnlyTheirOwnWritesGetANote(shift: Int) {

@@ -97,7 +97,7 @@ import Testing
       add("1", 0...5), add("2", 0...5, .fail), read("[]", 10...12), availability: .total
     ).consoleText.split(separator: "\n")
     expectEqual(lines.first, "FAILED  lost: Value 1 was lost.")
-    expectEqual(lines.dropFirst().first?.hasPrefix("  It was acknowledged on n0 at 0.005 s"), true)
+    expectPrefix(lines.dropFirst().first, "  It was acknowledged on n0 at 0.005 s")
     expectContains(lines, "FAILED  unavailable: Only 2 of 3 operations succeeded.")
     expectContains(lines, "  The availability check requires every operation to succeed.")
     expectEqual(lines.last, "Invalid: 1 lost value, 1 unsuccessful operation.")
@@ -130,7 +130,7 @@ import Testing
       let results = Results(history: History(), network: NetworkStatistics(), workload: checker)
       expectEqual(results.validity, .unknown)
       expectContains(results.consoleText, "\nUnknown: no operation was invoked.\n")
-      expectTrue(results.json["stats"]?["reason"] != nil)
+      expectNotNil(results.json["stats"]?["reason"])
     }
   }
 

@@ -31,7 +31,8 @@ import Testing
     let result = unansweredAtEnd
     expectEqual(result.validity, .valid)
     expectEqual(result.details["by-f"]?["read"]?["info-count"], 1)
-    expectTrue(result.anomalies.isEmpty && result.remark != nil)
+    expectEmpty(result.anomalies)
+    expectNotNil(result.remark)
   }
 
   @Test func malformedRepliesAreCalledSo() {
@@ -52,10 +53,13 @@ import Testing
   @Test func legalAnswersAreNoMistake() {
     let failures = legalFailures
     let alone = onlyLegalFailures
-    expectTrue(alone.validity == .unknown && alone.anomalies.isEmpty)
-    expectTrue(alone.reason != nil && alone.remark == nil)
+    expectEqual(alone.validity, .unknown)
+    expectEmpty(alone.anomalies)
+    expectNotNil(alone.reason)
+    expectNil(alone.remark)
     let beside = legalFailuresAndAWrite
-    expectTrue(beside.validity == .valid && beside.remark != nil)
+    expectEqual(beside.validity, .valid)
+    expectNotNil(beside.remark)
     expectEqual(StatsChecker().check(History(failures + [cas("not-supported")])).names, ["never-ok"])
     expectEqual(
       StatsChecker().check(History(add("1", 0...1), op("read", 0...1, .fail, error: "key-does-not-exist")))

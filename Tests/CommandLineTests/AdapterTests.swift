@@ -94,7 +94,8 @@ import Testing
       print(postgresql.query("n0"))
       """
     let text = try python(Self.postgreSQL, code)
-    expectTrue(text.hasPrefix("C ") && text.contains(" -X"), "\(text)")
+    expectPrefix(text, "C ")
+    expectContains(text, " -X")
   }
 
   @Test func aDatabaseThatCannotBeCreatedEndsTheStartWithTheReason() throws {

@@ -72,9 +72,8 @@ import Testing
     let whole = try run("\(sweep) --jobs 2 --junit junit.xml --sarif out/log.sarif --findings all 6")
     expectEqual(whole.code, 1, "\(whole.text)")
     expectContains(whole.text, #": assertion "few requests": "#)
-    expectTrue(
-      table(whole.text).first?.wholeMatch(of: /failed always [1-3] [1-3] few requests/) != nil,
-      "\(whole.text)")
+    expectNotNil(
+      table(whole.text).first?.wholeMatch(of: /failed always [1-3] [1-3] few requests/), "\(whole.text)")
     expectEqual(whole.text.matches(of: /outcome +kind/).count, 1, "the replay prints no second table")
     try expectEqual(cases(), ["always failure", "sometimes skipped", "judge"])
     let result = try JSONValue(parsing: text("out/log.sarif"))["runs"]?[0]?["results"]?[0]
@@ -100,7 +99,8 @@ import Testing
     expectContains(calm.text, "1 assertion was never seen. This is common")
     try expectEqual(run("\(echo) --seeds 1 --findings all --require-seen --junit junit.xml 100").code, 1)
     try expectEqual(cases(), ["always", "sometimes failure", "judge"])
-    expectTrue(try run("summary all").code == 0 && run("summary all --require-seen").code == 1)
+    try expectEqual(run("summary all").code, 0)
+    try expectEqual(run("summary all --require-seen").code, 1)
   }
 
   @Test func runsAndSweepsWithoutAssertionsHaveACaseForTheirJudge() throws {
@@ -132,7 +132,8 @@ import Testing
         _ = try suite.run("\(search) --jobs \(jobs) --findings \(jobs) 1000")
         return try suite.text("\(jobs)").split(separator: "\n").filter { $0.contains(#""checks""#) }.sorted()
       }
-      expectTrue(runs[0] == runs[1] && runs[0].count == 12)
+      expectEqual(runs[0], runs[1])
+      expectEqual(runs[0].count, 12)
       let lines = try runs[0].map { try JSONValue(parsing: String($0)) }
       let taker = try require(lines.first { $0["plan"] != nil })
       let giver = try require(lines.first { $0["seed"] == taker["plan"] })

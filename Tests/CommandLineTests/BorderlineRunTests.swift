@@ -77,8 +77,8 @@ import Testing
     let words = "--node-count 1 --rate 50 --time-limit 2 --seed 1 " + flags
     let run = try WorkbenchRun(words.split(separator: " ").map(String.init))
     expectContains([0, 2], try run.exitCode(), "\(run.output) \(run.errors)")
-    expectTrue(
-      run.stored("options.json").contains("/eddy-node") && run.stored("options.json").contains(option))
+    expectContains(run.stored("options.json"), "/eddy-node")
+    expectContains(run.stored("options.json"), option)
   }
 
   @Test(.needsPtrace) func aRunNamesTheExecutablesThatItDependsOn() throws {
@@ -86,7 +86,8 @@ import Testing
     #expect(end.text.contains(/\ndepends on: the versions of \S*python3\S* \(.* bytes\)/), "\(end.text)")
     // A valid run lists them only in its results.
     let valid = try run("simulate -w echo --node-count 1 --time-limit 1 --bin ./odd -- plain")
-    expectTrue(valid.code == 0 && !valid.text.contains("depends on:"), "\(valid.text)")
+    expectEqual(valid.code, 0, "\(valid.text)")
+    expectLacks(valid.text, "depends on:")
     let results = try String(
       contentsOf: directory.appending(path: "store/latest/results.json"), encoding: .utf8)
     #expect(results.contains(/"executables": \{[^}]*python3[^"]*": \d+/))
@@ -133,7 +134,8 @@ import Testing
 
   @Test func aCheckAdvisesNoFlagThatItLacks() throws {
     let end = try check("-w txn-rw-register", [":f :txn :value [[:w 1 1]]"])
-    expectTrue(end.code == 2 && !end.text.contains("--rate"), "\(end.text)")
+    expectEqual(end.code, 2, "\(end.text)")
+    expectLacks(end.text, "--rate")
   }
 
   // MARK: Files
@@ -149,7 +151,9 @@ import Testing
     try write(#"{"challenges": [{"challenge": "1", "points": 1}]}"#, to: "file")
     if command.contains("latest") { _ = try run("simulate -w echo --time-limit 1") }
     let end = try run(command)
-    expectTrue(end.code == 254 && end.text.contains("file/x") && !end.text.contains("Usage"), "\(end.text)")
+    expectEqual(end.code, 254, "\(end.text)")
+    expectContains(end.text, "file/x")
+    expectLacks(end.text, "Usage")
     expectLacks(end.text, "seed 1", "nothing is run in vain")
   }
 

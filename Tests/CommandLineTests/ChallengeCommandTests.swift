@@ -88,8 +88,8 @@ import Testing
       let result = try suite.challenge("3a", "--bin", daemon, "--simulate", "--seeds", "7", "--", "broadcast")
       expectContains(result.text, "--seeds 7..7 ")
       expectContains(result.text, "\n1 seed, 0 failing")
-      expectTrue(
-        result.text.contains("Next: eddy challenge 3b --bin \(daemon) ") && !result.text.contains("eddy new"))
+      expectContains(result.text, "Next: eddy challenge 3b --bin \(daemon) ")
+      expectLacks(result.text, "eddy new")
     }
 
     @Test(.needsPtrace) func aProgramForAllWorkloadsTakesTheirNames() throws {
@@ -136,8 +136,8 @@ import Testing
         expectLacks(replay, "draw-timing")
         latencies.formUnion(replay.matches(of: /--latency [0-9]+/).map { String($0.output) })
         let again = try eddy(replay.split(separator: " ").map(String.init) + ["--store", store.path])
-        expectTrue(
-          line("digest: ", run.text) != nil && line("digest: ", run.text) == line("digest: ", again.text))
+        expectNotNil(line("digest: ", run.text))
+        expectEqual(line("digest: ", run.text), line("digest: ", again.text))
       }
       expectGreater(latencies.count, 1)
       let given = try eddy([

@@ -71,7 +71,8 @@ import Testing
 
   @Test(.needsPtrace, arguments: ["3d --simulate", "3e"]) func theLimitsComeFirst(words: String) throws {
     let (_, text) = try ProjectFolder(services: "").eddy("challenge \(words) --bin /bin/false")
-    expectTrue(text.contains("--latency 100") && !text.contains("--nemesis"), "\(text)")
+    expectContains(text, "--latency 100")
+    expectLacks(text, "--nemesis")
   }
 
   /// The node never answers `init`.
@@ -89,6 +90,7 @@ import Testing
     if command.hasPrefix("grade") { text = try project.text(of: "grades/junit.xml") }
     expectContains(text, "The timeout was")
     expectEqual(text.contains("--init-timeout"), command.hasPrefix("simulate"), "\(text)")
-    expectTrue(!text.contains("torn writes") && !text.contains(ThisProgram.fixedFlagsWord), "\(text)")
+    expectLacks(text, "torn writes")
+    expectLacks(text, ThisProgram.fixedFlagsWord)
   }
 }

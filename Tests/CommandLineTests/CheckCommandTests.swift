@@ -107,7 +107,7 @@ import Testing
     expectEqual(text("store/latest/index.html"), report)
     expectEqual(text("store/latest/results.json"), results)
     let other = try require(result.text.firstMatch(of: /Page: (.*)index\.html/)).1
-    expectTrue(FileManager.default.fileExists(atPath: "\(other)results.edn"))
+    expectFile("\(other)results.edn")
   }
 
   @Test func aRunIsFoundByItsName() throws {
@@ -126,15 +126,15 @@ import Testing
     let result = try check(recorded("kafka-shift"), "-w", "kafka", "--output", "/dev/null/x")
     expectEqual(result.code, 1)
     let lines = result.text.split(separator: "\n").suffix(2)
-    expectEqual(lines.first?.hasPrefix("Invalid: "), true, "\(result.text)")
-    expectEqual(
-      lines.last?.hasPrefix("error: the files of this check are incomplete: cannot write /dev/null/x"), true)
+    expectPrefix(lines.first, "Invalid: ", "\(result.text)")
+    expectPrefix(lines.last, "error: the files of this check are incomplete: cannot write /dev/null/x")
   }
 
   @Test func aHistoryWithoutOperationsIsSaidToBeEmpty() throws {
     let result = try check("/dev/null", "-w", "echo", "--output", output)
     expectEqual(result.code, 2)
-    expectTrue(result.text.contains("/dev/null has no client operations") && !result.text.contains("--rate"))
+    expectContains(result.text, "/dev/null has no client operations")
+    expectLacks(result.text, "--rate")
   }
 
   /// The page of the run has more than a check could write: the command that repeats it, and which faults matter.
@@ -289,7 +289,7 @@ import Testing
     func aHistoryOfListsThatJepsenRecordedIsJudged(run: String, code: Int32) throws {
       let result = try suite.check(suite.recorded(run), "-w", "txn-list-append", "--output", suite.output)
       expectEqual(result.code, code)
-      expectContains(result.text, code == 0 ? "Valid" : "G-nonadjacent-item", "\(result.text)")
+      expectContains(result.text, code == 0 ? "Valid" : "G-nonadjacent-item")
     }
   }
 }

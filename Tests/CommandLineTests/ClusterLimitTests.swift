@@ -36,11 +36,13 @@ import Testing
     var limits = ResourceLimits()
     limits.logFiles = 1 << 20
     let (report, log) = try broken("logs_too_much", limits: limits)
-    expectEqual(report?.description.contains("exit status 3"), true, "the node has logged everything")
-    expectTrue(log.count > 1 << 19 && log.count < 4 << 20)
+    expectContains(report?.description, "exit status 3", "the node has logged everything")
+    expectGreater(log.count, 1 << 19)
+    expectLess(log.count, 4 << 20)
     expectLacks(log, 0, "the gap is closed")
     let notes = String(decoding: log, as: UTF8.self).split(separator: "\n").filter { $0.hasPrefix("… ") }
-    expectTrue(notes.count == 1 && notes[0].hasSuffix(" bytes are left out here."))
+    try requireEqual(notes.count, 1)
+    expectSuffix(notes[0], " bytes are left out here.")
   }
 
   /// Every program takes more than a MiB.

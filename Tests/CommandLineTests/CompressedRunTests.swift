@@ -15,7 +15,7 @@ import Testing
       cp -rL latest plain && rm plain/logs.jsonl &&
       echo 'a line of the log' > plain/node-logs/n0.log && cp -r plain packed && gzip -r packed
       """)
-    try require(made.code == 0, "\(made.text)")
+    try requireEqual(made.code, 0, "\(made.text)")
   }
 
   deinit { try? FileManager.default.removeItem(at: store) }

@@ -26,7 +26,7 @@ import Testing
     expectEqual(result.code, 0)
     let page = try require(
       result.text.split(separator: "\n").last?.wholeMatch(of: /Page: (.+\/index\.html)/))
-    expectTrue(FileManager.default.fileExists(atPath: String(page.1)))
+    expectFile(String(page.1))
   }
 
   // A limit on the size of files stands in for a full disk: both fail in a write.
@@ -40,8 +40,7 @@ import Testing
     expectEqual(result.code, code, "\(result.text)")
     expectContains(result.text, "operations, ")
     let last = result.text.split(separator: "\n").last ?? ""
-    expectPrefix(
-      last, "error: the files of this run are incomplete: cannot write \(store.path)", "\(last)")
+    expectPrefix(last, "error: the files of this run are incomplete: cannot write \(store.path)")
     #expect(last.contains("EFBIG"))
   }
 
@@ -50,7 +49,7 @@ import Testing
     expectEqual(result.code, 0)
     let lines = result.text.split(separator: "\n")
     expectContains(lines, "Valid: all checks passed.", "\(result.text)")
-    expectEqual(lines.last?.hasPrefix("error: this run was not stored: cannot write /dev/null/x"), true)
+    expectPrefix(lines.last, "error: this run was not stored: cannot write /dev/null/x")
   }
 
   @Test(arguments: [
@@ -93,10 +92,11 @@ import Testing
       let result = try suite.shell(
         "$EDDY simulate -w broadcast --time-limit 20 --nemesis partition,kill,pause,loss,duplicate --nemesis-interval 1 --store $STORE"
       )
-      expectTrue(
-        result.text.contains("operations, ") && !result.text.contains("had no effect"), "\(result.text)")
+      expectContains(result.text, "operations, ")
+      expectLacks(result.text, "had no effect")
       let page = try String(contentsOf: suite.store.appending(path: "latest/index.html"), encoding: .utf8)
-      expectTrue(!page.contains("had no effect") && !page.contains("never occurred"))
+      expectLacks(page, "had no effect")
+      expectLacks(page, "never occurred")
     }
 
     @Test func shrinkingSaysWhatItRemoved() throws {

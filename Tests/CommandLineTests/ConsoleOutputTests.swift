@@ -58,7 +58,9 @@ import Testing
     for words in ["simulate --run 'client: true'", "replay"] {
       let (code, text) = try project.eddy(words)
       let count: Int = text.count(where: { $0 == "\n" })
-      expectTrue(code == 0 && count <= 8 && !text.contains("note:"), "\(text)")
+      expectEqual(code, 0, "\(text)")
+      expectAtMost(count, 8, "\(text)")
+      expectLacks(text, "note:")
     }
     try expectContains(project.text(of: "store/latest/index.html"), "ignored keys: ports")
     try expectContains(project.eddy("replay --verbose").text, "ignored keys: ports")
@@ -73,7 +75,8 @@ import Testing
     }
     for path in ["j.xml", "s.json", "store/latest/index.html"] { texts.append(try project.text(of: path)) }
     for text in texts {
-      expectTrue(text.contains("ERROR got 5") && !text.contains("[1;31m"))
+      expectContains(text, "ERROR got 5")
+      expectLacks(text, "[1;31m")
       expectLacks(text, "singleton_driver")
     }
   }

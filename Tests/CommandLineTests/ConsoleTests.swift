@@ -42,7 +42,8 @@ import Testing
     for width in 30..<90 {
       let text = ProgressReport.text(Self.parts, fitting: width)
       expectAtMost(text.count, width)
-      expectTrue(text.hasPrefix("running") && text.hasSuffix("partition"))
+      expectPrefix(text, "running")
+      expectSuffix(text, "partition")
     }
   }
 

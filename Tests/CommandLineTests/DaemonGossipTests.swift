@@ -28,17 +28,20 @@ import Testing
 
   @Test(arguments: [[], ["--simple"]]) func `the retransmit timer repeats a value`(flags: [String]) throws {
     let (first, second, delay) = try batches(of: start(flags, values: 7..<8))
-    expectTrue(first.contains("7]") && second.contains("7]") && delay >= 100)
+    expectContains(first, "7]")
+    expectContains(second, "7]")
+    expectAtLeast(delay, 100)
   }
 
   @Test func `the flush timer sends what has arrived meanwhile as one batch`() throws {
     let (first, second, delay) = try batches(of: start(["--retransmit", "10000"], values: 7..<10))
-    expectTrue(first.contains(",0,7]") && second.contains(",1,8,9]") && delay >= 200)
+    expectContains(first, ",0,7]")
+    expectContains(second, ",1,8,9]")
+    expectAtLeast(delay, 200)
   }
 
   @Test func `the end of input flushes the batch`() throws {
-    try expectEqual(
-      start(["--window", "60000"], values: 7..<10).finish().output.last?.contains("7,8,9]"), true)
+    try expectContains(start(["--window", "60000"], values: 7..<10).finish().output.last, "7,8,9]")
   }
 
   @Test(arguments: [1, 2]) func `a stop waits for the peer until a timeout or a second signal`(signals: Int)
@@ -63,7 +66,8 @@ import Testing
   func `an ambiguous workload names its argument`(workload: String, read: String, update: String) throws {
     for requests in [[update], [read, update]] {
       let outcome = try DaemonProcess.run([], on: [Line.initialize] + requests.map(Line.request))
-      expectTrue(outcome.exit == .code(1) && outcome.log.contains { $0.contains("Add '-- \(workload)'") })
+      expectEqual(outcome.exit, .code(1))
+      expectAny(outcome.log) { $0.contains("Add '-- \(workload)'") }
     }
   }
 

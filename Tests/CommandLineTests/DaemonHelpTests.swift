@@ -13,8 +13,8 @@ import Testing
   func everyOptionIsDescribedAndNoDefaultIsANumberForAName(workload: String) throws {
     let help = try DaemonProcess.run([workload, "--help"], on: []).output
     expectAny(help) { $0.contains("(values: debug, info, warning, error; default: info)") }
-    expectTrue(!help.contains { $0.contains("default: 1)") || $0.contains("9223372036854775807") })
-    expectTrue(!help.contains { $0.hasSuffix(" - ") }, "a value without a description")
+    expectNone(help) { $0.contains("default: 1)") || $0.contains("9223372036854775807") }
+    expectNone(help, "a value without a description") { $0.hasSuffix(" - ") }
     expectContains(help, "COMMON OPTIONS:")
     expectAny(
       help

@@ -69,7 +69,7 @@ final class DaemonProcess {
     var turns = 0
     while !condition() {
       turns += 1
-      try require(turns < 300_000, "the daemon has not done what the test waits for")
+      try #require(turns < 300_000, "the daemon has not done what the test waits for")
       try loop.runOnce(maximumWait: .milliseconds(1))
     }
   }

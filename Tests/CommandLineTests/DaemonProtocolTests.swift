@@ -18,9 +18,8 @@ import Testing
   }
 
   /// Whether a line is a reply to `request` with this error.
-  private func isError(_ code: Int, to request: Int, _ line: String) -> Bool {
-    line.hasPrefix(
-      #"{"src":"n1","dest":"c1","body":{"type":"error","in_reply_to":\#(request),"code":\#(code),"text":""#)
+  private func errorStart(_ code: Int, to request: Int) -> String {
+    #"{"src":"n1","dest":"c1","body":{"type":"error","in_reply_to":\#(request),"code":\#(code),"text":""#
   }
 
   @Test func requestsAreAnsweredInOrder() throws {
@@ -56,20 +55,20 @@ import Testing
 
   @Test func aMalformedBodyGetsError12() throws {
     let (output, _) = try run(on: Line.request(#""type":"echo","msg_id":2"#), Line.echo(3))
-    expectTrue(isError(12, to: 2, output[0]))
+    expectPrefix(output[0], errorStart(12, to: 2))
     expectEqual(output[1], Line.echoReply(3))
   }
 
   @Test func anUnknownTypeGetsError10() throws {
     let (output, _) = try run(on: Line.request(#""type":"fly","msg_id":2"#), Line.echo(3))
-    expectTrue(isError(10, to: 2, output[0]))
+    expectPrefix(output[0], errorStart(10, to: 2))
     expectEqual(output[1], Line.echoReply(3))
   }
 
   @Test func aRequestBeforeInitGetsError11() throws {
     let outcome = try DaemonProcess.run(on: [Line.echo(1), Line.initialize])
     expectEqual(outcome.output.count, 2)
-    expectTrue(isError(11, to: 1, outcome.output[0]))
+    expectPrefix(outcome.output[0], errorStart(11, to: 1))
     expectEqual(outcome.output[1], Line.initializeReply)
   }
 
@@ -83,7 +82,7 @@ import Testing
     let other = Line.request(#""type":"init","msg_id":2,"node_id":"n2","node_ids":["n2"]"#)
     let (output, _) = try run(on: Line.initialize, other, Line.echo(3))
     expectEqual(output[0], Line.initializeReply)
-    expectTrue(isError(12, to: 2, output[1]))
+    expectPrefix(output[1], errorStart(12, to: 2))
     expectEqual(output[2], Line.echoReply(3))
   }
 

@@ -18,7 +18,7 @@ import Testing
       "simulate", "-w", "broadcast", "--node-count", "3", "--rate", rate, "--time-limit", "2", "--latency",
       "50", "--seed", "1", "--store", store.path,
     ])
-    try require(result.code == 0, "\(result.text)")
+    try requireEqual(result.code, 0, "\(result.text)")
   }
 
   private func svg(_ name: String) throws -> String {
@@ -60,7 +60,8 @@ import Testing
     expectEqual(mermaid.code, 0, "\(mermaid.text)")
     expectContains(mermaid.text, "messages.mmd: 20 messages")
     let text = try svg("messages.mmd")
-    expectTrue(text.hasPrefix("sequenceDiagram\n") && text.contains("Note over p0,p"))
+    expectPrefix(text, "sequenceDiagram\n")
+    expectContains(text, "Note over p0,p")
     expectEqual(text.matches(of: /p\d+->>p\d+:/).count, 20)
     let large = try eddy(["diagram", run, "--format", "mermaid", "--limit", "5000", "-o", "/dev/null"])
     expectEqual(large.code, 0)
@@ -83,9 +84,10 @@ import Testing
         run,
       ],
       in: store)
-    expectTrue(result.code == 0 && result.text.hasPrefix("sequenceDiagram\n"), "\(result.text)")
+    expectEqual(result.code, 0, "\(result.text)")
+    expectPrefix(result.text, "sequenceDiagram\n")
     expectLacks(result.text, "standard output")
-    expectTrue(!FileManager.default.fileExists(atPath: store.appending(path: "-").path))
+    expectNoFile(store.appending(path: "-").path)
     try expectContains(
       eddy(["diagram", run, "--format", "mermaid", "--limit", "1", "-o", "-"]).text,
       "standard output: 1 message\n")

@@ -90,7 +90,8 @@ import Testing
     damaged.write(Line.initialize)
     let outcome = try damaged.waitForEnd()
     expectEqual(outcome.exit, .code(1))
-    expectTrue(outcome.output.count == 1 && outcome.output[0].contains("the entry at byte 20 is damaged"))
+    try requireEqual(outcome.output.count, 1)
+    expectContains(outcome.output[0], "the entry at byte 20 is damaged")
     expectAny(outcome.log) { $0.hasPrefix("error ") && $0.contains("is damaged") }
   }
 
@@ -160,14 +161,14 @@ import Testing
       #"{"src":"c0","dest":"x","body":{"type":"init","msg_id":1,"node_id":"../x","node_ids":["../x"]}}"#)
     let outcome = try node.waitForEnd()
     expectEqual(outcome.exit, .code(1))
-    expectEqual(outcome.output.first?.contains("is not a valid name for a data directory"), true)
+    expectContains(outcome.output.first, "is not a valid name for a data directory")
   }
 
   @Test func aWorkloadThatStoresNothingRefusesADirectory() throws {
     let outcome = try DaemonProcess.run(["echo", "--data-dir", directory.path], on: [])
     expectNotEqual(outcome.exit, .code(0))
     expectAny(outcome.log) { $0.contains("--data-dir is not supported: echo nodes store nothing") }
-    expectTrue(!FileManager.default.fileExists(atPath: directory.path))
+    expectNoFile(directory.path)
   }
 
   // MARK: Under eddy test
@@ -191,7 +192,7 @@ import Testing
     expectEqual(durable.process.terminationStatus, 0, "\(durable.errors)")
     expectEqual(forgetful.process.terminationStatus, 1, "\(forgetful.errors)")
     let log = durable.directory.appending(path: "latest/node-data/n0/log")
-    expectTrue(try RecordLog.read(Array(Data(contentsOf: log))).recovered.snapshot != nil)
+    try expectNotNil(RecordLog.read(Array(Data(contentsOf: log))).recovered.snapshot)
     expectContains(durable.stored("messages.jsonl"), #""restarted":true"#)
   }
 }

@@ -43,6 +43,6 @@ import Testing
     second.write(Line.initialize)
     let outcome = try second.waitForEnd()
     expectEqual(outcome.exit, .code(1))
-    expectAny(outcome.log, "\(outcome.log)") { $0.contains("it holds the data of another workload") }
+    expectAny(outcome.log) { $0.contains("it holds the data of another workload") }
   }
 }

@@ -128,7 +128,7 @@ import Testing
       defer { try? FileManager.default.removeItem(at: program) }
       let built = try output(
         of: "/usr/bin/env", ["cc", "-pthread", "-o", program.path, Files.example("Nodes/C/threads.c")])
-      try require(built.code == 0, "\(built.text)")
+      try requireEqual(built.code, 0, "\(built.text)")
       let swept = try ExampleNodeTests.sweep("broadcast", program.path, seeds: "1")
       expectEqual(swept.code, 0, "\(swept.text)")
     }

@@ -20,7 +20,7 @@ final class FailedSyncTests {
     let source = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Nodes/failing_sync.c")
     let compiler = try DaemonProcess(
       ["PATH=/usr/bin:/bin", "cc", "-shared", "-fPIC", "-o", library, source.path], program: "/usr/bin/env")
-    try require(try compiler.finish().exit == .code(0))
+    try requireEqual(compiler.finish().exit, .code(0))
   }
 
   deinit { try? FileManager.default.removeItem(at: directory) }
@@ -56,7 +56,8 @@ final class FailedSyncTests {
   @Test(arguments: [EIO, ENOSPC]) func aSyncThatFailsAtTheOpeningWritesTheLogAnew(code: Int32) throws {
     try expectEqual(run(adding: [1]), 1)
     try expectEqual(run("FAILING_DATA_SYNC=1 \(code)", adding: [2]), 1)
-    expectTrue(try log().log.generation == 2 && log().recovered.records.count == 2)
+    try expectEqual(log().log.generation, 2)
+    try expectEqual(log().recovered.records.count, 2)
   }
 
   @Test func withoutRoomForASecondFileTheLogIsWrittenInItsPlace() throws {
@@ -64,13 +65,15 @@ final class FailedSyncTests {
     try expectEqual(run("FAILING_DATA_SYNC=2 \(EIO)", adding: [2], exit: .code(1)), 0)
     try expectEqual(run("FAILING_DATA_SYNC=1 \(ENOSPC)"), 0)
     let log = try log()
-    expectTrue(log.log.generation == 1 && log.isDurable && log.recovered.records.count == 2)
+    expectEqual(log.log.generation, 1)
+    expectTrue(log.isDurable)
+    expectEqual(log.recovered.records.count, 2)
   }
 
   /// The fourth addition brings a snapshot.
   @Test func aFileSystemThatCannotSyncDirectoriesIsUsed() throws {
     try expectEqual(run("FAILING_DIRECTORY_SYNC=\(EINVAL)", adding: [1, 2, 3, 4, 5]), 5)
-    expectTrue(try log().recovered.snapshot != nil)
+    try expectNotNil(log().recovered.snapshot)
     try expectEqual(run("FAILING_DIRECTORY_SYNC=\(EIO)", adding: [6], exit: .code(1)), 0)
   }
 }

@@ -72,7 +72,8 @@ import Testing
         expectEqual(text[1], "The error in its log:")
         expectEqual(text[2], "| fatal error: concurrent map writes")
         expectEqual(text[3], "Its log, starting at the error (\(log.path)):")
-        expectTrue(text[4] == "| fatal error: concurrent map writes" && text.count <= 24)
+        expectEqual(text[4], "| fatal error: concurrent map writes")
+        expectAtMost(text.count, 24)
       }
     }
   }

@@ -50,7 +50,7 @@ import Testing
       "echo", on: "broken", faults: [fault], "--node-count", "1", "--concurrency", "3", "--rate", "50",
       "--time-limit", "2", "--quiet")
     let code = try run.exitCode()
-    expectTrue(code == 0 || code == 2)
+    expectContains([0, 2], code)
     expectContains(run.output, "stopped reading the output of n0")
     expectContains(run.stored("index.html"), "stopped reading the output of n0")
     return run.output

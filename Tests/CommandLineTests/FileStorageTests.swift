@@ -76,7 +76,8 @@ import Testing
     try expectEqual(write([.replaceAll(snapshot: [], records: [])] + append([6])), expected)
     try expectEqual(write([]), RecoveredStorage(snapshot: [], records: [[6]]))
     try expectEqual(files(), ["log"])
-    expectTrue(try RecordLog.read(before).log.generation == 1 && RecordLog.read(log()).log.generation == 3)
+    try expectEqual(RecordLog.read(before).log.generation, 1)
+    try expectEqual(RecordLog.read(log()).log.generation, 3)
   }
 
   @Test func theRestOfAnInterruptedReplacementIsRemoved() throws {
@@ -124,7 +125,7 @@ import Testing
 
   @Test func missingParentsAreCreated() throws {
     _ = try FileStorage(path + "/a/b")
-    expectTrue(FileManager.default.fileExists(atPath: path + "/a/b"))
+    expectFile(path + "/a/b")
   }
 
   @Test func aParentThatIsAFileIsAnErrorInWords() throws {
@@ -133,7 +134,8 @@ import Testing
       _ = try FileStorage(path + "/a/b")
       Issue.record("it was opened")
     } catch {
-      expectTrue(error.reason.contains(path) && error.reason.hasSuffix("Not a directory (ENOTDIR)"))
+      expectContains(error.reason, path)
+      expectSuffix(error.reason, "Not a directory (ENOTDIR)")
     }
   }
 

@@ -46,6 +46,7 @@ import Testing
 
   @Test func thereAreNoneUnlessTheyAreAskedFor() throws {
     let steps = try run()
-    expectTrue(steps.final.isEmpty && !steps.others.isEmpty)
+    expectEmpty(steps.final)
+    expectTrue(!steps.others.isEmpty)
   }
 }

@@ -126,8 +126,7 @@ import Testing
     ["--strict-host-key-checking"], ["--leave-db-running"], ["--logging-json"],
   ])
   func aFlagOfJepsensThatMeansNothingHereIsTakenAndSaysSo(flag: [String]) throws {
-    try expectEqual(
-      parse(Self.echo + flag).ignored.remark?.line.hasPrefix("warning: ignored flags: \(flag[0])."), true)
+    try expectPrefix(parse(Self.echo + flag).ignored.remark?.line, "warning: ignored flags: \(flag[0]).")
     try expectEqual(parse(Self.echo).ignored.remark, nil)
   }
 

@@ -50,9 +50,8 @@ import Testing
         "{:process 0, :type :invoke, :f :txn, :value [[:append :x 1]]}",
         "{:process 0, :type :ok, :f :txn, :value [[:append :x 1]]}", requested, completion,
       ], "-w", "txn-list-append")
-    expectTrue(
-      result.code == 2 && result.text.contains(/operation [23] does not fit/),
-      "\(result.text)")
+    expectEqual(result.code, 2, "\(result.text)")
+    #expect(result.text.contains(/operation [23] does not fit/), "\(result.text)")
   }
 
   @Test func transactionsNeedNeitherFunctionNorProcess() throws {

@@ -102,7 +102,8 @@ import Testing
     try makeRoom(node)
     try node.run { node.output.count == added + 1 }
     let whole = try RecordLog.read(Array(Data(contentsOf: URL(filePath: data + "/log")))).recovered
-    expectTrue(whole.snapshot != nil && whole.records.isEmpty)
+    expectNotNil(whole.snapshot)
+    expectEmpty(whole.records)
     try expectEqual(node.finish().exit, .code(0))
   }
 
@@ -112,8 +113,9 @@ import Testing
     node.write(Line.initialize)
     let outcome = try node.waitForEnd()
     expectEqual(outcome.exit, .code(1))
-    expectTrue(outcome.output.count == 1 && outcome.output[0].contains(#""code":13"#))
-    expectEqual(outcome.output.first?.contains(Self.full), true)
+    try requireEqual(outcome.output.count, 1)
+    expectContains(outcome.output[0], #""code":13"#)
+    expectContains(outcome.output.first, Self.full)
     expectAny(outcome.log) { $0.hasPrefix("error ") && $0.contains(Self.full) }
   }
 
@@ -139,8 +141,8 @@ import Testing
       $0.hasPrefix("error ") && $0.contains("cannot use the disk") && $0.contains(words)
     }
     let acknowledged = outcome.output.count - 1
-    expectTrue(
-      outcome.output.dropFirst().allSatisfy { $0.contains("write_ok") } && (1..<40).contains(acknowledged))
+    expectEach(outcome.output.dropFirst()) { $0.contains("write_ok") }
+    expectWithin(acknowledged, 1..<40)
     let next = try DaemonProcess(["lin-kv", "--data-dir", path])
     try expectEqual(next.ask(Line.initialize), Line.initializeReply)
     for key in 1...40 {

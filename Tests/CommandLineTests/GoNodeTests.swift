@@ -17,7 +17,7 @@ import Testing
       let run = try folder.eddy(
         "simulate -w g-counter --node-count 1 --rate 200 --time-limit 1 --seed 1 --verify \(flags) -- g-counter"
       )
-      try require(run.code == 0, "\(run.text)")
+      try requireEqual(run.code, 0, "\(run.text)")
       var start = 0
       var count = 0
       for line in try folder.lines("history.jsonl") {
@@ -34,7 +34,7 @@ import Testing
       let node: String = folder.url.appending(path: "node").path
       let sources: URL = TestPath.root.appending(path: "Tests/Starters")
       let built = try output(of: "/usr/bin/env", ["go", "build", "-o", node, "node.go"], in: sources)
-      try require(built.code == 0, "\(built.text)")
+      try requireEqual(built.code, 0, "\(built.text)")
       try folder.write("wrapper", "#!/bin/sh\ncat | '\(node)' \"$@\"\n")
       for flags in ["--bin ./node", "--bin ./wrapper", "--bin ./node --random-schedule"] {
         // An empty value hides the variable of the shell that runs the tests.

@@ -110,7 +110,8 @@ import Testing
   func gradesThatCannotBeReadAreNotReplaced(text: String) throws {
     let file = try write("grades/grades.json", Data(text.utf8))
     let graded = try grade(write("plan.json", Data(Self.quickPlan.utf8)), "--bin", Files.node("echo"))
-    expectTrue(graded.code == 254 && graded.text.hasPrefix("error: \(file): "), "\(graded.text)")
+    expectEqual(graded.code, 254, "\(graded.text)")
+    expectPrefix(graded.text, "error: \(file): ")
     try expectEqual(result("grades.json"), text)
   }
 
@@ -167,7 +168,8 @@ import Testing
     func exists(_ path: String) -> Bool {
       FileManager.default.fileExists(atPath: "\(directory.path)/\(path)")
     }
-    expectTrue(exists("renamed") && !exists("big"))
+    expectTrue(exists("renamed"))
+    expectTrue(!exists("big"))
     expectEqual(exists(isDirectory ? "old/log" : "old"), isUsers)
   }
 
@@ -205,7 +207,8 @@ import Testing
     let plan = try write("plan.json", Data(text.utf8))
     let graded = try eddy(
       ["grade", plan, "--output", directory.path + "/grades"] + arguments + ["/bin/false"])
-    expectTrue(graded.code == 254 && graded.text.hasPrefix("error: \(plan): \(reason)"), "\(graded.text)")
+    expectEqual(graded.code, 254, "\(graded.text)")
+    expectPrefix(graded.text, "error: \(plan): \(reason)")
   }
 
   @Test func aChallengeTakesAsManySeedsAsItHasRuns() throws {
@@ -260,7 +263,7 @@ import Testing
   ])
   func aPlanWithAMistakeIsRefused(text: String, reason: String) throws {
     let error = #expect(throws: GradePlan.Problem.self) { try GradePlan(text) }
-    expectEqual(error?.description.contains(reason), true, "\(error?.description ?? "")")
+    expectContains(error?.description, reason)
   }
 
   @Test(arguments: [
@@ -279,7 +282,7 @@ import Testing
   func aPlanThatNobodyCanPassIsRejected(outer: String, inner: String, reason: String) {
     let text = #"{\#(outer), "challenges": [{"challenge": "2", "points": 5, \#(inner)}]}"#
     let error = #expect(throws: GradePlan.Problem.self) { try GradePlan(text, isRealTime: true) }
-    expectEqual(error?.description.contains(reason), true, "\(error?.description ?? "")")
+    expectContains(error?.description, reason)
   }
 
   @Test(arguments: [
@@ -291,7 +294,7 @@ import Testing
     let text = #"{"challenges": [{"challenge": "\#(challenge)", "points": 1, "flags": ["\#(flag)"]}]}"#
     let plan = try GradePlan(text)
     let plain = try GradePlan(text.replacing(flag, with: "--rate=20"))
-    expectEqual(plan.warnings.first?.text.contains(warning), true)
+    expectContains(plan.warnings.first?.text, warning)
     expectEmpty(plain.warnings)
   }
 
@@ -393,10 +396,9 @@ import Testing
       let paths = [try suite.submission("crashing", "1 / 0"), suite.directory.appending(path: "absent").path]
       try expectEqual(suite.grade(plan, "--bin", "{submission}/node.py", paths[0], paths[1]).code, 1)
       let messages = try suite.result("junit.xml").matches(of: /<failure message="([^"]*)"/).map(\.1)
-      try require(messages.count == 2)
-      expectTrue(
-        messages[0].hasPrefix("did not start: node n0 ") && messages[1].contains("there is no program"),
-        "\(messages)")
+      try requireEqual(messages.count, 2)
+      expectPrefix(messages[0], "did not start: node n0 ", "\(messages)")
+      expectContains(String(messages[1]), "there is no program")
     }
 
     /// The node writes 5 MB in small files, and then computes until it is stopped.
@@ -426,7 +428,8 @@ import Testing
       expectContains(graded.text, "more than 2 MB of disk space")
       // The run may be stopped between a rename and its report.
       let left = try FileManager.default.contentsOfDirectory(atPath: shared)
-      expectTrue(left.contains("kept") && left.count <= 2, "\(left)")
+      expectContains(left, "kept")
+      expectAtMost(left.count, 2, "\(left)")
     }
 
     @Test(.needsPtrace, arguments: [1, 3])
@@ -466,7 +469,7 @@ import Testing
         open("\(suite.directory.path)/finished", "w").close()
         """
       try suite.gradeInTurn(runs: 1, suite.submission("removing", program))
-      expectTrue(FileManager.default.fileExists(atPath: suite.directory.path + "/finished"))
+      expectFile(suite.directory.path + "/finished")
     }
 
     /// From its second start on the node takes all memory.
@@ -486,8 +489,8 @@ import Testing
       try expectEqual(suite.grade(plan, "--bin", suite.submission("wrong", program) + "/node.py").code, 1)
       let problem = try suite.grades("runs")[0]?[0]?["problem"]?.text ?? ""
       let lines = problem.split(separator: "\n")
-      expectEqual(lines.first?.contains("echo"), true, "\(problem)")
-      expectEqual(lines.last?.contains("more than 300 MB"), true, "\(problem)")
+      expectContains(lines.first, "echo", "\(problem)")
+      expectContains(lines.last, "more than 300 MB", "\(problem)")
     }
 
     @Test(.needsPtrace) func aHangNamesTheNodeAndItsLastMessage() throws {

@@ -70,13 +70,14 @@ import Testing
   func aMissingArgumentShowsOnlyTheUsageOfItsCommand(arguments: [String]) throws {
     let text = try eddy(arguments).text
     expectContains(text, "\nUsage: eddy check [options] <")
-    expectSuffix(text, "See 'eddy check --help' for more information.\n", "\(text)")
+    expectSuffix(text, "See 'eddy check --help' for more information.\n")
   }
 
   @Test func aUsageErrorShowsTheUsageOfItsCommand() throws {
     let result = try eddy(["test"])
     expectEqual(result.code, 254)
-    expectTrue(result.text.hasPrefix("error: ") && result.text.contains("\nUsage: eddy test [options]"))
+    expectPrefix(result.text, "error: ")
+    expectContains(result.text, "\nUsage: eddy test [options]")
   }
 
   @Test func anErrorKeepsTextThatLooksLikeAUsage() throws {

@@ -83,8 +83,8 @@ import Testing
   @Test func `an exported history does not hide a log that has grown`() throws {
     let script = "head -2 h > d/h.jsonl; eddy check d --check register --output d --edn; cp h d/h.jsonl; "
     let result = try run(script + "eddy check d --check register", register(firstRead: 7))
-    expectTrue(
-      result.code != 0 && result.text.contains("d/h.jsonl has lines that look like"), "\(result.text)")
+    expectNotEqual(result.code, 0, "\(result.text)")
+    expectContains(result.text, "d/h.jsonl has lines that look like")
   }
 
   @Test(arguments: [
@@ -110,7 +110,8 @@ import Testing
     let whole = try run("eddy check h --check \(checker)", operations)
     let parts = try run(
       "head -n -2 h > d/h.log.1; tail -2 h > d/h.log; eddy check d --check \(checker)", operations)
-    expectTrue(parts.code == whole.code && whole.code != 1, "\(parts.text)")
+    expectEqual(parts.code, whole.code, "\(parts.text)")
+    expectNotEqual(whole.code, 1, "\(parts.text)")
   }
 
   @Test func `a copied part without times does not count twice`() throws {
@@ -157,7 +158,7 @@ import Testing
     ]
     let result = try run("eddy check h --check lease --lease-duration 2 \(flags)", acquires)
     expectEqual(result.code, (code == 64 ? try run("eddy check --bogus", []).code : code), "\(result.text)")
-    expectTrue(code != 2 || result.text.contains("--time-unit ms"))
+    #expect(code != 2 || result.text.contains("--time-unit ms"), "\(result.text)")
   }
 
   @Suite(.long) struct Long {

@@ -24,7 +24,7 @@ import Testing
       eddy simulate -w \(workload) --node-count 3 --concurrency 2n --rate 50 --time-limit 3 --seed 1 &&
       cp -rL store/latest copy && \(filter) store/latest/history.jsonl > copy/history.jsonl
       """)
-    try require(made.code == 0, "\(made.text)")
+    try requireEqual(made.code, 0, "\(made.text)")
   }
 
   @Test(

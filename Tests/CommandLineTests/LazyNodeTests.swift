@@ -103,12 +103,12 @@ import Testing
     let rule = try require(attempt.anomaly)
     let result = try checkRules(afterPlainRunOf: attempt.challenge, attempt.shortcut)
     expectEqual(result.validity, .valid)
-    expectEqual(result.remark?.contains("\(rule) was not fully checked"), true)
+    expectContains(result.remark, "\(rule) was not fully checked")
   }
 
   @Test func replicationIsUnknownWithoutFinalReads() throws {
     let result = try checkRules(afterPlainRunOf: "txn-rw-register", .local)
-    expectEqual(result.reason?.contains("no final read"), true)
+    expectContains(result.reason, "no final read")
   }
 
   @Test func aNodeThatFailsAllFinalReadsIsUnknown() throws {
@@ -122,7 +122,7 @@ import Testing
     let history = try require(outcome).run.history
     let result = CheckResult(.valid).includingChallengeRules(history, plan.options)
     expectEqual(result.validity, .unknown)
-    expectEqual(result.reason?.contains("no final `txn` succeeded on n1"), true)
+    expectContains(result.reason, "no final `txn` succeeded on n1")
   }
 
   /// Applies the rules to a short history that has none of their final operations.

@@ -71,15 +71,14 @@ import Testing
 
   @Test(.needsPtrace) func commitsThatAreNeverListedAreNamed() throws {
     let lines = try report("-w kafka --node-count 1 --time-limit 10 --rate 100", "no-commits")
-    expectEqual(
-      block(after: "note: ", in: lines)?.contains("No reply to `list_committed_offsets` showed a commit"),
-      true, "\(lines)")
+    expectContains(
+      block(after: "note: ", in: lines), "No reply to `list_committed_offsets` showed a commit", "\(lines)")
   }
 
   @Test(.needsPtrace) func aNodeThatDoesNotReplicateIsNotToldToWait() throws {
     let flags = "-w txn-rw-register --node-count 2 --time-limit 2 --consistency-models read-committed"
     let lines = try report(flags + " --challenge-rules", "local")
-    expectEqual(block(after: "Likely cause: ", in: lines)?.contains("never learned about"), true, "\(lines)")
+    expectContains(block(after: "Likely cause: ", in: lines), "never learned about", "\(lines)")
   }
 
   @Test(.needsPtrace) func aGradeSaysWhyARunMadeNoProgress() throws {
@@ -102,10 +101,8 @@ import Testing
   @Test(arguments: ["broadcast"])
   func aValidRunOfARightNodeHasNoCause(workload: String) throws {
     let text = try eddy(["simulate", "-w", workload, "--store", store.path, "--swarm", "--seed", "4"]).text
-    expectTrue(
-      text.contains("\nValid")
-        && !text.contains(/Likely cause|form a cycle|showed a commit|listed offsets only/),
-      "\(text)")
+    expectContains(text, "\nValid")
+    #expect(!text.contains(/Likely cause|form a cycle|showed a commit|listed offsets only/), "\(text)")
   }
 
   @Test func aRightNodeOnASlowNetworkIsNotSaidToSpin() throws {
@@ -130,7 +127,8 @@ import Testing
       return try eddy(["check", file.path, "-w", workload, "--output", store.appending(path: "out").path])
         .code
     }
-    expectTrue(codes.contains(2) && Set(codes).isSubset(of: [0, 2]), "\(codes)")
+    expectContains(codes, 2)
+    expectEmpty(Set(codes).subtracting([0, 2]), "\(codes)")
   }
 
   @Suite(.long) struct Long {
@@ -214,10 +212,7 @@ import Testing
     @Test(.needsPtrace) func theLimitOfRepetitionsIsToldInRepetitions() throws {
       let text = try suite.report(
         "-w broadcast --time-limit 12 --nemesis partition --nemesis-interval 0.3 --latency 20", "flood.py")
-      expectAny(
-        text,
-        "\(text)"
-      ) { $0.contains("may be unrelated: Eddy stopped after 4 reruns") }
+      expectAny(text) { $0.contains("may be unrelated: Eddy stopped after 4 reruns") }
     }
 
     @Test(.needsPtrace) func aFloodIsNamed() throws {
@@ -236,7 +231,7 @@ import Testing
       ])
     func aMistakeWithCommittedOffsetsIsNamedInAValidRun(mistake: String, words: String) throws {
       let lines = try suite.report("-w kafka --time-limit 10 --rate 100", mistake)
-      expectEqual(suite.block(after: "note: ", in: lines)?.contains(words), true, "\(lines.prefix(3))")
+      expectContains(suite.block(after: "note: ", in: lines), words, "\(lines.prefix(3))")
     }
 
     @Test(arguments: ["g-counter", "kafka", "lin-kv"])
@@ -271,7 +266,8 @@ import Testing
       try Data(program.utf8).write(to: file)
       let flags = ["-w", "echo", "--time-limit", "1", "--store", suite.store.path]
       let (code, text) = try eddy(["simulate"] + flags + ["--bin", "python3", "--", file.path])
-      expectTrue(code == 1 && !text.contains("ValueError: init"), "\(text)")
+      expectEqual(code, 1, "\(text)")
+      expectLacks(text, "ValueError: init")
       expectEqual(text.contains("ValueError: echo"), failingTypes.contains("echo"), "\(text)")
     }
   }

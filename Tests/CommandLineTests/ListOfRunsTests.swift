@@ -17,7 +17,7 @@ import Testing
     let run = try eddy([
       command, "-w", "echo", "--node-count", "1", "--time-limit", "0.1", "--store", store.path,
     ])
-    try require(run.text.contains("Page: "), "\(run.text)")
+    try #require(run.text.contains("Page: "), "\(run.text)")
     let names = String(decoding: events.availableData, as: UTF8.self).split(separator: "\0")
     expectEqual(names.count { $0 == "index.html" }, 1)
   }

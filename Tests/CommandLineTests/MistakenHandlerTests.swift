@@ -31,7 +31,7 @@ import Testing
     #expect(
       text.contains(/Seed 7: the code of n0 has not returned for 3 s .* in the phase "running"/), "\(text)")
     #expect(text.contains(/node n0 crashed: its code did not return within --step-timeout, at \d/), "\(text)")
-    expectTrue(FileManager.default.fileExists(atPath: store.appending(path: "latest/index.html").path))
+    expectFile(store.appending(path: "latest/index.html").path)
   }
 
   @Test func aReplyFromAnotherThreadIsNamedInVirtualTime() throws {
@@ -44,7 +44,7 @@ import Testing
     let daemon = try daemon("thread")
     // The input stays open: at its end the daemon could exit before the task runs.
     try daemon.run { !daemon.log.isEmpty || daemon.output.count > 3 }
-    expectEqual(daemon.log.first?.contains("a node was used from another thread"), true)
+    expectContains(daemon.log.first, "a node was used from another thread")
     try expectNotEqual(daemon.waitForEnd().exit, .code(0))
   }
 
@@ -64,7 +64,8 @@ import Testing
     expectEqual(outcome.log, ["request 3"])
     expectEach(outcome.output) { $0.hasPrefix("{") }
     let (code, text) = try simulate("--seed 1 -- print")
-    expectTrue(code == 0 && !text.contains("request 3"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectLacks(text, "request 3")
     try expectContains(
       String(contentsOf: store.appending(path: "latest/node-logs/n0.log"), encoding: .utf8), "request 3\n")
   }

@@ -35,9 +35,7 @@ import Testing
     expectNotEqual(result.text.contains("Fill in the handlers"), isSolved)
     let tested = try test("1..1")
     expectEqual(tested.code == 0, isSolved, "\(tested.text)")
-    expectContains(
-      tested.text, isSolved ? "Challenge 1 is solved" : "topology is not implemented",
-      "\(tested.text)")
+    expectContains(tested.text, isSolved ? "Challenge 1 is solved" : "topology is not implemented")
   }
 
   @Test(arguments: ["python", "go", "rust", "ruby", "js"])
@@ -171,7 +169,7 @@ import Testing
       let program = suite.folder.appending(path: "node").path
       let sources = TestPath.root.appending(path: "Tests/Starters")
       let built = try output(of: "/bin/sh", ["-c", "\(tool) \(flags) \"$0\" \(file)", program], in: sources)
-      try require(built.code == 0, "\(built.text)")
+      try requireEqual(built.code, 0, "\(built.text)")
       for challenge in ["3c", "4"] {
         let words = [
           "challenge", challenge, "--bin", program, "--simulate", "--seeds", "1..1", "--", "{workload}",

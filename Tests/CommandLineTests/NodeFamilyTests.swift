@@ -115,7 +115,7 @@ import Testing
       let run = try eddy(
         command + flags + ["--store", suite.directory.path, "--bin", "\(folder)/sharing.py", file])
       expectEqual(run.code, 0, "\(run.text)")
-      expectTrue(!FileManager.default.fileExists(atPath: file))
+      expectNoFile(file)
     }
   }
 }

@@ -58,7 +58,8 @@ import Testing
     let failure =
       "{'antithesis_assert': {'assert_type': 'always', 'id': 'sum', 'hit': true, 'must_hit': true, 'condition': false}}"
     let first = try check(file("sdk.jsonl", ["starting", failure]))
-    expectTrue(first.code == 1 && !first.text.contains("starting"), "\(first.text)")
+    expectEqual(first.code, 1, "\(first.text)")
+    expectLacks(first.text, "starting")
     try expectEqual(
       check(String(try require(first.text.firstMatch(of: /Page: (.*)\/index.html/)?.1))).code, 1)
   }

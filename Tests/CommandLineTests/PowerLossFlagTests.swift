@@ -74,9 +74,7 @@ import Testing
         plans.contains { $0.conditions.slowNodes > 1 && $0.conditions.processingDelay > 300 }, isBuiltIn)
       expectEqual(Set(plans.map(\.conditions.longestUptime)), [0, 90])
     }
-    expectTrue(
-      try !plans("-w g-counter --swarm", seeds: 1...60).contains { $0.arguments.contains("--client-retries") }
-    )
+    try expectNone(plans("-w g-counter --swarm", seeds: 1...60)) { $0.arguments.contains("--client-retries") }
   }
 
   @Test func aScriptedLossInRealTimeIsAUsageError() throws {
@@ -94,7 +92,8 @@ import Testing
     ])
   func aRunWithDisksIsRepeatedByItsCommandAndByItsFile(flags: String) throws {
     let plan = try plans(flags, seeds: 1...1)[0]
-    expectTrue(plan.disks != nil && plan.losesPower)
+    expectNotNil(plan.disks)
+    expectTrue(plan.losesPower)
     try expectEqual(Planner(SimulateCommand.parse(plan.arguments).flags).plan(), plan)
     try expectEqual(SimulationPlan(json: plan.json), plan)
   }
@@ -104,7 +103,7 @@ import Testing
     expectContains((8...25), plans.count { $0.losesPower })
     for plan in plans {
       expectEqual(plan.disks != nil, plan.options.has(.powerLoss))
-      expectTrue(plan.disks?.faultNames.allSatisfy { $0 == "slow" } ?? true)
+      expectEach(plan.disks?.faultNames ?? []) { $0 == "slow" }
     }
   }
 

@@ -67,9 +67,8 @@ import Testing
       exec sleep 100
       """)
     let run = try simulate("echo", program, "--node-count", "5", "--time-limit", "1")
-    expectTrue(
-      run.code != 0 && run.lines.contains { $0.contains("node \(name) crashed: exit status 3") },
-      "\(run.lines)")
+    expectNotEqual(run.code, 0, "\(run.lines)")
+    expectAny(run.lines) { $0.contains("node \(name) crashed: exit status 3") }
     try expectContains(file("node-logs/\(name).log"), "broken")
   }
 
@@ -89,7 +88,7 @@ import Testing
       """)
     let run = try simulate("echo", node, "--node-count", "1", "--time-limit", "12", "--seed", "1")
     expectNotEqual(run.code, 0)
-    expectContains(run.lines, "note: The log of n0 ends with:", "\(run.lines)")
+    expectContains(run.lines, "note: The log of n0 ends with:")
     expectContains(run.lines, "  | NameError: name 'uid' is not defined")
   }
 
@@ -175,7 +174,7 @@ import Testing
       """)
     let run = try simulate("echo", program, "--node-count", "1", "--operations", "1", "--verify")
     expectEqual(run.code, failure == "exit" ? 255 : 1)
-    expectTrue(line("reproducible: no", run.lines) != nil, "\(run.lines)")
+    expectNotNil(line("reproducible: no", run.lines), "\(run.lines)")
   }
 
   @Test(.needsNamespaces) func aRunThatANodeEndsSaysWhetherItCanBeRepeated() throws {
@@ -183,7 +182,8 @@ import Testing
     let program = try write("ending.sh", "#!/bin/sh\nread line\nexit 3\n")
     let run = try simulate("echo", program, "--node-count", "1", "--time-limit", "1")
     expectEqual(run.code, 255)
-    expectTrue(run.lines.contains("reproducible: yes") && line("digest", run.lines) != nil, "\(run.lines)")
+    expectContains(run.lines, "reproducible: yes")
+    expectNotNil(line("digest", run.lines), "\(run.lines)")
   }
 
   @Test(.needsPtrace) func aProgramThatCannotBeStartedIsExplainedInOneSentence() throws {
@@ -199,14 +199,14 @@ import Testing
     expectEqual(line("replay", other.lines), nil, "\(other.lines)")
     expectEqual(line("digest", other.lines), nil, "\(other.lines)")
     let reason = "(ENOEXEC): the first line of a script must be #! and its interpreter"
-    expectAny(other.lines, "\(other.lines)") { $0.contains(reason) }
+    expectAny(other.lines) { $0.contains(reason) }
   }
 
   @Test func aVariableThatIsMissingIsRefused() throws {
     defer { remove() }
     for entry in ["=x", "EDDY_NO_SUCH_VARIABLE"] {
       let run = try simulate("echo", Files.node("echo"), "--env", entry)
-      expectEqual(run.lines.first?.hasPrefix("error: --env \(entry)"), true, "\(run.lines)")
+      expectPrefix(run.lines.first, "error: --env \(entry)", "\(run.lines)")
     }
   }
 
@@ -258,9 +258,10 @@ import Testing
     try eventually("the node") { FileManager.default.fileExists(atPath: note.path) }
     let place = try String(contentsOf: note, encoding: .utf8).trimmingCharacters(in: .newlines)
     let data = URL(filePath: place).deletingLastPathComponent().path
-    expectTrue(data.hasPrefix("/tmp/eddy-data-") && FileManager.default.fileExists(atPath: place))
+    expectPrefix(data, "/tmp/eddy-data-")
+    expectFile(place)
     run.signal(signal)
-    expectTrue(run.wait(until: System.monotonicNow + .seconds(hangLimit)) != nil)
+    expectNotNil(run.wait(until: System.monotonicNow + .seconds(hangLimit)))
     let rest = [data, data + ".lock"]
     // A run of another test may take the same path as soon as it is free.
     try eventually("the removal of \(data)") { !rest.contains { FileManager.default.fileExists(atPath: $0) } }
@@ -292,7 +293,8 @@ import Testing
       }
       expectContains(runs[0].text, "reproducible: yes")
       let digests = runs.map { $0.text.split(separator: "\n").first { $0.hasPrefix("digest") } }
-      expectTrue(digests[0] != nil && digests[0] == digests[1])
+      try require(digests[0])
+      expectEqual(digests[0], digests[1])
       expectEqual(runs[0].log, runs[1].log)
     }
 
@@ -324,7 +326,8 @@ import Testing
         expectEqual(run.code, 0, "\(run.text)")
         return run.text.split(separator: "\n").first { $0.hasPrefix("digest") }
       }
-      expectTrue(digests[0] != nil && digests.allSatisfy { $0 == digests[0] }, "\(digests)")
+      try require(digests[0], "\(digests)")
+      expectEach(digests, "\(digests)") { $0 == digests[0] }
     }
 
     @Test(.needsNamespaces) func aWrongProgramIsFoundAndReplayed() throws {
@@ -334,7 +337,7 @@ import Testing
         "broadcast", flood, "--node-count", "3", "--time-limit", "4", "--rate", "5", "--nemesis", "partition",
         "--nemesis-interval", "1", "--latency", "50", "--seeds", "1..3")
       expectEqual(sweep.code, 1)
-      expectTrue(suite.line("3 seeds", sweep.lines) != nil, "\(sweep.lines)")
+      expectNotNil(suite.line("3 seeds", sweep.lines), "\(sweep.lines)")
       let replay = try require(suite.line("replay: eddy simulate ", sweep.lines)).dropFirst(
         "replay: eddy ".count)
       let again = try eddy(replay.split(separator: " ").map(String.init) + ["--store", suite.directory.path])
@@ -350,10 +353,9 @@ import Testing
         "1..2",
         "--verify")
       for seed in 1...2 {
-        expectTrue(
-          suite.line("not reproducible: seed \(seed): a second run", run.lines) != nil, "\(run.lines)")
+        expectNotNil(suite.line("not reproducible: seed \(seed): a second run", run.lines), "\(run.lines)")
       }
-      expectEqual(suite.line("2 seeds, ", run.lines)?.hasSuffix(", 2 not reproducible"), true, "\(run.lines)")
+      expectSuffix(suite.line("2 seeds, ", run.lines), ", 2 not reproducible", "\(run.lines)")
     }
   }
 }

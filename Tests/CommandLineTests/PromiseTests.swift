@@ -59,7 +59,7 @@ import Testing
     "-w txn-rw-register --nemesis kill --consistency-models read-committed",
   ])
   func nothingIsSaidOfWhatIsPromised(flags: String) throws {
-    expectTrue(!(try simulate("\(flags) --time-limit 2 --nemesis-interval 1").contains("note:")))
+    try expectLacks(simulate("\(flags) --time-limit 2 --nemesis-interval 1"), "note:")
   }
 
   @Suite(.long) struct Long {
@@ -110,9 +110,11 @@ import Testing
           of:
             /note: The history was checked for strict-serializable, Maelstrom's default for --consistency-models. The strongest models that this history satisfies: (.+)\./
         ))
-      expectTrue(note.1.contains("read-atomic") || note.1.contains("serializable") || note.1.contains("view"))
+      #expect(
+        note.1.contains("read-atomic") || note.1.contains("serializable") || note.1.contains("view"),
+        "\(note.1)")
       #expect(try suite.page().contains(note.0))
-      expectTrue(!(try test(["--consistency-models", "strict-serializable"]).contains("note:")))
+      try expectLacks(test(["--consistency-models", "strict-serializable"]), "note:")
     }
   }
 }

@@ -25,7 +25,8 @@ import Testing
     let result = try run("challenge raft --bin raft/node.py")
     expectEqual(result.code, 1, "\(result.text)")
     expectContains(result.text, "\nChallenge raft-1 is not solved")
-    expectTrue(result.text.contains("\nPage: ") && !result.text.contains("raft-2"))
+    expectContains(result.text, "\nPage: ")
+    expectLacks(result.text, "raft-2")
   }
 
   @Test(
@@ -96,7 +97,7 @@ import Testing
       let page = try String(
         contentsOf: suite.directory.appending(path: "grades/raft/grade.html"), encoding: .utf8)
       let link = try require(page.firstMatch(of: /href="([^"]*)">report/))
-      expectTrue(FileManager.default.fileExists(atPath: "\(suite.directory.path)/grades/raft/\(link.1)"))
+      expectFile("\(suite.directory.path)/grades/raft/\(link.1)")
     }
 
     @Test(

@@ -55,7 +55,9 @@ import Testing
     let digest = try require(free.split(separator: "\n").first { $0.hasPrefix("digest:") })
     let (code, text) = try output(
       of: Files.node("forbid"), [calls, Files.executable("eddy")] + words, in: directory)
-    expectTrue(code == 0 && text.contains(digest) && !text.contains("bug in Eddy"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, String(digest))
+    expectLacks(text, "bug in Eddy")
   }
 
   @Test func nodesWithoutNamespacesListenOnTheSamePort() throws {

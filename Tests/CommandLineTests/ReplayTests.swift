@@ -50,9 +50,10 @@ import Testing
       eddy(["simulate", "-w", workload, "--store", store.path, "--swarm", "--seed", "\(seed)"]).text)
     let command = first.command
     try expectEqual(replay(command).digest, first.digest)
-    expectTrue(!command.contains("--topology") && (workload == "kafka" || !command.contains("--kafka-start")))
-    expectTrue(command.contains("--slow-nodes") || !command.contains("--processing-delay"))
-    expectTrue(command.contains(/--nemesis \S*partition/) || !command.contains("--partitions"))
+    expectLacks(command, "--topology")
+    #expect(workload == "kafka" || !command.contains("--kafka-start"), "\(command)")
+    #expect(command.contains("--slow-nodes") || !command.contains("--processing-delay"), "\(command)")
+    #expect(command.contains(/--nemesis \S*partition/) || !command.contains("--partitions"), "\(command)")
   }
 
   @Suite(.long) struct Long {

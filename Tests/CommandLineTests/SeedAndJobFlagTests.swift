@@ -14,7 +14,7 @@ import Testing
   ])
   func aThousandsSeparatorIsRejected(text: String, suggestion: String) {
     let error = #expect(throws: ValidationError.self) { try SeedList.argument(text) }
-    expectEqual(error?.message.hasSuffix("as in \(suggestion)"), true)
+    expectSuffix(error?.message, "as in \(suggestion)")
   }
 
   @Test(arguments: ["1,0", "7,500", "001,002"])

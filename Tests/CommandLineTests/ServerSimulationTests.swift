@@ -193,7 +193,7 @@ import Testing
     expectEqual(run.code, 255, "\(run.text)")
     expectContains(run.text, "has ended with status 7")
     let data = try require(run.text.firstMatch(of: /\ndata: (\S+\/node-data)\s/)?.1, "\(run.text)")
-    expectTrue(FileManager.default.fileExists(atPath: "\(data)/n0/server"))
+    expectFile("\(data)/n0/server")
   }
 
   /// In real time too, what nodes send each other passes through Eddy's network.
@@ -253,7 +253,8 @@ import Testing
         try String(
           contentsOf: suite.directory.appending(path: "latest/node-logs/\(node).log"), encoding: .utf8)
       }
-      expectTrue(digests[0].hasPrefix("digest ") && digests[0] == digests[1], "\(digests)")
+      expectPrefix(digests[0], "digest ", "\(digests)")
+      expectEqual(digests[0], digests[1], "\(digests)")
     }
 
     /// Servers of Debian's packages, where they are installed.
@@ -290,7 +291,8 @@ import Testing
         expectEqual(run.code, 0, "\(run.text)")
         return run.text.split(separator: "\n").first { $0.hasPrefix("digest") }
       }
-      expectTrue(digests[0] != nil && digests[0] == digests[1], "\(digests)")
+      try require(digests[0], "\(digests)")
+      expectEqual(digests[0], digests[1], "\(digests)")
     }
 
     @Test(.enabled(if: etcdVersion != nil, "etcd is not installed"))

@@ -61,7 +61,8 @@ import Testing
     let (lostUpdate, oldRead) = (try failure(compares: false), try failure(compares: true))
     expectEqual(lostUpdate.symptom, oldRead.symptom)
     let shrinker = FailureShrinker(lostUpdate, Runner(.builtIn { Counter(compares: false) }))
-    expectTrue(shrinker.hasSameFailure(lostUpdate) && !shrinker.hasSameFailure(oldRead))
+    expectTrue(shrinker.hasSameFailure(lostUpdate))
+    expectTrue(!shrinker.hasSameFailure(oldRead))
   }
 
   @Suite(.long) struct Long {

@@ -91,10 +91,11 @@ import Testing
   func aFailedFinalReadIsReportedWithItsError(workload: String) throws {
     let results = try run(plan(workload), trips: longFinalReads)
     let text = results.consoleText
-    expectTrue(results.validity != .valid && text.contains("deadline exceeded"), "\(text)")
+    expectNotEqual(results.validity, .valid, "\(text)")
+    expectContains(text, "deadline exceeded")
     if workload == "kafka" {
-      expectTrue(
-        text.contains(/(\d+) of \1 final polls failed/) && text.contains(/asked for \d+ keys/), "\(text)")
+      #expect(text.contains(/(\d+) of \1 final polls failed/), "\(text)")
+      #expect(text.contains(/asked for \d+ keys/), "\(text)")
     }
   }
 

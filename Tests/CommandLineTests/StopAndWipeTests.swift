@@ -20,7 +20,8 @@ import Testing
   private func check(_ command: String) throws {
     for (fault, lines) in [("stop", "start 0 stopped start 1"), ("wipe", "start 0 start 0")] {
       let text = try run(command, "\(fault) n0 1..1.005", "linger")
-      expectTrue(text.contains("Valid: ") && text.hasSuffix("\n\(lines)\n"), "\(text)")
+      expectContains(text, "Valid: ")
+      expectSuffix(text, "\n\(lines)\n")
     }
     try expectContains(run(command, "stop n0 0.1..1", "crash"), "SIGABRT")
     try expectContains(run(command, "stop n0 0.1..1", "fail"), "n0 failed while it shut down")
@@ -35,9 +36,8 @@ import Testing
 
   @Test(.needsPtrace) func `a node that ignores SIGTERM is killed`() throws {
     let text = try run("simulate", "stop n0 1..1.5", "ignore")
-    expectTrue(
-      text.contains("n0 did not exit within 10 s of SIGTERM") && text.hasSuffix("start 0 start 1\n"),
-      "\(text)")
+    expectContains(text, "n0 did not exit within 10 s of SIGTERM")
+    expectSuffix(text, "start 0 start 1\n")
   }
 
   @Test(.needsPtrace) func `a stop ends in the history when its node restarts`() throws {
@@ -48,7 +48,8 @@ import Testing
       grep start-terminated store/latest/history.jsonl
       """
     ).text
-    expectTrue(text.contains(/"time":11\d{9},.*"n0"/) && text.contains(/"time":12\d{9},.*"n1"/), "\(text)")
+    #expect(text.contains(/"time":11\d{9},.*"n0"/), "\(text)")
+    #expect(text.contains(/"time":12\d{9},.*"n1"/), "\(text)")
   }
 
   @Test func `a stop of a dead node has no effect`() throws {

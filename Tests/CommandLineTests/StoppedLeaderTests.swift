@@ -28,7 +28,7 @@ import Testing
     cluster.release(old)
     try cluster.run { cluster.replies[read] != nil }
     let reply = try require(cluster.replies[read])
-    expectTrue(reply.value == 2 || reply.code == 11, "\(reply)")
+    #expect(reply.value == 2 || reply.code == 11, "\(reply)")
   }
 }
 

@@ -75,7 +75,7 @@ import Testing
   }
 
   @Test func theImageStoreIsListed() throws {
-    try require(try output(of: "/usr/bin/env", ["tar", "xzf", "images.tar.gz"], in: directory).code == 0)
+    try requireEqual(output(of: "/usr/bin/env", ["tar", "xzf", "images.tar.gz"], in: directory).code, 0)
     let result = try run("image", "list")
     expectEqual(result.code, 0)
     #expect(result.text.contains(/small:1 +0a240af0e469\b/), "\(result.text)")

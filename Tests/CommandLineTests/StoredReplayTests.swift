@@ -21,7 +21,8 @@ import Testing
   func `a run keeps its verdict and its log`(name: String, code: Int32, verdict: String, line: String) throws
   {
     let check = try project.eddy("check old/runs/\(name)")
-    expectTrue(try check.code == code && check.text.contains(Regex(verdict)), "\(check.text)")
+    expectEqual(check.code, code, "\(check.text)")
+    #expect(try check.text.contains(Regex(verdict)), "\(check.text)")
     let logs = try project.eddy("logs old/runs/\(name)")
     expectEqual(logs.code, 0, "\(logs.text)")
     expectContains(logs.text, line)
@@ -30,8 +31,8 @@ import Testing
   @Test(arguments: ["broadcast-no-heal", "raft-lab"])
   func `a run is drawn, and its replay names both versions`(name: String) throws {
     let diagram = try project.eddy("diagram old/runs/\(name)")
-    expectTrue(
-      diagram.code == 0 && diagram.text.contains(/messages.svg: [1-9]\d* messages/), "\(diagram.text)")
+    expectEqual(diagram.code, 0, "\(diagram.text)")
+    #expect(diagram.text.contains(/messages.svg: [1-9]\d* messages/), "\(diagram.text)")
     let (code, text) = try project.eddy("replay --directory . old/runs/\(name)")
     expectEqual(code, 0, "\(text)")
     expectContains(text, "version is \(EddyVersion.current), and was 0.2.0")
@@ -40,7 +41,8 @@ import Testing
   @Test func `a replay tells two builds of one version apart`() throws {
     try project.shell("eddy replay --directory . old/runs/broadcast-no-heal")
     let same = try project.eddy("replay").text
-    expectTrue(same.contains("The replay matches") && !same.contains("differs:"), "\(same)")
+    expectContains(same, "The replay matches")
+    expectLacks(same, "differs:")
     let other = try project.shell(#"sed -i 's/"build": "/&1/' store/latest/replay.json; eddy replay"#).text
     expectContains(other, "differs: another build of Eddy")
   }

@@ -50,7 +50,7 @@ private func isProgress(_ line: Substring) -> Bool {
 /// Writes a file that can be executed at once, without ETXTBSY.
 func writeProgram(_ text: String, to url: URL) throws {
   let descriptor = open(url.path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o755)
-  try require(descriptor >= 0, "cannot create \(url.path)")
+  try #require(descriptor >= 0, "cannot create \(url.path)")
   let file = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
   fchmod(descriptor, 0o755)
   _ = flock(descriptor, LOCK_EX)

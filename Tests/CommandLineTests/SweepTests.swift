@@ -32,7 +32,8 @@ import Testing
 
   @Test func partsFindTogetherWhatOneSweepFinds() throws {
     let whole = try run([])
-    expectTrue(whole.code == 1 && findings(whole.text).count > 5)
+    expectEqual(whole.code, 1)
+    expectGreater(findings(whole.text).count, 5)
     let files = (1...3).map { "\(directory)/\($0).jsonl" }
     let parts = try files.enumerated().map { try run(["--part", "\($0 + 1)/3", "--findings", $1]) }
     expectEqual(parts.flatMap { findings($0.text) }, findings(whole.text))
@@ -43,7 +44,8 @@ import Testing
     let digest = try require(whole.text.firstMatch(of: /digest: (\d+)/))
     expectContains(summary.text, "  digests: \(digest.1) (seed ")
     let groups = [whole.text, summary.text].map { $0.matches(of: /\n  \d+ seeds?: .*/).map(\.output) }
-    expectTrue(!groups[0].isEmpty && groups[0] == groups[1], "\(summary.text)")
+    try require(!groups[0].isEmpty, "\(summary.text)")
+    expectEqual(groups[0], groups[1], "\(summary.text)")
     let some = try eddy(["summary", files[0], files[2]])
     expectContains(some.text, "  27 of 40 seeds")
     expectContains(some.text, "not run: 15..27")
@@ -254,7 +256,8 @@ import Testing
       expectEqual(first.findings.map(\.kind), [.ended])
       expectEqual(first.done.count, 30)
       try expectEqual(eddy(arguments).code, 0)
-      expectTrue(try SweepFile(path: file).done.count == 40 && SweepFile(path: file).findings == [])
+      try expectEqual(SweepFile(path: file).done.count, 40)
+      try expectEqual(SweepFile(path: file).findings, [])
     }
   }
 }

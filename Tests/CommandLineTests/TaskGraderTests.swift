@@ -87,7 +87,7 @@ import Testing
 
   @Test func aMissedLimitDoesNotHideAnUncheckedSeed() throws {
     let findings = failures(["too-slow"]) + [SweepFinding(seed: 2, kind: .undecided, text: "unreadable.")]
-    expectTrue(try grade(step(#", "limit-points": 2"#), inLimits: true, findings)[0].problem != nil)
+    try expectNotNil(grade(step(#", "limit-points": 2"#), inLimits: true, findings)[0].problem)
   }
 
   @Test func theFilesOfARunningJobDoNotCountForOtherJobs() throws {
@@ -96,14 +96,16 @@ import Testing
     let path: String = #filePath
     let inode = try require(FileStatus(path)).inode
     writer.add(path, inode: inode, isReplacement: false, origin: nil)
-    expectTrue(writer.leftoverSize > 0 && other.leftoverSize == 0)
+    expectGreater(writer.leftoverSize, 0)
+    expectEqual(other.leftoverSize, 0)
   }
 
   @Test func oneSeedCanSupplyTheEvidenceOfASchedule() throws {
     let gaps = [1, 2].map { SweepFinding(seed: $0, kind: .incomplete, text: "no rivals.") }
     try expectEqual(grade(step(), inLimits: false, [gaps[0]])[0].problem, nil)
     let problem = try require(try grade(step(), inLimits: false, gaps)[0].problem)
-    expectTrue(problem.hasPrefix("The result is unknown: ") && problem.ranges(of: "no rivals").count == 1)
+    expectPrefix(problem, "The result is unknown: ")
+    expectEqual(problem.ranges(of: "no rivals").count, 1)
   }
 
   @Test(arguments: [(SweepFinding.Kind.incomplete, "passed", 3), (.undecided, "unknown", 1)])
@@ -116,7 +118,8 @@ import Testing
       job.reported(.ran(seed))
       job.ended(Job.End())
     }
-    expectTrue(seed == count && sweep.line.hasPrefix(status))
+    expectEqual(seed, count)
+    expectPrefix(sweep.line, status)
   }
 
   @Test func aHangingSubmissionDoesNotRunEverySeed() throws {
@@ -131,7 +134,7 @@ import Testing
         job.ended(Self.timeout)
       }
       expectEqual(count, expected)
-      expectEqual(grader.results?.allSatisfy { $0.problem != nil }, true)
+      try expectEach(require(grader.results)) { $0.problem != nil }
     }
   }
 
@@ -204,7 +207,7 @@ import Testing
     let error = #expect(throws: GradePlan.Problem.self) {
       try GradePlan(#"{"challenges": [{"points": 1, "challenge": \#(fields)}]}"#)
     }
-    expectEqual(error?.description.contains(reason), true)
+    expectContains(error?.description, reason)
   }
 
   @Test func theExamplePlanHasAllSteps() throws {

@@ -16,7 +16,7 @@ import Testing
     let folder = try ProjectFolder(services: services)
     let built = try folder.shell(
       "cp '\(TestPath.root.path)'/Tests/CommandLineTests/Nodes/{races.c,GoRaces/races.go} . && \(command)")
-    try require(built.code == 0, "\(built.text)")
+    try requireEqual(built.code, 0, "\(built.text)")
     return folder
   }
 
@@ -85,7 +85,7 @@ import Testing
     let folder = try build()
     for seed in 1...30 {
       let run = try folder.eddy("\(Self.single) --delay-threads --seed \(seed) -- safe-counting")
-      try require(run.text.contains("reproducible: yes"), "\(run.text)")
+      try #require(run.text.contains("reproducible: yes"), "\(run.text)")
       guard run.code != 0 else { continue }
       expectContains(run.text, "--delay-threads was skipped: a thread ran in draw_with_counting_lock")
       expectContains(run.text, "--delay-sites none")

@@ -85,11 +85,11 @@ import Testing
     @Test func durableNodesThatAreKilledHaveDisksUnlessToldOtherwise() throws {
       for workload in ["lin-kv", "txn-list-append"] {
         let killed = "-w \(workload) --node-count 3 --nemesis kill"
-        try expectEqual(suite.replay(killed)?.contains("--disk "), true)
-        try expectEqual(suite.replay("\(killed) --no-disk")?.contains("--no-disk "), true)
-        try expectEqual(suite.replay("-w \(workload) --node-count 3")?.contains("disk"), false)
+        try expectContains(suite.replay(killed), "--disk ")
+        try expectContains(suite.replay("\(killed) --no-disk"), "--no-disk ")
+        try expectLacks(suite.replay("-w \(workload) --node-count 3"), "disk")
       }
-      try expectEqual(suite.replay("-w kafka --node-count 3 --nemesis kill")?.contains("disk"), false)
+      try expectLacks(suite.replay("-w kafka --node-count 3 --nemesis kill"), "disk")
     }
   }
 }

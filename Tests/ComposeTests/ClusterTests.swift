@@ -89,7 +89,8 @@ import Testing
   ])
   func `only a swarm spares a service whose real image is unknown`(keys: String, isSpared: Bool) throws {
     let service = try project(["a": keys]).service()
-    expectTrue(service.hasUnknownVolumes == isSpared && service.sparedFrom.isEmpty)
+    expectEqual(service.hasUnknownVolumes, isSpared)
+    expectEqual(service.sparedFrom, [])
   }
 
   @Test func inactiveServicesAreReadOnlyOnRequest() throws {
@@ -106,7 +107,7 @@ import Testing
     expectEqual(composition.onDemand, [1, 2])
     expectAny(composition.notes) { $0.text.hasSuffix("their profiles: c") }
     expectEmpty(composition.services[0].dependencies)
-    expectEqual(composition.groups[2].problem?.contains("image missing not found"), true)
+    expectContains(composition.groups[2].problem, "image missing not found")
   }
 
   @Test func servicesThatCannotRunTogetherAreRefused() throws {

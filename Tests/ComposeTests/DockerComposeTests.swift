@@ -144,7 +144,7 @@ import Testing
           Self.count,
         ])
       generator.waitUntilExit()
-      try require(generator.terminationStatus == 0)
+      try requireEqual(generator.terminationStatus, 0)
       let names = try FileManager.default.contentsOfDirectory(atPath: output)
       expectTrue(!names.isEmpty)
       for name in names {

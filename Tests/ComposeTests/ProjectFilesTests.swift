@@ -92,7 +92,8 @@ import Testing
       ])
     (project.file.path, project.file.variables["A"]) = (project.path, "shell")
     try expectEqual(project.read().services.map(\.dependencies), [[], []])
-    expectTrue(try project.environment("a") == ["B=1"] && project.environment("b") == ["A=1", "B=1"])
+    try expectEqual(project.environment("a"), ["B=1"])
+    try expectEqual(project.environment("b"), ["A=1", "B=1"])
   }
 
   @Test func `a service borrows the volumes of another service`() throws {

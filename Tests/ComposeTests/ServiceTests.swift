@@ -39,7 +39,9 @@ import Testing
     let program = try project.service().program
     let path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
     expectEqual(program.environment, ["A=image", "B=file", "C=own=1", "HOSTNAME=h", path])
-    expectTrue(program.user == "db" && program.workingDirectory == "/srv" && !program.keepsInputOpen)
+    expectEqual(program.user, "db")
+    expectEqual(program.workingDirectory, "/srv")
+    expectTrue(!program.keepsInputOpen)
   }
 
   @Test func aServiceMayTakeTheMachinesFilesInPlaceOfItsImage() throws {
@@ -182,7 +184,8 @@ import Testing
 
   @Test(arguments: policies) func `the restart policy is read`(keys: String, policy: RestartPolicy) throws {
     let service = try withImage(keys).service()
-    expectTrue(service.restart == policy && service.hasExplicitRestart)
+    expectEqual(service.restart, policy)
+    expectTrue(service.hasExplicitRestart)
   }
 
   @Test(arguments: [

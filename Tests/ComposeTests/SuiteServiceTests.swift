@@ -26,7 +26,8 @@ import Testing
 
   @Test func `a command that prepares the container still runs`() throws {
     let composition = try read("command: sh -c 'install && sleep infinity'")
-    expectTrue(composition.suite?.service == 0 && composition.services[0].program.arguments[0] == "sh")
+    expectEqual(composition.suite?.service, 0)
+    expectEqual(composition.services[0].program.arguments[0], "sh")
   }
 
   @Test(arguments: [
@@ -43,8 +44,11 @@ import Testing
     expectEqual(copy.name, "a-suite")
     expectEqual(copy.files, original.files)
     expectEqual(copy.host.localhost, 0)
-    expectTrue(copy.healthCheck == nil && copy.host.aliases.isEmpty && copy.host.publishedPorts.isEmpty)
-    expectTrue(original.sparedFrom.isEmpty && original.previous == nil)
+    expectNil(copy.healthCheck)
+    expectEmpty(copy.host.aliases)
+    expectEmpty(copy.host.publishedPorts)
+    expectEqual(original.sparedFrom, [])
+    expectNil(original.previous)
   }
 
   @Test func `only the dependencies in its profile start`() throws {

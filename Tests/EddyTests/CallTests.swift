@@ -129,8 +129,7 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
       node.log(.info, "elected", ["term": 3, "leader": leader, "vote": vote, "all": true, "by": [1, 2]])
     }
     cluster.post("n0", "go")
-    expectEqual(
-      cluster.log.last?.text.hasSuffix(#"elected term=3 leader=n2 vote=nil all=true by="[1, 2]""#), true)
+    expectSuffix(cluster.log.last?.text, #"elected term=3 leader=n2 vote=nil all=true by="[1, 2]""#)
   }
 
   @Test func theSleepOfATaskTakesVirtualTime() throws {

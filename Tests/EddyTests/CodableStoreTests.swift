@@ -67,7 +67,7 @@ import Testing
       _ = try await store.read("k", as: Cart.self, on: node)
     }
     expectEqual(error?.code, 13)
-    expectEqual(error?.text.contains("key k in lin-kv is not of type Cart"), true)
+    expectContains(error?.text, "key k in lin-kv is not of type Cart")
   }
 
   @Test func aTypeWithBothEncodingsKeepsItsJSONEncoding() {

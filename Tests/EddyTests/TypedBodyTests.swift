@@ -58,7 +58,7 @@ import Testing
   func anErrorNamesTheField(text: String, reason: String) throws {
     let error = #expect(throws: RPCError.self) { try JSONValue(parsing: text).decode(Item.self) }
     expectEqual(error?.code, 12)
-    expectEqual(error?.text.hasPrefix(reason), true, "\(error?.text ?? "")")
+    expectPrefix(error?.text, reason)
   }
 
   @Test func aValueThatIsNoObjectIsNoBody() {

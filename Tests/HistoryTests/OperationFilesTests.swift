@@ -52,7 +52,8 @@ import Testing
     let outcome = try read(line + "\n")
     expectEqual(outcome.values, [#"[1,"a b"]"#])
     expectEqual(outcome.history.count, 1)
-    expectTrue(outcome.report.warnings.isEmpty && outcome.report.gaps.isEmpty)
+    expectEmpty(outcome.report.warnings)
+    expectEmpty(outcome.report.gaps)
   }
 
   @Test(arguments: [
@@ -72,7 +73,8 @@ import Testing
     let outcome = try read(
       "starting\n\n{'type': 'info', 'message': 'up'}\n\(Self.invocation.replacing("'f'", with: "'host': 1, 'f'"))\n"
     )
-    expectTrue(outcome.history.count == 1 && outcome.report.gaps.isEmpty)
+    expectEqual(outcome.history.count, 1)
+    expectEmpty(outcome.report.gaps)
     expectEqual(
       outcome.report.warnings,
       [
@@ -109,7 +111,8 @@ import Testing
 
   @Test func `a cut line leaves a gap, and missing operations if other files continue`() throws {
     let cut = write(at: "1.0", "2.0").dropLast(9)
-    expectTrue(try read(String(cut)).report.gaps.count == 1 && !read(String(cut)).has(.missingInput))
+    try expectEqual(read(String(cut)).report.gaps.count, 1)
+    expectTrue(try !read(String(cut)).has(.missingInput))
     expectTrue(try read(String(cut), write(at: "3.0", "4.0")).has(.missingInput))
   }
 
@@ -218,9 +221,10 @@ import Testing
   @Test func `a clock that was set back is told from shuffled lines`() throws {
     let lines = (0..<20).map { write(at: "\($0).1", "\($0).2") }
     let setBack = try read((lines[10...] + lines[..<10]).joined())
-    expectTrue(setBack.has(.uncertainOrder) && setBack.report.warnings.first?.contains("f0:21") == true)
+    expectTrue(setBack.has(.uncertainOrder))
+    expectContains(setBack.report.warnings.first, "f0:21")
     let reversed = try read(lines.reversed().joined())
-    expectTrue(
-      try !reversed.has(.uncertainOrder) && reversed.milliseconds == read(lines.joined()).milliseconds)
+    expectTrue(!reversed.has(.uncertainOrder))
+    try expectEqual(reversed.milliseconds, read(lines.joined()).milliseconds)
   }
 }

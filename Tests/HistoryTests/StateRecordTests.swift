@@ -38,8 +38,8 @@ import Testing
   func cutsAreBetweenCharacters(old: String, new: String) throws {
     let record = try Self.difference(old, new)
     expectEqual(Self.text(record, after: old), new)
-    expectTrue(String(validating: Array(old.utf8).prefix(record.prefix), as: UTF8.self) != nil)
-    expectTrue(String(validating: Array(old.utf8).suffix(record.suffix), as: UTF8.self) != nil)
+    expectNotNil(String(validating: Array(old.utf8).prefix(record.prefix), as: UTF8.self))
+    expectNotNil(String(validating: Array(old.utf8).suffix(record.suffix), as: UTF8.self))
   }
 
   @Test func anyTwoStatesAreJoinedByTheirDifference() {

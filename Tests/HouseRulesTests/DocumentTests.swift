@@ -76,8 +76,9 @@ import Testing
     expectAtLeast(lines.count, 10)
     for line in lines {
       let message = try JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any]
-      expectTrue(message?["src"] is String && message?["dest"] is String, "\(line)")
-      expectTrue((message?["body"] as? [String: Any])?["type"] is String, "\(line)")
+      #expect(message?["src"] is String, "\(line)")
+      #expect(message?["dest"] is String, "\(line)")
+      #expect((message?["body"] as? [String: Any])?["type"] is String, "\(line)")
     }
   }
 

@@ -118,7 +118,8 @@ import Testing
         var files = files
         files[index].content[files[index].content.count > 1024 ? 513 : 3] ^= 1
         let words = scene.refusal(files.archive)
-        expectTrue(words.contains(files[index].path) && words.contains("the file is corrupt"))
+        expectContains(words, files[index].path)
+        expectContains(words, "the file is corrupt")
       }
     }
   }
@@ -160,9 +161,8 @@ import Testing
       try scene.add(root.archive, as: "root")
       return try scene.find("root").digest
     }
-    expectTrue(
-      digests[0] == "sha256:fc3173df7b9e70c90a2a7c3fec7a06227df1d353c62dfbe42b02b3176e794a2c"
-        && digests[1] == digests[0])
+    expectEqual(digests[0], "sha256:fc3173df7b9e70c90a2a7c3fec7a06227df1d353c62dfbe42b02b3176e794a2c")
+    expectEqual(digests[1], digests[0])
     expectEqual(Set(digests).count, 4)
   }
 }

@@ -51,7 +51,8 @@ import Testing
     try scene.add(archive("1", "a"))
     let root = try scene.find("a").root
     try scene.add(archive("2", "a"))
-    expectTrue(try listing(root) == ["f=1"] && listing(scene.find("a").root) == ["f=2"])
+    try expectEqual(listing(root), ["f=1"])
+    try expectEqual(listing(scene.find("a").root), ["f=2"])
   }
 
   @Test func aStoreOfTheFirstFormatOpensAndALaterOneIsLeftAlone() throws {
@@ -97,7 +98,8 @@ import Testing
     try scene.write("x.tgz", archive("2"))
     try expectEqual(listing(scene.find("./x.tgz").root), ["f=2"])
     try expectEqual(scene.store.list().map(\.name), ["\(scene.folder)/x.tgz"])
-    expectTrue(try scene.store.remove("\(scene.folder)/x.tgz").count == 1 && scene.store.list() == [])
+    try expectEqual(scene.store.remove("\(scene.folder)/x.tgz").count, 1)
+    try expectEqual(scene.store.list(), [])
   }
 
   @Test func runsThatAskAtTheSameTimeUnpackOnce() async throws {

@@ -32,7 +32,7 @@ final class Scene {
   func run(_ command: String) throws {
     let process = try Process.run(URL(filePath: "/bin/sh"), arguments: ["-ec", "cd \(folder); \(command)"])
     process.waitUntilExit()
-    try require(process.terminationStatus == 0)
+    try requireEqual(process.terminationStatus, 0)
   }
 
   func compressed(_ bytes: [UInt8], by program: String) throws -> [UInt8] {

@@ -89,7 +89,8 @@ struct Bank: System {
     let result = Cases.lostTransfer
     expectEqual(result.names, ["wrong-balance"])
     expectEqual(result.counts, [1])
-    expectTrue(result.cited == [9, 3, 1] && result.anomalies.first?.examples[0].figure != nil)
+    expectEqual(result.cited, [9, 3, 1])
+    expectNotNil(result.anomalies.first?.examples[0].figure)
   }
 
   @Test(
@@ -110,7 +111,7 @@ struct Bank: System {
     }
     expectEqual(result.names.first, anomaly)
     expectEqual(result.validity, anomaly == nil ? .valid : .invalid)
-    expectTrue(anomaly == nil || result.cited.first == 5)
+    #expect(anomaly == nil || result.cited.first == 5, "\(result.cited)")
   }
 
   @Test func aProcessMayReadUntilAReplicaHasCaughtUp() {
@@ -127,7 +128,7 @@ struct Bank: System {
     let result = BankChecker().check(ops: ops)
     expectEqual(result.validity, .valid)
     expectEqual(result.details["total"]?.integer, 99)
-    expectEqual(result.remark?.contains("(operation 3)"), true)
+    expectContains(result.remark, "(operation 3)")
     expectEqual(BankChecker(total: 100).check(ops: ops).names, ["wrong-total"])
     expectEqual(BankChecker(initialBalances: json(#""x""#)).check(ops: ops).validity, .unknown)
     expectEqual(BankChecker(total: 7, initialBalances: json("[1,2]")).check(ops: ops).validity, .unknown)
@@ -164,13 +165,13 @@ struct Bank: System {
         let isSnapshot = (0...ops[reader].end).contains { isPossible(from: $0, to: $0) }
         let isLast = transfers.allSatisfy { ops[$0].outcome != .ok || ops[$0].end < ops[reader].start }
         let isAccepted = checker.check(ops: ops).validity != .invalid
-        expectTrue(isLast ? isAccepted == isSnapshot : isAccepted || !isSnapshot, "\(ops)")
+        #expect(isLast ? isAccepted == isSnapshot : isAccepted || !isSnapshot, "\(ops)")
         if round % 2 == 0 { ops[reader].isFinal = true } else { checker.demandsFreshReads = true }
         let isFresh = isPossible(from: ops[reader].start, to: ops[reader].end)
         expectEqual(checker.check(ops: ops).validity != .invalid, isFresh, "\(ops)")
         if !isFresh { invalid += 1 }
       }
-      expectTrue(400..<1_600 ~= invalid)
+      expectWithin(invalid, 400..<1_600)
     }
   }
 }

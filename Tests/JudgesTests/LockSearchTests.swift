@@ -99,7 +99,7 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
         op(1, "acquire")
       }.remark
     }
-    expectEqual(remark(releasesFirst: true)?.contains("(operation 1)"), true)
+    expectContains(remark(releasesFirst: true), "(operation 1)")
     expectEqual(remark(releasesFirst: false), nil)
   }
 
@@ -109,7 +109,7 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
       Op(process: 0, function: "acquire", argument: #"{"ttl_ms":50}"#, start: 10, end: 11),
       Op(process: 1, function: "acquire", argument: #"{"ttl_ms":50}"#, start: 12, end: 13),
     ])
-    expectEqual(result.remark?.contains("the `renew` by process 0"), true)
+    expectContains(result.remark, "the `renew` by process 0")
   }
 
   @Test func `leases that expired before their replies are no evidence`() {
@@ -118,7 +118,7 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
     expectEqual(checker.check(ops: waiters).validity, .unknown)
     let result = checker.check(ops: waiters + [Op(process: 2, function: "acquire", start: 30, end: 31)])
     expectEqual(result.validity, .valid)
-    expectEqual(result.remark?.contains("2 leases had expired before the reply"), true)
+    expectContains(result.remark, "2 leases had expired before the reply")
   }
 
   @Test func `a renewal that timed out does not excuse a release without an acquire`() {
@@ -145,7 +145,8 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
       Op(process: 1, function: "acquire", argument: #"{"owner":"b"}"#, result: "1", start: 2, end: 7),
       Op(process: 2, function: "release", argument: #"{"owner":"a"}"#, start: 3, end: 4),
     ])
-    expectTrue(blocked.contains("received the lower token 1") && !blocked.contains("No acquire by owner a"))
+    expectContains(blocked, "received the lower token 1")
+    expectLacks(blocked, "No acquire by owner a")
   }
 
   @Test(arguments: [
@@ -157,7 +158,8 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
   func `an unused field is reported`(_ argument: String, _ result: String, _ validity: Validity) {
     let found = MutexChecker().check { $0(0, "acquire", argument, returns: result) }
     expectEqual(found.validity, validity)
-    expectTrue(validity == .unknown || found.remark?.contains(#""attempt""#) == true)
+    #expect(
+      validity == .unknown || found.remark?.contains(#""attempt""#) == true, "\(found.remark ?? "no remark")")
   }
 
   @Test func `unsigned 64-bit tokens are compared exactly`() {
@@ -191,11 +193,11 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
         }
         // Whether a late release may succeed is tested with one duration, in LockTests.
         let isInvalid = LeaseChecker().check(ops: ops).validity == .invalid
-        expectTrue(
-          isInvalid ? !isAllowed(forgivesReleases: false) : isAllowed(forgivesReleases: true), "\(ops)")
+        #expect(isInvalid ? !isAllowed(forgivesReleases: false) : isAllowed(forgivesReleases: true), "\(ops)")
         if isInvalid { invalid += 1 } else { valid += 1 }
       }
-      expectTrue(invalid > 500 && valid > 500)
+      expectGreater(invalid, 500)
+      expectGreater(valid, 500)
     }
 
     @Test(arguments: [false, true], [nil, 40])

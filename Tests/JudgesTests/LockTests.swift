@@ -224,7 +224,7 @@ private struct Orders {
         expectEqual(result.validity != .invalid, isAllowed, "\(ops)")
         if !isAllowed { invalid += 1 }
       }
-      expectTrue(400..<2_100 ~= invalid)
+      expectWithin(invalid, 400..<2_100)
     }
   }
 }

@@ -79,14 +79,16 @@ struct Replicas: System {
       let cited = result.cited.map { $0 / 2 - writers.uniqued().count }.filter { $0 >= 0 }
       expectTrue(!isAllowed(cited.map { reads[$0] }), "the cited reads are a proof")
     }
-    expectTrue(400..<1_600 ~= invalid)
+    expectWithin(invalid, 400..<1_600)
   }
 
   @Test(arguments: [false, true]) func replicasThatLagAreValidUnlessTheyFork(forks: Bool) {
     for seed in 0..<5 {
       var replicas = Replicas(forks: forks)
       let result = LongForkChecker().check(ops: replicas.run(seed: seed, count: 600))
-      expectTrue(forks ? result.names == ["long-fork"] && result.cited.count == 4 : result.validity == .valid)
+      #expect(
+        forks ? result.names == ["long-fork"] && result.cited.count == 4 : result.validity == .valid,
+        "\(result)")
     }
   }
 

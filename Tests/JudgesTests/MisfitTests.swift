@@ -69,7 +69,7 @@ import Testing
         )
       }
       let result = checker.check(ops: ops)
-      expectTrue(result.validity == .valid || !result.account.isEmpty)
+      #expect(result.validity == .valid || !result.account.isEmpty, "\(result)")
     }
   }
 }

@@ -160,7 +160,8 @@ private struct QueueModel {
         if result.names == ["reordered"] { reordered += 1 }
         if result.validity == .valid { valid += 1 }
       }
-      expectTrue(reordered > 30 && valid > 30)
+      expectGreater(reordered, 30)
+      expectGreater(valid, 30)
     }
 
     @Test func `acknowledgments get the verdict of trying every order`() {
@@ -183,7 +184,8 @@ private struct QueueModel {
         if result.names == ["lost"] { lost += 1 }
         if result.validity == .valid { valid += 1 }
       }
-      expectTrue(lost > 30 && valid > 30)
+      expectGreater(lost, 30)
+      expectGreater(valid, 30)
     }
   }
 }

@@ -121,7 +121,8 @@ private func canHappen(
       op(1, "dequeue", returns: #"{"a": 2, "b": 1}"#)
       op(1, "dequeue", nil, .fail, error: error)
     }
-    expectTrue(result.validity == validity && result.cited == (validity == .invalid ? [7, 1] : []))
+    expectEqual(result.validity, validity)
+    expectEqual(result.cited, validity == .invalid ? [7, 1] : [])
   }
 
   @Test func theOrderCountsOnlyIfItIsDemanded() {
@@ -199,7 +200,7 @@ private func canHappen(
         let isAccepted = QueueChecker(guarantee).check(ops: ops).validity != .invalid
         // Of equal messages only the numbers are compared, so a loss may hide behind another's delivery.
         let isExact = round % 2 == 0 || guarantee == .atMostOnce
-        expectTrue(isExact ? isAccepted == isAllowed : isAccepted || !isAllowed, "\(ops)")
+        #expect(isExact ? isAccepted == isAllowed : isAccepted || !isAllowed, "\(ops)")
         if !isAccepted { invalid += 1 }
         guard isAccepted, QueueChecker(guarantee, demandsOrder: true).check(ops: ops).validity == .invalid
         else { continue }
@@ -208,7 +209,7 @@ private func canHappen(
             ops.filter { $0.outcome != .fail }, mayLose: guarantee == .atMostOnce,
             mayRepeat: guarantee == .atLeastOnce, isOrdered: true), "\(ops)")
       }
-      expectTrue(400..<1_700 ~= invalid)
+      expectWithin(invalid, 400..<1_700)
     }
   }
 }

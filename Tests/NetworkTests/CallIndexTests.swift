@@ -42,7 +42,7 @@ import Testing
       out + #""connect""#, back + #""accept""#, request, request,
       back + #""data","number":1,"text":"HTTP/1.1 200 OK\n\n""#, back + #""data","number":2,"bytes":"AAE=""#
     ).tcpCalls()
-    try require(calls.map(\.messages) == [[2, 4, 5]])
+    try requireEqual(calls.map(\.messages), [[2, 4, 5]])
     expectEqual(calls[0].requestBytes, Array("GET /a HTTP/1.1\n\n".utf8))
     expectEqual(calls[0].body, [0, 1])
   }

@@ -55,7 +55,8 @@ import Testing
       journal.sent(.init(id: id, line: line, source: .client(1), destination: .node(0)), at: Self.at(id))
     }
     let ids = journal.messages.map(\.id)
-    expectTrue(ids.count <= 20 && ids.count >= 15)
+    expectAtMost(ids.count, 20)
+    expectAtLeast(ids.count, 15)
     expectEqual(Array(ids.prefix(10)), Array(0..<10))
     expectEqual(ids.last, 999)
     expectEqual(ids.count + journal.omitted.count, 1000)

@@ -150,7 +150,7 @@ struct Bench<S: Service> {
   /// A node may refuse an answer that it did not expect with an error, which is itself a request of an unknown type.
   @Test func whatMayBeAnAnswerIsNotRefused() throws {
     try expectEqual(answer("error", ""), nil)
-    try expectEqual(answer("error", #","msg_id":7"#)?.contains(#""code":10"#), true)
+    try expectContains(answer("error", #","msg_id":7"#), #""code":10"#)
   }
 }
 
@@ -295,7 +295,8 @@ struct Bench<S: Service> {
       if bench.service.hasAnsweredFromOldState { marked += 1 }
     }
     for _ in 0..<100 { _ = bench.errorCode(#"{"type":"read","key":"x"}"#) }
-    expectTrue(marked > 5 && !bench.service.hasAnsweredFromOldState, "the replicas agree at last")
+    expectGreater(marked, 5, "the replicas agree at last")
+    expectTrue(!bench.service.hasAnsweredFromOldState, "the replicas agree at last")
   }
 
   @Test func replicasAgreeOnceWritesEnd() throws {

@@ -57,7 +57,7 @@ import Testing
     deliverAll(at: Self.at(111))
     expectEqual(records.map { $0.dropped.map(\.reason) }, [[.loss], [.partition]])
     expectEqual(records.map { $0.dropped.map(\.time) }, [[Self.at(0)], [Self.at(11)]])
-    expectTrue(!records.contains { !$0.received.isEmpty })
+    expectNone(records) { !$0.received.isEmpty }
   }
 
   @Test mutating func recordsReadBackAsTheyWereWritten() throws {

@@ -28,7 +28,7 @@ import Testing
       expectEqual(history.faults.count, starts / 2)
       for (index, fault) in history.faults.enumerated() {
         expectTrue(fault.record.isEffective)
-        expectTrue(fault.record.links.kind != nil)
+        expectNotNil(fault.record.links.kind)
         let isOpen = FaultTests.cutOff.contains(run.name) && index == history.faults.count - 1
         expectEqual(fault.end.map { fault.start < $0 }, isOpen ? nil : true)
       }

@@ -20,7 +20,10 @@ import Testing
       .contains { run.name == "txn-list-append-\($0)" }
   }
 
-  @Test func theRunsAreThere() { expectTrue(Self.registers.count == 9 && Self.lists.count == 6) }
+  @Test func theRunsAreThere() {
+    expectEqual(Self.registers.count, 9)
+    expectEqual(Self.lists.count, 6)
+  }
 
   @Suite(.long) struct Long {
     private func check<Judge: TransactionChecker>(_ run: RecordedRun, _ checker: Judge.Type) throws {
@@ -32,11 +35,10 @@ import Testing
           model.isImplied(by: $0) || model.whatItRulesOut.isSubset(of: $0.whatItRulesOut)
         }
         let isKnown = result.validity == .valid && result.remark == nil
-        expectTrue(!isKnown || isCovered, "\(model.rawValue) \(strongest.map(\.rawValue))")
-        expectTrue(
-          result.validity != .invalid || !isCovered, "\(model.rawValue) \(strongest.map(\.rawValue))")
+        #expect(!isKnown || isCovered, "\(model.rawValue) \(strongest.map(\.rawValue))")
+        #expect(result.validity != .invalid || !isCovered, "\(model.rawValue) \(strongest.map(\.rawValue))")
       }
-      for model in strongest { expectTrue(!strongest.contains { $0 != model && model.isImplied(by: $0) }) }
+      for model in strongest { expectNone(strongest) { $0 != model && model.isImplied(by: $0) } }
     }
 
     @Test(arguments: registers)

@@ -87,7 +87,7 @@ import Testing
     let names = results.names(of: run.options.workload)
     // A cycle that is found may stand for others: whatever we name in addition is judged by the verdict.
     if run.options.workload.hasPrefix("txn-"), !run.anomalies.isEmpty {
-      expectTrue(names.isEmpty == run.anomalies.isEmpty || difference?.verdict != nil, "\(names)")
+      #expect(names.isEmpty == run.anomalies.isEmpty || difference?.verdict != nil, "\(names)")
       #expect(run.anomalies.filter { !$0.isCycle }.isSubset(of: names.union(difference?.fewer ?? [])))
       return
     }

@@ -67,9 +67,9 @@ import Testing
   @Test(arguments: [UInt64(1)], [0, 150])
   func `the default meets challenge 3d on a busy machine too`(seed: UInt64, stalls: Int) throws {
     let figures = try run(seed: seed, stalls: stalls)
-    expectTrue(
-      figures.messagesAnOperation <= 2.5 && figures.median < 400
-        && figures.longest < (stalls == 0 ? 400 : 600))
+    expectAtMost(figures.messagesAnOperation, 2.5)
+    expectLess(figures.median, 400)
+    expectLess(figures.longest, stalls == 0 ? 400 : 600)
   }
 
   /// Fly.io's challenge 3e asks for less than 20 messages an operation, 1 s and 2 s.

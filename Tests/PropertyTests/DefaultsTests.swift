@@ -20,7 +20,7 @@ import Testing
     let makeHandler = try require(try HandlerRegistry.factory(words[0], arguments: Array(words.dropFirst())))
     let outcome = try require(try SimulationPlan(standard.merging(flags) { $1 }).run { _ in makeHandler() })
     expectEqual(outcome.results.validity, .valid, "\(outcome.results.consoleText)")
-    expectTrue(!outcome.run.history.operations.contains { $0.error?.name == "net-timeout" })
+    expectNone(outcome.run.history.operations) { $0.error?.name == "net-timeout" }
     return outcome
   }
 

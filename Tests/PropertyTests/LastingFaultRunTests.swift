@@ -65,7 +65,7 @@ import Testing
   func withoutALastingFaultTheVerdictIsUnknown(flags: [String: String]) throws {
     let results = try run("g-set", flags.merging(["no-heal": "yes"]) { $1 }) { DirectSender() }.results
     expectEqual(results.validity, .unknown)
-    expectEqual(results.reason?.contains("no fault was left active for --no-heal"), true)
+    expectContains(results.reason, "no fault was left active for --no-heal")
   }
 
   @Test func aNodeWithoutClientsIsReadAtTheEnd() throws {
@@ -126,7 +126,7 @@ import Testing
   @Test func withoutAMajorityTheVerdictOfConsensusIsUnknown() throws {
     let results = try run("lin-kv", ["fault": "kill n0,n1 5..", "no-heal": "yes"]).results
     expectEqual(results.validity, .unknown)
-    expectEqual(results.reason?.contains("no node with direct links to a majority"), true)
+    expectContains(results.reason, "no node with direct links to a majority")
   }
 
   @Test func theProbesOfKafkaAreFunctionsOfItsHistory() throws {
@@ -145,7 +145,8 @@ import Testing
     let history = try run("echo", ["idle": "3", "time-limit": "30"]).run.history
     let times = history.operations.filter { $0.kind == .invoke }.map(\.time)
     let pauses = zip(times, times.dropFirst()).map { $1 - $0 }.filter { $0 > .milliseconds(100) }
-    expectTrue(pauses.count >= 4 && pauses.allSatisfy { (.seconds(3) ... .milliseconds(3100)).contains($0) })
+    expectAtLeast(pauses.count, 4)
+    expectEach(pauses) { (.seconds(3) ... .milliseconds(3100)).contains($0) }
   }
 
   @Test(arguments: ["broadcast", "pn-counter", "kafka", "lin-kv", "txn-list-append"])
@@ -166,8 +167,8 @@ import Testing
     let outcome = try run("g-set", ["capacity": "4", "receivers": "independent"]) { DirectSender() }
     let arrivals = outcome.run.network.journal.records(since: .zero).filter { $0.type == "values" }.flatMap(
       \.received)
-    expectTrue(
-      arrivals.count > 70 && zip(arrivals, arrivals.dropFirst()).allSatisfy { $1 - $0 == .milliseconds(250) })
+    expectGreater(arrivals.count, 70)
+    expectEach(zip(arrivals, arrivals.dropFirst())) { $1 - $0 == .milliseconds(250) }
     expectEqual(outcome.results.validity, .invalid)
     expectAny(outcome.run.remarks) { $0.contains("still overloaded") }
   }
@@ -238,7 +239,8 @@ import Testing
         ]
         let outcome = try suite.run(workload, flags)
         let lasting = try require(LastingFaults(outcome.run.history))
-        expectTrue(!lasting.isEmpty && lasting.allowsProgress, "seed \(seed)")
+        expectTrue(!lasting.isEmpty, "seed \(seed)")
+        expectTrue(lasting.allowsProgress, "seed \(seed)")
         expectEqual(outcome.results.liveness?.validity, .valid, "seed \(seed)")
       }
     }

@@ -66,11 +66,11 @@ import Testing
     }
     let results = try require(outcome).results
     expectEqual(results.liveness?.validity, run.2 ? .valid : .invalid)
-    expectTrue(
+    #expect(
       run.2
         || results.consoleText.contains(
-          /n1 completed none of the \d+ `echo` requests that clients sent/)
-    )
+          /n1 completed none of the \d+ `echo` requests that clients sent/),
+      "\(results.consoleText)")
   }
 
   @Test(arguments: workloads.sorted().prefix(1), Trigger.allCases)
@@ -117,11 +117,12 @@ import Testing
     for seed in 1...4 as ClosedRange<UInt64> {
       let plan = try SimulationPlan.promised(workload, faults: [], seed: seed)
       let outcome = try require(plan.run { _ in Deaf() })
-      expectTrue(outcome.symptom != nil, "seed \(seed)")
+      expectNotNil(outcome.symptom, "seed \(seed)")
       expectEqual(outcome.results.validity, .invalid)
       let functions = Set(outcome.run.history.operations.filter(\.isClient).map(\.function))
       let unanswered = outcome.results.liveness?.anomalies.count ?? 0
-      expectTrue(unanswered > 0 && functions.isEmpty == false)
+      expectGreater(unanswered, 0)
+      expectEqual(functions.isEmpty, false)
     }
   }
 

@@ -92,7 +92,7 @@ import Testing
         }
         refused += outcome.run.history.operations.count { $0.error?.text?.contains("limit") == true }
       }
-      expectTrue(refused > 0 || workload == "echo")
+      #expect(refused > 0 || workload == "echo", "\(workload) rejected nothing")
     }
   }
 }

@@ -33,7 +33,7 @@ import Testing
         expectEqual(plan.options.conflict, nil)
         let outcome = try require(
           plan.run { _ in schedule.workload == "lin-kv" ? LinKV() as any Handler : TxnListAppend() })
-        expectTrue(
+        #expect(
           outcome.results.validity == .valid || outcome.results.isIncomplete,
           "\(plan.command)\n\(outcome.results.consoleText)")
       }

@@ -49,7 +49,8 @@ import Testing
       "workload": "echo", "node-count": "2", "time-limit": "14", "fault": "kill n1 1..2; pause n1 2.5..3",
     ])
     let run = try require(plan.run { _ in MuteAfterRestart() }).run
-    expectTrue(run.failure != nil && run.now < run.origin + .seconds(14))
+    expectNotNil(run.failure)
+    expectLess(run.now, run.origin + .seconds(14))
   }
 
   /// The types of what nodes were handed between their start and their `init_ok`, or while they were down.

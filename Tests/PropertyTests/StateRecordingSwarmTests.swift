@@ -77,7 +77,7 @@ import Testing
         for text in made.suffix(3) { #expect(throws: Never.self) { try RawJSON(parsing: text) } }
       }
     }
-    expectTrue(workload == "echo" || restarts > 0)
+    #expect(workload == "echo" || restarts > 0, "\(workload) never restarted")
   }
 
   /// The texts without those that say the same as the one before, or that offer nothing.

@@ -44,9 +44,8 @@ import Testing
   {
     for seed in UInt64(1)...100 {
       let options = try SimulationPlan.drawn(workload, ["time-limit": "5"], seed: seed).options
-      expectTrue(
-        options.timeLimit == .seconds(5) && options.script.allSatisfy { $0.start < .seconds(5) },
-        "seed \(seed)")
+      expectEqual(options.timeLimit, .seconds(5), "seed \(seed)")
+      expectEach(options.script, "seed \(seed)") { $0.start < .seconds(5) }
     }
   }
 
@@ -55,7 +54,8 @@ import Testing
   func aSwarmCommitsSomethingBeforeItDestroysTheCluster(workload: String, seed: UInt64) throws {
     let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
     let outcome = try require(try SimulationPlan.drawn(workload, seed: seed).run { _ in makeHandler() })
-    expectTrue(outcome.plan.kills && outcome.plan.disks == nil)
+    expectTrue(outcome.plan.kills)
+    expectNil(outcome.plan.disks)
     expectEqual(outcome.results.validity, .valid, "\(outcome.results.conclusion)")
   }
 
@@ -81,7 +81,8 @@ import Testing
   @Test func aSwarmLeavesTimeForFaultsAfterAGivenDelay() throws {
     for seed in UInt64(1)...30 {
       let options = try SimulationPlan.drawn("lin-kv", ["nemesis-delay": "50"], seed: seed).options
-      expectTrue(options.timeLimit > .seconds(50) && options.script.allSatisfy { $0.start >= .seconds(50) })
+      expectGreater(options.timeLimit, .seconds(50))
+      expectEach(options.script) { $0.start >= .seconds(50) }
     }
   }
 
@@ -95,9 +96,9 @@ import Testing
 
   @Test func aLargeClusterHasFewRestartsButRapidOnes() throws {
     let options = try SimulationPlan.drawn("broadcast", seed: 232).options
-    expectTrue(
-      options.nodes.count == 70 && options.faults.contains(.kill)
-        && options.nemesisInterval == .milliseconds(100))
+    expectEqual(options.nodes.count, 70)
+    expectContains(options.faults, .kill)
+    expectEqual(options.nemesisInterval, .milliseconds(100))
     expectAtMost(options.timeLimit - (options.nemesisDelay ?? .zero), .seconds(1))
   }
 
@@ -130,7 +131,9 @@ import Testing
         Int(plan.options.latency.mean) + conditions.longestStall
         + (conditions.slowNodes > 0 ? conditions.processingDelay : 0)
       let bound = try require(plan.options.livenessBound)
-      expectTrue(delay < 100 ? bound == .seconds(10) : (.seconds(11) ... .seconds(17)).contains(bound))
+      #expect(
+        delay < 100 ? bound == .seconds(10) : (.seconds(11) ... .seconds(17)).contains(bound),
+        "delay \(delay), bound \(bound)")
       slow += delay < 100 ? 0 : 1
     }
     expectContains((20..<180), slow)

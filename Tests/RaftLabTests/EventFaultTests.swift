@@ -50,7 +50,7 @@ import Testing
   ])
   func aWrongFaultIsRejected(text: String, reason: String) {
     let error = #expect(throws: ScriptedFault.Refusal.self) { try ScriptedFault(parsing: text) }
-    expectEqual(error?.description.contains(reason), true)
+    expectContains(error?.description, reason)
   }
 
   @Test func aFaultHitsTheNodeOfItsEvent() throws {
@@ -66,7 +66,8 @@ import Testing
 
   @Test func eachPartitionEndsThePreviousPartition() throws {
     let faults = try run("on leader: partition it|others").run.history.faults
-    expectTrue(faults.count > 2 && faults.dropLast().map(\.end) == faults.dropFirst().map(\.start))
+    expectGreater(faults.count, 2)
+    expectEqual(faults.dropLast().map(\.end), faults.dropFirst().map(\.start))
   }
 
   @Test func faultsCanBeLeftOut() throws {
@@ -85,8 +86,7 @@ import Testing
   }
 
   @Test func aRuleThatNeverFiresMakesTheVerdictUnknown() throws {
-    try expectEqual(
-      run("on snapshot: kill it for 1").results.reason?.contains("no snapshot event occurred"), true)
+    try expectContains(run("on snapshot: kill it for 1").results.reason, "no snapshot event occurred")
   }
 
   private func messages(_ outcome: SimulationOutcome) -> [MessageRecord] {

@@ -44,7 +44,7 @@ import Testing
     let line = "stepping down role=follower term=1"
     let script = TraceScript(harmless + "n1 asked for vote=n2\nn1 \(line)")
     expectEqual(script.results().validity, .valid)
-    expectEqual(script.results().raft?.remark?.contains(line), true)
+    expectContains(script.results().raft?.remark, line)
     expectEqual(RaftTrace(header: script.trace.header, changes: [], nodes: []).ignoredChange, line)
   }
 
@@ -74,7 +74,8 @@ import Testing
     expectPrefix(text(start + "n1 sends\n" + end), "A state line of n1 came late")
     expectLacks(text(start + end), "late")
     let unclear = text(start + "n1 sends\n" + end + "200 n1 sends")
-    expectTrue(unclear.hasPrefix("n0 committed entry 1") && unclear.contains("could also be late"))
+    expectPrefix(unclear, "n0 committed entry 1")
+    expectContains(unclear, "could also be late")
   }
 
   @Test func omittedAndBufferedLinesAreNamed() {
@@ -97,7 +98,8 @@ import Testing
     }
     let results = TraceScript(terms.joined(), nodes: 2, end: 4000).results(.elections)
     let anomaly = try require(results.anomalies.first)
-    expectTrue(anomaly.name == "no-leader" && anomaly.explanation.hasPrefix(start), "\(anomaly.explanation)")
+    expectEqual(anomaly.name, "no-leader", "\(anomaly.explanation)")
+    expectPrefix(anomaly.explanation, start)
   }
 
   @Test(arguments: [("n1", "before the leader n1 had committed"), ("n2", "whose leader n0 was deposed")])
@@ -106,8 +108,8 @@ import Testing
     let history = History(op("read", "[0,null]", 200...210, on: node))
     let causes = ReadCauses(trace: TraceScript(TraceScript.election + lines).trace, history: history)
     let anomaly = causes.explaining(Anomaly("nonlinearizable", "It was stale.", operations: [1]))
-    expectTrue(
-      anomaly.explanation.hasPrefix("\(node) answered a read") && anomaly.explanation.contains(words))
+    expectPrefix(anomaly.explanation, "\(node) answered a read")
+    expectContains(anomaly.explanation, words)
     let other = causes.explaining(Anomaly("incompatible-order", "The lists differ.", operations: [1]))
     expectEqual(other.explanation, "The lists differ.")
   }

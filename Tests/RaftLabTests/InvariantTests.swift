@@ -56,7 +56,8 @@ import Testing
   ])
   func theFirstSentenceNamesTheBug(script: String, rule: RaftRule, words: String) throws {
     let finding = try require(TraceScript(Self.committed + script).violation)
-    expectTrue(finding.name == rule.rawValue && finding.facts[0].contains(words), "\(finding.facts)")
+    expectEqual(finding.name, rule.rawValue, "\(finding.facts)")
+    expectContains(finding.facts[0], words, "\(finding.facts)")
   }
 
   @Test(arguments: ["log=", "last="])
@@ -106,7 +107,7 @@ import Testing
   @Test func inRealTimeTheOrderOfNodesDoesNotCount() {
     let script =
       TraceScript.election + "n1 role=leader term=2 vote=n1 log=1:2 commit=1\nn2 term=2 vote=n1 log=1:2\n"
-    expectTrue(TraceScript(script).violation != nil)
+    expectNotNil(TraceScript(script).violation)
     expectPrefix(
 
       TraceScript(script, isOrdered: false).results().conclusion,
@@ -120,7 +121,7 @@ import Testing
       $0.hasServices = true
     }
     expectEqual(results.validity, .valid)
-    expectEqual(results.warnings.first?.text.contains("two-leaders"), true)
+    expectContains(results.warnings.first?.text, "two-leaders")
     // The other services do not count for the majority.
     expectEqual(TraceScript(Self.committed, nodes: 7).results { $0.hasServices = true }.validity, .valid)
     expectEqual(

@@ -34,9 +34,8 @@ import Testing
         }
         expectTrue(
           agrees ?? broken.isEmpty,
-          "seed \(seed): \(broken), \(finding?.facts ?? []), after \(lines.suffix(8))"
-        )
-        expectTrue(cluster.mistake < 10 || broken.isEmpty, "seed \(seed) has no mistake")
+          "seed \(seed): \(broken), \(finding?.facts ?? []), after \(lines.suffix(8))")
+        #expect(cluster.mistake < 10 || broken.isEmpty, "seed \(seed) has no mistake")
       }
       let expected = RaftRule.allCases.filter { $0 != .snapshotWentBack && $0 != .acknowledgedWithoutCommit }
       expectEqual(Set(found.keys), Set(expected.map(\.rawValue) + ["none"]), "\(found)")

@@ -83,7 +83,7 @@ import Testing
   @Test func aMalformedReplyComesFirst() {
     let history = History(op("read", "[0,null]", 1000...1010, .info, error: "malformed-reply"))
     let results = TraceScript(TraceScript.election, end: 2000).results(.answers, history: history)
-    expectEqual(results.anomalies.first?.explanation.hasPrefix("n0 sent a malformed reply to a `read`"), true)
+    expectPrefix(results.anomalies.first?.explanation, "n0 sent a malformed reply to a `read`")
   }
 
   @Test func timeoutsMustVary() {
@@ -103,8 +103,8 @@ import Testing
   }
 
   @Test func missingFieldsAndSituationsMakeTheVerdictUnknown() {
-    expectEqual(TraceScript("").results(.elections).reason?.contains("logged no state line"), true)
-    expectEqual(TraceScript(Self.followers).results(.replication).reason?.contains("logged no log="), true)
+    expectContains(TraceScript("").results(.elections).reason, "logged no state line")
+    expectContains(TraceScript(Self.followers).results(.replication).reason, "logged no log=")
     for requirement in RaftSituations.all.map(\.situation) + [
       .snapshots, .answers, .smallDirectory, .logFreeReads,
     ] {

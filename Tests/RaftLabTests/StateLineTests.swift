@@ -10,7 +10,9 @@ import Testing
 
   @Test func aLineGivesTheState() throws {
     let state = try require(TraceScript(Self.plain).lastState)
-    expectTrue(state.leads(3) && state.vote == .node(1) && state.commit == 7)
+    expectTrue(state.leads(3))
+    expectEqual(state.vote, .node(1))
+    expectEqual(state.commit, 7)
     expectEqual([5, 6, 9, 10].map { state.log?.term(at: $0) }, [1, 3, 3, nil])
   }
 
@@ -79,7 +81,8 @@ import Testing
   func aLoggersSuffixIsNotPartOfTheChecksum(line: String) {
     let lines = ["n0", "n1"].map { "\($0) \(line.replacing("X", with: $0))\n" }
     let script = TraceScript(TraceScript.election + lines.joined())
-    expectTrue(script.lastState?.checksum != nil && script.results().validity == .valid)
+    expectNotNil(script.lastState?.checksum)
+    expectEqual(script.results().validity, .valid)
   }
 
   /// In real time, lines have the same time if Eddy reads them at once, even if they come from different handlers.
@@ -134,12 +137,11 @@ import Testing
   func anUnreadableValueMakesTheVerdictUnknown(field: String) {
     let results = TraceScript("\(TraceScript.election)n0 role=leader \(field)").results()
     expectEqual(results.validity, .unknown)
-    expectEqual(results.reason?.contains("n0 logged `role=leader \(field)`"), true)
+    expectContains(results.reason, "n0 logged `role=leader \(field)`")
   }
 
   @Test func aLogThatNeverHasTheCommittedEntriesMakesTheVerdictUnknown() {
-    expectEqual(
-      TraceScript(TraceScript.election + "n0 commit=9").results().reason?.contains("commit=9"), true)
+    expectContains(TraceScript(TraceScript.election + "n0 commit=9").results().reason, "commit=9")
   }
 
   @Test func tooManyStatesMakeTheVerdictUnknown() {
@@ -172,6 +174,6 @@ import Testing
       RaftTrace.Change($0.json(nodes: trace.nodes), nodes: trace.nodes)
     }
     expectEqual(RaftTrace(header: trace.header, changes: changes, nodes: trace.nodes), trace)
-    expectTrue(RaftTrace(header: trace.header, changes: changes.dropLast(), nodes: trace.nodes).gap != nil)
+    expectNotNil(RaftTrace(header: trace.header, changes: changes.dropLast(), nodes: trace.nodes).gap)
   }
 }

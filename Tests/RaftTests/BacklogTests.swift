@@ -85,7 +85,9 @@ import Testing
     }
     write(cluster, at: leader, from: 1_000, to: 4_000)
     cluster.run(untilMilliseconds: 5_000)
-    expectTrue(direct > 0 && relayed > 0 && bytes == 0)
+    expectGreater(direct, 0)
+    expectGreater(relayed, 0)
+    expectEqual(bytes, 0)
   }
 
   /// The leader has fallen silent before, and no client wakes it.

@@ -95,6 +95,8 @@ import Testing
     let answer = try require(
       node.pass(milliseconds: 100).first { if case .vote = $0.0.body { true } else { false } })
     guard case .vote(let vote) = answer.0.body else { return }
-    expectTrue(vote.isGranted && vote.isPreliminary == isPreliminary && answer.1 == 2)
+    expectTrue(vote.isGranted)
+    expectEqual(vote.isPreliminary, isPreliminary)
+    expectEqual(answer.1, 2)
   }
 }

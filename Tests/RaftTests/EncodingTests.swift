@@ -113,7 +113,8 @@ import Testing
   @Test func damagedMessagesAreRefusedOrAreOthersThatAnEngineSurvives() {
     var leader = RaftNode(.recovered([.vote(term: 2, candidate: nil)]))
     leader.becomeLeader()
-    expectTrue(leader.raft.isLeader && leader.raft.term == 3)
+    expectTrue(leader.raft.isLeader)
+    expectEqual(leader.raft.term, 3)
     for bytes in Self.messages.flatMap({ damaged($0.1) }) {
       guard let message = try? RaftMessage(decoding: bytes) else { continue }
       expectEqual(message.encoded, bytes)

@@ -41,7 +41,7 @@ import Testing
     while !isCommitted(after: term, in: cluster) {
       time += 10
       cluster.run(untilMilliseconds: time)
-      try require(time < moment + 5_000)
+      try #require(time < moment + 5_000)
     }
     expectEqual(cluster.violation, nil)
     return time - moment
@@ -66,7 +66,7 @@ import Testing
       while cluster.pendingCount > 0 {
         time += 50
         cluster.run(untilMilliseconds: time)
-        try require(time < 30_000)
+        try #require(time < 30_000)
       }
       longest = max(longest, time - 7_800)
       expectEqual(cluster.violation, nil)
@@ -89,7 +89,8 @@ import Testing
     cluster.pause(follower)
     cluster.at(4_000) { cluster.resume(follower) }
     cluster.run(untilMilliseconds: 15_000)
-    try require(cluster.leader == leader && cluster.pendingCount == 0)
+    try requireEqual(cluster.leader, leader)
+    try requireEqual(cluster.pendingCount, 0)
 
     cluster.kill(leader)
     cluster.write(0, at: follower)

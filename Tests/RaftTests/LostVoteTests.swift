@@ -20,7 +20,8 @@ import Testing
       expectEqual(node.raft.canHaveLeader, count - other + 1 > count / 2)
       node.receive(learner(), term: node.raft.term, from: other)
     }
-    expectTrue(!node.raft.isLeader && !node.raft.canHaveLeader)
+    expectTrue(!node.raft.isLeader)
+    expectTrue(!node.raft.canHaveLeader)
     expectEqual(node.raft.nodesWithoutVote, Array(1..<count))
     expectEqual(node.raft.readability(at: node.now), .nothing)
   }

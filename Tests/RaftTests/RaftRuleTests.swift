@@ -113,7 +113,7 @@ import Testing
     node.append([Entry(term: 1), Entry(term: 1)], after: .zero, commit: 2)
     expectEqual(node.raft.commit, 2)
     let directives = node.snapshot(at: Position(term: 1, index: 1), sessions: [0, 0, 0])
-    expectTrue(!directives.contains { if case .restore = $0 { true } else { false } })
+    expectNone(directives) { if case .restore = $0 { true } else { false } }
     expectEqual(node.raft.commit, 2)
   }
 

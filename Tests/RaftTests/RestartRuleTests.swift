@@ -62,6 +62,7 @@ import Testing
       }
       return try require(batches.first).session
     }
-    expectTrue(sessions[0] > 1_000 && sessions[1] > sessions[0])
+    expectGreater(sessions[0], 1_000)
+    expectGreater(sessions[1], sessions[0])
   }
 }

@@ -96,10 +96,11 @@ import Testing
   }
 
   @Test(arguments: ["error", "tcp reset", "tcp accept"])
-  func aMessageWithoutContentTellsNothing(type: String) {
+  func aMessageWithoutContentTellsNothing(type: String) throws {
     expectEmpty(account([message("n0", "n1", type, 15, 25)]))
     let both = account([message("n0", "n1", type, 15, 45), message("n0", "n1", "update", 16, 55)])
-    expectTrue(both.count == 1 && both[0].contains("(`update`) arrived"))
+    try requireEqual(both.count, 1)
+    expectContains(both[0], "(`update`) arrived")
   }
 
   @Test func ofOperationsAtTheSameTimeTheWrongOnesIgnoranceIsTold() {

@@ -75,7 +75,7 @@ import Testing
     expectContains(results.consoleText, "nor ruled out: fault 39, ")
     let pair = cause { $0.faults == Set(0..<$0.faults.count) ? $0.faults.contains(1) : nil }
     expectEqual(pair?.faults, [0, 1])
-    expectEqual(pair?.sentence.contains("(fault 1). Before that, db was down (killed) from"), true)
+    expectContains(pair?.sentence, "(fault 1). Before that, db was down (killed) from")
   }
 
   @Test func anUntestedPauseBeforeACrashIsNoPartOfTheCause() {
@@ -155,7 +155,7 @@ import Testing
     otherwise = recording.testRecord
     recording.testRecord.commands[0].output.append("FAILED t.py::test_b")
     let found = cause { $0.faults.contains(3) }
-    expectEqual(found?.line.hasSuffix("(fault 3). This explains `test t.py::test_b failed`."), true)
+    expectSuffix(found?.line, "(fault 3). This explains `test t.py::test_b failed`.")
   }
 
   @Test func theLastOfManyFaultsComesFirst() {
@@ -163,7 +163,7 @@ import Testing
     expectEqual(cutShort?.faults, [32])
     let three = cause { $0.faults.isSuperset(of: [7, 9, 36]) }
     expectEqual(three?.faults, [7, 9, 36])
-    expectEqual(three?.sentence.contains("(fault 36). Before that, db was down (killed) from 7.000 s"), true)
+    expectContains(three?.sentence, "(fault 36). Before that, db was down (killed) from 7.000 s")
   }
 
   @Test func aFaultThatLostDataIsTriedFirst() {
@@ -174,16 +174,16 @@ import Testing
     expectEqual(reruns.count, 7)
     lose(.renaming, .directoryUnsynced)
     let name = cause { $0.faults.contains(2) && $0.keptWrites.isEmpty }
-    expectEqual(name?.sentence.hasPrefix("db did not fsync the directory of `/data/orders`"), true)
+    expectPrefix(name?.sentence, "db did not fsync the directory of `/data/orders`")
   }
 
   @Test func noFsyncIsMissingIfACrashIsEnoughOrOneWasRunning() {
     lose(.write, .unsynced)
     let crash = cause { $0.faults.contains(2) }
-    expectEqual(crash?.line.hasPrefix("Cause: db was down"), true)
+    expectPrefix(crash?.line, "Cause: db was down")
     lose(.write, .syncRunning)
     let running = cause { $0.faults.contains(2) && $0.keptWrites.isEmpty }
-    expectEqual(running?.line.hasPrefix("Cause: db did not finish the fsync"), true)
+    expectPrefix(running?.line, "Cause: db did not finish the fsync")
   }
 
   @Test func aConditionIsNamedIfItIsNeeded() {
@@ -191,7 +191,7 @@ import Testing
     let alone = cause(conditions: all) { !$0.removedConditions.contains(1) }
     expectEqual(alone?.line, "Cause: The failure needs no fault, only clock jumps.")
     let both = cause(conditions: all) { !$0.removedConditions.contains(1) && $0.faults.contains(5) }
-    expectEqual(both?.sentence.hasSuffix("(fault 5), together with clock jumps."), true)
+    expectSuffix(both?.sentence, "(fault 5), together with clock jumps.")
     let nothing = cause(conditions: all) { _ in true }
     expectEqual(nothing?.line, "Cause: The failure needs no fault.")
     let unknown = cause(conditions: all) { $0.removedConditions.isEmpty ? true : nil }

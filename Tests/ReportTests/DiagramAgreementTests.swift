@@ -114,7 +114,7 @@ import Testing
       ])
     // Two pauses at once do not share a bar.
     expectEqual(Set(bars.flatMap { $0.elements("rect", style: "bar") }.map { $0.attributes["x"] }).count, 5)
-    expectEqual(svg.operations.first?.contains("info 1.000 s"), true)
+    expectContains(svg.operations.first, "info 1.000 s")
   }
 
   @Test func theAxisTruncatesTimesAsAccountsDo() throws {

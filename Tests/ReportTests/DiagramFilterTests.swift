@@ -153,7 +153,9 @@ import Testing
                   diagram.omissions.filter { $0.subject == subject }.reduce(0) { $0 + $1.count }
                 }
                 expectEqual(svg.messages.count, diagram.messageCount)
-                expectTrue(diagram.messageCount <= limit || !around.isEmpty)
+                #expect(
+                  diagram.messageCount <= limit || !around.isEmpty, "\(diagram.messageCount) exceeds \(limit)"
+                )
                 expectEqual(diagram.messageCount + omitted(.message), recording.messages.count)
                 expectEqual(svg.operations.count + omitted(.operation), invocations.count)
                 let head = svg.texts.joined(separator: " ")

@@ -120,7 +120,7 @@ extension Recording {
   func withoutEvidenceTheFilesAreOnlyListed(content: String) {
     let text = text([powerLoss(change("server.log", 4150, content))])
     expectContains(text, "discarded unsynced changes to `server.log`.")
-    expectLacks(text, "Likely cause", "\(text)")
+    expectLacks(text, "Likely cause")
   }
 
   @Test(arguments: [4000, 9500]) func aPowerLossAtAnotherTimeIsNotMentioned(time: Int) {
@@ -167,7 +167,7 @@ extension Recording {
   @Test func aRerunClearsAFileThatHasTheValue() {
     let text = text([powerLoss(change("wal", 4150, "17"))]) { _ in false }
     expectContains(text, "also occurs in a rerun that keeps the unsynced writes")
-    expectLacks(text, "fsync ", "\(text)")
+    expectLacks(text, "fsync ")
   }
 
   @Test func aDigitInBinaryDataIsNoProof() {
@@ -272,10 +272,12 @@ extension Recording {
     let dense = (0..<2000).map { sync("db", 4300 + $0 / 10...4301 + $0 / 10) }
     let shown = files(dense + [sync("<b>", 4800...4801, .failed), powerLoss(change("<b>", 4150, "17"))])
     expectContains(shown[0], ##"<a href="#loss-4.900">power was lost at 4.900 s</a>"##)
-    expectTrue(shown[0].contains(#"<tr id="loss-4.900">"#) && shown[0].contains("<code>&lt;b&gt;</code>"))
+    expectContains(shown[0], #"<tr id="loss-4.900">"#)
+    expectContains(shown[0], "<code>&lt;b&gt;</code>")
     expectContains(shown[1], "fsync of db, 4.300 s to 4.500 s, 2,000 times")
-    expectTrue(
-      shown[1].contains("failed fsync of &lt;b&gt;") && shown[1].contains("power loss, 1 change lost"))
-    expectTrue(!files([])[0].contains(#"id="disks""#) && !files([])[0].contains(#""disks":"#))
+    expectContains(shown[1], "failed fsync of &lt;b&gt;")
+    expectContains(shown[1], "power loss, 1 change lost")
+    expectLacks(files([])[0], #"id="disks""#)
+    expectLacks(files([])[0], #""disks":"#)
   }
 }

@@ -241,7 +241,7 @@ import Testing
       .nemesis("pause", 170, #"["n0"]"#), .nemesis("resume", 180, #"["n0"]"#),
     ]
     let named = faultsNamed(more: later) { !$0.contains(4) || !$0.contains(2) && $0.contains(3) }
-    expectEqual(named.first?.hasSuffix("(fault 4)."), true, "\(named)")
+    expectSuffix(named.first, "(fault 4).", "\(named)")
   }
 
   @Test func aLossIsNamedIfTheAnomalyGoesWhenTheMessageArrives() {
@@ -259,8 +259,7 @@ import Testing
   /// The number is that of `--without-faults`, which counts those that were left out.
   @Test(arguments: [([0], 1), ([1], 0), ([0, 1, 3], 2), ([0, 2], 1)] as [(Set<Int>, Int)])
   func aFaultKeepsItsNumberWhenOthersAreLeftOut(skipped: Set<Int>, number: Int) {
-    expectEqual(
-      faultsNamed(skipped: skipped) { !$0.contains(0) }.first?.hasSuffix("(fault \(number))."), true)
+    expectSuffix(faultsNamed(skipped: skipped) { !$0.contains(0) }.first, "(fault \(number)).")
   }
 
   /// Each message has a number of its own, which may be that of a value.

@@ -49,13 +49,15 @@ import Testing
     expectContains(late, "Likely cause: A message was overtaken.")
     expectContains(late, "2 of key 9 reached it at 0.150 s (message 3)")
     let timely = try text(workload, format: format, arrival: 25)
-    expectTrue(!timely.contains("Likely cause") && !timely.contains("network"), "\(timely)")
+    expectLacks(timely, "Likely cause")
+    expectLacks(timely, "network")
   }
 
   @Test func ofAnUnknownEncodingOnlyALossDuringTheWriteIsKnown() throws {
     try expectContains(
       self.text("kafka", format: #""9/V""#, arrival: nil), "During the write of record 2 of key 9, n0 sent")
     let text = try text("kafka", format: #""9/V""#, arrival: 25)
-    expectTrue(text.contains("Invalid") && !text.contains("message"), "\(text)")
+    expectContains(text, "Invalid")
+    expectLacks(text, "message")
   }
 }

@@ -82,7 +82,7 @@ import Testing
 
   @Test func anExceptionBeforeARestartComesLast() {
     let trace = "Exception in thread \"a\" a.Down\n\tat a.Node.run(Node.java:3)"
-    expectEqual(recording(log(trace, at: 2, 12, node: 1)).exception?.sentence.contains("at 12.000 s"), true)
-    expectEqual(recording(log(trace, at: 2, node: 1)).exception?.sentence.contains("restarted later"), true)
+    expectContains(recording(log(trace, at: 2, 12, node: 1)).exception?.sentence, "at 12.000 s")
+    expectContains(recording(log(trace, at: 2, node: 1)).exception?.sentence, "restarted later")
   }
 }

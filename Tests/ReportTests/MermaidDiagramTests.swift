@@ -110,7 +110,7 @@ private struct SequenceDiagram {
     let read = try SequenceDiagram(diagram.text)
     expectEqual(read.lines.count, 5)
     expectEqual(read.notes, diagram.omissions.map { "not shown: \($0)" })
-    expectEqual(read.notes.first?.contains("15 messages sent from"), true)
+    expectContains(read.notes.first, "15 messages sent from")
     expectEmpty(try SequenceDiagram(MermaidDiagram(Recording(nodes: ["n0"], [])).text).lines)
   }
 
@@ -134,7 +134,7 @@ private struct SequenceDiagram {
     expectEach(diagram.participants.values) { ["c0", "n0", "n1"].contains($0) }
     let all = MermaidDiagram(recording).text
     expectEach(all.unicodeScalars) { $0 == "\n" || $0.properties.generalCategory != .control }
-    expectTrue(!all.unicodeScalars.contains { $0.properties.generalCategory == .format })
+    expectNone(all.unicodeScalars) { $0.properties.generalCategory == .format }
     expectLess(all.unicodeScalars.count, 20_000)
     if text == "a;b" { expectPrefix(diagram.lines[0].label, "a;b 0.002 s") }
   }

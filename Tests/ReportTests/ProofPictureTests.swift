@@ -40,7 +40,8 @@ import Testing
     let types = try parse(xml: LamportDiagram(recording, filter: filter).svg).messageNames.map {
       String($0.prefix { $0 != " " })
     }
-    expectTrue(types.contains("read") && types.contains("read_ok"))
+    expectContains(types, "read")
+    expectContains(types, "read_ok")
     return types.filter { !$0.hasPrefix("read") }
   }
 
@@ -134,7 +135,8 @@ import Testing
         page.components(separatedBy: #"id="run-data">"#).last?.components(separatedBy: "<").first)
       let run = try JSONValue(parsing: data)
       let embedded = Set(run["operations"]?.elements.compactMap { $0["end"]?.integer } ?? [])
-      expectTrue(embedded.count < count && embedded.isSuperset(of: cited.map { 2 * $0 + 1 } + [12001]))
+      expectLess(embedded.count, count)
+      expectEmpty(Set(cited.map { 2 * $0 + 1 } + [12001]).subtracting(embedded))
       expectEqual(run["messages"]?["count"]?.integer, trips.count)
 
       let picture = try parse(xml: try require(files.first { $0.name == "messages.svg" }).text)

@@ -64,7 +64,8 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
 
   @Test func theDiagramShowsTheMessagesAndRolesThatLeadToTheMoment() throws {
     let svg = try diagram()
-    expectTrue(svg.messages.count == 2 && svg.messageNames.allSatisfy { $0.contains("vote") })
+    expectEqual(svg.messages.count, 2)
+    expectEach(svg.messageNames) { $0.contains("vote") }
     let labels = svg.elements("text", style: "role").map(\.text)
     #expect(Set(labels).isSuperset(of: ["leader, term 2", "candidate, term 3", "leader, term 3"]))
     expectEqual(svg.elements("rect", style: "role-leader").compactMap(\.title).count, 2)
@@ -83,7 +84,8 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
       change(705, 0, voter), RaftTrace.Change(time: 705.ms, node: 0, kind: .stopped),
     ]
     let labels = try parse(xml: LamportDiagram(recording).svg).elements("text", style: "where").map(\.text)
-    expectTrue(labels.contains("voted for n1") && labels.contains("down, term 3"))
+    expectContains(labels, "voted for n1")
+    expectContains(labels, "down, term 3")
   }
 
   @Test func heartbeatsAreIdleExceptForTheFirstLoss() {
@@ -101,7 +103,8 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
     let columns = LogColumns.of([
       state(.leader, 500, log: long, commit: 777), state(.follower, 1, log: [(Int.max, 1)]),
     ])
-    expectTrue(columns.count <= LogColumns.limit && columns[0].lowerBound == 1)
+    expectAtMost(columns.count, LogColumns.limit)
+    expectEqual(columns[0].lowerBound, 1)
     expectEach(zip(columns, columns.dropFirst())) { $0.upperBound + 1 == $1.lowerBound }
     for index in [10, 11, 777, 5000, Int.max] { expectContains(columns, index...index) }
   }

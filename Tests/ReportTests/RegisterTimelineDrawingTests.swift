@@ -53,7 +53,8 @@ import Testing
     let bars = picture.elements("rect", style: "known")
     expectEqual(circles, circles.sorted())
     for (circle, bar) in zip(circles, bars) {
-      expectTrue(circle > number(bar, "x") && circle < number(bar, "x") + number(bar, "width"))
+      expectGreater(circle, number(bar, "x"))
+      expectLess(circle, number(bar, "x") + number(bar, "width"))
     }
   }
 
@@ -79,7 +80,7 @@ import Testing
     let offender = try require(picture.elements("rect", style: "wrong").first)
     expectGreater(
       number(unknown, "x") + number(unknown, "width"), number(offender, "x") + number(offender, "width"))
-    expectEqual(unknown.title?.contains("outcome unknown"), true)
+    expectContains(unknown.title, "outcome unknown")
   }
 
   @Test func ofALongHistoryOnlyTheProofIsDrawn() throws {

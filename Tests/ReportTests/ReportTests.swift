@@ -47,7 +47,8 @@ import Testing
     let diagram = try require(page.range(of: "class=\"lamport\""))
     let plot = try require(page.range(of: "id=\"operations-over-time\""))
     expectContains(page, ">Invalid</p>")
-    expectTrue(wrong.lowerBound < diagram.lowerBound && diagram.lowerBound < plot.lowerBound)
+    expectLess(wrong.lowerBound, diagram.lowerBound)
+    expectLess(diagram.lowerBound, plot.lowerBound)
     expectContains(page, "eddy simulate -w broadcast --seed 5")
     expectContains(page, "&lt;started&gt; &amp; well")
   }
@@ -88,9 +89,10 @@ import Testing
     let results = Results(
       history: recording.history, network: NetworkStatistics(), workload: SetFullChecker(add: "broadcast"))
     let page = try require(report(recording, results)["index.html"])
-    expectTrue(!page.contains("until stable") && page.contains("<dt>value lost</dt><dd>1</dd>"))
-    expectTrue(
-      !results.consoleText.contains("stable after") && results.consoleText.contains("; 1 value lost."))
+    expectLacks(page, "until stable")
+    expectContains(page, "<dt>value lost</dt><dd>1</dd>")
+    expectLacks(results.consoleText, "stable after")
+    expectContains(results.consoleText, "; 1 value lost.")
   }
 
   @Test func aPassingRunSaysSo() throws {
@@ -144,12 +146,12 @@ import Testing
     expectEqual(whole.events.count, trace.events.count)
     let focus = try require(trace.events.lastIndex { $0.kind == .complete })
     let window = EmbeddedWindow(trace, around: focus, limit: 10)
-    expectTrue(window.messages.count < 20 && window.events.contains(focus))
+    expectLess(window.messages.count, 20)
+    expectContains(window.events, focus)
     let embedded = Set(window.events)
     for message in window.messages {
-      expectTrue(
-        embedded.contains(trace.sends[message])
-          && embedded.isSuperset(of: trace.arrivals[message].map { Int($0) }))
+      expectContains(embedded, trace.sends[message])
+      expectEmpty(Set(trace.arrivals[message].map { Int($0) }).subtracting(embedded))
     }
     let json = String(decoding: EmbeddedRun(report, trace, messageLimit: 10).json, as: UTF8.self)
     expectContains(json, #""excerpt":["#)
@@ -194,7 +196,8 @@ import Testing
       $0.attributes["class"]
     }
     expectEqual(marks, ["ok", "info", "fail"])
-    expectTrue(plot.texts.contains("failed") && plot.texts.contains("indeterminate"))
+    expectContains(plot.texts, "failed")
+    expectContains(plot.texts, "indeterminate")
   }
 
   @Test func aMatrixOfManyNodesKeepsTheBusiest() throws {

@@ -37,7 +37,7 @@ import Testing
       "slow-nodes": "1", "stalls": "5", "disk-faults": "slow", "capacity": "1000", "stale-seq-kv": "yes",
       "link-spread": "40", "uptime": "1", "bandwidth": "1mbit", "delay-threads": "yes",
     ])
-    try require(RunCondition.all(in: plan) == RunCondition.table)
+    try requireEqual(RunCondition.all(in: plan), RunCondition.table)
     var failed: SimulationOutcome = try require(plan.run(makeHandler: { _ in Generator(step: 0) }))
     failed.delays.add(program: "node", hasSites: true)
     let passed: SimulationOutcome = try require(plain.run(makeHandler: { _ in Generator(step: 1) }))

@@ -25,7 +25,8 @@ import Testing
 
   @Test func equalRunsHaveNoDifference() {
     let difference = RunDifference(recording(trips), recording(trips))
-    expectTrue(difference.isEmpty && difference.time == nil)
+    expectTrue(difference.isEmpty, "\(difference)")
+    expectNil(difference.time)
     expectEqual(difference.words(("A", "B")), "The runs are identical (8 steps each).")
   }
 
@@ -61,7 +62,9 @@ import Testing
       recording([], [op("write", "[\(padding)222]", 10...40)]))
     for difference in [ofMessages, ofEntries] {
       let texts: [String] = difference.sides.map { $0.next ?? "" }
-      expectTrue(texts[0].contains("111") && texts[1].contains("222") && texts[0].count < 200, "\(texts)")
+      expectContains(texts[0], "111", "\(texts)")
+      expectContains(texts[1], "222", "\(texts)")
+      expectLess(texts[0].count, 200, "\(texts)")
     }
   }
 
@@ -152,8 +155,8 @@ import Testing
       messages.dropFirst(messages.count / 2).first { $0.type == "gossip" && $0.received.count == 1 })
     let comparison = Comparison(whole, try simulated([message.id]))
     expectEqual(comparison.difference.time, message.received[0])
-    expectEqual(comparison.difference.sides[1].next?.contains("(message \(message.id))"), true)
-    expectEqual(comparison.difference.sides[1].next?.hasSuffix("is dropped (requested with --drop)"), true)
+    expectContains(comparison.difference.sides[1].next, "(message \(message.id))")
+    expectSuffix(comparison.difference.sides[1].next, "is dropped (requested with --drop)")
     let html = comparison.html
     let marks = html.matches(of: /<path d="M0 ([0-9.]+)H/).compactMap { Double($0.1) }
     let spaces = html.matches(of: /<svg width="1" height="([0-9.]+)"/).compactMap { Double($0.1) }
@@ -165,14 +168,16 @@ import Testing
     let rows = html.matches(of: /<tr><th scope="row">([^<]*)<\/th>/).map { String($0.1) }
     expectEqual(
       rows, ["directory", "verdict", "anomalies", "command", "messages", "history entries", "drop"])
-    expectTrue(html.contains("store/&lt;b&gt;&amp;amp;") && !html.contains("<b>"))
+    expectContains(html, "store/&lt;b&gt;&amp;amp;")
+    expectLacks(html, "<b>")
     expectContains(html, "--drop \(message.id)")
   }
 
   @Test func equalRunsHaveAPageWithoutDiagrams() throws {
     let run = try simulated([])
     let html = Comparison(run, run).html
-    expectTrue(
-      html.contains("The runs are identical") && !html.contains("<figure>") && html.contains("None."))
+    expectContains(html, "The runs are identical")
+    expectLacks(html, "<figure>")
+    expectContains(html, "None.")
   }
 }

@@ -93,13 +93,11 @@ import Testing
   @Test func anAccountClaimsOnlyWhatRepetitionsHaveShown() {
     let needless = account { _ in true }
     expectEqual(needless.last, "This failure also occurs without faults.")
-    expectTrue(!needless.contains { $0.hasPrefix("From") || $0.hasPrefix("Starting at") })
+    expectNone(needless) { $0.hasPrefix("From") || $0.hasPrefix("Starting at") }
     expectEqual(account { _ in nil }.last, "It is unknown whether the failure depends on a fault.")
     expectContains(
       account { $0.count < 2 }, "It still occurs with only fault 0.")
-    expectEqual(
-      account { $0.count < 2 ? nil : false }.last?.hasSuffix("It is unknown which faults it depends on."),
-      true)
+    expectSuffix(account { $0.count < 2 ? nil : false }.last, "It is unknown which faults it depends on.")
   }
 
   @Test func aPageHasTablesAndNothingAboutClients() throws {
@@ -112,7 +110,8 @@ import Testing
       text.contains("<td>serial_driver_clean in client</td><td>2</td><td>0</td><td><code>&lt;b&gt;said"))
     for link in ["event-2", "event-1", "command-2", "story-0"] { #expect(text.contains("href=\"#\(link)\"")) }
     for word in [" clients", ">clients", "operation", "latency"] { #expect(!text.contains(word), "\(word)") }
-    expectTrue(!page.contains("<once>") && !page.contains("<b>said"))
+    expectLacks(page, "<once>")
+    expectLacks(page, "<b>said")
     expectEqual(files.keys.sorted().filter { !$0.hasPrefix("message") }, ["index.html"])
   }
 
@@ -161,7 +160,8 @@ import Testing
     let results = Results(
       selfDriven: recording.history, record: TestRecord(), nodes: Self.nodes, network: nil, checker: Refusal()
     ).explained(by: recording)
-    expectTrue(results.anomalies[0].examples[0].circumstances.isEmpty && results.likelyCauses.isEmpty)
+    expectEmpty(results.anomalies[0].examples[0].circumstances)
+    expectEmpty(results.likelyCauses)
     expectContains(
       Report(recording, results: results, options: [:], command: "").files[0].text, "href=\"#story-0")
   }
@@ -192,10 +192,8 @@ import Testing
       }
       let page = try require(suite.files(recording)["index.html"]).utf8
       expectLess(page.count, 1_700_000)
-      expectTrue(
-        page.firstRange(of: "\"command-3899\"".utf8) != nil
-          && page.firstRange(of: "\"command-10\"".utf8) == nil
-      )
+      expectNotNil(page.firstRange(of: "\"command-3899\"".utf8))
+      expectNil(page.firstRange(of: "\"command-10\"".utf8))
     }
   }
 }

@@ -89,7 +89,7 @@ import Testing
     let reads =
       call("n1", "read", 1, 51, error: 20, isOld: true) + call("n1", "read", 2, 52, value: 3)
     let circumstances = circumstances(spans, swap("n0", 1, 11, 0, 3) + reads)
-    expectEqual(circumstances.first?.contains("with \"key does not exist\". That is a stale read"), true)
+    expectContains(circumstances.first, "with \"key does not exist\". That is a stale read")
   }
 
   /// Of two adds of 2 at a time one needs a second attempt. What is missing is not theirs.

@@ -21,7 +21,8 @@ import Testing
 
   @Test func svgFilesNeedNoCustomProperties() {
     for css in [Stylesheet.plotFile, Stylesheet.raftDiagramFile] {
-      expectTrue(css.contains(".paper{fill:#") && !css.contains("var("))
+      expectContains(css, ".paper{fill:#")
+      expectLacks(css, "var(")
     }
   }
 
@@ -39,7 +40,8 @@ import Testing
     for (name, count) in [("kind", Theme.kindCount), ("side", Theme.sideCount)] {
       let last = "--\(name)\(count - 1):"
       let next = "--\(name)\(count):"
-      expectTrue(Stylesheet.store.contains(last) && !Stylesheet.store.contains(next))
+      expectContains(Stylesheet.store, last)
+      expectLacks(Stylesheet.store, next)
     }
   }
 }

@@ -102,9 +102,10 @@ import Testing
     let events = try events(recording)
     let sent = try require(events.first { ($0["name"] as? String)?.hasPrefix("send ") == true })
     let name = try require(sent["name"] as? String)
-    expectTrue(!name.unicodeScalars.contains { [.control, .format].contains($0.properties.generalCategory) })
+    expectNone(name.unicodeScalars) { [.control, .format].contains($0.properties.generalCategory) }
     expectLess(name.count, 500)
     let json = TraceEventFile(recording).json
-    expectTrue(!json.contains(where: { $0 < 0x20 }) && json.count < 60_000)
+    expectNone(json) { $0 < 0x20 }
+    expectLess(json.count, 60_000)
   }
 }

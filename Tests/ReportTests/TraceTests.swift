@@ -64,9 +64,9 @@ import Testing
       let trace = Trace(recording, around: [299_999, 120_000])
       expectEqual(trace.lanes.count, 101)
       expectContains((100_000...110_000), trace.events.count)
-      for entry in [299_999, 299_998, 120_000, 160_000] { expectTrue(trace.eventOfEntry[entry] != nil) }
+      for entry in [299_999, 299_998, 120_000, 160_000] { expectNotNil(trace.eventOfEntry[entry]) }
       expectEqual(trace.eventOfEntry[0], nil)
-      expectTrue(Trace(recording).eventOfEntry[0] != nil)
+      expectNotNil(Trace(recording).eventOfEntry[0])
       expectEmpty(suite.clientsOutOfOrder(trace))
     }
   }

@@ -22,8 +22,7 @@ import Testing
     let due = try require(injector.nextDeadline)
     expectEqual(due == drawn, isBusy)
     injector.step(at: due)
-    expectTrue(
-      injector.table.activeRows.contains(where: { row in row.state.stopped.contains(1) })
-        && !injector.table.activeRows.contains(where: { row in row.state.stopped.contains(0) }))
+    expectAny(injector.table.activeRows) { row in row.state.stopped.contains(1) }
+    expectNone(injector.table.activeRows) { row in row.state.stopped.contains(0) }
   }
 }

@@ -158,8 +158,8 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     let test = try Observed()
     for time in [100, 200] { test.write(assertion: members, at: time) }
     expectEqual(test.results.validity, .unknown)
-    expectEqual(test.results.reason?.contains("could not read 2 assertion or operation lines"), true)
-    expectEqual(test.results.reason?.contains("at 0.100 s in client"), true)
+    expectContains(test.results.reason, "could not read 2 assertion or operation lines")
+    expectContains(test.results.reason, "at 0.100 s in client")
   }
 
   @Test func otherObjectsAreEventsAndOtherLinesGetARemark() throws {
@@ -167,8 +167,8 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     expectEqual(test.write(#"{"antithesis_setup": {"status": "complete"}}"#.utf8), ["antithesis_setup"])
     for line in ["", "hello", "[1]"] { expectEqual(test.write(line.utf8), []) }
     expectEqual(test.results.assertions?.validity, .valid)
-    expectTrue(
-      test.run.remarks.count == 1 && test.run.remarks[0].contains("could not read 2 test output lines"))
+    try requireEqual(test.run.remarks.count, 1)
+    expectContains(test.run.remarks[0], "could not read 2 test output lines")
     expectSuffix(test.run.remarks[0], "hello")
   }
 
@@ -182,7 +182,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     expectEqual(test.run.testRecord.observations.count, 1 + 3 + 2_000 + 1 + 10)
     expectEqual(test.results.checks.first.map { [$0.count, $0.passes, $0.failures] }, [2_150, 2_100, 50])
     expectEqual(test.results.anomalies.map(\.count), [50])
-    expectEqual(test.run.remarks.first?.contains("left out 100 lines"), true)
+    expectContains(test.run.remarks.first, "left out 100 lines")
   }
 
   @Test func guidanceKeepsItsRecordInEitherDirection() throws {
@@ -233,7 +233,8 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     expectEqual(test.results.json["assertions"], nil)
     for _ in 0..<2 { test.write(#"{"eddy_operation": {"type": "invoke", "f": "read"}}"#.utf8) }
     expectEmpty(test.run.history)
-    expectTrue(test.run.remarks.count == 1 && test.run.remarks[0].contains("--check"))
+    try requireEqual(test.run.remarks.count, 1)
+    expectContains(test.run.remarks[0], "--check")
   }
 
   @Test(arguments: [

@@ -97,6 +97,6 @@ import Testing
   func aRuleThatCannotWorkIsRejected(text: String) throws {
     var options = makeOptions([])
     options.script = [try ScriptedFault(parsing: text)]
-    expectTrue(options.conflict != nil)
+    expectNotNil(options.conflict)
   }
 }

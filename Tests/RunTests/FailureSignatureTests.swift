@@ -22,7 +22,8 @@ import Testing
   func theCommandOfRunIsKnownByItsEarlierName(name: String, program: String) {
     let signature = FailureSignature(name: "command \(name) in api", message: "wrong sum")
     let earlier: String = "command singleton_driver_\(program) in api"
-    expectTrue(signature.matches(known: earlier) && signature.matches(known: "\(earlier): wrong sum"))
+    expectTrue(signature.matches(known: earlier))
+    expectTrue(signature.matches(known: "\(earlier): wrong sum"))
     expectTrue(!signature.matches(known: "\(earlier): timeout"))
     expectTrue(CommandRun(node: 0, name: name, start: .zero).isDriver)
   }

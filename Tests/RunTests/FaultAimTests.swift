@@ -89,7 +89,7 @@ import Testing
   @Test func withoutALeaderNothingIsDone() throws {
     let run = try run(["pause leader 1..2", "pause n0 2..3"])
     expectEqual(intervals(run), ["n0: 2.0 to 3.0"])
-    expectEqual(run.faultsThatNeverStarted.first?.contains("no leader was known"), true)
+    expectContains(run.faultsThatNeverStarted.first, "no leader was known")
   }
 
   /// The draws of the nemesis are the same, so the times are, too.
@@ -99,7 +99,8 @@ import Testing
     let others = try run([], faults: [.pause], shifts: shifts, seed: seed)
     expectEqual(aimed.history.faults.map(\.start), others.history.faults.map(\.start))
     let victims = Set(aimed.history.faults.dropFirst().map { $0.record.scope(among: []) })
-    expectTrue(!victims.isEmpty && victims.isSubset(of: ["n1", "n2"]))
+    expectTrue(!victims.isEmpty)
+    expectEmpty(victims.subtracting(["n1", "n2"]))
   }
 
   @Test func aNodeMayBeNamedLeader() throws {

@@ -30,9 +30,9 @@ import Testing
           Issue.record("unexpected \(directive)")
         case .setShare(.duplicated, let probability): duplication = probability
         case .order(.kill, let node), .order(.cutPower, let node): expectTrue(down.insert(node).inserted)
-        case .order(.start, let node): expectTrue(down.remove(node) != nil)
+        case .order(.start, let node): expectNotNil(down.remove(node))
         case .order(.pause, let node): expectTrue(paused.insert(node).inserted)
-        case .order(.resume, let node): expectTrue(paused.remove(node) != nil)
+        case .order(.resume, let node): expectNotNil(paused.remove(node))
         case .record: Issue.record("a fault says what is recorded, and whoever starts it records that")
         }
       }

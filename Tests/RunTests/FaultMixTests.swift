@@ -63,7 +63,8 @@ import Testing
       )
       expectEqual(plan, plain)
     }
-    expectTrue(replacedStops > 0 && scripted >= 8)
+    expectGreater(replacedStops, 0)
+    expectAtLeast(scripted, 8)
   }
 
   @Test func aSingleRecreationPrefersABackend() throws {
@@ -100,7 +101,8 @@ import Testing
     expectEqual(drawn.count, 120)
     for options in drawn {
       expectEqual(options.script.map { $0.nodes[0].prefix(1) }, ["a", "b", "b"])
-      expectTrue(options.faults.isEmpty && options.conflict == nil)
+      expectEmpty(options.faults)
+      expectNil(options.conflict)
     }
     expectEqual(Set(drawn.map { Set($0.script.map { $0.nodes[0] }) }).count, 20)
   }
@@ -115,7 +117,8 @@ import Testing
     for plan in plans {
       let end = try require(plan.options.script[0].end)
       expectAtMost(end - plan.options.script[0].start, .seconds(1_200))
-      expectTrue(plan.options.faults.isEmpty && plan.options.timeLimit > end + .seconds(120))
+      expectEmpty(plan.options.faults)
+      expectGreater(plan.options.timeLimit, end + .seconds(120))
     }
   }
 
@@ -128,7 +131,8 @@ import Testing
 
   @Test func aSuiteGetsNoFaultThatWouldComeAfterIt() throws {
     let plans = try plans(isSuite: true)
-    expectTrue(outages(in: plans).isEmpty && plans.allSatisfy { $0.options.longPause == nil })
+    expectEmpty(outages(in: plans))
+    expectEach(plans) { $0.options.longPause == nil }
     try expectAny(self.plans()) { $0.options.longPause != nil }
   }
 

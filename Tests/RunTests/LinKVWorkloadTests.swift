@@ -64,14 +64,15 @@ import Testing
       case ("cas", .invoke, .array(let values)):
         guard case .integer(let from) = values[0], case .integer(let to) = values[1] else { continue }
         written.append(to)
-        expectEqual(known[key]?.contains(from), true)
+        expectContains(known[key] ?? [], from)
       case ("cas", .ok, .array(let values)):
         if case .integer(let value) = values[1] { known[key, default: []].insert(value) }
       case (_, .ok, .integer(let value)): known[key, default: []].insert(value)
       default: break
       }
     }
-    expectTrue(written.count > 300 && Set(written).count == written.count)
+    expectGreater(written.count, 300)
+    expectEqual(Set(written).count, written.count)
   }
 
   // MARK: Requests and replies

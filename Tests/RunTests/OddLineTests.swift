@@ -175,8 +175,9 @@ import Testing
       say(line, at: 2)
       let told = try require(requests().last { $0.message.type == "x" })
       let id = try require(run.network.journal.messages.last { $0.message.type == "x" }?.id)
-      expectTrue(
-        told.line.hasPrefix(#"{"id":\#(id),"src":"n0""#) || told.line.hasPrefix(#"{"id":\#(id),"src": "n0""#))
+      #expect(
+        told.line.hasPrefix(#"{"id":\#(id),"src":"n0""#) || told.line.hasPrefix(#"{"id":\#(id),"src": "n0""#),
+        "\(told.line)")
       expectEqual(told.line.split(separator: #""id""#).count, 2, "\(told.line)")
     }
   }

@@ -89,7 +89,7 @@ private struct Written {
     try expectEqual(written.judged(by: "lin-kv").validity, .invalid)
     written.add(line)
     written.history = try HistoryFile.decode(HistoryFile.encode(written.history))
-    try expectEqual(written.judged(by: "lin-kv").reason?.contains(words), true)
+    try expectContains(written.judged(by: "lin-kv").reason, words)
     expectEqual(written.lines.problems.count, 1)
   }
 
@@ -102,7 +102,7 @@ private struct Written {
     try expectEqual(written.judged(by: "txn-list-append").validity, .valid)
     let sessions = try written.judged(
       by: "txn-list-append", ["consistency-models": "strong-session-serializable"])
-    expectEqual(sessions.reason?.contains("\"process\""), true)
+    expectContains(sessions.reason, "\"process\"")
   }
 
   /// In each case `#` is what was written, or else a wrong result.
@@ -170,7 +170,7 @@ private struct Written {
 
   @Test func `a judge without operations says how to write them`() throws {
     for name in CheckerRegistry.names where name != "none" {
-      try expectEqual(Written().judged(by: name).reason?.contains("{\"eddy_operation\""), true)
+      try expectContains(Written().judged(by: name).reason, "{\"eddy_operation\"")
     }
     try expectEqual(Written().judged(by: "none").validity, .valid)
   }
@@ -253,7 +253,9 @@ private struct Written {
         certain += 1
         expectEach(pairs) { written.history.partner(of: $0.key) == $0.value }
       }
-      expectTrue([.goroutines, .children].contains(writers) ? (30..<150).contains(certain) : certain == 150)
+      #expect(
+        [.goroutines, .children].contains(writers) ? (30..<150).contains(certain) : certain == 150,
+        "\(certain)")
     }
   }
 }

@@ -133,19 +133,18 @@ import Testing
     }
     expectEqual(outcome.results.validity, .valid)
     expectEqual(outcome.run.remarks.count, 1)
-    expectEqual(
-      outcome.run.remarks.first?.contains(
-        /n0 replied more than once to a request from c1.* 2 such replies arrived/), true)
+    let line: String = outcome.run.remarks.first ?? ""
+    #expect(line.contains(/n0 replied more than once to a request from c1.* 2 such replies arrived/))
   }
 
   @Test func aForgottenRequestIsMentionedAndALateReplyIsNot() {
     let forgotten = run(take: { request, node, count in
       if count != 2 { node.reply(to: request, type: "take_ok") }
     })
-    expectEqual(
-      forgotten.run.remarks.first?.hasPrefix(
-        "1 request arrived but got no reply, although no fault had been injected. The first was the `take` request on n0"
-      ), true)
+    expectPrefix(
+      forgotten.run.remarks.first,
+      "1 request arrived but got no reply, although no fault had been injected. The first was the `take` request on n0"
+    )
     let late = run(take: { request, node, count in
       node.after(.seconds(count == 2 ? 6 : 0)) { $0.reply(to: request, type: "take_ok") }
     })

@@ -103,7 +103,8 @@ import Testing
   @Test func halfOfTheLossesHitARunningSync() throws {
     let losses = Bench(try options([.powerLoss]), activity: Self.syncing).run(for: 100)
     let hits = losses.filter { Self.syncing(2, $0.start).syncEnd != nil }
-    expectTrue(losses.count > 40 && (35...65).contains(100 * hits.count / losses.count))
+    expectGreater(losses.count, 40)
+    expectWithin(100 * hits.count / losses.count, 35...65)
     expectAtMost(hits.count { !$0.record.victims.contains("n2") }, 1)
   }
 
@@ -119,7 +120,8 @@ import Testing
     let losses = Bench(options, activity: Self.syncing).run(for: 20, leader: 0).filter {
       $0.fault == .powerLoss
     }
-    expectTrue(losses.count > 5 && losses.allSatisfy { $0.record.victims == ["n0"] })
+    expectGreater(losses.count, 5)
+    expectEach(losses) { $0.record.victims == ["n0"] }
   }
 
   /// Else a number of `--without-faults` would mean another fault once the run has changed.

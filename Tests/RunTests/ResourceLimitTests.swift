@@ -71,7 +71,7 @@ import Testing
     var limits = ResourceLimits()
     limits.inFlight = NetworkLoad(messages: 1_000_000, bytes: 10_000)
     let (failure, run) = failure(nodes: 5, limits: limits) { Storm() }
-    expectTrue(failure != nil)
+    expectNotNil(failure)
     expectContains((10_001...10_200), run.network.load.bytes)
   }
 
@@ -106,10 +106,13 @@ import Testing
       // The beginning, a note, and the end.
       let gap = try require(log.firstIndex { $0.hasPrefix("… ") })
       let omitted = try require(Int(log[gap].dropFirst(2).prefix { $0 != " " }))
-      expectTrue(gap > 5 && log.count - gap > 5 && omitted + log.count > 1_900, "node \(node)")
+      expectGreater(gap, 5, "node \(node)")
+      expectGreater(log.count - gap, 5, "node \(node)")
+      expectGreater(omitted + log.count, 1_900, "node \(node)")
     }
     let times = cluster.log.map(\.time)
-    expectTrue(times == times.sorted() && times.last! > .zero + .milliseconds(1900))
+    expectEqual(times, times.sorted())
+    expectGreater(times.last!, .zero + .milliseconds(1900))
   }
 
   @Test func whatAPausedNodeOfASimulationHasNotReadIsBounded() {

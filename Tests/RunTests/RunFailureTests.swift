@@ -42,9 +42,7 @@ import Testing
   @Test(arguments: ["c+1", "c01", "c-0", "c2", "c", "C1", "c1 ", "c９"])
   func whatOnlyReadsLikeAClientIsNobody(name: String) {
     let words = failure(#"{"src":"n0","dest":"\#(name)","body":{"type":"hello"}}"#)
-    expectEqual(
-      words?.contains(#"sent a message to "\#(name)", which is not a node, client or Maelstrom service"#),
-      true)
+    expectContains(words, #"sent a message to "\#(name)", which is not a node, client or Maelstrom service"#)
   }
 
   /// Maelstrom's network takes src, dest, body and id, and nothing else.
@@ -52,9 +50,7 @@ import Testing
   func aKeyThatNoMessageHasIsAFailure(member: String) {
     let words = failure(#"{"src":"n0",\#(member),"dest":"n1","body":{"type":"hello"}}"#)
     let key = member.prefix { $0 != ":" }
-    expectEqual(
-      words?.hasPrefix("node n0 sent a message with the unexpected top-level field \(key), at byte 13."), true
-    )
+    expectPrefix(words, "node n0 sent a message with the unexpected top-level field \(key), at byte 13.")
   }
 
   @Test(arguments: [0, -7, Int.max]) func anIDIsNone(id: Int) {

@@ -162,7 +162,7 @@ import Testing
       expectEqual(result(run, known: row.known), row.expected, "\(run.output)")
       switch run.doubt(named: "a", known: row.known) {
       case .unaccounted(let text)?, .stoppedEarly(let text)?:
-        expectTrue(row.advice.isEmpty || text.contains(row.advice))
+        #expect(row.advice.isEmpty || text.contains(row.advice), "\(text)")
       case nil: break
       }
     }

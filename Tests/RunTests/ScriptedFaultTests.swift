@@ -56,7 +56,7 @@ import Testing
   ])
   func whatIsNoFaultIsToldWhichPartIsWrong(text: String, reason: String) {
     let error = #expect(throws: ScriptedFault.Refusal.self) { try ScriptedFault(parsing: text) }
-    expectEqual(error?.description.contains(reason), true, "\(String(describing: error))")
+    expectContains(error?.description, reason)
   }
 
   @Test(arguments: [
@@ -70,7 +70,7 @@ import Testing
     (["partition n0|n0 1..2"], "\"partition n0|n0 1..2\" lists n0 twice"),
   ])
   func whatTheClusterCannotHaveIsRefused(script: [String], reason: String) throws {
-    try expectEqual(options(script).conflict?.contains(reason), true)
+    try expectContains(options(script).conflict, reason)
   }
 
   @Test func whatFollowsOrConcernsOthersIsTaken() throws {
@@ -122,7 +122,7 @@ import Testing
         #"5500 start-partition {"kind":"scripted","isolated":{"n0":["n3"]}}"#,
       ])
     // The last one has no end: it is ended with all others when operations have ended.
-    expectEqual(written.last?.hasSuffix(" stop-partition -"), true)
+    expectSuffix(written.last, " stop-partition -")
     let kills = run.history.faults.filter { $0.fault == .kill }
     expectEqual(kills.map { $0.start.nanoseconds / 1_000_000 }, [3000, 3500])
     expectEqual(kills.map { ($0.end?.nanoseconds ?? 0) / 1_000_000 }, [4000, 4500])
@@ -135,14 +135,20 @@ import Testing
         let time = Double(drop.time.nanoseconds) / 1e9
         switch drop.reason {
         case .partition:
-          expectTrue(record.source == "n0" && record.destination == "n1" && (1...3).contains(time))
-        case .down: expectTrue(record.destination == "n2" && (2...4).contains(time))
+          expectEqual(record.source, "n0")
+          expectEqual(record.destination, "n1")
+          expectWithin(time, 1...3)
+        case .down:
+          expectEqual(record.destination, "n2")
+          expectWithin(time, 2...4)
         case .loss: #expect((4.5...5).contains(time))
         case .request: Issue.record("nothing is dropped by request")
         }
       }
       let isCut = record.source == "n0" && record.destination == "n1"
-      expectTrue(!isCut || !record.received.contains { (1.0..<3).contains(Double($0.nanoseconds) / 1e9) })
+      #expect(
+        !isCut || !record.received.contains { (1.0..<3).contains(Double($0.nanoseconds) / 1e9) },
+        "\(record.received)")
     }
     let reasons = Set(run.network.journal.events.map(\.kind))
     #expect(reasons.isSuperset(of: [.dropped(.partition), .dropped(.down), .dropped(.loss)]))
@@ -160,7 +166,9 @@ import Testing
     expectEqual(scripted.map { $0.end?.nanoseconds }, [4_000_000_000])
     for interval in both.history.faults
     where interval.fault == .partition && interval.record.label != "partition (scripted)" {
-      expectTrue((interval.end ?? .zero) <= .zero + .seconds(2) || interval.start >= .zero + .seconds(4))
+      #expect(
+        (interval.end ?? .zero) <= .zero + .seconds(2) || interval.start >= .zero + .seconds(4), "\(interval)"
+      )
     }
     func outside(_ run: TestRun) -> [String] {
       run.history.faults.filter {

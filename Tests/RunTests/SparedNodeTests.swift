@@ -59,7 +59,8 @@ import Testing
     let options = options([.kill], seed: 1)
     let first = try require(
       FaultInjector(options, profile: .services).nextDeadline)
-    expectTrue(first > .zero && first <= .zero + options.nemesisInterval)
+    expectGreater(first, .zero)
+    expectAtMost(first, .zero + options.nemesisInterval)
   }
 
   @Test func eachPartitionOfTwoServicesSeparatesThem() {
@@ -69,7 +70,8 @@ import Testing
     let changes = directives(&injector, until: 60).count {
       if case .setPartition = $0.1 { true } else { false }
     }
-    expectTrue(changes >= 2 * injector.table.nextNumber - 1 && injector.table.nextNumber > 20)
+    expectAtLeast(changes, 2 * injector.table.nextNumber - 1)
+    expectGreater(injector.table.nextNumber, 20)
   }
 
   @Test func mostPartitionsLetClientsSeeBothSides() {
@@ -104,7 +106,8 @@ import Testing
     expectAny(
       injector.table.takeDirectives()
     ) { if case .order(.start, _) = $0 { true } else { false } }
-    expectTrue(directives(&injector, until: 10).isEmpty && injector.activeFaults.isEmpty)
+    expectEmpty(directives(&injector, until: 10))
+    expectEmpty(injector.activeFaults)
     injector.step(at: .zero + .seconds(10))
     expectContains(injector.activeFaults, .pause)
     expectAny(

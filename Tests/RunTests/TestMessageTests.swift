@@ -23,7 +23,7 @@ import Testing
     for run in try RecordedOutput.all(in: runner) where run.expected == "excused" {
       let message = TestMessage(output: run.lines, excerpt: run.lines)
       expectContains(message.lines.joined(), part)
-      expectTrue(message.place != nil, "\(run.command)")
+      expectNotNil(message.place, "\(run.command)")
     }
   }
 }

@@ -71,7 +71,7 @@ import Testing
     Array(line.utf8).withUnsafeBytes { run.receive($0, from: 0, at: Self.at(2)) }
     expectEqual(run.progress.completed, 0)
     expectEqual(run.remarks.count, 1)
-    expectEqual(run.remarks.first?.contains(#"a message "echo_ok" with in_reply_to 7"#), true)
+    expectContains(run.remarks.first, #"a message "echo_ok" with in_reply_to 7"#)
   }
 
   /// A node that answers twice breaks no rule.
@@ -88,7 +88,7 @@ import Testing
     let line = #"{"src":"n0","dest":"\#(start.source)","body":{"type":"init_ok"}}"#
     Array(line.utf8).withUnsafeBytes { run.receive($0, from: 0, at: Self.at(1)) }
     run.advance(to: Self.at(1) + TestOptions.initTimeout)
-    guard case .failed(let failure) = run.phase else { return expectTrue(Bool(false), "it has not failed") }
+    guard case .failed(let failure) = run.phase else { return expectTrue(Bool(false), "\(run.phase)") }
     expectContains(failure.description, #"a message "init_ok" with no in_reply_to"#)
   }
 
@@ -97,12 +97,12 @@ import Testing
     run.noteUnfinishedLine(Array(#"{"body":{"in_reply_to":1}}"#.utf8), of: 0)
     expectEqual(run.remarks, [])
     run.advance(to: Self.at(1) + TestOptions.requestTimeout)
-    expectEqual(run.remarks.first?.contains("does not end with a newline"), true)
+    expectContains(run.remarks.first, "does not end with a newline")
   }
 
   @Test func clientsThatWaitAllTheTimeAreMentioned() throws {
     try answer(require(requests().first), at: Self.at(1))
     run.advance(to: Self.at(40_000))
-    expectEqual(run.remarks.last?.contains("all clients were waiting for replies"), true)
+    expectContains(run.remarks.last, "all clients were waiting for replies")
   }
 }

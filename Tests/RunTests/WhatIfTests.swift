@@ -85,7 +85,7 @@ import Testing
     let first = try require(zip(old, new).first { $0 != $1 })
     expectPrefix(first.0, "\(message.received[0]) \(message.source) ─▶ \(message.destination) ")
     expectEqual(records(changed)[message.id].received, [message.received[0] + .milliseconds(250)])
-    expectTrue(!changed.run.network.journal.events.contains { $0.kind == .dropped(.request) })
+    expectNone(changed.run.network.journal.events) { $0.kind == .dropped(.request) }
   }
 
   /// Until the first loss that a change prevents, the run is the same. Those that a dead receiver misses stay lost.
@@ -97,7 +97,9 @@ import Testing
     plan.options.messageChanges.deliveries = [lost.id]
     let changed = try outcome(plan)
     let record = records(changed)[lost.id]
-    expectTrue(record.received.count == 1 && record.dropped.isEmpty && record.sent == lost.sent)
+    expectEqual(record.received.count, 1)
+    expectEmpty(record.dropped)
+    expectEqual(record.sent, lost.sent)
     let (old, new) = (lines(whole), lines(changed))
     let first = try require(zip(old, new).first { $0 != $1 })
     #expect(first.0.contains(" ─✕ "), "\(first)")
@@ -113,7 +115,8 @@ import Testing
     let message = try require(early)
     plan.options.messageChanges.delays = [message.id: .seconds(1)]
     let record = records(try outcome(plan))[message.id]
-    expectTrue(record.received.isEmpty && record.dropped.map(\.reason) == [.down])
+    expectEmpty(record.received)
+    expectEqual(record.dropped.map(\.reason), [.down])
   }
 
   @Test func everyCopyOfAMessageIsDropped() throws {

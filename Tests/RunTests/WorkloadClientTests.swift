@@ -124,7 +124,8 @@ import Testing
     var final = try require(
       workload(name).makeFinalOperations(for: ClientThread(index: 0, count: 1, process: 0)))
     let next = try require(final.next(at: .zero, &random))
-    expectTrue(next.invocation.function == "read" && next.invocation.isFinal)
+    expectEqual(next.invocation.function, "read")
+    expectTrue(next.invocation.isFinal)
     expectNil(final.next(at: .zero, &random))
   }
 
@@ -197,18 +198,22 @@ import Testing
     for thread in threads {
       var operations = try require(workload.makeFinalOperations(for: thread))
       while let (invocation, due) = operations.next(at: 7.ms, &random) {
-        expectTrue(invocation.isFinal && invocation.function == "txn" && due == 7.ms)
+        expectTrue(invocation.isFinal)
+        expectEqual(invocation.function, "txn")
+        expectEqual(due, 7.ms)
         guard case .array(let steps)? = invocation.value?.decoded() else { continue }
         expectContains((1...8), steps.count)
         for step in steps {
-          expectTrue(step[0] == "r" && step[2] == .null)
+          expectEqual(step[0], "r")
+          expectEqual(step[2], .null)
           if case .integer(let key)? = step[1] { keys.append(key) }
         }
       }
     }
     // A key may be in the pool and not have been drawn yet.
     expectEqual(keys.sorted(), Array(0..<keys.count))
-    expectTrue(highest > 20 && (highest + 1...highest + 5).contains(keys.count))
+    expectGreater(highest, 20)
+    expectWithin(keys.count, highest + 1...highest + 5)
     expectNil(self.workload(name).makeFinalOperations(for: threads[0]))
   }
 }

@@ -67,7 +67,7 @@ import Testing
     }
     var checks: [Instant] = []
     while let time = state.nextDeadline {
-      try require(state.handle(.deadline, at: time) == [.check(["check"])])
+      try requireEqual(state.handle(.deadline, at: time), [.check(["check"])])
       checks.append(time)
       _ = state.handle(.checked(Self.failure), at: time)
     }

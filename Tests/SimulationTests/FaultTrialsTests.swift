@@ -92,7 +92,7 @@ import Testing
     let trials = FaultTrials(of: outcome, carryOut: carryOut)
     let lost = outcome.run.network.journal.records(since: .zero).filter { !$0.dropped.isEmpty }
       .map(\.id)
-    try require(lost.count > 1)
+    try #require(lost.count > 1)
     expectEqual(trials.results(delivering: Set(lost))?.validity, .valid)
     expectEqual(
       trials.results(delivering: [lost[0]])?.validity, .invalid, "the other values are still missing")
@@ -108,10 +108,12 @@ import Testing
     }
     let messages = outcome.run.network.journal.messageCount
     let trials = FaultTrials(of: outcome, within: messages * 5 / 2, carryOut: counted)
-    expectTrue(trials.results(without: [0]) != nil && trials.results(without: [1]) != nil)
+    expectNotNil(trials.results(without: [0]))
+    expectNotNil(trials.results(without: [1]))
     expectTrue(!trials.isCutShort)
-    expectTrue(trials.results(without: [2]) == nil && trials.isCutShort)
-    expectTrue(trials.results(without: [1]) != nil, "known already")
+    expectNil(trials.results(without: [2]))
+    expectTrue(trials.isCutShort)
+    expectNotNil(trials.results(without: [1]), "known already")
     expectEqual(runs, 2)
   }
 }

@@ -27,7 +27,8 @@ import Testing
     ]
     expectEqual(other.differences(from: facts()), expected)
     expectEqual(other.values["cpu"], "Haswell (family 6, model 60)")
-    expectTrue(other.hasOtherCPU(than: facts()) && !facts(limit: 2048).hasOtherCPU(than: facts()))
+    expectTrue(other.hasOtherCPU(than: facts()))
+    expectTrue(!facts(limit: 2048).hasOtherCPU(than: facts()))
   }
 
   @Test func `limits above those that programs get do not differ`() {
@@ -37,6 +38,7 @@ import Testing
   @Test func `facts that an earlier version did not record do not differ`() {
     var earlier: HostFacts = facts()
     earlier.values = [:]
-    expectTrue(facts().differences(from: earlier).isEmpty && !facts().hasOtherCPU(than: earlier))
+    expectEmpty(facts().differences(from: earlier))
+    expectTrue(!facts().hasOtherCPU(than: earlier))
   }
 }

@@ -64,7 +64,8 @@ import Testing
     }
     expectContains((301..<2_000), count)
     if isLost { disk.losePower(at: time(count)) }
-    expectTrue(disk.recover().records.count == count - (isLost ? 1 : 0) && !disk.hasFailed)
+    expectEqual(disk.recover().records.count, count - (isLost ? 1 : 0))
+    expectTrue(!disk.hasFailed)
   }
 
   // MARK: Unit tests of nodes
@@ -107,7 +108,8 @@ import Testing
     expectLacks(plan.command, "disk")
     try expectEqual(run(plan, .earlyAcknowledgement).symptom, .anomalies(["lost"]))
     let killed = try run(plan.keepingPower, .earlyAcknowledgement)
-    expectTrue(killed.symptom == nil && killed.run.history.faults.count > 3)
+    expectNil(killed.symptom)
+    expectGreater(killed.run.history.faults.count, 3)
   }
 
   @Test func besideLossesOfPowerAKillLosesNothing() throws {
@@ -131,8 +133,10 @@ import Testing
     plan.options.script = [ScriptedFault(.loss(percent: 1), from: .seconds(7))]
     let outcome = try run(plan, .whenDurable)
     let faults = outcome.run.history.faults
-    expectTrue(outcome.symptom == nil && outcome.log.contains { $0.text.contains("cannot use the disk") })
-    expectTrue(faults.first?.fault == .givingUp && faults.first?.end == faults[0].start + .seconds(1))
+    expectNil(outcome.symptom)
+    expectAny(outcome.log) { $0.text.contains("cannot use the disk") }
+    expectEqual(faults.first?.fault, .givingUp)
+    expectEqual(faults.first?.end, faults[0].start + .seconds(1))
 
     // It has no number among the faults that a trial leaves out.
     var skipped: Set<Int> = []
@@ -201,8 +205,8 @@ import Testing
       let plan = SimulationPlan.swarm(workload: "g-set", faults: Fault.allCases, seed: seed)
       var drawn = plan
       drawn.drawPowerLoss()
-      expectTrue(
-        plan.disks == nil && (drawn == plan || drawn.options.faults == plan.options.faults + [.powerLoss]))
+      expectNil(plan.disks)
+      #expect(drawn == plan || drawn.options.faults == plan.options.faults + [.powerLoss], "\(drawn.command)")
       return drawn != plan
     }
     expectContains((25...55), count)

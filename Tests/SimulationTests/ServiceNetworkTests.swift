@@ -46,7 +46,9 @@ import Testing
     for number in 0..<40 { ask(number % 2, number % 2 == 0 ? "write" : "read", number) }
     let answers = services.network.journal.records(since: .zero).filter { $0.source == "seq-kv" }
     let old = answers.filter(\.isFromOldState)
-    expectTrue(answers.count == 40 && !old.isEmpty && old.allSatisfy { $0.destination == "n1" })
+    expectEqual(answers.count, 40)
+    expectTrue(!old.isEmpty)
+    expectEach(old) { $0.destination == "n1" }
   }
 
   @Test func requestsAndRepliesTakeTheLatencyBetweenNodes() throws {

@@ -210,12 +210,12 @@ import Testing
   func aSetThatIsWrongAboutItsDiskIsCaughtLosing(mistake: DurableSet.Rule) throws {
     let disks = DiskConditions(latency: .milliseconds(20), faults: [.lose, .full])
     let symptoms = try (1...10).map { try run(mistake, disks, seed: $0).symptom }
-    expectContains(symptoms, .anomalies(["lost"]), "\(symptoms)")
+    expectContains(symptoms, .anomalies(["lost"]))
   }
 
   @Test func aSetWithoutADiskIsCaughtLosing() throws {
     let symptoms = try (1...5).map { try run(.whenDurable, nil, seed: $0).symptom }
-    expectAny(symptoms, "\(symptoms)") { $0?.contains("lost") == true }
+    expectAny(symptoms) { $0?.contains("lost") == true }
   }
 
   @Test func theSameSeedGivesTheSameHistoryToTheByte() throws {
@@ -235,7 +235,7 @@ import Testing
     for seed in 1...200 as ClosedRange<UInt64> {
       let plan = swarm(seed)
       if plan.options.faults.contains(.kill) {
-        expectTrue(plan.conditions.disks != nil)
+        expectNotNil(plan.conditions.disks)
       } else {
         disks.insert(plan.conditions.disks != nil)
       }

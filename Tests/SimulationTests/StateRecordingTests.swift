@@ -121,7 +121,7 @@ import Testing
     expectTrue(!cut.records.isEmpty)
     expectEqual(cut.records, Array(whole.records.prefix(cut.records.count)))
     expectEqual(end, whole.records[cut.records.count].time)
-    expectEqual(cut.omission(since: .zero)?.contains("only before \(end)"), true)
+    expectContains(cut.omission(since: .zero), "only before \(end)")
   }
 }
 
@@ -211,7 +211,6 @@ import Testing
     let first = try require(states.records.firstIndex { $0.skippedSteps > 0 })
     let time = states.records[first - 1].time
     expectEqual(states.omissions(since: .zero).count, 1)
-    expectEqual(
-      states.omissions(since: .zero).first?.hasPrefix("From \(time) on, node states are sampled "), true)
+    expectPrefix(states.omissions(since: .zero).first, "From \(time) on, node states are sampled ")
   }
 }

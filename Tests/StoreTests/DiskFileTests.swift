@@ -56,7 +56,7 @@ import Testing
 
   @Test func aRunWithoutEventsHasNoFile() throws {
     try storeRun(hasEvents: false)
-    expectTrue(!FileManager.default.fileExists(atPath: path))
+    expectNoFile(path)
     expectEmpty(try StoredRun(path: store).recording.disks.events)
   }
 
@@ -73,7 +73,7 @@ import Testing
     let text = try String(contentsOfFile: path, encoding: .utf8)
     try text.replacing(whole, with: damaged).write(toFile: path, atomically: false, encoding: .utf8)
     let error = #expect(throws: StoredRunError.self) { try StoredRun(path: store) }
-    expectEqual(error?.description.contains("disks.jsonl, \(message)"), true, "\(String(describing: error))")
+    expectContains(error?.description, "disks.jsonl, \(message)")
   }
 
   @Test func aFileThatIsCutOffIsReadAsFarAsItGoes() throws {

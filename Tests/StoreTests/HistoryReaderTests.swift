@@ -47,7 +47,8 @@ import Testing
     let (edn, json) = (try read(Self.edn), try read(Self.json))
     expectEqual(HistoryFile.encode(edn.history), HistoryFile.encode(json.history))
     expectEqual(String(decoding: HistoryFile.encode(edn.history), as: UTF8.self), Self.json)
-    expectTrue(edn.warnings.isEmpty && json.warnings.isEmpty)
+    expectEmpty(edn.warnings)
+    expectEmpty(json.warnings)
   }
 
   /// A line that is an operation is read at once; anything else is split first.
@@ -87,7 +88,7 @@ import Testing
   @Test func zerosAtTheEndAreACut() throws {
     let reader = try read(Self.json.utf8 + Array(repeating: 0, count: 5000))
     expectEqual(reader.history.operations.count, 3)
-    expectEqual(reader.warnings.first?.contains("is truncated at line 4"), true)
+    expectContains(reader.warnings.first, "is truncated at line 4")
     expectContains(message("\0\0" + Self.edn), "part of the file was lost")
   }
 
@@ -183,7 +184,7 @@ import Testing
     ),
   ])
   func damageIsNamedByFileLineAndReason(text: String, expected: String) {
-    expectPrefix(message(text), expected, "\(message(text))")
+    expectPrefix(message(text), expected)
   }
 
   @Test(arguments: [edn, json])

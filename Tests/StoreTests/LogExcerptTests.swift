@@ -33,7 +33,9 @@ import Testing
     expectEqual(Array(head), Array(all.prefix(head.count)))
     expectEqual(Array(tail), Array(all.suffix(tail.count)))
     expectEqual(head.count + omitted + tail.count, count)
-    expectTrue(head.count >= 5_000 && tail.count >= 5_000 && head.count + tail.count < 16_000)
+    expectAtLeast(head.count, 5_000)
+    expectAtLeast(tail.count, 5_000)
+    expectLess(head.count + tail.count, 16_000)
   }
 
   @Test func aLastLineWithoutItsEndIsALine() throws {

@@ -76,7 +76,7 @@ import Testing
 
   @Test func anEmptyRecordLeavesNoFile() throws {
     try storeRun(hasRecord: false)
-    expectTrue(!FileManager.default.fileExists(atPath: path))
+    expectNoFile(path)
     #expect(try StoredRun(directory: store).recording.testRecord.isEmpty)
   }
 

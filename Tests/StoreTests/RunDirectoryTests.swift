@@ -45,7 +45,7 @@ import Testing
     let error = #expect(throws: StoreError.self) {
       try RunDirectory(store: self.store, workload: "echo", time: self.time)
     }
-    expectEqual(error?.description.contains("cannot write \(store)/echo"), true)
+    expectContains(error?.description, "cannot write \(store)/echo")
   }
 
   /// Whoever reads a file while it is written, or after the disk was full, finds the old one.

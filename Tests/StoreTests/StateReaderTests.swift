@@ -63,7 +63,7 @@ import Testing
     let (recording, directory) = try run(limit: 1500)
     let stored = try StoredRun(directory: directory.path)
     expectEqual(recording.notes.count, 1)
-    expectEqual(recording.notes.first?.contains("states are recorded only before"), true)
+    expectContains(recording.notes.first, "states are recorded only before")
     expectEqual(stored.recording.states, recording.states)
     expectEqual(stored.recording.notes, recording.notes)
   }
@@ -86,8 +86,8 @@ import Testing
     let directory = try run().directory
     try rewrite { $0[3] = Substring(line) }
     let error = #expect(throws: StoredRunError.self) { try StoredRun(directory: directory.path) }
-    expectEqual(error?.description.contains("states.jsonl, line 4"), true)
-    expectEqual(error?.description.contains(reason), true)
+    expectContains(error?.description, "states.jsonl, line 4")
+    expectContains(error?.description, reason)
   }
 }
 

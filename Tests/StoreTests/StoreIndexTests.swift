@@ -103,7 +103,9 @@ import Testing
       results: #"{"valid?":"unknown","failure":"</td></table><script>alert(2)</script>"}"#)
     try make("a\" onclick=\"x/20261123T011400.000+0000")
     let page = try page()
-    expectTrue(!page.contains("<script>alert") && !page.contains("<img") && !page.contains("<b>"))
+    expectLacks(page, "<script>alert")
+    expectLacks(page, "<img")
+    expectLacks(page, "<b>")
     expectLacks(page, "</td></table><")
     expectEqual(page.matches(of: /<script>/).count, 1)
     expectEqual(
@@ -121,7 +123,8 @@ import Testing
     expectEqual(page.matches(of: /aria-sort="descending"/).count, 1)
     expectContains(page, "Content-Security-Policy")
     expectContains(page, "default-src 'none'")
-    expectTrue(!page.contains("unsafe-inline") && page.contains("script-src 'sha256-"))
+    expectLacks(page, "unsafe-inline")
+    expectContains(page, "script-src 'sha256-")
   }
 
   @Test func noPartOfItIsLeftBehind() throws {

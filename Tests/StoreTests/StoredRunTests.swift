@@ -65,14 +65,14 @@ import Testing
 
   @Test func aDirectoryThatIsNoRunsIsNamed() throws {
     let error = #expect(throws: StoredRunError.self) { try StoredRun(directory: "/nowhere") }
-    expectEqual(error?.description.hasPrefix("/nowhere: "), true)
+    expectPrefix(error?.description, "/nowhere: ")
   }
 
   @Test func aDamagedFileIsNamed() throws {
     let directory = try run().directory
     try Data("{\n{}\n".utf8).write(to: URL(filePath: "\(directory.path)/messages.jsonl"))
     let error = #expect(throws: StoredRunError.self) { try StoredRun(directory: directory.path) }
-    expectEqual(error?.description.hasPrefix("\(directory.path)/messages.jsonl: "), true)
+    expectPrefix(error?.description, "\(directory.path)/messages.jsonl: ")
   }
 
   /// As after a loss of power, which may leave zeros where nothing had been written.
@@ -102,8 +102,7 @@ import Testing
       [Data(lines[0]), lines[1] + Data(count: 5)] + lines.dropFirst(2).map { Data($0) }
     try Data(damaged.joined(separator: Data("\n".utf8))).write(to: file)
     let error = #expect(throws: StoredRunError.self) { try StoredRun(directory: directory.path) }
-    expectEqual(
-      error?.description.hasPrefix("\(file.path()): line 2: "), true, "\(String(describing: error))")
+    expectPrefix(error?.description, "\(file.path()): line 2: ")
   }
 
   @Test func resultsThatCannotBeReadAreMissingWithAWarning() throws {
@@ -112,7 +111,7 @@ import Testing
     let stored = try StoredRun(directory: directory.path)
     expectEmpty(stored.anomalies)
     expectEqual(stored.warnings.count, 1)
-    expectEqual(stored.warnings.first?.hasSuffix(". The run is treated as unchecked"), true)
+    expectSuffix(stored.warnings.first, ". The run is treated as unchecked")
   }
 
   @Test func theReportLiesBesideTheRecords() throws {

@@ -130,7 +130,8 @@ import Testing
     expectEmpty(sweep.warnings)
     expectContains([sweep.table].junit, "<skipped message=\"Known failure.")
     let sarif = SARIFLog(version: "1", quote: { $0 }, locate: { $0 }).text(of: [sweep.table])
-    expectTrue(sarif.contains("Known failure.") && !sarif.contains("\"error\""))
+    expectContains(sarif, "Known failure.")
+    expectLacks(sarif, "\"error\"")
   }
 
   @Test func aKnownFailureHidesNoOtherOfTheSameChecker() throws {

@@ -182,7 +182,8 @@ import Testing
     first?.ended(Job.End(wasStopped: true))
     expectEmpty(startJobs(of: sweep))
     sweep.add(.outOfTime(gap: sweep.budgetGap))
-    expectTrue(sweep.isComplete && sweep.summary.contains("of 12 seeds, 0 failing (stopped by --budget; "))
+    expectTrue(sweep.isComplete)
+    expectContains(sweep.summary, "of 12 seeds, 0 failing (stopped by --budget; ")
     let expected: Validity = budget == 15 ? .valid : .unknown
     let merged: SweepConclusion = try summary().conclusion(requiresSeen: false)
     expectEqual(verdict(of: sweep), expected)

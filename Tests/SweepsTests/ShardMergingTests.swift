@@ -38,6 +38,8 @@ import Testing
   @Test(arguments: [("the built image of db", "identity"), ("./compose.yaml", "inputs")])
   func builtImagesAndEarlierVersionsOnlyCauseAWarning(input: String, field: String) throws {
     let summary: SweepSummary = try merge(input, [(1, "a"), (2, "b")], field: field)[0]
-    expectTrue(summary.isComplete && summary.rejection == nil && summary.warningsOnFiles.count == 1)
+    expectTrue(summary.isComplete)
+    expectNil(summary.rejection)
+    expectEqual(summary.warningsOnFiles.count, 1)
   }
 }

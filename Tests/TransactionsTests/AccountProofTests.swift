@@ -51,7 +51,8 @@ import Testing
     }
 
     func expect(atLeast count: Int) {
-      expectTrue(proven >= count && skipped * 10 < proven, "\(self)")
+      expectAtLeast(proven, count, "\(self)")
+      expectLess(skipped * 10, proven, "\(self)")
     }
   }
 

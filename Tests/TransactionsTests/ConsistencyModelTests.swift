@@ -160,7 +160,7 @@ import Testing
     for model in [ConsistencyModel.monotonicView, .monotonicSnapshotRead] {
       let result = checkLists([model], [txn("ax1"), txn("lx1")])
       expectEqual(result.validity, .valid)
-      expectEqual(result.remark?.contains(model.rawValue), true)
+      expectContains(result.remark, model.rawValue)
     }
   }
 
@@ -188,16 +188,17 @@ import Testing
         if isSatisfied { expectNotEqual(result.validity, .invalid, "\(script)") }
         if !isSatisfied, model == .readAtomic { expectEqual(result.validity, .invalid, "\(script)") }
         // What is not found is not called proven.
-        if !isSatisfied { expectTrue(result.validity != .valid || result.remark != nil, "\(script)") }
+        if !isSatisfied { #expect(result.validity != .valid || result.remark != nil, "\(script)") }
         wrong += isSatisfied ? 0 : 1
         found += result.validity == .invalid ? 1 : 0
       }
       let isStrict = VisibilityReference(transactions, isOrdered: true).isSatisfied([.everything])
       let strict = check([.strictSerializable], transactions)
       if isStrict { expectNotEqual(strict.validity, .invalid, "\(transactions) \(strict.names)") }
-      if !isStrict { expectTrue(strict.validity != .valid || strict.remark != nil, "\(transactions)") }
+      if !isStrict { #expect(strict.validity != .valid || strict.remark != nil, "\(transactions)") }
     }
-    expectTrue(wrong > 40 && found * 10 > wrong * 9, "\(found) of \(wrong)")
+    expectGreater(wrong, 40, "\(found) of \(wrong)")
+    expectGreater(found * 10, wrong * 9, "\(found) of \(wrong)")
   }
 
   /// Three or four transactions of one to three steps, each reading what some transaction before or after it wrote.
@@ -251,7 +252,8 @@ import Testing
       }
       ListHistories(of: 2, from: ["ax ay", "lx ly", "ly ax", "lx ax", "ax lx"]).visit(judge)
       ListHistories(of: 3, from: ["ax ay", "lx ly", "ly ax"]).visit(judge)
-      expectTrue(tally[true, default: 0] > 100 && tally[false, default: 0] > 100, "\(tally)")
+      expectGreater(tally[true, default: 0], 100, "\(tally)")
+      expectGreater(tally[false, default: 0], 100, "\(tally)")
     }
 
     @Test(arguments: 1..<4)

@@ -46,7 +46,7 @@ import Testing
         cyclic += found.isEmpty ? 0 : 1
         // Stronger models imply an order of versions that the definitions leave open.
         if model.impliesVersionOrder { continue }
-        expectTrue(found.isEmpty || isCyclic, "\(model): \(script(transactions))")
+        #expect(found.isEmpty || isCyclic, "\(model): \(script(transactions))")
         for name in found { expectEqual(expected[name], true, "\(name): \(script(transactions))") }
       }
     }

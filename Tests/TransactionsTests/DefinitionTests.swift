@@ -59,7 +59,7 @@ import Testing
         let models = (0..<3).map { _ in ConsistencyModel.allCases.randomElement(using: &random)! }
         let broken = models.filter { suite.judge([$0], transactions, isList).validity == .invalid }
         let result = suite.judge(models, transactions, isList)
-        expectTrue(broken.isEmpty || result.validity == .invalid, "\(models): \(suite.script(transactions))")
+        #expect(broken.isEmpty || result.validity == .invalid, "\(models): \(suite.script(transactions))")
       }
     }
 

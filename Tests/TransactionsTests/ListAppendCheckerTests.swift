@@ -32,7 +32,8 @@ import Testing
 
   @Test func withoutDependenciesNothingIsShown() {
     let result = ListAppendCases.noDependencies
-    expectTrue(result.validity == .unknown && result.needsMore)
+    expectEqual(result.validity, .unknown)
+    expectTrue(result.needsMore)
   }
 
   // MARK: Elements
@@ -343,6 +344,7 @@ import Testing
 
   @Test func anElementThatTwoTransactionsAppendedTellsNothing() {
     let result = ListAppendCases.elementAppendedTwice
-    expectTrue(result.validity == .unknown && !result.needsMore)
+    expectEqual(result.validity, .unknown)
+    expectTrue(!result.needsMore)
   }
 }

@@ -85,7 +85,8 @@ import Testing
         ListHistories(of: 4, from: Self.pairs.filter { $0.contains("x") && $0.contains("y") }).visit(judge)
         ListHistories(of: 3, from: ["ax", "lx", "ax ax", "ax lx", "lx ax", "lx lx"]).visit(judge)
       }
-      expectTrue(judged.valid > 500 && judged.invalid > 500, "\(judged)")
+      expectGreater(judged.valid, 500, "\(judged)")
+      expectGreater(judged.invalid, 500, "\(judged)")
     }
 
     /// Transactions one after the other and overlapping, by one process and by several, and of every outcome.
@@ -96,7 +97,8 @@ import Testing
       }
       ListHistories(of: 2, from: Self.steps + Self.pairs, inOrder: true).visit(judge)
       ListHistories(of: Self.isThorough ? 4 : 3, from: Self.steps, inOrder: true).visit(judge)
-      expectTrue(judged.valid > 500 && judged.invalid > 500, "\(judged)")
+      expectGreater(judged.valid, 500, "\(judged)")
+      expectGreater(judged.invalid, 500, "\(judged)")
     }
 
     @Test func everyCycleOverListsIsFoundAndNoOther() {

@@ -110,7 +110,8 @@ import Testing
     expectEqual(fixture.call(.nanosleep, 0x3000), .block)
     // A fast clock's second is shorter.
     let end = fixture.kernel.nextDeadline!
-    expectTrue(end > .zero + .milliseconds(1998) && end < .zero + .milliseconds(2000))
+    expectGreater(end, .zero + .milliseconds(1998))
+    expectLess(end, .zero + .milliseconds(2000))
   }
 
   @Test func theWallClockMayBeAhead() {
@@ -139,8 +140,7 @@ import Testing
     expectEqual(page.pointee.step, ClockPage.step)
     expectEqual(fixture.get(Int.self, at: ClockPage.address), nil)
     let child = fixture.kernel.addChild(id: 200, innerID: 3, createdBy: fixture.main, isVFork: false)
-    expectTrue(
-      child.sharedClock === fixture.process.sharedClock, "a child has its parent's memory of the clock")
+    #expect(child.sharedClock === fixture.process.sharedClock, "a child has its parent's memory of the clock")
     _ = fixture.kernel.executed(fixture.process, by: fixture.main)
     expectTrue(!isFree)
     fixture.kernel.processExited(child)

@@ -61,7 +61,8 @@ import Testing
         decoding: (0..<count).map { fixture.get(UInt8.self, at: 0x9000 + UInt64($0))! }, as: UTF8.self)
     }
     let lines = text.split(separator: "\n")
-    expectTrue(lines.count == 2 && lines.allSatisfy { $0.utf8.count == 149 })
+    expectEqual(lines.count, 2)
+    expectEach(lines) { $0.utf8.count == 149 }
     expectPrefix(lines[0], "  sl  local_address rem_address   st ")
     expectPrefix(lines[1], "   0: 00000000:1F90 00000000:0000 0A 00000000:00000000 ")
     expectEqual(lines[1].split(separator: " ")[9], "7", "the socket by which a process has it")

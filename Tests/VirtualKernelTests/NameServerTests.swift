@@ -51,7 +51,8 @@ import Testing
       as [(String, UInt8, UInt8, UInt8)])
   func `only an unknown name is an error`(name: String, type: UInt8, code: UInt8, answers: UInt8) throws {
     let response = try require(answer(to: query(name, type: type)))
-    expectTrue(response[3] & 15 == code && response[7] == answers)
+    expectEqual(response[3] & 15, code)
+    expectEqual(response[7], answers)
   }
 
   @Test(

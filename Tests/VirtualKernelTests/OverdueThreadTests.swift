@@ -18,7 +18,7 @@ import Testing
     expectNil(fixture.kernel.overdueThread(of: fixture.process))
     fixture.advance(to: 250)
     expectEmpty(fixture.takeWoken())
-    expectTrue(fixture.kernel.overdueThread(of: fixture.process) === fixture.main)
+    #expect(fixture.kernel.overdueThread(of: fixture.process) === fixture.main)
     fixture.kernel.timeOut(fixture.main)
     expectEqual(fixture.takeWoken().map(\.resumption), [.decide])
     expectEqual(fixture.again(), .emulate(0))

@@ -16,7 +16,7 @@ import Testing
       if table.bind(socket, to: SocketAddress(host: .any, port: port), at: .zero) { ports.append(port) }
     }
     expectEqual(ports, Array(32768...60999))
-    expectTrue(table.takePort(isStream: true, at: .zero) != nil)
+    expectNotNil(table.takePort(isStream: true, at: .zero))
     table.prune(Set(ports.map(SocketID.init)).subtracting([40000]))
     expectEqual(table.takePort(isStream: false, at: .zero), 40000)
   }
@@ -34,7 +34,7 @@ import Testing
     }
     expectEqual(count, Self.count)
     let other = SocketAddress(host: server.host, port: 81)
-    expectTrue(table.takePort(isStream: true, for: (host, other), at: .zero) != nil)
-    expectTrue(table.takePort(isStream: true, for: (host, server), at: .zero + .seconds(60)) != nil)
+    expectNotNil(table.takePort(isStream: true, for: (host, other), at: .zero))
+    expectNotNil(table.takePort(isStream: true, for: (host, server), at: .zero + .seconds(60)))
   }
 }

@@ -179,7 +179,8 @@ import Testing
     var random = RunQueue(.random, seed: 1)
     expectEqual(Set((1...1000).map { _ in fair.quantum() }), [32])
     let drawn = (1...1000).map { _ in random.quantum() }
-    expectTrue(drawn.count { $0 == 1 } > 100 && drawn.count { $0 > 16 } > 100)
+    expectGreater(drawn.count { $0 == 1 }, 100)
+    expectGreater(drawn.count { $0 > 16 }, 100)
     expectEach(drawn) { (1...64).contains($0) }
   }
 
@@ -235,7 +236,8 @@ import Testing
       let first = queue.next()!
       queue.yielded(first)
       queue.add(first)
-      expectTrue(queue.next() !== first && queue.next() !== first)
+      #expect(queue.next() !== first)
+      #expect(queue.next() !== first)
     }
   }
 
@@ -245,7 +247,8 @@ import Testing
     expectEqual(plain.filter { $0.number == .write }.map(\.tests), [[.isNoStandardStream]])
     expectEqual(withDisk.filter { $0.number == .write }.map(\.tests), [[]])
     expectEqual(Set(withDisk.map(\.number)), Set(SyscallNumber.allCases))
-    expectTrue(!plain.contains { $0.error != nil } && withDisk.contains { $0.error == .EOPNOTSUPP })
+    expectNone(plain) { $0.error != nil }
+    expectAny(withDisk) { $0.error == .EOPNOTSUPP }
     expectEach(withDisk) { $0.tests.count <= 2 }
     expectEqual(Fixture().call(.write, 1), .passThrough)
   }

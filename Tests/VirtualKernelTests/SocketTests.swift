@@ -33,7 +33,8 @@ import Testing
     }
     let link = try require(two.hosts[1].machine.sockets.links[0])
     expectEqual(link.received, written)
-    expectTrue(link.hasEnded && !link.isClosed)
+    expectTrue(link.hasEnded)
+    expectTrue(!link.isClosed)
   }
 
   @Test func aSlowReaderStopsTheWriter() throws {
@@ -90,7 +91,7 @@ import Testing
     // AF_VSOCK.
     expectEqual(two.hosts[0].call(.socket, 40, 1), .emulate(-97))
     expectEmpty(two.lines)
-    expectEqual(two.hosts[0].remarks.first?.contains("93.184.216.34:80"), true)
+    expectContains(two.hosts[0].remarks.first, "93.184.216.34:80")
   }
 
   @Test func dataForAClosedSocketIsRefused() throws {

@@ -27,10 +27,13 @@ import Testing
     net.faults.chances[.split] = 1
     let bytes = try write(count: count)
     let first = received.count
-    expectTrue(first > 0 && first < count)
-    expectTrue(first.isMultiple(of: 1448) && !hasEnded)
+    expectGreater(first, 0)
+    expectLess(first, count)
+    expectEqual(first % 1448, 0)
+    expectTrue(!hasEnded)
     two.run(until: 10)
-    expectTrue(received == bytes && hasEnded)
+    expectEqual(received, bytes)
+    expectTrue(hasEnded)
   }
 
   @Test func `a write that fits into a frame is not split`() throws {

@@ -107,7 +107,9 @@ import Testing
       expectEqual(fixture.call(.read, 3, 0x3000, 8), .emulate(8))
       return [fixture.get(at: 0x2000)!, fixture.get(at: 0x3000)!]
     }
-    expectTrue(bytes(1) == bytes(1) && bytes(1) != bytes(2) && bytes(1)[0] != bytes(1)[1])
+    expectEqual(bytes(1), bytes(1))
+    expectNotEqual(bytes(1), bytes(2))
+    expectNotEqual(bytes(1)[0], bytes(1)[1])
     expectEqual(fixture.call(.getrandom, 0x2000, 3), .emulate(3))
     expectEqual(fixture.get(UInt32.self, at: 0x2000), nil, "only three bytes were written")
   }

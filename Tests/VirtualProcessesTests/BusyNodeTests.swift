@@ -25,11 +25,11 @@ import Testing
     var budget = CPUBudget()
     var now = Instant.zero
     _ = spin(&budget, from: &now, count: 200_000)
-    expectTrue(now == .zero && !budget.isBusy(at: now))
+    expectEqual(now, .zero)
+    expectTrue(!budget.isBusy(at: now))
     _ = spin(&budget, from: &now, count: 800_000)
-    expectTrue(
-      (Duration.milliseconds(799)...Duration.milliseconds(801)).contains(now - .zero)
-        && budget.isBusy(at: now))
+    expectWithin(now - .zero, Duration.milliseconds(799)...Duration.milliseconds(801))
+    expectTrue(budget.isBusy(at: now))
   }
 
   @Test func anEndlessLoopIsSlowedDownUntilItRests() {

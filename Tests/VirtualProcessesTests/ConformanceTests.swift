@@ -80,8 +80,11 @@ extension ProgramTests {
       expectEqual(run.failure, .ended)
       expectGreater(expected.count, 5)
       for (index, line) in expected.enumerated() {
-        expectTrue(
-          index < run.lines.count && run.lines[index] == line,
+        expectLess(
+          index, run.lines.count,
+          "line \(index + 1): \(line), not \(run.lines.dropFirst(index).first ?? "nothing")")
+        expectEqual(
+          run.lines[index], line,
           "line \(index + 1): \(line), not \(run.lines.dropFirst(index).first ?? "nothing")")
       }
       expectEqual(run.lines.count, expected.count)
@@ -101,7 +104,8 @@ extension ProgramTests {
         run.runToEnd()
         return run.lines
       }
-      expectTrue(numbers(1) == numbers(1) && numbers(1) != numbers(2))
+      expectEqual(numbers(1), numbers(1))
+      expectNotEqual(numbers(1), numbers(2))
       try expectNotEqual(native(["numbers"]), numbers(1))
     }
 
@@ -112,7 +116,8 @@ extension ProgramTests {
         run.runToEnd()
         return run
       }
-      expectTrue(runs[0].lines == runs[1].lines && runs[0].now == runs[1].now)
+      expectEqual(runs[0].lines, runs[1].lines)
+      expectEqual(runs[0].now, runs[1].now)
     }
 
     @Suite(.long) struct Long {

@@ -31,7 +31,8 @@ extension ProgramTests {
       run.program.host.endDiskFaults()
       run.run("pwrite(f, b'n', 0); fsync(f)", for: .seconds(60))
       run.order(.cutPower)
-      expectTrue(run.tree.hasPrefix("a=no") && run.tree.hasSuffix("oold"))
+      expectPrefix(run.tree, "a=no")
+      expectSuffix(run.tree, "oold")
       expectEqual(run.lost.map(\.cause), [.syncFailed])
     }
 
@@ -41,7 +42,8 @@ extension ProgramTests {
       run.program.host.endDiskFaults()
       run.run("pwrite(f, b'!', 4099); fsync(f)")
       run.order(.cutPower)
-      expectTrue(run.tree.hasSuffix("onew!") && run.lost.isEmpty)
+      expectSuffix(run.tree, "onew!")
+      expectEmpty(run.lost)
     }
 
     @Test func anAppendWhoseSyncFailedIsZerosAfterTheNextOne() throws {
@@ -58,7 +60,8 @@ extension ProgramTests {
     @Test func aProgramThatEndsAfterAnErrorGivesUpAndOtherwiseFails() throws {
       let run = try failingRun()
       run.run("system('sleep 100 &'); write(f, b'n'); fsync(f)")
-      expectTrue(run.hasGivenUp && run.program.failure == nil)
+      expectTrue(run.hasGivenUp)
+      expectNil(run.program.failure)
       run.order(.start)
       expectEqual(run.run("print(1)"), ["1"])
       run.run("1 / 0")

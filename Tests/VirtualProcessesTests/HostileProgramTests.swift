@@ -44,7 +44,8 @@ extension ProgramTests {
           Issue.record("\(path): \(String(describing: run.failure))")
           continue
         }
-        expectTrue(reason.contains(error) && reason.contains(path))
+        expectContains(reason, error)
+        expectContains(reason, path)
       }
     }
 
@@ -55,12 +56,13 @@ extension ProgramTests {
     // MARK: Programs without end
 
     @Test(.needsNamespaces, .needs("/usr/bin/python3"))
-    func timePassesForAProgramThatWaitsInTheKernel() {
+    func timePassesForAProgramThatWaitsInTheKernel() throws {
       // preadv2 is not modelled, and nobody writes.
       let run = python("import os; os.preadv(os.pipe()[0], [bytearray(1)], -1)", until: .seconds(5))
       expectEqual(run.failure, nil)
       let probes = run.host.reproducibility?.reasons.map(\.count) ?? []
-      expectTrue(probes.count == 1 && (1...40).contains(probes[0]))
+      try requireEqual(probes.count, 1)
+      expectWithin(probes[0], 1...40)
     }
 
     @Test(.needs("/usr/bin/python3"))
@@ -136,7 +138,8 @@ extension ProgramTests {
         """)
       expectEqual(run.lines, ["2"])
       expectEqual(run.failure, .ended)
-      expectTrue(run.now >= .zero + .seconds(7) && run.now < .zero + .seconds(8))
+      expectAtLeast(run.now, .zero + .seconds(7))
+      expectLess(run.now, .zero + .seconds(8))
       expectEqual(run.host.reproducibility?.isCertain, true)
     }
 
@@ -172,7 +175,8 @@ extension ProgramTests {
           Issue.record("\(String(describing: output.failure))")
           return
         }
-        expectTrue(length > limit && length < limit + limit / 10)
+        expectGreater(length, limit)
+        expectLess(length, limit + limit / 10)
         let log = suite.shell("head -c 70000000 /dev/zero >&2; echo >&2; sleep 5; echo end; sleep 100")
         expectEqual(log.failure, nil)
         expectEqual(log.lines, ["end"])

@@ -34,7 +34,7 @@ extension ProgramTests {
       expectContains(run.run("bash -c ': </dev/tcp/a/1'", on: 1), "Connection refused")
       expectEqual(run.run("bash -c ': </dev/tcp/10.0.0.1/1'", on: 1), "")
       run.wait(.seconds(3))
-      expectEqual(run.lines[1].last?.contains("No route to host"), true)
+      expectContains(run.lines[1].last, "No route to host")
     }
 
     @Test(.needs("/usr/bin/python3"), arguments: [true, false])
@@ -43,7 +43,8 @@ extension ProgramTests {
       let server = #"from socket import *; create_server(("", 80)).accept()[0].recv(1)"#
       run.run("\(DiskRun.interpreter) -ISc '\(server)'")
       expectEqual(run.run("bash -c 'cat </dev/tcp/a/80; echo closed'", on: 2), "")
-      expectTrue(run.host.hasAcceptedConnection(0) && !run.host.hasAcceptedConnection(2))
+      expectTrue(run.host.hasAcceptedConnection(0))
+      expectTrue(!run.host.hasAcceptedConnection(2))
       run.host.carryOut(.kill, on: 0, at: .zero)
       run.host.setEndpoint(.removed, of: 0)
       if moves {
@@ -56,7 +57,7 @@ extension ProgramTests {
       expectEqual(run.lines[2], ["closed"])
       run.run("bash -c ': </dev/tcp/10.0.0.1/80'", on: 2)
       run.wait(.seconds(3))
-      expectEqual(run.lines[2].last?.contains(moves ? "Connection refused" : "No route to host"), true)
+      expectContains(run.lines[2].last, moves ? "Connection refused" : "No route to host")
     }
 
     @Test func `a volume is wiped and filled before any of its services starts`() throws {

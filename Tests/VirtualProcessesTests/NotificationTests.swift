@@ -40,10 +40,12 @@ extension ProgramTests {
     private func compare(_ traced: ProgramRun, _ notified: ProgramRun) throws {
       expectEqual(traced.failure, .ended)
       expectEqual(notified.failure, .ended)
-      expectTrue(traced.lines.count > 500 && traced.now == notified.now)
+      expectGreater(traced.lines.count, 500)
+      expectEqual(traced.now, notified.now)
       let difference = zip(traced.lines, notified.lines).dropLast().enumerated().first { $1.0 != $1.1 }
-      expectTrue(difference == nil && traced.lines.count == notified.lines.count)
-      expectTrue(!notified.lines.contains { $0.contains("changed register") })
+      expectNil(difference)
+      expectEqual(traced.lines.count, notified.lines.count)
+      expectNone(notified.lines) { $0.contains("changed register") }
       guard Self.isAvailable, notified.host.reproducibility?.isCertain == true else { return }
       expectEqual(
         notified.lines.last.flatMap { Int($0) }, (try require(traced.lines.last.flatMap { Int($0) })) + 1)
@@ -62,8 +64,10 @@ extension ProgramTests {
     @Test(arguments: ["full", "listener"]) func aProgramThatCanHaveNoListenerStaysWithPtrace(_ scene: String)
     {
       let runs = [0, 8].map { finished(["turns", scene], .random, after: $0) }
-      expectTrue(runs[0].lines == runs[1].lines && runs[1].lines.count > 500)
-      expectTrue(!Self.isAvailable || !runs[1].lines.contains { $0.hasPrefix("-1 filter -") })
+      expectEqual(runs[0].lines, runs[1].lines)
+      expectGreater(runs[1].lines.count, 500)
+      #expect(
+        !Self.isAvailable || !runs[1].lines.contains { $0.hasPrefix("-1 filter -") }, "\(runs[1].lines)")
     }
 
     @Test func aProgramIsPausedKilledAndStartedAgainInTheSameWay() throws {
@@ -83,7 +87,9 @@ extension ProgramTests {
       arguments: (ConformanceTests.probes + ConformanceTests.socketProbes + ["batches", "local"]).prefix(3))
     func eachCallReturnsTheSame(_ probe: String) {
       let runs = [0, 1].map { finished([probe], .fair, after: $0) }
-      expectTrue(runs[0].lines == runs[1].lines && runs[0].now == runs[1].now && runs[1].failure == .ended)
+      expectEqual(runs[0].lines, runs[1].lines)
+      expectEqual(runs[0].now, runs[1].now)
+      expectEqual(runs[1].failure, .ended)
     }
 
     @Suite(.long) struct Long {

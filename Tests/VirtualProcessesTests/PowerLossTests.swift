@@ -86,7 +86,8 @@ extension ProgramTests {
       let run = try DiskRun(DiskConditions(latency: .milliseconds(40)), setup: Self.setup)
       expectEqual(run.run("put('a', b'1', sync=True); print('synced')", for: .milliseconds(10)), [])
       let activity = run.program.host.diskActivity(of: 0)
-      expectTrue(activity.hasUnsynced && (activity.syncEnd ?? .zero) > run.program.now)
+      expectTrue(activity.hasUnsynced)
+      expectGreater(activity.syncEnd ?? .zero, run.program.now)
       run.order(order)
       expectEqual(run.lost.map(\.cause), order == .kill ? [] : [.syncRunning])
       run.program.wait(.seconds(1))
@@ -178,9 +179,9 @@ extension ProgramTests {
         for seed in 1...25 {
           let expected = run.run("SEED = \(seed)\n" + PowerLossTests.randomCalls, for: .seconds(1))
           run.order(.cutPower, .start)
-          try require(run.program.failure == nil, "\(run.program.host.log.map(\.text))")
-          try require(
-            run.tree.split(separator: " ").map(String.init).sorted() == expected.sorted(), "seed \(seed)")
+          try #require(run.program.failure == nil, "\(run.program.host.log.map(\.text))")
+          try requireEqual(
+            run.tree.split(separator: " ").map(String.init).sorted(), expected.sorted(), "seed \(seed)")
         }
         expectEqual(run.program.host.reproducibility?.remarks, [])
       }
@@ -197,12 +198,13 @@ extension ProgramTests {
           let sectors = stride(from: 0, to: bytes.count, by: 512).map { Set(bytes[$0..<$0 + 512]) }
           expectEach(sectors) { $0.count == 1 }
           let shape = String(decoding: sectors.compactMap(\.first).map { $0 == 0 ? 95 : $0 }, as: UTF8.self)
-          expectTrue(shape.wholeMatch(of: /o{4}[on]{4}[n_]{0,4}/) != nil, "\(shape)")
+          expectNotNil(shape.wholeMatch(of: /o{4}[on]{4}[n_]{0,4}/), "\(shape)")
           expectEqual(run.lost.isEmpty, shape == "oooonnnnnnnn")
           expectEach(run.lost) { $0.isTorn == shape.contains("n") }
           shapes.insert(shape)
         }
-        expectTrue(shapes.isSuperset(of: ["oooooooo", "oooonnnnnnnn", "oooooooo____"]) && shapes.count > 8)
+        expectEmpty(Set(["oooooooo", "oooonnnnnnnn", "oooooooo____"]).subtracting(shapes))
+        expectGreater(shapes.count, 8)
       }
 
       @Test func aTornJournalKeepsItsOrder() throws {

@@ -17,14 +17,16 @@ import Testing
   @Test func aLongLineIsShownWhereItDiffers() throws {
     let start = String(repeating: "x", count: 1000)
     let lines = difference([start + "17", start + "18"], [5, 5])
-    try require(lines.count == 3)
-    expectTrue(lines[1].hasSuffix("x17") && lines[2].hasSuffix("x18"))
+    try requireEqual(lines.count, 3)
+    expectSuffix(lines[1], "x17")
+    expectSuffix(lines[2], "x18")
   }
 
   @Test func aLineAtAnotherNanosecondIsCalledSo() throws {
     let lines = difference(["a", "a"], [1_000_000_001, 1_000_000_002])
-    try require(lines.count == 3)
+    try requireEqual(lines.count, 3)
     #expect(lines[0].contains("the same output at a different time"))
-    expectTrue(lines[1].contains("1,000,000,001 ns") && lines[2].contains("1,000,000,002 ns"))
+    expectContains(String(lines[1]), "1,000,000,001 ns")
+    expectContains(String(lines[2]), "1,000,000,002 ns")
   }
 }

@@ -41,7 +41,7 @@ extension ProgramTests {
       let run = ServiceRun([.shell()])
       let log = ControlLog(run)
       run.run("eddy-ctl stop & sleep 0.1; kill $!; wait; eddy-ctl; echo $?")
-      try require(log.arguments == [["stop"], []])
+      try requireEqual(log.arguments, [["stop"], []])
       run.host.reply(ControlReply(code: 1), to: log.ids[0], on: 0)
       expectEqual(run.run(""), "")
       run.host.reply(ControlReply(code: 2), to: log.ids[1], on: 0)

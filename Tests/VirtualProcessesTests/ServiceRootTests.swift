@@ -170,7 +170,7 @@ extension ProgramTests {
       var lost: [String] = []
       for case .loss(let changes, _) in run.events.map(\.kind) { lost += changes.map(\.file) }
       expectEqual(Set(lost), ["/var/lib/app/seed", "/var/lib/app/moved", "/var/lib/app/new"])
-      expectEqual(run.host.reproducibility?.remarks.contains { $0.contains("a syncs /etc/group") }, true)
+      expectAny(run.host.reproducibility?.remarks ?? []) { $0.contains("a syncs /etc/group") }
     }
 
     @Test func twoRunsSeeTheSameMounts() {
@@ -178,7 +178,8 @@ extension ProgramTests {
         ServiceRun([.shell("a", .init(.volume("v"), at: "/data"))]).run(
           "cat /proc/mounts /proc/self/mountinfo")
       }
-      expectTrue(seen[0] == seen[1] && seen[0].contains("/dev/sda1 / ext4"))
+      expectEqual(seen[0], seen[1])
+      expectContains(seen[0], "/dev/sda1 / ext4")
     }
 
     @Test(

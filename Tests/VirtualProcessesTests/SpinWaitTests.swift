@@ -37,7 +37,8 @@ extension ProgramTests {
     @Test(arguments: ["count-locks", "count-locks-in-memory"])
     func freeLocksTakeAboutTheirNativeTime(_ scene: String) throws {
       let result = try run(scene)
-      expectTrue(result.reproducible == "yes" && result.nanoseconds < 1_000_000_000)
+      expectEqual(result.reproducible, "yes")
+      expectLess(result.nanoseconds, 1_000_000_000)
     }
 
     /// The wait would take over a billion locks at their native speed.
@@ -76,7 +77,8 @@ extension ProgramTests {
         expectEqual(run.host.reproducibility?.isCertain, true)
         return run.lines
       }
-      expectTrue(numbers[0] == numbers[1] && numbers[0] != numbers[2])
+      expectEqual(numbers[0], numbers[1])
+      expectNotEqual(numbers[0], numbers[2])
     }
   }
 }

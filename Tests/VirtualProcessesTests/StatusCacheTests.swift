@@ -33,7 +33,8 @@ extension ProgramTests {
       let line = try require(
         text("\(process)/status").split(separator: "\n").first { $0.hasPrefix("voluntary_ctxt_switches") })
       let stops = try require(Int(line.filter(\.isNumber)))
-      expectTrue(run.lines == ["done"] && stops < 4_000)
+      expectEqual(run.lines, ["done"])
+      expectLess(stops, 4_000)
     }
 
     /// The program `stat` uses statx(2), which has no cache. The rename changes nothing in the real file.
@@ -48,7 +49,8 @@ extension ProgramTests {
             os.system('stat -c "%d %i %s %Y %Z" a')
         """
       let lines = lines(of: script)
-      expectTrue(lines.count == 9 && lines.indices.allSatisfy { lines[$0] == lines[$0 / 3 * 3] }, "\(lines)")
+      expectEqual(lines.count, 9, "\(lines)")
+      expectEach(lines.indices, "\(lines)") { lines[$0] == lines[$0 / 3 * 3] }
     }
 
     /// 2 µs each, less the allowance of 200 ms.

@@ -19,7 +19,8 @@ import Testing
   func spellingMakesNoDifference(spellings: [String]) throws {
     let values = try spellings.map { CanonicalJSON(try RawJSON(parsing: $0)) }
     expectEqual(Set(values).count, 1, "\(values.map(\.json))")
-    expectTrue(!(values[0] < values[1]) && !(values[1] < values[0]))
+    #expect(!(values[0] < values[1]), "\(values)")
+    #expect(!(values[1] < values[0]), "\(values)")
   }
 
   @Test(arguments: [
@@ -35,7 +36,10 @@ import Testing
     expectEqual(Set(values).count, texts.count)
     let sorted = values.sorted()
     for (index, value) in sorted.enumerated() {
-      for later in sorted[(index + 1)...] { expectTrue(value < later && !(later < value)) }
+      for later in sorted[(index + 1)...] {
+        expectLess(value, later)
+        expectAtLeast(later, value)
+      }
     }
   }
 

@@ -48,7 +48,7 @@ import Testing
     let theirs = try? JSONSerialization.jsonObject(with: Data(text), options: .fragmentsAllowed)
     let agree =
       if let value, let theirs { value.isSame(as: theirs) } else { (value == nil) == (theirs == nil) }
-    expectTrue(
+    #expect(
       agree || KnownDeviation.allCases.contains { $0.explains(text, readAs: value) },
       "\(String(decoding: text, as: UTF8.self)): \(value as Any) is not \(theirs as Any)")
   }

@@ -80,7 +80,7 @@ import Testing
   func aNumberBeyond64BitsIsReferredToAsItWasWritten(number: String) throws {
     let request = try message(body: #"{"type":"t","msg_id":\#(number)}"#)
     let reply = try message(body: #"{"type":"t_ok","in_reply_to":\#(number)}"#)
-    expectTrue(request.id != nil)
+    expectNotNil(request.id)
     expectEqual(request.id, reply.inReplyTo)
     var writer = JSONWriter()
     request.writeID(into: &writer)

@@ -96,7 +96,7 @@ import Testing
     _ = node.takeLog()
     node.receive(line, at: .zero)
     var answers = try printed(by: node).map { "  → \($0)" }
-    expectTrue(!answers.contains { $0.contains("_ok") }, "it is taken for good")
+    expectNone(answers, "it is taken for good") { $0.contains("_ok") }
     answers += node.takeLog().map { "  ⚠ " + $0 }
     expectTrue(!answers.isEmpty, "\(line) is passed over in silence")
     return [line.count > 200 ? "\(line.prefix(20))… (\(line.count) characters)" : line] + answers

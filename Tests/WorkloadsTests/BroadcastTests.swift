@@ -21,15 +21,15 @@ import Testing
     return Set(values)
   }
 
-  private func everybodyKnows(_ values: Set<JSONValue>, _ cluster: Simulation) throws -> Bool {
-    try cluster.nodes.indices.allSatisfy { try read(cluster, $0) == values }
+  private func reads(_ cluster: Simulation) throws -> [Set<JSONValue>] {
+    try cluster.nodes.indices.map { try read(cluster, $0) }
   }
 
   @Test func valueOnALeafIsEverywhereAfterTwoHopsInAnIdleCluster() throws {
     let cluster = cluster(5)
     try cluster.request("n3", "broadcast", ["message": 42])
     cluster.advance(by: .milliseconds(200))
-    expectTrue(try everybodyKnows([42], cluster))
+    try expectEach(reads(cluster)) { $0 == [42] }
   }
 
   @Test(arguments: ["null", #""text""#, #"{"a":[1,2]}"#, "1.5", "true", "[]", #""\u00e9\"""#])
@@ -38,7 +38,7 @@ import Testing
     let cluster = cluster(3)
     try cluster.request("n1", "broadcast", ["message": value])
     cluster.advance(by: .seconds(1))
-    expectTrue(try everybodyKnows([value], cluster))
+    try expectEach(reads(cluster)) { $0 == [value] }
   }
 
   @Test func sameValueBroadcastTwiceIsReadOnce() throws {
@@ -47,7 +47,7 @@ import Testing
     try cluster.request("n2", "broadcast", ["message": 1])
     try cluster.request("n1", "broadcast", ["message": 1])
     cluster.advance(by: .seconds(2))
-    expectTrue(try everybodyKnows([1], cluster))
+    try expectEach(reads(cluster)) { $0 == [1] }
   }
 
   @Test func roundCostsAtMostTwoMessagesANodeHoweverManyValuesThereAre() throws {
@@ -129,7 +129,7 @@ import Testing
     }
     cluster.heal()
     cluster.advance(by: .milliseconds(1350))
-    expectTrue(try everybodyKnows(["before", 1, 4, 5], cluster))
+    try expectEach(reads(cluster)) { $0 == ["before", 1, 4, 5] }
   }
 
   @Test func nodeThatWasRestartedLearnsEverythingAgain() throws {
@@ -139,7 +139,7 @@ import Testing
     for node in [2, 0] {
       cluster.restart(node)
       cluster.advance(by: .seconds(5))
-      expectTrue(try everybodyKnows([1], cluster))
+      try expectEach(reads(cluster)) { $0 == [1] }
     }
   }
 
@@ -150,7 +150,7 @@ import Testing
       cluster.advance(by: .milliseconds(20))
     }
     cluster.advance(by: .seconds(2))
-    expectTrue(try everybodyKnows(Set((0..<100).map { .integer($0) }), cluster))
+    try expectEach(reads(cluster)) { $0 == Set((0..<100).map { .integer($0) }) }
     let gossip = cluster.messages(ofType: "gossip")
     let ofRoot = gossip.filter { $0.source == "n0" || $0.destination == "n0" }
     expectLess(ofRoot.count * 5, gossip.count, "\(ofRoot.count) of \(gossip.count)")
@@ -176,7 +176,7 @@ import Testing
     cluster.restart(1)
     try cluster.request("n1", "broadcast", ["message": "second life"])
     cluster.advance(by: .seconds(5))
-    expectTrue(try everybodyKnows(["first life", "second life"], cluster))
+    try expectEach(reads(cluster)) { $0 == ["first life", "second life"] }
   }
 
   @Test func oneWaySilenceOfTheRootIsNoticed() throws {
@@ -201,7 +201,7 @@ import Testing
       }
       cluster.loss = 0
       cluster.advance(by: .seconds(8))
-      expectTrue(try everybodyKnows(Set((0..<20).map { .integer($0) }), cluster))
+      try expectEach(reads(cluster)) { $0 == Set((0..<20).map { .integer($0) }) }
     }
   }
 
@@ -213,7 +213,7 @@ import Testing
     for node in cluster.nodes { try cluster.request(node, "topology", ["topology": line]) }
     try cluster.request("n0", "broadcast", ["message": 1])
     cluster.advance(by: .seconds(3))
-    expectTrue(try everybodyKnows([1], cluster))
+    try expectEach(reads(cluster)) { $0 == [1] }
     let links = Set(cluster.messages(ofType: "gossip").map { Set([$0.source, $0.destination]) })
     #expect(links.isSubset(of: [["n0", "n1"], ["n1", "n2"], ["n2", "n3"], ["n3", "n4"]]))
   }

@@ -66,7 +66,7 @@ import Testing
       return
     }
     node.answer(try require(node.take("cas")), "cas_ok")
-    expectTrue(node.take("add_ok") != nil)
+    expectNotNil(node.take("add_ok"))
     node.receive("read")
     try expectEqual(node.take("read_ok")?.integer("value"), Int(total) + 1)
   }

@@ -141,9 +141,9 @@ import Testing
         try cluster.drawingFailures("scene", in: directory) { throw RPCError.abort("as planned") }
       }
       expectEqual(failure?.diagram, "\(directory)/scene.svg")
-      expectEqual(failure?.description.hasSuffix("\nDiagram of the messages: \(directory)/scene.svg"), true)
+      expectSuffix(failure?.description, "\nDiagram of the messages: \(directory)/scene.svg")
       let picture = try String(contentsOfFile: "\(directory)/scene.svg", encoding: .utf8)
-      expectTrue(picture.hasPrefix("<svg") || picture.hasPrefix("<?xml"))
+      #expect(picture.hasPrefix("<svg") || picture.hasPrefix("<?xml"), "\(picture.prefix(80))")
       expectContains(picture, "gossip")
     }
   }
@@ -151,7 +151,7 @@ import Testing
   @Test func aFailingExpectationIsDrawnToo() throws {
     try withCluster { cluster, directory in
       withKnownIssue { try cluster.drawingFailures("scene", in: directory) { expectEqual(1, 2) } }
-      expectTrue(FileManager.default.fileExists(atPath: "\(directory)/scene.svg"))
+      expectFile("\(directory)/scene.svg")
     }
   }
 
@@ -167,7 +167,7 @@ import Testing
         return true
       }
       let texts = comments.withLock { $0 }
-      expectAny(texts, "\(texts)") { $0.hasPrefix("n0 answered read with [1]. Diagram") }
+      expectAny(texts) { $0.hasPrefix("n0 answered read with [1]. Diagram") }
     }
   }
 
@@ -175,7 +175,7 @@ import Testing
     try withCluster { cluster, directory in
       let value = try cluster.drawingFailures("scene", in: directory) { 7 }
       expectEqual(value, 7)
-      expectTrue(!FileManager.default.fileExists(atPath: directory))
+      expectNoFile(directory)
     }
   }
 

@@ -19,7 +19,8 @@ import Testing
     expectEqual(check { _ in }.validity, .unknown)
     let result = nothingSent
     expectEqual(result.validity, .unknown)
-    expectTrue(result.anomalies.isEmpty && result.needsMore)
+    expectEmpty(result.anomalies)
+    expectTrue(result.needsMore)
   }
 
   /// What is read back as something else is missed at its offset, too: the cause comes first.

@@ -164,7 +164,8 @@ import Testing
   @Test func tooManyPossibleStatesAreUnknownWithTheReason() {
     expectEqual(RegisterCases.manyStates(limit: nil).validity, .invalid)
     let result = RegisterCases.manyStates(limit: 10)
-    expectTrue(result.validity == .unknown && result.reason != nil)
+    expectEqual(result.validity, .unknown)
+    expectNotNil(result.reason)
     expectEqual(result.detail("undecided"), "[1]")
   }
 

@@ -90,7 +90,8 @@ import Testing
   func everyShortTraceIsJudgedAsTheDefinitionHasIt(count: Int) {
     var tally = Tally()
     RegisterTraces.forEach(count: count, RegisterTraces.alphabet) { compare($0, &tally) }
-    expectTrue(tally.linearizable > 0 && tally.impossible > 0)
+    expectGreater(tally.linearizable, 0)
+    expectGreater(tally.impossible, 0)
   }
 
   /// `make linearizability` runs it: `EDDY_EXHAUSTIVE=6` for all traces of six operations, which differ in what
@@ -102,7 +103,8 @@ import Testing
     let environment = ProcessInfo.processInfo.environment
     let count = try require(environment["EDDY_EXHAUSTIVE"].flatMap { Int($0) })
     let part = (environment["EDDY_EXHAUSTIVE_PART"] ?? "1/1").split(separator: "/").compactMap { Int($0) }
-    try require(part.count == 2 && (1...part[1]).contains(part[0]))
+    try requireEqual(part.count, 2)
+    try #require((1...part[1]).contains(part[0]))
     let alphabet: [RegisterStep] = [
       .read(0), .read(1), .read(2), .write(1), .write(2), .cas(1, 2), .lostWrite(1), .lostCAS(2, 1),
     ]
@@ -115,7 +117,8 @@ import Testing
     print(
       "\(count) operations, part \(part[0]) of \(part[1]): \(tally.linearizable) linearizable, "
         + "\(tally.impossible) not")
-    expectTrue(tally.linearizable > 0 && tally.impossible > 0)
+    expectGreater(tally.linearizable, 0)
+    expectGreater(tally.impossible, 0)
   }
 
   @Test(arguments: [4])
@@ -127,7 +130,8 @@ import Testing
       compare(
         RegisterTraces.random(count: count, overlap: overlap, RegisterTraces.alphabet, &random), &tally)
     }
-    expectTrue(tally.linearizable > 0 && tally.impossible > 0)
+    expectGreater(tally.linearizable, 0)
+    expectGreater(tally.impossible, 0)
   }
 
   /// Few reads, so that most traces have an order and the choices are many.
@@ -141,7 +145,8 @@ import Testing
     for _ in 0..<800 {
       compare(RegisterTraces.random(count: 7, overlap: 6, alphabet, &random), &tally)
     }
-    expectTrue(tally.linearizable > 0 && tally.impossible > 0)
+    expectGreater(tally.linearizable, 0)
+    expectGreater(tally.impossible, 0)
   }
 
   /// Most operations have an unknown outcome, and reads show what some of them did.
@@ -157,7 +162,8 @@ import Testing
     for _ in 0..<300 {
       compare(RegisterTraces.random(count: count, overlap: 3, alphabet, &random), &tally)
     }
-    expectTrue(tally.linearizable > 0 && tally.impossible > 0)
+    expectGreater(tally.linearizable, 0)
+    expectGreater(tally.impossible, 0)
   }
 
   @Test(arguments: [100] as [Int32])
@@ -185,7 +191,8 @@ import Testing
       var tally = Tally()
       let alphabet: [RegisterStep] = [.read(1), .write(1), .write(2), .cas(1, 2), .lostWrite(1)]
       RegisterTraces.forEach(count: 4, alphabet) { suite.compare($0, &tally) }
-      expectTrue(tally.linearizable > 0 && tally.impossible > 0)
+      expectGreater(tally.linearizable, 0)
+      expectGreater(tally.impossible, 0)
     }
 
     @Test(arguments: 5...8)
@@ -216,7 +223,8 @@ import Testing
         suite.compare(trace, &tally)
         expectEqual(RegisterVerdict(trace, limit: 0), RegisterVerdict(searching: trace), "\(operations)")
       }
-      expectTrue(tally.linearizable > 500 && tally.impossible > 500)
+      expectGreater(tally.linearizable, 500)
+      expectGreater(tally.impossible, 500)
     }
 
     /// One read among 2,000 operations returns another value. 64 operations have an unknown outcome: their uses
@@ -234,7 +242,7 @@ import Testing
         return
       }
       let proof = RegisterProof(wrong, offender: offender, limit: 100_000)
-      try require(proof.members.count <= 8)
+      try #require(proof.members.count <= 8)
       suite.compare(proof, wrong)
     }
 

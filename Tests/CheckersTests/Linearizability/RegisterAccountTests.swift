@@ -70,7 +70,7 @@ import Testing
           continue
         }
         let cited = trace(example.operations, history)
-        try require(cited.operations.count < 24, "\(example.explanation)")
+        try #require(cited.operations.count < 24, "\(example.explanation)")
         expectTrue(!LinearizabilityReference.isLinearizable(cited), "\(example.explanation)")
         let named = example.explanation.matches(of: /operation (\d+)/).compactMap { Int($0.1) }
         expectEqual(trace(named, history).operations, cited.operations, "\(example.explanation)")

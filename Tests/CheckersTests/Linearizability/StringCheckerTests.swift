@@ -128,7 +128,7 @@ private func hasOrder(_ operations: [StringOperation], from value: [UInt8] = [])
         var search = StringSearch(Array(trace.operations.indices.dropFirst()), of: trace)
         expectEqual(search.run(limit: .max), expected, "\(script.operations)")
         var relaxed = StringSearch(Array(trace.operations.indices.dropFirst()), of: trace, countsUses: false)
-        expectTrue(relaxed.run(limit: .max) == true || !expected, "\(script.operations)")
+        #expect(relaxed.run(limit: .max) == true || !expected, "\(script.operations)")
         guard !expected else { continue }
         invalid += 1
         let proof = StringVerdict.proof(of: trace, limit: StringVerdict.workLimit)

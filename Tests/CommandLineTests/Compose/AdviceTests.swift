@@ -48,7 +48,7 @@ import Testing
     let text: String =
       try project.eddy("simulate \(flag) 'sleep 99' --no-reruns").text
       + project.text(of: "store/latest/results.json")
-    expectTrue(
-      text.contains("The failure of db ended the run.") && !text.contains("exclude_from_faults"), "\(text)")
+    expectContains(text, "The failure of db ended the run.")
+    expectLacks(text, "exclude_from_faults")
   }
 }

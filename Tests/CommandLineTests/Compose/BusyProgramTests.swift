@@ -11,7 +11,7 @@ import Testing
     let (code, text) = try project.shell("timeout \(hangLimit) eddy simulate . --until app")
     expectEqual(code, 0, "\(text)")
     let log = try project.lines("node-logs/app.log")
-    expectAny(log, "\(log)") { $0.hasSuffix("done") }
+    expectAny(log) { $0.hasSuffix("done") }
   }
 
   private func makeProject() throws -> ProjectFolder {
@@ -32,7 +32,7 @@ import Testing
       let project = try makeProject()
       try project.write("spin.c", source)
       let build = try project.shell("cc -o spin spin.c")
-      try require(build.code == 0, "\(build.text)")
+      try requireEqual(build.code, 0, "\(build.text)")
       try expectDone("/p/spin", in: project)
     }
   #endif
@@ -69,7 +69,7 @@ import Testing
       let project = try ProjectFolder(services: "app: {command: [/p/race, '${VERBOSE}'], volumes: ['.:/p']}")
       try project.write("race.c", source)
       let build = try project.shell("cc -pthread -o race race.c")
-      try require(build.code == 0, "\(build.text)")
+      try requireEqual(build.code, 0, "\(build.text)")
 
       func failingSeeds(verbose: Int) throws -> Set<String> {
         let (code, text) = try project.shell(
@@ -83,7 +83,8 @@ import Testing
       }
       let quiet = try failingSeeds(verbose: 0)
       let verbose = try failingSeeds(verbose: 1)
-      expectTrue(!quiet.isEmpty && quiet.count < 20, "\(quiet)")
+      expectTrue(!quiet.isEmpty, "\(quiet)")
+      expectLess(quiet.count, 20, "\(quiet)")
       expectEqual(quiet, verbose)
     }
 

@@ -77,7 +77,9 @@ import Testing
       \(sweep) --part 2/2 --findings b.jsonl; \(sweep) --part 1/2 --findings a.jsonl
       eddy summary a.jsonl b.jsonl
       """)
-    expectTrue(code == 0 && text.contains("resuming") && !text.contains("differ"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "resuming")
+    expectLacks(text, "differ")
   }
 
   @Test(.needsNamespaces) func aVirtualEnvironmentHidesOnlyItsOwnFiles() throws {

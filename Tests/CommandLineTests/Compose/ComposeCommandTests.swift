@@ -120,7 +120,8 @@ import Testing
       commands: ["singleton_driver_a": "sleep 2; $ANTITHESIS_STOP_FAULTS 5; sleep 1"])
     let (code, text) = try project.simulate("--fault 'kill server 1..19'")
     expectEqual(code, 0, "\(text)")
-    try expectEqual(project.lines("history.jsonl").last?.contains(/"time":20\d{8},.*"start"/), true)
+    let line: String = try project.lines("history.jsonl").last ?? ""
+    #expect(line.contains(/"time":20\d{8},.*"start"/))
     try expectEqual(project.log("server").count, 2)
   }
 
@@ -179,10 +180,9 @@ import Testing
       let (code, text) = try project.simulate(
         "--nemesis pause --time-limit 5 --rate 2 --operations 5 --seed 1 --shrink")
       let replay = try require(text.firstMatch(of: /replay: .*/)).0
-      expectTrue(
-        code == 1 && text.contains(/after: +1 service, 3 test command runs, no faults/)
-          && !replay.contains("--nemesis "),
-        "\(text)")
+      expectEqual(code, 1, "\(text)")
+      #expect(text.contains(/after: +1 service, 3 test command runs, no faults/), "\(text)")
+      expectLacks(String(replay), "--nemesis ", "\(text)")
     }
   }
 }

@@ -61,18 +61,19 @@ import Testing
     expectContains(text, "running=db")
     expectContains(text, "depends on:")
     for words in ["sick is unhealthy", "No faults were requested", "/eddy-ctl ("] {
-      expectLacks(text, words, "\(text)")
+      expectLacks(text, words)
     }
     let log = try project.shell("eddy logs | grep -oE 'eddy-ctl restart|starts: stop [a-z]+' | xargs").text
     let order = "eddy-ctl restart starts: stop db eddy-ctl restart starts: stop db starts: stop api"
-    expectContains(log, order, "\(log)")
+    expectContains(log, order)
   }
 
   @Test func `a power loss by the test conflicts with --no-disk`() throws {
     let project = try makeProject()
     try project.writeScript("run", "eddy-ctl fault power-loss db")
     let result = try project.eddy("simulate compose.yaml --run 'client: /run.sh' --no-disk")
-    expectTrue(result.code != 0 && result.text.contains("Remove --no-disk"), "\(result.text)")
+    expectNotEqual(result.code, 0, "\(result.text)")
+    expectContains(result.text, "Remove --no-disk")
     let replay = try project.eddy("replay").text
     expectContains(replay, "Remove --no-disk")
     expectContains(replay, "The replay matches")

@@ -87,7 +87,7 @@ import Testing
       expectEqual(code, expected, "\(text)")
       expectEqual(text.contains("it affected no files"), expected == 2, "\(text)")
       expectEqual(text.contains("before the first write of db"), expected == 2, "\(text)")
-      expectLacks(text, "Keep the data in", "\(text)")
+      expectLacks(text, "Keep the data in")
     }
 
     @Test(arguments: ["--seeds 1..1", "--seeds 1..4 --part 1/2"])
@@ -115,8 +115,8 @@ import Testing
       expectEqual(summary.code, 2, "\(summary.text)")
       expectContains(summary.text, warning)
       for text in try ["sweep.xml", "summary.xml"].map(project.text) {
-        expectTrue(
-          text.contains(warning) && text.contains(/<error message="[^"]*affected no files/), "\(text)")
+        expectContains(text, warning)
+        #expect(text.contains(/<error message="[^"]*affected no files/), "\(text)")
       }
       try expectContains(project.text(of: "summary.sarif"), warning)
       try expectContains(project.shell("cat store/sweeps/*.html").text, warning)
@@ -131,10 +131,9 @@ import Testing
         services: suite.client + "\na: {command: sleep infinity}\nb: {command: sleep infinity}",
         commands: ["parallel_driver_a": "sleep 0.5", "finally_b": "true"])
       let (code, text) = try project.simulate("--nemesis kill --faults 1 --time-limit 6 --seeds 1..5")
-      expectTrue(
-        code == 0
-          && text.contains(/warning \(\d seeds?, first in seed \d\): finally_b in client did not run/),
-        "\(text)")
+      expectEqual(code, 0, "\(text)")
+      #expect(
+        text.contains(/warning \(\d seeds?, first in seed \d\): finally_b in client did not run/), "\(text)")
     }
 
     @Test func aHangInOneSeedIsNotOutweighedByOthers() throws {
@@ -142,9 +141,9 @@ import Testing
         services: suite.client,
         commands: ["singleton_driver_a": "[ $((SRANDOM % 3)) = 0 ] && sleep infinity; sleep 20"])
       let (code, text) = try project.simulate("--swarm --nemesis pause --time-limit 20 --seeds 1..8")
-      expectTrue(
-        code == 2 && text.contains(/0 failing, [1-7] unknown/) && text.contains("It may be hanging"),
-        "\(text)")
+      expectEqual(code, 2, "\(text)")
+      #expect(text.contains(/0 failing, [1-7] unknown/), "\(text)")
+      expectContains(text, "It may be hanging")
     }
 
     @Test func aCommandThatNoSeedChoosesKeepsAWholeSweepFromPassing() throws {
@@ -203,10 +202,9 @@ import Testing
     @Test func aShrunkRunKeepsTheFaultAndTheFailure() throws {
       let project = try ProjectFolder(services: suite.client, commands: suite.durability)
       let (code, text) = try project.simulate("\(suite.powerLoss) --seed 1 --shrink")
-      expectTrue(
-        code == 1 && text.contains(/replay: .*power-loss/)
-          && text.contains("needs the loss of unsynced data"),
-        "\(text)")
+      expectEqual(code, 1, "\(text)")
+      #expect(text.contains(/replay: .*power-loss/), "\(text)")
+      expectContains(text, "needs the loss of unsynced data")
       expectContains(text, "cmp: EOF on /data/log")
       expectContains(text, "exited with code 1")
     }
@@ -220,8 +218,10 @@ import Testing
           "eventually_check": "[ $(cat /data/log 2>&- | wc -l) -ge 3 ]",
         ])
       let (code, text) = try project.simulate("\(suite.powerLoss) --seed 1 --shrink")
-      expectTrue(code == 1 && text.contains(/replay: .*power-loss/), "\(text)")
-      expectTrue(!text.contains("also fails without") && !text.contains("also occurs without"), "\(text)")
+      expectEqual(code, 1, "\(text)")
+      #expect(text.contains(/replay: .*power-loss/), "\(text)")
+      expectLacks(text, "also fails without")
+      expectLacks(text, "also occurs without")
     }
 
     @Test func slowNodesDelayPackets() throws {
@@ -254,8 +254,9 @@ import Testing
         unshare -m sh -ec 'mount -t tmpfs spare /mnt; cp compose.yaml "$(command -v eddy)" /mnt; cd /mnt
           mount -t tmpfs -o size=8m,mode=1777 small /tmp; ./eddy simulate \(flags)'
         """)
-      expectTrue(
-        code == 255 && text.contains("The host's /tmp is full") && !text.contains("1 failing"), "\(text)")
+      expectEqual(code, 255, "\(text)")
+      expectContains(text, "The host's /tmp is full")
+      expectLacks(text, "1 failing")
     }
   }
 }

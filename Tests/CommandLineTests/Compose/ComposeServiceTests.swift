@@ -33,7 +33,8 @@ import Testing
       sleep infinity
       """#)
     let (code, text) = try project.simulate("--time-limit 1 --verbose")
-    expectTrue(code == 0 && !text.contains("no service reported that setup is complete"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectLacks(text, "no service reported that setup is complete")
     try expectEqual(project.log(), ["[first_a] 12"])
   }
 
@@ -63,7 +64,7 @@ import Testing
     let made = try output(
       of: "/bin/sh", ["-ec", "mkdir root; cc -static -o root/probe probe.c; tar -cf small.tar -C root ."],
       in: project.url)
-    try require(made.code == 0, "\(made.text)")
+    try requireEqual(made.code, 0, "\(made.text)")
     let (code, text) = try project.eddy("simulate compose.yaml")
     expectEqual(code, 0, "\(text)")
     // The console lists the dependencies only if the run is not valid.
@@ -110,7 +111,8 @@ import Testing
     {
       let (code, text) = try ProjectFolder(services: "client: \(service)", commands: ["anytime_a": "true"])
         .simulate()
-      expectTrue(code != 0 && text.contains(words), "\(text)")
+      expectNotEqual(code, 0, "\(text)")
+      expectContains(text, words)
     }
 
     @Test(arguments: [("sys.stdout", 0, 0), ("open(os.environ['ANTITHESIS_SDK_LOCAL_OUTPUT'], 'a')", 1, 1)])

@@ -50,7 +50,8 @@ import Testing
       services: "client: {command: sleep infinity, volumes: ['data:/data']}",
       commands: ["singleton_driver_a": "$ANTITHESIS_STOP_FAULTS 3; sleep \(time); \(sync)"])
     let (code, text) = try project.simulate("--disk-faults slow --seed 1")
-    expectTrue(code == 0 && text.contains("slow had no effect") != isTested, "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectNotEqual(text.contains("slow had no effect"), isTested, "\(text)")
   }
 
   @Test(arguments: [
@@ -75,7 +76,8 @@ import Testing
       "--time-limit 12 --clock-jump 100000000 --clock-jump-target servers")
     expectEqual(code, 0, "\(text)")
     let line = try require(try project.log("db").first)
-    expectTrue(line.hasPrefix("[db] 202") && line != "[db] 2026-01-01.00:00")
+    expectPrefix(line, "[db] 202")
+    expectNotEqual(line, "[db] 2026-01-01.00:00")
   }
 
   /// Seed 3 chooses kills at system calls.
@@ -100,7 +102,8 @@ import Testing
         client: {command: sleep infinity, labels: {com.antithesis.exclude_from_faults: all}}
         """, commands: ["singleton_driver_a": "sleep 5"])
     let (code, text) = try project.simulate("--swarm --seed 2 \(flags)")
-    expectTrue(code == expected && text.contains("--nemesis stall"), "\(text)")
+    expectEqual(Int(code), expected, "\(text)")
+    expectContains(text, "--nemesis stall")
   }
 
   /// The idle service makes no call, so the faults that seed 3 chooses cannot start at one.
@@ -120,7 +123,7 @@ import Testing
     let project = try ProjectFolder(services: "client: {command: 'false'}")
     let (code, text) = try project.eddy("simulate --until client --swarm --seed 9 --time-limit 0.2 --shrink")
     expectEqual(code, 1, "\(text)")
-    for flag in ["--rate", "--concurrency", "--operations"] { expectLacks(text, flag, "\(text)") }
+    for flag in ["--rate", "--concurrency", "--operations"] { expectLacks(text, flag) }
   }
 
   @Test func locksAreNotVariedInProgramsWithoutThreads() throws {
@@ -143,7 +146,7 @@ import Testing
     let (code, text) = try project.eddy("simulate --until client --seed 1 --clock-jump 500")
     expectEqual(code, 2, "\(text)")
     expectContains(text, "--clock-jump had no effect")
-    expectLacks(text, "No faults", "\(text)")
+    expectLacks(text, "No faults")
   }
 
   @Test func aSweepMustTestADeclaredLoss() throws {
@@ -159,7 +162,8 @@ import Testing
   @Test func aLossLastsWithoutTestCommands() throws {
     let project = try ProjectFolder(services: "a: {command: sleep 99}\nclient: {command: sleep 3}")
     let (code, text) = try project.eddy("simulate --until client --no-heal --fault 'kill a 1..'")
-    expectTrue(code == 0 && !text.contains("no effect"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectLacks(text, "no effect")
   }
 
   @Test func aPassingSweepNamesWhatNoSeedVaried() throws {

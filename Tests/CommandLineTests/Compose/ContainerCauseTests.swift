@@ -20,7 +20,8 @@ import Testing
     try project.writeScript("check", check)
     let (code, text) = try project.eddy("simulate . --run 'client: /p/check' --time-limit 3 \(flags)")
     let cause: Substring = text.split(separator: "\n").first { $0.hasPrefix("Cause: ") } ?? ""
-    expectTrue(code == 1 && cause.contains(words), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(String(cause), words, "\(text)")
   }
 
   @Test func `the discarded files`() throws {

@@ -28,7 +28,8 @@ import Testing
       test $(($(cut -d' ' -f22 /proc/self/stat) - $(cut -d' ' -f22 /proc/$$/stat))) -ge 1000
       """#
     let (passes, text) = try simulate(script)
-    expectTrue(passes && !text.contains("the host's setting"), "\(text)")
+    expectTrue(passes, "\(text)")
+    expectLacks(text, "the host's setting")
   }
 
   @Test func `soft limits of the host do not reach a service`() throws {

@@ -84,7 +84,8 @@ import Testing
         }
       }
       expectEqual(places[0], ["app/test/first_a:7", "app/test/anytime_b:1", "app/compose.yaml:3"])
-      expectTrue(places[1] == ["app/1.findings:1"] && places[19].count == 3)
+      expectEqual(places[1], ["app/1.findings:1"])
+      expectEqual(places[19].count, 3)
     }
   }
 }

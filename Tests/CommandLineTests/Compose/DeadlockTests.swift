@@ -41,7 +41,9 @@ import Testing
     twoThreads + "signal.signal(signal.SIGTERM, lambda *_: l.release()); t.join()",
   ]) func anIdleServerIsNoDeadlock(python: String) throws {
     let (code, text) = try simulate(python, "")
-    expectTrue(code == 0 && text.contains("nothing was checked") && !text.contains("deadlock"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, "nothing was checked")
+    expectLacks(text, "deadlock")
   }
 
   @Test(.needs("cc"), .needs("gdb")) func aDeadlockIsStoredWithItsStacks() throws {

@@ -18,7 +18,7 @@ import Testing
       "simulate . --until client --fault 'stop handler 1..2; stop bare 1..2; stop wrapped 1..2'")
     expectEqual(code, 0, "\(text)")
     expectContains(text, "bare ignored its stop signal")
-    expectLacks(text, "shut down", "\(text)")
+    expectLacks(text, "shut down")
     let log = try project.text(of: "store/latest/node-logs/handler.log")
     expectContains(log, "drained")
     // The test waits for the end of the grace period, although the client has exited.
@@ -46,7 +46,8 @@ import Testing
       expectContains(text, part)
     }
     let report: String = try project.text(of: "store/latest/index.html")
-    expectTrue(report.contains("stopped with SIGUSR1") && !report.contains("SIGTERM"))
+    expectContains(report, "stopped with SIGUSR1")
+    expectLacks(report, "SIGTERM")
   }
 
   @Test func `the name of a stop signal is not part of the digest`() throws {

@@ -193,7 +193,8 @@ import Testing
     expectEqual(firstLog, secondLog)
     let firstDigest = first.text.split(separator: "\n").first { $0.hasPrefix("digest:") }
     let secondDigest = second.text.split(separator: "\n").first { $0.hasPrefix("digest:") }
-    expectTrue(firstDigest != nil && firstDigest == secondDigest, "\(first.text) \(second.text)")
+    expectNotNil(firstDigest, "\(first.text) \(second.text)")
+    expectEqual(firstDigest, secondDigest, "\(first.text) \(second.text)")
   }
 
   /// Builds an image from the host's programs and their libraries.
@@ -315,7 +316,7 @@ import Testing
       expectEqual(suite.values("renamed", in: log), ["3"])
       expectEqual(suite.values("explicit", in: log), ["-1,5"])
       let birth = suite.values("birth", in: log)
-      expectTrue(birth == ["1"] || birth == ["none"])
+      expectContains([["1"], ["none"]], birth)
     }
 
     @Test func `inode and device numbers are the same in every run`() throws {
@@ -336,9 +337,8 @@ import Testing
       // These files take the inodes that the first run has freed.
       try project.shell("mkdir filler; cd filler; touch {1..200}")
       try expectEqual(suite.run(project), first)
-      expectTrue(
-        suite.values("a", in: first) == suite.values("link", in: first)
-          && suite.values("a", in: first) != suite.values("c", in: first))
+      expectEqual(suite.values("a", in: first), suite.values("link", in: first))
+      expectNotEqual(suite.values("a", in: first), suite.values("c", in: first))
       expectEqual(suite.values("listed", in: first), ["True"])
       expectEqual(suite.values("again", in: first), suite.values("a", in: first))
       let devices = (suite.values(".", in: first) + suite.values("/proc", in: first)).map {
@@ -383,7 +383,8 @@ import Testing
       expectGreater(firstLog.count, 10)
       try expectEqual(project.lines("node-logs/app.log"), firstLog)
       let digests = [first, second].compactMap { $0.text.firstMatch(of: /digest: \d+/)?.output }
-      expectTrue(digests.count == 2 && digests[0] == digests[1], "\(digests)")
+      try requireEqual(digests.count, 2, "\(digests)")
+      expectEqual(digests[0], digests[1], "\(digests)")
     }
 
     @Test(arguments: ["SOCK_DGRAM"], ["plain", "through proc", "not UTF-8"])

@@ -137,7 +137,7 @@ private let hasDirectIO: Bool = {
     let (code, text) = try project.eddy("simulate . --fault 'power-loss app 2..3'")
     expectEqual(code, 0, "\(text)")
     let log = try project.lines("node-logs/app.log")
-    expectAny(log, "\(log)") { $0.hasSuffix(line) }
+    expectAny(log) { $0.hasSuffix(line) }
   }
 
   @Test(.enabled(if: hasDirectIO, "the file system rejects O_DIRECT"))
@@ -179,7 +179,7 @@ private let hasDirectIO: Bool = {
         "server.py", "import socket, time\nlistener = socket.create_server(('', 9000))\ntime.sleep(99)\n")
       try project.write("client", "sleep 1\n\(connects ? "exec 3<>/dev/tcp/server/9000" : "")\nsleep 3\n")
       let (_, text) = try project.eddy("simulate . --until client --fault 'power-loss server 2..3'")
-      expectContains(text, connects ? "Valid: all checks passed" : "it affected no files", "\(text)")
+      expectContains(text, connects ? "Valid: all checks passed" : "it affected no files")
       expectEqual(text.contains("only its connections were affected"), connects, "\(text)")
     }
 
@@ -205,9 +205,9 @@ private let hasDirectIO: Bool = {
       let project = try suite.makeProject(before: before, after: after)
       let (code, text) = try project.eddy(
         "simulate . --fault 'power-loss app 2..3' --disk-faults strict,tear --seeds 1..40 --until-failure")
-      try require(code == 1, "\(text)")
+      try requireEqual(code, 1, "\(text)")
       let log = try project.lines("node-logs/app.log")
-      expectAny(log, "\(log)") { $0.hasSuffix("entries reordered") }
+      expectAny(log) { $0.hasSuffix("entries reordered") }
     }
   }
 }

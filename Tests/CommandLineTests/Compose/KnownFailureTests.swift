@@ -19,7 +19,8 @@ import Testing
     for part in [1, 2, 2] {
       let shard = try project.simulate(
         "--seeds 1..3 --until-failure --jobs 1 --part \(part)/2 --findings \(part).jsonl")
-      expectTrue(shard.code == 0 && !shard.text.contains("did not occur"), "\(shard.text)")
+      expectEqual(shard.code, 0, "\(shard.text)")
+      expectLacks(shard.text, "did not occur")
     }
     let (code, text) = try project.eddy("summary 1.jsonl 2.jsonl")
     expectEqual(code, 0, "\(text)")
@@ -76,7 +77,7 @@ import Testing
     let (code, text) = try project.eddy("\(lossy) --known-failure los")
     expectEqual(code, 1, "\(text)")
     expectContains(text, "los did not occur")
-    expectTrue(text.contains("It failed with lost") || text.contains("that occurred: lost"), "\(text)")
+    #expect(text.contains("It failed with lost") || text.contains("that occurred: lost"), "\(text)")
   }
 
   @Test(.needsNamespaces, arguments: [("init: true", false), ("known-failures: [a]", true)])

@@ -25,7 +25,8 @@ import Testing
   @Test func `a project without an SDK starts once`() throws {
     let project = try ProjectFolder(services: "db: {command: echo one}")
     let text = try project.shell("eddy simulate compose.yaml --until db --log-stderr").text
-    expectTrue(text.contains("\ndb: one") && !text.contains("(trial run)"), "\(text)")
+    expectContains(text, "\ndb: one")
+    expectLacks(text, "(trial run)")
   }
 
   @Test func `a failed start says why it may not be reproducible`() throws {
@@ -47,7 +48,8 @@ import Testing
     let restarts: [Substring] = lines.filter { $0.contains("Starting again") }
     expectEqual(digests.count, 3, "\(text)")
     expectEqual(Set(digests).count, 1, "\(text)")
-    expectTrue(restarts.count == 1 && !text.contains("after the test had begun"), "\(text)")
+    expectEqual(restarts.count, 1, "\(text)")
+    expectLacks(text, "after the test had begun")
   }
 
   @Test func `a replay waits for the setup only if the stored run did`() throws {
@@ -58,7 +60,7 @@ import Testing
     expectContains(text, "only after the test had begun")
     let lines: [Substring] = try project.text(of: "out").split(separator: "\n")
     let replay: Substring? = lines.first { $0.hasPrefix("replay:") }
-    expectEqual(replay?.hasSuffix(" --awaits-setup false"), true, "\(lines)")
+    expectSuffix(replay, " --awaits-setup false", "\(lines)")
   }
 
   @Test(arguments: [false, true]) func `an image is searched for an SDK`(hasSDK: Bool) throws {

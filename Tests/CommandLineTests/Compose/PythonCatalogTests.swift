@@ -22,16 +22,16 @@ import Testing
     let project = try project(
       services: "first: {command: /bin/true, environment: {PATH: /nowhere}, volumes: ['.:/site']}")
     let (code, text) = try project.eddy("simulate --seeds 1..1 --require-seen")
-    expectTrue(code == 1 && !text.contains("cannot report unreached"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectLacks(text, "cannot report unreached")
   }
 
   @Test func aListerThatFailsIsNamedAndRequireSeenDoesNotPass() throws {
     let project = try project()
     try project.write("antithesis/catalog.py", "raise SystemExit('too old')")
     let single = try project.eddy("simulate")
-    expectTrue(
-      single.code == 0 && single.text.contains(/warning: .*unreached Python assertions.*too old/),
-      "\(single.text)")
+    expectEqual(single.code, 0, "\(single.text)")
+    #expect(single.text.contains(/warning: .*unreached Python assertions.*too old/), "\(single.text)")
     try expectEqual(project.eddy("simulate --seeds 1..1 --require-seen").code, 2)
   }
 
@@ -40,7 +40,8 @@ import Testing
     let project = try project()
     try project.shell("rm -r antithesis; echo '\(line)' > main.py")
     let (code, text) = try project.eddy("simulate")
-    expectTrue(code == 0 && !text.contains("warning"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectLacks(text, "warning")
   }
 
   @Suite(.long) struct Long {
@@ -52,7 +53,8 @@ import Testing
       try project.shell("mkdir .venv data; seq 2100 | xargs -I N touch .venv/N data/N")
       try expectEqual(project.eddy("simulate").text.firstMatch(of: /digest: \d+/)?.0, before)
       let (code, text) = try project.eddy("simulate --seeds 1..1 --require-seen")
-      expectTrue(code == 1 && text.contains(/never seen +sometimes.*recovery/), "\(text)")
+      expectEqual(code, 1, "\(text)")
+      #expect(text.contains(/never seen +sometimes.*recovery/), "\(text)")
     }
   }
 }

@@ -134,9 +134,10 @@ import Testing
       let starts = try project.lines("node-logs/app.log").compactMap {
         $0.split(separator: " ").last.flatMap { Int($0) }
       }
-      expectTrue(
-        code == 0 && starts.count > 1 && starts[1] - starts[0] == 5 && starts.count == Set(starts).count,
-        "\(starts) \(text)")
+      expectEqual(code, 0, "\(starts) \(text)")
+      try #require(starts.count > 1, "\(starts) \(text)")
+      expectEqual(starts[1] - starts[0], 5, "\(starts) \(text)")
+      expectEqual(starts.count, Set(starts).count, "\(starts) \(text)")
     }
 
     @Test(

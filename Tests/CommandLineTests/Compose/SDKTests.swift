@@ -46,7 +46,7 @@ import Testing
       "stub.c",
       "void fuzz_json_data(void) {} void fuzz_flush(void) {} long fuzz_get_random(void) { return 4; }")
     let built = try project.shell("\(compiler) app.c -o app && cc -shared -fPIC stub.c -o stub.so")
-    try require(built.code == 0, "\(built.text)")
+    try requireEqual(built.code, 0, "\(built.text)")
     return project
   }
 
@@ -99,7 +99,7 @@ import Testing
       for file in $(ldd root/app | grep -v voidstar | grep -o '/[^ ]*'); do mkdir -p root$(dirname $file); cp $file root$file; done
       tar -cf small.tar -C root .
       """)
-    try require(built.code == 0, "\(built.text)")
+    try requireEqual(built.code, 0, "\(built.text)")
     let (code, text) = try project.shell("umask 077; eddy simulate")
     expectEqual(code, 1, "\(text)")
     expectContains(text, "Invalid: assertion \"balance\" failed.")
@@ -162,9 +162,9 @@ import Testing
         _ = try project.eddy("simulate --seed \(seed)")
         return try require(project.log().first)
       }
-      expectTrue(
-        numbers[0] == numbers[1] && numbers[0] != numbers[2]
-          && Set(numbers[0].dropFirst().split(separator: " ")).count == 2)
+      expectEqual(numbers[0], numbers[1])
+      expectNotEqual(numbers[0], numbers[2])
+      expectEqual(Set(numbers[0].dropFirst().split(separator: " ")).count, 2)
     }
 
     @Test(
@@ -198,10 +198,11 @@ import Testing
 
   private func expectVerdicts(of project: ProjectFolder) throws {
     let (code, text) = try project.eddy("simulate --seeds 1..2 --jobs 1 --time-limit 5")
-    expectTrue(code == 1 && text.contains(/failed +always +0 +2 +balance/), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    #expect(text.contains(/failed +always +0 +2 +balance/), "\(text)")
     let page = try project.text(of: "store/sweeps/latest").replacing(/<[^>]*>/, with: " ")
-    expectTrue(
-      page.contains(/passed\s+always\s+2\s+0\s+odd details/) && !text.contains("could not read"), "\(text)")
+    #expect(page.contains(/passed\s+always\s+2\s+0\s+odd details/), "\(text)")
+    expectLacks(text, "could not read")
   }
 
   @Test(arguments: [1, 0]) func go(usesCgo: Int) throws {
@@ -211,7 +212,7 @@ import Testing
     let project = try ProjectFolder(services: "client: {command: /app, volumes: [./app:/app]}")
     let module = "github.com/antithesishq/antithesis-sdk-go"
     // Only the SDK's tools have dependencies, so a copy without them builds offline.
-    try require(try project.shell("cp -r '\(sdk)' sdk && chmod -R u+w sdk").code == 0)
+    try requireEqual(project.shell("cp -r '\(sdk)' sdk && chmod -R u+w sdk").code, 0)
     try project.write("sdk/go.mod", "module \(module)\ngo 1.24\n")
     try project.write("go.mod", "module app\ngo 1.24\nrequire \(module) v0.0.0\nreplace \(module) => ./sdk\n")
     try project.write(
@@ -227,7 +228,7 @@ import Testing
       """)
     let built = try project.shell(
       "CGO_ENABLED=\(usesCgo) CC=gcc GOFLAGS=-mod=mod GOPROXY=off go build -o app .")
-    try require(built.code == 0, "\(built.text)")
+    try requireEqual(built.code, 0, "\(built.text)")
     try expectVerdicts(of: project)
   }
 
@@ -251,7 +252,7 @@ import Testing
     let built = try project.shell(
       "clang++ -std=c++20 -fsanitize-coverage=trace-pc-guard -fno-sanitize-link-runtime -I '\(sdk)' main.cpp -o app"
     )
-    try require(built.code == 0, "\(built.text)")
+    try requireEqual(built.code, 0, "\(built.text)")
     try expectVerdicts(of: project)
   }
 

@@ -116,7 +116,8 @@ import Testing
     let project = try require(Self.projects[name])
     for (hasBug, expected) in [(false, 0), (true, 1)] as [(Bool, Int32)] {
       let (code, text) = try project.run(hasBug: hasBug, "--seed 1")
-      expectTrue(code == expected && (hasBug || !text.contains("warning")), "\(text)")
+      expectEqual(code, expected, "\(text)")
+      #expect(hasBug || !text.contains("warning"), "\(text)")
     }
   }
 
@@ -164,7 +165,7 @@ import Testing
         let isNamed = applied.compactMap(\.warning).contains { words in
           warnings.contains { $0.contains(words) }
         }
-        expectTrue([1, 2].contains(code) || code == 0 && isNamed, "\(applied.map(\.name)) \(mode): \(text)")
+        #expect([1, 2].contains(code) || code == 0 && isNamed, "\(applied.map(\.name)) \(mode): \(text)")
       }
     }
   }

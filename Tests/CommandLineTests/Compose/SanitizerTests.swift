@@ -36,7 +36,7 @@ import Testing
     let (code, text) = try project.shell("timeout \(hangLimit) eddy simulate . --until app")
     expectEqual(code, 0, "\(text)")
     let log = try project.lines("node-logs/app.log")
-    expectAny(log, "\(log)") { $0.hasSuffix("finished") }
+    expectAny(log) { $0.hasSuffix("finished") }
   }
 
   fileprivate static func isAvailable(_ sanitizer: String) -> Bool { (try? build(sanitizer)) != nil }

@@ -24,6 +24,7 @@ import Testing
       echo used: $(find /tmp /mnt/own /var/tmp -maxdepth 0 -newermt @1)
       """)
     let (code, text) = try project.shell("unshare -Urmpf --mount-proc ./run \(fileSystems)")
-    expectTrue(code == 0 && text.hasSuffix("used: \(expected)\n"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectSuffix(text, "used: \(expected)\n")
   }
 }

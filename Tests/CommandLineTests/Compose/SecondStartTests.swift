@@ -45,7 +45,8 @@ import Testing
   func `a call gets what it needs`(script: String, padding: Int, need: String) throws {
     let project = try makeProject(script + "\n#" + String(repeating: "x", count: padding))
     let (code, text) = try project.shell(simulate)
-    expectTrue(code == 0 && !text.contains("No faults were requested"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectLacks(text, "No faults were requested")
     expectEqual(lines(with: "Starting again with --ctl-needs \(need).", in: text).count, 1, "\(text)")
     expectEqual(text.contains("services not started"), need != "profiles", "\(text)")
   }
@@ -53,7 +54,9 @@ import Testing
   @Test func `a call that needs nothing changes nothing`() throws {
     let project = try makeProject("eddy-ctl restart -t 0 db && eddy-ctl down -t 0 db")
     let (code, text) = try project.shell(simulate)
-    expectTrue(code == 0 && !text.contains("Starting again") && !text.contains("No faults were"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectLacks(text, "Starting again")
+    expectLacks(text, "No faults were")
   }
 
   @Test(arguments: ["always early false", "eddy-ctl stop nobody"])
@@ -61,7 +64,8 @@ import Testing
     // Only a start without the call's need has the finding.
     let project = try makeProject("\(lacksSpare) && \(finding)\neddy-ctl up -d spare")
     let (code, text) = try project.shell(simulate)
-    expectTrue(code == (finding.hasPrefix("always") ? 1 : 2) && !text.contains("Starting again"), "\(text)")
+    expectEqual(code, finding.hasPrefix("always") ? 1 : 2, "\(text)")
+    expectLacks(text, "Starting again")
     for words in ["the run ended at `eddy-ctl up -d spare`", "add --ctl-needs profiles."] {
       expectContains(text, words)
     }
@@ -111,7 +115,8 @@ import Testing
     let project = try makeProject(
       "c=eddy; $c-ctl up -d spare; sleep 2", volume: "{type: tmpfs, target: /data}")
     let (code, text) = try project.shell("\(simulate) \(flag)")
-    expectTrue(code == 0 && !text.contains("Starting again"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectLacks(text, "Starting again")
   }
 
   @Suite(.long) struct Long {
@@ -136,8 +141,9 @@ import Testing
         needy += 1
         let again = try project.shell("eddy replay; \(command)").text
         let digests = tests.lines(with: "digest:", in: alone + again)
-        expectTrue(
-          digests.count == 3 && Set(digests).count == 1 && !again.contains("Starting again"), "\(again)")
+        expectEqual(digests.count, 3, "\(again)")
+        expectEqual(Set(digests).count, 1, "\(again)")
+        expectLacks(again, "Starting again")
       }
       expectContains((1...5), needy)
     }
@@ -149,7 +155,8 @@ import Testing
       let replay = try project.shell("eddy replay").text
       expectContains(replay, "differs: the file ./spare has changed")
       let resumed = try project.shell(sweep)
-      expectTrue(resumed.code != 0 && resumed.text.contains("./spare"), "\(resumed.text)")
+      expectNotEqual(resumed.code, 0, "\(resumed.text)")
+      expectContains(resumed.text, "./spare")
     }
 
     @Test func `a stored run can have inactive services without the flag`() throws {
@@ -159,7 +166,8 @@ import Testing
       expectContains(options, "\"ctl-needs\"")
       try project.write("store/latest/options.json", options.replacing("\"ctl-needs\"", with: "\"unknown\""))
       let text = try project.shell("eddy replay").text
-      expectTrue(text.contains("--ctl-needs profiles") && !text.contains("differs"), "\(text)")
+      expectContains(text, "--ctl-needs profiles")
+      expectLacks(text, "differs")
     }
   }
 }

@@ -20,7 +20,7 @@ import Testing
     let (code, text) = try project.shell("timeout \(hangLimit) eddy simulate . --until waiter --verify")
     expectEqual(code, 0, "\(text)")
     let log = try project.lines("node-logs/waiter.log")
-    expectAny(log, "\(log)") { $0.hasSuffix("received hello") }
+    expectAny(log) { $0.hasSuffix("received hello") }
     return text
   }
 

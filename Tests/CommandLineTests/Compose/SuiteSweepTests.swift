@@ -62,12 +62,12 @@ import Testing
       expectEqual(code, 1, "\(text)")
       expectContains(text, "FAILED  wrong-answer api>db PUT")
       expectContains(text, message)
-      expectTrue(command != "replay" || text.contains("The replay matches the stored run."), "\(text)")
+      #expect(command != "replay" || text.contains("The replay matches the stored run."), "\(text)")
       for words in [
         "Never varied", "No faults were requested", "singleton_driver", "Rerunning", "Replaying",
         "--suite-cache",
       ] {
-        expectLacks(text, words, "\(text)")
+        expectLacks(text, words)
       }
     }
     let page: String = try project.text(of: "store/latest/index.html")
@@ -110,7 +110,8 @@ import Testing
     let (project, name) = (try makeProject(), "lose-request api>db PUT /note for PUT /note")
     expectContains(try project.eddy("\(simulate) --list-faults").text, "2     \(name)")
     let (code, text) = try project.eddy("\(simulate) --suite-fault '\(name)'")
-    expectTrue(code == 1 && text.contains("tests' --suite-fault '\(name)'\n"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "tests' --suite-fault '\(name)'\n")
     let handler = "        return call(b\"db\", method)"
     // Seed 2 is now a harmless fault in another call.
     let audit = "        try: call(b'db', b'POST')\n        except OSError: pass\n\(handler)"
@@ -122,7 +123,8 @@ import Testing
     try project.write("p/app.py", Self.program.replacing("/note", with: "/memo"))
     for command in ["replay", "\(simulate) --suite-fault '\(name)'"] {
       let (code, text) = try project.eddy(command)
-      expectTrue(code == 2 && text.contains("cannot be injected"), "\(text)")
+      expectEqual(code, 2, "\(text)")
+      expectContains(text, "cannot be injected")
     }
   }
 
@@ -141,7 +143,8 @@ import Testing
     expectEqual(try project.eddy("\(simulate) --suite-fault '\(name)'").code, 1)
     try arrange("PUT GET DEL PUT DEL")
     let (code, text) = try project.eddy("replay")
-    expectTrue(code == 1 && !text.contains("did not occur"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectLacks(text, "did not occur")
   }
 
   @Test(.needsNamespaces, .needs("python3")) func laterSeedsDoNotSeeAStoredRun() throws {
@@ -157,7 +160,8 @@ import Testing
     let honest = #"assert all(call(b"api", verb) != 503 for verb in b"ADD DEL SET".split()) and "#
     try project.write("p/app.py", Self.program.replacing("assert ", with: honest))
     let (code, text) = try project.eddy("\(simulate) --until-failure --jobs 2 --findings f.jsonl")
-    expectTrue(code == 1 && text.contains("Tried 1 fault,"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "Tried 1 fault,")
     _ = try project.eddy("summary f.jsonl --html new/out.html")
     let page = try project.text(of: "new/out.html")
     for words in ["db DEL /note for DEL /note", "failed: ", "not tried: "] { expectContains(page, words) }
@@ -167,7 +171,9 @@ import Testing
     let project = try makeProject()
     for command in ["\(simulate) --env FIXED=1 --seeds 1..999 --findings f.jsonl", "summary f.jsonl"] {
       let (code, text) = try project.eddy(command)
-      expectTrue(code == 0 && text.contains("tested only recovery.") && !text.contains("Left out"), "\(text)")
+      expectEqual(code, 0, "\(text)")
+      expectContains(text, "tested only recovery.")
+      expectLacks(text, "Left out")
     }
     let (code, text) = try project.eddy("\(simulate) --seed 999")
     expectEqual(code, 254, "\(text)")
@@ -229,7 +235,8 @@ import Testing
     }
     for flags in ["--seeds 2 \(known)", "--seed 2 \(known.replacing("unclear", with: "wrong"))"] {
       let (code, text) = try project.eddy("\(simulate) \(flags) --junit out.xml")
-      expectTrue(code == 0 && !text.contains("did not occur"), "\(text)")
+      expectEqual(code, 0, "\(text)")
+      expectLacks(text, "did not occur")
       expectContains(try project.text(of: "out.xml"), #"failures="0" errors="0""#)
     }
   }
@@ -239,7 +246,8 @@ import Testing
     try project.write("p/app.py", Self.program.replacing(#"call(b"api""#, with: #"call(b"db""#))
     for command in ["\(simulate) --findings f.jsonl", "summary f.jsonl --html out.html"] {
       let (code, text) = try project.eddy(command)
-      expectTrue(code == 0 && text.contains("Excused 6 failures"), "\(text)")
+      expectEqual(code, 0, "\(text)")
+      expectContains(text, "Excused 6 failures")
     }
     expectContains(try project.text(of: "out.html"), "lost the reply to PUT /note from db to tests")
   }

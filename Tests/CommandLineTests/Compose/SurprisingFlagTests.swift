@@ -13,8 +13,8 @@ import Testing
   @Test(.needsNamespaces, arguments: ["", "--swarm --seeds 1..2", "--node-count 3 --topology line"])
   func aComposeFileInTheWorkingDirectoryIsTested(flags: String) throws {
     let (code, text) = try project("'false'").eddy("simulate \(flags)")
-    expectTrue(
-      code == 1 && text.hasPrefix("Testing the Compose project sample (compose.yaml): 1 service"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectPrefix(text, "Testing the Compose project sample (compose.yaml): 1 service")
     expectEqual(text.contains("warning: --topology has no effect"), flags.contains("--topology"), "\(text)")
   }
 
@@ -30,7 +30,8 @@ import Testing
     ]) func theFirstLineSaysWhatIsTested(command: String, line: String) throws
   {
     let (code, text) = try project("'false'").eddy(command)
-    expectTrue(code == 0 && text.hasPrefix(line + "\n"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectPrefix(text, line + "\n")
   }
 
   @Test(
@@ -112,7 +113,8 @@ import Testing
   ) throws {
     let project = try project()
     let (code, text) = try project.shell("COMPOSE_PROJECT_NAME=\(name) eddy simulate . && eddy check latest")
-    expectTrue(code == 0 && !text.contains("error:"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectLacks(text, "error:")
   }
 
   @Test(.needsNamespaces) func aQuietRunKeepsItsData() throws {
@@ -147,7 +149,8 @@ import Testing
       ]) func aFaultThatNeverHappensDoesNotPassForWorkloadsEither(flags: String) throws
     {
       let (code, text) = try suite.project().eddy("simulate --time-limit 2 \(flags)")
-      expectTrue(code == 2 && text.contains(/Unknown: .*(had no effect|never started)/), "\(text)")
+      expectEqual(code, 2, "\(text)")
+      #expect(text.contains(/Unknown: .*(had no effect|never started)/), "\(text)")
     }
 
     @Test(
@@ -169,12 +172,15 @@ import Testing
         services: "a: {command: [sh, -c, 'sleep 5; false']}\nb: {command: sleep infinity}")
       let (code, text) = try project.eddy(
         "simulate --nemesis partition --nemesis-interval 1 --partitions one --shrink")
-      expectTrue(code == 1 && !text.contains("has no effect"), "\(text)")
+      expectEqual(code, 1, "\(text)")
+      expectLacks(text, "has no effect")
     }
 
     @Test func aSwarmOfBuiltInNodesDoesNotDescribeTheFaultsOfEachSeed() throws {
       let (code, text) = try suite.project().eddy("simulate -w broadcast --swarm --seeds 31..40")
-      expectTrue(code == 0 && !text.contains("warning") && !text.contains("not healed"), "\(text)")
+      expectEqual(code, 0, "\(text)")
+      expectLacks(text, "warning")
+      expectLacks(text, "not healed")
     }
 
     @Test(.needs("cc"), .needsNamespaces) func aSweepStaysOnTheCPUsThatItIsAllowed() throws {

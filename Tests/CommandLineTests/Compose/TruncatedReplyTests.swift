@@ -59,7 +59,7 @@ import Testing
     let project = try makeProject()
     let (code, text) = try project.eddy("simulate \(flags) --env HEADER=\(header)")
     expectEqual(code, header == "Age" ? 0 : 1, "\(text)")
-    expectLacks(text, "Left out", "\(text)")
+    expectLacks(text, "Left out")
     if code == 1 { expectContains(try project.text(of: "store/latest/messages.jsonl"), #""dropped":"#) }
   }
 }

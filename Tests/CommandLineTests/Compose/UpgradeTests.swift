@@ -19,7 +19,8 @@ import Testing
     let project = try ProjectFolder(
       services: "db: {command: sleep 9, x-eddy: {previous: {command: sleep 8}}}")
     let result = try project.eddy("simulate compose.yaml \(flags)")
-    expectTrue(result.code != 0 && result.text.contains(words), "\(result.text)")
+    expectNotEqual(result.code, 0, "\(result.text)")
+    expectContains(result.text, words)
   }
 
   @Test(arguments: ["kill", "stop"]) func `a restart before an upgrade runs the previous version`(
@@ -51,7 +52,8 @@ import Testing
   @Test func `a missing previous image must be pulled by name`() throws {
     let project = try ProjectFolder(services: "db: {command: sleep 9, x-eddy: {previous: {image: 'db:1'}}}")
     let text = try project.shell("eddy simulate compose.yaml").text
-    expectTrue(text.contains("docker pull db:1") && !text.contains("--ignore-buildable"), "\(text)")
+    expectContains(text, "docker pull db:1")
+    expectLacks(text, "--ignore-buildable")
   }
 
   @Test(arguments: ["V", "OTHER"]) func `an upgrade whose only difference is overridden is Unknown`(

@@ -34,7 +34,7 @@ import Testing
     let (code, text) = try project.shell(
       "mkdir root; cc -g -static -pthread -o root/bank bank.c; tar -cf small.tar -C root .; \(eddy) simulate compose.yaml"
     )
-    try require(code == 1, "\(text)")
+    try requireEqual(code, 1, "\(text)")
     return project
   }
 
@@ -71,7 +71,8 @@ import Testing
       print(seen.decode())
       """)
     let (code, text) = try project.shell("timeout \(hangLimit) python3 -S terminal.py")
-    expectTrue(code == 0 && text.contains(/flags=\w*m/), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    #expect(text.contains(/flags=\w*m/), "\(text)")
   }
 
   @Test func `a failed assertion stops its program before the next step`() throws {
@@ -81,9 +82,10 @@ import Testing
         "singleton_driver_check":
           "always sum true; echo before > /tmp/step; always sum false; echo after > /tmp/step"
       ])
-    try require(try project.simulate().code == 1)
+    try requireEqual(project.simulate().code, 1)
     let (code, text) = try project.eddy("debug -- cat /tmp/step")
-    expectTrue(code == 0 && text.hasSuffix("before\n"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectSuffix(text, "before\n")
   }
 
   @Test func `a handled signal is not the crash`() throws {
@@ -91,15 +93,16 @@ import Testing
     try project.write(
       "p/script",
       "sleep 1; trap 'echo handled > /tmp/step' SEGV; kill -SEGV $$; trap - SEGV; kill -SEGV $$; sleep 9")
-    try require(try project.eddy("simulate compose.yaml").code == 1)
+    try requireEqual(project.eddy("simulate compose.yaml").code, 1)
     let (code, text) = try project.eddy("debug -- cat /tmp/step")
-    expectTrue(code == 0 && text.hasSuffix("handled\n"), "\(text)")
+    expectEqual(code, 0, "\(text)")
+    expectSuffix(text, "handled\n")
   }
 
   @Test func `a changed project is reported before the command runs`() throws {
     let project = try ProjectFolder(services: "app: {command: [sh, /p/script], volumes: ['./p:/p:ro']}")
     try project.write("p/script", "echo one; sleep 2; exit 1")
-    try require(try project.eddy("simulate compose.yaml").code == 1)
+    try requireEqual(project.eddy("simulate compose.yaml").code, 1)
     try project.write("p/script", "echo two; sleep 1; exit 1")
     let early = try project.eddy("debug --at 0.5 -- true").text
     expectContains(early, "differs: the file ./p/script")
@@ -111,7 +114,7 @@ import Testing
 
   @Test func `a command in a node of --bin cannot change the stored run`() throws {
     let project = try ProjectFolder(services: "", commands: ["node": "sleep 2; exit 1"])
-    try require(try project.eddy("simulate --bin test/node --check none --node-count 1").code == 1)
+    try requireEqual(project.eddy("simulate --bin test/node --check none --node-count 1").code, 1)
     let (code, text) = try project.shell("eddy debug --at 1 -- touch $PWD/store/latest/made")
     expectEqual(code, 1, "\(text)")
     expectContains(text, "Read-only file system")
@@ -130,9 +133,9 @@ import Testing
         """)
     let exec = "--exec '2:client:bash -c \"cat < /dev/tcp/server/9000\"; exit 3' --exec '99:client:true'"
     let (code, text) = try project.eddy("simulate compose.yaml --until client \(exec)")
-    expectTrue(
-      code == 0 && text.contains(/2\.\d+ s  client \| \[exec\] pong/) && text.contains("exited with code 3"),
-      "\(text)")
+    expectEqual(code, 0, "\(text)")
+    #expect(text.contains(/2\.\d+ s  client \| \[exec\] pong/), "\(text)")
+    expectContains(text, "exited with code 3")
     expectContains(text, "did not run: the run ended before its time")
     try expectContains(project.eddy("replay").text, "The replay matches")
     for wrong in ["1:db:true", "soon:client:true", "1:client:"] {
@@ -181,9 +184,10 @@ import Testing
       ])
     func `a test command stops at the signal that ends it`(name: String, script: String) throws {
       let project = try ProjectFolder(services: "client: {command: sleep infinity}", commands: [name: script])
-      try require(try project.simulate("").code == 1)
+      try requireEqual(project.simulate("").code, 1)
       let (code, text) = try project.eddy("debug -- cat /tmp/step")
-      expectTrue(code == 0 && text.hasSuffix("late\n"), "\(text)")
+      expectEqual(code, 0, "\(text)")
+      expectSuffix(text, "late\n")
     }
 
     @Test(.needs("cc")) func `a service is found by its name after the project has changed`() throws {

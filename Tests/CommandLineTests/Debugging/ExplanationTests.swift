@@ -21,7 +21,7 @@ import Testing
       sleep infinity
       """)
     let (code, text) = try project.eddy("simulate compose.yaml --time-limit 10 --fault '\(faults)'")
-    try require(code == 1, "\(text)")
+    try requireEqual(code, 1, "\(text)")
     return text
   }
 
@@ -61,7 +61,8 @@ import Testing
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}", commands: ["singleton_driver_check": script])
     let text = try project.simulate("--junit junit.xml").text
-    expectTrue(!text.contains("OSError") && text.contains("| FAIL") == script.contains("FAIL"), "\(text)")
+    expectLacks(text, "OSError")
+    expectEqual(text.contains("| FAIL"), script.contains("FAIL"), "\(text)")
     let junit = try project.text(of: "junit.xml").replacing("&apos;", with: "'").replacing("&#39;", with: "'")
     expectContains(junit, "Output: \(reason)")
   }
@@ -128,7 +129,8 @@ import Testing
           else: send("n0", type="forward", client=src, op=body)
       """
     let text = try simulate(forward: forward, "--rate 40 --time-limit 5")
-    expectTrue(text.contains("Invalid:") && !text.contains("deadlock"), "\(text)")
+    expectContains(text, "Invalid:")
+    expectLacks(text, "deadlock")
   }
 
   @Suite(.long) struct Long {
@@ -200,7 +202,8 @@ import Testing
       let text = try suite.simulate(
         forward: forward, "--rate 10 --latency 5 --time-limit 3 --fault 'partition n0|n1 0..1' --liveness 3")
       expectContains(text, "The node sent the client nothing between that reply and the timeout")
-      expectTrue(!text.contains("(partition)") && !text.contains("`read`."), "\(text)")
+      expectLacks(text, "(partition)")
+      expectLacks(text, "`read`.")
     }
   }
 }

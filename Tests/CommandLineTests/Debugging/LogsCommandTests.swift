@@ -12,7 +12,7 @@ import Testing
         """,
       commands: ["singleton_driver_check": "sleep 5; echo checking; always balanced false"])
     let (code, text) = try project.simulate("--fault 'pause a 2.5..3'")
-    try require(code == 1, "\(text)")
+    try requireEqual(code, 1, "\(text)")
     return project
   }
 
@@ -31,7 +31,7 @@ import Testing
       #"a | red \x1b[2J"#,
       "client | [singleton_driver_check] checking", "client * test command singleton_driver_check finished",
     ]
-    expectTrue(Set(all).isSuperset(of: expected), "\(all)")
+    expectEmpty(Set(expected).subtracting(Set(all)), "\(all)")
     expectEqual(all.filter { $0.hasSuffix("hello") }, Array(expected.prefix(2)))
     let failure = try require(
       all.firstIndex { $0.hasPrefix("client ! assertion false: balanced (always, ") }, "\(all)")

@@ -17,23 +17,25 @@ import Testing
       """)
     let (code, text) = try project.shell(
       "MARK=first eddy simulate compose.yaml --fault 'kill app 2..3' \(flags)")
-    try require(code == 1, "\(text)")
+    try requireEqual(code, 1, "\(text)")
     return project
   }
 
   @Test(arguments: ["replay", "debug -- true"])
   func `an unset environment variable is reported if the project needs it`(command: String) throws {
     let project = try ProjectFolder(services: "app: {command: '${PROGRAM}'}")
-    try require(try project.shell("PROGRAM=false eddy simulate compose.yaml").code == 1)
+    try requireEqual(project.shell("PROGRAM=false eddy simulate compose.yaml").code, 1)
     let (code, text) = try project.eddy(command)
-    expectTrue(code != 0 && text.contains("differs: the environment variable PROGRAM is not set"), "\(text)")
+    expectNotEqual(code, 0, "\(text)")
+    expectContains(text, "differs: the environment variable PROGRAM is not set")
   }
 
   @Test func `a program that is no longer used is not called missing`() throws {
     let project = try ProjectFolder(services: "app: {command: '${PROGRAM}'}")
     try project.shell("PROGRAM=false eddy simulate compose.yaml")
     let text = try project.shell("PROGRAM=true eddy replay").text
-    expectTrue(text.contains("/false is no longer used") && !text.contains("is missing"), "\(text)")
+    expectContains(text, "/false is no longer used")
+    expectLacks(text, "is missing")
   }
 
   @Test(arguments: ["sh -- node.sh", "/bin/sh -- $PWD/node.sh"])
@@ -54,7 +56,7 @@ import Testing
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}",
       commands: ["singleton_driver_check": "sleep 1; always sum false"])
-    try require(try project.simulate().code == 1)
+    try requireEqual(project.simulate().code, 1)
     try project.writeScript("test/singleton_driver_check", "sleep 1; always sum true")
     let (code, text) = try project.eddy("replay")
     expectEqual(code, 0, "\(text)")
@@ -64,11 +66,12 @@ import Testing
   @Test func `a passing replay that diverges is unknown, and names what differs on the machine`() throws {
     let project = try ProjectFolder(
       services: "app: {command: [sh, -c, 'ulimit -n; test $$(ulimit -n) -le 512']}")
-    try require(try project.eddy("simulate --until app --no-reruns --store ci").code == 1)
+    try requireEqual(project.eddy("simulate --until app --no-reruns --store ci").code, 1)
     try project.shell(
       #"sed -i 's/"cpu": "/&Other /; s|"executables": {|&"/opt/bin/java": "1",|' ci/latest/replay.json"#)
     let same: String = try project.eddy("replay ci").text
-    expectTrue(same.contains("The replay matches") && !same.contains("differs:"), "\(same)")
+    expectContains(same, "The replay matches")
+    expectLacks(same, "differs:")
     let (code, text) = try project.shell("ulimit -n 512; USER=other eddy replay ci")
     expectEqual(code, 2, "\(text)")
     for part in [
@@ -84,8 +87,8 @@ import Testing
     let project = try ProjectFolder(services: "")
     try project.write("start.sh", "sleep 1; . ${0%/*}/main.bash")
     try project.write("main.bash", "exit 1")
-    try require(
-      try project.eddy("simulate --check none --node-count 1 --no-reruns --bin sh -- start.sh").code == 1)
+    try requireEqual(
+      project.eddy("simulate --check none --node-count 1 --no-reruns --bin sh -- start.sh").code, 1)
     try project.write("main.bash", "exit 0")
     let (code, text) = try project.eddy("replay")
     expectEqual(code, 0, "\(text)")
@@ -101,7 +104,9 @@ import Testing
       "rm compose.yaml; cd ci/test; eddy simulate --until app --no-reruns --store ../../report")
     let (code, text) = try project.shell(
       "find report -name latest -delete; cp -r ci desk; rm -r ci; cd desk/test; eddy replay ../../report")
-    expectTrue(code == 1 && text.contains("The replay matches") && !text.contains("differs:"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "The replay matches")
+    expectLacks(text, "differs:")
   }
 
   @Test func `a stored run cannot choose where Eddy writes`() throws {
@@ -147,9 +152,7 @@ import Testing
       try expectEqual(project.text(of: "store/latest/node-data/app/volumes/data/mark"), "second\n")
       let files = try project.shell("cd store/latest/node-data; find . ! -type d | sort; du -sm . | cut -f1")
         .text
-      expectPrefix(
-        files, ["large", "mark", "sparse"].map { "./app/volumes/data/\($0)\n" }.joined(), "\(files)"
-      )
+      expectPrefix(files, ["large", "mark", "sparse"].map { "./app/volumes/data/\($0)\n" }.joined())
       try expectLess(require(Int(files.split(separator: "\n").last ?? "")), 10)
     }
 
@@ -169,8 +172,10 @@ import Testing
         run=$(readlink -f store/latest); cp -a $run before; mkdir other; cd other
         MARK=first eddy replay $run; code=$?; diff -r ../before $run && exit $code
         """)
-      expectTrue(code == 1 && text.hasSuffix("The replay matches the stored run.\n"), "\(text)")
-      expectTrue(!text.contains("differs:") && !text.contains("Rerunning"), "\(text)")
+      expectEqual(code, 1, "\(text)")
+      expectSuffix(text, "The replay matches the stored run.\n")
+      expectLacks(text, "differs:")
+      expectLacks(text, "Rerunning")
       expectContains(text, "The failure disappears in a rerun without faults (")
       #expect(text.contains(/[Cc]ause: .*fault 0/), "\(text)")
     }
@@ -237,7 +242,7 @@ import Testing
             "if (( $(od -An -N1 -tu1 /dev/urandom) % 2 )); then always odd false; else always even false; fi"
         ])
       let (code, text) = try project.simulate("--seeds 1..8")
-      try require(code == 1, "\(text)")
+      try requireEqual(code, 1, "\(text)")
       let links = try project.shell("cat store/sweeps/*.html").text.matches(of: /href="(\.\.\/[^"]*)"/).map(
         \.1)
       let reports = try links.map { try project.text(of: "store/sweeps/\($0)") }

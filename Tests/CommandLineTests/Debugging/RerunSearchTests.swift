@@ -14,15 +14,18 @@ import Testing
   @Test func `the explanation follows the verdict, and is the same with any number of jobs`() throws {
     let texts: [String] = try ["--jobs 1", "--jobs 3"].map { try simulate("\($0) | grep -v ^Page:") }
     expectEqual(texts[0], texts[1])
-    let parts: [Substring] = texts[0].split(separator: "\nInvalid: ")
-    try require(parts.count == 2, "\(texts[0])")
-    expectTrue(parts[0].contains("FAILED  lost") && !parts[0].contains("fault 1"), "\(texts[0])")
-    expectTrue(parts[1].contains("fault 1") && !parts[1].contains("FAILED"), "\(texts[0])")
+    let parts: [String] = texts[0].split(separator: "\nInvalid: ").map(String.init)
+    try requireEqual(parts.count, 2, "\(texts[0])")
+    expectContains(parts[0], "FAILED  lost", "\(texts[0])")
+    expectLacks(parts[0], "fault 1", "\(texts[0])")
+    expectContains(parts[1], "fault 1", "\(texts[0])")
+    expectLacks(parts[1], "FAILED", "\(texts[0])")
   }
 
   @Test func `a flag skips the reruns`() throws {
     let text: String = try simulate("--no-reruns")
-    expectTrue(text.contains("\nInvalid: ") && !text.contains("Explanation of"), "\(text)")
+    expectContains(text, "\nInvalid: ")
+    expectLacks(text, "Explanation of")
   }
 
   /// Without its kill, the service keeps the rerun busy for a very long time.
@@ -37,7 +40,8 @@ import Testing
       test -s store/latest/results.json -a -s store/latest/index.html && grep -q ^Invalid: out && echo early
       kill $! $!; wait $!; code=$?; cat out; exit $code
       """)
-    expectTrue(code == 1 && text.hasPrefix("early\n"), "\(text)")
+    expectEqual(code, 1, "\(text)")
+    expectPrefix(text, "early\n")
     expectContains(text, "the reruns were interrupted by signal 15")
     expectContains(text, "\nPage: ")
   }

@@ -63,7 +63,8 @@ import Testing
     @Test func `discarded writes that do not matter are left out`() throws {
       let project = try suite.project(first: "seq 9 > busy", afterRestart: "false")
       let text = try suite.check(project, RerunSentenceTests.powerLoss, sentences: 2)
-      expectTrue(text.contains("also occurs") && !text.contains("busy"), "\(text)")
+      expectContains(text, "also occurs")
+      expectLacks(text, "busy")
     }
 
     @Test func `a new container among other faults and conditions`() throws {

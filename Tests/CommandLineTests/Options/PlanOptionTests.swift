@@ -74,7 +74,8 @@ import Testing
   @Test func everyOptionHasANameOfItsOwnAndAHelp() {
     expectEqual(Set(PlanOption.all.map(\.name)).count, PlanOption.all.count)
     for option in PlanOption.all {
-      expectTrue(option.help.count > 10 && !option.help.contains("\(Int.max)"))
+      expectGreater(option.help.count, 10)
+      expectLacks(option.help, "\(Int.max)")
       expectNotEqual(option.standard?.contains("\(Int.max)"), true)
     }
   }
@@ -123,7 +124,7 @@ import Testing
   func aBadValueIsToldWhatIsWrong(name: String, text: String, reason: String) throws {
     let option = try require(PlanOption.all.first { $0.name == name })
     let error = #expect(throws: OptionError.self) { try option.check(text) }
-    expectEqual(error?.description.contains(reason), true, "\(String(describing: error))")
+    expectContains(error?.description, reason)
   }
 
   @Test func delaysAreGroupedByTheirLength() throws {

@@ -61,8 +61,10 @@ private func request(_ fields: String, id: Int? = 7) -> String {
   #"{"src":"c9","dest":"n1","body":{\#(fields)\#(id.map { ",\"msg_id\":\($0)" } ?? "")}}"#
 }
 
-private func errorReply(_ code: Int, in output: [String]) -> Bool {
-  output.count == 1 && output[0].contains(#""type":"error","in_reply_to":7,"code":\#(code),"#)
+private func errorCodes(in output: [String]) -> [String] {
+  output.map { line in
+    line.firstMatch(of: /"type":"error","in_reply_to":7,"code":(\d+),/).map { String($0.1) } ?? line
+  }
 }
 
 @Suite(.threaded) struct InitializationTests {
@@ -80,7 +82,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     let subject = Subject(initialized: false)
     subject.receive(request(#""type":"ping""#))
     let output = subject.output()
-    expectTrue(errorReply(11, in: output))
+    expectEqual(errorCodes(in: output), ["11"])
     expectPrefix(output[0], #"{"src":"n1","dest":"c9""#)
   }
 
@@ -100,7 +102,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   func differentSecondInitGetsError12AndStartsNothing(fields: String) {
     let subject = Subject()
     subject.receive(request(fields))
-    expectTrue(errorReply(12, in: subject.output()))
+    expectEqual(errorCodes(in: subject.output()), ["12"])
     expectEqual(subject.probe.started, 1)
     expectEqual(subject.node.id, "n1")
     expectEqual(subject.node.cluster, ["n0", "n1"])
@@ -120,7 +122,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   func malformedInitGetsError12AndLeavesTheNodeUninitialized(fields: String) {
     let subject = Subject(initialized: false)
     subject.receive(request(fields))
-    expectTrue(errorReply(12, in: subject.output()))
+    expectEqual(errorCodes(in: subject.output()), ["12"])
     expectEmpty(subject.node.id)
     expectEqual(subject.probe.started, 0)
     subject.receive(request(#""type":"init","node_id":"n1","node_ids":["n1"]"#))
@@ -134,7 +136,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     let subject = Subject()
     subject.receive(request(#""type":"frobnicate""#))
     let output = subject.output()
-    expectTrue(errorReply(10, in: output))
+    expectEqual(errorCodes(in: output), ["10"])
     expectContains(output[0], #""text":"this node has no handler for \"frobnicate\"""#)
   }
 
@@ -142,7 +144,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   func malformedBodyGetsError12(fields: String) {
     let subject = Subject()
     subject.receive(request(fields))
-    expectTrue(errorReply(12, in: subject.output()))
+    expectEqual(errorCodes(in: subject.output()), ["12"])
   }
 
   @Test func errorsAreNotSentToWhoAskedForNoReply() {
@@ -169,7 +171,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   @Test func logShowsTheReasonAndTheOffset() {
     let subject = Subject()
     subject.receive(#"{"src":"c1","dest":"n1","body":{"type":tru}}"#, at: 12)
-    expectEqual(subject.node.takeLog().first?.hasPrefix("warning 12.000 ms n1 dropped a line offset="), true)
+    expectPrefix(subject.node.takeLog().first, "warning 12.000 ms n1 dropped a line offset=")
   }
 }
 
@@ -225,8 +227,9 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
     let messages = try subject.output().map { try Message(parsing: $0) }
     expectEqual(messages.map(\.type), Array(repeating: #"say "hi""#, count: 3))
     expectEqual(messages.map(\.inReplyTo), [7, nil, nil])
-    expectTrue(messages[2].id != nil)
-    expectTrue(try messages[0].integer("a") == 1 && messages[2].integer("b") == 2)
+    expectNotNil(messages[2].id)
+    try expectEqual(messages[0].integer("a"), 1)
+    try expectEqual(messages[2].integer("b"), 2)
   }
 
   @Test func callTimesOutAndALateReplyIsIgnored() {
@@ -267,7 +270,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
       subject.receive(request(#""type":"tell""#, id: nil))
       subject.probe.onMessage = { _, _ in }
     }
-    expectTrue(weakToken != nil)
+    expectNotNil(weakToken)
     subject.fire(at: 1)
     expectNil(weakToken)
   }

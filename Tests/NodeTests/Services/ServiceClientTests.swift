@@ -92,7 +92,8 @@ private final class Outcomes<Success> {
     store.read("sum", as: Int.self, on: conversation.node, then: outcomes.note)
     try conversation.answer(try conversation.request(), #"{"type":"read_ok","value":"42"}"#)
     let error = try require(outcomes.all.first?.failure)
-    expectTrue(error.code == 13 && !error.isDefinite)
+    expectEqual(error.code, 13)
+    expectTrue(!error.isDefinite)
     expectContains(error.text, #"lin-kv sent a malformed read_ok: the field "value""#)
   }
 

@@ -59,7 +59,8 @@ private final class Keeper: Handler {
     let work = node.takeStorageWork()
     expectEqual(work?.operations, [.append([4]), .replaceAll(snapshot: [5], records: [[6]]), .append([7])])
     expectEqual(work?.sync, nil)
-    expectTrue(node.takeStorageWork() == nil && !node.hasStorageWork)
+    expectNil(node.takeStorageWork())
+    expectTrue(!node.hasStorageWork)
   }
 
   @Test func aSyncCallsBackOnceWhenTheDriverSaysSoAndNeverWithinTheCall() {
@@ -148,7 +149,7 @@ private final class Keeper: Handler {
       witness = strong
       storage.sync { _, _ in _ = strong }
     }
-    expectTrue(witness != nil)
+    expectNotNil(witness)
     _ = node.takeStorageWork()
     node.storageDidSync(through: 0, at: zero)
     expectNil(witness)
@@ -195,7 +196,8 @@ private final class Keeper: Handler {
     expectEqual(events, [])
     expectEqual(node.nextDeadline, nil)
     expectEqual(output(), "")
-    expectTrue(node.takeStorageWork() == nil && !node.hasStorageWork)
+    expectNil(node.takeStorageWork())
+    expectTrue(!node.hasStorageWork)
   }
 
   @Test func aRestartIsKnownFromTheInitAlone() {

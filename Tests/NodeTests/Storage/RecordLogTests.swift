@@ -126,13 +126,14 @@ import Testing
     }
     var file = bytes(Self.records)
     var contents = try RecordLog.read(file)
-    expectTrue(contents.recovered.records == Self.records && !contents.log.hasMarks)
+    expectEqual(contents.recovered.records, Self.records)
+    expectTrue(!contents.log.hasMarks)
     var log = contents.log
     log.markSynced(in: &file)
     log.append([9], to: &file)
     expectEqual(file, bytes(Self.records + [[9]]))
     file[RecordLog.headerLength] ^= 1
-    expectEqual(damage(of: file)?.contains("is damaged, and an entry at byte 41 follows that is whole"), true)
+    expectContains(damage(of: file), "is damaged, and an entry at byte 41 follows that is whole")
     contents = try RecordLog.read(bytes([]))
     expectEqual(contents.recovered, RecoveredStorage())
   }
@@ -157,7 +158,7 @@ import Testing
     expectEmpty(try RecordLog.read(changed).recovered.records)
     var log = try RecordLog.read(bytes).log
     log.markSynced(in: &changed)
-    expectEqual(damage(of: changed)?.contains("is damaged, and all before byte \(ends[4]) was durable"), true)
+    expectContains(damage(of: changed), "is damaged, and all before byte \(ends[4]) was durable")
   }
 
   /// A record may hold a log, as a snapshot that is sent in pieces does.
@@ -187,7 +188,7 @@ import Testing
     for offset in 0..<RecordLog.headerLength {
       var changed = bytes
       changed[offset] ^= 0x04
-      expectTrue(damage(of: changed) != nil)
+      expectNotNil(damage(of: changed))
     }
   }
 

@@ -36,7 +36,8 @@ import Testing
     expectEqual(outcome.results.validity, .invalid)
     expectContains(outcome.results.workload.anomalies.map(\.name), "lost-append")
     let finals = outcome.run.history.operations.filter { $0.isFinal && $0.kind == .ok }
-    expectTrue(!finals.isEmpty && finals.allSatisfy { $0.time >= .zero + .seconds(15) })
+    expectTrue(!finals.isEmpty)
+    expectEach(finals) { $0.time >= .zero + .seconds(15) }
   }
 
   @Test func registersThatAreLostAfterTheLastTransactionAreFoundByFinalReadsOnly() throws {

@@ -59,7 +59,7 @@ import Testing
   @Test(arguments: [("stop", "kill"), ("stop", "pause"), ("pause", "pause")])
   func aFaultOnAStoppedServiceIsNoEvidence(verb: String, fault: String) throws {
     let result = try run(makeProject("\(verb) db"), faults: ["\(fault) db 3..4"])
-    expectTrue(result.outcome.isUnknown(because: "the test kept db stopped"))
+    expectContains(result.outcome.unknownReason, "the test kept db stopped")
   }
 
   @Test(arguments: ["restart db", "restart --no-deps db"])
@@ -77,7 +77,7 @@ import Testing
 
   @Test func aFaultOfTheTestNeedsAnEffect() throws {
     let result = try run(makeProject("fault reset", "heal"))
-    expectTrue(result.outcome.isUnknown(because: "`eddy-ctl fault reset` had no effect"))
+    expectContains(result.outcome.unknownReason, "`eddy-ctl fault reset` had no effect")
   }
 
   @Test func onlyUnpauseEndsAPauseOfTheTest() throws {
@@ -107,8 +107,10 @@ import Testing
     let outcome = try project.run(["nemesis": "pause", "nemesis-interval": "0.2"])
     let victims: [String] = outcome.run.history.faults.flatMap { $0.record.victims }
     let rows: [String] = outcome.results.checks.map { $0.id }
-    expectTrue(victims.contains("db") && !victims.contains("api"))
-    expectTrue(rows.contains("db") && !rows.contains("api"))
+    expectContains(victims, "db")
+    expectLacks(victims, "api")
+    expectContains(rows, "db")
+    expectLacks(rows, "api")
   }
 
   @Test func upStartsAnInactiveServiceAfterItsDependency() throws {
@@ -127,7 +129,8 @@ import Testing
     var project = makeProject("restart db", call)
     project.programs["check-db"] = [.exits(), .exits(1)]
     let reply = try require(try run(project).hosts.replies.last)
-    expectTrue(reply.code == 1 && reply.stderr.contains(words))
+    expectEqual(reply.code, 1)
+    expectContains(reply.stderr, words)
   }
 
   @Test func aStopDuringTheSetupLastsIntoTheTest() throws {
@@ -163,7 +166,7 @@ import Testing
   func aWrongCallFailsAndChangesNothing(call: String, words: String) throws {
     let result = try run(makeProject(call))
     expectEqual(result.hosts.replies.map(\.code), [1])
-    expectTrue(result.outcome.isUnknown(because: words))
+    expectContains(result.outcome.unknownReason, words)
     expectEmpty(result.outcome.run.history.faults)
   }
 
@@ -182,7 +185,7 @@ import Testing
     let result = try run(project)
     expectEqual(result.outcome.unmetNeed?.need, ControlNeed(rawValue: need))
     expectEqual(result.hosts.replies.count, need.isEmpty ? 1 : 0)
-    expectTrue(need.isEmpty || result.outcome.run.history.faults.isEmpty)
+    #expect(need.isEmpty || result.outcome.run.history.faults.isEmpty, "\(result.outcome.run.history.faults)")
   }
 
   @Test func otherSeedsMakeUpOnlyForAFaultWithoutATarget() throws {
@@ -197,13 +200,13 @@ import Testing
     let lost = ControlReply(stderr: "eddy-ctl: had no effect on db, which was not running\n")
     expectEqual(result.hosts.replies, [ControlReply(), lost, lost])
     for words in ["--file has no", "--project-name has no", "--env-file has no", "HUP db` had no effect"] {
-      expectTrue(result.outcome.warns(of: words))
+      expectContains(result.outcome.warningText, words)
     }
     expectEqual(result.outcome.results.validity, .valid)
   }
 
   @Test func aSignalThatPID1IgnoresGetsAWarning() throws {
-    expectTrue(try run(makeProject("kill -s USR2 db")).outcome.warns(of: "db ignored SIGUSR2"))
+    try expectContains(run(makeProject("kill -s USR2 db")).outcome.warningText, "db ignored SIGUSR2")
   }
 
   @Test(arguments: [9, 15, 11]) func aPolicyRestartsAfterASignalThatIsNoCrash(signal: Int) throws {
@@ -218,7 +221,9 @@ import Testing
 
   @Test func flagsAreReadAsByDockerCompose() throws {
     let removal = try ControlCommand(["-f", "a.yaml", "--profile=x", "rm", "db", "-fsv"])
-    expectTrue(removal.operands == ["db"] && removal.profiles == ["x"] && removal.has(.stop))
+    expectEqual(removal.operands, ["db"])
+    expectEqual(removal.profiles, ["x"])
+    expectTrue(removal.has(.stop))
     try expectEqual(ControlCommand(["stop", "-t5"]).timeout, Duration.seconds(5))
     try expectEqual(ControlCommand(["up", "--help"]).verb, .help)
   }

@@ -82,7 +82,8 @@ struct FakeShop {
     expectEqual(rerun.outcome.run.faultNumbers, original.outcome.run.faultNumbers)
     expectEqual(rerun.hosts.startTimes, original.hosts.startTimes)
     expectEqual(rerun.validity, original.validity)
-    expectTrue(rerun.hosts.versions.isEmpty && original.hosts.versions.count == 3)
+    expectEmpty(rerun.hosts.versions)
+    expectEqual(original.hosts.versions.count, 3)
     expectEqual(rerun.hosts.network.number(of: db), Hosts.number(of: db))
   }
   private static let ways = [
@@ -109,8 +110,11 @@ struct FakeShop {
     let start = try require(result.starts(of: api).first)
     let restart = try require(result.starts(of: proxy).first)
     expectTrue(result.hosts.runs(api, at: result.outcome.run.origin + (stop.start - .zero) + .seconds(1)))
-    expectTrue(restart > start + 0.9 && stop.end.map { ($0 - .zero).milliseconds / 1000 } == restart)
-    expectTrue(!stop.record.isInjected && result.validity == .valid && !result.codes.contains(1))
+    expectGreater(restart, start + 0.9)
+    expectEqual(stop.end.map { ($0 - .zero).milliseconds / 1000 }, restart)
+    expectTrue(!stop.record.isInjected)
+    expectEqual(result.validity, .valid)
+    expectLacks(result.codes, 1)
     let hasMoved = result.hosts.network.number(of: api) != Hosts.number(of: api)
     expectEqual(hasMoved, way.hasPrefix("fault"))
   }
@@ -120,23 +124,25 @@ struct FakeShop {
   ) throws {
     let result = try deployAPI(by: way, fault: "\(fault) db 0.5..25")
     try expectAtLeast(require(result.starts(of: api).first), 25)
-    expectTrue(result.validity == .valid && !result.codes.contains(1))
+    expectEqual(result.validity, .valid)
+    expectLacks(result.codes, 1)
   }
 
   @Test func aDependentThatIsExemptFromStopsKeepsItsDependencysAddress() throws {
     var shop = FakeShop()
     shop.services[proxy].sparedFrom = .stop
     let result = try shop.run("recreate api 1..2")
-    expectTrue(
-      result.starts(of: proxy).isEmpty && result.hosts.network.number(of: api) == Hosts.number(of: api))
+    expectEmpty(result.starts(of: proxy))
+    expectEqual(result.hosts.network.number(of: api), Hosts.number(of: api))
   }
 
   @Test func aDeploymentThatWaitsInVainIsNotValid() throws {
     var shop = FakeShop()
     shop.project.programs["check-db"] = [.exits(), .exits(1)]
     let result = try shop.run("recreate api 1..2")
-    expectTrue(result.outcome.isUnknown(because: "waited in vain for its dependency db"))
-    expectTrue(result.hosts.isUp(api) && result.hosts.isUp(proxy))
+    expectContains(result.outcome.unknownReason, "waited in vain for its dependency db")
+    expectTrue(result.hosts.isUp(api))
+    expectTrue(result.hosts.isUp(proxy))
   }
 
   @Test(arguments: [
@@ -148,7 +154,7 @@ struct FakeShop {
     shop.project.programs["migrate"] = [.exits(1), .exits()]
     let result = try shop.run(fault)
     expectEqual(result.validity, verdict)
-    expectEqual(result.outcome.warns(of: "a fault may have disturbed it"), verdict == .valid)
+    expectEqual(result.outcome.warningText.contains("a fault may have disturbed it"), verdict == .valid)
   }
 
   @Test(arguments: [("rollback", 0), ("rollback migrate", 1)])
@@ -211,7 +217,8 @@ struct FakeShop {
     shop.project.test.composition.templates[0].commands.append(.init(.finally, service: 0, path: "finally_b"))
     let result = try shop.run()
     let last = try require(result.outcome.run.testRecord.commands.last)
-    expectTrue(last.start > result.outcome.run.origin + .seconds(200) && result.validity == .valid)
+    expectGreater(last.start, result.outcome.run.origin + .seconds(200))
+    expectEqual(result.validity, .valid)
   }
 
   @Test(arguments: [("client|proxy", Validity.invalid), ("migrate|db", .valid)])
@@ -233,7 +240,7 @@ struct FakeShop {
   @Test func aMigrationIsNotUpgradedWhileTheTestHasItsDatabaseStopped() throws {
     var shop = FakeShop(["stop db"])
     shop.declareUpgrade(of: migrate)
-    expectTrue(try shop.run().outcome.isUnknown(because: "the test kept its dependency db stopped"))
+    try expectContains(shop.run().outcome.unknownReason, "the test kept its dependency db stopped")
   }
 
   @Test(arguments: ["", "kill db 0.1..0.5"]) func aRerunJobIsRetriedAfterItsDatabaseRestarts(fault: String)
@@ -252,7 +259,7 @@ struct FakeShop {
     shop.declareUpgrade(of: migrate)
     if !hasFinished { shop.project.programs["migrate"] = [.endless] }
     let outcome = try shop.run().outcome
-    expectEqual(outcome.isUnknown(because: "migrate did not finish"), !hasFinished)
+    expectEqual(outcome.unknownReason.contains("migrate did not finish"), !hasFinished)
     expectLess(outcome.run.now, outcome.run.origin + .seconds(100))
   }
 
@@ -274,7 +281,7 @@ struct FakeShop {
     shop.project.programs["finally_b"] = [FakeProgram(seconds: 3, calls: ["upgrade", "fault pause db"])]
     shop.project.test.composition.templates[0].commands.append(.init(.finally, service: 0, path: "finally_b"))
     let outcome = try shop.run().outcome
-    expectTrue(outcome.isUnknown(because: "migrate did not finish"))
+    expectContains(outcome.unknownReason, "migrate did not finish")
     // The command's fault must not use up the migration's time.
     let pause = try require(outcome.run.history.faults.last)
     expectEqual(pause.end, pause.start + .seconds(1))
@@ -325,7 +332,7 @@ struct FakeShop {
     let result = try shop.run()
     expectEqual(result.hosts.wipedVolumes, wiped)
     expectEqual(result.codes, [0, 0])
-    expectEqual(result.outcome.warns(of: "still in use by api"), call == "down -v proxy")
+    expectEqual(result.outcome.warningText.contains("still in use by api"), call == "down -v proxy")
   }
 
   @Test func onlyAReplicaWhosePeersGotConnectionsCausesAWarning() throws {
@@ -334,6 +341,7 @@ struct FakeShop {
       ServiceGroup(name: "web", nodes: [proxy, api]), ServiceGroup(name: "workers", nodes: [migrate, db]),
     ]
     let outcome = try shop.run().outcome
-    expectTrue(outcome.warns(of: "proxy never got a connection") && !outcome.warns(of: "workers"))
+    expectContains(outcome.warningText, "proxy never got a connection")
+    expectLacks(outcome.warningText, "workers")
   }
 }

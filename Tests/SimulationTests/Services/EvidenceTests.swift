@@ -15,16 +15,15 @@ import Testing
   @Test func servicesThatOnlyRunCheckNothing() throws {
     let outcome = try FakeProject(services: ["server", "workload"], ["workload": [.exits(1, after: 25)]])
       .run()
-    expectTrue(
-      outcome.isUnknown(because: "nothing was checked") && outcome.warns(of: "--until, or raise --time-limit")
-    )
+    expectContains(outcome.unknownReason, "nothing was checked")
+    expectContains(outcome.warningText, "--until, or raise --time-limit")
   }
 
   @Test func theExitOfASetupJobIsNoCheck() throws {
     var project = FakeProject(services: ["server", "job"], ["job": [.exits()]])
     try expectEqual(project.run().results.validity, .valid)
     project.test.composition.services[0].dependencies = [.init(on: "job", .completedSuccessfully)]
-    expectTrue(try project.run().isUnknown(because: "nothing was checked"))
+    try expectContains(project.run().unknownReason, "nothing was checked")
   }
 
   @Test(arguments: [(0.0, "during setup"), (40, "at 10.000 s")])
@@ -36,9 +35,9 @@ import Testing
         "parallel_driver_a": [.exits()],
       ])
     project.test.awaitsSetup = true
-    expectTrue(try project.run().warns(of: "worker exited with code 0 \(time)"))
+    try expectContains(project.run().warningText, "worker exited with code 0 \(time)")
     project.test.composition.services[1].hasExplicitRestart = true
-    let stillWarns: Bool = try project.run().warns(of: "worker exited")
+    let stillWarns: Bool = try project.run().warningText.contains("worker exited")
     expectEqual(stillWarns, seconds > 0)
   }
 
@@ -48,27 +47,29 @@ import Testing
       ["check-db": [.exits(), .exits(1, "locked")], "parallel_driver_a": [.exits()]])
     if !hasTemplate { project.test.composition.templates = [] }
     let anomalies = try project.run(["fault": "kill db 1.."]).results.anomalies
-    expectTrue(anomalies.map(\.name) == ["service db"] && anomalies[0].explanation.contains("locked"))
+    expectEqual(anomalies.map(\.name), ["service db"])
+    expectContains(anomalies[0].explanation, "locked")
   }
 
   @Test func aServiceMayNeedMoreChecksThanItsRetriesToRecover() throws {
     let checks = [FakeProgram.exits()] + Array(repeating: .exits(1), count: 12) + [.exits()]
     let outcome = try FakeProject(services: ["db"], ["check-db": checks]).run(["fault": "kill db 1..2"])
-    expectTrue(outcome.results.validity == .valid && outcome.warns(of: "the only check was"))
+    expectEqual(outcome.results.validity, .valid)
+    expectContains(outcome.warningText, "the only check was")
   }
 
   @Test func aServiceThatBecomesUnhealthyWithoutARestartLeavesTheRunUnknown() throws {
     let project = FakeProject(
       services: ["client", "db"], ["check-db": [.exits(), .exits(1)], "parallel_driver_a": [.exits()]])
-    expectTrue(try project.run().isUnknown(because: "db was unhealthy"))
+    try expectContains(project.run().unknownReason, "db was unhealthy")
   }
 
   @Test func aHealthCheckThatNeverPassedIsNotBlamedOnARestart() throws {
     let project = FakeProject(
       services: ["client", "db"],
       ["client": [.saysSetup(after: 0.01)], "check-db": [.exits(127)], "parallel_driver_a": [.exits()]])
-    expectTrue(
-      try project.run(["fault": "kill db 2..3"]).isUnknown(because: "db never passed its health check"))
+    try expectContains(
+      project.run(["fault": "kill db 2..3"]).unknownReason, "db never passed its health check")
   }
 
   @Test(arguments: [(FakeProgram.endless, true), (.exits(), false)])
@@ -76,13 +77,13 @@ import Testing
     let project = FakeProject(["serial_driver_a": [.exits(), later], "eventually_b": [.exits()]])
     let outcome = try project.run(["fault": "kill client 19..19.99"])
     expectEqual(outcome.results.validity, .valid)
-    expectEqual(outcome.warns(of: "may have hidden a hang"), isHidden)
+    expectEqual(outcome.warningText.contains("may have hidden a hang"), isHidden)
   }
 
   @Test func oneSlowRunDoesNotExcuseALaterHang() throws {
     let runs = [FakeProgram.exits(after: 15)] + Array(repeating: .exits(), count: 8) + [.endless]
     let project = FakeProject(["parallel_driver_a": runs, "eventually_b": [.exits()]])
-    expectTrue(try project.run().isUnknown(because: "It may be hanging"))
+    try expectContains(project.run().unknownReason, "It may be hanging")
   }
 
   @Test func anAnytimeCommandMayLoop() throws {
@@ -90,13 +91,15 @@ import Testing
       "parallel_driver_a": [.exits()], "anytime_b": [.endless], "eventually_c": [.exits()],
     ])
     let outcome = try project.run()
-    expectTrue(outcome.results.validity == .valid && outcome.warns(of: "anytime_b in client never exited"))
+    expectEqual(outcome.results.validity, .valid)
+    expectContains(outcome.warningText, "anytime_b in client never exited")
   }
 
   @Test func aResultFromARestartedServiceGetsAWarning() throws {
     var project = FakeProject(["client": [.exits(1, after: 8), .exits()]])
     project.test.until = 0
-    expectTrue(try project.run(["fault": "kill client 2..3"]).warns(of: "comes from the restarted service"))
+    try expectContains(
+      project.run(["fault": "kill client 2..3"]).warningText, "comes from the restarted service")
   }
 
   @Test(arguments: [
@@ -105,7 +108,8 @@ import Testing
     (["without": "900"], "--without 900 has no effect"),
   ]) func aRequestThatMeetsNothingGetsAWarning(flags: [String: String], words: String) throws {
     let outcome = try FakeProject(services: ["client", "db"], ["anytime_a": [.exits()]]).run(flags)
-    expectTrue(outcome.results.validity == .valid && outcome.warns(of: words))
+    expectEqual(outcome.results.validity, .valid)
+    expectContains(outcome.warningText, words)
   }
 
   @Test func aServiceThatCrashesAfterItsLastRestartFails() throws {
@@ -125,8 +129,8 @@ import Testing
     for index in 0...2 { project.test.composition.services[index].sparedFrom = index == 0 ? .pause : .all }
     try expectEqual(project.run().results.validity, .valid)
     let outcome = try project.run(flags)
-    expectTrue(
-      outcome.isUnknown(because: words) && outcome.results.isIncomplete, "\(outcome.results.conclusion)")
+    expectContains(outcome.unknownReason, words, "\(outcome.results.conclusion)")
+    expectTrue(outcome.results.isIncomplete, "\(outcome.results.conclusion)")
   }
 
   @Test(arguments: [["without-faults": "0-99"], ["faults": "0"]])
@@ -147,13 +151,14 @@ import Testing
       }
       return sum.gaps(isWhole: isWhole, needsCatalog: false).map(\.text)
     }
-    expectTrue(
-      gaps(.run, [0, 1]).isEmpty && gaps(.sweep, [1, 0]).isEmpty && gaps(.optional, [0, 0]).isEmpty)
+    expectEmpty(gaps(.run, [0, 1]))
+    expectEmpty(gaps(.sweep, [1, 0]))
+    expectEmpty(gaps(.optional, [0, 0]))
     expectEqual(gaps(.run, [0, 0]).count, 1)
     expectEqual(gaps(.sweep, [0, 0]).count, 1)
     expectEqual(gaps(.everyRun, [1, 0, 1]), ["in seed 1, it is missing."])
-    expectTrue(
-      gaps(.run, [0, 0], gap: nil).count == 1 && gaps(.run, [0, 0], isWhole: false, gap: nil).isEmpty)
+    expectEqual(gaps(.run, [0, 0], gap: nil).count, 1)
+    expectEmpty(gaps(.run, [0, 0], isWhole: false, gap: nil))
   }
 
   @Test(arguments: [
@@ -189,7 +194,7 @@ import Testing
       ["db": [.exits(3, after: 4)], "singleton_driver_a": [.exits(after: 9)], "eventually_b": [.exits()]])
     let failures = try project.run().verdict(known: ["service db"])
     expectTrue(failures.areAllKnown)
-    expectEqual(failures.gap?.text.contains("eventually_b"), true)
+    expectContains(failures.gap?.text, "eventually_b")
     expectEqual(failures.gap?.weight, .excusable)
   }
 }

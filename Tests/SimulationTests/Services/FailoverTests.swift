@@ -38,7 +38,8 @@ import Testing
     let outcome = try project.plan(flags.merging(["no-heal": "yes"]) { $1 }).run(project.test, on: hosts)
     expectEqual(outcome.results.validity, .valid, "\(outcome.results.conclusion)")
     let last: CommandRun = try require(outcome.run.testRecord.commands.last)
-    expectTrue(last.start < .zero + .seconds(55) && outcome.run.now < last.end + .seconds(10))
+    expectLess(last.start, .zero + .seconds(55))
+    expectLess(outcome.run.now, last.end + .seconds(10))
     return [0, 1, 2].filter { !hosts.runs($0, at: last.start) }
   }
 
@@ -65,8 +66,8 @@ import Testing
   @Test(arguments: [quiet, restart])
   func anInterruptedFaultResumesBeforeTheFinalCommand(program: FakeProgram) throws {
     try expectEqual(lost(in: makeProject(driver: program), ["fault": "kill a 2.."]), [1])
-    expectTrue(
-      try run(makeProject(last: program), "kill a 2..").isUnknown(because: "the test ended the fault"))
+    try expectContains(
+      run(makeProject(last: program), "kill a 2..").unknownReason, "the test ended the fault")
   }
 
   @Test func aLossWaitsForTheRollout() throws {
@@ -94,9 +95,9 @@ import Testing
 
   @Test func aLossWithoutACheckIsUnknown() throws {
     let short = FakeProject(services: ["client", "a"], ["singleton_driver_x": [.exits()]])
-    expectTrue(try run(short, "kill a 2..").isUnknown(because: "no check ran"))
-    expectTrue(try run(makeProject(), "pause client 2..").isUnknown(because: "the test runs in that service"))
-    expectTrue(try run(makeProject(), "kill client 9..").isUnknown(because: "the test runs in that service"))
+    try expectContains(run(short, "kill a 2..").unknownReason, "no check ran")
+    try expectContains(run(makeProject(), "pause client 2..").unknownReason, "the test runs in that service")
+    try expectContains(run(makeProject(), "kill client 9..").unknownReason, "the test runs in that service")
   }
 
   @Test func aFailureNamesTheLostServices() throws {

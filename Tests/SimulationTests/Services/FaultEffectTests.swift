@@ -62,8 +62,10 @@ import Testing
     ] as [(String, String?)])
   func eachFaultNeedsItsOwnEffect(script: String, reason: String?) throws {
     let outcome = try makeProject().run(["fault": script])
-    expectTrue(
-      reason.map(outcome.isUnknown) ?? (outcome.results.validity == .valid), "\(outcome.results.conclusion)")
+    guard let reason else {
+      return expectEqual(outcome.results.validity, .valid, "\(outcome.results.conclusion)")
+    }
+    expectContains(outcome.unknownReason, reason, "\(outcome.results.conclusion)")
   }
 
   @Test(
@@ -75,8 +77,10 @@ import Testing
     ] as [([String: String], String?)])
   func aQuietPeriodCanLeaveAFaultNoTime(flags: [String: String], reason: String?) throws {
     let outcome = try makeProject(quietFor: 8).run(flags)
-    expectTrue(
-      reason.map(outcome.isUnknown) ?? (outcome.results.validity == .valid), "\(outcome.results.conclusion)")
+    guard let reason else {
+      return expectEqual(outcome.results.validity, .valid, "\(outcome.results.conclusion)")
+    }
+    expectContains(outcome.unknownReason, reason, "\(outcome.results.conclusion)")
   }
 
   @Test(arguments: ["all", "servers"]) func aQuietPeriodSuspendsTheFaultsOfHosts(clocks: String) throws {
@@ -119,11 +123,12 @@ import Testing
 
   @Test func aFaultAfterTheLastCheckIsNotTested() throws {
     let paused = try makeProject().run(["long-pause": "3600"])
-    expectTrue(paused.isUnknown(because: "--long-pause was not tested: no check ran during or after it"))
+    expectContains(paused.unknownReason, "--long-pause was not tested: no check ran during or after it")
     try expectContains(notVaried(makeProject(), ["long-pause": "3600"]), "a long pause")
     let project = FakeProject(services: ["client", "db"], ["parallel_driver_a": [.exits()]])
     let late = try project.run(["operations": "2", "fault": "kill db 15..16"])
-    expectTrue(late.isUnknown(because: "no check ran during or after it") && late.notVaried.contains("kill"))
+    expectContains(late.unknownReason, "no check ran during or after it")
+    expectContains(late.notVaried, "kill")
   }
 
   @Test(arguments: [true, false]) func aMonitorChecksForAsLongAsItRuns(isEvaluated: Bool) throws {
@@ -133,7 +138,7 @@ import Testing
     let project = FakeProject(services: ["client", "db"], ["db": [monitor], "first_a": [.exits()]])
     try expectEqual(
       project.run(["fault": "pause db 5..6"]).results.validity, isEvaluated ? .valid : .unknown)
-    expectTrue(try project.run(["long-pause": "3600"]).isUnknown(because: "was not tested"))
+    try expectContains(project.run(["long-pause": "3600"]).unknownReason, "was not tested")
   }
 
   @Test func anAssertionChecksOnlyWhileItsProgramRuns() throws {
@@ -143,9 +148,9 @@ import Testing
       try FakeProject(services: ["client", "db", "job"], ["job": [monitor], "first_a": [.exits()]]).run(flags)
     }
     let job = FakeProgram(seconds: 2, lines: [(1, line)])
-    expectTrue(try run(job, ["fault": "pause db 5..6"]).isUnknown(because: "no check ran during or after it"))
+    try expectContains(run(job, ["fault": "pause db 5..6"]).unknownReason, "no check ran during or after it")
     let late = FakeProgram(lines: [(100, line)])
-    expectTrue(try !run(late, ["long-pause": "3600"]).isUnknown(because: "was not tested"))
+    try expectLacks(run(late, ["long-pause": "3600"]).unknownReason, "was not tested")
   }
 
   @Test(arguments: [("partition,kill", true), ("partition", false)])
@@ -157,7 +162,7 @@ import Testing
 
   @Test func aLimitThatIsNeverReachedExcusesNoFault() throws {
     let outcome = try makeProject().run(["nemesis": "reset", "faults": "100000"])
-    expectTrue(outcome.isUnknown(because: "--nemesis reset had no effect"))
+    expectContains(outcome.unknownReason, "--nemesis reset had no effect")
   }
 
   @Test(arguments: [(899, true), (900, false)]) func aLongOutageIsListedUntilOneIsTested(
@@ -180,6 +185,7 @@ import Testing
     }
     expectEqual(victims(of: .kill), ["client", "db", "cache"])
     expectEqual(victims(of: .powerLoss), ["client", "cache"])
-    expectTrue(victims(of: .recreate) == ["db"] && victims(of: .pause).isEmpty)
+    expectEqual(victims(of: .recreate), ["db"])
+    expectEmpty(victims(of: .pause))
   }
 }

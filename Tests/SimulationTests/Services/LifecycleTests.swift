@@ -12,8 +12,8 @@ extension SimulationOutcome {
   /// The names of the commands that were started, each once.
   var commandNames: [String] { run.testRecord.commands.map(\.name).uniqued() }
 
-  func isUnknown(because words: String) -> Bool { results.reason?.contains(words) == true }
-  func warns(of words: String) -> Bool { results.warnings.contains { $0.text.contains(words) } }
+  var unknownReason: String { results.reason ?? "" }
+  var warningText: String { results.warnings.map(\.text).joined(separator: "\n") }
 }
 
 /// When the commands of a self-driven test run, on fake hosts.
@@ -26,7 +26,8 @@ extension SimulationOutcome {
     ])
     project.test.isOnlySetup = true
     let trial = try project.run()
-    expectTrue(trial.isSetupSaid && trial.commandNames.isEmpty)
+    expectTrue(trial.isSetupSaid)
+    expectEmpty(trial.commandNames)
     project.test.isOnlySetup = false
     project.test.awaitsSetup = true
     let outcome = try project.run()
@@ -56,14 +57,14 @@ extension SimulationOutcome {
   @Test func aSetupThatIsAwaitedInVainLeavesTheRunUnknown() throws {
     var project = FakeProject(["singleton_driver_a": [.exits()]])
     project.test.awaitsSetup = true
-    expectTrue(try project.run().isUnknown(because: "--init-timeout"))
+    try expectContains(project.run().unknownReason, "--init-timeout")
   }
 
   @Test func aReportOfTheSetupAfterTheTestHasBegunGetsAWarning() throws {
     let project = FakeProject([
       "client": [.saysSetup(after: 10)], "check-client": [.exits()], "parallel_driver_a": [.exits()],
     ])
-    expectTrue(try project.run().warns(of: "only after the test had begun. Raise --init-timeout"))
+    try expectContains(project.run().warningText, "only after the test had begun. Raise --init-timeout")
   }
 
   @Test(arguments: [(0, Validity.valid), (1, .invalid)])
@@ -78,26 +79,29 @@ extension SimulationOutcome {
 
   @Test func aSingletonThatNeverEndsLeavesTheRunUnknown() throws {
     let outcome = try FakeProject(["singleton_driver_a": [.endless], "eventually_b": [.exits()]]).run()
-    expectTrue(outcome.isUnknown(because: "--time-limit") && !outcome.results.isIncomplete)
+    expectContains(outcome.unknownReason, "--time-limit")
+    expectTrue(!outcome.results.isIncomplete)
   }
 
   @Test func aSingletonThatOutlivesTheFaultsGetsAWarning() throws {
     let project = FakeProject(services: ["client", "db"], ["singleton_driver_a": [.exits(after: 100)]])
-    expectTrue(
-      try project.run(["fault": "kill db 1..2"]).warns(of: "singleton_driver_a kept running without faults"))
+    try expectContains(
+      project.run(["fault": "kill db 1..2"]).warningText, "singleton_driver_a kept running without faults")
   }
 
   @Test func aSingletonThatAFaultKillsLeavesTheRunIncomplete() throws {
     let project = FakeProject(["singleton_driver_a": [.exits(after: 5)], "eventually_b": [.exits()]])
     let outcome = try project.run(["fault": "kill client 1..2"])
-    expectTrue(outcome.isUnknown(because: "exclude_from_faults") && outcome.results.isIncomplete)
+    expectContains(outcome.unknownReason, "exclude_from_faults")
+    expectTrue(outcome.results.isIncomplete)
   }
 
   @Test(arguments: ["eventually_b", "finally_b"])
   func aDriverThatHangsAfterEarlierRunsOfItHaveEndedLeavesTheRunUnknown(last: String) throws {
     let project = FakeProject(["parallel_driver_a": [.exits(), .exits(), .endless], last: [.exits()]])
     let outcome = try project.run()
-    expectTrue(outcome.isUnknown(because: "It may be hanging") && !outcome.results.isIncomplete)
+    expectContains(outcome.unknownReason, "It may be hanging")
+    expectTrue(!outcome.results.isIncomplete)
     expectEqual(outcome.commandNames.contains(last), last.hasPrefix("eventually"))
   }
 
@@ -105,7 +109,8 @@ extension SimulationOutcome {
     let project = FakeProject(["parallel_driver_a": [.exits(after: 3)], "eventually_b": [.exits()]])
     let outcome = try project.run(["rate": "5"])
     let commands = outcome.run.testRecord.commands
-    expectTrue(outcome.results.validity == .valid && commands.contains { $0.ending == .killed })
+    expectEqual(outcome.results.validity, .valid)
+    expectAny(commands) { $0.ending == .killed }
     expectEqual(commands.last?.start, outcome.run.origin + .seconds(20))
   }
 
@@ -113,7 +118,8 @@ extension SimulationOutcome {
     let project = FakeProject(["parallel_driver_a": [.exits(after: 2)], "finally_b": [.exits(1)]])
     try expectEqual(project.run(["rate": "5"]).results.validity, .invalid)
     let outcome = try project.run(["rate": "5", "fault": "kill client 5..6"])
-    expectTrue(outcome.isUnknown(because: "finally_b in client did not run") && outcome.results.isIncomplete)
+    expectContains(outcome.unknownReason, "finally_b in client did not run")
+    expectTrue(outcome.results.isIncomplete)
   }
 
   @Test func anEventuallyTakesThePlaceOfAFinallyAfterAKill() throws {
@@ -124,7 +130,7 @@ extension SimulationOutcome {
       try project.run(["rate": "5", "fault": "kill client 5..6", "seed": "\($0)"])
     }
     expectEach(outcomes) { $0.results.validity == .valid && $0.commandNames.last == "eventually_c" }
-    expectAny(outcomes) { $0.warns(of: "eventually_c ran instead") }
+    expectAny(outcomes) { $0.warningText.contains("eventually_c ran instead") }
   }
 
   @Test(arguments: ["eventually_b", "finally_b"]) func theLastCommandNeedsADriverThatHasStarted(last: String)
@@ -133,12 +139,14 @@ extension SimulationOutcome {
     let outcome = try FakeProject(["parallel_driver_a": [.exits()], last: [.exits(1)]]).run([
       "operations": "0"
     ])
-    expectTrue(outcome.commandNames.isEmpty && outcome.isUnknown(because: "no driver command started"))
+    expectEmpty(outcome.commandNames)
+    expectContains(outcome.unknownReason, "no driver command started")
   }
 
   @Test func aTemplateWithoutDriversStillRunsItsLastCommand() throws {
     let outcome = try FakeProject(["eventually_b": [.exits()]]).run()
-    expectTrue(outcome.results.validity == .valid && outcome.warns(of: "has no driver"))
+    expectEqual(outcome.results.validity, .valid)
+    expectContains(outcome.warningText, "has no driver")
   }
 
   @Test func aLastCommandWhoseServiceHasExitedLeavesTheRunUnknown() throws {
@@ -146,7 +154,7 @@ extension SimulationOutcome {
       "client": [.exits(after: 10)], "check-client": [.exits()], "parallel_driver_a": [.exits(after: 0)],
       "eventually_b": [.exits(1)],
     ])
-    expectTrue(try project.run().isUnknown(because: "its service had exited"))
+    try expectContains(project.run().unknownReason, "its service had exited")
   }
 
   @Test func aValidRunSaysWhichCommandsItsSeedDidNotChoose() throws {

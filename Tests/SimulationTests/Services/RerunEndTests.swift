@@ -47,6 +47,6 @@ import Testing
     let (commands, failures) = try rerun(of: original, as: changed)
     try expectGreater(changed.run().run.testRecord.commands.count, 3)
     expectEqual(commands.count { $0.ending != .killed }, 2)
-    expectEqual(failures.last?.hasSuffix("too late"), true)
+    expectSuffix(failures.last, "too late")
   }
 }

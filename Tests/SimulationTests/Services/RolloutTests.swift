@@ -26,7 +26,7 @@ import Testing
   @Test func aStepWaitsForHealthAndTheLoadOutlastsTheRollout() throws {
     let project = makeProject(["parallel_driver_a": [.exits()], "check-db": [.exits(after: 25)]])
     let outcome = try project.run(["rate": "5"])
-    try require(labels(outcome) == ["upgrade db", "upgrade api"])
+    try requireEqual(labels(outcome), ["upgrade db", "upgrade api"])
     let faults = outcome.run.history.faults
     let wait: Duration = faults[1].start - faults[0].start
     expectGreater(wait, Duration.seconds(25))
@@ -47,7 +47,7 @@ import Testing
     project.test.composition.services[1].dependencies = [.init(on: "db", .completedSuccessfully)]
     let outcome = try project.run(["rate": "5"])
     let steps: [String] = code == 0 ? ["upgrade db", "upgrade api"] : ["upgrade db"]
-    try require(labels(outcome) == steps)
+    try requireEqual(labels(outcome), steps)
     expectEqual(outcome.results.validity, code == 0 ? .valid : .invalid)
     guard code == 0 else { return }
     let faults = outcome.run.history.faults

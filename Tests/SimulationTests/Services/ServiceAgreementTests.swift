@@ -83,9 +83,11 @@ import Testing
       if up != names.filter({ !hosts.network.resolve($0).isEmpty }) { problems.append(reply.stdout) }
     }
     SimulatedRun(run, conditions: plan.conditions, nodes: hosts).runToEnd()
-    expectTrue(problems.isEmpty && listings > 0 && run.phase == .finished, "seed \(seed): \(problems)")
-    expectTrue(
-      !driver.project.isAnyStarting && !driver.project.states.contains(where: \.isReserved), "seed \(seed)")
+    expectEmpty(problems, "seed \(seed): \(problems)")
+    expectGreater(listings, 0, "seed \(seed): \(problems)")
+    expectEqual(run.phase, .finished, "seed \(seed): \(problems)")
+    expectTrue(!driver.project.isAnyStarting, "seed \(seed)")
+    expectNone(driver.project.states, "seed \(seed)", satisfies: \.isReserved)
     expectEqual(run.history.faults.count, run.faultNumbers.count, "seed \(seed)")
     let hasGivenUp = run.evidence.items.contains { $0.name.hasPrefix("deployment") }
     expectTrue(!hasGivenUp, "seed \(seed)")

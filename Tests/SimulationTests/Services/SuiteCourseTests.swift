@@ -71,7 +71,8 @@ extension SimulationOutcome {
   {
     let outcome = try FakeSuite(fault).run().outcome
     expectEqual(outcome.course, course)
-    expectTrue(outcome.results.validity == .valid && outcome.results.warnings.isEmpty)
+    expectEqual(outcome.results.validity, .valid)
+    expectEmpty(outcome.results.warnings)
   }
 
   @Test func aResetHitsOnlyItsWrite() throws {
@@ -122,7 +123,7 @@ extension SimulationOutcome {
   }
 
   @Test func aFaultWhoseWriteNeverComesLeavesTheRunUnknown() throws {
-    expectTrue(try FakeSuite(.killSender(message: 3)).run().outcome.isUnknown(because: "never started"))
+    try expectContains(FakeSuite(.killSender(message: 3)).run().outcome.unknownReason, "never started")
   }
 
   @Test func theSeedChangesNothing() throws {

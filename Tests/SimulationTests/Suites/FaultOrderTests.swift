@@ -49,7 +49,8 @@ import Testing
     let order = baseline.order(nil, suspects: [])
     expectEqual(
       names(order.prefix(2), baseline), ["lose-request api>redis DECR for POST /order", "outage redis"])
-    expectTrue(order[0] > 60 && Set(order).isSuperset(of: 1...60))
+    expectGreater(order[0], 60)
+    expectEmpty(Set(1...60).subtracting(Set(order)))
     expectEqual(baseline.order([1, 2], suspects: []), [1, 2])
   }
 

@@ -22,7 +22,7 @@ import Testing
       traffic.exchange(on: link, "body", head, "2\r\nxy\r\n0\r\n\r\n")
       traffic.exchange(on: link, "GET / HTTP/1.1\r\n\r\n", head, "2\r\nx")
     }
-    try require(found.map(\.label) == ["GET /v1/a/:id", "PUT /a", "GET /"])
+    try requireEqual(found.map(\.label), ["GET /v1/a/:id", "PUT /a", "GET /"])
     expectEqual(found.map(\.error), [nil, nil, "half an answer"])
     expectEqual(found[0].answer, found[1].answer)
   }

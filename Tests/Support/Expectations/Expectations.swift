@@ -3,7 +3,8 @@ package import Testing
 // The common forms of `#expect` and `#require`, as functions. A call compiles several times as fast as the macro. They take
 // the caller's location in parts, because `#_sourceLocation` is a macro too.
 
-/// Like `#expect(condition)`. A failure shows the caller's line.
+/// Like `#expect(condition)`, but a failure shows only the caller's line. So `ExpectationTests` rejects a condition that
+/// compares, searches or combines values.
 package func expectTrue(
   _ condition: Bool, _ comment: @autoclosure () -> Comment? = nil,
   fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
@@ -33,6 +34,21 @@ package func expectNil<Value>(
   fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
 ) {
   if let optional { Caller(fileID, filePath, line).fail("\(optional) is not nil", comment()) }
+}
+
+package func expectNotNil<Value>(
+  _ optional: Value?, _ comment: @autoclosure () -> Comment? = nil,
+  fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
+) {
+  if optional == nil { Caller(fileID, filePath, line).fail("it is nil", comment()) }
+}
+
+/// Like `#require(actual == expected)`.
+package func requireEqual<Value: Equatable>(
+  _ actual: Value, _ expected: Value, _ comment: @autoclosure () -> Comment? = nil,
+  fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
+) throws {
+  if actual != expected { try Caller(fileID, filePath, line).stop("\(actual) is not \(expected)", comment()) }
 }
 
 /// For arrays, a failure also shows their difference.
@@ -86,6 +102,15 @@ package func expectAtLeast<Value: Comparable>(
   fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
 ) {
   if !(actual >= bound) { Caller(fileID, filePath, line).fail("\(actual) is less than \(bound)", comment()) }
+}
+
+package func expectWithin<Value>(
+  _ actual: Value, _ range: some RangeExpression<Value>, _ comment: @autoclosure () -> Comment? = nil,
+  fileID: String = #fileID, filePath: String = #filePath, line: Int = #line
+) {
+  if !range.contains(actual) {
+    Caller(fileID, filePath, line).fail("\(actual) is not in \(range)", comment())
+  }
 }
 
 /// `#expect` shows a difference only where it knows that the values are collections.

@@ -38,11 +38,10 @@ import Testing
     try write(40_000..<40_961, to: &state)
     try write(40_000..<40_961, to: &restored)
     let isSame = state.snapshot == restored.snapshot
-    expectTrue(
-      isSame
-        && state.snapshot.starts(
-          with: #"{"clients":{"old":1},"rest":[1,1],"expiring":{"\#(40_961 - 32_768)":1,"#.utf8)
-    )
+    expectTrue(isSame)
+    expectPrefix(
+      String(decoding: state.snapshot, as: UTF8.self),
+      #"{"clients":{"old":1},"rest":[1,1],"expiring":{"\#(40_961 - 32_768)":1,"#)
   }
 
   @Test(arguments: ["lin-kv", "lin-kv --window 200"] as [Subject], ["n0", "n1"])
@@ -53,6 +52,7 @@ import Testing
       for value in 0..<300 { last = cluster.post(node, "write", ["key": 1, "value": JSONValue(value)]) }
       cluster.advance(until: { cluster.reply(to: last) != nil })
     }
-    expectTrue(cluster.reply(to: last)?.type == "write_ok" && traffic.count < 30)
+    expectEqual(cluster.reply(to: last)?.type, "write_ok")
+    expectLess(traffic.count, 30)
   }
 }

@@ -85,7 +85,7 @@ import Testing
     expectTrue(!script.node.hasStopped)
     script.receive("n1", append("[1,2]", "[]", commit: 2))
     expectTrue(script.node.hasStopped)
-    expectEqual(script.node.storageFailure?.hasPrefix("cannot read the committed command \(command)"), true)
+    expectPrefix(script.node.storageFailure, "cannot read the committed command \(command)")
     script.output = ""
     script.receive("c1", #""type":"read","msg_id":2,"key":1"#)
     script.advance(2000)
@@ -98,7 +98,7 @@ import Testing
       "n1",
       #""type":"snapshot","term":1,"position":[1,9],"sessions":[0,0,0],"offset":0,"total":\#(state.count),"at":1,"data":"\#(state)""#
     )
-    expectEqual(script.node.storageFailure?.contains("the snapshot of the state after entry 9"), true)
+    expectContains(script.node.storageFailure, "the snapshot of the state after entry 9")
   }
 
   @Test(arguments: [

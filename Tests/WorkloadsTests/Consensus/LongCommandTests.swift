@@ -53,8 +53,7 @@ import Testing
     let longest = 3704 - (workload == .linKV ? #"["write",1,]"# : #"[["append",1,]]"#).count
     for node in 0..<3 {
       expectEqual(cluster.ask(workload.write(node + 2, Self.string(longest + 1)), to: node)?.type, "error")
-      expectEqual(
-        cluster.ask(workload.write(node + 2, Self.string(longest)), to: node)?.type.hasSuffix("_ok"), true)
+      expectSuffix(cluster.ask(workload.write(node + 2, Self.string(longest)), to: node)?.type, "_ok")
       try expectEqual(workload.read(node + 2, at: (node + 1) % 3, of: cluster), Self.string(longest))
       try expectEqual(workload.read(1, at: node, of: cluster), nil)
     }
@@ -64,7 +63,7 @@ import Testing
 
   @Test(arguments: Workload.allCases) func aSingleNodeTakesWhateverItReads(workload: Workload) throws {
     let cluster = ShortLineCluster(names: ["n0"], line: 4096) { workload.handler() }
-    expectEqual(cluster.ask(workload.write(1, Self.string(3990)), to: 0)?.type.hasSuffix("_ok"), true)
+    expectSuffix(cluster.ask(workload.write(1, Self.string(3990)), to: 0)?.type, "_ok")
   }
 
   @Test func aListThatIsLongerThanALineIsReadWholeAtEveryNode() throws {
@@ -80,7 +79,8 @@ import Testing
       let list = try reply?.value("txn", as: [[RawJSON]].self)[0][2].decoded(as: [RawJSON].self)
       expectEqual(list?.map(\.description), Array(repeating: value, count: 20))
     }
-    expectTrue(cluster.overlong == [] && cluster.counts["snapshot", default: 0] > 50)
+    expectEqual(cluster.overlong, [])
+    expectGreater(cluster.counts["snapshot", default: 0], 50)
   }
 
   /// The node that is away is sent a snapshot that has the first pieces of the command.
@@ -95,9 +95,10 @@ import Testing
     cluster.advance(1_000)
     let id = cluster.post(workload.write(1, value), to: 1)
     for _ in 0..<5_000 where !cluster.hasSnapshot(0, beginningWith: #"{"state":"#) { cluster.advance(1) }
-    expectTrue(cluster.hasSnapshot(0, beginningWith: #"{"state":"#) && cluster.replies[id] == nil)
+    expectTrue(cluster.hasSnapshot(0, beginningWith: #"{"state":"#))
+    expectNil(cluster.replies[id])
     for node in [0, 2] { cluster.start(node) }
-    expectEqual(cluster.ask(workload.write(2, "1"), to: 1)?.type.hasSuffix("_ok"), true)
+    expectSuffix(cluster.ask(workload.write(2, "1"), to: 1)?.type, "_ok")
     for node in 0..<3 { try expectEqual(workload.read(1, at: node, of: cluster), value) }
   }
 
@@ -116,12 +117,13 @@ import Testing
     let value = Self.string(20_000, of: "é\\n")
     cluster.kill(2)
     for key in 0..<3 {
-      expectEqual(cluster.ask(workload.write(key, value), to: 0)?.type.hasSuffix("_ok"), true)
+      expectSuffix(cluster.ask(workload.write(key, value), to: 0)?.type, "_ok")
     }
     (cluster.line, cluster.loss) = (2048, 0.2)
     for node in 0..<3 { cluster.start(node) }
     for key in 0..<3 { try expectEqual(workload.read(key, at: 2, of: cluster), value) }
-    expectTrue(cluster.overlong == [] && cluster.counts["entry_part"] != nil)
+    expectEqual(cluster.overlong, [])
+    expectNotNil(cluster.counts["entry_part"])
   }
 
   @Test(arguments: [#""part":[1,1],"data":"""#, #""part":[0,1],"data":"?""#, #""part":[0,1],"data":"e30=""#])
@@ -177,7 +179,8 @@ import Testing
     var lengths: [Int] = []
     node.drainOutput { lengths = $0.split(separator: 10).map(\.count) }
     expectGreater(budget.commandLimit, line / 2)
-    expectTrue(lengths.count == 6 && lengths.allSatisfy { $0 <= line }, "\(lengths)")
+    expectEqual(lengths.count, 6, "\(lengths)")
+    expectEach(lengths, "\(lengths)") { $0 <= line }
   }
 }
 
@@ -232,12 +235,12 @@ extension LongCommandTests {
     for node in names.indices where cluster.nodes[node] == nil { cluster.start(node) }
     // A node's commands are executed in order, so none is under way after these.
     for node in names.indices {
-      expectEqual(cluster.ask(workload.write(-1, "1"), to: node)?.type.hasSuffix("_ok"), true)
+      expectSuffix(cluster.ask(workload.write(-1, "1"), to: node)?.type, "_ok")
     }
     for (key, write) in writes.enumerated() {
       let found = Set(try names.indices.map { try workload.read(key, at: $0, of: cluster) })
       switch cluster.replies[write.id]?.type {
-      case nil: expectTrue(found == [nil] || found == [write.value], "key \(key)")
+      case nil: #expect(found == [nil] || found == [write.value], "key \(key)")
       case "error": expectEqual(found, [nil], "key \(key)")
       default: expectEqual(found, [write.value], "key \(key)")
       }
@@ -245,7 +248,7 @@ extension LongCommandTests {
     expectEqual(cluster.overlong, [])
     expectEqual(cluster.counts["entry_part"], nil)
     let answers = writes.compactMap { cluster.replies[$0.id] }
-    expectTrue(
-      answers.contains { $0.type != "error" } && answers.contains { (try? $0.integer("code")) == 12 })
+    expectAny(answers) { $0.type != "error" }
+    expectAny(answers) { (try? $0.integer("code")) == 12 }
   }
 }

@@ -27,7 +27,8 @@ import Testing
     }
     cluster.heal()
     cluster.advance(by: .seconds(10))
-    expectTrue(try subject.count(at: 2, cluster) == 2 && hasRejoined(cluster))
+    try expectEqual(subject.count(at: 2, cluster), 2)
+    expectTrue(hasRejoined(cluster))
   }
 
   @Test(arguments: 0..<3) func `an idle cluster readmits a node`(node: Int) throws {
@@ -69,7 +70,7 @@ import Testing
     host.sync()
     host.send(Subject.raft[0].update(0))
     host.sync()
-    expectEqual(host.replies.last?["text"]?.description.contains("after a lost disk: n0"), true)
+    expectContains(host.replies.last?["text"]?.description, "after a lost disk: n0")
     try expectEqual(NodeOnDisk("lin-kv --rejoin").replies.map { $0["code"] }, [13])
   }
 }

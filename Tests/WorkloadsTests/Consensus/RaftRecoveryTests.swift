@@ -102,7 +102,7 @@ import Testing
     while cluster.now < .zero + .milliseconds(latency * 60) { _ = write(on: "n1") }
     let start = cluster.now
     expectEach(cluster.nodes, satisfies: write)
-    expectTrue(!cluster.log.contains { $0.time > start && $0.text.contains("becomes") })
+    expectNone(cluster.log) { $0.time > start && $0.text.contains("becomes") }
   }
 
   @Test func probesOfADeadFollowerBackOff() throws {

@@ -24,7 +24,7 @@ import Testing
       stored = try write.value("to")
       node.answer(write, "cas_ok")
     }
-    expectTrue(node.take("add_ok") != nil)
+    expectNotNil(node.take("add_ok"))
     expectEqual(stored[1], 2)
   }
 
@@ -79,7 +79,8 @@ import Testing
       try cluster.request("n1", "read")
       cluster.advance(by: .seconds(10))
     }
-    expectTrue(rollCall.allSatisfy { $0.type == "gossip" } && rollCall.count <= 10)
+    expectEach(rollCall) { $0.type == "gossip" }
+    expectAtMost(rollCall.count, 10)
     expectEqual(cluster.traffic { cluster.advance(by: .seconds(60)) }.count, 0)
   }
 }

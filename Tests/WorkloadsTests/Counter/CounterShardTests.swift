@@ -42,7 +42,7 @@ import Testing
     node.answer(try require(node.take("read")), "read_ok", ["value": [5, 30]])
     try node.expectWrite(from: [5, 30], to: [6, 30], answer: .done)
     try node.expectWrite(from: [6, 30], to: [7, 31], answer: .done)
-    expectTrue(node.take("add_ok") != nil)
+    expectNotNil(node.take("add_ok"))
     try expectEqual(node.sum(), 31)
   }
 
@@ -65,7 +65,7 @@ import Testing
     node.advance(by: .seconds(1))
     node.answer(try require(node.take("read")), "read_ok", ["value": [8, 5]])
     try node.expectWrite(from: [8, 5], to: [9, 8], answer: .done)
-    expectTrue(node.take("add_ok") != nil)
+    expectNotNil(node.take("add_ok"))
     try expectEqual(node.sum(), 8)
   }
 
@@ -94,7 +94,7 @@ import Testing
     node.receive("add", ["delta": 3])
     try node.expectWrite(from: [8, 5], to: [9, 8], answer: .refused)
     node.answer(try require(node.take("read")), "read_ok", ["value": [9, 8]])
-    expectTrue(node.take("add_ok") != nil)
+    expectNotNil(node.take("add_ok"))
     try expectEqual(node.sum(), 8)
   }
 
@@ -134,7 +134,7 @@ import Testing
     node.receive("add", ["delta": 1])
     try node.expectWrite(from: [3, 10], to: [4, 10], answer: .done)
     try node.expectWrite(from: [4, 10], to: [5, 11], answer: .done)
-    expectTrue(node.take("add_ok") != nil)
+    expectNotNil(node.take("add_ok"))
     try expectEqual(node.sum(), 11)
   }
 

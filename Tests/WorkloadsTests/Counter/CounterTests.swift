@@ -29,21 +29,21 @@ import Testing
     try cluster.request(node, "read")["value"]
   }
 
-  private func everybodyReads(_ sum: JSONValue, _ cluster: Simulation) throws -> Bool {
-    try cluster.nodes.allSatisfy { try read(cluster, $0) == sum }
+  private func reads(_ cluster: Simulation) throws -> [JSONValue?] {
+    try cluster.nodes.map { try read(cluster, $0) }
   }
 
   private func writes(_ cluster: Simulation) -> Int { cluster.messages(ofType: "cas").count }
 
   @Test func sumsOfAllNodesAreReadEverywhere() throws {
     let cluster = cluster(3)
-    expectTrue(try everybodyReads(0, cluster))
+    try expectEach(reads(cluster)) { $0 == 0 }
     try add(cluster, "n1", -7)
     try expectEqual(read(cluster, "n1"), -7, "it is read at once where it was added")
     try add(cluster, "n0", 5)
     try add(cluster, "n2", 11)
     cluster.advance(by: .seconds(5))
-    expectTrue(try everybodyReads(9, cluster))
+    try expectEach(reads(cluster)) { $0 == 9 }
   }
 
   @Test func addsOnBothSidesOfAPartitionAreKnownEverywhereAfterwards() throws {
@@ -55,7 +55,7 @@ import Testing
     try expectEqual(read(cluster, "n4"), 9)
     cluster.heal()
     cluster.advance(by: .seconds(5))
-    expectTrue(try everybodyReads(15, cluster))
+    try expectEach(reads(cluster)) { $0 == 15 }
   }
 
   // MARK: - Durability
@@ -89,7 +89,7 @@ import Testing
       }
     }
     cluster.advance(by: .seconds(10))
-    expectTrue(try everybodyReads(JSONValue(sum), cluster))
+    try expectEach(reads(cluster)) { $0 == JSONValue(sum) }
   }
 
   @Test func whatIsAcknowledgedSurvivesTheDeathOfAllAtOnce() throws {
@@ -98,7 +98,7 @@ import Testing
     for node in 0..<3 { cluster.kill(node) }
     for node in 0..<3 { cluster.restart(node) }
     cluster.advance(by: .seconds(5))
-    expectTrue(try everybodyReads(9, cluster))
+    try expectEach(reads(cluster)) { $0 == 9 }
   }
 
   @Test(arguments: 1...20)
@@ -114,7 +114,7 @@ import Testing
     cluster.advance(by: .seconds(20))
     let replies = cluster.journal.messages.map(\.message).filter { $0.type == "add_ok" }
     expectEach(ids) { id in replies.count { $0.inReplyTo == id } == 1 }
-    expectTrue(try everybodyReads(465, cluster))
+    try expectEach(reads(cluster)) { $0 == 465 }
   }
 
   // MARK: - Cost
@@ -195,7 +195,7 @@ import Testing
     expectEqual(error?.code, 22)
     try add(cluster, "n1", 2)
     cluster.advance(by: .seconds(5))
-    expectTrue(try everybodyReads(.integer(.max), cluster))
+    try expectEach(reads(cluster)) { $0 == .integer(.max) }
   }
 
   @Test func nodesThatExceed64BitsTogetherAgreeAllTheSame() throws {
@@ -204,10 +204,10 @@ import Testing
     for node in cluster.nodes { try add(cluster, node, .integer(.max)) }
     cluster.heal()
     cluster.advance(by: .seconds(5))
-    expectTrue(try everybodyReads(-2, cluster))
+    try expectEach(reads(cluster)) { $0 == -2 }
     try add(cluster, "n0", 3)
     cluster.advance(by: .seconds(5))
-    expectTrue(try everybodyReads(1, cluster))
+    try expectEach(reads(cluster)) { $0 == 1 }
   }
 
   @Test func onlyTheCounterThatShrinksTakesNegativeDeltas() throws {

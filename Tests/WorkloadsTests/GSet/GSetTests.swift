@@ -24,18 +24,18 @@ import Testing
     return Set(elements)
   }
 
-  private func everybodyHas(_ elements: Set<JSONValue>, _ cluster: Simulation) throws -> Bool {
-    try cluster.nodes.allSatisfy { try read(cluster, $0) == elements }
+  private func reads(_ cluster: Simulation) throws -> [Set<JSONValue>] {
+    try cluster.nodes.map { try read(cluster, $0) }
   }
 
   @Test func anElementIsReadAtOnceWhereItWasAddedAndSoonEverywhere() throws {
     let cluster = cluster(5)
-    expectTrue(try everybodyHas([], cluster))
+    try expectEach(reads(cluster)) { $0 == [] }
     cluster.advance(by: .seconds(2))
     try add(cluster, "n3", 1)
     try expectEqual(read(cluster, "n3"), [1])
     cluster.advance(by: .milliseconds(200))
-    expectTrue(try everybodyHas([1], cluster))
+    try expectEach(reads(cluster)) { $0 == [1] }
   }
 
   @Test func elementsMayBeAnyJSONValues() throws {
@@ -43,14 +43,14 @@ import Testing
     let elements: [JSONValue] = [nil, "text", ["a": [1, 2]], 1.5, true, [], 1, "1"]
     for (number, element) in elements.enumerated() { try add(cluster, "n\(number % 3)", element) }
     cluster.advance(by: .seconds(2))
-    expectTrue(try everybodyHas(Set(elements), cluster))
+    try expectEach(reads(cluster)) { $0 == Set(elements) }
   }
 
   @Test func anElementAddedTwiceIsThereOnce() throws {
     let cluster = cluster(3)
     for node in ["n1", "n1", "n2", "n0"] { try add(cluster, node, 1) }
     cluster.advance(by: .seconds(2))
-    expectTrue(try everybodyHas([1], cluster))
+    try expectEach(reads(cluster)) { $0 == [1] }
   }
 
   @Test func bothSidesOfAPartitionGrowAndConvergeWithinASecondOfHealing() throws {
@@ -64,7 +64,7 @@ import Testing
     try expectEqual(read(cluster, "n3"), ["before", "n2", "n3", "n4"])
     cluster.heal()
     cluster.advance(by: .seconds(1))
-    expectTrue(try everybodyHas(["before", "n0", "n1", "n2", "n3", "n4"], cluster))
+    try expectEach(reads(cluster)) { $0 == ["before", "n0", "n1", "n2", "n3", "n4"] }
   }
 
   @Test func whatHasSpreadSurvivesTheDeathOfEachNodeInTurn() throws {
@@ -75,7 +75,7 @@ import Testing
       cluster.restart(node)
       cluster.advance(by: .seconds(5))
     }
-    expectTrue(try everybodyHas(["n0", "n1", "n2"], cluster))
+    try expectEach(reads(cluster)) { $0 == ["n0", "n1", "n2"] }
   }
 
   @Test(

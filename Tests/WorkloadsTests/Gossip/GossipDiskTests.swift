@@ -120,7 +120,7 @@ private final class DiskNode {
     node.send("txn", ["txn": [.array(write)]])
     node.sync()
     let reply = node.replies().first
-    expectTrue(depth <= 254 ? reply?["type"] == "txn_ok" : reply?["code"] == 12)
+    #expect(depth <= 254 ? reply?["type"] == "txn_ok" : reply?["code"] == 12, "\(reply as Any)")
     expectEqual(DiskNode(TxnRegister(), disk: node.disk).node.storageFailure, nil)
   }
 

@@ -49,7 +49,8 @@ import Testing
         #"{"src":"n1","dest":"n0","body":{"type":"gossip","incarnation":82,\#(fields)}}"#, at: .zero)
     }
     let log = node.takeLog()
-    expectTrue(log.count == 1 && log.allSatisfy { $0.contains("upgrade it") && $0.contains("n1") }, "\(log)")
+    expectEqual(log.count, 1, "\(log)")
+    expectEach(log, "\(log)") { $0.contains("upgrade it") && $0.contains("n1") }
   }
 
   /// A node must not trap, whatever a peer of another version, or one gone mad, sends it.

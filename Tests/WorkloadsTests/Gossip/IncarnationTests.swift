@@ -54,9 +54,11 @@ import Testing
     hub.say(["echo": [JSONValue(first + 1000), 0, 0]], to: node)
     node.receive("broadcast", ["message": "later"])
     let last = try require(messages(to: "n0", node).last)
-    expectTrue(try last.integer("incarnation") > first + 1000 && last.description.contains("early"))
+    try expectGreater(last.integer("incarnation"), first + 1000)
+    expectContains(last.description, "early")
     try hub.answer(last, to: node, having: last.value("has"))
-    expectTrue(node.take("broadcast_ok") != nil && node.take("broadcast_ok") != nil)
+    expectNotNil(node.take("broadcast_ok"))
+    expectNotNil(node.take("broadcast_ok"))
   }
 
   /// The sender believes that this node has the entry that supersedes the forgotten ones.
@@ -65,7 +67,8 @@ import Testing
     ScriptedPeer("n0").say(
       ["has": [0, 7, 5, 0, 3, 1], "forgotten": [[0, 7, 0, 4]], "entries": [[0, 7, 4, "kept"]]], to: node)
     let answer = try require(node.take("gossip"))
-    expectTrue(try answer.contains("missing") && answer.value("has") == [])
+    expectContains(answer.description, #""missing":"#)
+    try expectEqual(answer.value("has"), [])
   }
 
   @Test func manyRestartsDoNotLengthenTheMessages() throws {
@@ -82,7 +85,8 @@ import Testing
       try cluster.request("n1", "add", ["element": "last"])
       cluster.advance(by: .seconds(5))
     }
-    expectTrue(!traffic.isEmpty && traffic.allSatisfy { $0.line.count < 400 })
+    expectTrue(!traffic.isEmpty)
+    expectEach(traffic) { $0.line.count < 400 }
     for node in cluster.nodes { try expectEqual(cluster.request(node, "read")["value"]?.listed.count, 102) }
   }
 }

@@ -21,7 +21,7 @@ import Testing
     node.advance(by: .seconds(3))
     peer.say(offer, to: node)
     while let message = node.take("gossip") {
-      try require(!message.contains("pull"))
+      try #require(!message.contains("pull"))
       offer["echo"] = [try message.value("incarnation"), try message.value("at"), 0]
     }
     peer.say(offer, to: node)

@@ -62,7 +62,7 @@ import Testing
     if timersFirst { node.advance(by: .zero) }
     for _ in 0..<22 { peer.say(["has": vector, "ask": true], to: node) }
     node.advance(by: .seconds(1))
-    expectTrue(node.take("gossip") != nil)
+    expectNotNil(node.take("gossip"))
     expectNil(node.take("gossip"))
   }
 

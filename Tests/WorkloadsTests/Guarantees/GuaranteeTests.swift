@@ -128,7 +128,7 @@ private func retransmits(_ subject: Subject, after tick: Int) throws {
       cluster.advance(by: .seconds(8))
     }
     let times = traffic.filter { $0.destination == "n\(1 - sender)" && $0.carriesUpdates }.map(\.sent)
-    try require(times.count > 2)
+    try #require(times.count > 2)
     #expect((Duration.milliseconds(tick) ... .milliseconds(2 * tick)).contains(times[1] - times[0]))
     expectLess(times.count, 30, "retries back off")
   }
@@ -311,9 +311,9 @@ private func checksOwner(_ subject: Subject) throws {
     ] {
       let stranger = try NodeOnDisk(workload, owner.disk, name: name, cluster: cluster)
       stranger.sync()
-      expectTrue(
-        stranger.replies.map { $0["code"] } == [13] && stranger.node.hasStopped && stranger.disk == owner.disk
-      )
+      expectEqual(stranger.replies.map { $0["code"] }, [13])
+      expectTrue(stranger.node.hasStopped)
+      expectEqual(stranger.disk, owner.disk)
     }
   }
 }

@@ -226,7 +226,7 @@ private struct Scene {
       try subject.add(number, at: healthy[number % healthy.count], cluster)
       let start = cluster.now
       while try healthy.contains(where: { try subject.count(at: $0, cluster) <= number }) {
-        try require(cluster.now - start < .seconds(10))
+        try #require(cluster.now - start < .seconds(10))
         cluster.advance(by: Self.pollInterval)
       }
       longest = max(longest, cluster.now - start)

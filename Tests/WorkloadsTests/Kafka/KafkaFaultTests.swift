@@ -78,7 +78,8 @@ import Testing
     cluster.heal()
     cluster.advance(by: .seconds(2))
     let replies = cluster.journal.messages.map(\.message).filter { $0.type == "send_ok" }
-    expectTrue(replies.contains { $0.inReplyTo == first } && replies.contains { $0.inReplyTo == second })
+    expectAny(replies) { $0.inReplyTo == first }
+    expectAny(replies) { $0.inReplyTo == second }
     _ = try log(cluster, "n1")
     cluster.advance(by: .milliseconds(100))
     guard case .array(let records)? = try log(cluster, "n1") else {

@@ -122,7 +122,8 @@ import Testing
       if (try? cluster.request("n1", type, fields)) != nil { accepted.insert(value) }
     }
     // The entry of a transaction has its stamp and its keys too.
-    expectTrue(keeper == .registers ? (1..<41).contains(accepted.count) : accepted.count == 41)
+    #expect(
+      keeper == .registers ? (1..<41).contains(accepted.count) : accepted.count == 41, "\(accepted.count)")
     cluster.advance(by: .seconds(3))
     for node in cluster.nodes {
       try expectEqual(keeper.values(at: node, of: cluster, count: 50).symmetricDifference(accepted).count, 0)

@@ -16,7 +16,8 @@ import Testing
     clients.hear("c2", at: at(10))
     let withoutOne = clients.isComplete(at: at(20), Set<String>(["c1"]).contains)
     let withAll = clients.isComplete(at: at(20), Set<String>(["c1", "c2", "c3"]).contains)
-    expectTrue(!withoutOne && withAll)
+    expectTrue(!withoutOne)
+    expectTrue(withAll)
   }
 
   @Test func whoIsSilentForLongIsForgotten() {
@@ -64,7 +65,7 @@ import Testing
         #expect(awaited.allSatisfy(waiting.contains))
       }
     }
-    expectTrue(names > 10 || completed > 10)
+    #expect(names > 10 || completed > 10, "\(names) names, \(completed) completed")
   }
 
   @Suite(.long) struct Long {
