@@ -1,4 +1,7 @@
+import DaemonTesting
+import EddyNode
 import Expectations
+import Foundation
 import Skipping
 import TestThreads
 import Testing
@@ -30,6 +33,29 @@ import Testing
       String.init)
     let run = try WorkbenchRun(words + ["--bin", DaemonProcess.path], nodeArguments: [workload])
     try expectEqual(run.exitCode(), 0, "\(run.output)")
+  }
+
+  /// The first kill waits as long as a client does, so that the node has acknowledged something by then.
+  private func judged(_ nodeArguments: [String]) throws -> WorkbenchRun {
+    try WorkbenchRun(
+      patientFlags + [
+        "-q", "-w", "g-set", "--bin", Files.executable("DurableNode"), "--node-count", "1", "--rate", "10",
+        "--time-limit", "6", "--fault", "kill n0 5..5.1; kill n0 5.8..5.9", "--seed", "1",
+      ], nodeArguments: nodeArguments)
+  }
+
+  @Test func aNodeWithADirectoryOfItsOwnSurvivesKillsAndOneWithoutIsCaughtLosing() throws {
+    let durable = try judged(["durable", "{dir}"])
+    let forgetful = try judged(["durable"])
+    try durable.start()
+    try forgetful.start()
+    durable.end()
+    forgetful.end()
+    expectEqual(durable.process.terminationStatus, 0, "\(durable.errors)")
+    expectEqual(forgetful.process.terminationStatus, 1, "\(forgetful.errors)")
+    let log = durable.directory.appending(path: "latest/node-data/n0/log")
+    try expectNotNil(RecordLog.read(Array(Data(contentsOf: log))).recovered.snapshot)
+    expectContains(durable.stored("messages.jsonl"), #""restarted":true"#)
   }
 
   @Suite(.long) struct Long {

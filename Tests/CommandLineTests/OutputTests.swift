@@ -1,3 +1,4 @@
+import DaemonTesting
 import EddyEventLoop
 import EddyNode
 import EddyProcess

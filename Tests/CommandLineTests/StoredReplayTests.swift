@@ -1,3 +1,4 @@
+import DaemonTesting
 import EddyNode
 import Expectations
 import Foundation

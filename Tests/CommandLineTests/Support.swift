@@ -59,15 +59,6 @@ func writeProgram(_ text: String, to url: URL) throws {
   waitUntilUnlocked(url.path)
 }
 
-/// Waits until a locked file is closed everywhere. A process that another test forks inherits all open files.
-func waitUntilUnlocked(_ path: String) {
-  let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-  guard descriptor >= 0 else { return }
-  while flock(descriptor, LOCK_SH) < 0, errno == EINTR {}
-  _ = flock(descriptor, LOCK_UN)
-  close(descriptor)
-}
-
 /// Whether `--hosts` works on this machine.
 let hasHosts = (try? output(of: "/usr/bin/unshare", ["-Urnm", "sh", "-c", ": </dev/net/tun"]).code) == 0
 let withoutHosts: Comment = "no user namespaces or no /dev/net/tun"

@@ -1,3 +1,4 @@
+import DaemonTesting
 import Expectations
 import Foundation
 import TestPaths

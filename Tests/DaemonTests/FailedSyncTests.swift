@@ -1,3 +1,4 @@
+import DaemonTesting
 import EddyEventLoop
 import EddyNode
 import EddyProcess
@@ -17,7 +18,7 @@ final class FailedSyncTests {
 
   init() throws {
     try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
-    let source = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Nodes/failing_sync.c")
+    let source = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Libraries/failing_sync.c")
     let compiler = try DaemonProcess(
       ["PATH=/usr/bin:/bin", "cc", "-shared", "-fPIC", "-o", library, source.path], program: "/usr/bin/env")
     try requireEqual(compiler.finish().exit, .code(0))
@@ -31,7 +32,7 @@ final class FailedSyncTests {
   {
     let variables = rule.map { ["LD_PRELOAD=" + library, $0] } ?? []
     let node = try DaemonProcess(
-      variables + [Files.executable("DurableNode"), "durable", data], program: "/usr/bin/env")
+      variables + [builtProgram("DurableNode"), "durable", data], program: "/usr/bin/env")
     node.write(Line.initialize)
     for element in elements { node.write(Line.request(#""type":"add","msg_id":2,"element":\#(element)"#)) }
     let outcome = try node.finish()

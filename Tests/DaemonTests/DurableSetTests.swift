@@ -1,3 +1,4 @@
+import DaemonTesting
 import EddyProcess
 import Expectations
 import Foundation

@@ -1,8 +1,10 @@
+import DaemonTesting
 import EddyEventLoop
 import EddyNode
 import EddyProcess
 import Expectations
 import Foundation
+import Skipping
 import TestPaths
 import TestThreads
 import Testing
@@ -35,7 +37,8 @@ import Testing
     let directory = TestPath.temporary()
     try? FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: directory) }
-    return (try? output(of: unshare, inSmallFileSystem("true") + [directory.path]))?.code == 0
+    let trial = try? DaemonProcess(inSmallFileSystem("true") + [directory.path], program: unshare).finish()
+    return trial?.exit == .code(0)
   }()
 
   /// Starts a node with its data in the small file system.
@@ -84,7 +87,7 @@ import Testing
   /// A snapshot needs room for a second file.
   @Test(.enabled(if: mayMount, "no mount namespaces on this machine"))
   func aSnapshotThatFindsTheDiskFullLeavesTheOldFileAndIsWrittenOnceThereIsRoom() throws {
-    let node = try start(ballast: 24, Files.executable("DurableNode"), "durable")
+    let node = try start(ballast: 24, builtProgram("DurableNode"), "durable")
     try expectEqual(node.ask(Line.initialize), Line.initializeReply)
     var added = 0
     while !node.log.contains(where: { $0.contains(Self.full) }) {

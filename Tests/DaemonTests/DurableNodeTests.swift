@@ -1,19 +1,21 @@
+import DaemonTesting
 import EddyNode
 import EddyProcess
 import Expectations
 import Foundation
+import Skipping
 import TestPaths
 import TestThreads
 import Testing
 
-/// A node with a disk as its users run it: killed, started again, and under `eddy test`.
+/// A node with a disk as its users run it: killed, and started again.
 @Suite(.threaded) final class DurableNodeTests {
   private let directory = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: directory) }
 
   private func start() throws -> DaemonProcess {
-    try DaemonProcess(["durable", directory.path], program: Files.executable("DurableNode"))
+    try DaemonProcess(["durable", directory.path], program: builtProgram("DurableNode"))
   }
 
   private func add(_ element: Int) -> String {
@@ -169,30 +171,5 @@ import Testing
     expectNotEqual(outcome.exit, .code(0))
     expectAny(outcome.log) { $0.contains("--data-dir is not supported: echo nodes store nothing") }
     expectNoFile(directory.path)
-  }
-
-  // MARK: Under eddy test
-
-  /// The first kill waits as long as a client does, so that the node has acknowledged something by then.
-  private func judged(_ nodeArguments: [String]) throws -> WorkbenchRun {
-    try WorkbenchRun(
-      patientFlags + [
-        "-q", "-w", "g-set", "--bin", Files.executable("DurableNode"), "--node-count", "1", "--rate", "10",
-        "--time-limit", "6", "--fault", "kill n0 5..5.1; kill n0 5.8..5.9", "--seed", "1",
-      ], nodeArguments: nodeArguments)
-  }
-
-  @Test func aNodeWithADirectoryOfItsOwnSurvivesKillsAndOneWithoutIsCaughtLosing() throws {
-    let durable = try judged(["durable", "{dir}"])
-    let forgetful = try judged(["durable"])
-    try durable.start()
-    try forgetful.start()
-    durable.end()
-    forgetful.end()
-    expectEqual(durable.process.terminationStatus, 0, "\(durable.errors)")
-    expectEqual(forgetful.process.terminationStatus, 1, "\(forgetful.errors)")
-    let log = durable.directory.appending(path: "latest/node-data/n0/log")
-    try expectNotNil(RecordLog.read(Array(Data(contentsOf: log))).recovered.snapshot)
-    expectContains(durable.stored("messages.jsonl"), #""restarted":true"#)
   }
 }

@@ -1,4 +1,6 @@
+import DaemonTesting
 import EddyNode
+import EddyProcess
 import Expectations
 import Foundation
 import Skipping
@@ -42,14 +44,14 @@ import Testing
 
   @Test(arguments: ["eddy", "eddy-node"])
   func bothProgramsPrintThePackagesVersion(program: String) throws {
-    let result = try output(of: Files.executable(program), ["--version"])
-    expectEqual(result.code, 0)
+    let result = try DaemonProcess(["--version"], program: builtProgram(program)).finish()
+    expectEqual(result.exit, .code(0))
     #if DEBUG
       let isOptimized = false
     #else
       let isQuickBuild = ProcessInfo.processInfo.environment["EDDY_TEST_BUILD"] != nil
       let isOptimized = optimizedPrograms != nil || program == "eddy-node" || !isQuickBuild
     #endif
-    expectEqual(result.text, EddyVersion.current + (isOptimized ? "\n" : " (not optimized)\n"))
+    expectEqual(result.output + result.log, [EddyVersion.current + (isOptimized ? "" : " (not optimized)")])
   }
 }
