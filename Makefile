@@ -47,20 +47,21 @@ build-quick: | $(QUICK_DIR)/checkouts
 	@for program in $(QUICK_PROGRAMS); do \
 	  $(quick_build) --product $$program && cp -f $(QUICK_DIR)/release/$$program $(BUILD_DIR) || exit; done
 
-## test: tests every module and command; FILTER=REGEX selects tests by name, long ones too
+## test: the short tests of every module and command; FILTER=REGEX selects tests by name, long ones too
 FILTER =
 .PHONY: test
 test: test-build
-	@$(if $(value FILTER),$(if $(EDDY_SHORT_TESTS),,EDDY_LONG_TESTS=1)) exec python3 Tests/run.py $(SCRATCH)/tests.log \
+	@$(if $(RUNS_LONG_TESTS),EDDY_LONG_TESTS=1) exec python3 Tests/run.py $(SCRATCH)/tests.log \
 	  -- $(quick_test) $(test_filter)
 
 ## test-long: the slow tests, campaigns of many seeds and tests with real servers; runs `make build` first
 .PHONY: test-long
-test-long: test-build test-long-build
+test-long: test-long-build
+	@$(MAKE) --no-print-directory test-build EDDY_TESTS=all
 	@$(LONG) exec python3 Tests/run.py $(SCRATCH)/long-tests.log -- $(release_test) $(long_filter) \
-	  -- $(quick_test) $(long_filter) $(RELEASE_TESTS:%=--skip '^%[.]')
+	  -- $(quick_test) $(long_filter) $(RELEASE_TESTS:%=--skip '^%(Long)?Tests[.]')
 
-## test-build: compiles the tests without running them
+## test-build: compiles the short tests, or the modules in EDDY_TESTS, without running them
 OTHER_PROGRAMS =
 .PHONY: test-build
 test-build:

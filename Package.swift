@@ -1,4 +1,5 @@
 // swift-tools-version: 6.3
+import Foundation
 import PackageDescription
 
 /// Every module is compiled in Swift 6 mode with these on: `any` is written out, and an
@@ -229,6 +230,8 @@ let package = Package(
       "CheckerBenchmark", folder: "Benchmarks/CheckerBenchmark",
       ["EddyCheckers", "EddyHistory", "EddyNode", "EddyTiming"]),
 
+    // `eddy-node` as a process on three pipes.
+    testHelper("DaemonTesting", system + ["Expectations", "Skipping"]),
     // Pipes for the tests of the loop and of processes.
     testHelper("PipeTesting", system),
     // Transcripts as they were when a person last read them.
@@ -312,19 +315,93 @@ let package = Package(
       exclude: ["README.md", "Runs"]),
     // Campaigns in the simulator: the built-in nodes under every fault that they survive, and nodes with planted bugs.
     tests("PropertyTests", simulator, ["EddyRegistry", "EddyReport", "EddyWorkloads"]),
-    // Drives the built executables as their users do, through pipes. As dependencies, they would pass their linker flags
-    // on to the tests, so make/swift.mk lists them.
+    // The next two drive the built executables as their users do, through pipes.
+    tests("DaemonTests", ["DaemonTesting", "EddyDaemon"], exclude: ["EarlierDisks", "Libraries"]),
     tests(
       "CommandLineTests", simulator, system,
       [
-        "EddyCommandLine", "EddyDaemon", "EddyProcessCluster", "EddyReport", "EddyRunner", "EddyStore",
+        "DaemonTesting", "EddyCommandLine", "EddyProcessCluster", "EddyReport", "EddyRunner", "EddyStore",
         "EddySweeps", "EddyVirtualProcesses",
       ],
-      exclude: ["EarlierDisks", "Nodes", "Stored-5eb697b", "Stored-f4a7f49"]),
+      exclude: ["Nodes", "Stored-5eb697b", "Stored-f4a7f49"]),
   ],
   swiftLanguageModes: [.v6],
   cLanguageStandard: .c11
 )
+
+// The directory `Tests/NAMETests/Long` is the module `NAMELongTests`, so that `make test` need not compile it.
+let withLongTests = [
+  "Checkers", "CommandLine", "Compose", "History", "Judges", "Parity", "Property", "Raft", "RaftLab",
+  "Report",
+  "Run", "Simulation", "Store", "Transactions", "VirtualKernel", "VirtualProcesses", "Wire", "Workloads",
+]
+for name in withLongTests {
+  package.targets.first { $0.name == name + "Tests" }!.exclude.append("Long")
+  package.targets.append(
+    .testTarget(
+      name: name + "LongTests", dependencies: [.target(name: name + "Tests")],
+      path: "Tests/\(name)Tests/Long",
+      swiftSettings: unoptimized))
+}
+
+let targets = Dictionary(uniqueKeysWithValues: package.targets.map { ($0.name, $0) })
+
+extension Target.Dependency {
+  /// Nil for a product of another package.
+  var targetName: String? {
+    switch self {
+    case .byNameItem(let name, _), .targetItem(let name, _): name
+    default: nil
+    }
+  }
+}
+
+/// These targets, followed by all that they depend on.
+@MainActor func withDependencies(_ names: [String]) -> [String] {
+  var (all, seen) = ([String](), Set<String>())
+  var pending = names[...]
+  while let name = pending.popFirst() {
+    guard seen.insert(name).inserted else { continue }
+    all.append(name)
+    pending += targets[name]!.dependencies.compactMap(\.targetName)
+  }
+  return all
+}
+
+// SwiftPM recompiles a module only if a direct dependency has changed. But a module also compiles in the layout of the
+// structs that it gets indirectly, and crashes when they change. So all dependencies become direct, also in the products.
+for target in package.targets {
+  let direct = target.dependencies.compactMap(\.targetName)
+  target.dependencies += withDependencies(direct).filter { !direct.contains($0) }.map { .target(name: $0) }
+}
+package.products = package.products.map { product in
+  (product as? Product.Library).map { .library(name: $0.name, targets: withDependencies($0.targets)) }
+    ?? product
+}
+
+// SwiftPM compiles every target of the root package before it runs any test. So the package has only the products, and
+// the test modules and benchmarks that `EDDY_TESTS` selects. See "Select tests" in CONTRIBUTING.md.
+let groups: [String: [String]] = [
+  "daemon": ["TimingTests", "EventLoopTests", "WireTests", "NodeTests", "WorkloadsTests", "DaemonTests"],
+  "short": package.targets.filter { $0.isTest && !$0.name.hasSuffix("LongTests") }.map(\.name),
+  "all": package.targets.map(\.name),
+]
+// As dependencies, these programs would pass their linker flags on to the tests that start them.
+let startedPrograms: [String: [String]] = [
+  "DaemonTests": ["DurableNode"], "CommandLineTests": ["DurableNode", "MistakenHandler"],
+]
+let words = (Context.environment["EDDY_TESTS"] ?? "").split { $0 == "," || $0.isWhitespace }.map(String.init)
+let selected = (words.isEmpty ? ["daemon"] : words).flatMap { groups[$0] ?? [$0] }
+if let unknown = selected.first(where: { targets[$0] == nil }) {
+  let known = groups.keys.sorted() + package.targets.filter(\.isTest).map(\.name).sorted()
+  print("error: EDDY_TESTS names the unknown module \(unknown).")
+  print("Choose from: \(known.joined(separator: ", "))")
+  exit(1)
+}
+let needed = withDependencies(
+  package.targets.filter { $0.path?.hasPrefix("Sources/") == true }.map(\.name) + selected
+    + withDependencies(selected).flatMap { startedPrograms[$0] ?? [] })
+package.targets.removeAll { !needed.contains($0.name) }
 
 // The quick build passes `-Onone` to all packages, because the optimizer would take longer than the tests. Only the
 // daemon's modules override that.
@@ -337,11 +414,6 @@ if Context.environment["EDDY_TEST_BUILD"] != nil {
     target.swiftSettings =
       optimized.contains(target.name) ? strict + [.unsafeFlags(["-Xfrontend", "-O"])] : unoptimized
   }
-}
-
-// `make test-long` adds these test targets to the release build. They cannot use `@testable`.
-if let names = Context.environment["EDDY_TEST_TARGETS"]?.split(separator: " ") {
-  package.targets.removeAll { $0.isTest && !names.contains($0.name[...]) }
 }
 
 // `make docs` needs the plugin; whoever builds or depends on the package does not.

@@ -108,7 +108,8 @@ build-times:
 	@python3 Benchmarks/build_times.py $(MAKE) --no-print-directory $(or $(TARGET),build) SCRATCH=$(SCRATCH)/times
 	@rm -rf $(SCRATCH)/times
 
-## test-times: the CPU time of the slowest suites and tests of `make test`; FILTER selects tests
+## test-times: names the tests of `make test` that take more than a second of CPU time; FILTER selects tests
 .PHONY: test-times
+test-times: RUNS_LONG_TESTS =
 test-times: test-build
 	@python3 Benchmarks/test_times.py $(quick_test) $(test_filter)

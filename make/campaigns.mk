@@ -27,7 +27,7 @@ LINEARIZABILITY_PARTS      = 1
 EXHAUSTIVE = $(SCRATCH)/exhaustive
 .PHONY: linearizability
 linearizability: | $(EXHAUSTIVE)/checkouts
-	@EDDY_TEST_TARGETS=CheckersTests make/swift-build -c release --scratch-path $(EXHAUSTIVE) -Xswiftc -enable-testing \
+	@EDDY_TESTS=CheckersTests make/swift-build -c release --scratch-path $(EXHAUSTIVE) -Xswiftc -enable-testing \
 	  --product $(basename $(TEST_PROGRAM))
 	@for part in $$(seq $(LINEARIZABILITY_PARTS)); do \
 	  EDDY_EXHAUSTIVE=$(LINEARIZABILITY_OPERATIONS) EDDY_EXHAUSTIVE_PART=$$part/$(LINEARIZABILITY_PARTS) \
@@ -94,5 +94,5 @@ SANITIZED = ASAN_OPTIONS=symbolize=0 SWIFT_BACKTRACE=symbolicate=off
 ## asan: all tests, and all programs that they start, under the address sanitizer
 .PHONY: asan
 asan:
-	ASAN_OPTIONS=symbolize=0:detect_leaks=0 SWIFT_BACKTRACE=enable=no EDDY_LONG_TESTS=1 \
+	ASAN_OPTIONS=symbolize=0:detect_leaks=0 SWIFT_BACKTRACE=enable=no EDDY_TESTS=all EDDY_LONG_TESTS=1 \
 	  swift test --sanitize address --scratch-path .build/asan

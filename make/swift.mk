@@ -24,11 +24,18 @@ QUICK   = -c release --scratch-path "$(abspath $(QUICK_DIR))" -debug-info-format
 STATIC = EDDY_STATIC_RUNTIME=1 CCC_OVERRIDE_OPTIONS='\# s/^-lstdc[+][+]/-l:libstdc++.a/ s/^.*.Yams[.]build..*[.]o//'
 
 # These tests spend their time in the simulator and the checkers, so `make test-long` links them with the release build.
-RELEASE_TESTS = PropertyTests ParityTests TransactionsTests JudgesTests
+# They cannot import those modules with `@testable`.
+RELEASE_TESTS = Property Parity Transactions Judges
+BENCHMARKS    = LoopBenchmark CheckerBenchmark
 LONG          = EDDY_LONG_TESTS=1 EDDY_OPTIMIZED_PROGRAMS="$(abspath $(BUILD_DIR))"
 
-release_build = env $(STATIC) EDDY_TEST_TARGETS='$(RELEASE_TESTS)' make/swift-build $(RELEASE)
-quick_build   = env $(STATIC) EDDY_TEST_BUILD=1 make/swift-build $(QUICK)
+# The test modules of the quick build. FILTER selects long tests too.
+RUNS_LONG_TESTS = $(if $(EDDY_SHORT_TESTS),,$(value FILTER))
+QUICK_TESTS     = $(or $(EDDY_TESTS),$(if $(RUNS_LONG_TESTS),all,short))
+
+release_build = env $(STATIC) EDDY_TESTS='$(RELEASE_TESTS:%=%LongTests) $(BENCHMARKS)' make/swift-build $(RELEASE)
+quick_build   = env $(STATIC) EDDY_TEST_BUILD=1 EDDY_TESTS='$(QUICK_TESTS) $(TEST_HELPERS) $(OTHER_PROGRAMS)' \
+  make/swift-build $(QUICK)
 
 # The test executables, which take --filter and --skip as `swift test` does.
 TEST_PROGRAM = eddyPackageTests.xctest
@@ -36,7 +43,8 @@ release_test = env $(LONG) $(BUILD_DIR)/$(TEST_PROGRAM) --testing-library swift-
 quick_test   = env EDDY_TEST_BUILD=1 $(QUICK_DIR)/release/$(TEST_PROGRAM) --testing-library swift-testing
 
 # The programs that the tests start. `--build-tests` would also compile the benchmarks and ArgumentParser's plugins.
-TESTED_PROGRAMS = eddy eddy-node DurableNode MistakenHandler SystemCallProbe
+TEST_HELPERS    = DurableNode MistakenHandler SystemCallProbe
+TESTED_PROGRAMS = eddy eddy-node $(TEST_HELPERS)
 
 test_filter   = $(if $(value FILTER),--filter='$(subst ','\'',$(value FILTER))')
 long_filter   = $(or $(test_filter),--filter /Long/)

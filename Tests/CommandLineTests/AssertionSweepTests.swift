@@ -15,14 +15,14 @@ import Testing
   deinit { try? FileManager.default.removeItem(at: directory) }
 
   /// Runs `eddy`. An underscore stands for a space in a word.
-  private func run(_ words: String) throws -> (code: Int32, text: String) {
+  func run(_ words: String) throws -> (code: Int32, text: String) {
     let words = words.split(separator: " ").map {
       $0 == "NODE" ? Files.node("asserting") : String($0).replacing("_", with: " ")
     }
     return try output(of: Files.executable("eddy"), words, in: directory)
   }
 
-  private func text(_ name: String) throws -> String {
+  func text(_ name: String) throws -> String {
     try String(contentsOf: directory.appending(path: name), encoding: .utf8)
   }
 
@@ -119,26 +119,5 @@ import Testing
     try expectEqual(run("\(real) --junit junit.xml").code, 0)
     try expectEqual(cases(), ["judge"])
     try expectEqual(run("simulate -w echo --junit junit.xml/below").code, 254)
-  }
-
-  @Suite(.long) struct Long {
-    private let suite: AssertionSweepTests
-
-    init() throws { suite = try AssertionSweepTests() }
-
-    @Test(.needsNamespaces) func aSearchGivesThePlanOfARecordToLaterSeedsWhateverTheJobs() throws {
-      let search = "simulate -w echo --bin NODE --node-count 1 --time-limit 1 --search --seeds 1..12"
-      let runs = try [1, 2].map { jobs in
-        _ = try suite.run("\(search) --jobs \(jobs) --findings \(jobs) 1000")
-        return try suite.text("\(jobs)").split(separator: "\n").filter { $0.contains(#""checks""#) }.sorted()
-      }
-      expectEqual(runs[0], runs[1])
-      expectEqual(runs[0].count, 12)
-      let lines = try runs[0].map { try JSONValue(parsing: String($0)) }
-      let taker = try require(lines.first { $0["plan"] != nil })
-      let giver = try require(lines.first { $0["seed"] == taker["plan"] })
-      let commands = [taker, giver].map { "\($0["command"] ?? "")".replacing(/--seed \d+/, with: "") }
-      expectEqual(commands[0], commands[1])
-    }
   }
 }

@@ -27,7 +27,7 @@ import Testing
     try Data(text.utf8).write(to: directory.appending(path: name))
   }
 
-  private static let runs: [(String, Int32, String)] = [
+  static let runs: [(String, Int32, String)] = [
     ("-w lin-kv --time-limit 2 --seeds 1..2 --bin ./odd -- refuses", 1, "2 seeds, 2 failing"),
     ("-w lin-kv --concurrency 2 --time-limit 1 --seed 1", 2, "Correct nodes can also return these errors"),
     ("-w unique-ids --operations 1", 2, "fewer than two IDs"),
@@ -108,7 +108,7 @@ import Testing
   // MARK: Histories
 
   /// - Parameter operations: For each process the function, the value, and more members of both entries.
-  private func check(_ flags: String, _ operations: [String]) throws -> (code: Int32, text: String) {
+  func check(_ flags: String, _ operations: [String]) throws -> (code: Int32, text: String) {
     let entries = operations.enumerated().flatMap { process, members in
       ["invoke", "ok"].map { "{:process \(process) :type :\($0) \(members)}\n" }
     }
@@ -171,31 +171,5 @@ import Testing
     try expectContains(run("open").text, "eddy check")
     try write("", to: "store/latest/history.jsonl")
     try expectContains(run("open").text, "Run the test again")
-  }
-
-  @Suite(.long) struct Long {
-    private let suite: BorderlineRunTests
-
-    init() throws { suite = try BorderlineRunTests() }
-
-    @Test(.needsPtrace, arguments: runs.dropFirst(4)) func aRunOfOneNodeEndsSo(
-      flags: String, code: Int32, words: String
-    ) throws {
-      try suite.aRunOfOneNodeEndsSo(flags: flags, code: code, words: words)
-    }
-
-    /// Each transaction misses the append of the next, and all append to one key that nobody reads.
-    @Test(arguments: [("cursor-stability", true), ("read-committed", false)])
-    func aSearchAmongUnreadAppendsThatIsGivenUpSaysSo(model: String, isGivenUp: Bool) throws {
-      let count = 600
-      let ring = (0..<count).map {
-        "[[:r \(($0 + 1) % count) []] [:append \($0) 1] [:append \(count) \($0)]]"
-      }
-      let end = try suite.check(
-        "-w txn-list-append --consistency-models \(model)",
-        (ring + ["[[:r 0 [1]]]"]).map { ":f :txn :value \($0)" })
-      expectEqual(end.code, 0, "\(end.text)")
-      expectEqual(end.text.contains("did not try all their possible orders"), isGivenUp, "\(end.text)")
-    }
   }
 }

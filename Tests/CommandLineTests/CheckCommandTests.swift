@@ -8,25 +8,25 @@ import Testing
 
 /// `eddy check` on stored histories.
 @Suite(.threaded) final class CheckCommandTests {
-  private let directory = TestPath.temporary()
+  let directory = TestPath.temporary()
   private static let runs = TestPath.root.appending(path: "Tests/ParityTests/Runs")
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
 
   deinit { try? FileManager.default.removeItem(at: directory) }
 
-  private func recorded(_ name: String) -> String { Self.runs.appending(path: "\(name).edn.gz").path }
+  func recorded(_ name: String) -> String { Self.runs.appending(path: "\(name).edn.gz").path }
 
   private func lineCount(of path: String) -> Int {
     (try? String(contentsOfFile: path, encoding: .utf8))?.utf8.count { $0 == 10 } ?? 0
   }
 
-  private func check(_ arguments: String...) throws -> (code: Int32, text: String) {
+  func check(_ arguments: String...) throws -> (code: Int32, text: String) {
     let result = try eddy(["check"] + arguments)
     return (result.code, result.text)
   }
 
-  private var output: String { directory.appending(path: "out").path }
+  var output: String { directory.appending(path: "out").path }
 
   private func text(_ name: String) -> String {
     (try? String(contentsOf: directory.appending(path: name), encoding: .utf8)) ?? ""
@@ -245,51 +245,5 @@ import Testing
     let result = try check(path, "-w", "unique-ids", "--output", output)
     expectEqual(result.code, 2, "\(result.text)")
     expectContains(result.text, "is truncated at line")
-  }
-
-  @Suite(.long) struct Long {
-    private let suite: CheckCommandTests
-
-    init() throws { suite = try CheckCommandTests() }
-
-    @Test(
-      arguments: [
-        ("kafka-shift", 1), ("g-set-forget", 1), ("unique-ids-rare", 1),
-      ] as [(String, Int32)])
-    func aHistoryThatMaelstromRecordedIsJudged(name: String, code: Int32) throws {
-      try suite.aHistoryThatMaelstromRecordedIsJudged(name: name, code: code)
-    }
-
-    /// The account of a stored run names faults and messages, as that of the run itself.
-    @Test(.needsNamespaces) func aRunOfOursKeepsItsExplanation() throws {
-      let store = suite.directory.appending(path: "explained").path
-      let flood = TestPath.root.appending(path: "Examples/BuggyNodes/flood.py").path
-      let run = try eddy([
-        "simulate", "-w", "broadcast", "--bin", flood, "--node-count", "3", "--rate", "3", "--time-limit",
-        "2",
-        "--latency", "100", "--fault", "partition n0|n1,n2 0..2", "--seed", "3", "--store", store,
-      ])
-      let again = try suite.check("\(store)/latest", "--store", store)
-      let account = try require(run.text.firstMatch(of: /Explanation of lost:\n((?:  .*\n)*)/)).1
-      #expect(account.contains("fault 0"))
-      // A check recalls what the reruns have shown.
-      let rerun = " in a rerun that delivers the lost messages ("
-      #expect(account.contains(rerun), "\(account)")
-      #expect(again.text.contains(account), "\(again.text)")
-    }
-
-    @Test(
-      arguments: ["g-set", "g-counter", "pn-counter", "kafka", "lin-kv"],
-      [SIGINT, SIGKILL])
-    func aRunThatWasInterruptedIsUnknown(workload: String, signal: Int32) throws {
-      try suite.aRunThatWasInterruptedIsUnknown(workload: workload, signal: signal)
-    }
-
-    @Test(arguments: [("txn-list-append-ok-1", 0 as Int32), ("txn-list-append-psi-strict-serializable", 1)])
-    func aHistoryOfListsThatJepsenRecordedIsJudged(run: String, code: Int32) throws {
-      let result = try suite.check(suite.recorded(run), "-w", "txn-list-append", "--output", suite.output)
-      expectEqual(result.code, code)
-      expectContains(result.text, code == 0 ? "Valid" : "G-nonadjacent-item")
-    }
   }
 }

@@ -24,7 +24,7 @@ import Testing
     try output(of: Files.executable("eddy"), arguments, in: directory).text
   }
 
-  private func onTerminal(_ arguments: [String], environment: [String] = []) throws -> String {
+  func onTerminal(_ arguments: [String], environment: [String] = []) throws -> String {
     let spawn = ["python3", "-c", "import pty, sys; pty.spawn(sys.argv[1:])", Files.executable("eddy")]
     let command = ["env", "-u", "NO_COLOR", "TERM=xterm"] + environment + spawn + arguments
     return try output(of: "/bin/sh", ["-c", #"exec "$@" </dev/null"#, "sh"] + command, in: directory).text
@@ -115,17 +115,5 @@ import Testing
     try expectContains(piped(resumable), "\n1 of 40 seeds, 1 failing")
     try expectContains(piped(["summary", "found.jsonl"]), "not run: 2..40")
     try expectContains(piped(resumable), "\n2 of 40 seeds, 2 failing (stopped after a failure; 38 seeds")
-  }
-
-  @Suite(.long) struct Long {
-    private let suite: ConsoleOutputTests
-
-    init() throws { suite = try ConsoleOutputTests() }
-
-    @Test func aSweepShowsItsProgressUnlessItIsQuiet() throws {
-      let sweep = ["simulate", "-w", "echo", "--time-limit", "1", "--seeds", "1..8"]
-      try expectContains(suite.onTerminal(sweep), "sweeping: 0/8 seeds done")
-      try expectLacks(suite.onTerminal(sweep + ["--quiet"]), "sweeping")
-    }
   }
 }

@@ -9,7 +9,7 @@ import Testing
 /// Clusters of `eddy-node` processes solve every workload.
 @Suite(.threaded) struct DaemonClusterTests {
   private static let partitions = "--time-limit 5 --nemesis partition --nemesis-interval 1"
-  private static let runs = [
+  static let runs = [
     ("echo", "--node-count 5 --rate 50 --time-limit 2 --latency 10 --availability total"),
     ("unique-ids", "--node-count 3 --rate 100 --availability total \(partitions)"),
     ("broadcast", "--node-count 5 --rate 50 --latency 20 --availability total \(partitions)"),
@@ -23,7 +23,7 @@ import Testing
   ]
 
   /// Without the flag, Eddy expects a program's transactions to be strictly serializable.
-  private func model(of workload: String) -> String {
+  func model(of workload: String) -> String {
     workload == "txn-rw-register" ? "--consistency-models read-committed" : ""
   }
 
@@ -56,23 +56,5 @@ import Testing
     let log = durable.directory.appending(path: "latest/node-data/n0/log")
     try expectNotNil(RecordLog.read(Array(Data(contentsOf: log))).recovered.snapshot)
     expectContains(durable.stored("messages.jsonl"), #""restarted":true"#)
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = DaemonClusterTests()
-
-    @Test(arguments: runs.dropFirst(3))
-    func `a run in real time is valid`(workload: String, flags: String) throws {
-      try suite.`a run in real time is valid`(workload: workload, flags: flags)
-    }
-
-    @Test(.needsPtrace, arguments: runs.map(\.0))
-    func `a swarm in virtual time is valid`(workload: String) throws {
-      let (code, text) = try ProjectFolder(services: "").eddy(
-        "simulate -w \(workload) --bin '\(DaemonProcess.path)' --swarm --seeds 1..3 \(suite.model(of: workload)) -- \(workload)"
-      )
-      expectEqual(code, 0, "\(text)")
-      expectContains(text, "3 seeds, 0 failing")
-    }
   }
 }

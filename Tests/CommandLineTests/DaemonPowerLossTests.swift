@@ -11,7 +11,7 @@ import Testing
 
   deinit { try? FileManager.default.removeItem(at: store) }
 
-  private func simulate(_ rule: String, _ flags: String, _ more: String...) throws -> (
+  func simulate(_ rule: String, _ flags: String, _ more: String...) throws -> (
     code: Int32, text: String
   ) {
     let words = "simulate -w g-set --node-count 1 \(flags)".split(separator: " ").map(String.init)
@@ -28,21 +28,5 @@ import Testing
     let history = try String(contentsOf: store.appending(path: "latest/history.jsonl"), encoding: .utf8)
     expectContains(history, "cut-power")
     expectContains(history, "give-up")
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = DaemonPowerLossTests()
-
-    @Test(arguments: ["tear,fail,full,strict"])
-    func whatItHasAcknowledgedSurvivesEveryFaultOfItsDisk(faults: String) throws {
-      try suite.whatItHasAcknowledgedSurvivesEveryFaultOfItsDisk(faults: faults)
-    }
-
-    @Test func aShrunkRunSaysThatKillsAloneLoseNothing() throws {
-      let (code, text) = try suite.simulate(
-        "early", "--time-limit 1 --rate 5 --seed 4 --shrink", "--fault", "power-loss n0 0.8..0.9")
-      expectEqual(code, 1, "\(text)")
-      expectContains(text, "If power losses discard no writes (--keep-writes all), the run passes")
-    }
   }
 }

@@ -11,9 +11,9 @@ import Testing
 
   deinit { try? FileManager.default.removeItem(at: store) }
 
-  private var run: String { store.appending(path: "latest").path }
+  var run: String { store.appending(path: "latest").path }
 
-  private func simulate(rate: String = "10") throws {
+  func simulate(rate: String = "10") throws {
     let result = try eddy([
       "simulate", "-w", "broadcast", "--node-count", "3", "--rate", rate, "--time-limit", "2", "--latency",
       "50", "--seed", "1", "--store", store.path,
@@ -98,30 +98,5 @@ import Testing
     expectNotEqual(result.code, 0)
     expectContains(
       result.text, "cannot find the run /nowhere, either as a path or in the results directory store")
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = DiagramCommandTests()
-
-    @Test(
-      arguments: [
-        (["--nodes", "n9"], "the run has no node n9. Nodes: n0, n1, n2"),
-        (["--around", "100000"], "the history has no entry 100000"),
-        (["--from", "2", "--to", "1"], "--from must not be later than --to"),
-        (["--from", "-2"], "must not be negative"),
-        (["--limit", "-3"], "must be positive"),
-        (["-o", "x.png"], "x.png must end in .svg"),
-        (["--format", "mermaid", "-o", "x.svg"], "x.svg has the extension for --format svg"),
-        (
-          ["--types", "foo"],
-          "the run has no message of type foo. Message types: broadcast, broadcast_ok, gossip"
-        ),
-      ])
-    func whatTheRunDoesNotHaveIsRefused(arguments: [String], reason: String) throws {
-      try suite.simulate()
-      let result = try eddy(["diagram", suite.run] + arguments)
-      expectEqual(result.code, 254)
-      expectContains(result.text, reason)
-    }
   }
 }

@@ -107,18 +107,4 @@ import Testing
     try expectContains(description(of: "--node-count", in: "simulate"), "Not for Compose tests.")
     try expectLacks(description(of: "--node-count", in: "test"), "Compose")
   }
-
-  @Suite(.long) struct Long {
-    private let suite = HelpTests()
-
-    @Test(
-      arguments: [
-        ("--rate", "5", "0.75"), ("--concurrency", "1n", "4"),
-        ("--latency", "0", "1"),
-        ("--nemesis-interval", "10", "3"), ("--init-timeout", "10", "30"),
-      ])
-    func defaultsAreGivenForEachKindOfTarget(flag: String, usual: String, ofCompose: String) throws {
-      try suite.defaultsAreGivenForEachKindOfTarget(flag: flag, usual: usual, ofCompose: ofCompose)
-    }
-  }
 }

@@ -15,24 +15,14 @@ import Testing
 
   deinit { try? FileManager.default.removeItem(at: directory) }
 
-  private static let ways: [String] = [
+  static let ways: [String] = [
     "check bare", "cp bare d/ops.jsonl; check d", "cat bare | check -", "check wrapped", "check shifted",
     "check indexed", "check array", "check edn",
-  ]
-  private static let rareWays: [String] = [
-    "cp bare d/history.jsonl; check d", "cp indexed d/ops.jsonl; check d", "cp array d/ops.json; check d",
-    "cp edn d/ops.edn; check d", "cp edn d/ops.edn; echo up > d/db.log; check d",
-    #"sed 's/, /,\n /g' array > d/ops.json; echo up > d/db.log; check d"#, "gzip < bare | check -",
-    #"sed 's/$/\r/' bare | iconv -t utf-16 | check -"#,
-    #"(printf '\xef\xbb\xbf\n\n'; cat indexed) | check -"#,
-    "(echo '[INFO] up'; cat bare) | check -", "(echo up; cat indexed) | check -", "check untimed",
-    "check tied",
-    "check shifted-edn", "check array --time-unit ns", "check edn; check d/store/*/2*",
   ]
 
   /// - Parameter lines: The fields of each line but its time, in the order of events. The forms that Eddy sorts list one
   ///   client after the other.
-  private func expect(_ code: Int32, of lines: [String], _ flags: String, ways: [String]) throws {
+  func expect(_ code: Int32, of lines: [String], _ flags: String, ways: [String]) throws {
     func objects(from start: Int) -> [String] {
       lines.enumerated().map { "{\($1), 'time': \(start + $0 * 1_000_000)}" }
     }
@@ -65,7 +55,7 @@ import Testing
   }
 
   /// The lines of operations such as `0 read 'key': 1 => 'value': 2`. One without `=>` is the fields of a line.
-  private static func lines(_ script: String) -> [String] {
+  static func lines(_ script: String) -> [String] {
     script.split(separator: "; ").flatMap { operation -> [String] in
       guard
         let (_, process, function, asked, result) = operation.wholeMatch(of: /(\d) (\w+) ?(.*?) ?=> ?(.*)/)?
@@ -77,7 +67,7 @@ import Testing
     }
   }
 
-  private static let writes: String = "0 write 'value': 1 =>; 1 write 'value': 2 =>; "
+  static let writes: String = "0 write 'value': 1 =>; 1 write 'value': 2 =>; "
 
   /// Checkers, operations, and the right and the wrong text for `?`. `#` is a seeded number.
   private static let scripts: [(checkers: String, script: String, right: String, wrong: String)] = [
@@ -198,40 +188,5 @@ import Testing
       1, of: hasProcess ? lines : lines.map { $0.replacing("'process': 0, ", with: "") },
       "txn-list-append --consistency-models strong-session-serializable",
       ways: ["check untimed", "check wrapped", "check edn"])
-  }
-
-  @Suite(.long) struct Long {
-    private let suite: HistoryFormTests
-
-    init() throws { suite = try HistoryFormTests() }
-
-    @Test(arguments: CheckerRegistry.names.filter { $0 != "none" })
-    func `a checker has one verdict`(checker: String) throws {
-      try suite.`a checker has one verdict`(checker: checker)
-    }
-
-    @Test(arguments: [(2, 0), (1, 1)]) func `encoding and place do not matter`(read: Int, code: Int32) throws
-    {
-      try suite.expect(code, of: lines(writes + "0 read => 'value': \(read)"), "register", ways: rareWays)
-    }
-
-    @Test(arguments: [
-      ("0 read => 'result': 2", 2), ("0 read => 'Value': 2", 0), ("0 read 'client': 'c1' => 'value': 1", 1),
-      ("0 read 'key': 1 => 'key': 2, 'value': 2", 2),
-      ("'process': 0, 'type': 'invoke', 'f': 'read'; 'process': 0, 'type': 'ok', 'value': 1", 1),
-      ("'process': 'nemesis', 'type': 'info', 'f': 'shake'; 0 read => 'value': 1", 1),
-      ("0 read => 'value': 2; 'process': 3, 'type': 'ok', 'f': 'read', 'value': 1", 2),
-    ])
-    func `an unusual line has one meaning`(script: String, code: Int32) throws {
-      try suite.expect(code, of: lines(writes + script), "register", ways: ways)
-    }
-
-    @Test(arguments: [
-      "'process': 3, 'type': 'done', 'f': 'read'", "'process': 3, 'f': 'read'", "'process': 3, 'ty",
-    ])
-    func `a damaged line of a log is not ignored`(line: String) throws {
-      try suite.expect(
-        2, of: lines(writes + "0 read => 'value': 2; " + line), "register", ways: Array(ways.prefix(5)))
-    }
   }
 }

@@ -74,17 +74,4 @@ import Testing
     try copyRun(of: "lin-kv", filter: "head -n 100")
     try expectEqual(shell("eddy check copy/history.jsonl -w lin-kv").code, 0)
   }
-
-  @Suite(.long) struct Long {
-    private let suite: IncompleteRunTests
-
-    init() throws { suite = try IncompleteRunTests() }
-
-    @Test(
-      arguments: ["broadcast", "kafka"],
-      ["head -n 100", "head -n -1", "head -c -5", "head -c 0"])
-    func aShortenedHistoryIsUnknown(workload: String, filter: String) throws {
-      try suite.aShortenedHistoryIsUnknown(workload: workload, filter: filter)
-    }
-  }
 }

@@ -9,12 +9,12 @@ import Testing
 
 /// What becomes of handlers that hang, print or leave their thread, in a daemon and in virtual time.
 @Suite(.threaded) final class MistakenHandlerTests {
-  private let store = TestPath.temporary()
-  private static let program = Files.executable("MistakenHandler")
+  let store = TestPath.temporary()
+  static let program = Files.executable("MistakenHandler")
 
   deinit { try? FileManager.default.removeItem(at: store) }
 
-  private func simulate(_ flags: String) throws -> (code: Int32, text: String) {
+  func simulate(_ flags: String) throws -> (code: Int32, text: String) {
     let common = ["simulate", "--store", store.path, "--node-count", "1", "--time-limit", "8"]
     return try output(of: Self.program, common + flags.split(separator: " ").map(String.init))
   }
@@ -78,26 +78,5 @@ import Testing
       [
         Line.reply(#""type":"ping_ok","in_reply_to":4"#), Line.reply(#""type":"goodbye""#),
       ])
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = MistakenHandlerTests()
-
-    @Test(.needs("/usr/bin/taskset")) func aStepThatWaitsForTheCPUIsNoHang() throws {
-      let cpu = try field("Cpus_allowed_list", of: "/proc/self/status").prefix(while: \.isNumber)
-      let flags = "simulate --node-count 1 --time-limit 8 --seed 1 --step-timeout 1".components(
-        separatedBy: " ")
-      let (code, text) = try output(
-        of: "/usr/bin/taskset",
-        ["-c", String(cpu), program] + flags + ["--store", suite.store.path, "--", "crowded"])
-      expectEqual(code, 0, "\(text)")
-    }
-
-    @Test func aSweepGoesOnAfterAStepThatDoesNotEnd() throws {
-      let (code, text) = try suite.simulate("--seeds 1..2 --jobs 1 --step-timeout 1 -- loop")
-      expectEqual(code, 255)
-      expectContains(text, "2 seeds, 2 failing")
-      expectContains(text, "seed 2: ended early (crashed)")
-    }
   }
 }

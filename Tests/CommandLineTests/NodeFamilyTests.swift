@@ -8,13 +8,13 @@ import Testing
 
 /// Faults and the end of `eddy test` reach every process of a node.
 @Suite(.threaded) final class NodeFamilyTests {
-  private let directory = TestPath.temporary()
+  let directory = TestPath.temporary()
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
 
   deinit { try? FileManager.default.removeItem(at: directory) }
 
-  private static let hostFlags = [[], ["--hosts"]]
+  static let hostFlags = [[], ["--hosts"]]
 
   private func family(_ flags: [String], _ arguments: [String] = []) throws -> WorkbenchRun {
     try WorkbenchRun(
@@ -87,35 +87,5 @@ import Testing
     try expectEqual(run.exitCode(), 255)
     expectContains(run.errors, "exit status 3")
     expectTrue(isGone)
-  }
-
-  @Suite(.long) struct Long {
-    private let suite: NodeFamilyTests
-
-    init() throws { suite = try NodeFamilyTests() }
-
-    @Test(arguments: hostFlags.dropFirst())
-    func aNodeStartsAgainWhenAllOfItHasEndedAndNothingOutlivesTheRun(flags: [String]) throws {
-      try suite.aNodeStartsAgainWhenAllOfItHasEndedAndNothingOutlivesTheRun(flags: flags)
-    }
-
-    @Test(
-      .enabled(if: hasHosts, withoutHosts),
-      arguments: [["test", "--hosts"], ["simulate"]])
-    func eachHostHasSharedMemoryOfItsOwn(command: [String]) throws {
-      // A directory there stays visible: this one has the program.
-      let folder = "/dev/shm/\(suite.directory.lastPathComponent)"
-      let file = "\(folder).memory"
-      defer { for path in [folder, file] { try? FileManager.default.removeItem(atPath: path) } }
-      try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: false)
-      for name in ["node", "sharing"] {
-        try FileManager.default.copyItem(atPath: Files.node(name), toPath: "\(folder)/\(name).py")
-      }
-      let flags = ["-w", "echo", "--node-count", "2", "--rate", "50", "--time-limit", "0.3", "--seed", "1"]
-      let run = try eddy(
-        command + flags + ["--store", suite.directory.path, "--bin", "\(folder)/sharing.py", file])
-      expectEqual(run.code, 0, "\(run.text)")
-      expectNoFile(file)
-    }
   }
 }

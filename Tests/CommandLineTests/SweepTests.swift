@@ -9,7 +9,7 @@ import Testing
 
 /// `eddy simulate --seeds --findings`, and `eddy summary`.
 @Suite(.threaded) final class SweepFileTests {
-  private let directory = TestPath.temporary().path
+  let directory = TestPath.temporary().path
 
   init() throws {
     try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
@@ -17,7 +17,7 @@ import Testing
 
   deinit { try? FileManager.default.removeItem(atPath: directory) }
 
-  private static let sweep = [
+  static let sweep = [
     "simulate", "-w", "txn-rw-register", "--swarm", "--consistency-models", "strict-serializable", "--seeds",
     "1..40", "--time-limit", "1", "--rate", "10", "--node-count", "2",
   ]
@@ -165,29 +165,6 @@ import Testing
     try expectEqual(SweepFile(path: file).done.ranges, [1...3])
     try expectEqual(SweepFile(path: file).title.command, "eddy simulate -w echo --time-limit 1")
   }
-
-  @Suite(.long) struct Long {
-    private let suite: SweepFileTests
-
-    init() throws { suite = try SweepFileTests() }
-
-    /// As documented for many machines.
-    @Test(
-      .needs("/usr/bin/parallel"))
-    func parallelRunsTheParts() throws {
-      let command = ([Files.executable("eddy")] + SweepFileTests.sweep).joined(separator: " ")
-      let shell = Process()
-      shell.executableURL = URL(filePath: "/bin/sh")
-      shell.currentDirectoryURL = URL(filePath: suite.directory)
-      shell.arguments = ["-c", "parallel \(command) --jobs 1 --part {}/4 --findings {}.jsonl ::: 1 2 3 4"]
-      shell.standardOutput = FileHandle.nullDevice
-      shell.standardError = FileHandle.nullDevice
-      try shell.run()
-      shell.waitUntilExit()
-      let summary = try eddy(["summary"] + (1...4).map { "\(suite.directory)/\($0).jsonl" })
-      expectContains(summary.text, "  40 seeds, ")
-    }
-  }
 }
 
 /// `eddy simulate --seeds` as a process.
@@ -232,32 +209,5 @@ import Testing
     let result = try eddy(["simulate", "-w", "echo", "--time-limit", "1", "--seeds", "1..2", "--edn"])
     expectEqual(result.code, 0)
     expectContains(result.text, "2 seeds, 0 failing\nnote: --edn had no effect")
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = SweepTests()
-
-    /// A process may be killed for the memory that it takes.
-    @Test func theSeedsOfAProcessThatWasKilledAreRunAgain() throws {
-      let file = TestPath.temporary(suffix: ".jsonl").path
-      defer { try? FileManager.default.removeItem(atPath: file) }
-      let arguments = ["simulate", "-w", "echo", "--seeds", "1..40", "--jobs", "1", "--findings", file]
-      let sweep = Process()
-      sweep.executableURL = URL(filePath: Files.executable("eddy"))
-      sweep.arguments = arguments
-      (sweep.standardOutput, sweep.standardError) = (FileHandle.nullDevice, FileHandle.nullDevice)
-      try sweep.run()
-      var victim: Int32?
-      while victim == nil, sweep.isRunning { victim = batches(of: sweep.processIdentifier).first }
-      kill(try require(victim), SIGKILL)
-      sweep.waitUntilExit()
-      expectEqual(sweep.terminationStatus, 1)
-      let first = try SweepFile(path: file)
-      expectEqual(first.findings.map(\.kind), [.ended])
-      expectEqual(first.done.count, 30)
-      try expectEqual(eddy(arguments).code, 0)
-      try expectEqual(SweepFile(path: file).done.count, 40)
-      try expectEqual(SweepFile(path: file).findings, [])
-    }
   }
 }

@@ -58,11 +58,11 @@ import Testing
 
   // MARK: Disks
 
-  private func replay(_ flags: String) throws -> Substring? {
+  func replay(_ flags: String) throws -> String? {
     try eddy(
       ["simulate", "--store", store.path, "--time-limit", "1"]
         + flags.split(separator: " ").map(String.init)
-    ).text.firstMatch(of: /replay: (.*)/)?.1
+    ).text.firstMatch(of: /replay: (.*)/).map { String($0.1) }
   }
 
   @Test func aRealRunNamesTheFlagThatKilledNodesNeed() throws {
@@ -77,19 +77,5 @@ import Testing
     }
     try expectContains(start([]), "--data-dir {dir}")
     try expectLacks(start(["--data-dir", "{dir}"]), "--data-dir {dir}")
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = TrapTests()
-
-    @Test func durableNodesThatAreKilledHaveDisksUnlessToldOtherwise() throws {
-      for workload in ["lin-kv", "txn-list-append"] {
-        let killed = "-w \(workload) --node-count 3 --nemesis kill"
-        try expectContains(suite.replay(killed), "--disk ")
-        try expectContains(suite.replay("\(killed) --no-disk"), "--no-disk ")
-        try expectLacks(suite.replay("-w \(workload) --node-count 3"), "disk")
-      }
-      try expectLacks(suite.replay("-w kafka --node-count 3 --nemesis kill"), "disk")
-    }
   }
 }

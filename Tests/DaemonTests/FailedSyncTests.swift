@@ -18,7 +18,8 @@ final class FailedSyncTests {
 
   init() throws {
     try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
-    let source = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Libraries/failing_sync.c")
+    let source = URL(filePath: #filePath).deletingLastPathComponent().appending(
+      path: "Libraries/failing_sync.c")
     let compiler = try DaemonProcess(
       ["PATH=/usr/bin:/bin", "cc", "-shared", "-fPIC", "-o", library, source.path], program: "/usr/bin/env")
     try requireEqual(compiler.finish().exit, .code(0))

@@ -14,7 +14,7 @@ import Testing
 @Suite(.threaded) struct FaultCodecTests {
   /// Faults of one kind in clusters of up to nine nodes, each written as an entry for its start and one for
   /// its end.
-  private func drawn(_ fault: Fault, count: Int = 60) -> [(
+  func drawn(_ fault: Fault, count: Int = 60) -> [(
     record: FaultRecord, entries: [EddyHistory.Operation]
   )] {
     var random = SeededGenerator(seed: 7)
@@ -29,7 +29,7 @@ import Testing
   }
 
   /// A history has shares in whole per cent.
-  private func expectSame(_ record: FaultRecord, _ other: FaultRecord) {
+  func expectSame(_ record: FaultRecord, _ other: FaultRecord) {
     let share = record.share.map { ($0 * 100).rounded() / 100 }
     expectEqual(other, FaultRecord(record.fault, links: record.links, victims: record.victims, share: share))
   }
@@ -160,26 +160,5 @@ import Testing
     expectEqual(Set(faults.map { $0.rawValue }).count, faults.count)
     expectEqual(Set(faults.flatMap { [$0.entries.start, $0.entries.stop] }).count, 2 * faults.count)
     for fault in Fault.allWithDisks { expectEqual(Fault(rawValue: fault.rawValue), fault) }
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = FaultCodecTests()
-
-    /// There each fault has two entries, as Jepsen writes it.
-    @Test(arguments: Fault.recorded) func anEDNFileHasTheSameFaults(fault: Fault) throws {
-      let drawn = suite.drawn(fault)
-      var text: [UInt8] = []
-      EDNHistoryWriter.encode(History(drawn.flatMap(\.entries))) { text += $0 }
-      let file = TestPath.temporary(suffix: ".edn")
-      defer { try? FileManager.default.removeItem(at: file) }
-      try Data(text).write(to: file)
-      let history = try HistoryReader(path: file.path).history
-      expectEqual(history.operations.count, 4 * drawn.count)
-      expectEqual(history.faults.count, drawn.count)
-      for (read, (record, entries)) in zip(history.faults, drawn) {
-        suite.expectSame(record, read.record)
-        #expect((read.start, read.end) == (entries[0].time, entries[1].time))
-      }
-    }
   }
 }

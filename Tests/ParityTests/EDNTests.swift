@@ -44,18 +44,4 @@ import Testing
     expectEmpty(again.warnings)
     expectEqual(HistoryFile.encode(again.history), HistoryFile.encode(history))
   }
-
-  @Suite(.long) struct Long {
-    private let suite = EDNTests()
-
-    @Test(arguments: RecordedRun.short.dropFirst(3))
-    func aHistoryIsWrittenAsMaelstromWroteIt(run: RecordedRun) throws {
-      try suite.aHistoryIsWrittenAsMaelstromWroteIt(run: run)
-    }
-
-    @Test(arguments: RecordedRun.short.dropFirst(3))
-    func aHistoryThatIsWrittenReadsBackAsItWas(run: RecordedRun) throws {
-      try suite.aHistoryThatIsWrittenReadsBackAsItWas(run: run)
-    }
-  }
 }

@@ -100,15 +100,6 @@ import Testing
     expectEqual(names.count, 143)
     expectEach(Self.differences.keys, satisfies: names.contains)
   }
-
-  @Suite(.long) struct Long {
-    private let suite = VerdictTests()
-
-    @Test(arguments: RecordedRun.all.filter { !RecordedRun.oneOfEachWorkload.map(\.name).contains($0.name) })
-    func theVerdictIsMaelstromsButForWhatIsListed(run: RecordedRun) throws {
-      try suite.theVerdictIsMaelstromsButForWhatIsListed(run: run)
-    }
-  }
 }
 
 extension String {

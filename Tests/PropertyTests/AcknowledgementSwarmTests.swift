@@ -64,13 +64,4 @@ import Testing
       }
     }
   }
-
-  @Suite(.long) struct Long {
-    private let suite = AcknowledgementSwarmTests()
-
-    @Test(arguments: ["broadcast", "g-set"])
-    func whatIsAcknowledgedOutlivesEveryNode(workload: String) throws {
-      try suite.whatIsAcknowledgedOutlivesEveryNode(workload: workload, seeds: 3...8)
-    }
-  }
 }

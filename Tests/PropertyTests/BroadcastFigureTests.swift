@@ -14,7 +14,7 @@ import Testing
 /// What broadcast costs and how fast it is, in simulated runs: the figures of the README, and what
 /// they must not rise to in rougher waters.
 @Suite(.threaded) struct BroadcastFigureTests {
-  private struct Figures {
+  struct Figures {
     var messagesAnOperation: Double
     /// In milliseconds.
     var median: Int
@@ -23,7 +23,7 @@ import Testing
     var longestConnected: Int?
   }
 
-  private func run(
+  func run(
     nodes: Int = 25, seed: UInt64, latency: Latency = Latency(mean: 100), faults: [Fault] = [],
     partitions: [Partition.Kind] = [], interval: Duration = .seconds(5), topology: Topology? = nil,
     stalls: Int = 0, receivers: DeliveryOrder? = nil,
@@ -110,68 +110,5 @@ import Testing
       seed: seed, faults: [.partition], partitions: [.majoritiesRing], receivers: .independent)
     try expectAtMost(require(figures.longestConnected), 1200)
     expectAtMost(figures.messagesAnOperation, 12)
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = BroadcastFigureTests()
-
-    @Test(arguments: UInt64(2)...2)
-    func aWindowOf400MeetsChallenge3dInOneMessageAnOperation(seed: UInt64) throws {
-      try suite.aWindowOf400MeetsChallenge3dInOneMessageAnOperation(seed: seed)
-    }
-
-    @Test(arguments: UInt64(2)...20, [0, 150])
-    func `the default meets challenge 3d on a busy machine too`(seed: UInt64, stalls: Int) throws {
-      try suite.`the default meets challenge 3d on a busy machine too`(seed: seed, stalls: stalls)
-    }
-
-    /// Promised rounds came one after the other without a pause, at 55 to 61 messages an operation.
-    @Test func roundsWithoutAWindowGoOnlyWhenThereIsNews() throws {
-      let figures = try suite.run(seed: 1, arguments: ["--window", "0"])
-      expectAtMost(figures.messagesAnOperation, 13)
-      expectAtMost(figures.longest, 205)
-    }
-
-    /// Rounds that come late by chance must not make nodes give up their hub.
-    @Test(arguments: 2...3 as ClosedRange<UInt64>)
-    func exponentialLatenciesCostLittleMore(seed: UInt64) throws {
-      let latency = Latency(mean: 100, distribution: .exponential)
-      try expectAtMost(
-
-        suite.run(seed: seed, latency: latency, arguments: ["--window", "400"]).messagesAnOperation, 1.98)
-    }
-
-    @Test(arguments: 1...5 as ClosedRange<UInt64>)
-    func `the default keeps exponential latencies short`(seed: UInt64) throws {
-      let latency = Latency(mean: 100, distribution: .exponential)
-      try expectLess(suite.run(seed: seed, latency: latency, receivers: .independent).longest, 1500)
-    }
-
-    /// Components are whole here: within each everybody hears everybody.
-    @Test(arguments: 1...4 as ClosedRange<UInt64>)
-    func valuesSpreadWithinAComponentAndAfterHealingInASecond(seed: UInt64) throws {
-      let figures = try suite.run(
-        nodes: 10, seed: seed, faults: [.partition], partitions: [.one, .minorityThird, .majority])
-      try expectAtMost(require(figures.longestConnected), 1000)
-    }
-
-    @Test(arguments: [(5, 2), (5, 3), (25, 1)] as [(Int, UInt64)])
-    func valuesSpreadThroughARingOfMajoritiesInASecondAndAWindow(nodes: Int, seed: UInt64) throws {
-      try suite.valuesSpreadThroughARingOfMajoritiesInASecondAndAWindow(nodes: nodes, seed: seed)
-    }
-
-    @Test(arguments: [4, 9] as [UInt64])
-    func `the default takes a detour within a second and a window`(seed: UInt64) throws {
-      try suite.`the default takes a detour within a second and a window`(seed: seed)
-    }
-
-    @Test(arguments: [4, 9, 14] as [UInt64])
-    func nodesReturnToTheirPlacesInAGivenTree(seed: UInt64) throws {
-      let figures = try suite.run(
-        nodes: 9, seed: seed, faults: [.partition], partitions: [.minorityThird], interval: .seconds(10),
-        topology: .line, arguments: ["--topology", "given", "--window", "400"])
-      expectAtMost(figures.messagesAnOperation, 1.2)
-      try expectAtMost(require(figures.longestConnected), 1500)
-    }
   }
 }

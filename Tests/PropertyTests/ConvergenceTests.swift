@@ -20,9 +20,9 @@ import Testing
   private static let quietTime = Duration.seconds(20)
 
   /// Hardly two entries fit into such a message, and the longer messages without entries do not.
-  private static let shortLine = 400
+  static let shortLine = 400
 
-  private func expectConvergence(_ scene: Scene, seeds: some Sequence<UInt64>, line: Int? = nil) throws {
+  func expectConvergence(_ scene: Scene, seeds: some Sequence<UInt64>, line: Int? = nil) throws {
     for seed in seeds {
       let difference = try scene.difference(seed: seed, quietTime: Self.quietTime, line: line)
       expectEqual(difference, nil, "seed \(seed)")
@@ -38,15 +38,6 @@ import Testing
   @Test(arguments: Scene.all)
   func theyDoWithShortLines(scene: Scene) throws {
     try expectConvergence(scene, seeds: [1, 2], line: Self.shortLine)
-  }
-
-  @Suite(.long) struct Long {
-    /// `make convergence` sets `CONVERGENCE_SEEDS`.
-    @Test(arguments: Scene.all, [nil, shortLine])
-    func theyDoWithFurtherSeeds(scene: Scene, line: Int?) throws {
-      let last = ProcessInfo.processInfo.environment["CONVERGENCE_SEEDS"].flatMap { UInt64($0) } ?? 10
-      try ConvergenceTests().expectConvergence(scene, seeds: (1...last).dropFirst(2), line: line)
-    }
   }
 }
 

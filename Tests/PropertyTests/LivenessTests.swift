@@ -12,7 +12,7 @@ import Testing
 
 /// Nodes that stop answering violate nothing that is read of them; a swarm has to see it all the same.
 @Suite(.threaded) struct LivenessTests {
-  private static let workloads = HandlerRegistry.all.map { $0.workload }
+  static let workloads = HandlerRegistry.all.map { $0.workload }
 
   /// When a node goes silent.
   enum Trigger: CaseIterable, Sendable {
@@ -151,15 +151,6 @@ import Testing
       expectEach(operations[(crash.index + 1)...]) { $0.process != crash.process }
     }
     expectEqual(invoked.count, operations.filter { $0.isClient && $0.kind != .invoke }.count)
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = LivenessTests()
-
-    @Test(arguments: workloads.sorted().dropFirst(), Trigger.allCases)
-    func aNodeThatGoesSilentIsFound(workload: String, trigger: Trigger) throws {
-      try suite.aNodeThatGoesSilentIsFound(workload: workload, trigger: trigger)
-    }
   }
 }
 

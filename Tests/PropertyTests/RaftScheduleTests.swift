@@ -66,13 +66,4 @@ import Testing
       history
     ) { $0.kind == .ok && $0.node == "n2" && history.invocation(of: $0)?.node == "n1" }
   }
-
-  @Suite(.long) struct Long {
-    private let suite = RaftScheduleTests()
-
-    @Test(arguments: 1..<7)
-    func everyScheduleIsPassed(step: Int) throws {
-      try suite.everyScheduleIsPassed(step: step)
-    }
-  }
 }

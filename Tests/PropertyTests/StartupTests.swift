@@ -85,15 +85,6 @@ import Testing
     }
     return early
   }
-
-  @Suite(.long) struct Long {
-    private let suite = StartupTests()
-
-    @Test(arguments: HandlerRegistry.all.map { $0.workload }.sorted().dropFirst())
-    func nothingButInitReachesANodeBeforeItsInitOK(workload: String) throws {
-      try suite.nothingButInitReachesANodeBeforeItsInitOK(workload: workload)
-    }
-  }
 }
 
 extension History {

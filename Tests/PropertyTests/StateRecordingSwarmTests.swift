@@ -88,13 +88,4 @@ import Testing
         || offered[index].text != offered[index - 1].text
     }.map { offered[$0].text }
   }
-
-  @Suite(.long) struct Long {
-    private let suite = StateRecordingSwarmTests()
-
-    @Test(arguments: HandlerRegistry.all.map { $0.workload }.dropFirst(3))
-    func theDifferencesMakeTheStateAfterEachStep(workload: String) throws {
-      try suite.theDifferencesMakeTheStateAfterEachStep(workload: workload)
-    }
-  }
 }

@@ -105,16 +105,4 @@ import Testing
       return raft.readability(at: cluster.clock(raft.id)) == .everything
     }
   }
-
-  @Suite(.long) struct Long {
-    private let suite = FailoverTests()
-
-    @Test(arguments: [5, 7], [false, true]) func theMajorityGoesOnWithinASecond(
-      count: Int, isKilled: Bool
-    )
-      throws
-    {
-      try suite.theMajorityGoesOnWithinASecond(count: count, isKilled: isKilled)
-    }
-  }
 }

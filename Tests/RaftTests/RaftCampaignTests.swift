@@ -43,12 +43,4 @@ import Testing
       }
     }
   }
-
-  @Suite(.long) struct Long {
-    private let suite = RaftCampaignTests()
-
-    @Test(arguments: 1..<3) func everyCampaignIsSafeAndEndsWell(part: Int) {
-      suite.everyCampaignIsSafeAndEndsWell(part: part)
-    }
-  }
 }

@@ -12,7 +12,7 @@ import Testing
 @testable import EddyRaftLab
 @testable import EddyReport
 
-private func state(_ role: RaftState.Role, _ term: Int, log: [(Int, Int)]? = nil, commit: Int? = nil)
+func state(_ role: RaftState.Role, _ term: Int, log: [(Int, Int)]? = nil, commit: Int? = nil)
   -> RaftState
 {
   var state = RaftState()
@@ -21,7 +21,7 @@ private func state(_ role: RaftState.Role, _ term: Int, log: [(Int, Int)]? = nil
   return state
 }
 
-private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.Change {
+func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.Change {
   RaftTrace.Change(time: time.ms, node: node, kind: .state(state))
 }
 
@@ -29,7 +29,7 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
   private let moment = Anomaly.Moment(time: 710.ms, node: 1, change: 6)
 
   /// n1 becomes the leader at 710 ms without the entries that n0 has committed, and appends an entry at once.
-  private var recording: Recording {
+  var recording: Recording {
     var recording = Recording(
       nodes: ["n0", "n1", "<n2>"],
       [
@@ -58,7 +58,7 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
       xml: LamportDiagram(recording, filter: DiagramFilter(proof: [], messages: [], moment: moment)).svg)
   }
 
-  private func page(_ recording: Recording) -> String {
+  func page(_ recording: Recording) -> String {
     Report(recording, results: nil, options: [:], command: "eddy").files[0].text
   }
 
@@ -127,18 +127,5 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
     expectEqual(
       recording.mergedLog(failure: failure).map(\.text), ["the anomaly shows in the Raft state of n1"])
     expectNil(recording.failurePoint(operations: [], moment: Anomaly.Moment(time: .zero, node: 3)))
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = RaftReportTests()
-
-    @Test func thePageOfManyChangesStaysSmall() {
-      var recording = suite.recording
-      recording.raft.changes = (1...100_000).map { change($0, $0 % 3, state(.leader, $0, log: [($0, $0)])) }
-      recording.raft.end = 100_000.ms
-      let page = suite.page(recording)
-      expectLess(page.utf8.count, 1_700_000)
-      expectContains(page, #""total":100000"#)
-    }
   }
 }

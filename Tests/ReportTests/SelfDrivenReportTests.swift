@@ -13,9 +13,9 @@ import Testing
 
 /// The account and the page of a run with assertions and commands.
 @Suite(.threaded) struct SelfDrivenReportTests {
-  private static let nodes = ["ledger", "till", "client"]
+  static let nodes = ["ledger", "till", "client"]
 
-  private func command(_ name: String, _ start: Int, _ end: Int, code: Int = 0) -> CommandRun {
+  func command(_ name: String, _ start: Int, _ end: Int, code: Int = 0) -> CommandRun {
     var run = CommandRun(node: 2, name: name, start: start.ms)
     (run.end, run.ending, run.output) = (end.ms, .exited(code: code), ["<b>said</b>"])
     return run
@@ -70,7 +70,7 @@ import Testing
     return failed.explained(by: recording, reruns: reruns).anomalies[0].examples[0].circumstances
   }
 
-  private func files(_ recording: Recording) -> [String: String] {
+  func files(_ recording: Recording) -> [String: String] {
     let report = Report(
       recording, results: judged(recording).explained(by: recording), options: [:], command: "")
     return Dictionary(uniqueKeysWithValues: report.files.map { ($0.name, $0.text) })
@@ -180,20 +180,5 @@ import Testing
     expectEqual(
       RunDifference(recording, other).sides[1].next,
       "0.200 s, in client: serial_driver_clean exited with code 2")
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = SelfDrivenReportTests()
-
-    @Test func aPageOfManyCommandsHasThoseNearTheFailure() throws {
-      var recording = Recording(nodes: SelfDrivenReportTests.nodes, [])
-      recording.testRecord.commands = (0..<4000).map {
-        suite.command("driver", $0, $0 + 3, code: $0 == 3900 ? 1 : 0)
-      }
-      let page = try require(suite.files(recording)["index.html"]).utf8
-      expectLess(page.count, 1_700_000)
-      expectNotNil(page.firstRange(of: "\"command-3899\"".utf8))
-      expectNil(page.firstRange(of: "\"command-10\"".utf8))
-    }
   }
 }

@@ -18,7 +18,7 @@ import Testing
 /// The order of a run's events.
 @Suite(.threaded) struct TraceTests {
   /// The clients whose entries in the history are not in the order of their events.
-  private func clientsOutOfOrder(_ trace: Trace) -> [String] {
+  func clientsOutOfOrder(_ trace: Trace) -> [String] {
     trace.lanes.indices.filter { lane in
       let events = trace.events.filter { $0.lane == lane && ($0.kind == .invoke || $0.kind == .complete) }
       return zip(events, events.dropFirst()).contains { $0.subject > $1.subject }
@@ -43,31 +43,5 @@ import Testing
     cluster.runToEnd()
     expectAny(run.history.operations) { $0.function == "assign" }
     expectEmpty(clientsOutOfOrder(Trace(Recording(run, log: cluster.log))))
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = TraceTests()
-
-    /// A history that is too long to be drawn is drawn around what matters.
-    @Test func aLongHistoryHasEventsWhereItMatters() {
-      var entries: [Operation] = []
-      for number in 0..<150_000 {
-        for kind in [Operation.Kind.invoke, .ok] {
-          entries.append(
-            Operation(
-              time: Instant.zero + .microseconds(number), process: .client(number % 100), kind: kind,
-              function: "echo",
-              node: "n0", client: "c\(number % 100)"))
-        }
-      }
-      let recording = Recording(nodes: ["n0"], concurrency: 100, history: History(entries), messages: [])
-      let trace = Trace(recording, around: [299_999, 120_000])
-      expectEqual(trace.lanes.count, 101)
-      expectContains((100_000...110_000), trace.events.count)
-      for entry in [299_999, 299_998, 120_000, 160_000] { expectNotNil(trace.eventOfEntry[entry]) }
-      expectEqual(trace.eventOfEntry[0], nil)
-      expectNotNil(Trace(recording).eventOfEntry[0])
-      expectEmpty(suite.clientsOutOfOrder(trace))
-    }
   }
 }

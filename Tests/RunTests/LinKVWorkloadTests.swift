@@ -28,7 +28,7 @@ import Testing
     }
   }
 
-  private func history(
+  func history(
     nodes: Int, concurrency: Int, keyCount: Int? = nil, silentEach period: Int = .max, seconds: Int = 60,
     rate: Double = 100, hasUniqueValues: Bool = false
   ) -> History {
@@ -42,11 +42,11 @@ import Testing
     return run.history
   }
 
-  private func invocations(_ history: History) -> [Operation] {
+  func invocations(_ history: History) -> [Operation] {
     history.clientEntries.filter { $0.kind == .invoke }
   }
 
-  private func key(_ operation: Operation) -> Int {
+  func key(_ operation: Operation) -> Int {
     guard case .integer(let key)? = operation.value?.decoded()[0] else { return -1 }
     return Int(key)
   }
@@ -182,41 +182,5 @@ import Testing
     expectEqual(Set(invocations.map(\.function)), ["read", "write", "cas"])
     expectEqual(Set(invocations.map(\.process)).count, concurrency)
     expectEqual(Set(invocations.map(key)).count, max(1, concurrency / 6))
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = LinKVWorkloadTests()
-
-    private func share(_ function: String, of operations: [Operation]) -> Double {
-      Double(operations.count { $0.function == function }) / Double(operations.count)
-    }
-
-    /// As in Maelstrom's runs: 25, 25 and 50 per cent with `4n` on three nodes, 51, 17 and 32 with `2n` on one.
-    @Test(arguments: [(3, 12, 0.25), (1, 2, 0.5)])
-    func theMixOfFunctionsIsMaelstroms(nodes: Int, concurrency: Int, reads: Double) {
-      let invocations = suite.invocations(suite.history(nodes: nodes, concurrency: concurrency))
-      expectGreater(invocations.count, 5000)
-      expectLess(abs(share("read", of: invocations) - reads), 0.02)
-      expectLess(abs(share("write", of: invocations) - (1 - reads) / 3), 0.02)
-      expectLess(abs(share("cas", of: invocations) - (1 - reads) * 2 / 3), 0.02)
-    }
-
-    @Test(arguments: [(1, 2, 20), (11, 22, 22)])
-    func aKeyHasALimitedNumberOfProcesses(nodes: Int, concurrency: Int, limit: Int) {
-      suite.aKeyHasALimitedNumberOfProcesses(nodes: nodes, concurrency: concurrency, limit: limit)
-    }
-
-    @Test func keysInUseCanBeGivenByNumber() {
-      let one = suite.invocations(suite.history(nodes: 3, concurrency: 12, keyCount: 1))
-      expectEqual(Set(one.map(suite.key)), [0])
-      expectLess(abs(share("read", of: one) - 0.5), 0.03)
-      let many = suite.invocations(suite.history(nodes: 3, concurrency: 12, keyCount: 1000))
-      expectGreater(Set(many.map(suite.key)).count, 900)
-      expectLess(abs(share("read", of: many) - 0.25), 0.03)
-    }
-
-    @Test(arguments: [2, 3, 5, 7, 13, 20]) func anyNumberOfClientsIsEnough(concurrency: Int) {
-      suite.anyNumberOfClientsIsEnough(concurrency: concurrency)
-    }
   }
 }

@@ -11,7 +11,7 @@ import Testing
 
 /// What a workload of one's own can tell its clients, and what a run says of its nodes.
 @Suite(.threaded) struct OwnClientTests {
-  private struct Jobs: Workload {
+  struct Jobs: Workload {
     static let name = "jobs"
     var client: any Client = Jobs.simple
     var final: (any FinalOperations)?
@@ -64,7 +64,7 @@ import Testing
     func isIdempotent(_ invocation: Invocation) -> Bool { false }
   }
 
-  private struct Repeated: FinalOperations {
+  struct Repeated: FinalOperations {
     let pause: Duration
     var count = Int.max
     mutating func next(at now: Instant, _ random: inout SeededGenerator) -> (
@@ -76,7 +76,7 @@ import Testing
     func observe(_ completion: Operation) {}
   }
 
-  private func run(
+  func run(
     _ change: (inout Jobs, inout TestOptions) -> Void = { _, _ in },
     take: @escaping (Message, Node, Int) throws(RPCError) -> Void = { request, node, _ in
       node.reply(to: request, type: "take_ok")
@@ -169,29 +169,5 @@ import Testing
   @Test(arguments: [(Duration.seconds(3_600), 5), (.milliseconds(10), 5_000)])
   func finalOperationsThatAreFewOrQuickComeToTheirEnd(pause: Duration, count: Int) {
     expectEqual(run { jobs, _ in jobs.final = Repeated(pause: pause, count: count) }.results.validity, .valid)
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = OwnClientTests()
-
-    @Test(arguments: [Duration.zero, .milliseconds(100)])
-    func finalOperationsWithoutEndAreGivenUp(pause: Duration) {
-      let outcome = suite.run { jobs, _ in jobs.final = Repeated(pause: pause) }
-      expectEqual(outcome.results.validity, .unknown)
-      expectContains(outcome.results.text, #"Eddy stopped the run in the phase \"final operations\""#)
-      // Whoever judges the history alone finds the same.
-      expectEqual(Results(history: outcome.run.history, workload: outcome.checker).validity, .unknown)
-    }
-
-    @Test func finalOperationsWithoutRequestsAreGivenUpToo() {
-      struct Idle: Client {
-        func invoke(_ invocation: Invocation) -> ClientStep { .complete(.ok(nil)) }
-        func receive(_ reply: Message) -> ClientStep { .complete(.ok(nil)) }
-        func isIdempotent(_ invocation: Invocation) -> Bool { true }
-      }
-      expectEqual(
-        suite.run { jobs, _ in (jobs.client, jobs.final) = (Idle(), Repeated(pause: .zero)) }.results
-          .validity, .unknown)
-    }
   }
 }

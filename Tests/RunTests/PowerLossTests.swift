@@ -11,7 +11,7 @@ import Testing
 /// When the nemesis takes the power of which nodes.
 @Suite(.threaded) struct PowerLossTests {
   /// The nemesis alone, with disks that do what a function of the time says.
-  private final class Bench {
+  final class Bench {
     var injector: FaultInjector!
     var now = Instant.zero
     var history = History()
@@ -36,7 +36,7 @@ import Testing
     }
   }
 
-  private func options(_ faults: [Fault] = [], script: [String] = [], nodes: Int = 3, seed: UInt64 = 1) throws
+  func options(_ faults: [Fault] = [], script: [String] = [], nodes: Int = 3, seed: UInt64 = 1) throws
     -> TestOptions
   {
     var options = TestOptions(
@@ -143,32 +143,6 @@ import Testing
     for seed in 1...4 as ClosedRange<UInt64> {
       options.seed = seed
       expectEqual(Bench(options).run(for: 30).count, 4)
-    }
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = PowerLossTests()
-
-    @Test(arguments: [3, 5, 6]) func inHalfOfTheRunsAMajorityForgetsAndOnlyAMinorityLosesPower(
-      nodes: Int
-    )
-      throws
-    {
-      func majority(_ fault: FaultInterval) -> Set<String> {
-        let names = TestOptions.nodeNames(nodes)
-        let parts = fault.record.links.partition(of: Dictionary(uniqueKeysWithValues: zip(names, 0...)))
-          .components
-        return Set(parts.filter { $0.count == nodes / 2 + 1 }.joined().map { names[$0] })
-      }
-      let count = try (1...40).count { (seed: UInt64) in
-        let faults = Bench(try suite.options([.partition, .powerLoss], nodes: nodes, seed: seed)).run(for: 7)
-        guard faults.prefix(3).map(\.fault) == [.partition, .powerLoss, .partition] else { return false }
-        let (before, loss, after) = (faults[0], faults[1], faults[2])
-        return before.end == after.start && loss.overlaps(after.start...after.start)
-          && majority(before).intersection(majority(after)) == Set(loss.record.victims)
-          && faults.allSatisfy { 2 * $0.record.victims.count < nodes }
-      }
-      expectContains((12...28), count)
     }
   }
 }

@@ -185,7 +185,7 @@ import Testing
     expectEqual(cluster.now - start, .milliseconds(20))
   }
 
-  private func run(
+  func run(
     _ rule: DurableSet.Rule, _ disks: DiskConditions?, seed: UInt64
   ) throws -> SimulationOutcome {
     var options = TestOptions(
@@ -226,7 +226,7 @@ import Testing
 
   // MARK: Swarms
 
-  private func swarm(_ seed: UInt64, isDurable: Bool = true) -> SimulationPlan {
+  func swarm(_ seed: UInt64, isDurable: Bool = true) -> SimulationPlan {
     .swarm(workload: "g-set", faults: [.kill, .pause], isDurable: isDurable, seed: seed)
   }
 
@@ -246,7 +246,7 @@ import Testing
     expectEqual(disks, [true, false])
   }
 
-  private func run(_ plan: SimulationPlan, _ rule: DurableSet.Rule) throws -> SimulationOutcome {
+  func run(_ plan: SimulationPlan, _ rule: DurableSet.Rule) throws -> SimulationOutcome {
     var plan = plan
     plan.options.nodes = ["n0"]
     plan.options.concurrency = 3
@@ -267,21 +267,5 @@ import Testing
     expectEqual(smallest.conditions.disks?.faults.isEmpty, false)
     expectEqual(smallest.options.faults, [.kill])
     expectContains(smallest.command, "--disk --disk")
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = SimulatedDiskTests()
-
-    @Test(arguments: [[], [.lose], [.tear], [.lose, .tear, .slow]] as [[DiskFault]])
-    func aSetThatSyncsBeforeItAcknowledgesSurvivesEveryKill(faults: [DiskFault]) throws {
-      try suite.aSetThatSyncsBeforeItAcknowledgesSurvivesEveryKill(faults: faults)
-    }
-
-    @Test func noSeedOfASwarmLosesWhatADurableSetHasAcknowledged() throws {
-      for seed in 1...40 as ClosedRange<UInt64> {
-        let outcome = try suite.run(suite.swarm(seed), .whenDurable)
-        expectEqual(outcome.symptom, nil, "seed \(seed): \(outcome.results.consoleText)")
-      }
-    }
   }
 }

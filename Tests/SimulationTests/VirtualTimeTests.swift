@@ -92,13 +92,4 @@ import Testing
       if message.type == "topology" { node.reply(to: message, type: "topology_ok") }
     }
   }
-
-  @Suite(.long) struct Long {
-    private let suite = VirtualTimeTests()
-
-    @Test(arguments: [1e3, 1e8, 7e8])
-    func operationsAreInvokedAtTheRateThatIsAskedFor(rate: Double) {
-      suite.operationsAreInvokedAtTheRateThatIsAskedFor(rate: rate)
-    }
-  }
 }

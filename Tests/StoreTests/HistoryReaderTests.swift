@@ -16,12 +16,12 @@ import Testing
 
   deinit { try? FileManager.default.removeItem(atPath: path) }
 
-  private func read(_ bytes: some Sequence<UInt8>) throws -> HistoryReader {
+  func read(_ bytes: some Sequence<UInt8>) throws -> HistoryReader {
     try Data(bytes).write(to: URL(filePath: path))
     return try HistoryReader(path: path)
   }
 
-  private func read(_ text: String) throws -> HistoryReader { try read(text.utf8) }
+  func read(_ text: String) throws -> HistoryReader { try read(text.utf8) }
 
   private func message(_ text: String) -> String {
     do {
@@ -30,13 +30,13 @@ import Testing
     } catch { return "\(error)".replacing(path, with: "PATH") }
   }
 
-  private static let edn = """
+  static let edn = """
     {:index 0, :time 5, :type :invoke, :process 0, :f :add, :value 7}
     {:index 1, :time 6, :type :info, :process :nemesis, :f :start-partition, :value [:isolated {"n1" #{"n0"}}]}
     {:index 2, :time 7, :type :ok, :process 0, :f :add, :value 7, :final? true}
 
     """
-  private static let json = """
+  static let json = """
     {"index":0,"time":5,"process":0,"type":"invoke","f":"add","value":7}
     {"index":1,"time":6,"process":"nemesis","type":"info","f":"start-partition","value":["isolated",{"n1":["n0"]}]}
     {"index":2,"time":7,"process":0,"type":"ok","f":"add","value":7,"final?":true}
@@ -201,19 +201,6 @@ import Testing
     }
   }
 
-  /// Puts a number that is near a limit in a number's place.
-  private static func replacingANumber(of bytes: [UInt8], _ random: inout SeededGenerator) -> [UInt8] {
-    let text = String(decoding: bytes, as: UTF8.self)
-    let numbers = text.ranges(of: /[0-9]+/)
-    let limits = [
-      "9223372036854775807", "-9223372036854775808", "4611686018427387904", "1152921504606846976",
-      "-1152921504606846976", "9007199254740993", "99999999999999999999999", "0",
-    ]
-    var changed = text
-    changed.replaceSubrange(numbers[random.below(numbers.count)], with: limits[random.below(limits.count)])
-    return Array(changed.utf8)
-  }
-
   /// Times at either end, whose differences are taken.
   @Test(arguments: ["9223372036854775807", "-9223372036854775808", "1152921504606846976", "-1", "0"])
   func noTimesOfAFileAreATrap(limit: String) throws {
@@ -230,38 +217,10 @@ import Testing
   }
 
   /// Has every workload's checker judge a history.
-  private func judge(_ history: History) throws {
+  func judge(_ history: History) throws {
     for name in WorkloadRegistry.names {
       let workload = try require(WorkloadRegistry.workload(TestOptions(workload: name, nodes: ["n0"])))
       _ = workload.checker.check(history)
-    }
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = HistoryReaderTests()
-
-    @Test func aFileWithoutOperationsIsRefusedSoon() throws {
-      let error = #expect(throws: StoredRunError.self) { try HistoryReader(path: "/dev/zero") }
-      expectEqual(error?.description, "/dev/zero, line 1: no operation found in 16 MiB of input")
-    }
-
-    @Test func noFileWhateverIsInItIsATrap() throws {
-      var random = SeededGenerator(seed: 7)
-      let seeds = [HistoryReaderTests.edn, HistoryReaderTests.json].map { Array($0.utf8) }
-      for _ in 0..<2000 {
-        var bytes = seeds[random.below(2)]
-        if random.below(4) == 0 { bytes = HistoryReaderTests.replacingANumber(of: bytes, &random) }
-        for _ in 0..<random.below(4) {
-          let place = random.below(bytes.count)
-          switch random.below(3) {
-          case 0: bytes[place] = UInt8(random.below(256))
-          case 1: bytes.remove(at: place)
-          default: bytes.insert(seeds[random.below(2)][random.below(200)], at: place)
-          }
-        }
-        guard let history = try? suite.read(bytes).history else { continue }
-        try suite.judge(history)
-      }
     }
   }
 }

@@ -16,7 +16,7 @@ import Testing
 
   deinit { try? FileManager.default.removeItem(atPath: store) }
 
-  private func make(_ name: String, options: String? = nil, results: String? = nil, hasPage: Bool = true)
+  func make(_ name: String, options: String? = nil, results: String? = nil, hasPage: Bool = true)
     throws
   {
     let path = "\(store)/\(name)"
@@ -26,13 +26,13 @@ import Testing
     if hasPage { try "".write(toFile: "\(path)/index.html", atomically: true, encoding: .utf8) }
   }
 
-  private func page() throws -> String {
+  func page() throws -> String {
     try StoreIndex.update(store)
     return try String(contentsOfFile: "\(store)/index.html", encoding: .utf8)
   }
 
   /// The cells of each row of the table's body, as text.
-  private func rows(_ page: String) -> [[String]] {
+  func rows(_ page: String) -> [[String]] {
     let body = page.split(separator: "<tbody>")[1].split(separator: "</tbody>")[0]
     return body.matches(of: /<tr>(.*?)<\/tr>/).map { row in
       row.1.matches(of: /<td[^>]*>(.*?)<\/td>/).map { String($0.1.replacing(/<[^>]*>/, with: "")) }
@@ -132,20 +132,5 @@ import Testing
     try StoreIndex.update(store)
     try StoreIndex.update(store)
     try expectEqual(FileSystem.entries(of: store), ["echo", "index.html"])
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = StoreIndexTests()
-
-    @Test func onlyTheNewestAreListedAndThePageSaysSo() throws {
-      for number in 0..<510 {
-        try suite.make("echo/20261123T01\(10 + number / 60)\(10 + number % 60).000+0000")
-      }
-      let page = try suite.page()
-      expectEqual(suite.rows(page).count, 500)
-      expectContains(page, "510 runs, newest first")
-      expectContains(page, "Showing the newest 500 of 510.")
-      expectEqual(suite.rows(page).first?.last, "2026-11-23 01:18:39")
-    }
   }
 }

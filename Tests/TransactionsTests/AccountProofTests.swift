@@ -14,16 +14,16 @@ import Testing
 ///
 /// EDDY_ACCOUNTS multiplies the number of random histories.
 @Suite(.threaded) struct AccountProofTests {
-  private static let factor = ProcessInfo.processInfo.environment["EDDY_ACCOUNTS"].flatMap(Int.init) ?? 1
+  static let factor = ProcessInfo.processInfo.environment["EDDY_ACCOUNTS"].flatMap(Int.init) ?? 1
 
-  private static let models: [ConsistencyModel] = [
+  static let models: [ConsistencyModel] = [
     .strictSerializable, .serializable, .snapshotIsolation, .strongSessionSerializable, .readUncommitted,
     .strongSnapshotIsolation, .updateAtomic, .causalCerone, .strongReadCommitted, .cursorStability, .prefix,
     .monotonicAtomicView, .updateSerializable, .readAtomic, .strongSessionSnapshotIsolation, .consistentView,
     .strongReadUncommitted,
   ]
 
-  private struct Tally {
+  struct Tally {
     var proven = 0
     /// The accounts whose operations have too many executions to try.
     var skipped = 0
@@ -57,7 +57,7 @@ import Testing
   }
 
   /// Some of the models, and others for the next number.
-  private func models(_ number: Int) -> [ConsistencyModel] {
+  func models(_ number: Int) -> [ConsistencyModel] {
     (0..<3).map { Self.models[(number * 3 + $0) % Self.models.count] }
   }
 
@@ -97,45 +97,5 @@ import Testing
       }
     }
     tally.expect(atLeast: 60)
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = AccountProofTests()
-
-    @Test(arguments: [true, false])
-    func accountsOfPlantedMistakesAreProofs(isList: Bool) {
-      var tally = Tally()
-      for (number, mistake) in FaultyStore.Mistake.allCases.enumerated() {
-        for seed in 0..<16 * AccountProofTests.factor {
-          let history = FaultyStore.history(mistake, isList: isList, seed: UInt64(seed))
-          tally.audit(history, isList: isList, suite.models(number + seed), "\(mistake), seed \(seed)")
-        }
-      }
-      tally.expect(atLeast: 300)
-    }
-
-    @Test(arguments: [true, false])
-    func accountsOfRandomAnswersAreProofs(isList: Bool) {
-      var tally = Tally()
-      var histories = RandomTransactions(isList: isList, seed: 40)
-      for number in 0..<400 * AccountProofTests.factor {
-        let transactions = histories.next()
-        tally.audit(
-          History(transactions), isList: isList, suite.models(number), "\(transactions.map(\.steps))")
-      }
-      tally.expect(atLeast: 300)
-    }
-
-    /// Runs of wrong nodes that Maelstrom recorded.
-    @Test func accountsOfRecordedRunsAreProofs() throws {
-      let folder = TestPath.root.appending(path: "Tests/ParityTests/Runs").path
-      var tally = Tally()
-      for name in try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
-      where name.hasPrefix("txn-") {
-        let history = try HistoryReader(path: "\(folder)/\(name)").history
-        tally.audit(history, isList: name.hasPrefix("txn-list"), [.strictSerializable], name)
-      }
-      tally.expect(atLeast: 200)
-    }
   }
 }

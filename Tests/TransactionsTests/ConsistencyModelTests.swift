@@ -166,14 +166,6 @@ import Testing
 
   // MARK: Against the definitions
 
-  private static func showsAllAppends(_ transactions: [Txn]) -> Bool {
-    let steps = transactions.flatMap(\.listSteps)
-    return (["x", "y"] as [Character]).allSatisfy { key in
-      let shown = Set(steps.filter { !$0.isAppend && $0.key == key }.flatMap(\.elements))
-      return steps.count { $0.isAppend && $0.key == key && !shown.contains($0.elements[0]) } < 2
-    }
-  }
-
   /// Of registers the order of writes is often unknown. No right history may be accused, and for read-atomic every
   /// wrong one must be found.
   @Test(arguments: [0])
@@ -228,37 +220,6 @@ import Testing
       }
       let start = random.below(12)
       return txn(texts.joined(separator: " "), start...start + 1 + random.below(6))
-    }
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = ConsistencyModelTests()
-
-    /// Every history of two transactions, and of three and four short ones, over lists.
-    @Test func listsAreJudgedAsTheAxiomsDemand() {
-      var tally: [Bool: Int] = [:]
-      let judge = { (transactions: [Txn]) in
-        for (model, isSatisfied) in VisibilityReference(transactions).verdicts {
-          let result = checkLists([model], transactions)
-          tally[isSatisfied, default: 0] += 1
-          // An append that no read shows may come at any later place: its order is not known.
-          guard result.validity == .invalid || ConsistencyModelTests.showsAllAppends(transactions) else {
-            continue
-          }
-          expectNotEqual(
-            (result.validity == .invalid), isSatisfied,
-            "\(model.rawValue): \(transactions.map(\.steps)) \(result.names)")
-        }
-      }
-      ListHistories(of: 2, from: ["ax ay", "lx ly", "ly ax", "lx ax", "ax lx"]).visit(judge)
-      ListHistories(of: 3, from: ["ax ay", "lx ly", "ly ax"]).visit(judge)
-      expectGreater(tally[true, default: 0], 100, "\(tally)")
-      expectGreater(tally[false, default: 0], 100, "\(tally)")
-    }
-
-    @Test(arguments: 1..<4)
-    func registersAreJudgedAsTheAxiomsDemand(seed: UInt64) {
-      suite.registersAreJudgedAsTheAxiomsDemand(seed: seed)
     }
   }
 }

@@ -12,9 +12,9 @@ import Testing
 ///
 /// EDDY_TRANSACTIONS is the number of histories for each seed.
 @Suite(.threaded) struct DefinitionTests {
-  private static let count = ProcessInfo.processInfo.environment["EDDY_TRANSACTIONS"].flatMap(Int.init) ?? 20
+  static let count = ProcessInfo.processInfo.environment["EDDY_TRANSACTIONS"].flatMap(Int.init) ?? 20
 
-  private func judge(_ models: [ConsistencyModel], _ transactions: [Txn], _ isList: Bool) -> CheckResult {
+  func judge(_ models: [ConsistencyModel], _ transactions: [Txn], _ isList: Bool) -> CheckResult {
     isList ? checkLists(models, transactions) : check(models, transactions)
   }
 
@@ -36,48 +36,9 @@ import Testing
     }
   }
 
-  private func script(_ transactions: [Txn]) -> String {
+  func script(_ transactions: [Txn]) -> String {
     transactions.map {
       "\($0.steps) \($0.milliseconds) by \($0.process ?? -1) \($0.outcome?.rawValue ?? "open")"
     }.joined(separator: "; ")
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = DefinitionTests()
-
-    @Test(arguments: [true, false], UInt64(1)..<4)
-    func historiesAreJudgedAsTheModelsAreDefined(isList: Bool, seed: UInt64) {
-      suite.historiesAreJudgedAsTheModelsAreDefined(isList: isList, seed: seed)
-    }
-
-    @Test(arguments: [true, false], 10..<12 as Range<UInt64>)
-    func aFurtherModelMakesNoHistoryValid(isList: Bool, seed: UInt64) {
-      var histories = RandomTransactions(isList: isList, seed: seed)
-      var random = SeededGenerator(seed: seed)
-      for _ in 0..<DefinitionTests.count * 5 {
-        let transactions = histories.next()
-        let models = (0..<3).map { _ in ConsistencyModel.allCases.randomElement(using: &random)! }
-        let broken = models.filter { suite.judge([$0], transactions, isList).validity == .invalid }
-        let result = suite.judge(models, transactions, isList)
-        #expect(broken.isEmpty || result.validity == .invalid, "\(models): \(suite.script(transactions))")
-      }
-    }
-
-    /// Of concurrent transactions of different processes, any may stand first in the history.
-    @Test(arguments: [true, false], 20..<22 as Range<UInt64>)
-    func theOrderOfConcurrentTransactionsChangesNothing(isList: Bool, seed: UInt64) {
-      var histories = RandomTransactions(isList: isList, seed: seed)
-      var random = SeededGenerator(seed: seed)
-      for _ in 0..<DefinitionTests.count * 2 {
-        let transactions = histories.next().map { txn($0.steps, 0...9, $0.outcome) }
-        let shuffled = transactions.shuffled(using: &random)
-        for model in ConsistencyModel.allCases {
-          let (first, second) = (
-            suite.judge([model], transactions, isList), suite.judge([model], shuffled, isList)
-          )
-          expectEqual(first.validity, second.validity, "\(model.rawValue): \(suite.script(transactions))")
-        }
-      }
-    }
   }
 }

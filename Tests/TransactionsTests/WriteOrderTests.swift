@@ -10,7 +10,7 @@ import Testing
 /// Transactions over registers whose anomalies depend on the order of blind writes.
 @Suite(.threaded) struct WriteOrderTests {
   /// Five overlapping transactions whose reads return a recent version, so that few anomalies are obvious.
-  private func transactions(_ random: inout SeededGenerator) -> [Txn] {
+  func transactions(_ random: inout SeededGenerator) -> [Txn] {
     var written: [Character: Int] = [:]
     return (0..<5).map { number in
       let steps = Array("xyz").shuffled(using: &random).prefix(2).map { key -> String in
@@ -46,33 +46,5 @@ import Testing
     let restoring = txn("wx2 rx2 wx1 wx2", 0...1)
     expectEqual(check([.serializable], [restoring, txn("rx2", 2...3)]).validity, .valid)
     expectEqual(check([.serializable], [restoring, txn("rx1", 2...3)]).validity, .invalid)
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = WriteOrderTests()
-
-    @Test func shortHistoriesAreDecidedAsByTryingEveryExecution() {
-      var random = SeededGenerator(seed: 8)
-      var byOrders = 0
-      for _ in 0..<400 {
-        let transactions = suite.transactions(&random)
-        let cases: [(ConsistencyModel, Set<VisibilityReference.Axiom>, isOrdered: Bool)] = [
-          (.serializable, [.everything], false), (.strictSerializable, [.everything], true),
-          (.snapshotIsolation, [.prefix, .conflicts], false),
-          (.strongSnapshotIsolation, [.prefix, .conflicts], true),
-        ]
-        for (model, axioms, isOrdered) in cases {
-          let result = check([model], transactions)
-          let isSatisfied = VisibilityReference(transactions, isOrdered: isOrdered).isSatisfied(axioms)
-          let script = transactions.map { "\($0.steps) \($0.milliseconds)" }
-          expectEqual(result.validity != .invalid, isSatisfied, "\(model): \(script)")
-          expectEqual(result.remark, nil, "\(model): \(script)")
-          if result.anomalies.first?.explanation.hasPrefix("No read shows the order") == true {
-            byOrders += 1
-          }
-        }
-      }
-      expectGreater(byOrders, 10)
-    }
   }
 }

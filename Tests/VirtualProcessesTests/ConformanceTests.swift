@@ -119,20 +119,5 @@ extension ProgramTests {
       expectEqual(runs[0].lines, runs[1].lines)
       expectEqual(runs[0].now, runs[1].now)
     }
-
-    @Suite(.long) struct Long {
-      private let suite = ConformanceTests()
-
-      @Test(arguments: (1...campaignLength).dropFirst(3)) func aRandomProgramPrintsWhatItPrintsInRealTime(
-        _ seed: Int
-      ) throws {
-        try suite.aRandomProgramPrintsWhatItPrintsInRealTime(seed)
-      }
-
-      @Test(arguments: (probes + socketProbes).dropFirst(3), [RunQueue.Order.random, .priorities])
-      func aProgramPrintsTheSameFromTheSameSeed(_ probe: String, _ order: RunQueue.Order) {
-        suite.aProgramPrintsTheSameFromTheSameSeed(probe, order)
-      }
-    }
   }
 }

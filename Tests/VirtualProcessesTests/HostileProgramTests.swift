@@ -13,11 +13,11 @@ extension ProgramTests {
   @Suite struct HostileProgramTests {
     private static let interpreter = "/usr/bin/python3"
 
-    private func shell(_ script: String, until end: Swift.Duration = .seconds(30)) -> ProgramRun {
+    func shell(_ script: String, until end: Swift.Duration = .seconds(30)) -> ProgramRun {
       finished(ProgramRun("/bin/sh", ["-c", script]), until: end)
     }
 
-    private func python(_ script: String, until end: Swift.Duration = .seconds(30)) -> ProgramRun {
+    func python(_ script: String, until end: Swift.Duration = .seconds(30)) -> ProgramRun {
       finished(ProgramRun(Self.interpreter, ["-c", script]), until: end)
     }
 
@@ -141,47 +141,6 @@ extension ProgramTests {
       expectAtLeast(run.now, .zero + .seconds(7))
       expectLess(run.now, .zero + .seconds(8))
       expectEqual(run.host.reproducibility?.isCertain, true)
-    }
-
-    @Suite(.long) struct Long {
-      private let suite = HostileProgramTests()
-
-      @Test func timePassesForAProgramThatComputesWithoutEnd() {
-        let run = ProgramRun("/bin/sh", ["-c", "while :; do :; done"], computation: .milliseconds(500))
-        run.run(until: .seconds(1))
-        expectEqual(run.failure, nil)
-        expectEqual(run.host.reproducibility?.isCertain, false)
-      }
-
-      @Test(.needsNamespaces) func aProgramThatStartsProcessesWithoutEndIsReported() {
-        expectEqual(suite.shell("while :; do sleep 1000 & done").failure, .processes(count: 1000))
-      }
-
-      @Test(.needs("/usr/bin/python3"))
-      func aProgramThatNeverAsksForItsEndedChildrenIsReported() {
-        let run = suite.python(
-          """
-          import os
-          while True:
-            if os.fork() == 0: os._exit(0)
-          """)
-        expectEqual(run.failure, .processes(count: 1000))
-      }
-
-      @Test(.needsNamespaces) func aLineWithoutEndIsReported() {
-        let limit = 64 << 20
-        let output = suite.shell("exec head -c 70000000 /dev/zero")
-        guard case .overlongLine(let length, limit) = output.failure else {
-          Issue.record("\(String(describing: output.failure))")
-          return
-        }
-        expectGreater(length, limit)
-        expectLess(length, limit + limit / 10)
-        let log = suite.shell("head -c 70000000 /dev/zero >&2; echo >&2; sleep 5; echo end; sleep 100")
-        expectEqual(log.failure, nil)
-        expectEqual(log.lines, ["end"])
-        expectEqual(log.host.log.map(\.text), ["… a line of 70000000 bytes is left out here."])
-      }
     }
   }
 }

@@ -49,7 +49,7 @@ extension ProgramTests {
       Language(program: "build/c-epoll"), Language(program: "build/c-threads"),
     ]
 
-    private func run(
+    func run(
       _ language: Language, _ workload: String, seed: UInt64 = 7, order: RunQueue.Order = .fair
     ) throws -> SimulationOutcome {
       var texts = ["workload": workload, "node-count": "3", "time-limit": "3", "rate": "10", "latency": "50"]
@@ -80,25 +80,6 @@ extension ProgramTests {
       expectEqual(runs[0].digest, runs[1].digest)
       expectGreater(runs[0].run.history.operations.count, 40)
       expectEqual(runs[0].log.map(\.text), runs[1].log.map(\.text))
-    }
-
-    @Suite(.long) struct Long {
-      private let suite = LanguageTests()
-
-      @Test(arguments: all.dropFirst()) func theSameSeedGivesTheSameRun(_ language: Language) throws {
-        try suite.theSameSeedGivesTheSameRun(language)
-      }
-
-      @Test(arguments: all) func anotherSeedGivesAnotherRun(_ language: Language) throws {
-        guard language.isInstalled else {
-          return try skip("\(language.program) is not installed or not built")
-        }
-        let echoes = [
-          try suite.run(language, "echo", seed: 1), try suite.run(language, "echo", seed: 2, order: .random),
-        ]
-        expectEach(echoes) { $0.results.validity == .valid }
-        expectNotEqual(echoes[0].digest, echoes[1].digest)
-      }
     }
   }
 }

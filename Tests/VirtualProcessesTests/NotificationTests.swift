@@ -91,21 +91,5 @@ extension ProgramTests {
       expectEqual(runs[0].now, runs[1].now)
       expectEqual(runs[1].failure, .ended)
     }
-
-    @Suite(.long) struct Long {
-      private let suite = NotificationTests()
-
-      @Test(arguments: scenes.dropFirst(), [RunQueue.Order.fair, .random, .priorities])
-      func threadsRunAndGetSignalsInTheSameOrder(_ scene: String, _ order: RunQueue.Order) throws {
-        try suite.threadsRunAndGetSignalsInTheSameOrder(scene, order)
-      }
-
-      @Test(
-        arguments: (ConformanceTests.probes + ConformanceTests.socketProbes + ["batches", "local"]).dropFirst(
-          3))
-      func eachCallReturnsTheSame(_ probe: String) {
-        suite.eachCallReturnsTheSame(probe)
-      }
-    }
   }
 }

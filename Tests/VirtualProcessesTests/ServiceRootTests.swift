@@ -207,29 +207,7 @@ extension ProgramTests {
       expectContains(failures[1], "the mount point is already a directory")
     }
 
-    private static let asNobody = ["/usr/bin/setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
-    private static let tests = (try? FileSystem.realPath("/proc/self/exe")) ?? ""
-    private static var mayBeNobody: Bool {
-      let trial = ["unshare", "-Urmpf", "--mount-proc", "test", "-x", tests]
-      return ServiceRun.isRoot && (try? ServiceRun.status(of: asNobody + trial)) == 0
-    }
-
-    @Suite(.long) struct Long {
-      @Test(
-        .enabled(if: mayBeNobody, "cannot run the tests as the user nobody"),
-        arguments: ["ServiceRootTests", "StatusCacheTests"])
-      func aSuitePassesWithoutRoot(_ suite: String) throws {
-        let log = try FilledFolder(by: "true")
-        let command = [
-          ServiceRootTests.tests, "--testing-library", "swift-testing", "--filter", suite, "--skip",
-          "IsExplained",
-        ]
-        let status = try ServiceRun.status(
-          of: ["/bin/sh", "-c", #""$@" > "$0/log" 2>&1"#, log.path] + ServiceRootTests.asNobody + command)
-        let text = try require(log.text("log"))
-        expectEqual(status, 0, "\(text)")
-        expectContains(text, "Suite \(suite) passed")
-      }
-    }
+    static let asNobody = ["/usr/bin/setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
+    static let tests = (try? FileSystem.realPath("/proc/self/exe")) ?? ""
   }
 }

@@ -52,13 +52,4 @@ import Testing
       agree || KnownDeviation.allCases.contains { $0.explains(text, readAs: value) },
       "\(String(decoding: text, as: UTF8.self)): \(value as Any) is not \(theirs as Any)")
   }
-
-  @Suite(.long) struct Long {
-    private let suite = JSONFuzzTests()
-
-    @Test(arguments: UInt64(101)..<108)
-    func mutatedValuesAreAcceptedAsFoundationAcceptsThem(seed: UInt64) throws {
-      try suite.mutatedValuesAreAcceptedAsFoundationAcceptsThem(seed: seed)
-    }
-  }
 }

@@ -341,13 +341,4 @@ import Testing
       #expect(throws: JSONError.self) { _ = try Message(parsing: line.replacing(number, with: bad)) }
     }
   }
-
-  @Suite(.long) struct Long {
-    private let suite = QuickIndexTests()
-
-    @Test(arguments: UInt64(1)..<8)
-    func bothWaysSayTheSame(seed: UInt64) {
-      suite.bothWaysSayTheSame(seed: seed)
-    }
-  }
 }

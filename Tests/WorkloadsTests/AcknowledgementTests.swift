@@ -26,16 +26,15 @@ import Testing
     SetWorkload(add: "add", field: "element", values: "value") { GSet(acknowledgement: .replicated) },
   ]
 
-  private func cluster(_ workload: SetWorkload, _ nodes: Int, seed: UInt64 = 7) -> Simulation {
+  func cluster(_ workload: SetWorkload, _ nodes: Int, seed: UInt64 = 7) -> Simulation {
     Simulation(nodes: nodes, seed: seed, handler: workload.make)
   }
 
-  private func add(_ value: JSONValue, at node: String, _ cluster: Simulation, _ workload: SetWorkload) throws
-  {
+  func add(_ value: JSONValue, at node: String, _ cluster: Simulation, _ workload: SetWorkload) throws {
     try cluster.request(node, workload.add, [workload.field: value])
   }
 
-  private func read(_ cluster: Simulation, _ node: String, _ workload: SetWorkload) throws -> [JSONValue] {
+  func read(_ cluster: Simulation, _ node: String, _ workload: SetWorkload) throws -> [JSONValue] {
     guard case .array(let values)? = try cluster.request(node, "read")[workload.values] else {
       throw RPCError.malformedRequest("\(workload.values) is no array")
     }
@@ -133,33 +132,5 @@ import Testing
     }
     let rounds = 5_000 / 400
     expectAtMost(gossipMessages(.replicated), gossipMessages(.local) + 2 * rounds)
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = AcknowledgementTests()
-
-    /// Whoever is killed right after an acknowledgement: the value is there.
-    @Test(arguments: workloads, [UInt64(1), 2, 3, 4, 5])
-    func anAcknowledgedValueSurvivesTheDeathOfAnyNode(workload: SetWorkload, seed: UInt64) throws {
-      for victim in 0..<4 {
-        for publisher in 0..<4 {
-          let cluster = suite.cluster(workload, 4, seed: seed)
-          cluster.loss = 0.2
-          try suite.add("before", at: "n\(publisher)", cluster, workload)
-          cluster.advance(by: .milliseconds(Int(seed) * 100))
-          try suite.add("acknowledged", at: "n\(publisher)", cluster, workload)
-          cluster.kill(victim)
-          cluster.loss = 0
-          cluster.advance(by: .seconds(3))
-          cluster.restart(victim)
-          cluster.advance(by: .seconds(8))
-          for node in cluster.nodes {
-            expectEqual(
-              Set(try suite.read(cluster, node, workload)), ["before", "acknowledged"],
-              "n\(victim) was killed")
-          }
-        }
-      }
-    }
   }
 }

@@ -147,13 +147,4 @@ import Testing
     expectEqual(result.names.first, "unwritten-read")
     expectEqual(result.anomalies.first?.operations, [3])
   }
-
-  @Suite(.long) struct Long {
-    private let suite = KafkaAccountTests()
-
-    @Test(arguments: Mistake.allCases.dropFirst())
-    func everyAccountIsShownByWhatItCites(mistake: Mistake) {
-      suite.everyAccountIsShownByWhatItCites(mistake: mistake)
-    }
-  }
 }

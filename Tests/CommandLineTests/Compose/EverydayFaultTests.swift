@@ -64,7 +64,7 @@ import Testing
   }
 
   /// The client takes one read for the whole reply.
-  private func download(of count: Int, fault: String) throws -> String {
+  func download(of count: Int, fault: String) throws -> String {
     let project = try ProjectFolder(
       services: """
         server: {command: python3 -S /p/server.py, volumes: ['.:/p:ro']}
@@ -96,16 +96,5 @@ import Testing
     let (code, text) = try ProjectFolder(services: "").eddy("\(command) -w echo --nemesis reset")
     expectEqual(code, 254, "\(text)")
     expectContains(text, "the fault reset")
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = EverydayFaultTests()
-
-    @Test(arguments: ["split", "reset"]) func `a TCP fault breaks a careless client`(fault: String)
-      throws
-    {
-      let text = try suite.download(of: 4000, fault: fault)
-      expectContains(text, "Invalid")
-    }
   }
 }

@@ -95,7 +95,7 @@ import Testing
     expectContains(text, "db | rebuilding")
   }
 
-  private func neverHealthyProject() throws -> ProjectFolder {
+  func neverHealthyProject() throws -> ProjectFolder {
     try ProjectFolder(
       services: """
         db:
@@ -122,22 +122,5 @@ import Testing
     ).text
     expectContains(text, "Seed 4 was still running")
     expectContains(text, "--seed 4")
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = ProjectStartTests()
-
-    @Test func `a sweep names the service that a slow seed waits for`() throws {
-      let project = try suite.neverHealthyProject()
-      try project.shell(
-        """
-        : > out
-        '\(Files.executable("eddy"))' simulate compose.yaml --awaits-setup false --seeds 4..5 --jobs 1 > out 2>&1 &
-        for _ in $(seq 300); do grep -q sweeping out && break; sleep 0.1; done
-        kill $!; wait $!
-        """)
-      let text = try project.text(of: "out")
-      expectContains(text, "sweeping: 0/2 seeds done, 0 failing; seed 4: waiting for db")
-    }
   }
 }

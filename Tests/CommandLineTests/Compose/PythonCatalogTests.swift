@@ -7,7 +7,7 @@ import Testing
 /// Python assertions that are never reached are known, or Eddy says that they are not.
 @Suite(.threaded, .needsNamespaces) struct PythonCatalogTests {
   /// A project whose lister declares one assertion.
-  private func project(services: String = "") throws -> ProjectFolder {
+  func project(services: String = "") throws -> ProjectFolder {
     let project = try ProjectFolder(
       services: services
         + "\nclient: {command: [sh, -c, 'od -N8 /dev/urandom'], working_dir: /app, volumes: ['.:/app']}")
@@ -42,19 +42,5 @@ import Testing
     let (code, text) = try project.eddy("simulate")
     expectEqual(code, 0, "\(text)")
     expectLacks(text, "warning")
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = PythonCatalogTests()
-
-    @Test func manyOtherFilesChangeNeitherTheListNorTheRun() throws {
-      let project = try suite.project()
-      let before = try project.eddy("simulate").text.firstMatch(of: /digest: \d+/)?.0
-      try project.shell("mkdir .venv data; seq 2100 | xargs -I N touch .venv/N data/N")
-      try expectEqual(project.eddy("simulate").text.firstMatch(of: /digest: \d+/)?.0, before)
-      let (code, text) = try project.eddy("simulate --seeds 1..1 --require-seen")
-      expectEqual(code, 1, "\(text)")
-      #expect(text.contains(/never seen +sometimes.*recovery/), "\(text)")
-    }
   }
 }

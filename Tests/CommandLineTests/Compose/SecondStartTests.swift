@@ -5,11 +5,11 @@ import Testing
 
 /// A run starts again if a call of eddy-ctl or a report of the setup needs what it lacks.
 @Suite(.threaded, .needsNamespaces) struct SecondStartTests {
-  private let simulate = "eddy simulate compose.yaml --verbose --run 'client: /run.sh'"
+  let simulate = "eddy simulate compose.yaml --verbose --run 'client: /run.sh'"
   /// Succeeds only in a start without the inactive services, where no host has this address.
   private let lacksSpare: String = "! { : </dev/tcp/10.0.0.3/1; } 2>&1 | grep -q refused"
 
-  private func makeProject(_ script: String, volume: String = "'data:/data'") throws -> ProjectFolder {
+  func makeProject(_ script: String, volume: String = "'data:/data'") throws -> ProjectFolder {
     let project = try ProjectFolder(
       services: """
         db: {command: sh -c 'echo x > /data/file; exec sleep infinity', volumes: [\(volume)], tmpfs: /t}
@@ -22,7 +22,7 @@ import Testing
     return project
   }
 
-  private func lines(with words: String, in text: String) -> [Substring] {
+  func lines(with words: String, in text: String) -> [Substring] {
     text.split(separator: "\n").filter { $0.contains(words) }
   }
 
@@ -117,57 +117,5 @@ import Testing
     let (code, text) = try project.shell("\(simulate) \(flag)")
     expectEqual(code, 0, "\(text)")
     expectLacks(text, "Starting again")
-  }
-
-  @Suite(.long) struct Long {
-    private let tests = SecondStartTests()
-
-    @Test func `a seed has one run alone, in a sweep and in its replays`() throws {
-      // Only some seeds make the call, so a need that outlives its seed would show.
-      let project = try tests.makeProject(
-        """
-        c=eddy; (( $(od -An -N1 -tu1 /dev/urandom) % 2 )) || exit 0
-        $c-ctl up -d spare; $c-ctl fault power-loss db; $c-ctl heal; sleep 1
-        """)
-      let simulate = "\(tests.simulate) --swarm --time-limit 3"
-      try project.shell("\(simulate) --seeds 1..6 --jobs 1 --findings found")
-      let found = try project.text(of: "found")
-      var needy = 0
-      for seed in 1...6 {
-        let alone = try project.shell("\(simulate) --seed \(seed)").text
-        let command = try require(tests.lines(with: "replay: ", in: alone).first).dropFirst("replay: ".count)
-        expectContains(found, "\"\(command)\"", "\(command) \(found)")
-        guard alone.contains("Starting again") else { continue }
-        needy += 1
-        let again = try project.shell("eddy replay; \(command)").text
-        let digests = tests.lines(with: "digest:", in: alone + again)
-        expectEqual(digests.count, 3, "\(again)")
-        expectEqual(Set(digests).count, 1, "\(again)")
-        expectLacks(again, "Starting again")
-      }
-      expectContains((1...5), needy)
-    }
-
-    @Test func `replays and findings files notice a change of an inactive service`() throws {
-      let project = try tests.makeProject("c=eddy; $c-ctl up -d spare")
-      let sweep = "\(tests.simulate) --seeds 1..2 --jobs 1 --findings found"
-      try project.shell("\(sweep); \(tests.simulate); echo '# changed' >> spare")
-      let replay = try project.shell("eddy replay").text
-      expectContains(replay, "differs: the file ./spare has changed")
-      let resumed = try project.shell(sweep)
-      expectNotEqual(resumed.code, 0, "\(resumed.text)")
-      expectContains(resumed.text, "./spare")
-    }
-
-    @Test func `a stored run can have inactive services without the flag`() throws {
-      let project = try tests.makeProject("sleep 2")
-      try project.shell("\(tests.simulate) --ctl-needs profiles")
-      let options = try project.text(of: "store/latest/options.json")
-      expectContains(options, "\"ctl-needs\"")
-      try project.write("store/latest/options.json", options.replacing("\"ctl-needs\"", with: "\"unknown\""))
-      let text = try project.shell("eddy replay").text
-      expectContains(text, "--ctl-needs profiles")
-      expectLacks(text, "differs")
-    }
   }
 }

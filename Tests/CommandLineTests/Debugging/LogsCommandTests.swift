@@ -4,7 +4,7 @@ import TestThreads
 import Testing
 
 @Suite(.threaded, .needsNamespaces) struct LogsCommandTests {
-  private func makeRun() throws -> ProjectFolder {
+  func makeRun() throws -> ProjectFolder {
     let project = try ProjectFolder(
       services: """
         a: {command: [sh, -c, 'sleep 1; echo hello; sleep 3; printf "\\033[31mred \\033[2J\\n"; sleep infinity']}
@@ -75,16 +75,6 @@ import Testing
       let (code, text) = try project.eddy("logs \(flags)")
       expectEqual(code, 254, "\(text)")
       expectContains(text, message)
-    }
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = LogsCommandTests()
-
-    @Test func `a transcript has the service of each line`() throws {
-      let text = try suite.makeRun().simulate("--transcript").text
-      expectContains(text, "# a: hello")
-      expectContains(text, "# client: hello")
     }
   }
 }

@@ -6,7 +6,7 @@ import Testing
 /// A sentence about a rerun is true of the replay command with the flags that it cites.
 @Suite(.threaded, .needsNamespaces) struct RerunSentenceTests {
   /// Returns the explanation, after running the command of each sentence.
-  private func check(_ project: ProjectFolder, _ arguments: String, sentences count: Int) throws -> String {
+  func check(_ project: ProjectFolder, _ arguments: String, sentences count: Int) throws -> String {
     let text = try project.eddy("simulate \(arguments) --seed 1").text
     let replay = try require(text.firstMatch(of: /\nreplay: \S+ (.*)/), "\(text)").1
     let sentences = text.matches(of: /\n(.*) \(`(--.*)`\)/)
@@ -21,7 +21,7 @@ import Testing
   }
 
   /// `app` runs one command at 1 s, and fails after a restart unless the other succeeds. `cache` never syncs.
-  private func project(first: String, afterRestart: String) throws -> ProjectFolder {
+  func project(first: String, afterRestart: String) throws -> ProjectFolder {
     let project = try ProjectFolder(
       services: """
         cache: {command: [sh, -c, 'sleep 1; echo 1 > /c/a; sleep 99'], volumes: [/c]}
@@ -37,7 +37,7 @@ import Testing
     return project
   }
 
-  private static let powerLoss = "compose.yaml --time-limit 5 --fault 'power-loss cache,app 2..3'"
+  static let powerLoss = "compose.yaml --time-limit 5 --fault 'power-loss cache,app 2..3'"
 
   @Test func `the file that a rerun must keep is accused`() throws {
     let project = try project(
@@ -55,34 +55,5 @@ import Testing
     try expectContains(
       project(first: ":", afterRestart: ":").eddy("simulate \(Self.powerLoss) --keep-writes \(entry)").text,
       message)
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = RerunSentenceTests()
-
-    @Test func `discarded writes that do not matter are left out`() throws {
-      let project = try suite.project(first: "seq 9 > busy", afterRestart: "false")
-      let text = try suite.check(project, RerunSentenceTests.powerLoss, sentences: 2)
-      expectContains(text, "also occurs")
-      expectLacks(text, "busy")
-    }
-
-    @Test func `a new container among other faults and conditions`() throws {
-      let project = try suite.project(first: ": > /state", afterRestart: "[ -e /state ]")
-      let flags = "--time-limit 5 --clock-skew 100 --fault 'pause cache 0.5..1; recreate app 2..3'"
-      try expectContains(suite.check(project, "compose.yaml \(flags)", sentences: 3), "--keep-containers")
-    }
-
-    @Test(arguments: [("3", "The failure disappears"), ("10", "Only other values")])
-    func `a message that is delivered`(operations: String, words: String) throws {
-      let project = try ProjectFolder(services: "")
-      try project.shell("rm compose.yaml")
-      let flags =
-        "--node-count 2 --time-limit 4 --fault 'partition n0|n1 0..4' --rate 10 --operations \(operations)"
-      try expectContains(
-        suite.check(
-          project, "-w broadcast --bin \(Files.example("BuggyNodes/flood.py")) \(flags)", sentences: 1), words
-      )
-    }
   }
 }

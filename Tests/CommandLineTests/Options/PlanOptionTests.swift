@@ -146,18 +146,4 @@ import Testing
     plan.options.skippedOperations = Set(0...17).union([20, 22, 23])
     expectEqual(PlanOption.without.text(plan), "0-17,20,22-23")
   }
-
-  @Suite(.long) struct Long {
-    @Test func theTextOfEachOptionGivesItsValueBack() throws {
-      var generator = PlanGenerator(seed: 2)
-      for _ in 0..<500 {
-        let plan = generator.plan()
-        var texts: [String: String] = [:]
-        for option in PlanOption.all { texts[option.name] = option.text(plan) }
-        var copy = try SimulationPlan(texts)
-        copy.nodeArguments = plan.nodeArguments
-        expectEqual(copy, plan)
-      }
-    }
-  }
 }

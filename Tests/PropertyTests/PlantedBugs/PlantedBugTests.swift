@@ -127,7 +127,7 @@ import Testing
   ]
 
   /// Like the wrong ones, but right.
-  private static let right = [
+  static let right = [
     Design("pn-counter", "compares and sets", faults: [.partition, .kill, .pause]) {
       ToyCounter(.compareAndSet)
     },
@@ -172,20 +172,6 @@ import Testing
     for seed in 1...6 as ClosedRange<UInt64> {
       let outcome = try require(design.plan(seed: seed).run { _ in design.make() })
       expectEqual(outcome.symptom, nil, "seed \(seed): \(outcome.results.consoleText)")
-    }
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = PlantedBugTests()
-
-    @Test(arguments: bugs.dropFirst())
-    func simulationFindsItAndShrinksIt(design: Design) throws {
-      try suite.simulationFindsItAndShrinksIt(design: design)
-    }
-
-    @Test(arguments: right.dropFirst())
-    func aDesignWithoutTheMistakeIsValid(design: Design) throws {
-      try suite.aDesignWithoutTheMistakeIsValid(design: design)
     }
   }
 }

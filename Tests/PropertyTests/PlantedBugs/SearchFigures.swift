@@ -12,7 +12,7 @@ import Testing
   private static let limit = 100
 
   /// The number of runs up to the first that shows the bug.
-  private func count(_ design: PlantedBugTests.Design, from first: UInt64, isSearched: Bool) -> Int {
+  func count(_ design: PlantedBugTests.Design, from first: UInt64, isSearched: Bool) -> Int {
     for number in 0..<Self.limit {
       let seed = first + UInt64(number)
       let plan = isSearched ? SimulationPlan.richest(seed: seed, design.plan) : design.plan(seed: seed)
@@ -65,23 +65,5 @@ import Testing
       "",
     ]
     try rows.joined(separator: "\n").write(toFile: path, atomically: true, encoding: .utf8)
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = SearchFigures()
-
-    /// A sample: bugs that a swarm does not find at once.
-    @Test func aSearchFindsBugsInFewerRuns() {
-      let sample = ["retries blindly", "deltas get lost", "deltas come twice", "half visible", "asks n0"]
-      let designs = PlantedBugTests.bugs.filter { sample.contains($0.name) }
-      let seeds: [UInt64] = Array(stride(from: 1, to: 8000, by: 1000))
-      let totals = [false, true].map { isSearched in
-        let counts: [Int] = designs.flatMap { design in
-          seeds.map { suite.count(design, from: $0, isSearched: isSearched) }
-        }
-        return counts.reduce(0, +)
-      }
-      expectLess(3 * totals[1], 2 * totals[0], "\(totals)")
-    }
   }
 }

@@ -13,7 +13,7 @@ import Testing
 
 /// Whole runs against nodes that are right, and against nodes of well-known wrong designs.
 @Suite(.threaded) struct KafkaRunTests {
-  private func run(_ design: ToyLog.Design, nodes: Int = 3, seed: UInt64 = 3) throws -> SimulationOutcome {
+  func run(_ design: ToyLog.Design, nodes: Int = 3, seed: UInt64 = 3) throws -> SimulationOutcome {
     let options = TestOptions(
       workload: "kafka", nodes: TestOptions.nodeNames(nodes), concurrency: 2 * nodes, timeLimit: .seconds(10),
       rate: 100, latency: Latency(mean: 20, distribution: .exponential), seed: seed)
@@ -87,29 +87,5 @@ import Testing
 
   @Test func theSameSeedGivesTheSameRun() throws {
     try expectEqual(run(.leader).digest, run(.leader).digest)
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = KafkaRunTests()
-
-    @Test func offsetsFromLocalClocksAppearBehindTheReader() throws {
-      // A record that travels for longer than another one is written behind what has been read. It
-      // takes a reader at the wrong moment to see it, so not every run does.
-      let seen = try (31...40 as ClosedRange<UInt64>).contains {
-        let workload = try suite.run(.localClock, seed: $0).results.workload
-        return workload.validity == .invalid && workload.names.contains("poll-skip")
-      }
-      expectTrue(seen)
-    }
-
-    @Test(
-      arguments: [
-        (.localClock, "poll-skip"), (.forgetful, "lost-write"),
-        (.retrying, "duplicate"), (.refusing, "G1a"),
-        (.newestOnly, "lost-write"),
-      ] as [(ToyLog.Design, String)])
-    func aWrongDesignIsTakenDownToAFewOperations(design: ToyLog.Design, symptom: String) throws {
-      try suite.aWrongDesignIsTakenDownToAFewOperations(design: design, symptom: symptom)
-    }
   }
 }

@@ -43,7 +43,7 @@ import Testing
     return shop
   }
 
-  private static func check(seed: UInt64) throws {
+  static func check(seed: UInt64) throws {
     let shop = makeShop(seed: seed)
     let plan = try shop.project.plan([
       "seed": "\(seed)", "nemesis": "kill,pause,stop,recreate", "nemesis-interval": "\(1 + seed % 12)",
@@ -95,11 +95,5 @@ import Testing
 
   @Test func theStateMachinePsDNSAndTheHostAgreeAfterEveryEvent() throws {
     for seed in UInt64(1)...20 { try Self.check(seed: seed) }
-  }
-
-  @Suite(.long) struct Long {
-    @Test func theyAgreeInManySeeds() throws {
-      for seed in UInt64(21)...150 { try ServiceAgreementTests.check(seed: seed) }
-    }
   }
 }

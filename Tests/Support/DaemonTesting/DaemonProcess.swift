@@ -20,10 +20,10 @@ package final class DaemonProcess {
   package let input: BufferedOutput
 
   /// The lines on standard output and standard error so far.
-  private(set) var output: [String] = []
-  private(set) var log: [String] = []
-  private(set) var outputReader: LineInput?
-  private(set) var logReader: LineInput?
+  package private(set) var output: [String] = []
+  package private(set) var log: [String] = []
+  package private(set) var outputReader: LineInput?
+  package private(set) var logReader: LineInput?
   /// The very open file that is the daemon's standard input.
   private let stdin: Ends
   private var openStreams = 2

@@ -1,5 +1,4 @@
 package import EddyEventLoop
-package import EddyProcess
 
 /// A pipe's ends, to be taken one by one.
 package final class Ends {

@@ -128,16 +128,4 @@ import Testing
     }
     expectEqual(read(on: "n1", cluster, attempts: 5), 1)
   }
-
-  @Suite(.long) struct Long {
-    private let suite = RaftRecoveryTests()
-
-    @Test(arguments: [2500, 3000], [3, 5]) func aLeaderStaysOnASlowNetwork(
-      latency: Int, nodes: Int
-    )
-      throws
-    {
-      try suite.aLeaderStaysOnASlowNetwork(latency: latency, nodes: nodes)
-    }
-  }
 }

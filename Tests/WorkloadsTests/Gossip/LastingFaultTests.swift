@@ -9,7 +9,7 @@ import TestThreads
 import Testing
 
 /// A cluster of a workload that gossips, with 100 ms between nodes, that has been idle since one update.
-private final class Scene {
+final class GossipScene {
   let cluster: Simulation
   let window: Duration
   private let workload: String
@@ -73,7 +73,7 @@ private final class Scene {
   @Test(arguments: workloads, [0, 1, 2])
   func anUpdateGoesAroundALinkThatBrokeWhileTheClusterWasIdle(workload: String, writer: Int) throws {
     for (from, to) in [(0, 2), (2, 0), (-1, -1)] {
-      let scene = try Scene(workload, nodes: 3)
+      let scene = try GossipScene(workload, nodes: 3)
       if from < 0 { scene.cluster.cut(0, 2) } else { scene.cluster.drop(from: from, to: to) }
       for _ in 0..<3 {
         try scene.update(on: writer)
@@ -84,7 +84,7 @@ private final class Scene {
   }
 
   @Test(arguments: workloads) func theChildrenOfADeadRelayGetUpdates(workload: String) throws {
-    let scene = try Scene(workload, nodes: 70)
+    let scene = try GossipScene(workload, nodes: 70)
     scene.cluster.kill(1)
     try scene.update(on: 2)
     scene.wait(extraHops: 2)
@@ -94,7 +94,7 @@ private final class Scene {
   @Test func theNodesBehindADeadNodeOfAGivenLineGetUpdates() throws {
     let line = JSONObject(
       (0..<9).map { ("n\($0)", .array([$0 - 1, $0 + 1].filter((0..<9).contains).map { .string("n\($0)") })) })
-    let scene = try Scene("broadcast", nodes: 9, topology: line)
+    let scene = try GossipScene("broadcast", nodes: 9, topology: line)
     scene.cluster.kill(6)
     try scene.update(on: 0)
     scene.wait(extraHops: 6)
@@ -103,7 +103,7 @@ private final class Scene {
 
   @Test(arguments: workloads, [true, false])
   func whatALostRootHasSentToSomeChildrenReachesAll(workload: String, isKilled: Bool) throws {
-    let scene = try Scene(workload, nodes: 5)
+    let scene = try GossipScene(workload, nodes: 5)
     for child in [3, 4] { scene.cluster.drop(from: 0, to: child) }
     try scene.update(on: 0)
     scene.cluster.advance(by: .milliseconds(110))
@@ -116,7 +116,7 @@ private final class Scene {
   }
 
   @Test(arguments: workloads) func aNodeThatWasAloneFindsTheOnlyLinkThatHeals(workload: String) throws {
-    let scene = try Scene(workload, nodes: 5)
+    let scene = try GossipScene(workload, nodes: 5)
     scene.cluster.partition([[1]])
     for node in [0, 1] { try scene.update(on: node) }
     scene.cluster.advance(by: .seconds(10))
@@ -131,7 +131,7 @@ private final class Scene {
   @Test(arguments: 0..<8, [true, false]) func aHealAfterAMinuteIsNoticedInTime(phase: Int, isBefore: Bool)
     throws
   {
-    let scene = try Scene("broadcast", nodes: 5)
+    let scene = try GossipScene("broadcast", nodes: 5)
     scene.cluster.partition([[4]])
     try scene.update(on: isBefore ? 4 : 0)
     scene.cluster.advance(by: .seconds(60) + .milliseconds(500) * phase)
@@ -146,7 +146,7 @@ private final class Scene {
   func updatesCrossAnyConnectedGraph(seed: UInt64, isBusy: Bool) throws {
     var random = SeededGenerator(seed: seed)
     let count = 3 + random.below(7)
-    let scene = try Scene(random.pick(["broadcast", "txn"])!, nodes: count, seed: seed)
+    let scene = try GossipScene(random.pick(["broadcast", "txn"])!, nodes: count, seed: seed)
     var running = random.shuffle(Array(0..<count))
     if random.chance(0.5) { scene.cluster.kill(running.removeLast()) }
     for (place, node) in running.enumerated().dropFirst() {
@@ -170,7 +170,7 @@ private final class Scene {
 
   /// n1 is the only way to n8, and has long been probing the dead nodes in turn.
   @Test func aBridgeThatLosesMessagesIsProbedBeforeDeadNodes() throws {
-    let scene = try Scene("broadcast", nodes: 9)
+    let scene = try GossipScene("broadcast", nodes: 9)
     (2..<8).forEach(scene.cluster.kill)
     scene.cluster.cut(0, 8)
     try scene.update(on: 0)
@@ -186,7 +186,7 @@ private final class Scene {
 
   /// No link works in both directions, so nothing is guaranteed. Probes carry small updates all the same.
   @Test func smallUpdatesTravelAlongARingOfOneWayLinks() throws {
-    let scene = try Scene("broadcast", nodes: 3)
+    let scene = try GossipScene("broadcast", nodes: 3)
     for node in 0..<3 { scene.cluster.drop(from: (node + 1) % 3, to: node) }
     for node in 0..<3 { try scene.update(on: node) }
     scene.cluster.advance(by: .seconds(5))
@@ -195,7 +195,7 @@ private final class Scene {
 
   /// n2 believes that n1 has the update, and only the restarted n1 can correct that.
   @Test func nodesThatRestartTogetherFindTheOnlyNodeThatRemembers() throws {
-    let scene = try Scene("broadcast", nodes: 3)
+    let scene = try GossipScene("broadcast", nodes: 3)
     scene.cluster.cut(0, 2)
     for node in [0, 1] { scene.cluster.restart(node) }
     scene.cluster.advance(by: .seconds(3))
@@ -205,7 +205,7 @@ private final class Scene {
   @Test(arguments: [5], [0, 3]) func messagesToADeadNodeBecomeRareAndSmall(
     nodes: Int, victim: Int
   ) throws {
-    let scene = try Scene("broadcast", nodes: nodes)
+    let scene = try GossipScene("broadcast", nodes: nodes)
     scene.cluster.kill(victim)
     func keepBusy(seconds: Int) throws {
       for step in 0..<seconds * 20 {
@@ -222,7 +222,7 @@ private final class Scene {
   }
 
   @Test(arguments: workloads) func aClusterIsSilentAgainAfterItsFaultsHaveHealed(workload: String) throws {
-    let scene = try Scene(workload, nodes: 7)
+    let scene = try GossipScene(workload, nodes: 7)
     scene.cluster.partition([[0, 3, 4]])
     for node in [1, 4] { try scene.update(on: node) }
     scene.cluster.advance(by: .seconds(30))
@@ -230,34 +230,5 @@ private final class Scene {
     scene.cluster.advance(by: .seconds(20))
     expectEqual(scene.cluster.traffic { scene.cluster.advance(by: .seconds(60)) }.count, 0)
     try expectEqual(scene.lacking(0..<7), [])
-  }
-
-  @Suite(.long) struct Long {
-    private let suite = LastingFaultTests()
-
-    @Test(arguments: UInt64(4)...40, [true, false])
-    func updatesCrossAnyConnectedGraph(seed: UInt64, isBusy: Bool) throws {
-      try suite.updatesCrossAnyConnectedGraph(seed: seed, isBusy: isBusy)
-    }
-
-    /// The fewer and higher the nodes of a side, the longer they search for each other.
-    @Test(arguments: [[23, 24], [3, 24], [12, 20, 24], Array(1..<25)], [0, 20, 21, 22, 23])
-    func anUpdateReachesItsSideOfALargeClusterInTime(side: [Int], updatesBefore: Int) throws {
-      let scene = try Scene("broadcast", nodes: 25)
-      for step in 0..<updatesBefore {
-        try scene.update(on: side[step % 2])
-        scene.cluster.advance(by: .milliseconds(55))
-      }
-      scene.cluster.partition([side])
-      try scene.update(on: 24)
-      scene.cluster.advance(by: .milliseconds(1200))
-      try expectEqual(scene.lacking(side), [])
-    }
-
-    @Test(arguments: [25], [0, 3]) func messagesToADeadNodeBecomeRareAndSmall(
-      nodes: Int, victim: Int
-    ) throws {
-      try suite.messagesToADeadNodeBecomeRareAndSmall(nodes: nodes, victim: victim)
-    }
   }
 }

@@ -65,13 +65,4 @@ import Testing
     expectNotNil(node.take("gossip"))
     expectNil(node.take("gossip"))
   }
-
-  @Suite(.long) struct Long {
-    private let suite = StallTests()
-
-    @Test(arguments: [Duration.seconds(45)])
-    func aRootThatWasFrozenSendsAFewMessagesAPeer(duration: Duration) {
-      suite.aRootThatWasFrozenSendsAFewMessagesAPeer(duration: duration)
-    }
-  }
 }

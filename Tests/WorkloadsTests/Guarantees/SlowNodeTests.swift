@@ -60,73 +60,6 @@ import Testing
     expectAtMost(spread, dead + Scene.pollInterval)
   }
 
-  @Suite(.long) struct Long {
-    private static let subjects = Subject.stateful + Subject.replicatedSets
-    private static let troubles: [Trouble] = [
-      .stopping, .lagging(100), .lagging(400), .lagging(3000), .overloaded(200), .overloaded(2000),
-      .slowOutput(100), .slowOutput(400), .slowOutput(3000), .distant(1200),
-    ]
-
-    @Test(arguments: subjects, troubles)
-    func `an ordinary node delays replies no more than a dead one`(subject: Subject, trouble: Trouble) throws
-    {
-      try SlowNodeTests().`an ordinary node delays replies no more than a dead one`(
-        subject: subject, trouble: trouble)
-    }
-
-    @Test(arguments: Subject.gossiping, troubles)
-    func `two nodes delay updates no more than two dead ones`(subject: Subject, trouble: Trouble) throws {
-      try SlowNodeTests().`two nodes delay updates no more than two dead ones`(
-        subject: subject, trouble: trouble)
-    }
-
-    @Test(arguments: Subject.raft, troubles)
-    func `a Raft write takes at most half as long again as in a healthy cluster`(
-      subject: Subject, trouble: Trouble
-    ) throws {
-      let replies = try Scene(subject, trouble, of: 2, nodes: 3).replies()
-      let healthy = try Scene(subject, .healthy, of: 2, nodes: 3).replies()
-      expectAtMost(replies.median, healthy.median * 3 / 2)
-    }
-
-    @Test(arguments: subjects, troubles)
-    func `a leader, hub or owner delays replies within a bound`(subject: Subject, trouble: Trouble) throws {
-      let replies = try Scene(subject, trouble, of: 0).replies()
-      expectEqual(replies.failures, 0)
-      if case .stopping = trouble {
-        let dead = try Scene(subject, .dead, of: 0).replies()
-        expectAtMost(replies.longest, dead.longest + Scene.roundTrip)
-      } else if (Subject.raft + Subject.replicatedSets).contains(where: {
-        $0.testDescription == subject.testDescription
-      }) {
-        expectAtMost(replies.longest, (Scene.roundTrip + trouble.delay) * 3)
-      } else {
-        expectAtMost(replies.longest, .seconds(1))
-      }
-    }
-
-    @Test(arguments: Subject.gossiping + ["kafka"], troubles)
-    func `an ordinary node delays updates no more than a dead one`(subject: Subject, trouble: Trouble) throws
-    {
-      let dead = try Scene(subject, .dead, of: 4).longestSpread()
-      let spread = try Scene(subject, trouble, of: 4).longestSpread()
-      expectAtMost(spread, dead + Scene.pollInterval)
-    }
-
-    @Test(arguments: Subject.gossiping + ["kafka"], troubles)
-    func `updates get past a hub or owner within a bound`(subject: Subject, trouble: Trouble)
-      throws
-    {
-      let window =
-        ["g-counter": 2000, "pn-counter": 2000, "txn-rw-register": 250, "kafka": 50][subject.name] ?? 200
-      let spread = try Scene(subject, trouble, of: 0).longestSpread()
-      // A batch that a slow hub reads late misses its round.
-      let extra: Duration =
-        subject.name == "kafka" || trouble.delay == .zero ? .zero : .milliseconds(window) + trouble.delay * 2
-      expectAtMost(spread, .milliseconds(1000 + window) + extra)
-    }
-  }
-
   @Test(arguments: 1...4) func `a stopping leader does not hand over to a slow follower`(follower: Int) throws
   {
     let scene = try Scene("lin-kv", .lagging(150), of: follower)
@@ -142,7 +75,7 @@ import Testing
 }
 
 /// A cluster in which some nodes get into trouble.
-private struct Scene {
+struct Scene {
   struct Replies {
     var median: Duration
     var longest: Duration

@@ -169,18 +169,4 @@ import Testing
     expectEqual(outcome.symptom, nil, "\(outcome.results.consoleText)")
     expectGreater(outcome.run.progress.ok, 500)
   }
-
-  @Suite(.long) struct Long {
-    private let suite = KafkaFaultTests()
-
-    @Test(arguments: 4...60)
-    func swarm(seed: UInt64) throws {
-      try suite.swarm(seed: seed)
-    }
-
-    @Test(arguments: [UInt64(2), 3])
-    func everyFaultTogetherForAMinute(seed: UInt64) throws {
-      try suite.everyFaultTogetherForAMinute(seed: seed)
-    }
-  }
 }

@@ -207,13 +207,4 @@ import Testing
     try expectEqual(cluster.request("n0", "list_committed_offsets", ["keys": ["a", "b"]])["offsets"], [:])
     try expectEqual(send(cluster, "n0", "a", 2), 1)
   }
-
-  @Suite(.long) struct Long {
-    private let suite = KafkaTests()
-
-    @Test(arguments: [UInt64(2), 3])
-    func challenge5cTakesLessThanHalfAMessageAnOperation(seed: UInt64) throws {
-      try suite.challenge5cTakesLessThanHalfAMessageAnOperation(seed: seed)
-    }
-  }
 }

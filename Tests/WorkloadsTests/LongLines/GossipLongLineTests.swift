@@ -225,18 +225,4 @@ import Testing
     }
     expectEqual(cluster.droppedLines, 1)
   }
-
-  @Suite(.long) struct Long {
-    private let suite = GossipLongLineTests()
-
-    @Test(arguments: Keeper.allCases.dropFirst(), Absence.allCases)
-    func aNodeThatWasAwayCatchesUp(keeper: Keeper, absence: Absence) throws {
-      try suite.aNodeThatWasAwayCatchesUp(keeper: keeper, absence: absence)
-    }
-
-    @Test(arguments: [1200], [0, 0.2])
-    func aBacklogTravelsAboutOnce(count: Int, loss: Double) throws {
-      try suite.aBacklogTravelsAboutOnce(count: count, loss: loss)
-    }
-  }
 }

@@ -67,13 +67,4 @@ import Testing
     }
     #expect(names > 10 || completed > 10, "\(names) names, \(completed) completed")
   }
-
-  @Suite(.long) struct Long {
-    private let suite = GroupCommitTests()
-
-    @Test(arguments: UInt64(1)..<20)
-    func aBatchIsNeverCalledCompleteTooEarly(seed: UInt64) {
-      suite.aBatchIsNeverCalledCompleteTooEarly(seed: seed)
-    }
-  }
 }

@@ -7,6 +7,7 @@ import TestThreads
 import Testing
 
 @testable import EddyRaftLab
+@testable import RaftLabTests
 
 /// Compares the checker, which sees only state lines, with the definitions of the rules on whole logs.
 @Suite(.threaded) enum NaiveCheckerTests {

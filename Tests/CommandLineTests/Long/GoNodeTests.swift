@@ -5,6 +5,8 @@ import TestPaths
 import TestThreads
 import Testing
 
+@testable import CommandLineTests
+
 @Suite(.threaded) struct GoNodeTests {
   @Suite(.long) struct Long {
     private struct Entry: Decodable {

@@ -7,6 +7,8 @@ import Skipping
 import TestThreads
 import Testing
 
+@testable import TransactionsTests
+
 /// The checker against the definitions of the models, on every short history of a small alphabet.
 ///
 /// With EDDY_EXHAUSTIVE=1 in the environment the alphabets are larger: some minutes in release mode.

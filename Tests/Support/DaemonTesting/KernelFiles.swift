@@ -4,7 +4,7 @@ import Expectations
 import Testing
 
 /// A small file as the kernel shows it, such as one of `/proc`.
-func contents(_ path: String) throws -> String {
+package func contents(_ path: String) throws -> String {
   let file = try FileSystem.open(path, for: .read)
   let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 65536, alignment: 1)
   defer { buffer.deallocate() }
@@ -13,7 +13,7 @@ func contents(_ path: String) throws -> String {
 }
 
 /// The value of a line `NAME:\tVALUE` of such a file.
-func field(_ name: String, of path: String) throws -> Substring {
+package func field(_ name: String, of path: String) throws -> Substring {
   let line = try require(try contents(path).split(separator: "\n").first { $0.hasPrefix(name + ":") })
   return line.dropFirst(name.count + 1).drop { $0 == "\t" || $0 == " " }
 }

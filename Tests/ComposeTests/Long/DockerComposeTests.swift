@@ -7,6 +7,8 @@ import TestPaths
 import TestThreads
 import Testing
 
+@testable import ComposeTests
+
 /// Compares the reader with `docker-compose config`, on projects that Tests/ComposeParity/generate.py writes.
 @Suite(.threaded) enum DockerComposeTests {
   @Suite(.long) struct Long {

@@ -1,0 +1,21 @@
+import EddyCheckers
+import EddyHistory
+import EddyNode
+import Expectations
+import HistoryScripts
+import Skipping
+import TestThreads
+import Testing
+
+@testable import CheckersTests
+
+extension KafkaAccountTests {
+  @Suite(.long) struct Long {
+    private let suite = KafkaAccountTests()
+
+    @Test(arguments: Mistake.allCases.dropFirst())
+    func everyAccountIsShownByWhatItCites(mistake: Mistake) {
+      suite.everyAccountIsShownByWhatItCites(mistake: mistake)
+    }
+  }
+}

@@ -1,0 +1,23 @@
+import Expectations
+import Foundation
+import Skipping
+import TestPaths
+import TestThreads
+import Testing
+
+@testable import CommandLineTests
+
+extension IncompleteRunTests {
+  @Suite(.long) struct Long {
+    private let suite: IncompleteRunTests
+
+    init() throws { suite = try IncompleteRunTests() }
+
+    @Test(
+      arguments: ["broadcast", "kafka"],
+      ["head -n 100", "head -n -1", "head -c -5", "head -c 0"])
+    func aShortenedHistoryIsUnknown(workload: String, filter: String) throws {
+      try suite.aShortenedHistoryIsUnknown(workload: workload, filter: filter)
+    }
+  }
+}

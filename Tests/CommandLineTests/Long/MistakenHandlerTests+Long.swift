@@ -1,0 +1,33 @@
+import DaemonTesting
+import EddyProcess
+import Expectations
+import Foundation
+import Skipping
+import TestPaths
+import TestThreads
+import Testing
+
+@testable import CommandLineTests
+
+extension MistakenHandlerTests {
+  @Suite(.long) struct Long {
+    private let suite = MistakenHandlerTests()
+
+    @Test(.needs("/usr/bin/taskset")) func aStepThatWaitsForTheCPUIsNoHang() throws {
+      let cpu = try field("Cpus_allowed_list", of: "/proc/self/status").prefix(while: \.isNumber)
+      let flags = "simulate --node-count 1 --time-limit 8 --seed 1 --step-timeout 1".components(
+        separatedBy: " ")
+      let (code, text) = try output(
+        of: "/usr/bin/taskset",
+        ["-c", String(cpu), program] + flags + ["--store", suite.store.path, "--", "crowded"])
+      expectEqual(code, 0, "\(text)")
+    }
+
+    @Test func aSweepGoesOnAfterAStepThatDoesNotEnd() throws {
+      let (code, text) = try suite.simulate("--seeds 1..2 --jobs 1 --step-timeout 1 -- loop")
+      expectEqual(code, 255)
+      expectContains(text, "2 seeds, 2 failing")
+      expectContains(text, "seed 2: ended early (crashed)")
+    }
+  }
+}

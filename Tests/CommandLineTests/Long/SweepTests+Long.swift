@@ -1,0 +1,63 @@
+import Expectations
+import Foundation
+import Skipping
+import TestPaths
+import TestThreads
+import Testing
+
+@testable import CommandLineTests
+@testable import EddySweeps
+
+extension SweepFileTests {
+  @Suite(.long) struct Long {
+    private let suite: SweepFileTests
+
+    init() throws { suite = try SweepFileTests() }
+
+    /// As documented for many machines.
+    @Test(
+      .needs("/usr/bin/parallel"))
+    func parallelRunsTheParts() throws {
+      let command = ([Files.executable("eddy")] + SweepFileTests.sweep).joined(separator: " ")
+      let shell = Process()
+      shell.executableURL = URL(filePath: "/bin/sh")
+      shell.currentDirectoryURL = URL(filePath: suite.directory)
+      shell.arguments = ["-c", "parallel \(command) --jobs 1 --part {}/4 --findings {}.jsonl ::: 1 2 3 4"]
+      shell.standardOutput = FileHandle.nullDevice
+      shell.standardError = FileHandle.nullDevice
+      try shell.run()
+      shell.waitUntilExit()
+      let summary = try eddy(["summary"] + (1...4).map { "\(suite.directory)/\($0).jsonl" })
+      expectContains(summary.text, "  40 seeds, ")
+    }
+  }
+}
+
+extension SweepTests {
+  @Suite(.long) struct Long {
+    private let suite = SweepTests()
+
+    /// A process may be killed for the memory that it takes.
+    @Test func theSeedsOfAProcessThatWasKilledAreRunAgain() throws {
+      let file = TestPath.temporary(suffix: ".jsonl").path
+      defer { try? FileManager.default.removeItem(atPath: file) }
+      let arguments = ["simulate", "-w", "echo", "--seeds", "1..40", "--jobs", "1", "--findings", file]
+      let sweep = Process()
+      sweep.executableURL = URL(filePath: Files.executable("eddy"))
+      sweep.arguments = arguments
+      (sweep.standardOutput, sweep.standardError) = (FileHandle.nullDevice, FileHandle.nullDevice)
+      try sweep.run()
+      var victim: Int32?
+      while victim == nil, sweep.isRunning { victim = batches(of: sweep.processIdentifier).first }
+      kill(try require(victim), SIGKILL)
+      sweep.waitUntilExit()
+      expectEqual(sweep.terminationStatus, 1)
+      let first = try SweepFile(path: file)
+      expectEqual(first.findings.map(\.kind), [.ended])
+      expectEqual(first.done.count, 30)
+      try expectEqual(eddy(arguments).code, 0)
+      try expectEqual(SweepFile(path: file).done.count, 40)
+      try expectEqual(SweepFile(path: file).findings, [])
+    }
+  }
+}

@@ -1,0 +1,24 @@
+import Expectations
+import Foundation
+import Skipping
+import TestPaths
+import TestThreads
+import Testing
+
+@testable import CommandLineTests
+
+extension TrapTests {
+  @Suite(.long) struct Long {
+    private let suite = TrapTests()
+
+    @Test func durableNodesThatAreKilledHaveDisksUnlessToldOtherwise() throws {
+      for workload in ["lin-kv", "txn-list-append"] {
+        let killed = "-w \(workload) --node-count 3 --nemesis kill"
+        try expectContains(suite.replay(killed), "--disk ")
+        try expectContains(suite.replay("\(killed) --no-disk"), "--no-disk ")
+        try expectLacks(suite.replay("-w \(workload) --node-count 3"), "disk")
+      }
+      try expectLacks(suite.replay("-w kafka --node-count 3 --nemesis kill"), "disk")
+    }
+  }
+}

@@ -1,0 +1,28 @@
+import EddyHistory
+import EddyStore
+import Expectations
+import Skipping
+import TestThreads
+import Testing
+
+@testable import ParityTests
+
+extension FaultTests {
+  /// The runs whose last partition the history does not see the end of: lin-kv has no final operations.
+  private static let cutOff = ["lin-kv-ok-part"]
+
+  @Suite(.long) struct Long {
+    /// Each has an entry for what was ordered and one for what came of it.
+    @Test(arguments: RecordedRun.all) func everyPartitionIsEffectiveAndEnds(run: RecordedRun) throws {
+      let history = try run.history()
+      let starts = history.operations.count { $0.function == "start-partition" }
+      expectEqual(history.faults.count, starts / 2)
+      for (index, fault) in history.faults.enumerated() {
+        expectTrue(fault.record.isEffective)
+        expectNotNil(fault.record.links.kind)
+        let isOpen = FaultTests.cutOff.contains(run.name) && index == history.faults.count - 1
+        expectEqual(fault.end.map { fault.start < $0 }, isOpen ? nil : true)
+      }
+    }
+  }
+}

@@ -1,0 +1,24 @@
+import EddyNetwork
+import EddyNode
+import EddyRegistry
+import EddySimulation
+import EddyTiming
+import EddyWorkloads
+import Expectations
+import Foundation
+import Skipping
+import TestThreads
+import Testing
+
+@testable import PropertyTests
+
+extension ConvergenceTests {
+  @Suite(.long) struct Long {
+    /// `make convergence` sets `CONVERGENCE_SEEDS`.
+    @Test(arguments: Scene.all, [nil, shortLine])
+    func theyDoWithFurtherSeeds(scene: Scene, line: Int?) throws {
+      let last = ProcessInfo.processInfo.environment["CONVERGENCE_SEEDS"].flatMap { UInt64($0) } ?? 10
+      try ConvergenceTests().expectConvergence(scene, seeds: (1...last).dropFirst(2), line: line)
+    }
+  }
+}

@@ -1,0 +1,24 @@
+import EddyCheckers
+import EddyHistory
+import EddyNode
+import EddyRegistry
+import EddyRun
+import EddySimulation
+import EddyTiming
+import Expectations
+import Skipping
+import TestThreads
+import Testing
+
+@testable import PropertyTests
+
+extension LivenessTests {
+  @Suite(.long) struct Long {
+    private let suite = LivenessTests()
+
+    @Test(arguments: workloads.sorted().dropFirst(), Trigger.allCases)
+    func aNodeThatGoesSilentIsFound(workload: String, trigger: Trigger) throws {
+      try suite.aNodeThatGoesSilentIsFound(workload: workload, trigger: trigger)
+    }
+  }
+}

@@ -1,0 +1,24 @@
+import EddyCheckers
+import EddyHistory
+import EddyNode
+import EddyRaftLab
+import EddyRun
+import EddySimulation
+import EddyWorkloads
+import Expectations
+import Skipping
+import TestThreads
+import Testing
+
+@testable import PropertyTests
+
+extension RaftScheduleTests {
+  @Suite(.long) struct Long {
+    private let suite = RaftScheduleTests()
+
+    @Test(arguments: 1..<7)
+    func everyScheduleIsPassed(step: Int) throws {
+      try suite.everyScheduleIsPassed(step: step)
+    }
+  }
+}

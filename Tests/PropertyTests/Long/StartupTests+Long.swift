@@ -1,0 +1,24 @@
+import EddyHistory
+import EddyNetwork
+import EddyNode
+import EddyRegistry
+import EddyRun
+import EddySimulation
+import EddyTiming
+import Expectations
+import Skipping
+import TestThreads
+import Testing
+
+@testable import PropertyTests
+
+extension StartupTests {
+  @Suite(.long) struct Long {
+    private let suite = StartupTests()
+
+    @Test(arguments: HandlerRegistry.all.map { $0.workload }.sorted().dropFirst())
+    func nothingButInitReachesANodeBeforeItsInitOK(workload: String) throws {
+      try suite.nothingButInitReachesANodeBeforeItsInitOK(workload: workload)
+    }
+  }
+}

@@ -1,0 +1,22 @@
+import EddyRaft
+import EddyTiming
+import Expectations
+import Skipping
+import TestThreads
+import Testing
+
+@testable import RaftTests
+
+extension FailoverTests {
+  @Suite(.long) struct Long {
+    private let suite = FailoverTests()
+
+    @Test(arguments: [5, 7], [false, true]) func theMajorityGoesOnWithinASecond(
+      count: Int, isKilled: Bool
+    )
+      throws
+    {
+      try suite.theMajorityGoesOnWithinASecond(count: count, isKilled: isKilled)
+    }
+  }
+}

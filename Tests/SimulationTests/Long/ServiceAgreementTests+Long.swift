@@ -1,0 +1,21 @@
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddyTiming
+import EddyVirtualKernel
+import EddyWire
+import Expectations
+import Skipping
+import TestThreads
+import Testing
+
+@testable import EddySimulation
+@testable import SimulationTests
+
+extension ServiceAgreementTests {
+  @Suite(.long) struct Long {
+    @Test func theyAgreeInManySeeds() throws {
+      for seed in UInt64(21)...150 { try ServiceAgreementTests.check(seed: seed) }
+    }
+  }
+}

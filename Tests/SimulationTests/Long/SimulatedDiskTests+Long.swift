@@ -1,0 +1,32 @@
+import EddyCheckers
+import EddyHistory
+import EddyNetwork
+import EddyNode
+import EddyRun
+import EddyTiming
+import Expectations
+import Skipping
+import StorageTesting
+import TestThreads
+import Testing
+
+@testable import EddySimulation
+@testable import SimulationTests
+
+extension SimulatedDiskTests {
+  @Suite(.long) struct Long {
+    private let suite = SimulatedDiskTests()
+
+    @Test(arguments: [[], [.lose], [.tear], [.lose, .tear, .slow]] as [[DiskFault]])
+    func aSetThatSyncsBeforeItAcknowledgesSurvivesEveryKill(faults: [DiskFault]) throws {
+      try suite.aSetThatSyncsBeforeItAcknowledgesSurvivesEveryKill(faults: faults)
+    }
+
+    @Test func noSeedOfASwarmLosesWhatADurableSetHasAcknowledged() throws {
+      for seed in 1...40 as ClosedRange<UInt64> {
+        let outcome = try suite.run(suite.swarm(seed), .whenDurable)
+        expectEqual(outcome.symptom, nil, "seed \(seed): \(outcome.results.consoleText)")
+      }
+    }
+  }
+}

@@ -1,0 +1,24 @@
+import EddyCheckers
+import EddyHistory
+import EddyNode
+import EddyRun
+import EddySimulation
+import EddyTiming
+import Expectations
+import HistoryScripts
+import Skipping
+import TestThreads
+import Testing
+
+@testable import SimulationTests
+
+extension VirtualTimeTests {
+  @Suite(.long) struct Long {
+    private let suite = VirtualTimeTests()
+
+    @Test(arguments: [1e3, 1e8, 7e8])
+    func operationsAreInvokedAtTheRateThatIsAskedFor(rate: Double) {
+      suite.operationsAreInvokedAtTheRateThatIsAskedFor(rate: rate)
+    }
+  }
+}

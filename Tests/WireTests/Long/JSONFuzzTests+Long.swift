@@ -1,0 +1,19 @@
+import EddyWire
+import Expectations
+import Foundation
+import Skipping
+import TestThreads
+import Testing
+
+@testable import WireTests
+
+extension JSONFuzzTests {
+  @Suite(.long) struct Long {
+    private let suite = JSONFuzzTests()
+
+    @Test(arguments: UInt64(101)..<108)
+    func mutatedValuesAreAcceptedAsFoundationAcceptsThem(seed: UInt64) throws {
+      try suite.mutatedValuesAreAcceptedAsFoundationAcceptsThem(seed: seed)
+    }
+  }
+}

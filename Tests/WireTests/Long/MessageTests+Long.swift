@@ -1,0 +1,18 @@
+import EddyWire
+import Expectations
+import Skipping
+import TestThreads
+import Testing
+
+@testable import WireTests
+
+extension QuickIndexTests {
+  @Suite(.long) struct Long {
+    private let suite = QuickIndexTests()
+
+    @Test(arguments: UInt64(1)..<8)
+    func bothWaysSayTheSame(seed: UInt64) {
+      suite.bothWaysSayTheSame(seed: seed)
+    }
+  }
+}

@@ -1,0 +1,20 @@
+import EddyNode
+import EddyTiming
+import Expectations
+import Skipping
+import TestThreads
+import Testing
+
+@testable import EddyWorkloads
+@testable import WorkloadsTests
+
+extension GroupCommitTests {
+  @Suite(.long) struct Long {
+    private let suite = GroupCommitTests()
+
+    @Test(arguments: UInt64(1)..<20)
+    func aBatchIsNeverCalledCompleteTooEarly(seed: UInt64) {
+      suite.aBatchIsNeverCalledCompleteTooEarly(seed: seed)
+    }
+  }
+}

@@ -1,0 +1,31 @@
+import EddyCheckers
+import EddyHistory
+import EddyNetwork
+import EddyNode
+import EddyRun
+import EddySimulation
+import EddySimulationTesting
+import EddyTiming
+import EddyWorkloads
+import Expectations
+import Skipping
+import TestThreads
+import Testing
+
+@testable import WorkloadsTests
+
+extension KafkaFaultTests {
+  @Suite(.long) struct Long {
+    private let suite = KafkaFaultTests()
+
+    @Test(arguments: 4...60)
+    func swarm(seed: UInt64) throws {
+      try suite.swarm(seed: seed)
+    }
+
+    @Test(arguments: [UInt64(2), 3])
+    func everyFaultTogetherForAMinute(seed: UInt64) throws {
+      try suite.everyFaultTogetherForAMinute(seed: seed)
+    }
+  }
+}

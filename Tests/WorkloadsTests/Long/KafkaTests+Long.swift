@@ -1,0 +1,25 @@
+import EddyCheckers
+import EddyNetwork
+import EddyNode
+import EddyRun
+import EddySimulation
+import EddySimulationTesting
+import EddyTiming
+import EddyWorkloads
+import Expectations
+import Skipping
+import TestThreads
+import Testing
+
+@testable import WorkloadsTests
+
+extension KafkaTests {
+  @Suite(.long) struct Long {
+    private let suite = KafkaTests()
+
+    @Test(arguments: [UInt64(2), 3])
+    func challenge5cTakesLessThanHalfAMessageAnOperation(seed: UInt64) throws {
+      try suite.challenge5cTakesLessThanHalfAMessageAnOperation(seed: seed)
+    }
+  }
+}

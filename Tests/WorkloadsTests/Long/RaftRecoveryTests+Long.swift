@@ -1,0 +1,27 @@
+import EddyHistory
+import EddyNetwork
+import EddyNode
+import EddyRun
+import EddySimulation
+import EddyTiming
+import EddyWorkloads
+import Expectations
+import Skipping
+import TestThreads
+import Testing
+
+@testable import WorkloadsTests
+
+extension RaftRecoveryTests {
+  @Suite(.long) struct Long {
+    private let suite = RaftRecoveryTests()
+
+    @Test(arguments: [2500, 3000], [3, 5]) func aLeaderStaysOnASlowNetwork(
+      latency: Int, nodes: Int
+    )
+      throws
+    {
+      try suite.aLeaderStaysOnASlowNetwork(latency: latency, nodes: nodes)
+    }
+  }
+}
