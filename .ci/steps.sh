@@ -56,38 +56,53 @@ finish() {
     kill -- "-$job" 2>/dev/null || true
     if grep -q '^== .* FAILED$' .build/background.log; then cat .build/background.log; fi
   fi
-  [ ! -s "$step_times" ] || print_times
+  if [ -s "$step_times" ]; then
+    print_times
+    record_passed_steps
+  fi
   rm -f "$step_times"
 }
 trap finish EXIT
 
-# The base is CI_BASE, or else the commit at which this branch left the default branch. On the default branch, it is the
-# commit in .ci/base.
-base=
-find_base() {
-  base=${CI_BASE:-$(git merge-base HEAD origin/HEAD 2>/dev/null || true)}
-  if [ -z "${CI_BASE-}" ] && [[ -z $base || $base == "$(git rev-parse HEAD)" ]]; then base=$(grep -v '^#' .ci/base); fi
+# depends_on STEP PATH... says which files, besides the build and CI itself, can change the result of a step.
+declare -A hashes=() skip_reasons=()
+depends_on() {
+  local files
+  files=$(git -c core.quotePath=false ls-files --cached --others --exclude-standard -- \
+    .ci ':!.ci/passed' Makefile make Package.swift "${@:2}" | LC_ALL=C sort -u |
+    while IFS= read -r file; do [ ! -f "$file" ] || echo "$file"; done)
+  hashes[$1]=$({ echo "$files"; git hash-object --stdin-paths <<<"$files"; } | git hash-object --stdin)
 }
 
-# only_if_changed STEP PATH... makes `steps` skip a step if neither the paths nor the build differ from the base.
-declare -A skip_reasons=()
-only_if_changed() {
-  local paths=(.ci ':!.ci/base' Makefile make Package.swift "${@:2}")
-  # A shallow clone may lack the base.
-  if [ -n "$base" ] && git diff --quiet "$base" -- "${paths[@]}" 2>/dev/null &&
-    [ -z "$(git ls-files --others --exclude-standard -- "${paths[@]}")" ]; then
-    skip_reasons[$1]="its files have not changed since $base"
-  fi
+# Makes `steps` skip the steps that have passed with the same files. The record comes from the commit CI_BASE, so that a
+# pull request cannot vouch for itself.
+skip_unchanged_steps() {
+  local step record
+  record=$(git show "${CI_BASE:-HEAD}:.ci/passed" 2>/dev/null || true)
+  for step in "${!hashes[@]}"; do
+    if grep -qxF "$step ${hashes[$step]}" <<<"$record"; then skip_reasons[$step]="it has passed with the same files"; fi
+  done
 }
 
-# only_if_time_allows PERCENT STEP... makes `steps` skip steps that would end after `time_limit` seconds. They are expected
-# to take PERCENT of the time that has passed since `start_time`, which makes the estimate independent of the machine.
+# Writes .build/passed: the committed record, updated only for the steps that have passed in this run.
+record_passed_steps() {
+  local step
+  cp .ci/passed .build/passed
+  for step in "${!hashes[@]}"; do
+    grep -qxF "$step passed" "$step_times" || continue
+    sed -i "/^$step /d" .build/passed
+    echo "$step ${hashes[$step]}" >>.build/passed
+  done
+  LC_ALL=C sort -o .build/passed .build/passed
+  cmp -s .ci/passed .build/passed || echo "To record the steps that have passed, copy .build/passed to .ci/passed, and commit it."
+}
+
+# only_if_time_allows SECONDS STEP... makes `steps` skip steps that need so long, if they would end after `time_limit`.
 time_limit=
-start_time=0
 unfinished=()
 only_if_time_allows() {
   local step
-  if [ -z "$time_limit" ] || ((SECONDS + (SECONDS - start_time) * $1 / 100 <= time_limit)); then return; fi
+  if [ -z "$time_limit" ] || ((SECONDS + $1 <= time_limit)); then return; fi
   for step in "${@:2}"; do
     [ -z "${skip_reasons[$step]-}" ] || continue
     skip_reasons[$step]="this machine would not finish it within $((time_limit / 60)) minutes"

@@ -24,7 +24,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          # .ci/run compares a pull request with its base.
+          # .ci/run reads the record of passed steps from a pull request's base.
           fetch-depth: 0
           persist-credentials: false
 
