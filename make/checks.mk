@@ -11,6 +11,11 @@ lint:
 api: test-build
 	python3 .ci/api.py $(QUICK_DIR)/release
 
+## manifest-tests: checks what EDDY_TESTS selects, and that a dependent package is rebuilt when Eddy changes
+.PHONY: manifest-tests
+manifest-tests:
+	python3 Tests/Manifest/run.py
+
 ## examples: builds and tests the packages in Examples/, and the Swift starters outside the repository
 EXAMPLES = Bank Greeter Lock Register Tickets
 .PHONY: examples
