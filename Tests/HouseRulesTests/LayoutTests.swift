@@ -37,7 +37,8 @@ import Testing
     ("CEddyPage", ["Report"]),
   ])
   func fewModulesImportTheCModules(module: String, importers: [String]) throws {
-    let found = try SourceTree.files(["Sources"]).filter { $0.text.contains("import \(module)\n") }
+    let line = try Pattern("import \(module)\n")
+    let found = try SourceTree.files(["Sources"]).filter { line.isFound(in: $0.text) }
     expectEqual(Set(found.map(\.module)), Set(importers))
   }
 
@@ -55,7 +56,8 @@ import Testing
   /// a copy is destroyed that was not made. A getter copies instead.
   @Test func noAccessorYieldsForReading() throws {
     let files = try SourceTree.files(["Sources", "Examples"])
-    expectEqual(files.filter { $0.code.contains { $0.contains("_read" + " {") } }.map(\.path), [])
+    let accessor = try Pattern(#"_read \{"#)
+    expectEqual(files.filter { accessor.isFound(in: $0.text) }.map(\.path), [])
   }
 
   @Test func nothingIsLeftForLater() throws {

@@ -29,6 +29,16 @@ import Testing
     try expectEqual(lines(matching: #".*[( ]\.long[,)]"#), named)
   }
 
+  /// `make test` compiles nothing in the directories named `Long`, and `make test-long` runs only the suites of that name.
+  @Test func longTestsAreInTheirOwnDirectories() throws {
+    try expectEach(lines(matching: #".*(?:struct|class) Long \{"#)) { $0.contains("Tests/Long/") }
+    let longSuite = try Pattern(#"(?ms)^( *)@Suite\([.]long\b.*?^\1\}"#)
+    for file in try SourceTree.files(["Tests"]) where file.path.contains("Tests/Long/") {
+      let tests = { (text: String) in text.components(separatedBy: "@Test").count }
+      expectEqual(tests(longSuite.matches(in: file.text).joined()), tests(file.text), "\(file.path)")
+    }
+  }
+
   @Test(arguments: 0..<3 * ThreadPool.size) func onlyAFewCasesRunAtATime(_: Int) async throws {
     let running = Self.running.add(1, ordering: .sequentiallyConsistent).newValue
     defer { Self.running.subtract(1, ordering: .sequentiallyConsistent) }

@@ -4,9 +4,9 @@ package import Testing
 private let environment = ProcessInfo.processInfo.environment
 
 extension Trait where Self == ConditionTrait {
-  /// For the suites named `Long`, which `make test-long` selects by that name.
+  /// For the suites named `Long`, which `make test-long` selects by that name. `EDDY_TESTS=all` only compiles them.
   package static var long: Self {
-    .enabled(if: environment["EDDY_LONG_TESTS"] != nil, "only for make test-long")
+    .enabled(if: environment["EDDY_LONG_TESTS"] != nil, "long tests need make test-long or EDDY_LONG_TESTS=1")
   }
 }
 
