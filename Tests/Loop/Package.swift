@@ -2,7 +2,7 @@
 import PackageDescription
 
 // The event loop, the timers and their tests, without the rest of Eddy: `swift test --package-path Tests/Loop`.
-// `swift test` in the root compiles every test before it runs any. The directories here are links to the real ones.
+// `swift test` in the root compiles all of Eddy before it runs any test. The directories here are links to the real ones.
 let package = Package(
   name: "loop",
   targets: [
