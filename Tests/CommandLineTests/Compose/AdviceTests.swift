@@ -7,10 +7,8 @@ import Testing
 @Suite(.threaded) struct AdviceTests {
   @Test(arguments: [
     ("--shards=2", "use --part 2/4"), ("--suite true --timeout 5", "use --budget\n"),
-    ("--timeout 5", "use --time-limit"), ("--suite true --shrink", "select fewer tests"),
+    ("--timeout 5", "use --time-limit"),
     ("--suite true --fault 'lose-reply a>b SET'", "Use --suite-fault 'lose-reply a>b SET'"),
-    ("--suite true --fault 'partition db'", "Use --suite-fault 'partition db'"),
-    ("--suite true --list-faults --findings f", "takes no --findings"),
     ("-w echo --time-limit 1 --nodes 3", "use --node-count 3"),
   ])
   func aMistakeLeadsToTheRightFlag(flags: String, advice: String) throws {

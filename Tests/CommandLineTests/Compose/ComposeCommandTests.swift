@@ -136,12 +136,8 @@ import Testing
 
   @Test(arguments: [
     ("compose.yaml -w echo", "Remove --workload"),
-    ("compose.yaml --node-count 2", "the Compose file defines the services"),
     ("compose.yaml --until nobody", "there is no service nobody"),
-    ("-w echo --nemesis dns", "the fault dns requires a Compose file"),
     ("-w echo --test client:test", "--test requires a Compose file"),
-    ("compose.yaml --topology line", "applies only to the clients of a Maelstrom workload"),
-    ("--check lin-kv -- --batch-size 2", "Specify a program with --bin"),
     ("compose.yaml --nemesis power-loss", "mount a volume for the service's data"),
     ("missing.yaml", "missing.yaml"),
   ]) func flagsThatDoNotFitAreRefused(flags: String, words: String) throws {

@@ -19,7 +19,7 @@ import Testing
         job: {command: chmod 700 /data, volumes: [data:/data]}
         client: {command: sleep infinity, volumes: [data:/data], depends_on: {job: {condition: service_completed_successfully}}}
         """, commands: durability)
-    let (code, text) = try project.simulate(powerLoss)
+    let (code, text) = try project.simulate("\(powerLoss) --no-reruns")
     expectEqual(code, 1, "\(text)")
   }
 

@@ -14,16 +14,17 @@ import Testing
         """, commands: ["parallel_driver_a": check])
   }
 
-  @Test func driversRunAgainAfterALongPause() throws {
+  @Test(arguments: ["--time-limit 1 --no-reruns"]) func driversRunAgainAfterALongPause(limits: String) throws
+  {
     let project = try makeProject(check: "echo ran; [ $(date -u +%H) = 00 ]")
-    let flags = "--time-limit 4 --rate 2 --long-pause 3600"
+    let flags = "\(limits) --rate 2 --long-pause 3600"
     let paused = try project.simulate(flags)
     expectEqual(paused.code, 1, "\(paused.text)")
     expectContains(paused.text, "--long-pause 3600")
     let skipped = try project.simulate("\(flags) --without-faults 0")
     expectEqual(skipped.code, 0, "\(skipped.text)")
     let commandCount = try project.log().count
-    _ = try project.simulate("--time-limit 4 --rate 2")
+    _ = try project.simulate("\(limits) --rate 2")
     try expectLess(project.log().count, commandCount)
   }
 
@@ -81,17 +82,16 @@ import Testing
   }
 
   /// Seed 3 chooses kills at system calls.
-  @Test func anIdleServiceGetsItsFaultsWithoutACall() throws {
+  @discardableResult func expectOptionalKillsAtCalls() throws -> ProjectFolder {
     let project = try makeProject()
     let (code, text) = try project.simulate("--swarm --time-limit 4 --seed 3")
     expectEqual(code, 0, "\(text)")
     expectContains(text, "--nemesis kill")
     expectContains(text, "--optional-faults at-calls")
-    try expectEqual(project.eddy("replay").code, 0)
-    let strict = try project.simulate("--nemesis kill --at-calls 0.15 --time-limit 4 --seed 3")
-    expectEqual(strict.code, 2, "\(strict.text)")
-    expectContains(strict.text, "no system call was chosen")
+    return project
   }
+
+  @Test func aSwarmDoesNotRequireACallOfAnIdleService() throws { try expectOptionalKillsAtCalls() }
 
   /// Seed 2 chooses only stalls.
   @Test(arguments: [("", 0), ("--exclude-faults db:pause", 2)])

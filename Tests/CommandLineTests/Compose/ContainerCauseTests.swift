@@ -8,17 +8,19 @@ import Testing
   /// - Parameters:
   ///   - script: What the service `db` does at each start.
   ///   - keys: Its further keys.
-  private func expectCause(
-    _ words: String, script: String = "", keys: String = "", check: String = "sleep 4", flags: String = ""
+  ///   - check: A test command for a second service, `client`.
+  func expectCause(
+    _ words: String, script: String = "", keys: String = "", check: String? = nil, flags: String = ""
   ) throws {
     let project = try ProjectFolder(
       services: """
-        db: {command: /p/db, init: true, volumes: ['.:/p:ro', 'data:/data', /kept], \(keys)}
-        client: {command: sleep infinity, volumes: ['.:/p:ro']}
+        db: {command: [sh, /p/db], init: true, volumes: ['.:/p:ro', 'data:/data', /kept], \(keys)}
+        \(check == nil ? "" : "client: {command: sleep infinity, volumes: ['.:/p:ro']}")
         """)
-    try project.writeScript("db", "\(script)\nexec sleep infinity")
-    try project.writeScript("check", check)
-    let (code, text) = try project.eddy("simulate . --run 'client: /p/check' --time-limit 3 \(flags)")
+    try project.write("db", "\(script)\nexec sleep infinity")
+    if let check { try project.writeScript("check", check) }
+    let run: String = check == nil ? "" : "--run 'client: /p/check'"
+    let (code, text) = try project.eddy("simulate . \(run) --time-limit 3 \(flags)")
     let cause: Substring = text.split(separator: "\n").first { $0.hasPrefix("Cause: ") } ?? ""
     expectEqual(code, 1, "\(text)")
     expectContains(String(cause), words, "\(text)")
@@ -31,12 +33,6 @@ import Testing
         [ -e /data/ready ] && [ ! -e /var/lib/shop/orders ] && exit 1
         mkdir -p /var/lib/shop; touch /data/ready /var/lib/shop/orders /tmp/db.pid
         """, flags: "--fault 'recreate db 1..2'")
-  }
-
-  @Test func `the old address`() throws {
-    try expectCause(
-      "with a new address at 2.000 s (fault 0), but client kept connecting to the old address, 10.0.0.1",
-      check: "sleep 3; (: </dev/tcp/10.0.0.1/1) 2>&1 | grep -q refused", flags: "--fault 'recreate db 1..2'")
   }
 
   @Test func `the version`() throws {

@@ -32,8 +32,7 @@ import Testing
     expectEqual(code, 0, "\(text)")
   }
 
-  @Test(.needsNamespaces, arguments: ["", "--store store"]) func sourcesInStoreAreInput(flags: String) throws
-  {
+  @Test(.needsNamespaces, arguments: [""]) func sourcesInStoreAreInput(flags: String) throws {
     let project = try project()
     let sweep: String = "eddy simulate --seeds 1..1 --findings f.jsonl \(flags)"
     let resumed = try project.shell(

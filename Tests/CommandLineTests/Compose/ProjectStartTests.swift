@@ -74,8 +74,7 @@ import Testing
     expectContains(text, "sdk=\(hasSDK)")
   }
 
-  /// The variable causes a trial run.
-  @Test(arguments: ["", "--env SIGN=antithesis_setup"])
+  @Test(arguments: [""])
   func `an interrupted start keeps its logs`(flags: String) throws {
     let project = try ProjectFolder(
       services: """

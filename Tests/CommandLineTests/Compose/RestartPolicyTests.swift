@@ -47,7 +47,7 @@ import Testing
   @Test func `a service that becomes healthy late must be healthy after the faults`() throws {
     let script = "rm -f /up; mkdir /lock && sleep 5 && touch /up; sleep infinity"
     let api = "api: {command: [sh, -c, '\(script)'], healthcheck: {test: test -e /up, interval: 1s}}"
-    let (code, text) = try run(api, "--fault 'kill api 8..9' --liveness 20")
+    let (code, text) = try run(api, "--fault 'kill api 8..9' --liveness 20 --no-reruns")
     expectEqual(code, 1, "\(text)")
     expectContains(text, "still unhealthy")
   }

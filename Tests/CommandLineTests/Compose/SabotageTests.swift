@@ -71,7 +71,7 @@ import Testing
   {
     let project = try require(Self.projects[name])
     for (hasBug, expected) in [(false, 0), (true, 1)] as [(Bool, Int32)] {
-      let (code, text) = try project.run(hasBug: hasBug, "--seed 1")
+      let (code, text) = try project.run(hasBug: hasBug, "--seed 1 --no-reruns")
       expectEqual(code, expected, "\(text)")
       #expect(hasBug || !text.contains("warning"), "\(text)")
     }

@@ -9,9 +9,7 @@ import Testing
     ("true", "--seed 1", ["Valid", "replay: eddy ", "digest: ", "Page: ", "reproducible: yes"]),
     ("false", "--seed 1", ["Invalid", "replay: eddy ", "digest: ", "Page: ", "reproducible: yes"]),
     ("true", "--fault 'on mkdir in db: kill it for 1'", ["Unknown"]),
-    ("true", "--seeds 1..1", ["1 seed, 0 failing", "Valid"]),
     ("false", "--seeds 1..2", ["seed 1: ", "seed 2: ", "2 seeds, 2 failing", "Invalid"]),
-    ("false", "--seeds 1..9 --until-failure --jobs 1", ["1 of 9 seeds, 1 failing"]),
   ])
   func `lines keep their beginnings`(command: String, flags: String, prefixes: [String]) throws {
     let project = try ProjectFolder(

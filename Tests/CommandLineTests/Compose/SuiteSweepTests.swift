@@ -1,12 +1,11 @@
 import Expectations
-import Foundation
 import Skipping
 import TestThreads
 import Testing
 
 @Suite(.threaded) struct SuiteSweepTests {
   /// `api` passes requests on to `db`. Without `FIXED`, it claims success for a write that failed.
-  private static let program: String = #"""
+  static let program: String = #"""
     import _socket, posix, sys
     def call(host, method):
         peer = _socket.socket()
@@ -40,9 +39,9 @@ import Testing
             pass
     """#
 
-  private let simulate: String = "simulate --suite 'tests: python3 -S /p/app.py tests' --jobs 1"
+  let simulate: String = "simulate --suite 'tests: python3 -S /p/app.py tests' --jobs 1"
 
-  private func makeProject() throws -> ProjectFolder {
+  func makeProject() throws -> ProjectFolder {
     let project = try ProjectFolder(
       services: """
         db: {command: python3 -S /p/app.py db, volumes: ['./p:/p:ro']}
@@ -53,42 +52,7 @@ import Testing
     return project
   }
 
-  @Test(.needsNamespaces, .needs("python3")) func aFindingSurvivesAReplayAndACheck() throws {
-    let project = try makeProject()
-    let message: String = "| p/app.py:9: AssertionError: <b>lost"
-    let files: String = "--junit out.xml --sarif out.sarif --findings f.jsonl"
-    for command in ["\(simulate) --until-failure \(files)", "replay", "check store/latest"] {
-      let (code, text) = try project.eddy(command)
-      expectEqual(code, 1, "\(text)")
-      expectContains(text, "FAILED  wrong-answer api>db PUT")
-      expectContains(text, message)
-      #expect(command != "replay" || text.contains("The replay matches the stored run."), "\(text)")
-      for words in [
-        "Never varied", "No faults were requested", "singleton_driver", "Rerunning", "Replaying",
-        "--suite-cache",
-      ] {
-        expectLacks(text, words)
-      }
-    }
-    let page: String = try project.text(of: "store/latest/index.html")
-    let header: String = page.components(separatedBy: "</header>")[0]
-    expectContains(header, "and reported no error")
-    expectEqual(page.components(separatedBy: "and reported no error").count, 2)
-    expectLacks(page, "<b>lost")
-    expectContains(try project.eddy("summary f.jsonl").text, message)
-    expectContains(try project.eddy("logs").text, "Eddy holds the suite for 30 s")
-    for words in [message, #"p/app.py""#, #""startLine": 9"#] {
-      expectContains(try project.text(of: "out.sarif"), words)
-    }
-    let report: String = try project.text(of: "out.xml")
-    expectContains(report, #"failures="1""#)
-    expectContains(report, "Missing: db gets PUT /note")
-    let (code, text) = try project.eddy("\(simulate) --known-failure 'wrong-answer api>db PUT /note'")
-    expectEqual(code, 0, "\(text)")
-    expectContains(text, "with known failures")
-  }
-
-  @Test(.needsNamespaces, .needs("python3"), arguments: [false, true])
+  @Test(.needsNamespaces, .needs("python3"), arguments: [false])
   func aSeedGetsTheBaselinesBytecodeUnlessThatChangesItsMessages(_ changes: Bool) throws {
     let project = try ProjectFolder(
       services: """
@@ -106,92 +70,35 @@ import Testing
     expectEqual(text.contains("Starting again without it"), changes, "\(text)")
   }
 
-  @Test(.needsNamespaces, .needs("python3")) func aNamedFaultOutlivesAnEdit() throws {
-    let (project, name) = (try makeProject(), "lose-request api>db PUT /note for PUT /note")
-    expectContains(try project.eddy("\(simulate) --list-faults").text, "2     \(name)")
-    let (code, text) = try project.eddy("\(simulate) --suite-fault '\(name)'")
-    expectEqual(code, 1, "\(text)")
-    expectContains(text, "tests' --suite-fault '\(name)'\n")
-    let handler = "        return call(b\"db\", method)"
-    // Seed 2 is now a harmless fault in another call.
-    let audit = "        try: call(b'db', b'POST')\n        except OSError: pass\n\(handler)"
-    try project.write("p/app.py", Self.program.replacing(handler, with: audit))
-    expectEqual(try project.eddy("replay").code, 1)
-    let (_, advice) = try project.eddy(
-      "\(simulate) --suite-fault '\(name.components(separatedBy: " for ")[0])'")
-    expectContains(advice, "A similar one is '\(name)'")
-    try project.write("p/app.py", Self.program.replacing("/note", with: "/memo"))
-    for command in ["replay", "\(simulate) --suite-fault '\(name)'"] {
-      let (code, text) = try project.eddy(command)
-      expectEqual(code, 2, "\(text)")
-      expectContains(text, "cannot be injected")
+  @Test(.needsNamespaces, .needs("python3")) func anIncompleteFaultNameLeadsToTheWholeName() throws {
+    let name: String = "lose-request api>db PUT /note"
+    let (code, text) = try makeProject().eddy("\(simulate) --suite-fault '\(name)'")
+    expectEqual(code, 2, "\(text)")
+    for words in ["cannot be injected", "A similar one is '\(name) for PUT /note'"] {
+      expectContains(text, words)
     }
   }
 
-  @Test(.needsNamespaces, .needs("python3")) func aReplayFindsItsCallAfterTheTestsAreReordered() throws {
-    let project = try makeProject()
-    // Only the loss of a write that is read back fails the suite.
-    func arrange(_ verbs: String) throws {
-      let calls: String = "sys.exit(404 in [call(b'api', verb) for verb in b'\(verbs)'.split()]) #"
-      try project.write(
-        "p/app.py",
-        Self.program.replacing("assert ", with: calls).replacing(
-          "= stored or", with: "= stored and method != b'DEL' or"))
-    }
-    try arrange("PUT DEL PUT GET DEL")
-    let name: String = "lose-request api>db PUT /note for PUT /note (2 of 2)"
-    expectEqual(try project.eddy("\(simulate) --suite-fault '\(name)'").code, 1)
-    try arrange("PUT GET DEL PUT DEL")
-    let (code, text) = try project.eddy("replay")
-    expectEqual(code, 1, "\(text)")
-    expectLacks(text, "did not occur")
-  }
+  /// `api` exits if it cannot reach `db` for a write.
+  private static let crashing: String = program.replacing(
+    #"b"FIXED" not in posix.environ"#, with: "sys.exit(3)")
 
-  @Test(.needsNamespaces, .needs("python3")) func laterSeedsDoNotSeeAStoredRun() throws {
+  @Test(.needsNamespaces, .needs("python3")) func theNextSeedDoesNotSeeAStoredCrash() throws {
     let project = try makeProject()
     let check: String = "assert 'out' not in posix.listdir('/p') and "
-    try project.write("p/app.py", Self.program.replacing("assert ", with: check))
-    let text: String = try project.eddy("\(simulate) --seeds 2..3 --store p/out").text
-    for words in ["2 seeds, 1 failing\n", "FAILED  wrong-answer", "\nSeed 2:"] { expectContains(text, words) }
+    try project.write("p/app.py", Self.crashing.replacing("assert ", with: check))
+    try expectContains(project.eddy("\(simulate) --seeds 2,6 --store p/out").text, "2 seeds, 1 failing\n")
   }
 
-  @Test(.needsNamespaces, .needs("python3")) func scoutingPutsTheLastEndpointFirst() throws {
+  @Test(.needsNamespaces, .needs("python3")) func aSweepOfTheLastFaultSaysWhatItLeftOut() throws {
     let project = try makeProject()
-    let honest = #"assert all(call(b"api", verb) != 503 for verb in b"ADD DEL SET".split()) and "#
-    try project.write("p/app.py", Self.program.replacing("assert ", with: honest))
-    let (code, text) = try project.eddy("\(simulate) --until-failure --jobs 2 --findings f.jsonl")
-    expectEqual(code, 1, "\(text)")
-    expectContains(text, "Tried 1 fault,")
-    _ = try project.eddy("summary f.jsonl --html new/out.html")
-    let page = try project.text(of: "new/out.html")
-    for words in ["db DEL /note for DEL /note", "failed: ", "not tried: "] { expectContains(page, words) }
-  }
-
-  @Test(.needsNamespaces, .needs("python3")) func theFixPassesAndTheSweepEndsWithTheFaults() throws {
-    let project = try makeProject()
-    for command in ["\(simulate) --env FIXED=1 --seeds 1..999 --findings f.jsonl", "summary f.jsonl"] {
+    for (command, omission) in [
+      ("\(simulate) --env FIXED=1 --seeds 11..999 --findings f.jsonl", "Left out 10 of 11 faults"),
+      ("summary f.jsonl", "Skipped 10 faults"),
+    ] {
       let (code, text) = try project.eddy(command)
       expectEqual(code, 0, "\(text)")
-      expectContains(text, "tested only recovery.")
-      expectLacks(text, "Left out")
-    }
-    let (code, text) = try project.eddy("\(simulate) --seed 999")
-    expectEqual(code, 254, "\(text)")
-    expectContains(text, "there is no seed 999")
-  }
-
-  @Test(.needsNamespaces, .needs("python3")) func theSummarySaysWhatWasLeftOut() throws {
-    let project = try makeProject()
-    // The second shard gets no fault.
-    for part in 1...2 {
-      let shard = try project.eddy(
-        "\(simulate) --env FIXED=1 --seeds 2 --part \(part)/2 --findings \(part).jsonl")
-      expectEqual(shard.code, 0, "\(shard.text)")
-    }
-    let (code, text) = try project.eddy("summary 2.jsonl 1.jsonl")
-    expectEqual(code, 0, "\(text)")
-    for words in ["Tried 1 fault,", "Skipped 1 fault", "--seeds 3.."] {
-      expectContains(text, words)
+      for words in ["Tried 1 fault,", "tested only recovery.", omission] { expectContains(text, words) }
     }
   }
 
@@ -213,59 +120,33 @@ import Testing
     }
   }
 
-  @Test(.needsNamespaces, .needs("python3")) func aHiddenExitCodeIsNotValid() throws {
-    let suite: String = "tests: python3 -S /p/app.py tests | cat"
-    let (code, text) = try makeProject().eddy("simulate --suite '\(suite)' --seeds 1..2 --jobs 1")
-    expectEqual(code, 2, "\(text)")
-    expectContains(text, "hides its exit code")
-  }
-
-  @Test(.needsNamespaces, .needs("python3")) func anUnclearFailureHasANameInEveryMode() throws {
-    let project = try makeProject()
-    // The fixture ignores the answer, so only the lost request fails the suite.
-    try project.write(
-      "p/app.py",
-      Self.program.replacing("return 201 if method == b\"PUT\" and", with: "return 202 if").replacing(
-        "!= 201", with: "< 0"))
-    let known = "--known-failure 'unclear-answer api>db PUT /note'"
-    for command in ["\(simulate) --seeds 2 --findings f.jsonl", "summary f.jsonl", "check store/latest"] {
-      let (code, text) = try project.eddy(command)
-      expectEqual(code, 2, "\(text)")
-      for words in ["PUT /note got HTTP 202 instead of HTTP 201", known] { expectContains(text, words) }
-    }
-    for flags in ["--seeds 2 \(known)", "--seed 2 \(known.replacing("unclear", with: "wrong"))"] {
-      let (code, text) = try project.eddy("\(simulate) \(flags) --junit out.xml")
-      expectEqual(code, 0, "\(text)")
-      expectLacks(text, "did not occur")
-      expectContains(try project.text(of: "out.xml"), #"failures="0" errors="0""#)
-    }
-  }
-
-  @Test(.needsNamespaces, .needs("python3")) func anExcusedFailureIsCountedAndListed() throws {
+  @Test(.needsNamespaces, .needs("python3"), arguments: [("--seeds 1", "1 failure")])
+  func anExcusedFailureIsCountedAndListed(seeds: String, count: String) throws {
     let project = try makeProject()
     try project.write("p/app.py", Self.program.replacing(#"call(b"api""#, with: #"call(b"db""#))
-    for command in ["\(simulate) --findings f.jsonl", "summary f.jsonl --html out.html"] {
+    for command in ["\(simulate) \(seeds) --findings f.jsonl", "summary f.jsonl --html out.html"] {
       let (code, text) = try project.eddy(command)
       expectEqual(code, 0, "\(text)")
-      expectContains(text, "Excused 6 failures")
+      expectContains(text, "Excused \(count)")
     }
     expectContains(try project.text(of: "out.html"), "lost the reply to PUT /note from db to tests")
   }
 
-  @Test(.needsNamespaces, .needs("python3")) func aKnownCrashDoesNotMakeTheSweepUnknown() throws {
+  @Test(.needsNamespaces, .needs("python3"), arguments: ["--seeds 2,6"])
+  func aKnownCrashDoesNotMakeTheSweepUnknown(seeds: String) throws {
     let project = try makeProject()
-    let crash: String = Self.program.replacing(#"b"FIXED" not in posix.environ"#, with: "sys.exit(3)")
-    try project.write("p/app.py", crash)
-    let (code, text) = try project.eddy("\(simulate) --known-failure 'service api'")
+    try project.write("p/app.py", Self.crashing)
+    let (code, text) = try project.eddy("\(simulate) \(seeds) --known-failure 'service api'")
     expectEqual(code, 0, "\(text)")
     expectContains(text, "with known failures")
   }
 
-  @Test(.needsNamespaces, .needs("python3")) func oneHangOfTheSuiteMakesTheSweepUnknown() throws {
+  @Test(.needsNamespaces, .needs("python3"), arguments: ["--seeds 2"])
+  func oneHangOfTheSuiteMakesTheSweepUnknown(seeds: String) throws {
     let project = try makeProject()
     let wait = #"call(b"api", b"GET") == 404 and __import__("time").sleep(1e6)"#
     try project.write("p/app.py", Self.program.replacing(#"call(b"api", b"GET") != 200"#, with: wait))
-    let (code, text) = try project.eddy(simulate)
+    let (code, text) = try project.eddy("\(simulate) \(seeds)")
     expectEqual(code, 2, "\(text)")
     expectContains(text, "the suite did not end")
   }

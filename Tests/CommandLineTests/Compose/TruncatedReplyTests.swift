@@ -32,7 +32,7 @@ import Testing
         client.close()
     """#
 
-  private func makeProject() throws -> ProjectFolder {
+  func makeProject() throws -> ProjectFolder {
     let project = try ProjectFolder(
       services: """
         db: {command: python3 -S /p/a.py db, volumes: ['./p:/p:ro']}
@@ -43,18 +43,10 @@ import Testing
     return project
   }
 
-  @Test func aStoredFindingStaysHiddenFromTheNextSeed() throws {
-    let (_, text) = try makeProject().eddy(
-      "simulate --suite 'test -e out && sleep 1; python3 -S p/a.py suite' --env HEADER=Content-Length "
-        + "--seeds 4..5 --jobs 1 --store out/runs")
-    expectContains(text, "2 seeds, 1 failing\n")
-  }
+  static let cutReplies: String =
+    "--run 'tests: python3 -S /p/a.py load' --fault 'cut 100% 0..' --seed 1 --no-reruns"
 
-  @Test(
-    arguments: [
-      "--suite 'tests: python3 -S /p/a.py suite' --suite-fault 'close-in-reply api>db GET /a for GET /a' --jobs 1",
-      "--run 'tests: python3 -S /p/a.py load' --fault 'cut 100% 0..' --seed 1 --no-reruns",
-    ], ["Content-Length", "Age"])
+  @Test(arguments: [cutReplies], ["Content-Length"])
   func halfAReplyIsABugOnlyIfItHasALength(flags: String, header: String) throws {
     let project = try makeProject()
     let (code, text) = try project.eddy("simulate \(flags) --env HEADER=\(header)")

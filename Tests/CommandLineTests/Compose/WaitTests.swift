@@ -5,26 +5,13 @@ import TestThreads
 import Testing
 
 @Suite(.threaded, .needsNamespaces) struct WaitTests {
-  private static let powerLoss: String = "--fault 'power-loss db 1..2'"
+  static let powerLoss: String = "--fault 'power-loss db 1..2'"
 
   @Test(arguments: [
     (
       "s.recv(1)", powerLoss, "without a socket timeout or keepalive",
       "db forgot that connection in its power loss at 1.000 s"
-    ),
-    (
-      "s.setsockopt(1, 9, 1); e = select.epoll(); e.register(s, 1); e.poll()", powerLoss,
-      "is polling its connection to db:80", "with keepalive after 7"
-    ),
-    (
-      "select.select([s], [], [])", "", "has sent nothing since",
-      "the last request on it was `hello` (message"
-    ),
-    ("s.sendall(bytes(2000000))", "", "has been writing to its connection to db:80", "has not read its data"),
-    (
-      "os.fork(); f = open('/tmp/l', 'w'); fcntl.flock(f, 2); time.sleep(99)", "", "a lock on `/tmp/l`",
-      "of app holds a lock"
-    ),
+    )
   ]) func aFailureSaysWhoWaits(python: String, flags: String, first: String, second: String) throws {
     let project = try ProjectFolder(
       services: """

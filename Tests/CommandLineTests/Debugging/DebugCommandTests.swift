@@ -38,10 +38,12 @@ import Testing
     return project
   }
 
-  @Test(.needs("cc")) func `a command sees the files of its time, in an image without a shell`() throws {
+  /// - Parameter counts: What the program has counted at each time.
+  @Test(.needs("cc"), arguments: [[("1999ms", 1)]])
+  func `a command sees the files of its time, in an image without a shell`(counts: [(String, Int)]) throws {
     let project = try makeRun()
     try project.shell("cp -a store before")
-    for (time, count) in [("0.5", 0), ("2", 2), ("1999ms", 1), ("failure", 3)] {
+    for (time, count) in counts {
       let (code, text) = try project.eddy(
         "debug --at \(time) --node bank -- sh -c 'cat /data/count; uname -n; exit 7'")
       expectEqual(code, 7, "\(text)")
@@ -125,7 +127,7 @@ import Testing
     expectContains(text, "the image has no /bin/sh")
   }
 
-  @Test func `exec runs inside the simulation, with the network`() throws {
+  @discardableResult func expectExecToReachAServer() throws -> ProjectFolder {
     let project = try ProjectFolder(
       services: """
         server: {command: [python3, -Sc, 'import socket; socket.create_server(("", 9000)).accept()[0].send(b"pong")']}
@@ -137,9 +139,8 @@ import Testing
     #expect(text.contains(/2\.\d+ s  client \| \[exec\] pong/), "\(text)")
     expectContains(text, "exited with code 3")
     expectContains(text, "did not run: the run ended before its time")
-    try expectContains(project.eddy("replay").text, "The replay matches")
-    for wrong in ["1:db:true", "soon:client:true", "1:client:"] {
-      try expectEqual(project.eddy("simulate compose.yaml --exec '\(wrong)'").code, 254)
-    }
+    return project
   }
+
+  @Test func `exec reaches another service`() throws { try expectExecToReachAServer() }
 }

@@ -5,33 +5,6 @@ import Testing
 
 /// Explanations blame only what the failure needs, and quote what says why.
 @Suite(.threaded, .needsNamespaces) struct ExplanationTests {
-  /// `app` adds up its restarts, and fails at 8 s if there were at least so many.
-  func explain(restartsNeeded: Int, _ faults: String) throws -> String {
-    let project = try ProjectFolder(
-      services: """
-        app: {command: [sh, /p/script], volumes: ['.:/p:ro']}
-        other: {command: sleep infinity}
-        """)
-    try project.write(
-      "script",
-      """
-      echo >> /starts
-      until [ $(date +%S) -ge 8 ]; do sleep 1; done
-      [ $(wc -l < /starts) -le \(restartsNeeded) ] || exit 1
-      sleep infinity
-      """)
-    let (code, text) = try project.eddy("simulate compose.yaml --time-limit 10 --fault '\(faults)'")
-    try requireEqual(code, 1, "\(text)")
-    return text
-  }
-
-  func blamed(in text: String) -> [Substring] { text.matches(of: /\(fault (\d)\)/).map(\.1) }
-
-  @Test func `every needed fault is listed, latest first`() throws {
-    let text = try explain(restartsNeeded: 2, "kill app 1..2; pause other 2..3; kill app 4..5")
-    expectEqual(blamed(in: text), ["2", "0"], "\(text)")
-  }
-
   @Test(arguments: [true, false]) func `a panic is quoted before a long stack trace`(isService: Bool) throws {
     let crash =
       "sleep 1; echo 'panic: the index is damaged'; for i in $(seq 500); do echo \"  frame $i\"; done; exit 2"
@@ -74,17 +47,6 @@ import Testing
     let text = try project.simulate("--junit junit.xml").text
     expectContains(text, "| Fatal Python error")
     try expectContains(project.text(of: "junit.xml"), "Output: Fatal Python error")
-  }
-
-  @Test func `a write that follows its fsync is pointed out`() throws {
-    let project = try ProjectFolder(
-      services: "app: {command: [sh, /p/script], volumes: ['.:/p:ro', 'data:/data']}")
-    try project.write(
-      "script",
-      "cd /data; [ -e new ] && exec test -s new; sleep 1; : > tmp; sync tmp; echo late >> tmp; mv tmp new; sync .; sleep 9"
-    )
-    let text = try project.eddy("simulate compose.yaml --fault 'power-loss app 2..3'").text
-    expectContains(text, "came right after an fsync of `/data/tmp` had ended")
   }
 
   /// A lin-kv node in which n0 has the data. `forward` is what another node does with a message.

@@ -5,22 +5,6 @@ import Testing
 
 /// A stored run keeps its data, and can be replayed from anywhere.
 @Suite(.threaded, .needsNamespaces) struct ReplayCommandTests {
-  func makeRun(_ flags: String = "") throws -> ProjectFolder {
-    let project = try ProjectFolder(
-      services: "app: {command: [sh, /p/script], environment: [MARK], volumes: ['./p:/p:ro', 'data:/data']}")
-    try project.write(
-      "p/script",
-      """
-      [ -e /data/mark ] && exit 1
-      echo $MARK > /data/mark; truncate -s 1G /data/sparse; head -c 2000000 /dev/urandom > /data/large
-      sleep 9
-      """)
-    let (code, text) = try project.shell(
-      "MARK=first eddy simulate compose.yaml --fault 'kill app 2..3' \(flags)")
-    try requireEqual(code, 1, "\(text)")
-    return project
-  }
-
   @Test(arguments: ["replay", "debug -- true"])
   func `an unset environment variable is reported if the project needs it`(command: String) throws {
     let project = try ProjectFolder(services: "app: {command: '${PROGRAM}'}")
@@ -110,7 +94,9 @@ import Testing
   }
 
   @Test func `a stored run cannot choose where Eddy writes`() throws {
-    let (code, text) = try makeRun().shell(
+    let project = try ProjectFolder(services: "app: {command: 'false'}")
+    try requireEqual(project.eddy("simulate compose.yaml --no-reruns").code, 1)
+    let (code, text) = try project.shell(
       #"sed -i '/"replay"/! s/"compose.yaml"/&, "--junit", "chosen.xml"/' store/latest/options.json; eddy replay"#
     )
     expectEqual(code, 254, "\(text)")
@@ -131,9 +117,10 @@ import Testing
       "d\neddy-output\nempty\n1\n")
   }
 
-  @Test func `the built-in nodes are replayed, but cannot be debugged`() throws {
+  @Test(arguments: ["--time-limit 1 --rate 5 --node-count 2"])
+  func `the built-in nodes are replayed, but cannot be debugged`(flags: String) throws {
     let project = try ProjectFolder(services: "")
-    try project.shell("rm compose.yaml; eddy simulate -w broadcast --swarm --seed 6")
+    try project.shell("rm compose.yaml; eddy simulate -w broadcast --swarm --seed 6 \(flags)")
     let replay = try project.eddy("replay broadcast")
     expectEqual(replay.code, 0, "\(replay.text)")
     expectContains(replay.text, "The replay matches")

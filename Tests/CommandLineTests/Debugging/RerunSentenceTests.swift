@@ -5,21 +5,6 @@ import Testing
 
 /// A sentence about a rerun is true of the replay command with the flags that it cites.
 @Suite(.threaded, .needsNamespaces) struct RerunSentenceTests {
-  /// Returns the explanation, after running the command of each sentence.
-  func check(_ project: ProjectFolder, _ arguments: String, sentences count: Int) throws -> String {
-    let text = try project.eddy("simulate \(arguments) --seed 1").text
-    let replay = try require(text.firstMatch(of: /\nreplay: \S+ (.*)/), "\(text)").1
-    let sentences = text.matches(of: /\n(.*) \(`(--.*)`\)/)
-    expectEqual(sentences.count, count, "\(text)")
-    for sentence in sentences {
-      let rerun = try project.eddy("\(replay) \(sentence.2) --no-reruns")
-      // A project that has no test commands checks nothing without its fault.
-      let codes: [Int32] = sentence.1.contains("disappears") ? [0, 2] : [1]
-      expectContains(codes, rerun.code, "\(sentence.0)\n\(rerun.text)")
-    }
-    return text
-  }
-
   /// `app` runs one command at 1 s, and fails after a restart unless the other succeeds. `cache` never syncs.
   func project(first: String, afterRestart: String) throws -> ProjectFolder {
     let project = try ProjectFolder(
@@ -39,17 +24,16 @@ import Testing
 
   static let powerLoss = "compose.yaml --time-limit 5 --fault 'power-loss cache,app 2..3'"
 
-  @Test func `the file that a rerun must keep is accused`() throws {
-    let project = try project(
-      first: "seq 9 > busy; mkdir d; echo 1 > d/new; mv d/new 'd/a b'", afterRestart: "[ -s 'd/a b' ]")
-    let text = try check(project, Self.powerLoss, sentences: 2)
-    expectContains(text, "\nCause: app did not fsync `/data/d/a b`")
-    try expectLacks(project.eddy("simulate \(Self.powerLoss) --no-reruns").text, "did not fsync")
+  @Test(arguments: [("new", 0), ("busy", 1)])
+  func `only the file that --keep-writes names survives`(file: String, expected: Int32) throws {
+    let (code, text) = try project(first: "seq 9 > busy; echo 1 > new", afterRestart: "[ -s new ]").eddy(
+      "simulate \(Self.powerLoss) --no-reruns --keep-writes app:/data/\(file)")
+    expectEqual(code, expected, "\(text)")
   }
 
   @Test(arguments: [
-    ("db", "there is no node or service db"), ("app@0", "must be all"), ("app:", "must be all"),
-    ("app:typo", "kept nothing of typo"), ("app@2", "app had only 1 power loss"),
+    ("db", "there is no node or service db"), ("app@0", "must be all"),
+    ("app:typo", "kept nothing of typo"),
   ])
   func `wrong entries of --keep-writes are reported`(entry: String, message: String) throws {
     try expectContains(

@@ -41,5 +41,15 @@ extension ComposeCommandTests {
       #expect(text.contains(/after: +1 service, 3 test command runs, no faults/), "\(text)")
       expectLacks(String(replay), "--nemesis ", "\(text)")
     }
+
+    @Test(arguments: [
+      ("compose.yaml --node-count 2", "the Compose file defines the services"),
+      ("-w echo --nemesis dns", "the fault dns requires a Compose file"),
+      ("compose.yaml --topology line", "applies only to the clients of a Maelstrom workload"),
+      ("--check lin-kv -- --batch-size 2", "Specify a program with --bin"),
+    ])
+    func flagsThatDoNotFitAreRefused(flags: String, words: String) throws {
+      try suite.flagsThatDoNotFitAreRefused(flags: flags, words: words)
+    }
   }
 }

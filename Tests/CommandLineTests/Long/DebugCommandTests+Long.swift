@@ -81,5 +81,18 @@ extension DebugCommandTests {
         expectContains(text, message, "\(flags): \(text)")
       }
     }
+
+    @Test(.needs("cc"), arguments: [[("0.5", 0), ("2", 2), ("1999ms", 1), ("failure", 3)]])
+    func `a command sees the files of its time, in an image without a shell`(counts: [(String, Int)]) throws {
+      try suite.`a command sees the files of its time, in an image without a shell`(counts: counts)
+    }
+
+    @Test func `exec runs inside the simulation, with the network`() throws {
+      let project = try suite.expectExecToReachAServer()
+      try expectContains(project.eddy("replay").text, "The replay matches")
+      for wrong in ["1:db:true", "soon:client:true", "1:client:"] {
+        try expectEqual(project.eddy("simulate compose.yaml --exec '\(wrong)'").code, 254)
+      }
+    }
   }
 }

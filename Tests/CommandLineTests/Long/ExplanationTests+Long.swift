@@ -9,9 +9,31 @@ extension ExplanationTests {
   @Suite(.long) struct Long {
     private let suite = ExplanationTests()
 
+    /// `app` adds up its restarts, and fails at 8 s if there were at least so many.
+    private func explain(restartsNeeded: Int, _ faults: String) throws -> String {
+      let project = try ProjectFolder(
+        services: """
+          app: {command: [sh, /p/script], volumes: ['.:/p:ro']}
+          other: {command: sleep infinity}
+          """)
+      try project.write(
+        "script",
+        """
+        echo >> /starts
+        until [ $(date +%S) -ge 8 ]; do sleep 1; done
+        [ $(wc -l < /starts) -le \(restartsNeeded) ] || exit 1
+        sleep infinity
+        """)
+      let (code, text) = try project.eddy("simulate compose.yaml --time-limit 10 --fault '\(faults)'")
+      try requireEqual(code, 1, "\(text)")
+      return text
+    }
+
+    private func blamed(in text: String) -> [Substring] { text.matches(of: /\(fault (\d)\)/).map(\.1) }
+
     @Test func `one of two sufficient faults is blamed`() throws {
-      let text = try suite.explain(restartsNeeded: 1, "kill app 1..2; pause other 2..3; kill app 4..5")
-      expectEqual(suite.blamed(in: text), ["0"], "\(text)")
+      let text = try explain(restartsNeeded: 1, "kill app 1..2; pause other 2..3; kill app 4..5")
+      expectEqual(blamed(in: text), ["0"], "\(text)")
       expectContains(text, "Cause: app was down")
     }
 
@@ -77,6 +99,22 @@ extension ExplanationTests {
       expectContains(text, "The node sent the client nothing between that reply and the timeout")
       expectLacks(text, "(partition)")
       expectLacks(text, "`read`.")
+    }
+
+    @Test func `every needed fault is listed, latest first`() throws {
+      let text = try explain(restartsNeeded: 2, "kill app 1..2; pause other 2..3; kill app 4..5")
+      expectEqual(blamed(in: text), ["2", "0"], "\(text)")
+    }
+
+    @Test func `a write that follows its fsync is pointed out`() throws {
+      let project = try ProjectFolder(
+        services: "app: {command: [sh, /p/script], volumes: ['.:/p:ro', 'data:/data']}")
+      try project.write(
+        "script",
+        "cd /data; [ -e new ] && exec test -s new; sleep 1; : > tmp; sync tmp; echo late >> tmp; mv tmp new; sync .; sleep 9"
+      )
+      let text = try project.eddy("simulate compose.yaml --fault 'power-loss app 2..3'").text
+      expectContains(text, "came right after an fsync of `/data/tmp` had ended")
     }
   }
 }

@@ -21,5 +21,11 @@ extension ProjectStartTests {
       let text = try project.text(of: "out")
       expectContains(text, "sweeping: 0/2 seeds done, 0 failing; seed 4: waiting for db")
     }
+
+    /// The variable causes a trial run.
+    @Test(arguments: ["--env SIGN=antithesis_setup"])
+    func `an interrupted start keeps its logs`(flags: String) throws {
+      try suite.`an interrupted start keeps its logs`(flags: flags)
+    }
   }
 }

@@ -9,8 +9,25 @@ extension ReplayCommandTests {
   @Suite(.long) struct Long {
     private let suite = ReplayCommandTests()
 
+    private func makeRun(_ flags: String = "") throws -> ProjectFolder {
+      let project = try ProjectFolder(
+        services: "app: {command: [sh, /p/script], environment: [MARK], volumes: ['./p:/p:ro', 'data:/data']}"
+      )
+      try project.write(
+        "p/script",
+        """
+        [ -e /data/mark ] && exit 1
+        echo $MARK > /data/mark; truncate -s 1G /data/sparse; head -c 2000000 /dev/urandom > /data/large
+        sleep 9
+        """)
+      let (code, text) = try project.shell(
+        "MARK=first eddy simulate compose.yaml --fault 'kill app 2..3' \(flags)")
+      try requireEqual(code, 1, "\(text)")
+      return project
+    }
+
     @Test func `each run keeps its own volumes, also with --quiet`() throws {
-      let project = try suite.makeRun("--quiet --store first")
+      let project = try makeRun("--quiet --store first")
       try project.shell("MARK=second eddy simulate compose.yaml --fault 'kill app 2..3'")
       try expectEqual(project.text(of: "first/latest/node-data/app/volumes/data/mark"), "first\n")
       try expectEqual(project.text(of: "store/latest/node-data/app/volumes/data/mark"), "second\n")
@@ -21,7 +38,7 @@ extension ReplayCommandTests {
     }
 
     @Test func `a file beyond the size limit is reported`() throws {
-      let project = try suite.makeRun()
+      let project = try makeRun()
       let text = try project.eddy("simulate compose.yaml --fault 'kill app 2..3' --keep-data 1").text
       expectContains(text, "1 data file did not fit into the limit of --keep-data: app/volumes/data/large")
       try expectEqual(project.shell("ls store/latest/node-data/app/volumes/data").text, "mark\nsparse\n")
@@ -30,7 +47,7 @@ extension ReplayCommandTests {
     @Test func `a replay from another directory matches, without reruns, and leaves the run as it is`()
       throws
     {
-      let project = try suite.makeRun()
+      let project = try makeRun()
       let (code, text) = try project.shell(
         """
         run=$(readlink -f store/latest); cp -a $run before; mkdir other; cd other
@@ -45,7 +62,7 @@ extension ReplayCommandTests {
     }
 
     @Test func `a copy of the project is replayed where it is, and the differences are listed`() throws {
-      let project = try suite.makeRun()
+      let project = try makeRun()
       let (code, text) = try project.shell(
         "mkdir copy; cp -a compose.yaml p store copy; echo 'sleep 99' > copy/p/script; MARK=other eddy replay copy/store/latest"
       )
@@ -57,7 +74,7 @@ extension ReplayCommandTests {
     }
 
     @Test func `a replay reports a changed log, and does not keep added commands`() throws {
-      let project = try suite.makeRun()
+      let project = try makeRun()
       for word in ["one", "two"] {
         let text = try project.eddy("replay --exec '1:app:echo \(word)'").text
         expectEqual(text.matches(of: /\[exec\] (one|two)/).map { String($0.1) }, [word], "\(text)")
@@ -67,7 +84,7 @@ extension ReplayCommandTests {
     }
 
     @Test func `a run without its project asks for the directory`() throws {
-      let project = try suite.makeRun()
+      let project = try makeRun()
       let missing = try project.shell("mkdir moved; mv compose.yaml p moved; eddy replay")
       expectEqual(missing.code, 254, "\(missing.text)")
       expectContains(missing.text, "--directory")
@@ -79,7 +96,7 @@ extension ReplayCommandTests {
     @Test func `another version is listed, and a run of an earlier version is compared by its history`()
       throws
     {
-      let project = try suite.makeRun()
+      let project = try makeRun()
       let version = try project.shell(
         #"sed -i 's/"version": "[^"]*"/"version": "0.0.1"/' store/latest/replay.json; eddy replay --quiet"#)
       expectContains(version.text, "and was 0.0.1")
@@ -90,7 +107,7 @@ extension ReplayCommandTests {
     }
 
     @Test func `shrinking prints each smaller command`() throws {
-      let text = try suite.makeRun().eddy(
+      let text = try makeRun().eddy(
         "simulate compose.yaml --fault 'kill app 2..3; pause app 0.5..1' --shrink --quiet"
       ).text
       let commands = text.split(separator: "\n").filter { $0.hasPrefix("smaller: eddy simulate") }
@@ -114,6 +131,11 @@ extension ReplayCommandTests {
       for (report, name) in zip(reports, ["even", "odd"]) {
         expectContains(report, "&quot;\(name)&quot; was false")
       }
+    }
+
+    @Test(arguments: [""])
+    func `the built-in nodes are replayed, but cannot be debugged`(flags: String) throws {
+      try suite.`the built-in nodes are replayed, but cannot be debugged`(flags: flags)
     }
   }
 }

@@ -1,0 +1,193 @@
+import Expectations
+import Foundation
+import Skipping
+import TestThreads
+import Testing
+
+@testable import CommandLineTests
+
+extension SuiteSweepTests {
+  @Suite(.long) struct Long {
+    private let suite = SuiteSweepTests()
+
+    @Test(.needsNamespaces, .needs("python3")) func aFindingSurvivesAReplayAndACheck() throws {
+      let project = try suite.makeProject()
+      let message: String = "| p/app.py:9: AssertionError: <b>lost"
+      let files: String = "--junit out.xml --sarif out.sarif --findings f.jsonl"
+      for command in ["\(suite.simulate) --until-failure \(files)", "replay", "check store/latest"] {
+        let (code, text) = try project.eddy(command)
+        expectEqual(code, 1, "\(text)")
+        expectContains(text, "FAILED  wrong-answer api>db PUT")
+        expectContains(text, message)
+        #expect(command != "replay" || text.contains("The replay matches the stored run."), "\(text)")
+        for words in [
+          "Never varied", "No faults were requested", "singleton_driver", "Rerunning", "Replaying",
+          "--suite-cache",
+        ] {
+          expectLacks(text, words)
+        }
+      }
+      let page: String = try project.text(of: "store/latest/index.html")
+      let header: String = page.components(separatedBy: "</header>")[0]
+      expectContains(header, "and reported no error")
+      expectEqual(page.components(separatedBy: "and reported no error").count, 2)
+      expectLacks(page, "<b>lost")
+      expectContains(try project.eddy("summary f.jsonl").text, message)
+      expectContains(try project.eddy("logs").text, "Eddy holds the suite for 30 s")
+      for words in [message, #"p/app.py""#, #""startLine": 9"#] {
+        expectContains(try project.text(of: "out.sarif"), words)
+      }
+      let report: String = try project.text(of: "out.xml")
+      expectContains(report, #"failures="1""#)
+      expectContains(report, "Missing: db gets PUT /note")
+      let (code, text) = try project.eddy("\(suite.simulate) --known-failure 'wrong-answer api>db PUT /note'")
+      expectEqual(code, 0, "\(text)")
+      expectContains(text, "with known failures")
+    }
+
+    @Test(.needsNamespaces, .needs("python3"), arguments: [true])
+    func aSeedGetsTheBaselinesBytecodeUnlessThatChangesItsMessages(_ changes: Bool) throws {
+      try suite.aSeedGetsTheBaselinesBytecodeUnlessThatChangesItsMessages(changes)
+    }
+
+    @Test(.needsNamespaces, .needs("python3")) func aNamedFaultOutlivesAnEdit() throws {
+      let (project, name) = (try suite.makeProject(), "lose-request api>db PUT /note for PUT /note")
+      expectContains(try project.eddy("\(suite.simulate) --list-faults").text, "2     \(name)")
+      let (code, text) = try project.eddy("\(suite.simulate) --suite-fault '\(name)'")
+      expectEqual(code, 1, "\(text)")
+      expectContains(text, "tests' --suite-fault '\(name)'\n")
+      let handler = "        return call(b\"db\", method)"
+      // Seed 2 is now a harmless fault in another call.
+      let audit = "        try: call(b'db', b'POST')\n        except OSError: pass\n\(handler)"
+      try project.write("p/app.py", SuiteSweepTests.program.replacing(handler, with: audit))
+      expectEqual(try project.eddy("replay").code, 1)
+      let (_, advice) = try project.eddy(
+        "\(suite.simulate) --suite-fault '\(name.components(separatedBy: " for ")[0])'")
+      expectContains(advice, "A similar one is '\(name)'")
+      try project.write("p/app.py", SuiteSweepTests.program.replacing("/note", with: "/memo"))
+      for command in ["replay", "\(suite.simulate) --suite-fault '\(name)'"] {
+        let (code, text) = try project.eddy(command)
+        expectEqual(code, 2, "\(text)")
+        expectContains(text, "cannot be injected")
+      }
+    }
+
+    @Test(.needsNamespaces, .needs("python3")) func aReplayFindsItsCallAfterTheTestsAreReordered() throws {
+      let project = try suite.makeProject()
+      // Only the loss of a write that is read back fails the suite.
+      func arrange(_ verbs: String) throws {
+        let calls: String =
+          "sys.exit((b'GET', 404) in [(verb, call(b'api', verb)) for verb in b'\(verbs)'.split()]) #"
+        try project.write(
+          "p/app.py",
+          SuiteSweepTests.program.replacing("assert ", with: calls).replacing(
+            "= stored or", with: "= stored and method != b'DEL' or"))
+      }
+      try arrange("PUT DEL PUT GET DEL")
+      let name: String = "lose-request api>db PUT /note for PUT /note (2 of 2)"
+      expectEqual(try project.eddy("\(suite.simulate) --suite-fault '\(name)'").code, 1)
+      try arrange("PUT GET DEL PUT DEL")
+      let (code, text) = try project.eddy("replay")
+      expectEqual(code, 1, "\(text)")
+      expectContains(text, "wrong-answer")
+      expectLacks(text, "did not occur")
+    }
+
+    @Test(.needsNamespaces, .needs("python3")) func laterSeedsDoNotSeeAStoredRun() throws {
+      let project = try suite.makeProject()
+      let check: String = "assert 'out' not in posix.listdir('/p') and "
+      try project.write("p/app.py", SuiteSweepTests.program.replacing("assert ", with: check))
+      let text: String = try project.eddy("\(suite.simulate) --seeds 2..3 --store p/out").text
+      for words in ["2 seeds, 1 failing\n", "FAILED  wrong-answer", "\nSeed 2:"] {
+        expectContains(text, words)
+      }
+    }
+
+    @Test(.needsNamespaces, .needs("python3")) func scoutingPutsTheLastEndpointFirst() throws {
+      let project = try suite.makeProject()
+      let honest = #"assert all(call(b"api", verb) != 503 for verb in b"ADD DEL SET".split()) and "#
+      try project.write("p/app.py", SuiteSweepTests.program.replacing("assert ", with: honest))
+      let (code, text) = try project.eddy("\(suite.simulate) --until-failure --jobs 2 --findings f.jsonl")
+      expectEqual(code, 1, "\(text)")
+      expectContains(text, "Tried 1 fault,")
+      _ = try project.eddy("summary f.jsonl --html new/out.html")
+      let page = try project.text(of: "new/out.html")
+      for words in ["db DEL /note for DEL /note", "failed: ", "not tried: "] { expectContains(page, words) }
+    }
+
+    @Test(.needsNamespaces, .needs("python3")) func theFixPassesAndTheSweepEndsWithTheFaults() throws {
+      let project = try suite.makeProject()
+      for command in ["\(suite.simulate) --env FIXED=1 --seeds 1..999 --findings f.jsonl", "summary f.jsonl"]
+      {
+        let (code, text) = try project.eddy(command)
+        expectEqual(code, 0, "\(text)")
+        expectContains(text, "tested only recovery.")
+        expectLacks(text, "Left out")
+      }
+      let (code, text) = try project.eddy("\(suite.simulate) --seed 999")
+      expectEqual(code, 254, "\(text)")
+      expectContains(text, "there is no seed 999")
+    }
+
+    @Test(.needsNamespaces, .needs("python3")) func theSummarySaysWhatWasLeftOut() throws {
+      let project = try suite.makeProject()
+      // The second shard gets no fault.
+      for part in 1...2 {
+        let shard = try project.eddy(
+          "\(suite.simulate) --env FIXED=1 --seeds 2 --part \(part)/2 --findings \(part).jsonl")
+        expectEqual(shard.code, 0, "\(shard.text)")
+      }
+      let (code, text) = try project.eddy("summary 2.jsonl 1.jsonl")
+      expectEqual(code, 0, "\(text)")
+      for words in ["Tried 1 fault,", "Skipped 1 fault", "--seeds 3.."] {
+        expectContains(text, words)
+      }
+    }
+
+    @Test(.needsNamespaces, .needs("python3")) func aHiddenExitCodeIsNotValid() throws {
+      let command: String = "tests: python3 -S /p/app.py tests | cat"
+      let (code, text) = try suite.makeProject().eddy("simulate --suite '\(command)' --seeds 1..2 --jobs 1")
+      expectEqual(code, 2, "\(text)")
+      expectContains(text, "hides its exit code")
+    }
+
+    @Test(.needsNamespaces, .needs("python3")) func anUnclearFailureHasANameInEveryMode() throws {
+      let project = try suite.makeProject()
+      // The fixture ignores the answer, so only the lost request fails the suite.
+      try project.write(
+        "p/app.py",
+        SuiteSweepTests.program.replacing("return 201 if method == b\"PUT\" and", with: "return 202 if")
+          .replacing(
+            "!= 201", with: "< 0"))
+      let known = "--known-failure 'unclear-answer api>db PUT /note'"
+      for command in [
+        "\(suite.simulate) --seeds 2 --findings f.jsonl", "summary f.jsonl", "check store/latest",
+      ] {
+        let (code, text) = try project.eddy(command)
+        expectEqual(code, 2, "\(text)")
+        for words in ["PUT /note got HTTP 202 instead of HTTP 201", known] { expectContains(text, words) }
+      }
+      for flags in ["--seeds 2 \(known)", "--seed 2 \(known.replacing("unclear", with: "wrong"))"] {
+        let (code, text) = try project.eddy("\(suite.simulate) \(flags) --junit out.xml")
+        expectEqual(code, 0, "\(text)")
+        expectLacks(text, "did not occur")
+        expectContains(try project.text(of: "out.xml"), #"failures="0" errors="0""#)
+      }
+    }
+
+    @Test(.needsNamespaces, .needs("python3"), arguments: [("", "6 failures")])
+    func anExcusedFailureIsCountedAndListed(seeds: String, count: String) throws {
+      try suite.anExcusedFailureIsCountedAndListed(seeds: seeds, count: count)
+    }
+
+    @Test(.needsNamespaces, .needs("python3"), arguments: [""])
+    func aKnownCrashDoesNotMakeTheSweepUnknown(seeds: String) throws {
+      try suite.aKnownCrashDoesNotMakeTheSweepUnknown(seeds: seeds)
+    }
+
+    @Test(.needsNamespaces, .needs("python3"), arguments: [""])
+    func oneHangOfTheSuiteMakesTheSweepUnknown(seeds: String) throws {
+      try suite.oneHangOfTheSuiteMakesTheSweepUnknown(seeds: seeds)
+    }
+  }
+}
