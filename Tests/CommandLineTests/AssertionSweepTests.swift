@@ -8,7 +8,7 @@ import Testing
 
 /// The table of a sweep, and the files of `--junit` and `--sarif`.
 @Suite(.threaded) final class AssertionSweepTests {
-  private let directory = TestPath.temporary()
+  let directory = TestPath.temporary()
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
 
@@ -37,7 +37,7 @@ import Testing
   }
 
   /// The rows of a sweep's table, and the lines of its result.
-  private func table(_ text: String) -> [String] {
+  func table(_ text: String) -> [String] {
     let lines = text.split(separator: "\n").map { $0.split(separator: " ").joined(separator: " ") }
     let rows = lines.drop { !$0.contains("passed in") }.dropFirst().prefix { !$0.contains("was never seen") }
     let start: Int = lines.lastIndex { $0.hasPrefix("Invalid: ") } ?? lines.count
@@ -67,8 +67,12 @@ import Testing
     try expectPrefix(text("1"), title)
   }
 
-  @Test(.needsNamespaces) func aSweepHasTheSameTableInPartsContinuedAndWithMoreJobs() throws {
-    let sweep = "\(echo) --seeds 1..4"
+  var sweep: String { "\(echo) --seeds 1..4" }
+
+  @Test(.needsNamespaces) func aSweepShowsItsAssertionsInEachReport() throws { _ = try checkedSweep() }
+
+  /// Runs ``sweep`` with the findings file `all`, checks its reports, and returns its output.
+  func checkedSweep() throws -> String {
     let whole = try run("\(sweep) --jobs 2 --junit junit.xml --sarif out/log.sarif --findings all 6")
     expectEqual(whole.code, 1, "\(whole.text)")
     expectContains(whole.text, #": assertion "few requests": "#)
@@ -84,13 +88,7 @@ import Testing
       ])
     let page = try require(whole.text.firstMatch(of: /Sweep report: (.*)/))
     try expectContains(text(String(page.1)), "never ␁&lt;so&gt;")
-    // The last batch was run, but is not marked as done.
-    let results = try text("all").split(separator: "\n").filter { !$0.contains(#""explained""#) }
-    let cut = results.dropLast().joined(separator: "\n")
-    try Data(cut.utf8).write(to: directory.appending(path: "all"))
-    expectEqual(table(try run("\(sweep) --jobs 1 --findings all 6").text), table(whole.text))
-    for part in 1...2 { _ = try run("\(sweep) --jobs 1 --part \(part)/2 --findings \(part) 6") }
-    expectEqual(table(try run("summary 2 1").text), table(whole.text))
+    return whole.text
   }
 
   @Test(.needsNamespaces) func whatWasNeverSeenFailsASweepOnlyOnDemand() throws {
@@ -103,16 +101,15 @@ import Testing
     try expectEqual(run("summary all --require-seen").code, 1)
   }
 
-  @Test func runsAndSweepsWithoutAssertionsHaveACaseForTheirJudge() throws {
+  @Test(arguments: ["--seed 2"])
+  func runsAndSweepsWithoutAssertionsHaveACaseForTheirJudge(failingSeeds: String) throws {
     let valid = try run("simulate -w echo --time-limit 1 --seeds 1..2 --jobs 1 --junit junit.xml")
     expectContains(valid.text, "echo.\n2 seeds, 0 failing\nValid: no failures in 2 seeds.\nSweep report: ")
     try expectEqual(cases(), ["judge"])
     let lossy = "simulate -w broadcast --time-limit 3 --node-count 1 --fault kill_n0_2..2.5 --junit junit.xml"
-    for seeds in ["--seed 2", "--seeds 2..3 --jobs 1"] {
-      try expectEqual(run("\(lossy) \(seeds)").code, 1)
-      try expectEqual(cases(), ["judge failure"])
-      #expect(try text("junit.xml").contains(/Seed 2: lost(?s:.*)replay: eddy simulate .*--seed 2/))
-    }
+    try expectEqual(run("\(lossy) \(failingSeeds)").code, 1)
+    try expectEqual(cases(), ["judge failure"])
+    #expect(try text("junit.xml").contains(/Seed 2: lost(?s:.*)replay: eddy simulate .*--seed 2/))
     try expectEqual(run("simulate -w echo --operations 0 --junit junit.xml").code, 2)
     try expectEqual(cases(), ["judge error"])
     let real = "test -w echo --time-limit 0.2 --rate 100 --node-count 1 --init-timeout \(hangLimit)"

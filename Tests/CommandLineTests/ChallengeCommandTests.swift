@@ -30,7 +30,7 @@ import Testing
     expectSuffix(table.text, "Next: eddy challenge 2 --bin ./node.py\n")
   }
 
-  @Test(.needsPtrace, arguments: [true, false])
+  @Test(.needsPtrace, arguments: [true])
   func theAdviceMentionsPartitionsOnlyIfTheFailureNeedsThem(needsThem: Bool) throws {
     let node = needsThem ? [Files.example("BuggyNodes/flood.py")] : [Files.node("mistaken"), "--", "twice"]
     let flags = "simulate -w broadcast --node-count 2 --time-limit 2 --rate 10 --seed 1".components(

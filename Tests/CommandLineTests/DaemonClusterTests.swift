@@ -27,7 +27,7 @@ import Testing
     workload == "txn-rw-register" ? "--consistency-models read-committed" : ""
   }
 
-  @Test(arguments: runs.prefix(3))
+  @Test(arguments: runs.prefix(2))
   func `a run in real time is valid`(workload: String, flags: String) throws {
     let words = "-w \(workload) --seed 1 \(flags) \(model(of: workload))".split(separator: " ").map(
       String.init)

@@ -6,10 +6,7 @@ import Testing
 
 /// `eddy-node` and the built-in nodes under `eddy simulate` and `eddy challenge`.
 @Suite(.threaded) struct DaemonSimulationTests {
-  @Test(
-    .needsPtrace,
-    arguments: (["3c", "3a", "3b", "3d", "3e"].map { ($0, "-- broadcast --simple") }
-      + ["1", "3c", "4"].map { ($0, "") }).prefix(1))
+  @Test(.needsPtrace, arguments: [("1", "")])
   func `a challenge is solved with --simple, or without arguments`(challenge: String, arguments: String)
     throws
   {

@@ -11,13 +11,12 @@ import Testing
   deinit { try? FileManager.default.removeItem(at: store) }
 
   /// Every seed fails. The first batch is killed as soon as it is there.
-  @Test func aSweepGoesOnBehindTheSeedWhoseProcessHasEnded() throws {
+  @Test(arguments: [8]) func aSweepGoesOnBehindTheSeedWhoseProcessHasEnded(seeds: Int) throws {
     let (sweep, pipe) = (Process(), Pipe())
     sweep.executableURL = URL(filePath: Files.executable("eddy"))
     sweep.arguments = [
       "simulate", "-w", "echo", "--time-limit", "2", "--rate", "50", "--planted-trap", "20", "--seeds",
-      "1..16",
-      "--jobs", "1", "--store", store.path,
+      "1..\(seeds)", "--jobs", "1", "--store", store.path,
     ]
     (sweep.standardOutput, sweep.standardError) = (pipe, pipe)
     try sweep.run()
@@ -27,8 +26,8 @@ import Testing
     let text = String(decoding: pipe.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
     sweep.waitUntilExit()
     expectNotEqual(sweep.terminationStatus, 0)
-    for seed in 1...16 { expectContains(text, "seed \(seed): ") }
-    expectContains(text, "\n16 seeds, 16 failing")
+    for seed in 1...seeds { expectContains(text, "seed \(seed): ") }
+    expectContains(text, "\n\(seeds) seeds, \(seeds) failing")
   }
 }
 

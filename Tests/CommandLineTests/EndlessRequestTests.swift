@@ -103,8 +103,8 @@ import Testing
     try expectEqual(run(.dropsEverywhere).validity, .valid)
   }
 
-  @Test func aLoopNeedsNoPause() throws {
-    let results = try run(.staleCas, pause: .zero, flags: ["final-latency": "0"])
+  @Test(arguments: [["latency": "20"]]) func aLoopNeedsNoPause(flags: [String: String]) throws {
+    let results = try run(.staleCas, pause: .zero, flags: flags)
     expectEqual(results.anomalies.map(\.name), ["endless-request"])
   }
 

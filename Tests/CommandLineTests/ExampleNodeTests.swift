@@ -6,8 +6,6 @@ import TestThreads
 import Testing
 
 /// The nodes of `Examples/Nodes` are right under all faults, and those of `Examples/BuggyNodes` have one mistake.
-///
-/// `EDDY_EXAMPLE_SEEDS=1..100` sweeps more seeds.
 @Suite(.threaded, .serialized) struct ExampleNodeTests {
   static func simulate(_ flags: String, _ more: [String]) throws -> (code: Int32, text: String) {
     let store = TestPath.temporary()
@@ -16,35 +14,14 @@ import Testing
       ["simulate", "--store", store.path] + flags.split(separator: " ").map(String.init) + more)
   }
 
-  /// Runs a program under faults of all kinds, with slow nodes and wrong clocks. All nodes are killed, and at the end all
-  /// lose their power if they keep files.
-  static func sweep(_ workload: String, _ program: String, seeds: String) throws -> (
-    code: Int32, text: String
-  ) {
-    let isLight = ["broadcast", "g-set"].contains(workload)
-    let keepsFiles = isLight || workload == "txn-rw-register"
-    let models = workload == "txn-rw-register" ? "--consistency-models read-committed" : ""
-    return try simulate(
-      """
-      -w \(workload) \(models) --node-count 3 --concurrency 4n --rate \(isLight ? 5 : 20) --time-limit 8 --latency 20 \
-      --latency-dist exponential --nemesis partition,pause,kill,loss,duplicate --nemesis-interval 2 --slow-nodes 1 \
-      --processing-delay 20 --clock-skew 5000 --clock-drift 10000 --clock-jump 60000 \(keepsFiles ? "--disk-faults tear,strict" : "") \
-      --seeds \(ProcessInfo.processInfo.environment["EDDY_EXAMPLE_SEEDS"] ?? seeds)
-      """,
+  @Test(.needsPtrace) func aSingleNodeInPythonIsRightUnderSomeFaults() throws {
+    let run = try Self.simulate(
+      "-w echo --node-count 1 --rate 20 --time-limit 2 --latency 20 --seed 1",
       [
-        "--fault", "kill n0,n1,n2 7..7.2; \(keepsFiles ? "power-loss" : "kill") n0,n1,n2 7.6..7.8", "--bin",
-        program, "--", "{dir}",
+        "--fault", "pause n0 0.2..0.4; duplicate 50% 0..; kill n0 1..1.2", "--bin",
+        Files.example("Nodes/Python/echo.py"), "--", "{dir}",
       ])
-  }
-
-  @Test(
-    .needsPtrace,
-    arguments: [
-      ("echo", "echo")
-    ])
-  func aNodeInPythonIsRightUnderAllFaults(workload: String, node: String) throws {
-    let swept = try Self.sweep(workload, Files.example("Nodes/Python/\(node).py"), seeds: "1")
-    expectEqual(swept.code, 0, "\(swept.text)")
+    expectEqual(run.code, 0, "\(run.text)")
   }
 
   static func duplicating(_ flags: String, _ node: String) throws -> (code: Int32, text: String) {

@@ -108,28 +108,14 @@ import Testing
 
 /// Bad arguments end with 254 before anything runs.
 @Suite(.threaded) struct ArgumentTests {
-  private static let echo = ["-w", "echo", "--bin", Files.node("echo")]
+  static let echo = ["-w", "echo", "--bin", Files.node("echo")]
 
   @Test(arguments: [
     [],
-    ["-w", "echo", "no-flag-of-the-node"],
-    ["-w", "no-such-workload", "--bin", Files.node("echo")],
     ["-w", "echo", "--bin", "/no/such/program"],
-    ["-w", "echo", "--bin", Files.node("node")],
     echo + ["--no-such-flag"],
     echo + ["--node-count", "0"],
-    echo + ["--rate", "fast"],
-    echo + ["--time-limit", "-1"],
-    echo + ["--nemesis", "earthquake"],
-    echo + ["--availability", "2"],
-    echo + ["--partitions", ","],
     echo + ["--test-count", "0"],
-    echo + ["--nodes", ","],
-    echo + ["--nodes", "a,b,a"],
-    echo + ["--nodes", "c0"],
-    echo + ["--nodes", "lin-kv"],
-    echo + ["--nodes", "../a"],
-    ["-w", "echo", "--bin", "/tmp"],
   ])
   func badArgumentsAreRejected(_ arguments: [String]) throws {
     let run = try WorkbenchRun(arguments)

@@ -65,42 +65,61 @@ import Testing
     """
   static let wrongEcho = echo.replacing("body[\"echo\"]", with: "body[\"echo\"][1:]")
 
-  private static let plan = """
-    {"name": "Echoes", "runs": 2, "memory": 300, "processes": 20, "time": \(hangLimit), "challenges": [
+  static let quickPlan = """
+    {"name": "Echoes", "runs": 1, "memory": 300, "processes": 20, "time": \(hangLimit), "challenges": [
       {"name": "one", "points": 3, "flags": ["-w", "echo", "--node-count", "1", "--time-limit", "1"]}]}
     """
 
+  @Test(.needsPtrace) func aCourseOfTwoSubmissions() throws { try checkCourse(runs: 1) }
+
+  /// Submissions that exceed a limit of ``quickPlan``.
+  static let excessive: [(name: String, program: String, problem: String)] = [
+    ("greedy", "x = []\nwhile True: x.append(bytearray(5_000_000))", "more than 300 MB"),
+    (
+      "forking", "import os, time\nwhile True:\n  if os.fork() == 0: time.sleep(100)",
+      "more than 20 processes"
+    ),
+  ]
+
+  @Test(.needsPtrace, arguments: excessive)
+  func aSubmissionThatExceedsALimitIsStopped(name: String, program: String, problem: String) throws {
+    let plan = try write("plan.json", Data(Self.quickPlan.utf8))
+    try expectContains(grade(plan, "--bin", submission(name, program) + "/node.py").text, problem)
+  }
+
+  /// Grades a right submission, a wrong one, and `others`, which must fail with their `problem`.
+  ///
   /// A file as Windows saves it is the same plan.
-  @Test(.needsPtrace) func aCourseOfFourSubmissions() throws {
-    let submissions = [
-      try submission("right", Self.echo), try submission("wrong", Self.wrongEcho),
-      try submission("greedy", "x = []\nwhile True: x.append(bytearray(5_000_000))"),
-      try submission("forking", "import os, time\nwhile True:\n  if os.fork() == 0: time.sleep(100)"),
-    ]
-    let plan = try write("plan.json", Data([0xFF, 0xFE]) + Self.plan.data(using: .utf16LittleEndian)!)
+  func checkCourse(runs: Int, others: [(name: String, program: String, problem: String)] = []) throws {
+    let failing = [(name: "wrong", program: Self.wrongEcho, problem: "echo")] + others
+    let submissions =
+      try [submission("right", Self.echo)] + failing.map { try submission($0.name, $0.program) }
+    let text = Self.quickPlan.replacing("\"runs\": 1", with: "\"runs\": \(runs)")
+    let plan = try write("plan.json", Data([0xFF, 0xFE]) + text.data(using: .utf16LittleEndian)!)
     let graded = try eddy(
       ["grade", plan, "--output", directory.appending(path: "grades").path, "--bin", "{submission}/node.py"]
         + submissions)
     expectEqual(graded.code, 1)
     let grades = try JSONValue(parsing: result("grades.json"))
-    func member(_ name: String) -> [JSONValue?] { (0..<4).map { grades["submissions"]?[$0]?[name] } }
-    expectEqual(member("submission"), ["right", "wrong", "greedy", "forking"])
-    expectEqual(member("points"), [3.0, 0.0, 0.0, 0.0])
-    let problems = (0..<4).map { grades["submissions"]?[$0]?["runs"]?[0]?["problem"]?.description ?? "" }
+    func member(_ name: String) -> [JSONValue?] {
+      submissions.indices.map { grades["submissions"]?[$0]?[name] }
+    }
+    expectEqual(member("submission").map { $0?.text }, ["right"] + failing.map(\.name))
+    expectEqual(member("points"), [3.0] + [JSONValue?](repeating: 0.0, count: failing.count))
+    let problems = member("runs").map { $0?[0]?["problem"]?.description ?? "" }
     expectEqual(problems[0], "")
-    expectContains(problems[1], "echo")
-    expectContains(problems[2], "more than 300 MB")
-    expectContains(problems[3], "more than 20 processes")
+    for (problem, expected) in zip(problems.dropFirst(), failing) {
+      expectContains(problem, expected.problem)
+    }
     let junit = try XMLDocumentCheck(result("junit.xml"))
-    expectEqual(junit.counts, ["testsuite": 4, "testcase": 8, "failure": 6])
+    expectEqual(
+      junit.counts,
+      ["testsuite": submissions.count, "testcase": submissions.count * runs, "failure": failing.count * runs])
     try expectPrefix(
-
       result("summary.md"), "| submission | points | one |\n| --- | --- | --- |\n| right | 3 of 3 |")
     try expectContains(result("index.html"), "href=\"./wrong/grade.html\"")
     try expectContains(result("wrong/grade.html"), "report for this run")
   }
-
-  static let quickPlan = plan.replacing("\"runs\": 2", with: "\"runs\": 1")
 
   func grades(_ member: String) throws -> [JSONValue?] {
     try JSONValue(parsing: result("grades.json"))["submissions"]?.elements.map { $0[member] } ?? []

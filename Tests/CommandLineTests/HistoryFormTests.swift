@@ -15,11 +15,6 @@ import Testing
 
   deinit { try? FileManager.default.removeItem(at: directory) }
 
-  static let ways: [String] = [
-    "check bare", "cp bare d/ops.jsonl; check d", "cat bare | check -", "check wrapped", "check shifted",
-    "check indexed", "check array", "check edn",
-  ]
-
   /// - Parameter lines: The fields of each line but its time, in the order of events. The forms that Eddy sorts list one
   ///   client after the other.
   func expect(_ code: Int32, of lines: [String], _ flags: String, ways: [String]) throws {
@@ -121,6 +116,11 @@ import Testing
   ]
 
   @Test(arguments: ["mutex"]) func `a checker has one verdict`(checker: String) throws {
+    try expectOneVerdict(of: checker, ways: ["check bare", "check wrapped", "check array", "check edn"])
+  }
+
+  /// Checks a right and a wrong history in each way.
+  func expectOneVerdict(of checker: String, ways: [String]) throws {
     let row = try require(Self.scripts.first { $0.checkers.split(separator: " ").contains(checker[...]) })
     var random = SeededGenerator(seed: checker.utf8.reduce(0) { $0 + UInt64($1) })
     for (text, code) in [(row.right, 0 as Int32), (row.wrong, 1)] {
@@ -137,7 +137,7 @@ import Testing
           at: end)
         lines.insert("'process': \(process)" + attempt, at: random.below(end + 1))
       }
-      try expect(code, of: lines, checker == "lease" ? "lease --lease-duration 9" : checker, ways: Self.ways)
+      try expect(code, of: lines, checker == "lease" ? "lease --lease-duration 9" : checker, ways: ways)
     }
   }
 

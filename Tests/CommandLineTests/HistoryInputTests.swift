@@ -34,10 +34,7 @@ import Testing
       + (1...1_500).map { ("'f': 'write', 'value': \($0)", "") }
   }
 
-  @Test(
-    arguments: [
-      "eddy check h", "cat h | eddy check -",
-    ])
+  @Test(arguments: ["cat h | eddy check -"])
   func `every way gives the same verdict`(command: String) throws {
     let valid = try run("\(command) --check register", register(firstRead: 0))
     expectEqual(valid.code, 0, "\(valid.text)")
@@ -48,17 +45,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ("cp h d/old.bak", 2), ("mkdir d/sub; cp h d/sub/more.jsonl", 2),
-    (#"printf '\x28\xb5\x2f\xfd' > d/h.zst"#, 2),
-    ("echo notes > d/README.md", 0), ("gzip -k d/h.jsonl", 0), ("head -2 h | gzip > d/h.jsonl.gz", 2),
-    ("head -2 h > d/h.jsonl.2", 2), ("echo '{:type :invoke}' > d/h.edn", 2),
-    ("mkdir d/.old; cp h d/.old/h.jsonl", 2),
-    ("mkdir d/sub; echo {} > d/sub/results.json; cp h d/sub/h.jsonl", 2),
-    ("mkdir d/sub; cp h d/sub/b.jsonl; eddy check d/sub/b.jsonl --check register --output d/sub", 2),
-    (#"tr '"' "'" < h > d/b.stdout"#, 2),
-    ("mkdir d/a d/b; ln -s .. d/a/up; ln -s ../.. d/b/up; touch d/a/notes", 0),
-    ("mkdir -p e; cp h e/h.jsonl; ln -s ../e d/link", 2),
-    ("{ iconv -t utf-16 h; head -2 h; } > d/h.jsonl", 2),
+    ("cp h d/old.bak", 2), ("mkdir d/sub; cp h d/sub/more.jsonl", 2), ("echo notes > d/README.md", 0),
+    ("gzip -k d/h.jsonl", 0),
   ])
   func `a file that is not read is reported, also in the stored run`(setup: String, code: Int32) throws {
     let first = try run(

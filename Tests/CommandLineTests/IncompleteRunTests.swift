@@ -27,9 +27,7 @@ import Testing
     try requireEqual(made.code, 0, "\(made.text)")
   }
 
-  @Test(
-    arguments: ["lin-kv"],
-    ["head -n 100", "head -n -1", "head -c -5", "head -c 0"])
+  @Test(arguments: ["lin-kv"], ["head -n -1"])
   func aShortenedHistoryIsUnknown(workload: String, filter: String) throws {
     try copyRun(of: workload, filter: filter)
     let result = try shell("eddy check copy")

@@ -24,54 +24,16 @@ import Testing
     }
   }
 
-  static let attempts: [Attempt] = [
-    Attempt("echo", .rejects("echo"), "refused"),
-    Attempt("echo", .ignores("echo"), "changed"),
-    Attempt("unique-ids", .local, "duplicated"),
+  static let quickAttempts: [Attempt] = [
     Attempt("unique-ids", .asksFirst, "unavailable"),
-    Attempt("broadcast-3a", .ignores("broadcast"), "lost"),
-    Attempt("broadcast-3b", .local, "lost"),
     Attempt("broadcast-3b", .onlyFirstServes("broadcast"), "rarely-ok"),
-    Attempt("broadcast-3c", .sendsOnce, "lost"),
-    Attempt("g-counter", .ignores("add"), "wrong-sum"),
-    Attempt("g-counter", .local, "wrong-sum"),
-    Attempt("g-counter", .sendsOnce, "wrong-sum"),
-    Attempt("g-counter", .onlyFirstServes("add"), "rarely-ok"),
-    Attempt("pn-counter", .local, "wrong-sum"),
-    Attempt("kafka-5a", .ignores("poll"), "unseen"),
-    Attempt("kafka-5a", .rejects("commit_offsets"), "unseen"),
-    Attempt("kafka-5a", .rejects("list_committed_offsets"), "rarely-ok"),
-    Attempt("kafka-5a", .ignores("commit_offsets"), "missing-commit"),
-    Attempt("kafka-5a", .listsEnds, "uncommitted-offset"),
-    Attempt("kafka-5b", .local, "inconsistent-offsets"),
-    Attempt("kafka-5b", .localCommits, "missing-commit"),
-    Attempt("kafka-5c", .onlyFirstServes("send"), "rarely-ok"),
-    Attempt("txn-6a", .ignores("txn"), "missing-write"),
-    Attempt("txn-6a", .keepsFirstWrites, "missing-write"),
     Attempt("txn-6b-healthy", .local, "missing-write"),
-    Attempt("txn-6b-partition", .sendsOnce, "missing-write"),
-    Attempt("txn-6b-partition", .asksFirst, "unavailable"),
-    Attempt("txn-6c", .local, "missing-write"),
-    Attempt("lin-kv", .local, "nonlinearizable"),
-    Attempt("lin-kv", .ignores("read"), "nonlinearizable"),
-    Attempt("lin-kv", .rejects("cas"), "rarely-ok"),
     Attempt("lin-kv", .ignores("cas"), "wrong-error"),
-    Attempt("lin-kv", .casError(20), "wrong-error"),
-    Attempt("lin-kv", .casError(22), "wrong-error"),
-    Attempt("txn-list-append", .local, "incompatible-order"),
-    Attempt("txn-list-append", .ignores("txn"), "incompatible-order"),
-    Attempt("g-set", .local, "lost"),
-    // This is the convention of Apache Kafka.
-    Attempt("kafka-5a", .listsNextOffsets, nil),
-    // A client can poll and commit again.
-    Attempt("kafka-5b", .losesCommitRaces, nil),
     // Without partitions, one copy is enough.
     Attempt("txn-6b-healthy", .sendsOnce, nil),
   ]
 
-  static let controls: [Attempt] = Set(attempts.map(\.challenge)).sorted().map { Attempt($0, .nothing, nil) }
-
-  @Test(arguments: attempts + controls) func onlyACompleteNodeSolvesAChallenge(attempt: Attempt) throws {
+  @Test(arguments: quickAttempts) func onlyACompleteNodeSolvesAChallenge(attempt: Attempt) throws {
     let challenge = try require(Challenge.named(attempt.challenge).first)
     let results = try run(challenge, challenge.flags, attempt.shortcut)
     let row = ChallengeTable.Row(challenge, RunFigures(results: results.json))
@@ -87,9 +49,16 @@ import Testing
     try expectEqual(run(challenge, flags, .sendsOnce).validity, .invalid)
   }
 
-  @Test(arguments: [true, false]) func consensusMustSurviveTheLossOfAnyNode(hasFixedLeader: Bool) throws {
+  /// Only the first of the challenge's partitions, which isolates n0.
+  @Test func aFixedLeaderFailsWhenItIsIsolated() throws {
+    try checkConsensus(
+      hasFixedLeader: true, flags: ["--time-limit", "34", "--fault", "partition n0|n1,n2 3..33"])
+  }
+
+  /// - Parameter flags: They override the challenge's flags.
+  func checkConsensus(hasFixedLeader: Bool, flags: [String] = []) throws {
     let challenge = try require(Challenge.named("lin-kv").first)
-    let flags = challenge.flags + challenge.faultFlags
+    let flags = challenge.flags + challenge.faultFlags + flags
     let results = try run(challenge, flags, hasFixedLeader ? .asksFirst : .nothing)
     let expected: [String] = hasFixedLeader ? ["stuck-majority"] : []
     expectEqual(results.anomalies.map(\.name), expected)

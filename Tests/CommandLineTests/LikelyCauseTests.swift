@@ -43,13 +43,9 @@ import Testing
     .needsPtrace,
     arguments: [
       (
-        "-w broadcast --time-limit 3 --rate 20 --latency 50", "lock",
-        #"Unanswered requests form a cycle: n\d sent `gossip`"#
-      ),
-      (
         "-w broadcast --node-count 1 --time-limit 2 --latency 100", "many-reads",
         #"made 25 round trips one after another, with a latency of 200 ms"#
-      ),
+      )
     ])
   func theFirstCauseNamesTheMistake(flags: String, program: String, pattern: String) throws {
     let lines = try report(flags, program)
@@ -66,8 +62,9 @@ import Testing
     #expect(checkedCause.contains(try Regex(pattern)), "\(checked)")
   }
 
-  @Test(.needsPtrace) func commitsThatAreNeverListedAreNamed() throws {
-    let lines = try report("-w kafka --node-count 1 --time-limit 10 --rate 100", "no-commits")
+  @Test(.needsPtrace, arguments: ["--time-limit 2 --key-count 1"])
+  func commitsThatAreNeverListedAreNamed(flags: String) throws {
+    let lines = try report("-w kafka --node-count 1 --rate 100 \(flags)", "no-commits")
     expectContains(
       block(after: "note: ", in: lines), "No reply to `list_committed_offsets` showed a commit", "\(lines)")
   }
@@ -110,15 +107,16 @@ import Testing
   }
 
   /// Right nodes, wherever their history ends.
-  @Test(arguments: ["broadcast"])
-  func aHistoryThatWasCutIsNeverInvalid(workload: String) throws {
+  @Test(arguments: ["broadcast"], [69])
+  func aHistoryThatWasCutIsNeverInvalid(workload: String, step: Int) throws {
     _ = try eddy(
       ["simulate", "-w", workload, "--store", store.path]
         + "--time-limit 2 --rate 50 --latency 100 --seed 2".split(separator: " ").map(String.init))
     let lines = try String(contentsOf: store.appending(path: "latest/history.jsonl"), encoding: .utf8).split(
       separator: "\n")
     let file = store.appending(path: "cut.jsonl")
-    let codes = try (stride(from: 30, to: lines.count, by: 23).map(\.self) + [lines.count - 3]).map { count in
+    let codes = try (stride(from: 30, to: lines.count, by: step).map(\.self) + [lines.count - 3]).map {
+      count in
       try (lines.prefix(count).joined(separator: "\n") + "\n").write(
         to: file, atomically: true, encoding: .utf8)
       return try eddy(["check", file.path, "-w", workload, "--output", store.appending(path: "out").path])

@@ -26,21 +26,6 @@ import Testing
     return daemon
   }
 
-  @Test func aStepThatDoesNotEndIsNamedAndFailsTheRun() throws {
-    let (code, text) = try simulate("--seed 7 --step-timeout 5 -- block")
-    expectEqual(code, 255)
-    #expect(
-      text.contains(/Seed 7: the code of n0 has not returned for 3 s .* in the phase "running"/), "\(text)")
-    #expect(text.contains(/node n0 crashed: its code did not return within --step-timeout, at \d/), "\(text)")
-    expectFile(store.appending(path: "latest/index.html").path)
-  }
-
-  @Test func aReplyFromAnotherThreadIsNamedInVirtualTime() throws {
-    let (code, text) = try simulate("--seed 1 -- thread")
-    expectEqual(code, 255)
-    #expect(text.contains(/node n0 crashed: .*a node was used from another thread.*node\.task/), "\(text)")
-  }
-
   @Test func aReplyFromAnotherThreadIsNamedByTheDaemon() throws {
     let daemon = try daemon("thread")
     // The input stays open: at its end the daemon could exit before the task runs.
@@ -52,12 +37,6 @@ import Testing
   @Test func aTaskThatWaitsForTheMachinesClockIsNamedInVirtualTime() throws {
     let text = try simulate("--seed 1 -- clock").text
     expectContains(text, "n0 has 1 task waiting for something other than the node")
-  }
-
-  @Test func aTaskThatWouldUseTheNodeAfterTheRunIsTheLikelyCauseOfAFailure() throws {
-    let (code, text) = try simulate("--seed 1 --availability total -- later")
-    expectEqual(code, 1)
-    expectContains(text, "Likely cause: n0 has started a task on another thread")
   }
 
   @Test func whatAHandlerPrintsIsItsLog() throws {

@@ -28,7 +28,7 @@ import Testing
       in: folder)
   }
 
-  @Test(.needsPtrace, arguments: [("echo", true), ("3c", false)])
+  @Test(.needsPtrace, arguments: [("echo", true)])
   func theScriptRunsTheChallenge(name: String, isSolved: Bool) throws {
     let result = try new(name)
     expectSuffix(result.text, "Next: cd '\(folder.path)' && ./test.sh\n")

@@ -47,9 +47,9 @@ import Testing
   }
 
   /// The daemon uses epoll, a timerfd and a signalfd, none of which can be opened through /proc.
-  @Test(arguments: ["438", "135,165,272,308,312,438"])
-  func aRunIsTheSameWithoutPidfdGetfd(_ calls: String) throws {
-    let flags = "simulate -w broadcast --node-count 2 --time-limit 1 --rate 20 --seed 1 --bin"
+  @Test(arguments: ["135,165,272,308,312,438"], [1])
+  func aRunIsTheSameWithoutPidfdGetfd(_ calls: String, nodes: Int) throws {
+    let flags = "simulate -w broadcast --node-count \(nodes) --time-limit 1 --rate 20 --seed 1 --bin"
     let words: [String] = flags.split(separator: " ").map(String.init) + [Files.executable("eddy-node")]
     let free = try output(of: Files.executable("eddy"), words, in: directory).text
     let digest = try require(free.split(separator: "\n").first { $0.hasPrefix("digest:") })

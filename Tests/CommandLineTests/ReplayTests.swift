@@ -44,7 +44,7 @@ import Testing
     expectSuffix(first.command, " -- --window 300")
   }
 
-  @Test(arguments: ["g-counter"], 1...4)
+  @Test(arguments: ["g-counter"], 1...2)
   func theCommandOfADrawnPlanHasOnlyFlagsThatApply(workload: String, seed: Int) throws {
     let first = try take(
       eddy(["simulate", "-w", workload, "--store", store.path, "--swarm", "--seed", "\(seed)"]).text)

@@ -145,14 +145,15 @@ import Testing
     expectEqual(RunFigures(results: results.json).mayOnlyBeSlow, workload == "txn-rw-register")
   }
 
-  /// With a deadline of -1, the node fails at any latency. With `stays-broken`, it fails after its first late reply.
-  @Test(
-    .needsPtrace, arguments: ["challenge 3a --simulate --seeds 1..2", "grade plan.json"],
-    ["0.001", "-1", "0.001 stays-broken"])
-  func aRerunWithoutDelaysDecidesAboutTimeouts(command: String, deadline: String) throws {
+  @Test(.needsPtrace) func aSlowNodePassesInTheRerunWithoutDelays() throws {
+    try checkRerun(command: "grade plan.json", deadline: "0.001", planFlags: ["--time-limit", "2"])
+  }
+
+  /// Expects that the node passes only with a deadline of 0.001 s, which it meets if nothing is delayed.
+  func checkRerun(command: String, deadline: String, planFlags: [String] = []) throws {
     let project = try ProjectFolder(services: "")
-    try project.write(
-      "plan.json", #"{"runs": 1, "time": \#(hangLimit), "challenges": [{"challenge": "3a", "points": 1}]}"#)
+    let challenge = #"{"challenge": "3a", "points": 1, "flags": \#(planFlags)}"#
+    try project.write("plan.json", #"{"runs": 1, "time": \#(hangLimit), "challenges": [\#(challenge)]}"#)
     let (code, text) = try project.eddy("\(command) --bin '\(Files.node("impatient"))' -- \(deadline)")
     let hasPassed = command.hasPrefix("grade") ? text.contains("1 of 1") : code == 0
     expectEqual(hasPassed, deadline == "0.001", "\(text)")

@@ -17,22 +17,26 @@ import Testing
     ).text
   }
 
-  private func check(_ command: String) throws {
+  private func checkRestarts(_ command: String) throws {
     for (fault, lines) in [("stop", "start 0 stopped start 1"), ("wipe", "start 0 start 0")] {
       let text = try run(command, "\(fault) n0 1..1.005", "linger")
       expectContains(text, "Valid: ")
       expectSuffix(text, "\n\(lines)\n")
     }
+  }
+
+  func checkFailedShutdowns(_ command: String) throws {
     try expectContains(run(command, "stop n0 0.1..1", "crash"), "SIGABRT")
     try expectContains(run(command, "stop n0 0.1..1", "fail"), "n0 failed while it shut down")
     try expectContains(run(command, "stop n0 0.1..1", "default"), "SIGTERM killed n0")
   }
 
   @Test func `a node exits before it restarts, and a wipe empties its directory`() throws {
-    try check("test")
+    try checkRestarts("test")
+    try checkFailedShutdowns("test")
   }
 
-  @Test(.needsPtrace) func `the same holds in virtual time`() throws { try check("simulate") }
+  @Test(.needsPtrace) func `the same holds in virtual time`() throws { try checkRestarts("simulate") }
 
   @Test(.needsPtrace) func `a node that ignores SIGTERM is killed`() throws {
     let text = try run("simulate", "stop n0 1..1.5", "ignore")

@@ -30,25 +30,36 @@ import Testing
     text.split(separator: "\n").filter { $0.hasPrefix("seed ") }
   }
 
-  @Test func partsFindTogetherWhatOneSweepFinds() throws {
-    let whole = try run([])
+  private static let twoSeeds = ["--seeds", "1..2", "--no-reruns"]
+
+  @Test func twoShardsFindTogetherWhatOneSweepFinds() throws {
+    let (found, files) = try checkShards(2, of: 2, flags: Self.twoSeeds)
+    expectEqual(found, 2)
+    let some = try eddy(["summary", files[1]])
+    expectContains(some.text, "  1 of 2 seeds")
+    expectContains(some.text, "not run: 1..1")
+  }
+
+  /// Compares a sweep with its shards, and returns the number of its findings and the files of the shards.
+  func checkShards(_ count: Int, of seeds: Int, flags: [String] = []) throws -> (found: Int, files: [String])
+  {
+    let whole = try run(flags)
     expectEqual(whole.code, 1)
-    expectGreater(findings(whole.text).count, 5)
-    let files = (1...3).map { "\(directory)/\($0).jsonl" }
-    let parts = try files.enumerated().map { try run(["--part", "\($0 + 1)/3", "--findings", $1]) }
+    let files = (1...count).map { "\(directory)/\($0).jsonl" }
+    let parts = try files.enumerated().map {
+      try run(flags + ["--part", "\($0 + 1)/\(count)", "--findings", $1])
+    }
     expectEqual(parts.flatMap { findings($0.text) }, findings(whole.text))
 
     let summary = try eddy(["summary"] + files)
     expectEqual(summary.code, 1)
-    expectContains(summary.text, "  40 seeds, \(findings(whole.text).count) failing")
+    expectContains(summary.text, "  \(seeds) seeds, \(findings(whole.text).count) failing")
     let digest = try require(whole.text.firstMatch(of: /digest: (\d+)/))
     expectContains(summary.text, "  digests: \(digest.1) (seed ")
     let groups = [whole.text, summary.text].map { $0.matches(of: /\n  \d+ seeds?: .*/).map(\.output) }
     try require(!groups[0].isEmpty, "\(summary.text)")
     expectEqual(groups[0], groups[1], "\(summary.text)")
-    let some = try eddy(["summary", files[0], files[2]])
-    expectContains(some.text, "  27 of 40 seeds")
-    expectContains(some.text, "not run: 15..27")
+    return (findings(whole.text).count, files)
   }
 
   @Test func theShortCommandReplaysTheRunAndOpenFollowsTheLastCommand() throws {
@@ -69,19 +80,19 @@ import Testing
   }
 
   /// Whatever ended it: the last line may be cut off, and findings of a batch that was not finished come again.
-  @Test func aSweepGoesOnWhereItWasInterrupted() throws {
+  @Test(arguments: [twoSeeds]) func aSweepGoesOnWhereItWasInterrupted(flags: [String]) throws {
     let file = "\(directory)/findings.jsonl"
-    let whole = try run(["--findings", file])
+    let whole = try run(flags + ["--findings", file])
     let text = try String(contentsOfFile: file, encoding: .utf8)
     let lines = text.split(separator: "\n")
     let kept =
       lines.prefix(lines.count / 2).joined(separator: "\n") + "\n" + lines[lines.count / 2].prefix(20)
     try kept.write(toFile: file, atomically: true, encoding: .utf8)
-    let rest = try run(["--findings", file])
+    let rest = try run(flags + ["--findings", file])
     expectEqual(findings(rest.text), findings(whole.text))
     expectEqual(rest.code, whole.code)
     try expectEqual(SweepFile(path: file).findings, SweepFile(path: file).findings)
-    let again = try run(["--findings", file, "--no-reruns"])
+    let again = try run(flags + ["--findings", file, "--no-reruns"])
     expectEqual(findings(again.text), findings(whole.text))
     let grown = try String(contentsOfFile: file, encoding: .utf8).split(separator: "\n").count {
       $0.contains("done")

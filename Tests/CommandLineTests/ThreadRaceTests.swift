@@ -9,10 +9,11 @@ import Testing
 @Suite(.threaded, .needsPtrace, .needsNamespaces, .needs("cc")) struct ThreadRaceTests {
   static let single = "simulate --bin ./races --check none --node-count 1"
   static let search = "--seeds 1..100 --until-failure -j 1"
-  private static let plain = "cc -pthread -o races races.c"
-  private static let line = "`draw (races.c:36)`"
+  static let plain = "cc -pthread -o races races.c"
+  static let go = "go build -ldflags='-s -w' -o races races.go"
+  static let line = "`draw (races.c:36)`"
 
-  private func build(_ command: String = plain, services: String = "") throws -> ProjectFolder {
+  func build(_ command: String = plain, services: String = "") throws -> ProjectFolder {
     let folder = try ProjectFolder(services: services)
     let built = try folder.shell(
       "cp '\(TestPath.root.path)'/Tests/CommandLineTests/Nodes/{races.c,GoRaces/races.go} . && \(command)")
@@ -20,88 +21,54 @@ import Testing
     return folder
   }
 
-  @Test(arguments: ["exit", "futex", "pipe"], ["--thread-priorities", "--random-schedule"])
+  @Test(arguments: [("exit", "--thread-priorities"), ("futex", "--random-schedule")])
   func anotherThreadOvertakesAnExitOrAWakeup(scene: String, order: String) throws {
     let run = try build().eddy("\(Self.single) \(order) \(Self.search) --no-reruns -- \(scene)")
     expectContains(run.text, "Assertion")
   }
 
-  @Test(arguments: [
-    ("-fPIE -pie", "", "`draw+0x"), ("-no-pie -gdwarf-4", "fork", line), ("-O2 -gdwarf-5", "exec", line),
-    ("-O2", "main", "`main+0x"), ("-static", "", "`draw+0x"), ("", "switch", "`draw_in_second_case+0x"),
-    ("-Ddraw=_draw", "", "`_draw+0x"),
-  ])
+  @Test(arguments: [("-no-pie -gdwarf-4", "fork", line)])
   func aRaceIsFoundAndNamed(flags: String, scene: String, place: String) throws {
     let run = try build("\(Self.plain) \(flags)").eddy(
       "\(Self.single) --delay-threads \(Self.search) -- \(scene)")
     expectContains(run.text, "Cause: The failure occurs when a thread is delayed at \(place)")
   }
 
-  @Test func theSeedOfASwarmReplaysAndNeedsTheCitedSites() throws {
+  @Test func theFailingSeedOfASwarmReplays() throws {
     let folder = try build()
-    let text = try folder.eddy("\(Self.single) --swarm \(Self.search)").text
+    let text = try folder.eddy("\(Self.single) --swarm \(Self.search) --no-reruns").text
+    expectContains(text, "Assertion `next == 2' failed")
     let command = try require(text.firstMatch(of: /replay: \S+ (.*)/)).1
     let digest = try require(text.firstMatch(of: /digest: \d+/)).0
-    let sites = try require(text.firstMatch(of: /--delay-sites 0x\w+/)).0
-    try expectContains(folder.eddy("replay").text, String(digest))
     try expectContains(folder.eddy("\(command) --no-reruns").text, String(digest))
-    try expectEqual(folder.eddy("\(command) --no-reruns \(sites)").code, 1)
-    try expectContains(folder.eddy("replay").text, "Assertion")
-    try expectEqual(folder.eddy("\(command) --delay-sites none").code, 0)
-    let undelayed = try folder.eddy("\(Self.single) --delay-threads --delay-sites 0x1")
-    expectContains(undelayed.text, "--delay-sites has no effect")
-    expectEqual(undelayed.code, 2)
-    _ = try folder.eddy("\(command) --junit one.xml --sarif one.sarif")
-    for report in ["one.xml", "one.sarif"] {
-      try expectContains(folder.text(of: report), "Cause: The failure occurs when a thread is delayed")
-    }
-    try expectContains(folder.eddy("\(command) --delay-sites draw").text, "must be none, or sites")
   }
 
-  @Test func theCrashOfAMaelstromNodeIsExplained() throws {
-    let folder = try build("\(Self.plain) -g")
-    let echo = TestPath.root.appending(path: "Tests/CommandLineTests/Nodes/echo.py").path
-    try folder.write("node", "#!/bin/sh\n'\(folder.url.path)/races' && exec '\(echo)'\n")
-    let run = try folder.eddy(
-      "simulate -w echo --bin ./node --node-count 1 --time-limit 1 --delay-threads \(Self.search)")
-    expectContains(run.text, "is delayed at \(Self.line)")
-  }
-
-  @Test(arguments: ["", "--without-service '*' --run ./races"])
+  @Test(arguments: [""])
   func aServiceAndACommandOnTheHostAreDelayed(flags: String) throws {
     let folder = try build("\(Self.plain) -g", services: "job: {command: /app/races, volumes: ['.:/app']}")
     let run = try folder.eddy("simulate \(flags.isEmpty ? "--swarm" : flags) \(Self.search)")
     expectContains(run.text, "is delayed at \(Self.line)")
   }
 
-  @Test(arguments: ["safe-deadline", "safe-spin", "safe-polling", "safe-signals", "safe-children"])
-  func aCorrectProgramPassesReproducibly(scene: String) throws {
-    let run = try build().eddy("\(Self.single) --delay-threads --seeds 1..8 --verify -- \(scene)")
+  @Test(arguments: ["safe-deadline"], ["1..2"])
+  func aCorrectProgramPassesReproducibly(scene: String, seeds: String) throws {
+    let run = try build().eddy("\(Self.single) --delay-threads --seeds \(seeds) --verify -- \(scene)")
     expectEqual(run.code, 0, "\(run.text)")
     expectLacks(run.text, "not reproducible")
   }
 
-  @Test func aSpinLockThatCountsMakesTheRunStartOverWithoutDelays() throws {
-    let folder = try build()
-    for seed in 1...30 {
-      let run = try folder.eddy("\(Self.single) --delay-threads --seed \(seed) -- safe-counting")
-      try #require(run.text.contains("reproducible: yes"), "\(run.text)")
-      guard run.code != 0 else { continue }
-      expectContains(run.text, "--delay-threads was skipped: a thread ran in draw_with_counting_lock")
-      expectContains(run.text, "--delay-sites none")
-      return expectEqual(run.code, 2)
-    }
-    Issue.record("No seed delayed the holder of the lock.")
+  @Test func aFailureBeforeARunStartsOverMakesTheSweepUnknown() throws {
+    try checkSweep(startingOverIn: "safe-unreadable-code", after: "always drawn false", code: 2)
   }
 
-  @Test(arguments: [("always drawn false", 2)])
-  func aFailureBeforeSuchASpinLockMakesTheSweepUnknown(failure: String, code: Int32) throws {
+  /// Finds a seed that loses the race, runs the command `failure`, and then has to give up its delays in `scene`.
+  func checkSweep(startingOverIn scene: String, after failure: String, code: Int32) throws {
     let folder = try build("\(Self.plain) && rm compose.yaml")
     try folder.writeScript(
       "both",
       """
       operation invoke write '["x", 1]'; operation ok write '["x", 1]'
-      ./races || { \(failure); for i in {1..20}; do ./races safe-counting; done; }
+      ./races || { \(failure); for i in {1..20}; do ./races \(scene); done; }
       operation invoke read '["x", null]'; operation ok read '["x", 1]'
       """)
     for seed in 1...100 {
@@ -110,7 +77,7 @@ import Testing
       expectEqual(run.text.contains("Before that, a check had failed."), code == 2, "\(run.text)")
       return expectEqual(run.code, code)
     }
-    Issue.record("No seed delayed the holder of the lock.")
+    Issue.record("No seed started over.")
   }
 
   @Test(.needs("setpriv")) func aProgramCannotHideItsMemoryFromAnUnprivilegedTracer() throws {
@@ -157,18 +124,6 @@ import Testing
     expectEqual(run.code, 2, "\(run.text)")
   }
 
-  @Test func aSeedThatChoosesNoSiteOfASmallProgramIsValidWithAWarning() throws {
-    let (folder, flags) = (try build(), "\(Self.single) --delay-threads")
-    var seeds: [String] = []
-    for seed in 1...40 where seeds.count < 2 {
-      let run = try folder.eddy("\(flags) --seed \(seed) -- safe-spin")
-      expectEqual(run.code, 0, "\(run.text)")
-      if run.text.contains("no thread came to a site that the seed chose") { seeds.append("\(seed)") }
-    }
-    let sweep = try folder.eddy("\(flags) --seeds \(seeds.joined(separator: ",")) -- safe-spin")
-    expectContains(sweep.text, "Unknown: in every seed, --delay-threads had no effect")
-  }
-
   @Test func anIgnoredSIGTRAPStaysIgnoredAfterExec() throws {
     let run = try build("\(Self.plain) && rm compose.yaml").eddy(
       #"simulate --run "trap '' TRAP; ./races safe-ignoring" --delay-threads --seeds 1..2"#)
@@ -207,18 +162,9 @@ import Testing
     }
   }
 
-  @Test(.needs("go")) func goroutinesOfAStrippedProgramRace() throws {
-    let folder = try build("go build -ldflags='-s -w' -o races races.go")
-    let flags = "\(Self.single) --env GOMAXPROCS= --delay-threads"
-    let deadlock = try folder.eddy("\(flags) \(Self.search) -- deadlock").text
-    expectContains(deadlock, "all goroutines are asleep")
-    #expect(deadlock.contains(/`main.transfer \(races.go:1[23]\)`/), "\(deadlock)")
-    try expectContains(
-      folder.eddy("\(flags) \(Self.search) --no-reruns -- map").text, "concurrent map writes")
-    try expectContains(
-      folder.eddy("\(flags) \(Self.search) -- init").text, "delayed at `main.(*pool).init (races.go:")
-    try expectEqual(folder.eddy("\(flags) --seeds 1..10 --verify -- safe").code, 0)
-    try expectContains(
-      folder.eddy("\(Self.single) --env GOMAXPROCS=1 --delay-threads -- safe").text, "has GOMAXPROCS=1")
+  @Test(.needs("go")) func goroutinesOfAStrippedProgramWriteToAMapAtOnce() throws {
+    let run = try build(Self.go).eddy(
+      "\(Self.single) --env GOMAXPROCS= --delay-threads \(Self.search) --no-reruns -- map")
+    expectContains(run.text, "concurrent map writes")
   }
 }

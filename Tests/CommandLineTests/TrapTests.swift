@@ -48,12 +48,13 @@ import Testing
     #expect(text.contains(Self.failure))
   }
 
-  @Test func aRunWithATrapIsShrunk() throws {
-    let (code, text) = try simulate("--node-count 5 --rate 50 --shrink --planted-trap 20")
+  @Test(arguments: [(2, "--time-limit 0.3 --rate 10 --planted-trap 2 --seed 1")])
+  func aRunWithATrapIsShrunk(nodes: Int, flags: String) throws {
+    let (code, text) = try simulate("--node-count \(nodes) --shrink \(flags)")
     expectEqual(code, 255)
-    #expect(
-      text.contains(/shrunk: .*ended early \(crashed\).*\n +before: 5 nodes, .*\n +after: +1 node,/),
-      "\(text)")
+    let shrunk = text.firstMatch(
+      of: /shrunk: .*ended early \(crashed\).*\n +before: (\d+) nodes, .*\n +after: +1 node,/)
+    expectEqual(shrunk.flatMap { Int($0.1) }, nodes, "\(text)")
   }
 
   // MARK: Disks

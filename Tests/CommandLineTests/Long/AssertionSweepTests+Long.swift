@@ -28,5 +28,21 @@ extension AssertionSweepTests {
       let commands = [taker, giver].map { "\($0["command"] ?? "")".replacing(/--seed \d+/, with: "") }
       expectEqual(commands[0], commands[1])
     }
+
+    @Test(.needsNamespaces) func aSweepHasTheSameTableInPartsContinuedAndWithMoreJobs() throws {
+      let whole = try suite.table(suite.checkedSweep())
+      // The last batch was run, but is not marked as done.
+      let results = try suite.text("all").split(separator: "\n").filter { !$0.contains(#""explained""#) }
+      let cut = results.dropLast().joined(separator: "\n")
+      try Data(cut.utf8).write(to: suite.directory.appending(path: "all"))
+      expectEqual(suite.table(try suite.run("\(suite.sweep) --jobs 1 --findings all 6").text), whole)
+      for part in 1...2 { _ = try suite.run("\(suite.sweep) --jobs 1 --part \(part)/2 --findings \(part) 6") }
+      expectEqual(suite.table(try suite.run("summary 2 1").text), whole)
+    }
+
+    @Test(arguments: ["--seeds 2..3 --jobs 1"])
+    func runsAndSweepsWithoutAssertionsHaveACaseForTheirJudge(failingSeeds: String) throws {
+      try suite.runsAndSweepsWithoutAssertionsHaveACaseForTheirJudge(failingSeeds: failingSeeds)
+    }
   }
 }

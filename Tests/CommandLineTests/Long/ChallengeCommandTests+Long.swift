@@ -30,6 +30,11 @@ extension ChallengeCommandTests {
       expectContains(result.text, "Next: eddy challenge 3b ")
       expectContains(result.text, "-- '{workload}'")
     }
+
+    @Test(.needsPtrace, arguments: [false])
+    func theAdviceMentionsPartitionsOnlyIfTheFailureNeedsThem(needsThem: Bool) throws {
+      try suite.theAdviceMentionsPartitionsOnlyIfTheFailureNeedsThem(needsThem: needsThem)
+    }
   }
 }
 

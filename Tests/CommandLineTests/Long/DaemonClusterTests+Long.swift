@@ -12,7 +12,7 @@ extension DaemonClusterTests {
   @Suite(.long) struct Long {
     private let suite = DaemonClusterTests()
 
-    @Test(arguments: runs.dropFirst(3))
+    @Test(arguments: runs.dropFirst(2))
     func `a run in real time is valid`(workload: String, flags: String) throws {
       try suite.`a run in real time is valid`(workload: workload, flags: flags)
     }

@@ -12,8 +12,9 @@ extension DaemonSimulationTests {
 
     @Test(
       .needsPtrace,
-      arguments: (["3c", "3a", "3b", "3d", "3e"].map { ($0, "-- broadcast --simple") }
-        + ["1", "3c", "4"].map { ($0, "") }).dropFirst())
+      arguments: ["3a", "3b", "3c", "3d", "3e"].map { ($0, "-- broadcast --simple") } + [
+        ("3c", ""), ("4", ""),
+      ])
     func `a challenge is solved with --simple, or without arguments`(challenge: String, arguments: String)
       throws
     {

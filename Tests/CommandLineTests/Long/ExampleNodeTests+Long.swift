@@ -8,18 +8,42 @@ import Testing
 @testable import CommandLineTests
 
 extension ExampleNodeTests {
+  /// Runs a program under faults of all kinds, with slow nodes and wrong clocks. All nodes are killed, and at the end all
+  /// lose their power if they keep files.
+  ///
+  /// `EDDY_EXAMPLE_SEEDS=1..100` sweeps more seeds.
+  private static func sweep(_ workload: String, _ program: String, seeds: String) throws -> (
+    code: Int32, text: String
+  ) {
+    let isLight = ["broadcast", "g-set"].contains(workload)
+    let keepsFiles = isLight || workload == "txn-rw-register"
+    let models = workload == "txn-rw-register" ? "--consistency-models read-committed" : ""
+    return try simulate(
+      """
+      -w \(workload) \(models) --node-count 3 --concurrency 4n --rate \(isLight ? 5 : 20) --time-limit 8 --latency 20 \
+      --latency-dist exponential --nemesis partition,pause,kill,loss,duplicate --nemesis-interval 2 --slow-nodes 1 \
+      --processing-delay 20 --clock-skew 5000 --clock-drift 10000 --clock-jump 60000 \(keepsFiles ? "--disk-faults tear,strict" : "") \
+      --seeds \(ProcessInfo.processInfo.environment["EDDY_EXAMPLE_SEEDS"] ?? seeds)
+      """,
+      [
+        "--fault", "kill n0,n1,n2 7..7.2; \(keepsFiles ? "power-loss" : "kill") n0,n1,n2 7.6..7.8", "--bin",
+        program, "--", "{dir}",
+      ])
+  }
+
   @Suite(.long) struct Long {
     private let suite = ExampleNodeTests()
 
     @Test(
       .needsPtrace,
       arguments: [
-        ("unique-ids", "unique-ids"), ("broadcast", "threads"), ("broadcast", "coroutines"),
+        ("echo", "echo"), ("unique-ids", "unique-ids"), ("broadcast", "threads"), ("broadcast", "coroutines"),
         ("g-set", "g-set"), ("g-counter", "g-counter"), ("pn-counter", "g-counter"), ("kafka", "kafka"),
         ("lin-kv", "lin-kv"), ("txn-rw-register", "txn-rw-register"), ("txn-list-append", "txn-list-append"),
       ])
     func aNodeInPythonIsRightUnderAllFaults(workload: String, node: String) throws {
-      try suite.aNodeInPythonIsRightUnderAllFaults(workload: workload, node: node)
+      let swept = try ExampleNodeTests.sweep(workload, Files.example("Nodes/Python/\(node).py"), seeds: "1")
+      expectEqual(swept.code, 0, "\(swept.text)")
     }
 
     @Test(

@@ -189,5 +189,9 @@ extension GradeCommandTests {
       expectEqual(part.code, 254)
       expectContains(part.text, "no program is specified for n1")
     }
+
+    @Test(.needsPtrace) func aCourseOfFourSubmissions() throws {
+      try suite.checkCourse(runs: 2, others: excessive)
+    }
   }
 }

@@ -10,6 +10,11 @@ import Testing
 @testable import CommandLineTests
 
 extension HistoryFormTests {
+  private static let ways: [String] = [
+    "check bare", "cp bare d/ops.jsonl; check d", "cat bare | check -", "check wrapped", "check shifted",
+    "check indexed", "check array", "check edn",
+  ]
+
   private static let rareWays: [String] = [
     "cp bare d/history.jsonl; check d", "cp indexed d/ops.jsonl; check d", "cp array d/ops.json; check d",
     "cp edn d/ops.edn; check d", "cp edn d/ops.edn; echo up > d/db.log; check d",
@@ -28,7 +33,7 @@ extension HistoryFormTests {
 
     @Test(arguments: CheckerRegistry.names.filter { $0 != "none" })
     func `a checker has one verdict`(checker: String) throws {
-      try suite.`a checker has one verdict`(checker: checker)
+      try suite.expectOneVerdict(of: checker, ways: ways)
     }
 
     @Test(arguments: [(2, 0), (1, 1)]) func `encoding and place do not matter`(read: Int, code: Int32) throws

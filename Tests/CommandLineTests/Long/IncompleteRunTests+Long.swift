@@ -14,7 +14,7 @@ extension IncompleteRunTests {
     init() throws { suite = try IncompleteRunTests() }
 
     @Test(
-      arguments: ["broadcast", "kafka"],
+      arguments: ["lin-kv", "broadcast", "kafka"],
       ["head -n 100", "head -n -1", "head -c -5", "head -c 0"])
     func aShortenedHistoryIsUnknown(workload: String, filter: String) throws {
       try suite.aShortenedHistoryIsUnknown(workload: workload, filter: filter)

@@ -21,6 +21,10 @@ extension LikelyCauseTests {
       .needsPtrace,
       arguments: [
         (
+          "-w broadcast --time-limit 3 --rate 20 --latency 50", "lock",
+          #"Unanswered requests form a cycle: n\d sent `gossip`"#
+        ),
+        (
           "-w broadcast \(partitions)", "dead-thread",
           #"A thread of n\d died .* mistaken\.py:32 \(`call\(node.* \| TimeoutError"#
         ),
@@ -122,9 +126,9 @@ extension LikelyCauseTests {
       try suite.aValidRunOfARightNodeHasNoCause(workload: workload)
     }
 
-    @Test(arguments: ["g-set", "g-counter", "kafka"])
+    @Test(arguments: ["broadcast", "g-set", "g-counter", "kafka"])
     func aHistoryThatWasCutIsNeverInvalid(workload: String) throws {
-      try suite.aHistoryThatWasCutIsNeverInvalid(workload: workload)
+      try suite.aHistoryThatWasCutIsNeverInvalid(workload: workload, step: 23)
     }
 
     /// Servers log exceptions while they wait for their peers to start.
@@ -152,6 +156,12 @@ extension LikelyCauseTests {
       expectEqual(code, 1, "\(text)")
       expectLacks(text, "ValueError: init")
       expectEqual(text.contains("ValueError: echo"), failingTypes.contains("echo"), "\(text)")
+    }
+
+    @Test(.needsPtrace, arguments: ["--time-limit 10"]) func commitsThatAreNeverListedAreNamed(flags: String)
+      throws
+    {
+      try suite.commitsThatAreNeverListedAreNamed(flags: flags)
     }
   }
 }

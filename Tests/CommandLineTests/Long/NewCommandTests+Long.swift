@@ -73,5 +73,10 @@ extension NewCommandTests {
         expectEqual(result.code, 0, "\(result.text)")
       }
     }
+
+    @Test(.needsPtrace, arguments: [("3c", false)])
+    func theScriptRunsTheChallenge(name: String, isSolved: Bool) throws {
+      try suite.theScriptRunsTheChallenge(name: name, isSolved: isSolved)
+    }
   }
 }

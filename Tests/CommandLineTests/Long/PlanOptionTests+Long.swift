@@ -24,5 +24,9 @@ extension PlanOptionTests {
         expectEqual(copy, plan)
       }
     }
+
+    @Test(arguments: [500]) func aFileOfOptionsGivesThePlanBack(plans: Int) throws {
+      try PlanOptionTests().aFileOfOptionsGivesThePlanBack(plans: plans)
+    }
   }
 }

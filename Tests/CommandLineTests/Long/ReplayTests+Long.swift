@@ -31,7 +31,7 @@ extension ReplayTests {
       try suite.theCommandGivesTheSameRun(flags: flags)
     }
 
-    @Test(arguments: ["kafka", "lin-kv"], 1...4)
+    @Test(arguments: ["g-counter", "kafka", "lin-kv"], 1...4)
     func theCommandOfADrawnPlanHasOnlyFlagsThatApply(workload: String, seed: Int) throws {
       try suite.theCommandOfADrawnPlanHasOnlyFlagsThatApply(workload: workload, seed: seed)
     }

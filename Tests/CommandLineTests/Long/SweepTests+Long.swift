@@ -30,6 +30,18 @@ extension SweepFileTests {
       let summary = try eddy(["summary"] + (1...4).map { "\(suite.directory)/\($0).jsonl" })
       expectContains(summary.text, "  40 seeds, ")
     }
+
+    @Test func partsFindTogetherWhatOneSweepFinds() throws {
+      let (found, files) = try suite.checkShards(3, of: 40)
+      expectGreater(found, 5)
+      let some = try eddy(["summary", files[0], files[2]])
+      expectContains(some.text, "  27 of 40 seeds")
+      expectContains(some.text, "not run: 15..27")
+    }
+
+    @Test func aSweepGoesOnWhereItWasInterrupted() throws {
+      try suite.aSweepGoesOnWhereItWasInterrupted(flags: [])
+    }
   }
 }
 

@@ -20,5 +20,10 @@ extension TrapTests {
       }
       try expectLacks(suite.replay("-w kafka --node-count 3 --nemesis kill"), "disk")
     }
+
+    @Test(arguments: [(5, "--rate 50 --planted-trap 20")])
+    func aRunWithATrapIsShrunk(nodes: Int, flags: String) throws {
+      try suite.aRunWithATrapIsShrunk(nodes: nodes, flags: flags)
+    }
   }
 }

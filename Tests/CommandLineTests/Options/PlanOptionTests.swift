@@ -11,9 +11,9 @@ import Testing
 
 /// The one table of options: what it writes it reads.
 @Suite(.threaded) struct PlanOptionTests {
-  @Test func aFileOfOptionsGivesThePlanBack() throws {
+  @Test(arguments: [100]) func aFileOfOptionsGivesThePlanBack(plans: Int) throws {
     var generator = PlanGenerator(seed: 1)
-    for _ in 0..<500 {
+    for _ in 0..<plans {
       let plan = generator.plan()
       let text = JSONValue.object(plan.json).description
       guard case .object(let json) = try JSONValue(parsing: text) else {
