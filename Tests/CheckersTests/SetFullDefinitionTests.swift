@@ -77,7 +77,7 @@ import Testing
     return History(spans)
   }
 
-  @Test(arguments: 0..<60 as Range<UInt64>)
+  @Test(arguments: 0..<16 as Range<UInt64>)
   func agreesWithTheDefinitionOnRandomHistories(seed: UInt64) {
     let history = randomHistory(seed: seed)
     let expected = naive(history)

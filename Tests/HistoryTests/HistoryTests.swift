@@ -47,7 +47,7 @@ import Testing
     let history = History(operations)
     expectEqual(history.count, operations.count)
     for entries in [Array(history), history.operations] {
-      let wrong = zip(entries, operations).first { $0.text != $1.text }
+      let wrong = zip(entries, operations).first { !$0.hasSameFields(as: $1) }
       expectNil(wrong)
     }
     expectEqual(history.clientEntries.count { $0.kind == .invoke }, history.invocationCount)
@@ -71,9 +71,9 @@ import Testing
 }
 
 extension Operation {
-  /// All that it says.
-  fileprivate var text: String {
-    "\(index) \(time.nanoseconds) \(process) \(kind) \(function) \(value as Any) \(error as Any) \(isFinal) \(node as Any) "
-      + "\(client as Any)"
+  fileprivate func hasSameFields(as other: Operation) -> Bool {
+    index == other.index && time == other.time && process == other.process && kind == other.kind
+      && function == other.function && value?.description == other.value?.description && error == other.error
+      && isFinal == other.isFinal && node == other.node && client == other.client
   }
 }

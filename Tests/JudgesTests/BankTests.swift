@@ -51,16 +51,14 @@ struct Bank: System {
 @Suite(.threaded) struct BankTests {
   private let fifty = BankChecker(initialBalances: json("50"))
 
-  @Test func aRightBankIsValidWithTimeoutsAndStaleReads() {
-    for seed in 0..<30 {
-      var bank = Bank(isStale: seed % 2 == 0)
-      var ops = bank.run(seed: seed, count: 120, clients: seed < 4 ? 40 : 4)
-      var checker = fifty
-      checker.demandsFreshReads = !bank.isStale
-      expectEqual(checker.check(ops: ops).validity, .valid, "seed \(seed)")
-      bank.finish(&ops, with: "read")
-      expectEqual(checker.check(ops: ops).validity, .valid, "seed \(seed)")
-    }
+  @Test(arguments: 2..<10) func aRightBankIsValidWithTimeoutsAndStaleReads(seed: Int) {
+    var bank = Bank(isStale: seed % 2 == 0)
+    var ops = bank.run(seed: seed, count: 120, clients: seed < 4 ? 40 : 4)
+    var checker = fifty
+    checker.demandsFreshReads = !bank.isStale
+    expectEqual(checker.check(ops: ops).validity, .valid)
+    bank.finish(&ops, with: "read")
+    expectEqual(checker.check(ops: ops).validity, .valid)
   }
 
   @Test(arguments: Bank.Mistake.allCases) func aMistakeIsFoundAndItsOperationIsNamed(_ mistake: Bank.Mistake)

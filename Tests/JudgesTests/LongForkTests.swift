@@ -43,11 +43,11 @@ struct Replicas: System {
       ? [[]] : elements.flatMap { first in orders(elements.filter { $0 != first }).map { [first] + $0 } }
   }
 
-  @Test func theVerdictIsThatOfTryingEveryOrderOfTheWrites() {
+  @Test(arguments: [400]) func theVerdictIsThatOfTryingEveryOrderOfTheWrites(rounds: Int) {
     var random = SeededGenerator(seed: 4)
     var invalid = 0
     let orders = orders([0, 1, 2, 3])
-    for _ in 0..<2_000 {
+    for _ in 0..<rounds {
       let writers = (0..<4).map { random.chance(0.9) ? $0 : 0 }
       let reads = (0..<1 + random.below(5)).map { _ in
         random.shuffle([0, 1, 2, 3]).prefix(2 + random.below(2)).map { (key: $0, isSeen: random.chance(0.5)) }
@@ -79,7 +79,7 @@ struct Replicas: System {
       let cited = result.cited.map { $0 / 2 - writers.uniqued().count }.filter { $0 >= 0 }
       expectTrue(!isAllowed(cited.map { reads[$0] }), "the cited reads are a proof")
     }
-    expectWithin(invalid, 400..<1_600)
+    expectWithin(invalid, (rounds / 5)..<(rounds * 4 / 5))
   }
 
   @Test(arguments: [false, true]) func replicasThatLagAreValidUnlessTheyFork(forks: Bool) {

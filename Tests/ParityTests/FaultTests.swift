@@ -7,13 +7,16 @@ import Testing
 
 /// The partitions in histories that Maelstrom recorded.
 @Suite(.threaded) struct FaultTests {
-  @Test func aPartitionHasItsKindAndItsNodes() throws {
-    let run = try require(RecordedRun.all.first { $0.name == "g-set-own" })
+  @Test(arguments: [("broadcast-thrown2", "one", "n0 n1 n2 n3 | n4", 1...150)])
+  func aPartitionHasItsKindAndItsNodes(name: String, kind: String, sides: String, entries: ClosedRange<Int>)
+    throws
+  {
+    let run = try require(RecordedRun.all.first { $0.name == name })
     let history = try run.history()
     let fault = try require(history.faults.first)
-    expectEqual(fault.record.title, "partition (majority)")
-    expectEqual(fault.record.scope(among: ["n0", "n1", "n2", "n3", "n4"]), "n0 n4 | n1 n2 n3")
-    expectEqual(fault.start, history.operations[0].time)
-    expectEqual(fault.end, history.operations[3143].time)
+    expectEqual(fault.record.title, "partition (\(kind))")
+    expectEqual(fault.record.scope(among: ["n0", "n1", "n2", "n3", "n4"]), sides)
+    expectEqual(fault.start, history.operations[entries.lowerBound].time)
+    expectEqual(fault.end, history.operations[entries.upperBound].time)
   }
 }

@@ -79,7 +79,11 @@ import Testing
       workload: workload.checker)
   }
 
-  @Test(arguments: RecordedRun.oneOfEachWorkload)
+  static let quickRuns = RecordedRun.oneOfEachWorkload.filter {
+    !["g-set", "txn-list-append"].contains($0.options.workload)
+  }
+
+  @Test(arguments: quickRuns)
   func theVerdictIsMaelstromsButForWhatIsListed(run: RecordedRun) throws {
     let results = try results(run)
     let difference = Self.differences[run.name]

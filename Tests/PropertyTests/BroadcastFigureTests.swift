@@ -24,13 +24,14 @@ import Testing
   }
 
   func run(
-    nodes: Int = 25, seed: UInt64, latency: Latency = Latency(mean: 100), faults: [Fault] = [],
+    nodes: Int = 25, seed: UInt64, seconds: Int = 20, latency: Latency = Latency(mean: 100),
+    faults: [Fault] = [],
     partitions: [Partition.Kind] = [], interval: Duration = .seconds(5), topology: Topology? = nil,
     stalls: Int = 0, receivers: DeliveryOrder? = nil,
     arguments: [String] = []
   ) throws -> Figures {
     var options = TestOptions(
-      workload: "broadcast", nodes: TestOptions.nodeNames(nodes), timeLimit: .seconds(20), rate: 100,
+      workload: "broadcast", nodes: TestOptions.nodeNames(nodes), timeLimit: .seconds(seconds), rate: 100,
       latency: latency, faults: faults, partitions: partitions, nemesisInterval: interval, seed: seed)
     if let topology { options.topology = topology }
     if let receivers { options.deliveryOrder = receivers }
@@ -64,9 +65,10 @@ import Testing
     expectLess(figures.longest, 550)
   }
 
-  @Test(arguments: [UInt64(1)], [0, 150])
-  func `the default meets challenge 3d on a busy machine too`(seed: UInt64, stalls: Int) throws {
-    let figures = try run(seed: seed, stalls: stalls)
+  @Test(arguments: [(1, 0, 5), (1, 150, 5)] as [(UInt64, Int, Int)])
+  func `the default meets challenge 3d on a busy machine too`(seed: UInt64, stalls: Int, seconds: Int) throws
+  {
+    let figures = try run(seed: seed, seconds: seconds, stalls: stalls)
     expectAtMost(figures.messagesAnOperation, 2.5)
     expectLess(figures.median, 400)
     expectLess(figures.longest, stalls == 0 ? 400 : 600)
@@ -87,8 +89,8 @@ import Testing
     expectLess(figures.longest, 2000)
   }
 
-  @Test func directBroadcastTakesOneLatency() throws {
-    let figures = try run(seed: 1, arguments: ["--direct"])
+  @Test(arguments: [5]) func directBroadcastTakesOneLatency(seconds: Int) throws {
+    let figures = try run(seed: 1, seconds: seconds, arguments: ["--direct"])
     expectAtMost(figures.messagesAnOperation, 13)
     expectAtMost(figures.longest, 105)
   }
@@ -104,10 +106,11 @@ import Testing
     expectAtMost(figures.messagesAnOperation, (nodes == 5 ? 0.6 : 12))
   }
 
-  @Test(arguments: [8] as [UInt64])
-  func `the default takes a detour within a second and a window`(seed: UInt64) throws {
+  @Test(arguments: [UInt64(8)], [4])
+  func `the default takes a detour within a second and a window`(seed: UInt64, seconds: Int) throws {
     let figures = try run(
-      seed: seed, faults: [.partition], partitions: [.majoritiesRing], receivers: .independent)
+      seed: seed, seconds: seconds, faults: [.partition], partitions: [.majoritiesRing],
+      receivers: .independent)
     try expectAtMost(require(figures.longestConnected), 1200)
     expectAtMost(figures.messagesAnOperation, 12)
   }

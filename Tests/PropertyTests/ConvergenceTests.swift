@@ -22,6 +22,9 @@ import Testing
   /// Hardly two entries fit into such a message, and the longer messages without entries do not.
   static let shortLine = 400
 
+  /// In these seeds, nodes that restart together must learn a given tree.
+  static let treeSeeds: [UInt64] = [93, 351, 454]
+
   func expectConvergence(_ scene: Scene, seeds: some Sequence<UInt64>, line: Int? = nil) throws {
     for seed in seeds {
       let difference = try scene.difference(seed: seed, quietTime: Self.quietTime, line: line)
@@ -31,8 +34,7 @@ import Testing
 
   @Test(arguments: Scene.all)
   func allNodesHaveTheSameAfterTheLastFault(scene: Scene) throws {
-    // In the last three seeds, nodes that restart together must learn a given tree.
-    try expectConvergence(scene, seeds: [1, 2, 93, 351, 454])
+    try expectConvergence(scene, seeds: [1] + (scene.flags.contains("given") ? Self.treeSeeds : []))
   }
 
   @Test(arguments: Scene.all)

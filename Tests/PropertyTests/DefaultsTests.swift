@@ -28,12 +28,13 @@ import Testing
     try require(value.flatMap { Double($0.description) })
   }
 
-  @Test(
-    arguments: [
-      ("lin-kv", "write", 2), ("txn-list-append", "txn", 2), ("g-counter", "add", 1),
-      ("pn-counter", "add", 1),
-      ("broadcast --ack replicated", "broadcast", 1),
-    ], [0, 100])
+  /// A subject, its function that writes, and the round trips that a write needs.
+  static let writes = [
+    ("lin-kv", "write", 2), ("txn-list-append", "txn", 2), ("g-counter", "add", 1), ("pn-counter", "add", 1),
+    ("broadcast --ack replicated", "broadcast", 1),
+  ]
+
+  @Test(arguments: zip(writes, [100, 100, 0, 100, 100]))
   func `a write takes at most one more round trip than it needs`(write: (String, String, Int), latency: Int)
     throws
   {
@@ -44,14 +45,13 @@ import Testing
       Double((write.2 + 1) * 2 * latency) + 0.001)
   }
 
-  @Test(
-    arguments: [
-      ("txn-list-append --window 1", "4n", "100", 10)
-    ] as [(String, String, String, Double)])
-  func `an operation costs few messages`(subject: String, clients: String, rate: String, limit: Double) throws
-  {
+  @Test(arguments: [("txn-list-append --window 1", "4n", "100", 10.0, 5)])
+  func `an operation costs few messages`(
+    subject: String, clients: String, rate: String, limit: Double, seconds: Int
+  ) throws {
     let flags = [
-      "concurrency": clients, "rate": rate, "time-limit": "20", "node-count": subject == "kafka" ? "2" : "3",
+      "concurrency": clients, "rate": rate, "time-limit": "\(seconds)",
+      "node-count": subject == "kafka" ? "2" : "3",
     ]
     try expectAtMost(number(run(subject, flags).results.net.details["servers"]?["msgs-per-op"]), limit)
   }

@@ -210,7 +210,7 @@ import Testing
     expectEqual(outcome.results.validity, .valid)
   }
 
-  @Test(arguments: HandlerRegistry.all.map { $0.workload }, [UInt64(1)...1])
+  @Test(arguments: ["broadcast", "g-counter", "kafka", "lin-kv"], [UInt64(1)...1])
   func noSeedOfASwarmWithLastingFaultsFails(workload: String, seeds: ClosedRange<UInt64>) throws {
     let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
     for seed in seeds {

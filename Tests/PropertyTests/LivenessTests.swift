@@ -73,7 +73,7 @@ import Testing
       "\(results.consoleText)")
   }
 
-  @Test(arguments: workloads.sorted().prefix(1), Trigger.allCases)
+  @Test(arguments: ["echo"], Trigger.allCases)
   func aNodeThatGoesSilentIsFound(workload: String, trigger: Trigger) throws {
     var (found, bound): (Anomaly?, Duration?)
     for seed in 1...30 as ClosedRange<UInt64> where found == nil {

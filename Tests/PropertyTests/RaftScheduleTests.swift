@@ -24,20 +24,21 @@ import Testing
     return plan
   }
 
-  @Test(arguments: [0])
-  func everyScheduleIsPassed(step: Int) throws {
-    for schedule in RaftStep.all[step].schedules {
-      for (seed, timeout) in [(UInt64(1), 300), (2, 2000)] {
-        var plan = try plan(schedule, electionTimeout: timeout)
-        plan.options.seed = seed
-        expectEqual(plan.options.conflict, nil)
-        let outcome = try require(
-          plan.run { _ in schedule.workload == "lin-kv" ? LinKV() as any Handler : TxnListAppend() })
-        #expect(
-          outcome.results.validity == .valid || outcome.results.isIncomplete,
-          "\(plan.command)\n\(outcome.results.consoleText)")
-      }
+  func expectToPass(_ schedule: RaftSchedule) throws {
+    for (seed, timeout) in [(UInt64(1), 300), (2, 2000)] {
+      var plan = try plan(schedule, electionTimeout: timeout)
+      plan.options.seed = seed
+      expectEqual(plan.options.conflict, nil)
+      let outcome = try require(
+        plan.run { _ in schedule.workload == "lin-kv" ? LinKV() as any Handler : TxnListAppend() })
+      #expect(
+        outcome.results.validity == .valid || outcome.results.isIncomplete,
+        "\(plan.command)\n\(outcome.results.consoleText)")
     }
+  }
+
+  @Test func theFailoverScheduleIsPassed() throws {
+    try expectToPass(require(RaftStep.all[0].schedules.first { $0.name == "failover" }))
   }
 
   @Test func eachNodeHasOneFinalReader() throws {

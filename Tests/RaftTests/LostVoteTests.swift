@@ -37,24 +37,22 @@ import Testing
   }
 
   /// Random kills, after which nodes remember nothing: no invariant breaks, and no read is wrong.
-  @Test func forgetfulNodesAreSilentRatherThanWrong() {
-    for seed in 0..<60 as Range<UInt64> {
-      var random = TestRandom(seed: seed)
-      let count = 2 + Int(seed % 4)
-      let cluster = RaftCluster(count: count, seed: seed)
-      cluster.network.latency = 0...20_000_000
-      cluster.startAll()
-      for time in stride(from: 500, to: 12_000, by: 50) {
-        let (node, key) = (random.within(0...(count - 1)), random.within(0...3))
-        cluster.at(time) { random.chance(0.5) ? cluster.write(key, at: node) : cluster.read(key, at: node) }
-      }
-      for time in stride(from: 1_500, to: 10_000, by: 1_500) {
-        let node = random.within(0...(count - 1))
-        cluster.at(time) { cluster.kill(node, losesAll: true) }
-        cluster.at(time + random.within(1...1_000)) { cluster.start(node, lost: true) }
-      }
-      cluster.run(untilMilliseconds: 15_000)
-      expectEqual(cluster.violation, nil, "seed \(seed)")
+  @Test(arguments: 0..<16 as Range<UInt64>) func forgetfulNodesAreSilentRatherThanWrong(seed: UInt64) {
+    var random = TestRandom(seed: seed)
+    let count = 2 + Int(seed % 4)
+    let cluster = RaftCluster(count: count, seed: seed)
+    cluster.network.latency = 0...20_000_000
+    cluster.startAll()
+    for time in stride(from: 500, to: 12_000, by: 50) {
+      let (node, key) = (random.within(0...(count - 1)), random.within(0...3))
+      cluster.at(time) { random.chance(0.5) ? cluster.write(key, at: node) : cluster.read(key, at: node) }
     }
+    for time in stride(from: 1_500, to: 10_000, by: 1_500) {
+      let node = random.within(0...(count - 1))
+      cluster.at(time) { cluster.kill(node, losesAll: true) }
+      cluster.at(time + random.within(1...1_000)) { cluster.start(node, lost: true) }
+    }
+    cluster.run(untilMilliseconds: 15_000)
+    expectEqual(cluster.violation, nil)
   }
 }

@@ -235,9 +235,13 @@ import Testing
     expectEqual(signatures("KeyError: 3\n  ✗ lost").map(\.message), ["KeyError: 3", "✗ lost"])
   }
 
-  @Test func checksBeyondTheLimitAreNeverKnown() {
-    let known: String = (0..<FailedTests.lineLimit).map { "FAIL: test_\($0) is late\n" }.joined()
-    let found = signatures(known + "FAIL: lost" + String(repeating: "\nPASS: sum", count: 20))
+  @Test func checksThatAnExcerptOmitsAreNeverKnown() {
+    expectOnlyTheOverflowIsNew(in: "FAIL: test_0 is late\n" + FailedTests.overflowNote)
+  }
+
+  /// The checks that say "is late" are known.
+  func expectOnlyTheOverflowIsNew(in output: String) {
+    let found = signatures(output + String(repeating: "\nPASS: sum", count: 20))
     expectEqual(found.filter { !$0.matches(known: "a: is late") }.map(\.message), [FailedTests.overflowNote])
   }
 

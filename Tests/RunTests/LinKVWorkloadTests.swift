@@ -143,8 +143,8 @@ import Testing
 
   // MARK: Generator
 
-  @Test func theFirstThreadsReadAndTheSecondGroupHasNoReader() {
-    let invocations = invocations(history(nodes: 3, concurrency: 12))
+  @Test(arguments: [30]) func theFirstThreadsReadAndTheSecondGroupHasNoReader(seconds: Int) {
+    let invocations = invocations(history(nodes: 3, concurrency: 12, seconds: seconds))
     for operation in invocations {
       guard case .client(let process) = operation.process else { continue }
       expectEqual(operation.function == "read", process < 3)
@@ -153,8 +153,9 @@ import Testing
     expectLess(abs(Double(invocations.count { key($0) == 0 }) / Double(invocations.count) - 0.5), 0.03)
   }
 
-  @Test func valuesAreFromZeroToFourEachAsOften() {
-    let values = invocations(history(nodes: 3, concurrency: 12)).flatMap { operation -> [JSONValue] in
+  @Test(arguments: [30]) func valuesAreFromZeroToFourEachAsOften(seconds: Int) {
+    let values = invocations(history(nodes: 3, concurrency: 12, seconds: seconds)).flatMap {
+      operation -> [JSONValue] in
       guard operation.function != "read", let value = operation.value?.decoded()[1] else { return [] }
       if case .array(let pair) = value { return pair }
       return [value]
@@ -166,9 +167,9 @@ import Testing
   }
 
   /// Unanswered operations leave crashed processes behind.
-  @Test(arguments: [(3, 12, 20)])
-  func aKeyHasALimitedNumberOfProcesses(nodes: Int, concurrency: Int, limit: Int) {
-    let history = history(nodes: nodes, concurrency: concurrency, silentEach: 20)
+  @Test(arguments: [(3, 12, 20, 30)])
+  func aKeyHasALimitedNumberOfProcesses(nodes: Int, concurrency: Int, limit: Int, seconds: Int) {
+    let history = history(nodes: nodes, concurrency: concurrency, silentEach: 20, seconds: seconds)
     var processes: [Int: Set<Operation.Process>] = [:]
     for operation in invocations(history) { processes[key(operation), default: []].insert(operation.process) }
     expectGreater(processes.count, 2)

@@ -119,7 +119,7 @@ import Testing
     try expectEqual(run(plan, .earlyAcknowledgement).symptom, nil)
   }
 
-  @Test(arguments: 1...4 as ClosedRange<UInt64>) func aDurableSetSurvivesAllFaultsOfItsDisk(seed: UInt64)
+  @Test(arguments: 1...2 as ClosedRange<UInt64>) func aDurableSetSurvivesAllFaultsOfItsDisk(seed: UInt64)
     throws
   {
     let plan = plan([.powerLoss, .kill, .pause], "tear", "fail", "slow", seed: seed)

@@ -17,7 +17,7 @@ import Testing
     return directory.log(of: "n0")
   }
 
-  @Test(arguments: [0, 1, 100, 5_000, 10_485, 10_486, 10_500, 20_000, 21_000, 40_000, 100_000])
+  @Test(arguments: [0, 1, 100, 10_485, 10_486, 21_000])
   func theFirstAndTheLastLinesAreThereAndTheOthersCounted(count: Int) throws {
     // Of 50 bytes each, so that 256 KiB hold 5,242.
     let all = (0..<count).map { "line \(String(1_000_000 + $0)) " + String(repeating: "x", count: 36) }

@@ -62,10 +62,10 @@ import Testing
   }
 
   /// Each key gets two appends, and all reads are empty.
-  @Test func accountsOfAppendsThatNobodyReadAreProofs() {
+  @Test(arguments: [(40, 6)]) func accountsOfAppendsThatNobodyReadAreProofs(histories: Int, proofs: Int) {
     var tally = Tally()
     var random = SeededGenerator(seed: 1)
-    for _ in 0..<100 * Self.factor {
+    for _ in 0..<histories {
       var steps = Array(repeating: [String](), count: 8)
       for key in "abcde" {
         let some = steps.indices.shuffled(using: &random)
@@ -76,7 +76,7 @@ import Testing
       let models: [ConsistencyModel] = [.snapshotIsolation, .parallelSnapshotIsolation, .updateAtomic]
       tally.audit(History(transactions), isList: true, models, "\(transactions.map(\.steps))")
     }
-    tally.expect(atLeast: 30)
+    tally.expect(atLeast: proofs)
   }
 
   @Test func anAccountThatSupposesAnOrderHasTheOtherOneToo() {

@@ -105,7 +105,11 @@ import Testing
       [txn("ax1", 0...1), txn("lx_ ay1", 0...9), txn("ly_", 2...3)], by: [.strictSerializable]),
   ]
 
-  @Test(arguments: phenomena)
+  static let commonPhenomena = [
+    "dirty write", "aborted read", "long fork", "lost update", "write skew", "past is missed",
+  ]
+
+  @Test(arguments: phenomena.filter { commonPhenomena.contains($0.name) })
   func aModelForbidsWhatDefinesItAndNoMore(phenomenon: Phenomenon) {
     for history in phenomenon.histories {
       let isList = history.contains(where: \.isOverLists)
@@ -168,11 +172,11 @@ import Testing
 
   /// Of registers the order of writes is often unknown. No right history may be accused, and for read-atomic every
   /// wrong one must be found.
-  @Test(arguments: [0])
-  func registersAreJudgedAsTheAxiomsDemand(seed: UInt64) {
+  @Test(arguments: [UInt64(0)], [36])
+  func registersAreJudgedAsTheAxiomsDemand(seed: UInt64, histories: Int) {
     var random = SeededGenerator(seed: 500 + seed)
     var (wrong, found) = (0, 0)
-    for _ in 0..<60 {
+    for _ in 0..<histories {
       let transactions = Self.registers(&random)
       for (model, isSatisfied) in VisibilityReference(transactions).verdicts {
         let result = check([model], transactions)
@@ -189,7 +193,7 @@ import Testing
       if isStrict { expectNotEqual(strict.validity, .invalid, "\(transactions) \(strict.names)") }
       if !isStrict { #expect(strict.validity != .valid || strict.remark != nil, "\(transactions)") }
     }
-    expectGreater(wrong, 40, "\(found) of \(wrong)")
+    expectGreater(wrong, histories * 2 / 3, "\(found) of \(wrong)")
     expectGreater(found * 10, wrong * 9, "\(found) of \(wrong)")
   }
 

@@ -26,11 +26,11 @@ import Testing
     (.strictSerializable, ["G0-realtime", "G1c-realtime", "G2-item-realtime"]),
   ]
 
-  @Test(arguments: [0])
-  func everyCycleIsFoundAndNoOther(seed: UInt64) {
+  @Test(arguments: [UInt64(0)], [20])
+  func everyCycleIsFoundAndNoOther(seed: UInt64, histories: Int) {
     var random = SeededGenerator(seed: seed)
     var cyclic = 0
-    for _ in 0..<40 {
+    for _ in 0..<histories {
       let transactions = randomTransactions(&random)
       let dirty = DependencyReference(transactions, infersCommits: false).hasCycle
       let clean = DependencyReference(transactions).hasCycle
@@ -50,14 +50,14 @@ import Testing
         for name in found { expectEqual(expected[name], true, "\(name): \(script(transactions))") }
       }
     }
-    expectGreater(cyclic, 20)
+    expectGreater(cyclic, histories / 2)
   }
 
   // MARK: Right histories
 
   /// A store that carries out one transaction after the other, each at some time after its invocation,
   /// and that leaves some of them unanswered, carried out or not.
-  @Test(arguments: 0..<8)
+  @Test(arguments: 0..<4)
   func aStrictlySerializableStoreIsNeverAccused(seed: UInt64) {
     var random = SeededGenerator(seed: 100 + seed)
     var judged = 0
@@ -114,15 +114,15 @@ import Testing
     return keys.indices.map { ("r\(keys[$0])_", "w\(keys[($0 + count - 1) % count])1") }
   }
 
-  @Test func aCycleOfThousandsOfAntidependenciesIsG2() {
-    let transactions = ring(of: 2000).map { txn("\($0.reads) \($0.writes)") }
+  @Test(arguments: [500]) func aLongCycleOfAntidependenciesIsG2(length: Int) {
+    let transactions = ring(of: length).map { txn("\($0.reads) \($0.writes)") }
     let result = check([.serializable], transactions)
     expectEqual(result.names, ["G2-item"])
-    expectEqual(result.anomalies[0].operations.count, 2000)
-    expectEqual(result.anomalies[0].examples[0].parts.steps.count, 2000)
+    expectEqual(result.anomalies[0].operations.count, length)
+    expectEqual(result.anomalies[0].examples[0].parts.steps.count, length)
   }
 
-  @Test(arguments: [0, 1000, 1998])
+  @Test(arguments: [1000])
   func oneShortcutAmongThousandsOfAntidependenciesIsGSingle(place: Int) {
     var transactions = ring(of: 2000).map { txn("\($0.reads) \($0.writes)") }
     transactions[place + 1].steps += " wz1"

@@ -2,28 +2,23 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import Expectations
-import Foundation
 import HistoryScripts
 import Skipping
 import TestThreads
 import Testing
 
 /// The checkers against the definitions of the models, on small random histories.
-///
-/// EDDY_TRANSACTIONS is the number of histories for each seed.
 @Suite(.threaded) struct DefinitionTests {
-  static let count = ProcessInfo.processInfo.environment["EDDY_TRANSACTIONS"].flatMap(Int.init) ?? 20
-
   func judge(_ models: [ConsistencyModel], _ transactions: [Txn], _ isList: Bool) -> CheckResult {
     isList ? checkLists(models, transactions) : check(models, transactions)
   }
 
   /// Of lists every violation is found. Of registers the order of many writes is open: what is not found is not called
   /// proven.
-  @Test(arguments: [true, false], [UInt64(0)])
-  func historiesAreJudgedAsTheModelsAreDefined(isList: Bool, seed: UInt64) {
+  @Test(arguments: [(true, 0, 7), (false, 0, 7)] as [(Bool, UInt64, Int)])
+  func historiesAreJudgedAsTheModelsAreDefined(isList: Bool, seed: UInt64, count: Int) {
     var histories = RandomTransactions(isList: isList, seed: seed)
-    for _ in 0..<Self.count {
+    for _ in 0..<count {
       let transactions = histories.next()
       let satisfied = Execution.modelsSatisfied(by: transactions)
       for model in ConsistencyModel.allCases {

@@ -27,7 +27,7 @@ import Testing
     }
   }
 
-  @Test(arguments: [0, 3_000]) func aStaleReadOfAnOverwrittenValueIsFoundInAHistoryOfAnyLength(padding: Int) {
+  @Test(arguments: [0, 1_000]) func aStaleReadOfAnOverwrittenValueIsFoundInAHistoryOfAnyLength(padding: Int) {
     func others(from start: Int) -> [Txn] {
       (start..<start + padding / 2).map { txn("wz\($0 + 1)", (100 * $0)...(100 * $0 + 1)) }
     }

@@ -43,7 +43,9 @@ extension ProgramTests {
       try compare([probe], .fair)
     }
 
-    @Test(arguments: socketProbes) func aSocketDoesWhatTheRealKernelsDoes(_ probe: String) throws {
+    @Test(arguments: socketProbes.filter { $0 != "streams" }) func aSocketDoesWhatTheRealKernelsDoes(
+      _ probe: String
+    ) throws {
       try compare([probe], natively: ["alone", probe], .fair)
     }
 

@@ -12,7 +12,7 @@ extension ProgramTests {
   /// What a loss of power leaves of a program's files.
   @Suite(.needs("/usr/bin/python3")) struct PowerLossTests {
     /// Each begins with the durable file `a` that has `old`, and the empty directory `d`.
-    private static let scenarios: [(calls: String, wait: Int, ext4: String, strict: String)] = [
+    static let scenarios: [(calls: String, wait: Int, ext4: String, strict: String)] = [
       ("put('a', b'new', 0)", 41, "a=old d/", "a=old d/"),
       ("put('a', b'new', 0)", 43, "a=new d/", "a=old d/"),
       ("put('a', b'new')", 7, "a=old___ d/", "a=old d/"),
@@ -56,7 +56,7 @@ extension ProgramTests {
 
     static let setup = "put('a', b'old'); mkdir('d')"
 
-    @Test(arguments: scenarios)
+    @Test(arguments: stride(from: 2, to: scenarios.count, by: 4).map { scenarios[$0] })
     func theDiskHasWhatItsRulesSay(calls: String, wait: Int, ext4: String, strict: String) throws {
       for (isStrict, expected) in [(false, ext4), (true, strict)] {
         let run = try DiskRun(DiskConditions(isStrict: isStrict), setup: Self.setup)

@@ -9,7 +9,7 @@ import Testing
 extension ProgramTests {
   /// Loops without system calls, with the scenes of the probe's spins.c.
   @Suite(.needsNamespaces) struct SpinWaitTests {
-    private func run(_ scene: String, computation: Duration? = nil) throws -> (
+    func run(_ scene: String, computation: Duration? = nil) throws -> (
       nanoseconds: Int, reproducible: String
     ) {
       let run = ProgramRun(ConformanceTests.path, ["spins", scene], computation: computation)
@@ -18,9 +18,7 @@ extension ProgramTests {
       return (try require(time), try require(run.host.reproducibility).description)
     }
 
-    @Test(arguments: [
-      "turns", "mutex", "spin-lock", "signal", "memory", "calibrate", "rdtsc", "low-rdtsc", "nested",
-    ])
+    @Test(arguments: ["spin-lock", "signal", "memory", "calibrate", "low-rdtsc", "nested"])
     func aLoopEndsSoonAndReproducibly(_ scene: String) throws {
       let first = try run(scene)
       expectEqual(first.reproducible, "yes")
@@ -32,22 +30,6 @@ extension ProgramTests {
       let result = try run("counter", computation: .milliseconds(500))
       expectContains(result.reproducible, "first in n0, 0 ms after the run began, in count_while_waiting (")
       expectLess(result.nanoseconds, 50_000_000)
-    }
-
-    @Test(arguments: ["count-locks", "count-locks-in-memory"])
-    func freeLocksTakeAboutTheirNativeTime(_ scene: String) throws {
-      let result = try run(scene)
-      expectEqual(result.reproducible, "yes")
-      expectLess(result.nanoseconds, 1_000_000_000)
-    }
-
-    /// The wait would take over a billion locks at their native speed.
-    @Test func aLongWaitUnderALockEndsWithoutAWarning() {
-      let run = ProgramRun(ConformanceTests.path, ["spins", "long-wait"])
-      run.runToEnd()
-      expectEqual(run.host.reproducibility?.isCertain, true)
-      expectEqual(run.host.reproducibility?.notes.isEmpty, true)
-      expectEqual(run.lines.compactMap { Int($0) }.map { $0 / 1_000_000_000 }, [30])
     }
 
     @Test(.needs("c++")) func aRandomDeviceFollowsTheSeed() throws {

@@ -27,10 +27,11 @@ import Testing
       ])
   }
 
-  @Test func aProofAmongAHundredThousandOperationsIsShort() {
-    var operations = (0..<Int32(100_000)).map { RegisterOperation.write($0 % 5 + 1, 4 * $0, 4 * $0 + 1) }
-    operations.append(.read(2, 400_002, 400_003))
-    let proof = RegisterProof(RegisterTrace(operations, initial: 0), offender: 100_000, limit: 1000)
-    expectEqual(proof.members.map(\.index), [99_996, 99_999, 100_000])
+  /// The count is a multiple of 5.
+  @Test(arguments: [10_000]) func aProofAmongManyOperationsIsShort(count: Int) {
+    var operations = (0..<Int32(count)).map { RegisterOperation.write($0 % 5 + 1, 4 * $0, 4 * $0 + 1) }
+    operations.append(.read(2, Int32(4 * count + 2), Int32(4 * count + 3)))
+    let proof = RegisterProof(RegisterTrace(operations, initial: 0), offender: count, limit: 1000)
+    expectEqual(proof.members.map(\.index), [count - 4, count - 1, count])
   }
 }

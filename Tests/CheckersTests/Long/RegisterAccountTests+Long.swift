@@ -55,5 +55,9 @@ extension RegisterAccountTests {
       }
       expectAtMost(sizes.sorted()[50], 4)
     }
+
+    @Test func aProofAmongAHundredThousandOperationsIsShort() {
+      RegisterAccountTests().aProofAmongManyOperationsIsShort(count: 100_000)
+    }
   }
 }

@@ -12,6 +12,8 @@ import Testing
 
 extension BankTests {
   @Suite(.long) struct Long {
+    private let suite = BankTests()
+
     @Test func freshAndFinalReadsAreJudgedAsByTryingEverySetOfTransfers() {
       var random = SeededGenerator(seed: 1)
       var invalid = 0
@@ -49,6 +51,11 @@ extension BankTests {
         if !isFresh { invalid += 1 }
       }
       expectWithin(invalid, 400..<1_600)
+    }
+
+    @Test(arguments: [0, 1] + Array(10..<30))
+    func aRightBankIsValidWithTimeoutsAndStaleReads(seed: Int) {
+      suite.aRightBankIsValidWithTimeoutsAndStaleReads(seed: seed)
     }
   }
 }

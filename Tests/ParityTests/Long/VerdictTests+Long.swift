@@ -13,7 +13,7 @@ extension VerdictTests {
   @Suite(.long) struct Long {
     private let suite = VerdictTests()
 
-    @Test(arguments: RecordedRun.all.filter { !RecordedRun.oneOfEachWorkload.map(\.name).contains($0.name) })
+    @Test(arguments: RecordedRun.all.filter { !quickRuns.map(\.name).contains($0.name) })
     func theVerdictIsMaelstromsButForWhatIsListed(run: RecordedRun) throws {
       try suite.theVerdictIsMaelstromsButForWhatIsListed(run: run)
     }

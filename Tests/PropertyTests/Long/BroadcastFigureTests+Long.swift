@@ -22,9 +22,10 @@ extension BroadcastFigureTests {
       try suite.aWindowOf400MeetsChallenge3dInOneMessageAnOperation(seed: seed)
     }
 
-    @Test(arguments: UInt64(2)...20, [0, 150])
+    @Test(arguments: UInt64(1)...20, [0, 150])
     func `the default meets challenge 3d on a busy machine too`(seed: UInt64, stalls: Int) throws {
-      try suite.`the default meets challenge 3d on a busy machine too`(seed: seed, stalls: stalls)
+      try suite.`the default meets challenge 3d on a busy machine too`(
+        seed: seed, stalls: stalls, seconds: 20)
     }
 
     /// Promised rounds came one after the other without a pause, at 55 to 61 messages an operation.
@@ -62,9 +63,9 @@ extension BroadcastFigureTests {
       try suite.valuesSpreadThroughARingOfMajoritiesInASecondAndAWindow(nodes: nodes, seed: seed)
     }
 
-    @Test(arguments: [4, 9] as [UInt64])
+    @Test(arguments: [4, 8, 9] as [UInt64])
     func `the default takes a detour within a second and a window`(seed: UInt64) throws {
-      try suite.`the default takes a detour within a second and a window`(seed: seed)
+      try suite.`the default takes a detour within a second and a window`(seed: seed, seconds: 20)
     }
 
     @Test(arguments: [4, 9, 14] as [UInt64])
@@ -74,6 +75,10 @@ extension BroadcastFigureTests {
         topology: .line, arguments: ["--topology", "given", "--window", "400"])
       expectAtMost(figures.messagesAnOperation, 1.2)
       try expectAtMost(require(figures.longestConnected), 1500)
+    }
+
+    @Test func directBroadcastTakesOneLatency() throws {
+      try suite.directBroadcastTakesOneLatency(seconds: 20)
     }
   }
 }

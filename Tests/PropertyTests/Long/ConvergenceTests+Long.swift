@@ -20,5 +20,10 @@ extension ConvergenceTests {
       let last = ProcessInfo.processInfo.environment["CONVERGENCE_SEEDS"].flatMap { UInt64($0) } ?? 10
       try ConvergenceTests().expectConvergence(scene, seeds: (1...last).dropFirst(2), line: line)
     }
+
+    @Test(arguments: Scene.all)
+    func allNodesHaveTheSameAfterTheLastFault(scene: Scene) throws {
+      try ConvergenceTests().expectConvergence(scene, seeds: [2] + ConvergenceTests.treeSeeds)
+    }
   }
 }

@@ -27,7 +27,7 @@ extension DefaultsTests {
 
     @Test(
       arguments: [
-        ("txn-list-append --window 0", "4n", "100", 10),
+        ("txn-list-append --window 0", "4n", "100", 10), ("txn-list-append --window 1", "4n", "100", 10),
         ("lin-kv", "4n", "30", 4.35),
         ("pn-counter --flush 500", "10n", "100", 0.25), ("g-set --window 400", "10n", "100", 0.3),
         ("kafka", "2n", "1000", 0.5),
@@ -36,7 +36,7 @@ extension DefaultsTests {
       throws
     {
       try suite.`an operation costs few messages`(
-        subject: subject, clients: clients, rate: rate, limit: limit)
+        subject: subject, clients: clients, rate: rate, limit: limit, seconds: 20)
     }
 
     @Test(
@@ -76,6 +76,13 @@ extension DefaultsTests {
 
     @Test(arguments: [5]) func `no kafka node starves`(nodes: Int) throws {
       try suite.`no kafka node starves`(nodes: nodes)
+    }
+
+    @Test(arguments: writes, [0, 100])
+    func `a write takes at most one more round trip than it needs`(write: (String, String, Int), latency: Int)
+      throws
+    {
+      try suite.`a write takes at most one more round trip than it needs`(write: write, latency: latency)
     }
   }
 }

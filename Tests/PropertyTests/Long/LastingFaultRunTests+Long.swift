@@ -71,7 +71,7 @@ extension LastingFaultRunTests {
 
     @Test(arguments: HandlerRegistry.all.map { $0.workload })
     func noSeedOfASwarmWithLastingFaultsFails(workload: String) throws {
-      try suite.noSeedOfASwarmWithLastingFaultsFails(workload: workload, seeds: 2...35)
+      try suite.noSeedOfASwarmWithLastingFaultsFails(workload: workload, seeds: 1...35)
     }
   }
 }

@@ -16,7 +16,7 @@ extension LivenessTests {
   @Suite(.long) struct Long {
     private let suite = LivenessTests()
 
-    @Test(arguments: workloads.sorted().dropFirst(), Trigger.allCases)
+    @Test(arguments: workloads.filter { $0 != "echo" }, Trigger.allCases)
     func aNodeThatGoesSilentIsFound(workload: String, trigger: Trigger) throws {
       try suite.aNodeThatGoesSilentIsFound(workload: workload, trigger: trigger)
     }

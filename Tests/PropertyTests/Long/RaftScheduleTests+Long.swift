@@ -16,9 +16,9 @@ extension RaftScheduleTests {
   @Suite(.long) struct Long {
     private let suite = RaftScheduleTests()
 
-    @Test(arguments: 1..<7)
+    @Test(arguments: 0..<7)
     func everyScheduleIsPassed(step: Int) throws {
-      try suite.everyScheduleIsPassed(step: step)
+      for schedule in RaftStep.all[step].schedules { try suite.expectToPass(schedule) }
     }
   }
 }

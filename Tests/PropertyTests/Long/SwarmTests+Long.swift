@@ -56,14 +56,21 @@ extension SwarmTests {
       expectLess(slowest, .seconds(5))
     }
 
+    /// A workload joins by a line in `HandlerRegistry.all`. `make simulate` runs ten thousand seeds of each.
     @Test(arguments: HandlerRegistry.all.map { $0.workload })
     func noSeedOfASwarmViolatesTheWorkload(workload: String) throws {
-      try suite.noSeedOfASwarmViolatesTheWorkload(workload: workload, seeds: 3...25)
+      try suite.noSeedOfASwarmViolatesTheWorkload(workload: workload, seeds: 1...25)
     }
 
     @Test(arguments: HandlerRegistry.all.map { $0.workload }.dropFirst(3))
     func sameSeedGivesTheSameHistoryToTheByte(workload: String) throws {
       try suite.sameSeedGivesTheSameHistoryToTheByte(workload: workload)
+    }
+
+    @Test(
+      arguments: ["kill", "partition", "power-loss", "stop", "wipe", "pause", "loss"], ["lin-kv", "g-set"])
+    func anExcludedFaultIsInNoPlan(name: String, workload: String) throws {
+      try suite.anExcludedFaultIsInNoPlan(name: name, workload: workload)
     }
   }
 }

@@ -46,10 +46,10 @@ import Testing
   }
 
   static let bugs: [Design] = [
-    Design("broadcast", "forgets messages", finds: "lost") { WrongSet(.forgetful) },
     Design("broadcast", "fires and forgets", finds: "lost", faults: [.partition, .loss]) {
       WrongSet(.fireAndForget)
     },
+    Design("broadcast", "forgets messages", finds: "lost") { WrongSet(.forgetful) },
     Design("broadcast", "stores duplicates", finds: "duplicated") { WrongSet(.repeating) },
     Design("broadcast", "repeats a value in reads", finds: "duplicated") { StutteringBroadcast() },
     Design("broadcast", "corrupts values", finds: "unexpected") { WrongSet(.distorting) },

@@ -40,7 +40,7 @@ import Testing
     ("a send that is refused and yet stored is aborted", .refusing, "G1a"),
   ]
 
-  @Test(arguments: wrongDesigns)
+  @Test(arguments: wrongDesigns.suffix(2))
   func aWrongDesignIsInvalid(mistake: String, design: ToyLog.Design, anomaly: String) throws {
     let results = try run(design).results
     expectEqual(results.workload.validity, .invalid)

@@ -36,5 +36,10 @@ extension KafkaRunTests {
     func aWrongDesignIsTakenDownToAFewOperations(design: ToyLog.Design, symptom: String) throws {
       try suite.aWrongDesignIsTakenDownToAFewOperations(design: design, symptom: symptom)
     }
+
+    @Test(arguments: wrongDesigns.dropLast(2))
+    func aWrongDesignIsInvalid(mistake: String, design: ToyLog.Design, anomaly: String) throws {
+      try suite.aWrongDesignIsInvalid(mistake: mistake, design: design, anomaly: anomaly)
+    }
   }
 }

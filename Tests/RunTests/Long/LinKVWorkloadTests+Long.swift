@@ -30,9 +30,10 @@ extension LinKVWorkloadTests {
       expectLess(abs(share("cas", of: invocations) - (1 - reads) * 2 / 3), 0.02)
     }
 
-    @Test(arguments: [(1, 2, 20), (11, 22, 22)])
+    @Test(arguments: [(1, 2, 20), (3, 12, 20), (11, 22, 22)])
     func aKeyHasALimitedNumberOfProcesses(nodes: Int, concurrency: Int, limit: Int) {
-      suite.aKeyHasALimitedNumberOfProcesses(nodes: nodes, concurrency: concurrency, limit: limit)
+      suite.aKeyHasALimitedNumberOfProcesses(
+        nodes: nodes, concurrency: concurrency, limit: limit, seconds: 60)
     }
 
     @Test func keysInUseCanBeGivenByNumber() {
@@ -46,6 +47,16 @@ extension LinKVWorkloadTests {
 
     @Test(arguments: [2, 3, 5, 7, 13, 20]) func anyNumberOfClientsIsEnough(concurrency: Int) {
       suite.anyNumberOfClientsIsEnough(concurrency: concurrency)
+    }
+
+    @Test(arguments: [60])
+    func theFirstThreadsReadAndTheSecondGroupHasNoReader(seconds: Int) {
+      suite.theFirstThreadsReadAndTheSecondGroupHasNoReader(seconds: seconds)
+    }
+
+    @Test(arguments: [60])
+    func valuesAreFromZeroToFourEachAsOften(seconds: Int) {
+      suite.valuesAreFromZeroToFourEachAsOften(seconds: seconds)
     }
   }
 }

@@ -63,6 +63,8 @@ extension PowerLossRunTests {
   }
 
   @Suite(.long) struct Long {
+    private let suite = PowerLossRunTests()
+
     /// Whether a read lacks an element that was acknowledged before it, though no two nodes have lost their power at once.
     private func forgets(seed: UInt64, syncs: Bool) throws -> Bool {
       let options = TestOptions(
@@ -86,6 +88,11 @@ extension PowerLossRunTests {
       let seeds = try (1...10).filter { try forgets(seed: $0, syncs: false) }
       expectAtLeast(seeds.count, 3)
       for seed in seeds { expectTrue(try !forgets(seed: seed, syncs: true)) }
+    }
+
+    @Test(arguments: 3...4 as ClosedRange<UInt64>)
+    func aDurableSetSurvivesAllFaultsOfItsDisk(seed: UInt64) throws {
+      try suite.aDurableSetSurvivesAllFaultsOfItsDisk(seed: seed)
     }
   }
 }

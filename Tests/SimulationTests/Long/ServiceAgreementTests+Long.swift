@@ -15,7 +15,7 @@ import Testing
 extension ServiceAgreementTests {
   @Suite(.long) struct Long {
     @Test func theyAgreeInManySeeds() throws {
-      for seed in UInt64(21)...150 { try ServiceAgreementTests.check(seed: seed) }
+      for seed in UInt64(7)...150 { try ServiceAgreementTests.check(seed: seed) }
     }
   }
 }

@@ -94,6 +94,6 @@ import Testing
   }
 
   @Test func theStateMachinePsDNSAndTheHostAgreeAfterEveryEvent() throws {
-    for seed in UInt64(1)...20 { try Self.check(seed: seed) }
+    for seed in UInt64(1)...6 { try Self.check(seed: seed) }
   }
 }

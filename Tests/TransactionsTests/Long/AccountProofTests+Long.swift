@@ -51,5 +51,9 @@ extension AccountProofTests {
       }
       tally.expect(atLeast: 200)
     }
+
+    @Test func accountsOfAppendsThatNobodyReadAreProofs() {
+      suite.accountsOfAppendsThatNobodyReadAreProofs(histories: 100 * AccountProofTests.factor, proofs: 30)
+    }
   }
 }

@@ -44,9 +44,14 @@ extension ConsistencyModelTests {
       expectGreater(tally[false, default: 0], 100, "\(tally)")
     }
 
-    @Test(arguments: 1..<4)
+    @Test(arguments: 0..<4)
     func registersAreJudgedAsTheAxiomsDemand(seed: UInt64) {
-      suite.registersAreJudgedAsTheAxiomsDemand(seed: seed)
+      suite.registersAreJudgedAsTheAxiomsDemand(seed: seed, histories: 60)
+    }
+
+    @Test(arguments: phenomena.filter { !commonPhenomena.contains($0.name) })
+    func aModelForbidsWhatDefinesItAndNoMore(phenomenon: Phenomenon) {
+      suite.aModelForbidsWhatDefinesItAndNoMore(phenomenon: phenomenon)
     }
   }
 }

@@ -11,12 +11,15 @@ import Testing
 @testable import TransactionsTests
 
 extension DefinitionTests {
+  /// The number of histories for each seed.
+  private static let count = ProcessInfo.processInfo.environment["EDDY_TRANSACTIONS"].flatMap(Int.init) ?? 20
+
   @Suite(.long) struct Long {
     private let suite = DefinitionTests()
 
-    @Test(arguments: [true, false], UInt64(1)..<4)
+    @Test(arguments: [true, false], UInt64(0)..<4)
     func historiesAreJudgedAsTheModelsAreDefined(isList: Bool, seed: UInt64) {
-      suite.historiesAreJudgedAsTheModelsAreDefined(isList: isList, seed: seed)
+      suite.historiesAreJudgedAsTheModelsAreDefined(isList: isList, seed: seed, count: DefinitionTests.count)
     }
 
     @Test(arguments: [true, false], 10..<12 as Range<UInt64>)

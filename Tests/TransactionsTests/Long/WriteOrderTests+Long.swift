@@ -36,5 +36,10 @@ extension WriteOrderTests {
       }
       expectGreater(byOrders, 10)
     }
+
+    @Test(arguments: [3_000])
+    func aStaleReadOfAnOverwrittenValueIsFoundInAHistoryOfAnyLength(padding: Int) {
+      suite.aStaleReadOfAnOverwrittenValueIsFoundInAHistoryOfAnyLength(padding: padding)
+    }
   }
 }

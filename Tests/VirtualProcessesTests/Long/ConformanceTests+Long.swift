@@ -25,5 +25,10 @@ extension ProgramTests.ConformanceTests {
     func aProgramPrintsTheSameFromTheSameSeed(_ probe: String, _ order: RunQueue.Order) {
       suite.aProgramPrintsTheSameFromTheSameSeed(probe, order)
     }
+
+    @Test(arguments: ["streams"])
+    func aSocketDoesWhatTheRealKernelsDoes(_ probe: String) throws {
+      try suite.aSocketDoesWhatTheRealKernelsDoes(probe)
+    }
   }
 }

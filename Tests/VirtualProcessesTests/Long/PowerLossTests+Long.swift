@@ -48,6 +48,8 @@ extension ProgramTests.PowerLossTests {
     """
 
   @Suite(.long) struct Long {
+    private let suite = ProgramTests.PowerLossTests()
+
     @Test func underPOSIXEachFileAndDirectoryIsAsAtItsLastSync() throws {
       let run = try DiskRun(DiskConditions(isStrict: true), setup: "mkdir('a'); mkdir('a/b'); mkdir('b')")
       for seed in 1...25 {
@@ -91,6 +93,11 @@ extension ProgramTests.PowerLossTests {
         counts.insert(run.tree.count)
       }
       expectGreater(counts.count, 2)
+    }
+
+    @Test(arguments: scenarios)
+    func theDiskHasWhatItsRulesSay(calls: String, wait: Int, ext4: String, strict: String) throws {
+      try suite.theDiskHasWhatItsRulesSay(calls: calls, wait: wait, ext4: ext4, strict: strict)
     }
   }
 }

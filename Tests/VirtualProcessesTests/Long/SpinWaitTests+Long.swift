@@ -10,6 +10,8 @@ import Testing
 
 extension ProgramTests.SpinWaitTests {
   @Suite(.long) struct Long {
+    private let suite = ProgramTests.SpinWaitTests()
+
     /// The loop is sized outside the simulation, where CPU time is real.
     @Test(.needs("/usr/bin/python3")) func secondsOfComputationAreReproducible() throws {
       let start = ContinuousClock.now
@@ -19,6 +21,27 @@ extension ProgramTests.SpinWaitTests {
       let run = ProgramRun("/usr/bin/python3", ["-Sc", "sum(range(\(factor) * 10**7))"])
       run.runToEnd()
       expectEqual(run.host.reproducibility?.isCertain, true)
+    }
+
+    @Test(arguments: ["turns", "mutex", "rdtsc"])
+    func aLoopEndsSoonAndReproducibly(_ scene: String) throws {
+      try suite.aLoopEndsSoonAndReproducibly(scene)
+    }
+
+    @Test(arguments: ["count-locks", "count-locks-in-memory"])
+    func freeLocksTakeAboutTheirNativeTime(_ scene: String) throws {
+      let result = try suite.run(scene)
+      expectEqual(result.reproducible, "yes")
+      expectLess(result.nanoseconds, 1_000_000_000)
+    }
+
+    /// The wait would take over a billion locks at their native speed.
+    @Test func aLongWaitUnderALockEndsWithoutAWarning() {
+      let run = ProgramRun(ProgramTests.ConformanceTests.path, ["spins", "long-wait"])
+      run.runToEnd()
+      expectEqual(run.host.reproducibility?.isCertain, true)
+      expectEqual(run.host.reproducibility?.notes.isEmpty, true)
+      expectEqual(run.lines.compactMap { Int($0) }.map { $0 / 1_000_000_000 }, [30])
     }
   }
 }

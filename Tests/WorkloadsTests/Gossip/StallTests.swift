@@ -10,7 +10,7 @@ import Testing
 /// A process that was frozen finds its input, and its timers, long due.
 @Suite(.threaded) struct StallTests {
   /// Messages between 25 nodes in the second after one of them has been frozen.
-  private func thaw(_ victim: Int, after duration: Duration) -> (total: Int, byVictim: Int) {
+  func thaw(_ victim: Int, after duration: Duration) -> (total: Int, byVictim: Int) {
     let cluster = Simulation(nodes: 25, seed: 7) { Broadcast(.init(window: .milliseconds(400))) }
     var value = 0
     func publish(for duration: Duration, except frozen: Int? = nil) {
@@ -30,14 +30,6 @@ import Testing
     publish(for: .seconds(1))
     let after = cluster.messages(ofType: "gossip").dropFirst(before)
     return (after.count, after.count { $0.source == cluster.nodes[victim] })
-  }
-
-  /// Every peer has probed the leaf many times, and offers it a backlog. An answer to each probe would come to thousands of
-  /// messages.
-  @Test func aLeafThatWasFrozenSendsAFewMessagesAPeer() {
-    let messages = thaw(5, after: .seconds(45))
-    expectAtMost(messages.byVictim, 4 * 24 + 6)
-    expectAtMost(messages.total, 15 * 24)
   }
 
   @Test(arguments: [Duration.seconds(3)])

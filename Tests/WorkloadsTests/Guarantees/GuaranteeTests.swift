@@ -8,7 +8,7 @@ import Expectations
 import TestThreads
 import Testing
 
-/// Checks each guarantee of docs/reference/eddy-node.md against every workload that it names.
+/// Checks each guarantee of docs/reference/eddy-node.md. The long tests do so for every workload that it names.
 @Suite(.threaded) struct GuaranteeTests {
   struct Guarantee: Sendable, CustomTestStringConvertible {
     let testDescription: String
@@ -72,11 +72,16 @@ import Testing
     subjects.map { (Guarantee(testDescription: name, check: check), $0) }
   }
 
-  @Test(arguments: cases) func `a guarantee holds`(guarantee: Guarantee, subject: Subject) throws {
+  /// One workload for each guarantee. The workloads take turns.
+  private static let sample = table.enumerated().map { number, row in
+    (Guarantee(testDescription: row.0, check: row.2), row.1[number % row.1.count])
+  }
+
+  @Test(arguments: sample) func `a guarantee holds`(guarantee: Guarantee, subject: Subject) throws {
     try guarantee.check(subject)
   }
 
-  @Test(arguments: cases) func `it holds if init does not announce a restart`(
+  @Test(arguments: sample) func `it holds if init does not announce a restart`(
     guarantee: Guarantee, subject: Subject
   ) throws {
     var subject = subject

@@ -40,7 +40,7 @@ import Testing
     }
   }
 
-  @Test(arguments: ["lin-kv", "kafka"] as [Subject], [Trouble.lagging(600), .slowOutput(600), .stopping])
+  @Test(arguments: [("lin-kv", .lagging(600)), ("kafka", .stopping)] as [(Subject, Trouble)])
   func `an ordinary node delays replies no more than a dead one`(subject: Subject, trouble: Trouble) throws {
     let replies = try Scene(subject, trouble, of: 4).replies()
     let dead = try Scene(subject, .dead, of: 4).replies()

@@ -38,5 +38,10 @@ extension LastingFaultTests {
     ) throws {
       try suite.messagesToADeadNodeBecomeRareAndSmall(nodes: nodes, victim: victim)
     }
+
+    @Test(arguments: workloads.dropFirst())
+    func theChildrenOfADeadRelayGetUpdates(workload: String) throws {
+      try suite.theChildrenOfADeadRelayGetUpdates(workload: workload)
+    }
   }
 }

@@ -18,7 +18,11 @@ extension SlowNodeTests {
       .slowOutput(100), .slowOutput(400), .slowOutput(3000), .distant(1200),
     ]
 
-    @Test(arguments: subjects, troubles)
+    private static let furtherCases: [(Subject, Trouble)] = [
+      ("lin-kv", .slowOutput(600)), ("kafka", .lagging(600)), ("kafka", .slowOutput(600)),
+    ]
+
+    @Test(arguments: subjects.flatMap { subject in troubles.map { (subject, $0) } } + furtherCases)
     func `an ordinary node delays replies no more than a dead one`(subject: Subject, trouble: Trouble) throws
     {
       try SlowNodeTests().`an ordinary node delays replies no more than a dead one`(

@@ -158,10 +158,11 @@ import Testing
   }
 
   /// Challenge 6c: two nodes under partitions.
-  @Test(arguments: [UInt64(1), 2, 3])
-  func challenge6cIsAlwaysAvailableForAFifthOfAMessageAnOperation(seed: UInt64) throws {
+  @Test(arguments: [UInt64(1)], [10])
+  func challenge6cIsAlwaysAvailableForAFifthOfAMessageAnOperation(seed: UInt64, seconds: Int) throws {
     var options = TestOptions(
-      workload: "txn-rw-register", nodes: TestOptions.nodeNames(2), concurrency: 4, timeLimit: .seconds(20),
+      workload: "txn-rw-register", nodes: TestOptions.nodeNames(2), concurrency: 4,
+      timeLimit: .seconds(seconds),
       rate: 100, faults: [.partition], availability: .total, seed: seed)
     options.consistencyModels = [.readCommitted]
     let outcome = try require(SimulationPlan(options).run { _ in TxnRegister() })

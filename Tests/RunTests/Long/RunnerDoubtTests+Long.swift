@@ -1,0 +1,18 @@
+import Skipping
+import Testing
+
+@testable import RunTests
+
+extension RunnerDoubtTests {
+  @Suite(.long) struct Long {
+    private let suite = RunnerDoubtTests()
+
+    @Test(
+      arguments: [
+        "pytest", "unittest", "go", "cargo", "jest", "mocha", "node", "rspec", "tap", "maven", "gradle",
+      ], [0, 5, 20])
+    func knownTestsExcuseOnlyWhatTheyAccountFor(runner: String, count: Int) throws {
+      try suite.knownTestsExcuseOnlyWhatTheyAccountFor(runner: runner, count: count)
+    }
+  }
+}
