@@ -52,7 +52,8 @@ extension EventLoop {
     guard let source = sources[id] else { return }
     switch source.watch {
     case .none: break
-    // Fails only for a descriptor that was closed too early, which epoll has removed itself.
+    // Fails only for a descriptor that was closed too early, and can no longer be removed. While a copy of it is open, epoll
+    // keeps reporting it (epoll(7)): `dispatch` ignores those events, but they wake the loop.
     case .epoll: try? poller.remove(source.descriptor)
     case .everyTurn: readyEveryTurn.removeAll { $0 == id }
     }
