@@ -130,9 +130,11 @@ extension Raft {
   /// Sends a report. One that claims that entries are stored waits until they are.
   mutating func report(_ outcome: RaftMessage.Report.Outcome) {
     guard let follower, let leader = contact.leader else { return }
+    let hasCaughtUp: Bool = commit >= catchUpIndex ?? .max
     var report = RaftMessage.Report(
       outcome: outcome, echo: follower.latestStamp, stamp: stamp,
-      batch: queue.batch(origin: id, limit: options.messageLimit), isComplete: activity.isComplete,
+      batch: hasCaughtUp ? queue.batch(origin: id, limit: options.messageLimit) : nil,
+      isComplete: activity.isComplete,
       read: reads.wanted, isActive: activity.isRecent, isLearner: isLearner)
     report.rejoin = rejoin
     report.hasMoreCommands = report.batch.map { queue.hasCommands(after: $0) } ?? false
@@ -159,6 +161,7 @@ extension Raft {
   mutating func receive(_ append: RaftMessage.Append, term messageTerm: Int, from sender: Int) {
     guard messageTerm == term, !isLeader else { return refuse(sender) }
     hear(sender, stamp: append.stamp)
+    catchUpIndex = catchUpIndex ?? append.commit
     if append.hasLostLog { becomeLearner() }
     measureRequest(answeredBy: append)
     // A slow follower may always lag behind the commit index, so it keeps the confirmation until it has caught up.
@@ -332,6 +335,7 @@ extension Raft {
     }
     self.snapshot = snapshot
     commit = snapshot.position.index
+    catchUpIndex = catchUpIndex ?? commit
     executed = SessionTable(snapshot.sessions)
     directives.append(.restore(snapshot))
     let unknown = queue.complete(through: snapshot.sessions[id])

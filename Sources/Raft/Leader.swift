@@ -340,7 +340,7 @@ extension Raft {
   /// answered that append or a later one, and still waits.
   private func wantsRead(_ report: RaftMessage.Report, _ progress: Progress, _ leader: Leader) -> Bool {
     guard report.read > 0 else { return false }
-    if report.read > progress.notedRead { return true }
+    if report.read != progress.notedRead { return true }
     return progress.confirmedRead == nil && report.echo >= progress.confirmationStamp
       && !leader.pendingReads.contains { $0.id == report.read }
   }

@@ -34,7 +34,7 @@ struct Progress {
   var confirmedRead: Int?
   /// The stamp of the append that has told the last confirmation.
   var confirmationStamp = 0
-  /// The greatest number of a read request that was noted.
+  /// The number of the latest read request that was noted. Those of a new process can be lower.
   var notedRead = 0
   var isLearner = false
   var rejoining: Rejoining?

@@ -3,7 +3,11 @@
 /// A command gets its number when it first leaves the queue. Until then it can be withdrawn; from then on it
 /// is sent until it is executed.
 struct ProposalQueue {
-  /// The number of the first command of this process.
+  /// A restart uses up at most twice as many numbers, which leaves room for hundreds of millions of restarts.
+  private static let gap = 1 << 32
+
+  private let name: Int
+  /// The number of the first command of this process: its name, until it learns of a greater number.
   private(set) var session: Int
   /// Commands that have a number, from `firstNumber` on, with the host's tokens.
   private var numbered: [(token: Int, command: RaftCommand)] = []
@@ -16,10 +20,7 @@ struct ProposalQueue {
   private var loggedCount = 0
   private(set) var byteCount = 0
 
-  init(session: Int) {
-    self.session = session
-    firstNumber = session
-  }
+  init(name: Int) { (self.name, session, firstNumber) = (name, name, name) }
 
   var isEmpty: Bool { numbered.isEmpty && waiting.isEmpty }
 
@@ -52,11 +53,14 @@ struct ProposalQueue {
   /// Whether so few commands are on their way to the leader that the next report may carry them again.
   var isCheapToRepeat: Bool { numbered.count - loggedCount < 8 }
 
-  /// Starts a new session if an earlier process has executed a higher number than this one has used. That happens after
-  /// a reboot with a lost disk. The commands with lower numbers can no longer be executed, so they get new ones.
-  mutating func continueNumbering(after executed: Int) {
-    guard executed >= firstNumber + numbered.count else { return }
-    session += executed + (1 << 32)
+  /// Starts a new session if an earlier process has reached a higher number than this one has used. The commands with
+  /// lower numbers can no longer be executed, so they get new ones.
+  ///
+  /// That process may have sent further commands, but far fewer than the gap. Another process may have continued after the
+  /// same number, but with another name.
+  mutating func continueNumbering(after known: Int) {
+    guard known >= firstNumber + numbered.count else { return }
+    session = known + Self.gap + name % Self.gap
     firstNumber = session
     loggedCount = 0
   }

@@ -66,7 +66,7 @@ extension Raft {
 
 extension Raft {
   /// What identifies this process while it waits for its vote.
-  var rejoin: Int? { isLearner && options.readmitsLearners ? startStamp : nil }
+  var rejoin: Int? { isLearner && options.readmitsLearners ? process : nil }
 
   /// Forgets the follower's previous process, whose clock may have been another one, and appends the barrier.
   mutating func beginReadmission(of process: Int, _ progress: inout Progress, stamp: Int) {

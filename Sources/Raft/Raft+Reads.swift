@@ -87,7 +87,7 @@ extension Raft {
 
   mutating func noteRead(_ number: Int, of node: Int) {
     withLeader { [commit] in
-      $0.progress[node].notedRead = max($0.progress[node].notedRead, number)
+      $0.progress[node].notedRead = number
       // A round that is sent from now on has a later stamp.
       $0.pendingReads.append(
         .init(node: node, id: number, index: max(commit, $0.firstIndex), stamp: $0.lastStamp + 1))

@@ -66,8 +66,11 @@ public struct Raft: Sendable {
   var contact: LeaderContact
   var reach: RelayRoutes
   var durability = Durability(durableIndex: 0)
-  /// The start of this process as a stamp.
-  let startStamp: Int
+  /// Tells this process from the node's others, even if the host repeats its session.
+  let process: Int
+  /// The index that this process applies before it forwards a command; nil until it has heard a leader. A command with a
+  /// lower number than an earlier process's would be ignored, and after a snapshot its outcome would be unknown.
+  var catchUpIndex: Int?
   var activity: Activity
   /// The nodes that are known to have lost what they had voted and stored, this one included. They count for no majority.
   var learners: Set<Int> = []
@@ -108,8 +111,8 @@ public struct Raft: Sendable {
   ///   - id: Its index, in `0..<count`.
   ///   - count: The number of nodes, at least 1.
   ///   - options: The same for all nodes.
-  ///   - session: The number of its first command, greater than all numbers of the node's earlier processes: the
-  ///     microseconds of a monotonic clock, for example. If what is recovered has greater ones, it is raised.
+  ///   - session: A name that tells this process from the node's others, such as a random number in `1...1 << 43`. It is
+  ///     the number of the first command, unless an earlier process has used a greater one.
   ///   - start: The state with which the node begins.
   ///   - now: The present instant, of a clock that all calls use.
   public init(
@@ -122,14 +125,14 @@ public struct Raft: Sendable {
     self.options = options
     self.now = now
     executed = SessionTable(count: count)
-    queue = ProposalQueue(session: session)
-    reads = ReadRequests(session: session)
-    startStamp = now.nanoseconds / 1000
+    queue = ProposalQueue(name: session)
+    reads = ReadRequests(name: session)
+    process = session + now.nanoseconds / 1000
     activity = Activity(last: now)
     contact = LeaderContact(start: now)
     reach = RelayRoutes(count: count)
     switch start {
-    case .new: break
+    case .new: catchUpIndex = 0
     case .recovered(let records): recover(records)
     case .lost:
       learners = [id]
@@ -336,20 +339,13 @@ extension Raft {
     }
   }
 
-  /// Makes this process's numbers greater than those of the processes before it, even if the clock from which
-  /// the host takes them was set back, as a machine's monotonic clock is when it starts.
-  ///
-  /// Commands that left the node unlogged may have greater numbers than those known here, by far less than 2³². The
-  /// clock is added, as the process before may have begun with what is known now, too.
+  /// Makes this process's numbers greater than those of the earlier processes in its log.
   private mutating func continueNumbering() {
     var known = executed
     for index in stride(from: commit + 1, through: log.last.index, by: 1) {
       if let batch = log[index].batch { _ = known.take(batch) }
     }
-    guard queue.session <= known.last[id] else { return }
-    let session = known.last[id] + (1 << 32) + queue.session
-    queue = ProposalQueue(session: session)
-    reads = ReadRequests(session: session)
+    queue.continueNumbering(after: known.last[id])
   }
 
   /// Restores the state from stored records.

@@ -1,16 +1,13 @@
 /// The reads of this node that wait for the leader's word. They are numbered, and confirmed in order.
 struct ReadRequests {
-  /// The number of the last request. As those of commands, numbers are greater than any of an earlier process.
+  /// The number of the last request. Numbers begin at the process's name, so no other process uses them.
   private(set) var last: Int
   /// The greatest number that is served.
   private var served: Int
   /// Requests that are served once an index is applied: the greatest number, with the index.
   private var confirmed: [(number: Int, index: Int)] = []
 
-  init(session: Int) {
-    last = session
-    served = session
-  }
+  init(name: Int) { (last, served) = (name, name) }
 
   /// Whether requests wait that are not confirmed.
   var isWaiting: Bool { last > max(served, confirmed.last?.number ?? 0) }

@@ -84,7 +84,7 @@ extension Position {
 }
 
 extension Batch {
-  /// Numbers begin with microseconds of a clock, and sums of them must not overflow.
+  /// Sums of numbers must not overflow.
   static let greatestNumber = Int.max / 2
 
   fileprivate func isWellFormed(count: Int) -> Bool {

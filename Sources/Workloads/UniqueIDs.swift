@@ -37,8 +37,7 @@ public final class UniqueIDs: Handler {
 
   private func drawPrefix(_ node: Node) {
     let nodeBits = Int.bitWidth - (node.cluster.count - 1).leadingZeroBitCount
-    let random = node.random.below(1 << (Self.prefixBits - nodeBits))
-    prefix = random << nodeBits | node.index
+    prefix = node.drawName(bits: Self.prefixBits - nodeBits) << nodeBits | node.index
     count = 0
   }
 }

@@ -49,6 +49,8 @@ final class RaftCluster {
   let keys = 4
   let options: RaftOptions
   var random: TestRandom
+  /// Draws the names of processes.
+  private var names = TestRandom(seed: 1)
   private(set) var now = Instant.zero
   var network = Network()
   /// How long a sync takes, in nanoseconds.
@@ -321,7 +323,7 @@ final class RaftCluster {
       lost ? .lost : isFirstStart[node] ? .new : .recovered(disks[node])
     isFirstStart[node] = false
     transcript?.append("\(milliseconds) n\(node) starts")
-    let session = clock(node).nanoseconds / 1000
+    let session = names.within(1...1 << 43)
     let process = Process(
       Raft(id: node, count: count, options: options, session: session, start: start, at: clock(node)),
       keys: keys)

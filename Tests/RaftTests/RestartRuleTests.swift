@@ -65,4 +65,19 @@ import Testing
     expectGreater(sessions[0], 1_000)
     expectGreater(sessions[1], sessions[0])
   }
+
+  /// Version 0.5.0 added up the sessions in the log, until their sum exceeded the greatest number.
+  @Test func aLogWithVastSessionsLeavesRoomForNewCommands() throws {
+    let entries = [1 << 60, 1 << 61, 3 << 60].map {
+      Entry(term: 1, batch: Batch(origin: 0, session: $0, first: $0, commands: [[1]]))
+    }
+    var node = RaftNode(.lost)
+    _ = node.append(entries, after: .zero, commit: 3)
+    _ = node.raft.propose([2], token: 1, at: node.now)
+    node.raft.flush(isComplete: true, at: node.now)
+    let batches = node.pass(milliseconds: 100).compactMap { message, _ in
+      if case .report(let report) = message.body { report.batch } else { nil }
+    }
+    try expectWithin(require(batches.first).session - 3 << 60, 1..<1 << 34)
+  }
 }

@@ -38,8 +38,10 @@ public final class Node: @unchecked Sendable {
   /// The only source of randomness that a handler may use.
   public var random: SeededGenerator
 
-  /// Random bits from the driver that differ between two processes with the same seed.
-  package var entropy: UInt64 = 0
+  /// Random bits from the driver that differ between two processes with the same seed. Set them before the first call.
+  package var entropy: UInt64 = 0 {
+    didSet { calls = PendingCalls(seed: entropy) }
+  }
 
   /// The state machine that runs on this node.
   ///

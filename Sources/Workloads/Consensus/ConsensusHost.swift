@@ -82,7 +82,7 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
     raftOptions.readmitsLearners = disk != nil
     raft = Raft(
       id: node.index, count: node.cluster.count, options: raftOptions,
-      session: max(1, node.now.nanoseconds / 1000), start: start, at: node.now)
+      session: 1 + node.drawName(bits: 43), start: start, at: node.now)
     beginStateLines(on: node)
     raft?.advance(to: node.now)
     proceed(on: node)

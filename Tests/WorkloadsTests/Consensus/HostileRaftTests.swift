@@ -42,6 +42,8 @@ import Testing
     }
   }
 
+  /// The name that the node draws.
+  private static let session = 1 + Node(LinKV(), seed: 1).drawName(bits: 43)
   private static let vastNumber = (1 << 60) - 1
 
   @Test func anEchoOfAStampThatWasNotSentProvesNothing() {
@@ -117,10 +119,10 @@ import Testing
     }
   }
 
-  /// The session is that of a node that starts at time zero.
   @Test func commandsOfThisProcessThatItHasNotSentAreRefused() {
     let script = Script()
-    script.receive("n1", append("[0,0]", #"[[1],[1,0,1,1,["write",1,4]]]"#, commit: 2))
+    script.receive(
+      "n1", append("[0,0]", #"[[1],[1,0,\#(Self.session),\#(Self.session),["write",1,4]]]"#, commit: 2))
     expectLacks(script.output, "matches")
   }
 
@@ -136,7 +138,8 @@ import Testing
     script.receive(
       "n1",
       append(
-        "[1,10]", #"[[1,0,1,1,\#(Array(repeating: #"["write",1,5]"#, count: 8).joined(separator: ","))]]"#,
+        "[1,10]",
+        #"[[1,0,\#(Self.session),\#(Self.session),\#(Array(repeating: #"["write",1,5]"#, count: 8).joined(separator: ","))]]"#,
         commit: 11))
     script.advance(1000)
     script.receive("c9", #""type":"frobnicate","msg_id":9"#)
