@@ -65,8 +65,8 @@ design-tests: build
 verdict-tests: build
 	$(with_programs) python3 Tests/Verdicts/table.py | diff Tests/Verdicts/table.txt -
 
-## upgrade-tests: upgrades clusters of eddy-node 0.4.0 one node at a time; builds that version from the git history
-PREVIOUS      = $(SCRATCH)/eddy-0.4.0
+## upgrade-tests: upgrades clusters of eddy-node 0.5.0 one node at a time; builds that version from the git history
+PREVIOUS      = $(SCRATCH)/eddy-0.5.0
 PREVIOUS_NODE = $(PREVIOUS)/.build/release/eddy-node
 .PHONY: upgrade-tests
 upgrade-tests: build-node $(PREVIOUS_NODE)
@@ -74,7 +74,7 @@ upgrade-tests: build-node $(PREVIOUS_NODE)
 
 $(PREVIOUS_NODE):
 	mkdir -p $(PREVIOUS)
-	git archive a5f488105591d687f30862e9ad9ec08e9c5b7e86 | tar -x -C $(PREVIOUS)
+	git archive afe41d33d56b85d7236aeea1b5ccb4bf6d069c19 | tar -x -C $(PREVIOUS)
 	$(MAKE) -C $(PREVIOUS) build-node SCRATCH=.build
 
 ## bug-tests: checks that one known seed per fault mechanism still finds its bug in Benchmarks/Bugs

@@ -57,15 +57,11 @@ import Testing
     let node = ScriptedNode(workload.make())
     let request = node.receive(workload.add, [workload.field: 1])
     let incarnation = try require(node.take("gossip")).integer("incarnation")
-    func hear(at stamp: Int, _ have: JSONValue) {
-      node.receive(
-        "gossip", ["incarnation": 5, "at": JSONValue(stamp), "has": have],
-        from: "n1")
-    }
-    hear(at: 1, [])
-    hear(at: 2, [1, 5, 9, 0, JSONValue(incarnation - 1), 9])
+    let peer = ScriptedPeer("n1", incarnation: 5)
+    peer.say(["has": []], to: node)
+    peer.say(["has": [1, 5, 9, 0, JSONValue(incarnation - 1), 9]], to: node)
     expectNil(node.take(workload.add + "_ok"))
-    hear(at: 3, [0, JSONValue(incarnation), 1])
+    peer.say(["has": [0, JSONValue(incarnation), 1]], to: node)
     expectEqual(node.take(workload.add + "_ok")?.inReplyTo, request)
   }
 
@@ -82,7 +78,7 @@ import Testing
     cluster.partition([[1]])
     let error = #expect(throws: RPCError.self) { try add(1, at: "n1", cluster, workload) }
     expectEqual(error?.code, 0)
-    try expectEqual(read(cluster, "n1", workload), [1], "it is known here all the same")
+    try expectEqual(read(cluster, "n1", workload), [])
   }
 
   /// A client that got no answer asks again: the same node, which waits still, and another, which has

@@ -10,22 +10,28 @@ extension Gossip {
     }
     let peer = delegation.peers[index]
     guard message.contains("part") else { return try receiveWhole(message, from: peer, on: node) }
-    let part = try Part(message)
-    if part.end != nil {
-      try receiveLegacyPart(part, from: peer, on: node)
-    } else if let text = parts.add(part, from: index, at: node.now) {
-      try receiveWhole(Message(fields: text, of: "a message in parts"), from: peer, on: node)
+    if let text = parts.add(try Part(message), from: index, at: node.now) {
+      return try receiveWhole(Message(fields: text, of: "a message in parts"), from: peer, on: node)
     }
+    senders.notePart(from: peer, at: node.now)
+    // Its questions wait behind the parts, but it should not report this node as silent.
+    guard senders.contains(peer), node.now - (peer.lastSent ?? .zero) >= .milliseconds(500) else { return }
+    schedule.reply(to: peer, with: [])
+    flush(on: node)
   }
 
   private func receiveWhole(_ message: Message, from peer: Peer, on node: Node) throws(RPCError) {
     let name: String = node.cluster[peer.index]
     let wasRejected: Bool = membership.rejected.contains(name)
     if GossipMessage.hasOldFormat(message) {
-      membership.reject(name, with: "an older gossip format; upgrade it", on: node)
+      membership.reject(name, with: "a version before 0.5.0; upgrade the cluster to 0.5.0 first", on: node)
     } else if message.contains("push") {
       guard !wasRejected else { return }
-      for run in try message.runs(nodes: node.cluster.count) { apply(run) }
+      var pushed = VersionVector()
+      for run in try message.runs(nodes: node.cluster.count) where apply(run) && replicas != nil {
+        pushed.raise(log.index(of: run.origin), to: run.end)
+      }
+      replicas?.confirm(pushed, on: node)
       deliverPortion(on: node)
       flush(on: node)
     } else if try !membership.accepts(message, from: name, on: node) {
@@ -34,8 +40,7 @@ extension Gossip {
       if !wasRejected, membership.rejected.contains(name) {
         send(state([], for: peer, on: node), to: peer, on: node)
       }
-    } else if !message.contains("pull") {
-      // A pull is meant for an earlier process, of version 0.4.0.
+    } else {
       receive(try GossipMessage(message, nodes: node.cluster.count), from: peer, on: node)
     }
   }
@@ -46,16 +51,12 @@ extension Gossip {
     let isNews: Bool = peer.isNews(message)
     if isNews { observe(message, from: peer, on: node) }
     takeEntries(of: message, from: peer, isNews: isNews, on: node)
-    if isNews, peer.listing != nil { replicas?.noteVector(of: peer, on: node) }
+    if isNews, peer.listing != nil, !peer.isLeaving { replicas?.confirm(peer.has, on: node) }
     if log.revision != revision, message.flags.contains(.urgent) { markUrgent(except: peer, at: node.now) }
 
     if isNews, !peer.hasNothing(beyond: log) {
-      if message.flags.contains(.backlog) {
-        takeLegacyOffer(from: peer, on: node)
-      } else if let nextEntry = message.more, peer.listing != nil {
-        senders.note(
-          peer, entries: message.entries.reduce(0) { $0 + min($1.count, 1 << 20) }, nextEntry: nextEntry,
-          at: node.now)
+      if message.isBacklog, peer.listing != nil {
+        senders.note(peer, hasEntries: !message.entries.isEmpty, at: node.now)
       } else {
         if hadPromisedRound, message.flags.contains(.round) { peer.timing.noteLoss(at: node.now) }
         schedule.reply(to: peer, with: .missing)
@@ -65,8 +66,7 @@ extension Gossip {
       schedule.reply(to: peer, with: .urgent)
     }
     // An overtaken slice needs its confirmation too, and a new process must learn of the greater incarnation.
-    if message.flags.contains(.ask), isNews || message.more != nil || message.incarnation != peer.incarnation
-    {
+    if message.flags.contains(.ask), isNews || message.isBacklog || message.incarnation != peer.incarnation {
       schedule.reply(to: peer, with: wasInTouch ? [] : .urgent)
     }
 
@@ -122,15 +122,16 @@ extension Gossip {
     let isCurrent: Bool = message.incarnation == peer.incarnation
     let listing: VectorListing? = message.snapshot.map(VectorListing.full) ?? (isNews ? nil : message.vector)
     let source: VectorListing.Resolved? = listing?.resolve(in: &log) ?? (isCurrent ? peer.listing : nil)
-    let isSlice: Bool = isCurrent && (message.more != nil || !peer.inflow.isEmpty)
+    let isSlice: Bool = isCurrent && (message.isBacklog || !peer.inflow.isEmpty)
     merge(message.entries, of: source?.vector, keepingRestFrom: isSlice ? peer : nil, on: node)
   }
 
   /// Adds entries from a log with this vector, as far as ``Inflow`` allows.
   ///
   /// - Parameter sender: The peer in whose inflow the others wait; nil to drop them.
-  func merge(_ runs: [GossipLog.Run], of vector: VersionVector?, keepingRestFrom sender: Peer?, on node: Node)
-  {
+  private func merge(
+    _ runs: [GossipLog.Run], of vector: VersionVector?, keepingRestFrom sender: Peer?, on node: Node
+  ) {
     var merged: VersionVector = log.versions
     for run in runs {
       let origin: Int = log.index(of: run.origin)

@@ -32,7 +32,7 @@ extension Gossip {
       if !isLast { message.flags.subtract([.ask, .missing, .round]) }
       // A backlog goes on when the peer answers.
       let asks: Bool = isLast ? unasked > 0 || peer.outflow.offer == message.stamp : unasked >= Outflow.few
-      if message.more != nil, asks {
+      if message.isBacklog, asks {
         message.flags.insert(.ask)
         unasked = 0
       }
@@ -57,7 +57,7 @@ extension Gossip {
   /// A message without entries.
   func state(_ flags: GossipMessage.Flags, for peer: Peer, on node: Node) -> GossipMessage {
     // A stopping node may get no second attempt if the peer has restarted.
-    let isAbridged: Bool = peer.isIntroduced(to: log) && !peer.isLegacy && handOver == nil
+    let isAbridged: Bool = peer.isIntroduced(to: log) && handOver == nil
     var message = GossipMessage(
       incarnation: local.incarnation, stamp: peer.nextStamp(at: node.now),
       vector: isAbridged ? VectorListing(countsOf: log) : VectorListing(of: log), flags: flags)
@@ -85,23 +85,21 @@ extension Gossip {
   private func addEntries(to message: inout GossipMessage, for peer: Peer) -> Int {
     let wasInTransfer: Bool = peer.outflow.isInTransfer
     message.snapshot = peer.outflow.snapshot.map(VectorListing.numbers)
-    let room: Int? = peer.isLegacy ? nil : parts.entryRoom(beside: message.lengthOfState)
+    let room: Int = parts.entryRoom(beside: message.lengthOfState)
     let (runs, bytes) = peer.outflow.take(from: log, room: room, stamp: message.stamp)
     message.entries = runs
-    if !peer.isLegacy, wasInTransfer || peer.outflow.isBehind {
-      message.more = peer.outflow.unsent(in: log).map { log.prefix(of: $0, within: 0).bytes }.max() ?? 0
-    }
+    message.isBacklog = wasInTransfer || peer.outflow.isBehind
     return bytes
   }
 
   func send(_ message: GossipMessage, to peer: Peer, on node: Node) {
     peer.noteSent(message, of: log)
     guard replicas != nil, handOver == nil, let journal, !journal.isDurable(log) else {
-      return write(to: peer, on: node, message.write)
+      return write(message, to: peer, on: node)
     }
     // The peer acknowledges values on the strength of this vector, so it must be on the disk first.
     guard !journal.isFull else { return }
-    journal.hold({ [unowned self] in write(to: peer, on: $0, message.write) }, to: nil, for: log, on: node)
+    journal.hold({ [unowned self] in write(message, to: peer, on: $0) }, to: nil, for: log, on: node)
   }
 
   /// Sends a new entry straight to all peers. They do not answer, because rounds repair a loss.
@@ -115,21 +113,31 @@ extension Gossip {
     guard entry.bytes.count <= Outflow.unasked else { return }
     // A push would only pass the window of a peer that gets a backlog.
     for peer in delegation.ranked where peer.outflow.window == nil || !peer.outflow.isBehind {
-      write(to: peer, on: node) {
-        $0.field("push", true)
-        runs.write(to: &$0)
-      }
+      write(runs, to: peer, on: node) { $0.field("push", true) }
     }
   }
 
-  /// Sends a message with these fields, in parts if it does not fit into a line.
-  func write(to peer: Peer, on node: Node, _ fields: (inout JSONWriter) -> Void) {
+  private func write(_ message: GossipMessage, to peer: Peer, on node: Node) {
+    // A stopping node has no time to repeat lost parts.
+    let isLong: Bool =
+      handOver == nil && message.entries.contains { $0.values.contains { $0.bytes.count > Parts.longEntry } }
+    write(message.entries, hasLongEntry: isLong, to: peer, on: node, message.writeState)
+  }
+
+  /// Sends entries and further fields, in parts if they have a long entry or do not fit into a line.
+  private func write(
+    _ entries: [GossipLog.Run], hasLongEntry: Bool = false, to peer: Peer, on node: Node,
+    _ fields: (inout JSONWriter) -> Void
+  ) {
     var writer = JSONWriter()
     fields(&writer)
-    let (text, name) = (writer.bytes, node.cluster[peer.index])
-    guard !parts.fits(text) else {
-      return node.send(to: name, type: GossipMessage.type) { $0.encoded(text[...]) }
+    entries.write(to: &writer)
+    let name: String = node.cluster[peer.index]
+    guard hasLongEntry || !parts.fits(writer.bytes) else {
+      return node.send(to: name, type: GossipMessage.type) { $0.encoded(writer.bytes[...]) }
     }
-    for part in parts.cut(text) { node.send(to: name, type: GossipMessage.type, part.write) }
+    for part in parts.cut(entries, fields, hasLongEntry: hasLongEntry) {
+      node.send(to: name, type: GossipMessage.type, part.write)
+    }
   }
 }

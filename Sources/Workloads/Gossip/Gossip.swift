@@ -6,6 +6,14 @@ import EddyTiming
 /// Without faults it works like `SimpleBroadcast`: the nodes form a star around a hub, a **flush timer** sends batches, and a
 /// **retransmit timer** repairs losses every 100 ms. Six rules keep entries spreading when nodes or links fail.
 ///
+/// # Reading order
+/// 1. `Log/GossipLog.swift` and `Log/VersionVector.swift`: what a node knows.
+/// 2. `Wire/GossipMessage.swift`: what it tells a peer.
+/// 3. This file, `Gossip+Sending.swift` and `Gossip+Receiving.swift`: what happens at each event.
+/// 4. `Rules`, in the order of the rules below, and `LinkTiming.swift` for their timeouts.
+/// 5. As needed: `Flow` for backlogs, `Log/GossipJournal.swift` for the disk, `Replicas.swift` for `--ack replicated`, and
+///    `HandOver.swift` for the graceful stop.
+///
 /// # Rules
 /// 1. **Compare** (`Peer`). Every message has the sender's version vector. Two nodes have work while their vectors differ. Each
 ///    process publishes at least an empty entry, a *roll call*, so a restart is ordinary work.
@@ -17,7 +25,7 @@ import EddyTiming
 /// 5. **Batch** (`FlushSchedule`). A hub sends one *round* per window. The others send their batches just in time for it.
 /// 6. **Slice** (`Outflow`, `Inflow`, `Senders`). A backlog travels once, in slices, as fast as the peer confirms them.
 ///
-/// `LinkTiming` has the timeouts, and `HandOver` the graceful stop. Only this class sends, delivers entries and sets timers.
+/// Only this class sends, delivers entries and sets timers.
 ///
 /// # Invariants
 /// `GossipInvariants` checks them in simulated runs.
@@ -52,7 +60,6 @@ public final class Gossip {
   var stalls: Stalls
   var parts = Parts()
   var senders = Senders()
-  var legacyPull: LegacyPull?
   var status = StatusLog()
   /// Nil until the node stops.
   var handOver: HandOver?
@@ -83,7 +90,7 @@ public final class Gossip {
     membership = Membership(node.cluster)
     delegation = Delegation(tree ?? .balanced(node.cluster.count), localIndex: node.index, options: options)
     stalls = Stalls(options, at: node.now)
-    parts = Parts(budget: LineBudget(node), firstID: local.incarnation)
+    parts = Parts(budget: LineBudget(node))
     node.every(options.tick) { [unowned self] in retransmit(on: $0) }
     guard !isRestart else { return announce(on: node) }
     // Maelstrom ends a run in which a message goes to a node that has not started.
@@ -143,7 +150,7 @@ public final class Gossip {
     flush(on: node)
   }
 
-  /// Repeats lost slices, takes the entries whose gaps other peers have filled, and replaces stalled or slow senders.
+  /// Repeats lost slices, takes the entries whose gaps other peers have filled, and replaces silent senders.
   private func resumeBacklogs(on node: Node) {
     for peer in delegation.ranked {
       if peer.noteTick(options, at: node.now), peer.lacks(log) { send(.ask, to: peer, on: node) }
@@ -151,8 +158,7 @@ public final class Gossip {
     }
     deliverPortion(on: node)
     senders.removeFinished(log)
-    for peer in senders.reorder(log, at: node.now) { schedule.reply(to: peer, with: []) }
-    if legacyPull?.hasFailed(local, at: node.now) == true { legacyPull = nil }
+    for peer in senders.removeSilent(at: node.now) { schedule.reply(to: peer, with: []) }
     parts.expire(at: node.now)
   }
 }

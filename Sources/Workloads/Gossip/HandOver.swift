@@ -28,8 +28,7 @@ extension Gossip {
     return log.runs(beyond: confirmed).contains { run in
       let origin = log.index(of: run.origin)
       let isAcknowledged = origin != local.origin || run.first < replicas?.confirmed[origin] ?? .max
-      return !run.isForgotten && run.first < handOver.versions[origin]
-        && (isAcknowledged || delegation.ranked.isEmpty)
+      return !run.isForgotten && run.first < handOver.versions[origin] && isAcknowledged
     }
   }
 

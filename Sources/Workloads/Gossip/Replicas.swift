@@ -1,22 +1,18 @@
 import EddyNode
 
-/// With `--ack replicated`: the replies that wait until a peer's vector includes an entry.
+/// With `--ack replicated`: what waits until another node has an entry.
 final class Replicas {
   /// The entries that staying peers have confirmed. They may have lost them since.
   private(set) var confirmed = VersionVector()
-  private var waiting: [(entry: EntryID, reply: (Node) -> Void)] = []
+  private(set) var waiting: [(entry: EntryID, action: (Node) -> Void)] = []
 
-  /// Runs `reply` as soon as another node has the entry. Only the vectors of working links are up to date.
-  func whenReplicated(_ entry: EntryID, links: [Peer], on node: Node, _ reply: @escaping (Node) -> Void) {
-    let isReplicated: Bool = links.contains { $0.isUsable && !$0.isLeaving && $0.has.includes(entry) }
-    if isReplicated || links.isEmpty { reply(node) } else { waiting.append((entry, reply)) }
-  }
+  /// Runs `action` when a peer next confirms the entry. Actions for one entry keep their order.
+  func wait(for entry: EntryID, _ action: @escaping (Node) -> Void) { waiting.append((entry, action)) }
 
-  func noteVector(of peer: Peer, on node: Node) {
-    guard !peer.isLeaving else { return }
-    confirmed.merge(peer.has)
-    let due = waiting.filter { peer.has.includes($0.entry) }
-    waiting.removeAll { peer.has.includes($0.entry) }
-    for (_, reply) in due { reply(node) }
+  func confirm(_ entries: VersionVector, on node: Node) {
+    confirmed.merge(entries)
+    let due = waiting.filter { entries.includes($0.entry) }
+    waiting.removeAll { entries.includes($0.entry) }
+    for (_, action) in due { action(node) }
   }
 }

@@ -42,10 +42,11 @@ struct StatusLog {
   }
 
   private mutating func noteSilence(of peer: Peer, on node: Node) {
-    let transmission: Duration = Senders.transmissionTime(of: peer.outflow.flights.first?.bytes ?? 0)
+    // Questions wait behind a backlog, but its receiver still speaks.
+    let isReceiving: Bool = peer.outflow.hasBulk && peer.heard.map { node.now - $0 < Self.delay } == true
     if let place = silent.firstIndex(where: { $0.peer === peer }) {
       silent[place].time = node.now
-    } else if let asked = peer.questions?.lowerBound, node.now - asked >= Self.delay + transmission {
+    } else if let asked = peer.questions?.lowerBound, node.now - asked >= Self.delay, !isReceiving {
       node.log(.warning, "a peer is silent", ["peer": node.cluster[peer.index]])
       silent.append((peer, node.now))
     }

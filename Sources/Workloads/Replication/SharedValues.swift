@@ -8,6 +8,9 @@ final class SharedValues {
 
   /// The requests that wait for replication.
   private var admission = Admission()
+  /// The entries of this node's earlier processes that no peer has confirmed yet. They may have been acknowledged or not, so a
+  /// read can neither show them nor leave them out.
+  private var doubtful: [EntryID] = []
 
   /// - Parameter type: The type of the message that acknowledges a value.
   init(_ options: Gossip.Options, workload: String, acknowledgement: Acknowledgement, type: StaticString) {
@@ -15,16 +18,41 @@ final class SharedValues {
     // Clients may give the same value to two nodes. One entry is enough.
     gossip = Gossip(options, workload: workload) { [values] gossip, value, id in
       guard values.insert(value) else { return gossip.forget(id) }
-      if acknowledgement == .replicated { values.entries[CanonicalJSON(value)] = id }
+      guard let replicas = gossip.replicas else { return values.show(value) }
+      values.entries[CanonicalJSON(value)] = id
+      guard !replicas.confirmed.includes(id) else { return values.show(value) }
+      replicas.wait(for: id) { _ in values.show(value) }
     }
     if acknowledgement == .replicated { gossip.replicas = Replicas() }
   }
 
-  func start(on node: Node) { gossip.start(on: node, storing: .set) }
+  func start(on node: Node) {
+    if node.cluster.count == 1 { gossip.replicas = nil }
+    gossip.start(on: node, storing: .set)
+    guard let replicas = gossip.replicas else { return }
+    // The stored entries of other nodes came from them.
+    var received = VersionVector()
+    for (index, origin) in gossip.log.origins.enumerated() where origin.node != node.index {
+      received.raise(index, to: gossip.log.versions[index])
+    }
+    replicas.confirm(received, on: node)
+    doubtful = replicas.waiting.map(\.entry)
+  }
 
-  /// Answers a read with all values known here, as an array in the field `field`.
+  /// Answers a read with the values known here, as an array in the field `field`. With `--ack replicated`, it leaves out those
+  /// that only this node has.
   func read(_ request: Message, into field: StaticString, on node: Node) throws(RPCError) {
     try gossip.checkDisk(isUpdate: false)
+    if let replicas = gossip.replicas { doubtful.removeAll(where: replicas.confirmed.includes) }
+    if !doubtful.isEmpty { try admission.checkRoom() }
+    answer(request, into: field, on: node)
+  }
+
+  private func answer(_ request: Message, into field: StaticString, on node: Node) {
+    if let replicas = gossip.replicas, let entry = doubtful.last(where: { !replicas.confirmed.includes($0) })
+    {
+      return hold(request, for: entry, in: replicas) { $0.answer(request, into: field, on: $1) }
+    }
     // Values that arrive before the reply is sent may not be durable by then.
     gossip.whenDurable(request, on: node) { [values, length = values.encoded.count] node in
       node.reply(to: request, type: "read_ok") { body in
@@ -33,7 +61,18 @@ final class SharedValues {
     }
   }
 
-  /// Writes all values known here as a sorted array.
+  private func hold(
+    _ request: Message, for entry: EntryID, in replicas: Replicas,
+    then: @escaping (SharedValues, Node) -> Void
+  ) {
+    admission.add(request)
+    replicas.wait(for: entry) { [unowned self] node in
+      admission.remove(request)
+      then(self, node)
+    }
+  }
+
+  /// Writes the values that a read shows as a sorted array.
   func writeSorted(to state: inout JSONWriter) { values.writeSorted(to: &state) }
 
   /// Adds a value unless it is known, and acknowledges the request as ``Acknowledgement`` demands.
@@ -52,11 +91,12 @@ final class SharedValues {
     guard let replicas = gossip.replicas, let entry = values.entries[meaning] else {
       return acknowledge(request, on: node)
     }
-    admission.add(request)
-    replicas.whenReplicated(entry, links: gossip.delegation.links, on: node) { [unowned self] node in
-      admission.remove(request)
-      acknowledge(request, on: node)
+    // Only the vectors of working links are up to date.
+    let isReplicated: Bool = gossip.delegation.links.contains {
+      $0.isUsable && !$0.isLeaving && $0.has.includes(entry)
     }
+    guard !isReplicated else { return acknowledge(request, on: node) }
+    hold(request, for: entry, in: replicas) { $0.acknowledge(request, on: $1) }
   }
 
   private func acknowledge(_ request: Message, on node: Node) {
@@ -68,7 +108,7 @@ final class SharedValues {
 
 /// The values known to a node, each once, and their JSON as it was written first.
 final class ValueList {
-  /// The values in the order they became known, separated by commas.
+  /// The values that reads show, in that order and separated by commas.
   private(set) var encoded: [UInt8] = []
   private var known: Set<CanonicalJSON> = []
   /// The entry of each value; used only with `--ack replicated`.
@@ -79,12 +119,12 @@ final class ValueList {
   /// O(length of the value).
   func contains(_ value: CanonicalJSON) -> Bool { known.contains(value) }
 
-  /// Adds a value. Returns whether it was not there yet. O(length of the value), amortized.
-  func insert(_ value: RawJSON) -> Bool {
-    guard known.insert(CanonicalJSON(value)).inserted else { return false }
+  /// Adds a value, without showing it. Returns whether it was not there yet. O(length of the value), amortized.
+  func insert(_ value: RawJSON) -> Bool { known.insert(CanonicalJSON(value)).inserted }
+
+  func show(_ value: RawJSON) {
     if !encoded.isEmpty { encoded.append(UInt8(ascii: ",")) }
     encoded.append(contentsOf: value.bytes)
-    return true
   }
 
   /// Writes the values as a sorted array: numbers by value, then strings, then others. O(length), plus

@@ -14,7 +14,7 @@ import Testing
     }
     let message = GossipMessage(
       incarnation: 7, stamp: Instant(microseconds: 123_456), vector: VectorListing(of: log),
-      flags: [.ask, .missing, .round, .pending, .urgent, .backlog, .leaving, .behind],
+      flags: [.ask, .missing, .round, .pending, .urgent, .leaving, .behind],
       echo: .init(incarnation: 9, stamp: Instant(microseconds: 99), held: .microseconds(5)),
       nextRound: .init(delay: .milliseconds(350), lead: .microseconds(8)), unreached: [0, 2],
       entries: [
@@ -23,7 +23,7 @@ import Testing
         .init(origin: Origin(node: 0, incarnation: 5), first: 4, count: 3, successors: .sameOrigin),
         .init(origin: Origin(node: 0, incarnation: 5), first: 7, count: 1, values: [RawJSON(23)]),
       ],
-      tree: .star(3), cluster: 5, more: 6, snapshot: [1, 2, 3],
+      tree: .star(3), cluster: 5, isBacklog: true, snapshot: [1, 2, 3],
       skipped: RangeListing([2..<4, 6..<7].map { EntryRange(origin: 3, numbers: $0) }, of: log))
     var writer = JSONWriter()
     writer.object {
@@ -32,7 +32,8 @@ import Testing
       $0.field("body") {
         $0.object { body in
           body.field("type", "gossip")
-          message.write(to: &body)
+          message.writeState(to: &body)
+          message.entries.write(to: &body)
         }
       }
     }
@@ -50,7 +51,7 @@ import Testing
     }
     let log = node.takeLog()
     expectEqual(log.count, 1, "\(log)")
-    expectEach(log, "\(log)") { $0.contains("upgrade it") && $0.contains("n1") }
+    expectEach(log, "\(log)") { $0.contains("upgrade the cluster") && $0.contains("n1") }
   }
 
   /// A node must not trap, whatever a peer of another version, or one gone mad, sends it.
@@ -65,15 +66,13 @@ import Testing
     #""echo":[-1,0,0]"#,
     #""forgotten":[[1,1,0,9223372036854775807]]"#, #""forgotten":[[1,1,0,-1]]"#, #""tree":[0]"#,
     #""tree":[1,0]"#, #""tree":[-1,-1]"#, #""tree":[-1,2]"#, #""has":[-1,1,1]"#,
-    #""has":[1,1,9223372036854775807]"#, #""counts":[-1]"#, #""more":-1"#, #""more":1,"snapshot":[2,1,1]"#,
+    #""has":[1,1,9223372036854775807]"#, #""counts":[-1]"#, #""more":1,"snapshot":[2,1,1]"#,
     #""skip":[[1]]"#, #""skip":[[1,1,5,4]]"#, #""skip":[[2,1,0,1]]"#, #""skip":[[1,1,0,1,2]]"#,
   ])
   func numbersBeyondReasonAreRefused(field: String) throws {
     let node = ScriptedNode(Broadcast())
-    var body: JSONObject = ["incarnation": 9, "at": 5, "has": []]
     guard case .object(let strange) = try JSONValue(parsing: "{\(field)}") else { return }
-    for (name, value) in strange { body[name] = value }
-    node.receive("gossip", body, from: "n1")
+    ScriptedPeer("n1").say(strange, to: node)
     try expectEqual(node.take("error")?.integer("code"), 12)
     node.advance(by: .seconds(5))
     node.receive("read")

@@ -91,23 +91,9 @@ extension Simulation {
     let backlog = Backlog(nodes: 4, receiver: 0, hasOverwrite: hasOverwrite)
     let cluster = backlog.begin()
     let traffic = cluster.traffic { cluster.advance(by: .seconds(2)) }
-    let sender = try require(traffic.last { $0.line.count > backlog.valueLength }).source
+    let sender = try require(traffic.last { $0.line.count > 4000 }).source
     cluster.kill(try require(cluster.nodes.firstIndex(of: sender)))
     try expectLess(cluster.wait(for: backlog.lastKey, at: 0), .seconds(8))
-  }
-
-  @Test func `another peer gets its turn if the first sender is slow`() throws {
-    let node = ScriptedNode(Broadcast(), place: 0, of: 3)
-    let (slow, other) = (ScriptedPeer("n1"), ScriptedPeer("n2"))
-    let isSkipping = try (0..<8).map { number in
-      slow.say(
-        ["has": [1, 7, 1000], "more": 9, "entries": [[1, 7, JSONValue(number), JSONValue(number)]]], to: node)
-      node.advance(by: .milliseconds(500))
-      while node.take("gossip") != nil {}
-      other.say(["has": [1, 7, 1000], "more": 9, "ask": true], to: node)
-      return try require(node.take("gossip")).contains("skip")
-    }
-    expectEqual([isSkipping[1], isSkipping[6]], [true, false])
   }
 
   @Test func `a hub takes the backlogs of all nodes side by side`() throws {

@@ -6,12 +6,9 @@ import EddyNode
 final class ScriptedPeer {
   let name: String
   let incarnation: JSONValue
-  /// Whether it speaks as version 0.4.0 does.
-  private let isLegacy: Bool
   private var stamp = 0
 
-  init(_ name: String, incarnation: JSONValue = 7, isLegacy: Bool = false) {
-    self.isLegacy = isLegacy
+  init(_ name: String, incarnation: JSONValue = 7) {
     self.name = name
     self.incarnation = incarnation
   }
@@ -19,7 +16,7 @@ final class ScriptedPeer {
   func say(_ fields: JSONObject, to node: ScriptedNode) {
     stamp += 1
     var body: JSONObject = ["incarnation": incarnation, "at": JSONValue(stamp), "has": []]
-    if !isLegacy { body["cluster"] = JSONValue(Membership(node.node.cluster).hash) }
+    body["cluster"] = JSONValue(Membership(node.node.cluster).hash)
     for (name, value) in fields { body[name] = value }
     node.receive("gossip", body, from: name)
   }

@@ -196,8 +196,7 @@ import Testing
   @Test(
     arguments: [
       ["part": [1, 5, 2], "data": ""],
-      ["part": [1, 0, 1_000_000_000_000], "end": 1_000_000_000_000, "data": "e30="],
-      ["part": [1, 0, 1], "end": 1, "data": "e30="], ["part": [1, 0, 1], "end": 2, "data": ""],
+      ["part": [1, 0, 1_000_000_000_000], "data": "e30="],
       ["part": [1, 0, 0], "data": ""], ["part": [1, 0, 1], "data": "e30="],
       ["part": [1, 0, 9], "data": "?"],
     ] as [JSONObject])
@@ -205,10 +204,10 @@ import Testing
     let node = ScriptedNode(Broadcast())
     let peer = ScriptedPeer("n1")
     node.receive("broadcast", ["message": 1])
-    peer.say(["has": [1, 7, 100], "backlog": true], to: node)
+    peer.say(["has": [1, 7, 100], "more": 0], to: node)
     peer.say(fields, to: node)
     node.advance(by: .seconds(1))
-    peer.say(["has": [1, 7, 100], "backlog": true], to: node)
+    peer.say(["has": [1, 7, 100], "more": 0], to: node)
     node.receive("read")
     try expectEqual(node.take("read_ok")?.value("messages"), [1])
   }

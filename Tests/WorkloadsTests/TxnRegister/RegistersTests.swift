@@ -92,13 +92,8 @@ import Testing
   @Test func whatANodeWritesHasALaterStampThanAllItHasSeen() throws {
     // Its clock shows zero; what it has seen comes from a clock far ahead.
     let node = ScriptedNode(TxnRegister())
-    node.receive(
-      "gossip",
-      [
-        "incarnation": 5, "at": 1, "has": [1, 5, 1],
-        "entries": [[1, 5, 0, [9_000_000, 3, ["x", 1]]]],
-      ],
-      from: "n1")
+    ScriptedPeer("n1", incarnation: 5).say(
+      ["has": [1, 5, 1], "entries": [[1, 5, 0, [9_000_000, 3, ["x", 1]]]]], to: node)
     node.receive("txn", ["txn": [["r", "x", nil], ["w", "x", 2]]])
     try expectEqual(node.take("txn_ok")?.value("txn"), [["r", "x", 1], ["w", "x", 2]])
     node.advance(by: .seconds(1))

@@ -71,8 +71,8 @@ struct Outflow {
 
   /// The entries for a message.
   ///
-  /// - Parameter room: The bytes that they should take at most; nil for a peer that needs all in one message.
-  mutating func take(from current: GossipLog, room: Int?, stamp: Instant) -> (
+  /// - Parameter room: The bytes that they should take at most.
+  mutating func take(from current: GossipLog, room: Int, stamp: Instant) -> (
     runs: [GossipLog.Run], bytes: Int
   ) {
     let log: GossipLog = snapshot ?? current
@@ -90,10 +90,10 @@ struct Outflow {
     return (runs, slice.bytes)
   }
 
-  private mutating func nextSlice(of log: GossipLog, room: Int?, stamp: Instant) -> Slicer.Slice {
+  private mutating func nextSlice(of log: GossipLog, room: Int, stamp: Instant) -> Slicer.Slice {
     let ranges: [EntryRange] = unsent(in: log)
-    let allowed: Int = room == nil ? .max : window?.slice ?? Self.unasked - load
-    let room: Int = min(room ?? .max, allowed)
+    let allowed: Int = window?.slice ?? Self.unasked - load
+    let room: Int = min(room, allowed)
     let bytes: Int? = log.length(of: ranges, within: allowed)
     if let bytes, bytes <= room { return Slicer.Slice(ranges: ranges, bytes: bytes) }
     if bytes != nil || window != nil { return slicer.slice(of: ranges, in: log, room: room) }

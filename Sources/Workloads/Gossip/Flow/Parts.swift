@@ -1,8 +1,14 @@
 import EddyNode
 import EddyTiming
 
-/// Cuts a message that is longer than a line into parts, and joins them. If a part is lost, so is the message.
+/// Cuts a message into parts, and joins them: one that is longer than a line, or has an entry that would keep a narrow link
+/// silent for long.
+///
+/// The parts that arrive of several attempts add up, because their ID is a hash of the entries. Otherwise a message of hundreds
+/// of parts would never cross a link that loses some.
 struct Parts {
+  /// An entry with more bytes travels in parts of half that size. One crosses a link of 100 kbit/s before ``Senders`` gives up.
+  static let longEntry = 8 << 10
   /// A node that reads a message does nothing else meanwhile.
   private static let largestPart = 256 << 10
   /// The bytes of a line beside the names and the fields of its body, with what a network may add.
@@ -15,12 +21,17 @@ struct Parts {
     let id: Int
   }
 
+  /// The parts of one text that have arrived.
+  private struct Assembly {
+    let count: Int
+    var parts: [Int: [UInt8]] = [:]
+    var lastArrival: Instant = .zero
+  }
+
   let budget: LineBudget
-  private var lastID: Int
   private var incoming: [Key: Assembly] = [:]
 
-  /// - Parameter firstID: A random number, which tells these parts from those of another process.
-  init(budget: LineBudget = LineBudget(), firstID: Int = 0) { (self.budget, lastID) = (budget, firstID) }
+  init(budget: LineBudget = LineBudget()) { self.budget = budget }
 
   /// The bytes of entries that fit into a line beside a node's state. If that is too few, a longer message in parts costs less.
   func entryRoom(beside state: Int) -> Int {
@@ -39,46 +50,39 @@ struct Parts {
     return room >= text.count || room >= text.count { $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: ":") }
   }
 
-  mutating func cut(_ text: [UInt8]) -> [Part] {
-    lastID += 1
-    let count: Int = (text.count + length - 1) / length
-    return (0..<count).map {
-      Part(id: lastID, index: $0, count: count, data: Array(text[($0 * length)...].prefix(length)))
+  /// The other fields differ between attempts, so they come last. Any attempt's last part completes a message that was sent.
+  func cut(_ entries: [GossipLog.Run], _ fields: (inout JSONWriter) -> Void, hasLongEntry: Bool) -> [Part] {
+    let length: Int = hasLongEntry ? min(length, Self.longEntry / 2) : length
+    var writer = JSONWriter()
+    entries.write(to: &writer)
+    let endOfEntries: Int = writer.count
+    fields(&writer)
+    let text: [UInt8] = writer.bytes
+    let shared: Int = text.count - endOfEntries <= length ? endOfEntries : text.count
+    // FNV-1a.
+    let hash: UInt64 = text[..<shared].reduce(0xCBF2_9CE4_8422_2325 ^ UInt64(length)) {
+      ($0 ^ UInt64($1)) &* 0x100_0000_01B3
+    }
+    let id = Int(truncatingIfNeeded: (hash ^ hash >> 32) % UInt64(GossipLog.numbers.upperBound))
+    let starts: [Int] = stride(from: 0, to: shared, by: length) + (shared < text.count ? [shared] : [])
+    return zip(starts, starts.dropFirst() + [text.count]).enumerated().map { index, bounds in
+      Part(id: id, index: index, count: starts.count, data: Array(text[bounds.0..<bounds.1]))
     }
   }
 
   /// Takes a part. Returns the text of its message if no other part is missing.
   mutating func add(_ part: Part, from peer: Int, at now: Instant) -> [UInt8]? {
     let key = Key(peer: peer, id: part.id)
-    incoming[key, default: Assembly(lastProgress: now)].add(part, at: now)
-    guard let text = incoming[key]?.text else { return nil }
-    incoming[key] = nil
-    return text
+    var assembly: Assembly = incoming.removeValue(forKey: key) ?? Assembly(count: part.count)
+    if part.count == assembly.count { (assembly.parts[part.index], assembly.lastArrival) = (part.data, now) }
+    guard assembly.parts.count < assembly.count else {
+      return (0..<assembly.count).flatMap { assembly.parts[$0] ?? [] }
+    }
+    incoming[key] = assembly
+    return nil
   }
 
   mutating func expire(at now: Instant) {
-    if !incoming.isEmpty { incoming = incoming.filter { now - $1.lastProgress <= Self.lifetime } }
-  }
-}
-
-/// The parts of one text that have arrived.
-struct Assembly {
-  private(set) var parts: [Int: [UInt8]] = [:]
-  private(set) var count: Int?
-  /// In a ``LegacyPull``: the number of parts that the peer is known to have sent.
-  private(set) var end = 0
-  private(set) var lastProgress: Instant
-
-  /// Nil while a part is missing.
-  var text: [UInt8]? { parts.count == count ? (0..<parts.count).flatMap { parts[$0] ?? [] } : nil }
-
-  /// Returns whether the part is new and completes a burst of a ``LegacyPull``.
-  @discardableResult
-  mutating func add(_ part: Part, at now: Instant) -> Bool {
-    guard part.count == count ?? part.count, parts[part.index] == nil else { return false }
-    (count, lastProgress) = (part.count, now)
-    parts[part.index] = part.data
-    end = max(end, part.end ?? 0)
-    return parts.count == end
+    if !incoming.isEmpty { incoming = incoming.filter { now - $1.lastArrival <= Self.lifetime } }
   }
 }

@@ -43,8 +43,6 @@ final class Peer {
   private(set) var has = VersionVector()
   /// Nil if its vector could not be read, so that it may have more.
   private(set) var listing: VectorListing.Resolved?
-  /// Whether it runs version 0.4.0, which knows neither slices nor counts.
-  private(set) var isLegacy: Bool = false
   private(set) var unreached: [Int] = []
   private var flags: GossipMessage.Flags = []
   /// When its next round can arrive here, and how much earlier it needs this node's batch.
@@ -119,15 +117,8 @@ final class Peer {
     if outflow.window != nil {
       outflow.closeWindow(ifUnusedSince: now - (options.window + .seconds(1) + timing.patience * 2))
     }
-    guard outflow.flights.first?.overtaken != nil,
-      outflow.noteLosses(before: now - timing.jitter, beyond: has)
-    else { return false }
-    if isLegacy {
-      // It has dropped the later entries too.
-      outflow = Outflow()
-      outflow.presume(has)
-    }
-    return true
+    return outflow.flights.first?.overtaken != nil
+      && outflow.noteLosses(before: now - timing.jitter, beyond: has)
   }
 
   // MARK: Sending
@@ -172,7 +163,7 @@ final class Peer {
     let hasMissedEntries: Bool = health == .silent || message.flags.contains(.missing)
     listing = message.vector.resolve(in: &log, after: isForThisProcess ? listing : nil)
     has = listing?.vector ?? has
-    (incarnation, stamp, isLegacy) = (message.incarnation, message.stamp, message.isLegacy)
+    (incarnation, stamp) = (message.incarnation, message.stamp)
     (heard, wasReadLate) = (now, isDelayed)
     unreached = message.unreached
     flags = message.flags

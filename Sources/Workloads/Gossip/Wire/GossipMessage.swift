@@ -17,12 +17,10 @@ struct GossipMessage: Equatable {
     static let pending = Flags(rawValue: 1 << 3)
     /// A fault has delayed the entries.
     static let urgent = Flags(rawValue: 1 << 4)
-    /// A sender of version 0.4.0 has entries for a ``LegacyPull``.
-    static let backlog = Flags(rawValue: 1 << 5)
     /// The sender is stopping, and will not keep what it confirms.
-    static let leaving = Flags(rawValue: 1 << 6)
+    static let leaving = Flags(rawValue: 1 << 5)
     /// The sender is still catching up with its other links.
-    static let behind = Flags(rawValue: 1 << 7)
+    static let behind = Flags(rawValue: 1 << 6)
   }
 
   /// The receiver's latest message. It gives the round trip without synchronized clocks, as in RFC 3550, section 6.4.1.
@@ -54,15 +52,12 @@ struct GossipMessage: Equatable {
   var workload: String?
   /// The hash of the sender's `node_ids`. It comes with every full vector.
   var cluster: Int?
-  /// Set during a backlog: the bytes of the longest entry that can come next.
-  var more: Int?
+  /// Whether more entries will follow.
+  var isBacklog: Bool = false
   /// The full vector of the log from which the entries are, if that is not the sender's current one.
   var snapshot: [Int]?
   /// The entries beyond its vector that the sender does not want from the receiver.
   var skipped = RangeListing()
-
-  /// Whether it is from version 0.4.0.
-  var isLegacy: Bool { if case .counts = vector { false } else { cluster == nil } }
 
   /// About the bytes that it takes without entries.
   var lengthOfState: Int {
@@ -77,13 +72,13 @@ extension GossipMessage {
   private static let delays = 0..<(1 << 50)
   private static let flagNames: [(Flags, String)] = [
     (.ask, "ask"), (.missing, "missing"), (.round, "round"), (.pending, "pending"), (.urgent, "urgent"),
-    (.backlog, "backlog"), (.leaving, "leaving"), (.behind, "behind"),
+    (.leaving, "leaving"), (.behind, "behind"),
   ]
 
-  /// Whether a message has the format of version 0.3.0.
+  /// Whether a message is from a version before 0.5.0.
   static func hasOldFormat(_ message: Message) -> Bool {
-    !message.contains("counts") && !message.contains("has")
-      && ["route", "fetch", "piece", "fragment"].contains(where: message.contains)
+    !message.contains("counts") && !message.contains("cluster")
+      && ["has", "pull", "route", "fetch", "piece", "fragment"].contains(where: message.contains)
   }
 
   /// Reads a message and checks every number in it, so that no message can make a node trap.
@@ -95,11 +90,9 @@ extension GossipMessage {
     for (flag, name) in Self.flagNames where message.contains(name) { flags.insert(flag) }
     cluster = try message.optionalInteger("cluster")
     if message.contains("skip") { skipped = try RangeListing("skip", of: message, nodes: nodes) }
-    if message.contains("more") {
-      more = try message.integer("more", in: GossipLog.numbers)
-      if message.contains("snapshot") {
-        snapshot = try VectorListing.numbers(in: "snapshot", of: message, nodes: nodes)
-      }
+    isBacklog = message.contains("more")
+    if isBacklog, message.contains("snapshot") {
+      snapshot = try VectorListing.numbers(in: "snapshot", of: message, nodes: nodes)
     }
     if message.contains("echo") {
       let numbers = try message.integers("echo", in: [Origin.incarnations, Self.times, Self.times])
@@ -124,8 +117,8 @@ extension GossipMessage {
     }
   }
 
-  /// Writes the fields beside `type`.
-  func write(to body: inout JSONWriter) {
+  /// Writes the fields beside `type` and the entries.
+  func writeState(to body: inout JSONWriter) {
     body.field("incarnation", incarnation)
     body.field("at", stamp.microseconds)
     if let echo {
@@ -134,14 +127,14 @@ extension GossipMessage {
     vector.write(to: &body)
     if let cluster { body.field("cluster", cluster) }
     if !skipped.lists.isEmpty { body.field("skip", skipped.lists) }
-    if let more { body.field("more", more) }
+    // Version 0.5.0 requires a number.
+    if isBacklog { body.field("more", 0) }
     if let snapshot { body.field("snapshot", snapshot) }
     if let nextRound { body.field("next", [nextRound.delay.microseconds, nextRound.lead.microseconds]) }
     if !unreached.isEmpty { body.field("unreached", unreached) }
     for (flag, name) in Self.flagNames where flags.contains(flag) { body.field(key: name, true) }
     if let tree { body.field("tree", tree.parents.map { $0 ?? -1 }) }
     if let workload { body.field("workload", workload) }
-    entries.write(to: &body)
   }
 }
 

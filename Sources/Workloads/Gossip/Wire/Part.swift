@@ -10,8 +10,6 @@ struct Part {
   var id: Int
   var index: Int
   var count: Int
-  /// In a ``LegacyPull``: the number of parts that have been sent by the end of this burst.
-  var end: Int?
   var data: [UInt8]
 }
 
@@ -22,7 +20,6 @@ extension Part {
       throw .malformedRequest("a part has an index below its count, and data in base64")
     }
     self.init(id: numbers[0], index: numbers[1], count: numbers[2], data: data)
-    if message.contains("end") { end = try message.integer("end", in: index + 1..<count + 1) }
   }
 
   func write(to body: inout JSONWriter) {

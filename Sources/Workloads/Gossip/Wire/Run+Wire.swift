@@ -30,7 +30,7 @@ extension Message {
       let numbers = try reader.readNextIntegers(areForgotten ? 4 : 3)
       let origin = Origin(node: numbers[0], incarnation: numbers[1])
       if areForgotten {
-        // Version 0.4.0 and its journals do not name the successors.
+        // Runs with these successors, and all in the journals of version 0.4.0, do not name them.
         var successors: Successors = .anyOrigin
         while try reader.nextElement() {
           successors = Successors(rawValue: try reader.readInt()) ?? .anyOrigin

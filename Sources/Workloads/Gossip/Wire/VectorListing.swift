@@ -8,8 +8,6 @@ enum VectorListing: Equatable {
   case full([Int])
   /// The counts of the active origins, by node. Everything else is as in the sender's latest full listing.
   case counts([Int])
-  /// Version 0.4.0 has abridged it for an earlier process of this node.
-  case unreadable
 
   /// A vector by the local indices of a log, with the sender's active origins.
   struct Resolved {
@@ -45,7 +43,6 @@ enum VectorListing: Equatable {
     switch self {
     case .full(let numbers): numbers.count * 8
     case .counts(let counts): counts.count * 6
-    case .unreadable: 0
     }
   }
 
@@ -66,7 +63,6 @@ enum VectorListing: Equatable {
       guard var next = previous, next.active.count == counts.count else { return nil }
       for (origin, count) in zip(next.active, counts) { next.vector.raise(origin, to: count) }
       return next
-    case .unreadable: return nil
     }
   }
 
@@ -76,9 +72,7 @@ enum VectorListing: Equatable {
       guard counts.allSatisfy(GossipLog.numbers.contains) else { throw Message.outOfRange("counts") }
       self = .counts(counts)
     } else {
-      self =
-        message.contains("abridged")
-        ? .unreadable : .full(try Self.numbers(in: "has", of: message, nodes: nodes))
+      self = .full(try Self.numbers(in: "has", of: message, nodes: nodes))
     }
   }
 

@@ -1,0 +1,69 @@
+import EddyHistory
+import EddyNetwork
+import EddyNode
+import EddySimulation
+import EddyTiming
+import EddyWorkloads
+import Expectations
+import TestThreads
+import Testing
+
+/// An entry that takes long to cross a link. Its sender is not silent meanwhile, unless it has failed.
+@Suite(.threaded) struct LongEntryTests {
+  /// n2 has just restarted, and lacks a long value and then a short one. All other nodes have both.
+  func begin(length: Int, nodes: Int = 3, kilobits: Int, latency: Double = 5) -> Simulation {
+    let cluster = Simulation(nodes: nodes, seed: 1, latency: Latency(mean: latency)) { TxnRegister() }
+    cluster.advance(by: .seconds(3))
+    cluster.kill(2)
+    for (key, value): (JSONValue, JSONValue) in [("long", longValue(0, length: length)), ("short", 1)] {
+      cluster.post("n0", "txn", ["txn": [["w", key, value]]])
+    }
+    cluster.advance(by: .seconds(5))
+    cluster.limitBandwidth(to: kilobits * 1000)
+    cluster.restart(2)
+    return cluster
+  }
+
+  /// The time until n2 has the short value.
+  func wait(_ cluster: Simulation) throws -> Duration {
+    let start = cluster.now
+    while try cluster.request("n2", "txn", ["txn": [["r", "short", nil]]])["txn"]?[0]?[2] == .null,
+      cluster.now - start < .seconds(120)
+    {
+      cluster.advance(by: .milliseconds(50))
+    }
+    return cluster.now - start
+  }
+
+  @Test(arguments: [(100_000, 5.0), (400_000, 5), (100_000, 100)])
+  func `a dead sender holds it back for less than a second and a window`(length: Int, latency: Double) throws
+  {
+    let cluster = begin(length: length, kilobits: 1_000_000, latency: latency)
+    // The hub's offer arrives, and nothing after it.
+    while !cluster.traffic(during: { cluster.advance(by: .milliseconds(1)) }).contains(where: {
+      $0.source == "n2" && $0.destination == "n0" && String(decoding: $0.line, as: UTF8.self).contains("echo")
+    }) {}
+    cluster.kill(0)
+    // The next sender's offer takes a round trip.
+    try expectAtMost(wait(cluster), .milliseconds(1250 + 2 * latency))
+  }
+
+  @Test(arguments: [150, 1000])
+  func `a live sender on a narrow link finishes alone`(kilobits: Int) throws {
+    let length = 100_000
+    let cluster = begin(length: length, nodes: 5, kilobits: kilobits)
+    let traffic = try cluster.traffic {
+      try expectLess(wait(cluster), .milliseconds(length * 8 / kilobits) * 2 + .seconds(1))
+      cluster.advance(by: .seconds(10))
+    }
+    expectAtMost(traffic.reduce(0) { $0 + $1.line.count }, length * 5 / 2)
+    expectNone(cluster.log.filter { $0.time > .zero + .seconds(8) }) { $0.text.contains("is silent") }
+  }
+
+  /// Hardly any attempt brings all of its parts.
+  @Test func `it arrives although many messages are lost`() throws {
+    let cluster = begin(length: 200_000, kilobits: 1_000_000)
+    cluster.loss = 0.3
+    try expectLess(wait(cluster), .seconds(20))
+  }
+}

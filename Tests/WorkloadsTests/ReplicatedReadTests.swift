@@ -1,0 +1,82 @@
+import EddyNetwork
+import EddyNode
+import EddySimulation
+import EddyTiming
+import EddyWorkloads
+import Expectations
+import TestThreads
+import Testing
+
+/// `--ack replicated`: a read shows only the values that a second node has had.
+@Suite(.threaded) struct ReplicatedReadTests {
+  typealias SetWorkload = AcknowledgementTests.SetWorkload
+
+  private let sets = AcknowledgementTests()
+
+  /// n2 is isolated. It has acknowledged 1, and got 2 from n0 and 3 from a client who still waits.
+  private func isolate(_ workload: SetWorkload, disks: DiskConditions? = nil) throws -> Simulation {
+    let cluster = Simulation(nodes: 3, seed: 7, disks: disks, handler: workload.make)
+    try sets.add(1, at: "n2", cluster, workload)
+    try sets.add(2, at: "n0", cluster, workload)
+    cluster.advance(by: .seconds(2))
+    cluster.partition([[2]])
+    cluster.post("n2", workload.add, [workload.field: 3])
+    cluster.advance(by: .seconds(2))
+    return cluster
+  }
+
+  @Test(arguments: AcknowledgementTests.workloads, [nil, DiskConditions()])
+  func `an isolated node leaves out what only it has`(workload: SetWorkload, disks: DiskConditions?) throws {
+    let cluster = try isolate(workload, disks: disks)
+    try expectEqual(sets.read(cluster, "n2", workload), [1, 2])
+    cluster.heal()
+    cluster.advance(by: .seconds(3))
+    for node in cluster.nodes { try expectEqual(sets.read(cluster, node, workload), [1, 2, 3]) }
+  }
+
+  /// Its disk does not say which of its own values it has acknowledged.
+  @Test(arguments: AcknowledgementTests.workloads)
+  func `a restarted node reads when a peer has its earlier values`(workload: SetWorkload) throws {
+    let cluster = try isolate(workload, disks: DiskConditions())
+    cluster.restart(2)
+    let read = cluster.post("n2", "read")
+    cluster.advance(by: .seconds(2))
+    expectNil(cluster.reply(to: read))
+    cluster.heal()
+    cluster.advance(by: .seconds(3))
+    try expectEqual(Set(require(cluster.reply(to: read)).value(workload.values).listed), [1, 2, 3])
+  }
+
+  @Test(arguments: AcknowledgementTests.workloads)
+  func `a restarted node shows the values of other nodes at once`(workload: SetWorkload) throws {
+    let cluster = try isolate(workload, disks: DiskConditions())
+    cluster.partition([[0], [1], [2]])
+    cluster.restart(1)
+    try expectEqual(sets.read(cluster, "n1", workload), [1, 2])
+  }
+
+  @Test(arguments: AcknowledgementTests.workloads)
+  func `a value from a peer that will not keep it waits for another copy`(workload: SetWorkload) throws {
+    let node = ScriptedNode(workload.make(), of: 3)
+    func read() throws -> JSONValue? {
+      node.receive("read")
+      return try node.take("read_ok")?.value(workload.values)
+    }
+    ScriptedPeer("n1", incarnation: 8).say([:], to: node)
+    ScriptedPeer("n1").say(["has": [1, 7, 1], "entries": [[1, 7, 0, "late"]]], to: node)
+    ScriptedPeer("n2").say(["has": [2, 7, 1], "entries": [[2, 7, 0, "left"]], "leaving": true], to: node)
+    try expectEqual(read(), [])
+    ScriptedPeer("n2", incarnation: 8).say(["has": [1, 7, 1, 2, 7, 1]], to: node)
+    try expectEqual(read(), ["late", "left"])
+  }
+
+  @Test func `a direct broadcast is read after one hop`() throws {
+    let workload = AcknowledgementTests.workloads[0]
+    let cluster = Simulation(nodes: 3, seed: 7) {
+      Broadcast(.init(window: .seconds(2), acknowledgement: .replicated, isDirect: true))
+    }
+    cluster.post("n1", "broadcast", ["message": 1])
+    cluster.advance(by: .milliseconds(110))
+    try expectEqual(sets.read(cluster, "n2", workload), [1])
+  }
+}
