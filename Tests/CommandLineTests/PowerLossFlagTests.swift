@@ -24,14 +24,14 @@ import Testing
   @Test(
     .needsPtrace,
     arguments: [
-      ("simulate \(program) --nemesis power-loss", "no more data than kill: there is no data directory"),
+      ("simulate \(program) --nemesis wipe", "no more data than kill: there is no data directory"),
       (
-        "simulate -w g-set --bin n1=/bin/cat --bin /bin/sh --nemesis power-loss",
+        "simulate -w g-set --bin n1=/bin/cat --bin /bin/sh --nemesis wipe",
         "Add {dir} to the program's arguments"
       ),
       ("test \(program) --nemesis kill,power-loss -- {dir}", "power-loss is not supported in real time"),
-      ("simulate -w kafka --nemesis power-loss", "built-in kafka nodes store nothing on disk"),
-      ("simulate -w lin-kv --nemesis power-loss --no-disk", "--no-disk disables disks"),
+      ("simulate -w kafka --nemesis wipe", "built-in kafka nodes store nothing on disk"),
+      ("simulate -w lin-kv --nemesis wipe --no-disk", "--no-disk disables disks"),
       ("simulate \(program) --disk-faults fail", "Add {dir} to the program's arguments"),
       (
         "simulate \(program) --nemesis kill --disk-faults strict -- --data={dir}",
@@ -46,16 +46,17 @@ import Testing
     expectContains(EddyCommand.message(for: error), reason)
   }
 
-  @Test(.needsPtrace, arguments: ["power-loss", "kill"]) func onlyAPowerLossRestartsTheMonotonicClocks(
-    fault: String
-  ) throws {
+  @Test(
+    .needsPtrace, arguments: [("power-loss", "{dir}"), ("power-loss", "no-directory"), ("kill", "{dir}")])
+  func onlyAPowerLossRestartsTheMonotonicClocks(fault: String, argument: String) throws {
     let store = TestPath.temporary()
     defer { try? FileManager.default.removeItem(at: store) }
     let node = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Nodes/clocks.py")
     let (code, text) = try eddy(
       words("simulate -w echo --node-count 1 --time-limit 12 --uptime 90 --log-stderr")
-        + ["--store", store.path, "--bin", node.path, "--fault", "\(fault) n0 2..9.2", "--", "{dir}"])
+        + ["--store", store.path, "--bin", node.path, "--fault", "\(fault) n0 2..9.2", "--", argument])
     expectEqual(code, 0, "\(text)")
+    expectEqual(text.contains("discard no writes"), argument != "{dir}", "\(text)")
     let starts = text.split(separator: "\n").filter { $0.contains("clocks ") }.map {
       $0.split(separator: " ").suffix(4).compactMap { Int($0) }
     }
@@ -96,6 +97,36 @@ import Testing
     expectTrue(plan.losesPower)
     try expectEqual(Planner(SimulateCommand.parse(plan.arguments).flags).plan(), plan)
     try expectEqual(SimulationPlan(json: plan.json), plan)
+  }
+
+  @Test(
+    .needsPtrace,
+    arguments: [
+      "-w lin-kv --no-disk --nemesis power-loss", "-w broadcast --no-disk --nemesis power-loss",
+      "-w kafka --nemesis power-loss", "\(program) --nemesis power-loss",
+    ])
+  func aNodeWithoutADiskCanLosePower(flags: String) throws {
+    let plan = try plans(flags, seeds: 1...1)[0]
+    expectTrue(plan.options.has(.powerLoss))
+    expectNil(plan.disks)
+    try expectEqual(Planner(SimulateCommand.parse(plan.arguments).flags).plan(), plan)
+    try expectEqual(SimulationPlan(json: plan.json), plan)
+  }
+
+  /// Each scenario has found a bug of version 0.5.0.
+  @Test(arguments: [
+    ("-w lin-kv", "power-loss n[012] 80.6..80.61"), ("-w kafka", "power-loss.* --no-disk"),
+    ("-w broadcast", "kill n0 6.1...* --value-size 1000000"),
+    ("-w g-set -- --ack replicated", "wipe n. 29.5..30"),
+  ])
+  func aSwarmRebootsNodesAndKillsSenders(flags: String, scenario: String) throws {
+    let planner = try Planner(SimulateCommand.parse(words("--swarm " + flags)).flags)
+    let pattern = try NSRegularExpression(pattern: scenario)
+    let seed = try (1...400).first { seed in
+      let command = try planner.plan(seed: seed).command
+      return pattern.firstMatch(in: command, range: NSRange(command.startIndex..., in: command)) != nil
+    }
+    expectNotNil(seed)
   }
 
   @Test(.needsPtrace) func aSwarmDrawsForProgramsOnlyWhatEveryRightServerSurvives() throws {

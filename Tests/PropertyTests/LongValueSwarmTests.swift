@@ -20,12 +20,24 @@ import Testing
   }
 
   /// Under their faults nothing of some function succeeds, and one of its operations is refused for its length.
-  @Test(arguments: [("lin-kv", 1076), ("lin-kv", 1145), ("txn-list-append", 1311)] as [(String, UInt64)])
+  @Test(arguments: [("txn-list-append", 1311)] as [(String, UInt64)])
   func theRefusalOfALongValueIsNoMistake(workload: String, seed: UInt64) throws {
     let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
     let outcome = try require(try plan(workload, seed: seed).run { _ in makeHandler() })
     expectAny(outcome.run.history.operations) { $0.error?.name == "too-long" }
     expectEqual(outcome.symptom, nil)
+  }
+
+  @Test(arguments: ["lin-kv", "txn-list-append", "kafka"]) func everyRequestFitsIntoALine(workload: String)
+    throws
+  {
+    let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
+    var plan = SimulationPlan(
+      TestOptions(workload: workload, nodes: ["n0"], concurrency: 4, timeLimit: .seconds(3), rate: 100))
+    plan.options.maximumLineLength = 2048
+    plan.drawLongValues()
+    let outcome = try require(plan.run { _ in makeHandler() })
+    expectNone(outcome.run.history.operations) { $0.type == .info }
   }
 
   @Test func aQuarterOfThePlansHaveLongValuesAndAreOtherwiseTheSame() throws {

@@ -65,9 +65,12 @@ package struct FailureShrinker {
     return (causes.first.map(others.contains) ?? true) && others.allSatisfy(causes.contains)
   }
 
-  /// Tests whether the failure of a shrunk plan needs its power losses. Returns nil if the original has none, or traps.
+  /// Tests whether the failure of a shrunk plan needs its power losses. Returns nil if the original has none that
+  /// can lose writes, or traps.
   package func examinePowerLoss(of plan: SimulationPlan) -> PowerLossFinding? {
-    guard original.plan.options.has(.powerLoss), trapReason == nil else { return nil }
+    guard original.plan.options.has(.powerLoss), original.plan.losesPower, trapReason == nil else {
+      return nil
+    }
     guard plan.losesPower else { return .absent }
     let milder = plan.keepingPower
     guard runner.trap(of: milder) == nil, let outcome = try? runner.run(milder) else {

@@ -71,7 +71,7 @@ public struct Shrinker {
     change(&candidate)
     // Nodes without disks would fail for another reason.
     for fault in Fault.needingDisks where plan.options.has(fault) && !candidate.options.has(fault) {
-      candidate.giveDisks()
+      if plan.disks != nil { candidate.giveDisks() }
     }
     // A command line refuses what has no effect.
     if plan.losesPower, !candidate.losesPower { candidate.conditions.disks?.isStrict = false }

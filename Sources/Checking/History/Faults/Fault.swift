@@ -16,7 +16,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   package static let recorded: [Fault] = scriptable + [.upgrade, .rollback, .dependentRestart, .givingUp]
   /// The faults of `--fault`.
   package static let scriptable: [Fault] = random + [.late, .hold]
-  /// The faults that would be the same as ``kill`` if the nodes had no disks.
+  /// The faults that act on disks, and so give the nodes some by default.
   package static let needingDisks: [Fault] = scriptable.filter { $0.storage != nil }
   /// The faults of `--nemesis`, with similar faults next to each other.
   package static let inHelpOrder: [Fault] = random.sorted { $0.helpGroup < $1.helpGroup }

@@ -25,13 +25,21 @@ extension Planner {
     }
   }
 
-  /// Rejects disk flags that would do nothing, and power losses that would only be kills.
-  func checkDisks(of plan: SimulationPlan) throws(OptionError) {
-    let isBuiltIn = target.kind == .builtIn
-    let remedy =
-      target.kind == .compose
+  var diskAdvice: String {
+    target.kind == .compose
       ? "Only volumes are on a simulated disk, so mount a volume for the service's data"
       : "Add {dir} to the program's arguments, as in '-- {dir}', and store its files in that directory"
+  }
+
+  /// Nothing is known about the nodes of a custom workload, so they may.
+  func mayUseDisks(in plan: SimulationPlan) -> Bool {
+    guard target.kind == .builtIn else { return target.hasDataDirectories }
+    return promise.isDurable || plan.options.workload == HandlerRegistry.own?.workload
+  }
+
+  /// Rejects disk flags that would do nothing, and wipes that would only be kills.
+  func checkDisks(of plan: SimulationPlan) throws(OptionError) {
+    let isBuiltIn = target.kind == .builtIn
     try checkContainerFaults(of: plan.options)
     if isBuiltIn, plan.options.hasFaultsAtCalls {
       throw OptionError("stalls and faults at system calls require --bin or a Compose file")
@@ -45,16 +53,15 @@ extension Planner {
     if flags.simulation.noDisk, plan.options.controlNeeds.contains(.disk) {
       throw OptionError("--ctl-needs disk requires disks. Remove --no-disk")
     }
-    if let fault = Fault.needingDisks.first(where: plan.options.has) {
+    if let fault = Fault.all(with: .erasesDisk).first(where: plan.options.has) {
       let refusal = "\(fault) would lose no more data than kill: "
       if flags.simulation.noDisk {
         throw OptionError(refusal + "--no-disk disables disks. Remove --no-disk, or use kill instead")
       }
       if !isBuiltIn, !target.hasDataDirectories {
-        throw OptionError(refusal + "there is no data directory. \(remedy). Or use kill instead")
+        throw OptionError(refusal + "there is no data directory. \(diskAdvice). Or use kill instead")
       }
-      // Of the nodes of a program with a workload of its own nothing is known.
-      if isBuiltIn, !promise.isDurable, plan.options.workload != HandlerRegistry.own?.workload {
+      if isBuiltIn, !mayUseDisks(in: plan) {
         throw OptionError(
           refusal
             + """
@@ -66,7 +73,7 @@ extension Planner {
     }
     guard let disks = plan.disks else { return }
     if !isBuiltIn, !target.hasDataDirectories {
-      throw OptionError("the disk flags require a data directory. \(remedy)")
+      throw OptionError("the disk flags require a data directory. \(diskAdvice)")
     }
     guard disks.isStrict else { return }
     if isBuiltIn {

@@ -40,8 +40,14 @@ extension Planner {
     if target.kind == .builtIn {
       return promise.notes(on: plan, areModelsGiven: flags.run.consistencyModels != nil)
     }
-    guard let composition = target.project?.test.composition else { return [] }
-    let notes: [Diagnostic] = composition.notes
+    var notes: [Diagnostic] = []
+    if plan.options.has(.powerLoss), !target.hasDataDirectories {
+      let text: String =
+        "The power losses only reboot hosts, and discard no writes, because no node has a simulated disk. \(diskAdvice)."
+      notes.append(.warning(.plan, text))
+    }
+    guard let composition = target.project?.test.composition else { return notes }
+    notes = composition.notes + notes
     if flags.project.suite != nil || runsCommandAlone { return notes }
     if !flags.project.run.isEmpty, outcome.hasFailedByConnectionError {
       let advice: String =
@@ -135,8 +141,7 @@ extension PlanOption {
   /// - Parameter isDrawn: Whether other seeds have other faults, for which the option may matter.
   static func warnings(on given: [PlanOption], in plan: SimulationPlan, isDrawn: Bool = false) -> [Diagnostic]
   {
-    // --no-disk also keeps a swarm from choosing disks for other workloads.
-    given.filter { $0.name != noDisk.name }.compactMap { option in
+    given.compactMap { option in
       let names: [String] = plan.options.nodes
       if option.name == nodes.name, names.count == 1, let count = Int(names[0]), count > 1 {
         return Diagnostic.warning(

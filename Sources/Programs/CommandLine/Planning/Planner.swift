@@ -61,6 +61,9 @@ struct Planner {
       // A swarm has decided about the kills that it has drawn.
       let areKillsGiven = !simulation.isDrawn || run.nemesis != nil || !run.fault.isEmpty
       if promise.needsDiskWhenKilled, plan.kills, areKillsGiven, !simulation.noDisk { plan.giveDisks() }
+      if !mayUseDisks(in: plan), plan.conditions.disks == nil, plan.options.controlNeeds.isEmpty {
+        plan.removeDisks()
+      }
       try checkDisks(of: plan)
     } catch {
       throw ValidationError("\(error)")

@@ -40,6 +40,8 @@ public struct Conditions: Sendable, Equatable {
 
   /// The nodes' disks; nil if they have none.
   public var disks: DiskConditions?
+  /// Whether a power loss only reboots the host, instead of bringing default disks.
+  package var rebootsWithoutDisks: Bool = false
 
   package var otherTiming: OtherTiming?
   /// A rerun of a self-driven test ends as soon as its assertions and test commands have shown all of these failures.
@@ -68,10 +70,10 @@ public struct Conditions: Sendable, Equatable {
   /// Gives the nodes disks, unless they have some.
   mutating func giveDisks() { if disks == nil { disks = DiskConditions() } }
 
-  /// The disks of a run with these options: a wipe or a power loss needs some. Beside power losses, a kill loses nothing.
+  /// The disks of a run with these options: a wipe or a power loss brings some. Beside power losses, a kill loses nothing.
   package func disks(with options: TestOptions) -> DiskConditions? {
     let areNeeded = Fault.needingDisks.contains(where: options.has) || options.controlNeeds.contains(.disk)
-    guard areNeeded else { return self.disks }
+    guard areNeeded, self.disks != nil || !rebootsWithoutDisks else { return self.disks }
     var disks = disks ?? DiskConditions()
     if options.has(.powerLoss) { disks.areKillsHarmless = true }
     return disks

@@ -380,18 +380,18 @@ extension PlanOption {
   private static let durableWorkloads = ["lin-kv", "txn-list-append"]
 
   public static let noDisk = PlanOption(
-    "no-disk", presence, standard: nil, workloads: durableWorkloads, abbreviated: "disk",
+    "no-disk", presence, standard: nil, abbreviated: "disk",
     isAlwaysWritten: false, isSwitch: true,
     help: "Run without disks, so that a crashed node loses all its data.",
     reader: { (text, plan) throws(OptionError) in
       _ = try presence.parse(text)
-      plan.conditions.disks = nil
+      plan.removeDisks()
     },
     writer: { plan in
-      let lacksDisks =
-        plan.kills && plan.disks == nil && plan.target == .builtIn
-        && durableWorkloads.contains(plan.options.workload)
-      return presence.print(lacksDisks)
+      let wouldGetDisks: Bool =
+        plan.options.has(.powerLoss) && plan.target != .compose
+        || plan.kills && plan.target == .builtIn && durableWorkloads.contains(plan.options.workload)
+      return presence.print(wouldGetDisks && plan.disks == nil)
     })
 
   public static let diskLatency = PlanOption(

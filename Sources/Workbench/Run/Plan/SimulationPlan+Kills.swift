@@ -42,7 +42,7 @@ extension SimulationPlan {
       changed.script[index].effect = .kill(changed.script[index].nodes)
     }
     guard changed.conflict == nil else { return }
-    conditions.giveDisks()
+    if disks != nil { conditions.giveDisks() }
     conditions.disks?.faults.removeAll { $0 == .lose || $0 == .tear }
     options = changed
   }

@@ -175,8 +175,6 @@ extension SimulationPlan {
   private static let longValueShare = 0.25
   /// The longest lines that values are drawn for. With longer ones a run would spend its time on copies.
   private static let smallLines = 1024...65_536
-  /// The part of a line that a request needs beside its value.
-  private static let requestEnvelope = 192
 
   /// Draws from the plan's seed whether the nodes have a small longest line, and values that fill it.
   ///
@@ -193,6 +191,6 @@ extension SimulationPlan {
       options.maximumLineLength = random.pick([2048, 4096, 8192])
     }
     guard let line = options.maximumLineLength, Self.smallLines.contains(line) else { return }
-    options.valueSize = line - Self.requestEnvelope
+    options.valueSize = line - ValuePadding.requestEnvelope
   }
 }

@@ -26,13 +26,20 @@ public struct SimulationPlan: Sendable, Equatable {
   package var disks: DiskConditions? { conditions.disks(with: options) }
 
   /// Whether disks lose what is not synced: by the fault `power-loss`, or by kills that count as such.
-  package var losesPower: Bool { options.has(.powerLoss) || kills && disks?.killsLosePower == true }
+  package var losesPower: Bool {
+    disks.map { options.has(.powerLoss) || kills && $0.killsLosePower } ?? false
+  }
 
   /// Whether nodes are killed or lose their power.
   public var kills: Bool { (options.faults + options.script.map(\.fault)).contains(where: \.endsNodes) }
 
   /// Gives the nodes disks with default conditions, unless they have some.
   public mutating func giveDisks() { conditions.giveDisks() }
+
+  /// Takes the nodes' disks, even if they lose power.
+  package mutating func removeDisks() {
+    (conditions.disks, conditions.rebootsWithoutDisks) = (nil, options.has(.powerLoss))
+  }
 
   /// Creates a plan, by default without special conditions.
   public init(_ options: TestOptions, conditions: Conditions = Conditions(), nodeArguments: [String] = []) {

@@ -12,17 +12,26 @@ extension Swarm {
     // A separate generator, so that the rest of the run does not depend on these choices.
     var random = SeededGenerator(seed: plan.options.seed ^ 0x4A2D_5419)
     let gossips: Bool = ProgressRule(plan.options).comparesFinalReads
-    let mayScript: Bool =
-      gossips && target.nodes.isDurable && !plan.options.keepsFaults && plan.options.nodes.count >= 3
-      && !isGiven(.nemesis, .fault, .timeLimit, .noDisk)
+    let mayReplaceFaults: Bool =
+      !plan.options.keepsFaults && plan.options.nodes.count >= 3 && !isGiven(.nemesis, .fault, .timeLimit)
+    let mayScript: Bool = mayReplaceFaults && gossips && target.nodes.isDurable && !isGiven(.noDisk)
+    let mayReplaceLoad: Bool = !isGiven(.rate, .valueSize, .maxLine, .nodeCount, .nodes)
     try change(&plan) { plan in
       if random.chance(0.4) { plan.drawRetries(&random) }
       if random.chance(0.15), mayScript {
         plan.rebootAcrossPartition(&random)
       } else if random.chance(0.2), mayScript, target.nodes.waitsForReplica {
         plan.restartWhileIsolated(&random)
-      } else if random.chance(0.1), mayScript, !isGiven(.rate, .valueSize, .maxLine, .nodeCount, .nodes) {
+      } else if random.chance(0.1), mayScript, mayReplaceLoad {
         plan.catchUpOverNarrowLinks(&random)
+      } else if random.chance(0.05), mayScript, mayReplaceLoad, !isGiven(.bandwidth, .noHeal) {
+        plan.killSenderOfBacklog()
+      } else if random.chance(0.05), mayReplaceFaults, mayReplaceLoad,
+        ProgressRule(plan.options).needsMajority
+      {
+        plan.rebootHundredsOfTimes(&random)
+      } else if random.chance(0.4), plan.disks == nil, !isGiven(.nemesis, .fault) {
+        plan.replaceKillsWithReboots()
       }
     }
     // A node that is stopped has only three seconds to hand over its data.
@@ -94,18 +103,18 @@ extension SimulationPlan {
     replaceFaults(with: script, timeLimit: .seconds(25))
   }
 
-  /// Replaces the faults. An isolated node restarts, gets its clients' retries, and loses its disk. It is back for their
-  /// last attempts, because an unacknowledged value that a client has read must not stay lost.
+  /// Replaces the faults. An isolated node restarts, gets its clients' retries, and loses its disk after their last
+  /// attempts. It must neither acknowledge nor show a value that only it has.
   fileprivate mutating func restartWhileIsolated(_ random: inout SeededGenerator) {
     let nodes: [String] = random.shuffle(options.nodes)
     let victim: [String] = [nodes[0]]
     drawRetries(&random)
     let script: [ScriptedFault] = [
-      ScriptedFault(.partition([victim, Array(nodes[1...])]), from: .seconds(1), to: .seconds(9)),
+      ScriptedFault(.partition([victim, Array(nodes[1...])]), from: .seconds(1), to: .seconds(30)),
       ScriptedFault(.kill, of: victim, from: .seconds(4), to: .seconds(5)),
-      ScriptedFault(.wipe, of: victim, from: .milliseconds(8500), to: .seconds(9)),
+      ScriptedFault(.wipe, of: victim, from: .milliseconds(29_500), to: .seconds(30)),
     ]
-    replaceFaults(with: script, timeLimit: .seconds(12))
+    replaceFaults(with: script, timeLimit: .seconds(33))
   }
 
   /// Replaces the faults. A node misses about 100 KB, and its links take several seconds to carry that.
@@ -114,6 +123,43 @@ extension SimulationPlan {
     replaceFaults(with: [kill], timeLimit: .seconds(30))
     (options.rate, options.valueSize, options.maximumLineLength) = (15, 8000, 65_536)
     options.bandwidth = 200_000
+  }
+
+  /// Replaces the faults. The last node misses values of up to a megabyte. The hub dies for good while it sends them, shortly
+  /// before the final reads.
+  fileprivate mutating func killSenderOfBacklog() {
+    options.nodes = TestOptions.nodeNames(3)
+    let script: [ScriptedFault] = [
+      ScriptedFault(.kill, of: ["n2"], from: .seconds(1), to: .seconds(6)),
+      ScriptedFault(.kill(["n0"]), from: .milliseconds(6100)),
+    ]
+    replaceFaults(with: script, timeLimit: .milliseconds(6200))
+    (options.rate, options.concurrency, options.readOnlyNodes) = (10, 12, 0)
+    (options.valueSize, options.maximumLineLength, options.bandwidth) = (1_000_000, nil, 100_000_000)
+    (options.latency, options.keepsFaults, options.livenessBound) = (Latency(mean: 5), true, nil)
+  }
+
+  /// Replaces the faults. A node without a disk reboots 200 times, and its clients write in between.
+  fileprivate mutating func rebootHundredsOfTimes(_ random: inout SeededGenerator) {
+    options.nodes = TestOptions.nodeNames(3)
+    let victim: [String] = [random.pick(options.nodes)!]
+    let script: [ScriptedFault] = (0..<200).map { boot in
+      let start: Duration = .milliseconds(1000 + 400 * boot)
+      return ScriptedFault(.powerLoss, of: victim, from: start, to: start + .milliseconds(10))
+    }
+    replaceFaults(with: script, timeLimit: .seconds(82))
+    (options.rate, options.concurrency, options.latency) = (20, 30, Latency(mean: 1))
+    options.livenessBound = options.livenessBound ?? .seconds(15)
+    removeDisks()
+  }
+
+  /// Nodes without disks lose no more data in a power loss, but their clocks start again.
+  fileprivate mutating func replaceKillsWithReboots() {
+    options.faults = options.faults.map { $0 == .kill ? .powerLoss : $0 }
+    for (index, kill) in options.script.enumerated() where kill.fault == .kill {
+      options.script[index] = ScriptedFault(.powerLoss, of: kill.nodes, from: kill.start, to: kill.end)
+    }
+    removeDisks()
   }
 
   /// A lasting fault can leave a bare majority, whose elections take longer if latencies have a long tail.

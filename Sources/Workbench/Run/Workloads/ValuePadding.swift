@@ -16,6 +16,9 @@ struct ValuePadding {
     "broadcast", "echo", "g-set", "kafka", "lin-kv", "txn-list-append", "txn-rw-register",
   ]
 
+  /// The part of a line that a request needs beside its values.
+  static let requestEnvelope = 192
+
   private static let mark = UInt8(ascii: "~")
   /// The share of values that are long.
   private static let share = 0.15
@@ -25,14 +28,17 @@ struct ValuePadding {
   private static let valueFields = ["echo", "message", "element", "msg", "value", "from", "to"]
 
   /// The largest length of a value, in bytes of JSON.
-  fileprivate let size: Int
+  private let size: Int
   private let seed: UInt64
   private let checked = CheckedStrings()
 
   /// Nil if the options ask for no long values.
   init?(_ options: TestOptions) {
     guard let size = options.valueSize else { return nil }
-    (self.size, seed) = (size, options.seed)
+    // A cas has two values, and equal values must be equally long in all requests.
+    let room: Int? = options.maximumLineLength.map { max(1, $0 - Self.requestEnvelope) }
+    self.size = options.workload == LinKVWorkload.name ? min(size, room.map { ($0 + 1) / 2 } ?? size) : size
+    seed = options.seed
   }
 }
 
@@ -172,11 +178,10 @@ private struct PaddedClient: Client {
     return .send(request)
   }
 
-  /// A node may refuse a long value, and drops a request whose values together are longer than a line.
+  /// A node may reject a long value.
   func receive(error: RPCError) -> ClientStep? {
     let reason = OperationError(name: OperationError.tooLong, text: error.text)
-    if length > 0, error.code == RPCError.Code.malformedRequest { return .complete(.fail(reason)) }
-    return error == .noReply && length > padding.size ? .complete(.info(reason)) : nil
+    return length > 0 && error.code == RPCError.Code.malformedRequest ? .complete(.fail(reason)) : nil
   }
 
   /// Only the first request of an operation has values.
