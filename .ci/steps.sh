@@ -84,10 +84,10 @@ skip_unchanged_steps() {
   done
 }
 
-# Writes .build/passed: the committed record, updated only for the steps that have passed in this run.
+# Writes .build/passed: the committed record, updated only for the steps that have passed since.
 record_passed_steps() {
   local step
-  cp .ci/passed .build/passed
+  [ .build/passed -nt .ci/passed ] || cp .ci/passed .build/passed
   for step in "${!hashes[@]}"; do
     grep -qxF "$step passed" "$step_times" || continue
     sed -i "/^$step /d" .build/passed

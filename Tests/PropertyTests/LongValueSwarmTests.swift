@@ -37,7 +37,7 @@ import Testing
     plan.options.maximumLineLength = 2048
     plan.drawLongValues()
     let outcome = try require(plan.run { _ in makeHandler() })
-    expectNone(outcome.run.history.operations) { $0.type == .info }
+    expectNone(outcome.run.history.operations) { $0.kind == .info }
   }
 
   @Test func aQuarterOfThePlansHaveLongValuesAndAreOtherwiseTheSame() throws {

@@ -103,7 +103,7 @@ import Testing
   @Test func halfOfTheLossesHitARunningSync() throws {
     let losses = Bench(try options([.powerLoss]), activity: Self.syncing).run(for: 100)
     let hits = losses.filter { Self.syncing(2, $0.start).syncEnd != nil }
-    expectGreater(losses.count, 40)
+    try #require(losses.count > 40)
     expectWithin(100 * hits.count / losses.count, 35...65)
     expectAtMost(hits.count { !$0.record.victims.contains("n2") }, 1)
   }

@@ -135,7 +135,7 @@ import Testing
     let faults = outcome.run.history.faults
     expectNil(outcome.symptom)
     expectAny(outcome.log) { $0.text.contains("cannot use the disk") }
-    expectEqual(faults.first?.fault, .givingUp)
+    try requireEqual(faults.first?.fault, .givingUp)
     expectEqual(faults.first?.end, faults[0].start + .seconds(1))
 
     // It has no number among the faults that a trial leaves out.

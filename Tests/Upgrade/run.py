@@ -2,6 +2,7 @@
 """Upgrades clusters of real daemons one node at a time under load, and checks that no value is lost: run.py OLD NEW."""
 
 import asyncio
+import contextlib
 import itertools
 import json
 import sys
@@ -33,7 +34,10 @@ class Cluster:
         self.serving.remove(name)
         self.nodes[name].terminate()
         await self.readers[name]
-        assert await self.nodes.pop(name).wait() == 0, f"{name} has not handed over its data"
+        node = self.nodes.pop(name)
+        assert await node.wait() == 0, f"{name} has not handed over its data"
+        with contextlib.suppress(BrokenPipeError):
+            await node.stdin.wait_closed()
         for receiver, reply in self.replies.values():
             if receiver == name and not reply.done():
                 reply.set_result({"type": "error"})

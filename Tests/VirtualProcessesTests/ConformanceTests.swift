@@ -82,12 +82,7 @@ extension ProgramTests {
       expectEqual(run.failure, .ended)
       expectGreater(expected.count, 5)
       for (index, line) in expected.enumerated() {
-        expectLess(
-          index, run.lines.count,
-          "line \(index + 1): \(line), not \(run.lines.dropFirst(index).first ?? "nothing")")
-        expectEqual(
-          run.lines[index], line,
-          "line \(index + 1): \(line), not \(run.lines.dropFirst(index).first ?? "nothing")")
+        expectEqual(run.lines.dropFirst(index).first, line, "line \(index + 1)")
       }
       expectEqual(run.lines.count, expected.count)
       expectEqual(

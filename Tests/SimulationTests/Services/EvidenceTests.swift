@@ -47,7 +47,7 @@ import Testing
       ["check-db": [.exits(), .exits(1, "locked")], "parallel_driver_a": [.exits()]])
     if !hasTemplate { project.test.composition.templates = [] }
     let anomalies = try project.run(["fault": "kill db 1.."]).results.anomalies
-    expectEqual(anomalies.map(\.name), ["service db"])
+    try requireEqual(anomalies.map(\.name), ["service db"])
     expectContains(anomalies[0].explanation, "locked")
   }
 

@@ -6,6 +6,8 @@ import TestPaths
 import TestThreads
 import Testing
 
+@testable import CommandLineTests
+
 /// A run has one verdict, whoever asks: the run alone, a sweep, the command that repeats it, and `eddy check`.
 ///
 /// Workloads, programs and flags are drawn. `EDDY_VERDICTS` is the number of draws.
