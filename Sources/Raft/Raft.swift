@@ -66,7 +66,7 @@ public struct Raft: Sendable {
   var contact: LeaderContact
   var reach: RelayRoutes
   var durability = Durability(durableIndex: 0)
-  /// Tells this process from the node's others, even if the host repeats its session.
+  /// Tells this process from the node's others while it waits for its vote.
   let process: Int
   /// The index that this process applies before it forwards a command; nil until it has heard a leader. A command with a
   /// lower number than an earlier process's would be ignored, and after a snapshot its outcome would be unknown.

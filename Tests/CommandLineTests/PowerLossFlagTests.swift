@@ -47,16 +47,16 @@ import Testing
   }
 
   @Test(
-    .needsPtrace, arguments: [("power-loss", "{dir}"), ("power-loss", "no-directory"), ("kill", "{dir}")])
-  func onlyAPowerLossRestartsTheMonotonicClocks(fault: String, argument: String) throws {
+    .needsPtrace, arguments: [("power-loss", ["{dir}"]), ("power-loss", []), ("kill", ["{dir}"])])
+  func onlyAPowerLossRestartsTheMonotonicClocks(fault: String, arguments: [String]) throws {
     let store = TestPath.temporary()
     defer { try? FileManager.default.removeItem(at: store) }
     let node = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Nodes/clocks.py")
     let (code, text) = try eddy(
       words("simulate -w echo --node-count 1 --time-limit 12 --uptime 90 --log-stderr")
-        + ["--store", store.path, "--bin", node.path, "--fault", "\(fault) n0 2..9.2", "--", argument])
+        + ["--store", store.path, "--bin", node.path, "--fault", "\(fault) n0 2..9.2", "--"] + arguments)
     expectEqual(code, 0, "\(text)")
-    expectEqual(text.contains("discard no writes"), argument != "{dir}", "\(text)")
+    expectEqual(text.contains("discard no writes"), arguments.isEmpty, "\(text)")
     let starts = text.split(separator: "\n").filter { $0.contains("clocks ") }.map {
       $0.split(separator: " ").suffix(4).compactMap { Int($0) }
     }
@@ -113,6 +113,11 @@ import Testing
     try expectEqual(SimulationPlan(json: plan.json), plan)
   }
 
+  @Test func aDiskFlagOverridesNoDiskWithAWarning() throws {
+    let plan = try plans("-w broadcast --no-disk --disk-latency 5", seeds: 1...1)[0]
+    expectContains(PlanOption.warnings(on: [.noDisk], in: plan).first?.text, "--no-disk has no effect")
+  }
+
   /// Each scenario has found a bug of version 0.5.0.
   @Test(arguments: [
     ("-w lin-kv", "power-loss n[012] 80.6..80.61"), ("-w kafka", "power-loss.* --no-disk"),
@@ -122,7 +127,7 @@ import Testing
   func aSwarmRebootsNodesAndKillsSenders(flags: String, scenario: String) throws {
     let planner = try Planner(SimulateCommand.parse(words("--swarm " + flags)).flags)
     let pattern = try NSRegularExpression(pattern: scenario)
-    let seed = try (1...400).first { seed in
+    let seed = try (1...400 as ClosedRange<UInt64>).first { seed in
       let command = try planner.plan(seed: seed).command
       return pattern.firstMatch(in: command, range: NSRange(command.startIndex..., in: command)) != nil
     }

@@ -138,16 +138,14 @@ import Testing
     try expectAtLeast(gossip([], count: 3).count, 3)
   }
 
-  @Test func aSeedFixesANodesRandomness() throws {
+  @Test func aSeedDoesNotRepeatUniqueIDs() throws {
     /// The first id that a node gives out.
     func id(_ arguments: String...) throws -> String {
       let request = Line.request(#""type":"generate","msg_id":2"#)
       let outcome = try DaemonProcess.run(["unique-ids"] + arguments, on: [Line.initialize, request])
       return try require(outcome.output.last)
     }
-    let first = try id("--seed", "7")
-    try expectEqual(id("--seed", "7"), first)
-    try expectNotEqual(id("--seed", "8"), first)
+    try expectNotEqual(id("--seed", "7"), id("--seed", "7"))
     try expectNotEqual(id(), id())
   }
 }

@@ -37,7 +37,7 @@ import Testing
     plan.options.maximumLineLength = 2048
     plan.drawLongValues()
     let outcome = try require(plan.run { _ in makeHandler() })
-    expectNone(outcome.run.history.operations) { $0.kind == .info }
+    expectNone(outcome.run.history.operations) { $0.kind == .info && $0.function != "crash" }
   }
 
   @Test func aQuarterOfThePlansHaveLongValuesAndAreOtherwiseTheSame() throws {

@@ -56,18 +56,20 @@ import Testing
   }
 
   @Test(arguments: AcknowledgementTests.workloads)
-  func `a value from a peer that will not keep it waits for another copy`(workload: SetWorkload) throws {
-    let node = ScriptedNode(workload.make(), of: 3)
-    func read() throws -> JSONValue? {
-      node.receive("read")
-      return try node.take("read_ok")?.value(workload.values)
-    }
-    ScriptedPeer("n1", incarnation: 8).say([:], to: node)
-    ScriptedPeer("n1").say(["has": [1, 7, 1], "entries": [[1, 7, 0, "late"]]], to: node)
-    ScriptedPeer("n2").say(["has": [2, 7, 1], "entries": [[2, 7, 0, "left"]], "leaving": true], to: node)
-    try expectEqual(read(), [])
-    ScriptedPeer("n2", incarnation: 8).say(["has": [1, 7, 1, 2, 7, 1]], to: node)
-    try expectEqual(read(), ["late", "left"])
+  func `only a few reads wait for a peer`(workload: SetWorkload) throws {
+    let cluster = try isolate(workload, disks: DiskConditions())
+    cluster.restart(2)
+    let reads = (0..<20).map { _ in cluster.post("n2", "read") }
+    cluster.advance(by: .seconds(1))
+    try expectEqual(reads.compactMap(cluster.reply).map { try $0.integer("code") }, [11, 11, 11, 11])
+  }
+
+  @Test(arguments: AcknowledgementTests.workloads)
+  func `a value that a stopping peer hands over is shown`(workload: SetWorkload) throws {
+    let node = ScriptedNode(workload.make())
+    ScriptedPeer("n1").say(["has": [1, 7, 1], "entries": [[1, 7, 0, "left"]], "leaving": true], to: node)
+    node.receive("read")
+    try expectEqual(node.take("read_ok")?.value(workload.values), ["left"])
   }
 
   @Test func `a direct broadcast is read after one hop`() throws {

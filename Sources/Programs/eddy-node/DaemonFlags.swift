@@ -10,7 +10,7 @@ enum DaemonFlags {
   private static let seed = NodeFlag(
     "seed", "seed", .unsigned,
     help: """
-      Seed for the node's random numbers; random by default. Each node of a cluster needs a different seed.
+      Seed for the node's random numbers; random by default. The names of processes, and so unique IDs, stay random.
       """)
   private static let maxLine = NodeFlag(
     "max-line", "bytes", .integer(1...Int.max, "positive"),

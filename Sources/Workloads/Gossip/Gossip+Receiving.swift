@@ -27,11 +27,7 @@ extension Gossip {
       membership.reject(name, with: "a version before 0.5.0; upgrade the cluster to 0.5.0 first", on: node)
     } else if message.contains("push") {
       guard !wasRejected else { return }
-      var pushed = VersionVector()
-      for run in try message.runs(nodes: node.cluster.count) where apply(run) && replicas != nil {
-        pushed.raise(log.index(of: run.origin), to: run.end)
-      }
-      replicas?.confirm(pushed, on: node)
+      for run in try message.runs(nodes: node.cluster.count) { apply(run) }
       deliverPortion(on: node)
       flush(on: node)
     } else if try !membership.accepts(message, from: name, on: node) {

@@ -43,6 +43,9 @@ struct LinkTiming {
   /// The shorter of the latest two round trips; nil before the first.
   var roundTrip: Duration? { samples.map { min($0.latest, $0.previous) } }
 
+  /// The round trip without a queue; zero before the first.
+  var shortestRoundTrip: Duration { shortest.sample }
+
   /// The time that timeouts allow for a growing queue, which the estimate follows too slowly.
   var slack: Duration { queue.delay * 3 }
 

@@ -2,6 +2,9 @@ import EddyNode
 
 /// A growing set of values that all nodes come to know: the common part of ``Broadcast`` and ``GSet``.
 final class SharedValues {
+  /// They are answered together, each with a copy of the set.
+  private static let mostHeldReads: Int = 16
+
   let gossip: Gossip
   private let values = ValueList()
   private let acknowledgementType: StaticString
@@ -11,6 +14,7 @@ final class SharedValues {
   /// The entries of this node's earlier processes that no peer has confirmed yet. They may have been acknowledged or not, so a
   /// read can neither show them nor leave them out.
   private var doubtful: [EntryID] = []
+  private var heldReads: Int = 0
 
   /// - Parameter type: The type of the message that acknowledges a value.
   init(_ options: Gossip.Options, workload: String, acknowledgement: Acknowledgement, type: StaticString) {
@@ -20,7 +24,9 @@ final class SharedValues {
       guard values.insert(value) else { return gossip.forget(id) }
       guard let replicas = gossip.replicas else { return values.show(value) }
       values.entries[CanonicalJSON(value)] = id
-      guard !replicas.confirmed.includes(id) else { return values.show(value) }
+      // The entry of another node has come from a second node.
+      let isOwn: Bool = gossip.log.origins[id.origin].node == values.localIndex
+      guard isOwn, !replicas.confirmed.includes(id) else { return values.show(value) }
       replicas.wait(for: id) { _ in values.show(value) }
     }
     if acknowledgement == .replicated { gossip.replicas = Replicas() }
@@ -28,15 +34,9 @@ final class SharedValues {
 
   func start(on node: Node) {
     if node.cluster.count == 1 { gossip.replicas = nil }
+    values.localIndex = node.index
     gossip.start(on: node, storing: .set)
-    guard let replicas = gossip.replicas else { return }
-    // The stored entries of other nodes came from them.
-    var received = VersionVector()
-    for (index, origin) in gossip.log.origins.enumerated() where origin.node != node.index {
-      received.raise(index, to: gossip.log.versions[index])
-    }
-    replicas.confirm(received, on: node)
-    doubtful = replicas.waiting.map(\.entry)
+    doubtful = gossip.replicas?.waiting.map(\.entry) ?? []
   }
 
   /// Answers a read with the values known here, as an array in the field `field`. With `--ack replicated`, it leaves out those
@@ -44,7 +44,12 @@ final class SharedValues {
   func read(_ request: Message, into field: StaticString, on node: Node) throws(RPCError) {
     try gossip.checkDisk(isUpdate: false)
     if let replicas = gossip.replicas { doubtful.removeAll(where: replicas.confirmed.includes) }
-    if !doubtful.isEmpty { try admission.checkRoom() }
+    if !doubtful.isEmpty {
+      guard heldReads < Self.mostHeldReads else {
+        throw .temporarilyUnavailable("no peer has confirmed the values on this node's disk")
+      }
+      heldReads += 1
+    }
     answer(request, into: field, on: node)
   }
 
@@ -113,6 +118,8 @@ final class ValueList {
   private var known: Set<CanonicalJSON> = []
   /// The entry of each value; used only with `--ack replicated`.
   var entries: [CanonicalJSON: EntryID] = [:]
+  /// The node's index, which its ``Gossip`` does not know yet while it reads the disk.
+  var localIndex: Int = 0
   /// Used only while a run is recorded.
   private var sorted = SortedValues()
 

@@ -138,7 +138,7 @@ import Testing
     ("compose.yaml -w echo", "Remove --workload"),
     ("compose.yaml --until nobody", "there is no service nobody"),
     ("-w echo --test client:test", "--test requires a Compose file"),
-    ("compose.yaml --nemesis power-loss", "mount a volume for the service's data"),
+    ("compose.yaml --disk-faults tear", "mount a volume for the service's data"),
     ("missing.yaml", "missing.yaml"),
   ]) func flagsThatDoNotFitAreRefused(flags: String, words: String) throws {
     let (code, text) = try ProjectFolder(services: client).eddy("simulate \(flags)")

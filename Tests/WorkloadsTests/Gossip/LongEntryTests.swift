@@ -10,14 +10,15 @@ import Testing
 
 /// An entry that takes long to cross a link. Its sender is not silent meanwhile, unless it has failed.
 @Suite(.threaded) struct LongEntryTests {
-  /// n2 has just restarted, and lacks a long value and then a short one. All other nodes have both.
-  func begin(length: Int, nodes: Int = 3, kilobits: Int, latency: Double = 5) -> Simulation {
+  /// n2 has just restarted, and lacks long values and then a short one. All other nodes have them.
+  func begin(length: Int, count: Int = 1, nodes: Int = 3, kilobits: Int, latency: Double = 5) -> Simulation {
     let cluster = Simulation(nodes: nodes, seed: 1, latency: Latency(mean: latency)) { TxnRegister() }
     cluster.advance(by: .seconds(3))
     cluster.kill(2)
-    for (key, value): (JSONValue, JSONValue) in [("long", longValue(0, length: length)), ("short", 1)] {
-      cluster.post("n0", "txn", ["txn": [["w", key, value]]])
+    for key in 0..<count {
+      cluster.post("n0", "txn", ["txn": [["w", JSONValue(key), longValue(0, length: length)]]])
     }
+    cluster.post("n0", "txn", ["txn": [["w", "short", 1]]])
     cluster.advance(by: .seconds(5))
     cluster.limitBandwidth(to: kilobits * 1000)
     cluster.restart(2)
@@ -48,15 +49,24 @@ import Testing
     try expectAtMost(wait(cluster), .milliseconds(1250 + 2 * latency))
   }
 
-  @Test(arguments: [150, 1000])
-  func `a live sender on a narrow link finishes alone`(kilobits: Int) throws {
+  /// The first value has made the link's round trips seconds long.
+  @Test func `a sender that dies during a later value is replaced as quickly`() throws {
+    let cluster = begin(length: 100_000, count: 2, kilobits: 400)
+    cluster.advance(by: .seconds(4))
+    cluster.partition([[0]])
+    let traffic = cluster.traffic { cluster.advance(by: .milliseconds(1250)) }
+    expectAny(traffic) { $0.source == "n1" && $0.line.count > 4000 }
+  }
+
+  @Test(arguments: [(64, 1), (64, 25), (100, 12), (1000, 1)])
+  func `a live sender on a narrow link finishes alone`(kilobits: Int, count: Int) throws {
     let length = 100_000
-    let cluster = begin(length: length, nodes: 5, kilobits: kilobits)
+    let cluster = begin(length: length / count, count: count, nodes: 5, kilobits: kilobits)
     let traffic = try cluster.traffic {
       try expectLess(wait(cluster), .milliseconds(length * 8 / kilobits) * 2 + .seconds(1))
       cluster.advance(by: .seconds(10))
     }
-    expectAtMost(traffic.reduce(0) { $0 + $1.line.count }, length * 5 / 2)
+    expectAtMost(traffic.reduce(0) { $0 + ($1.destination == "n2" ? $1.line.count : 0) }, length * 5 / 2)
     expectNone(cluster.log.filter { $0.time > .zero + .seconds(8) }) { $0.text.contains("is silent") }
   }
 

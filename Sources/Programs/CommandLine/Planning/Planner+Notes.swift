@@ -148,6 +148,9 @@ extension PlanOption {
           .plan,
           "--nodes \(count) runs one node with that name. To run \(count) nodes, use --node-count \(count).")
       }
+      if option.name == noDisk.name, plan.disks != nil {
+        return option.warning(because: "is overridden by the disk flags")
+      }
       let needsLatency = [latencyDistribution.name, linkSpread.name].contains(option.name)
       let missing =
         needsLatency && plan.options.latency.mean == 0 ? "--latency" : option.missingPrerequisite(in: plan)

@@ -380,7 +380,7 @@ extension PlanOption {
   private static let durableWorkloads = ["lin-kv", "txn-list-append"]
 
   public static let noDisk = PlanOption(
-    "no-disk", presence, standard: nil, abbreviated: "disk",
+    "no-disk", presence, standard: nil,
     isAlwaysWritten: false, isSwitch: true,
     help: "Run without disks, so that a crashed node loses all its data.",
     reader: { (text, plan) throws(OptionError) in
@@ -389,7 +389,7 @@ extension PlanOption {
     },
     writer: { plan in
       let wouldGetDisks: Bool =
-        plan.options.has(.powerLoss) && plan.target != .compose
+        plan.options.has(.powerLoss) && !plan.programFlags.contains("--no-disk")
         || plan.kills && plan.target == .builtIn && durableWorkloads.contains(plan.options.workload)
       return presence.print(wouldGetDisks && plan.disks == nil)
     })

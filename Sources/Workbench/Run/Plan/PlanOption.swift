@@ -216,6 +216,7 @@ extension SimulationPlan {
     }
     try self.init(texts)
     programFlags = words
+    if words.contains("--\(PlanOption.noDisk.name)"), conditions.disks == nil { removeDisks() }
     composePath = programFlags.first.flatMap { $0.hasPrefix("-") ? nil : $0 }
     nodeArguments = json["arguments"]?.strings ?? []
   }

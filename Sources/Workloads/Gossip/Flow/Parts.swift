@@ -7,8 +7,8 @@ import EddyTiming
 /// The parts that arrive of several attempts add up, because their ID is a hash of the entries. Otherwise a message of hundreds
 /// of parts would never cross a link that loses some.
 struct Parts {
-  /// An entry with more bytes travels in parts of half that size. One crosses a link of 100 kbit/s before ``Senders`` gives up.
-  static let longEntry = 8 << 10
+  /// An entry with more bytes travels in parts of that size, so that ``Senders`` can tell a narrow link from a dead one.
+  static let longEntry = 4 << 10
   /// A node that reads a message does nothing else meanwhile.
   private static let largestPart = 256 << 10
   /// The bytes of a line beside the names and the fields of its body, with what a network may add.
@@ -52,7 +52,7 @@ struct Parts {
 
   /// The other fields differ between attempts, so they come last. Any attempt's last part completes a message that was sent.
   func cut(_ entries: [GossipLog.Run], _ fields: (inout JSONWriter) -> Void, hasLongEntry: Bool) -> [Part] {
-    let length: Int = hasLongEntry ? min(length, Self.longEntry / 2) : length
+    let length: Int = hasLongEntry ? min(length, Self.longEntry) : length
     var writer = JSONWriter()
     entries.write(to: &writer)
     let endOfEntries: Int = writer.count

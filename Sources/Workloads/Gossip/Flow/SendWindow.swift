@@ -9,7 +9,7 @@ struct SendWindow {
   private static let longestSlice: Int = 64 << 10
   private static let queue: Duration = .milliseconds(200)
 
-  private(set) var size: Int = 32 << 10
+  private(set) var size: Int = 16 << 10
   private(set) var lastProgress: Instant
   /// The round trip without a queue.
   private var roundTrip: Duration

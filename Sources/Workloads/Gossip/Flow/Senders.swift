@@ -4,10 +4,8 @@ import EddyTiming
 ///
 /// Each skips what an earlier one has. So an entry comes from one peer, and different backlogs arrive side by side.
 struct Senders {
-  /// The time that a slice or a part may take on a narrow link.
-  private static let transmission: Duration = .milliseconds(250)
-  /// The further time for a peer that waits for its turn, and sends only its usual rounds.
-  private static let wait: Duration = .seconds(1)
+  /// The time that a slice or a part may take to cross a link, which allows for 64 kbit/s.
+  private static let transmission: Duration = .milliseconds(750)
 
   private var queue: [(peer: Peer, deadline: Instant)] = []
 
@@ -15,23 +13,27 @@ struct Senders {
 
   func contains(_ peer: Peer) -> Bool { queue.contains { $0.peer === peer } }
 
-  /// No message of a backlog takes long, because long entries travel in ``Parts``. So silence means failure.
+  /// No message of a backlog takes long, because long entries travel in ``Parts``. So silence means failure. The link's
+  /// timeouts would not do here: they grow with its queue.
   private static func deadline(of peer: Peer, at now: Instant) -> Instant {
-    now + peer.timing.patience + transmission
+    now + peer.timing.shortestRoundTrip + transmission
   }
 
   /// Notes a message of a backlog.
   mutating func note(_ peer: Peer, hasEntries: Bool, at now: Instant) {
     let place: Int = queue.firstIndex { $0.peer === peer } ?? queue.count
-    let deadline: Instant = Self.deadline(of: peer, at: now) + (place > 0 && !hasEntries ? Self.wait : .zero)
+    // A peer that waits for its turn sends only its usual rounds.
+    let isWaiting: Bool = place > 0 && !hasEntries
+    let deadline: Instant =
+      isWaiting ? now + .seconds(1) + peer.timing.patience * 2 : Self.deadline(of: peer, at: now)
     guard place < queue.count else { return queue.append((peer, deadline)) }
     // The first one has no reason to wait, unless it no longer hears this node.
-    if hasEntries || place > 0 { queue[place].deadline = deadline }
+    if hasEntries || isWaiting { queue[place].deadline = deadline }
   }
 
   mutating func notePart(from peer: Peer, at now: Instant) {
     guard let place = queue.firstIndex(where: { $0.peer === peer }) else { return }
-    queue[place].deadline = max(queue[place].deadline, Self.deadline(of: peer, at: now))
+    queue[place].deadline = Self.deadline(of: peer, at: now)
   }
 
   /// What a peer should not send: the entries that earlier peers will, and those that wait in its inflow.
