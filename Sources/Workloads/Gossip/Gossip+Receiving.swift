@@ -43,7 +43,7 @@ extension Gossip {
 
   /// Notes the sender's state, takes the entries, and replies.
   private func receive(_ message: GossipMessage, from peer: Peer, on node: Node) {
-    let (revision, wasInTouch, hadPromisedRound) = (log.revision, peer.isUsable, peer.hasPromisedRound)
+    let (revision, wasInTouch) = (log.revision, peer.isUsable)
     let isNews: Bool = peer.isNews(message)
     if isNews { observe(message, from: peer, on: node) }
     takeEntries(of: message, from: peer, isNews: isNews, on: node)
@@ -54,7 +54,6 @@ extension Gossip {
       if message.isBacklog, peer.listing != nil {
         senders.note(peer, hasEntries: !message.entries.isEmpty, at: node.now)
       } else {
-        if hadPromisedRound, message.flags.contains(.round) { peer.timing.noteLoss(at: node.now) }
         schedule.reply(to: peer, with: .missing)
       }
     }

@@ -14,8 +14,6 @@ struct LinkTiming {
   private var shortest: (sample: Duration, expiry: Instant) = (.zero, .zero)
   /// By how much the latest round trip was longer than the shortest, and when that says nothing any more.
   private var queue: (delay: Duration, expiry: Instant) = (.zero, .zero)
-  /// The time of the latest lost round, unless that was long ago.
-  private var lastLoss: Instant?
 
   init(_ options: Gossip.Options) { (tick, suspicionTimeout) = (options.tick, options.suspicionTimeout) }
 
@@ -29,15 +27,10 @@ struct LinkTiming {
   }
 
   /// Starts from the estimate of another link, as a new TCP connection can (RFC 9040).
-  mutating func start(from other: LinkTiming) {
-    (estimate, queue, lastLoss) = (other.estimate, other.queue, other.lastLoss)
-  }
-
-  mutating func noteLoss(at now: Instant) { lastLoss = now }
+  mutating func start(from other: LinkTiming) { (estimate, queue) = (other.estimate, other.queue) }
 
   mutating func expire(at now: Instant) {
     if now > queue.expiry { queue.delay = .zero }
-    if let time = lastLoss, now - time >= .seconds(10) { lastLoss = nil }
   }
 
   /// The shorter of the latest two round trips; nil before the first.
@@ -64,8 +57,8 @@ struct LinkTiming {
   /// Whether an answer takes less than a tick. Then every message with entries asks for one, so that a tick repairs a loss.
   var isFast: Bool { estimate.smoothed == nil || estimate.timeout < tick + .milliseconds(50) }
 
-  /// Whether round trips hardly vary, and no round was lost lately. Then a late message is a sign of a fault.
-  var isSteady: Bool { lastLoss == nil && estimate.variation + slack < suspicionTimeout }
+  /// Whether round trips hardly vary. Then a late message is a sign of a fault.
+  var isSteady: Bool { estimate.variation + slack < suspicionTimeout }
 
   var isCongested: Bool { queue.delay > Self.longQueue }
 
