@@ -2,7 +2,6 @@ import DaemonTesting
 import EddyNode
 import Expectations
 import Foundation
-import Skipping
 import TestThreads
 import Testing
 

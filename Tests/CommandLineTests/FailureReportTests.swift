@@ -2,7 +2,6 @@ import EddyEventLoop
 import EddyRun
 import Expectations
 import Foundation
-import Skipping
 import TestPaths
 import TestThreads
 import Testing

@@ -2,7 +2,6 @@ import EddyRun
 import EddyWire
 import Expectations
 import Foundation
-import Skipping
 import TestPaths
 import TestThreads
 import Testing

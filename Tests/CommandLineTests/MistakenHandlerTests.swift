@@ -2,7 +2,6 @@ import DaemonTesting
 import EddyProcess
 import Expectations
 import Foundation
-import Skipping
 import TestPaths
 import TestThreads
 import Testing

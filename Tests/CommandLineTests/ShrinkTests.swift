@@ -6,8 +6,6 @@ import EddyRunner
 import EddySimulation
 import Expectations
 import Foundation
-import Skipping
-import TestPaths
 import TestThreads
 import Testing
 

@@ -1,7 +1,6 @@
 import EddyHistory
 import EddyNetwork
 import EddyNode
-import Expectations
 import Foundation
 import Skipping
 import TestPaths

@@ -1,6 +1,5 @@
 import Expectations
 import Foundation
-import Skipping
 import TestPaths
 import TestThreads
 import Testing

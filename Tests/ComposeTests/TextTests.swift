@@ -2,7 +2,6 @@ import EddyCompose
 import EddyServices
 import Expectations
 import Foundation
-import Skipping
 import TestThreads
 import Testing
 

@@ -3,7 +3,6 @@ import EddyJudges
 import EddyVerdicts
 import EddyWire
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

@@ -2,7 +2,6 @@ import EddyHistory
 import EddyStore
 import Expectations
 import Foundation
-import Skipping
 import TestPaths
 import TestThreads
 import Testing

@@ -1,7 +1,6 @@
 import EddyHistory
 import EddyStore
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

@@ -2,7 +2,6 @@ import EddyCheckers
 import EddyRun
 import EddyTransactions
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

@@ -3,7 +3,6 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

@@ -4,7 +4,6 @@ import EddyRegistry
 import EddySimulation
 import EddyTiming
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

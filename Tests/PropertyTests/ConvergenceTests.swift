@@ -6,7 +6,6 @@ import EddyTiming
 import EddyWorkloads
 import Expectations
 import Foundation
-import Skipping
 import TestThreads
 import Testing
 

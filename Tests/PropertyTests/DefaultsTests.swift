@@ -6,7 +6,6 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

@@ -6,7 +6,6 @@ import EddyRun
 import EddySimulation
 import EddyWorkloads
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

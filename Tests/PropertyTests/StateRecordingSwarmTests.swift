@@ -5,7 +5,6 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

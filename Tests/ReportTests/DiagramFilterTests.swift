@@ -4,7 +4,6 @@ import EddyReport
 import EddyTiming
 import Expectations
 import HistoryScripts
-import Skipping
 import TestThreads
 import Testing
 

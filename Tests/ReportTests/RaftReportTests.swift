@@ -5,7 +5,6 @@ import EddyVerdicts
 import EddyWire
 import Expectations
 import HistoryScripts
-import Skipping
 import TestThreads
 import Testing
 

@@ -7,7 +7,6 @@ import EddyTiming
 import EddyWire
 import Expectations
 import HistoryScripts
-import Skipping
 import TestThreads
 import Testing
 

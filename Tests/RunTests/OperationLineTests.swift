@@ -5,7 +5,6 @@ import EddyRun
 import EddyTiming
 import Expectations
 import HistoryScripts
-import Skipping
 import TestThreads
 import Testing
 

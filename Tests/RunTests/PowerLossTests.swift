@@ -2,7 +2,6 @@ import EddyHistory
 import EddyTiming
 import EddyWire
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

@@ -5,7 +5,6 @@ import EddyNode
 import EddyRun
 import EddyTiming
 import Expectations
-import Skipping
 import StorageTesting
 import TestThreads
 import Testing

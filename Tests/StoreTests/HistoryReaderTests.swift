@@ -6,7 +6,6 @@ import EddyStore
 import EddyTiming
 import Expectations
 import Foundation
-import Skipping
 import TestPaths
 import TestThreads
 import Testing

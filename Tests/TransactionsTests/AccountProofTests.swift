@@ -5,8 +5,6 @@ import EddyStore
 import Expectations
 import Foundation
 import HistoryScripts
-import Skipping
-import TestPaths
 import TestThreads
 import Testing
 

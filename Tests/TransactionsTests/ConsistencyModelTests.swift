@@ -4,7 +4,6 @@ import EddyNode
 import EddyTiming
 import Expectations
 import HistoryScripts
-import Skipping
 import TestThreads
 import Testing
 

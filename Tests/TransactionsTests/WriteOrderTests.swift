@@ -3,7 +3,6 @@ import EddyHistory
 import EddyNode
 import Expectations
 import HistoryScripts
-import Skipping
 import TestThreads
 import Testing
 

@@ -6,7 +6,6 @@ import EddyVirtualKernel
 import EddyVirtualProcesses
 import Expectations
 import Foundation
-import Skipping
 import Testing
 
 extension ProgramTests {

@@ -1,7 +1,6 @@
 import EddyWire
 import Expectations
 import Foundation
-import Skipping
 import TestThreads
 import Testing
 

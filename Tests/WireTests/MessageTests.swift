@@ -1,6 +1,5 @@
 import EddyWire
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

@@ -2,7 +2,6 @@ import EddyCheckers
 import EddyNode
 import Expectations
 import Foundation
-import Skipping
 import TestThreads
 import Testing
 

@@ -1,10 +1,8 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
-import Expectations
 import HistoryScripts
 import Skipping
-import TestThreads
 import Testing
 
 @testable import CheckersTests

@@ -1,8 +1,6 @@
 import Expectations
 import Foundation
 import Skipping
-import TestPaths
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

@@ -3,7 +3,6 @@ import EddyNode
 import Expectations
 import Foundation
 import Skipping
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

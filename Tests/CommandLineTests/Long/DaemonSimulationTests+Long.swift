@@ -1,7 +1,5 @@
-import DaemonTesting
 import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

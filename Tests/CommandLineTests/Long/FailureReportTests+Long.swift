@@ -4,7 +4,6 @@ import Expectations
 import Foundation
 import Skipping
 import TestPaths
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

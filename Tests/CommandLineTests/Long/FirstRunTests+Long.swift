@@ -2,7 +2,6 @@ import EddyEventLoop
 import EddyVirtualProcesses
 import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

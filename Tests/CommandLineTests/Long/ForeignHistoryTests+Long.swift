@@ -3,7 +3,6 @@ import Expectations
 import Foundation
 import Skipping
 import TestPaths
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

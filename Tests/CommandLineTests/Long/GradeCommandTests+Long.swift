@@ -5,8 +5,6 @@ import EddyProcess
 import Expectations
 import Foundation
 import Skipping
-import TestPaths
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

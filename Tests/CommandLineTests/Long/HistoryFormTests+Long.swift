@@ -3,8 +3,6 @@ import EddyWire
 import Expectations
 import Foundation
 import Skipping
-import TestPaths
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

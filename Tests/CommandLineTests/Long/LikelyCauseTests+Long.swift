@@ -3,8 +3,6 @@ import EddyNode
 import Expectations
 import Foundation
 import Skipping
-import TestPaths
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

@@ -6,7 +6,6 @@ import EddySimulation
 import EddyTiming
 import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

@@ -4,8 +4,6 @@ import EddyRun
 import Expectations
 import Foundation
 import Skipping
-import TestPaths
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

@@ -2,8 +2,6 @@ import EddyRaftLab
 import Expectations
 import Foundation
 import Skipping
-import TestPaths
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

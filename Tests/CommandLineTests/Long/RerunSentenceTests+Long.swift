@@ -1,6 +1,5 @@
 import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

@@ -2,7 +2,6 @@ import EddyNode
 import Expectations
 import Foundation
 import Skipping
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

@@ -8,7 +8,6 @@ import Expectations
 import Foundation
 import Skipping
 import TestPaths
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

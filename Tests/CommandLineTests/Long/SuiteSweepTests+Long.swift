@@ -1,7 +1,6 @@
 import Expectations
 import Foundation
 import Skipping
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

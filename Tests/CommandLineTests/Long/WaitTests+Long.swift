@@ -1,5 +1,4 @@
 import Skipping
-import TestThreads
 import Testing
 
 @testable import CommandLineTests

@@ -5,7 +5,6 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

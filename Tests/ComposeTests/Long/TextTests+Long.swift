@@ -3,7 +3,6 @@ import EddyServices
 import Expectations
 import Foundation
 import Skipping
-import TestThreads
 import Testing
 
 @testable import ComposeTests

@@ -8,7 +8,6 @@ import Foundation
 import HistoryScripts
 import Skipping
 import TestPaths
-import TestThreads
 import Testing
 
 @testable import HistoryTests

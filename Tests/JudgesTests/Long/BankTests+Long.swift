@@ -5,7 +5,6 @@ import EddyVerdicts
 import EddyWire
 import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import JudgesTests

@@ -4,7 +4,6 @@ import EddyVerdicts
 import EddyWire
 import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import JudgesTests

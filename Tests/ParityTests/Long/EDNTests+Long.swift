@@ -1,10 +1,7 @@
 import EddyHistory
 import EddyStore
-import Expectations
 import Foundation
 import Skipping
-import TestPaths
-import TestThreads
 import Testing
 
 @testable import ParityTests

@@ -2,7 +2,6 @@ import EddyHistory
 import EddyStore
 import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import ParityTests

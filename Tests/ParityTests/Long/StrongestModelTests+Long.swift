@@ -3,7 +3,6 @@ import EddyRun
 import EddyTransactions
 import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import ParityTests

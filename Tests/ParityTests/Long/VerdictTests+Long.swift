@@ -2,9 +2,7 @@ import EddyCheckers
 import EddyNetwork
 import EddyNode
 import EddyRun
-import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import ParityTests

@@ -3,9 +3,7 @@ import EddyNode
 import EddyRegistry
 import EddySimulation
 import EddyTiming
-import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import PropertyTests

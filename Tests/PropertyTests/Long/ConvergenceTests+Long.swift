@@ -7,7 +7,6 @@ import EddyWorkloads
 import Expectations
 import Foundation
 import Skipping
-import TestThreads
 import Testing
 
 @testable import PropertyTests

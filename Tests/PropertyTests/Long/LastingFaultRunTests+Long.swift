@@ -8,7 +8,6 @@ import EddySimulation
 import EddyTiming
 import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import PropertyTests

@@ -7,7 +7,6 @@ import EddySimulation
 import EddyWorkloads
 import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import PropertyTests

@@ -4,7 +4,6 @@ import EddySimulation
 import Expectations
 import Foundation
 import Skipping
-import TestThreads
 import Testing
 
 @testable import PropertyTests

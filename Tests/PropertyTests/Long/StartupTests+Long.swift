@@ -5,9 +5,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
-import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import PropertyTests

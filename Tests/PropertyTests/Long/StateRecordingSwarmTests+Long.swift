@@ -4,9 +4,7 @@ import EddyNode
 import EddyRegistry
 import EddyRun
 import EddySimulation
-import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import PropertyTests

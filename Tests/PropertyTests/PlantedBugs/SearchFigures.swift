@@ -3,7 +3,6 @@ import EddyRun
 import EddySimulation
 import Expectations
 import Foundation
-import Skipping
 import TestThreads
 import Testing
 

@@ -1,8 +1,6 @@
 import EddyRaft
 import EddyTiming
-import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import RaftTests

@@ -5,7 +5,6 @@ import EddyTiming
 import Expectations
 import HistoryScripts
 import Skipping
-import TestThreads
 import Testing
 
 @testable import ReportTests

@@ -9,7 +9,6 @@ import Expectations
 import Foundation
 import HistoryScripts
 import Skipping
-import TestThreads
 import Testing
 
 @testable import ReportTests

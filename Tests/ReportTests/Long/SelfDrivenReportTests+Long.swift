@@ -8,7 +8,6 @@ import EddyWire
 import Expectations
 import HistoryScripts
 import Skipping
-import TestThreads
 import Testing
 
 @testable import ReportTests

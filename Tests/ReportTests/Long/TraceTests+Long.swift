@@ -9,7 +9,6 @@ import EddyWorkloads
 import Expectations
 import HistoryScripts
 import Skipping
-import TestThreads
 import Testing
 
 @testable import EddyDiagnosis

@@ -7,7 +7,6 @@ import EddySimulation
 import EddyTiming
 import Expectations
 import HistoryScripts
-import Skipping
 import TestThreads
 import Testing
 

@@ -8,7 +8,6 @@ import EddyTiming
 import Expectations
 import HistoryScripts
 import Skipping
-import TestThreads
 import Testing
 
 @testable import RunTests

@@ -3,7 +3,6 @@ import EddyTiming
 import EddyWire
 import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import EddyRun

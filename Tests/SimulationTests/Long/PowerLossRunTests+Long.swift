@@ -7,7 +7,6 @@ import EddyTiming
 import Expectations
 import Skipping
 import StorageTesting
-import TestThreads
 import Testing
 
 @testable import EddySimulation

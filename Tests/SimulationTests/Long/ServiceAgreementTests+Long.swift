@@ -4,9 +4,7 @@ import EddyServices
 import EddyTiming
 import EddyVirtualKernel
 import EddyWire
-import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import EddySimulation

@@ -4,10 +4,8 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
-import Expectations
 import HistoryScripts
 import Skipping
-import TestThreads
 import Testing
 
 @testable import SimulationTests

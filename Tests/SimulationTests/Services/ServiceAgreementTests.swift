@@ -5,7 +5,6 @@ import EddyTiming
 import EddyVirtualKernel
 import EddyWire
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

@@ -7,8 +7,6 @@ import EddyTiming
 import Expectations
 import Foundation
 import Skipping
-import TestPaths
-import TestThreads
 import Testing
 
 @testable import StoreTests

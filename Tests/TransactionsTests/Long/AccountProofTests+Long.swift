@@ -2,12 +2,10 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyStore
-import Expectations
 import Foundation
 import HistoryScripts
 import Skipping
 import TestPaths
-import TestThreads
 import Testing
 
 @testable import TransactionsTests

@@ -4,7 +4,6 @@ import EddyNode
 import Expectations
 import HistoryScripts
 import Skipping
-import TestThreads
 import Testing
 
 @testable import TransactionsTests

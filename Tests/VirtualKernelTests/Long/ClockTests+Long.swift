@@ -1,7 +1,6 @@
 import EddyTiming
 import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import EddyVirtualKernel

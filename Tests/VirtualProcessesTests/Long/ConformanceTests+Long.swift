@@ -4,7 +4,6 @@ import EddyRun
 import EddySimulation
 import EddyVirtualKernel
 import EddyVirtualProcesses
-import Expectations
 import Foundation
 import Skipping
 import Testing

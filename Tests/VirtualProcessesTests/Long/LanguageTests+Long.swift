@@ -8,7 +8,6 @@ import EddyVirtualProcesses
 import Expectations
 import Foundation
 import Skipping
-import TestPaths
 import Testing
 
 @testable import VirtualProcessesTests

@@ -4,7 +4,6 @@ import EddySimulation
 import EddyTiming
 import EddyVirtualKernel
 import EddyVirtualProcesses
-import Expectations
 import Foundation
 import Skipping
 import Testing

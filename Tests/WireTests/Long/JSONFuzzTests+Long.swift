@@ -1,8 +1,6 @@
 import EddyWire
-import Expectations
 import Foundation
 import Skipping
-import TestThreads
 import Testing
 
 @testable import WireTests

@@ -1,7 +1,5 @@
 import EddyWire
-import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import WireTests

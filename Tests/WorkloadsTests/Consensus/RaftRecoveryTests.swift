@@ -6,7 +6,6 @@ import EddySimulation
 import EddyTiming
 import EddyWorkloads
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

@@ -4,7 +4,6 @@ import EddySimulation
 import EddyTiming
 import EddyWorkloads
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

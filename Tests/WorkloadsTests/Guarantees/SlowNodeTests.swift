@@ -3,7 +3,6 @@ import EddyNode
 import EddyRun
 import EddyTiming
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

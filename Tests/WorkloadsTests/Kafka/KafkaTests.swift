@@ -7,7 +7,6 @@ import EddySimulationTesting
 import EddyTiming
 import EddyWorkloads
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 

@@ -1,8 +1,6 @@
 import EddyNode
 import EddyTiming
-import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import EddyWorkloads

@@ -7,9 +7,7 @@ import EddySimulation
 import EddySimulationTesting
 import EddyTiming
 import EddyWorkloads
-import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import WorkloadsTests

@@ -5,7 +5,6 @@ import EddyTiming
 import EddyWorkloads
 import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import WorkloadsTests

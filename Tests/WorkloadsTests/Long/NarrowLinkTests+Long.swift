@@ -3,9 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
-import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import WorkloadsTests

@@ -5,9 +5,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
-import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import WorkloadsTests

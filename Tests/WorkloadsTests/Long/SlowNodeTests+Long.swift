@@ -4,7 +4,6 @@ import EddyRun
 import EddyTiming
 import Expectations
 import Skipping
-import TestThreads
 import Testing
 
 @testable import EddySimulation

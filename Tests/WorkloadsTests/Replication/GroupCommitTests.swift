@@ -1,7 +1,6 @@
 import EddyNode
 import EddyTiming
 import Expectations
-import Skipping
 import TestThreads
 import Testing
 
