@@ -34,34 +34,28 @@ import Testing
     for node in cluster.nodes { try expectEqual(sets.read(cluster, node, workload), [1, 2, 3]) }
   }
 
-  /// Its disk does not say which of its own values it has acknowledged.
   @Test(arguments: AcknowledgementTests.workloads)
-  func `a restarted node reads when a peer has its earlier values`(workload: SetWorkload) throws {
+  func `its disk remembers which values only it has`(workload: SetWorkload) throws {
     let cluster = try isolate(workload, disks: DiskConditions())
-    cluster.restart(2)
-    let read = cluster.post("n2", "read")
-    cluster.advance(by: .seconds(2))
-    expectNil(cluster.reply(to: read))
+    for _ in 0..<2 {
+      cluster.cutPower(2)
+      cluster.restart(2)
+      try expectEqual(Set(sets.read(cluster, "n2", workload)), [1, 2])
+      cluster.advance(by: .seconds(1))
+    }
     cluster.heal()
     cluster.advance(by: .seconds(3))
-    try expectEqual(Set(require(cluster.reply(to: read)).value(workload.values).listed), [1, 2, 3])
+    try expectEqual(Set(sets.read(cluster, "n2", workload)), [1, 2, 3])
   }
 
   @Test(arguments: AcknowledgementTests.workloads)
-  func `a restarted node shows the values of other nodes at once`(workload: SetWorkload) throws {
-    let cluster = try isolate(workload, disks: DiskConditions())
-    cluster.partition([[0], [1], [2]])
-    cluster.restart(1)
-    try expectEqual(sets.read(cluster, "n1", workload), [1, 2])
-  }
-
-  @Test(arguments: AcknowledgementTests.workloads)
-  func `only a few reads wait for a peer`(workload: SetWorkload) throws {
-    let cluster = try isolate(workload, disks: DiskConditions())
+  func `a value is shown after a power loss that follows its acknowledgment`(workload: SetWorkload) throws {
+    let cluster = Simulation(nodes: 3, seed: 7, disks: DiskConditions(), handler: workload.make)
+    try sets.add(1, at: "n2", cluster, workload)
+    cluster.partition([[2]])
+    cluster.cutPower(2)
     cluster.restart(2)
-    let reads = (0..<20).map { _ in cluster.post("n2", "read") }
-    cluster.advance(by: .seconds(1))
-    try expectEqual(reads.compactMap(cluster.reply).map { try $0.integer("code") }, [11, 11, 11, 11])
+    try expectEqual(sets.read(cluster, "n2", workload), [1])
   }
 
   @Test(arguments: AcknowledgementTests.workloads)

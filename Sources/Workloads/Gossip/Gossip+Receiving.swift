@@ -47,7 +47,10 @@ extension Gossip {
     let isNews: Bool = peer.isNews(message)
     if isNews { observe(message, from: peer, on: node) }
     takeEntries(of: message, from: peer, isNews: isNews, on: node)
-    if isNews, peer.listing != nil, !peer.isLeaving { replicas?.confirm(peer.has, on: node) }
+    if let replicas, isNews, peer.listing != nil, !peer.isLeaving {
+      if replicas.isWaiting(for: peer.has) { journal?.noteConfirmation() }
+      replicas.confirm(peer.has, on: node)
+    }
     if log.revision != revision, message.flags.contains(.urgent) { markUrgent(except: peer, at: node.now) }
 
     if isNews, !peer.hasNothing(beyond: log) {

@@ -4,10 +4,12 @@ import EddyNode
 final class Replicas {
   /// The entries that staying peers have confirmed. They may have lost them since.
   private(set) var confirmed = VersionVector()
-  private(set) var waiting: [(entry: EntryID, action: (Node) -> Void)] = []
+  private var waiting: [(entry: EntryID, action: (Node) -> Void)] = []
 
   /// Runs `action` when a peer next confirms the entry. Actions for one entry keep their order.
   func wait(for entry: EntryID, _ action: @escaping (Node) -> Void) { waiting.append((entry, action)) }
+
+  func isWaiting(for entries: VersionVector) -> Bool { waiting.contains { entries.includes($0.entry) } }
 
   func confirm(_ entries: VersionVector, on node: Node) {
     confirmed.merge(entries)

@@ -2,19 +2,12 @@ import EddyNode
 
 /// A growing set of values that all nodes come to know: the common part of ``Broadcast`` and ``GSet``.
 final class SharedValues {
-  /// They are answered together, each with a copy of the set.
-  private static let mostHeldReads: Int = 16
-
   let gossip: Gossip
   private let values = ValueList()
   private let acknowledgementType: StaticString
 
   /// The requests that wait for replication.
   private var admission = Admission()
-  /// The entries of this node's earlier processes that no peer has confirmed yet. They may have been acknowledged or not, so a
-  /// read can neither show them nor leave them out.
-  private var doubtful: [EntryID] = []
-  private var heldReads: Int = 0
 
   /// - Parameter type: The type of the message that acknowledges a value.
   init(_ options: Gossip.Options, workload: String, acknowledgement: Acknowledgement, type: StaticString) {
@@ -36,44 +29,17 @@ final class SharedValues {
     if node.cluster.count == 1 { gossip.replicas = nil }
     values.localIndex = node.index
     gossip.start(on: node, storing: .set)
-    doubtful = gossip.replicas?.waiting.map(\.entry) ?? []
   }
 
   /// Answers a read with the values known here, as an array in the field `field`. With `--ack replicated`, it leaves out those
   /// that only this node has.
   func read(_ request: Message, into field: StaticString, on node: Node) throws(RPCError) {
     try gossip.checkDisk(isUpdate: false)
-    if let replicas = gossip.replicas { doubtful.removeAll(where: replicas.confirmed.includes) }
-    if !doubtful.isEmpty {
-      guard heldReads < Self.mostHeldReads else {
-        throw .temporarilyUnavailable("no peer has confirmed the values on this node's disk")
-      }
-      heldReads += 1
-    }
-    answer(request, into: field, on: node)
-  }
-
-  private func answer(_ request: Message, into field: StaticString, on node: Node) {
-    if let replicas = gossip.replicas, let entry = doubtful.last(where: { !replicas.confirmed.includes($0) })
-    {
-      return hold(request, for: entry, in: replicas) { $0.answer(request, into: field, on: $1) }
-    }
     // Values that arrive before the reply is sent may not be durable by then.
     gossip.whenDurable(request, on: node) { [values, length = values.encoded.count] node in
       node.reply(to: request, type: "read_ok") { body in
         body.field(field) { $0.array { $0.encoded(values.encoded[..<length]) } }
       }
-    }
-  }
-
-  private func hold(
-    _ request: Message, for entry: EntryID, in replicas: Replicas,
-    then: @escaping (SharedValues, Node) -> Void
-  ) {
-    admission.add(request)
-    replicas.wait(for: entry) { [unowned self] node in
-      admission.remove(request)
-      then(self, node)
     }
   }
 
@@ -101,7 +67,11 @@ final class SharedValues {
       $0.isUsable && !$0.isLeaving && $0.has.includes(entry)
     }
     guard !isReplicated else { return acknowledge(request, on: node) }
-    hold(request, for: entry, in: replicas) { $0.acknowledge(request, on: $1) }
+    admission.add(request)
+    replicas.wait(for: entry) { [unowned self] node in
+      admission.remove(request)
+      acknowledge(request, on: node)
+    }
   }
 
   private func acknowledge(_ request: Message, on node: Node) {

@@ -67,6 +67,7 @@ import Testing
     cluster.restart(2)
     let retry = cluster.post("n2", type, fields)
     cluster.advance(by: .seconds(2))
+    try expectEqual(subject.count(at: 2, cluster), 0)
     expectEqual(cluster.reply(to: retry)?.type, nil)
     cluster.heal()
     cluster.advance(by: .seconds(2))

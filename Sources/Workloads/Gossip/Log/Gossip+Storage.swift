@@ -9,16 +9,26 @@ extension Gossip {
   func start(on node: Node, storing content: GossipJournal.Content) {
     do throws(RPCError) {
       let disk = try DurableLog(of: node, workload: workload ?? content.rawValue)
-      journal = disk.map { GossipJournal($0, content: content) }
-      try journal?.read(on: node) { run in
+      journal = disk.map { GossipJournal($0, content: content, replicas: replicas) }
+      let unconfirmed: RangeListing? = try journal?.read(on: node) { run in
         defer { while !deliveries.isEmpty { deliverPortion(on: node) } }
         return apply(run)
       }
+      restoreConfirmations(except: unconfirmed?.resolve(in: &log) ?? [], on: node)
     } catch {
       return node.stopTakingPart("cannot use its data directory: \(error.text)")
     }
     journal?.noteRecovered(log, on: node)
     start(on: node)
+  }
+
+  private func restoreConfirmations(except unconfirmed: [EntryRange], on node: Node) {
+    var confirmed = VersionVector()
+    for (index, origin) in log.origins.enumerated() where origin.node == node.index {
+      confirmed.raise(
+        index, to: unconfirmed.first { $0.origin == index }?.numbers.lowerBound ?? log.versions[index])
+    }
+    replicas?.confirm(confirmed, on: node)
   }
 
   /// Throws error 11 if the disk is full, or too many replies wait for it. Call it before a request changes anything.

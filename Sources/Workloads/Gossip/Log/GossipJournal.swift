@@ -8,7 +8,8 @@ import EddyNode
 ///     {"format":"eddy-gossip-1","content":"set","node":"n0","nodes":["n0","n1"],"entries":[[0,81726,0,"a"]]}
 ///     {"entries":[[1,29181,0,"b"]],"forgotten":[[0,81726,1,1]]}
 ///
-/// A record is the difference between two states of the log, so it holds the entries that supersede its forgotten ones.
+/// A record is the difference between two states of the log, so it holds the entries that supersede its forgotten ones. With
+/// `--ack replicated`, the field `unconfirmed` of the last record lists the node's own entries that no peer had yet.
 final class GossipJournal {
   /// What the entries are. A node must not take the entries of another workload for its own.
   enum Content: String {
@@ -28,9 +29,12 @@ final class GossipJournal {
   /// The replies that wait for a revision to be durable, oldest first.
   private var waiting: ArraySlice<(revision: Int, request: Message?, send: (Node) -> Void)> = []
   private var admission = Admission()
+  private let replicas: Replicas?
+  private var confirmations: Int = 0
 
-  /// The disk counts changes by the revisions of the log.
-  init(_ disk: DurableLog, content: Content) {
+  /// The disk counts changes by the revisions of the log, and the confirmations.
+  init(_ disk: DurableLog, content: Content, replicas: Replicas?) {
+    self.replicas = replicas
     self.disk = disk
     self.content = content
     disk.didSync = { [unowned self] in sendReplies(on: $0) }
@@ -39,9 +43,12 @@ final class GossipJournal {
   // MARK: Reading
 
   /// Passes the stored runs to `apply`, in order. Throws if the disk is not this node's, or `apply` rejects a run.
-  func read(on node: Node, apply: (GossipLog.Run) -> Bool) throws(RPCError) {
+  ///
+  /// - Returns: The unconfirmed entries.
+  func read(on node: Node, apply: (GossipLog.Run) -> Bool) throws(RPCError) -> RangeListing {
+    var unconfirmed = RangeListing()
     let stored = disk.recovered
-    guard stored.snapshot != nil || !stored.records.isEmpty else { return }
+    guard stored.snapshot != nil || !stored.records.isEmpty else { return unconfirmed }
     guard let snapshot = stored.snapshot, let header = try? Self.fields(of: snapshot),
       (try? header.string("format")) == Self.format, (try? header.string("content")) == content.rawValue
     else { throw .crash("it holds the data of another workload") }
@@ -49,16 +56,20 @@ final class GossipJournal {
     func replay(_ record: Message) throws(RPCError) {
       let runs = try record.runs(nodes: node.cluster.count)
       guard runs.allSatisfy(apply) else { throw .crash("a record is missing") }
+      unconfirmed =
+        record.contains("unconfirmed")
+        ? try RangeListing("unconfirmed", of: record, nodes: node.cluster.count) : RangeListing()
     }
     try replay(header)
     for record in stored.records { try replay(Self.fields(of: record)) }
     length = (snapshot.count, stored.records.reduce(0) { $0 + $1.count })
+    return unconfirmed
   }
 
   /// Notes that the log holds exactly what the disk holds.
   func noteRecovered(_ log: GossipLog, on node: Node) {
     written = log.versions
-    disk.claim(at: log.revision, on: node)
+    disk.claim(at: revision(of: log), on: node)
   }
 
   private static func fields(of object: [UInt8]) throws(RPCError) -> Message {
@@ -67,7 +78,12 @@ final class GossipJournal {
 
   // MARK: Writing
 
-  func isDurable(_ log: GossipLog) -> Bool { disk.durable == log.revision }
+  private func revision(of log: GossipLog) -> Int { log.revision + confirmations }
+
+  /// Makes replies wait for another record. After a restart, reads must show what was acknowledged, and nothing unconfirmed.
+  func noteConfirmation() { confirmations += 1 }
+
+  func isDurable(_ log: GossipLog) -> Bool { disk.durable == revision(of: log) }
 
   var isFull: Bool { disk.failure != nil }
 
@@ -78,17 +94,17 @@ final class GossipJournal {
   ///
   /// - Parameter request: Nil for a message to a peer.
   func hold(_ reply: @escaping (Node) -> Void, to request: Message?, for log: GossipLog, on node: Node) {
-    waiting.append((log.revision, request, reply))
+    waiting.append((revision(of: log), request, reply))
     if let request { admission.add(request) }
     store(log, on: node)
   }
 
   /// Writes what is new in the log, and asks for a sync. Syncs that are requested in one turn share one fsync.
   func store(_ log: GossipLog, on node: Node) {
-    guard disk.written < log.revision, disk.failure == nil else { return }
+    guard disk.written < revision(of: log), disk.failure == nil else { return }
     var writer = JSONWriter()
     if let snapshot = length.snapshot, length.records < max(Self.snapshotInterval, snapshot) {
-      writer.object { log.runs(beyond: written).write(to: &$0) }
+      writer.object { write(log, beyond: written, to: &$0, on: node) }
       disk.append(writer.bytes)
       length.records += writer.count
     } else {
@@ -97,13 +113,24 @@ final class GossipJournal {
         $0.field("content", content.rawValue)
         $0.field("node", node.id)
         $0.field("nodes", node.cluster)
-        log.runs(beyond: VersionVector()).write(to: &$0)
+        write(log, beyond: VersionVector(), to: &$0, on: node)
       }
       disk.replaceAll(snapshot: writer.bytes)
       length = (writer.count, 0)
     }
     written.merge(log.versions)
-    disk.sync(through: log.revision)
+    disk.sync(through: revision(of: log))
+  }
+
+  private func write(
+    _ log: GossipLog, beyond known: VersionVector, to record: inout JSONWriter, on node: Node
+  ) {
+    log.runs(beyond: known).write(to: &record)
+    guard let replicas else { return }
+    let own: [EntryRange] = log.ranges(beyond: replicas.confirmed).filter {
+      log.origins[$0.origin].node == node.index
+    }
+    record.field("unconfirmed", RangeListing(own, of: log).lists)
   }
 
   private func sendReplies(on node: Node) {
