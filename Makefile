@@ -59,7 +59,7 @@ test: test-build
 test-long: test-long-build
 	@$(MAKE) --no-print-directory test-build EDDY_TESTS=all
 	@$(LONG) exec python3 Tests/run.py $(SCRATCH)/long-tests.log -- $(release_test) $(long_filter) \
-	  -- $(quick_test) $(long_filter) $(RELEASE_TESTS:%=--skip '^%(Long)?Tests[.]')
+	  -- $(quick_test) $(long_filter) $(RELEASE_TESTS:%=--skip '^%Tests[.]') $(RELEASE_TESTS:%=--skip '^%LongTests[.]')
 
 ## test-build: compiles the short tests, or the modules in EDDY_TESTS, without running them
 OTHER_PROGRAMS =
