@@ -22,7 +22,7 @@ extension ProgramTests.ServiceRootTests {
   @Suite(.long) struct Long {
     @Test(
       .enabled(if: mayBeNobody, "cannot run the tests as the user nobody"),
-      arguments: ["ProgramTests.ServiceRootTests", "StatusCacheTests"])
+      arguments: ["ServiceRootTests", "StatusCacheTests"])
     func aSuitePassesWithoutRoot(_ suite: String) throws {
       let log = try FilledFolder(by: "true")
       let command = [
