@@ -47,11 +47,12 @@ import Testing
     let result = try DaemonProcess(["--version"], program: builtProgram(program)).finish()
     expectEqual(result.exit, .code(0))
     #if DEBUG
-      let isOptimized = false
+      let suffix = " (not optimized)"
     #else
       let isQuickBuild = ProcessInfo.processInfo.environment["EDDY_TEST_BUILD"] != nil
       let isOptimized = optimizedPrograms != nil || program == "eddy-node" || !isQuickBuild
+      let suffix = isOptimized ? "" : " (not optimized)"
     #endif
-    expectEqual(result.output + result.log, [EddyVersion.current + (isOptimized ? "" : " (not optimized)")])
+    expectEqual(result.output + result.log, [EddyVersion.current + suffix])
   }
 }
