@@ -272,6 +272,8 @@ let package = Package(
       "WorkloadsTests", simulator,
       ["EddyRaft", "EddyRegistry", "EddyReport", "EddySimulationTesting", "EddyWorkloads", "GoldenFiles"],
       exclude: ["Transcripts"]),
+    // The workloads under faults, which take too long in the debug build of plain `swift test`.
+    tests("WorkloadFaultsTests", ["WorkloadsTests"]),
     tests("HistoryTests", simulator, ["EddyStore", "HistoryScripts"]),
     tests(
       "CheckersTests", simulator, ["EddyLinearizability", "GoldenFiles", "HistoryScripts"],
@@ -333,7 +335,8 @@ let package = Package(
 let withLongTests = [
   "Checkers", "CommandLine", "Compose", "History", "Judges", "Parity", "Property", "Raft", "RaftLab",
   "Report",
-  "Run", "Simulation", "Store", "Transactions", "VirtualKernel", "VirtualProcesses", "Wire", "Workloads",
+  "Run", "Simulation", "Store", "Transactions", "VirtualKernel", "VirtualProcesses", "Wire", "WorkloadFaults",
+  "Workloads",
 ]
 for name in withLongTests {
   package.targets.first { $0.name == name + "Tests" }!.exclude.append("Long")

@@ -6,6 +6,8 @@ import Expectations
 import TestThreads
 import Testing
 
+@testable import WorkloadsTests
+
 /// A process that was frozen finds its input, and its timers, long due.
 @Suite(.threaded) struct StallTests {
   /// Messages between 25 nodes in the second after one of them has been frozen.

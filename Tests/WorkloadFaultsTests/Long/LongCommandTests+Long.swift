@@ -1,6 +1,7 @@
 import Skipping
 import Testing
 
+@testable import WorkloadFaultsTests
 @testable import WorkloadsTests
 
 extension LongCommandTests {

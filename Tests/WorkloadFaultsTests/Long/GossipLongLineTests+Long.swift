@@ -6,6 +6,7 @@ import EddyWorkloads
 import Skipping
 import Testing
 
+@testable import WorkloadFaultsTests
 @testable import WorkloadsTests
 
 extension GossipLongLineTests {

@@ -11,6 +11,8 @@ import Expectations
 import TestThreads
 import Testing
 
+@testable import WorkloadsTests
+
 /// Kafka when something goes wrong.
 @Suite(.threaded) struct KafkaFaultTests {
   private func cluster(_ nodes: Int, seed: UInt64 = 7, latency: Latency = Latency(mean: 20)) -> Simulation {

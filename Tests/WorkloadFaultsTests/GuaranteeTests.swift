@@ -8,6 +8,8 @@ import Expectations
 import TestThreads
 import Testing
 
+@testable import WorkloadsTests
+
 /// Checks each guarantee of docs/reference/eddy-node.md. The long tests do so for every workload that it names.
 @Suite(.threaded) struct GuaranteeTests {
   struct Guarantee: Sendable, CustomTestStringConvertible {

@@ -8,6 +8,8 @@ import Expectations
 import TestThreads
 import Testing
 
+@testable import WorkloadsTests
+
 /// An entry that takes long to cross a link. Its sender is not silent meanwhile, unless it has failed.
 @Suite(.threaded) struct LongEntryTests {
   /// n2 has just restarted, and lacks long values and then a short one. All other nodes have them.

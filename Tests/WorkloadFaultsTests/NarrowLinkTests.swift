@@ -7,6 +7,8 @@ import Expectations
 import TestThreads
 import Testing
 
+@testable import WorkloadsTests
+
 extension Simulation {
   fileprivate func write(_ value: JSONValue, to key: JSONValue, at node: Int) {
     post(nodes[node], "txn", ["txn": [["w", key, value]]])

@@ -10,6 +10,7 @@ import EddyWorkloads
 import Skipping
 import Testing
 
+@testable import WorkloadFaultsTests
 @testable import WorkloadsTests
 
 extension KafkaFaultTests {

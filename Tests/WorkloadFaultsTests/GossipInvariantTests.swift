@@ -7,6 +7,8 @@ import Expectations
 import TestThreads
 import Testing
 
+@testable import WorkloadsTests
+
 /// The invariants of `Gossip` between any two events of simulated runs with faults.
 @Suite(.threaded) struct GossipInvariantTests {
   /// Workloads that gossip, with a request that leaves something in each.

@@ -6,6 +6,7 @@ import TestThreads
 import Testing
 
 @testable import EddyWorkloads
+@testable import WorkloadsTests
 
 /// Values up to the longest line in the workloads that Raft replicates.
 @Suite(.threaded) struct LongCommandTests {

@@ -7,6 +7,8 @@ import Expectations
 import TestThreads
 import Testing
 
+@testable import WorkloadsTests
+
 /// Raft's invariants in clusters of the nodes that it replicates, after every event.
 @Suite(.threaded) struct ConsensusInvariantTests {
   @Test(arguments: UInt64(1)...8) func theyHoldAfterEveryEvent(seed: UInt64) {

@@ -9,6 +9,8 @@ import Expectations
 import TestThreads
 import Testing
 
+@testable import WorkloadsTests
+
 /// Raft on slow networks, with lasting faults, and with nodes that have lost their logs.
 @Suite(.threaded) struct RaftRecoveryTests {
   /// A cluster that has stored one value and has fallen silent. Its leader is n0.

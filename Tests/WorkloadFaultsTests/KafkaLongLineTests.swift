@@ -7,6 +7,8 @@ import Expectations
 import TestThreads
 import Testing
 
+@testable import WorkloadsTests
+
 /// Kafka with records, backlogs and logs that do not fit into a line.
 @Suite(.threaded) struct KafkaLongLineTests {
   private static let line = 4096

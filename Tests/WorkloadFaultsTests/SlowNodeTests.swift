@@ -7,6 +7,7 @@ import TestThreads
 import Testing
 
 @testable import EddySimulation
+@testable import WorkloadsTests
 
 /// Compares what the clients of healthy nodes see while other nodes are slow, stopping or dead.
 ///

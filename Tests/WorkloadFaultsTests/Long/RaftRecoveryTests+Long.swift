@@ -8,6 +8,7 @@ import EddyWorkloads
 import Skipping
 import Testing
 
+@testable import WorkloadFaultsTests
 @testable import WorkloadsTests
 
 extension RaftRecoveryTests {

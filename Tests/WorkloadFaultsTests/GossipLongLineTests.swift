@@ -7,6 +7,8 @@ import Expectations
 import TestThreads
 import Testing
 
+@testable import WorkloadsTests
+
 /// Workloads that gossip, with backlogs and values that do not fit into a line.
 @Suite(.threaded) struct GossipLongLineTests {
   /// A workload that keeps values.

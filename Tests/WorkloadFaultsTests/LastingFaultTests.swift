@@ -7,6 +7,8 @@ import Expectations
 import TestThreads
 import Testing
 
+@testable import WorkloadsTests
+
 /// A cluster of a workload that gossips, with 100 ms between nodes, that has been idle since one update.
 final class GossipScene {
   let cluster: Simulation

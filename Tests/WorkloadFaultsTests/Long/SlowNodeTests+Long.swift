@@ -7,6 +7,7 @@ import Skipping
 import Testing
 
 @testable import EddySimulation
+@testable import WorkloadFaultsTests
 @testable import WorkloadsTests
 
 extension SlowNodeTests {

@@ -6,6 +6,7 @@ import Expectations
 import Skipping
 import Testing
 
+@testable import WorkloadFaultsTests
 @testable import WorkloadsTests
 
 extension StallTests {
