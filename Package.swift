@@ -121,9 +121,11 @@ let package = Package(
 
     // The workbench. Checkers know histories and nothing else, a report knows no run, and only the
     // drivers of real processes and of files see the event loop.
-    library("History", in: "Checking/", base, ["EddyText"]),
+    library("History", in: "Checking/", base, ["EddyProgramOutput", "EddyText"]),
     // Formats of numbers and sentences, and helpers for collections. Nothing in it is public.
     library("Text", in: "Support/", base),
+    // Reads what programs print: the reports of test runners, exceptions and stack traces.
+    library("ProgramOutput", in: "Support/", base, ["EddyText"]),
     // What checkers find and reports show, so that neither waits for the other to compile.
     library("Verdicts", in: "Checking/", histories),
     library("Linearizability", in: "Checking/", histories, ["EddyVerdicts"]),

@@ -10,7 +10,7 @@ import Testing
     "Timing", "Node", "Workloads", "Programs/Registry", "Checking/History", "Checking/Checkers",
     "Checking/Verdicts", "Checking/Linearizability", "Checking/Transactions", "Checking/ApplicationCheckers",
     "Checking/RaftLab", "Workbench/Network", "Workbench/Run", "Workbench/Simulation", "Reporting/Report",
-    "Support/Text", "Workbench/Traffic",
+    "Support/ProgramOutput", "Support/Text", "Workbench/Traffic",
   ].map {
     "Sources/\($0)"
   }

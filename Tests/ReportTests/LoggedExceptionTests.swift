@@ -26,7 +26,7 @@ import Testing
       node.rb:12:in `spread': undefined method `each' for nil:NilClass (NoMethodError)
       \tfrom node.rb:9:in `block in <main>'
       """, "node.rb:12:in `spread': undefined method `each' for nil:NilClass (NoMethodError)",
-      ["node.rb:12", "node.rb:9"], true
+      ["spread at node.rb:12", "block in <main> at node.rb:9"], true
     ),
     (
       """

@@ -1,4 +1,4 @@
-import EddyText
+import EddyProgramOutput
 import Expectations
 import TestThreads
 import Testing

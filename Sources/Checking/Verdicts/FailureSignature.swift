@@ -44,8 +44,8 @@ package struct FailureSignature: Hashable, Sendable {
   }
 
   /// One signature for each test. Its package or target is part of its name only if it has a namesake in another.
-  static func all(of tests: [FailedTests.Test], named name: String) -> [FailureSignature] {
-    tests.map { (test: FailedTests.Test) -> FailureSignature in
+  static func all(of tests: [FailedTest], named name: String) -> [FailureSignature] {
+    tests.map { (test: FailedTest) -> FailureSignature in
       guard let target = test.target else { return FailureSignature(name: name, .test, test.name) }
       let full: String = "\(test.name) in \(target)"
       let hasNamesake: Bool = tests.contains { $0.name == test.name && $0.target != target }

@@ -1,4 +1,9 @@
 extension String {
+  package func withBytes<Result>(_ body: (UnsafeBufferPointer<UInt8>) -> Result) -> Result {
+    var text: String = self
+    return text.withUTF8(body)
+  }
+
   /// The text without the SGR sequences of ECMA-48, such as `ESC [ 1 ; 31 m`. Other control characters stay.
   package var withoutColors: String {
     guard withBytes({ $0.contains(0x1B) }) else { return self }

@@ -14,21 +14,13 @@ extension CommandRun {
       all = messages.map { signature(named: name, status: own.status, message: $0) }
     }
     if failed.isIncomplete { all.append(FailureSignature(name: name, .overflow, FailedTests.overflowNote)) }
-    // A failed test does not explain why the runner crashed or hung. Go recovers the panic of a test.
-    let hasPanicked: Bool = own.message.hasPrefix("panic: ") && !own.message.contains("[recovered")
+    // A failed test does not explain why the runner crashed or hung.
+    let hasPanicked: Bool = FailureMessage.isFatalPanic(own.message)
     if all.isEmpty || hasPanicked || ending.exitCode == nil || ending.isBySignal { all.append(own) }
-    if !hasPanicked, all[0].test != nil, let panic = fatalPanic {
+    if !hasPanicked, all[0].test != nil, let panic = FailureMessage.fatalPanic(in: output) {
       all.append(signature(named: name, status: own.status, message: panic))
     }
     return all.uniqued()
-  }
-
-  /// The panic that ended the tests of a Go package, whatever `go test` printed after it.
-  private var fatalPanic: String? {
-    guard let index = output.lastIndex(where: { $0.hasPrefix("panic: ") && !$0.contains("[recovered") })
-    else { return nil }
-    let end: String? = output[index...].first { $0.hasPrefix("FAIL") || $0.hasPrefix("ok  \t") }
-    return end?.hasPrefix("FAIL\t") == true ? output[index] : nil
   }
 
   private func signature(named name: String, failure: String) -> FailureSignature {
@@ -52,8 +44,7 @@ extension CommandRun {
 
   private func signature(named name: String, status: String, message: String) -> FailureSignature {
     // A known failure may identify an exception of PHP by its last line.
-    let place: String? =
-      message.hasPrefix("PHP ") ? output.last(where: { $0.hasPrefix("  thrown in ") }) : nil
+    let place: String? = FailureMessage.place(of: message, in: output)
     return FailureSignature(name: name, status: status, .output, message.plainLine, detail: place ?? "")
   }
 }

@@ -14,7 +14,7 @@ extension CommandRun {
   package func doubt(named name: String, known: [String]) -> RunnerDoubt? {
     guard failure != nil, !FailureSignature(name: name).isKnown(among: known) else { return nil }
     let failed = FailedTests(output)
-    let tests: [FailedTests.Test] = failed.tests
+    let tests: [FailedTest] = failed.tests
     guard !tests.isEmpty else { return nil }
     let report: RunnerReport = RunnerReport(failed, arguments: arguments)
     if let text = report.mismatch ?? Self.gap(in: known, tests: tests, named: name) {
@@ -41,7 +41,7 @@ extension CommandRun {
   }
 
   /// Describes the first test that no entry identifies. An entry that matches namesakes identifies none of them.
-  private static func gap(in known: [String], tests: [FailedTests.Test], named name: String) -> String? {
+  private static func gap(in known: [String], tests: [FailedTest], named name: String) -> String? {
     let signatures: [FailureSignature] = FailureSignature.all(of: tests, named: name)
     var identified: Set<Int> = []
     var advice: [Int: String] = [:]
@@ -78,7 +78,7 @@ extension CommandRun {
   }
 }
 
-extension FailedTests.Test {
+extension FailedTest {
   fileprivate var ownWords: [String] { name.withoutTestLocation.comparableWords }
 
   /// The rest of its full name. Both parts are empty if the name does not contain the words.

@@ -50,7 +50,6 @@ final class LogComparison {
   private static let onsetLimit: Duration = .seconds(30)
   /// A node that is silent for less time may just be idle.
   private static let quietTime: Duration = .seconds(5)
-  private static let errorWords: [String] = ["error", "exception", "fail", "fatal", "panic", "corrupt"]
 
   /// - Parameters:
   ///   - passing: The logs of reruns without the failure. The last one has no faults.
@@ -84,7 +83,7 @@ final class LogComparison {
   private func firstError(besides quoted: [String]) -> [String] {
     let line: LogLine? = failing.lines.first { (line: LogLine) -> Bool in
       guard line.time >= since, line.time <= failure else { return false }
-      return Self.errorWords.contains(where: line.text.prefix(400).lowercased().contains)
+      return line.text.mentionsError
         && failing[Pattern(line)][0].time >= .zero && passing.last?[Pattern(line)].isEmpty ?? true
     }
     guard let line else { return [] }

@@ -26,26 +26,10 @@ struct TextBlock: Equatable {
     return blocks
   }
 
-  /// The panic or exception in a quote. A program can handle an exception, so an exception counts only if it ends the quote
-  /// or if a stack trace follows it.
-  var crashReason: [String]? {
-    let lines = text.split(separator: "\n").map(String.init)
-    var reason = CrashLogLines()
-    for line in lines { reason.take(line) }
-    // ThreadSanitizer changes the exit code of a program that ran to its end.
-    if lines.last?.hasPrefix("ThreadSanitizer: reported") == true,
-      let summary = lines.dropFirst(reason.number ?? 0).last(where: {
-        $0.hasPrefix("SUMMARY: ThreadSanitizer")
-      })
-    {
-      return [summary]
-    }
-    guard let number = reason.number else { return nil }
-    let rest = lines.dropFirst(number + reason.lines.count).filter { !$0.hasPrefix("note: ") }
-    if 3 * rest.count(where: { $0.first?.isWhitespace == true }) >= rest.count { return reason.lines }
-    // A runtime prints these lines only when it ends the program.
-    let fatal = ["panic: ", "fatal error: ", "Fatal Python error: "]
-    return lines.last { line in fatal.contains(where: line.hasPrefix) }.map { [$0] }
+  /// The panic or exception in a quote, or else its last lines.
+  func crashReason(orLast count: Int) -> [String] {
+    let lines: [String] = text.split(separator: "\n").map(String.init)
+    return CrashLogLines.reason(inQuote: lines) ?? lines.suffix(count)
   }
 }
 
@@ -65,7 +49,7 @@ extension String {
   private var quotedReason: String? {
     guard !quotesRaftTable else { return nil }
     let quote = TextBlock.all(in: self).first(where: \.isQuote)
-    let lines = quote?.crashReason ?? quote?.text.split(separator: "\n").suffix(1).map(String.init) ?? []
+    let lines: [String] = quote?.crashReason(orLast: 1) ?? []
     return lines.isEmpty
       ? nil : "Output: " + lines.map { $0.drop(while: \.isWhitespace) }.joined(separator: " ")
   }

@@ -142,8 +142,7 @@ extension ReportPage {
     let blocks = TextBlock.all(in: text)
     let facts = blocks.first?.text.factLines ?? []
     let sentences = facts.prefix(2).joined(separator: "\n")
-    let quote = blocks.first(where: \.isQuote)
-    let reason = quote?.crashReason ?? quote?.text.split(separator: "\n").suffix(3).map(String.init) ?? []
+    let reason: [String] = blocks.first(where: \.isQuote)?.crashReason(orLast: 3) ?? []
     page.element("div", ["class": "first-failure"]) {
       guard let moment = report.firstExample?.moment, report.failure == nil, report.recording.raft.isDrawable
       else {

@@ -8,12 +8,6 @@ import EddyTraffic
 /// The passes of a suite in one run, and the calls between the services.
 struct SuiteRun {
   struct Pass {
-    /// How resolvers report an unknown name. A failed lookup leaves no trace on the network.
-    private static let lookupErrors: [String] = [
-      "Name or service not known", "failure in name resolution", "Name does not resolve", "not resolve host",
-      "no such host", "bad address", "ENOTFOUND", "EAI_AGAIN", "UnknownHostException", "NameResolutionError",
-    ]
-
     /// Its index among the commands of the record.
     let number: Int
     let command: CommandRun
@@ -26,11 +20,8 @@ struct SuiteRun {
     var span: Range<Int> { command.start.nanoseconds..<command.end.nanoseconds }
     var hasPassed: Bool { command.ending == .exited(code: 0) }
 
-    var hasFailedLookup: Bool {
-      command.output.contains { (line: String) -> Bool in
-        Self.lookupErrors.contains { line.firstRange(of: $0) != nil }
-      }
-    }
+    /// A failed lookup leaves no trace on the network.
+    var hasFailedLookup: Bool { command.output.contains(where: \.reportsUnknownHost) }
   }
 
   /// Work that the suite has caused may go on for so long after its end.

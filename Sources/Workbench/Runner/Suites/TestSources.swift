@@ -1,4 +1,5 @@
 import EddyProcess
+import EddyProgramOutput
 import EddyServices
 import EddyText
 

@@ -72,7 +72,7 @@ package struct CrashLogLines {
   private static let exceptionSigns: Phrases = Phrases(["Error", "Exception", ":in"])
 
   /// Whether a line names an exception, or another reason for a crash.
-  package static func explains(_ line: String) -> Bool { namesException(line) || saysWhy(line) }
+  static func explains(_ line: String) -> Bool { namesException(line) || saysWhy(line) }
 
   private static func saysWhy(_ line: String) -> Bool {
     beginnings.begin(line) || parts.occur(in: line)
@@ -96,7 +96,28 @@ package struct CrashLogLines {
   }
 
   /// Rust and C++ write the message on a line of its own.
-  package static func isFirstOfTwo(_ line: String) -> Bool {
+  static func isFirstOfTwo(_ line: String) -> Bool {
     line.contains("panicked at ") && line.last == ":" || line.hasPrefix("terminate called after throwing")
+  }
+
+  /// The panic or exception in a quote. A program can handle an exception, so an exception counts only if it ends the quote
+  /// or if a stack trace follows it.
+  package static func reason(inQuote lines: [String]) -> [String]? {
+    var reason = CrashLogLines()
+    for line in lines { reason.take(line) }
+    // ThreadSanitizer changes the exit code of a program that ran to its end.
+    if lines.last?.hasPrefix("ThreadSanitizer: reported") == true,
+      let summary = lines.dropFirst(reason.number ?? 0).last(where: {
+        $0.hasPrefix("SUMMARY: ThreadSanitizer")
+      })
+    {
+      return [summary]
+    }
+    guard let number = reason.number else { return nil }
+    let rest = lines.dropFirst(number + reason.lines.count).filter { !$0.hasPrefix("note: ") }
+    if 3 * rest.count(where: { $0.first?.isWhitespace == true }) >= rest.count { return reason.lines }
+    // A runtime prints these lines only when it ends the program.
+    let fatal = ["panic: ", "fatal error: ", "Fatal Python error: "]
+    return lines.last { line in fatal.contains(where: line.hasPrefix) }.map { [$0] }
   }
 }

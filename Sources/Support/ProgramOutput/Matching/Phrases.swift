@@ -1,3 +1,5 @@
+import EddyText
+
 /// Searches a text for up to 64 phrases in one pass over its bytes.
 struct Phrases {
   private let phrases: [[UInt8]]

@@ -1,3 +1,5 @@
+import EddyText
+
 /// Whether the failed tests that a program's output names are all of its failures, and whether all tests ran.
 package struct RunnerReport: Sendable, Equatable {
   /// Why there may be other failures, and how to proceed.
@@ -19,20 +21,18 @@ package struct RunnerReport: Sendable, Equatable {
 
 /// Checks that each failed test belongs to totals that agree with it, and each failed target to such totals.
 private struct Audit {
-  private typealias Test = FailedTests.Test
-
   private static let showAll: String =
     "Let the runner finish, and print its whole report without -qq or a filter."
 
   private(set) var report = RunnerReport()
-  private let tests: [Test]
+  private let tests: [FailedTest]
   private let entries: [RunnerMarks.Entry]
   private var command: [String]
   /// The tests that no totals have counted yet.
-  private var open: [Test]
+  private var open: [FailedTest]
   /// The runs with failed tests that no failed target has claimed yet.
-  private var failedRuns: [TestRunner] = []
-  private var targets: [(runner: TestRunner, name: String)] = []
+  private var failedRuns: [RunnerName] = []
+  private var targets: [(runner: RunnerName, name: String)] = []
 
   init(_ failed: FailedTests, command: [String]) {
     tests = failed.tests
@@ -92,23 +92,22 @@ private struct Audit {
   }
 
   /// Compares the totals of one run with its failed tests.
-  private mutating func close(_ runner: TestRunner, failed: Int?, at line: FailedTests.Line) {
+  private mutating func close(_ runner: RunnerName, failed: Int?, at line: FailedTests.Line) {
     let next: RunnerMarks.Entry? = entries.first {
       $0.source.number > line.number && $0.mark.endedRunner == runner
     }
-    let end: Int = runner.countsFirst ? next?.source.number ?? .max : line.number
-    let own: [Test] = open.filter { $0.runner == runner && $0.number <= end }
+    let end: Int = runner.type.countsFirst ? next?.source.number ?? .max : line.number
+    let own: [FailedTest] = open.filter { $0.runner == runner && $0.number <= end }
     open.removeAll { $0.runner == runner && $0.number <= end }
     let names: Set<String> = Set(own.filter({ !$0.isSubtest }).map { $0.name })
     let named: Int = names.count + own.count(where: { $0.isSubtest })
     var counted: Int = failed ?? named
-    if runner == .tap || runner == .node {
+    if runner.type.countsGroups {
       // Node.js counts some groups as tests, and does not count a test that timed out as failed.
       counted = max(own.count, counted - own.reduce(0) { $0 + $1.groupCount })
     }
-    // Python's full names are unique, so a test that is listed twice has also failed in its teardown.
-    let hasFullNames: Bool =
-      [.pytest, .unittest].contains(runner) && !own.contains { $0.line.hasPrefix("_") }
+    // If full names are unique, a test that is listed twice has also failed in its teardown.
+    let hasFullNames: Bool = runner.type.hasUniqueNames && !own.contains { $0.isHeading }
     if counted != named, !hasFullNames || counted != own.count {
       let advice: String =
         own.count == counted
@@ -120,7 +119,7 @@ private struct Audit {
     }
     guard !own.isEmpty else { return }
     failedRuns.append(runner)
-    report.exitCodes.append(runner.exitCode(failures: counted))
+    report.exitCodes += runner.type.exitCodes(failures: counted)
   }
 
   /// TAP has no totals, but numbers its results, and has a plan before or after them.
@@ -132,7 +131,7 @@ private struct Audit {
         close(.tap, failed: nil, at: line)
         if last < plan.count, report.earlyStop == nil {
           report.earlyStop =
-            "the runner reported \(last) of \(plan.count.counted("planned test")). \(TestRunner.tap.advice)"
+            "the runner reported \(last) of \(plan.count.counted("planned test")). \(TAP.advice)"
         }
         if last > plan.count { unexplained(plan.line) }
       } else if last > 0 {
@@ -168,13 +167,11 @@ private struct Audit {
       if runner.skipsStep(of: command, runs: runs) {
         stops.append("a failed test skips what follows &&. Give each step its own command.")
       }
-      if runner == .go, command.contains(["|", "tail"]) || command.contains(["|", "head"]) {
-        doubt("go test does not count its failures, and the command cuts its output. Remove tail or head.")
-      }
+      if let text = runner.type.doubt(about: command) { doubt(text) }
     }
-    for (runner, name) in targets where runner.mayStop(after: name, command: command) {
+    for (runner, name) in targets where runner.type.mayStop(after: name, command: command) {
       stops.append(
-        "the runner skips any tests that come after those of \(Self.quote(name)). \(runner.advice)")
+        "the runner skips any tests that come after those of \(Self.quote(name)). \(runner.type.advice)")
     }
     report.earlyStop = report.earlyStop ?? stops.first
   }
@@ -187,9 +184,9 @@ private struct Audit {
     )
   }
 
-  private mutating func stop(_ runner: TestRunner, at line: FailedTests.Line) {
+  private mutating func stop(_ runner: RunnerName, at line: FailedTests.Line) {
     report.earlyStop =
-      report.earlyStop ?? "the runner stopped early, with \(Self.quote(line.text)). \(runner.advice)"
+      report.earlyStop ?? "the runner stopped early, with \(Self.quote(line.text)). \(runner.type.advice)"
   }
 
   /// The text in quotation marks, without the rules that pad it.

@@ -78,6 +78,17 @@ package struct FailureMessage {
     isSummary(line) || isFailedCheck(line) && line.contains("FAIL")
   }
 
+  /// Whether a message says that the program has crashed, although a test runner may have gone on.
+  package static func isFatalPanic(_ message: String) -> Bool { GoTest.isFatalPanic(message) }
+
+  /// The panic that ended a test program, whatever its runner printed afterward.
+  package static func fatalPanic(in output: [String]) -> String? { GoTest.fatalPanic(in: output) }
+
+  /// The line with the place of a message, which PHP prints after the stack trace.
+  package static func place(of message: String, in output: [String]) -> String? {
+    message.hasPrefix("PHP ") ? output.last(where: { $0.hasPrefix("  thrown in ") }) : nil
+  }
+
   /// A service logs all the time, and may die without a word.
   ///
   /// - Parameter exitsAtOnce: Whether it ended itself right after its last line.

@@ -1,3 +1,5 @@
+import EddyText
+
 extension String {
   /// The text with `#` for each number and its unit of time, so that `12 ms` and `1.5 s` are equal. Digits in a name such as
   /// `n0` stay.

@@ -1,51 +1,14 @@
-/// A test runner whose output Eddy reads.
-enum TestRunner: CaseIterable {
-  case pytest, unittest, go, cargo, jest, vitest, mocha, node, tap, rspec, maven, gradle
+import EddyText
 
-  /// Whether it lists the failed tests after its totals.
-  var countsFirst: Bool { self == .mocha || self == .rspec }
-
-  func exitCode(failures: Int) -> Int {
-    switch self {
-    case .cargo: 101
-    case .mocha, .tap: min(failures, 255)
-    default: 1
-    }
-  }
-
-  /// How to make it run the whole suite.
-  var advice: String {
-    switch self {
-    case .pytest: "Run pytest without -x, --maxfail or --stepwise, or skip the test that stops it."
-    case .cargo: "Pass --no-fail-fast to cargo test."
-    case .jest, .vitest: "Run it without --bail."
-    case .maven: "Pass --fail-at-end to Maven, or give each module its own command."
-    case .gradle: "Pass --continue to Gradle."
-    default: "Fix or skip the test that stops it."
-    }
-  }
-
-  /// The flags with which it stops at a failure without saying so.
-  private var stopFlags: (long: [String], short: Character?) {
-    switch self {
-    case .unittest: (["--failfast"], "f")
-    case .go: (["-failfast", "--failfast", "-test.failfast"], nil)
-    case .mocha: (["--bail"], "b")
-    case .vitest, .tap: (["--bail"], nil)
-    case .rspec, .gradle: (["--fail-fast"], nil)
-    default: ([], nil)
-    }
-  }
-
+extension RunnerName {
   /// The word of a command that makes it stop silently after this many failures.
   func stopFlag(in command: [String], failures: Int) -> String? {
-    let stopFlags: (long: [String], short: Character?) = stopFlags
+    let stopFlags: (long: [String], short: Character?) = type.stopFlags
     let hasFlag: Bool = command.contains { (word: String) -> Bool in
       word.utf8.first == UInt8(ascii: "-")
         && (stopFlags.long.contains(word) || word.count <= 4 && word.contains { $0 == stopFlags.short })
     }
     guard hasFlag else { return nil }
-    let name: String = "\(self)"
     // A short flag may belong to another program of a script, as in `rm -f`.
     var isOwn = false
     for (word, next) in zip(command, command.dropFirst() + [""]) {
@@ -56,7 +19,7 @@ enum TestRunner: CaseIterable {
       if isOwn, word.count <= 4, word.hasPrefix("-"), !word.hasPrefix("--"), word.contains(short) {
         return word
       }
-      if word.hasSuffix(name) || word.hasSuffix(".py") || word == "--" { isOwn = true }
+      if word.hasSuffix(rawValue) || word.hasSuffix(".py") || word == "--" { isOwn = true }
       if [";", "&", "&&", "|"].contains(word) { isOwn = false }
     }
     return nil
@@ -75,23 +38,11 @@ enum TestRunner: CaseIterable {
       steps[steps.count - 1].append(setup.contains(name) ? word : name)
     }
     let work: [Int] = steps.indices.filter { self == .maven || !steps[$0].contains(where: setup.contains) }
-    let direct: [Int] = work.filter { isStarted(by: steps[$0]) }
+    let direct: [Int] = work.filter { type.isStarted(by: steps[$0]) }
     let own: [Int] = direct.isEmpty ? work.filter({ Self.wrapsTests(steps[$0]) }) : direct
     return own.dropFirst(max(min(runs, own.count) - 1, 0)).contains { (index: Int) -> Bool in
       let skipped: ArraySlice<[String]> = steps[(index + 1)...].prefix { $0.first == "&&" }
       return skipped.contains { !["echo", "exit", "touch", "rm", "cd"].contains($0.dropFirst().first) }
-    }
-  }
-
-  private func isStarted(by step: [String]) -> Bool {
-    switch self {
-    case .go, .cargo: step.contains("\(self)") && step.contains("test")
-    case .node, .tap: step.contains { ["--test", "bats", "prove"].contains($0) || $0.hasSuffix(".t") }
-    case .maven, .gradle:
-      step.contains(where: ["mvn", "mvnw", "gradle", "gradlew"].contains)
-        && step.contains(where: ["test", "verify", "check", "build", "package", "install"].contains)
-        && !step.contains("-DskipTests")
-    default: step.contains("\(self)")
     }
   }
 
@@ -100,25 +51,6 @@ enum TestRunner: CaseIterable {
     let hasTasks: Bool = step.contains(where: ["make", "npm", "yarn", "pnpm", "rake", "manage.py"].contains)
     return step.contains {
       $0.hasPrefix("test") && (hasTasks || $0.hasSuffix(".py")) || $0.containsAny("test.sh", "tests.sh")
-    }
-  }
-
-  /// Whether it may have skipped other targets or modules after this one failed.
-  func mayStop(after target: String, command: [String]) -> Bool {
-    func has(_ flags: String...) -> Bool { flags.contains(where: { command.contains($0) }) }
-    switch self {
-    case .cargo:
-      let selectors: [String] = ["--lib", "--bin", "--test", "--example", "-p", "--package"]
-      let selected: Int = command.count(where: { selectors.contains($0) })
-      let isOnly: Bool =
-        target.commandWords.allSatisfy({ command.contains($0) })
-        && selected <= (has("-p", "--package") ? 2 : 1) && !has("--bins", "--tests", "--examples")
-      // Documentation tests run last.
-      return target != "--doc" && !isOnly && !has("--no-fail-fast")
-    case .gradle: return target.dropFirst().contains(":") && !has("--continue", target)
-    // Maven lists the skipped modules unless it is quiet.
-    case .maven: return has("-q", "--quiet") && has("-rf") && !has("-fae", "--fail-at-end")
-    default: return false
     }
   }
 }

@@ -1,8 +1,7 @@
+import EddyProgramOutput
 import Expectations
 import TestThreads
 import Testing
-
-@testable import EddyCommandLine
 
 @Suite(.threaded) struct EmptyTestRunTests {
   @Test(arguments: [

@@ -1,9 +1,6 @@
-extension String {
-  func withBytes<Result>(_ body: (UnsafeBufferPointer<UInt8>) -> Result) -> Result {
-    var text: String = self
-    return text.withUTF8(body)
-  }
+import EddyText
 
+extension String {
   /// Shadows the standard library's search, which takes microseconds. This module reads each line that a command prints.
   func contains(_ part: String) -> Bool { range(ofBytes: part) != nil }
 
@@ -41,4 +38,8 @@ extension String {
 
   /// The title of a line such as `=== title ===`.
   var banner: String? { hasPrefix("=") && hasSuffix("=") ? after("= ")?.upToLast(" =") : nil }
+}
+
+extension [String] {
+  func containsAny(_ words: String...) -> Bool { words.contains(where: { contains($0) }) }
 }

@@ -1,4 +1,4 @@
-package import EddyHistory
+import EddyText
 package import EddyTiming
 
 /// The part of a program's output that an explanation quotes: the last lines, and any earlier panic, exception or failed test.
@@ -7,8 +7,6 @@ package import EddyTiming
 package struct OutputExcerpt {
   /// The longest time from a panic or an exception to the exit that it causes.
   package static let crashTime = Duration.milliseconds(500)
-  /// The same for an error message. An earlier line is more likely to be unrelated.
-  private static let exitTime = Duration.milliseconds(10)
   package static let lastLineCount = 10
   private static let reasonLineCount = 8
   private static let frameLineCount = 4
@@ -69,13 +67,12 @@ package struct OutputExcerpt {
   }
 
   /// The lines for a program that has ended at a time.
-  package func lines(after ending: CommandRun.Ending, at time: Instant, mayBeScript: Bool = true) -> [String]
-  {
-    let reason = if case .broken = ending { reasonOfSignal } else { reasonOfExit }
+  package func lines(hasPassed: Bool, isKilled: Bool, at time: Instant, mayBeScript: Bool) -> [String] {
+    let reason: Reason = isKilled ? reasonOfSignal : reasonOfExit
     let firstOfLast = count - last.count
     let isScript: Bool = mayBeScript && failedTests.lines.isEmpty
     let failures: [FailedTests.Line] = isScript ? failedTests.checks : failedTests.lines
-    var earlier: [FailedTests.Line] = ending == .exited(code: 0) ? [] : failures
+    var earlier: [FailedTests.Line] = hasPassed ? [] : failures
     let isIncomplete: Bool = failedTests.isIncomplete || isScript && failures.count == FailedTests.lineLimit
     let overflow: [String] = isIncomplete ? [FailedTests.overflowNote] : []
     if let start = reason.start, time - reason.time <= Self.crashTime {
@@ -90,19 +87,5 @@ package struct OutputExcerpt {
     let omitted: Int = firstOfLast - end - 1
     if omitted > 0 { head.append("… \(omitted.counted("more line"))") }
     return head + overflow + last
-  }
-
-  /// The line of its log with which a server said why it ended; empty if it died silently.
-  package static func lastWords(in log: [LogLine], before ending: CommandRun.Ending, at time: Instant)
-    -> String
-  {
-    guard let last = log.last else { return "" }
-    var excerpt = OutputExcerpt()
-    for line in log where time - line.time <= crashTime { excerpt.take(line.text, at: line.time) }
-    // A program sends SIGABRT to itself.
-    let isDeliberate: Bool = !ending.isBySignal || ending.exitCode == 134
-    let lines: [String] = excerpt.lines(after: ending, at: time, mayBeScript: false)
-    let message = FailureMessage(lines, isKilled: ending.isBySignal)
-    return message.ofService(exitsAtOnce: isDeliberate && time - last.time <= exitTime) ?? ""
   }
 }

@@ -1,3 +1,15 @@
+/// A line of a report that begins, continues or ends the quoted output of tests.
+enum QuoteBoundary {
+  case start
+  /// The heading of the next test.
+  case heading
+  case end
+  /// An end after which a coverage tool may report its own failure.
+  case coverage
+  /// The report has ended without saying so.
+  case nextRun
+}
+
 /// Collects the lines of a program's output against which its failed tests are checked.
 struct RunnerMarks {
   typealias Entry = (mark: RunnerMark, source: FailedTests.Line)
@@ -46,28 +58,26 @@ struct RunnerMarks {
       let announces: Bool =
         isChained || text.hasPrefix("Exception ignored") || text == "--- Logging error ---"
         || text.hasPrefix("Exception in thread ") && text.hasSuffix(":")
-      // The last is a test of unittest without a result.
       let isError: Bool =
-        CrashLogLines.explains(text) || FailureMessage.isFailedCheck(text)
-        || text.hasPrefix("test") && text.hasSuffix(") ...")
+        CrashLogLines.explains(text) || FailureMessage.isFailedCheck(text) || Unittest.lacksResult(text)
       if announces || announced > 0 || isError { errors.append((line, announces || announced > 0)) }
       announced = max(announced + (announces ? 1 : -1), 0)
     }
     return errors
   }
 
-  mutating func take(_ line: String, depth: Int, source: FailedTests.Line) {
-    if depth == 0 { followQuotes(line, source: source) }
-    if let mark = RunnerMark(line, depth: depth) { return add(mark, source: source) }
-    guard depth == 0, !line.isEmpty, line.utf8.first != UInt8(ascii: "#") else { return }
+  mutating func take(_ line: PrintedLine, mark: RunnerMark?) {
+    if line.depth == 0 { followQuotes(line) }
+    if let mark { return add(mark, source: line.source) }
+    guard line.depth == 0, !line.text.isEmpty, line.first != "#" else { return }
     // Of a long log, the start and the end are kept.
     if tail?.count == FailedTests.lineLimit {
       tail?.removeSubrange(FailedTests.lineLimit / 4..<FailedTests.lineLimit / 2)
     }
-    tail?.append(source)
+    tail?.append(line.source)
   }
 
-  mutating func add(_ mark: RunnerMark, source: FailedTests.Line) {
+  private mutating func add(_ mark: RunnerMark, source: FailedTests.Line) {
     // What Go prints between its totals and the name of the package comes from `TestMain`.
     if case .target(.go, _) = mark, entries.last?.mark == .totals(.go, failed: nil) {
       for line in tail ?? [] where line.text.soundsAlarm { add(.complaint, source: line) }
@@ -87,19 +97,14 @@ struct RunnerMarks {
   }
 
   /// Marks turn out to be quoted when the report of the same run continues after them.
-  private mutating func followQuotes(_ line: String, source: FailedTests.Line) {
-    guard quoteStart != nil || line.hasPrefix("--") else { return }
-    let isRule: Bool = line.hasPrefix("--") || line.hasPrefix("___")
-    let begins: Bool = isRule && (line.contains("- Captured ") || line.hasSuffix(" stdout ----"))
-    let isCoverage: Bool = isRule && line.contains(" coverage: platform ")
-    let ends: Bool =
-      isCoverage || line == "failures:" || line == "successes:" || line.banner == "short test summary info"
-    if begins || ends || line.hasPrefix("___") { dropQuoted(isCertain: true) }
-    if begins, quoteStart == nil { quoteStart = source }
-    let isNextRun: Bool =
-      line.hasSuffix("%]") || line.banner.map(["test session starts", "FAILURES", "ERRORS"].contains) == true
-    guard ends || isNextRun, let start = quoteStart else { return }
-    if isCoverage || quoteBounds.last?.number == start.number { quoteBounds.append(source) }
+  private mutating func followQuotes(_ line: PrintedLine) {
+    guard quoteStart != nil || line.first == "-",
+      let boundary = RunnerName.allCases.lazy.compactMap({ $0.type.quoteBoundary(in: line) }).first
+    else { return }
+    if boundary != .nextRun { dropQuoted(isCertain: true) }
+    if boundary == .start, quoteStart == nil { quoteStart = line.source }
+    guard boundary != .start, boundary != .heading, let start = quoteStart else { return }
+    if boundary == .coverage || quoteBounds.last?.number == start.number { quoteBounds.append(line.source) }
     quoteStart = nil
   }
 

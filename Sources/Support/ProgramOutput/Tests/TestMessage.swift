@@ -1,0 +1,91 @@
+import EddyText
+
+/// What the first failed test has said, and where.
+///
+/// Only the runner's report on that test is read, because programs also log the exceptions that they handle.
+package struct TestMessage {
+  static let lineLimit: Int = 6
+  /// The most lines of one report that are read.
+  static let reach: Int = 2_000
+
+  /// Nil for a script.
+  package private(set) var test: String?
+  package internal(set) var place: StackFrame?
+  /// False if a script went on after this assertion, so that it may have failed for another reason.
+  package private(set) var isCertain: Bool = true
+  var text: [String] = []
+
+  /// - Parameters:
+  ///   - output: All that the command has printed.
+  ///   - excerpt: The part that names the failed tests.
+  package init(output: [String], excerpt: [String]) {
+    let all: Lines = output.map(\.plainLine)[...]
+    guard let failed = FailedTests(excerpt).tests.first else {
+      if !readNumberedReport(all) { readCrash(all) }
+      return
+    }
+    test = failed.name
+    failed.runner.type.read(TestReport(of: failed, in: all), into: &self)
+  }
+
+  /// The beginning of the message, without its indentation.
+  package var lines: [String] {
+    let filled: [String] = text.filter { !$0.allSatisfy(\.isWhitespace) }
+    let margin: Int = filled.map(\.indentation).min() ?? 0
+    let shown: [String] = filled.prefix(Self.lineLimit).map {
+      String($0.dropFirst(margin)).replacing("\t", with: " ").visible(limit: 300)
+    }
+    return filled.count > Self.lineLimit ? shown.dropLast() + ["\(shown[Self.lineLimit - 1]) …"] : shown
+  }
+
+  /// The name of the test's function, if its runner names tests so.
+  package var function: String? {
+    guard let name = test?.upTo("[").upTo("(") else { return nil }
+    return (name.after(".py::") ?? name).upTo("/").split { ".:# ".contains($0) }.last.map { String($0) }
+  }
+
+  /// Reads the report of minitest or of JUnit's own runners, whose tests are no part of signatures.
+  private mutating func readNumberedReport(_ all: Lines) -> Bool {
+    let minitest: Lines = all.below {
+      ["1) Failure:", "1) Error:", "Failure:", "Error:"].contains($0.withoutMargins)
+    }
+    if let title = minitest.first, title.contains("#"), title.hasSuffix(":") {
+      test = String(title.dropLast()).upToLast(" [")
+      readStack(minitest.dropFirst().prefix { !$0.isEmpty && !$0.contains(" assertions, ") })
+      place = title.after(" [").flatMap { StackFrame($0) } ?? place
+      return true
+    }
+    let junit4: Lines = all.below { $0.hasPrefix("There w") && $0.contains(" failure") }
+    let junit5: Lines = all.below { $0.hasPrefix("Failures (") }
+    if let name = junit4.first?.following("1) ") {
+      test = name
+      readStack(junit4.dropFirst())
+    } else if let name = junit5.first?.withoutMargins, name.hasPrefix("JUnit ") {
+      test = name.after(":")
+      readStack(junit5.drop { !$0.hasPrefix("    => ") }.indented(beyond: 2))
+    }
+    return test != nil
+  }
+
+  /// The exception that has ended a script.
+  private mutating func readCrash(_ all: Lines) {
+    let reason: String = FailureMessage(all.suffix(200), isKilled: false).ofCommand ?? ""
+    if let start = StackFrame(startOf: reason.upTo(":in ")), start.origin == .program {
+      (place, text) = (start, [reason])
+      return
+    }
+    readException(in: all) { $0.indentation == 0 && !$0.isEmpty && reason.hasPrefix($0.withoutMargins) }
+    guard text.isEmpty else { return }
+    isCertain = false
+    readException(in: all) { $0.hasPrefix("AssertionError") }
+  }
+
+  private mutating func readException(in all: Lines, isStart: (String) -> Bool) {
+    guard let index = all.lastIndex(where: isStart) else { return }
+    if all[..<index].last(where: { $0.indentation == 0 }) == Self.tracebackTitle {
+      readTraceback(all[...index])
+    } else if all[index...].prefix(100).contains(where: \.isFrame) {
+      readStack(all[index...])
+    }
+  }
+}
