@@ -15,6 +15,8 @@ import Testing
     ("Tests:  3 skipped, 3 total", "Tests:  2 skipped, 1 passed, 3 total"),
     ("  0 passing (1ms)", "  1 passing (1ms)"), ("# pass 0", "ℹ pass 1"),
     ("0 examples, 0 failures", "1 example, 0 failures"),
+    ("No tests executed!", "OK (1 test, 2 assertions)"), ("Result: NOTESTS", "Result: PASS"),
+    ("Tests: 2, Assertions: 0, Skipped: 2.", "Tests: 2, Assertions: 1, Skipped: 1."),
   ])
   func aRunIsEmptyUnlessATestHasPassed(empty: String, passed: String) {
     let outputs: [String] = [empty, passed, "\(empty)\n\(passed)", "\(passed)\n\(empty)", "done"]

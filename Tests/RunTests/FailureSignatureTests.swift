@@ -90,6 +90,15 @@ import Testing
     ("  2) top\n  2 failing\n  1) cart\n       adds:\n     Error: x\n  2) top:", ["cart adds", "top"]),
     ("    not ok 1 - adds\nnot ok 1 - cart\nnot ok 2 top in 5ms", ["cart > adds", "top"]),
     ("  ✖ adds (7.1ms)\n✖ cart (15ms)\n✖ failing tests:\n✖ adds (7.1ms)", ["cart > adds"]),
+    (
+      "There were 2 failures:\n1) A\\BTest::testA#1 with data (2)\n2) A\\BTest::testA@x y with data ('z')",
+      ["A\\BTest::testA#1", "A\\BTest::testA@x y"]
+    ),
+    (
+      "PHPUnit 13.4 by Sebastian Bergmann\nCart (Shop\\Cart)\n ✔ Sum\n ✘ Refund",
+      ["Cart (Shop\\Cart) > Refund"]
+    ),
+    ("a.t (Wstat: 0 Tests: 3 Failed: 2)\n  Failed tests:  2-3\nResult: FAIL", ["a.t > 2", "a.t > 3"]),
     ("rspec ./a_spec.rb:9 # cart adds", ["cart adds"]),
     ("Tests run: 1 <<< FAILURE!\n[ERROR] a.T.adds -- Time elapsed: 0.1 s <<< FAILURE!", ["a.T.adds"]),
     ("> Task :test FAILED\nCartTest > adds() FAILED\nBUILD FAILED", ["CartTest > adds()"]),
@@ -193,7 +202,8 @@ import Testing
 
   @Test func aSignalHidesNoEarlierCheck() {
     let found = signatures("FAIL: lost\nFAIL: too late", .broken("SIGSEGV", signal: 11))
-    expectEqual(found.map(\.message), ["FAIL: too late", "FAIL: lost"])
+    expectEqual(found.map(\.message), ["FAIL: lost", "FAIL: too late", "failed (SIGSEGV)"])
+    expectTrue(!found[2].matches(known: "a: FAIL: too late"))
   }
 
   @Test(arguments: [0, 30], [CommandRun.Ending.exited(code: 1), .overdue, .broken("SIGSEGV", signal: 11)])

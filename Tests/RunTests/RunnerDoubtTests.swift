@@ -31,7 +31,7 @@ import Testing
   }
 
   /// - Parameter count: The number of lines that follow the runner's output.
-  @Test(arguments: ["pytest", "go", "cargo", "jest"], [20])
+  @Test(arguments: ["pytest", "go", "cargo", "jest", "phpunit", "prove"], [20])
   func knownTestsExcuseOnlyWhatTheyAccountFor(runner: String, count: Int) throws {
     for real in try RecordedOutput.all(in: runner) {
       let lines: [String] = real.lines + Array(repeating: "more", count: count)
@@ -42,6 +42,44 @@ import Testing
       expectEqual(
         stored, RunnerReport(FailedTests(real.lines), arguments: [real.command]), "\(real.command)")
     }
+  }
+
+  @Test func aKnownTestDoesNotExcuseTheDeathOfItsRunner() throws {
+    for real in try RecordedOutput.all(in: "deaths") {
+      let run: CommandRun = run(real.lines, code: real.exitCode, command: real.command)
+      let isKnown: Bool = run.signatures(named: "a").allSatisfy { $0.isKnown(among: Self.known) }
+      expectEqual(isKnown ? result(run) : "new", real.expected, "\(real.command)")
+    }
+  }
+
+  @Test(
+    arguments: [
+      ("=== RUN   TestRefund", ""), ("--- PASS: TestRefund (0.00s)", ""), ("    ✔ refund", ""),
+      ("ok 1 refund", ""),
+      ("CartTest > refund PASSED", ""), ("PASS: test_refund", ""), ("t/refund.t .. ok", ""),
+      ("t.py::test_refund FAILED [ 50%]", ""), ("  refund", "rspec -f d"), ("    1) refund", "npx mocha"),
+      ("PASS\npanic: Log in goroutine after TestRefund has completed\nFAIL\tshop\t0.1s", ""),
+      ("=== test session starts ===\nstarting test_refund", ""),
+    ], [1, 134, 139])
+  func theNameOfATestInAnotherLineExcusesNothing(row: (output: String, command: String), code: Int) {
+    let run: CommandRun = run(
+      row.output.split(separator: "\n").map { String($0) }, code: code, command: row.command)
+    let isKnown: Bool = run.signatures(named: "a").allSatisfy { $0.isKnown(among: Self.known) }
+    expectEqual(isKnown ? result(run) : "unaccounted", "unaccounted")
+  }
+
+  @Test(arguments: [
+    ("test_refund (t.T) ... ok", 139, "test_refund (t.T) ... ok", "python3 -m unittest -v"),
+    ("test_refund (t.T) ... ok", 139, "exited with code 139", "python3 -m unittest -v"),
+    ("importing batch 3", 139, "importing batch 7", "./import"), ("job 3 is late", 134, "is late", "./check"),
+    ("FAIL: test_refund", 1, "test_refund", "./check"), ("test_refund is late", 1, "test_refund", "./check"),
+    ("E   ConnectionRefusedError: no", 4, "ConnectionRefusedError", "pytest"),
+    ("the stock is negative", 1, "stock", "pytest && ./audit"),
+  ])
+  func anEntryMayStillMeanTheExitItself(line: String, code: Int, entry: String, command: String) {
+    let run: CommandRun = run([line], code: code, command: command)
+    expectNone(run.signatures(named: "a")) { !$0.matches(known: "a: \(entry)") }
+    expectEqual(run.doubt(named: "a", known: ["a: \(entry)"]), nil)
   }
 
   /// These lines follow the source of Vitest's reporter, because Debian has no Vitest.

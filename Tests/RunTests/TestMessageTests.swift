@@ -18,9 +18,15 @@ import Testing
     }
   }
 
-  @Test(arguments: [("maven", "known"), ("gradle", "AssertionError"), ("mocha", "no"), ("rspec", "raise")])
+  @Test(arguments: [
+    ("maven", "known"), ("gradle", "AssertionError"), ("mocha", "no"), ("rspec", "raise"),
+    ("phpunit", "dentical"), ("prove", "5026"),
+  ])
   func theMessageIsThatOfTheFailedTest(runner: String, part: String) throws {
-    for run in try RecordedOutput.all(in: runner) where run.expected == "excused" {
+    for run in try RecordedOutput.all(in: runner)
+    where run.expected == "excused" && !run.command.contains("BUG=error")
+      && !run.command.hasPrefix("prove -v")
+    {
       let message = TestMessage(output: run.lines, excerpt: run.lines)
       expectContains(message.lines.joined(), part)
       expectNotNil(message.place, "\(run.command)")

@@ -39,8 +39,8 @@ package struct FailureSignature: Hashable, Sendable {
   }
 
   /// The failure of a program that did not say why it ended.
-  package init(name: String, status: String, ending: String) {
-    self.init(name: name, status: status, .ending, ending)
+  package init(name: String, status: String, ending: String, lastLine: String = "") {
+    self.init(name: name, status: status, .ending, ending, detail: lastLine.plainLine)
   }
 
   /// One signature for each test. Its package or target is part of its name only if it has a namesake in another.
@@ -108,8 +108,17 @@ package struct FailureSignature: Hashable, Sendable {
       return has(words, in: own.comparableWords) || has(quote.testWords, in: own.testWords)
         || quote.contains(" in ") && has(words, in: detail.comparableWords)
     }
-    if has(words, in: wholeMessage.comparableWords) || has(words, in: detail.comparableWords) { return true }
-    return kind == .output && has(quote.messagePattern, in: pattern)
+    if has(words, in: wholeMessage.comparableWords) { return true }
+    if kind == .ending { return !detail.isEmpty && FailureMessage.identifiesExit(quote, after: detail) }
+    return has(words, in: detail.comparableWords) || has(quote.messagePattern, in: pattern)
+  }
+
+  /// The line of the program's output that a known failure quotes; nil if it quotes a test's name or Eddy's words.
+  func printedLine(quotedBy entry: String) -> String? {
+    guard matches(known: entry), !status.isEmpty else { return nil }
+    if kind == .output { return text }
+    return kind == .ending && !FailureSignature(name: name, .ending, text).matches(known: entry)
+      ? detail : nil
   }
 
   /// The text of an entry `NAME: TEXT` that has its name.

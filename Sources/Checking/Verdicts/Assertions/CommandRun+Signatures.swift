@@ -10,8 +10,11 @@ extension CommandRun {
     var all: [FailureSignature] = FailureSignature.all(of: failed.tests, named: name)
     if all.isEmpty, mayBeScript {
       let printed = FailureMessage(output, isKilled: ending.isBySignal)
-      let messages: [String] = ending.exitCode == nil ? printed.checks : printed.ofScript
-      all = messages.map { signature(named: name, status: own.status, message: $0) }
+      let messages: [String] = ending.exitCode == nil || isKilled ? printed.checks : printed.ofScript
+      all = messages.map {
+        FailureMessage.explains($0, isKilled: false)
+          ? signature(named: name, status: own.status, message: $0) : own
+      }
     }
     if failed.isIncomplete { all.append(FailureSignature(name: name, .overflow, FailedTests.overflowNote)) }
     // A failed test does not explain why the runner crashed or hung.
@@ -22,6 +25,9 @@ extension CommandRun {
     }
     return all.uniqued()
   }
+
+  /// A program sends SIGABRT to itself.
+  private var isKilled: Bool { ending.isBySignal && ending.exitCode != 134 }
 
   private func signature(named name: String, failure: String) -> FailureSignature {
     var status: String = ending.exitCode.map { "\($0)" } ?? ""
@@ -38,6 +44,9 @@ extension CommandRun {
     // The line of a failed test says nothing about a crash after it.
     if message.isEmpty || !FailedTests([message]).tests.isEmpty {
       return FailureSignature(name: name, status: status, ending: words)
+    }
+    guard FailureMessage.explains(message, isKilled: isKilled) else {
+      return FailureSignature(name: name, status: status, ending: words, lastLine: message)
     }
     return signature(named: name, status: status, message: message)
   }

@@ -9,10 +9,11 @@ package enum RunnerDoubt: Sendable, Equatable {
 }
 
 extension CommandRun {
-  /// Nil if the known failures account for a whole run of the suite. Also nil if the program has not failed, names no
-  /// failed tests, or is known by its name alone.
+  /// Nil if the known failures account for a whole run of the suite. Also nil if the program has not failed, is no
+  /// test runner, or is known by its name alone.
   package func doubt(named name: String, known: [String]) -> RunnerDoubt? {
     guard failure != nil, !FailureSignature(name: name).isKnown(among: known) else { return nil }
+    if let text = unreportedTest(named: name, known: known) { return .unaccounted(text) }
     let failed = FailedTests(output)
     let tests: [FailedTest] = failed.tests
     guard !tests.isEmpty else { return nil }
@@ -38,6 +39,25 @@ extension CommandRun {
       )
     }
     return report.earlyStop.map { .stoppedEarly($0) }
+  }
+
+  /// Describes a failure that only the name of a test makes known, as in a panic after that test.
+  private func unreportedTest(named name: String, known: [String]) -> String? {
+    let unreported = UnreportedTests(output: output, arguments: arguments)
+    for signature in signatures(named: name) {
+      let entries: [String] = known.filter { signature.matches(known: $0) }
+      let lines: [String] = entries.compactMap { (entry: String) -> String? in
+        guard let line = signature.printedLine(quotedBy: entry), let quote = signature.quote(in: entry) else {
+          return nil
+        }
+        return unreported.mayName(quote, in: line) ? line : nil
+      }
+      guard let line = lines.first, lines.count == entries.count else { continue }
+      return
+        "'\(entries[0])' matches only the line \"\(line.visible(limit: 160))\", which reports no failed test. "
+        + "Fix what ended the runner, or list its error message."
+    }
+    return nil
   }
 
   /// Describes the first test that no entry identifies. An entry that matches namesakes identifies none of them.

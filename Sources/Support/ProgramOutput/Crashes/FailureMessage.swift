@@ -57,7 +57,7 @@ package struct FailureMessage {
     let others: [String] = checks.filter { $0 != last }
     let end: Int = lines.lastIndex(where: { $0.withoutMargins == last }) ?? lines.count
     let reports: [String] = lines[..<end].filter {
-      Self.isSummary($0) ? Self.namesCheck($0) : !Self.isPassedCheck($0)
+      Self.isSummary($0) ? Self.namesCheck($0) : !Self.isPassedCheck($0) && !Self.isProgress($0)
     }
     let before = Self(reports, isKilled: false)
     let errors: [String] = reports.map(\.withoutMargins).filter { Self.begins($0, with: Self.errorMarks) }
@@ -76,6 +76,27 @@ package struct FailureMessage {
   /// Whether a service's last words show that it is a script. Servers mark their ordinary errors with `❌` too.
   package static func endsScript(_ line: String) -> Bool {
     isSummary(line) || isFailedCheck(line) && line.contains("FAIL")
+  }
+
+  /// Whether a last line says why the program failed, and not only how far it had come.
+  ///
+  /// - Parameter isKilled: Whether a signal ended it that it did not send itself. A failed check does not explain that.
+  package static func explains(_ line: String, isKilled: Bool) -> Bool {
+    if isProgress(line) || isPassedCheck(line) { return false }
+    return !isKilled || CrashLogLines.explains(line)
+      || isAlarming(line) && !isFailedCheck(line) && !isSummary(line)
+  }
+
+  /// Whether a known failure that quotes this much of a last line means the exit after it, and not a test or a check.
+  package static func identifiesExit(_ quote: String, after line: String) -> Bool {
+    if isPassedCheck(quote) { return line.messagePattern.firstRange(of: quote.messagePattern) != nil }
+    return quote.messagePattern == line.messagePattern && !quote.looksLikeTestName && !isProgress(quote)
+      && !isFailedCheck(quote)
+  }
+
+  static func isProgress(_ text: String) -> Bool {
+    let line = PrintedLine(text)
+    return RunnerName.allCases.contains { $0.type.isProgress(line) }
   }
 
   /// Whether a message says that the program has crashed, although a test runner may have gone on.
@@ -161,7 +182,7 @@ package struct FailureMessage {
   }
 
   /// `FAILED to connect` is a log line.
-  static func isFailedCheck(_ line: String) -> Bool {
+  package static func isFailedCheck(_ line: String) -> Bool {
     begins(line, with: failMarks) && !line.hasPrefix("FAILED to ")
   }
 

@@ -6,7 +6,8 @@ package struct StackFrame: Hashable {
 
   private static let limit: Int = 3
   private static let libraries: [String] = [
-    "-packages/", "node_modules/", "/gems/", "/pkg/mod/", "/.cargo/registry/", "/usr/share/", "org.junit.",
+    "-packages/", "node_modules/", "/gems/", "/vendor/", "/pkg/mod/", "/.cargo/registry/", "/usr/share/",
+    "org.junit.",
     "org.apache.maven.", "org.gradle.",
   ]
   private static let runtimes: [String] = [
@@ -24,7 +25,7 @@ package struct StackFrame: Hashable {
   /// The components of its file's directory, or the first two of its Java package.
   private var directory: [Substring] = []
 
-  init(file: String) { (self.file, line) = (file, 0) }
+  init(file: String, line: Int = 0) { (self.file, self.line) = (file, line) }
 
   /// Reads `File "a.py", line 3`, or the first word such as `a.js:3:9`.
   ///

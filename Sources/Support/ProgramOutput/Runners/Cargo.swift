@@ -53,6 +53,11 @@ struct Cargo: TestRunner {
     return Int(words[index - 1]).map { $0 > 0 }
   }
 
+  static func isProgress(_ line: PrintedLine) -> Bool {
+    line.text.hasPrefix("test ") && line.text.contains(" ...")
+      || line.text.hasPrefix("Running ") && line.text.contains("/deps/")
+  }
+
   static func read(_ report: TestReport, into message: inout TestMessage) {
     let (name, all) = (report.test.name, report.all)
     guard let index = all.lastIndex(where: { $0.hasPrefix("thread '\(name)'") }),

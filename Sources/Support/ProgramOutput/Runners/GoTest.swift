@@ -40,6 +40,12 @@ struct GoTest: TestRunner {
     return (mayBeJoined ? text.after("--- FAIL: ") : text.following("--- FAIL: "))?.upTo(" (")
   }
 
+  static func isProgress(_ line: PrintedLine) -> Bool {
+    ["=== RUN ", "=== PAUSE ", "=== CONT ", "=== NAME ", "--- PASS: ", "--- SKIP: "].contains {
+      line.text.hasPrefix($0)
+    }
+  }
+
   func hasPassedTests(_ words: [Substring]) -> Bool? {
     if words.count > 2, words[0] == "ok" || words[0] == "?" {
       return !words.contains("[no") && words[2] != "(cached)"

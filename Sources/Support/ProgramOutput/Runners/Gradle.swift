@@ -27,6 +27,10 @@ struct Gradle: TestRunner {
     return list.add(text.upToLast(" FAILED"), in: line, of: .gradle)
   }
 
+  static func isProgress(_ line: PrintedLine) -> Bool {
+    line.text.contains(" > ") && [" STARTED", " PASSED", " SKIPPED"].contains { line.text.hasSuffix($0) }
+  }
+
   static func read(_ report: TestReport, into message: inout TestMessage) {
     message.readStack(report.block)
     message.place = message.place ?? message.text.first?.after(" at ").flatMap { StackFrame($0) }

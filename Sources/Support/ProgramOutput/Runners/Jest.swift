@@ -29,6 +29,10 @@ struct Jest: TestRunner {
     words[0] == "Tests:" ? EmptyTestRun.hasPassedTests(inTotals: words) : nil
   }
 
+  static func isProgress(_ line: PrintedLine) -> Bool {
+    line.text.hasPrefix("○ ") || line.text.hasPrefix("✕ ") || line.text.following("PASS ")?.scriptFile != nil
+  }
+
   static func read(_ report: TestReport, into message: inout TestMessage) {
     // A summary may repeat the report.
     message.readStack(report.summary ?? report.block)

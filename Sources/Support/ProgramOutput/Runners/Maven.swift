@@ -38,6 +38,10 @@ struct Maven: TestRunner {
     return !rest.hasPrefix("Tests run:") && list.add(name, in: line, of: .maven)
   }
 
+  static func isProgress(_ line: PrintedLine) -> Bool {
+    line.text.hasPrefix("[INFO] Running ")
+  }
+
   static func read(_ report: TestReport, into message: inout TestMessage) {
     message.readStack(report.rest.prefix { !$0.hasPrefix("[INFO]") && !$0.hasPrefix("[ERROR]") })
   }

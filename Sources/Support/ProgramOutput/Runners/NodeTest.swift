@@ -34,6 +34,10 @@ struct NodeTest: TestRunner {
     words.count == 3 && words[1] == "pass" && (words[0] == "#" || words[0] == "ℹ") ? words[2] != "0" : nil
   }
 
+  static func isProgress(_ line: PrintedLine) -> Bool {
+    line.text.hasPrefix("▶ ") || line.text.hasPrefix("# Subtest: ")
+  }
+
   /// Newer versions have the details only in their summary.
   static func read(_ report: TestReport, into message: inout TestMessage) {
     message.readStack(report.summary ?? report.block)

@@ -74,6 +74,14 @@ struct Pytest: TestRunner {
     return rest.contains("] - ") ? rest.upTo("] - ") + "]" : rest
   }
 
+  static func isProgress(_ line: PrintedLine) -> Bool {
+    let words: [Substring] = line.text.split(separator: " ")
+    guard let first = words.first.map({ String($0) }) else { return false }
+    if first.contains(".py::") || first.hasPrefix("[gw") { return true }
+    return first.hasSuffix(".py")
+      && (words.count == 1 || words[1].allSatisfy(".FEsxX".contains) || words[1] == "Fatal")
+  }
+
   static func quoteBoundary(in line: PrintedLine) -> QuoteBoundary? {
     if line.text.hasPrefix("--") || line.text.hasPrefix("___") {
       if line.text.contains("- Captured ") { return .start }

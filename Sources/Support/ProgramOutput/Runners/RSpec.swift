@@ -22,6 +22,10 @@ struct RSpec: TestRunner {
     words.count > 3 && words[1].hasPrefix("example") && words[3] == "failures" ? words[0] != "0" : nil
   }
 
+  static func isProgress(_ line: PrintedLine) -> Bool {
+    line.last == ")" && line.text.containsAny(" (FAILED - ", " (PENDING: ")
+  }
+
   static func read(_ report: TestReport, into message: inout TestMessage) {
     message.readStack(
       report.all.below { $0 == "Failures:" }.below { $0.hasPrefix("  1) ") }.indented(beyond: 2))

@@ -20,7 +20,6 @@ struct TAP: TestRunner {
       isAfterGroup = false
       return type == "'subtestsFailed'" ? nil : .error
     }
-    if line.depth == 2, line.first == "P", text.hasPrefix("Parse errors: No plan") { return .error }
     guard line.depth == 0, line.first == "B" || line.first == "1" || line.first == "o" || line.first == "n"
     else { return nil }
     if text.hasPrefix("Bail out!") { return .stop(.tap, exitCode: 255) }

@@ -49,6 +49,12 @@ struct Unittest: TestRunner {
     return words.suffix(2) == ["...", "ok"] ? true : nil
   }
 
+  static func isProgress(_ line: PrintedLine) -> Bool {
+    // A test with a docstring takes two lines.
+    line.text.containsAny(") ...", " ... ok", " ... skipped") || line.text.hasSuffix(" ... FAIL")
+      || line.text.hasPrefix("test") && name(in: "FAIL: " + line.text) == line.text
+  }
+
   static func read(_ report: TestReport, into message: inout TestMessage) {
     message.readTraceback(
       report.rest.below { $0.hasPrefix("-----") }.prefix { !$0.hasPrefix("-----") && !$0.hasPrefix("=====") })

@@ -1,9 +1,15 @@
 extension String {
-  /// The JavaScript or TypeScript file with which the name of a test begins.
+  /// The JavaScript, TypeScript or Perl file with which the name of a test begins.
   var scriptFile: String? {
     let file: String = upTo(" › ").upTo(" > ").upTo(" [ ").upTo(" (")
-    let endings: [String] = [".js", ".jsx", ".cjs", ".mjs", ".ts", ".tsx", ".cts", ".mts"]
+    let endings: [String] = [".js", ".jsx", ".cjs", ".mjs", ".ts", ".tsx", ".cts", ".mts", ".t"]
     return endings.contains(where: { file.hasSuffix($0) }) ? file : nil
+  }
+
+  /// Such as `test_refund`, `TestRefund` or `shop.py::test_refund`, as Python, Go and PHP name tests.
+  var looksLikeTestName: Bool {
+    let parts: [Substring] = upTo("[").split { ".:/".contains($0) }
+    return !upTo("[").contains(" ") && parts.contains { $0.count > 5 && $0.prefix(4).lowercased() == "test" }
   }
 
   /// The name of a test from the outside in: `module.Class.method` for `method (module.Class)` of unittest or JUnit.

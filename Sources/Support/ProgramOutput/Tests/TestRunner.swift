@@ -11,6 +11,8 @@ protocol TestRunner {
   /// Whether a line shows that tests have passed, or that none has. Nil if it does not tell.
   mutating func hasPassedTests(_ words: [Substring]) -> Bool?
 
+  /// Whether a line only shows how far the run has come.
+  static func isProgress(_ line: PrintedLine) -> Bool
   /// Where the report begins and ends to quote the output of tests, if it does not indent that.
   static func quoteBoundary(in line: PrintedLine) -> QuoteBoundary?
   /// Reads what a failed test has said, and where.
@@ -41,6 +43,7 @@ protocol TestRunner {
 extension TestRunner {
   func mark(in line: PrintedLine) -> RunnerMark? { nil }
   func hasPassedTests(_ words: [Substring]) -> Bool? { nil }
+  static func isProgress(_ line: PrintedLine) -> Bool { false }
   static func quoteBoundary(in line: PrintedLine) -> QuoteBoundary? { nil }
   static var countsFirst: Bool { false }
   static var countsGroups: Bool { false }
@@ -55,11 +58,13 @@ extension TestRunner {
 
 /// The known runners. If two of them recognize a line, the earlier one gets it.
 enum RunnerName: String, CaseIterable {
-  case mocha, pytest, unittest, go, rspec, maven, cargo, gradle, jest, vitest, tap, node
+  case mocha, phpunit, prove, pytest, unittest, go, rspec, maven, cargo, gradle, jest, vitest, tap, node
 
   var type: any TestRunner.Type {
     switch self {
     case .mocha: Mocha.self
+    case .phpunit: PHPUnit.self
+    case .prove: Prove.self
     case .pytest: Pytest.self
     case .unittest: Unittest.self
     case .go: GoTest.self
