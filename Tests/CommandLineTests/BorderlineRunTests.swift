@@ -116,9 +116,9 @@ import Testing
     return try run("check history.edn " + flags)
   }
 
-  @Test func timesAgainstTheOrderOfLinesAreNamed() throws {
+  @Test func timesAgainstTheOrderOfLinesDecide() throws {
     let end = try check("-w lin-kv", [":f :write :value 1 :time 5", ":f :read :value nil :time 0"])
-    expectContains(end.text, "warning: history.edn: timestamps are out of order")
+    expectEqual(end.code, 0, "\(end.text)")
   }
 
   @Test func transactionsMayBeNamedByWhatTheyDo() throws {

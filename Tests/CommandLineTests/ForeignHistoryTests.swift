@@ -66,14 +66,14 @@ import Testing
     expectContains(result.text, "G-single-item")
   }
 
-  @Test func aCompletionWithoutProcessMustBelongToTheOneOpenOperation() throws {
+  @Test func aCompletionWithoutProcessMustFitOneOpenOperation() throws {
     let result = try check(
       [
         "{:type :invoke :value [[:append 1 1]]}", "{:type :invoke :value [[:append 1 2]]}",
-        "{:type :ok :value [[:append 1 1]]}",
+        "{:type :ok}",
       ], "-w", "txn-list-append")
-    expectEqual(result.code, 255, "\(result.text)")
-    expectContains(result.text, "this completion matches 2 open operations")
+    expectEqual(result.code, 2, "\(result.text)")
+    expectContains(result.text, "this completion matches 2 pending invocations")
   }
 
   // MARK: Verdicts

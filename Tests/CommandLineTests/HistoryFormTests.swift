@@ -140,26 +140,21 @@ import Testing
     }
   }
 
-  @Test func `times that contradict the lines decide`() throws {
+  @Test func `a verdict that depends on indices or times is unknown, also in the stored run`() throws {
+    let lines: [String] = Self.lines(Self.writes + "0 read => 'value': 1")
     let ways: [String] = [
-      "check regrouped", "check regrouped-edn", "(echo up; cat regrouped) | check -",
-      "sort -srk4,4 indexed | check -",
+      "check regrouped", "check regrouped-edn; check d/store/*/2*", "(echo up; cat regrouped) | check -",
+      "sed s/4000000/2999999/ indexed | check -",
     ]
-    try expect(1, of: Self.lines(Self.writes + "0 read => 'value': 1"), "register", ways: ways)
+    try expect(2, of: lines, "register", ways: ways)
+    try expect(1, of: lines, "register", ways: ["sort -srk4,4 indexed | check -"])
   }
 
-  @Test func `a slightly early time changes no order`() throws {
-    let ways: [String] = ["indexed", "edn"].map { "sed s/4000000/2999999/ \($0) | check -" }
-    try expect(1, of: Self.lines(Self.writes + "0 read => 'value': 1"), "register", ways: ways)
-  }
-
-  @Test(arguments: [
-    ("s/1000000/0.5/", "such as --time-unit s"), (#"s/ss": 1/ss": "a"/"#, "must be a number"),
-  ])
-  func `a rejected entry names the cause`(edit: String, cause: String) throws {
-    try expect(
-      0, of: Self.lines(Self.writes), "register",
-      ways: ["sed '\(edit)' indexed | check - 2>&1 | grep '\(cause)'"])
+  @Test func `a CSV file is read, or said to have no header`() throws {
+    let rows: String = #"write,1,1,2\nread,,3,4\n"#
+    let way: String = #"printf 'f,value,start,end\n\#(rows)' > d/calls.csv; echo up > d/db.log; check d"#
+    try expect(1, of: [], "register", ways: [way])
+    try expect(0, of: [], "register", ways: ["printf '\(rows)' > d/a.csv; check d 2>&1 | grep 'no header'"])
   }
 
   @Test(arguments: [

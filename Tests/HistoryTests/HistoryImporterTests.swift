@@ -30,12 +30,12 @@ import Testing
     expectEqual(imported.history.clientFunctions, [name])
   }
 
-  @Test func timesAgainstTheOrderOfEntriesAreCounted() throws {
+  @Test func timesAgainstTheIndicesAreCounted() throws {
     let imported = try history(
-      #"{"time":1,"process":1,"type":"invoke","f":"write","value":1}"#,
-      #"{"time":5,"process":1,"type":"ok","f":"write","value":1}"#,
-      #"{"time":0,"process":0,"type":"invoke","f":"read","value":null}"#,
-      #"{"time":9,"process":0,"type":"ok","f":"read","value":null}"#)
+      #"{"index":0,"time":1,"process":1,"type":"invoke","f":"write","value":1}"#,
+      #"{"index":1,"time":5,"process":1,"type":"ok","f":"write","value":1}"#,
+      #"{"index":2,"time":0,"process":0,"type":"invoke","f":"read","value":null}"#,
+      #"{"index":3,"time":9,"process":0,"type":"ok","f":"read","value":null}"#)
     expectContains(imported.report.warnings.joined(), "out of order in 1 place")
   }
 }

@@ -58,7 +58,8 @@ import Testing
 
   @Test(arguments: [
     String(invocation.dropLast()), String(invocation.dropFirst(20)), invocation.prefix(12) + invocation,
-    invocation.replacing("'", with: "`"), "{:process 0, :type :invoke, :f :write}", "  'eddy_operation': {",
+    invocation.replacing("'", with: "`"), "up\n{:process 0, :type :invoke, :f :write}",
+    "  'eddy_operation': {",
     invocation.replacing("eddy_operation", with: "eddy_op"), "eddy_operation: type=invoke f=write",
     "{'msg': '\(escaped.dropLast(9))'}", invocation.replacing("'f'", with: "'time': 'noon', 'f'"),
     invocation.replacing("'f'", with: "'final': 'maybe', 'f'"),

@@ -158,10 +158,8 @@ import Testing
       "{:process 0, :type :ok, :f :x, :time 9223372036854775807}",
       "PATH, line 1: the time 9223372036854775807 ns is more than 36 years from the origin"
     ),
-    ("{:process 0, :type :ok, :f :x, :time -1}", #"PATH, line 1: "time" must not be negative"#),
     ("\n\n{:index 0}\n", #"PATH, line 3: missing field "type""#),
     ("{:process 0, :type :maybe, :f :x}", #"PATH, line 1: "type" must be invoke, ok, fail or info"#),
-    ("{:process -1, :type :ok, :f :x}", #"PATH, line 1: "process" must not be negative"#),
     ("{:process 0, :type :ok, :f :x]}", "PATH, line 1: mismatched closing bracket at byte 29"),
     (
       "{:process 0, :type :invoke, :f :x}\n{:process 0, :ty\n{:process 1, :type :ok, :f :x}\n",
@@ -176,7 +174,6 @@ import Testing
       "PATH, line 2: the process completes y, but its open operation is x"
     ),
     ("{:process 0, :ty", "PATH, line 1: the first operation is not complete"),
-    ("{:process 99999999999999999999, :type :ok, :f :x}", "PATH, line 1: "),
     (
       "{:process 0, :type :ok, :f :x, :value \(String(repeating: "[", count: 10_000))\(String(repeating: "]", count: 10_000))}",
       "PATH, line 1: the nesting is too deep at byte "

@@ -16,7 +16,7 @@ struct CheckCommand: ParsableCommand {
     commandName: "check",
     abstract: "Check a history file or a stored run for consistency anomalies.",
     discussion: """
-      The path can be a history file (JSON lines or EDN, optionally compressed with gzip), - for standard \
+      The path can be a history file (JSON, EDN or CSV, optionally compressed with gzip), - for standard \
       input, the directory of an Eddy or Maelstrom run, the name of a run in the results directory, or a \
       workload name for its latest run. The exit code is 0 for Valid, 1 for Invalid and 2 for Unknown.
 
@@ -39,7 +39,7 @@ struct CheckCommand: ParsableCommand {
   var path: String
 
   @Argument(
-    help: ArgumentHelp("More files of eddy_operation lines.", valueName: "file"),
+    help: ArgumentHelp("More files of the same history.", valueName: "file"),
     transform: FlagValue.path)
   var others: [String] = []
 
@@ -55,7 +55,7 @@ struct CheckCommand: ParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "The unit of the numbers in the field \"time\": s, ms, us or ns. (default: detected for Unix times, otherwise s "
+      "The unit of the numbers in timestamps: s, ms, us or ns. (default: detected for Unix times, otherwise s "
         + "if a number has a fraction and ns if none has)", valueName: "unit"), transform: FlagValue.timeUnit)
   var timeUnit: TimeUnit?
 
@@ -186,7 +186,7 @@ struct CheckCommand: ParsableCommand {
     } catch {
       // An error of the path is reported when it is read.
       if exists(path) || path.contains("/") { return path }
-      guard [".jsonl", ".json", ".edn", ".log", ".gz"].contains(where: { path.hasSuffix($0) }) else {
+      guard [".jsonl", ".json", ".edn", ".csv", ".log", ".gz"].contains(where: { path.hasSuffix($0) }) else {
         throw error
       }
       throw StoredRunError(

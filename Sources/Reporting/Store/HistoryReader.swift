@@ -3,7 +3,7 @@ import EddyProcess
 import EddyTiming
 import EddyWire
 
-/// Reads a history from a file: Eddy's `history.jsonl`, Jepsen's `history.edn`, or a log with `eddy_operation` lines, each
+/// Reads a history from a file: Eddy's `history.jsonl`, Jepsen's `history.edn`, CSV, or a log with `eddy_operation` lines, each
 /// compressed by gzip or not.
 ///
 /// The format is detected by the content, not by the file's name. The file is read once, as a stream, so it may be a pipe.
@@ -14,7 +14,7 @@ public struct HistoryReader {
   private(set) var report = InputReport()
   /// The assertions and events among `eddy_operation` lines; nil for other formats.
   private(set) var record: TestRecord?
-  /// Whether the input is one log that begins with an operation and has no `eddy_operation` keys.
+  /// Whether the input is one CSV file, or one log that begins with an operation and has no `eddy_operation` keys.
   private(set) var isPlainLog: Bool = false
 
   /// Sentences on what the file lacks, and on what was ignored; empty if everything was used.
@@ -84,10 +84,15 @@ extension HistoryReader {
       do throws(HistoryFileError) { try log.feed(bytes) } catch { throw StoredRunError(error, in: stream) }
     }
     log.end(isWhole: isWhole)
-    isPlainLog = parser.isRecorded == false && !log.hasKnownKeys
-    let hasLines: Bool = log.hasKnownKeys || log.operationCount > 0 && !isStored
+    isPlainLog = (parser.isRecorded == false || log.hasCSV) && !log.hasKnownKeys
+    let hasLines: Bool = log.hasKnownKeys || (log.operationCount > 0 || log.hasCSV) && !isStored
     guard parser.isRecorded ?? !hasLines else { return try take(&log, unit: unit) }
     if let failure {
+      guard parser.isRecorded != nil || !InputFiles.has(["csv", "tsv"], path) else {
+        throw StoredRunError(
+          "\(stream.name) has no header that Eddy understands. Name the columns, as in process,f,key,value,start,end,type"
+        )
+      }
       let hint: String = failure.kind == .missingField ? ". The file has no eddy_operation lines either" : ""
       throw StoredRunError("\(StoredRunError(failure, in: stream))\(hint)")
     }
@@ -125,9 +130,8 @@ extension HistoryReader {
         (input.logs.joined() + input.others).filter { $0 != found[0] }, beside: found[0], input)
     }
     let missing = survey(copies.sorted() + input.others, besides: all)
-    guard files.hasKnownKeys || files.operationCount > 0 else {
-      let advice = missing.first ?? "A history in any other format must be a single file"
-      throw StoredRunError("found no eddy_operation lines in \(name). \(advice)")
+    guard files.hasKnownKeys || files.operationCount + files.unusableCount > 0 else {
+      throw StoredRunError("found no operations in \(name)" + (missing.first.map { ". \($0)" } ?? ""))
     }
     for sentence in missing + input.problems { files.noteMissingInput(sentence) }
     try take(&files, unit: unit)

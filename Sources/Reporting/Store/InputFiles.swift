@@ -4,7 +4,7 @@ import EddyProcess
 
 /// The files to read for the paths that the user gave, and the files in their directories that are left out.
 ///
-/// In a directory, Eddy reads the files of JSON lines. If there are none, it reads the files that are named like logs, or
+/// In a directory, Eddy reads the files of JSON lines. If there are none, it reads the files that are named like logs or CSV, or
 /// else EDN. Rotated files such as `ops.jsonl.1` are read before the file that they continue in.
 struct InputFiles {
   /// Each log, as its files from the oldest to the newest.
@@ -16,7 +16,7 @@ struct InputFiles {
 
   private static let entryLimit = 10_000
   private static let extensionsByRank: [Set<String>] = [
-    ["jsonl", "ndjson"], ["log", "json", "txt", "out"], ["edn"],
+    ["jsonl", "ndjson"], ["log", "json", "txt", "out", "csv", "tsv"], ["edn"],
   ]
   /// What `eddy check --output` writes.
   private static let outputs: Set = ["results.json", "results.edn", "index.html", "sources.json"]

@@ -21,7 +21,8 @@ extension StoredRun {
         InputFiles.logs(in: path).isEmpty || Self.exists("\(path)/options.json")
       {
         throw StoredRunError(
-          "\(path) contains no history. Expected history.jsonl, history.edn, or logs named *.jsonl or *.log")
+          "\(path) contains no history. Expected history.jsonl, history.edn, or files named *.jsonl, *.log or *.csv"
+        )
       } else {
         (directory, history) = (nil, path)
       }

@@ -39,9 +39,9 @@ package struct AdaptedChecker: Checker {
 
   package func check(_ history: History) -> CheckResult {
     if let (cause, reason) = reasonNotToCheck(history) { return CheckResult.unknown(reason, cause: cause) }
-    var result = MalformedHistory.catching(in: history) { () throws(MalformedHistory) in
-      let adapted = try adapted(history)
-      return checkingTimeUnit(self.result(of: adapted), of: adapted)
+    var result: CheckResult = adaptedResult(of: history)
+    if let reason = reasonToDistrustTimes(result, in: history) {
+      return CheckResult.unknown(reason, cause: "order")
     }
     guard result.validity == .invalid else {
       let hasSuccess = history.spans.contains { $0.outcome == .ok }
@@ -49,8 +49,16 @@ package struct AdaptedChecker: Checker {
       return hasSuccess ? result : CheckResult.unknown(lack(in: history), cause: cause)
     }
     result.anomalies = result.anomalies.map { $0.remarking(adapter?.remark(initial: initial)) }
-    return reasonToDistrustOrder(result, in: history).map { CheckResult.unknown($0, cause: "order") }
+    return reasonToDistrustOrder(in: history).map { CheckResult.unknown($0, cause: "order") }
       ?? result
+  }
+
+  /// The result on the entries in the order that they have.
+  func adaptedResult(of history: History) -> CheckResult {
+    MalformedHistory.catching(in: history) { () throws(MalformedHistory) in
+      let adapted = try adapted(history)
+      return checkingTimeUnit(self.result(of: adapted), of: adapted)
+    }
   }
 
   /// The inner checker's result on a history in its form.
@@ -87,7 +95,7 @@ package struct AdaptedChecker: Checker {
     if case let lines = LineAmbiguity.unusable.sentences(in: history), !lines.isEmpty {
       return (
         "unusable",
-        "\(lines.count.counted("`eddy_operation` line")) could not be used, so the history was not checked. "
+        "\(lines.count.counted(history.source.files.isEmpty ? "`eddy_operation` line" : "line")) could not be used, so the history was not checked. "
           + lines.prefix(3).joined(separator: " ")
       )
     }
@@ -97,39 +105,23 @@ package struct AdaptedChecker: Checker {
     return ("mixed", "the \(name) checker must know which client ran each operation, but \(mixed)")
   }
 
-  /// Why the anomalies may come from the order that Eddy gave the lines; nil if an anomaly does not.
-  private func reasonToDistrustOrder(_ result: CheckResult, in history: History) -> String? {
-    if let sentence = LineAmbiguity.uncertainOrder.sentences(in: history).first {
-      return "the operations are inconsistent in the order \(sentence)"
-    }
-    let times = Set(LineAmbiguity.sameTime.entries(in: history).map(\.time))
-    guard !times.isEmpty else { return nil }
-    let found = result.anomalies.flatMap(\.examples).map { example in
-      let spans = example.operations.map(history.invocationIndex).uniqued().map(history.span)
-      return spans.first { first in
-        first.end.map(times.contains) == true
-          && spans.contains { $0.start == first.end && $0.invocation != first.invocation }
-      }?.end
-    }
-    guard let first = found.first, let time = first, !found.contains(nil) else { return nil }
-    return
-      """
-      the operations are inconsistent in the order that Eddy assumed. Several lines have the same \
-      timestamp (\(time.seconds)), so their real order may differ. Use a clock with a higher resolution \
-      for the "time" field.
-      """
-  }
-
   private func lack(in history: History) -> String {
     guard history.invocationCount == 0 else {
       return
         "none of \(history.invocationCount.counted("operation")) succeeded, so the \(name) checker had nothing to check."
     }
-    return """
-      the \(name) checker received no operations. Before each operation, write a line such as \
-      {"eddy_operation": {"type": "invoke", "f": …, "value": …}} to $ANTITHESIS_OUTPUT_DIR/sdk.jsonl, or \
-      send that event with an SDK. After the operation, write the same line with the type "ok", "fail" or \
-      "info".
-      """ + (adapter.map { " The checker expects \($0.expected)." } ?? "")
+    let advice: String =
+      history.source.files.isEmpty
+      ? """
+      Before each operation, write a line such as {"eddy_operation": {"type": "invoke", "f": …, "value": …}} to \
+      $ANTITHESIS_OUTPUT_DIR/sdk.jsonl, or send that event with an SDK. After the operation, write the same line \
+      with the type "ok", "fail" or "info".
+      """
+      : """
+      Each operation needs one record with "start" and "end", or one with the type "invoke" and another with the \
+      type "ok", "fail" or "info".
+      """
+    return "the \(name) checker received no operations. \(advice)"
+      + (adapter.map { " The checker expects \($0.expected)." } ?? "")
   }
 }

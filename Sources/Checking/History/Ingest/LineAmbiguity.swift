@@ -15,6 +15,8 @@ package enum LineAmbiguity: String, Sendable {
   case missingInput = "missing-input"
   /// The order of the entries may be wrong, as after a clock was set back. The sentence follows "in the order".
   case uncertainOrder = "uncertain-order"
+  /// The times of the entries give another order than they have. The sentence follows "in the order of".
+  case contradictingTimes = "contradicting-times"
 
   package func entry(_ sentence: String, at time: Instant) -> Operation {
     Operation(

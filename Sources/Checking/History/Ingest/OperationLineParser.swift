@@ -5,25 +5,11 @@ import EddyWire
 /// Field names count in any letter case, and an empty string counts as a missing field, because Go and C# write
 /// structures that way.
 final class OperationLineParser {
-
-  private enum Field: String {
-    case type, value, key, process, node, time, error, final, index, client
-    case function = "f"
-    case jepsenFinal = "final?"
-    /// Jepsen's mark of an `assign` that starts at the beginning of each log.
-    case seeksBeginning = "seek-to-beginning?"
-    /// What Maelstrom's kafka generator notes for itself.
-    case unseen
-    case pollTime = "poll-ms"
-    /// The stack trace that Jepsen adds to an `error`.
-    case exception
-  }
-
   /// False during a run, when Eddy itself numbers the entries and names the clients.
   private let readsFiles: Bool
   private let fields = ObjectFields()
   /// Short names of fields by their first bytes. Most lines have the same few.
-  @exclusivity(unchecked) private var known: [(start: UInt64, field: Field?)] = []
+  @exclusivity(unchecked) private var known: [(start: UInt64, field: OperationField?)] = []
 
   init(readsFiles: Bool) { self.readsFiles = readsFiles }
 
@@ -42,14 +28,13 @@ final class OperationLineParser {
   /// - Parameter limitsNesting: Whether to reject deeply nested values, which takes another pass over long ones.
   func loadedLine(limitsNesting: Bool = true) throws(MalformedEntry) -> ParsedLine {
     var line = ParsedLine()
-    var hasType = false
+    var type: JSONText?
     var exception: Int?
+    var mayBeCall: Bool = false
     for index in 0..<fields.count {
       let value = JSONText(validated: fields.bytes(index))
       switch field(at: index) {
-      case .type:
-        line.kind = try Self.kind(value)
-        hasType = true
+      case .type: type = value
       case .function: line.function = try name(value, at: index)
       case .value: line.value = limitsNesting ? try Self.bounded(value) : value
       case .key: line.key = value.isNull ? nil : try Self.bounded(value)
@@ -64,21 +49,31 @@ final class OperationLineParser {
         line.client = try name(value, at: index)
       case .unseen where readsFiles, .pollTime where readsFiles: break
       case .exception where readsFiles: exception = index
-      case .seeksBeginning, .index, .client, .unseen, .pollTime, .exception, nil:
-        line.unknownFields.append(fields.key(index))
+      case .start where readsFiles, .end where readsFiles: mayBeCall = true
+      case .call where readsFiles && self.index(of: .return) != nil: mayBeCall = true
+      default: line.unknownFields.append(fields.key(index))
       }
     }
-    guard hasType else { throw MalformedEntry(missingField: "type") }
     if let exception, line.error == nil { line.unknownFields.append(fields.key(exception)) }
+    if mayBeCall {
+      try readCall(into: &line, type: type)
+    } else {
+      guard let type else { throw MalformedEntry(missingField: "type") }
+      line.kind = try Self.kind(type)
+    }
     // The writer may believe that this field pairs the lines.
     if line.process == nil, line.client.take() != nil { line.unknownFields.append("client") }
     return line
   }
 
-  private func field(at index: Int) -> Field? {
+  private func index(of field: OperationField) -> Int? {
+    (0..<fields.count).first { self.field(at: $0) == field }
+  }
+
+  private func field(at index: Int) -> OperationField? {
     let start = fields.start(ofKey: index)
     for entry in known where entry.start == start { return entry.field }
-    let field = Field(rawValue: fields.key(index).lowercased())
+    let field = OperationField(name: fields.key(index))
     // Only a name of up to seven bytes is wholly in `start`.
     if start >> 56 == 0, known.count < 32 { known.append((start, field)) }
     return field
@@ -119,14 +114,63 @@ final class OperationLineParser {
   }
 }
 
+// MARK: - Calls
+
+extension OperationLineParser {
+  /// Reads the fields that only a line with `start` or `end` has.
+  private func readCall(into line: inout ParsedLine, type: JSONText?) throws(MalformedEntry) {
+    func take(_ field: OperationField) -> (value: JSONText, index: Int)? {
+      guard let index = index(of: field) else { return nil }
+      if !line.unknownFields.isEmpty {
+        line.unknownFields.removeAll { [key = fields.key(index)] in $0 == key }
+      }
+      return (JSONText(validated: fields.bytes(index)), index)
+    }
+    func given(_ value: JSONText?) -> JSONText? {
+      value.flatMap { $0.isNull || $0.isSpelled("\"\"") ? nil : $0 }
+    }
+    let isPorcupines: Bool = index(of: .start) == nil && index(of: .call) != nil
+    line.start = given(take(isPorcupines ? .call : .start)?.value)
+    line.end = given(take(isPorcupines ? .return : .end)?.value)
+    if line.function == nil, let op = take(.op) { line.function = try name(op.value, at: op.index) }
+    if line.process == nil, let client = take(.clientID) ?? take(.client) {
+      line.process = try name(client.value, at: client.index)
+      line.client = nil
+    }
+    // A line with a time may be an invocation or a completion, which has only a value.
+    if line.start != nil, line.time == nil || line.value == nil {
+      if let input = take(.input) { line.input = try Self.bounded(input.value) }
+      if line.input == nil || line.value == nil, let output = take(.output) {
+        line.output = try Self.bounded(output.value)
+      }
+    }
+    let outcome: JSONText? = type ?? take(.status)?.value
+    if let word = given(outcome) {
+      line.kind = ["timeout", "unknown"].contains(word.name.lowercased()) ? .info : try Self.kind(word)
+    } else if line.end == nil || line.error != nil {
+      line.kind = .info
+    } else if outcome == nil, line.unknownFields.isEmpty {
+      line.kind = .ok
+    } else {
+      // Another field, such as "success", may say that the call failed.
+      throw MalformedEntry(missingField: "type")
+    }
+  }
+}
+
 /// The fields of a line, in the parser's memory.
 struct ParsedLine {
   var kind = Operation.Kind.invoke
   var function, process, node, client: JSONText?
   var index: Int?
   var value, key, time, error: JSONText?
+  /// The fields of a ``CallRecord``.
+  var start, end, input, output: JSONText?
   var isFinal = false
   var unknownFields: [String] = []
+
+  /// False for a logger's line such as `{"type": "info", "message": "up"}`.
+  var isOperation: Bool { function != nil || process != nil || value != nil || input != nil }
 
   var isOfNemesis: Bool { process?.isSpelled(#""nemesis""#) == true }
 

@@ -1,6 +1,6 @@
 import EddyTiming
 
-/// Puts the lines of several files into one order, and pairs them into a history.
+/// Puts the operations of files in any format into one order, and pairs them into a history.
 struct HistoryAssembly {
   var table = LineTable()
   private var source: HistorySource
@@ -11,6 +11,10 @@ struct HistoryAssembly {
   private var reasonAgainstOrder: String?
   /// The times at which the order of the lines is a guess.
   private var guessedTimes: Set<Int> = []
+  /// What has ordered the rows, if their times have not. They then keep times that go backward.
+  private var otherOrder: String?
+  /// Why a client's calls are not those of one process; nil if they are.
+  private var mixedClients: String?
   private(set) var wasSorted = false
 
   init(source: HistorySource, report: InputReport, missingInput: [String]) {
@@ -19,7 +23,7 @@ struct HistoryAssembly {
     self.missingInput = missingInput
   }
 
-  /// Orders the lines by their times, if all have a time and no indices confirm their order. Throws if the lines have no order.
+  /// Orders the rows by their indices, or else by their times, or else leaves them. Throws if they have no order.
   ///
   /// - Parameter continues: By file, whether its name says that it continues the previous file.
   mutating func order(unit: TimeUnit?, continues: [Bool]) throws(MalformedEntry) {
@@ -35,26 +39,35 @@ struct HistoryAssembly {
     table.timestamps = []
     reportRepeatedLines(continues, areTimed: untimed == nil)
     table.joinFiles(asStreams: streams(continues))
-    let hasOneStream: Bool = table.hasOneStream
-    if hasOneStream, table.hasRisingIndices, let first = table.rows.first,
-      untimed != nil || !table.hasLateCompletion || table.firstBackwardStep?.isClockSetBack == true
-    {
-      let count: Int = zip(table.rows, table.rows.dropFirst()).count { $0.time > $1.time }
-      return report.noteBackwardTimes(count, in: source.files[Int(first.place.file)])
+    if let hasMoved = table.sortByIndex(allowsGaps: untimed == nil) {
+      (otherOrder, wasSorted) = ("\"index\"", hasMoved)
+      return
     }
+    let (hasOneStream, hasCalls) = (table.hasOneStream, table.rows.contains(where: \.isCall))
     if let untimed {
-      guard hasOneStream else {
+      guard hasOneStream, !hasCalls else {
         throw .init(
           reason:
             "\(source.sentence(on: untimed.place)): missing field \"time\", which is required to order operations "
-            + "from several files")
+            + (hasCalls ? "among calls with \"start\" and \"end\"" : "from several files"))
       }
+      otherOrder = "their lines"
       return reportLineOrder(untimed, hasTimes: hasTimes)
     }
     let isSorted = table.isSortedByTime
     if !isSorted { reportBackwardStep() }
-    wasSorted = !isSorted || !hasOneStream
-    if wasSorted { guessedTimes = table.sortByTime() }
+    if hasCalls { separateCalls() }
+    wasSorted = !isSorted || !hasOneStream || hasCalls
+    if wasSorted { guessedTimes.formUnion(table.sortByTime()) }
+  }
+
+  private mutating func separateCalls() {
+    guessedTimes = table.orderCallsOfEachClient()
+    guard let row = table.separateOverlappingCalls() else { return }
+    let problem: String = row.process < 0 ? "has no \"process\"" : "overlaps another call of its process"
+    mixedClients =
+      "the call at \(source.text(of: row.place)) \(problem). Give each concurrent client a different value in the "
+      + "\"process\" field."
   }
 
   /// Notes each part of a rotated log that begins with the last lines of the previous part, as logrotate's `copy` makes it.
@@ -110,11 +123,11 @@ struct HistoryAssembly {
   /// Warns if the order of lines without times may be wrong.
   private mutating func reportLineOrder(_ untimed: LineTable.Row, hasTimes: Bool) {
     if hasTimes {
-      let sentence = "\(source.sentence(on: untimed.place)) has no \"time\""
-      report.warnings.append("\(sentence), so operations are checked in the order of their lines")
+      report.warnings.append(
+        "\(source.sentence(on: untimed.place)) has no \"time\", so Eddy cannot sort the operations by time")
       guard !table.isSortedByTime else { return }
       reasonAgainstOrder =
-        "of their lines, but the timestamps contradict that order. \(sentence), so Eddy cannot sort them."
+        "of their lines, but the timestamps contradict that order. Add a \"time\" at \(source.text(of: untimed.place))."
     } else if table.writers.count(where: { $0.container != nil }) > 1 {
       report.warnings.append(
         "the operations have no \"time\", so they are checked in the order of their lines. Logs do not always keep that "
@@ -153,7 +166,7 @@ struct HistoryAssembly {
     }
   }
 
-  var history: History {
+  mutating func history() -> History {
     let origins = table.writers.map { $0.container ?? source.files[$0.stream] }
     let quick = QuickPairing(table, origins: origins)
     var lines = OperationLines(hasSeveralOrigins: origins.count > 1)
@@ -171,7 +184,9 @@ struct HistoryAssembly {
         }
         return true
       } ?? History()
+    if let otherOrder { report.noteContradictingTimes(in: &history, orderedBy: otherOrder) }
     let end = history.last?.time ?? .zero
+    if let mixedClients { history.append(LineAmbiguity.mixedClients.entry(mixedClients, at: end)) }
     for sentence in missingInput { history.append(LineAmbiguity.missingInput.entry(sentence, at: end)) }
     if let reasonAgainstOrder {
       history.append(LineAmbiguity.uncertainOrder.entry(reasonAgainstOrder, at: end))
@@ -187,7 +202,7 @@ struct HistoryAssembly {
     history.source.places.reserveCapacity(table.rows.count)
     var latest = 0
     for row in table.rows {
-      latest = max(latest, row.time)
+      latest = otherOrder == nil ? max(latest, row.time) : row.time
       let time = Instant(nanoseconds: latest)
       if !guessed.isEmpty, guessed.remove(latest) != nil {
         history.append(LineAmbiguity.sameTime.entry("Several clients have lines with this time.", at: time))

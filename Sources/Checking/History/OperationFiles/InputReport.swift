@@ -1,4 +1,5 @@
 import EddyText
+import EddyTiming
 
 /// What a reader did not use of its input.
 package struct InputReport: Sendable {
@@ -19,11 +20,23 @@ package struct InputReport: Sendable {
     return evidence
   }
 
-  mutating func noteBackwardTimes(_ count: Int, in file: String) {
-    guard count > 0 else { return }
-    warnings.append(
-      "\(file): timestamps are out of order in \(count.counted("place")). Operations are "
-        + "checked in line order, so the lines must be in the order in which operations began and ended")
+  /// Marks a history whose clients' times contradict its order, so that it is checked in both orders.
+  ///
+  /// - Parameter order: What has ordered the entries, to follow "in the order of".
+  mutating func noteContradictingTimes(in history: inout History, orderedBy order: String) {
+    var (previous, latest) = (Instant.zero, Instant.zero)
+    var (count, first): (Int, Int?) = (0, nil)
+    for index in history.indices {
+      let entry: EntryOutline = history.outline(of: index)
+      latest = max(latest, entry.time)
+      guard entry.isClient else { continue }
+      if entry.time < previous { (count, first) = (count + 1, first ?? index) }
+      previous = entry.time
+    }
+    guard let place = first.flatMap(history.place) else { return }
+    let fact: String = "timestamps are out of order in \(count.counted("place")) (first at \(place))"
+    warnings.append("\(fact). Eddy checks the operations in the order of \(order)")
+    history.append(LineAmbiguity.contradictingTimes.entry("\(order), but \(fact)", at: latest))
   }
 
   /// Warns of completions without an invocation.

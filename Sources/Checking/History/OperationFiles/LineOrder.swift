@@ -10,7 +10,7 @@ extension LineTable {
     let isClockSetBack: Bool
   }
 
-  private struct ClientKey: Hashable {
+  struct ClientKey: Hashable {
     let writer, process: Int32
 
     init(_ row: Row) {
@@ -34,13 +34,28 @@ extension LineTable {
 
   var isSortedByTime: Bool { zip(rows, rows.dropFirst()).allSatisfy { $0.time <= $1.time } }
 
-  /// Whether the times put a completion before the invocation of an earlier line, so that line order may hide an anomaly.
-  var hasLateCompletion: Bool {
-    var latest: Int = .min
-    for row in rows where row.isOfClient {
-      if row.kind == .invoke { latest = max(latest, row.time) } else if row.time < latest { return true }
+  /// Sorts the rows by their indices, if those are positions in one history. Call it before any other sorting.
+  ///
+  /// Indices that repeat count something else, such as the lines of each client. Others with gaps may too, so they move
+  /// lines only if there are times to compare them with.
+  ///
+  /// - Returns: Whether any row has moved; nil if the indices give no order.
+  mutating func sortByIndex(allowsGaps: Bool) -> Bool? {
+    guard let indices = indices.take(), case let given = indices.compactMap(\.self), !given.isEmpty else {
+      return nil
     }
-    return false
+    guard zip(given, given.dropFirst()).contains(where: { $0 >= $1 }) else { return false }
+    let sorted: [Int] = given.sorted()
+    guard zip(sorted, sorted.dropFirst()).allSatisfy({ $0 < $1 && (allowsGaps || $0 == $1 - 1) }) else {
+      return nil
+    }
+    var last: Int = .min
+    let keys: [Int] = indices.map { index in
+      last = index ?? last
+      return last
+    }
+    rows = rows.indices.sorted { keys[$0] < keys[$1] }.map { rows[$0] }
+    return true
   }
 
   /// The first line at which a client's time goes backward; nil if there is none. Call it before sorting.
@@ -51,7 +66,7 @@ extension LineTable {
     var tracks: [ClientKey: ClientTrack] = [:]
     var first: Row?
     var (count, isInOrder) = (0, true)
-    for row in rows where row.isOfClient {
+    for row in rows where row.isOfClient && !row.isCall {
       var track = tracks[ClientKey(row)] ?? ClientTrack()
       if track.isOpen == (row.kind == .invoke) { isInOrder = false }
       if row.time < track.time {

@@ -1,6 +1,6 @@
 import EddyWire
 
-/// The operations of all files, until their unit of time and their order are known. A line takes 56 bytes and its value.
+/// The operations of all files, until their unit of time and their order are known. A line takes 64 bytes and its value.
 struct LineTable {
   /// Who wrote a line: a file, later joined with its rotated predecessors, and within it perhaps a container.
   struct Writer: Hashable {
@@ -26,6 +26,8 @@ struct LineTable {
     var kind: Operation.Kind?
     fileprivate(set) var isFinal = false
     fileprivate(set) var isOfNemesis: Bool = false
+    /// Whether it is one of the two rows of a ``CallRecord``.
+    fileprivate(set) var isCall: Bool = false
 
     var isOfClient: Bool { kind != nil && !isOfNemesis }
     /// Whether the line has an error or unknown fields.
@@ -42,16 +44,16 @@ struct LineTable {
   var timestamps: [Timestamp?] = []
   private(set) var writers: [Writer] = []
   private(set) var names = ByteTable()
-  /// Whether each line has a higher `index` than the line before it.
-  private(set) var hasRisingIndices: Bool = true
-  private var lastIndex: Int = -1
+  /// By row: its `index`, which only a line of a client must have. Nil once such a line has none.
+  var indices: [Int?]? = []
   private var writerIndices: [Writer: Int] = [:]
   private var lastWriter = 0
   private var bytes: [UInt8] = []
   private var rare: [Rare] = []
 
   mutating func append(
-    _ line: ParsedLine, at timestamp: Timestamp?, by writer: Writer, _ place: HistorySource.Place
+    _ line: ParsedLine, at timestamp: Timestamp?, by writer: Writer, _ place: HistorySource.Place,
+    isCall: Bool = false
   ) {
     var row = Row(place: place, writer: index(of: writer), kind: line.kind)
     row.isFinal = line.isFinal
@@ -60,7 +62,8 @@ struct LineTable {
     row.node = number(of: line.node)
     row.client = number(of: line.client)
     row.isOfNemesis = line.isOfNemesis
-    if let index = line.index, index > lastIndex { lastIndex = index } else { hasRisingIndices = false }
+    row.isCall = isCall
+    if isCall || line.index == nil && !line.isOfNemesis { indices = nil } else { indices?.append(line.index) }
     row.offset = bytes.count
     // Without white space, more values fit the checkers' fast paths.
     line.key?.appendCompact(to: &bytes)
@@ -82,6 +85,7 @@ struct LineTable {
     rare.append(.unusable(text: text, reason: reason))
     rows.append(row)
     timestamps.append(nil)
+    indices?.append(nil)
   }
 
   /// The line of a row. Throws if it cannot be used.
@@ -136,6 +140,8 @@ struct LineTable {
     guard writers.count < old.count else { return }
     for index in rows.indices { rows[index].writer = numbers[Int(rows[index].writer)] }
   }
+
+  mutating func number(ofName name: String) -> Int32 { Int32(names.number(of: name)) }
 
   private mutating func number(of name: JSONText?) -> Int32 {
     guard let name else { return -1 }

@@ -35,6 +35,7 @@ final class LogScanner {
   private(set) var parts: [String: [UInt8]] = [:]
 
   private static let incomplete: String = "the operation is not a complete JSON object on one line"
+  private static let namesOfLoggers: [String] = ["level", "msg", "message"]
   private static let opening: StaticString = #"{"eddy_operation":"#
   /// The maximum depth of logs within logs, and the maximum number of braces that may turn out not to begin JSON.
   private static let depthLimit = 4, failureLimit = 16
@@ -66,8 +67,10 @@ final class LogScanner {
     }
     let isObject: Bool = depth == 0 && prefix.allSatisfy { $0 <= UInt8(ascii: " ") }
     if isObject, parser.load(line), let fields = try? parser.loadedLine(),
-      fields.function != nil || hasBareInvocations && fields.process != nil,
-      !fields.unknownFields.contains(where: { Self.isWrapper($0) || $0.hasPrefix("antithesis_") })
+      fields.function != nil || hasBareInvocations && fields.process != nil
+        || fields.start != nil && fields.end != nil && fields.value?.isTransaction(orEmpty: false) == true,
+      !fields.unknownFields.contains(where: { Self.isWrapper($0) || $0.hasPrefix("antithesis_") }),
+      fields.start == nil || !fields.unknownFields.contains(where: Self.namesOfLoggers.contains)
     {
       hasBareInvocations = true
       return findings.append(.bareOperation(fields))
@@ -170,11 +173,18 @@ extension LogScanner {
   private func isBareOperation(_ fields: [(name: String, value: RawJSON)], isInObject: Bool) -> Bool {
     let type = fields.first { $0.name.lowercased() == "type" }?.value.string?.lowercased()
     let names = fields.map { $0.name.lowercased() }
+    if !isInObject, case let known = names.map({ OperationField(name: $0) }),
+      OperationField.describeCall(known)
+    {
+      // A server may log the start and the end of its own work.
+      return known.contains { [.key, .value, .input, .output].contains($0) }
+        || known.contains(.function) && type != nil || !Self.namesOfLoggers.contains(where: names.contains)
+    }
     guard let kind = type.flatMap(Operation.Kind.init) else {
       // The parser reports the wrong or missing type. Loggers use "f" for a file or a function.
       let signs: [String] = hasBareInvocations ? ["process", "type", "key", "value"] : ["process"]
       return !isInObject && names.contains("f") && signs.contains(where: names.contains)
-        && !["level", "msg", "message"].contains(where: names.contains)
+        && !Self.namesOfLoggers.contains(where: names.contains)
     }
     if names.contains("f") { return true }
     guard !isInObject else { return false }

@@ -1,13 +1,16 @@
 import EddyTiming
 import EddyWire
 
-/// Makes a history and a record of files with `eddy_operation` lines, whatever ran the test.
+/// Makes a history and a record of files with operations, whatever ran the test: logs, CSV, EDN or JSON arrays.
 ///
 /// Every line ends up in the history, in the record or in the ``report``. Each file, and each container within a log of
 /// Docker Compose, has separate names of processes.
 package struct OperationFiles {
   /// The longest line, in bytes; bounds memory.
   static let lengthLimit = 256 << 20
+
+  /// The last line on which the header of a CSV file may be, below a title or comments.
+  private static let lastHeaderLine: Int = 50
 
   /// The length of `{"eddy_operation":{"type":"ok"}}`.
   private static let shortestLine = 32
@@ -19,7 +22,19 @@ package struct OperationFiles {
   package private(set) var hasKnownKeys = false
   /// The number of lines that are operations, and of lines that only resemble an operation.
   package private(set) var operationCount = 0, unusableCount = 0
+  /// Whether any file is CSV.
+  package private(set) var hasCSV: Bool = false
+  /// Whether ``history(unit:)`` has changed the order of the lines.
+  private(set) var wasSorted: Bool = false
 
+  /// At most one of these is set. Without any, the current file is a log.
+  private var probe: FormatProbe?
+  private var forms: FormReader?
+  private var csv: (header: CSVHeader, rows: CSVRows)?
+
+  private var kinds: RecordKinds = RecordKinds()
+  /// The calls that have the type `ok` and no end.
+  private var endless: (count: Int, first: String, hasResult: Bool) = (0, "", false)
   private var table = LineTable()
   private var source = HistorySource()
   /// By file: whether it continues the previous file.
@@ -40,6 +55,8 @@ package struct OperationFiles {
 
   package init() {}
 
+  init(ignoredFields: IgnoredFields) { self.ignoredFields = ignoredFields }
+
   /// The files with lines that are operations or resemble them.
   package var filesWithOperations: [String] { table.writers.map { source.files[$0.stream] }.uniqued() }
 
@@ -51,12 +68,27 @@ package struct OperationFiles {
     continues.append(continuesPrevious)
     number = 1
     guard !continuesPrevious else { return }
+    (probe, forms, csv, kinds) = (FormatProbe(), nil, nil, RecordKinds())
     scanner = LogScanner()
     if let line = splitLine.take() { truncations.append(line) }
   }
 
   /// Takes the next bytes of the file, in UTF-8.
   package mutating func feed(_ bytes: UnsafeRawBufferPointer) throws(HistoryFileError) {
+    if probe != nil {
+      guard let hasForms = probe?.hasForms(after: bytes), let held = probe.take()?.held else { return }
+      if hasForms { forms = FormReader() }
+      let result = held.withUnsafeBytes { held in Result { () throws(HistoryFileError) in try feed(held) } }
+      return try result.get()
+    }
+    if let forms { return try forms.feed(bytes) { add($0, from: forms) } }
+    feedLines(bytes)
+    guard rest.count + (csv?.rows.open?.cells.last?.count ?? 0) <= Self.lengthLimit else {
+      throw HistoryFileError(line: csv?.rows.open?.line ?? number, reason: "the line is longer than 256 MiB")
+    }
+  }
+
+  private mutating func feedLines(_ bytes: UnsafeRawBufferPointer) {
     let unfinished = bytes.forEachLine { line in
       if rest.isEmpty {
         take(line, isWhole: true)
@@ -67,16 +99,23 @@ package struct OperationFiles {
       number += 1
     }
     rest += unfinished
-    guard rest.count <= Self.lengthLimit else {
-      throw HistoryFileError(line: number, reason: "the line is longer than 256 MiB")
-    }
   }
 
   /// Ends the file.
   ///
   /// - Parameter isWhole: False if the file is known to be truncated.
   package mutating func end(isWhole: Bool = true) {
+    probe.take()?.held.withUnsafeBytes { feedLines($0) }
+    if let forms = forms.take() {
+      if forms.isCut { noteTruncation(at: forms.currentLine) }
+      // The next part of a rotated file has the same format.
+      self.forms = FormReader()
+    }
     takeRest(isWhole: false)
+    if let header = csv?.header, let row = csv?.rows.open {
+      addUnusable(row, of: header, because: "a quote is never closed")
+      csv?.rows = CSVRows(delimiter: header.delimiter)
+    }
     let file: Int = source.files.count - 1
     if !isWhole, truncations.last?.file != file { truncations.append((file, number)) }
     splitLine = scanner.parts.isEmpty ? nil : (source.files.count - 1, number - 1)
@@ -93,6 +132,8 @@ package struct OperationFiles {
   /// Notes that operations are missing from the history. No verdict is certain then.
   package mutating func noteMissingInput(_ sentence: String) { missingInput.append(sentence) }
 
+  mutating func noteTruncation(at line: Int) { truncations.append((source.files.count - 1, line)) }
+
   private mutating func takeRest(isWhole: Bool) {
     let line = rest
     rest = []
@@ -105,8 +146,16 @@ package struct OperationFiles {
     let isBlank = !line.contains { $0 > UInt8(ascii: " ") }
     if zeros > 0, isBlank, !isWhole { truncations.append((source.files.count - 1, number)) }
     if zeros > 0, isWhole || !isBlank { noteZeros(zeros) }
-    guard !isBlank else { return }
+    guard !isBlank || csv?.rows.open != nil else { return }
+    guard csv == nil else { return takeRows(endingIn: line, isWhole: isWhole) }
     scanner.scan(line)
+    // With carriage returns as line endings, the header and the rows are one line.
+    if number <= Self.lastHeaderLine, line.first != UInt8(ascii: "{"), let header = CSVHeader(line),
+      table.rows.last.map({ Int($0.place.file) }) != source.files.count - 1
+    {
+      (csv, hasCSV) = ((header, CSVRows(delimiter: header.delimiter)), true)
+      return takeRows(endingIn: line, isWhole: isWhole)
+    }
     if !isWhole, scanner.isUnfinished, !scanner.findings.contains(where: \.isComplete) {
       return truncations.append((source.files.count - 1, number))
     }
@@ -150,11 +199,32 @@ package struct OperationFiles {
     _ operation: ParsedLine, of line: UnsafeRawBufferPointer, by writer: LineTable.Writer,
     _ place: HistorySource.Place
   ) {
-    let timestamp = operation.time.flatMap { Timestamp(json: $0.bytes) }
-    guard timestamp != nil || operation.time == nil else {
-      let reason = "\"time\" must be a number or an ISO 8601 date, such as \"2026-01-01T10:00:00.123Z\""
-      return addUnusable(line, because: reason, by: writer, place)
+    var operation: ParsedLine = operation
+    do throws(MalformedEntry) {
+      if kinds.isCall(&operation) {
+        let call: CallRecord = try CallRecord(operation)
+        operationCount += 1
+        ignoredFields.add(operation.unknownFields, at: source.text(of: place))
+        if call.lacksEnd {
+          if endless.count == 0 { endless.first = source.text(of: place) }
+          endless.count += 1
+          if call.hasResult { endless.hasResult = true }
+        }
+        call.append(to: &table, by: writer, place)
+      } else if let time = operation.time {
+        append(operation, at: try Timestamp(time, of: "time"), by: writer, place)
+      } else {
+        append(operation, at: nil, by: writer, place)
+      }
+    } catch {
+      addUnusable(line, because: error.description, by: writer, place)
     }
+  }
+
+  private mutating func append(
+    _ operation: ParsedLine, at timestamp: Timestamp?, by writer: LineTable.Writer,
+    _ place: HistorySource.Place
+  ) {
     if !operation.isOfNemesis {
       operationCount += 1
       ignoredFields.add(operation.unknownFields, at: source.text(of: place))
@@ -199,11 +269,73 @@ package struct OperationFiles {
     try assembly.order(unit: unit, continues: continues)
     if let line = splitLine.take() { truncations.append(line) }
     assembly.reportTruncations(truncations)
-    report = assembly.report
+    let history: History = assembly.history()
+    (report, wasSorted) = (assembly.report, assembly.wasSorted)
+    if endless.count > 0 {
+      let sentence: String =
+        "found \(endless.count.counted("call")) with the type \"ok\" but no \"end\" (first at \(endless.first)). "
+        + "Such a call has an unknown outcome"
+      if endless.hasResult {
+        report.gaps.append(
+          sentence + ", so its result was not checked. Add the \"end\", or use the type \"info\"")
+      } else {
+        report.warnings.append(sentence)
+      }
+    }
     if let warning = ignoredFields.warning { report.warnings.append(warning) }
-    let history: History = assembly.history
     report.noteOrphans(in: history)
     return history
+  }
+}
+
+// MARK: - Files that are not logs
+
+extension OperationFiles {
+  private var fileWriter: LineTable.Writer {
+    LineTable.Writer(stream: source.files.count - 1, container: nil)
+  }
+
+  private func place(_ line: Int) -> HistorySource.Place { .init(file: source.files.count - 1, line: line) }
+
+  /// Adds an invocation, a completion or a fault whose time has been read.
+  mutating func add(_ operation: ParsedLine, at timestamp: Timestamp?, line: Int) {
+    var operation: ParsedLine = operation
+    _ = kinds.isCall(&operation)
+    append(operation, at: timestamp, by: fileWriter, place(line))
+  }
+
+  /// Adds the operation that a reader has loaded.
+  mutating func add(_ form: FormReader.Form, from reader: FormReader) {
+    do {
+      try reader.withLine(of: form) { add($0, of: form.text, by: fileWriter, place(form.line)) }
+    } catch {
+      addUnusable(form.text, because: "\(error)", by: fileWriter, place(form.line))
+    }
+  }
+
+  private mutating func takeRows(endingIn line: UnsafeRawBufferPointer, isWhole: Bool) {
+    guard let header = csv?.header, let rows = csv?.rows.rows(endingIn: line, number: number) else { return }
+    for row in rows where !header.isFiller(row.cells) {
+      if !isWhole, row.line == rows.last?.line, header.isShort(row.cells) {
+        return noteTruncation(at: row.line)
+      }
+      do throws(MalformedEntry) {
+        guard try header.object(of: row.cells).withUnsafeBytes(scanner.parser.load) else {
+          throw MalformedEntry(reason: "a cell is nested too deeply")
+        }
+        let operation: ParsedLine = try scanner.parser.loadedLine()
+        Array(row.cells.joined(separator: [header.delimiter])).withUnsafeBytes {
+          add(operation, of: $0, by: fileWriter, place(row.line))
+        }
+      } catch {
+        addUnusable(row, of: header, because: error.description)
+      }
+    }
+  }
+
+  private mutating func addUnusable(_ row: CSVRows.Row, of header: CSVHeader, because reason: String) {
+    let text = row.cells.joined(separator: [header.delimiter]).prefix { $0 != UInt8(ascii: "\n") }
+    Array(text).withUnsafeBytes { addUnusable($0, because: reason, by: fileWriter, place(row.line)) }
   }
 }
 

@@ -1,3 +1,5 @@
+import EddyWire
+
 /// The `time` of an operation as it was written: a number in some unit, or a date.
 package struct Timestamp {
   enum Form: UInt8 {
@@ -35,6 +37,25 @@ package struct Timestamp {
     let (product, overflow) = whole.multipliedReportingOverflow(by: unit.inNanoseconds)
     let sum = product.addingReportingOverflow(Int(fraction) * unit.inNanoseconds / 1_000_000_000)
     return overflow || sum.overflow ? nil : sum.partialValue
+  }
+
+  /// Whether this is earlier than another time of the same clock.
+  func precedes(_ other: Timestamp) -> Bool {
+    if isDate != other.isDate, let time = epochUnit.flatMap(nanoseconds),
+      let otherTime = other.epochUnit.flatMap(other.nanoseconds)
+    {
+      return time < otherTime
+    }
+    return (whole, fraction) < (other.whole, other.fraction)
+  }
+
+  /// Reads the value of a field, or throws what it must be.
+  init(_ value: JSONText, of field: String) throws(MalformedEntry) {
+    guard let timestamp = Self(json: value.bytes) else {
+      throw MalformedEntry(
+        reason: "\"\(field)\" must be a number or an ISO 8601 date, such as \"2026-01-01T10:00:00.123Z\"")
+    }
+    self = timestamp
   }
 
   /// Reads the JSON of a number, or of a string with a number or a date. Nil for any other value.
@@ -152,10 +173,11 @@ private struct DigitScanner {
     return Int32(fraction)
   }
 
-  /// `Z`, `+01`, `+0100` or `+01:00`, in seconds.
+  /// `Z`, `UTC`, `+01`, `+0100` or `+01:00`, in seconds.
   mutating func zoneOffset() -> Int? {
     if take("Z") || take("z") { return 0 }
     _ = take(" ")
+    if take("U") { return take("T") && take("C") ? 0 : nil }
     let sign = take("+") ? 1 : take("-") ? -1 : 0
     guard sign != 0, let hours = digits(2) else { return nil }
     _ = take(":")

@@ -23,7 +23,9 @@ extension CheckCommand {
     try checker.refuseOthers(than: name)
     let hasParameters = checker.texts.keys.contains { $0 != PlanOption.check.name }
     // The clients of Eddy and Maelstrom write one form, and another form is the fault of a node.
-    let needsAdapter = workload == nil || stored.isImported || hasParameters
+    let needsAdapter =
+      workload == nil || stored.isImported || hasParameters
+      || stored.isMaelstroms && !LineAmbiguity.unusable.entries(in: stored.recording.history).isEmpty
     do throws(OptionError) {
       // Only the options that affect the verdict are read; the others may be Maelstrom's.
       var deciding =

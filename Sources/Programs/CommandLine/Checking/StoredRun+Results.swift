@@ -41,7 +41,11 @@ extension StoredRun {
     var stats = WorkloadRegistry.statsChecker(options)
     stats.demandsSuccess = !isImported
     // Another tool may have faults that Eddy does not understand. Without any, nothing excuses a test whose reads all fail.
-    if result.validity == .unknown, history.indices.allSatisfy({ history.outline(of: $0).isClient }) {
+    if result.validity == .unknown,
+      history.entries(where: { !$0.isClient }).allSatisfy({
+        LineAmbiguity(rawValue: $0.function) == .mixedClients
+      })
+    {
       stats.requiredFunctions = ["read", "get", "poll"]
     }
     return Results(

@@ -1,0 +1,49 @@
+/// A field of an operation, in any format.
+enum OperationField: String {
+  case type, value, key, process, node, time, error, final, index, client
+  case function = "f"
+  case jepsenFinal = "final?"
+  /// Jepsen's mark of an `assign` that starts at the beginning of each log.
+  case seeksBeginning = "seek-to-beginning?"
+  /// What Maelstrom's kafka generator notes for itself.
+  case unseen
+  case pollTime = "poll-ms"
+  /// The stack trace that Jepsen adds to an `error`.
+  case exception
+
+  // The other fields count only in the record of a whole call.
+
+  case start, end, input, output
+  /// Porcupine's names for `start`, `end` and `process`.
+  case call, `return`
+  case clientID = "clientid"
+  /// What request logs call `f` and `type`.
+  case op, status
+
+  /// Letter case is ignored. In the fields of a call, so are separators, as in `start_time` and `Client ID`.
+  init?(name: String) {
+    let lowercased: String = name.lowercased()
+    guard let field = Self(rawValue: lowercased) ?? Self.aliases[lowercased.filter { !"_- ".contains($0) }]
+    else { return nil }
+    self = field
+  }
+
+  private static let aliases: [String: OperationField] = {
+    var aliases: [String: OperationField] = [
+      "startedat": .start, "endedat": .end, "finishedat": .end, "clientid": .clientID, "operation": .op,
+      "function": .op, "outcome": .status,
+    ]
+    for suffix in ["time", "timestamp", "ts", "ms", "us", "ns"] {
+      aliases["start" + suffix] = .start
+      aliases["end" + suffix] = .end
+    }
+    return aliases
+  }()
+
+  /// Whether an object or a table with these fields is meant to hold whole calls.
+  static func describeCall(_ fields: [OperationField?]) -> Bool {
+    func has(_ some: OperationField...) -> Bool { some.contains { fields.contains($0) } }
+    return (has(.start) || has(.call) && has(.return))
+      && (has(.function, .op) || has(.value, .input) && has(.type, .status, .process, .clientID))
+  }
+}
