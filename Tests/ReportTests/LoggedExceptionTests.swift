@@ -1,3 +1,4 @@
+import EddyProgramOutput
 import Expectations
 import TestThreads
 import Testing

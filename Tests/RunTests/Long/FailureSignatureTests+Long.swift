@@ -1,3 +1,4 @@
+import EddyProgramOutput
 import EddyText
 import Skipping
 import Testing
