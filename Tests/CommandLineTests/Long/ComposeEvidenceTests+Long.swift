@@ -79,6 +79,21 @@ extension ComposeEvidenceTests {
       expectContains(text, "It may be hanging")
     }
 
+    @Test func aHealthCheckDoesNotExcuseAJobThatHangsInSomeSeeds() throws {
+      let project = try ProjectFolder(
+        services:
+          "job: {command: bash /p/job, volumes: ['./p:/p:ro'], healthcheck: {test: 'true', interval: 2s}}")
+      try project.write("p/job", "sleep 5; [ $((SRANDOM % 4)) != 0 ] || sleep infinity")
+      for part in 1...2 {
+        _ = try project.eddy("simulate --seeds 1..12 --part \(part)/2 --findings \(part).jsonl")
+      }
+      for command in ["simulate --seeds 1..12", "summary 1.jsonl 2.jsonl"] {
+        let (code, text) = try project.eddy("\(command) --junit out.xml")
+        expectEqual(code, 2, "\(text)")
+        try expectContains(project.text(of: "out.xml"), "The program may be hanging")
+      }
+    }
+
     @Test func aCommandThatNoSeedChoosesKeepsAWholeSweepFromPassing() throws {
       let project = try ProjectFolder(
         services: suite.client,

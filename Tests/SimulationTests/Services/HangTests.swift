@@ -64,4 +64,47 @@ import Testing
     let outcome = try FakeProject(services: ["n0", "n1"], [:]).plan().run(test, on: hosts)
     expectEqual(outcome.results.validity, isServer ? .valid : .unknown)
   }
+
+  private func gaps(ofSweep projects: [FakeProject]) throws -> [String] {
+    var sum = EvidenceSum()
+    for (seed, project) in projects.enumerated() {
+      sum.add(try project.run().results.evidence, notes: [], seed: UInt64(seed))
+    }
+    return sum.gaps(isWhole: true, needsCatalog: false).map(\.text)
+  }
+
+  @Test(arguments: [false, true]) func aJobThatExitsInAnotherSeedIsNoServer(hasHealthCheck: Bool) throws {
+    func project(_ job: FakeProgram) -> FakeProject {
+      var project = FakeProject(
+        services: ["db", "job", "other"],
+        ["job": [job], "other": [.exits(after: 5)], "check-db": [.exits()], "check-job": [.exits()]])
+      if !hasHealthCheck { project.test.composition.services[1].healthCheck = nil }
+      return project
+    }
+    let (finished, hung) = (project(.exits(after: 5)), project(.endless))
+    try expectContains(
+      gaps(ofSweep: [finished, hung]).joined(), "seed 1 reached its time limit before the exit of job")
+    try expectEqual(gaps(ofSweep: [finished, finished]), [])
+    try expectEqual(gaps(ofSweep: [hung, hung]), [])
+  }
+
+  @Test func aServerThatFailsAsAnOptionalDependencyIsNoJob() throws {
+    func project(_ cache: FakeProgram) -> FakeProject {
+      var project = FakeProject(
+        services: ["cache", "job"],
+        ["cache": [cache], "job": [.exits(after: 5)], "check-cache": [.exits()]])
+      project.test.composition.services[1].dependencies = [.init(on: "cache", .healthy, isRequired: false)]
+      return project
+    }
+    try expectEqual(gaps(ofSweep: [project(.exits(1)), project(.endless)]), [])
+  }
+
+  @Test func aHealthCheckDoesNotExcuseAReplicaThatOutlivesItsTwin() throws {
+    var project = FakeProject(
+      services: ["a", "b"],
+      ["a": [.exits(after: 5), .endless], "check-a": [.exits()], "check-b": [.exits()]])
+    project.test.composition.services[1].program = ServiceProgram(["a"])
+    project.test.composition.groups = [ServiceGroup(name: "job", nodes: [0, 1])]
+    try expectContains(project.run().unknownReason, "It may be hanging")
+  }
 }

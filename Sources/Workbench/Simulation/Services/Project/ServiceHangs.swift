@@ -121,7 +121,7 @@ final class ServiceHangs: ProjectPart {
         run.evidence.add(
           Evidence.Item(.exit(service: name, underFaults: underFaults), count: count, need: .allOrNone))
       }
-      if states[node].hasExited { add(underFaults: false, count: 1) }
+      if successfulExit(of: node) != nil { add(underFaults: false, count: 1) }
       if hasExitedEarly(node) { add(underFaults: true, count: 1) }
       guard mayHang(node) else { continue }
       guard !serves(node), let twin = finishedTwin(of: node), !hasFaults || hasExitedEarly(twin) else {
@@ -131,28 +131,35 @@ final class ServiceHangs: ProjectPart {
       let gap: String =
         "\(name) was still running at the time limit, although the same program had exited in \(services[twin].name). "
         + "It may be hanging. If it only needs more time, raise --time-limit."
-        + (test.usesMessages ? "" : " If it is a server, give it a healthcheck.")
+        + (test.usesMessages ? "" : " If it is a server, pass the test's service to --until.")
       run.evidence.add(Evidence.Item(.exit(service: name, underFaults: false), need: .everyRun, gap: gap))
     }
   }
 
+  /// Nil if the program has not ended for good, or has failed, as an optional dependency may.
+  private func successfulExit(of node: Int) -> CommandRun? {
+    guard states[node].hasExited else { return nil }
+    let exit: CommandRun? = run.testRecord.endedServices.last { $0.node == node }
+    return exit?.ending == .exited(code: 0) ? exit : nil
+  }
+
   /// Whether so much time was left that faults should not delay the exit beyond the time limit.
   private func hasExitedEarly(_ node: Int) -> Bool {
-    guard states[node].hasExited, let exit = run.testRecord.endedServices.last(where: { $0.node == node })
-    else { return false }
+    guard let exit = successfulExit(of: node) else { return false }
     return exit.end - run.origin <= options.timeLimit / 4
   }
 
   /// A restart costs a program its progress, and the time limit is meant to cut off a client that has a checker.
   private func mayHang(_ node: Int) -> Bool {
-    guard states[node].isUp, project.mustWork(node), !states[node].hasHealthCheck else { return false }
+    guard states[node].isUp, project.mustWork(node) else { return false }
     if hosts.nextDeadline(of: node) == nil { return true }
     return !project.hasRestarted(node) && CheckerRegistry.checker(options) is NoChecker
   }
 
-  /// The same program may be a client on one node, and a server on another.
+  /// The same program may be a client on one node, and a server on another. Replicas share their health check, so that
+  /// does not tell them apart.
   private func serves(_ node: Int) -> Bool {
-    project.isServer(node) || test.usesMessages && run.network.journal.messageCount > 0
+    hosts.hasAcceptedConnection(node) || test.usesMessages && run.network.journal.messageCount > 0
   }
 
   private func finishedTwin(of node: Int) -> Int? {
