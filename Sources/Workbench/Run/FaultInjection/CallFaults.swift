@@ -31,7 +31,7 @@ struct CallFaults {
   private static let stallsPerSecond = 4.0
   /// From this interval on, a run has room for only a few pauses. They go to whichever node is in a request to another node,
   /// because that node may hold a lease or act on a stale reply.
-  private static let longInterval = Duration.seconds(5)
+  fileprivate static let longInterval = Duration.seconds(5)
   /// The time after a restart in which a follow-up can start.
   static let recoveryTime = Duration.seconds(5)
   /// The time without a packet after which a node counts as idle. A swarm's test commands come more often.
@@ -144,6 +144,11 @@ extension TestOptions {
   /// Whether the random faults of a kind wait for system calls.
   package func startsAtCalls(_ fault: Fault) -> Bool {
     fault == .stall || (callFaultChance > 0 && Self.faultsAtCalls.contains(fault))
+  }
+
+  /// Whether random pauses wait for a request to another node.
+  var hasLongPausesAtCalls: Bool {
+    faults.contains(.pause) && startsAtCalls(.pause) && nemesisInterval >= CallFaults.longInterval
   }
 
   /// Whether any fault waits for a system call.

@@ -30,6 +30,7 @@ extension FaultInjector {
   mutating func followCalls(at now: Instant) {
     if let window = callFaults.nextWindow, window <= now {
       proposeForIdleNodes(at: now)
+      proposeLastPause(at: now)
       callFaults.openWindow(at: now, in: cluster, number: &table.nextNumber)
     }
     while let index = callFaults.timed.firstIndex(where: { $0.start <= now }) {
@@ -54,6 +55,18 @@ extension FaultInjector {
       }
       propose(draw, on: draw.nodes[0], call: nil, at: now)
     }
+  }
+
+  /// Pauses the server that was last active, if the run has had no fault and no later window leaves time for a long pause.
+  private mutating func proposeLastPause(at now: Instant) {
+    guard options.optionalFaults.contains(.atRequests), options.hasLongPausesAtCalls,
+      now + options.nemesisInterval * 2 > end, !table.rows.contains(where: \.source.isInjected),
+      let draw = callFaults.waiting.first(where: { $0.draw.fault == .pause })?.draw
+    else { return }
+    let servers: [Int] = draw.nodes.filter { !cluster.spared.byMostPartitions.contains(cluster.nodes[$0]) }
+    let lastPackets: [Instant] = callFaults.lastPackets
+    let node: Int = servers.max { lastPackets[$0] < lastPackets[$1] } ?? draw.nodes[0]
+    propose(draw, on: node, call: nil, at: now)
   }
 
   /// Starts the fault that has waited for a call. If the table rejects it, it keeps waiting.

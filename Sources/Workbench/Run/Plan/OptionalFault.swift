@@ -11,10 +11,14 @@ package enum OptionalFault: Hashable, Sendable {
   case script
   /// The wait for a system call. A fault of an idle node starts without one.
   case atCalls
+  /// The wait of a long pause for a request to another node, which a busy server may never make. A run that has had no fault
+  /// gets the pause in its last interval.
+  case atRequests
   /// A condition that may have no effect.
   case condition(RunCondition)
 
-  static let all: [OptionalFault] = Fault.random.map { .random($0) } + [.script, .atCalls] + conditions
+  static let all: [OptionalFault] =
+    Fault.random.map { .random($0) } + [.script, .atCalls, .atRequests] + conditions
   private static let conditions: [OptionalFault] = RunCondition.table.filter { $0.effect != nil }.map {
     .condition($0)
   }
@@ -24,12 +28,18 @@ package enum OptionalFault: Hashable, Sendable {
     switch self {
     case .random: .nemesis
     case .script: .fault
-    case .atCalls: .atCalls
+    case .atCalls, .atRequests: .atCalls
     case .condition(let condition): condition.options[0]
     }
   }
 
-  var name: String { if case .random(let fault) = self { fault.rawValue } else { option.name } }
+  var name: String {
+    switch self {
+    case .random(let fault): fault.rawValue
+    case .atRequests: "at-requests"
+    default: option.name
+    }
+  }
 
   /// Whether being optional makes a difference to it in a plan.
   package func matters(to plan: SimulationPlan) -> Bool {
@@ -41,6 +51,7 @@ package enum OptionalFault: Hashable, Sendable {
         && (hasOthers || options.isOneCommand || fault == .stall || fault.mayMeetNoTraffic)
     case .script: !options.script.isEmpty && hasOthers
     case .atCalls: options.faults.contains { $0 != .stall && options.startsAtCalls($0) }
+    case .atRequests: options.hasLongPausesAtCalls
     case .condition(let condition): condition.isSet(in: plan)
     }
   }
