@@ -5,9 +5,15 @@ extension Fingerprint {
   static func configurationDigest(of project: ComposeProject, in directory: String) -> String {
     let composition: Composition = project.test.composition
     let services: [String] = composition.services.map { settings(of: project.withoutShell($0)) }
-    var text: String = "\(services) \(composition.templates) \(project.inputs)"
-    for group in composition.lossGroups { text += " \(group.count) of \(group.members)" }
+    let text: String = "\(services) \(composition.templates) \(project.inputs)" + settings(of: composition)
     return digest(of: text.replacing(directory, with: "."))
+  }
+
+  /// The settings that belong to no single service, as text. Empty by default.
+  static func settings(of composition: Composition) -> String {
+    let losses: [String] = composition.lossGroups.map { " \($0.count) of \($0.members)" }
+    let onDemand: [String] = composition.onDemand.map { " \(composition.services[$0].name) on demand" }
+    return (losses + onDemand).joined()
   }
 
   /// The settings of a service that can change a run, as text.
@@ -20,6 +26,9 @@ extension Fingerprint {
       service.restart, service.restartsWith, service.stop, service.sparedFrom, service.exitIsResult,
       service.disposableVolumes, service.memoryLimit,
     ]
+    // These count only if they are set, so that other projects keep the digests in their findings files.
+    if !service.hasDefaultResolver { fields.append("own resolver") }
+    if service.hasUnknownVolumes { fields.append("unknown volumes") }
     if let previous = service.previous {
       var earlier: ServiceDefinition = service.beforeUpgrade
       earlier.previous = nil

@@ -48,9 +48,13 @@ package struct Fingerprint: Equatable {
     func name(_ path: String) -> String {
       (path + "/").hasPrefix(directory + "/") ? "." + path.dropFirst(directory.count) : path
     }
-    let ignored = (outputs + ["/proc/self/fd/1", "/proc/self/fd/2"]).compactMap {
-      try? FileSystem.realPath($0)
+    // An output may be a symbolic link, which is listed under its own name.
+    let links: [String] = outputs.compactMap { (path: String) -> String? in
+      Paths.real(Paths.folder(of: path)).map { Paths.join($0, path.pathNames.last ?? "") }
     }
+    let ignored: [String] =
+      (outputs + ["/proc/self/fd/1", "/proc/self/fd/2"]).compactMap(Paths.real)
+      + links.filter { FileStatus($0)?.kind == .symbolicLink }
     var budget = byteLimit
     digests = [:]
     let paths: [String] = target.inputPaths + otherPaths

@@ -85,6 +85,8 @@ package struct SweepIdentity {
     // The project's name is usually that of the checkout's directory.
     let containers: [String] = composition.groups.map { "\(composition.name)-\($0.name)-" }
     add("the test commands", "\(composition.templates)")
+    let settings: String = Fingerprint.settings(of: composition)
+    if !settings.isEmpty { add("may_lose or the profiles", settings) }
     for var service in project.versions.map(project.withoutShell) {
       let name: String =
         digests["the settings of \(service.name)"] == nil ? service.name : "the new \(service.name)"

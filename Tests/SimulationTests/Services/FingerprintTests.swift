@@ -28,11 +28,21 @@ import Testing
     edited.append(fingerprint { $0.disposableVolumes = ["data"] })
     edited.append(fingerprint { $0.host.qualifiedNames = ["db.back"] })
     edited.append(fingerprint { $0.previous = PreviousVersion(program: ServiceProgram(["old"])) })
+    edited.append(fingerprint { $0.hasDefaultResolver = false })
+    edited.append(fingerprint { $0.hasUnknownVolumes = true })
     for other in edited {
       expectEqual(other.differences(from: plain), [Fingerprint.configuration])
     }
     let changed = fingerprint { $0.program.environment = [] }
     expectEqual(changed.differences(from: plain), [Fingerprint.configuration])
+  }
+
+  @Test func theSettingsOfTheProjectCount() {
+    let service = ServiceDefinition(name: "db", program: ServiceProgram([]))
+    var compositions: [Composition] = Array(repeating: Composition(name: "fp", services: [service]), count: 3)
+    compositions[1].onDemand = [0]
+    compositions[2].lossGroups = [LossGroup(any: 1, of: ["db"])]
+    expectEqual(compositions.map(Fingerprint.settings), ["", " db on demand", #" 1 of ["db"]"#])
   }
 
   @Test func noSettingIsForgotten() {
@@ -43,8 +53,7 @@ import Testing
     ]
     let counts: [Int] = values.map { Mirror(reflecting: $0).children.count }
     // `hasExplicitRestart` and the names of versions are left out, because they change only messages.
-    // `hasUnknownVolumes` changes only the flags that a swarm chooses. `hiddenPaths` are only those of results.
-    // `hasDefaultResolver` only exempts from random `dns` faults, and would change the fingerprints of stored runs.
+    // `hiddenPaths` are only those of results.
     expectEqual(counts, [18, 7, 3, 9, 6], "Add the new field to Fingerprint.settings")
   }
 }
