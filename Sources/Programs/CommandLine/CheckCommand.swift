@@ -107,8 +107,9 @@ struct CheckCommand: ParsableCommand {
     guard !needsOperations || history.clientEntries.contains(where: { _ in true }) else {
       let reason =
         stored.truncation.map { " \($0)" } ?? stored.interruption.map { " The run was aborted: \($0)" } ?? ""
-      console.report(
-        "Unknown: \(path) has no client operations, so there is nothing to check.\(reason)")
+      let text: String = "\(path) has no client operations, so there is nothing to check.\(reason)"
+      console.report("Unknown: \(text)")
+      reports.write(withoutVerdict: text, console)
       throw ExitCode(.unknown)
     }
     console.show("checking \(history.invocationCount.counted("operation"))")

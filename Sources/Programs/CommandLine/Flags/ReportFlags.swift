@@ -29,12 +29,25 @@ struct ReportFlags: ParsableArguments {
 
   private var paths: [String] { [junit, sarif].compactMap(\.self) }
 
-  var areRegularFiles: Bool {
-    paths.allSatisfy { FileSystem.info(of: $0, followsLink: false)?.isRegular == true }
+  /// The flags without the streams, such as pipes, which take only one copy of a report.
+  var replaceable: ReportFlags {
+    var flags: ReportFlags = self
+    if let junit, !Self.isReplaceable(junit) { flags.junit = nil }
+    if let sarif, !Self.isReplaceable(sarif) { flags.sarif = nil }
+    return flags
   }
 
-  /// Empties the files before runs that may take hours: one that cannot be written is refused, and none of an earlier
-  /// day is taken for today's.
+  /// Whether a path leads to a regular file, and not through a descriptor as `/dev/stdout` does.
+  private static func isReplaceable(_ path: String) -> Bool {
+    guard FileSystem.info(of: path)?.isRegular == true, let directory = Paths.real(Paths.folder(of: path)),
+      directory.path(below: "/proc") == nil
+    else { return false }
+    guard let target = try? FileSystem.targetOfLink(path) else { return true }
+    return isReplaceable(target.isAbsolute ? target : "\(directory)/\(target)")
+  }
+
+  /// Replaces the files with a report of an unfinished run, before runs that may take hours. So one that cannot be written
+  /// is rejected at once, and however the command ends, CI finds neither an earlier pass nor an empty file.
   ///
   /// - Parameter others: The files that the command needs for something else.
   func prepare(sparing others: [String] = []) throws {
@@ -43,19 +56,34 @@ struct ReportFlags: ParsableArguments {
     if let sarif, !others.contains(sarif) { try OutputFormat.sarif.checkReplaceable(sarif, flag: "--sarif") }
     var taken = others
     for path in paths {
-      guard !taken.map(real).contains(real(path)) else {
-        throw FileProblem("\(path) is used twice. Each report needs a separate file.")
-      }
       do throws(Errno) {
         if let end = path.lastIndex(of: "/"), end > path.startIndex {
           try FileSystem.makeDirectories(String(path[..<end]))
         }
-        _ = try FileSystem.open(path, for: .replace)
+        // Only a file that exists has a real path to compare.
+        _ = try FileSystem.open(path, for: .append)
       } catch {
         throw FileProblem("cannot write \(path): \(error)")
       }
+      guard !taken.map(real).contains(real(path)) else {
+        throw FileProblem("\(path) is used twice. Each report needs a separate file.")
+      }
       taken.append(path)
     }
+    replaceable.write(withoutVerdict: "The command was stopped before it had a verdict.", Console())
+  }
+
+  /// Writes the files of a command that has checked nothing.
+  func write(withoutVerdict reason: String, _ console: Console) {
+    write([Self.table(of: ThisProgram.arguments, withoutVerdict: reason)], console)
+  }
+
+  private static func table(of arguments: [String], withoutVerdict reason: String) -> CheckTable {
+    var table = CheckTable()
+    table.title = ThisProgram.command(arguments)
+    table.arguments = arguments
+    table.doubt = reason
+    return table
   }
 
   /// Writes the files. An error, such as a full disk, is reported and changes no exit code.
@@ -92,15 +120,12 @@ struct ReportFlags: ParsableArguments {
   ///
   /// It reads the arguments itself, because the parser may have rejected them.
   static func replaceEarlierReports(in arguments: [String], because error: String) {
-    var table = CheckTable()
-    table.title = ThisProgram.command(arguments)
-    table.arguments = arguments
-    table.doubt = error
+    let table: CheckTable = table(of: arguments, withoutVerdict: error)
     let words = arguments.prefix { $0 != "--" }
     for (flag, format) in [("--junit", OutputFormat.junit), ("--sarif", .sarif)] {
       let separate = zip(words, words.dropFirst()).filter { $0.0 == flag }.map(\.1)
       let joined = words.filter { $0.hasPrefix(flag + "=") }.map { String($0.dropFirst(flag.count + 1)) }
-      for path in separate + joined where FileSystem.info(of: path, followsLink: false)?.isRegular == true {
+      for path in separate + joined where isReplaceable(path) {
         if format.isOwnReport(path) { write([table], as: format, to: path, Console()) }
       }
     }

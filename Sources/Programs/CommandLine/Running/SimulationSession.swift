@@ -147,9 +147,9 @@ struct SimulationSession {
     var explaining: SimulationSession = self
     if !isSweep {
       // The search for causes may be interrupted, so the reports do not wait for it.
-      writeReports(verdict, of: outcome, explained: nil)
-      if command.reports.areRegularFiles {
-        explaining.didExplain = { [verdict, outcome] in writeReports(verdict, of: outcome, explained: $0) }
+      write(command.reports, verdict, of: outcome, explained: nil)
+      explaining.didExplain = { [verdict, outcome] in
+        write(command.reports.replaceable, verdict, of: outcome, explained: $0)
       }
     }
     printOutput(of: outcome)
@@ -161,8 +161,10 @@ struct SimulationSession {
     return ExitCode(verdict)
   }
 
-  private func writeReports(_ verdict: RunVerdict, of outcome: SimulationOutcome, explained: Results?) {
-    command.reports.write(
+  private func write(
+    _ reports: ReportFlags, _ verdict: RunVerdict, of outcome: SimulationOutcome, explained: Results?
+  ) {
+    reports.write(
       verdict, explained: explained, warnings: outcome.results.warnings,
       notes: test.allNotes(on: outcome) + verdict.notes, seed: outcome.plan.options.seed,
       command: outcome.command, arguments: ["simulate"] + outcome.plan.neededArguments, console)

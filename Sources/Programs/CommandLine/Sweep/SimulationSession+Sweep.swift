@@ -66,8 +66,7 @@ extension SimulationSession {
       defer {
         conclusion = conclude()
         pageLine = page.write(conclusion.report)
-        // A pipe takes only one copy.
-        if command.reports.areRegularFiles { command.reports.write([conclusion.table], console) }
+        command.reports.replaceable.write([conclusion.table], console)
         console.report("")
       }
       isConfirmed = try storeFailures(of: sweep, first: replayed, conclusion.table, linkingFrom: &page)
