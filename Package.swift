@@ -195,8 +195,9 @@ let package = Package(
     library(
       "Runner", in: "Workbench/", simulator, system,
       [
-        "EddyCompose", "EddyDigest", "EddyImages", "EddyProcessCluster", "EddyReport", "EddyServices",
-        "EddyStore", "EddyTraffic", "EddyVirtualDisk", "EddyVirtualKernel", "EddyVirtualProcesses",
+        "EddyCompose", "EddyContainers", "EddyDigest", "EddyImages", "EddyProcessCluster", "EddyReport",
+        "EddyServices", "EddyStore", "EddyTraffic", "EddyVirtualDisk", "EddyVirtualKernel",
+        "EddyVirtualProcesses",
       ]),
     // Runs many seeds as jobs, and adds up their results. It parses no flags and prints nothing.
     library(

@@ -23,6 +23,7 @@ final class Overlay {
   private let layer: String
   private let mounts: [(path: String, mount: HostMount)]
   private var layerNames: Set<String> = []
+  private var addedFiles: [(path: String, text: String)] = []
 
   /// - Parameters:
   ///   - source: Its path without links.
@@ -61,6 +62,7 @@ final class Overlay {
     try adopt(file.parentPath)
     try FileSystem.make(preface + file, with: text)
     _ = eddy_file_set_time(preface + file, Self.timeOfAddedFiles)
+    addedFiles.append((file, text))
   }
 
   /// Adds `eddy-ctl` to a directory, if the source has that directory.
@@ -82,7 +84,16 @@ final class Overlay {
   func admitAll() throws(Errno) { try Errno.check(eddy_file_set_mode(preface, 0o755)) }
 
   /// Mounts it. The preface is complete.
-  func mount() throws(Errno) { try mount("", layer: layer) }
+  func mount() throws(Errno) {
+    try mount("", layer: layer)
+    for (directory, upper) in written.parts {
+      try FileOrigin.layer(upper, over: source.path + directory).record(on: stage)
+      for (path, text) in addedFiles {
+        guard let rest = path.path(below: directory) else { continue }
+        try FileOrigin.added(upper + rest, text: text).record(on: stage)
+      }
+    }
+  }
 
   private func mount(_ folder: String, layer: String) throws(Errno) {
     let below = mounts.filter { $0.path != folder && $0.path.path(below: folder) != nil }.map(\.path)

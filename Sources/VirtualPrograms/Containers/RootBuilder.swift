@@ -28,6 +28,8 @@ struct RootBuilder {
   private var targets: [String] = []
   private var readOnly: [String] = []
   private var entries: [MountEntry] = []
+  /// The places of the bind mounts, each with its source on the host.
+  private var binds: [(target: String, source: String)] = []
 
   /// - Parameter layer: The name of the directory for its writable layer.
   init(_ service: ServiceDefinition, layer: String, sharing shared: SharedFiles, on stage: StagingMount)
@@ -159,7 +161,7 @@ extension RootBuilder {
     }
     // Docker leaves an empty directory where a mounted file was missing.
     if FileStatus(root.path + target)?.isDirectory == true { try FileSystem.removeTree(root.path + target) }
-    if FileStatus(root.path + target) == nil { try FileSystem.make(root.path + target) }
+    try makeMountPoint(root.path + target)
     try Errno.check(eddy_mount_bind_read_only(library, root.path + target))
     targets.append(target)
   }
@@ -182,7 +184,8 @@ extension RootBuilder {
     case .volume(let name):
       try ContainerError.when("the volume \(name) cannot be mounted at \(mount.target)") { () throws(Errno) in
         let covered = mount.copiesCoveredFiles ? root.path + target : nil
-        let volume = try shared.volume(name, over: covered, of: service, at: target)
+        let volume = try shared.volume(
+          name, over: covered, showing: hostPath(of: target), of: service, at: target)
         try Errno.check(eddy_mount_bind(volume, root.path + makeFolder(target)))
         for (inner, standIn) in try shared.volumesHidden(in: name, from: service, at: mount.target) {
           try Errno.check(eddy_mount_bind(standIn, root.path + makeFolder(target + inner)))
@@ -194,11 +197,12 @@ extension RootBuilder {
         let file = try stage.newFolder() + "/content"
         try FileSystem.make(file, with: text)
         try Errno.check(eddy_file_set_mode(file, mode))
-        if FileStatus(root.path + target) == nil { try FileSystem.make(root.path + target) }
+        try makeMountPoint(root.path + target)
         try Errno.check(eddy_mount_bind(file, root.path + target))
       }
     case .path(let path):
       try add(path, at: target, named: "\(path) cannot be mounted at \(mount.target)")
+      binds.append((target, RootFolder(Paths.real(path) ?? path).path))
     }
     targets.append(target)
     let options = mount.isReadOnly ? "ro,relatime" : "rw,relatime"
@@ -223,11 +227,27 @@ extension RootBuilder {
       let copy = isDevice ? nil : try shared.copy(of: real)
       if status.isDirectory {
         try FileSystem.makeDirectories(place)
-      } else if FileStatus(place) == nil {
-        try FileSystem.make(place)
+      } else {
+        try makeMountPoint(place)
       }
       try Errno.check(copy.map { eddy_mount_bind($0, place) } ?? eddy_mount_bind_read_only(real, place))
     }
+  }
+
+  /// The host's path of what the root shows at a path without links.
+  private func hostPath(of path: String) -> String {
+    for (target, source) in binds.reversed() {
+      if let rest = path.path(below: target) { return source + rest }
+    }
+    return files.source.path + path
+  }
+
+  /// Creates an empty file, unless there is a file.
+  private func makeMountPoint(_ place: String) throws(Errno) {
+    guard FileStatus(place) == nil else { return }
+    try FileSystem.make(place)
+    guard let status = FileStatus(place) else { return }
+    try FileOrigin.mountPoint(stamp: FileOrigin.stamp(of: status)).record(on: stage)
   }
 
   /// Returns its path in the root without links.

@@ -31,7 +31,12 @@ final class SharedFiles {
   /// The folder of a volume. The first folder with files that it covers is copied into it.
   ///
   /// A volume that one service writes is among that service's, at the path that it has there, and so on its disk.
-  func volume(_ name: String, over covered: String?, of service: ServiceDefinition, at target: String)
+  ///
+  /// - Parameter original: The directory of the host that the covered one shows.
+  func volume(
+    _ name: String, over covered: String?, showing original: String, of service: ServiceDefinition,
+    at target: String
+  )
     throws(Errno) -> String
   {
     let path = volumes[name] ?? place(ofVolume: name)
@@ -42,7 +47,9 @@ final class SharedFiles {
     }
     let isTemporary = service.files.image == nil && Self.temporaryFolders.contains(target)
     try Errno.check(isTemporary ? eddy_file_resemble(path, covered) : eddy_file_copy(covered, path))
-    if (try? FileSystem.entries(of: path)) != [] { filledVolumes.insert(name) }
+    guard (try? FileSystem.entries(of: path)) != [] else { return path }
+    filledVolumes.insert(name)
+    if !isTemporary { try FileOrigin.copy(path, of: original).record(on: stage) }
     return path
   }
 
@@ -132,6 +139,7 @@ final class SharedFiles {
     guard isFolder else {
       _ = try FileSystem.open(source, for: .read)
       try Errno.check(eddy_file_copy(source, layer))
+      try FileOrigin.copy(layer, of: source).record(on: stage)
       return layer
     }
     let folder = try Overlay(source, layer: layer, on: stage)

@@ -38,6 +38,7 @@ final class StagingMount {
     folder = try ContainerError.when("the directory \(given) cannot be created") { () throws(Errno) in
       try? FileSystem.removeTree(given + "/@work")
       try FileSystem.makeDirectories(given + "/@work/stage")
+      try FileOrigin.begin(in: given)
       return try FileSystem.realPath(given)
     }
     (path, layers) = (folder + "/@work/stage", folder)

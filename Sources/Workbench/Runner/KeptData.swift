@@ -2,7 +2,7 @@ import EddyEventLoop
 import EddyProcess
 import EddyVirtualDisk
 
-/// The files of a failing run's nodes, from the end of the run until the run is stored.
+/// The files that a failing run's nodes have written, from the end of the run until the run is stored.
 package final class KeptData {
   /// What a copy contains.
   package struct Summary {
@@ -67,9 +67,10 @@ package final class KeptData {
     return summary
   }
 
-  /// The regular files and the links, by their relative paths, in the order in which they are copied.
+  /// The regular files and the links whose content the run has written, by their relative paths, in the order in which they are copied.
   private func entries(below root: String, _ summary: inout Summary) -> [(name: String, status: FileStatus)] {
     var found: [(name: String, status: FileStatus)] = []
+    var originals = OriginalFiles(in: root)
     var directories = [""]
     while let parent = directories.popLast() {
       guard found.count < Self.entryLimit else {
@@ -90,7 +91,12 @@ package final class KeptData {
           continue
         }
         if status.isDirectory { directories.append(name + "/") }
-        if status.isRegular || status.kind == .symbolicLink { found.append((name, status)) }
+        guard status.isRegular || status.kind == .symbolicLink else { continue }
+        switch originals.content(of: "\(root)/\(name)", status) {
+        case .written: found.append((name, status))
+        case .unknown: summary.failed.append(name)
+        case .original: break
+        }
       }
     }
     func rank(_ entry: (name: String, status: FileStatus)) -> (Int, Int, String) {
@@ -108,7 +114,7 @@ package final class KeptData {
     // Without root, each top-level directory has its own layer, such as `files@tmp`.
     let path = (names[1].split(separator: "@").dropFirst().map(String.init) + names.dropFirst(2)).joined(
       separator: "/")
-    return ["tmp/eddy-output", "usr/lib/libvoidstar.so"].contains(path)
+    return ["tmp/eddy-output", "usr/local/bin/eddy-ctl"].contains(path)
   }
 
   private static func isInVolume(_ name: String) -> Bool {

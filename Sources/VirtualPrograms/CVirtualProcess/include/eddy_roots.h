@@ -50,5 +50,8 @@ int32_t eddy_file_make_whiteout(const char *path);
 /// Whether this user may look up names in a folder.
 bool eddy_folder_may_enter(const char *path);
 
+/// Whether a directory of a writable layer hides the lower ones, because it was removed and created again.
+bool eddy_directory_is_opaque(const char *path);
+
 #pragma clang assume_nonnull end
 #endif

@@ -18,6 +18,7 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 // MARK: Mounts
@@ -218,3 +219,10 @@ int32_t eddy_file_set_time(const char *path, int64_t seconds) {
 int32_t eddy_file_make_whiteout(const char *path) { return (int32_t)eddy_result_of(mknod(path, S_IFCHR, 0)); }
 
 bool eddy_folder_may_enter(const char *path) { return access(path, X_OK) == 0; }
+
+bool eddy_directory_is_opaque(const char *path) {
+  char value;
+  return (lgetxattr(path, "trusted.overlay.opaque", &value, 1) == 1 ||
+          lgetxattr(path, "user.overlay.opaque", &value, 1) == 1) &&
+         value == 'y';
+}
