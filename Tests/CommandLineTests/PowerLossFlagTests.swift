@@ -30,6 +30,7 @@ import Testing
         "Add {dir} to the program's arguments"
       ),
       ("test \(program) --nemesis kill,power-loss -- {dir}", "power-loss is not supported in real time"),
+      ("simulate \(program) --nemesis power-loss", "power-loss requires a simulated disk"),
       ("simulate -w kafka --nemesis wipe", "built-in kafka nodes store nothing on disk"),
       ("simulate -w lin-kv --nemesis wipe --no-disk", "--no-disk disables disks"),
       ("simulate \(program) --disk-faults fail", "Add {dir} to the program's arguments"),
@@ -54,9 +55,9 @@ import Testing
     let node = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Nodes/clocks.py")
     let (code, text) = try eddy(
       words("simulate -w echo --node-count 1 --time-limit 12 --uptime 90 --log-stderr")
+        + (arguments.isEmpty ? ["--no-disk"] : [])
         + ["--store", store.path, "--bin", node.path, "--fault", "\(fault) n0 2..9.2", "--"] + arguments)
     expectEqual(code, 0, "\(text)")
-    expectEqual(text.contains("discard no writes"), arguments.isEmpty, "\(text)")
     let starts = text.split(separator: "\n").filter { $0.contains("clocks ") }.map {
       $0.split(separator: " ").suffix(4).compactMap { Int($0) }
     }
@@ -103,7 +104,7 @@ import Testing
     .needsPtrace,
     arguments: [
       "-w lin-kv --no-disk --nemesis power-loss", "-w broadcast --no-disk --nemesis power-loss",
-      "-w kafka --nemesis power-loss", "\(program) --nemesis power-loss",
+      "-w kafka --nemesis power-loss", "\(program) --nemesis power-loss --no-disk",
     ])
   func aNodeWithoutADiskCanLosePower(flags: String) throws {
     let plan = try plans(flags, seeds: 1...1)[0]

@@ -116,7 +116,8 @@ package struct ComposeProject {
     var test = test
     let hasInactive: Bool = plan.options.controlNeeds.contains(.profiles)
     if !hasInactive { test.obtainable.append(.profiles) }
-    let allowsDisks: Bool = test.composition.hasVolumes && !plan.programFlags.contains("--no-disk")
+    test.rebootsWithoutDisks = plan.programFlags.contains("--no-disk")
+    let allowsDisks: Bool = test.composition.hasVolumes && !test.rebootsWithoutDisks
     if allowsDisks, plan.disks == nil { test.obtainable.append(.disk) }
     return test
   }

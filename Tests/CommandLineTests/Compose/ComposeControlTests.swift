@@ -68,14 +68,13 @@ import Testing
     expectContains(log, order)
   }
 
-  @Test func `a power loss by the test conflicts with --no-disk`() throws {
+  @Test func `a power loss by the test only reboots the host under --no-disk`() throws {
     let project = try makeProject()
     try project.writeScript("run", "eddy-ctl fault power-loss db")
     let result = try project.eddy("simulate compose.yaml --run 'client: /run.sh' --no-disk")
-    expectNotEqual(result.code, 0, "\(result.text)")
-    expectContains(result.text, "Remove --no-disk")
+    expectEqual(result.code, 0, "\(result.text)")
     let replay = try project.eddy("replay").text
-    expectContains(replay, "Remove --no-disk")
+    expectLacks(replay, "--ctl-needs")
     expectContains(replay, "The replay matches")
   }
 }

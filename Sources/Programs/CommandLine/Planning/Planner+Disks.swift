@@ -25,7 +25,7 @@ extension Planner {
     }
   }
 
-  var diskAdvice: String {
+  private var diskAdvice: String {
     target.kind == .compose
       ? "Only volumes are on a simulated disk, so mount a volume for the service's data"
       : "Add {dir} to the program's arguments, as in '-- {dir}', and store its files in that directory"
@@ -37,7 +37,7 @@ extension Planner {
     return promise.isDurable || plan.options.workload == HandlerRegistry.own?.workload
   }
 
-  /// Rejects disk flags that would do nothing, and wipes that would only be kills.
+  /// Rejects disk flags that would do nothing, and faults that would lose no data unless the user has asked for that.
   func checkDisks(of plan: SimulationPlan) throws(OptionError) {
     let isBuiltIn = target.kind == .builtIn
     try checkContainerFaults(of: plan.options)
@@ -70,6 +70,11 @@ extension Planner {
             """
         )
       }
+    }
+    // A program may store its data where no power loss reaches it, and would then pass without a test.
+    if !isBuiltIn, plan.options.has(.powerLoss), !target.hasDataDirectories, !flags.simulation.noDisk {
+      throw OptionError(
+        "power-loss requires a simulated disk. \(diskAdvice). To only reboot hosts, pass --no-disk")
     }
     guard let disks = plan.disks else { return }
     if !isBuiltIn, !target.hasDataDirectories {

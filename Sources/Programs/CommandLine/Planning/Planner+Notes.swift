@@ -40,14 +40,8 @@ extension Planner {
     if target.kind == .builtIn {
       return promise.notes(on: plan, areModelsGiven: flags.run.consistencyModels != nil)
     }
-    var notes: [Diagnostic] = []
-    if plan.options.has(.powerLoss), !target.hasDataDirectories {
-      let text: String =
-        "The power losses only reboot hosts, and discard no writes, because no node has a simulated disk. \(diskAdvice)."
-      notes.append(.warning(.plan, text))
-    }
-    guard let composition = target.project?.test.composition else { return notes }
-    notes = composition.notes + notes
+    guard let composition = target.project?.test.composition else { return [] }
+    let notes: [Diagnostic] = composition.notes
     if flags.project.suite != nil || runsCommandAlone { return notes }
     if !flags.project.run.isEmpty, outcome.hasFailedByConnectionError {
       let advice: String =

@@ -19,6 +19,8 @@ package struct ServiceTest {
   package var isOnlySetup = false
   /// What the run lacks and another start can have. The run ends at the first call that needs one of them.
   package var obtainable: [ControlNeed] = []
+  /// Whether the user has asked for a run without disks, in which a power loss only reboots a host.
+  package var rebootsWithoutDisks = false
   /// The assertions that the source files of the services declare.
   package var declarations: [Observation] = []
   /// What is known before any run, such as a list of assertions that could not be made.

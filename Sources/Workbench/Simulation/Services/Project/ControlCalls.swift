@@ -162,10 +162,10 @@ final class ControlCalls: ProjectPart {
       if record.victims == [services[call.node].name], record.fault.endsNodes || record.fault == .pause {
         throw problem(withCaller: call.node)
       }
-      if record.fault == .powerLoss, !run.hasSimulatedDisks {
+      if record.fault == .powerLoss, !run.hasSimulatedDisks, !test.rebootsWithoutDisks {
         try require(.disk)
-        let advice = test.composition.hasVolumes ? "Remove --no-disk" : "Mount a volume"
-        throw ControlCommand.Problem("power-loss requires a simulated disk. \(advice)")
+        throw ControlCommand.Problem(
+          "power-loss requires a simulated disk. Mount a volume. To only reboot the host, pass --no-disk")
       }
     }
     return project.actions.inject(records)
