@@ -221,7 +221,9 @@ extension Planner {
   {
     try PlanOption.all.filter { !$0.scope.targets.contains(kind) }.compactMap { option in
       guard let text = texts.removeValue(forKey: option.name) else { return nil }
-      if option.scope.isStrict, !isLenient, text != option.standard {
+      // A run must not pass without a check that the user has asked for.
+      let isCheck: Bool = option.name == PlanOption.availability.name
+      if option.scope.isStrict, !isLenient || isCheck, text != option.standard {
         throw ValidationError("--\(option.name) \(option.scope.purpose)")
       }
       return option.warning(because: option.scope.purpose)

@@ -104,7 +104,13 @@ extension RunningProject {
   var timeOfLastCheck: Instant? {
     if checksOnlyHealth { return run.now }
     let record: TestRecord = run.testRecord
-    let ended: [CommandRun] = record.commands + record.endedServices.filter { $0.node == test.until }
+    // Without a checker, the exit of a program of --bin is its result.
+    let areExitsResults: Bool = test.usesMessages && options.check.name == nil
+    let ended: [CommandRun] =
+      record.commands
+      + record.endedServices.filter {
+        $0.node == test.until || areExitsResults && $0.ending == .exited(code: 0)
+      }
     var times: [Instant] = ended.filter { $0.ending != .killed }.map(\.end)
     // A fault may end a program at the instant at which it starts.
     for failed in record.commands + record.endedServices where failed.failure != nil {
