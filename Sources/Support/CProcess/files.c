@@ -133,6 +133,8 @@ int32_t eddy_make_executable(const char *path) {
   return (int32_t)eddy_result_of(chmod(path, (file.st_mode & 07777) | (file.st_mode & 0444) >> 2));
 }
 
+int32_t eddy_set_permissions(const char *path, uint32_t mode) { return (int32_t)eddy_result_of(chmod(path, mode)); }
+
 int32_t eddy_may_execute(const char *path) {
   struct stat file;
   if (stat(path, &file) < 0) return -errno;

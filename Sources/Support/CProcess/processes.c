@@ -34,7 +34,7 @@ void eddy_become_program(const eddy_command *command, pid_t parent) {
   eddy_reset_signals();
   // Marked rather than closed: the failure pipe must stay open until exec succeeds.
   if (eddy_close_others_on_exec() < 0) return;
-  execv(command->path, (char *const *)command->arguments);
+  execve(command->path, command->arguments, command->environment != NULL ? command->environment : eddy_environment());
 }
 
 static void reap(pid_t pid) {

@@ -228,6 +228,10 @@ package enum FileSystem {
   }
 
   /// Runs `fill` on a buffer for a path and returns the string it wrote there.
+  package static func setPermissions(_ mode: UInt32, of path: String) throws(Errno) {
+    try Errno.check(eddy_set_permissions(path, mode))
+  }
+
   private static func string(_ fill: (UnsafeMutablePointer<CChar>) -> Int32) throws(Errno) -> String {
     var buffer = [CChar](repeating: 0, count: Int(EDDY_PATH_CAPACITY))
     let length = buffer.withUnsafeMutableBufferPointer { fill($0.baseAddress!) }
@@ -245,6 +249,13 @@ extension Descriptor {
   @discardableResult
   public borrowing func seek(backFromEnd count: Int) throws(Errno) -> Int {
     Int(try Errno.check(eddy_seek_back(number, Int64(count))))
+  }
+
+  /// Reads at an offset in bytes, without moving the file's own. Returns the number of bytes read.
+  package borrowing func read(into buffer: UnsafeMutableRawBufferPointer, at offset: Int) throws(Errno) -> Int
+  {
+    guard let start = buffer.baseAddress else { return 0 }
+    return Int(try Errno.check(eddy_fs_read_at(number, start, buffer.count, Int64(offset))))
   }
 
   /// Gives the blocks of a part of the file, in bytes, back to the disk. The file stays as long as it is.

@@ -8,17 +8,35 @@ package struct Launch {
   private let words: [String]
   private let workingDirectory: String?
   private let host: HostSpace?
+  private let variables: [String: String]
 
   /// - Parameters:
   ///   - name: The name that the program is told; nil for `path`.
   ///   - workingDirectory: The directory in which the program starts; nil for this process's own.
   ///   - host: The host on which the program runs; nil for this process's own.
+  ///   - variables: Environment variables that the program gets beside or instead of this process's.
   package init(
     _ path: String, _ arguments: [String], name: String? = nil, workingDirectory: String? = nil,
-    host: HostSpace? = nil
+    host: HostSpace? = nil, variables: [String: String] = [:]
   ) {
     (self.path, self.workingDirectory, self.host) = (path, workingDirectory, host)
     words = [name ?? path] + arguments
+    self.variables = variables
+  }
+
+  /// Calls `body` with the program's environment. Inherited entries are not copied, because they need not be UTF-8.
+  private func withEnvironment(_ body: (UnsafePointer<UnsafeMutablePointer<CChar>?>?) -> Int32) -> Int32 {
+    guard !variables.isEmpty else { return body(nil) }
+    var entries: [UnsafeMutablePointer<CChar>?] = []
+    let inherited = eddy_environment()
+    var index = 0
+    while let entry = inherited[index] {
+      if variables[String(String(cString: entry).prefix { $0 != "=" })] == nil { entries.append(entry) }
+      index += 1
+    }
+    return withArgumentVector(variables.map { "\($0.key)=\($0.value)" }.sorted()) { added in
+      body(entries + UnsafeBufferPointer(start: added, count: variables.count + 1))
+    }
   }
 
   /// Calls `body` with the command that starts the program with these descriptors as its standard streams.
@@ -28,10 +46,13 @@ package struct Launch {
     withArgumentVector(words) { words in
       withArgumentVector([path] + (workingDirectory.map { [$0] } ?? [])) { paths in
         withUnsafePointer(to: host?.space ?? eddy_host_space()) { space in
-          var command = eddy_command(
-            path: paths[0]!, arguments: words, working_directory: paths[1], standard_input: input,
-            standard_output: output, standard_error: errors, host: host == nil ? nil : space)
-          return body(&command)
+          withEnvironment { entries in
+            var command = eddy_command(
+              path: paths[0]!, arguments: words, working_directory: paths[1], standard_input: input,
+              standard_output: output, standard_error: errors, host: host == nil ? nil : space,
+              environment: entries)
+            return body(&command)
+          }
         }
       }
     }

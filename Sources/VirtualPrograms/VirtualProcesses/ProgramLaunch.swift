@@ -86,7 +86,7 @@ extension ProgramLaunch {
   private static let locale = "C.UTF-8"
 
   /// The variable that has the names of those that are given.
-  private static let givenNames = "EDDY_ENV"
+  static let givenNames = "EDDY_ENV"
 
   /// LeakSanitizer needs ptrace, so under Eddy it would fail every program that is built with AddressSanitizer.
   static func disablingLeakSanitizer(in environment: [String]) -> [String] {

@@ -53,10 +53,12 @@ final class NodeProcess {
   ///
   /// - Parameters:
   ///   - host: Where it runs; nil for this process's own host.
+  ///   - variables: Environment variables that it gets beside those of this process.
   ///   - logPath: The file to which the program's standard error is appended.
   ///   - onLogLine: Called with each line of standard error, without its newline.
   init(
-    _ program: Program, host: HostSpace? = nil, logPath: String, on loop: EventLoop,
+    _ program: Program, host: HostSpace? = nil, variables: [String: String] = [:], logPath: String,
+    on loop: EventLoop,
     onLogLine: ((UnsafeRawBufferPointer) -> Void)? = nil, handler: @escaping (Event) -> Void
   ) throws(Errno) {
     let inputPipe = try Pipe()
@@ -64,14 +66,17 @@ final class NodeProcess {
     let log = try FileSystem.open(logPath, for: .append)
     self.loop = loop
     self.handler = handler
+    let launch = Launch(
+      program.path, program.arguments, workingDirectory: Self.workingDirectory, host: host,
+      variables: variables)
     if let onLogLine {
       let errorPipe = try Pipe()
-      child = try Self.start(program, host, inputPipe.readEnd, outputPipe.writeEnd, errorPipe.writeEnd)
+      child = try Self.start(launch, inputPipe.readEnd, outputPipe.writeEnd, errorPipe.writeEnd)
       input = try BufferedOutput(inputPipe.writeEnd, on: loop)
       errors = try copy(errorPipe.readEnd, to: LogFile(log), onLogLine)
     } else {
       // The program writes to its log directly.
-      child = try Self.start(program, host, inputPipe.readEnd, outputPipe.writeEnd, log)
+      child = try Self.start(launch, inputPipe.readEnd, outputPipe.writeEnd, log)
       input = try BufferedOutput(inputPipe.writeEnd, on: loop)
     }
     output = try read(outputPipe.readEnd)
@@ -86,12 +91,11 @@ final class NodeProcess {
   }
 
   private static func start(
-    _ program: Program, _ host: HostSpace?, _ input: borrowing Descriptor, _ output: borrowing Descriptor,
+    _ launch: Launch, _ input: borrowing Descriptor, _ output: borrowing Descriptor,
     _ error: borrowing Descriptor
   ) throws(Errno) -> KeptProgram {
     try KeptProgram(
-      Launch(program.path, program.arguments, workingDirectory: workingDirectory, host: host),
-      standardInput: input,
+      launch, standardInput: input,
       standardOutput: output, standardError: error)
   }
 
@@ -133,7 +137,10 @@ final class NodeProcess {
   /// The beginning of the program's last output line, if the line has no newline; otherwise empty.
   var unfinishedLine: [UInt8] { output?.unfinishedLine(atMost: 1000) ?? [] }
 
-  /// The length of that line so far, in bytes.
+  /// The text after the last newline of each pipe, in full.
+  var unfinishedLines: [[UInt8]] { [output, errors].compactMap { $0?.unfinishedLine(atMost: .max) } }
+
+  /// The length of ``unfinishedLine`` so far, in bytes.
   var unfinishedCount: Int { output?.unfinishedCount ?? 0 }
 }
 

@@ -36,8 +36,7 @@ public final class ProcessCluster {
   private let logDirectory: String
   /// One for each node.
   private var logs: [BoundedLog]
-  /// Empty if the nodes log through pipes.
-  private let tails: [LogTail]
+  private let outputs: [NodeOutput]
   private let dataDirectory: String?
   private let onLogLine: ((_ node: String, UnsafeRawBufferPointer) -> Void)?
   // Every message uses these properties, and no access is open during a call of another method.
@@ -72,7 +71,12 @@ public final class ProcessCluster {
     self.program = program
     self.logDirectory = logDirectory
     logs = run.options.nodes.map { BoundedLog(path: "\(logDirectory)/\($0).log") }
-    tails = run.needsLogsAtOnce || onLogLine != nil ? [] : logs.map { LogTail(path: $0.path) }
+    let usesPipes: Bool = run.needsLogsAtOnce || onLogLine != nil
+    outputs = logs.enumerated().map { node, log in
+      NodeOutput(
+        node: node, of: run, logPath: usesPipes ? nil : log.path,
+        eventDirectory: "\(logDirectory)/.output-\(node)", on: loop)
+    }
     self.dataDirectory = dataDirectory
     self.loop = loop
     self.onLogLine = onLogLine
@@ -194,7 +198,6 @@ extension ProcessCluster {
       if let line = process?.unfinishedLine, !line.isEmpty { run.noteUnfinishedLine(line, of: node) }
     }
     killAll()
-    for node in logs.indices { readLog(of: node) }
     // A log that cannot be written anew keeps its gap.
     for log in logs { try? log.finish() }
     onEnd.take()?()
@@ -226,6 +229,7 @@ extension ProcessCluster {
 
   private func kill(_ node: Int) {
     guard let process = nodes[node].take() else { return }
+    for line in process.unfinishedLines { outputs[node].take(unfinishedLine: line) }
     process.kill()
     killed[node] = process
   }
@@ -242,8 +246,9 @@ extension ProcessCluster {
     }
   }
 
-  /// Waits until the processes of a node that was killed have ended, at most until `deadline`.
+  /// Waits until the processes of a node that was killed have ended, at most until `deadline`. Reads their last output.
   private func awaitEnd(of node: Int, until deadline: Instant) {
+    defer { outputs[node].finish() }
     guard let process = killed[node].take(), !process.waitForEnd(until: deadline) else { return }
     let id = process.processID.map { " (process \($0))" } ?? ""
     leftBehind.append(run.options.nodes[node] + id)
@@ -261,12 +266,17 @@ extension ProcessCluster {
       return fail(
         .notStarted(reason: "cannot create the directory \(dataDirectory ?? "")/\(name): \(error)"), node)
     }
-    readLog(of: node)
     run.noteStart(of: node)
+    let variables: [String: String]
+    do throws(Errno) {
+      variables = try outputs[node].begin()
+    } catch {
+      return fail(.notStarted(reason: "cannot create a file in \(logDirectory): \(error)"), node)
+    }
     do throws(Errno) {
       nodes[node] = try NodeProcess(
-        program, host: hosts?.host(of: node), logPath: logPath(name), on: loop,
-        onLogLine: tails.isEmpty ? { [weak self] in self?.take(logLine: $0, of: node) } : nil,
+        program, host: hosts?.host(of: node), variables: variables, logPath: logPath(name), on: loop,
+        onLogLine: outputs[node].logsThroughPipe ? { [weak self] in self?.take(logLine: $0, of: node) } : nil,
         handler: { [weak self] in self?.handle($0, from: node) })
     } catch {
       fail(.notStarted(reason: error.explanation(ofStarting: program.path)), node)
@@ -284,6 +294,7 @@ extension ProcessCluster {
 
   private func handle(_ event: NodeProcess.Event, from node: Int) {
     switch event {
+    case .line(let line) where EventLine.isEvent(line): outputs[node].take(event: line)
     case .line(let line): run.receive(line, from: node, at: loop.now)
     case .overlong(let length):
       fail(.overlongLine(length: length, limit: NodeProcess.maximumLineLength), node)
@@ -293,7 +304,7 @@ extension ProcessCluster {
         run.warnOnce(.warning(.uncleanShutdown, text, about: run.options.nodes[node]))
       }
       kill(node)
-      readLog(of: node)
+      outputs[node].read()
       run.noteTermination(of: node, at: loop.now)
     case .closed(let stream): fail(.closed(stream: stream.rawValue), node)
     case .notStarted(let reason): fail(.notStarted(reason: reason), node)
@@ -333,7 +344,7 @@ extension ProcessCluster {
       return settleAtEndOfTurn()
     }
     for node in logs.indices {
-      readLog(of: node)
+      outputs[node].read()
       guard let size = logs[node].shorten(to: run.limits.logFiles / logs.count) else { continue }
       // The file system cannot give up a part of a file.
       fail(.log(bytes: size, limit: run.limits.logFiles), node)
@@ -342,27 +353,10 @@ extension ProcessCluster {
   }
 
   private func take(logLine line: UnsafeRawBufferPointer, of node: Int) {
-    run.noteLogLine(line, of: node, at: loop.now)
+    outputs[node].take(logLine: line)
     onLogLine?(run.options.nodes[node], line)
     // The line may have triggered a fault.
     if !run.isFinished { settleAtEndOfTurn() }
-  }
-
-  /// The number of bytes at the start of each log in which the first Raft state line must be.
-  private static let searchedLogLength = 4 << 20
-
-  /// Passes the new lines of a log file to the run, which looks for Raft state lines.
-  private func readLog(of node: Int) {
-    guard !tails.isEmpty else { return }
-    let tail = tails[node]
-    func isSearching() -> Bool { run.hasRaftStates || tail.offset < Self.searchedLogLength }
-    do throws(Errno) {
-      try tail.read(while: isSearching) {
-        run.noteLogLine($0, of: node, at: loop.now)
-      }
-    } catch {
-      run.noteUnreadableLog(of: node, "\(error)")
-    }
   }
 
   private func logPath(_ node: String) -> String { "\(logDirectory)/\(node).log" }

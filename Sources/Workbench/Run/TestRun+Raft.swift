@@ -24,6 +24,7 @@ extension TestRun {
 
   /// Takes a line that a node has logged.
   package func noteLogLine(_ line: UnsafeRawBufferPointer, of node: Int, at time: Instant) {
+    noteFailures(inLogLine: line, of: node)
     // Events before the start of the nemesis wait in the observer.
     guard context.raft.take(line, from: node, at: time), nemesis != nil else { return }
     let events = context.raft.takeEvents(at: time)

@@ -56,6 +56,7 @@ public final class TestRun {
   /// given has its number as `id`. To be set before the run begins.
   @exclusivity(unchecked) package var hasPrograms = false
   @exclusivity(unchecked) var oddLines = OddLines()
+  var loggedFailures = LoggedFailures()
   /// A sentence about a node whose last line is a reply without a newline; nil if there is none.
   var unfinishedReply: Diagnostic?
   /// A sentence of the driver about a node, which may explain requests without replies.

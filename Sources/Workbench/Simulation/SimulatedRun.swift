@@ -156,10 +156,8 @@ public final class SimulatedRun {
 
   /// Adds what only the hosts of the nodes know.
   private func addEvidence() {
-    for (node, name) in run.options.nodes.enumerated() {
-      guard let reason = nodes.reasonForLostLines(of: node) else { continue }
-      let gap = "assertions from \(name) may have been lost: \(reason)."
-      run.addGap(.sdk, "output of \(name)", need: .everyRun, gap)
+    for node in run.options.nodes.indices {
+      if let reason = nodes.reasonForLostLines(of: node) { run.noteLostLines(of: node, reason) }
     }
     if let disks { run.addEvidence(of: disks, switches: diskFaultSwitches) }
     if run.options.raft.requires(.smallDirectory) {

@@ -92,6 +92,8 @@ typedef struct {
   int32_t standard_input, standard_output, standard_error;
   /// The host on which the child runs; null for the parent's own.
   const eddy_host_space *_Nullable host;
+  /// Entries NAME=VALUE, ended by a null pointer; null for the parent's own.
+  char *_Nullable const *_Nullable environment;
 } eddy_command;
 
 /// A child: its process id, which is its process group's too, and a descriptor of it.
@@ -265,6 +267,9 @@ int32_t eddy_link(const char *target, const char *path);
 
 /// Lets everybody who may read the file execute it.
 int32_t eddy_make_executable(const char *path);
+
+/// chmod(2).
+int32_t eddy_set_permissions(const char *path, uint32_t mode);
 
 /// 0 if this process may execute the file, else the reason why not; EISDIR for a directory.
 int32_t eddy_may_execute(const char *path);

@@ -92,9 +92,10 @@ final class TracedNode {
     random = SeededGenerator(seed: seed)
     power = PowerSupply(seed: seed)
     let host = TracedHost(shared)
-    let eventFile = namespaces?.outputDirectory.flatMap {
+    var eventFile = namespaces?.outputDirectory.flatMap {
       try? EventFile(in: $0, seenAs: setup.services == nil ? EDDY_OUTPUT_FOLDER : EDDY_SERVICE_OUTPUT)
     }
+    if eventFile == nil, setup.services == nil { eventFile = try? EventFile.temporary() }
     sockets = TracedSockets(host, namespaces, shared, node: number)
     kernel = Kernel(host: host, sockets: sockets, node: number, hosts: setup.hosts)
     scheduler = Scheduler(setup.order, seed: random.next())
@@ -165,10 +166,8 @@ final class TracedNode {
   }
 
   private func reportMissingIsolation(_ namespaces: Namespaces?) {
-    if output.eventFile == nil, setup.stdout == .mixed {
-      kernel.warn(
-        "sdk.jsonl is unavailable without namespaces, so Eddy reads only lines on standard output",
-        about: "no-sdk-file")
+    if output.eventFile == nil, setup.services == nil {
+      report(NodeEvent(.lostLines, "sdk.jsonl could not be created in /tmp"))
     }
     if namespaces == nil {
       kernel.didFindNondeterminism(

@@ -1,8 +1,8 @@
 import CEddyVirtualProcess
 import EddyEventLoop
 import EddyProcess
+import EddyRun
 import EddyVirtualDisk
-import EddyWire
 
 /// The file into which a node's programs write their assertions, operations and other events.
 ///
@@ -15,6 +15,8 @@ final class EventFile {
 
   /// The directory as this process reaches it, and as the programs see it.
   private let directory: (outer: String, inner: String)
+  /// Whether the directory is removed with this object.
+  private var isTemporary = false
   private let openDirectory: Descriptor
   private let path: String
   private var current: (file: RealFile, id: FileID?)
@@ -38,13 +40,28 @@ final class EventFile {
     openDirectory = try FileSystem.open(outer, for: .read)
   }
 
+  /// A file in a new directory of the host, for a node without namespaces.
+  static func temporary() throws(Errno) -> EventFile {
+    // The path has the same length in every run.
+    let directory = "/tmp/eddy-output-\(String(try System.entropy() | 1 << 63, radix: 16))"
+    try FileSystem.makeDirectories(directory)
+    let file = try EventFile(in: directory, seenAs: directory)
+    file.isTemporary = true
+    return file
+  }
+
+  deinit { if isTemporary { try? FileSystem.removeTree(directory.outer) } }
+
   /// Entries `NAME=VALUE` with the variables by which programs find the file, instead of others with these names.
   func environment(added entries: [String]) -> [String] {
     let variables = [
       ("ANTITHESIS_OUTPUT_DIR=", ""), ("ANTITHESIS_SDK_LOCAL_OUTPUT=", "/sdk.jsonl"),
       ("ANTITHESIS_STOP_FAULTS=", "/stop-faults"),
     ]
+    // An adapter gives its server only the variables that this one names.
+    let forwarded: String = variables.map { " " + $0.0.dropLast() }.joined()
     return entries.filter { entry in !variables.contains { entry.hasPrefix($0.0) } }
+      .map { $0.hasPrefix(ProgramLaunch.givenNames + "=") ? $0 + forwarded : $0 }
       + variables.map { $0 + directory.inner + $1 }
   }
 
@@ -77,18 +94,11 @@ final class EventFile {
     bytes += written
     let end = bytes[known...].lastIndex(of: newline).map { $0 + 1 } ?? 0
     guard end < bytes.count else { return bytes }
-    if hasEnded || bytes.count - end > Self.longestLine || Self.isWholeObject(bytes[end...]) {
+    if hasEnded || bytes.count - end > Self.longestLine || EventLine.isWholeObject(bytes[end...]) {
       return bytes + [newline]
     }
     unfinished[process] = end == 0 ? bytes : Array(bytes[end...])
     return Array(bytes[..<end])
-  }
-
-  /// Whether a line without a newline is complete all the same. Its process may never write more.
-  private static func isWholeObject(_ line: ArraySlice<UInt8>) -> Bool {
-    guard line.last == UInt8(ascii: "}") else { return false }
-    var reader = JSONReader(Array(line))
-    return (try? reader.readRaw()) != nil
   }
 
   /// Empties the files, and returns what they held.
@@ -145,11 +155,4 @@ final class EventFile {
 
   /// All processes were killed.
   func forgetUnfinishedLines() { unfinished = [:] }
-
-  /// Whether a line of a program's output is meant as an event too.
-  static func isEvent(_ line: UnsafeRawBufferPointer) -> Bool {
-    guard line.first == UInt8(ascii: "{") else { return false }
-    let key = line.dropFirst().drop { $0 == UInt8(ascii: " ") }
-    return key.starts(with: #""eddy_operation""#.utf8) || key.starts(with: #""antithesis_"#.utf8)
-  }
 }

@@ -8,6 +8,7 @@ import EddyVirtualKernel
 ///
 /// It ends with its first process. Its children may run on, and their output is still read.
 final class ExecSession {
+  /// A longer line is left out of the log, unless it is meant for the test.
   private static let longestLine = 1 << 20
   /// The beginning of what the SDK for Python prints in each process. It says nothing of the command.
   private static let greeting = "Assertion output will be sent to"
@@ -18,7 +19,7 @@ final class ExecSession {
   let output: Descriptor
   /// Nil once it has ended.
   var process: VirtualProcess?
-  private var lines = LineSplitter(maximumLength: longestLine)
+  private var lines = LineSplitter(maximumLength: NodeStreams.maximumLineLength)
   private(set) var excerpt = OutputExcerpt()
 
   /// Calls `start` with the descriptor for the program's output, which is closed afterwards.
@@ -42,8 +43,9 @@ final class ExecSession {
   /// - Parameter isLast: Whether a line without newline counts too.
   func drain(isLast: Bool, at time: Instant, line: (UnsafeRawBufferPointer) -> Void) -> Bool {
     func take(_ bytes: UnsafeRawBufferPointer) {
+      if bytes.count > Self.longestLine, !EventLine.isEvent(bytes) { return leaveOut(bytes.count) }
       line(bytes)
-      guard !EventFile.isEvent(bytes), !bytes.isEmpty, !bytes.starts(with: Self.greeting.utf8) else { return }
+      guard !EventLine.isEvent(bytes), !bytes.isEmpty, !bytes.starts(with: Self.greeting.utf8) else { return }
       excerpt.take(String(decoding: bytes.prefix(2_000), as: UTF8.self).withoutColors, at: time)
     }
     func leaveOut(_ length: Int) { Array(NodeStreams.note(onLineOf: length).utf8).withUnsafeBytes(take) }

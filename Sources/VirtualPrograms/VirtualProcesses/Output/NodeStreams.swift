@@ -1,6 +1,7 @@
 import CEddyVirtualProcess
 import EddyEventLoop
 import EddyProcess
+import EddyRun
 
 /// The pipes to and from a node's program.
 final class NodeStreams {
@@ -19,6 +20,8 @@ final class NodeStreams {
   private let errors: Descriptor
   private var outputLines = LineSplitter(maximumLength: maximumLineLength)
   private var errorLines = LineSplitter(maximumLength: maximumLineLength)
+  /// Whether the last line of output was taken before its newline, which then is no empty message.
+  private var awaitsNewline = false
   /// Input that the program's pipe has no room for yet.
   private var unwritten: [UInt8] = []
   /// The last line that the program is known to have read, and all later lines. Kept only for ``BusyWatch``.
@@ -134,7 +137,12 @@ final class NodeStreams {
       found.errors != 0
       && Self.read(errors, found.errors, &errorLines, logLine, overlongLog, awaitsEnd: true).count > 0
     guard found.output != 0 else { return hasLogged }
-    let result = Self.read(output, found.output, &outputLines, line, overlong, awaitsEnd: false)
+    func take(_ bytes: UnsafeRawBufferPointer) {
+      let isRest: Bool = awaitsNewline && bytes.allSatisfy { $0 == UInt8(ascii: "\r") }
+      awaitsNewline = false
+      if !isRest { line(bytes) }
+    }
+    let result = Self.read(output, found.output, &outputLines, take, overlong, awaitsEnd: false)
     if result.hasEnded { isOutputClosed = true }
     return hasLogged || result.count > 0
   }
@@ -143,6 +151,23 @@ final class NodeStreams {
   func finish(line: (UnsafeRawBufferPointer) -> Void, logLine: (UnsafeRawBufferPointer) -> Void) {
     if case .complete(let bytes)? = outputLines.finish() { line(bytes) }
     if case .complete(let bytes)? = errorLines.finish() { logLine(bytes) }
+  }
+
+  /// Takes the lines for the test that lack only their newline, which may never come.
+  func takeUnfinishedEvents(line: (UnsafeRawBufferPointer) -> Void, logLine: (UnsafeRawBufferPointer) -> Void)
+  {
+    if Self.takeEvent(from: &outputLines, line) { awaitsNewline = true }
+    _ = Self.takeEvent(from: &errorLines, logLine)
+  }
+
+  private static func takeEvent(from lines: inout LineSplitter, _ take: (UnsafeRawBufferPointer) -> Void)
+    -> Bool
+  {
+    guard lines.unfinishedCount > 0, lines.unfinishedLine(atMost: 64).withUnsafeBytes(EventLine.isEvent),
+      EventLine.isWholeEvent(lines.unfinishedLine(atMost: .max)), case .complete(let bytes)? = lines.finish()
+    else { return false }
+    take(bytes)
+    return true
   }
 
   /// More than a pipe has room for: a program that runs on may fill it as fast as it is read.

@@ -100,7 +100,8 @@ final class OutputCollector {
   func finishTurn(hasExited: Bool = false) {
     let process = scheduler.current?.process
     drain(isLast: hasExited && setup.stdout != .messages && process === table.main)
-    if setup.stdout != .messages { reportLines(of: currentSession) }
+    streams?.takeUnfinishedEvents(line: { log($0, from: .output) }, logLine: { log($0, from: .errors) })
+    if node.mayRun || setup.stdout != .messages { reportLines(of: currentSession) }
     guard let eventFile, let process else { return }
     report(events: eventFile.take(from: process.id, hasEnded: hasExited), of: currentSession)
     for name in hasExited ? eventFile.takeMisplacedFiles() : [] {
@@ -132,14 +133,14 @@ final class OutputCollector {
   @discardableResult
   private func drain(_ session: ExecSession, isLast: Bool) -> Bool {
     session.drain(isLast: isLast, at: scheduler.now) { line in
-      if session.label != nil || EventFile.isEvent(line) { log(line, after: session.label, from: .session) }
+      if session.label != nil || EventLine.isEvent(line) { log(line, after: session.label, from: .session) }
     }
   }
 
   /// Whether a line of standard output is meant for the network.
   private func isMessage(_ line: UnsafeRawBufferPointer) -> Bool {
     switch setup.stdout {
-    case .messages: true
+    case .messages: !EventLine.isEvent(line)
     case .mixed: line.first == UInt8(ascii: "{") && (try? Message(tolerating: line)) != nil
     case .log: false
     }
@@ -148,7 +149,7 @@ final class OutputCollector {
   private func log(
     _ line: UnsafeRawBufferPointer, after label: String? = nil, from stream: UnreportedLines.Stream
   ) {
-    if setup.stdout != .messages, EventFile.isEvent(line) { return unreported[stream].events.add(line) }
+    if EventLine.isEvent(line) { return unreported[stream].events.add(line) }
     let wasTooMuch = isLoggingTooMuch
     logLength += line.count
     if !isLoggingTooMuch {

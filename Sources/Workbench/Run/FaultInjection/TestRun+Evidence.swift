@@ -30,6 +30,9 @@ extension TestRun {
     let single: [Evidence.Item] = [leaderItem, staleRestartItem, longPauseItem, sceneItem, lastingItem]
       .compactMap(\.self)
     for item in scriptItems + ruleItems + nemesisItems + single + testFaultItems { all.add(item) }
+    if failure == nil {
+      for item in loggedFailures.items(beside: testRecord, nodes: options.nodes) { all.add(item) }
+    }
     // Built-in nodes exit only for that reason, but the exit of a program could also be a crash.
     for node in rows(where: { $0 == .diskError }).flatMap(\.record.victims).uniqued() where hasPrograms {
       all.warnings.append(

@@ -19,6 +19,18 @@ extension TestRun {
     driver.take(EventLine(bytes: line, fields: fields, writer: writer), self)
   }
 
+  /// Looks for a sanitizer's report, and for an assertion that does not start its line.
+  package func noteFailures(inLogLine line: UnsafeRawBufferPointer, of node: Int) {
+    if hasPrograms { loggedFailures.take(line, of: node) }
+  }
+
+  /// Leaves the run unknown, because not all of a node's lines for the test could be read.
+  package func noteLostLines(of node: Int, _ reason: String) {
+    let name: String = options.nodes[node]
+    addGap(
+      .sdk, "output of \(name)", need: .everyRun, "assertions from \(name) may have been lost: \(reason).")
+  }
+
   /// Adds the operations of a line to the history.
   package func recordOperations(of line: EventLine) {
     let node = options.nodes[line.writer.node]

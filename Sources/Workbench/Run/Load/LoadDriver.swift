@@ -2,7 +2,7 @@ package import EddyCheckers
 package import EddyHistory
 package import EddyNetwork
 package import EddyTiming
-package import EddyWire
+import EddyWire
 
 /// Generates the load of a run, and decides when its phases begin and end.
 ///
@@ -78,12 +78,4 @@ package struct FaultProfile: Sendable, Equatable {
   /// For a few different services. A service shows its bugs while it runs and its dependencies fail.
   package static let services = FaultProfile(
     delaysFirstFault: true, prefersSingleVictims: true, avoidsEmptyPartitions: true, aimsStops: true)
-}
-
-/// A line with an assertion, an operation or another event. It is valid only during the call that receives it.
-package struct EventLine {
-  package let bytes: UnsafeRawBufferPointer
-  /// The fields of its JSON object; empty if it is not an object.
-  package let fields: [(name: String, value: RawJSON)]
-  package let writer: EventWriter
 }

@@ -1,0 +1,89 @@
+import EddyCheckers
+import EddyHistory
+import EddyText
+import EddyWire
+
+/// Failures that only a node's log shows. They prove nothing, because a program can quote them, but the run is not valid.
+package struct LoggedFailures {
+  private static let assertion: [UInt8] = Array(#"{"antithesis_assert""#.utf8)
+  private static let sanitizer: [UInt8] = Array("Sanitizer: ".utf8)
+  private static let goRace: [UInt8] = Array("WARNING: DATA RACE".utf8)
+  private static let markers: [[UInt8]] = [
+    Array(#""antithesis_"#.utf8), Array(#""eddy_operation""#.utf8), sanitizer, goRace,
+  ]
+
+  /// For each node, the first line with a failed assertion after other text.
+  private var assertions: [Int: String] = [:]
+  /// For each node, the first report of a sanitizer.
+  private var reports: [Int: String] = [:]
+
+  /// Whether a part of a log may have such a failure, or a line for the test. O(length).
+  package static func mayMatter(_ text: UnsafeRawBufferPointer) -> Bool {
+    markers.contains { text.offset(of: $0) != nil }
+  }
+
+  mutating func take(_ line: UnsafeRawBufferPointer, of node: Int) {
+    if let start = line.offset(of: Self.assertion), assertions[node] == nil,
+      TestRecord(lines: Array(line[start...])).observations.contains(where: \.isFailedAssertion)
+    {
+      assertions[node] = Self.excerpt(of: line)
+    }
+    guard line.offset(of: Self.sanitizer) != nil || line.offset(of: Self.goRace) != nil, reports[node] == nil
+    else { return }
+    let text: String = Self.excerpt(of: line)
+    // A server need not free its memory before it exits.
+    if text.contains("SUMMARY: ") && !text.contains(" leaked in ") || text.hasSuffix("WARNING: DATA RACE") {
+      reports[node] = text
+    }
+  }
+
+  /// The gaps for the failures that the record does not account for.
+  func items(beside record: TestRecord, nodes: [String]) -> [Evidence.Item] {
+    var items: [Evidence.Item] = []
+    for (node, line) in assertions.sorted(by: { $0.key < $1.key })
+    where !record.observations.contains(where: { $0.node == node && $0.isFailedAssertion }) {
+      let gap: String =
+        "\(nodes[node]) printed a failed assertion after other text: \(line). Start each assertion on a new line, or "
+        + "write it to $ANTITHESIS_SDK_LOCAL_OUTPUT."
+      items.append(
+        Evidence.Item(.sdk, "assertions in the log of \(nodes[node])", count: 0, need: .everyRun, gap: gap))
+    }
+    for (node, line) in reports.sorted(by: { $0.key < $1.key })
+    where !(record.commands + record.endedServices).contains(where: { $0.node == node && $0.failure != nil })
+    {
+      let gap: String =
+        "\(nodes[node]) did not fail, but its log has a sanitizer's report: \(line). To end the program at a data race, "
+        + "set TSAN_OPTIONS or GORACE to halt_on_error=1."
+      items.append(
+        Evidence.Item(.service, "sanitizers of \(nodes[node])", count: 0, need: .everyRun, gap: gap))
+    }
+    return items
+  }
+
+  private static func excerpt(of line: UnsafeRawBufferPointer) -> String {
+    String(decoding: line.prefix(1_200), as: UTF8.self).withoutColors.shortened(to: 300)
+  }
+}
+
+extension Observation {
+  fileprivate var isFailedAssertion: Bool {
+    if case .assertion(let assertion) = kind { assertion.fails } else { false }
+  }
+}
+
+extension UnsafeRawBufferPointer {
+  /// The first occurrence of a text that is not empty.
+  fileprivate func offset(of text: [UInt8]) -> Int? {
+    var start = 0
+    while count - start >= text.count,
+      let next = UnsafeRawBufferPointer(rebasing: self[start...]).firstIndex(ofByte: text[0])
+    {
+      start += next
+      var length = 1
+      while length < text.count, start + length < count, self[start + length] == text[length] { length += 1 }
+      if length == text.count { return start }
+      start += 1
+    }
+    return nil
+  }
+}
