@@ -127,7 +127,7 @@ import Testing
     trip.body = #"{"type":"gossip","msg_id":29,"in_reply_to":29}"#
     expectEqual(
       circumstances([trip]), ["No message between nodes contained value 29 as a separate number or string."])
-    expectEmpty(circumstances([message("n0", "n1", "gossip", 3, 4, payload: "29"), gossip(30)]))
+    expectEmpty(circumstances([message("n0", "n1", "gossip", 3, 4, payload: "[29]"), gossip(30)]))
     expectEqual(
       circumstances([message("c0", "n0", "broadcast", 11, 12, payload: "29")]),
       ["No message between nodes contained value 29 as a separate number or string."])

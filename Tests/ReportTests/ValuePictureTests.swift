@@ -46,8 +46,8 @@ import Testing
       [op("broadcast", "29", 10...20), op("read", result: "[29]", 200...210, on: "n2")],
       [
         message("n0", "n1", "gossip", 30, 95, payload: "[29]"),
-        message("n0", "n1", "gossip", 30, 35, payload: "[2]"),
-        message("n1", "n2", "gossip", 40, 100, payload: "[29]"),
+        message("n0", "n1", "other", 30, 35, payload: "[2]"),
+        message("n1", "n2", "counts", 40, 100, payload: "[29]"),
       ])
     try expectEqual(texts(recording), [["10"], ["85"], ["200"]])
   }

@@ -87,6 +87,43 @@ extension LikelyCauseTests {
       try suite.theFirstCauseNamesTheMistake(flags: flags, program: program, pattern: pattern)
     }
 
+    /// The run in which the other numbers are large shows the true cause.
+    @Test(
+      .needsPtrace,
+      arguments: [
+        "broadcast objects once", "broadcast headed once", "broadcast vector deaf", "broadcast acks once",
+        "broadcast terms once", "broadcast by-seq deaf", "g-set tuples once", "g-set strings deaf",
+        "kafka vector once",
+      ])
+    func smallNumbersInMessagesDoNotChangeTheCause(run: String) throws {
+      let words: [String] = run.split(separator: " ").map(String.init)
+      func cause(first: Int) throws -> String? {
+        let flags: String =
+          "-w \(words[0]) --node-count 3 --time-limit 5 --rate 14 --latency 10 --seed 1 --no-reruns"
+        let fault: [String] = words[2] == "once" ? ["--fault", "partition n0|n1,n2 0.5..1.2"] : []
+        let node: [String] = [
+          "--bin", Files.node("numbered"), "--", words[1], words[2], "\(first)", words[0],
+        ]
+        let text: String = try eddy(
+          ["simulate", "--store", suite.store.path] + flags.split(separator: " ").map(String.init) + fault
+            + node
+        ).text
+        return suite.block(after: "Likely cause: ", in: text.split(separator: "\n"))
+      }
+      try expectEqual(cause(first: 0), require(cause(first: 1_000_000)))
+    }
+
+    @Test func theCountsOfTheDaemonAreNoValues() throws {
+      let flags: String =
+        "-w broadcast --node-count 3 --concurrency 4n --time-limit 8 --rate 10 --seed 2 --no-reruns"
+      let text: String = try eddy(
+        ["simulate", "--store", suite.store.path, "--fault", "partition n2|n0,n1 1..5; kill n2 4..6"]
+          + flags.split(separator: " ").map(String.init)
+      ).text
+      expectContains(text, "attempts to send a value arrived")
+      expectLacks(text, "got `gossip`")
+    }
+
     @Test(.needsPtrace) func anAnswerAfterARefusedCompareAndSetIsPointedAt() throws {
       let lines = try suite.report(
         "-w kafka --time-limit 2 --rate 30 --latency 30 --key-count 1", "first-offset")

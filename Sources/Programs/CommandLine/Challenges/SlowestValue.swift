@@ -64,11 +64,8 @@ struct SlowestValue {
         ways[message.destination]?.last.map({ arrival < $0.arrival }) ?? true
       else { continue }
       let wait: Duration = message.sent - (way.last?.arrival ?? start)
-      guard wait >= .zero else { continue }
-      message.visitPlainTexts { place, text in
-        guard text == value, places.meaning(of: place) == .value else { return }
-        ways[message.destination] = way + [Hop(message: message, arrival: arrival, wait: wait)]
-      }
+      guard wait >= .zero, places.meanings(of: value, in: message).contains(.value) else { continue }
+      ways[message.destination] = way + [Hop(message: message, arrival: arrival, wait: wait)]
     }
     return ways[target] ?? []
   }

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import EddyTraffic
 import EddyVerdicts
 import EddyWire
 
@@ -9,6 +10,7 @@ import EddyWire
 struct MistakenTimeouts {
   private let recording: Recording
   private let calls: RemoteCalls
+  private let arguments: ArgumentPlaces
   private var history: History { recording.history }
 
   /// A node that sends the next request sooner has not waited for the answer to the first.
@@ -21,6 +23,7 @@ struct MistakenTimeouts {
   init(_ recording: Recording, _ calls: RemoteCalls) {
     self.recording = recording
     self.calls = calls
+    arguments = ArgumentPlaces(recording.history, calls)
   }
 
   /// The first of some operations that its node carried out twice; empty if there is none.
@@ -133,21 +136,17 @@ struct MistakenTimeouts {
     {
       return to != from && to &- from == invocation.value?.integer
     }
-    var (last, isFound) = (String?.none, false)
-    var reader = invocation.value?.reader ?? JSONReader([])
-    try? reader.visitPlainTexts { last = $1 }
-    call.request.visitPlainTexts { isFound = isFound || $1 == last }
-    return isFound
+    return invocation.lastText.map { arguments.has($0, in: call.request) } ?? false
   }
 
-  /// Whether no other operation of the node with the same argument overlaps, for which a request may be meant instead.
+  /// Whether no other operation of the node with the same last value overlaps, for which a request may be meant instead.
   private func isAlone(_ invocation: Operation) -> Bool {
     let time = history.time(of: invocation.index)
     return !history.spans.contains { other in
       other.invocation != invocation.index && other.start <= time.upperBound
         && other.end ?? time.upperBound >= time.lowerBound
         && history[other.invocation].node == invocation.node
-        && history[other.invocation].value == invocation.value
+        && history[other.invocation].lastText == invocation.lastText
     }
   }
 
@@ -164,5 +163,21 @@ struct MistakenTimeouts {
     else { return nil }
     let answer = call.end.map { "arrived after \(($0 - call.request.sent).short)" } ?? "was lost"
     return "gave up after \((next.request.sent - call.request.sent).short) (the reply \(answer))"
+  }
+}
+
+extension Operation {
+  fileprivate var lastText: String? { value?.decoded().plainTexts.last }
+}
+
+extension MessageRecord {
+  /// The numbers and strings in the fields of the body, without those of the protocol and of arrays.
+  fileprivate var fieldTexts: [String] {
+    func texts(in value: JSONValue) -> [String] {
+      guard case .object(let fields) = value else { return value.plainText.map { [$0] } ?? [] }
+      return fields.flatMap { texts(in: $0.value) }
+    }
+    guard case .object(let fields) = parsed.body else { return [] }
+    return fields.filter { !MessageLayout.protocolKeys.contains($0.key) }.flatMap { texts(in: $0.value) }
   }
 }

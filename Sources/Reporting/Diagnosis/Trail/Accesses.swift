@@ -6,6 +6,9 @@ struct Accesses {
   struct Item: Hashable {
     let key: String
     let value: String
+
+    /// As ``ValuePlaces`` spells it.
+    var text: String { ValuePlaces.text(of: value, key: key) }
   }
 
   private(set) var writes: [Item] = []
@@ -77,43 +80,6 @@ struct Accesses {
       if writes.isEmpty, written.contains(item) { return true }
       guard let (low, high) = ranges[item.key], let offset = other.offsets[item] else { return false }
       return low <= offset && offset <= high
-    }
-  }
-}
-
-extension JSONValue {
-  /// The content of a string or the text of a number; nil for other values.
-  var plainText: String? { text ?? integer.map { String($0) } }
-
-  /// Visits each scalar together with each of the `keys` that stands beside it or above it, and the paths of both.
-  func visitItems(
-    of keys: Set<String>, path: String = "", above: [(path: String, key: String)] = [],
-    _ body: (_ paths: String, Accesses.Item) -> Void
-  ) {
-    var children: [(path: String, name: String?, value: JSONValue)] = []
-    switch self {
-    case .object(let fields):
-      for (name, value) in fields where !path.isEmpty || !JSONReader.protocolKeys.contains(name) {
-        children.append(("\(path).\(keys.contains(name) || Int(name) != nil ? "*" : name)", name, value))
-      }
-    case .array(let elements):
-      // A short array with a scalar may be a tuple, such as `["w", key, value]`.
-      let isTuple: Bool = elements.count <= 6 && elements.contains { $0.plainText != nil }
-      children = elements.enumerated().map { ("\(path)[\(isTuple ? String($0) : "")]", nil, $1) }
-    default:
-      guard let value = plainText else { return }
-      for place in above where place.path != path {
-        body("\(place.path) \(path)", Accesses.Item(key: place.key, value: value))
-      }
-    }
-    var context: [(path: String, key: String)] = above
-    for child in children where !child.path.hasSuffix("[]") && !child.path.hasSuffix("*") {
-      if let key = child.value.plainText, keys.contains(key) { context.append((child.path, key)) }
-    }
-    for child in children {
-      let name: [(path: String, key: String)] =
-        child.name.flatMap { keys.contains($0) ? [(path, $0)] : nil } ?? []
-      child.value.visitItems(of: keys, path: child.path, above: context + name, body)
     }
   }
 }

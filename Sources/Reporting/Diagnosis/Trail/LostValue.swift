@@ -91,7 +91,7 @@ struct LostValue: Hashable {
               isConcurrent: history[write].function == "txn" && history.span(at: write).outcome == .ok
                 && history.time(of: write).upperBound > history[reader].time,
               origin: history[write].node, reader: history[reader].node,
-              returned: Set(own.reads.map { ValuePlaces.text(of: $0.value, key: $0.key) })))
+              returned: Set(own.reads.map(\.text))))
         }
       }
     }

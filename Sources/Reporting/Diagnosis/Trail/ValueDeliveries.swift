@@ -7,14 +7,15 @@ import EddyWire
 
 /// The Maelstrom messages between nodes that carried certain values.
 ///
-/// A message carries a value if its body contains it as a number, a string or a key, except in `type`, `msg_id` and
-/// `in_reply_to`, and in fields that hold something else (``ValuePlaces``). Other encodings, such as `"v7"`, are not
-/// recognized, so the sentences say in which form no message contained a value.
+/// A message carries a value if it has it as a number, a string or a key, in a place for values (``ValuePlaces``). If the
+/// explanation depends on the meaning of another place, or on an encoding such as `"v7"`, there is none.
 final class ValueDeliveries {
+  private typealias Occurrence = (message: Int, meaning: ValuePlaces.Meaning)
+
   private let recording: Recording
   private var places: ValuePlaces?
   /// By the text of a value: the indices of the messages that have it, and what it means there.
-  private var occurrences: [String: [(message: Int, meaning: ValuePlaces.Meaning)]] = [:]
+  private var occurrences: [String: [Occurrence]] = [:]
   /// Whether nodes talk in a protocol of their own, whose messages may contain a value in another form.
   private var isOpaque: Bool = false
 
@@ -23,7 +24,7 @@ final class ValueDeliveries {
     self.recording = recording
     let values: [LostValue] = values.filter { $0.isUnique && $0.reader != nil }
     guard let start = values.map(\.span.lowerBound).min() else { return }
-    for value in values { occurrences[ValuePlaces.text(of: value.text, key: value.key)] = [] }
+    let sought: Set<String> = Set(values.map { ValuePlaces.text(of: $0.text, key: $0.key) })
     let isKeyed: Bool = values[0].key != nil
     let nodes: Set<String> = Set(recording.nodes)
     let places: ValuePlaces = ValuePlaces(recording, isKeyed: isKeyed)
@@ -36,32 +37,27 @@ final class ValueDeliveries {
         isOpaque = true
         continue
       }
-      message.visitValues(ofKeys: places.keys) { occurrences[$1]?.append((index, places.meaning(of: $0))) }
+      places.visit(message, seeking: { sought.contains($0) ? $0 : nil }) {
+        occurrences[$0, default: []].append((index, $1))
+      }
     }
   }
 
   /// The trail of a value, and what it shows.
   func account(of value: LostValue) -> AnomalyAccount {
     let found = occurrences[ValuePlaces.text(of: value.text, key: value.key)] ?? []
-    func messages(_ meaning: ValuePlaces.Meaning) -> [MessageRecord] {
-      found.filter { $0.meaning == meaning }.map(\.message).uniqued().map { recording.messages[$0] }
+    let carriers: [MessageRecord] = found.filter { $0.meaning == .value }.map(\.message).uniqued().map {
+      recording.messages[$0]
     }
-    let carriers: [MessageRecord] = messages(.value)
-    // A value that was sent before it was written also has another meaning.
-    let isAmbiguous: Bool =
-      carriers.contains { $0.sent < value.span.lowerBound }
-      || messages(.unclear).contains {
-        value.key == nil || $0.destination == value.reader && $0.received.contains(where: value.span.contains)
-      }
     if isOpaque, carriers.isEmpty, let trail = Trail.all(of: [value], in: recording).first {
       return trail.account()
     }
-    if value.key != nil, carriers.isEmpty || isAmbiguous, let lost = lossDuringWrite(of: value) {
+    let certain: ValueFate? = fate(of: value, carriers: carriers, among: found)
+    if value.key != nil, carriers.isEmpty || certain == nil, let lost = lossDuringWrite(of: value) {
       return lost
     }
-    guard let reader = value.reader, !isAmbiguous, value.isUnique else { return trail(of: value, []) }
+    guard let reader = value.reader, let fate = certain else { return trail(of: value, []) }
     let isWhole: Bool = recording.hasAllMessages && !isOpaque
-    let fate: ValueFate = ValueFate(value, reader: reader, carriers: carriers, places, recording)
     if value.isConcurrent, fate.losses.isEmpty, fate.overtaker == nil { return AnomalyAccount() }
     var account: AnomalyAccount = trail(of: value, fate.decisiveMessages)
     account.losses = fate.losses.map(\.id)
@@ -81,6 +77,36 @@ final class ValueDeliveries {
       account.sentences.append("No message that contained \(value.label) reached \(reader).")
     }
     return account
+  }
+
+  /// Nil if the messages have another reading.
+  private func fate(of value: LostValue, carriers: [MessageRecord], among found: [Occurrence]) -> ValueFate? {
+    // A value that was sent before it was written also has another meaning.
+    guard let reader = value.reader, let places, value.isUnique,
+      carriers.allSatisfy({ $0.sent >= value.span.lowerBound })
+    else { return nil }
+    let fate = ValueFate(value, reader: reader, carriers: carriers, places, recording)
+    // Until values have been seen in one place, a place with other numbers may have values too.
+    let suspects: [Occurrence] = places.areKnown ? found.filter { $0.meaning != .other } : found
+    let widest = ValueFate(
+      value, reader: reader, carriers: possibleCarriers(of: value, among: suspects), places, recording)
+    return fate.agrees(with: widest) && (!places.hasHiddenRoute || fate.cause == .forgotten) ? fate : nil
+  }
+
+  /// The carriers, and the other messages whose sender can have had the value.
+  private func possibleCarriers(of value: LostValue, among found: [Occurrence]) -> [MessageRecord] {
+    var since: [String?: Instant] = [value.origin: value.span.lowerBound]
+    var possible: [MessageRecord] = []
+    for (index, meaning) in found {
+      let message: MessageRecord = recording.messages[index]
+      let isKnown: Bool = since[message.source].map { $0 <= message.sent } ?? false
+      guard meaning == .value || isKnown, possible.last?.id != message.id else { continue }
+      possible.append(message)
+      if let time = message.received.first {
+        since[message.destination] = min(time, since[message.destination] ?? time)
+      }
+    }
+    return possible
   }
 
   /// For an encoding that is not recognized: a message to the reader that was sent during the write, if none of them arrived.

@@ -41,6 +41,11 @@ final class ValueFate {
     return losses.isEmpty ? .undelivered : .lostMessage
   }
 
+  /// Whether a fate with further carriers has the same explanation.
+  func agrees(with other: ValueFate) -> Bool {
+    cause == other.cause && (cause == .forgotten || headline == other.headline)
+  }
+
   /// The carriers to the reader, or else those that were lost, or else the last ones.
   var decisiveMessages: [MessageRecord] {
     let own: [MessageRecord] = carriers.filter {
@@ -57,8 +62,8 @@ final class ValueFate {
         (message.source, message.destination) == (late.source, reader)
       else { return false }
       var isReturned: Bool = false
-      message.visitValues(ofKeys: places.keys) {
-        if value.returned.contains($1), places.meaning(of: $0) == .value { isReturned = true }
+      places.visit(message, seeking: { value.returned.contains($0) ? $0 : nil }) {
+        if $1 == .value { isReturned = true }
       }
       return isReturned
     }

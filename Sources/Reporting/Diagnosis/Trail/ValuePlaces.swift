@@ -1,271 +1,177 @@
 import EddyHistory
 package import EddyNetwork
-import EddyTiming
-import EddyTraffic
-package import EddyWire
+import EddyWire
 
-/// Learns from a run which fields of the messages between nodes hold the values that clients add, and which hold other
-/// numbers, such as the number of the message.
+/// Learns from a run which places in the messages between nodes hold the values that clients write. Values are small
+/// numbers, so a sequence number, a term or an offset often equals one.
 ///
-/// Only fields with a single number or text can be told apart; what is in an array or is a key counts as a value. A field
-/// holds something else
-/// - if a node sent in it what it could not know as a value: no client had told it, and no message, or
-/// - if a type of message has a place for values, and this field is not where a node puts a new one.
-///
-/// In a workload with keys, a place is a pair of paths: that of a key, and that of a value. It holds values only if it has
-/// told a node something new, unlike an offset in an acknowledgment.
+/// A place holds something else if a node sent there what it could not know as a value. It holds values if a node returned
+/// a value that it had got in no other place, or if nodes put the values there that clients have just given them. Without
+/// such evidence, its meaning is unclear.
 package struct ValuePlaces {
-  package struct Place: Hashable {
-    var type: String
-    /// The keys that lead to the field; nil for what is in an array or is a key.
-    package var path: String?
-  }
+  package enum Meaning { case value, other, unclear }
 
-  package enum Meaning {
-    case value, other
-    /// It is no value, and no place is known that has values.
-    case unclear
-  }
+  private typealias Place = MessageLayout.Place
 
-  /// The keys that clients write; nil in a workload without keys.
-  let keys: Set<String>?
-  private var others: Set<Place> = []
-  /// The places in which a message had a value that its receiver did not know.
-  private var informative: Set<Place> = []
-  /// The types of messages with a place where nodes put new values.
-  private var typesWithValues: Set<String> = []
+  /// Whether a node returned a value that no message shows it to have got. Values then travel in an encoding or through a
+  /// service, so that the absence of one from the messages says nothing.
+  package let hasHiddenRoute: Bool
 
-  /// The number of messages and of their bytes that are read.
-  private static let limit = (messages: 2_000, bytes: 512 << 10)
-  private static let passLimit = 5
+  private let layout: MessageLayout
+  private var meanings: [Place: Meaning] = [:]
+
+  /// The number of values that make a pattern. Fewer may match by accident.
+  private static let patternSize: Int = 3
+  private static let passLimit: Int = 8
 
   /// - Complexity: O(operations). It reads only the first messages.
   package init(_ recording: Recording, isKeyed: Bool = false) {
-    let lesson = Lesson(recording, isKeyed: isKeyed, messages: Self.limit.messages, bytes: Self.limit.bytes)
-    keys = lesson.keys
-    // Fields found to hold no values do not count as a source of knowledge in the next pass, which may then find
-    // others.
-    for _ in 0..<Self.passLimit {
-      let before = others.count
-      study(lesson)
-      if others.count == before { break }
+    let flow = ValueFlow(recording, isKeyed: isKeyed)
+    let refuted: Set<Place> = Self.refutedPlaces(in: flow)
+    let sources = Sources(flow, ignoring: refuted)
+    let forwarding = Forwarding(flow, ignoring: refuted)
+    layout = flow.layout
+    hasHiddenRoute = !sources.explainAllReads
+    let prompt: [Place] = forwarding.promptPlaces.filter {
+      flow.layout.isList($0) || sources.allow($0)
     }
+    let carrying: Set<Place> = (hasHiddenRoute ? [] : sources.solePlaces).union(prompt)
+    // Any order: each place is judged by itself.
+    for place in forwarding.places where forwarding.isRare(place) {
+      if carrying.contains(where: { layout.isField(place, beside: $0) }) { meanings[place] = .other }
+    }
+    for place in refuted { meanings[place] = .other }
+    for place in carrying { meanings[place] = .value }
   }
+
+  /// Whether any place is known to hold values.
+  var areKnown: Bool { meanings.values.contains(.value) }
 
   static func text(of value: String, key: String?) -> String { key.map { "\($0) \(value)" } ?? value }
 
-  package func meaning(of place: Place) -> Meaning {
-    if keys != nil {
-      return others.contains(place) ? .other : informative.contains(place) ? .value : .unclear
-    }
-    if !others.contains(place) { return .value }
-    return typesWithValues.isEmpty ? .unclear : .other
-  }
-
-  private mutating func study(_ lesson: Lesson) {
-    var known: [String: Set<String>] = [:]
-    /// By node and type: the values that the node has learnt since it last sent a message of the type.
-    var news: [String: [String: Set<String>]] = [:]
-    /// By type: the number of messages that were the first of their type after a node had learnt something; by place:
-    /// the number of these that had something new there.
-    var (chances, hits) = ([String: Int](), [Place: Int]())
-    func learn(_ text: String, _ node: String) {
-      guard known[node, default: []].insert(text).inserted else { return }
-      for type in lesson.types { news[node, default: [:]][type, default: []].insert(text) }
-    }
-    for event in lesson.events {
-      switch event.kind {
-      case .told(let text): learn(text, event.node)
-      case .received(let message):
-        for (place, text) in lesson.texts[message] where !others.contains(place) { learn(text, event.node) }
-      case .sent(let message, let receiver):
-        let type = lesson.messageTypes[message]
-        for (place, text) in lesson.texts[message]
-        where place.path != nil && known[event.node]?.contains(text) != true { others.insert(place) }
-        for (place, text) in lesson.texts[message] where known[receiver]?.contains(text) != true {
-          informative.insert(place)
-        }
-        guard let new = news[event.node]?[type], !new.isEmpty else { continue }
-        news[event.node]?[type] = []
-        chances[type, default: 0] += 1
-        for place in Set(lesson.texts[message].filter { new.contains($0.text) }.map(\.place)) {
-          hits[place, default: 0] += 1
-        }
-      }
-    }
-    if keys == nil { judge(lesson, chances, hits) }
-  }
-
-  /// Three chances at least, because a small number may be a value by accident.
-  private mutating func judge(_ lesson: Lesson, _ chances: [String: Int], _ hits: [Place: Int]) {
-    typesWithValues = []
-    // Any order: each place adds its own type.
-    for (place, count) in hits
-    where !others.contains(place) && count >= 3 && 2 * count >= chances[place.type]! {
-      typesWithValues.insert(place.type)
-    }
-    // Any order: what is found is a set.
-    for place in lesson.places where place.path != nil && typesWithValues.contains(place.type) {
-      if 4 * (hits[place] ?? 0) < chances[place.type]! { others.insert(place) }
-    }
-  }
-}
-
-/// The first messages of a run and the values in them, with the events that show when nodes learnt the values.
-private struct Lesson {
-  struct Event {
-    enum Kind {
-      /// A client's request had this text as its value.
-      case told(String)
-      case received(Int)
-      case sent(Int, receiver: String)
-
-      /// The order at one instant: a node sends what it has just learnt.
-      var rank: Int { if case .sent = self { 1 } else { 0 } }
-    }
-
-    var time: Instant
-    var node: String
-    var kind: Kind
-  }
-
-  private(set) var events: [Event] = []
-  /// By message: its texts with their places.
-  private(set) var texts: [[(place: ValuePlaces.Place, text: String)]] = []
-  private(set) var messageTypes: [String] = []
-  let types: [String]
-  let places: Set<ValuePlaces.Place>
-  let keys: Set<String>?
-
-  init(_ recording: Recording, isKeyed: Bool, messages limit: Int, bytes: Int) {
-    var written: Set<String> = []
-    for operation in recording.history.clientEntries
-    where operation.kind == .invoke && operation.function != "poll" {
-      guard let node = operation.node else { continue }
-      let items: [Accesses.Item] = isKeyed ? Accesses(operation.index, recording.history).writes : []
-      written.formUnion(items.map(\.key))
-      for case let text? in items.map({ ValuePlaces.text(of: $0.value, key: $0.key) }) + [
-        operation.value?.plainText
-      ] {
-        events.append(Event(time: operation.time, node: node, kind: .told(text)))
-      }
-    }
-    keys = isKeyed ? written : nil
-    let nodes = Set(recording.nodes)
-    var rest = bytes
-    for message in recording.messages
-    where nodes.contains(message.source) && nodes.contains(message.destination) {
-      guard texts.count < limit, rest > 0 else { break }
-      rest -= message.line.count
-      events.append(
-        Event(
-          time: message.sent, node: message.source, kind: .sent(texts.count, receiver: message.destination)))
-      for time in message.received {
-        events.append(Event(time: time, node: message.destination, kind: .received(texts.count)))
-      }
-      messageTypes.append(message.type)
-      var found: [(ValuePlaces.Place, String)] = []
-      message.visitValues(ofKeys: keys) { found.append(($0, $1)) }
-      texts.append(found)
-    }
-    types = messageTypes.uniqued()
-    places = Set(texts.lazy.joined().map(\.place))
-    events = events.enumerated().sorted { a, b in
-      (a.element.time, a.element.kind.rank, a.offset) < (b.element.time, b.element.kind.rank, b.offset)
-    }.map(\.element)
-  }
-}
-
-// MARK: - Texts of messages
-
-extension MessageRecord {
-  /// Visits what may be a value, or a value of one of the keys.
-  func visitValues(ofKeys keys: Set<String>?, _ body: (ValuePlaces.Place, String) -> Void) {
-    guard let keys else { return visitPlainTexts(body) }
-    parsed.body.visitItems(of: keys) {
-      body(ValuePlaces.Place(type: type, path: $0), ValuePlaces.text(of: $1.value, key: $1.key))
-    }
-  }
-
-  /// The numbers and strings in the fields of the body, without those of the protocol and of arrays.
-  var fieldTexts: [String] {
-    var texts: [String] = []
-    visitPlainTexts { place, text in if place.path != nil { texts.append(text) } }
-    return texts
-  }
-
-  /// Calls `body` with the plain text of every number, string and key of the body, and its place, except under the keys
-  /// of the protocol.
-  ///
-  /// - Parameter takeArray: See ``JSONReader/visitPlainTexts(path:skipping:takingArrays:_:)``.
-  package func visitPlainTexts(
-    takingArrays takeArray: (inout JSONReader) -> Bool = { _ in false },
-    _ body: (ValuePlaces.Place, String) -> Void
+  /// Calls `body` with each number and string of a message that `lookUp` finds, and with what it means there. In a workload
+  /// with keys, the text includes the key.
+  package func visit<Found>(
+    _ message: MessageRecord, seeking lookUp: (String) -> Found?, _ body: (Found, Meaning) -> Void
   ) {
-    var reader = JSONReader(line)
-    try? reader.visitBody(takingArrays: takeArray) { body(ValuePlaces.Place(type: type, path: $0), $1) }
-  }
-}
-
-extension RawJSON {
-  /// The content of a string or the text of a number; nil for other values, which are too common or too large
-  /// to search for.
-  var plainText: String? {
-    switch reader.peek() {
-    case .string: if case .string(let text) = decoded() { text } else { nil }
-    case .number: description
-    default: nil
-    }
-  }
-}
-
-extension JSONReader {
-  /// The keys of a body that are the protocol's. Deeper in it the same names may hold values.
-  static let protocolKeys: Set = ["type", "msg_id", "in_reply_to"]
-
-  /// Reads a message's line, and visits the plain texts of its body.
-  fileprivate mutating func visitBody(
-    takingArrays takeArray: (inout JSONReader) -> Bool, _ body: (String?, String) -> Void
-  ) throws(JSONError) {
-    try beginObject()
-    while let key = try nextKey() {
-      guard key == "body" else {
-        _ = try readRaw()
-        continue
-      }
-      try visitPlainTexts(skipping: Self.protocolKeys, takingArrays: takeArray, body)
+    layout.visit(message) { place, key, scalar in
+      guard let text = scalar.plainText, let found = lookUp(Self.text(of: text, key: key)) else { return }
+      body(found, meanings[place] ?? .unclear)
     }
   }
 
-  /// Calls `body` with the plain text of every number, string and key, and with the keys that lead there: nil for a key and
-  /// within an array.
-  ///
-  /// - Parameters:
-  ///   - skipped: Keys of the outermost object that are left out with their values.
-  ///   - takeArray: Called before each array that is in no other one. It may read the array and return true.
-  mutating func visitPlainTexts(
-    path: String? = "", skipping skipped: Set<String> = [],
-    takingArrays takeArray: (inout JSONReader) -> Bool = { _ in false },
-    _ body: (String?, String) -> Void
-  ) throws(JSONError) {
-    switch peek() {
-    case .array:
-      if path != nil, takeArray(&self) { return }
-      try beginArray()
-      while try nextElement() { try visitPlainTexts(path: nil, body) }
-    case .object:
-      try beginObject()
-      while let key = try nextKey() {
-        if skipped.contains(key) {
-          _ = try readRaw()
-        } else {
-          body(nil, key)
-          try visitPlainTexts(path: path.map { "\($0).\(key)" }, takingArrays: takeArray, body)
+  /// What a text means at each of its places in a message.
+  package func meanings(of text: String, in message: MessageRecord) -> [Meaning] {
+    var all: [Meaning] = []
+    visit(message, seeking: { $0 == text ? $0 : nil }) { all.append($1) }
+    return all
+  }
+
+  /// The places in which a node sent what it had neither from a client nor from a message.
+  private static func refutedPlaces(in flow: ValueFlow) -> Set<Place> {
+    var refuted: Set<Place> = []
+    // A refuted place is no source of knowledge in the next pass, which may then refute others.
+    for _ in 0..<passLimit {
+      let before: Int = refuted.count
+      var known: [String: Set<Int>] = [:]
+      for (node, event) in flow.events {
+        switch event {
+        case .told(let text): known[node, default: []].insert(text)
+        case .received(let found):
+          known[node, default: []].formUnion(found.lazy.filter { !refuted.contains($0.place) }.map(\.text))
+        case .sent(let found, _):
+          let own: Set<Int> = known[node] ?? []
+          for (place, text) in found where !own.contains(text) { refuted.insert(place) }
+        case .returned: break
         }
       }
-    case .string: body(path, try readString())
-    case .number: body(path, try readRaw().description)
-    case .null, .bool, nil: _ = try readRaw()
+      if refuted.count == before { break }
+    }
+    return refuted
+  }
+}
+
+extension ValuePlaces {
+  /// From where the nodes had the values that they returned.
+  private struct Sources {
+    private(set) var explainAllReads: Bool = true
+    /// The places and the types of messages that were the only source of some value.
+    private(set) var solePlaces: Set<Place> = []
+    private var soleTypes: Set<String> = []
+
+    init(_ flow: ValueFlow, ignoring refuted: Set<Place>) {
+      var arrivals: [String: [Int: Set<Place>]] = [:]
+      // By node: the values that a client gave it, or that it has returned.
+      var settled: [String: Set<Int>] = [:]
+      for (node, event) in flow.events {
+        switch event {
+        case .told(let text): settled[node, default: []].insert(text)
+        case .received(let found):
+          for (place, text) in found where !refuted.contains(place) {
+            arrivals[node, default: [:]][text, default: []].insert(place)
+          }
+        case .returned(let texts):
+          for text in texts where settled[node, default: []].insert(text).inserted {
+            take(arrivals[node]?[text] ?? [])
+          }
+        case .sent: break
+        }
+      }
+    }
+
+    private mutating func take(_ places: Set<Place>) {
+      let types: Set<String> = Set(places.map(\.type))
+      if places.isEmpty { explainAllReads = false }
+      if places.count == 1 { solePlaces.formUnion(places) }
+      if types.count == 1 { soleTypes.formUnion(types) }
+    }
+
+    /// Whether the reads leave it possible that nodes take values from a place. A field such as `highest` has each new value
+    /// too, but the values arrive elsewhere.
+    func allow(_ place: Place) -> Bool {
+      explainAllReads && (soleTypes.isEmpty || soleTypes.contains(place.type))
+        && !solePlaces.contains { $0.type == place.type }
+    }
+  }
+
+  /// Where the values that clients gave a node stand in its next message of each type.
+  private struct Forwarding {
+    private(set) var places: Set<Place> = []
+    /// The number of values after which the node sent a message of a type, and of those that stood in a place.
+    private var chances: [String: Int] = [:]
+    private var hits: [Place: Int] = [:]
+
+    init(_ flow: ValueFlow, ignoring refuted: Set<Place>) {
+      var told: [String: [Int]] = [:]
+      // By node and type: how many values it had been told at its last message.
+      var counts: [String: [String: Int]] = [:]
+      for (node, event) in flow.events {
+        if case .told(let text) = event { told[node, default: []].append(text) }
+        guard case .sent(let found, let type) = event else { continue }
+        let candidates: [ValueFlow.Occurrence] = found.filter { !refuted.contains($0.place) }
+        places.formUnion(candidates.map(\.place))
+        let news: Set<Int> = Set(told[node]?.dropFirst(counts[node]?[type] ?? 0) ?? [])
+        counts[node, default: [:]][type] = told[node]?.count
+        chances[type, default: 0] += news.count
+        // Any order: the counts are sums.
+        for (place, own) in Dictionary(grouping: candidates.filter { news.contains($0.text) }, by: \.place) {
+          hits[place, default: 0] += Set(own.map(\.text)).count
+        }
+      }
+    }
+
+    /// The places that had most of the new values, in any order. A few values suffice if no other type of message had any.
+    var promptPlaces: [Place] {
+      let hasOneType: Bool = Set(hits.keys.map(\.type)).count == 1
+      return hits.filter { place, count in
+        2 * count > chances[place.type] ?? 0 && (count >= patternSize || hasOneType)
+      }.map(\.key)
+    }
+
+    /// Whether a place had few of the new values, although it had the chance.
+    func isRare(_ place: Place) -> Bool {
+      let count: Int = chances[place.type] ?? 0
+      return count >= patternSize && 4 * (hits[place] ?? 0) < count
     }
   }
 }

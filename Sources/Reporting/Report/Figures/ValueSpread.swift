@@ -154,45 +154,26 @@ struct ValueSpread {
         if let sender, reached[place(value, sender)].map({ $0 > message.sent }) ?? true { return false }
         return start(value, node).map { $0 <= time } ?? false
       }
-      func takeIntegers(_ reader: inout JSONReader) -> Bool {
-        Self.visitSmallIntegers(&reader) { integer in
-          if let value = interner.knownID(ofSmall: integer), value < values.count, isNews(value) {
-            note(value, node, time)
-          }
-        }
+      guard Self.hasWord(message.line, where: { index(of: $0).map(isNews) ?? false }) else { continue }
+      let known: ValuePlaces = places ?? ValuePlaces(recording)
+      places = known
+      var news: [Int] = []
+      known.visit(message, seeking: { indexOfValue[$0] }) { value, meaning in
+        if sender == nil || meaning == .value, isNews(value) { news.append(value) }
       }
-      message.visitPlainTexts(takingArrays: takeIntegers) { place, text in
-        guard let value = indexOfValue[text], isNews(value) else { return }
-        if place.path != nil {
-          let known = places ?? ValuePlaces(recording)
-          places = known
-          guard known.meaning(of: place) == .value else { return }
-        }
-        note(value, node, time)
-      }
+      for value in news { note(value, node, time) }
     }
   }
 
-  /// Calls `body` with the integers of an array that has only small ones and arrays of them. Returns false before any
-  /// other array, of which it may have visited a part.
-  private static func visitSmallIntegers(_ reader: inout JSONReader, _ body: (Int) -> Void) -> Bool {
-    var next = reader
-    guard let array = try? next.readSlice() else { return false }
-    var integer: Int?
-    for byte in array {
-      switch byte {
-      case UInt8(ascii: "0")...UInt8(ascii: "9"):
-        let longer = (integer ?? 0) * 10 + Int(byte - UInt8(ascii: "0"))
-        guard JSONInterner.smallIntegers.contains(longer) else { return false }
-        integer = longer
-      case UInt8(ascii: ","), UInt8(ascii: "["), UInt8(ascii: "]"), UInt8(ascii: " "):
-        integer.map(body)
-        integer = nil
-      default: return false
-      }
+  /// Whether a line has a certain number or string. This is much faster than to find its place.
+  private static func hasWord(_ line: [UInt8], where isSought: (ArraySlice<UInt8>) -> Bool) -> Bool {
+    var start: Int = 0
+    for (end, byte) in line.enumerated()
+    where delimits(byte) || byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\"") {
+      if start < end, isSought(line[start..<end]) { return true }
+      start = end + 1
     }
-    reader = next
-    return true
+    return false
   }
 
   /// A state's difference is searched with what belongs to its first and its last word.

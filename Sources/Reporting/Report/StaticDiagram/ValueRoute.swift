@@ -16,12 +16,13 @@ struct ValueRoute {
   /// Nil unless the messages show how one of a few values reached all nodes. A fault or an abort matters more.
   init?(_ values: [ValueSpread.Value], _ trace: Trace) {
     guard trace.recording.abortReason == nil, trace.recording.history.faults.isEmpty else { return nil }
+    let places = ValuePlaces(trace.recording)
+    guard !places.hasHiddenRoute else { return nil }
     let first: Int = min(Self.preferredValue, values.count / 2)
-    var places: ValuePlaces?
     for value in values[first...].prefix(Self.candidateLimit) where value.known != nil {
       guard trace.events(ofOperation: value.add) != nil,
         let request = trace.requests[value.add].first.map({ Int($0) }),
-        let carriers = Self.carriers(of: value.text, after: request, trace, &places)
+        let carriers = Self.carriers(of: value.text, after: request, trace, places)
       else { continue }
       let messages: [Int] = carriers + trace.calls.replies(to: request)
       var filter = DiagramFilter(
@@ -36,7 +37,7 @@ struct ValueRoute {
   /// For each node, the index of the first message that brought it the value. Nil if a node got none, or if a node sent
   /// the same text before it had the value, because the text then has another meaning too.
   private static func carriers(
-    of value: String, after request: Int, _ trace: Trace, _ places: inout ValuePlaces?
+    of value: String, after request: Int, _ trace: Trace, _ places: ValuePlaces
   ) -> [Int]? {
     let (recording, token): (Recording, Token) = (trace.recording, Token(value))
     // The lanes of the nodes come first.
@@ -50,14 +51,10 @@ struct ValueRoute {
       guard from < nodeCount, to < nodeCount else { continue }
       searched += message.line.count
       guard searched <= searchLimit else { return nil }
-      guard token.occurs(in: message.line) else { continue }
-      var isCarrier: Bool = false
-      message.visitPlainTexts { place, text in
-        guard text == value else { return }
-        if place.path != nil, places == nil { places = ValuePlaces(recording) }
-        if place.path == nil || places?.meaning(of: place) == .value { isCarrier = true }
-      }
-      guard isCarrier else { continue }
+      // A number of unclear meaning that is the first to arrive is the value, because values have no other route.
+      guard token.occurs(in: message.line),
+        places.meanings(of: value, in: message).contains(where: { $0 != .other })
+      else { continue }
       guard let known = arrivals[from]?.time, known <= message.sent else { return nil }
       guard let time = message.received.first, arrivals[to].map({ time < $0.time }) ?? true else { continue }
       arrivals[to] = (time, index)
