@@ -154,6 +154,8 @@ import Testing
     let rows: String = #"write,1,1,2\nread,,3,4\n"#
     let way: String = #"printf 'f,value,start,end\n\#(rows)' > d/calls.csv; echo up > d/db.log; check d"#
     try expect(1, of: [], "register", ways: [way])
+    let unusable: String = #"printf 'f,start,end\nread,2,1\n' | check - | grep 'is before'"#
+    try expect(0, of: [], "register", ways: [unusable])
     try expect(0, of: [], "register", ways: ["printf '\(rows)' > d/a.csv; check d 2>&1 | grep 'no header'"])
   }
 

@@ -192,14 +192,15 @@ import Testing
       // A call without an end takes effect at any time after its start, or never.
       ("0,write,1,1,,|0,read,,3,4,ok|0,read,1,5,6,ok", .valid, ""),
       ("0,write,1,3,,|1,read,1,1,2,ok", .invalid, ""),
-      ("0,write,1,1,NULL,ok|1,read,,3,4,ok", .valid, "no \"end\""),
+      ("0,write,1,1,NULL,ok|1,read,,3,4,ok|1,read,1,5,6,ok", .valid, "no \"end\""),
       ("0,write,1,1,,fail|1,read,1,3,4,ok", .invalid, ""),
       ("0,write,1,1,9223372036854775807,info|1,read,1,3,4,ok", .valid, ""),
       ("0,write,1,1,0,timeout|1,read,1,3,4,ok", .valid, ""),
       // Rows that cannot be used.
       ("0,write,1,2,1,ok", .unknown, "\"end\" is before \"start\""),
       ("0,write,1,,1,ok", .unknown, "field \"start\""),
-      ("0,write,1,1,2,500", .unknown, "\"type\" must be"), ("0,write,1,1,2,", .unknown, "field \"type\""),
+      ("Total,,3,,,", .unknown, "field \"start\""), ("0,write,1,1,2,500", .unknown, "\"type\" must be"),
+      ("0,write,1,1,2,", .unknown, "field \"type\""),
       ("0,write,1,1.79E+12,1.79E+12,ok", .unknown, "spreadsheet"),
       ("0,write,1,1/2/26,2,ok", .unknown, "ISO 8601"),
       ("0,write,[1,2],1,2,ok", .unknown, "7 cells"), ("0,write,[1,1,2,ok", .unknown, "not valid JSON"),
@@ -241,7 +242,7 @@ import Testing
     ("process,f,value,start,end\n0,acquire,7,1,2\n", "mutex", "a lock or a token"),
     ("f,value,start,end\necho,1,1,2\n", "echo", "\"input\" and \"output\""),
     ("f,value,start,end,success\nwrite,1,1,2,false\n", "register", "missing field \"type\""),
-    ("{'process': 0, 'type': 'ok', 'f': 'txn', 'value': [['append', 1, 1]]}\n", "txn-list-append", ""),
+    ("{'process': 0, 'type': 'ok', 'f': 'txn', 'value': [['append', 1, 1]]}\n", "lin-kv", ""),
     ("f,value,start,end\n", "register", "one record with \"start\" and \"end\""),
   ])
   func `what a file does not say is not guessed`(text: String, checker: String, words: String) throws {

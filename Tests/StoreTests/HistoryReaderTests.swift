@@ -155,8 +155,8 @@ import Testing
     ("[[", "PATH, line 1: expected an operation (an EDN map or a JSON object)"),
     ("{:process 0, :type :ok, :f :x}]", "PATH, line 1: expected an operation (an EDN map or a JSON object)"),
     (
-      "{:process 0, :type :ok, :f :x, :time 9223372036854775807}",
-      "PATH, line 1: the time 9223372036854775807 ns is more than 36 years from the origin"
+      "{:process 0, :type :ok, :f :x, :time 0}\n{:process 0, :type :ok, :f :x, :time 9223372036854775807}",
+      #"PATH, line 2: "time" is more than 36 years after the earliest timestamp"#
     ),
     ("\n\n{:index 0}\n", #"PATH, line 3: missing field "type""#),
     ("{:process 0, :type :maybe, :f :x}", #"PATH, line 1: "type" must be invoke, ok, fail or info"#),

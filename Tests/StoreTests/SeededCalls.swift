@@ -85,10 +85,13 @@ struct SeededCalls {
       }
       return (calls, "[['r', 1, [\(first)]]]")
     case "txn-rw-register", "long-fork":
-      let calls = each { n, _ in
-        [call("txn", "[['w', \(n), 1]]"), call("txn", "[['r', \(n), null]]", "[['r', \(n), 1]]")]
+      func read(_ key: Int, _ value: String) -> String {
+        "[['r', \(first), \(value)], ['r', \(key), \(value)]]"
       }
-      return (calls, "[['r', \(numbers[numbers.count - 1]), 2]]")
+      let calls = each { n, _ in
+        [call("txn", "[['w', \(n), 1]]")] + (n == first ? [] : [call("txn", read(n, "null"), read(n, "1"))])
+      }
+      return (calls, read(numbers[numbers.count - 1], "2"))
     case "kafka":
       let sends = each { n, sofar in
         [call("send", "[['send', 'k', \(n)]]", "[['send', 'k', [\(sofar.count), \(n)]]]")]

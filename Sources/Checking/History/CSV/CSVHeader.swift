@@ -90,8 +90,10 @@ struct CSVHeader {
 
   /// Equal timestamps would make all calls concurrent, and equal values would look like duplicates.
   private func rejectRounded(_ text: String, in column: Int) throws(MalformedEntry) {
-    guard text.utf8.contains(UInt8(ascii: "+")), text.contains("E+"),
-      Double(text.replacing(",", with: ".")) != nil
+    guard text.utf8.contains(UInt8(ascii: "+")), case let parts = text.split(separator: "E+"),
+      parts.count == 2,
+      Double(parts[0].replacing(",", with: ".")) != nil, let exponent = Int(parts[1]),
+      exponent >= max(6, parts[0].count(where: \.isNumber))
     else { return }
     throw MalformedEntry(
       reason: "a spreadsheet has rounded \"\(names[column])\" to \(text). Use the original file")

@@ -49,7 +49,7 @@ extension LineTable {
         spare[client, default: (0, [])].count += 1
         let count: Int = spare[client]?.count ?? 0
         process = number(
-          ofName: client.process < 0 ? "#\(count)" : "\(names[Int(client.process)]) #\(count + 1)")
+          ofName: client.process < 0 ? "unnamed-\(count)" : "\(names[Int(client.process)]) #\(count + 1)")
       }
       for row in index...index + 1 { rows[row].process = process ?? -1 }
     }

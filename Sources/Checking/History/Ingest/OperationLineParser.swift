@@ -132,6 +132,10 @@ extension OperationLineParser {
     let isPorcupines: Bool = index(of: .start) == nil && index(of: .call) != nil
     line.start = given(take(isPorcupines ? .call : .start)?.value)
     line.end = given(take(isPorcupines ? .return : .end)?.value)
+    if line.start == nil, line.end == nil, line.time == nil, index(of: .start) != nil {
+      throw MalformedEntry(missingField: "start")
+    }
+    if ["false", "0"].contains(line.error?.name.lowercased()) { line.error = nil }
     if line.function == nil, let op = take(.op) { line.function = try name(op.value, at: op.index) }
     if line.process == nil, let client = take(.clientID) ?? take(.client) {
       line.process = try name(client.value, at: client.index)

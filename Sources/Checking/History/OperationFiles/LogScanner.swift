@@ -189,9 +189,13 @@ extension LogScanner {
     if names.contains("f") { return true }
     guard !isInObject else { return false }
     // Loggers write {"type": "info", "message": …}.
-    return kind == .invoke
-      ? names.contains("value") || names.contains("process")
-      : hasBareInvocations && (kind != .info || names.contains("process") || names.count == 1)
+    let hasOwnField: Bool = names.contains("value") || names.contains("process")
+    if kind == .invoke { return hasOwnField }
+    // If the lines are not in order, a completion may be the first.
+    guard hasBareInvocations else {
+      return hasOwnField && !Self.namesOfLoggers.contains(where: names.contains)
+    }
+    return kind != .info || names.contains("process") || names.count == 1
   }
 
   private func addBareOperation(_ value: RawJSON, isInObject: Bool) {

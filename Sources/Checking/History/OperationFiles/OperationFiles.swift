@@ -33,8 +33,7 @@ package struct OperationFiles {
   private var csv: (header: CSVHeader, rows: CSVRows)?
 
   private var kinds: RecordKinds = RecordKinds()
-  /// The calls that have the type `ok` and no end.
-  private var endless: (count: Int, first: String, hasResult: Bool) = (0, "", false)
+  private var endless: EndlessCalls = EndlessCalls()
   private var table = LineTable()
   private var source = HistorySource()
   /// By file: whether it continues the previous file.
@@ -205,11 +204,7 @@ package struct OperationFiles {
         let call: CallRecord = try CallRecord(operation)
         operationCount += 1
         ignoredFields.add(operation.unknownFields, at: source.text(of: place))
-        if call.lacksEnd {
-          if endless.count == 0 { endless.first = source.text(of: place) }
-          endless.count += 1
-          if call.hasResult { endless.hasResult = true }
-        }
+        if call.lacksEnd { endless.add(call, at: source.text(of: place)) }
         call.append(to: &table, by: writer, place)
       } else if let time = operation.time {
         append(operation, at: try Timestamp(time, of: "time"), by: writer, place)
@@ -271,17 +266,7 @@ package struct OperationFiles {
     assembly.reportTruncations(truncations)
     let history: History = assembly.history()
     (report, wasSorted) = (assembly.report, assembly.wasSorted)
-    if endless.count > 0 {
-      let sentence: String =
-        "found \(endless.count.counted("call")) with the type \"ok\" but no \"end\" (first at \(endless.first)). "
-        + "Such a call has an unknown outcome"
-      if endless.hasResult {
-        report.gaps.append(
-          sentence + ", so its result was not checked. Add the \"end\", or use the type \"info\"")
-      } else {
-        report.warnings.append(sentence)
-      }
-    }
+    endless.note(in: &report)
     if let warning = ignoredFields.warning { report.warnings.append(warning) }
     report.noteOrphans(in: history)
     return history

@@ -15,7 +15,12 @@ extension CheckCommand {
   /// two flags give the same verdict.
   func options(_ stored: StoredRun) throws -> TestOptions {
     let name = try checkerName(stored)
-    let hasClients = (!stored.isOfLines || stored.isPlainLog) && stored.workload != TestOptions.selfDriven
+    // A workload's statistics would count only the usable lines, and hide why the others are missing.
+    let lacksLines: Bool =
+      name.flatMap(CheckerRegistry.mainName) != nil
+      && !LineAmbiguity.unusable.entries(in: stored.recording.history).isEmpty
+    let hasClients =
+      !lacksLines && (!stored.isOfLines || stored.isPlainLog) && stored.workload != TestOptions.selfDriven
     let workload = name.flatMap { name in
       hasClients && (WorkloadRegistry.names.contains(name) || CheckerRegistry.mainName(of: name) == nil)
         ? name : nil
@@ -25,7 +30,6 @@ extension CheckCommand {
     // The clients of Eddy and Maelstrom write one form, and another form is the fault of a node.
     let needsAdapter =
       workload == nil || stored.isImported || hasParameters
-      || stored.isMaelstroms && !LineAmbiguity.unusable.entries(in: stored.recording.history).isEmpty
     do throws(OptionError) {
       // Only the options that affect the verdict are read; the others may be Maelstrom's.
       var deciding =
