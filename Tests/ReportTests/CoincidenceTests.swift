@@ -13,16 +13,19 @@ import Testing
 /// A number in a message that equals a value is not taken for it.
 @Suite(.threaded) struct CoincidenceTests {
   /// n0 sends the values 0 to 7 to n1, which returns all but 3. In a format, `V` is the value, and `S` is the value before
-  /// it, which n0 knows. So the message after that of value 3 has a 3 too.
+  /// it, which n0 knows. So the message after that of value 3 has a 3 too. `…` is a second pair in some messages.
   private func recording(_ format: String, isLost: Bool, more: [Trip] = []) -> Recording {
     var (spans, trips): ([Span], [Trip]) = ([], more)
     for value in 0..<8 {
       let time: Int = 10 + 10 * value
       spans.append(op("broadcast", "\(value)", time...time + 1))
       if value != 3 { spans.append(read("\((0...value).filter { $0 != 3 })", time + 5...time + 6, on: "n1")) }
-      var trip: Trip = message("n0", "n1", "gossip", time, time + 2)
+      var trip: Trip = message("n0", "n1", "gossip", time + 1, time + 2)
       if value == 3, isLost { (trip.received, trip.dropped) = ([], [(time + 2, .loss)]) }
-      trip.payload = format.replacing("V", with: "\(value)").replacing("S", with: "\(max(0, value - 1))")
+      trip.payload = format.replacing("…", with: value % 2 == 1 ? "" : ",S,V").replacing(
+        "V", with: "\(value)"
+      )
+      .replacing("S", with: "\(max(0, value - 1))")
       trips.append(trip)
     }
     spans.append(finalRead("[0,1,2,4,5,6,7]", 200...210, on: "n1"))
@@ -62,6 +65,12 @@ import Testing
     expectContains(text(lost), "Invalid: 1 lost value")
     expectLacks(text(lost), "Likely cause")
     expectLacks(text(lost), "n1 got")
+    expectEqual(cell(lost), "never")
+  }
+
+  @Test func aFlatListOfPairsIsNoListOfValues() {
+    let lost: Recording = recording("[S,V…]", isLost: true)
+    expectLacks(text(lost), "n1 had value")
     expectEqual(cell(lost), "never")
   }
 

@@ -93,7 +93,7 @@ extension LikelyCauseTests {
       arguments: [
         "broadcast objects once", "broadcast headed once", "broadcast vector deaf", "broadcast acks once",
         "broadcast terms once", "broadcast by-seq deaf", "g-set tuples once", "g-set strings deaf",
-        "kafka vector once",
+        "broadcast mixed deaf", "kafka vector once",
       ])
     func smallNumbersInMessagesDoNotChangeTheCause(run: String) throws {
       let words: [String] = run.split(separator: " ").map(String.init)

@@ -25,11 +25,36 @@ final class MessageLayout {
     case position(Int)
     /// The scalars of a list, and its objects and arrays.
     case element, item
+    /// A position in the tuples that a flat list consists of, as in `[seq, value, seq, value]`.
+    case column(Int)
   }
 
   private struct Edge: Hashable {
     let parent: Int?
     let step: Step
+  }
+
+  /// The lengths that an array has had, other than 0.
+  private struct Lengths {
+    private(set) var range: ClosedRange<Int>
+    private var commonDivisor: Int
+
+    init(_ length: Int) { (range, commonDivisor) = (length...length, length) }
+
+    mutating func add(_ length: Int) {
+      range = min(range.lowerBound, length)...max(range.upperBound, length)
+      var rest: Int = length
+      while rest > 0 { (commonDivisor, rest) = (rest, commonDivisor % rest) }
+    }
+
+    /// The number of columns; nil if the array is no flat list of tuples.
+    var width: Int? { range.count > 1 && (2...tupleLimit).contains(commonDivisor) ? commonDivisor : nil }
+
+    /// The number of positions with a place of their own. A list may begin with some, as in `[origin, seq, value, value]`.
+    var head: Int {
+      guard range.lowerBound <= tupleLimit, width == nil else { return 0 }
+      return range.count == 1 && range.lowerBound > 1 ? range.lowerBound : range.lowerBound - 1
+    }
   }
 
   private typealias Key = (path: Int, text: String)
@@ -47,8 +72,8 @@ final class MessageLayout {
   /// A path is an index in this array.
   private var edges: [Edge] = []
   private var paths: [Edge: Int] = [:]
-  /// By path: the lengths of the sample's arrays, other than empty ones.
-  private var lengths: [Int: ClosedRange<Int>] = [:]
+  /// Those of the sample's arrays, by path.
+  private var lengths: [Int: Lengths] = [:]
   private var isLearning: Bool = true
 
   init(samples: [MessageRecord], values: Set<String> = [], keys: Set<String>? = nil) {
@@ -86,9 +111,9 @@ final class MessageLayout {
     guard let parent = edges[path].parent else { return path }
     switch edges[path].step {
     case .field: return record(around: parent)
-    case .position: return lengths[parent]?.count == 1 ? record(around: parent) : path
+    case .position: return lengths[parent]?.range.count == 1 ? record(around: parent) : path
     case .key, .entry: return parent
-    case .tag, .element, .item: return path
+    case .tag, .element, .item, .column: return path
     }
   }
 
@@ -147,19 +172,16 @@ final class MessageLayout {
   private func visit(elements: [JSONValue], at parent: Int, _ above: [Key], _ body: Visitor) {
     guard let first = elements.first else { return }
     let array: Int = tagged(parent, with: first)
-    let seen: ClosedRange<Int> = lengths[array] ?? elements.count...elements.count
-    if isLearning {
-      lengths[array] = min(seen.lowerBound, elements.count)...max(seen.upperBound, elements.count)
-    }
-    // A list may begin with a tuple, as in `[origin, seq, value, value]`.
-    let isTuple: Bool = seen.count == 1 && seen.lowerBound > 1
-    let head: Int = seen.lowerBound > Self.tupleLimit ? 0 : isTuple ? seen.lowerBound : seen.lowerBound - 1
+    if isLearning { lengths[array, default: Lengths(elements.count)].add(elements.count) }
+    let seen: Lengths = lengths[array] ?? Lengths(elements.count)
+    let (head, width): (Int, Int?) = (seen.head, seen.width)
     let (element, item): (Int, Int) = (path(array, .element), path(array, .item))
     func child(at index: Int) -> Int {
       // The arrays and objects in a list of them have no positions, which would depend on the sample.
       if elements[index].isContainer {
         return first.isContainer || index >= Self.tupleLimit ? item : path(array, .position(index))
       }
+      if let width { return path(array, .column(index % width)) }
       return index < head ? path(array, .position(index)) : element
     }
     let context: [Key] =
