@@ -20,7 +20,7 @@ import Testing
       [op("broadcast", "29", 10...20), op("read", result: "[29]", 200...210, on: "n2")],
       (start + others).sorted { $0.sent < $1.sent })
     let trace = Trace(recording)
-    return ValueRoute(try require(ValueSpread(recording)).values, trace).map { route in
+    return ValueRoute(try require(ValueSpread(recording)), trace).map { route in
       DiagramSelection(trace, route.filter).messages.map { recording.messages[$0].type }
     }
   }

@@ -23,6 +23,8 @@ struct ValueSpread {
   let recording: Recording
   /// The values added, in the order of their adds.
   private(set) var values: [Value] = []
+  /// Nil unless the messages were needed.
+  private(set) var places: ValuePlaces?
   private var indexOfValue: [String: Int] = [:]
   /// Gives the values their indices as ids: they come first.
   private var interner = JSONInterner()
@@ -141,7 +143,6 @@ struct ValueSpread {
     from beginning: Instant = Self.beginning,
     since start: (_ value: Int, _ node: Int) -> Instant?
   ) {
-    var places: ValuePlaces?
     for message in recording.messages {
       guard let time = message.received.first, time >= beginning,
         let node = indexOfNode[message.destination],

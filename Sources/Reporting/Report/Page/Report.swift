@@ -64,7 +64,7 @@ public struct Report {
     let valuePictures: [Picture] = [spread?.picture, CounterPlot(recording.history)?.picture].compactMap {
       $0
     }
-    let route: ValueRoute? = stories.isEmpty ? spread.flatMap { ValueRoute($0.values, trace) } : nil
+    let route: ValueRoute? = stories.isEmpty ? spread.flatMap { ValueRoute($0, trace) } : nil
     let diagram = LamportDiagram(trace, filter: route?.filter ?? filter)
     let page = ReportPage(
       self, trace, diagram, route: route, valuePictures: valuePictures, operationPlots: operationPlots,

@@ -14,9 +14,9 @@ struct ValueRoute {
   let filter: DiagramFilter
 
   /// Nil unless the messages show how one of a few values reached all nodes. A fault or an abort matters more.
-  init?(_ values: [ValueSpread.Value], _ trace: Trace) {
+  init?(_ spread: ValueSpread, _ trace: Trace) {
     guard trace.recording.abortReason == nil, trace.recording.history.faults.isEmpty else { return nil }
-    let places = ValuePlaces(trace.recording)
+    let (values, places) = (spread.values, spread.places ?? ValuePlaces(trace.recording))
     guard !places.hasHiddenRoute else { return nil }
     let first: Int = min(Self.preferredValue, values.count / 2)
     for value in values[first...].prefix(Self.candidateLimit) where value.known != nil {
@@ -67,6 +67,6 @@ struct ValueRoute {
 extension DiagramFilter {
   /// The filter of a run's ``ValueRoute``; nil if it has none.
   package static func route(in recording: Recording) -> DiagramFilter? {
-    ValueSpread(recording, hasLosses: false).flatMap { ValueRoute($0.values, Trace(recording))?.filter }
+    ValueSpread(recording, hasLosses: false).flatMap { ValueRoute($0, Trace(recording))?.filter }
   }
 }
