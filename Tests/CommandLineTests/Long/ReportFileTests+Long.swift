@@ -35,7 +35,7 @@ extension ReportFileTests {
     @Test func `a killed command leaves a report with an error`() throws {
       let project = try ProjectFolder(services: "app: {command: sleep infinity}")
       try project.shell(
-        "mkfifo out; eddy test -w echo --time-limit 600 --junit out.xml > out 2>&1 & exec < out; grep -m1 ^seed; kill -KILL $!; wait"
+        "mkfifo out; eddy test -w echo --time-limit 60 --junit out.xml > out 2>&1 & exec < out; grep -m1 ^Seed; kill -KILL $!; wait"
       )
       try expectContains(project.text(of: "out.xml"), "<error message=\"The command was stopped")
     }

@@ -191,7 +191,7 @@ import Testing
 
   @Test(arguments: [("at-calls", false), ("at-calls,at-requests", true)])
   func aBusyServerThatMakesNoRequestGetsALongPause(optional: String, isPaused: Bool) throws {
-    let server = FakeProgram(packets: (1...120).map { (Double($0), 0) })
+    let server = FakeProgram(packets: (1...400).map { (Double($0), 0) })
     let project = FakeProject(services: ["client", "api"], ["api": [server], "anytime_a": [.exits()]])
     let outcome = try project.run([
       "nemesis": "pause", "at-calls": "0.15", "nemesis-interval": "20", "time-limit": "120",
