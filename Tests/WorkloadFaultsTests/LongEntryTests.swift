@@ -38,17 +38,47 @@ import Testing
     return cluster.now - start
   }
 
-  @Test(arguments: [(100_000, 5.0), (400_000, 5), (100_000, 100)])
-  func `a dead sender holds it back for less than a second and a window`(length: Int, latency: Double) throws
-  {
-    let cluster = begin(length: length, kilobits: 1_000_000, latency: latency)
-    // The hub's offer arrives, and nothing after it.
+  /// The manual's bound: a second, a window and two round trips, for the next sender's offer and its answer.
+  func takeover(at latency: Double) -> Duration { .milliseconds(1250 + 4 * latency) }
+
+  /// Runs until the hub's offer has arrived, and nothing after it.
+  func awaitOffer(_ cluster: Simulation) {
     while !cluster.traffic(during: { cluster.advance(by: .milliseconds(1)) }).contains(where: {
       $0.source == "n2" && $0.destination == "n0" && String(decoding: $0.line, as: UTF8.self).contains("echo")
     }) {}
+  }
+
+  @Test(arguments: [(100_000, 5.0), (400_000, 5), (100_000, 100)])
+  func `a dead sender is replaced within a second, a window and two round trips`(length: Int, latency: Double)
+    throws
+  {
+    let cluster = begin(length: length, kilobits: 1_000_000, latency: latency)
+    awaitOffer(cluster)
     cluster.kill(0)
-    // The next sender's offer takes a round trip.
-    try expectAtMost(wait(cluster), .milliseconds(1250 + 2 * latency))
+    try expectAtMost(wait(cluster), takeover(at: latency))
+  }
+
+  @Test(arguments: [5.0, 100])
+  func `a sender that no longer hears the receiver is replaced as quickly`(latency: Double) {
+    let cluster = begin(length: 100_000, kilobits: 1_000_000, latency: latency)
+    awaitOffer(cluster)
+    cluster.drop(from: 2, to: 0)
+    let traffic = cluster.traffic { cluster.advance(by: takeover(at: latency)) }
+    expectAny(traffic) { $0.source == "n1" && $0.line.count > 4000 }
+  }
+
+  /// - Parameter time: The milliseconds from the restart to the partition.
+  @Test(arguments: [(5, 100.0, 1500), (7, 5, 1000)])
+  func `several senders that are cut off at once are replaced as quickly`(
+    nodes: Int, latency: Double, time: Int
+  ) throws {
+    let cluster = begin(length: 200_000, nodes: nodes, kilobits: 400, latency: latency)
+    cluster.advance(by: .milliseconds(time))
+    cluster.partition([[2, nodes - 1]])
+    let start = cluster.now
+    let traffic = cluster.traffic { cluster.advance(by: .seconds(4)) }
+    let first = try require(traffic.first { $0.source == cluster.nodes.last && $0.line.count > 4000 })
+    expectAtMost(first.sent - start, takeover(at: latency))
   }
 
   /// The first value has made the link's round trips seconds long.
@@ -60,7 +90,7 @@ import Testing
     expectAny(traffic) { $0.source == "n1" && $0.line.count > 4000 }
   }
 
-  @Test(arguments: [(64, 1), (64, 25), (100, 12), (1000, 1)])
+  @Test(arguments: [(64, 1), (64, 5), (64, 25), (100, 12), (1000, 1)])
   func `a live sender on a narrow link finishes alone`(kilobits: Int, count: Int) throws {
     let length = 100_000
     let cluster = begin(length: length / count, count: count, nodes: 5, kilobits: kilobits)

@@ -13,7 +13,7 @@ extension Gossip {
     if let text = parts.add(try Part(message), from: index, at: node.now) {
       return try receiveWhole(Message(fields: text, of: "a message in parts"), from: peer, on: node)
     }
-    senders.notePart(from: peer, at: node.now)
+    senders.noteMessage(from: peer, hasEntries: true, at: node.now)
     // Its questions wait behind the parts, but it should not report this node as silent.
     guard senders.contains(peer), node.now - (peer.lastSent ?? .zero) >= .milliseconds(500) else { return }
     schedule.reply(to: peer, with: [])
@@ -55,10 +55,11 @@ extension Gossip {
 
     if isNews, !peer.hasNothing(beyond: log) {
       if message.isBacklog, peer.listing != nil {
-        senders.note(peer, hasEntries: !message.entries.isEmpty, at: node.now)
+        senders.add(peer, at: node.now)
       } else {
         schedule.reply(to: peer, with: .missing)
       }
+      senders.noteMessage(from: peer, hasEntries: !message.entries.isEmpty, at: node.now)
     }
     if isNews, message.flags.contains(.missing), !peer.outflow.hasBulk {
       schedule.reply(to: peer, with: .urgent)

@@ -10,7 +10,7 @@ extension Gossip {
     let awaitsReplication: Bool =
       replicas.map { $0.confirmed[local.origin] < log.versions[local.origin] } ?? false
     let witness: Peer? = awaitsReplication ? delegation.quickestLink(at: node.now) : nil
-    for (peer, flags) in schedule.takeDue(delegation, log, stalls, at: node.now) {
+    for (peer, flags) in schedule.takeDue(delegation, log, stalls, senders, at: node.now) {
       let asks = peer === witness && peer.lacks(log) && (options.replicatesAtOnce || flags.contains(.round))
       send(asks ? flags.union(.ask) : flags, to: peer, on: node)
     }

@@ -4,36 +4,45 @@ import EddyTiming
 ///
 /// Each skips what an earlier one has. So an entry comes from one peer, and different backlogs arrive side by side.
 struct Senders {
-  /// The time that a slice or a part may take to cross a link, which allows for 64 kbit/s.
-  private static let transmission: Duration = .milliseconds(750)
+  private struct Sender {
+    /// The time that a slice or a part may take to cross a link, which allows for 64 kbit/s.
+    private static let transmission: Duration = .milliseconds(750)
+    /// The same, with a few messages ahead of it that show no progress.
+    private static let longestWait: Duration = .seconds(1)
 
-  private var queue: [(peer: Peer, deadline: Instant)] = []
+    let peer: Peer
+    /// When it last sent entries, or echoed another stamp. Without either, it no longer hears this node.
+    var progress: Instant
+    var echoed: Instant?
+    var deadline: Instant = .zero
+
+    /// No message of a backlog takes long, because long entries travel in ``Parts``. So silence means failure. The link's
+    /// timeouts would not do here: they grow with its queue.
+    mutating func expectEntries(at now: Instant) {
+      deadline = min(now + Self.transmission, progress + Self.longestWait) + peer.timing.shortestRoundTrip
+    }
+  }
+
+  private var queue: [Sender] = []
 
   var isEmpty: Bool { queue.isEmpty }
 
   func contains(_ peer: Peer) -> Bool { queue.contains { $0.peer === peer } }
 
-  /// No message of a backlog takes long, because long entries travel in ``Parts``. So silence means failure. The link's
-  /// timeouts would not do here: they grow with its queue.
-  private static func deadline(of peer: Peer, at now: Instant) -> Instant {
-    now + peer.timing.shortestRoundTrip + transmission
+  /// Notes an offer, or any other message of a backlog.
+  mutating func add(_ peer: Peer, at now: Instant) {
+    if !contains(peer) { queue.append(Sender(peer: peer, progress: now)) }
   }
 
-  /// Notes a message of a backlog.
-  mutating func note(_ peer: Peer, hasEntries: Bool, at now: Instant) {
-    let place: Int = queue.firstIndex { $0.peer === peer } ?? queue.count
-    // A peer that waits for its turn sends only its usual rounds.
-    let isWaiting: Bool = place > 0 && !hasEntries
-    let deadline: Instant =
-      isWaiting ? now + .seconds(1) + peer.timing.patience * 2 : Self.deadline(of: peer, at: now)
-    guard place < queue.count else { return queue.append((peer, deadline)) }
-    // The first one has no reason to wait, unless it no longer hears this node.
-    if hasEntries || isWaiting { queue[place].deadline = deadline }
-  }
-
-  mutating func notePart(from peer: Peer, at now: Instant) {
+  /// Notes any message or part. The rounds and replies that have queued behind one long entry delay the next.
+  mutating func noteMessage(from peer: Peer, hasEntries: Bool, at now: Instant) {
     guard let place = queue.firstIndex(where: { $0.peer === peer }) else { return }
-    queue[place].deadline = Self.deadline(of: peer, at: now)
+    if hasEntries || queue[place].echoed != peer.echoed {
+      (queue[place].progress, queue[place].echoed) = (now, peer.echoed)
+    }
+    guard place > 0, !hasEntries else { return queue[place].expectEntries(at: now) }
+    // A peer that waits for its turn sends only its usual rounds.
+    queue[place].deadline = now + .seconds(1) + peer.timing.patience * 2
   }
 
   /// What a peer should not send: the entries that earlier peers will, and those that wait in its inflow.
@@ -53,7 +62,11 @@ struct Senders {
   mutating func removeSilent(at now: Instant) -> [Peer] {
     guard let place = queue.firstIndex(where: { $0.deadline < now }) else { return [] }
     queue.removeAll { $0.deadline < now }
-    if place == 0, let first = queue.first { queue[0].deadline = Self.deadline(of: first.peer, at: now) }
+    // The fault may have cut off the next ones too.
+    if place == 0, let latest = queue.indices.max(by: { queue[$0].progress < queue[$1].progress }) {
+      queue.insert(queue.remove(at: latest), at: 0)
+      queue[0].expectEntries(at: now)
+    }
     return queue[place...].map(\.peer)
   }
 }

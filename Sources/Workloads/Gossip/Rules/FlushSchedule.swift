@@ -42,9 +42,9 @@ struct FlushSchedule {
   }
 
   /// The messages to send now, at most one per peer. Plans the later ones.
-  mutating func takeDue(_ delegation: Delegation, _ log: GossipLog, _ stalls: Stalls, at now: Instant)
-    -> [Send]
-  {
+  mutating func takeDue(
+    _ delegation: Delegation, _ log: GossipLog, _ stalls: Stalls, _ senders: Senders, at now: Instant
+  ) -> [Send] {
     var due = takeRound(delegation, log, at: now)
     if let hub = delegation.hub, hub.lacks(log) {
       if let batch = takeBatch(for: hub, at: now) { due.append(batch) }
@@ -59,12 +59,14 @@ struct FlushSchedule {
     }
     // One reply answers all that a peer has asked during a stall.
     guard !stalls.isAfterLongStall(at: now) else { return due }
-    for (peer, flags) in replies where !peer.isPaused(for: Ratio(1, 4), at: now) {
+    // The sender of a backlog would fall silent while it waits for the reply.
+    func isDue(_ peer: Peer) -> Bool { !peer.isPaused(for: Ratio(1, 4), at: now) || senders.contains(peer) }
+    for (peer, flags) in replies where isDue(peer) {
       // Timing a batch takes a measured round trip, which a long window would not give in time.
       let isUnmeasured = peer === delegation.hub && peer.timing.roundTrip == nil && peer.questions == nil
       Self.add((peer, isUnmeasured && options.window > .seconds(1) ? flags.union(.ask) : flags), to: &due)
     }
-    replies.removeAll { reply in !reply.peer.isPaused(for: Ratio(1, 4), at: now) }
+    replies.removeAll { isDue($0.peer) }
     return due
   }
 

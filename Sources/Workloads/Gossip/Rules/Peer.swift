@@ -48,7 +48,7 @@ final class Peer {
   /// When its next round can arrive here, and how much earlier it needs this node's batch.
   private(set) var nextRound: (arrival: Instant, lead: Duration)?
   /// The latest stamp of this node that its process has echoed.
-  private var echoed: Instant?
+  private(set) var echoed: Instant?
 
   private(set) var lastSent: Instant?
   var lastRetry: Instant?
