@@ -66,6 +66,26 @@ import Testing
     try expectEqual(node.take("read_ok")?.value(workload.values), ["left"])
   }
 
+  @Test(arguments: AcknowledgementTests.workloads, [nil, DiskConditions()])
+  func `a value that a stopping peer hands back is shown`(workload: SetWorkload, disks: DiskConditions?)
+    throws
+  {
+    let cluster = Simulation(
+      nodes: 2, seed: 7, latency: Latency(mean: 5), disks: disks, handler: workload.make)
+    try sets.add(7, at: "n1", cluster, workload)
+    try sets.add(8, at: "n0", cluster, workload)
+    cluster.advance(by: .seconds(1))
+    cluster.wipe(1)
+    cluster.restart(1)
+    cluster.stop(0)
+    cluster.advance(by: .seconds(4))
+    try expectEqual(Set(sets.read(cluster, "n1", workload)), [7, 8])
+    guard disks != nil else { return }
+    cluster.cutPower(1)
+    cluster.restart(1)
+    try expectEqual(Set(sets.read(cluster, "n1", workload)), [7, 8])
+  }
+
   @Test func `a direct broadcast is read after one hop`() throws {
     let workload = AcknowledgementTests.workloads[0]
     let cluster = Simulation(nodes: 3, seed: 7) {

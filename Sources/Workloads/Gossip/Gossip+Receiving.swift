@@ -153,8 +153,9 @@ extension Gossip {
 
   /// Adds a run to the log. Returns false if entries before it are missing.
   @discardableResult
-  func apply(_ run: GossipLog.Run) -> Bool {
+  func apply(_ run: GossipLog.Run, isFromPeer: Bool = true) -> Bool {
     guard let new = log.apply(run) else { return false }
+    if isFromPeer { replicas?.noteReceived(new) }
     if !run.isForgotten { deliveries.add(new) }
     return true
   }

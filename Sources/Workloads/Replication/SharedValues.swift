@@ -17,9 +17,7 @@ final class SharedValues {
       guard values.insert(value) else { return gossip.forget(id) }
       guard let replicas = gossip.replicas else { return values.show(value) }
       values.entries[CanonicalJSON(value)] = id
-      // The entry of another node has come from a second node.
-      let isOwn: Bool = gossip.log.origins[id.origin].node == values.localIndex
-      guard isOwn, !replicas.confirmed.includes(id) else { return values.show(value) }
+      guard !replicas.confirmed.includes(id) else { return values.show(value) }
       replicas.wait(for: id) { _ in values.show(value) }
     }
     if acknowledgement == .replicated { gossip.replicas = Replicas() }
@@ -27,7 +25,6 @@ final class SharedValues {
 
   func start(on node: Node) {
     if node.cluster.count == 1 { gossip.replicas = nil }
-    values.localIndex = node.index
     gossip.start(on: node, storing: .set)
   }
 
@@ -88,8 +85,6 @@ final class ValueList {
   private var known: Set<CanonicalJSON> = []
   /// The entry of each value; used only with `--ack replicated`.
   var entries: [CanonicalJSON: EntryID] = [:]
-  /// The node's index, which its ``Gossip`` does not know yet while it reads the disk.
-  var localIndex: Int = 0
   /// Used only while a run is recorded.
   private var sorted = SortedValues()
 

@@ -12,7 +12,7 @@ extension Gossip {
       journal = disk.map { GossipJournal($0, content: content, replicas: replicas) }
       let unconfirmed: RangeListing? = try journal?.read(on: node) { run in
         defer { while !deliveries.isEmpty { deliverPortion(on: node) } }
-        return apply(run)
+        return apply(run, isFromPeer: false)
       }
       restoreConfirmations(except: unconfirmed?.resolve(in: &log) ?? [], on: node)
     } catch {
@@ -24,7 +24,7 @@ extension Gossip {
 
   private func restoreConfirmations(except unconfirmed: [EntryRange], on node: Node) {
     var confirmed = VersionVector()
-    for (index, origin) in log.origins.enumerated() where origin.node == node.index {
+    for index in log.origins.indices {
       confirmed.raise(
         index, to: unconfirmed.first { $0.origin == index }?.numbers.lowerBound ?? log.versions[index])
     }
