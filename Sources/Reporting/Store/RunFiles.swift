@@ -72,6 +72,9 @@ public struct RunFiles {
     } else {
       write { [run] (directory) throws(StoreError) in try directory.write(run.history) }
     }
+    write { [run] (directory) throws(StoreError) in
+      try directory.write(run.testRecord.since(run.origin), of: run.options.nodes)
+    }
     let recording: Recording
     switch records {
     case .inMemory(let log, let states):
@@ -85,7 +88,6 @@ public struct RunFiles {
         write { (directory) throws(StoreError) in try directory.write(recording.states) }
       }
       write { (directory) throws(StoreError) in try directory.write(recording.disks) }
-      write { (directory) throws(StoreError) in try directory.write(recording.testRecord, of: names) }
     case .inJournal:
       recording = Recording(
         run, messages: Array(run.network.journal.records(since: run.origin)), logs: logs)
