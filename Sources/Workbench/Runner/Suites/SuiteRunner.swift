@@ -16,6 +16,8 @@ package final class SuiteRunner {
   package let cache = SuiteCache()
   /// Nil until the suite has passed without faults, and if there is no fault to try.
   package private(set) var baseline: SuiteBaseline?
+  /// The signs of a bug that leave the baseline unknown. A sweep lacks that run, so its seeds carry them.
+  private var baselineGaps: [Evidence.Item] = []
 
   /// Nil if the runner's target has no suite.
   package init?(_ runner: Runner) {
@@ -75,6 +77,7 @@ package final class SuiteRunner {
       )
     }
     baseline = found
+    baselineGaps = outcome.results.evidence.items.filter { $0.need == .everyRun && $0.leavesRunUnknown }
     outcome.notes.append(
       .note(.suiteFault, "seed 0 has no fault. Seeds 1..\(found.faults.count) have one each."))
     return outcome
@@ -152,6 +155,7 @@ package final class SuiteRunner {
     outcome.interruption = interruption
     guard interruption == nil else { return outcome }
     if let exitCode { outcome.add(exitCode) }
+    for gap in baselineGaps { outcome.add(gap) }
     outcome.take(verdicts, on: fault)
     return outcome
   }
