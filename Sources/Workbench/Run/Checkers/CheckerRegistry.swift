@@ -80,7 +80,7 @@ package enum CheckerRegistry {
   }
 
   /// For programs that only assert.
-  private static let none = "none"
+  package static let none = "none"
 
   private static func queue(_ name: String, _ guarantee: QueueChecker.Guarantee, otherNames: [String] = [])
     -> Entry

@@ -63,8 +63,9 @@ final class WorkloadDriver: LoadDriver {
     var evidence: Evidence = run.recordedEvidence
     // `SilenceChecker` requires two requests without a reply, but a single client may have had no time for the second.
     if run.options.concurrency == 1, let silence = results.silence, silence.validity == .valid {
+      let gap: String? = silence.details["explanation"]?.text
       evidence.add(
-        Evidence.Item(.service, "last reply", count: 0, need: .everyRun, gap: silence.reason, cause: "silent")
+        Evidence.Item(.service, "last reply", count: 0, need: .everyRun, gap: gap, cause: "silent")
       )
     }
     return results.including(

@@ -105,7 +105,7 @@ extension RunningProject {
     if checksOnlyHealth { return run.now }
     let record: TestRecord = run.testRecord
     // Without a checker, the exit of a program of --bin is its result.
-    let areExitsResults: Bool = test.usesMessages && options.check.name == nil
+    let areExitsResults: Bool = test.usesMessages && options.check.name == CheckerRegistry.none
     let ended: [CommandRun] =
       record.commands
       + record.endedServices.filter {
