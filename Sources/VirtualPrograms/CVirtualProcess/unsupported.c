@@ -2,6 +2,7 @@
 #include "eddy_locks.h"
 #include "eddy_sites.h"
 #include "eddy_spins.h"
+#include "eddy_stacks.h"
 #include "eddy_status.h"
 #include "eddy_waits.h"
 #include "sandbox/sandbox.h"
@@ -108,6 +109,18 @@ int32_t eddy_sites_sample(int32_t process, uint64_t seed, const int32_t quotas[E
 void eddy_sites_describe(int32_t process, uint64_t address, char *text, size_t capacity) {
   (void)process, (void)address, (void)text, (void)capacity;
 }
+
+int32_t eddy_stack_unwind(int32_t process, const eddy_registers *registers, eddy_frame *frames, int32_t capacity) {
+  (void)process, (void)registers, (void)frames, (void)capacity;
+  return 0;
+}
+
+bool eddy_frame_describe(int32_t process, uint64_t address, bool needs_line, eddy_frame_name *name) {
+  (void)process, (void)address, (void)needs_line, (void)name;
+  return false;
+}
+
+eddy_signal_origin eddy_origin_of_signal(int32_t thread) { return (void)thread, (eddy_signal_origin){0}; }
 
 bool eddy_breakpoint_set(int32_t process, uint64_t address, uint8_t original, bool is_armed) {
   (void)process, (void)address, (void)original, (void)is_armed;

@@ -1,35 +1,32 @@
 /// The functions of the files that a process has mapped, from their ELF symbol tables.
 #define _GNU_SOURCE
 #include "base.h"
+#include "code_map.h"
 #include "eddy_spins.h"
-#include "elf_file.h"
 
-#include <fcntl.h>
 #include <inttypes.h>
-#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 
 /// An executable mapping of a file, and the visitor of its functions.
 typedef struct {
-  uint64_t start, end, offset;
-  const char *path;
+  const eddy_code *code;
   eddy_function_visitor visit;
   void *context;
 } mapping;
 
-static void visit_symbol(const char *name, const Elf64_Sym *symbol, const Elf64_Shdr *code, void *context) {
+static void visit_symbol(const char *name, const Elf64_Sym *symbol, const Elf64_Shdr *section, void *context) {
   const mapping *file = context;
-  const uint64_t offset = symbol->st_value - code->sh_addr + code->sh_offset;
-  if (offset - file->offset >= file->end - file->start) return;
-  file->visit(&(eddy_function){name, file->path, file->start + offset - file->offset, symbol->st_size, offset}, file->context);
+  const eddy_code *code = file->code;
+  const uint64_t offset = symbol->st_value - section->sh_addr + section->sh_offset;
+  if (offset - code->offset >= code->end - code->start) return;
+  file->visit(&(eddy_function){name, code->path, code->start + offset - code->offset, symbol->st_size, offset}, file->context);
 }
 
 static void visit_file(int32_t process, mapping *file) {
-  file->visit(&(eddy_function){"", file->path, file->start, file->end - file->start, file->offset}, file->context);
-  char path[PATH_MAX + 32];
-  snprintf(path, sizeof path, "/proc/%d/root%s", process, file->path);
-  const eddy_bytes bytes = eddy_map_file(path, O_NOFOLLOW);
+  const eddy_code *code = file->code;
+  file->visit(&(eddy_function){"", code->path, code->start, code->end - code->start, code->offset}, file->context);
+  const eddy_bytes bytes = eddy_map_code(process, code);
   eddy_visit_symbols(bytes, SHT_DYNSYM, visit_symbol, file);
   eddy_visit_symbols(bytes, SHT_SYMTAB, visit_symbol, file);
   eddy_unmap_file(bytes);
@@ -43,17 +40,9 @@ bool eddy_file_has_symbol(const char *path, const char *prefix) {
 }
 
 void eddy_visit_functions(int32_t process, eddy_function_visitor visit, void *context) {
-  char line[PATH_MAX + 128], permissions[5];
-  snprintf(line, sizeof line, "/proc/%d/maps", process);
-  FILE *maps = fopen(line, "re");
-  if (maps == NULL) return;
-  while (fgets(line, sizeof line, maps) != NULL) {
-    line[strcspn(line, "\n")] = 0;
-    mapping file = {.path = strchr(line, '/'), .visit = visit, .context = context};
-    if (sscanf(line, "%" SCNx64 "-%" SCNx64 " %4s %" SCNx64, &file.start, &file.end, permissions, &file.offset) != 4) continue;
-    if (file.path != NULL && permissions[2] == 'x') visit_file(process, &file);
-  }
-  fclose(maps);
+  const eddy_code_map map = eddy_read_code_map(process);
+  for (size_t i = 0; i < map.count; i++) visit_file(process, &(mapping){&map.all[i], visit, context});
+  eddy_free_code_map(map);
 }
 
 // MARK: Describing an address

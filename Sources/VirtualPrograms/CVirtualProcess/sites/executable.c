@@ -1,4 +1,4 @@
-/// The sites of a process's executable, and their names. See eddy_sites.h.
+/// The sites of a process's executable, and the names of sites and frames. See eddy_sites.h and eddy_stacks.h.
 #define _GNU_SOURCE
 #include "sites.h"
 
@@ -71,7 +71,7 @@ typedef struct {
 
 static void find_libc(const char *name, const Elf64_Sym *symbol, const Elf64_Shdr *code, void *context) {
   (void)code;
-  if (strcmp(name, "__libc_start_main") == 0) ((sampling *)context)->libc_start = symbol->st_value;
+  if (strcmp(name, "__libc_start_main") == 0) *(uint64_t *)context = symbol->st_value;
 }
 
 static bool is_library_name(const char *name) {
@@ -106,7 +106,7 @@ int32_t eddy_sites_sample(int32_t process, uint64_t seed, const int32_t quotas[E
     const eddy_go_table table = eddy_go_find_table(file, process, eddy_sites_load_bias(process));
     eddy_go_offer_sites(file, &table, seed, all.samples);
   } else if (has_functions(file)) {
-    eddy_visit_symbols(file, SHT_SYMTAB, find_libc, &all);
+    eddy_visit_symbols(file, SHT_SYMTAB, find_libc, &all.libc_start);
     eddy_visit_symbols(file, SHT_SYMTAB, offer_function, &all);
   }
   eddy_unmap_file(file);
@@ -161,6 +161,45 @@ void eddy_sites_describe(int32_t process, uint64_t address, char *text, size_t c
     snprintf(text, capacity, "%s (%s%s:%" PRIu64 ")", name, near, basename(place.source.file), place.source.line);
   }
   eddy_unmap_file(file);
+}
+
+/// Whether a function of a file is not the program's own. The linker puts the unlikely parts of the C library before the program.
+static bool is_runtime_function(eddy_bytes file, const place *place) {
+  static const char *const aborts[] = {"abort", "abort.cold", "rust_panic", "rust_begin_unwind", "_start"};
+  for (size_t i = 0; i < sizeof aborts / sizeof *aborts; i++) {
+    if (strcmp(place->function, aborts[i]) == 0) return true;
+  }
+  static const char *const runtimes[] = {"_ZN10__cxxabiv1", "_ZN11__sanitizer", "_ZN6__asan", "_ZN7__ubsan", "_ZN6__tsan", NULL};
+  if (eddy_has_any_prefix(place->function, reserved_names) || eddy_has_any_prefix(place->function, runtimes)) return true;
+  uint64_t libc_start = UINT64_MAX;
+  eddy_visit_symbols(file, SHT_SYMTAB, find_libc, &libc_start);
+  return (place->address >= libc_start && !eddy_has_any_prefix(place->function, mangled_names)) || is_library_name(place->function);
+}
+
+bool eddy_frame_describe(int32_t process, uint64_t address, bool needs_line, eddy_frame_name *name) {
+  *name = (eddy_frame_name){0};
+  const eddy_code_map map = eddy_read_code_map(process);
+  const eddy_code *code = eddy_code_at(&map, address);
+  const bool is_in_file = code != NULL;
+  if (is_in_file) {
+    const eddy_bytes file = eddy_map_code(process, code);
+    place place = {.address = eddy_address_in_file(file, code, address), .function = ""};
+    eddy_visit_symbols(file, SHT_DYNSYM, match_function, &place);
+    eddy_visit_symbols(file, SHT_SYMTAB, match_function, &place);
+    snprintf(name->file, sizeof name->file, "%s", basename(code->path));
+    name->address = place.address;
+    eddy_demangle(place.function, name->function, sizeof name->function);
+    remove_rust_hash(name->function);
+    // In a Go program, only the functions of C have call frame information.
+    name->is_runtime = is_runtime_function(file, &place) || (eddy_is_go(file) && !eddy_has_call_frame(file, place.address));
+    if (needs_line) place.source = eddy_dwarf_line(file, place.entry, place.address);
+    if (place.source.line != 0 && place.source.file[0] != 0) {
+      snprintf(name->line, sizeof name->line, "%s:%" PRIu64, basename(place.source.file), place.source.line);
+    }
+    eddy_unmap_file(file);
+  }
+  eddy_free_code_map(map);
+  return is_in_file;
 }
 
 #endif

@@ -1,10 +1,12 @@
-/// The sites layer: finds and names the sites of executables, and sets breakpoints at them. See eddy_sites.h.
+/// The sites layer: finds and names the sites of executables, and sets breakpoints at them. It also walks stacks. See
+/// eddy_sites.h and eddy_stacks.h.
 #ifndef EDDY_SITES_LAYER_H
 #define EDDY_SITES_LAYER_H
 
-#include "../base/elf_file.h"
+#include "../base/code_map.h"
 #include "../inject/inject.h"
 #include "eddy_sites.h"
+#include "eddy_stacks.h"
 
 typedef struct {
   /// Empty if it is not known.
@@ -19,6 +21,18 @@ typedef struct {
 /// For code that is inlined from a standard library, it gives the last line before it that is not, within the function that
 /// begins at `entry`.
 eddy_source_line eddy_dwarf_line(eddy_bytes file, uint64_t entry, uint64_t address);
+
+// MARK: call_frames.c
+
+/// DWARF's numbers of the registers.
+enum { EDDY_RSP = 7, EDDY_RIP = 16, EDDY_REGISTER_COUNT };
+
+typedef enum { EDDY_CALLER_FOUND, EDDY_CALLER_NONE, EDDY_CALLER_UNKNOWN } eddy_unwinding;
+
+bool eddy_has_call_frame(eddy_bytes file, uint64_t address);
+
+/// Replaces the registers of a function, which is at an address of the file, with those of its caller if that is found.
+eddy_unwinding eddy_unwind_call(int32_t process, eddy_bytes file, uint64_t address, uint64_t registers[EDDY_REGISTER_COUNT]);
 
 // MARK: go_table.c
 
