@@ -24,6 +24,8 @@ package struct FailureSignature: Hashable, Sendable {
   /// More text that a known failure may quote. It is not compared.
   private let detail: String
   private let pattern: [String]
+  /// Where the program has crashed. Its output is only the line that announced the signal, if there is one.
+  private var site: CrashSite?
 
   init(name: String, status: String = "", _ kind: Kind, _ text: String, detail: String = "") {
     self.name = name
@@ -54,17 +56,41 @@ package struct FailureSignature: Hashable, Sendable {
     }
   }
 
+  /// The same failure with the place of its crash.
+  package func at(_ site: CrashSite?) -> FailureSignature {
+    var located: FailureSignature = self
+    located.site = site
+    located.site?.output = site?.output?.map(\.plainLine).filter { kind == .output && $0.hasSuffix(text) }
+      .suffix(1)
+    return located
+  }
+
+  /// What a signal handler prints says nothing about the crash.
+  private var comparedWords: [String] {
+    (site?.isSignal == true ? [] : pattern) + [site?.text].compactMap(\.self)
+  }
+
   package static func == (a: FailureSignature, b: FailureSignature) -> Bool {
-    a.name == b.name && a.status == b.status && a.pattern == b.pattern
+    a.name == b.name && a.status == b.status && a.comparedWords == b.comparedWords
+  }
+
+  /// Equal for the failures that are one finding. A crash is the same in every service, and with any exit code.
+  ///
+  /// Signatures themselves stay apart, because a known failure may cover only one of them.
+  package var finding: FailureSignature {
+    guard var site else { return self }
+    let reason: [String] = site.reason(in: Self.shortened(text))
+    site.output = []
+    return FailureSignature(name: reason.joined(separator: " ")).at(site)
   }
 
   package func differsOnlyInStatus(from other: FailureSignature) -> Bool {
-    status != other.status && name == other.name && pattern == other.pattern
+    status != other.status && name == other.name && comparedWords == other.comparedWords
   }
 
   package func hash(into hasher: inout Hasher) {
     hasher.combine(name)
-    hasher.combine(pattern)
+    hasher.combine(comparedWords)
   }
 
   /// The name of the test that failed; nil for other failures.
@@ -75,9 +101,14 @@ package struct FailureSignature: Hashable, Sendable {
 
   /// One line that says what failed in this run. It may be empty.
   package var message: String {
-    let whole: String = wholeMessage
-    guard whole.count > Self.messageLimit else { return whole }
-    let start: Substring = whole.prefix(Self.messageLimit)
+    guard let site else { return Self.shortened(wholeMessage) }
+    guard let announcement = site.output else { return "\(Self.shortened(text)) (\(site.location))" }
+    return announcement.isEmpty ? site.text : "\(site.text): \(Self.shortened(text))"
+  }
+
+  private static func shortened(_ whole: String) -> String {
+    guard whole.count > messageLimit else { return whole }
+    let start: Substring = whole.prefix(messageLimit)
     // A known failure that is copied from it must not end within a word.
     let end: String.Index = start.lastIndex(where: { " ,".contains($0) }) ?? start.endIndex
     return "\(start[..<end])…"
@@ -93,7 +124,16 @@ package struct FailureSignature: Hashable, Sendable {
   }
 
   /// Whether a known failure covers it: `NAME`, or `NAME: TEXT` with whole words of the message.
+  ///
+  /// An entry that identifies a crash covers it under any name, as the crash is one finding.
   package func matches(known entry: String) -> Bool {
+    if matchesWords(of: entry) { return true }
+    guard let site, let colon = entry.firstRange(of: ": ") else { return false }
+    return site.isIdentified(by: String(entry[colon.upperBound...]), message: Self.shortened(text))
+      || quote(in: entry).map(site.isNamed) == true
+  }
+
+  private func matchesWords(of entry: String) -> Bool {
     if names.contains(entry) { return true }
     guard let quote = quote(in: entry), kind != .overflow else { return false }
     func has(_ part: [String], in words: [String]) -> Bool {
@@ -115,7 +155,8 @@ package struct FailureSignature: Hashable, Sendable {
 
   /// The line of the program's output that a known failure quotes; nil if it quotes a test's name or Eddy's words.
   func printedLine(quotedBy entry: String) -> String? {
-    guard matches(known: entry), !status.isEmpty else { return nil }
+    if let site, quote(in: entry).map(site.isNamed) == true { return site.text }
+    guard matchesWords(of: entry), !status.isEmpty else { return nil }
     if kind == .output { return text }
     return kind == .ending && !FailureSignature(name: name, .ending, text).matches(known: entry)
       ? detail : nil
@@ -138,6 +179,7 @@ extension FailureSignature {
     if !text.isEmpty { object["message"] = .string(text) }
     if kind != .output { object["kind"] = .string(kind.rawValue) }
     if !detail.isEmpty { object["detail"] = .string(detail) }
+    if let site { object["crash"] = site.json }
     return .object(object)
   }
 
@@ -146,6 +188,7 @@ extension FailureSignature {
     func field(_ key: String) -> String { json[key]?.text ?? "" }
     let kind: Kind = Kind(rawValue: field("kind")) ?? .output
     self.init(name: name, status: field("status"), kind, field("message"), detail: field("detail"))
+    site = CrashSite(json: json["crash"])
   }
 }
 

@@ -78,6 +78,7 @@ extension LineFields {
     guard let output = json["output"]?.strings else { throw Wrong("output", "a list of strings") }
     run.output = output.map(\.withoutColors)
     run.deadlock = json["deadlock"]?.strings ?? []
+    run.site = CrashSite(json: json["crash"])
     run.lastWords = json["message"]?.text
     if json["pass"] != nil {
       let pass: CommandRun.Pass = try word("pass")
@@ -192,6 +193,7 @@ extension RecordFile {
     }
     writer.field("output", run.output)
     if let message = run.lastWords { writer.field("message", message) }
+    if let site = run.site { writer.field("crash") { $0.value(site.json) } }
     if !run.deadlock.isEmpty { writer.field("deadlock", run.deadlock) }
     if let pass = run.pass { writer.field("pass", pass.rawValue) }
     if let hold = run.hold {

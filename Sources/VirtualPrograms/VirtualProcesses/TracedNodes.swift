@@ -54,6 +54,8 @@ package final class TracedNodes: ServiceHosts {
   private var diskObserver: (events: (DiskEvent) -> Void, gaveUp: (Int) -> Void)?
   package var log: [LogLine] { logs.lines }
   private var logs: NodeLogs
+  /// The programs that have crashed at the current instant.
+  private var crashes: [(node: Int, purpose: SideProgram.Purpose?, site: CrashSite)] = []
   /// Whether another run from the same seed gives the same messages.
   package var reproducibility: Reproducibility? { audit }
   private var audit = Reproducibility()
@@ -307,6 +309,10 @@ extension TracedNodes {
     hasFailed ? nil : group?.carryOut(GroupStep(time: now, query: .deadlock(query))).deadlock
   }
 
+  package func fatalSignal(of purpose: SideProgram.Purpose?, on node: Int) -> CrashSite? {
+    crashes.last { $0.node == node && $0.purpose == purpose }?.site
+  }
+
   package func waits() -> [Wait] {
     hasFailed ? [] : group?.carryOut(GroupStep(time: now, query: .waits)).waits ?? []
   }
@@ -391,6 +397,7 @@ extension TracedNodes {
     advanced?(now)
     checkBreakpoint(before: now)
     self.now = now
+    if !crashes.isEmpty { crashes = [] }
     guard !hasFailed else { return }
     startDueExecs()
     for report in run() { take(report) }
@@ -467,6 +474,10 @@ extension TracedNodes {
     case .clockJumped: clockJumpTimes.append(time)
     case .inspected: endAtBreakpoint()
     case .ended(let purpose): pass(endOf: purpose, report)
+    case .crashed(let purpose):
+      var message = IPCMessage(event.bytes)
+      guard let crash = message.takeCrashReport() else { return }
+      crashes.append((node, purpose, crash.site(quoting: log, of: node, at: now)))
     case .logged:
       event.forEachLine { line in
         logged?(line, node)

@@ -39,7 +39,7 @@ public struct FailureReport: Error, Sendable {
     self.logPath = logPath
     logTail = []
     var excerpt = Excerpt(of: failure)
-    for line in log { excerpt.take(line) }
+    for line in failure.site?.output ?? log { excerpt.take(line) }
     show(excerpt)
   }
 
@@ -115,7 +115,8 @@ extension FailureReport: CustomStringConvertible {
     // Summaries show only the first quote, so an error in the log comes before an unfinished line.
     let evidence =
       reason.isEmpty ? unfinishedLineExplained + logExplained : logExplained + unfinishedLineExplained
-    return ([failure.description] + evidence).joined(separator: "\n")
+    return ([failure.description] + [failure.site?.sentence].compactMap(\.self) + evidence).joined(
+      separator: "\n")
   }
 
   private var unfinishedLineExplained: [String] {
@@ -131,9 +132,13 @@ extension FailureReport: CustomStringConvertible {
 
   private var logExplained: [String] {
     if logTail.isEmpty, case .notStarted = failure.cause { return [] }
+    let isBeforeSignal: Bool = failure.site?.isSignal == true
+    if logTail.isEmpty, isBeforeSignal { return ["It logged nothing before that: \(logPath)"] }
     guard !logTail.isEmpty else { return ["Its log (standard error) is empty: \(logPath)"] }
     let why = reason.isEmpty ? [] : ["The error in its log:".quoting(reason)]
-    let part = beginsWithReason ? "Its log, starting at the error" : "The end of its log"
+    let part =
+      beginsWithReason
+      ? "Its log, starting at the error" : isBeforeSignal ? "Its log before the crash" : "The end of its log"
     return why + ["\(part) (\(logPath)):".quoting(logTail.map(Self.shortened))]
   }
 

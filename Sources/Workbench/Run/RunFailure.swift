@@ -1,4 +1,4 @@
-import EddyHistory
+package import EddyHistory
 public import EddyNetwork
 
 /// The reason why a run ended early: something that a node did.
@@ -67,6 +67,7 @@ public struct RunFailure: Error, Equatable, Sendable {
   /// What `==` ignores, because users cannot set it in the failure that they expect.
   private struct Uncompared: Equatable, Sendable {
     var termination: Termination?
+    var site: CrashSite?
 
     static func == (_: Self, _: Self) -> Bool { true }
   }
@@ -75,6 +76,21 @@ public struct RunFailure: Error, Equatable, Sendable {
 
   /// Nil unless a program has crashed with a known status.
   package var termination: Termination? { uncompared.termination }
+
+  /// The same as the ending of a command.
+  package var ending: CommandRun.Ending? {
+    guard case .crashed(let status) = cause, let termination else { return nil }
+    return switch termination {
+    case .exit(let code): .exited(code: code)
+    case .signal(let number): .broken(status, signal: number)
+    }
+  }
+
+  /// Where the program has crashed, also if that kept a service from starting.
+  package var site: CrashSite? {
+    get { uncompared.site }
+    set { uncompared.site = newValue }
+  }
 
   /// Creates a failure of a node.
   public init(_ cause: Cause, node: String) {

@@ -81,8 +81,16 @@ public final class SimulatedRun {
       to: nodes, &run.network, count: run.options.nodes.count, seed: Self.seed(of: run.options))
     setClockJumps(for: .off)
     run.noteExactOrderOfLogs()
-    nodes.failed = { [run] cause, node, termination in
-      run.fail(RunFailure(cause, node: run.options.nodes[node], termination: termination))
+    nodes.failed = { [run, unowned nodes] cause, node, termination in
+      var failure = RunFailure(cause, node: run.options.nodes[node], termination: termination)
+      if let ending = failure.ending {
+        let log: [LogLine] = nodes.log.filter { $0.node == node }
+        failure.site = CrashSite.of(
+          nodes.fatalSignal(of: nil, on: node),
+          message: OutputExcerpt.lastWords(in: log, before: ending, at: run.now),
+          at: run.now, reversedLog: log.reversed())
+      }
+      run.fail(failure)
     }
   }
 

@@ -22,19 +22,18 @@ extension SimulationOutcome {
   package var abortSignature: FailureSignature? { failure.map(signature(ofAbort:)) }
 
   private func signature(ofAbort failure: RunFailure) -> FailureSignature {
+    signatureWithoutSite(ofAbort: failure).at(failure.site)
+  }
+
+  private func signatureWithoutSite(ofAbort failure: RunFailure) -> FailureSignature {
     let name: String = failure.cause.kind
     if case .notStarted = failure.cause {
       return FailureSignature(name: name, message: failure.description.firstUnquotedLine)
     }
     guard case .crashed(let status) = failure.cause else { return FailureSignature(name: name) }
-    guard let termination = failure.termination else {
+    guard let ending = failure.ending else {
       return FailureSignature(name: name, message: status.onOneLine)
     }
-    let ending: CommandRun.Ending =
-      switch termination {
-      case .exit(let code): .exited(code: code)
-      case .signal(let number): .broken(status, signal: number)
-      }
     let node: Int? = plan.options.nodes.firstIndex(of: failure.node)
     let message: String = OutputExcerpt.lastWords(
       in: log.filter { $0.node == node }, before: ending, at: run.now)

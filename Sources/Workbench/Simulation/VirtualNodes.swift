@@ -29,6 +29,8 @@ package protocol VirtualNodes: AnyObject {
   func unfinishedLine(of node: Int) -> [UInt8]
   /// Why assertions or operations of a node may have been lost; nil if all were read.
   func reasonForLostLines(of node: Int) -> String?
+  /// Where a program has crashed whose end is being reported: the node's own if there is no purpose.
+  func fatalSignal(of purpose: SideProgram.Purpose?, on node: Int) -> CrashSite?
 
   /// The time of the next event of any node; nil if there is none.
   var nextDeadline: Instant? { get }
@@ -74,6 +76,7 @@ extension VirtualNodes {
   package var states: RecordedStates { RecordedStates() }
   package func unfinishedLine(of node: Int) -> [UInt8] { [] }
   package func reasonForLostLines(of node: Int) -> String? { nil }
+  package func fatalSignal(of purpose: SideProgram.Purpose?, on node: Int) -> CrashSite? { nil }
   /// Only objects of the simulator stall.
   package func setStalls(upTo longest: Duration, seed: UInt64) {}
   /// Objects of the simulator have no sockets.

@@ -92,7 +92,7 @@ struct SweepTally {
     }
     let broad: [FailureGroup] = failures.filter { $0.isKnown && $0.signature.mayHideOthers(among: entries) }
     let excused: [String] = drivers.compactMap(\.tally.failureName).filter { (name: String) -> Bool in
-      broad.contains { $0.signature.name == name }
+      broad.contains { $0.names.contains(name) }
     }
     guard !excused.isEmpty, !drivers.contains(where: \.hasEverPassed) else { return nil }
     return "\(excused.enumerated(limit: 3)) passed in no seed, \(HiddenChecks.adviceOnBroadEntries)"

@@ -162,6 +162,12 @@ package struct CommandRun: Sendable, Equatable {
   /// The threads of an overdue program, if all of them were waiting for each other; otherwise empty.
   package var deadlock: [String] = []
 
+  /// Where it has crashed. That is no part of the digest.
+  package var site: CrashSite?
+
+  /// The lines to show. ``output`` may end with a signal handler's report instead.
+  package var quote: [String] { site?.output ?? output }
+
   /// The line that says why it has ended.
   package var message: String? { lastWords ?? FailureMessage(output, isKilled: ending.isBySignal).ofCommand }
 

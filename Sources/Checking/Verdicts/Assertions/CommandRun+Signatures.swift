@@ -19,11 +19,13 @@ extension CommandRun {
     if failed.isIncomplete { all.append(FailureSignature(name: name, .overflow, FailedTests.overflowNote)) }
     // A failed test does not explain why the runner crashed or hung.
     let hasPanicked: Bool = FailureMessage.isFatalPanic(own.message)
-    if all.isEmpty || hasPanicked || ending.exitCode == nil || ending.isBySignal { all.append(own) }
+    if all.isEmpty || hasPanicked || ending.exitCode == nil || ending.isBySignal || site?.isSignal == true {
+      all.append(own)
+    }
     if !hasPanicked, all[0].test != nil, let panic = FailureMessage.fatalPanic(in: output) {
       all.append(signature(named: name, status: own.status, message: panic))
     }
-    return all.uniqued()
+    return all.map { $0 == own ? $0.at(site) : $0 }.uniqued()
   }
 
   /// A program sends SIGABRT to itself.

@@ -127,7 +127,8 @@ extension CommandRun {
   package func explanation(as subject: String) -> String {
     let sentence =
       "\(subject) \(failure ?? "exited") at \(end.seconds), \((end - start).short) after it started."
-    var printed: [String] = output.filter { !$0.allSatisfy(\.isWhitespace) }.map {
+      + (site.map { " \($0.sentence)" } ?? "")
+    var printed: [String] = quote.filter { !$0.allSatisfy(\.isWhitespace) }.map {
       $0.onOneLine.excerpt(limit: 400)
     }
     // Hundreds of tests may have failed.
@@ -138,7 +139,9 @@ extension CommandRun {
     var advice = ""
     if case .crashLoop(code: 0, _) = ending { advice = #" If it is meant to exit, set restart: "no"."# }
     let text: String =
-      printed.isEmpty ? "\(sentence) It printed nothing.\(advice)" : (sentence + advice).quoting(printed)
+      printed.isEmpty
+      ? "\(sentence) It printed nothing\(quote == output ? "" : " before that").\(advice)"
+      : (sentence + advice).quoting(printed)
     return text + deadlockEvidence
   }
 

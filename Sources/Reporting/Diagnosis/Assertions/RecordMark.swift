@@ -139,7 +139,7 @@ extension Recording {
   /// Lines on a mark: what a program has said with it, or the times and the last output of a command.
   package func details(of mark: RecordMark) -> [String] {
     func lines(_ run: CommandRun) -> [String] {
-      let output = run.output.suffix(12)
+      let output = run.quote.suffix(12)
       return [
         "from \(run.start.seconds) to \(run.end.seconds), \((run.end - run.start).short); it \(run.outcome)"
       ]

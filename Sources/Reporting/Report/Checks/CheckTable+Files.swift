@@ -41,7 +41,12 @@ extension CheckTable {
       whole.problem = (fails(row) ? .failure : .skipped, "Never seen. \(row.account)")
     } else if row.outcome == .failed {
       let found: [FailureGroup] = failureGroups(of: row)
-      guard found.count < 2 else { return split(whole, by: found) }
+      // A crash that several rows share is a case of only the first.
+      let name: String = row.tally.failureName ?? ""
+      let sharesCrash: Bool = failures.contains {
+        $0.names.count > 1 && ($0.names.contains(name) || found.map(\.signature).contains($0.signature))
+      }
+      guard found.count < 2, !sharesCrash else { return split(whole, by: found) }
       let cause: String? = found.first(where: { $0.seeds[0] == row.seed })?.cause
       whole.fail(row.account, cause: cause, seedCount: row.failed, isKnown: row.tally.isKnown)
     }
@@ -61,6 +66,7 @@ extension CheckTable {
       uses[detail, default: 0] += 1
       if let number = uses[detail], number > 1 { part.name += " (\(number))" }
       var account = "Seed \(part.seed): \(part.finding?.failure ?? signature.title)"
+      if let others = group.otherNames { account += " (\(others))" }
       // The row has the details of only one seed.
       if part.seed == row.seed, part.finding == nil { account += "\nIn this seed: \(row.tally.failure)" }
       part.fail(account, cause: group.cause, seedCount: group.seeds.count, isKnown: group.isKnown)

@@ -5,6 +5,8 @@ package import EddyVerdicts
 package struct FailureGroup {
   /// The failure as the first seed has it.
   package let signature: FailureSignature
+  /// The names under which it has occurred, beginning with that of ``signature``. A crash may have one for each replica.
+  package private(set) var names: [String]
   package let isKnown: Bool
   /// In ascending order, and never empty.
   package private(set) var seeds: [UInt64]
@@ -18,6 +20,7 @@ package struct FailureGroup {
   package init(_ signature: FailureSignature, isKnown: Bool, seed: UInt64, command: String) {
     self.signature = signature
     self.isKnown = isKnown
+    names = [signature.name]
     seeds = [seed]
     self.command = command
   }
@@ -29,10 +32,11 @@ package struct FailureGroup {
       var groups: [FailureGroup] = []
       var indices: [FailureSignature: Int] = [:]
       for part in sorted where part.isKnown == isKnown {
-        if let index = indices[part.signature] {
+        if let index = indices[part.signature.finding] {
+          groups[index].names = (groups[index].names + part.names).uniqued()
           if groups[index].seeds.last != part.seeds.last { groups[index].seeds += part.seeds }
         } else {
-          indices[part.signature] = groups.count
+          indices[part.signature.finding] = groups.count
           groups.append(part)
         }
       }
@@ -42,9 +46,14 @@ package struct FailureGroup {
 
   var replay: String { shortCommand ?? command }
 
-  /// The number of seeds, with the exit status if only that tells the failure from another one.
+  /// Such as `also service db2 and service db3`; nil if it has one name.
+  var otherNames: String? {
+    names.count > 1 ? "also \(names.dropFirst().sorted().enumerated(limit: 4).onOneLine)" : nil
+  }
+
+  /// The number of seeds, with its other names, and with the exit status if only that tells the failure from another one.
   func frequency(among all: [FailureGroup]) -> String {
-    let count: String = seeds.count.counted("seed")
+    let count: String = seeds.count.counted("seed") + (otherNames.map { " (\($0))" } ?? "")
     let status: String = signature.status
     guard !status.isEmpty, all.contains(where: { $0.signature.differsOnlyInStatus(from: signature) }) else {
       return count

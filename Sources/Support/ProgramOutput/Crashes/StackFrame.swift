@@ -19,7 +19,7 @@ package struct StackFrame: Hashable {
   /// 0 if only the file is known.
   package let line: Int
   package private(set) var origin: Origin = .program
-  private var function: String?
+  private(set) var function: String?
   /// The source line, if the trace shows it.
   private var code: String?
   /// The components of its file's directory, or the first two of its Java package.
@@ -60,6 +60,14 @@ package struct StackFrame: Hashable {
     }
   }
 
+  /// A frame of Go, such as `shop/db.(*Log).Get` and `\t/app/db/log.go:14 +0x1d`.
+  init?(goFunction: String, file: String) {
+    self.init(file)
+    function = goFunction.split(separator: "/").last.map { String($0) }
+    // The official image builds programs in its GOPATH.
+    if origin == .runtime, self.file.hasPrefix("/go/src/") { origin = .program }
+  }
+
   /// Nil unless the line begins with the place, as in `a.py:3: message`.
   init?(startOf line: String) {
     let start: String = line.upTo(": ")
@@ -76,10 +84,12 @@ package struct StackFrame: Hashable {
     return (String(parts[0]), number)
   }
 
+  /// Such as "node.py:14".
+  var place: String { "\(file.split(separator: "/").last ?? ""):\(line)" }
+
   /// Such as "f at node.py:14".
   package var text: String {
-    let place: String = "\(file.split(separator: "/").last ?? ""):\(line)"
-    return (function.map { "\($0) at " } ?? "") + place + (code.map { " (`\($0)`)" } ?? "")
+    (function.map { "\($0) at " } ?? "") + place + (code.map { " (`\($0)`)" } ?? "")
   }
 
   /// The frame of the test's function, or else the innermost one in the test's file.

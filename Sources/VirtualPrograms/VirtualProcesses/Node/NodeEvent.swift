@@ -53,6 +53,8 @@ struct NodeEvent {
     case usedVacantAddress
     /// There too: that program or another has ended. The bytes are a message with its ending and its last output.
     case ended(SideProgram.Purpose?)
+    /// The bytes are a ``CrashReport`` on the program that ends next.
+    case crashed(SideProgram.Purpose?)
     /// The threads of a process stop at locks from now on.
     case hookedLocks
     /// The text is the name of a program or library that runs on several threads under `--delay-threads`.
@@ -137,11 +139,13 @@ struct NodeEvent {
 struct PrintedLines {
   /// Each line ends with a newline.
   private(set) var bytes: [UInt8] = []
+  private(set) var count: Int = 0
 
   mutating func add(_ line: UnsafeRawBufferPointer, after label: String? = nil) {
     if let label { bytes += label.utf8 }
     bytes += line
     bytes.append(UInt8(ascii: "\n"))
+    count += 1
   }
 
   mutating func add(_ line: String) { Array(line.utf8).withUnsafeBytes { add($0) } }

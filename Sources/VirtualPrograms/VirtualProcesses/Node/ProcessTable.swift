@@ -30,6 +30,8 @@ final class ProcessTable {
   var sessions: [Int32: ExecSession] = [:]
   /// The IDs of the processes whose writes to the standard streams stop, because the streams are redirected.
   var redirected: Set<Int32> = []
+  /// By process ID. Empty unless a process has got a signal such as SIGSEGV.
+  var crashes: [Int32: CrashWatch] = [:]
   /// Nil without `--delay-threads`.
   var delays: ThreadDelays?
 
@@ -122,6 +124,7 @@ extension ProcessTable {
   func executed(by thread: VirtualThread) -> VirtualThread {
     let process = thread.process
     scheduler.remove(process)
+    crashes[process.id] = nil
     let leader = kernel.executed(process, by: thread)
     prepare(process)
     if isUnderTest(process) { delays?.didExecute(process) }
@@ -193,6 +196,7 @@ extension ProcessTable {
   func remove(_ process: VirtualProcess) {
     processes.removeAll { $0 === process }
     redirected.remove(process.id)
+    crashes[process.id] = nil
     delays?.forget(process)
     sessions[process.id] = nil
   }

@@ -57,6 +57,7 @@ extension StopHandler {
 
   private func pass(_ signal: Int32, to thread: VirtualThread) -> Step {
     if breaks(atSignal: signal, to: thread) { return .waits }
+    watchForCrash(signal, of: thread)
     guard kernel.isStopped(thread, by: signal) else { return run(thread, signal: signal) }
     stopProcess(of: thread, by: signal)
     return scheduler.requeue(thread, nil)

@@ -50,6 +50,7 @@ extension StopHandler {
     let process = thread.process
     if Ptrace.call(of: thread.id)?.number == .exit_group || process.threads.count == 1 {
       if breaks(atExitOf: thread) { return .waits }
+      watchForCrash(atExitOf: thread)
       eddy_notifications_expect_signal(thread.id)
       Ptrace.resume(thread.id)
       return exited(process, table.reap(process))
@@ -84,6 +85,7 @@ extension StopHandler {
     // The next program may remove what this process has written.
     node.checkHostSpace()
     output.finishTurn(hasExited: true)
+    reportCrash(of: process, exit)
     table.remove(process)
     // Linux continues a process group that this exit has orphaned.
     continueProcesses()

@@ -70,6 +70,7 @@ extension TracedNode {
         let id: Int32 = try table.spawn(program, streams: (null.number, pipe, pipe), incarnation: incarnation)
         return addProgram(id: id, isUnderTest: command.purpose.isUnderTest)
       }
+      session.firstLine = output.lineCount
       if let process = session.process { table.sessions[process.id] = session }
     } catch {
       output.reportExit(of: command.purpose, .broken("not started: \(error)"))

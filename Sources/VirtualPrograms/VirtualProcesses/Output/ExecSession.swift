@@ -20,6 +20,8 @@ final class ExecSession {
   /// Nil once it has ended.
   var process: VirtualProcess?
   private var lines = LineSplitter(maximumLength: NodeStreams.maximumLineLength)
+  /// The number of lines in the log of the node's main program before it started.
+  var firstLine: Int = 0
   private(set) var excerpt = OutputExcerpt()
 
   /// Calls `start` with the descriptor for the program's output, which is closed afterwards.

@@ -23,6 +23,8 @@ final class OutputCollector {
   /// Called before the node's messages are reported.
   var willReportMessages: () -> Void = {}
 
+  /// The number of log lines that were reported since the main program started.
+  private(set) var lineCount: Int = 0
   private var unreported = UnreportedLines()
   /// The number of messages, and of bytes of log, at the current instant. Both are limited.
   private var messageCount = 0
@@ -58,6 +60,7 @@ final class OutputCollector {
   /// Closes the streams after all processes were killed.
   func reset() {
     streams = nil
+    lineCount = 0
     unreported = UnreportedLines()
     eventFile?.forgetUnfinishedLines()
   }
@@ -166,6 +169,7 @@ final class OutputCollector {
     // The order between two pipes is unknown, but an error usually ends the output that leads to it.
     for stream in [lines.session, lines.output, lines.errors] {
       if !stream.log.bytes.isEmpty { report(NodeEvent(.logged, bytes: stream.log.bytes)) }
+      lineCount += stream.log.count
       report(events: stream.events.bytes, of: session)
     }
     guard !lines.messages.bytes.isEmpty else { return }
@@ -188,6 +192,36 @@ final class OutputCollector {
     for call in setup.recordsCalls ? scheduler.current?.recentCalls.list ?? [] : [] {
       report(NodeEvent(.called(call)))
     }
+  }
+}
+
+// MARK: - Crashes
+
+extension OutputCollector {
+  /// What a node's programs had logged at some point.
+  struct Position {
+    let lineCount: Int
+    fileprivate let unreported: [PrintedLines]
+  }
+
+  /// It reports no line early, which would change the order of the log.
+  func position() -> Position {
+    drain()
+    return Position(
+      lineCount: lineCount,
+      unreported: [unreported.session.log, unreported.output.log, unreported.errors.log])
+  }
+
+  /// - Parameter session: Nil for the main program.
+  func report(_ signal: FatalSignal, of session: ExecSession?) {
+    let late: [String] = signal.log.unreported.flatMap { $0.bytes.split(separator: UInt8(ascii: "\n")) }.map {
+      String(decoding: $0, as: UTF8.self).withoutColors
+    }
+    let before: Int = signal.log.lineCount - (session?.firstLine ?? 0)
+    let crash = CrashReport(
+      site: signal.site, age: scheduler.now - signal.time, label: session?.label ?? "",
+      lineCounts: (before, lineCount - signal.log.lineCount), lateLines: late)
+    report(NodeEvent(.crashed(session?.purpose), bytes: IPCMessage(crash).bytes))
   }
 }
 

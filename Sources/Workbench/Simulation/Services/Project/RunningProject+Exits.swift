@@ -32,7 +32,8 @@ extension RunningProject {
     if code == 0 {
       warnOfEarlyExit(of: node)
     } else if period == .startup, test.waitsAfterStart || !wasSettled, node != test.until {
-      return failSetup(of: node, "it \(ending.inWords) before all services were up")
+      return failSetup(
+        of: node, "it \(ending.inWords) before all services were up", at: record(of: node, ending).site)
     }
     let exit: CommandRun = record(of: node, ending)
     run.testRecord.endedServices.append(exit)
@@ -106,6 +107,10 @@ extension RunningProject {
       if case .restarted(let code) = ending { .exited(code: code) } else { ending }
     record.lastWords = OutputExcerpt.lastWords(in: tail, before: exit, at: run.now)
     record.output = excerpt.lines(after: ending, at: run.now, mayBeScript: record.mayBeScript)
+    if (exit.exitCode ?? 0) != 0 {
+      record.site = CrashSite.of(
+        hosts.fatalSignal(of: nil, on: node), message: record.lastWords, at: run.now, reversedLog: lines)
+    }
     return record
   }
 }

@@ -37,7 +37,7 @@ final class RunningProject {
   /// What programs assert after the end of the test does not count.
   private var observationsAtFailure: [Observation]?
   /// The service whose start aborts the run.
-  private var failedStart: (node: Int, reason: String)?
+  private var failedStart: (node: Int, reason: String, site: CrashSite?)?
   private(set) var endOfFaults: Instant?
   /// When the run last gave up on a command or a service. Such a wait is a check.
   private(set) var endOfVainWait: Instant?
@@ -200,8 +200,10 @@ final class RunningProject {
   /// Ends the run. Operations without a completion may or may not have happened.
   func finish() {
     if let observationsAtFailure { run.testRecord.observations = observationsAtFailure }
-    if let (node, reason) = failedStart {
-      return run.fail(RunFailure(.notStarted(reason: reason), node: services[node].name))
+    if let (node, reason, site) = failedStart {
+      var failure = RunFailure(.notStarted(reason: reason), node: services[node].name)
+      failure.site = site
+      return run.fail(failure)
     }
     hangs.conclude()
     commands.noteEndOfRun()
@@ -225,8 +227,8 @@ final class RunningProject {
   }
 
   /// Aborts a run whose services do not come up.
-  func failSetup(of node: Int, _ reason: String) {
-    failedStart = failedStart ?? (node, reason)
+  func failSetup(of node: Int, _ reason: String, at site: CrashSite? = nil) {
+    failedStart = failedStart ?? (node, reason, site)
     fail()
   }
 }

@@ -113,6 +113,7 @@ final class TestCommands: ProjectPart {
     if run.testRecord.commands[index].ending != .killed { completedKinds.insert(kind) }
     run.testRecord.commands[index].end = now
     run.testRecord.commands[index].output = output
+    run.testRecord.commands[index].site = crashSite(of: index)
     if case let ended = run.testRecord.commands[index], ended.failure != nil {
       // Only other runs show which pass of a suite has a finding.
       if ended.pass != nil {
@@ -122,6 +123,18 @@ final class TestCommands: ProjectPart {
       }
     }
     run.abandonOperations { $0.command == index }
+  }
+
+  private func crashSite(of index: Int) -> CrashSite? {
+    let command: CommandRun = run.testRecord.commands[index]
+    guard (command.ending.exitCode ?? 0) != 0 else { return nil }
+    let label: String = SideProgram.label(ofCommand: command.arguments)
+    let lines = hosts.log.reversed().lazy.prefix { $0.time >= command.start }.compactMap {
+      $0.node == command.node ? $0.removing(label: label) : nil
+    }
+    return CrashSite.of(
+      hosts.fatalSignal(of: .command(index), on: command.node), message: command.message, at: now,
+      reversedLog: lines)
   }
 
   func noteEndOfRun() { for (index, _) in running { run.testRecord.commands[index].end = now } }
