@@ -202,7 +202,7 @@ import Testing
 
   @Test func aSignalHidesNoEarlierCheck() {
     let found = signatures("FAIL: lost\nFAIL: too late", .broken("SIGSEGV", signal: 11))
-    expectEqual(found.map(\.message), ["FAIL: lost", "FAIL: too late", "failed (SIGSEGV)"])
+    expectEqual(found.map(\.message), ["FAIL: lost", "FAIL: too late", "was killed by SIGSEGV"])
     expectTrue(!found[2].matches(known: "a: FAIL: too late"))
   }
 

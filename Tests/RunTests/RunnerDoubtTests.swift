@@ -59,6 +59,7 @@ import Testing
       ("CartTest > refund PASSED", ""), ("PASS: test_refund", ""), ("t/refund.t .. ok", ""),
       ("t.py::test_refund FAILED [ 50%]", ""), ("  refund", "rspec -f d"), ("    1) refund", "npx mocha"),
       ("PASS\npanic: Log in goroutine after TestRefund has completed\nFAIL\tshop\t0.1s", ""),
+      ("test refund ... \nthread 'refund' has overflowed its stack", ""),
       ("=== test session starts ===\nstarting test_refund", ""),
     ], [1, 134, 139])
   func theNameOfATestInAnotherLineExcusesNothing(row: (output: String, command: String), code: Int) {

@@ -90,8 +90,8 @@ package struct FailureMessage {
   /// Whether a known failure that quotes this much of a last line means the exit after it, and not a test or a check.
   package static func identifiesExit(_ quote: String, after line: String) -> Bool {
     if isPassedCheck(quote) { return line.messagePattern.firstRange(of: quote.messagePattern) != nil }
-    return quote.messagePattern == line.messagePattern && !quote.looksLikeTestName && !isProgress(quote)
-      && !isFailedCheck(quote)
+    if isProgress(line) || isPassedCheck(line) || isFailedCheck(line) { return false }
+    return quote.messagePattern == line.messagePattern && !quote.looksLikeTestName
   }
 
   static func isProgress(_ text: String) -> Bool {
@@ -194,7 +194,7 @@ package struct FailureMessage {
     return !next.isLetter && next != "_"
   }
 
-  private static func isPassedCheck(_ line: String) -> Bool {
+  static func isPassedCheck(_ line: String) -> Bool {
     if isFailedCheck(line.withoutMargins) { return false }
     let words: [String] = line.comparableWords.filter { $0 != "[" && $0 != "]" }
     if passMarks.contains(words.first ?? "") || words.last == "PASSED" { return true }

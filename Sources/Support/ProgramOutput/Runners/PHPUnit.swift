@@ -30,7 +30,7 @@ struct PHPUnit: TestRunner {
     guard line.first == "T", line.text.hasPrefix("Tests: "), line.text.contains(", Assertions: ") else {
       return nil
     }
-    let failed: Int = Counts(line.text).failed
+    let failed: Int = Counts(line.text.upTo(".")).failed
     return failed == 0 ? .passed(.phpunit) : .totals(.phpunit, failed: failed, isComplete: !hasStopped)
   }
 
@@ -74,7 +74,8 @@ struct PHPUnit: TestRunner {
   }
 
   private mutating func takeTestDox(_ line: PrintedLine, into list: inout FailureList) -> Bool {
-    if line.depth == 0, !line.text.isEmpty { heading = line.source }
+    // An excerpt has a note in place of the lines that it omits.
+    if line.depth == 0, !line.text.isEmpty, !line.text.hasPrefix("… ") { heading = line.source }
     guard line.depth == 1, let heading, let title = line.text.following("✘ ") else { return false }
     list.sources.append(heading)
     // With --verbose, the duration follows.

@@ -21,7 +21,9 @@ package struct UnreportedTests {
   }
 
   package func mayName(_ quote: String, in message: String) -> Bool {
-    guard hasRunner, !FailureMessage.isFailedCheck(message) else { return false }
+    guard hasRunner, !FailureMessage.isFailedCheck(message), !FailureMessage.isPassedCheck(quote) else {
+      return false
+    }
     // Rust names each thread after its test.
     let thread: String? = message.after("thread '")?.upTo("'")
     return quote.looksLikeTestName || thread?.comparableWords.firstRange(of: quote.comparableWords) != nil
