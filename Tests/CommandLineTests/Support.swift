@@ -44,6 +44,7 @@ func output(of program: String, _ arguments: [String], in directory: URL? = nil)
 private func isProgress(_ line: Substring) -> Bool {
   if line.first?.isNumber == true { return line.contains(" of virtual time after ") }
   return line.hasPrefix("sweeping: ") || line.hasPrefix("explaining: rerun ")
+    || line.hasSuffix(" for the sweep report.")
 }
 
 /// Writes a file that can be executed at once, without ETXTBSY.

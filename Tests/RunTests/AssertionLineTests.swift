@@ -110,8 +110,9 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
       Passed: 1 test command. Never seen: "retried".
       Valid: all checks passed.
       """
-    expectEqual(test.results.report(notes: notes, isVerbose: false), expected)
-    expectContains(test.results.report(notes: notes, isVerbose: true), "note: Usual.")
+    let lines: [String] = test.results.report(notes: notes, isVerbose: false) + [test.results.verdictLine]
+    expectEqual(lines.joined(separator: "\n"), expected)
+    expectContains(test.results.report(notes: notes, isVerbose: true).joined(), "note: Usual.")
   }
 
   @Test func aFailureHasItsMessageInstantWriterPlaceAndDetails() throws {

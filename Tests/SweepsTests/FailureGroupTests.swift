@@ -39,7 +39,7 @@ import Testing
     let reason = "3 of 5 seeds tested too little. In seed 1, no fault."
     expectEqual(conclusion.verdict, count == 3 ? .unknown : .valid)
     expectEqual(
-      conclusion.report.lines(rest: ""),
+      conclusion.report.verdictLines,
       [
         count == 3 ? "Unknown: \(reason)" : "Valid: no failures in 5 seeds."
       ])
@@ -53,10 +53,11 @@ import Testing
     let seeds: [[UInt64]] = table.failures.map(\.seeds)
     expectEqual(seeds, [[2, 4], [4]])
     let expected = [
-      "Invalid: 2 distinct failures in 2 of 5 seeds.", "  2 seeds: lost: replay 2", "    Cause: <kill>",
-      "  1 seed: stale: replay 4",
+      "2 seeds: lost", "Cause: <kill>", "replay: replay 2", "", "1 seed: stale", "replay: replay 4", "",
     ]
-    expectEqual(sweep.report.lines(rest: ""), expected)
+    expectEqual(sweep.report.failureLines(rest: ""), expected)
+    expectEqual(sweep.report.failureLines(besides: 2, rest: ""), expected.suffix(3))
+    expectEqual(sweep.report.verdictLines, ["Invalid: 2 distinct failures in 2 of 5 seeds."])
     expectContains(sweep.report.html, "Cause: &lt;kill&gt;")
     expectContains([table].junit, "Cause: &lt;kill&gt;")
   }
@@ -80,33 +81,32 @@ import Testing
     try expectContains([conclude(late).table].junit, "name=\"serial_driver_a in c\"")
     let sweep = try conclude(late + driver(2, "stuck"))
     let expected: [String] = [
-      "Invalid: 2 distinct failures in 3 of 5 seeds.",
-      "  2 seeds: command serial_driver_a in c: job 5 is late: short 1",
-      "  1 seed: command serial_driver_a in c: stuck: short 2",
+      "2 seeds: command serial_driver_a in c: job 5 is late", "replay: short 1", "",
+      "1 seed: command serial_driver_a in c: stuck", "replay: short 2", "",
     ]
-    expectEqual(sweep.report.lines(rest: ""), expected)
+    expectEqual(sweep.report.failureLines(rest: ""), expected)
     let junit: String = [sweep.table].junit
     expectContains(junit, "failures=\"2\"")
     expectContains(junit, "name=\"serial_driver_a in c: stuck\"")
     let sarif = SARIFLog(version: "1", quote: { $0 }, locate: { $0 }).text(of: [sweep.table])
     expectContains(sarif, "stuck")
-    expectContains(sarif, "\"long 2\"")
+    expectContains(sarif, "\"short 2\"")
   }
 
   @Test func anExitCodeIsShownIfNothingElseDiffers() throws {
     var finding = SweepFinding(seed: 1, kind: .failing, text: "", command: "replay")
     finding.signatures = ["2", "3"].map { FailureSignature(name: "a", status: $0, message: "late") }
-    let lines: [String] = try conclude([.finding(finding)]).report.lines(rest: "")
-    expectEqual(lines.last, "  1 seed (exit code 3): a: late: replay")
+    let lines: [String] = try conclude([.finding(finding)]).report.failureLines(rest: "")
+    expectEqual(lines, ["1 seed (exit code 2): a: late", "1 seed (exit code 3): a: late", "replay: replay", ""])
   }
 
-  @Test func manyFailuresFitOneScreenAndHideNoOtherName() throws {
+  @Test func manyFailuresHideNoOtherName() throws {
     let many: [JobMessage] = (1...40).flatMap { (count: Int) -> [JobMessage] in
       driver(UInt64(count), String(repeating: "z", count: count))
     }
-    let lines: [String] = try conclude(many + [failure(41, ["lost"])]).report.lines(rest: "it")
-    expectEqual(lines.count, 12)
-    expectEqual(Array(lines.suffix(2)), ["  1 seed: lost: replay 41", "  … and 31 more failures. See it."])
+    let lines: [String] = try conclude(many + [failure(41, ["lost"])]).report.failureLines(rest: "it")
+    expectEqual(lines.count { $0.hasPrefix("replay: ") }, 10)
+    expectEqual(Array(lines.suffix(4)), ["1 seed: lost", "replay: replay 41", "", "… and 31 more failures. See it."])
   }
 
   @Test(arguments: [0, 1], [true, false]) func aDriverMustPassOnce(passes: Int, isWhole: Bool) throws {

@@ -71,7 +71,7 @@ import Testing
       play(jobs[index], failing: [2, 7, 12], text: text)
       shown += takeSeeds(from: sweep)
     }
-    expectEqual(shown, [2, 7, 12])
+    expectEqual(shown, order.compactMap { [2, nil, 7, 12][$0] })
     expectEqual(sweep.first, 2)
     expectEqual(sweep.summary, "12 seeds, 3 failing")
     expectEqual(verdict(of: sweep), .invalid)
@@ -109,7 +109,7 @@ import Testing
     let rest = startJobs(of: resumed)
     expectEqual(ranges(of: rest), ["1..3", "7..9", "10..12"])
     for job in rest { play(job, failing: [1]) }
-    expectEqual(takeSeeds(from: resumed), [1, 5])
+    expectEqual(takeSeeds(from: resumed), [5, 1])
     expectEqual(resumed.summary, "12 seeds, 2 failing")
     try expectEqual(summary().lines.first, "12 seeds, 2 failing")
   }

@@ -25,6 +25,17 @@ extension Anomaly {
     return [Self.failureLabel + lines[0]] + lines.dropFirst().map { $0.isEmpty ? "" : "  \($0)" }
   }
 
+  /// One example of each of its failures.
+  var failureEvidence: [FailureEvidence] {
+    guard !isSighted else {
+      return distinctExamples.map {
+        FailureEvidence(of: $0.signatures.isEmpty ? signatures : $0.signatures, lines: $0.lines(after: nil))
+      }
+    }
+    let lines: [String] = (isOneCase ? [] : explanation.factLines.prefix(1)) + examples[0].lines(after: nil)
+    return [FailureEvidence(of: signatures, lines: ["\(name): \(lines.first ?? "")"] + lines.dropFirst())]
+  }
+
   /// The cause and the circumstances of the first example, which is repeated unless it is the one that was `shown`.
   func explanationLines(after shown: Example, isOneOfSeveral: Bool) -> [String] {
     var example: Example = examples[0]

@@ -10,33 +10,40 @@ extension Results {
   public var consoleText: String { consoleText(notes: []) }
 
   /// ``consoleText`` with notes before the verdict.
-  ///
+  package func consoleText(notes: [String]) -> String {
+    (lines(notes: notes, hasReport: false, hasSuspicions: true) + [verdictLine, ""]).joined(separator: "\n")
+  }
+
+  /// The last line of a command. Suspicions have been shown before it.
+  package var verdictLine: String {
+    assertions?.suspicions.isEmpty ?? true
+      ? conclusion.onOneLine : String(conclusion.prefix { !$0.isNewline })
+  }
+
   /// - Parameter hasReport: Whether an HTML report shows all examples, so that the console can leave some out.
-  package func consoleText(notes: [String], hasReport: Bool = false, hasVerdict: Bool = true) -> String {
+  private func lines(notes: [String], hasReport: Bool, hasSuspicions: Bool) -> [String] {
     let causes = likelyCauses.map(\.explanation)
     let isValid = validity == .valid
     let cause: FailureCause? = anomalies.first?.examples[0].cause
-    let suspicions: [String] = hasVerdict ? assertions?.suspicions.map(\.reason) ?? [] : []
-    let verdict: String =
-      suspicions.isEmpty ? conclusion.onOneLine : String(conclusion.prefix { !$0.isNewline })
+    let suspicions: [String] = hasSuspicions ? assertions?.suspicions.map(\.reason) ?? [] : []
     let head: [[String]] = [CheckTally.lines(of: checks), cause.map { [$0.line] } ?? []]
     let paragraphs =
       head + paragraphsOfAnomalies(hasReport: hasReport) + [
         suspicions.flatMap { "UNCLEAR  \($0)".split(separator: "\n").map { String($0) } },
         isValid ? [] : causes.flatMap { $0.block(after: "Likely cause: ") },
         (diagnostics(ofNotes: allNotes(with: notes)) + warnings).flatMap { $0.block },
-        [statistics, hasVerdict ? verdict : nil].compactMap(\.self),
+        [statistics].compactMap(\.self),
       ]
-    return paragraphs.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
+    return Array(paragraphs.filter { !$0.isEmpty }.joined(separator: [""]))
   }
 
-  /// What a command prints. Without `--verbose`, a valid run has no routine note, and one line in place of its table.
-  package func report(notes: [Diagnostic], isVerbose: Bool, hasPage: Bool = true, hasVerdict: Bool = true)
-    -> String
+  /// What a command prints before its verdict. Without `--verbose`, a valid run has no routine note, and one line in place
+  /// of its table.
+  package func report(notes: [Diagnostic], isVerbose: Bool, hasPage: Bool = true, hasSuspicions: Bool = true)
+    -> [String]
   {
     guard validity == .valid, !isVerbose else {
-      return String(
-        consoleText(notes: notes.map(\.text), hasReport: hasPage, hasVerdict: hasVerdict).dropLast())
+      return lines(notes: notes.map(\.text), hasReport: hasPage, hasSuspicions: hasSuspicions)
     }
     var facts: [String] = (statistics.map { [$0] } ?? []) + CheckTally.sentences(on: checks)
     var kept: [String] = []
@@ -51,7 +58,7 @@ extension Results {
     let shown: [Diagnostic] = diagnostics(ofNotes: allNotes(with: kept)) + warnings
     var lines: [String] = shown.map { $0.line.replacing("\n", with: "\n  ") }
     if !facts.isEmpty { lines.append(facts.joined(separator: " ")) }
-    return (lines + [conclusion.onOneLine]).joined(separator: "\n")
+    return lines
   }
 
   private func allNotes(with notes: [String]) -> [String] {

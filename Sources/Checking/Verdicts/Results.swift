@@ -44,6 +44,8 @@ public struct Results: Sendable {
   /// Whether another run from the same seed gives the same messages; nil if that cannot be known. It affects
   /// no verdict.
   package var reproducibility: JSONValue?
+  /// The command that repeats the run.
+  package var replay: String?
   /// What most likely went wrong, as far as messages and logs tell; see `explained(by:)` of EddyDiagnosis. It affects no verdict.
   package var likelyCauses: [Anomaly.Example] = []
   /// The result of the workload's own checker.
@@ -221,6 +223,7 @@ public struct Results: Sendable {
     object["coverage"] = coverage.map { .string($0) }
     if !likelyCauses.isEmpty { object["likely-causes"] = JSONValue(strings: likelyCauses.map(\.explanation)) }
     if let reproducibility { object["reproducible"] = reproducibility }
+    object["replay"] = replay.map { .string($0) }
     object["valid?"] = validity.json
     return .object(object)
   }

@@ -96,6 +96,9 @@ struct ChallengeCommand: ParsableCommand {
     transform: FlagValue.path)
   var store: String = ResultsDirectory.standard
 
+  @Flag(help: "Print the command of each run, and each failure in full.")
+  var verbose = false
+
   @Argument(
     parsing: .postTerminator,
     help:
@@ -110,6 +113,7 @@ struct ChallengeCommand: ParsableCommand {
   private var raftSteps: [RaftStep] { number.map(RaftStep.named) ?? [] }
 
   var storeFlags: [String] { store == ResultsDirectory.standard ? [] : ["--store", store] }
+  var verboseFlags: [String] { verbose ? ["--verbose"] : [] }
   var jobFlags: [String] { jobs.map { ["--jobs", "\($0)"] } ?? [] }
 
   var environmentFlags: [String] {
@@ -184,8 +188,9 @@ struct ChallengeCommand: ParsableCommand {
       {
         continue
       }
-      console.report(
-        "\n\(ChallengeVerdict(row: row, slowest: slowest) { proposal(of: $0, after: challenge) }.text)\n")
+      let text: String = ChallengeVerdict(row: row, slowest: slowest) { proposal(of: $0, after: challenge) }
+        .text
+      console.report(row.figures?.validity == .invalid && !all ? text : "\n\(text)\n")
       if isOpen, !all { break }
     }
     if all { console.report(String(ChallengeTable(rows).text.dropLast())) }
@@ -240,9 +245,9 @@ extension ChallengeCommand {
     let (swept, measured): ([String], [String]) =
       simulate && challenge.hasScriptedFaults ? (challenge.flags, faulty) : (faulty, challenge.flags)
     // A sweep keeps the files of a run that fails only. Limits apply under the page's own conditions.
-    func measure() throws -> ChildProcess.Exit {
-      guard simulate else { return try run("test", challenge, measured, console) }
-      return try run("simulate", challenge, measured + ["--seed", "\(seeds.lowerBound)"], console)
+    func measure(collect: ((String) -> Void)? = nil) throws -> ChildProcess.Exit {
+      let flags: [String] = measured + (simulate ? ["--seed", "\(seeds.lowerBound)"] : [])
+      return try run(simulate ? "simulate" : "test", challenge, flags, console, collect: collect)
     }
     func lookForBugs() throws -> ChildProcess.Exit {
       if simulate { return try search(seeds, challenge, swept, console) }
@@ -250,16 +255,23 @@ extension ChallengeCommand {
     }
     guard challenge.measuresFirst else {
       let bugSearch: Attempt = try attempt(lookForBugs)
-      return bugSearch.exit == .code(0) ? try attempt(measure) : bugSearch
+      return bugSearch.exit == .code(0) ? try attempt { try measure() } : bugSearch
     }
-    let measurement: Attempt = try attempt(measure)
+    // The output of a run that meets the limits would hide a later failure.
+    var output: String = ""
+    defer { if !output.isEmpty { console.report(String(output.dropLast())) } }
+    let measurement: Attempt = try attempt { try measure(collect: verbose ? nil : { output = $0 }) }
     guard measurement.exit == .code(0), let stored = measurement.run else { return measurement }
     let row = ChallengeTable.Row(challenge, try ResultsReader.read(stored).map(RunFigures.init))
     guard row.isSolved else { return measurement }
-    let figures: String = row.comparisons.joined(separator: "\n")
-    console.report("\nThe limits are met:\n\(figures)\nThe nodes must also survive partitions.\n")
+    console.print("The limits are met. The nodes must also survive partitions.")
     let bugSearch: Attempt = try attempt(lookForBugs)
-    return bugSearch.exit == .code(0) ? measurement : bugSearch
+    guard bugSearch.exit == .code(0) else {
+      output = ""
+      return bugSearch
+    }
+    RunName.setLatestPage("\(stored)/index.html", in: store)
+    return measurement
   }
 
   private func take(_ challenge: Challenge, _ console: Console) throws -> (ChallengeTable.Row, SlowestValue?)
@@ -316,18 +328,22 @@ extension ChallengeCommand {
 
   private var latestRun: String? { try? FileSystem.realPath("\(store)/latest") }
 
-  /// Prints and runs a command of a challenge.
+  /// Runs a command of a challenge.
   private func run(
-    _ command: String, _ challenge: Challenge, _ flags: [String], _ console: Console
+    _ command: String, _ challenge: Challenge, _ flags: [String], _ console: Console,
+    collect: ((String) -> Void)? = nil
   ) throws -> ChildProcess.Exit {
     func filled(_ text: String) -> String { text.replacing("{workload}", with: challenge.workload) }
-    let kept: [String] = environmentFlags + storeFlags
+    let kept: [String] = environmentFlags + storeFlags + verboseFlags
     let words =
       [command] + flags + challenge.restrictions + ["--bin", filled(bin!)]
       + kept
       + (arguments.isEmpty ? [] : ["--"] + arguments.map(filled))
-    console.report("Challenge \(challenge.word): eddy \(words.map(\.shellQuoted).joined(separator: " "))")
-    return try ChildProcess.runThisProgram(words)
+    if verbose { console.report("Challenge \(challenge.word): \(ThisProgram.command(words))") }
+    let own: [String] =
+      ["challenge", challenge.word, "--bin", bin!] + (simulate ? ["--simulate"] : []) + environmentFlags
+      + (arguments.isEmpty ? [] : ["--"] + arguments)
+    return try ChildProcess.runThisProgram(words, for: own, collect: collect)
   }
 }
 

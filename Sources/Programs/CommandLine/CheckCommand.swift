@@ -113,7 +113,8 @@ struct CheckCommand: ParsableCommand {
       throw ExitCode(.unknown)
     }
     console.show("checking \(history.invocationCount.counted("operation"))")
-    let results = stored.results(options, checker)
+    var results = stored.results(options, checker)
+    results.replay = stored.replay
     console.clear()
     // The verdict does not depend on files: the run may be another user's, or the disk full.
     report(results, of: stored, console)
@@ -124,13 +125,13 @@ struct CheckCommand: ParsableCommand {
           _ = try keepResults(in: own, before: results, console)
         }
         if edn { try RunDirectory(at: own).writeEDN(history, results) }
-        console.report("Page: \(own)/index.html")
+        console.report(PageOutcome.written("\(own)/index.html").announce(in: store))
       } else {
         console.show("writing the HTML report")
         let directory = try write(results, of: stored, options, console)
         console.clear()
-        console.report("Page: \(directory.path)/index.html")
         console.updateIndex(of: store)
+        console.report(PageOutcome.written("\(directory.path)/index.html").announce(in: store))
       }
     } catch {
       console.report(
@@ -138,12 +139,13 @@ struct CheckCommand: ParsableCommand {
           .incompleteFiles,
           "the files of this check are incomplete: \(error). Choose another directory with --output."))
     }
+    console.report(results.verdictLine)
     throw ExitCode(results.validity)
   }
 
   private func report(_ results: Results, of stored: StoredRun, _ console: Console) {
     let notes = stored.recording.testRecord.notes(nodes: stored.isOfLines ? [] : stored.recording.nodes)
-    console.report(results.report(notes: notes, isVerbose: verbose))
+    for line in results.report(notes: notes, isVerbose: verbose) { console.report(line) }
     if stored.isMaelstroms, let verdict = stored.originalVerdict, verdict != results.validity.json {
       console.report(.note(.maelstromVerdict, "Maelstrom's verdict on this run was :valid? \(verdict)."))
     }
@@ -152,7 +154,9 @@ struct CheckCommand: ParsableCommand {
     if stored.options["replay"] != nil, let plan = try? SimulationPlan(json: stored.options) {
       arguments = ["simulate"] + plan.neededArguments
     }
-    reports.write(results, seed: seed, command: command(of: stored), arguments: arguments, console)
+    reports.write(
+      RunVerdict(results), causes: results.briefCauses, warnings: results.warnings, seed: seed,
+      command: ReplayCommandLine(arguments, line: stored.replay), console)
   }
 
   /// The run's directory; nil if the check has another history or other options than the run, so that the original report stays.
@@ -249,8 +253,7 @@ struct CheckCommand: ParsableCommand {
 
   /// The command that repeats the run, or else this check.
   private func command(of stored: StoredRun) -> String {
-    if case .string(let replay)? = stored.options["replay"] { return replay }
-    return ThisProgram.command(ThisProgram.arguments)
+    stored.replay ?? ThisProgram.command(ThisProgram.arguments)
   }
 
   private func directory(

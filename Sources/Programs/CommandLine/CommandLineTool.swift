@@ -11,11 +11,9 @@ import EddyText
 public enum CommandLineTool {
   /// Runs `eddy`.
   public static func main() {
-    let isInherited: Bool = ThisProgram.arguments.first == ThisProgram.fixedFlagsWord
-    if isInherited { ThisProgram.arguments.removeFirst() }
+    ThisProgram.takeInheritedWords()
     let command: (any ParsableCommand.Type)? = EddyCommand.subcommand(named: ThisProgram.arguments.first)
-    ThisProgram.hasFixedFlags =
-      isInherited || command is ChallengeCommand.Type || command is GradeCommand.Type
+    if command is ChallengeCommand.Type || command is GradeCommand.Type { ThisProgram.hasFixedFlags = true }
     run(EddyCommand.self)
   }
 

@@ -22,6 +22,8 @@ final class Console {
   /// The progress line; nil if there is none.
   private var liveLine: String?
   private var lastProgress: Instant = System.monotonicNow
+  /// The seconds until the next permanent line of progress.
+  private var progressInterval: Int = 10
 
   /// A console that prints nothing.
   static var silent: Console { Console(output: -1, errors: -1) }
@@ -69,10 +71,12 @@ final class Console {
     write(Self.restart + shown)
   }
 
-  /// Shows a run's progress. Without `--verbose`, one line a minute is permanent, so that a CI log explains a hang.
+  /// Shows a run's progress. Without `--verbose`, a line is permanent after ten seconds and then once a minute, so that a
+  /// CI log explains a wait.
   func progress(_ line: String, isVerbose: Bool) {
-    guard isVerbose || System.monotonicNow >= lastProgress + Duration.seconds(60) else { return show(line) }
-    lastProgress = System.monotonicNow
+    let interval = Duration.seconds(isTerminal ? 60 : progressInterval)
+    guard isVerbose || System.monotonicNow >= lastProgress + interval else { return show(line) }
+    (lastProgress, progressInterval) = (System.monotonicNow, 60)
     self.print(line)
   }
 

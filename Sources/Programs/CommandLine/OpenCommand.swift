@@ -12,13 +12,13 @@ struct OpenCommand: ParsableCommand {
     discussion: """
       Uses $BROWSER, or xdg-open if there is a display. Without either, prints the report's path.
 
-        eddy open                   the latest run or sweep
+        eddy open                   the page that the last command printed
         eddy open broadcast         the latest run of a workload
         eddy open store/latest      the run in a directory
       """)
 
   @Argument(
-    help: ArgumentHelp("The path or name of a stored run, or the path of a sweep report.", valueName: "run"))
+    help: ArgumentHelp("The path or name of a stored run, or the path of a page.", valueName: "run"))
   var name: String?
 
   @Option(
@@ -26,10 +26,10 @@ struct OpenCommand: ParsableCommand {
     transform: FlagValue.path)
   var store: String = ResultsDirectory.standard
 
-  /// The absolute path of the sweep report to open; nil if a run is meant.
-  private var sweepPage: String? {
-    guard let path = try? FileSystem.realPath(name ?? RunName.latestSweep(in: store)) else { return nil }
-    return path.hasSuffix(".html") && path.pathNames.dropLast().last == "sweeps" ? path : nil
+  /// The absolute path of the page to open; nil if a run is meant.
+  private var page: String? {
+    guard let path = Paths.real(name ?? RunName.latestPage(in: store)) else { return nil }
+    return path.hasSuffix(".html") ? path : nil
   }
 
   private func runPage() throws -> String {
@@ -48,7 +48,7 @@ struct OpenCommand: ParsableCommand {
   }
 
   func run() throws {
-    let page: String = try sweepPage ?? runPage()
+    let page: String = try page ?? runPage()
     let console = Console()
     console.report("Page: \(page)")
     guard let command = Self.browser(System.environment) else { return console.report(Self.advice(page)) }

@@ -51,11 +51,13 @@ struct SummaryCommand: ParsableCommand {
       let rest = "the file that --junit writes"
       let details: [[String]] = [
         conclusion.notes(withRoutine: conclusion.verdict != .valid), conclusion.warnings,
-        summary.warningsOnFiles, conclusion.table.lines(rest: rest),
-        conclusion.table.findingLines, summary.lines,
+        summary.warningsOnFiles, conclusion.table.lines(rest: rest), summary.lines,
       ]
       for line in details.joined() { console.report("  " + line) }
-      for line in conclusion.report.lines(rest: rest) { console.report(line) }
+      let report: SweepReport = conclusion.report
+      let result: [String] =
+        report.failureLines(hasEvidence: true, rest: rest) + report.blindSpots(isVerbose: true)
+      for line in result + report.verdictLines { console.report(line) }
       tables.append(conclusion.table)
       verdicts.append(conclusion.verdict)
       isComplete = isComplete && summary.isComplete

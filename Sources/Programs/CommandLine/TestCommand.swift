@@ -165,27 +165,31 @@ struct TestCommand: ParsableCommand {
     run.evidence.warnings = try warnings(on: options)
     let words = replayArguments(seed: options.seed)
     let (messages, history) = (directory.makeMessageWriter(), directory.makeHistoryWriter())
-    let conclusion = RunConclusion(
-      run: run, checker: workload.checker, directory: directory, console: console, store: store,
-      facts: facts,
-      command: ThisProgram.command(words), arguments: words, notes: try notes(on: options),
-      isCheckedForDefault: !bins.isEmpty && flags.consistencyModels == nil,
-      writesEDN: flags.edn, records: .streamed(messages), history: history, reports: reports,
-      isQuiet: logs.quiet, isVerbose: logs.verbose)
+    let command = ReplayCommandLine(words)
+    var conclusion = RunConclusion(
+      run: run, checker: workload.checker, directory: .success(directory),
+      output: RunOutput(console, store: store, logs: logs), store: store, facts: facts, command: command,
+      notes: try notes(on: options), isCheckedForDefault: !bins.isEmpty && flags.consistencyModels == nil,
+      writesEDN: flags.edn, records: .streamed(messages), history: history)
+    conclusion.didExplain = { (found: RunConclusion.Explanation) in
+      let abort = RunVerdict.Abort(
+        FailureSignature(name: run.failure?.cause.kind ?? "interrupted"), reason: found.reason, node: nil)
+      reports.write(
+        RunVerdict(found.results, found.results == nil ? .aborted(abort) : .complete), causes: found.causes,
+        warnings: found.results?.warnings ?? [], notes: found.notes, seed: options.seed, command: command,
+        console)
+    }
     defer {
       if run.hasFailedAtStart { logs.pass(.notStarted) }
-      if logs.batch { console.send(.stored(directory: directory.path, command: conclusion.command)) }
+      if logs.batch { console.send(.stored(directory: directory.path, command: command.line)) }
     }
     let session = try TestSession(
       run, program: program, directory: directory, messages: messages, history: history, console: console,
       flags: logs, givesHosts: hosts)
     switch try logs.timing({ try session.run() }) {
-    case .finished: return conclusion.judge()
-    case .failed(let report):
-      return conclusion.explain(report.description, code: .notCarriedOut)
-    case .interrupted(let signal):
-      return conclusion.explain(
-        "The run was interrupted by signal \(signal).", code: ExitCode(interruptedBy: signal))
+    case .finished: return conclusion.conclude(.finished)
+    case .failed(let report): return conclusion.conclude(.aborted(reason: report.description))
+    case .interrupted(let signal): return conclusion.conclude(.interrupted(signal))
     }
   }
 

@@ -56,6 +56,7 @@ public struct RunDirectory: Sendable {
       try Self.perform(on: link) { (path) throws(Errno) in try FileSystem.link(path, to: target) }
     }
     try? FileSystem.remove(RunName.latestSweep(in: store))
+    RunName.setLatestPage("\(path)/index.html", in: store)
   }
 
   /// Creates the directory; the links still point to the run that was started last.
@@ -98,8 +99,14 @@ public struct RunDirectory: Sendable {
 
   /// Writes `results.json` for a run that could not be judged, with the reason.
   public func write(withoutResultsBecause reason: String) throws(StoreError) {
-    let json: JSONValue = ["failure": .string(reason), "valid?": Validity.unknown.json]
-    try write(json.prettyPrinted + "\n", to: "results.json")
+    try write(withoutResultsBecause: reason, replay: nil)
+  }
+
+  func write(withoutResultsBecause reason: String, replay: String?) throws(StoreError) {
+    var json: JSONObject = ["failure": .string(reason)]
+    json["replay"] = replay.map { .string($0) }
+    json["valid?"] = Validity.unknown.json
+    try write(JSONValue.object(json).prettyPrinted + "\n", to: "results.json")
   }
 
   /// Writes `options.json`: the options and additional members.

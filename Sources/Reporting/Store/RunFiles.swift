@@ -26,6 +26,8 @@ public struct RunFiles {
   private let directory: RunDirectory
   private let command: String
   package var facts: JSONObject
+  /// The field `replay` of `results.json`.
+  package var replay: String?
   /// The result of ``recording(ifInMemory:)``, which takes long to make.
   private var simulated: Recording?
   /// The first error; nil if there was none.
@@ -130,6 +132,8 @@ public struct RunFiles {
   public mutating func write(
     _ results: Results, of recording: Recording, notes: [String] = [], edn: Bool = false
   ) {
+    var results: Results = results
+    results.replay = replay
     write { (directory) throws(StoreError) in try directory.write(results) }
     if edn { write { [run] (directory) throws(StoreError) in try directory.writeEDN(run.history, results) } }
     write(
@@ -138,7 +142,9 @@ public struct RunFiles {
 
   /// Writes why the run could not be carried out, instead of results, and the page.
   public mutating func write(failure reason: String, of recording: Recording) {
-    write { (directory) throws(StoreError) in try directory.write(withoutResultsBecause: reason) }
+    write { [replay] (directory) throws(StoreError) in
+      try directory.write(withoutResultsBecause: reason, replay: replay)
+    }
     write(
       Report(recording, results: nil, failure: reason, options: run.options.json, command: command))
   }

@@ -42,6 +42,19 @@ public enum RunName {
   /// The path of a link to the report of the last sweep. The next run removes it.
   package static func latestSweep(in store: String) -> String { "\(store)/sweeps/latest" }
 
+  /// The path of a link to the page that `eddy open` opens.
+  package static func latestPage(in store: String) -> String { "\(store)/.latest-page" }
+
+  /// The link stays valid if the store is moved. Without it, `eddy open` falls back to the latest run.
+  package static func setLatestPage(_ path: String, in store: String) {
+    guard let root = Paths.real(store), let directory = Paths.real(Paths.folder(of: path)),
+      let name = path.pathNames.last
+    else { return }
+    let whole: String = "\(directory)/\(name)"
+    let target: String = whole.hasPrefix(root + "/") ? String(whole.dropFirst(root.count + 1)) : whole
+    try? FileSystem.link(latestPage(in: store), to: target)
+  }
+
   /// The run at a path. An archive may drop or break the link `latest`, or replace it with a file or a copy, and it does not keep
   /// modification times. So without the link, the names of the runs decide.
   private static func resolve(_ path: String) -> String? {

@@ -30,6 +30,8 @@ public struct StoredRun: Sendable {
   public let isMaelstroms: Bool
   /// The verdict in the stored results: true, false or "unknown"; nil if there is none.
   public let verdict: JSONValue?
+  /// The command that repeats the run; nil if it was not stored.
+  package let replay: String?
   /// The verdict of the run itself, which a check may have replaced since.
   package let originalVerdict: JSONValue?
   /// The field `reproducible` of the run's own results.
@@ -89,6 +91,7 @@ public struct StoredRun: Sendable {
     }
     examples = Dictionary(named) { first, _ in first }
     verdict = summary?.validity?.json
+    replay = original?["replay"]?.text ?? options?["replay"]?.text
     interruption = Self.interruption(options, originalSummary)
     network = original?["net"].flatMap(NetworkStatistics.init)
     anomalies = summary?.anomalies.map(\.operations).filter { !$0.isEmpty } ?? []

@@ -119,6 +119,12 @@ extension FailureReport: CustomStringConvertible {
       separator: "\n")
   }
 
+  /// For a run whose log is not stored. The error is quoted only within the log.
+  package var withoutPath: String {
+    let log: [String] = logTail.isEmpty ? [] : ["From its log:".quoting(logTail.map(Self.shortened))]
+    return ([failure.description] + log + unfinishedLineExplained).joined(separator: "\n")
+  }
+
   private var unfinishedLineExplained: [String] {
     guard !unfinishedLine.isEmpty else { return [] }
     let text = String(decoding: unfinishedLine, as: UTF8.self)

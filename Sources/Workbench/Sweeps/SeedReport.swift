@@ -12,6 +12,7 @@ package struct SeedReport {
   package var planSeed: UInt64
   /// The command for people; nil if it is the run's whole command.
   package var shortCommand: String?
+  package var evidence: [FailureEvidence] = []
 
   private var seed: UInt64 { outcome.plan.options.seed }
 
@@ -21,12 +22,19 @@ package struct SeedReport {
     planSeed = outcome.plan.options.seed
   }
 
+  package var needsCommand: Bool {
+    verdict.validity != .valid || !verdict.knownFailures.isEmpty || !outcome.results.checks.isEmpty
+  }
+
   /// - Parameter requested: The evidence on what the flags of the sweep ask for.
   package func messages(with requested: SeedEvidence) -> [JobMessage] {
     var all: [JobMessage] = []
     if !outcome.results.checks.isEmpty {
       all.append(
-        .checks(SeedChecks(seed: seed, planSeed: planSeed, command: outcome.command, checks: verdict.checks)))
+        .checks(
+          SeedChecks(
+            seed: seed, planSeed: planSeed, command: shortCommand ?? outcome.command, checks: verdict.checks))
+      )
     }
     var evidence: SeedEvidence = requested
     evidence.evidence.items += verdict.hiddenChecks
@@ -67,6 +75,10 @@ package struct SeedReport {
     var finding = SweepFinding(
       verdict, seed: seed, text: parts.joined(separator: "; "), command: outcome.command)
     finding.symptom = symptom
+    finding.evidence = evidence.compactMap { (one: FailureEvidence) -> FailureEvidence? in
+      let new: [FailureSignature] = one.signatures.filter(verdict.newFailures.contains)
+      return new.isEmpty ? nil : FailureEvidence(of: new, text: one.text)
+    }
     finding.further = verdict.newNames.filter { !symptom.contains($0) }
     if !run.hasNotStarted { finding.digest = String(outcome.digest) }
     return finding
@@ -110,28 +122,13 @@ extension SweepFinding {
 
 extension RunVerdict {
   /// The table of a single run, which is that of a sweep of its seed.
-  ///
-  /// - Parameter explained: The results with their causes; nil if these are not known yet.
-  package func table(seed: UInt64, command: String, explained: Results? = nil) -> CheckTable {
+  package func table(seed: UInt64, command: String, causes: [FailureExplanation] = []) -> CheckTable {
     var tally = SweepTally()
-    for message in explained?.causeMessages(of: seed) ?? [] { tally.add(message) }
+    for (failure, text) in causes { tally.add(.explained(seed: seed, failure: failure, cause: text)) }
     tally.add(.checks(SeedChecks(seed: seed, planSeed: seed, command: command, checks: checks)))
     tally.add(.finding(SweepFinding(self, seed: seed, text: "", command: command)))
     var table: CheckTable = tally.table(of: 1, verdict: validity, isComplete: true)
     (table.title, table.doubt) = (command, gap?.text)
     return table
-  }
-}
-
-extension Results {
-  /// The cause of each anomaly that has one.
-  package func causeMessages(of seed: UInt64) -> [JobMessage] {
-    // The anomalies of a Maelstrom workload have only the likely cause of the whole run.
-    let guess: String? = likelyCauses.first.map { "\(causeLabel): \($0.explanation)" }
-    return anomalies.enumerated().compactMap { (index: Int, anomaly: Anomaly) -> JobMessage? in
-      let own: FailureCause? = anomaly.examples[0].cause
-      guard let cause = own?.line ?? (index == 0 ? guess : nil) else { return nil }
-      return .explained(seed: seed, failure: own?.failure ?? anomaly.signatures[0], cause: cause)
-    }
   }
 }

@@ -48,7 +48,8 @@ package final class SeedSweep {
   private var slowSeeds: [UInt64: String] = [:]
   /// With ``endsAtFailure``, the failing seed at which each batch stops.
   private var firstFailure: [ClosedRange<UInt64>: UInt64] = [:]
-  private var findings: FindingQueue
+  /// The findings that were not taken yet.
+  private var findings: [SweepFinding] = []
   private var tally = SweepTally()
   /// Nil unless the guidance of programs chooses plans.
   private var guide: SweepGuide?
@@ -92,26 +93,21 @@ package final class SeedSweep {
     self.isPinned = isPinned
     processors = isPinned && jobs > 1 ? System.allowedProcessors : []
     self.jobs = jobs
-    findings = FindingQueue(from: seeds.bounds.lowerBound)
-    for gap in seeds.missing(from: seeds.bounds).ranges { findings.end(gap) }
     self.recorder = recorder
     // Listed seeds must each run as they do alone.
     guide = isGuided ? seeds.contiguous.map(SweepGuide.init) : nil
     let done = recorder?.earlier?.done ?? SeedRanges()
     waiting = done.missing(from: seeds)
     finished = done.count
-    for finding in recorder?.earlier?.findings ?? [] {
-      if let range = done.ranges.first(where: { $0.contains(finding.seed) }) {
-        findings.add(finding, of: range)
-        tally.add(.finding(finding))
-      }
+    findings = (recorder?.earlier?.findings ?? []).filter { done.contains($0.seed) }.sorted {
+      $0.seed < $1.seed
     }
+    for finding in findings { tally.add(.finding(finding)) }
     for run in recorder?.earlier?.runs ?? [] where done.contains(run.seed) {
       tally.add(.checks(run))
       guide?.add(run)
     }
     for run in recorder?.earlier?.evidence ?? [] where done.contains(run.seed) { tally.add(.evidence(run)) }
-    for range in done.ranges { findings.end(range) }
   }
 
   /// Whether every seed was run, or left out by `--budget`.
@@ -166,19 +162,14 @@ package final class SeedSweep {
     return parts.compactMap(\.self).joined(separator: "; ")
   }
 
-  /// Takes the findings that may be shown now, in the order of the seeds.
-  ///
-  /// - Parameter isOver: Whether no more batches run, so that no finding has to wait.
-  package func takeFindings(isOver: Bool = false) -> [SweepFinding] {
-    let ready = findings.take()
-    return isOver ? ready + findings.takeRest() : ready
+  /// Takes the findings that have arrived since the last call. An incomplete run gets no line of its own.
+  package func takeFindings() -> [SweepFinding] {
+    exchange(&findings, with: []).filter { $0.kind != .incomplete }
   }
 
   /// Runs all batches, or until a signal or the budget ends them. No process is left.
   package func run() throws {
     changed(self)
-    let order: [UInt64] = Array(urgent).uniqued().filter { waiting.contains($0) }
-    if guide == nil, order.count == waiting.count { findings.order = order[...] }
     if runsFirstAlone {
       var first: Job? = nextBatch(of: (seeds.bounds, []), in: 0)
       interruption = try JobQueue(atOnce: 1) { _ in first.take() }.run(until: pace.deadline)
@@ -248,7 +239,7 @@ package final class SeedSweep {
     tally.add(message)
     switch message {
     case .finding(let finding):
-      findings.add(finding, of: batch)
+      findings.append(finding)
       if endsAtFailure, finding.kind == .failing { firstFailure[batch] = finding.seed }
       if endsAtFailure, finding.kind == .failing || finding.kind == .ended { waiting = SeedRanges() }
       recorder?.append(message)
@@ -294,6 +285,5 @@ package final class SeedSweep {
         return rests.append((rest.batch, (seed + 1)...rest.seeds.upperBound))
       }
     }
-    findings.end(rest.batch)
   }
 }

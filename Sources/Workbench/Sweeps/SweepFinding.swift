@@ -43,14 +43,17 @@ package struct SweepFinding: Hashable, Sendable {
   /// The digest of a failing run. Nil for other findings, and in files of earlier versions.
   package var digest: String?
 
+  /// What shows the failures that are not known. Empty in files of earlier versions.
+  package var evidence: [FailureEvidence] = []
+
   /// A group for each of its failures.
   var failures: [FailureGroup] {
     guard kind == .failing || kind == .known || kind == .ended else { return [] }
     func groups(_ stored: [FailureSignature]?, or names: [String], isKnown: Bool) -> [FailureGroup] {
       let all: [FailureSignature] = stored ?? names.map { FailureSignature(name: $0) }
       return all.map { (signature: FailureSignature) -> FailureGroup in
-        var group = FailureGroup(signature, isKnown: isKnown, seed: seed, command: command)
-        group.shortCommand = shortCommand
+        var group = FailureGroup(signature, isKnown: isKnown, seed: seed, command: shortCommand ?? command)
+        group.evidence = evidence.first { $0.signatures.contains(signature) }?.text
         return group
       }
     }

@@ -18,7 +18,7 @@ struct ChallengeVerdict {
     let verdict =
       switch row.figures?.validity {
       case .valid: row.meetsLimits ? "is solved" : "is not solved: the run missed a limit"
-      case .invalid: "is not solved: the run is invalid"
+      case .invalid: "is not solved"
       case .unknown, nil:
         """
         has an unknown result: \
@@ -32,6 +32,9 @@ struct ChallengeVerdict {
     limits += (slowest?.lines ?? []).map { "  " + $0 }
     if mayBeFaulty, row.figures?.summary.anomalies.contains(where: \.blamesFaults) == true {
       limits.append("  The nodes must also survive partitions, as in challenge 3c.")
+    }
+    guard row.figures?.validity != .invalid else {
+      return (limits + ["Invalid: challenge \(row.challenge.word) \(verdict)."]).joined(separator: "\n")
     }
     return (["Challenge \(row.challenge.word) \(verdict)."] + limits + [next]).joined(separator: "\n")
   }

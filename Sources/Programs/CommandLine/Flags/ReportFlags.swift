@@ -133,26 +133,14 @@ struct ReportFlags: ParsableArguments {
 
   /// Writes the files of one run.
   func write(
-    _ verdict: RunVerdict, explained: Results?, warnings: [Diagnostic], notes: [Diagnostic] = [],
-    seed: UInt64,
-    command: String, arguments: [String], _ console: Console
+    _ verdict: RunVerdict, causes: [FailureExplanation], warnings: [Diagnostic], notes: [Diagnostic] = [],
+    seed: UInt64, command: ReplayCommandLine, _ console: Console
   ) {
     guard !paths.isEmpty else { return }
-    var table: CheckTable = verdict.table(seed: seed, command: command, explained: explained)
-    table.arguments = arguments
+    var table: CheckTable = verdict.table(seed: seed, command: command.line, causes: causes)
+    table.arguments = command.words
     table.warnings = (warnings + notes.map { Diagnostic.note(.remark, $0.text) }).map(\.line)
     write([table], console)
-  }
-
-  /// The same for a complete run without known failures.
-  func write(
-    _ results: Results, notes: [Diagnostic] = [], seed: UInt64, command: String, arguments: [String],
-    _ console: Console
-  ) {
-    write(
-      RunVerdict(results), explained: results, warnings: results.warnings, notes: notes, seed: seed,
-      command: command,
-      arguments: arguments, console)
   }
 }
 

@@ -118,18 +118,27 @@ extension PreparedTest {
     return plan
   }
 
-  /// The settings of a run that may be shown and stored. Begins its progress line.
-  func settingsForReport(on seed: UInt64, _ console: Console) -> RunSettings {
-    settings(showing: seeds.title(of: seed), console)
+  func commandLine(of outcome: SimulationOutcome) -> ReplayCommandLine {
+    let seed: UInt64 = outcome.plan.options.seed
+    return ReplayCommandLine(
+      of: outcome, isOwnPlan: outcome.plan == (try? planner.plan(seed: seed)),
+      fault: seeds.faultName(of: seed))
   }
 
-  func settings(showing title: String, _ console: Console) -> RunSettings {
+  /// The settings of a run that may be shown and stored. Begins its progress line.
+  func settingsForReport(on seed: UInt64, _ console: Console) -> RunSettings {
+    settings(showing: seeds.title(of: seed), isPreparing: seed == 0 && flags.project.suite != nil, console)
+  }
+
+  func settings(showing title: String, isPreparing: Bool = true, _ console: Console) -> RunSettings {
     var settings = RunSettings(recordsStates: true)
     // A grade stores many failing runs, and needs none of their files.
     settings.keptData = logs.batch ? nil : keptData
     guard !logs.quiet else { return settings }
     console.show(title)
-    settings.progress = { [logs] in console.progress($0, isVerbose: logs.verbose) }
+    settings.progress = { [logs] in
+      console.progress(isPreparing ? "\($0) (\(title))" : $0, isVerbose: logs.verbose)
+    }
     settings.status = { waiting in console.show(waiting ?? title) }
     settings.willStartAgain = console.print
     return settings

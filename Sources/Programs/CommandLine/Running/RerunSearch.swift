@@ -54,9 +54,11 @@ final class RerunSearch {
   /// Only reruns of programs take long enough to be announced.
   private func announce() {
     guard session.hasPrograms, !session.isSearchInterrupted else { return }
-    console.print(
-      "Rerunning without some of the faults and conditions, to find the cause. Ctrl-C\(String.flagAdvice(" or --no-reruns")) skips this."
-    )
+    if console.isTerminal || !session.showsBriefly && ThisProgram.challenge == nil {
+      console.print(
+        "Rerunning without some of the faults and conditions, to find the cause. Ctrl-C\(String.flagAdvice(" or --no-reruns")) skips this."
+      )
+    }
     let explanation: String = outcome.results.summary.explanation ?? "The run is not valid."
     session.logs.pass(.repeating(.init(explanation: explanation, command: outcome.plan.command)))
   }

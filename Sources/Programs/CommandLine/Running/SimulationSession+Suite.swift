@@ -23,16 +23,6 @@ extension SimulationSession {
     if let rest = test.seeds.omissions(besides: { _ in true }) { console.print(rest) }
   }
 
-  /// The line with a command that injects the fault of a failed run by its name; empty for other runs.
-  func regressionTest(for outcome: SimulationOutcome, _ fault: String?) -> [String] {
-    guard var name = fault.flatMap({ SuiteFaultName($0) }), outcome.results.validity != .valid else {
-      return []
-    }
-    // A position means another call once the tests are reordered, and a few more runs are cheap.
-    if name.position?.count ?? 0 <= 10 { name.position = nil }
-    return ["regression test: \(outcome.plan.suiteCommand(with: ["--suite-fault", name.text]))"]
-  }
-
   /// Whether a service can see the store. New files there could make later seeds differ from the baseline.
   var isStoreMounted: Bool {
     var path: String = Paths.join(Paths.real(".") ?? "/", command.store)
@@ -70,8 +60,7 @@ extension SimulationSession {
     else { return nil }
     let recorder: Console = .silent
     recorder.transcript = []
-    var conclusion: RunConclusion = conclusion(of: outcome, in: directory, recorder)
-    (conclusion.showsTable, conclusion.showsVerdict) = (false, outcome.results.validity != .unknown)
+    let conclusion: RunConclusion = conclusion(of: outcome, in: .success(directory), recorder)
     conclusion.conclude(outcome)
     return KeptRun(
       seed: seed, directory: directory.path, lines: recorder.transcript ?? [], failures: verdict.newFailures)
@@ -79,7 +68,6 @@ extension SimulationSession {
 
   /// Prints a run that a batch has stored, and makes it the latest one.
   func show(_ run: KeptRun) throws {
-    console.report("\nSeed \(run.seed):\n")
     for line in run.lines { console.report(line) }
     let workload: String = try name(of: planner.plan())
     do { try RunDirectory(at: run.directory).makeLatest(in: command.store, workload: workload) } catch {

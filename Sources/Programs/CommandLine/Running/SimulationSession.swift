@@ -25,10 +25,8 @@ struct SimulationSession {
   var selectedSeeds: [UInt64]?
   /// Called with the directory of each run that is stored.
   var didStore: (RunDirectory) -> Void = { _ in }
-  /// Called with the explained results of each run that is stored and was not aborted.
-  var didExplain: (Results) -> Void = { _ in }
-  /// Whether a run prints its table of assertions, commands and services. A sweep prints its own table instead.
-  var showsTable = true
+  /// Called with the causes of each run that is stored.
+  var didExplain: ([FailureExplanation]) -> Void = { _ in }
   /// Whether the runs are those of a sweep, which writes the reports and decides the exit code.
   var isSweep = false
   let interruption = SearchInterruption()
@@ -115,10 +113,10 @@ struct SimulationSession {
     let directory = try RunDirectory(
       store: command.store, workload: name(of: outcome.plan), time: System.wallClockNow)
     var partial = conclusion(
-      of: outcome, in: directory, console, interrupted: outcome.isTrial ? .trial : .run)
+      of: outcome, in: .success(directory), console, interrupted: outcome.isTrial ? .trial : .run)
+    partial.output.isOfSweep = false
     partial.nextSteps = ["To read the logs so far, run: eddy logs \(directory.path.shellQuoted)"]
-    throw partial.explain(
-      "The run was interrupted by signal \(signal).", code: ExitCode(interruptedBy: signal))
+    throw partial.conclude(.interrupted(signal))
   }
 
   private func runHere(_ plan: SimulationPlan, trap: NodeCalls.Trap? = nil) throws -> ExitCode {
@@ -147,60 +145,50 @@ struct SimulationSession {
     var explaining: SimulationSession = self
     if !isSweep {
       // The search for causes may be interrupted, so the reports do not wait for it.
-      write(command.reports, verdict, of: outcome, explained: nil)
+      write(command.reports, verdict, of: outcome, causes: [])
       explaining.didExplain = { [verdict, outcome] in
-        write(command.reports.replaceable, verdict, of: outcome, explained: $0)
+        write(command.reports.replaceable, verdict, of: outcome, causes: $0)
       }
     }
     printOutput(of: outcome)
-    let defersSignals: Bool = !logs.batch && !outcome.results.anomalies.isEmpty && interruption.begin()
+    let defersSignals: Bool = !logs.batch && outcome.symptom != nil && interruption.begin()
     defer { if defersSignals { interruption.end() } }
-    explaining.storeAndExplain(outcome, of: plan)
-    for note in verdict.notes { console.report(note) }
-    if verdict.areAllKnown, let gap = verdict.gap { console.report("Unknown: \(gap.text)") }
+    explaining.storeAndExplain(outcome, of: plan, verdict)
     return ExitCode(verdict)
   }
 
   private func write(
-    _ reports: ReportFlags, _ verdict: RunVerdict, of outcome: SimulationOutcome, explained: Results?
+    _ reports: ReportFlags, _ verdict: RunVerdict, of outcome: SimulationOutcome, causes: [FailureExplanation]
   ) {
     reports.write(
-      verdict, explained: explained, warnings: outcome.results.warnings,
-      notes: test.allNotes(on: outcome) + verdict.notes, seed: outcome.plan.options.seed,
-      command: outcome.command, arguments: ["simulate"] + outcome.plan.neededArguments, console)
+      verdict, causes: causes, warnings: outcome.results.warnings,
+      notes: test.allNotes(on: outcome) + verdict.notes,
+      seed: outcome.plan.options.seed, command: test.commandLine(of: outcome), console)
   }
 
   /// Prints the results of a run and writes its files.
-  private func storeAndExplain(_ outcome: SimulationOutcome, of plan: SimulationPlan) {
-    let directory: RunDirectory
-    do throws(StoreError) {
-      let (name, time) = (name(of: plan), System.wallClockNow)
-      // Otherwise the next replay would run the added commands again.
-      if replay?.addsCommands(to: plan) == true {
-        directory = try RunDirectory(unlinkedIn: command.store, workload: name, time: time)
-      } else {
-        directory = try RunDirectory(store: command.store, workload: name, time: time)
-      }
-    } catch {
-      return concludeWithoutFiles(outcome, error)
-    }
-    defer {
-      if outcome.run.hasFailedAtStart { logs.pass(.notStarted) }
-      if logs.batch {
-        console.send(.stored(directory: directory.path, command: outcome.plan.command))
-      }
-      let isLast: Bool = selectedSeeds?.dropLast().contains(plan.options.seed) != true
-      for line in replay?.conclusion(of: outcome, runner.target(of: outcome.plan), isLast: isLast) ?? [] {
-        console.report(line)
-      }
+  private func storeAndExplain(_ outcome: SimulationOutcome, of plan: SimulationPlan, _ verdict: RunVerdict) {
+    let (name, time) = (name(of: plan), System.wallClockNow)
+    // Otherwise the next replay would run the added commands again.
+    let isLatest: Bool = replay?.addsCommands(to: plan) != true
+    let directory = Result { () throws(StoreError) -> RunDirectory in
+      try isLatest
+        ? RunDirectory(store: command.store, workload: name, time: time)
+        : RunDirectory(unlinkedIn: command.store, workload: name, time: time)
     }
     var conclusion = conclusion(of: outcome, in: directory, console)
-    conclusion.showsTable = showsTable
-    // The verdict of the sweep gives the reason.
-    conclusion.showsVerdict = !isSweep || outcome.results.validity != .unknown
     conclusion.search = search(for: outcome, console)
     conclusion.exactReplay = replay?.matches(outcome) == true ? replay : nil
+    let isLast: Bool = selectedSeeds?.dropLast().contains(plan.options.seed) != true
+    conclusion.lastNotes =
+      (replay?.conclusion(of: outcome, runner.target(of: outcome.plan), isLast: isLast) ?? [])
+      + verdict.notes.map(\.line)
     conclusion.conclude(outcome)
+    if verdict.areAllKnown, let gap = verdict.gap { console.report("Unknown: \(gap.text)") }
+    if outcome.run.hasFailedAtStart { logs.pass(.notStarted) }
+    if logs.batch, case .success(let stored) = directory {
+      console.send(.stored(directory: stored.path, command: outcome.plan.command))
+    }
   }
 
   /// Runs a plan and stores it, without output. `latest` stays as it is. A run that a signal has cut short is not stored.
@@ -213,7 +201,7 @@ struct SimulationSession {
     guard outcome.interruption == nil else { return }
     let directory = try RunDirectory(
       unlinkedIn: command.store, workload: name(of: plan), time: System.wallClockNow)
-    var quiet = conclusion(of: outcome, in: directory, .silent)
+    var quiet = conclusion(of: outcome, in: .success(directory), .silent)
     if withReruns { quiet.search = search(for: outcome, .silent) }
     quiet.conclude(outcome)
   }
@@ -225,14 +213,14 @@ struct SimulationSession {
 
   /// Returns what prints a run's verdict and writes its files.
   func conclusion(
-    of outcome: SimulationOutcome, in directory: RunDirectory, _ console: Console,
+    of outcome: SimulationOutcome, in directory: Result<RunDirectory, StoreError>, _ console: Console,
     interrupted: RunInputs.Stage? = nil
   )
     -> RunConclusion
   {
-    didStore(directory)
+    if case .success(let stored) = directory { didStore(stored) }
     let digest = String(outcome.digest)
-    let writeOwnFiles: (inout RunFiles) -> [String] = { files in
+    let writeOwnFiles: (inout RunFiles, RunDirectory) -> [String] = { files, directory in
       var inputs = RunInputs(
         of: runner.target(of: outcome.plan), outcome, digest: digest, storedAt: directory.path,
         ignoring: command.outputs)
@@ -241,7 +229,7 @@ struct SimulationSession {
       try? directory.write(inputs.json.prettyPrinted + "\n", to: RunInputs.fileName)
       let data = test.keptData.copy(to: directory.nodeData, limit: command.keepData)
       if data.fileCount > 0 { files.facts["data"] = JSONValue.string(directory.nodeData) }
-      return data.lines(directory: directory.nodeData)
+      return data.lines(directory: showsBriefly ? nil : directory.nodeData)
     }
     let plan = outcome.plan
     var facts: JSONObject = ["replay": .string(outcome.command)]
@@ -249,17 +237,24 @@ struct SimulationSession {
     let fault: String? = test.seeds.faultName(of: plan.options.seed)
     facts[SuiteRunner.faultOption] = fault.map { .string($0) }
     for (key, value) in plan.json where plan.options.json[key] == nil { facts[key] = value }
+    var output = RunOutput(console, store: command.store, logs: logs)
+    output.isOfSweep = isSweep
+    if isSweep { output.detail = showsBriefly ? .onlyCauses : .full }
+    if case .failure = directory { output.hasPage = false }
+    let line: ReplayCommandLine = test.commandLine(of: outcome)
+    // Equal digests mean equal histories.
+    let steps: [String?] = [
+      ReplayLabel.replay.line(line.line), logs.verbose ? line.expanded.map { "all flags: \($0)" } : nil,
+      ReplayLabel.digest.line(digest),
+    ]
     return RunConclusion(
-      run: outcome.run, checker: outcome.checker, directory: directory, console: console,
-      store: command.store, facts: facts,
-      command: outcome.command + RunConclusion.comment(outcome.reproducibility),
-      notes: test.notes(on: outcome), isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil,
-      writesEDN: flags.run.edn, records: .inMemory(log: outcome.log, states: outcome.states),
-      reproducibility: outcome.reproducibility, results: outcome.results,
-      nextSteps: planner.linesOnDefaultTarget + outcome.nextSteps(digest: digest)
-        + regressionTest(for: outcome, fault),
-      writeOwnFiles: writeOwnFiles,
-      isQuiet: logs.quiet, isVerbose: logs.verbose, didExplain: didExplain)
+      run: outcome.run, checker: outcome.checker, directory: directory, output: output, store: command.store,
+      facts: facts, command: line, notes: test.notes(on: outcome),
+      isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil, writesEDN: flags.run.edn,
+      records: .inMemory(log: outcome.log, states: outcome.states), outcome: outcome,
+      nextSteps: (isSweep ? [] : planner.linesOnDefaultTarget)
+        + (outcome.run.hasNotStarted ? [] : steps.compactMap(\.self)),
+      writeOwnFiles: writeOwnFiles, didExplain: { didExplain($0.causes) })
   }
 
   private func printOutput(of outcome: SimulationOutcome) {
@@ -286,21 +281,6 @@ struct SimulationSession {
     return RerunSearch(outcome: outcome, session: self, console: console)
   }
 
-  /// Reports a run whose directory cannot be made: the verdict does not depend on files.
-  private func concludeWithoutFiles(_ outcome: SimulationOutcome, _ error: StoreError) {
-    let complaint = Diagnostic.error(.runNotStored, "this run was not stored: \(error)").line
-    if let failure = outcome.decisiveFailure {
-      console.print(
-        (["\(failure)"] + (outcome.reproducibility?.notes.map(\.text) ?? [])).joined(separator: "\n"))
-      for line in outcome.nextSteps(digest: String(outcome.digest)) { console.report(line) }
-      return console.print(complaint)
-    }
-    let shown = showsTable ? outcome.results : outcome.results.withoutTable
-    console.report(shown.report(notes: test.notes(on: outcome), isVerbose: logs.verbose, hasPage: false))
-    for line in planner.linesOnDefaultTarget { console.report(line) }
-    for line in outcome.nextSteps(digest: String(outcome.digest)) + [complaint] { console.report(line) }
-  }
-
   /// Returns the smallest run found that fails in the same way.
   private func shrink(_ outcome: SimulationOutcome) throws -> SimulationOutcome {
     guard let symptom = outcome.symptom else {
@@ -314,7 +294,9 @@ struct SimulationSession {
     defer { if let signal = progress.end() { interruption.record(signal) } }
     // Standard output gets only one verdict, that of the smallest run.
     let abort: String? = outcome.decisiveFailure.map { "\(Anomaly.failureLabel)\($0)\n" }
-    if !logs.batch { console.print(abort ?? outcome.results.withoutTable.consoleText) }
+    if !logs.batch {
+      console.print(abort ?? outcome.results.failureEvidence.map { $0.consoleText + "\n" }.joined())
+    }
     if !logs.quiet { console.print("shrinking: looking for a smaller run with the same failure") }
     let shrinker = FailureShrinker(outcome, runner)
     let plan = shrinker.shrink(attempt: progress.attempt)
@@ -349,7 +331,9 @@ extension FailureShrinker.PowerLossFinding {
 
 extension KeptData.Summary {
   /// The console lines that say where the files are, and which files are missing.
-  fileprivate func lines(directory: String) -> [String] {
+  ///
+  /// - Parameter directory: Nil if it need not be named.
+  fileprivate func lines(directory: String?) -> [String] {
     func warning(_ names: [String], _ reason: String) -> [String] {
       guard !names.isEmpty else { return [] }
       return [
@@ -358,7 +342,8 @@ extension KeptData.Summary {
         ).line
       ]
     }
-    return (fileCount > 0 ? ["data: \(directory) (the files that the run wrote)"] : [])
+    let place: String? = fileCount > 0 ? directory.map { "data: \($0) (the files that the run wrote)" } : nil
+    return [place].compactMap(\.self)
       + warning(oversized, "did not fit into the limit of --keep-data")
       + warning(failed, "could not be copied")
   }

@@ -134,12 +134,10 @@ struct SeedBatch {
   /// Prints the findings of a seed's run. Returns whether it has a failure that is not known.
   private func report(on outcome: SimulationOutcome) -> Bool {
     var report = SeedReport(outcome, known: test.knownFailures)
-    let seed: UInt64 = outcome.plan.options.seed
-    report.planSeed = SweepGuide.planSeed(of: seed, among: plans)
-    // Alone, a seed draws its own plan, and decides by itself whether to wait for the setup.
-    if report.planSeed == seed, !outcome.isSetupIgnored {
-      report.shortCommand = SweepArguments.command(seed: seed)
-    }
+    report.planSeed = SweepGuide.planSeed(of: outcome.plan.options.seed, among: plans)
+    // Most seeds pass, and need no command.
+    if report.needsCommand { report.shortCommand = test.commandLine(of: outcome).line }
+    if report.verdict.validity == .invalid { report.evidence = outcome.failureEvidence }
     for message in report.messages(with: evidence(of: outcome)) { console.send(message) }
     if let run = keep?(outcome, report.verdict) { console.send(.kept(run)) }
     test.keptData.discard()

@@ -23,7 +23,8 @@ extension SimulationSession {
     let part: SeedRanges = try part(of: seeds)
     test.seeds.beginSweep(of: part.count, console)
     let (recorder, warningsOnFindings) = try recorder(of: part, seeds)
-    let sweep = try runBatches(of: part, first: urgent, recorder)
+    let printer = FindingPrinter(console)
+    let sweep = try runBatches(of: part, first: urgent, recorder, printer)
     if let problem = recorder?.problem {
       console.print(.warning(.findingsNotWritten, "cannot write all findings: \(problem)"))
     }
@@ -48,27 +49,33 @@ extension SimulationSession {
     let replayed: UInt64? = isStopped || conclusion.verdict == .valid ? nil : sweep.first
     // A suite's replay must find the files that its baseline has found.
     let waitsForReplay: Bool = replayed != nil && flags.project.suite != nil && isStoreMounted
-    var pageLine: String = waitsForReplay ? "" : page.write(conclusion.report)
-    for note in conclusion.notes(withRoutine: logs.verbose) { console.print(note) }
-    for warning in conclusion.warnings { console.report(warning) }
-    for warning in warningsOnFindings { console.report(warning) }
-    let isBrief: Bool = conclusion.verdict == .valid && !logs.verbose
-    for line in conclusion.table.lines(rest: "the sweep report") where !isBrief { console.report(line) }
-    for line in planner.linesOnDefaultTarget { console.report(line) }
-    console.report(sweep.summary)
+    var written: PageOutcome? = waitsForReplay ? nil : page.write(conclusion.report)
+    showRemarks(of: conclusion, warnings: warningsOnFindings)
+    var shownSeed: UInt64?
     defer {
-      for line in conclusion.report.lines(rest: "the sweep report") { console.report(line) }
-      console.report(pageLine)
+      // A sweep that ends at its first failure has nothing to add to the page of that run.
+      let isOneRun: Bool =
+        conclusion.verdict == .invalid && (flags.simulation.untilFailure || part.count == 1)
+      let run: String? = isOneRun ? replayed.flatMap { page.directories[$0] } : nil
+      let last: PageOutcome? = run.map { .written("\($0)/index.html") } ?? written
+      showResult(conclusion, of: sweep, replayed: shownSeed, page: last?.announce(in: command.store))
     }
     try exitIfStopped(sweep)
     var isConfirmed: Bool = false
     if let replayed {
       defer {
         conclusion = conclude()
-        pageLine = page.write(conclusion.report)
+        written = page.write(conclusion.report)
         command.reports.replaceable.write([conclusion.table], console)
-        console.report("")
       }
+      guard hasTimeToReplay(replayed, of: sweep) else {
+        throw ExitCode(ofSweep: conclusion.verdict, isComplete: sweep.isComplete)
+      }
+      let headings: [String] = conclusion.report.headings(of: replayed)
+      let isAnnounced: Bool = showsBriefly && (printer.hasShown(replayed) || !headings.isEmpty)
+      console.report("")
+      for line in headings + (isAnnounced ? [] : ["Replaying seed \(replayed):"]) { console.report(line) }
+      shownSeed = replayed
       isConfirmed = try storeFailures(of: sweep, first: replayed, conclusion.table, linkingFrom: &page)
     } else if let note = noteOnFailingRun {
       console.report(note)
@@ -76,6 +83,36 @@ extension SimulationSession {
     throw ExitCode(
       ofSweep: conclusion.verdict, isComplete: sweep.isComplete,
       isAborted: isConfirmed && sweep.beginsWithAbort)
+  }
+
+  /// Whether the run of a sweep's first failure adds only its cause to what the sweep has printed.
+  var showsBriefly: Bool {
+    isSweep && !logs.verbose && noteOnFailingRun == nil && flags.programs.exec.isEmpty
+  }
+
+  private func showRemarks(of conclusion: SweepConclusion, warnings: [Diagnostic]) {
+    for note in conclusion.notes(withRoutine: logs.verbose) { console.print(note) }
+    for warning in conclusion.warnings + warnings.map(\.line) { console.report(warning) }
+    if logs.verbose || conclusion.verdict == .unknown {
+      for line in conclusion.table.lines(rest: "the sweep report") { console.report(line) }
+    }
+    for line in planner.linesOnDefaultTarget { console.report(line) }
+  }
+
+  /// Prints the last lines. Scripts expect those of a valid sweep to begin with its counts and its verdict.
+  private func showResult(
+    _ conclusion: SweepConclusion, of sweep: SeedSweep, replayed: UInt64?, page: String?
+  ) {
+    let report: SweepReport = conclusion.report
+    let failures: [String] = report.failureLines(besides: replayed, rest: "the sweep report")
+    let details: [String] =
+      (failures.last == "" ? [""] : []) + failures + report.blindSpots(isVerbose: logs.verbose)
+      + [page].compactMap(\.self)
+    // A challenge that is not solved says so itself.
+    let isSilent: Bool = ThisProgram.challenge != nil && conclusion.verdict == .invalid
+    let verdict: [String] = [sweep.summary] + (isSilent ? [] : report.verdictLines)
+    let isValid: Bool = conclusion.verdict == .valid && sweep.isComplete
+    for line in isValid ? verdict + details : details + verdict { console.report(line) }
   }
 
   /// Reads the services that a seed may start with `eddy-ctl`, before the project's files can change.
@@ -109,7 +146,9 @@ extension SimulationSession {
   }
 
   /// Runs the seeds in forks, and prints the findings as they come.
-  private func runBatches(of seeds: SeedRanges, first: [UInt64], _ recorder: SweepRecorder?) throws
+  private func runBatches(
+    of seeds: SeedRanges, first: [UInt64], _ recorder: SweepRecorder?, _ printer: FindingPrinter
+  ) throws
     -> SeedSweep
   {
     let sweep = SeedSweep(
@@ -124,17 +163,25 @@ extension SimulationSession {
     sweep.command = { try? test.plan(of: $0, among: $1).command }
     var progress = ProgressLine(console, isQuiet: logs.quiet)
     sweep.changed = { sweep in
-      for finding in sweep.takeFindings() { console.report(finding.line) }
+      for finding in sweep.takeFindings() { printer.show(finding) }
       progress.update("sweeping: \(sweep.progress)")
     }
-    defer {
-      console.clear()
-      for finding in sweep.takeFindings(isOver: true) { console.report(finding.line) }
-    }
+    defer { console.clear() }
     do { try sweep.run() } catch let error as JobQueue.NotStarted {
       console.print(.error(.jobNotStarted, "\(error)"))
     }
     return sweep
+  }
+
+  /// Sets the time at which `--budget` ends the replays.
+  private func hasTimeToReplay(_ seed: UInt64, of sweep: SeedSweep) -> Bool {
+    guard let deadline = sweep.pace.deadline, let budget = flags.simulation.budget else { return true }
+    // The seeds have usually spent the whole budget. A run that starts must also have time to end.
+    let grace: Int = max(budget.nanoseconds / 10, 10_000_000_000)
+    interruption.deadline = deadline + Duration.nanoseconds(grace - sweep.pace.longest.nanoseconds)
+    guard isSearchInterrupted, sweep.keptRuns[seed] == nil else { return true }
+    console.print(.warning(.runNotStored, "--budget leaves no time to replay seed \(seed)."))
+    return false
   }
 
   /// Replays the first failing seed, and stores a run for each other failure in the table. Adds their causes.
@@ -146,11 +193,12 @@ extension SimulationSession {
     func store(_ seed: UInt64, by body: (SimulationSession, SimulationPlan) throws -> Void) throws {
       let mailbox = try ForkMailbox()
       var session = self
-      session.showsTable = !table.hasChecks
       session.didStore = { mailbox.send(.stored(directory: $0.path, command: "")) }
       // The cause of a shrunk run is not that of the seed's own run.
       if seed != first || !flags.simulation.shrink {
-        session.didExplain = { for message in $0.causeMessages(of: seed) { mailbox.send(message) } }
+        session.didExplain = {
+          for (failure, text) in $0 { mailbox.send(.explained(seed: seed, failure: failure, cause: text)) }
+        }
       }
       defer {
         for message in mailbox.messages {
@@ -160,27 +208,19 @@ extension SimulationSession {
       }
       try body(session, test.plan(of: seed, among: sweep.plans(for: seed)))
     }
-    if let deadline = sweep.pace.deadline, let budget = flags.simulation.budget {
-      // The seeds have usually spent the whole budget. A run that starts must also have time to end.
-      let grace: Int = max(budget.nanoseconds / 10, 10_000_000_000)
-      interruption.deadline = deadline + Duration.nanoseconds(grace - sweep.pace.longest.nanoseconds)
-      if isSearchInterrupted, sweep.keptRuns[first] == nil {
-        console.print(.warning(.runNotStored, "--budget leaves no time to replay seed \(first)."))
-        return false
-      }
-    }
     var isConfirmed: Bool = true
     if let run = sweep.keptRuns[first] {
       try show(run)
     } else {
-      console.report("\nReplaying seed \(first):\n")
       try store(first) { isConfirmed = try $0.repeatRun($1) }
     }
     for (index, other) in seedsToStore(for: table, besides: first).enumerated() where !isSearchInterrupted {
       guard sweep.keptRuns[other] == nil else { continue }
       let explains: Bool = index < Self.explainedRunLimit && hasReruns
       let action = explains ? "Explaining" : "Storing"
-      if !logs.quiet { console.print("\(action) seed \(other) for the sweep report.") }
+      if !logs.quiet {
+        console.progress("\(action) seed \(other) for the sweep report.", isVerbose: logs.verbose)
+      }
       do { try store(other) { try $0.storeQuietly($1, withReruns: explains) } } catch {
         console.print(.warning(.runNotStored, "seed \(other) was not stored: \(error)"))
       }
@@ -195,7 +235,7 @@ extension SimulationSession {
 
   /// The first seed of each failure in a table that is not known and can be replayed.
   private func seedsToStore(for table: CheckTable, besides first: UInt64) -> [UInt64] {
-    guard table.hasChecks, !isSearchInterrupted else { return [] }
+    guard !isSearchInterrupted else { return [] }
     let groups = table.failures.filter { !$0.isKnown && !$0.command.isEmpty }
     let firsts: [UInt64] = groups.map { $0.seeds[0] }
     let seeds = firsts.uniqued().filter { $0 != first }
@@ -252,9 +292,11 @@ extension SimulationSession {
     let target: Target = try runner.wholeTarget()
     let inputs = Fingerprint(of: target, ignoring: command.outputs, isPortable: true)
     var title = SweepFile.Title(
-      arguments: SweepArguments.identity, areDrawn: flags.simulation.isDrawn, seeds: seeds, part: part,
+      arguments: ReplayCommandLine.identityOfSweep, areDrawn: flags.simulation.isDrawn, seeds: seeds,
+      part: part,
       inputs: inputs)
-    title.identity = SweepIdentity(of: target, inputs: inputs, arguments: SweepArguments.identity).fingerprint
+    title.identity =
+      SweepIdentity(of: target, inputs: inputs, arguments: ReplayCommandLine.identityOfSweep).fingerprint
     title.knownFailures = test.knownFailures
     title.faultNames = test.seeds.faultNames
     title.omissions = test.seeds.omissions { $0 <= seeds.bounds.upperBound }
@@ -313,7 +355,7 @@ extension SimulateCommand {
     table.doubt = verdict == .valid ? nil : reason
     reports.write([table], console)
     console.report("0 seeds, 0 failing")
-    for line in SweepReport(table, verdict: verdict, because: reason).lines(rest: "") { console.report(line) }
+    for line in SweepReport(table, verdict: verdict, because: reason).verdictLines { console.report(line) }
     return ExitCode(verdict)
   }
 }

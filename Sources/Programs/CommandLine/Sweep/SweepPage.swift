@@ -10,6 +10,8 @@ struct SweepPage {
   private let name: String
   private let summary: String
   private var links: [UInt64: String] = [:]
+  /// The directories of the stored runs.
+  private(set) var directories: [UInt64: String] = [:]
 
   init(store: String, seeds: ClosedRange<UInt64>, summary: String) {
     self.store = store
@@ -27,11 +29,11 @@ struct SweepPage {
         return isPlain ? String(character) : "%" + (byte < 16 ? "0" : "") + String(byte, radix: 16)
       }.joined()
     }
+    directories[seed] = directory
     links[seed] = "../\(names.joined(separator: "/"))/index.html"
   }
 
-  /// Returns the console line with the path, or with the error.
-  func write(_ report: SweepReport) -> String {
+  func write(_ report: SweepReport) -> PageOutcome {
     var report = report
     report.summary = summary
     report.links = links
@@ -41,9 +43,9 @@ struct SweepPage {
       ResultsDirectory.hideFromGit(store)
       try FileSystem.replace(path, with: report.html, isSynchronized: false)
       try FileSystem.link(RunName.latestSweep(in: store), to: name)
-      return "Sweep report: \(path)"
+      return .written(path)
     } catch {
-      return Diagnostic.error(.reportNotWritten, "cannot write the sweep report \(path): \(error)").line
+      return .failed(.error(.reportNotWritten, "cannot write the sweep report \(path): \(error)"))
     }
   }
 }

@@ -230,7 +230,7 @@ class Details {
 
 // The labels and commands of the reruns that change the selection.
 function rerunsOf(run, selection) {
-  const command = run.command.split("\n")[0];
+  const command = /^# all flags: (.*)/m.exec(run.command)?.[1] ?? run.command.split("\n")[0];
   // Of eddy, or of a program with a workload of its own.
   if (!/^\S+ simulate /.test(command)) return [];
   const number = run.number[selection.index];

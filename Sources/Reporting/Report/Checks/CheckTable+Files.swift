@@ -47,8 +47,12 @@ extension CheckTable {
         $0.names.count > 1 && ($0.names.contains(name) || found.map(\.signature).contains($0.signature))
       }
       guard found.count < 2, !sharesCrash else { return split(whole, by: found) }
-      let cause: String? = found.first(where: { $0.seeds[0] == row.seed })?.cause
-      whole.fail(row.account, cause: cause, seedCount: row.failed, isKnown: row.tally.isKnown)
+      let group: FailureGroup? = found.first { $0.seeds[0] == row.seed }
+      // A sweep of a workload has no rows of its own.
+      let evidence: String? = hasChecks || whole.finding != nil ? nil : group?.evidence
+      whole.fail(
+        [row.account, evidence].compactMap(\.self).joined(separator: "\n"), cause: group?.cause,
+        seedCount: row.failed, isKnown: row.tally.isKnown)
     }
     return [whole]
   }
@@ -61,14 +65,16 @@ extension CheckTable {
       let detail: String = row.tally.failureName == nil ? signature.title : signature.message
       var part = Case(
         row: row, name: detail.isEmpty ? whole.name : "\(whole.name): \(detail)", seed: group.seeds[0],
-        command: group.command.isEmpty ? group.replay : group.command)
+        command: group.command)
       // Failures may differ only in their exit codes.
       uses[detail, default: 0] += 1
       if let number = uses[detail], number > 1 { part.name += " (\(number))" }
-      var account = "Seed \(part.seed): \(part.finding?.failure ?? signature.title)"
+      var account = "Seed \(part.seed): \(part.finding?.failure ?? group.evidence ?? signature.title)"
       if let others = group.otherNames { account += " (\(others))" }
       // The row has the details of only one seed.
-      if part.seed == row.seed, part.finding == nil { account += "\nIn this seed: \(row.tally.failure)" }
+      if part.seed == row.seed, part.finding == nil, group.evidence == nil {
+        account += "\nIn this seed: \(row.tally.failure)"
+      }
       part.fail(account, cause: group.cause, seedCount: group.seeds.count, isKnown: group.isKnown)
       return part
     }

@@ -130,14 +130,10 @@ package struct CheckTable {
     return failures.filter { !others.contains($0.signature.name) }
   }
 
-  /// The finding of `--suite` in the first seed of a failure; nil for other failures.
-  func finding(of group: FailureGroup) -> String? {
-    byKey[CheckTally(.judge, id: group.signature.name).key]?.findings[group.seeds[0]]?.failure
-  }
-
-  /// The new findings of `--suite` with their evidence, for the console.
-  package var findingLines: [String] {
-    failures.filter { !$0.isKnown }.flatMap { finding(of: $0)?.block(after: "Seed \($0.seeds[0]): ") ?? [] }
+  /// What shows a failure in its first seed. Earlier versions have stored that only for `--suite`.
+  func evidence(of group: FailureGroup) -> String? {
+    group.evidence
+      ?? byKey[CheckTally(.judge, id: group.signature.name).key]?.findings[group.seeds[0]]?.failure
   }
 
   static let headings = ["outcome", "kind", "passed in", "failed in", "name"]

@@ -10,10 +10,10 @@ package struct FailureGroup {
   package let isKnown: Bool
   /// In ascending order, and never empty.
   package private(set) var seeds: [UInt64]
-  /// The command that replays the first seed, with all that the seed has chosen; empty if its run never ended.
+  /// The command that replays the first seed; empty if its run never ended.
   package let command: String
-  /// The command to show to people, if it is not ``command``.
-  package var shortCommand: String?
+  /// What shows the failure in the first seed; nil in files of earlier versions, and for known failures.
+  package var evidence: String?
   /// The cause in the first seed; nil if that seed was not explained.
   package var cause: String?
 
@@ -44,8 +44,6 @@ package struct FailureGroup {
     }
   }
 
-  var replay: String { shortCommand ?? command }
-
   /// Such as `also service db2 and service db3`; nil if it has one name.
   var otherNames: String? {
     names.count > 1 ? "also \(names.dropFirst().sorted().enumerated(limit: 4).onOneLine)" : nil
@@ -61,10 +59,10 @@ package struct FailureGroup {
     return Int(status) == nil ? "\(count) (\(status.onOneLine))" : "\(count) (exit code \(status))"
   }
 
-  /// The count, the failure and its replay command, for the console.
+  /// The count and the failure, for the console.
   func line(among all: [FailureGroup]) -> String {
     let count: String = frequency(among: all) + (isKnown ? " (known failure)" : "")
-    let parts: [String] = [count, signature.name.onOneLine.shortened(to: 200), signature.message, replay]
+    let parts: [String] = [count, signature.name.onOneLine.shortened(to: 200), signature.message]
     return parts.filter { !$0.isEmpty }.joined(separator: ": ")
   }
 }

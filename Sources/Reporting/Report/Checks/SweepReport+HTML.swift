@@ -4,22 +4,19 @@ import EddyVerdicts
 extension SweepReport {
   package var html: String {
     let style: String = verdict == .valid ? "pass" : verdict == .invalid ? "fail" : "note"
-    return PageShell(title: "\(label) · \(summary)", stylesheet: Stylesheet.sweep).text { page in
-      page.element("h1", ["class": style], text: "\(label): \(summary)")
-      if isUnclearSuite {
-        page.finding("Result: \(reason)")
-      } else {
-        page.paragraphs(reason, label: "Result: ")
-      }
-      page.element("p") { $0.element("code", text: table.title) }
+    return PageShell(title: "\(label) · \(headline)", stylesheet: Stylesheet.sweep).text { page in
+      page.element("h1", ["class": style], text: "\(label): \(headline)")
+      if isUnclearSuite { page.finding("Result: \(reason)") }
+      if verdict != .invalid { writeScope(&page) }
       if let unknown {
         page.element("h2", text: "First seed with an Unknown verdict")
         writeReplay(unknown.command, of: unknown.seed, &page)
       }
       for group in table.failures { writeFailure(group, &page) }
       page.element("h2", text: "What was tested")
+      if verdict == .invalid { writeScope(&page) }
       if suite.names.isEmpty { writeFaults(&page) }
-      for line in blindSpots { page.paragraphs(line) }
+      for line in blindSpots(isVerbose: true) { page.paragraphs(line) }
       if !table.warnings.isEmpty {
         page.element("details") { details in
           details.element("summary", text: "Warnings and notes (\(table.warnings.count))")
@@ -35,10 +32,24 @@ extension SweepReport {
     }
   }
 
+  /// The names of the new failures, or else the counts.
+  private var headline: String {
+    let new: [FailureGroup] = table.failures.filter { !$0.isKnown }
+    guard verdict == .invalid, !new.isEmpty else { return summary }
+    return new.map { $0.signature.name.shortened(to: 80) }.uniqued().enumerated(limit: 3)
+  }
+
+  private func writeScope(_ page: inout Markup) {
+    if !isUnclearSuite {
+      page.paragraphs(verdict == .invalid ? "\(reason) \(summary)." : reason, label: "Result: ")
+    }
+    page.element("p") { $0.element("code", text: table.title) }
+  }
+
   private func writeFailure(_ group: FailureGroup, _ page: inout Markup) {
     let (seeds, title) = (group.seeds, group.signature.title)
     page.element("h2", text: group.isKnown ? "Known failure: \(title)" : title)
-    if let finding = table.finding(of: group) { page.finding(finding) }
+    if let evidence = table.evidence(of: group) { page.finding(evidence) }
     if let cause = group.cause {
       page.paragraphs(seeds.count > 1 ? "\(cause) (Found in seed \(seeds[0]).)" : cause)
     }
@@ -46,7 +57,7 @@ extension SweepReport {
     page.paragraphs(
       "Failed in \(group.frequency(among: table.failures)): \(numbers.enumerated(limit: 50))",
       ["class": "note"])
-    writeReplay(group.replay, of: seeds[0], &page)
+    writeReplay(group.command, of: seeds[0], &page)
   }
 
   private func writeReplay(_ command: String, of seed: UInt64, _ page: inout Markup) {

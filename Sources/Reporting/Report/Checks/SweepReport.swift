@@ -3,7 +3,6 @@ package import EddyVerdicts
 
 /// The result of a sweep for people: the last lines on the console, and the HTML report.
 package struct SweepReport {
-  /// With these limits, the result has at most 24 lines, or 26 for a suite.
   private static let limits = (verdictLines: 4, failures: 10, causes: 5)
 
   let table: CheckTable
@@ -39,34 +38,57 @@ package struct SweepReport {
   var isUnclearSuite: Bool { unknown != nil && !suite.lines.isEmpty }
 
   /// What the sweep says nothing about.
-  var blindSpots: [String] {
+  package func blindSpots(isVerbose: Bool) -> [String] {
     let unseen: [String] = table.rows.filter(\.isMissed).map {
       "\"\($0.tally.name.onOneLine.shortened(to: 60))\""
     }
     var lines: [String] = unseen.isEmpty ? [] : ["Never seen: \(unseen.enumerated(limit: 4))."]
-    if !neverVaried.isEmpty { lines.append("Never varied: \(neverVaried.joined(separator: ", ")).") }
+    if isVerbose, !neverVaried.isEmpty {
+      lines.append("Never varied: \(neverVaried.joined(separator: ", ")).")
+    }
     return lines + suite.lines
   }
 
-  /// The verdict, the distinct failures and what was not tested.
-  ///
-  /// - Parameter rest: Where the failures are for which the console has no room.
-  package func lines(rest: String) -> [String] {
+  package var verdictLines: [String] {
     let sentences: [Substring] = "\(label): \(reason)".split(whereSeparator: \.isNewline)
-    var lines: [String] = sentences.prefix(isUnclearSuite ? .max : Self.limits.verdictLines).map {
+    return sentences.prefix(isUnclearSuite ? .max : Self.limits.verdictLines).map {
       String($0).shortened(to: 500)
     }
-    if let unknown { lines.append("  To replay seed \(unknown.seed): \(unknown.command)") }
-    var causes = 0
-    for group in shownFailures {
-      lines.append("  " + group.line(among: table.failures))
-      guard let cause = group.cause, causes < Self.limits.causes else { continue }
-      lines.append("    " + cause.firstUnquotedLine.shortened(to: 240))
-      causes += 1
+  }
+
+  /// The lines that name the failures of a seed, before its replay. A single failure needs none.
+  package func headings(of seed: UInt64) -> [String] {
+    guard table.failures.count > 1 else { return [] }
+    return shownFailures.filter { !$0.isKnown && $0.seeds[0] == seed }.map { $0.line(among: table.failures) }
+  }
+
+  /// Each distinct failure with its cause and its command.
+  ///
+  /// - Parameters:
+  ///   - replayed: The seed whose replay has printed those.
+  ///   - hasEvidence: Whether to show the failures in full, because no sweep has printed them.
+  ///   - rest: Where the failures are for which the console has no room.
+  package func failureLines(besides replayed: UInt64? = nil, hasEvidence: Bool = false, rest: String)
+    -> [String]
+  {
+    let groups: [FailureGroup] = shownFailures.filter { $0.isKnown || $0.seeds[0] != replayed }
+    var (lines, causeCount): ([String], Int) = ([], 0)
+    // Failures that began in the same seed share its command.
+    for seed in groups.filter({ !$0.isKnown }).map({ $0.seeds[0] }).uniqued() {
+      let own: [FailureGroup] = groups.filter { !$0.isKnown && $0.seeds[0] == seed }
+      lines += own.map { $0.line(among: table.failures) }
+      let texts: [String] = hasEvidence ? own.compactMap(table.evidence(of:)).uniqued() : []
+      lines += texts.map { FailureEvidence(of: [], text: $0).consoleText }
+      let causes: [String] = own.compactMap(\.cause).uniqued()
+      if causeCount < Self.limits.causes { lines += causes.flatMap(\.causeLines) }
+      causeCount += causes.count
+      lines += (own[0].command.isEmpty ? [] : ["replay: \(own[0].command)"]) + [""]
     }
+    lines += groups.filter(\.isKnown).map { "\($0.line(among: table.failures)): \($0.command)" }
     let hidden: Int = table.failures.count - Self.limits.failures
-    if hidden > 0 { lines.append("  … and \(hidden.counted("more failure")). See \(rest).") }
-    return lines + blindSpots
+    if hidden > 0 { lines.append("… and \(hidden.counted("more failure")). See \(rest).") }
+    if let unknown, unknown.seed != replayed { lines.append("replay: \(unknown.command)") }
+    return lines
   }
 
   /// The names take turns, so that the many failures of one test command do not crowd out another name.

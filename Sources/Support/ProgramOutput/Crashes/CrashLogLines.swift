@@ -100,6 +100,15 @@ package struct CrashLogLines {
     line.contains("panicked at ") && line.last == ":" || line.hasPrefix("terminate called after throwing")
   }
 
+  /// The few lines of a quote that say most: the panic or exception with its innermost frames, or else the end.
+  package static func core(of lines: [String], limit: Int) -> [String] {
+    guard lines.count > limit, let first = reason(inQuote: lines)?.first,
+      let index = lines.lastIndex(of: first)
+    else { return lines.suffix(limit) }
+    // Python prints the frames first.
+    return Array(lines[min(index, lines.count - limit)...].prefix(limit))
+  }
+
   /// The panic or exception in a quote. A program can handle an exception, so an exception counts only if it ends the quote
   /// or if a stack trace follows it.
   package static func reason(inQuote lines: [String]) -> [String]? {

@@ -51,6 +51,13 @@ package enum JobMessage {
       writer.signatures("signatures", finding.signatures)
       writer.signatures("known-signatures", finding.knownSignatures)
       if let command = finding.shortCommand { writer.field("short-command", command) }
+      if !finding.evidence.isEmpty {
+        let failures: [JSONValue] = finding.evidence.map { (one: FailureEvidence) -> JSONValue in
+          let numbers: [Int] = one.signatures.compactMap { finding.signatures?.firstIndex(of: $0) }
+          return ["signatures": .array(numbers.map { JSONValue($0) }), "text": .string(one.text)]
+        }
+        writer.field("failures") { $0.value(JSONValue.array(failures)) }
+      }
       if let digest = finding.digest { writer.field("digest", digest) }
     case .explained(let seed, let failure, let cause):
       writer.field("seed") { $0.encoded("\(seed)") }
@@ -127,6 +134,14 @@ package enum JobMessage {
       finding.knownSignatures = fields.signatures("known-signatures")
       finding.shortCommand = fields.text("short-command")
       finding.digest = fields.text("digest")
+      let signatures: [FailureSignature] = finding.signatures ?? []
+      finding.evidence = (fields.value("failures")?.elements ?? []).map {
+        (one: JSONValue) -> FailureEvidence in
+        let numbers: [Int] = one["signatures"]?.elements.compactMap(\.integer) ?? []
+        return FailureEvidence(
+          of: numbers.filter(signatures.indices.contains).map { signatures[$0] },
+          text: one["text"]?.text ?? "")
+      }
       self = .finding(finding)
     case .explained:
       guard let seed = fields.number("seed"), let name = fields.text("explained"),

@@ -115,7 +115,10 @@ struct RaftChallenge {
   private func explain(_ seed: UInt64, of sweep: ScheduleSweep, in step: RaftStep) throws -> ExitCode {
     console.report("\nReplaying seed \(seed) of \(sweep.schedule.name):\n")
     var code = ExitCode(1)
-    switch try ChildProcess.runThisProgram(sweep.command(for: seed, flags: command.storeFlags)) {
+    let words: [String] = sweep.command(for: seed, flags: command.storeFlags + command.verboseFlags)
+    let own: [String] = challengeWords(
+      for: step, flags: ["--schedule", sweep.schedule.name] + command.environmentFlags)
+    switch try ChildProcess.runThisProgram(words, for: own) {
     case .code(1): break
     case .code(0), .code(2):
       console.report(
@@ -129,14 +132,10 @@ struct RaftChallenge {
     case .code(let other): return ExitCode(other)
     case .signal(let signal): return ExitCode(interruptedBy: signal)
     }
+    console.report("Read: \(step.chapter)")
     console.report(
-      """
-
-      Challenge \(step.name) is not solved: the schedule \(sweep.schedule.name) failed with seed \(seed).
-      Read: \(step.chapter)
-      Next: run 'eddy open' to inspect the run, and fix your node.
-      Then: \(commandLine(for: step, seeds: command.seeds))
-      """)
+      "Invalid: challenge \(step.name) is not solved. The schedule \(sweep.schedule.name) failed with seed \(seed)."
+    )
     return code
   }
 
@@ -176,12 +175,14 @@ struct RaftChallenge {
   }
 
   /// The command that runs a whole step with this command's program.
-  private func commandLine(for step: RaftStep, seeds: ClosedRange<UInt64>? = nil) -> String {
+  private func commandLine(for step: RaftStep) -> String {
+    ThisProgram.command(
+      challengeWords(for: step, flags: command.environmentFlags + command.jobFlags + command.storeFlags))
+  }
+
+  private func challengeWords(for step: RaftStep, flags: [String]) -> [String] {
     let timeout = command.electionTimeout.map { ["--election-timeout", "\($0)"] } ?? []
-    let seeds = seeds.map { ["--seeds", "\($0.lowerBound)..\($0.upperBound)"] } ?? []
     let program = NodeCommand(bins: [command.bin].compactMap(\.self), arguments: command.arguments)
-    let kept: [String] = command.environmentFlags + command.jobFlags + command.storeFlags
-    let flags = timeout + seeds + kept
-    return ThisProgram.command(["challenge", step.name] + flags + program.words)
+    return ["challenge", step.name] + timeout + flags + program.words
   }
 }

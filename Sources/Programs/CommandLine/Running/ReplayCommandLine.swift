@@ -1,0 +1,92 @@
+import EddyCheckers
+import EddyHistory
+import EddyRun
+import EddyRunner
+import EddySimulation
+
+/// The one command that repeats a run. The console, the pages and all files show it.
+struct ReplayCommandLine {
+  /// The words after the program's name.
+  let words: [String]
+  let line: String
+  /// The same run with every setting as a flag; nil if that is ``line``.
+  private(set) var expanded: String?
+
+  /// - Parameter line: The command as a run has stored it.
+  init(_ words: [String], line: String? = nil) {
+    (self.words, self.line) = (words, line ?? ThisProgram.command(words))
+  }
+
+  /// The user's own command if it gives this run, or else the run's whole plan.
+  ///
+  /// - Parameters:
+  ///   - isOwnPlan: Whether the user's flags and the seed give the run's plan.
+  ///   - fault: The name of the run's fault of `--suite`.
+  init(of outcome: SimulationOutcome, isOwnPlan: Bool, fault: String?) {
+    let seed: UInt64 = outcome.plan.options.seed
+    let name: String? = outcome.results.validity == .valid ? nil : fault.flatMap(Self.lastingName)
+    let selection: [String] = name.map { ["--suite-fault", $0] } ?? ["--seed", "\(seed)"]
+    let setup: [String] = outcome.isSetupIgnored ? ["--awaits-setup", "false"] : []
+    let whole: [String] = ["simulate"] + outcome.plan.neededArguments
+    if isOwnPlan, let challenge = ThisProgram.challenge {
+      words = challenge.adding(flags: ["--seeds", "\(seed)..\(seed)"])
+    } else if isOwnPlan, ThisProgram.arguments.first == "simulate" {
+      words = Self.ownArguments.without(setup.prefix(1), switches: []).adding(flags: setup + selection)
+    } else {
+      words = (name == nil ? whole : whole.without(["--seed"], switches: []) + selection).adding(flags: setup)
+    }
+    line = ThisProgram.command(words)
+    if line != outcome.command { expanded = outcome.command }
+  }
+
+  /// The command, with shell comments on what else a replay needs.
+  func forPage(_ reproducibility: Reproducibility?) -> String {
+    let comments: [String?] = [
+      expanded.map { "all flags: \($0)" }, reproducibility?.dependencies.map { "depends on: \($0)" },
+      reproducibility.map { "reproducible: \($0)" },
+    ]
+    return line + comments.compactMap(\.self).map { "\n\($0)".replacing("\n", with: "\n# ") }.joined()
+  }
+
+  /// A position means another call once the tests are reordered, and a few more runs are cheap.
+  private static func lastingName(of fault: String) -> String? {
+    guard var name = SuiteFaultName(fault) else { return nil }
+    if name.position?.count ?? 0 <= 10 { name.position = nil }
+    return name.text
+  }
+
+  /// What a findings file must agree with to be resumed: the arguments without those that select seeds or reports.
+  static var identityOfSweep: [String] {
+    ThisProgram.arguments.without(
+      ["--seeds", "--jobs", "--budget", "--part", "--findings", "--store"] + ReportFlags.names,
+      switches: [CoverageFlags.name, "--no-reruns", "--verbose"])
+  }
+
+  private static var ownArguments: [String] {
+    identityOfSweep.without(
+      ["--seed", "--suite-fault", "--test-count", "--processor", "--kept-plan", "--suite-cache"],
+      switches: ["--until-failure", "--shrink", "--batch", "--batch-files"])
+  }
+}
+
+// The arguments after `--` belong to the nodes.
+extension [String] {
+  fileprivate func adding(flags: [String]) -> [String] {
+    let end: Int = firstIndex(of: "--") ?? count
+    return self[..<end] + flags + self[end...]
+  }
+
+  /// Leaves out flags with a value, and flags without one.
+  func without(_ options: some Collection<String>, switches: [String]) -> [String] {
+    var rest: ArraySlice<String> = self[...]
+    var kept: [String] = []
+    while rest.first != "--", let word = rest.popFirst() {
+      if options.contains(word) {
+        rest = rest.dropFirst()
+      } else if !switches.contains(word), !options.contains(where: { word.hasPrefix($0 + "=") }) {
+        kept.append(word)
+      }
+    }
+    return kept + rest
+  }
+}

@@ -1,0 +1,51 @@
+import EddyCheckers
+import EddyHistory
+import EddyProcessCluster
+import EddyRun
+import EddySimulation
+
+extension SimulationOutcome {
+  /// - Parameter nodeLogs: The directory of the nodes' logs; nil if the run is not stored.
+  func ending(nodeLogs: String?) -> RunConclusion.Ending {
+    run.failure.map { .aborted(reason: reason(for: $0, nodeLogs: nodeLogs)) } ?? .finished
+  }
+
+  /// What shows each of its failures.
+  var failureEvidence: [FailureEvidence] {
+    guard let failure = decisiveFailure, let signature = abortSignature else {
+      return results.failureEvidence
+    }
+    let lines: [String] = reason(for: failure, nodeLogs: nil).split(separator: "\n").map { String($0) }
+    return results.ofInterruptedRun(because: "").failureEvidence + [
+      FailureEvidence(of: [signature], lines: lines)
+    ]
+  }
+
+  private func reason(for failure: RunFailure, nodeLogs: String?) -> String {
+    guard reproducibility != nil else { return "\(failure)" }
+    let node: Int? = run.options.nodes.firstIndex(of: failure.node)
+    let report = FailureReport(
+      failure, unfinishedLine: unfinishedLine, log: log.filter { $0.node == node }.map(\.text),
+      logPath: "\(nodeLogs ?? "node-logs")/\(failure.node).log")
+    let loops: [String] = run.testRecord.endedServices.filter(\.isCrashLoop).map {
+      $0.explanation(as: "Service \(run.options.nodes[$0.node])")
+    }
+    let text: String = nodeLogs == nil ? report.withoutPath : report.description
+    return ([text + advice(after: failure)] + loops).joined(separator: "\n")
+  }
+
+  /// A line for a program that seems to be its own client, and has failed as the node of a workload; else empty.
+  private func advice(after failure: RunFailure) -> String {
+    var writesForTest = !run.testRecord.isEmpty
+    switch failure.cause {
+    case .noAnswer, .ended: break
+    case .malformedLine(let line, _, _), .additionalKey(_, let line, _):
+      writesForTest = line.contains("eddy_operation".utf8)
+    default: return ""
+    }
+    guard writesForTest, results.clients != nil else { return "" }
+    return .flagAdvice(
+      "\nIf the program runs its own client operations, replace --workload with --check CHECKER or --check none."
+    )
+  }
+}

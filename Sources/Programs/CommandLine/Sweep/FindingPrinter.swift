@@ -1,0 +1,23 @@
+import EddyCheckers
+import EddySweeps
+
+/// Prints a line for each seed of a sweep that fails, and each distinct failure when it first occurs.
+final class FindingPrinter {
+  private let console: Console
+  /// The seed whose evidence was shown for each failure.
+  private var shown: [FailureSignature: UInt64] = [:]
+
+  init(_ console: Console) { self.console = console }
+
+  func show(_ finding: SweepFinding) {
+    console.report(finding.line)
+    for evidence in finding.evidence {
+      let new: [FailureSignature] = evidence.signatures.map(\.finding).filter { shown[$0] == nil }
+      guard !new.isEmpty else { continue }
+      for signature in new { shown[signature] = finding.seed }
+      console.report(evidence.consoleText)
+    }
+  }
+
+  func hasShown(_ seed: UInt64) -> Bool { shown.values.contains(seed) }
+}
