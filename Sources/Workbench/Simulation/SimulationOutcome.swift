@@ -141,7 +141,7 @@ extension SimulationOutcome {
       Self.note(on: .deliver, options.messageChanges.deliveries.filter { $0 >= count }, messages),
       Self.note(on: .delay, Set(options.messageChanges.delays.keys.filter { $0 >= count }), messages),
       Self.note(
-        on: .withoutFaults, unstarted.count >= FaultTrials.faultBlock ? [] : unstarted,
+        on: .withoutFaults, unstarted.count >= VariantPlanner.faultBlock ? [] : unstarted,
         "\(run.startedFaultCount.counted("fault")) would have started, numbered from 0"),
     ].compactMap(\.self) + unusedKeeping
   }
