@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyEventLoop
 import EddyNetwork
 import EddyNode
@@ -58,8 +59,21 @@ import Testing
   @Test func aRunThatFailsForAnotherCauseIsNoSmallerOne() throws {
     let (lostUpdate, oldRead) = (try failure(compares: false), try failure(compares: true))
     expectEqual(lostUpdate.symptom, oldRead.symptom)
-    let shrinker = FailureShrinker(lostUpdate, Runner(.builtIn { Counter(compares: false) }))
-    expectTrue(shrinker.hasSameFailure(lostUpdate))
-    expectTrue(!shrinker.hasSameFailure(oldRead))
+    let original = Rerun(candidate: lostUpdate)
+    expectTrue(Rerun(json: original.json).standsIn(for: original))
+    expectTrue(!Rerun(candidate: oldRead).standsIn(for: original))
+  }
+
+  @Test func noCandidateRunsTwice() throws {
+    let original = try failure(compares: false)
+    var commands: [String] = []
+    let trials = FaultTrials(of: original) { plan in
+      commands.append(plan.arguments.joined(separator: " "))
+      return plan.run { _ in Counter(compares: false) }
+    }
+    let target = Target.builtIn { Counter(compares: false) }
+    let plan = FailureShrinker(original, of: target, trials: trials).shrink { _ in }
+    expectNotEqual(plan, original.plan)
+    expectEqual(commands.count, Set(commands).count)
   }
 }

@@ -19,8 +19,19 @@ package protocol Reruns: AnyObject {
   func flags(of variant: RunVariant) -> String?
 }
 
-/// What an explanation needs to know of a rerun. It can be sent to another process.
+/// What explanations and shrinking need to know of a run, and how they compare its failures. It can be sent to another
+/// process.
 package struct Rerun {
+  /// What only shrinking asks about.
+  package struct Candidate {
+    /// The names of the causes that the messages suggest, the first one first.
+    package var causes: [String] = []
+    package var hasFault: Bool = false
+    package var size: String = ""
+    package var command: String = ""
+  }
+
+  package var candidate: Candidate = Candidate()
   package var signatures: [FailureSignature]
   /// The functions and lines at which threads were delayed, if the rerun has kept only a few.
   package var siteNames: [String] = []
@@ -28,6 +39,8 @@ package struct Rerun {
   package let log: [LogLine]
   /// By anomaly: the values that have it, if the checker lists them.
   private let values: JSONValue
+
+  package init(signatures: [FailureSignature]) { (self.signatures, log, values) = (signatures, [], .null) }
 
   package init(_ results: Results, log: [LogLine] = []) {
     signatures = results.signatures
@@ -43,19 +56,33 @@ package struct Rerun {
     return listed.contains(value.decoded())
   }
 
+  /// Whether this run can be shown in place of another: it has all of its failures and no others, for the same causes.
+  package func standsIn(for original: Rerun) -> Bool {
+    assert(!original.signatures.isEmpty, "any passing run would stand in for one without a failure")
+    let (own, theirs): ([String], [String]) = (candidate.causes, original.candidate.causes)
+    return original.signatures.allSatisfy { has($0, of: nil) }
+      && signatures.allSatisfy { original.has($0, of: nil) }
+      && (theirs.first.map(own.contains) ?? true) && own.allSatisfy(theirs.contains)
+  }
+
   package var json: JSONValue {
     let lines: [JSONValue] = log.map {
       [JSONValue($0.time.nanoseconds), JSONValue($0.node), .string($0.text)]
     }
     return [
       "signatures": .array(signatures.map(\.json)), "values": values, "log": .array(lines),
-      "sites": .array(siteNames.map { .string($0) }),
+      "sites": .array(siteNames.map { .string($0) }), "causes": .array(candidate.causes.map { .string($0) }),
+      "fault": .bool(candidate.hasFault), "size": .string(candidate.size),
+      "command": .string(candidate.command),
     ]
   }
 
   package init(json: JSONValue) {
     signatures = (json["signatures"]?.elements ?? []).compactMap(FailureSignature.init(json:))
     siteNames = json["sites"]?.strings ?? []
+    candidate = Candidate(
+      causes: json["causes"]?.strings ?? [], hasFault: json["fault"] == true, size: json["size"]?.text ?? "",
+      command: json["command"]?.text ?? "")
     values = json["values"] ?? .null
     log = (json["log"]?.elements ?? []).map(\.elements).map { (line: [JSONValue]) -> LogLine in
       LogLine(

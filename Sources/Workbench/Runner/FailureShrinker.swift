@@ -1,4 +1,4 @@
-import EddyCheckers
+package import EddyCheckers
 import EddyHistory
 import EddyReport
 package import EddyRun
@@ -15,40 +15,49 @@ package struct FailureShrinker {
     /// The rerun passes, so the failure needs what the disks lose.
     case needed
     case sameFailure
-    /// The rerun has another failure; nil if it traps.
-    case otherFailure(Symptom?)
+    /// The names of the rerun's other failures; empty if it has not ended.
+    case otherFailure([String])
   }
 
-  /// What the failure of the original needs, and so a shrunk run keeps.
-  private enum Need { case anyFault, powerLoss }
+  /// What the failure of the original needs, and so a shrunk run keeps. The most specific one comes first.
+  private enum Need: CaseIterable {
+    case powerLoss, anyFault
 
-  private let runner: Runner
+    /// The plan without it; nil if the plan does not have it.
+    func control(for plan: SimulationPlan) -> SimulationPlan? {
+      switch self {
+      case .powerLoss: plan.losesPower ? plan.keepingPower : nil
+      case .anyFault: plan == plan.withoutFaults ? nil : plan.withoutFaults
+      }
+    }
+  }
+
+  private let target: Target
   private let original: SimulationOutcome
-  /// The causes of the original's anomalies, the first one first.
-  private let causes: [AnomalyCause]
-  private let failures: Set<FailureSignature>
-  /// Why the original traps in a built-in node; nil if it does not.
-  private let trapReason: String?
+  private let failure: Rerun
+  private let trials: FaultTrials
 
-  package init(_ original: SimulationOutcome, _ runner: Runner) {
-    self.original = original
-    self.runner = runner
-    causes = Self.causes(of: original)
-    failures = Self.decisiveFailures(of: original)
-    trapReason = runner.trap(of: original.plan)?.reason
+  /// - Parameter original: It must have a symptom.
+  package init(_ original: SimulationOutcome, of target: Target, trials: FaultTrials) {
+    (self.original, self.target, self.trials) = (original, target, trials)
+    failure = Rerun(candidate: original)
   }
 
   /// Returns the smallest plan that was found.
   ///
-  /// - Parameter attempt: Calls its argument, which runs one candidate and returns its outcome if it has the same failure.
-  ///   It may return nil without the call, to end the search early.
-  package func shrink(attempt: @escaping (() -> SimulationOutcome?) -> SimulationOutcome?) -> SimulationPlan {
-    let need = findNeed()
-    // A run of programs takes tens of times as long.
-    var shrinker = Shrinker(attempts: runner.target.kind == .builtIn ? 2_000 : 400) { plan in
-      attempt { reproduce(plan, with: need) } != nil
+  /// - Parameter didFind: Called with each smaller run that has the failure.
+  package func shrink(didFind: @escaping (Rerun.Candidate) -> Void) -> SimulationPlan {
+    let need: Need? = Need.allCases.first { (need: Need) -> Bool in
+      guard failure.candidate.hasFault, let control = need.control(for: original.plan) else { return false }
+      return rerun(control)?.standsIn(for: failure) != true
     }
-    shrinker.hasLoad = runner.target.project?.test.composition.templates.isEmpty != true
+    // A run of programs takes tens of times as long.
+    var shrinker = Shrinker(attempts: target.kind == .builtIn ? 2_000 : 400) { plan in
+      guard let smaller = reproduce(plan, with: need) else { return false }
+      didFind(smaller.candidate)
+      return true
+    }
+    shrinker.hasLoad = target.project?.test.composition.templates.isEmpty != true
     for (interval, number) in zip(original.run.history.faults, original.run.faultNumbers) {
       guard let number, interval.fault == Fault.upgrade || interval.fault == Fault.rollback else { continue }
       shrinker.rolloutSteps.append(number)
@@ -56,72 +65,43 @@ package struct FailureShrinker {
     return shrinker.shrink(original.plan)
   }
 
-  /// Whether a run fails in the same way and for the same cause as the original.
-  package func hasSameFailure(_ candidate: SimulationOutcome) -> Bool {
-    guard candidate.symptom == original.symptom, Self.decisiveFailures(of: candidate) == failures else {
-      return false
-    }
-    let others = Self.causes(of: candidate)
-    return (causes.first.map(others.contains) ?? true) && others.allSatisfy(causes.contains)
-  }
-
   /// Tests whether the failure of a shrunk plan needs its power losses. Returns nil if the original has none that
   /// can lose writes, or traps.
   package func examinePowerLoss(of plan: SimulationPlan) -> PowerLossFinding? {
-    guard original.plan.options.has(.powerLoss), original.plan.losesPower, trapReason == nil else {
+    guard original.plan.options.has(.powerLoss), original.plan.losesPower, original.trap == nil else {
       return nil
     }
     guard plan.losesPower else { return .absent }
-    let milder = plan.keepingPower
-    guard runner.trap(of: milder) == nil, let outcome = try? runner.run(milder) else {
-      return .otherFailure(nil)
+    guard let milder = rerun(plan.keepingPower) else { return .otherFailure([]) }
+    if milder.signatures.isEmpty { return .needed }
+    return milder.standsIn(for: failure) ? .sameFailure : .otherFailure(milder.signatures.map(\.name))
+  }
+
+  private func rerun(_ plan: SimulationPlan) -> Rerun? { trials.rerun(plan, summary: Rerun.init(candidate:)) }
+
+  /// The run of a plan if it has the same failure, and still has the faults that the original needs.
+  private func reproduce(_ plan: SimulationPlan, with need: Need?) -> Rerun? {
+    let control: SimulationPlan? = need?.control(for: plan)
+    guard need == nil || control != nil, let smaller = rerun(plan), smaller.standsIn(for: failure) else {
+      return nil
     }
-    guard let symptom = outcome.symptom else { return .needed }
-    return hasSameFailure(outcome) ? .sameFailure : .otherFailure(symptom)
-  }
-
-  /// The outcome of a plan if it has the same failure. A fork runs the plan first, because it may trap.
-  private func reproduce(_ plan: SimulationPlan) -> SimulationOutcome? {
-    var settings = RunSettings()
-    switch runner.inFork({ (try? runner.run(plan)).map(hasSameFailure) == true ? 1 : 0 }) {
-    case nil, .exited(1): break
-    case .trapped(let trap) where trap.reason == trapReason: settings.trap = trap
-    case .exited, .trapped, .crashed: return nil
-    }
-    return (try? runner.run(plan, settings)).flatMap { hasSameFailure($0) ? $0 : nil }
-  }
-
-  /// The faults without which the original does not have its failure; nil if it needs none.
-  private func findNeed() -> Need? {
-    guard Self.hasFault(original) else { return nil }
-    if original.plan.losesPower, reproduce(original.plan.keepingPower) == nil { return .powerLoss }
-    return reproduce(original.plan.withoutFaults) == nil ? .anyFault : nil
-  }
-
-  /// The outcome of a plan if it has the same failure, and still has the faults that the original needs.
-  private func reproduce(_ plan: SimulationPlan, with need: Need?) -> SimulationOutcome? {
-    guard let need else { return reproduce(plan) }
-    guard need == .powerLoss ? plan.losesPower : plan != plan.withoutFaults, let outcome = reproduce(plan),
-      Self.hasFault(outcome)
-    else { return nil }
+    guard let control else { return smaller }
+    guard smaller.candidate.hasFault else { return nil }
     // A test command can fail with the same words for another cause, such as a run that is too short for it. The causes of a
     // workload's anomalies have been compared already.
-    guard outcome.results.clients == nil else { return outcome }
-    return reproduce(need == .powerLoss ? plan.keepingPower : plan.withoutFaults) == nil ? outcome : nil
+    return original.results.clients != nil || rerun(control)?.standsIn(for: failure) == false ? smaller : nil
   }
+}
 
-  /// The failures without those that only accompany an abort or a broken Raft rule.
-  private static func decisiveFailures(of outcome: SimulationOutcome) -> Set<FailureSignature> {
-    let names: [String] = outcome.symptom?.names ?? []
-    return Set(outcome.signatures.filter { names.contains($0.name) })
-  }
-
-  private static func hasFault(_ outcome: SimulationOutcome) -> Bool {
-    outcome.run.effectiveFaultCount > 0
+extension Rerun {
+  /// A run as shrinking sees it.
+  package init(candidate outcome: SimulationOutcome) {
+    self.init(signatures: outcome.decisiveSignatures)
+    guard !signatures.isEmpty else { return }
+    candidate.causes = outcome.results.causes(by: Recording(outcome.run, log: outcome.log)).map { "\($0)" }
+    candidate.hasFault =
+      outcome.run.effectiveFaultCount > 0
       || outcome.results.evidence.items.contains { $0.name.hasPrefix("--disk-faults") && $0.count > 0 }
-  }
-
-  private static func causes(of outcome: SimulationOutcome) -> [AnomalyCause] {
-    outcome.results.causes(by: Recording(outcome.run, log: outcome.log))
+    (candidate.size, candidate.command) = (outcome.size, outcome.plan.command)
   }
 }

@@ -52,7 +52,8 @@ package final class RerunPool {
   private func start(_ task: RerunTask) -> Bool {
     let taken: [Int] = jobs.map { $0.slot }
     let slot: Int = (0..<capacity).first(where: { !taken.contains($0) }) ?? 0
-    let processor: Int32? = processors.isEmpty ? nil : processors[slot % processors.count]
+    // A single job stays on the CPU that Linux has chosen, which other programs are least likely to use.
+    let processor: Int32? = processors.isEmpty || capacity == 1 ? nil : processors[slot % processors.count]
     let started: WorkerFork? = try? WorkerFork.start {
       runner.becomeJob(on: processor)
       return task.run()

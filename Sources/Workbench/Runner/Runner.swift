@@ -216,13 +216,14 @@ package final class Runner {
   }
 
   private func start(_ plan: SimulationPlan, _ settings: RunSettings) throws(Problem) -> SimulationOutcome {
-    let outcome: SimulationOutcome?
+    var outcome: SimulationOutcome?
     switch target {
     case .builtIn(let makeHandler):
       let calls = trapGuard.calls(trap: settings.trap, planted: plantedTrap, timeout: stepTimeout)
       outcome = WorkloadRegistry.workload(plan.options).map {
         plan.run($0, recordsStates: settings.recordsStates, calls: calls) { _ in makeHandler() }
       }
+      outcome?.trap = settings.trap
     case .program(_, let given), .selfDrivenProgram(_, let given), .compose(_, let given):
       var programs: ProgramSettings = given
       programs.processor = processor ?? given.processor

@@ -19,6 +19,15 @@ extension SimulationOutcome {
   /// The distinct failures, including an abort.
   package var signatures: [FailureSignature] { verdict().newFailures }
 
+  /// The failures of the ``symptom``, without those that only accompany an abort or a broken Raft rule.
+  package var decisiveSignatures: [FailureSignature] {
+    let all: [FailureSignature] = signatures
+    return (symptom?.names ?? []).flatMap { (name: String) -> [FailureSignature] in
+      let own: [FailureSignature] = all.filter { $0.name == name }
+      return own.isEmpty ? [FailureSignature(name: name)] : own
+    }
+  }
+
   package var abortSignature: FailureSignature? { failure.map(signature(ofAbort:)) }
 
   private func signature(ofAbort failure: RunFailure) -> FailureSignature {

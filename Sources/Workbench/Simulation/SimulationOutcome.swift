@@ -48,6 +48,8 @@ public struct SimulationOutcome: ConditionEffects {
   package var delaySiteCount: Int { delays.sites.count }
   /// How often the wall clock of a program has jumped before the last check.
   package var clockJumpCount = 0
+  /// The call into a built-in node that was known to trap.
+  package var trap: NodeCalls.Trap?
   /// The number of the signal that has cut the run short. Its results then mean nothing.
   package var interruption: Int32?
 

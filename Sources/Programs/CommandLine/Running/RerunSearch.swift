@@ -26,7 +26,7 @@ final class RerunSearch {
     Found, notes: [String]
   ) {
     let logs: LogFlags = session.logs
-    let trials = FaultTrials(of: outcome, carryOut: { [session] plan in try? session.runner.run(plan) })
+    let trials = session.runner.trials(of: outcome)
     let pool = RerunPool(session.runner, jobs: session.flags.simulation.jobs ?? System.processorCount)
     var progress = ProgressLine(console, isQuiet: logs.quiet)
     var count: Int = 0

@@ -1,5 +1,7 @@
+import EddyCheckers
 import EddyEventLoop
 import EddyHistory
+import EddyRunner
 import EddySimulation
 
 /// Shows how far shrinking has come. A signal ends the search with its best result so far.
@@ -23,16 +25,20 @@ final class ShrinkProgress {
     signals = try? SignalQueue([.interrupt, .terminate, .hangUp])
   }
 
-  /// Runs a candidate, unless a signal has arrived or the time is up. Returns its outcome if it has the failure.
-  func attempt(_ reproduce: () -> SimulationOutcome?) -> SimulationOutcome? {
-    interruption = interruption ?? signals?.next()
-    guard interruption == nil, search?.isOutOfTime != true else { return nil }
-    progress.update("shrinking: \(runCount.counted("run")) so far; smallest failure: \(smallest)")
-    runCount += 1
-    let outcome = reproduce()
-    smallest = outcome?.size ?? smallest
-    if let outcome, printsFinds { console.print("smaller: \(outcome.plan.command)") }
-    return outcome
+  /// Runs the first task, unless a signal arrives or the time is up.
+  func execute(_ tasks: [RerunTask], in pool: RerunPool) -> [UInt8]? {
+    defer { runCount += 1 }
+    return pool.execute(tasks) {
+      interruption = interruption ?? signals?.next()
+      guard interruption == nil, search?.isOutOfTime != true else { return false }
+      progress.update("shrinking: \(runCount.counted("run")) so far; smallest failure: \(smallest)")
+      return true
+    }
+  }
+
+  func show(_ smaller: Rerun.Candidate) {
+    smallest = smaller.size
+    if printsFinds { console.print("smaller: \(smaller.command)") }
   }
 
   /// Gives signals their default effect again. Returns the first that has arrived, if any.

@@ -298,8 +298,11 @@ struct SimulationSession {
       console.print(abort ?? outcome.results.failureEvidence.map { $0.consoleText + "\n" }.joined())
     }
     if !logs.quiet { console.print("shrinking: looking for a smaller run with the same failure") }
-    let shrinker = FailureShrinker(outcome, runner)
-    let plan = shrinker.shrink(attempt: progress.attempt)
+    let trials: FaultTrials = runner.trials(of: outcome)
+    let pool = RerunPool(runner, jobs: 1)
+    trials.execute = { progress.execute($0, in: pool) }
+    let shrinker = FailureShrinker(outcome, of: runner.target, trials: trials)
+    let plan = shrinker.shrink(didFind: progress.show)
     let smallest = try runForReport(plan, trap: runner.trap(of: plan))
     console.report("shrunk: the smallest run found with the same failure: \(symptom)")
     console.report("  before: \(outcome.size)\n  after:  \(smallest.size)")
@@ -324,7 +327,8 @@ extension FailureShrinker.PowerLossFinding {
     case .absent: "The run also fails without any power loss."
     case .needed: "\(rerun) passes. The failure needs the loss of unsynced data."
     case .sameFailure: "\(rerun) fails in the same way."
-    case .otherFailure(let symptom): "\(rerun) fails in another way" + (symptom.map { ": \($0)" } ?? ".")
+    case .otherFailure(let names):
+      "\(rerun) fails in another way" + (names.isEmpty ? "." : ": \(names.uniqued().joined(separator: ", "))")
     }
   }
 }

@@ -18,6 +18,8 @@ public final class FaultTrials {
     case variant(RunVariant)
     /// A variant that runs to its end in this process, for the callers that need its results.
     case whole(RunVariant)
+    /// Another plan, by the arguments that replay it. Thousands of whole plans would take too much memory.
+    case plan([String])
   }
 
   /// Empty if the rerun proves nothing.
@@ -78,14 +80,25 @@ public final class FaultTrials {
     }?.results
   }
 
+  /// Runs a plan that need not resemble the failed run's. Returns nil if that run has not ended.
+  ///
+  /// - Parameter summary: What to keep of the outcome. It must be the same function for all plans.
+  package func rerun(_ plan: SimulationPlan, summary: @escaping (SimulationOutcome) -> Rerun) -> Rerun? {
+    let experiment: Experiment = .plan(plan.arguments)
+    return answer(to: experiment, for: .shrinking) {
+      runFirst(of: [task(experiment, plan: { plan }, summary: summary)])
+    }?.rerun
+  }
+
   /// Runs an experiment at most once; nil if it is not allowed.
   private func answer(
     to experiment: Experiment, for purpose: RerunBudget.Purpose, run: () -> (Answer, cost: Int?)
   ) -> Answer? {
     if let known = answers[experiment] { return known }
-    guard outcome.reproducibility?.isCertain ?? true, outcome.failure == nil || purpose == .delays,
-      remaining.admits(purpose)
-    else { return nil }
+    // A variant says nothing about a run that cannot be replayed. A smaller run is evidence by itself.
+    let isComparable: Bool =
+      (outcome.reproducibility?.isCertain ?? true) && (outcome.failure == nil || purpose == .delays)
+    guard isComparable || purpose == .shrinking, remaining.admits(purpose) else { return nil }
     let (answer, cost) = run()
     remaining.spend(cost, on: purpose)
     answers[experiment] = answer

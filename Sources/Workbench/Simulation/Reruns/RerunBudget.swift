@@ -11,6 +11,8 @@ struct RerunBudget {
     /// These three draw on one share.
     case faults, conditions, deliveries
     case timings, keptWrites, delays
+    /// The user has asked for it, so only the attempts of ``Shrinker`` limit it.
+    case shrinking
   }
 
   /// The runs that the search gets in a self-driven test, up to ten times the limit. It is enough to find one fault among
@@ -42,6 +44,7 @@ struct RerunBudget {
     func share(_ runs: Int) -> Int { runs * min(cost, limit) / cost }
     runsLeft = [
       .timings: Self.timingRuns, .keptWrites: share(Self.keepingRuns), .delays: share(Self.delayRuns),
+      .shrinking: .max,
     ]
   }
 
