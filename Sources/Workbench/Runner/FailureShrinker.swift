@@ -8,17 +8,6 @@ import EddyStore
 
 /// Searches for a smaller run that has the same failure as a given run.
 package struct FailureShrinker {
-  /// What a rerun of the shrunk run has shown in which power losses discard no writes.
-  package enum PowerLossFinding: Equatable {
-    /// The shrunk run has no power loss.
-    case absent
-    /// The rerun passes, so the failure needs what the disks lose.
-    case needed
-    case sameFailure
-    /// The names of the rerun's other failures; empty if it has not ended.
-    case otherFailure([String])
-  }
-
   /// What the failure of the original needs, and so a shrunk run keeps. The most specific one comes first.
   private enum Need: CaseIterable {
     case powerLoss, anyFault
@@ -63,18 +52,6 @@ package struct FailureShrinker {
       shrinker.rolloutSteps.append(number)
     }
     return shrinker.shrink(original.plan)
-  }
-
-  /// Tests whether the failure of a shrunk plan needs its power losses. Returns nil if the original has none that
-  /// can lose writes, or traps.
-  package func examinePowerLoss(of plan: SimulationPlan) -> PowerLossFinding? {
-    guard original.plan.options.has(.powerLoss), original.plan.losesPower, original.trap == nil else {
-      return nil
-    }
-    guard plan.losesPower else { return .absent }
-    guard let milder = rerun(plan.keepingPower) else { return .otherFailure([]) }
-    if milder.signatures.isEmpty { return .needed }
-    return milder.standsIn(for: failure) ? .sameFailure : .otherFailure(milder.signatures.map(\.name))
   }
 
   private func rerun(_ plan: SimulationPlan) -> Rerun? { trials.rerun(plan, summary: Rerun.init(candidate:)) }

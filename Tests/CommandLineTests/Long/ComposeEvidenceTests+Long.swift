@@ -152,7 +152,7 @@ extension ComposeEvidenceTests {
       let (code, text) = try project.simulate("\(suite.powerLoss) --seed 1 --shrink")
       expectEqual(code, 1, "\(text)")
       #expect(text.contains(/replay: .*power-loss/), "\(text)")
-      expectContains(text, "needs the loss of unsynced data")
+      expectContains(text, "disappears in a rerun that keeps the")
       expectContains(text, "cmp: EOF on /data/log")
       expectContains(text, "exited with code 1")
     }

@@ -18,7 +18,7 @@ extension DaemonPowerLossTests {
       let (code, text) = try suite.simulate(
         "early", "--time-limit 1 --rate 5 --seed 4 --shrink", "--fault", "power-loss n0 0.8..0.9")
       expectEqual(code, 1, "\(text)")
-      expectContains(text, "If power losses discard no writes (--keep-writes all), the run passes")
+      expectContains(text, "in a rerun that keeps the")
     }
   }
 }

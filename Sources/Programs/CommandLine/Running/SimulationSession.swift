@@ -301,8 +301,7 @@ struct SimulationSession {
     let trials: FaultTrials = runner.trials(of: outcome)
     let pool = RerunPool(runner, jobs: 1)
     trials.execute = { progress.execute($0, in: pool) }
-    let shrinker = FailureShrinker(outcome, of: runner.target, trials: trials)
-    let plan = shrinker.shrink(didFind: progress.show)
+    let plan = FailureShrinker(outcome, of: runner.target, trials: trials).shrink(didFind: progress.show)
     let smallest = try runForReport(plan, trap: runner.trap(of: plan))
     console.report("shrunk: the smallest run found with the same failure: \(symptom)")
     console.report("  before: \(outcome.size)\n  after:  \(smallest.size)")
@@ -312,24 +311,11 @@ struct SimulationSession {
         "  Shrinking was interrupted by signal \(signal). This is the smallest run so far.")
     } else if interruption.isOutOfTime {
       console.report("  --budget ran out. This is the smallest run so far.")
-    } else if let finding = shrinker.examinePowerLoss(of: plan) {
-      console.report("  \(finding.sentence)")
+    } else if outcome.plan.options.has(.powerLoss), outcome.plan.losesPower, !plan.losesPower {
+      console.report("  The run also fails without any power loss.")
     }
     console.report("")
     return smallest
-  }
-}
-
-extension FailureShrinker.PowerLossFinding {
-  fileprivate var sentence: String {
-    let rerun = "If power losses discard no writes (--keep-writes all), the run"
-    return switch self {
-    case .absent: "The run also fails without any power loss."
-    case .needed: "\(rerun) passes. The failure needs the loss of unsynced data."
-    case .sameFailure: "\(rerun) fails in the same way."
-    case .otherFailure(let names):
-      "\(rerun) fails in another way" + (names.isEmpty ? "." : ": \(names.uniqued().joined(separator: ", "))")
-    }
   }
 }
 
