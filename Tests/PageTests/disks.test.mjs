@@ -72,7 +72,7 @@ test("the account of a program's run links to the table of losses, and a later c
 
 test("a node that does not start again has what its disk lost in the report", { skip }, () => {
   const { failure } = JSON.parse(textOf(simulate("g-set", ...forgetful("set", "fussy")), "results.json"));
-  assert.match(failure, /On n0, power was lost at 1\.000 s, and its disk lost \d+ changes:\n {2}requests: \d+ writes/);
+  assert.match(failure, /On n0, power was lost at 1\.000 s, and `requests` lost \d+ writes/);
 });
 
 test("the line of a seed names the file", { skip }, () => {

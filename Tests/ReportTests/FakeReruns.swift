@@ -4,16 +4,22 @@ import EddyCheckers
 final class FakeReruns: Reruns {
   let conditionNames: [String]
   let delaySiteCount = 0
-  private let results: (RunVariant) -> Results?
+  var diskCondition: Int? { conditionNames.firstIndex(of: "disk") }
+  private let answer: (RunVariant) -> Rerun?
 
   init(conditions: [String] = [], results: @escaping (RunVariant) -> Results?) {
     conditionNames = conditions
-    self.results = results
+    answer = { results($0).map { Rerun($0) } }
+  }
+
+  init(signatures: @escaping (RunVariant) -> [FailureSignature]?, conditions: [String]) {
+    conditionNames = conditions
+    answer = { signatures($0).map(Rerun.init(signatures:)) }
   }
 
   func flags(of variant: RunVariant) -> String? { nil }
 
   func rerun(_ variant: RunVariant, next: [RunVariant]) -> Rerun? {
-    results(variant).map { Rerun(json: Rerun($0).json) }
+    answer(variant).map { Rerun(json: $0.json) }
   }
 }

@@ -7,6 +7,9 @@ package protocol Reruns: AnyObject {
   /// The run's conditions in words, such as "clock jumps (--clock-jump)".
   var conditionNames: [String] { get }
 
+  /// The index of the condition that makes disks slow, full or failing; nil if the run does not have it.
+  var diskCondition: Int? { get }
+
   /// The number of sites at which the run has delayed threads.
   var delaySiteCount: Int { get }
 

@@ -46,6 +46,7 @@ extension Recording {
     evidence = run.recordedEvidence
     abortTime = run.abortTime
     abortCause = run.abortCause
+    abortKind = run.failure?.cause.abortKind
     raft = run.raftTrace
     disks = run.disks.since(run.origin)
     testRecord = run.testRecord.since(run.origin)
@@ -62,5 +63,17 @@ extension TestRun {
     guard case .failed(let failure) = phase else { return nil }
     return AbortCause(
       node: failure.node, code: failure.termination?.code, signal: failure.termination?.signalNumber)
+  }
+}
+
+extension RunFailure.Cause {
+  fileprivate var abortKind: AbortKind {
+    switch self {
+    case .crashed, .ended, .closed, .noAnswer, .setupFailed: .nodeDown
+    case .malformedLine, .additionalKey, .overlongLine, .unknownDestination, .unknownSource: .protocolError
+    case .notStarted, .endlessExchange, .endlessTimers, .processes, .memory, .unreadInput, .messagesInFlight,
+      .log:
+      .resource
+    }
   }
 }

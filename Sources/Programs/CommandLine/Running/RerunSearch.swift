@@ -59,7 +59,8 @@ final class RerunSearch {
         "Rerunning without some of the faults and conditions, to find the cause. Ctrl-C\(String.flagAdvice(" or --no-reruns")) skips this."
       )
     }
-    let explanation: String = outcome.results.summary.explanation ?? "The run is not valid."
+    let explanation: String =
+      outcome.decisiveFailure?.description ?? outcome.results.summary.explanation ?? "The run is not valid."
     session.logs.pass(.repeating(.init(explanation: explanation, command: outcome.plan.command)))
   }
 

@@ -3,7 +3,7 @@ import EddyNetwork
 import EddyTiming
 import EddyVerdicts
 
-/// The cause of a failed assertion, command or service, and what the reruns have shown.
+/// The cause of a failed assertion, command or service, or of an abort, and what the reruns have shown.
 ///
 /// Faults are given by their indices in the history.
 final class CauseFinding {
@@ -48,6 +48,13 @@ final class CauseFinding {
     if suspects.count == 1, named == suspects { start = all[suspects[0]].start }
     guard let start else { return }
     pointers = LogComparison(recording, passing: passing, since: start, failure: time).sentences + pointers
+  }
+
+  /// Sentences on the named faults that the cause does not describe.
+  var periods: [String] {
+    named.filter { cause?.faults.contains(numbers[$0]) != true }.compactMap {
+      faults[$0].sentence(concerning: recording.nodes, number: numbers[$0])
+    }
   }
 
   private func causeWithoutFaults() -> FailureCause {
@@ -232,10 +239,7 @@ final class CauseFinding {
   }
 
   private func fault(of lost: LostFile) -> Int? {
-    suspects.last {
-      faults[$0].start <= lost.loss.time && faults[$0].fault.endsNodes
-        && faults[$0].record.victims.contains(lost.disk.name)
-    }
+    search.fault(endingNode: lost.disk.name, at: lost.loss.time)
   }
 
   private func clause(on index: Int) -> String {

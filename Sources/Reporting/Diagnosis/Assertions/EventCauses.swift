@@ -12,7 +12,6 @@ final class EventCauses {
 
   private let recording: Recording
   private let faults: [FaultInterval]
-  private let numbers: [Int]
   private let marks: [RecordMark]
 
   /// The maximum number of pairs of nodes in sentences.
@@ -21,7 +20,7 @@ final class EventCauses {
 
   init(_ recording: Recording) {
     (self.recording, marks) = (recording, recording.recordMarks)
-    (faults, numbers) = (recording.history.faults, recording.faultNumbers)
+    faults = recording.history.faults
   }
 
   /// The anomaly with the circumstances of the failure that the search is for.
@@ -54,10 +53,7 @@ final class EventCauses {
     var effects: [Sentence] =
       losses.map(\.sentence) + (prelude?.eventSentences ?? [])
     effects += actions(until: time)
-    let periods: [String] = named.filter { finding.cause?.faults.contains(numbers[$0]) != true }.compactMap {
-      faults[$0].sentence(concerning: recording.nodes, number: numbers[$0])
-    }
-    let timeline: [String] = periods + effects.sorted { $0.time < $1.time }.map(\.text)
+    let timeline: [String] = finding.periods + effects.sorted { $0.time < $1.time }.map(\.text)
     let waits = recording.waits(at: prelude?.failure)
     let parts: [[String]] = [
       isOfDisk ? disk : [], waits.sentences, trail.sentences, finding.pointers, timeline,

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyTiming
 import EddyVerdicts
 import EddyWire
 
@@ -36,11 +37,20 @@ struct CauseSearch {
   /// The reruns that will be needed whatever the next answers are, so that idle jobs can start on them.
   var upcoming: [RunVariant] = []
 
+  /// Shared by the copies of a search.
+  let witnesses = Witnesses()
+
+  /// The variants in which the failure has occurred.
+  final class Witnesses { fileprivate var variants: Set<RunVariant> = [] }
+
   var conditions: [Int] { Array((reruns?.conditionNames ?? []).indices) }
 
   func answer(_ variant: RunVariant, next: [RunVariant] = []) -> Answer {
     guard let rerun = reruns?.rerun(variant, next: upcoming + next) else { return .unknown }
-    if rerun.has(signature, of: value) { return .same }
+    if rerun.has(signature, of: value) {
+      witnesses.variants.insert(variant)
+      return .same
+    }
     return rerun.signatures.first { !originals.contains($0) }.map(Answer.other) ?? .passes
   }
 
@@ -49,6 +59,9 @@ struct CauseSearch {
     let answer: Answer = answer(variant, next: next)
     return answer == .unknown ? nil : answer == .same
   }
+
+  /// Whether the failure has occurred in such a variant so far. It starts no rerun.
+  func hasOccurred(in isMeant: (RunVariant) -> Bool) -> Bool { witnesses.variants.contains(where: isMeant) }
 
   /// Whether a change makes the failure disappear. Nil if that is not known, or if it only leads to another failure.
   func isCured(by variant: RunVariant, next: [RunVariant] = []) -> Bool? {
@@ -80,6 +93,13 @@ struct CauseSearch {
 
   /// The candidates that a rerun can leave out, unlike a node's exit after a disk error or an action of the test.
   func removable(_ candidates: [Int]) -> [Int] { candidates.filter { faults[$0].record.isInjected } }
+
+  /// The fault that has cut the power of a node at a time.
+  func fault(endingNode node: String, at time: Instant) -> Int? {
+    faults.lastIndex {
+      $0.start <= time && $0.record.isEffective && $0.fault.endsNodes && $0.record.victims.contains(node)
+    }
+  }
 
   func occurs(withFaults kept: [Int], next: [[Int]]) -> Bool? {
     occurs(in: RunVariant(faults: kept), next: next.map(RunVariant.init(faults:)))

@@ -1,9 +1,9 @@
 import EddyHistory
-package import EddyVerdicts
+import EddyVerdicts
 
 /// The sites at which threads must be delayed for a failure to occur, as reruns have reduced them.
-package struct ThreadRace {
-  package let cause: FailureCause
+struct ThreadRace {
+  let cause: FailureCause
 
   /// Nil unless the failure disappears without the delays.
   ///
@@ -36,13 +36,6 @@ package struct ThreadRace {
       && search.occurs(in: search.keeping(conditions: [], in: enough)) == true
     cause = FailureCause(
       "The failure occurs when \(clause), and not without delays.", isConfirmed: isConfirmed)
-  }
-
-  /// The race behind the crash that aborted a run.
-  package init?(behind abort: FailureSignature, _ recording: Recording, reruns: any Reruns) {
-    let search = CauseSearch(
-      faults: recording.history.faults, reruns: reruns, signature: abort, originals: [abort])
-    self.init(search, in: RunVariant(ofFaults: search.faults.count))
   }
 }
 

@@ -47,6 +47,8 @@ public struct Recording: Sendable {
   package var abortReason: String?
   /// Which node aborted the run, and how; nil if none did.
   package var abortCause: AbortCause?
+  /// Nil if the run was not aborted, or was read from its files.
+  package var abortKind: AbortKind?
 
   public init(
     nodes: [String], concurrency: Int, history: History, messages: [MessageRecord], logs: [[String]] = [],

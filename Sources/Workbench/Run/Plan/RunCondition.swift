@@ -41,12 +41,7 @@ package struct RunCondition: Sendable {
       options: [.slowNodes], words: "slow nodes", variation: "slow nodes",
       unset: { $0.conditions.slowNodes = 0 }),
     RunCondition(options: [.longestStall], words: "frozen nodes", unset: { $0.conditions.longestStall = 0 }),
-    // The other disk faults only say what a power loss does.
-    RunCondition(
-      options: [.diskFaults], words: "a slow, full or failing disk", isFault: true,
-      unset: { (plan: inout SimulationPlan) in
-        plan.conditions.disks?.faultNames.removeAll { ["slow", "full", "fail"].contains($0) }
-      }),
+    diskErrors,
     RunCondition(options: [.uptime], words: "long uptimes", unset: { $0.conditions.longestUptime = 0 }),
     RunCondition(options: [.bandwidth], words: "narrow links", unset: { $0.options.bandwidth = nil }),
     RunCondition(options: [.capacity], words: "a congested network", unset: { $0.options.capacity = nil }),
@@ -61,6 +56,13 @@ package struct RunCondition: Sendable {
       count: { $0.delaySiteCount },
       reasonForNone: { _ in "no thread came to a site; \(delayRequirement), once they have several threads" }),
     unset: { if $0.conditions.hasDelays { $0.conditions.delaysThreads = false } })
+
+  /// The other disk faults only say what a power loss does.
+  package static let diskErrors: RunCondition = RunCondition(
+    options: [.diskFaults], words: "a slow, full or failing disk", isFault: true,
+    unset: { (plan: inout SimulationPlan) in
+      plan.conditions.disks?.faultNames.removeAll { ["slow", "full", "fail"].contains($0) }
+    })
 
   package static let delayRequirement: String =
     "delays reach only the executables of Go 1.18 or later, and of other compiled programs that are not stripped"

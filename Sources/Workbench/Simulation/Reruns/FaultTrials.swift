@@ -73,7 +73,9 @@ public final class FaultTrials {
   }
 
   private func results(of variant: RunVariant) -> Results? {
-    answer(to: .whole(variant), for: variant.purpose) {
+    // The results of an aborted run do not show its failure.
+    guard outcome.failure == nil else { return nil }
+    return answer(to: .whole(variant), for: variant.purpose) {
       let trial: SimulationOutcome? = carryOut(planner.plan(of: variant))
       let results: Results? = trial.flatMap { planner.isEvidence($0, for: variant) ? $0.results : nil }
       return (Answer(results: results), trial?.cost)
@@ -96,9 +98,10 @@ public final class FaultTrials {
   ) -> Answer? {
     if let known = answers[experiment] { return known }
     // A variant says nothing about a run that cannot be replayed. A smaller run is evidence by itself.
-    let isComparable: Bool =
-      (outcome.reproducibility?.isCertain ?? true) && (outcome.failure == nil || purpose == .delays)
-    guard isComparable || purpose == .shrinking, remaining.admits(purpose) else { return nil }
+    guard outcome.reproducibility?.isCertain ?? true || purpose == .shrinking, remaining.admits(purpose)
+    else {
+      return nil
+    }
     let (answer, cost) = run()
     remaining.spend(cost, on: purpose)
     answers[experiment] = answer
@@ -130,6 +133,8 @@ public final class FaultTrials {
 
 extension FaultTrials: Reruns {
   package var conditionNames: [String] { planner.conditions.map { $0.name(in: outcome.plan) } }
+
+  package var diskCondition: Int? { planner.conditions.firstIndex(of: .diskErrors) }
 
   package var delaySiteCount: Int { outcome.delaySiteCount }
 

@@ -15,9 +15,9 @@ struct RerunBudget {
     case shrinking
   }
 
-  /// The runs that the search gets in a self-driven test, up to ten times the limit. It is enough to find one fault among
-  /// a hundred.
-  private static let selfDrivenRuns: Int = 15
+  /// The runs that the search gets if nothing else can explain the failure, up to ten times the limit. It is enough to
+  /// find one fault among a hundred.
+  private static let leastRuns: Int = 15
   /// Without reruns under other timings, a cause is only a guess.
   private static let timingRuns: Int = 12
   /// Often only a rerun that keeps writes can identify a file.
@@ -25,7 +25,9 @@ struct RerunBudget {
   /// Enough to find four sites among a few hundred.
   private static let delayRuns: Int = 48
 
-  private let searchLimit: Int
+  private let limit: Int
+  /// Only reruns tell which faults an abort or a self-driven test needs.
+  private let isOnlyEvidence: Bool
   private var spent: Int = 0
   /// The largest cost of a run so far, which is expected of the next one.
   private var longest: Int
@@ -37,15 +39,20 @@ struct RerunBudget {
   /// - Parameter limit: The share of the search, in messages.
   init(for outcome: SimulationOutcome, limit: Int) {
     let cost: Int = max(1, outcome.cost)
-    // Only reruns tell which faults a self-driven test needs, so a few of them may take longer.
-    let few: Int = min(Self.selfDrivenRuns * cost, limit.multipliedReportingOverflow(by: 10).partialValue)
-    searchLimit = outcome.results.clients == nil ? max(limit, few) : limit
+    self.limit = limit
+    isOnlyEvidence = outcome.results.clients == nil || outcome.failure != nil
     longest = outcome.cost
     func share(_ runs: Int) -> Int { runs * min(cost, limit) / cost }
     runsLeft = [
       .timings: Self.timingRuns, .keptWrites: share(Self.keepingRuns), .delays: share(Self.delayRuns),
       .shrinking: .max,
     ]
+  }
+
+  /// It follows the longest run, because a rerun goes on where the failed run has stopped.
+  private var searchLimit: Int {
+    guard isOnlyEvidence else { return limit }
+    return max(limit, min(Self.leastRuns * longest, limit.multipliedReportingOverflow(by: 10).partialValue))
   }
 
   mutating func admits(_ purpose: Purpose) -> Bool {

@@ -24,7 +24,9 @@ final class VariantPlanner {
   /// Whether a rerun of ``plan(of:)`` proves anything about the variant.
   func isEvidence(_ trial: SimulationOutcome, for variant: RunVariant) -> Bool {
     let hasLostDelays: Bool = trial.plan.conditions.delaySites == [] && plan(of: variant).conditions.hasDelays
-    return (trial.failure == nil || variant.delaySites != nil) && !hasLostDelays
+    // An abort may come before the anomaly that is sought.
+    let mayAbort: Bool = outcome.failure != nil || variant.delaySites != nil
+    return (trial.failure == nil || mayAbort) && !hasLostDelays
       && (variant.allowsNewFaults || hasOnlyFaults(of: variant, trial))
   }
 
