@@ -81,11 +81,11 @@ class Corpus:
         return Run(seed, seconds, failures, any(line.get("kind") in ("undecided", "incomplete") for line in lines))
 
     def explain(self, project: str, seed: int, flags: list[str]) -> str:
-        """Returns the first two lines of the cause that follows the verdict, or else of the failure."""
+        """Returns the first two lines of the cause, or else of the failure."""
         output = self.simulate(project, [*flags, "--seed", str(seed), "--keep-data", "0"], fixed=False).stdout
-        block = re.compile(r"^(?:Cause:|Likely cause:|FAILED) .*(?:\n  .*)?", re.MULTILINE)
-        match = block.search(output.partition("\ndigest:")[2]) or block.search(output)
-        return (match[0] if match else "").replace("\n  ", "<br>").replace("|", "\\|")
+        labels = "Cause:", "Likely cause:", "FAILED"
+        blocks = [block for label in labels for block in re.findall(rf"^{label} .*(?:\n  .*)?", output, re.MULTILINE)]
+        return (blocks[0] if blocks else "").replace("\n  ", "<br>").replace("|", "\\|")
 
 
 def check_toolchain(project: str) -> bool:

@@ -43,7 +43,7 @@ def server_flags(page: str, adapter: str, setting: str) -> list[str]:
 
 def sweep(command: list[str], seeds: int) -> Counter:
     """How many seeds are `failing`, `unknown` and `not reproducible`."""
-    command = [*command, "--seeds", f"1..{seeds}", "--", "{dir}"]
+    command = [*command, "--seeds", f"1..{seeds}", "--no-reruns", "--", "{dir}"]
     with tempfile.TemporaryDirectory() as folder, subprocess.Popen(
         command, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
     ) as process:
@@ -51,7 +51,6 @@ def sweep(command: list[str], seeds: int) -> Counter:
         for line in process.stdout:
             print(f"  {line.partition(' eddy simulate')[0].rstrip()}", flush=True)
             if re.match(rf"{seeds} seeds?, ", line):
-                process.terminate()  # The first failing run would now be repeated, which takes long.
                 process.communicate()
                 return Counter({kind: int(count) for count, kind in re.findall(r"(\d+) (failing|unknown|not reproducible)", line)})
     sys.exit(f"{shlex.join(command)} has ended with exit code {process.returncode}")

@@ -18,7 +18,7 @@ from search_page import write_section
 
 METHODS = ["--swarm", "--search"]
 # What is drawn otherwise would change how long a run takes, and servers take long.
-COMMON = ["--node-count", "3", "--rate", "20", "--time-limit", "10", "--latency", "10"]
+COMMON = ["--node-count", "3", "--rate", "20", "--time-limit", "10", "--latency", "10", "--no-reruns"]
 
 
 class Bug(NamedTuple):
@@ -48,19 +48,18 @@ def count(bug: Bug, method: str) -> int:
     flags = [str(adapters / word) if word.endswith(".py") else word for word in bug.flags.split()]
     command = [str(EDDY), "simulate", *flags, *COMMON, method, "--seeds", f"1..{bug.seeds}", "--jobs", "1", "--", "{dir}"]
     found = 0
-    with tempfile.TemporaryDirectory() as folder:
-        sweep = subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    with tempfile.TemporaryDirectory() as folder, subprocess.Popen(
+        command, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+    ) as sweep:
         assert sweep.stdout
         for line in sweep.stdout:
             if seed := re.match(r"seed \d+: (.*?): eddy ", line):
                 print(f"  {line.rstrip()}", flush=True)
                 found += bool(re.search(bug.anomaly, seed[1]))
             elif re.match(rf"{bug.seeds} seeds, ", line):
-                # The first failing run would now be repeated, which takes long.
-                sweep.terminate()
                 sweep.communicate()
                 return found
-    sys.exit(f"{' '.join(command)} has ended with exit code {sweep.wait()}")
+    sys.exit(f"{' '.join(command)} has ended with exit code {sweep.returncode}")
 
 
 def measure(bug: Bug) -> str:

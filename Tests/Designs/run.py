@@ -58,7 +58,7 @@ def execute(command):
 @functools.cache
 def quick_command(challenge):
     """The challenge's sweep, which has the drawn timing, as Eddy prints it. Seed 1 draws the highest latency."""
-    output = execute(f"eddy challenge {challenge} --simulate --seeds 1..1 --bin /bin/false").stdout
+    output = execute(f"eddy challenge {challenge} --simulate --seeds 1..1 --verbose --bin /bin/false").stdout
     found = re.search(r"(eddy simulate .*) --bin ", output)
     if not found:
         sys.exit(f"Challenge {challenge} printed no command:\n{output}")

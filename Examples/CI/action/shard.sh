@@ -48,7 +48,7 @@ eddy simulate "${project[@]}" ${seeds:+--seeds "$seeds"} --part "$EDDY_INPUT_SHA
   --findings "$results/findings/$number.jsonl" --store "$results/store" "${arguments[@]}" || code=$?
 if [ -d "$results/store" ]; then
   # An artifact would contain another copy of the run for each link.
-  find "$results/store" -maxdepth 2 -name latest -type l -delete
+  find "$results/store" -maxdepth 2 \( -name latest -o -name .latest-page \) -type l -delete
   # actions/upload-artifact rejects names such as 12:00.sql, and drops hidden files, empty directories and permissions.
   while IFS= read -r -d '' data; do
     tar --create --sparse --force-local --file "$data.tar" --directory "${data%/*}" node-data ||
