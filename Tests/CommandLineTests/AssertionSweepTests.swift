@@ -73,7 +73,8 @@ import Testing
 
   /// Runs ``sweep`` with the findings file `all`, checks its reports, and returns its output.
   func checkedSweep() throws -> String {
-    let whole = try run("\(sweep) --jobs 2 --junit junit.xml --sarif out/log.sarif --findings all 6")
+    let whole = try run(
+      "\(sweep) --jobs 2 --junit junit.xml --sarif out/log.sarif --findings all --verbose 6")
     expectEqual(whole.code, 1, "\(whole.text)")
     expectContains(whole.text, #": assertion "few requests": "#)
     expectNotNil(
@@ -86,7 +87,7 @@ import Testing
       [
         "artifactLocation": ["uri": "a%20node.py"], "region": ["startLine": 7],
       ])
-    let page = try require(whole.text.firstMatch(of: /Sweep report: (.*)/))
+    let page = try require(whole.text.firstMatch(of: /Page: (.*)/))
     try expectContains(text(String(page.1)), "never ␁&lt;so&gt;")
     return whole.text
   }
@@ -104,7 +105,7 @@ import Testing
   @Test(arguments: ["--seed 2"])
   func runsAndSweepsWithoutAssertionsHaveACaseForTheirJudge(failingSeeds: String) throws {
     let valid = try run("simulate -w echo --time-limit 1 --seeds 1..2 --jobs 1 --junit junit.xml")
-    expectContains(valid.text, "echo.\n2 seeds, 0 failing\nValid: no failures in 2 seeds.\nSweep report: ")
+    expectContains(valid.text, "echo.\n2 seeds, 0 failing\nValid: no failures in 2 seeds.\nPage: ")
     try expectEqual(cases(), ["judge"])
     let lossy = "simulate -w broadcast --time-limit 3 --node-count 1 --fault kill_n0_2..2.5 --junit junit.xml"
     try expectEqual(run("\(lossy) \(failingSeeds)").code, 1)

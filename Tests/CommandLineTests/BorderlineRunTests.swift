@@ -82,7 +82,7 @@ import Testing
   }
 
   @Test(.needsPtrace) func aRunNamesTheExecutablesThatItDependsOn() throws {
-    let end = try run("simulate -w echo --node-count 1 --time-limit 1 --bin ./odd -- refuses")
+    let end = try run("simulate -w echo --node-count 1 --time-limit 1 --verbose --bin ./odd -- refuses")
     #expect(end.text.contains(/\ndepends on: the versions of \S*python3\S* \(.* bytes\)/), "\(end.text)")
     // A valid run lists them only in its results.
     let valid = try run("simulate -w echo --node-count 1 --time-limit 1 --bin ./odd -- plain")
@@ -117,7 +117,9 @@ import Testing
   }
 
   @Test func timesAgainstTheOrderOfLinesDecide() throws {
-    let end = try check("-w lin-kv", [":f :write :value 1 :time 5", ":f :read :value nil :time 0"])
+    let end = try check(
+      "-w lin-kv",
+      [":f :write :value [0 1] :time 5", ":f :read :value [0 nil] :time 0", ":f :read :value [0 1] :time 9"])
     expectEqual(end.code, 0, "\(end.text)")
   }
 

@@ -120,9 +120,7 @@ import Testing
     try expectContains(text(messages: 31.2), "over the limit of 30")
   }
 
-  @Test func anInvalidRunPointsToItsAccount() throws {
-    let invalid = try text(valid: false)
-    expectPrefix(invalid, "Challenge 3d is not solved: the run is invalid.\n")
-    expectContains(invalid, "Next: read the explanation above")
+  @Test func anInvalidRunEndsWithItsVerdict() throws {
+    try expectEqual(text(valid: false), "Invalid: challenge 3d is not solved.")
   }
 }

@@ -70,9 +70,14 @@ import Testing
   }
 
   @Test(.needsPtrace, arguments: ["3d --simulate", "3e"]) func theLimitsComeFirst(words: String) throws {
-    let (_, text) = try ProjectFolder(services: "").eddy("challenge \(words) --bin /bin/false")
+    let (_, text) = try ProjectFolder(services: "").eddy("challenge \(words) --verbose --bin /bin/false")
     expectContains(text, "--latency 100")
     expectLacks(text, "--nemesis")
+  }
+
+  @Test(.needsPtrace) func aSweepOfCrashingNodesKeepsItsVerdict() throws {
+    let (_, text) = try ProjectFolder(services: "").eddy("challenge 1 --simulate --bin /bin/false")
+    expectContains(text, "\nInvalid: ")
   }
 
   /// The node never answers `init`.
@@ -91,6 +96,6 @@ import Testing
     expectContains(text, "The timeout was")
     expectEqual(text.contains("--init-timeout"), command.hasPrefix("simulate"), "\(text)")
     expectLacks(text, "torn writes")
-    expectLacks(text, ThisProgram.fixedFlagsWord)
+    expectLacks(text, "--fixed-flags")
   }
 }

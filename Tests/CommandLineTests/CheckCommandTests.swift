@@ -121,12 +121,12 @@ import Testing
     try expectContains(check("none", "--store", store).text, "cannot find the run none")
   }
 
-  @Test func theVerdictComesBeforeAComplaintAboutFiles() throws {
+  @Test func theVerdictFollowsAComplaintAboutFiles() throws {
     let result = try check(recorded("kafka-shift"), "-w", "kafka", "--output", "/dev/null/x")
     expectEqual(result.code, 1)
     let lines = result.text.split(separator: "\n").suffix(2)
-    expectPrefix(lines.first, "Invalid: ", "\(result.text)")
-    expectPrefix(lines.last, "error: the files of this check are incomplete: cannot write /dev/null/x")
+    expectPrefix(lines.last, "Invalid: ", "\(result.text)")
+    expectPrefix(lines.first, "error: the files of this check are incomplete: cannot write /dev/null/x")
   }
 
   @Test func aHistoryWithoutOperationsIsSaidToBeEmpty() throws {

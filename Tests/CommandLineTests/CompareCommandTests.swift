@@ -92,6 +92,7 @@ import Testing
   @Test func faultsOfAScriptAreInTheFilesAndInTheCommand() throws {
     let result = try simulate([
       "--fault", "partition n0,n1|n2 0.5..1", "--fault", "kill n2 at 1, restart at 1.5", "--nemesis", "loss",
+      "--verbose",
     ])
     expectContains(result.text, " --fault 'partition n0,n1|n2 0.5..1; kill n2 1..1.5'")
     let options = try String(contentsOf: store.appending(path: "latest/options.json"), encoding: .utf8)

@@ -21,11 +21,11 @@ import Testing
       ])
   }
 
-  @Test func theLastLineNamesThePage() throws {
+  @Test func theLineBeforeTheVerdictNamesThePage() throws {
     let result = try shell("$EDDY simulate -w echo --time-limit 1 --store $STORE")
     expectEqual(result.code, 0)
     let page = try require(
-      result.text.split(separator: "\n").last?.wholeMatch(of: /Page: (.+\/index\.html)/))
+      result.text.split(separator: "\n").dropLast().last?.wholeMatch(of: /Page: (.+\/index\.html)/))
     expectFile(String(page.1))
   }
 
@@ -39,7 +39,7 @@ import Testing
       "ulimit -f 4; exec $EDDY \(command) --rate 100 --store $STORE")
     expectEqual(result.code, code, "\(result.text)")
     expectContains(result.text, "operations, ")
-    let last = result.text.split(separator: "\n").last ?? ""
+    let last = result.text.split(separator: "\n").dropLast().last ?? ""
     expectPrefix(last, "error: the files of this run are incomplete: cannot write \(store.path)")
     #expect(last.contains("EFBIG"))
   }
@@ -49,7 +49,7 @@ import Testing
     expectEqual(result.code, 0)
     let lines = result.text.split(separator: "\n")
     expectContains(lines, "Valid: all checks passed.", "\(result.text)")
-    expectPrefix(lines.last, "error: this run was not stored: cannot write /dev/null/x")
+    expectPrefix(lines.dropLast().last, "error: this run was not stored: cannot write /dev/null/x")
   }
 
   @Test(arguments: [

@@ -32,7 +32,7 @@ import Testing
 
   @Test func aFailureComesBeforeTheVerdictAndTheNextSteps() throws {
     let lines = try piped(Self.failingRun).split(separator: "\n")
-    let labels = ["FAILED  lost: ", "  Value ", "note: ", "Invalid: ", "replay: ", "digest: ", "Page: "]
+    let labels = ["FAILED  lost: ", "  Value ", "note: ", "replay: ", "digest: ", "Page: ", "Invalid: "]
     let places = labels.compactMap { label in lines.firstIndex { $0.hasPrefix(label) } }
     expectEqual(places.count, labels.count, "\(lines)")
     expectEqual(places, places.sorted(), "\(lines)")

@@ -12,11 +12,12 @@ import Testing
 
   var run: String { store.appending(path: "latest").path }
 
-  func simulate(rate: String = "10") throws {
-    let result = try eddy([
-      "simulate", "-w", "broadcast", "--node-count", "3", "--rate", rate, "--time-limit", "2", "--latency",
-      "50", "--seed", "1", "--store", store.path,
-    ])
+  func simulate(rate: String = "10", _ flags: [String] = []) throws {
+    let result = try eddy(
+      [
+        "simulate", "-w", "broadcast", "--node-count", "3", "--rate", rate, "--time-limit", "2", "--latency",
+        "50", "--seed", "1", "--store", store.path,
+      ] + flags)
     try requireEqual(result.code, 0, "\(result.text)")
   }
 
@@ -24,9 +25,9 @@ import Testing
     try String(contentsOf: store.appending(path: "latest/\(name)"), encoding: .utf8)
   }
 
-  @Test(arguments: [("1", false), ("30", true)])
-  func itDrawsWhatTheRunItselfDrew(rate: String, hasRoute: Bool) throws {
-    try simulate(rate: rate)
+  @Test(arguments: [false, true])
+  func itDrawsWhatTheRunItselfDrew(hasRoute: Bool) throws {
+    try simulate(rate: "30", hasRoute ? [] : ["-w", "g-counter"])
     let drawn = try svg("messages.svg")
     expectEqual(drawn.contains("reached all nodes"), hasRoute)
     try expectContains(svg("index.html"), "eddy simulate")

@@ -49,7 +49,7 @@ import Testing
         flags[7])
     }
     expectEqual(runs[0].code, 0, "\(runs[0].lines)")
-    expectEqual(runs[0].lines.last, "reproducible: yes")
+    expectContains(runs[0].lines, "reproducible: yes")
     expectEqual(line("digest", runs[0].lines), line("digest", runs[1].lines))
     try expectContains(file("results.json"), "\"certain\": true")
     try expectContains(file("index.html"), "# reproducible: yes")

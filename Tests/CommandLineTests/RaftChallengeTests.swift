@@ -24,7 +24,7 @@ import Testing
     try expectPrefix(run("new raft-1").text, "raft: node.py, runtime.py, README.md\n")
     let result = try run("challenge raft --bin raft/node.py")
     expectEqual(result.code, 1, "\(result.text)")
-    expectContains(result.text, "\nChallenge raft-1 is not solved")
+    expectContains(result.text, "\nInvalid: challenge raft-1 is not solved")
     expectContains(result.text, "\nPage: ")
     expectLacks(result.text, "raft-2")
   }

@@ -33,7 +33,7 @@ import Testing
 
   @Test(.needsPtrace) func aChallengePassesOnItsEnvironmentAndJobs() throws {
     let flags = ["--bin", "/no/such/node", "--env", "A=b", "--jobs", "1"]
-    let text = try eddy(["challenge", "1", "--simulate"] + flags).text
+    let text = try eddy(["challenge", "1", "--simulate", "--verbose"] + flags).text
     expectContains(text, "--until-failure --jobs 1")
     expectContains(text, "A=b")
     try expectContains(eddy(["challenge", "raft-1", "--list"] + flags).text, "A=b")

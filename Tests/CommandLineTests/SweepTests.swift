@@ -26,7 +26,7 @@ import Testing
   }
 
   private func findings(_ text: String) -> [Substring] {
-    text.split(separator: "\n").filter { $0.hasPrefix("seed ") }
+    text.split(separator: "\n").filter { $0.hasPrefix("seed ") }.sorted()
   }
 
   private static let twoSeeds = ["--seeds", "1..2", "--no-reruns"]
@@ -48,14 +48,14 @@ import Testing
     let parts = try files.enumerated().map {
       try run(flags + ["--part", "\($0 + 1)/\(count)", "--findings", $1])
     }
-    expectEqual(parts.flatMap { findings($0.text) }, findings(whole.text))
+    expectEqual(parts.flatMap { findings($0.text) }.sorted(), findings(whole.text))
 
     let summary = try eddy(["summary"] + files)
     expectEqual(summary.code, 1)
     expectContains(summary.text, "  \(seeds) seeds, \(findings(whole.text).count) failing")
     let digest = try require(whole.text.firstMatch(of: /digest: (\d+)/))
     expectContains(summary.text, "  digests: \(digest.1) (seed ")
-    let groups = [whole.text, summary.text].map { $0.matches(of: /\n  \d+ seeds?: .*/).map(\.output) }
+    let groups = [whole.text, summary.text].map { $0.matches(of: /\nreplay: .*/).map(\.output).sorted() }
     try require(!groups[0].isEmpty, "\(summary.text)")
     expectEqual(groups[0], groups[1], "\(summary.text)")
     return (findings(whole.text).count, files)
@@ -68,10 +68,11 @@ import Testing
       ).text
     }
     let sweep = try run(["--until-failure", "--jobs=1"]).text
-    try expectContains(opened(), "/sweeps/")
+    let page = try require(sweep.firstMatch(of: /Page: .*\n/))
+    try expectEqual(opened(), String(page.output))
     try expectContains(
       String(contentsOfFile: "\(directory)/sweeps/latest", encoding: .utf8), "Report of seed")
-    let short = try require(sweep.firstMatch(of: /\n  1 seed: .*: eddy (.* --node-count 2 --seed \d+)\n/))
+    let short = try require(sweep.firstMatch(of: /\nreplay: eddy (.* --node-count 2 --seed \d+)\n/))
     let words: [String] = short.1.split(separator: " ").map(String.init)
     let digest = try require(sweep.firstMatch(of: /digest: \d+/))
     #expect(try eddy(words + ["--store", directory]).text.contains(digest.output))
@@ -218,6 +219,6 @@ import Testing
   @Test func flagsForTheFirstFailingRunAreNotIgnoredInSilence() throws {
     let result = try eddy(["simulate", "-w", "echo", "--time-limit", "1", "--seeds", "1..2", "--edn"])
     expectEqual(result.code, 0)
-    expectContains(result.text, "2 seeds, 0 failing\nnote: --edn had no effect")
+    expectContains(result.text, "note: --edn had no effect")
   }
 }

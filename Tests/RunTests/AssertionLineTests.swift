@@ -133,7 +133,6 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
       FAILED  Assertion "balance" was false at 1.500 s in client (anytime_sum.py).
         Location: bank.py:12, in check
         Details: {"sum": 99}
-
       Invalid: assertion "balance" failed.
 
       """)

@@ -97,7 +97,8 @@ import Testing
     var finding = SweepFinding(seed: 1, kind: .failing, text: "", command: "replay")
     finding.signatures = ["2", "3"].map { FailureSignature(name: "a", status: $0, message: "late") }
     let lines: [String] = try conclude([.finding(finding)]).report.failureLines(rest: "")
-    expectEqual(lines, ["1 seed (exit code 2): a: late", "1 seed (exit code 3): a: late", "replay: replay", ""])
+    expectEqual(
+      lines, ["1 seed (exit code 2): a: late", "1 seed (exit code 3): a: late", "replay: replay", ""])
   }
 
   @Test func manyFailuresHideNoOtherName() throws {
@@ -106,7 +107,8 @@ import Testing
     }
     let lines: [String] = try conclude(many + [failure(41, ["lost"])]).report.failureLines(rest: "it")
     expectEqual(lines.count { $0.hasPrefix("replay: ") }, 10)
-    expectEqual(Array(lines.suffix(4)), ["1 seed: lost", "replay: replay 41", "", "… and 31 more failures. See it."])
+    expectEqual(
+      Array(lines.suffix(4)), ["1 seed: lost", "replay: replay 41", "", "… and 31 more failures. See it."])
   }
 
   @Test(arguments: [0, 1], [true, false]) func aDriverMustPassOnce(passes: Int, isWhole: Bool) throws {

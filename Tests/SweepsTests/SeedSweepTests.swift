@@ -145,7 +145,7 @@ import Testing
     expectEqual(ranges(of: jobs), ["8..8", "1..3", "4..6", "7..7", "9..11", "12..12"])
     for job in jobs { play(job, failing: [2, 8]) }
     expectTrue(sweep.isComplete)
-    expectEqual(takeSeeds(from: sweep), [2, 8])
+    expectEqual(takeSeeds(from: sweep), [8, 2])
   }
 
   @Test(arguments: [false, true]) func batchesStaySmallUntilTheBudgetEnds(runsPrograms: Bool) {

@@ -34,7 +34,7 @@ package enum GeneratedFiles {
   package static func isOutput(_ path: String) -> Bool {
     let name = path.split(separator: "/").last ?? ""
     // In a Git worktree, this file has the path of the repository.
-    if name == ".git" { return true }
+    if name == ".git" || name == RunName.latestPageName { return true }
     // A report has a suffix while it is written.
     if name.hasPrefix("index.html") || name.hasPrefix("compare.html") {
       return OutputFormat.page.mayReplace(path)

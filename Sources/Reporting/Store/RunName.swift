@@ -42,8 +42,10 @@ public enum RunName {
   /// The path of a link to the report of the last sweep. The next run removes it.
   package static func latestSweep(in store: String) -> String { "\(store)/sweeps/latest" }
 
+  static let latestPageName: String = ".latest-page"
+
   /// The path of a link to the page that `eddy open` opens.
-  package static func latestPage(in store: String) -> String { "\(store)/.latest-page" }
+  package static func latestPage(in store: String) -> String { "\(store)/\(latestPageName)" }
 
   /// The link stays valid if the store is moved. Without it, `eddy open` falls back to the latest run.
   package static func setLatestPage(_ path: String, in store: String) {

@@ -132,6 +132,10 @@ package final class SeedSweep {
     if case .failure? = tally.firstFinding?.symptom { true } else { false }
   }
 
+  package func hasEndedProcess(_ seed: UInt64) -> Bool {
+    tally.findings.contains { $0.seed == seed && $0.kind == .ended }
+  }
+
   /// Records what no batch reports, such as the cause of a failure, also for `eddy summary`.
   package func add(_ message: JobMessage) {
     tally.add(message)

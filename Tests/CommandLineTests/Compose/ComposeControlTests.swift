@@ -57,7 +57,7 @@ import Testing
       eddy-ctl restart -t 0 db
       exit 7
       """)
-    let text = try project.shell("eddy simulate compose.yaml --run 'client: /run.sh'").text
+    let text = try project.shell("eddy simulate compose.yaml --run 'client: /run.sh' --verbose").text
     expectContains(text, "running=db")
     expectContains(text, "depends on:")
     for words in ["sick is unhealthy", "No faults were requested", "/eddy-ctl ("] {

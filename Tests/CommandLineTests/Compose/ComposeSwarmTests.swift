@@ -84,7 +84,7 @@ import Testing
   /// Seed 3 chooses kills at system calls.
   @discardableResult func expectOptionalKillsAtCalls() throws -> ProjectFolder {
     let project = try makeProject()
-    let (code, text) = try project.simulate("--swarm --time-limit 4 --seed 3")
+    let (code, text) = try project.simulate("--swarm --time-limit 4 --seed 3 --verbose")
     expectEqual(code, 0, "\(text)")
     expectContains(text, "--nemesis kill")
     expectContains(text, "--optional-faults at-calls")
@@ -101,7 +101,7 @@ import Testing
         db: {command: sleep infinity}
         client: {command: sleep infinity, labels: {com.antithesis.exclude_from_faults: all}}
         """, commands: ["singleton_driver_a": "sleep 5"])
-    let (code, text) = try project.simulate("--swarm --seed 2 \(flags)")
+    let (code, text) = try project.simulate("--swarm --seed 2 --verbose \(flags)")
     expectEqual(Int(code), expected, "\(text)")
     expectContains(text, "--nemesis stall")
   }
@@ -113,7 +113,7 @@ import Testing
         db: {command: sleep infinity}
         client: {command: sleep infinity, labels: {com.antithesis.exclude_from_faults: all}}
         """, commands: ["singleton_driver_a": "sleep infinity"])
-    let (code, text) = try project.simulate("--swarm --nemesis kill,pause --seed 3 \(limit)")
+    let (code, text) = try project.simulate("--swarm --nemesis kill,pause --seed 3 --verbose \(limit)")
     expectEqual(code, 2, "\(text)")
     expectContains(text, "It may be hanging")
     expectContains(text, "--at-calls")
@@ -128,7 +128,7 @@ import Testing
 
   @Test func locksAreNotVariedInProgramsWithoutThreads() throws {
     let (code, text) = try makeProject().simulate(
-      "--switch-at-locks --optional-faults switch-at-locks --time-limit 2 --seeds 1")
+      "--switch-at-locks --optional-faults switch-at-locks --time-limit 2 --seeds 1 --verbose")
     expectEqual(code, 0, "\(text)")
     expectContains(text, "switches at locks, thread order")
   }
@@ -168,7 +168,7 @@ import Testing
 
   @Test func aPassingSweepNamesWhatNoSeedVaried() throws {
     let project = try makeProject()
-    let sweep = try project.simulate("--swarm --time-limit 4 --seeds 1..2 --findings found")
+    let sweep = try project.simulate("--swarm --time-limit 4 --seeds 1..2 --findings found --verbose")
     let summary = try project.eddy("summary found")
     for text in [sweep.text, summary.text] {
       expectContains(text, "Never varied: partition, power-loss, stop, pause, stall,")

@@ -60,7 +60,7 @@ import Testing
     expectContains(text, "only after the test had begun")
     let lines: [Substring] = try project.text(of: "out").split(separator: "\n")
     let replay: Substring? = lines.first { $0.hasPrefix("replay:") }
-    expectSuffix(replay, " --awaits-setup false", "\(lines)")
+    expectSuffix(replay, " --awaits-setup false --seed 1", "\(lines)")
   }
 
   @Test(arguments: [false, true]) func `an image is searched for an SDK`(hasSDK: Bool) throws {

@@ -11,10 +11,10 @@ import Testing
     return try ProjectFolder(services: "").shell("rm compose.yaml; \(run) --quiet \(flags)").text
   }
 
-  @Test func `the explanation follows the verdict, and is the same with any number of jobs`() throws {
+  @Test func `the explanation follows the failure, and is the same with any number of jobs`() throws {
     let texts: [String] = try ["--jobs 1", "--jobs 3"].map { try simulate("\($0) | grep -v ^Page:") }
     expectEqual(texts[0], texts[1])
-    let parts: [String] = texts[0].split(separator: "\nInvalid: ").map(String.init)
+    let parts: [String] = texts[0].split(separator: "\nExplanation of ").map(String.init)
     try requireEqual(parts.count, 2, "\(texts[0])")
     expectContains(parts[0], "FAILED  lost", "\(texts[0])")
     expectLacks(parts[0], "fault 1", "\(texts[0])")
@@ -37,7 +37,7 @@ import Testing
       """
       eddy simulate --time-limit 9000 --until app --fault 'kill app 1..2' > out 2>&1 &
       while kill -0 $! && ! grep -qs ^Rerunning out; do sleep 0.05; done
-      test -s store/latest/results.json -a -s store/latest/index.html && grep -q ^Invalid: out && echo early
+      test -s store/latest/results.json -a -s store/latest/index.html && grep -q ^FAILED out && echo early
       kill $! $!; wait $!; code=$?; cat out; exit $code
       """)
     expectEqual(code, 1, "\(text)")

@@ -33,7 +33,8 @@ extension AssertionSweepTests {
       let results = try suite.text("all").split(separator: "\n").filter { !$0.contains(#""explained""#) }
       let cut = results.dropLast().joined(separator: "\n")
       try Data(cut.utf8).write(to: suite.directory.appending(path: "all"))
-      expectEqual(suite.table(try suite.run("\(suite.sweep) --jobs 1 --findings all 6").text), whole)
+      expectEqual(
+        suite.table(try suite.run("\(suite.sweep) --jobs 1 --findings all --verbose 6").text), whole)
       for part in 1...2 { _ = try suite.run("\(suite.sweep) --jobs 1 --part \(part)/2 --findings \(part) 6") }
       expectEqual(suite.table(try suite.run("summary 2 1").text), whole)
     }

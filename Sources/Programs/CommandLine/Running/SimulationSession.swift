@@ -193,7 +193,7 @@ struct SimulationSession {
 
   /// Runs a plan and stores it, without output. `latest` stays as it is. A run that a signal has cut short is not stored.
   func storeQuietly(_ plan: SimulationPlan, withReruns: Bool) throws {
-    var settings = RunSettings()
+    var settings = RunSettings(trap: runner.trap(of: plan))
     settings.keptData = test.keptData
     let defersSignals: Bool = interruption.begin()
     defer { if defersSignals { interruption.end() } }
@@ -305,7 +305,6 @@ struct SimulationSession {
     let smallest = try runForReport(plan, trap: runner.trap(of: plan))
     console.report("shrunk: the smallest run found with the same failure: \(symptom)")
     console.report("  before: \(outcome.size)\n  after:  \(smallest.size)")
-    if hasPrograms { console.report("  command: \(smallest.command)") }
     if let signal = progress.interruption {
       console.report(
         "  Shrinking was interrupted by signal \(signal). This is the smallest run so far.")

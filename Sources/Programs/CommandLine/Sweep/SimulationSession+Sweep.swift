@@ -108,8 +108,9 @@ extension SimulationSession {
     let details: [String] =
       (failures.last == "" ? [""] : []) + failures + report.blindSpots(isVerbose: logs.verbose)
       + [page].compactMap(\.self)
-    // A challenge that is not solved says so itself.
-    let isSilent: Bool = ThisProgram.challenge != nil && conclusion.verdict == .invalid
+    // A challenge that is not solved says so itself, unless its run has no results.
+    let isSilent: Bool =
+      ThisProgram.challenge != nil && conclusion.verdict == .invalid && !sweep.beginsWithAbort
     let verdict: [String] = [sweep.summary] + (isSilent ? [] : report.verdictLines)
     let isValid: Bool = conclusion.verdict == .valid && sweep.isComplete
     for line in isValid ? verdict + details : details + verdict { console.report(line) }
@@ -215,7 +216,8 @@ extension SimulationSession {
       try store(first) { isConfirmed = try $0.repeatRun($1) }
     }
     for (index, other) in seedsToStore(for: table, besides: first).enumerated() where !isSearchInterrupted {
-      guard sweep.keptRuns[other] == nil else { continue }
+      // What has ended the process of a batch could end this one too.
+      guard sweep.keptRuns[other] == nil, !sweep.hasEndedProcess(other) else { continue }
       let explains: Bool = index < Self.explainedRunLimit && hasReruns
       let action = explains ? "Explaining" : "Storing"
       if !logs.quiet {
