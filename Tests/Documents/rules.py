@@ -61,7 +61,7 @@ SERVER_POWER_LOSS = re.compile(r"--time-limit 12 (--fault 'power-loss \S+) 8\.\.
 # Further flags with which a command prints its quoted output sooner.
 SHORTCUTS = {
     # Shrinking starts halfway. Each of its runs starts many Python processes.
-    "eddy simulate . --time-limit 8 --nemesis pause --seed 2 --shrink": " --concurrency 1 --operations 4 --faults 2",
+    "eddy simulate --nemesis pause --time-limit 8 --seed 2 --shrink": " --concurrency 1 --operations 4 --faults 2",
 }
 
 
