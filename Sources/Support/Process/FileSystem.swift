@@ -227,11 +227,12 @@ package enum FileSystem {
     try Errno.check(eddy_make_executable(path))
   }
 
-  /// Runs `fill` on a buffer for a path and returns the string it wrote there.
+  /// Sets the mode of a file, as chmod(2) does.
   package static func setPermissions(_ mode: UInt32, of path: String) throws(Errno) {
     try Errno.check(eddy_set_permissions(path, mode))
   }
 
+  /// Runs `fill` on a buffer for a path and returns the string it wrote there.
   private static func string(_ fill: (UnsafeMutablePointer<CChar>) -> Int32) throws(Errno) -> String {
     var buffer = [CChar](repeating: 0, count: Int(EDDY_PATH_CAPACITY))
     let length = buffer.withUnsafeMutableBufferPointer { fill($0.baseAddress!) }
