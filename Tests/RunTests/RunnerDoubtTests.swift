@@ -69,7 +69,40 @@ import Testing
     expectEqual(isKnown ? result(run) : "unaccounted", "unaccounted")
   }
 
+  @Test(
+    arguments: [
+      ("FAIL: refund is wrong", "refund is wrong"), ("test_refund: error: wrong total", "test_refund"),
+      ("test_refund: error: wrong total", "test_refund: error: wrong total"),
+      ("[  FAILED  ] Shop.Refund (0 ms)", "Shop.Refund"), ("1 check failed", "1 check failed"),
+    ], [134, 139])
+  func aKnownCheckExcusesNoSignal(row: (line: String, entry: String), code: Int) {
+    expectAny(run([row.line], code: code).signatures(named: "a")) { !$0.matches(known: "a: \(row.entry)") }
+  }
+
+  @Test func aCrashAfterTheNameOfATestIsDoubtfulWithAnyRunner() {
+    expectEqual(result(run(["starting test_refund"], code: 134)), "unaccounted")
+  }
+
+  @Test func aKnownTestDoesNotExcuseTheCrashOfAChild() {
+    var run: CommandRun = run(["not ok 1 - refund", "1..1"])
+    run.childSignal = "SIGSEGV"
+    expectEqual(result(run), "unaccounted")
+    expectEqual(result(run, known: Self.known + ["a: a child process was killed by SIGSEGV"]), "excused")
+  }
+
   @Test(arguments: [
+    ("test_refund (t.T) ... FAIL", "FAILED (failures=1)"),
+    ("test_a.py::test_refund FAILED [ 50%]", "1 failed in 0.01s"),
+  ])
+  func aFailedTestNeedsTotals(line: String, totals: String) {
+    expectEqual(UnreportedTests.failureWithoutTotals(in: [line, "more"]), line)
+    expectEqual(UnreportedTests.failureWithoutTotals(in: [line, totals]), nil)
+  }
+
+  @Test(arguments: [
+    ("test_shop: t.c:5: test_refund: Assertion `paid' failed.", 134, "test_refund", "./shop"),
+    ("FATAL: the log is full", 139, "log is full", "./db"),
+    ("error: no memory", 139, "error: no memory", "./db"),
     ("test_refund (t.T) ... ok", 139, "test_refund (t.T) ... ok", "python3 -m unittest -v"),
     ("test_refund (t.T) ... ok", 139, "exited with code 139", "python3 -m unittest -v"),
     ("importing batch 3", 139, "importing batch 7", "./import"), ("job 3 is late", 134, "is late", "./check"),

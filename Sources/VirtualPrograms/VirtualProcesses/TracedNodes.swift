@@ -56,6 +56,8 @@ package final class TracedNodes: ServiceHosts {
   private var logs: NodeLogs
   /// The programs that have crashed at the current instant.
   private var crashes: [(node: Int, purpose: SideProgram.Purpose?, site: CrashSite)] = []
+  /// The latest crash among the descendants of each program.
+  private var childCrashes: [(node: Int, purpose: SideProgram.Purpose?, signal: String, time: Instant)] = []
   /// Whether another run from the same seed gives the same messages.
   package var reproducibility: Reproducibility? { audit }
   private var audit = Reproducibility()
@@ -313,6 +315,10 @@ extension TracedNodes {
     crashes.last { $0.node == node && $0.purpose == purpose }?.site
   }
 
+  package func childSignal(of purpose: SideProgram.Purpose?, on node: Int, since start: Instant) -> String? {
+    childCrashes.last { $0.node == node && $0.purpose == purpose && $0.time >= start }?.signal
+  }
+
   package func waits() -> [Wait] {
     hasFailed ? [] : group?.carryOut(GroupStep(time: now, query: .waits)).waits ?? []
   }
@@ -478,6 +484,9 @@ extension TracedNodes {
       var message = IPCMessage(event.bytes)
       guard let crash = message.takeCrashReport() else { return }
       crashes.append((node, purpose, crash.site(quoting: log, of: node, at: now)))
+    case .childCrashed(let purpose):
+      childCrashes.removeAll { $0.node == node && $0.purpose == purpose }
+      childCrashes.append((node, purpose, event.text, now))
     case .logged:
       event.forEachLine { line in
         logged?(line, node)

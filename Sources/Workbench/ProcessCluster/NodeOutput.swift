@@ -58,7 +58,11 @@ final class NodeOutput {
 
   /// Takes the text after the last newline of a stream that has ended.
   func take(unfinishedLine line: [UInt8]) {
-    if EventLine.isWholeEvent(line) { line.withUnsafeBytes(take(event:)) }
+    if EventLine.isWholeEvent(line) {
+      line.withUnsafeBytes(take(event:))
+    } else if line.withUnsafeBytes(LoggedFailures.hasFailedAssertion) {
+      line.withUnsafeBytes { run.noteFailures(inLogLine: $0, of: node) }
+    }
   }
 
   func take(event line: UnsafeRawBufferPointer) {

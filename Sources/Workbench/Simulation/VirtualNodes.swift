@@ -31,6 +31,8 @@ package protocol VirtualNodes: AnyObject {
   func reasonForLostLines(of node: Int) -> String?
   /// Where a program has crashed whose end is being reported: the node's own if there is no purpose.
   func fatalSignal(of purpose: SideProgram.Purpose?, on node: Int) -> CrashSite?
+  /// The signal with which a descendant of that program has crashed since its start, such as `SIGSEGV`.
+  func childSignal(of purpose: SideProgram.Purpose?, on node: Int, since start: Instant) -> String?
 
   /// The time of the next event of any node; nil if there is none.
   var nextDeadline: Instant? { get }
@@ -77,6 +79,9 @@ extension VirtualNodes {
   package func unfinishedLine(of node: Int) -> [UInt8] { [] }
   package func reasonForLostLines(of node: Int) -> String? { nil }
   package func fatalSignal(of purpose: SideProgram.Purpose?, on node: Int) -> CrashSite? { nil }
+  package func childSignal(of purpose: SideProgram.Purpose?, on node: Int, since start: Instant) -> String? {
+    nil
+  }
   /// Only objects of the simulator stall.
   package func setStalls(upTo longest: Duration, seed: UInt64) {}
   /// Objects of the simulator have no sockets.

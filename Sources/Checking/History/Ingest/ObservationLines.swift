@@ -72,7 +72,9 @@ package struct ObservationLines: Sendable {
           try Self.members(of: LooseJSON.repaired(bytes))
         }
     } catch {
-      let isJudged = [Self.assertion, Self.operation].contains { bytes.firstRange(of: $0.utf8) != nil }
+      // UTF-16 has a zero beside each letter.
+      let letters: [UInt8] = bytes.filter { $0 != 0 }
+      let isJudged = [Self.assertion, Self.operation].contains { letters.firstRange(of: $0.utf8) != nil }
       let name = isJudged ? Self.malformedLine : Self.strayLine
       refuse(bytes, as: name, because: "the line is not a JSON object: \(error)", place, &record)
       return []

@@ -164,6 +164,8 @@ package struct CommandRun: Sendable, Equatable {
 
   /// Where it has crashed. That is no part of the digest.
   package var site: CrashSite?
+  /// The signal with which a descendant of a failed program has crashed, such as `SIGSEGV`. It is not stored.
+  package var childSignal: String?
 
   /// The lines to show. ``output`` may end with a signal handler's report instead.
   package var quote: [String] { site?.output ?? output }

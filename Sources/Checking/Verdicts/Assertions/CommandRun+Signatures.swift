@@ -47,7 +47,9 @@ extension CommandRun {
     if message.isEmpty || !FailedTests([message]).tests.isEmpty {
       return FailureSignature(name: name, status: status, ending: words)
     }
-    guard FailureMessage.explains(message, isKilled: isKilled) else {
+    guard FailureMessage.explains(message, isKilled: isKilled),
+      !ending.isBySignal || !FailureMessage.isResultOfChecks(message)
+    else {
       return FailureSignature(name: name, status: status, ending: words, lastLine: message)
     }
     return signature(named: name, status: status, message: message)

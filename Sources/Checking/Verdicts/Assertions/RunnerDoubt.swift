@@ -17,7 +17,7 @@ extension CommandRun {
     let failed = FailedTests(output)
     let tests: [FailedTest] = failed.tests
     guard !tests.isEmpty else { return nil }
-    let report: RunnerReport = RunnerReport(failed, arguments: arguments)
+    let report: RunnerReport = RunnerReport(failed, arguments: arguments, childSignal: childSignal)
     if let text = report.mismatch ?? Self.gap(in: known, tests: tests, named: name) {
       return .unaccounted(text)
     }
@@ -43,7 +43,7 @@ extension CommandRun {
 
   /// Describes a failure that only the name of a test makes known, as in a panic after that test.
   private func unreportedTest(named name: String, known: [String]) -> String? {
-    let unreported = UnreportedTests(output: output, arguments: arguments)
+    let unreported = UnreportedTests(output: output, arguments: arguments, isBySignal: ending.isBySignal)
     for signature in signatures(named: name) {
       let entries: [String] = known.filter { signature.matches(known: $0) }
       let lines: [String] = entries.compactMap { (entry: String) -> String? in

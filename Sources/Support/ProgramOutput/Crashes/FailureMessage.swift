@@ -16,6 +16,10 @@ package struct FailureMessage {
   private static let alarms: [String] = [
     "error", "fatal", "critical", "panic", "fail", "cannot", "could", "unable", "invalid", "corrupt",
   ]
+  /// The words with which a program announces its own crash.
+  private static let crashWords: [String] = [
+    "fatal", "critical", "panic", "corrupt", "crash", "segm", "segf", "sigsegv", "sigbus", "signal",
+  ]
   /// The words of ordinary log lines, of access logs and of shutdowns.
   private static let routines: [String] = [
     "info", "debug", "trace", "notice", "GET", "POST", "PUT", "DELETE", "shutting", "shutdown", "cleaning",
@@ -80,17 +84,30 @@ package struct FailureMessage {
 
   /// Whether a last line says why the program failed, and not only how far it had come.
   ///
-  /// - Parameter isKilled: Whether a signal ended it that it did not send itself. A failed check does not explain that.
+  /// - Parameter isKilled: Whether a signal ended it that it did not send itself. An ordinary error does not explain that.
   package static func explains(_ line: String, isKilled: Bool) -> Bool {
     if isProgress(line) || isPassedCheck(line) { return false }
-    return !isKilled || CrashLogLines.explains(line)
-      || isAlarming(line) && !isFailedCheck(line) && !isSummary(line)
+    return !isKilled || CrashLogLines.explains(line) || isAlarming(line) && mentionsCrash(line)
+  }
+
+  /// Whether a line is the result of checks, such as `[  FAILED  ] Cart.Sum` or `test_sum: error: 3 != 4`. It explains no
+  /// signal.
+  package static func isResultOfChecks(_ line: String) -> Bool {
+    if isFailedCheck(String(line.drop { $0 == "[" || $0 == " " })) || isSummary(line) { return true }
+    return line.upTo(":").looksLikeTestName && isAlarming(line) && !CrashLogLines.explains(line)
+      && !mentionsCrash(line)
+  }
+
+  private static func mentionsCrash(_ line: String) -> Bool {
+    line.lowercased().comparableWords.contains { (word: String) -> Bool in
+      crashWords.contains { word.hasPrefix($0) }
+    }
   }
 
   /// Whether a known failure that quotes this much of a last line means the exit after it, and not a test or a check.
   package static func identifiesExit(_ quote: String, after line: String) -> Bool {
     if isPassedCheck(quote) { return line.messagePattern.firstRange(of: quote.messagePattern) != nil }
-    if isProgress(line) || isPassedCheck(line) || isFailedCheck(line) { return false }
+    if isProgress(line) || isPassedCheck(line) || isResultOfChecks(line) { return false }
     return quote.messagePattern == line.messagePattern && !quote.looksLikeTestName
   }
 

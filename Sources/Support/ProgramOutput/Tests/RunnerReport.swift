@@ -13,9 +13,15 @@ package struct RunnerReport: Sendable, Equatable {
 
   package init() {}
 
-  /// - Parameter arguments: The command line, which may contain a shell script.
-  package init(_ failed: FailedTests, arguments: [String] = []) {
+  /// - Parameters:
+  ///   - arguments: The command line, which may contain a shell script.
+  ///   - childSignal: The signal with which another process of the command has crashed.
+  package init(_ failed: FailedTests, arguments: [String] = [], childSignal: String? = nil) {
     self = Audit(failed, command: arguments.flatMap { $0.commandWords }).report
+    // `node --test` omits the crash of a file in which a test has failed. Other runners count it.
+    if let childSignal, failed.tests.contains(where: { $0.runner == .node || $0.runner == .tap }) {
+      complaints.append("a child process was killed by \(childSignal)")
+    }
   }
 }
 

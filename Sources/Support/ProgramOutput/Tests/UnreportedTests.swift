@@ -1,11 +1,13 @@
 /// Finds the words of a runner's output that may name a test, although the runner did not report that test as failed.
 package struct UnreportedTests {
   private let hasRunner: Bool
+  private let isBySignal: Bool
   /// Whether the command is just a runner, and that has printed no totals.
   private let isCutShort: Bool
 
   /// - Parameter arguments: The command line, which may contain a shell script.
-  package init(output: [String], arguments: [String]) {
+  package init(output: [String], arguments: [String], isBySignal: Bool) {
+    self.isBySignal = isBySignal
     let command: [String] = arguments.flatMap(\.commandWords).map {
       String($0.split(separator: "/").last ?? "")
     }
@@ -21,12 +23,32 @@ package struct UnreportedTests {
   }
 
   package func mayName(_ quote: String, in message: String) -> Bool {
-    guard hasRunner, !FailureMessage.isFailedCheck(message), !FailureMessage.isPassedCheck(quote) else {
+    // A runner that Eddy does not know can crash too.
+    guard hasRunner || isBySignal && !CrashLogLines.explains(message), !FailureMessage.isFailedCheck(message),
+      !FailureMessage.isPassedCheck(quote)
+    else {
       return false
     }
     // Rust names each thread after its test.
     let thread: String? = message.after("thread '")?.upTo("'")
     return quote.looksLikeTestName || thread?.comparableWords.firstRange(of: quote.comparableWords) != nil
       || isCutShort && !message.mentionsError && !CrashLogLines.explains(message)
+  }
+
+  /// The line in which pytest or unittest shows a failed test, if no totals follow it.
+  package static func failureWithoutTotals(in output: [String]) -> String? {
+    let last: Int? = output.lastIndex { (text: String) -> Bool in
+      guard text.contains(" FAIL") || text.contains(" ERROR") else { return false }
+      let words: [Substring] = text.plainLine.split(separator: " ")
+      guard words.count > 1, String(words[0]).looksLikeTestName else { return false }
+      return words[0].contains(".py::") && ["FAILED", "ERROR"].contains(words[1])
+        || text.containsAny(") ... FAIL", ") ... ERROR")
+    }
+    guard let last else { return nil }
+    var runners: [any TestRunner] = RunnerName.readers
+    let hasTotals: Bool = output[last...].contains { (text: String) -> Bool in
+      runners.indices.contains { runners[$0].mark(in: PrintedLine(text))?.endedRunner != nil }
+    }
+    return hasTotals ? nil : output[last].plainLine
   }
 }

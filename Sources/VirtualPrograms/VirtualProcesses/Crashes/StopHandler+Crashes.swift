@@ -65,6 +65,13 @@ extension StopHandler {
 
   /// Reports the crash of a process that has ended, or leaves that to its parent, which may be a script that ends with it.
   func reportCrash(of process: VirtualProcess, _ exit: ChildProcess.Exit?) {
+    let session: ExecSession? = table.sessions[process.id]
+    let isFirst: Bool = table.main === process || session?.process === process
+    if !isFirst, case .signal(let signal)? = exit, let name = Self.crashSignals[Int32(signal.rawValue)],
+      table.isUnderTest(process)
+    {
+      output.report(childSignal: name, of: session)
+    }
     guard !table.crashes.isEmpty, let code = CommandRun.Ending(exit).exitCode, code != 0 else { return }
     var crash: FatalSignal? = table.crashes[process.id]?.crash
     if crash == nil, let child = table.crashes[process.id]?.ofChild, child.code == code,
@@ -72,8 +79,7 @@ extension StopHandler {
     {
       crash = child.crash
     }
-    let session: ExecSession? = table.sessions[process.id]
-    if table.main === process || session?.process === process {
+    if isFirst {
       if let crash { output.report(crash, of: session) }
     } else if let parent = process.parent, !parent.threads.isEmpty {
       table.crashes[parent.id, default: CrashWatch()].ofChild = crash.map { ($0, code) }

@@ -55,6 +55,8 @@ struct NodeEvent {
     case ended(SideProgram.Purpose?)
     /// The bytes are a ``CrashReport`` on the program that ends next.
     case crashed(SideProgram.Purpose?)
+    /// The text is the signal with which a descendant of that program has crashed.
+    case childCrashed(SideProgram.Purpose?)
     /// The threads of a process stop at locks from now on.
     case hookedLocks
     /// The text is the name of a program or library that runs on several threads under `--delay-threads`.

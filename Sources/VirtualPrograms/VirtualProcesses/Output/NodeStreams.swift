@@ -163,12 +163,18 @@ final class NodeStreams {
   private static func takeEvent(from lines: inout LineSplitter, _ take: (UnsafeRawBufferPointer) -> Void)
     -> Bool
   {
-    guard lines.unfinishedCount > 0, lines.unfinishedLine(atMost: 64).withUnsafeBytes(EventLine.isEvent),
-      EventLine.isWholeEvent(lines.unfinishedLine(atMost: .max)), case .complete(let bytes)? = lines.finish()
-    else { return false }
+    guard lines.unfinishedCount > 0 else { return false }
+    let isWhole: Bool =
+      lines.unfinishedLine(atMost: 64).withUnsafeBytes(EventLine.isEvent)
+      ? EventLine.isWholeEvent(lines.unfinishedLine(atMost: .max))
+      : lines.unfinishedLine(atMost: searchedLength).withUnsafeBytes(LoggedFailures.hasFailedAssertion)
+    guard isWhole, case .complete(let bytes)? = lines.finish() else { return false }
     take(bytes)
     return true
   }
+
+  /// An unfinished line is searched for a failed assertion after each turn, so only this many of its bytes are.
+  private static let searchedLength = 16 << 10
 
   /// More than a pipe has room for: a program that runs on may fill it as fast as it is read.
   private static let mostAtOnce = 4 << 20

@@ -136,7 +136,9 @@ final class OutputCollector {
   @discardableResult
   private func drain(_ session: ExecSession, isLast: Bool) -> Bool {
     session.drain(isLast: isLast, at: scheduler.now) { line in
-      if session.label != nil || EventLine.isEvent(line) { log(line, after: session.label, from: .session) }
+      if session.label != nil || EventLine.isEvent(line) || LoggedFailures.hasFailedAssertion(line) {
+        log(line, after: session.label, from: .session)
+      }
     }
   }
 
@@ -210,6 +212,11 @@ extension OutputCollector {
     return Position(
       lineCount: lineCount,
       unreported: [unreported.session.log, unreported.output.log, unreported.errors.log])
+  }
+
+  /// - Parameter session: Nil for the main program.
+  func report(childSignal: String, of session: ExecSession?) {
+    report(NodeEvent(.childCrashed(session?.purpose), childSignal))
   }
 
   /// - Parameter session: Nil for the main program.

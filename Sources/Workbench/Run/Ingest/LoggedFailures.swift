@@ -5,15 +5,19 @@ import EddyWire
 
 /// Failures that only a node's log shows. They prove nothing, because a program can quote them, but the run is not valid.
 package struct LoggedFailures {
-  private static let assertion: [UInt8] = Array(#"{"antithesis_assert""#.utf8)
+  private static let assertion: [UInt8] = Array(#""antithesis_assert"#.utf8)
+  /// The most bytes of an assertion that spans several lines.
+  private static let indentedLimit: Int = 16 << 10
   private static let sanitizer: [UInt8] = Array("Sanitizer: ".utf8)
   private static let goRace: [UInt8] = Array("WARNING: DATA RACE".utf8)
   private static let markers: [[UInt8]] = [
     Array(#""antithesis_"#.utf8), Array(#""eddy_operation""#.utf8), sanitizer, goRace,
   ]
 
-  /// For each node, the first line with a failed assertion after other text.
+  /// For each node, the first line with an assertion after other text that has failed or cannot be read.
   private var assertions: [Int: String] = [:]
+  /// For each node, the lines so far of an assertion that is printed with indentation.
+  private var indented: [Int: [UInt8]] = [:]
   /// For each node, the first report of a sanitizer.
   private var reports: [Int: String] = [:]
 
@@ -22,17 +26,41 @@ package struct LoggedFailures {
     markers.contains { text.offset(of: $0) != nil }
   }
 
+  /// Whether a line, which may be unfinished, has a whole failed assertion anywhere in it.
+  package static func hasFailedAssertion(_ line: UnsafeRawBufferPointer) -> Bool {
+    line.offset(of: assertion) != nil && QuotedAssertion.all(in: line).contains(.failed)
+  }
+
+  private mutating func findAssertion(in line: UnsafeRawBufferPointer, of node: Int) {
+    let earlier: [UInt8] = indented.removeValue(forKey: node) ?? []
+    let text: [UInt8] = earlier + line
+    text.withUnsafeBytes { (bytes: UnsafeRawBufferPointer) in
+      let found: [QuotedAssertion] = QuotedAssertion.all(in: bytes)
+      let mayContinue: Bool = earlier.isEmpty ? found.last == .opened : found.contains { !$0.isRead }
+      if mayContinue, !found.contains(.failed), text.count < Self.indentedLimit {
+        indented[node] = text
+      } else if found.contains(where: \.mayHaveFailed) {
+        assertions[node] = Self.excerpt(of: bytes)
+      }
+    }
+  }
+
   mutating func take(_ line: UnsafeRawBufferPointer, of node: Int) {
-    if let start = line.offset(of: Self.assertion), assertions[node] == nil,
-      TestRecord(lines: Array(line[start...])).observations.contains(where: \.isFailedAssertion)
+    if line.offset(of: Self.assertion) != nil || !indented.isEmpty && indented[node] != nil,
+      assertions[node] == nil
     {
-      assertions[node] = Self.excerpt(of: line)
+      findAssertion(in: line, of: node)
     }
     guard line.offset(of: Self.sanitizer) != nil || line.offset(of: Self.goRace) != nil, reports[node] == nil
     else { return }
     let text: String = Self.excerpt(of: line)
+    let tool: Substring? = text.firstRange(of: "SUMMARY: ").map {
+      text[$0.upperBound...].prefix { $0 != " " }
+    }
     // A server need not free its memory before it exits.
-    if text.contains("SUMMARY: ") && !text.contains(" leaked in ") || text.hasSuffix("WARNING: DATA RACE") {
+    if tool?.dropFirst().hasSuffix("Sanitizer:") == true && !text.contains(" leaked in ")
+      || text.hasSuffix("WARNING: DATA RACE")
+    {
       reports[node] = text
     }
   }
@@ -40,10 +68,18 @@ package struct LoggedFailures {
   /// The gaps for the failures that the record does not account for.
   func items(beside record: TestRecord, nodes: [String]) -> [Evidence.Item] {
     var items: [Evidence.Item] = []
+    var assertions: [Int: String] = assertions
+    for (node, text) in indented.sorted(by: { $0.key < $1.key }) {
+      text.withUnsafeBytes { (bytes: UnsafeRawBufferPointer) in
+        if QuotedAssertion.all(in: bytes).contains(where: \.mayHaveFailed) {
+          assertions[node] = Self.excerpt(of: bytes)
+        }
+      }
+    }
     for (node, line) in assertions.sorted(by: { $0.key < $1.key })
     where !record.observations.contains(where: { $0.node == node && $0.isFailedAssertion }) {
       let gap: String =
-        "\(nodes[node]) printed a failed assertion after other text: \(line). Start each assertion on a new line, or "
+        "\(nodes[node]) printed a failed or unreadable assertion after other text: \(line). Give each assertion its own line, or "
         + "write it to $ANTITHESIS_SDK_LOCAL_OUTPUT."
       items.append(
         Evidence.Item(.sdk, "assertions in the log of \(nodes[node])", count: 0, need: .everyRun, gap: gap))
@@ -56,6 +92,14 @@ package struct LoggedFailures {
         + "set TSAN_OPTIONS or GORACE to halt_on_error=1."
       items.append(
         Evidence.Item(.service, "sanitizers of \(nodes[node])", count: 0, need: .everyRun, gap: gap))
+    }
+    for run in record.commands + record.endedServices where run.ending == .exited(code: 0) {
+      guard let line = UnreportedTests.failureWithoutTotals(in: run.output) else { continue }
+      let gap: String =
+        "a test runner in \(nodes[run.node]) exited with code 0 before its totals, although a test had failed: "
+        + "\(line.shortened(to: 160)). Fix what ends the runner, and print its whole report."
+      items.append(Evidence.Item(.service, "totals of test runners", count: 0, need: .everyRun, gap: gap))
+      break
     }
     return items
   }
@@ -73,7 +117,7 @@ extension Observation {
 
 extension UnsafeRawBufferPointer {
   /// The first occurrence of a text that is not empty.
-  fileprivate func offset(of text: [UInt8]) -> Int? {
+  func offset(of text: [UInt8]) -> Int? {
     var start = 0
     while count - start >= text.count,
       let next = UnsafeRawBufferPointer(rebasing: self[start...]).firstIndex(ofByte: text[0])

@@ -110,6 +110,7 @@ extension RunningProject {
     if (exit.exitCode ?? 0) != 0 {
       record.site = CrashSite.of(
         hosts.fatalSignal(of: nil, on: node), message: record.lastWords, at: run.now, reversedLog: lines)
+      record.childSignal = hosts.childSignal(of: nil, on: node, since: record.start)
     }
     return record
   }

@@ -115,6 +115,8 @@ final class TestCommands: ProjectPart {
     run.testRecord.commands[index].output = output
     run.testRecord.commands[index].site = crashSite(of: index)
     if case let ended = run.testRecord.commands[index], ended.failure != nil {
+      run.testRecord.commands[index].childSignal = hosts.childSignal(
+        of: .command(index), on: ended.node, since: ended.start)
       // Only other runs show which pass of a suite has a finding.
       if ended.pass != nil {
         project.hangs.noteWaits(of: ended.node, command: index)
