@@ -196,6 +196,11 @@ import Testing
       ("0,write,1,1,,fail|1,read,1,3,4,ok", .invalid, ""),
       ("0,write,1,1,9223372036854775807,info|1,read,1,3,4,ok", .valid, ""),
       ("0,write,1,1,0,timeout|1,read,1,3,4,ok", .valid, ""),
+      ("0,write,1,1,-1,|1,read,1,3,4,SUCCESS", .valid, ""),
+      // IDs that look like numbers, and words that look like null.
+      ("0,write,12e3456,1,2,ok|1,read,99e9999,3,4,ok", .invalid, ""),
+      ("0,write,none,1,2,ok|1,read,,3,4,ok", .invalid, ""),
+      ("0,write,1,1,2,ok|1,read,1.0,3,4,ok", .valid, ""),
       // Rows that cannot be used.
       ("0,write,1,2,1,ok", .unknown, "\"end\" is before \"start\""),
       ("0,write,1,,1,ok", .unknown, "field \"start\""),
@@ -228,6 +233,15 @@ import Testing
     "{'process': 0, 'type': 'invoke', 'f': 'put', 'value': ['x', 1], 'start': 1}\n"
       + "{'process': 0, 'type': 'ok', 'f': 'put', 'value': ['x', 1], 'start': 1, 'end': 2}\n"
       + "{'process': 0, 'type': 'ok', 'f': 'get', 'value': ['x', ?], 'start': 3, 'end': 4}\n",
+    "op,key,value,start,end\nput,1.10,1,1,2\nput,1.1,2,3,4\nget,1.10,?,5,6\n",
+    "op,key,input,output,start,end\nput,x,1,,1,2\ncas,x,'[5,6]',false,3,4\nget,x,,?,5,6\n",
+    "op,key,input,output,start,end\nput,x,5,,1,2\ncas,x,'[5,1]',true,3,4\nget,x,,?,5,6\n",
+    "op,key,value,start,end,error\nput,x,1,1,2,<nil>\nget,x,?,3,4,-\n",
+    ",id,op,key,value,start,end,response_time\n0,a,put,x,1,1,2,1\n1,b,get,x,?,3,4,1\n",
+    "op,key,value,start,end,success\nput,x,1,1,2,true\nput,x,2,3,4,false\nget,x,?,5,6,True\n",
+    "op,key,value,result,start,end,status\nput,x,1,,1,2,ok\nget,x,,?,3,4,ok\n",
+    "[{'ClientId': 0, 'Input': {'op': 'put', 'key': 'x', 'value': 1}, 'Call': 1, 'Output': {}, 'Return': 2},\n"
+      + "{'ClientId': 1, 'Input': {'op': 'get', 'key': 'x', 'value': ''}, 'Call': 3, 'Output': {'value': ?}, 'Return': 4}]",
   ])
   func `calls are read as people write them`(text: String) throws {
     for (value, expected) in [("1", Validity.valid), ("null", .invalid)] {
@@ -241,7 +255,14 @@ import Testing
     ("process,f,value,start,end\n0,acquire,a,1,4\n0,release,a,3,5\n", "mutex", "overlaps another call"),
     ("process,f,value,start,end\n0,acquire,7,1,2\n", "mutex", "a lock or a token"),
     ("f,value,start,end\necho,1,1,2\n", "echo", "\"input\" and \"output\""),
-    ("f,value,start,end,success\nwrite,1,1,2,false\n", "register", "missing field \"type\""),
+    (
+      "f,value,start,end,httpCode\nwrite,1,1,2,500\n", "register", "\"httpCode\" may say that the call failed"
+    ),
+    ("f,value,start,end,level\nwrite,1,1,2,ERROR\n", "register", "\"level\" may say"),
+    ("f,value,start,end,result\nwrite,1,1,2,no\n", "register", "\"result\" may say"),
+    ("f,value,start,end,Status\nwrite,1,1,2,500\n", "register", "\"Status\" must be"),
+    ("f,value,start_ms,end_us\nwrite,1,1,2000\n", "register", "different units"),
+    ("[{'ClientId': 0, 'Input': 1, 'Call': 1, 'Return': 2}]", "register", "1 line could not be used"),
     ("{'process': 0, 'type': 'ok', 'f': 'txn', 'value': [['append', 1, 1]]}\n", "lin-kv", ""),
     ("f,value,start,end\n", "register", "one record with \"start\" and \"end\""),
   ])
@@ -250,5 +271,11 @@ import Testing
     expectEqual(result.validity, .unknown, "\(result.text)")
     if !words.isEmpty { expectContains(result.text, words) }
     expectLacks(result.text, "sdk.jsonl")
+  }
+
+  @Test(arguments: [("9", true), ("", false)])
+  func `a result without an end is a gap`(value: String, isGap: Bool) throws {
+    let text: String = try check(["f,value,start,end\nwrite,1,1,2\nread,\(value),3,\n"], "register").text
+    expectEqual(text.contains("was not checked"), isGap, "\(text)")
   }
 }

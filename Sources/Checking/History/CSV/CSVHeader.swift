@@ -12,8 +12,8 @@ struct CSVHeader {
 
   private static let lengthLimit: Int = 4_096
   /// How databases and programming languages print null.
-  private static let nulls: Set<String> = ["", "null", "nil", "none", "\\n"]
-  private static let missingTimes: Set<String> = ["na", "n/a", "nan", "nat", "-"]
+  private static let nulls: Set<String> = ["", "NULL", "null", "None", "nil", "\\N"]
+  private static let missingTimes: Set<String> = ["null", "none", "nil", "na", "n/a", "nan", "nat", "-"]
 
   /// Nil unless the line names the columns that operations need.
   init?(_ line: UnsafeRawBufferPointer) {
@@ -70,22 +70,32 @@ struct CSVHeader {
     let text: String = Self.text(Self.trimmed(cell))
     let word: String = text.utf8.count > 5 ? text : text.lowercased()
     switch fields[column] {
-    case .type, .status: return RawJSON(string: Self.nulls.contains(word) ? "" : text)
+    case .type, .status, .success: return RawJSON(string: Self.nulls.contains(text) ? "" : text)
     case .start, .end, .time, .call, .return:
-      guard !Self.nulls.contains(word), !Self.missingTimes.contains(word) else { return .null }
+      guard !Self.nulls.contains(text), !Self.missingTimes.contains(word) else { return .null }
       try rejectRounded(text, in: column)
       // Spreadsheets use semicolons where the comma is the decimal separator.
       return RawJSON(string: delimiter == UInt8(ascii: ";") ? text.replacing(",", with: ".") : text)
-    case .value, .input, .output, .key, .index:
-      guard !Self.nulls.contains(word) else { return fields[column] == .output ? .null : nil }
+    case .value, .input, .output, .result, .key, .index:
+      guard !Self.nulls.contains(text) else { return fields[column] == .output ? .null : nil }
       try rejectRounded(text, in: column)
+      if Self.isID(text, isKey: fields[column] == .key) { return RawJSON(string: text) }
+      // pandas writes all integers of a column that way if one of its cells is empty.
+      if text.hasSuffix(".0"), let integer = Int(text.dropLast(2)) { return RawJSON(integer) }
       if let json = try? RawJSON(parsing: word == "true" || word == "false" ? word : text) { return json }
       guard !text.hasPrefix("["), !text.hasPrefix("{") else {
         throw MalformedEntry(reason: "\"\(names[column])\" begins with a bracket, but is not valid JSON")
       }
       return RawJSON(string: isPadded || fields[column] == .key ? text : Self.text(cell[...]))
-    default: return Self.nulls.contains(word) ? nil : RawJSON(string: text)
+    default: return Self.nulls.contains(text) ? nil : RawJSON(string: text)
     }
+  }
+
+  /// Whether a cell only looks like a number, as the hash `12e3456` and the key `1.10` do. As floating-point numbers,
+  /// different IDs could be equal.
+  private static func isID(_ text: String, isKey: Bool) -> Bool {
+    guard text.first?.isNumber == true, Int(text) == nil else { return false }
+    return isKey || text.allSatisfy { $0.isNumber || $0 == "e" || $0 == "E" }
   }
 
   /// Equal timestamps would make all calls concurrent, and equal values would look like duplicates.

@@ -4,7 +4,7 @@ import EddyWire
 ///
 /// It is valid as long as its ``ParsedLine``.
 struct CallRecord {
-  private let line: ParsedLine
+  private var line: ParsedLine
   private let start: Timestamp
   /// Nil if the call never returned.
   private let end: Timestamp?
@@ -31,10 +31,26 @@ struct CallRecord {
     } else {
       argument = try Self.argument(in: line)
     }
+    guard line.function != nil || argument?.withText({ $0.isTransaction(orEmpty: true) }) == true else {
+      throw MalformedEntry(missingField: "f")
+    }
+    if let output = line.output, let hasSucceeded = Self.hasSucceeded(line, returning: output) {
+      self.line.output = nil
+      if !hasSucceeded, line.kind == .ok, end != nil { self.line.kind = .fail }
+    }
   }
 
   /// Whether the call is said to have succeeded, but at no time, so that its outcome counts as unknown.
-  var lacksEnd: Bool { line.kind == .ok && end == nil }
+  var lacksEnd: Bool { end == nil && (line.kind == .ok || line.lacksOutcome && hasRead) }
+
+  /// Whether the record holds something that a read or a transaction has returned.
+  private var hasRead: Bool {
+    guard let result = line.output?.isNull == false ? line.output : line.value, !result.isNull else {
+      return false
+    }
+    guard Self.onlyReturns(line) else { return result.isArray && result.json != argument }
+    return line.key != nil || result.pair?.second.isNull != true
+  }
 
   /// Whether the call returns something that a checker would compare.
   var hasResult: Bool {
@@ -66,7 +82,15 @@ struct CallRecord {
 // MARK: - The argument within a value
 
 extension CallRecord {
-  private static func onlyReturns(_ line: ParsedLine) -> Bool {
+  /// Whether a call that may be rejected has taken effect; nil unless it says so with `true` or `false`.
+  static func hasSucceeded(_ line: ParsedLine, returning output: JSONText) -> Bool? {
+    guard output.isSpelled("true") || output.isSpelled("false"),
+      ["cas", "acquire", "lock", "release", "unlock", "renew"].contains(line.function?.name.lowercased())
+    else { return nil }
+    return output.isSpelled("true")
+  }
+
+  static func onlyReturns(_ line: ParsedLine) -> Bool {
     ["read", "get", "dequeue", "drain", "generate"].contains(line.function?.name.lowercased())
   }
 

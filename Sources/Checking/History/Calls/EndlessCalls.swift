@@ -1,4 +1,4 @@
-/// The calls that have the type `ok` but no end, for a warning.
+/// The calls that have a result or the type `ok`, but no end, for a warning.
 struct EndlessCalls {
   private var count: Int = 0
   private var firstPlace: String = ""
@@ -15,7 +15,7 @@ struct EndlessCalls {
   func note(in report: inout InputReport) {
     guard count > 0 else { return }
     let sentence: String =
-      "found \(count.counted("call")) with the type \"ok\" but no \"end\" (first at \(firstPlace)). "
+      "found \(count.counted("call")) with a result or the type \"ok\", but no \"end\" (first at \(firstPlace)). "
       + "Such a call has an unknown outcome"
     guard hasResult else { return report.warnings.append(sentence) }
     report.gaps.append(

@@ -19,6 +19,8 @@ enum OperationField: String {
   case clientID = "clientid"
   /// What request logs call `f` and `type`.
   case op, status
+  /// Whether the call has succeeded, and another name for `output`.
+  case success, result
 
   /// Letter case is ignored. In the fields of a call, so are separators, as in `start_time` and `Client ID`.
   init?(name: String) {
@@ -39,6 +41,31 @@ enum OperationField: String {
     }
     return aliases
   }()
+
+  /// The unit at the end of a name such as `start_ms`.
+  static func unit(in name: String) -> String? {
+    ["ms", "us", "ns"].first(where: name.lowercased().hasSuffix)
+  }
+
+  private static let outcomeWords: Set<Substring> = Set(
+    """
+    ok success successful succeeded fail failed failure err error errors errno exception status statuscode code rc state \
+    outcome result res ret output response resp reason timeout timed timedout unknown aborted committed applied ack acked \
+    swapped acquired done completed
+    """.split(separator: " "))
+
+  /// Whether an unknown field may say that a call failed, as `http_code`, `isOK` and `"level": "error"` may.
+  static func mayBeOutcome(name: String, value: String) -> Bool {
+    var spaced: String = ""
+    for character in name {
+      if character.isUppercase, spaced.last?.isLowercase == true { spaced.append(" ") }
+      spaced.append(character)
+    }
+    let words: [Substring] = spaced.lowercased().split { !$0.isLetter }
+    let isDuration: Bool = ["time", "ms", "us", "ns"].contains(words.last ?? "")
+    return !isDuration && words.contains(where: outcomeWords.contains)
+      || ["error", "warn", "warning", "fail", "failed", "failure", "timeout"].contains(value.lowercased())
+  }
 
   /// Whether an object or a table with these fields is meant to hold whole calls.
   static func describeCall(_ fields: [OperationField?]) -> Bool {

@@ -8,6 +8,8 @@ final class OperationLineParser {
   /// False during a run, when Eddy itself numbers the entries and names the clients.
   private let readsFiles: Bool
   private let fields = ObjectFields()
+  /// The fields of Porcupine's `Input` and `Output`.
+  private let inputFields = ObjectFields(), outputFields = ObjectFields()
   /// Short names of fields by their first bytes. Most lines have the same few.
   @exclusivity(unchecked) private var known: [(start: UInt64, field: OperationField?)] = []
 
@@ -56,7 +58,7 @@ final class OperationLineParser {
     }
     if let exception, line.error == nil { line.unknownFields.append(fields.key(exception)) }
     if mayBeCall {
-      try readCall(into: &line, type: type)
+      try readCall(into: &line)
     } else {
       guard let type else { throw MalformedEntry(missingField: "type") }
       line.kind = try Self.kind(type)
@@ -79,11 +81,13 @@ final class OperationLineParser {
     return field
   }
 
-  private static func kind(_ value: JSONText) throws(MalformedEntry) -> Operation.Kind {
+  private static func kind(_ value: JSONText, of name: String = "type") throws(MalformedEntry)
+    -> Operation.Kind
+  {
     if value.isSpelled(#""invoke""#) { return .invoke }
     if value.isSpelled(#""ok""#) { return .ok }
     guard let kind = value.string.flatMap({ Operation.Kind(rawValue: $0.lowercased()) }) else {
-      throw MalformedEntry(reason: "\"type\" must be invoke, ok, fail or info")
+      throw MalformedEntry(reason: "\"\(name)\" must be invoke, ok, fail or info")
     }
     return kind
   }
@@ -117,8 +121,13 @@ final class OperationLineParser {
 // MARK: - Calls
 
 extension OperationLineParser {
+  /// How programs print that there was no error.
+  private static let noErrors: Set<String> = [
+    "false", "0", "-", "<nil>", "nil", "null", "none", "n/a", "nan",
+  ]
+
   /// Reads the fields that only a line with `start` or `end` has.
-  private func readCall(into line: inout ParsedLine, type: JSONText?) throws(MalformedEntry) {
+  private func readCall(into line: inout ParsedLine) throws(MalformedEntry) {
     func take(_ field: OperationField) -> (value: JSONText, index: Int)? {
       guard let index = index(of: field) else { return nil }
       if !line.unknownFields.isEmpty {
@@ -135,7 +144,9 @@ extension OperationLineParser {
     if line.start == nil, line.end == nil, line.time == nil, index(of: .start) != nil {
       throw MalformedEntry(missingField: "start")
     }
-    if ["false", "0"].contains(line.error?.name.lowercased()) { line.error = nil }
+    if line.end?.name == "-1", line.start?.name.hasPrefix("-") == false { line.end = nil }
+    try rejectDifferentUnits()
+    if let error = line.error, Self.noErrors.contains(error.name.lowercased()) { line.error = nil }
     if line.function == nil, let op = take(.op) { line.function = try name(op.value, at: op.index) }
     if line.process == nil, let client = take(.clientID) ?? take(.client) {
       line.process = try name(client.value, at: client.index)
@@ -148,16 +159,82 @@ extension OperationLineParser {
         line.output = try Self.bounded(output.value)
       }
     }
-    let outcome: JSONText? = type ?? take(.status)?.value
-    if let word = given(outcome) {
-      line.kind = ["timeout", "unknown"].contains(word.name.lowercased()) ? .info : try Self.kind(word)
+    if line.function == nil, line.value == nil { try readStructures(into: &line) }
+    let outcome = take(.type) ?? take(.status) ?? take(.success)
+    if let outcome, let word = given(outcome.value) {
+      line.kind = try kind(ofCall: word, at: outcome.index)
+      // A "result" may itself be the outcome, or describe it, as "not found" does.
+      if line.start != nil, line.output == nil, let index = index(of: .result),
+        case let result = JSONText(validated: fields.bytes(index)), !result.isString,
+        given(line.value) == nil || CallRecord.hasSucceeded(line, returning: result) != nil
+      {
+        _ = take(.result)
+        line.output = try Self.bounded(result)
+      }
     } else if line.end == nil || line.error != nil {
-      line.kind = .info
-    } else if outcome == nil, line.unknownFields.isEmpty {
-      line.kind = .ok
+      (line.kind, line.lacksOutcome) = (.info, line.error == nil)
     } else {
-      // Another field, such as "success", may say that the call failed.
-      throw MalformedEntry(missingField: "type")
+      guard outcome == nil else { throw MalformedEntry(missingField: "type") }
+      try rejectOutcome(among: line.unknownFields)
+      line.kind = .ok
+    }
+  }
+
+  private func kind(ofCall word: JSONText, at index: Int) throws(MalformedEntry) -> Operation.Kind {
+    let name: String = word.name.lowercased()
+    guard field(at: index) == .success else {
+      if name == "success" || name == "succeeded" { return .ok }
+      return name == "timeout" || name == "unknown" ? .info : try Self.kind(word, of: fields.key(index))
+    }
+    if name == "true" || name == "1" { return .ok }
+    // A call without success may have timed out.
+    if name == "false" || name == "0" { return .info }
+    throw MalformedEntry(reason: "\"\(fields.key(index))\" must be true or false")
+  }
+
+  private func rejectOutcome(among unknown: [String]) throws(MalformedEntry) {
+    for index in 0..<fields.count where !unknown.isEmpty {
+      let (name, value) = (fields.key(index), JSONText(validated: fields.bytes(index)))
+      guard unknown.contains(name), OperationField.mayBeOutcome(name: name, value: value.name) else {
+        continue
+      }
+      throw MalformedEntry(
+        reason: "the field \"\(name)\" may say that the call failed. Add a \"type\" with ok, fail or info")
+    }
+  }
+
+  private func rejectDifferentUnits() throws(MalformedEntry) {
+    guard let start = index(of: .start).map(fields.key), let unit = OperationField.unit(in: start),
+      let end = index(of: .end).map(fields.key), OperationField.unit(in: end) ?? unit != unit
+    else { return }
+    throw MalformedEntry(
+      reason: "\"\(start)\" and \"\(end)\" have different units. Write both in the same unit")
+  }
+
+  /// Reads Porcupine's `"Input": {"op": …, "key": …, "value": …}` and `"Output": {"value": …}`.
+  private func readStructures(into line: inout ParsedLine) throws(MalformedEntry) {
+    func parts(of object: ObjectFields, _ known: [OperationField]) throws(MalformedEntry) -> [OperationField:
+      JSONText]
+    {
+      var parts: [OperationField: JSONText] = [:]
+      for index in 0..<object.count {
+        guard let field = OperationField(name: object.key(index)), known.contains(field) else {
+          throw MalformedEntry(
+            reason:
+              "Eddy does not read the field \"\(object.key(index))\". Use \"f\", \"key\", \"input\" and \"output\""
+          )
+        }
+        let value = JSONText(validated: object.bytes(index))
+        if !value.isNull, !value.isSpelled("\"\"") { parts[field] = value }
+      }
+      return parts
+    }
+    guard let input = line.input, inputFields.read(input.bytes) else { return }
+    let asked = try parts(of: inputFields, [.op, .function, .key, .value])
+    (line.function, line.key) = (asked[.op] ?? asked[.function], asked[.key] ?? line.key)
+    line.input = CallRecord.onlyReturns(line) ? nil : asked[.value]
+    if let output = line.output, outputFields.read(output.bytes) {
+      line.output = try parts(of: outputFields, [.value])[.value]
     }
   }
 }
@@ -170,6 +247,8 @@ struct ParsedLine {
   var value, key, time, error: JSONText?
   /// The fields of a ``CallRecord``.
   var start, end, input, output: JSONText?
+  /// Whether a call is of the kind `info` only because it has neither an outcome nor an end.
+  var lacksOutcome = false
   var isFinal = false
   var unknownFields: [String] = []
 

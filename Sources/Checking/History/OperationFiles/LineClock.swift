@@ -117,7 +117,7 @@ struct LineClock {
       guard let one, let other else { return }
       throw MalformedEntry(
         reason:
-          "\"time\" is \(what) at \(place(table.rows[one])), but at \(place(table.rows[other])) it is \(problem)"
+          "the timestamp is \(what) at \(place(table.rows[one])), but at \(place(table.rows[other])) it is \(problem)"
       )
     }
     if let local = first({ $0.form == .localDate }) {
