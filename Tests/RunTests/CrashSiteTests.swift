@@ -32,7 +32,8 @@ import Testing
   @Test func recordedExceptionsHaveTheirLines() throws {
     let expected: [String: String] = [
       "node lock.js": "Error in <anonymous> at lock.js:1", "ruby a.rb": "RuntimeError in f at a.rb:1",
-      "java A": "java.io.IOException in f at A.java:2", "python3 a.py": "OSError in <module> at a.py:2",
+      "java A": "java.io.IOException in f at A.java:2, called from main",
+      "python3 a.py": "OSError in <module> at a.py:2",
       "go run a.go": "panic in main.main.func1 at a.go:2", "./a": "panic at a.rs:1",
       "RUST_BACKTRACE=1 ./a": "panic at a.rs:1", "node async.js": "",
     ]
@@ -44,19 +45,25 @@ import Testing
     }
   }
 
-  static let pairs: [(String, String, Bool)] = [
-    (python("KeyError: apple"), python("KeyError: pear", caller: 8), true),
-    (python("KeyError: apple"), python("KeyError: apple", line: 4), false),
-    (python("KeyError: apple"), python("OSError: apple"), false),
-    (python("OSError: x", in: "check_equal"), python("OSError: x", in: "check_equal", caller: 8), false),
-    (python("RuntimeError: no 'apple'"), python("RuntimeError: no 'pear'"), true),
-    (python("RuntimeError: too late"), python("RuntimeError: paid twice"), false),
+  /// Two crashes, whether they are one finding, and whether the title of the first covers the second.
+  static let pairs: [(String, String, Bool, Bool)] = [
+    (python("KeyError: job 5"), python("KeyError: job 71", caller: 8), true, true),
+    (python("KeyError: apple"), python("KeyError: pear"), true, false),
+    (python("Error: lease of ann"), python("Error: lease of bob"), true, false),
+    (python("KeyError: apple"), python("KeyError: apple").replacing("in main", with: "in two"), false, false),
+    (python("KeyError: apple"), python("KeyError: apple", line: 4), false, false),
+    (python("KeyError: apple"), python("OSError: apple"), false, false),
+    (
+      python("OSError: x", in: "check_equal"), python("OSError: x", in: "check_equal", caller: 8), false,
+      false
+    ),
   ]
 
-  @Test(arguments: pairs) func aTitleCoversTheSameExceptionInAnyProgram(a: String, b: String, isSame: Bool) {
+  @Test(arguments: pairs)
+  func aTitleCoversTheSameExceptionInAnyProgram(a: String, b: String, isSame: Bool, isCovered: Bool) {
     let (first, second) = (signature(a), signature(b, code: 2, of: "b"))
     expectEqual(first.finding == second.finding, isSame)
-    expectEqual(second.matches(known: first.title), isSame)
+    expectEqual(second.matches(known: first.title), isCovered)
     expectEqual(FailureSignature(json: first.json), first)
   }
 
@@ -74,5 +81,15 @@ import Testing
     let found = signature("send a report", signal: CrashSite(kind: "SIGSEGV", frames: frames, output: []))
     expectEqual(found.message, "SIGSEGV in load at db.c:3, called from test_a")
     expectEqual(found.matches(known: entry), covers)
+  }
+
+  @Test(arguments: [
+    ("service db", "no job 7", true), ("service db", "ready", false), ("command t in db", "no job 7", false),
+  ])
+  func anEntryMayQuoteTheLastLineOfAService(name: String, quote: String, covers: Bool) throws {
+    let site = CrashSite(
+      kind: "SIGSEGV", frames: [.init(function: "load", place: "")], output: ["ready", "no job 5"])
+    let stored = try require(FailureSignature(json: signature("send a report", signal: site, of: name).json))
+    expectEqual(stored.matches(known: "\(name): \(quote)"), covers)
   }
 }

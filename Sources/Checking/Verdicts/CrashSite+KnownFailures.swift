@@ -11,10 +11,10 @@ extension CrashSite {
     if words.starts(with: "\(kind) \(innermost)".comparableWords), text.comparableWords.starts(with: words) {
       return true
     }
-    if isSignal { return quote.hasPrefix("\(text): ") }
-    let ending: String = " (\(location))"
-    return quote.hasSuffix(ending) && quote.contains(kind)
-      && reason(in: String(quote.dropLast(ending.count))) == reason(in: message)
+    // One line may fail for many reasons, so a quoted message must be this one.
+    let (start, end): (String, String) = isSignal ? ("\(text): ", "") : ("", " (\(location))")
+    return quote.hasPrefix(start) && quote.hasSuffix(end)
+      && String(quote.dropFirst(start.count).dropLast(end.count)).messagePattern == message.messagePattern
   }
 
   /// Whether that text is the function or the place of a frame. A known test does not excuse a crash in its function.

@@ -26,6 +26,8 @@ package struct FailureSignature: Hashable, Sendable {
   private let pattern: [String]
   /// Where the program has crashed. Its output is only the line that announced the signal, if there is one.
   private var site: CrashSite?
+  /// The last line before a fatal signal, which a known failure may quote. It is not compared.
+  private var lineBeforeSignal: String?
 
   init(name: String, status: String = "", _ kind: Kind, _ text: String, detail: String = "") {
     self.name = name
@@ -62,6 +64,8 @@ package struct FailureSignature: Hashable, Sendable {
     located.site = site
     located.site?.output = site?.output?.map(\.plainLine).filter { kind == .output && $0.hasSuffix(text) }
       .suffix(1)
+    // The last line of a test command may be a known check, which must not excuse a crash.
+    if FailureName.commandTitle(in: name) == nil { located.lineBeforeSignal = site?.output?.last?.plainLine }
     return located
   }
 
@@ -79,9 +83,8 @@ package struct FailureSignature: Hashable, Sendable {
   /// Signatures themselves stay apart, because a known failure may cover only one of them.
   package var finding: FailureSignature {
     guard var site else { return self }
-    let reason: [String] = site.reason(in: Self.shortened(text))
     site.output = []
-    return FailureSignature(name: reason.joined(separator: " ")).at(site)
+    return FailureSignature(name: "").at(site)
   }
 
   package func differsOnlyInStatus(from other: FailureSignature) -> Bool {
@@ -131,6 +134,7 @@ package struct FailureSignature: Hashable, Sendable {
     guard let site, let colon = entry.firstRange(of: ": ") else { return false }
     return site.isIdentified(by: String(entry[colon.upperBound...]), message: Self.shortened(text))
       || quote(in: entry).map(site.isNamed) == true
+      || FailureSignature(name: name, message: lineBeforeSignal ?? "").matchesWords(of: entry)
   }
 
   private func matchesWords(of entry: String) -> Bool {
@@ -180,6 +184,7 @@ extension FailureSignature {
     if kind != .output { object["kind"] = .string(kind.rawValue) }
     if !detail.isEmpty { object["detail"] = .string(detail) }
     if let site { object["crash"] = site.json }
+    if let lineBeforeSignal { object["last-line"] = .string(lineBeforeSignal) }
     return .object(object)
   }
 
@@ -189,6 +194,7 @@ extension FailureSignature {
     let kind: Kind = Kind(rawValue: field("kind")) ?? .output
     self.init(name: name, status: field("status"), kind, field("message"), detail: field("detail"))
     site = CrashSite(json: json["crash"])
+    lineBeforeSignal = json["last-line"]?.text
   }
 }
 

@@ -22,7 +22,14 @@ extension CrashSite {
     let frames: [Frame] = stack.map { Frame(function: $0.function ?? "", place: $0.place) }
     // A library raises the errors of all its callers in a few lines.
     let own: Int? = stack.first?.origin == .program ? frames.firstIndex { !$0.mayReportErrors } : nil
-    self.init(kind: Self.type(of: lines[index]), frames: own.map { Array(frames[...$0]) } ?? frames)
+    var kept: [Frame] = own.map { Array(frames[...$0]) } ?? frames
+    // A helper fails for several callers. Their lines do not count, nor does a caller without a name, such as `<module>`.
+    if own == 0, let caller = frames.first(where: { $0.function != frames[0].function })?.function,
+      !caller.isEmpty, !caller.hasPrefix("<")
+    {
+      kept.append(Frame(function: caller, place: ""))
+    }
+    self.init(kind: Self.type(of: lines[index]), frames: kept)
   }
 
   private static func isContinued(_ line: String, in message: String) -> Bool {

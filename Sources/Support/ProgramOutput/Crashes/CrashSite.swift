@@ -47,25 +47,5 @@ package struct CrashSite: Equatable, Sendable {
   /// Such as `SIGSEGV in load at server.c:12`.
   package var text: String { "\(kind) \(location)" }
 
-  /// What counts of an exception's message: nothing if its type says what went wrong. One `panic(err)` may end a program
-  /// for many reasons, so there the words count, except for those in quotes.
-  package func reason(in message: String) -> [String] {
-    let general: [Substring] = [
-      "panic", "Error", "Exception", "RuntimeError", "RuntimeException", "AssertionError",
-    ]
-    guard general.contains(kind.split(separator: ".").last ?? "") else { return [] }
-    var (words, quote): (String, Character?) = ("", nil)
-    for character in message {
-      if quote != nil {
-        if character == quote { quote = nil }
-      } else if "'\"".contains(character), words.last?.isLetter != true {
-        quote = character
-      } else {
-        words.append(character)
-      }
-    }
-    return words.messagePattern
-  }
-
   package var sentence: String { isSignal ? "It got \(text)." : "The error was raised \(location)." }
 }
