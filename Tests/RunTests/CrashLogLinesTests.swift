@@ -12,6 +12,14 @@ import Testing
   }
 
   @Test(arguments: [
+    ("a,  ~~^^,b", "a,b"), ("a,b,c", "…,b,c"), ("a,panic: x,\tf,\tg", "…,panic: x,\tf,…"),
+  ])
+  func theCoreOfAQuoteHasNoCaretsAndMarksItsCuts(quote: String, core: String) {
+    let lines: [String] = quote.split(separator: ",").map { String($0) }
+    expectEqual(CrashLogLines.core(of: lines, limit: 2).joined(separator: ","), core)
+  }
+
+  @Test(arguments: [
     // Go
     (
       "fatal error: concurrent map writes\n\ngoroutine 7 [running]:\nmain.main.func1()\n\t/x/map-race.go:61 +0x1f",

@@ -33,7 +33,10 @@ extension Anomaly {
       }
     }
     let lines: [String] = (isOneCase ? [] : explanation.factLines.prefix(1)) + examples[0].lines(after: nil)
-    return [FailureEvidence(of: signatures, lines: ["\(name): \(lines.first ?? "")"] + lines.dropFirst())]
+    let named: [String] = ["\(name): \(lines.first ?? "")"] + lines.dropFirst()
+    // The quote of a Raft rule is its proof, so it is not cut.
+    if category == .raft { return [FailureEvidence(of: signatures, text: named.joined(separator: "\n"))] }
+    return [FailureEvidence(of: signatures, lines: named)]
   }
 
   /// The cause and the circumstances of the first example, which is repeated unless it is the one that was `shown`.

@@ -121,8 +121,9 @@ extension FailureReport: CustomStringConvertible {
 
   /// For a run whose log is not stored. The error is quoted only within the log.
   package var withoutPath: String {
-    let log: [String] = logTail.isEmpty ? [] : ["From its log:".quoting(logTail.map(Self.shortened))]
-    return ([failure.description] + log + unfinishedLineExplained).joined(separator: "\n")
+    let log: [String] = logTail.map { .quotePrefix + Self.shortened($0) }
+    let heading: [String] = [failure.description, failure.site?.sentence].compactMap(\.self)
+    return (heading + log + unfinishedLineExplained).joined(separator: "\n")
   }
 
   private var unfinishedLineExplained: [String] {

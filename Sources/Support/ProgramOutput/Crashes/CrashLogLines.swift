@@ -100,13 +100,19 @@ package struct CrashLogLines {
     line.contains("panicked at ") && line.last == ":" || line.hasPrefix("terminate called after throwing")
   }
 
-  /// The few lines of a quote that say most: the panic or exception with its innermost frames, or else the end.
-  package static func core(of lines: [String], limit: Int) -> [String] {
-    guard lines.count > limit, let first = reason(inQuote: lines)?.first,
-      let index = lines.lastIndex(of: first)
-    else { return lines.suffix(limit) }
+  /// The few lines of a quote that say most: the panic or exception with its innermost frames, or else the end. A line `…`
+  /// stands for those before or after them.
+  package static func core(of quote: [String], limit: Int) -> [String] {
+    // Python underlines the code with `~~^^`.
+    let lines: [String] = quote.filter { !$0.contains("^") || !$0.allSatisfy(" ^~".contains) }
+    guard lines.count > limit else { return lines }
+    let index: Int? = reason(inQuote: lines)?.first.flatMap { lines.lastIndex(of: $0) }
     // Python prints the frames first.
-    return Array(lines[min(index, lines.count - limit)...].prefix(limit))
+    let start: Int = min(index ?? .max, lines.count - limit)
+    var kept: [String] = Array(lines[start...].prefix(limit))
+    if start > 0 { kept.insert("…", at: 0) }
+    if start + limit < lines.count { kept.append("…") }
+    return kept
   }
 
   /// The panic or exception in a quote. A program can handle an exception, so an exception counts only if it ends the quote
