@@ -93,6 +93,12 @@ import Testing
     expectContains(sarif, "\"short 2\"")
   }
 
+  @Test func theReportsOfAWorkloadHaveTheUsersCommand() throws {
+    var finding = SweepFinding(seed: 1, kind: .failing, text: "lost", command: "long")
+    finding.shortCommand = "short"
+    try expectContains([conclude([.finding(finding)]).table].junit, "replay: short")
+  }
+
   @Test func anExitCodeIsShownIfNothingElseDiffers() throws {
     var finding = SweepFinding(seed: 1, kind: .failing, text: "", command: "replay")
     finding.signatures = ["2", "3"].map { FailureSignature(name: "a", status: $0, message: "late") }

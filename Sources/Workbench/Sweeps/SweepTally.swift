@@ -128,7 +128,7 @@ struct SweepTally {
     for finding in findings where seeds.insert(finding.seed).inserted {
       var judge = CheckTally(judging: finding.kind.isUnknown ? .unknown : .invalid, because: finding.text)
       judge.isKnown = finding.kind == .known
-      table.add([judge], seed: finding.seed, command: finding.command)
+      table.add([judge], seed: finding.seed, command: finding.shortCommand ?? finding.command)
     }
     if count > seeds.count || seeds.isEmpty {
       let judge = CheckTally(judging: count > 0 ? .valid : .unknown, because: "")

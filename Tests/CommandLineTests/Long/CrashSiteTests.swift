@@ -72,6 +72,7 @@ import Testing
         """)
       expectContains(result.text, "2 distinct failures in 12 of 12 seeds")
       try expectContains(folder.text(of: "junit.xml"), "failures=\"2\"")
+      try expectLacks(folder.text(of: "junit.xml"), " (also service")
       try expectEqual(folder.text(of: "log.sarif").components(separatedBy: "\"level\": \"error\"").count, 3)
     }
   }

@@ -70,7 +70,7 @@ extension CheckTable {
       uses[detail, default: 0] += 1
       if let number = uses[detail], number > 1 { part.name += " (\(number))" }
       var account = "Seed \(part.seed): \(part.finding?.failure ?? group.evidence ?? signature.title)"
-      if let others = group.otherNames { account += " (\(others))" }
+      if let others = group.otherNames { account += "\n(\(others))" }
       // The row has the details of only one seed.
       if part.seed == row.seed, part.finding == nil, group.evidence == nil {
         account += "\nIn this seed: \(row.tally.failure)"
