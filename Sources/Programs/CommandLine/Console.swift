@@ -22,8 +22,8 @@ final class Console {
   /// The progress line; nil if there is none.
   private var liveLine: String?
   private var lastProgress: Instant = System.monotonicNow
-  /// The seconds until the next permanent line of progress.
-  private var progressInterval: Int = 10
+  /// The seconds until the next permanent line on a preparation.
+  private var preparationInterval: Int = 10
 
   /// A console that prints nothing.
   static var silent: Console { Console(output: -1, errors: -1) }
@@ -71,12 +71,12 @@ final class Console {
     write(Self.restart + shown)
   }
 
-  /// Shows a run's progress. Without `--verbose`, a line is permanent after ten seconds and then once a minute, so that a
-  /// CI log explains a wait.
-  func progress(_ line: String, isVerbose: Bool) {
-    let interval = Duration.seconds(isTerminal ? 60 : progressInterval)
+  /// Shows a run's progress. Without `--verbose`, one line a minute is permanent, so that a CI log explains a hang. A
+  /// preparation gets its first line after ten seconds.
+  func progress(_ line: String, isVerbose: Bool, isPreparing: Bool = false) {
+    let interval = Duration.seconds(isPreparing && !isTerminal ? preparationInterval : 60)
     guard isVerbose || System.monotonicNow >= lastProgress + interval else { return show(line) }
-    (lastProgress, progressInterval) = (System.monotonicNow, 60)
+    (lastProgress, preparationInterval) = (System.monotonicNow, 60)
     self.print(line)
   }
 

@@ -68,7 +68,9 @@ final class PreparedTest {
     var settings = RunSettings()
     settings.isInterruptible = isInterruptible
     if !logs.quiet, !logs.batch {
-      settings.progress = { [logs] in console.progress("\($0) (trial run)", isVerbose: logs.verbose) }
+      settings.progress = { [logs] in
+        console.progress("\($0) (trial run)", isVerbose: logs.verbose, isPreparing: true)
+      }
       settings.status = { waiting in console.show(waiting ?? "preparing the services") }
     }
     if logs.logStderr, !flags.isSweep { settings.log = { line in console.print("(trial run) \(line)") } }
@@ -100,7 +102,9 @@ final class PreparedTest {
   private func timeSuite(of plan: SimulationPlan, _ console: Console) throws -> SuiteTiming? {
     var settings = RunSettings()
     if !logs.quiet, !logs.batch {
-      settings.progress = { [logs] in console.progress("\($0) (timing the suite)", isVerbose: logs.verbose) }
+      settings.progress = { [logs] in
+        console.progress("\($0) (timing the suite)", isVerbose: logs.verbose, isPreparing: true)
+      }
     }
     return try SuiteTiming(nanoseconds: flags.project.runDuration) ?? runner.measureSuite(of: plan, settings)
   }
@@ -137,7 +141,8 @@ extension PreparedTest {
     guard !logs.quiet else { return settings }
     console.show(title)
     settings.progress = { [logs] in
-      console.progress(isPreparing ? "\($0) (\(title))" : $0, isVerbose: logs.verbose)
+      console.progress(
+        isPreparing ? "\($0) (\(title))" : $0, isVerbose: logs.verbose, isPreparing: isPreparing)
     }
     settings.status = { waiting in console.show(waiting ?? title) }
     settings.willStartAgain = console.print
