@@ -29,3 +29,19 @@ test("the first screen has the finding, the diagram with the hold, and the body 
   assert.ok(await box(".http-body", "bottom") < 800);
   await page.close("suite");
 });
+
+test("no label covers the cross of the lost reply", { skip }, async () => {
+  const found = run("simulate", join(root, "Examples", "Deposits"), "--suite", "api: python3 -m unittest", "--seed", "3");
+  for (const width of [400, 900, 1280]) {
+    const page = await open(found, { width, height: 700 });
+    for (const isAcross of [false, true]) {
+      await page.value(`${explorer}.setAcross(${isAcross})`);
+      await page.frame();
+      // Only the cross's own box may be there.
+      assert.equal(await page.value(`(({ arrows, labels }) => { const { x2, y2 } = arrows.find(({ isDrop }) => isDrop);
+        return labels.taken.filter(({ x, y, width, height }) => x < x2 + 6 && x2 - 6 < x + width && y < y2 + 4 && y2 - 4 < y + height).length;
+      })(${explorer}.diagram)`), 1);
+    }
+    await page.close();
+  }
+});

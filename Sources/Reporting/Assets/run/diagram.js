@@ -149,7 +149,7 @@ class Diagram {
       add(colour, copy > 0 ? [7, 3] : [], alpha, [x1, y1, x2, y2]);
       if (isDrop) add(palette.fail, [], alpha, [x2 - 4, y2 - 4, x2 + 4, y2 + 4, x2 - 4, y2 + 4, x2 + 4, y2 - 4]);
       else if (hasHeads) add(colour, [], alpha, arrowHead(x1, y1, x2, y2));
-      this.arrows.push({ message, x1, y1, x2, y2, copy, opacity: alpha });
+      this.arrows.push({ message, x1, y1, x2, y2, copy, isDrop, opacity: alpha });
     });
   }
 

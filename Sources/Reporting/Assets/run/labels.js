@@ -10,7 +10,9 @@ class Labels {
 
   // Labels what a `Diagram` has drawn. Of arrows or boxes that are too many, only the operations of a story get labels.
   draw({ surface, view, scene, arrows, boxes, signs, laneLabels }, hasFewArrows, hasFewBoxes) {
-    Object.assign(this, { surface, view, scene, arrows, boxes, taken: [] });
+    // The cross of a lost message may be all that shows the fault. In a crowd, crosses would leave no room for the proof.
+    const crosses = arrows.filter(({ isDrop }) => isDrop && hasFewArrows).map(({ x2, y2 }) => ({ x: x2 - 7, y: y2 - 5, width: 14, height: 10 }));
+    Object.assign(this, { surface, view, scene, arrows, boxes, taken: crosses });
     this.#labelProof();
     this.#labelLanes(laneLabels);
     this.#labelSigns(signs.length <= LABELLED_MESSAGES ? signs : signs.filter(({ isFailed }) => isFailed).slice(0, LABELLED_MESSAGES));
@@ -106,7 +108,7 @@ class Labels {
       const whole = this.#labelOf(arrow.message);
       // On an arrow that is long enough, else beside it if the label is short, else as much of it as there is room for.
       const choices = whole.length <= room ? [[whole, 0]]
-        : [whole.length <= SHORT_LABEL && [whole, 6 + Math.abs(dx) / 2], room >= LEAST_LABEL && [shortened(whole, room), 0]];
+        : [whole.length <= SHORT_LABEL && [whole, 8 + Math.abs(dx) / 2], room >= LEAST_LABEL && [shortened(whole, room), 0]];
       for (const [text, beside] of choices.filter(Boolean)) {
         const place = this.#placeLabel(arrow, LETTER * text.length, beside);
         if (place === undefined) continue;
