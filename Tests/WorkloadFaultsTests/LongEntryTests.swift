@@ -3,6 +3,7 @@ import EddyNetwork
 import EddyNode
 import EddySimulation
 import EddyTiming
+import EddyWire
 import EddyWorkloads
 import Expectations
 import TestThreads
@@ -13,8 +14,11 @@ import Testing
 /// An entry that takes long to cross a link. Its sender is not silent meanwhile, unless it has failed.
 @Suite(.threaded) struct LongEntryTests {
   /// n2 has just restarted, and lacks long values and then a short one. All other nodes have them.
-  func begin(length: Int, count: Int = 1, nodes: Int = 3, kilobits: Int, latency: Double = 5) -> Simulation {
-    let cluster = Simulation(nodes: nodes, seed: 1, latency: Latency(mean: latency)) { TxnRegister() }
+  func begin(
+    length: Int, count: Int = 1, nodes: Int = 3, kilobits: Int, latency: Double = 5,
+    handler: @escaping () -> any Handler = { TxnRegister() }
+  ) -> Simulation {
+    let cluster = Simulation(nodes: nodes, seed: 1, latency: Latency(mean: latency), handler: handler)
     cluster.advance(by: .seconds(3))
     cluster.kill(2)
     for key in 0..<count {
@@ -65,6 +69,23 @@ import Testing
     cluster.drop(from: 2, to: 0)
     let traffic = cluster.traffic { cluster.advance(by: takeover(at: latency)) }
     expectAny(traffic) { $0.source == "n1" && $0.line.count > 4000 }
+  }
+
+  /// The link from n0 to n2 loses long lines.
+  private final class BehindSmallLink: Handler {
+    private let register = TxnRegister()
+
+    func start(on node: Node) { register.start(on: node) }
+
+    func receive(_ message: Message, on node: Node) throws(RPCError) {
+      if message.source == "n0", message.destination == "n2", message.lineLength > 1400 { return }
+      try register.receive(message, on: node)
+    }
+  }
+
+  @Test func `a sender whose entries never arrive is replaced although it echoes`() throws {
+    let cluster = begin(length: 500, count: 200, kilobits: 1_000_000) { BehindSmallLink() }
+    try expectAtMost(wait(cluster), .seconds(6))
   }
 
   /// - Parameter time: The milliseconds from the restart to the partition.

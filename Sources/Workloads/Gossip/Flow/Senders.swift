@@ -9,17 +9,24 @@ struct Senders {
     private static let transmission: Duration = .milliseconds(750)
     /// The same, with a few messages ahead of it that show no progress.
     private static let longestWait: Duration = .seconds(1)
+    /// The same, behind the rounds and replies that have queued during a long entry.
+    private static let longestGap: Duration = .seconds(3)
 
     let peer: Peer
     /// When it last sent entries, or echoed another stamp. Without either, it no longer hears this node.
     var progress: Instant
+    /// When it last sent entries, or still waited for its turn.
+    var delivery: Instant
     var echoed: Instant?
     var deadline: Instant = .zero
 
     /// No message of a backlog takes long, because long entries travel in ``Parts``. So silence means failure. The link's
     /// timeouts would not do here: they grow with its queue.
     mutating func expectEntries(at now: Instant) {
-      deadline = min(now + Self.transmission, progress + Self.longestWait) + peer.timing.shortestRoundTrip
+      // A link may carry echoes and lose every long message. A longer entry leaves a longer queue, which the patience follows.
+      let last: Instant = delivery + Self.longestGap + peer.timing.patience
+      deadline =
+        min(now + Self.transmission, progress + Self.longestWait, last) + peer.timing.shortestRoundTrip
     }
   }
 
@@ -31,7 +38,7 @@ struct Senders {
 
   /// Notes an offer, or any other message of a backlog.
   mutating func add(_ peer: Peer, at now: Instant) {
-    if !contains(peer) { queue.append(Sender(peer: peer, progress: now)) }
+    if !contains(peer) { queue.append(Sender(peer: peer, progress: now, delivery: now)) }
   }
 
   /// Notes any message or part. The rounds and replies that have queued behind one long entry delay the next.
@@ -40,6 +47,7 @@ struct Senders {
     if hasEntries || queue[place].echoed != peer.echoed {
       (queue[place].progress, queue[place].echoed) = (now, peer.echoed)
     }
+    if hasEntries || place > 0 { queue[place].delivery = now }
     guard place > 0, !hasEntries else { return queue[place].expectEntries(at: now) }
     // A peer that waits for its turn sends only its usual rounds.
     queue[place].deadline = now + .seconds(1) + peer.timing.patience * 2
