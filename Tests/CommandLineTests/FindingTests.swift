@@ -32,9 +32,9 @@ import Testing
   }
 
   /// The path of the page that `eddy open` opens, relative to the directory.
-  func openedPage() throws -> String {
+  func openedPage(_ name: String...) throws -> String {
     let lines: [String] = try output(
-      of: "/usr/bin/env", ["BROWSER=true", Files.executable("eddy"), "open"], in: directory
+      of: "/usr/bin/env", ["BROWSER=true", Files.executable("eddy"), "open"] + name, in: directory
     ).text.components(separatedBy: "\n")
     return lines[0].replacing("Page: \(directory.resolvingSymlinksInPath().path)/", with: "")
   }
@@ -50,6 +50,17 @@ import Testing
       try expectContains(text(of: file), command)
     }
     try expectContains(text(of: "store/latest/index.html"), "# all flags: eddy simulate ")
+    try expectEqual(values(of: "replay: ", in: run(["replay"])), [command])
+  }
+
+  @Test func aFailureInRealTimeHasACommandWithoutReportFlags() throws {
+    let test: [String] = ["test", "-w", "echo", "--bin", "/bin/false", "--seed", "1"]
+    let command: String = (["eddy"] + test).joined(separator: " ")
+    try expectEqual(values(of: "replay: ", in: run(test + ["--junit", "a.xml"])), [command])
+    try expectLacks(text(of: "a.xml"), "--junit")
+    try expectEqual(
+      values(of: "replay: ", in: run(["challenge", "1", "--bin", "/bin/false"])),
+      ["eddy challenge 1 --bin /bin/false"])
   }
 
   @Test func aSweepShowsEachFailureOnceBeforeItsLaterSeeds() throws {
@@ -78,6 +89,7 @@ import Testing
     for _ in 1...2 {
       let check: [String] = try run(["check", "h.jsonl", "--check", "lin-kv"])
       try expectEqual(values(of: "Page: ", in: check), [openedPage()])
+      try expectEqual(values(of: "Page: ", in: check), [openedPage("lin-kv")])
       let simulation: [String] = try run(["simulate", "-w", "echo", "--time-limit", "1"])
       try expectEqual(values(of: "Page: ", in: simulation), [openedPage()])
     }

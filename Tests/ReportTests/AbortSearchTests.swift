@@ -35,7 +35,7 @@ import Testing
       }
       reruns = FakeReruns(signatures: signatures, conditions: ["disk"])
     }
-    let (cause, circumstances) = recording.cause(ofAbort: crash, reruns: reruns)
+    let (cause, circumstances, _) = recording.cause(ofAbort: crash, reruns: reruns)
     return ([cause?.line ?? "no cause"] + circumstances).joined(separator: "\n")
   }
 

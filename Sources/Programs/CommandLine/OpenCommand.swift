@@ -32,6 +32,14 @@ struct OpenCommand: ParsableCommand {
     return path.hasSuffix(".html") ? path : nil
   }
 
+  /// The page of the latest `eddy check` of a workload that has no runs.
+  private var checkPage: String? {
+    guard let name, (try? RunName.directory(of: name, in: store)) == nil,
+      let latest = try? FileSystem.entries(of: "\(store)/\(name)").max()
+    else { return nil }
+    return Paths.real("\(store)/\(name)/\(latest)/index.html")
+  }
+
   private func runPage() throws -> String {
     let directory = try RunName.directory(of: name ?? "latest", in: store)
     do throws(Errno) {
@@ -48,7 +56,7 @@ struct OpenCommand: ParsableCommand {
   }
 
   func run() throws {
-    let page: String = try page ?? runPage()
+    let page: String = try page ?? checkPage ?? runPage()
     let console = Console()
     console.report("Page: \(page)")
     guard let command = Self.browser(System.environment) else { return console.report(Self.advice(page)) }

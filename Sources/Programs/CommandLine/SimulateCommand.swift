@@ -213,7 +213,9 @@ final class SimulateCommand: ParsableCommand {
     // The grade that has started a batch has made this check.
     if planner.target.kind != .builtIn, !logs.batch { try Runner.checkMachine() }
     try reports.prepare(sparing: [flags.simulation.findings].compactMap(\.self))
-    if !logs.batch, original == nil { console.print(planner.heading(plan)) }
+    // A step of the Raft lab has its own heading.
+    let isRaftStep: Bool = ThisProgram.challenge?.dropFirst().first?.hasPrefix("raft-") == true
+    if !logs.batch, original == nil, !isRaftStep { console.print(planner.heading(plan)) }
     for note in logs.batch ? [] : notesOnFlags(planner.target, plan) { console.print(note) }
     let test = try PreparedTest(self, planner, original: original, console)
     var session = SimulationSession(test: test, console: console)

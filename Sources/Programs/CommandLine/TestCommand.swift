@@ -165,7 +165,7 @@ struct TestCommand: ParsableCommand {
     run.evidence.warnings = try warnings(on: options)
     let words = replayArguments(seed: options.seed)
     let (messages, history) = (directory.makeMessageWriter(), directory.makeHistoryWriter())
-    let command = ReplayCommandLine(words)
+    let command = ReplayCommandLine(ThisProgram.challenge ?? words)
     var conclusion = RunConclusion(
       run: run, checker: workload.checker, directory: .success(directory),
       output: RunOutput(console, store: store, logs: logs), store: store, facts: facts, command: command,
@@ -208,8 +208,7 @@ struct TestCommand: ParsableCommand {
 
   /// The command line with the run's seed. If a flag is given twice, the last one counts.
   private func replayArguments(seed: UInt64) -> [String] {
-    var words = ThisProgram.arguments
-    if logs.batch, let index = words.firstIndex(of: "--batch") { words.remove(at: index) }
+    var words: [String] = ThisProgram.arguments.without(ReportFlags.names, switches: ["--batch"])
     if flags.seed?.text != String(seed) {
       words.insert(contentsOf: ["--seed", "\(seed)"], at: words.firstIndex(of: "--") ?? words.endIndex)
     }

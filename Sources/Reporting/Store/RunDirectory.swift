@@ -99,11 +99,12 @@ public struct RunDirectory: Sendable {
 
   /// Writes `results.json` for a run that could not be judged, with the reason.
   public func write(withoutResultsBecause reason: String) throws(StoreError) {
-    try write(withoutResultsBecause: reason, replay: nil)
+    try write(withoutResultsBecause: reason, cause: nil, replay: nil)
   }
 
-  func write(withoutResultsBecause reason: String, replay: String?) throws(StoreError) {
+  func write(withoutResultsBecause reason: String, cause: String?, replay: String?) throws(StoreError) {
     var json: JSONObject = ["failure": .string(reason)]
+    json["cause"] = cause.map { .string($0) }
     json["replay"] = replay.map { .string($0) }
     json["valid?"] = Validity.unknown.json
     try write(JSONValue.object(json).prettyPrinted + "\n", to: "results.json")

@@ -142,8 +142,14 @@ public struct RunFiles {
 
   /// Writes why the run could not be carried out, instead of results, and the page.
   public mutating func write(failure reason: String, of recording: Recording) {
+    write(failure: reason, cause: nil, of: recording)
+  }
+
+  /// The same, with the lines on the failure's cause.
+  package mutating func write(failure: String, cause: String?, of recording: Recording) {
+    let reason: String = [failure, cause].compactMap(\.self).joined(separator: "\n")
     write { [replay] (directory) throws(StoreError) in
-      try directory.write(withoutResultsBecause: reason, replay: replay)
+      try directory.write(withoutResultsBecause: reason, cause: cause, replay: replay)
     }
     write(
       Report(recording, results: nil, failure: reason, options: run.options.json, command: command))

@@ -32,6 +32,8 @@ public struct StoredRun: Sendable {
   public let verdict: JSONValue?
   /// The command that repeats the run; nil if it was not stored.
   package let replay: String?
+  /// The lines on the cause of the failure that aborted the run; nil if none were stored.
+  package let causeOfAbort: String?
   /// The verdict of the run itself, which a check may have replaced since.
   package let originalVerdict: JSONValue?
   /// The field `reproducible` of the run's own results.
@@ -92,6 +94,7 @@ public struct StoredRun: Sendable {
     examples = Dictionary(named) { first, _ in first }
     verdict = summary?.validity?.json
     replay = original?["replay"]?.text ?? options?["replay"]?.text
+    causeOfAbort = original?["cause"]?.text
     interruption = Self.interruption(options, originalSummary)
     network = original?["net"].flatMap(NetworkStatistics.init)
     anomalies = summary?.anomalies.map(\.operations).filter { !$0.isEmpty } ?? []

@@ -4,11 +4,14 @@ package import EddyRun
 import EddyTiming
 
 extension SimulationOutcome {
-  /// - Parameter known: The entries for known failures.
-  package func verdict(known: [String] = []) -> RunVerdict {
+  /// - Parameters:
+  ///   - known: The entries for known failures.
+  ///   - abortReason: The text of an abort in reports; by default its description.
+  package func verdict(known: [String] = [], abortReason: String? = nil) -> RunVerdict {
     let abort: RunVerdict.Abort? = failure.map {
       RunVerdict.Abort(
-        signature(ofAbort: $0), reason: "\($0)", node: $0.node, isDecisive: decisiveFailure != nil)
+        signature(ofAbort: $0), reason: abortReason ?? "\($0)", node: $0.node,
+        isDecisive: decisiveFailure != nil)
     }
     let hidden = HiddenChecks(
       in: run.testRecord, nodes: plan.options.nodes, testServices: testServices, known: known)

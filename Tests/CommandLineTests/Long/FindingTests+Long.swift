@@ -44,6 +44,67 @@ extension FindingTests {
       try expectOneShortFinding(in: test.run(["simulate", "--seeds", "1..4"] + flags))
     }
 
+    /// A node that crashes after a second, as the leader of a term in which it has only its own vote.
+    private func writeUsurper() throws {
+      let node: String = """
+        import json, sys, time
+        m = json.loads(input())
+        print("role=follower term=0 vote=-", file=sys.stderr, flush=True)
+        body = {"type": "init_ok", "in_reply_to": m["body"]["msg_id"]}
+        print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
+        time.sleep(1)
+        for role in "candidate", "leader": print(f"role={role} term=1 vote={m['dest']}", file=sys.stderr, flush=True)
+        time.sleep(1)
+        {}["boom"]
+        """
+      try node.write(to: test.directory.appending(path: "node.py"), atomically: false, encoding: .utf8)
+    }
+
+    @Test func aRaftChallengeShowsAllRolesAndALaterCrash() throws {
+      try writeUsurper()
+      let lines: [String] = try test.run(["challenge", "raft-1", "--bin", "python3", "--", "node.py"])
+      expectEqual(test.values(of: "FAILED  ", in: lines).count, 2, "\(lines)")
+      expectContains(lines, "  | KeyError: 'boom'")
+      for node in ["n0", "n1", "n2"] { expectAny(lines) { $0.hasPrefix("  | \(node)  ") } }
+      expectNone(lines) { $0.hasPrefix("Testing ") || $0.hasPrefix("Replaying ") }
+    }
+
+    @Test func theReportsOfACrashHaveItsExceptionAndPlace() throws {
+      try writeUsurper()
+      let flags: String =
+        "-w echo --node-count 1 --rate 0 --junit a.xml --sarif a.sarif --bin python3 -- node.py"
+      _ = try test.run(["simulate"] + flags.components(separatedBy: " "))
+      for file in ["a.xml", "a.sarif"] {
+        for part in ["KeyError", "at node.py:9"] { try expectContains(test.text(of: file), part) }
+      }
+    }
+
+    @Test func aSweepOfACrashIsBriefAndAReplayKeepsItsCause() throws {
+      let flags: [String] = [
+        "-w", "echo", "--node-count", "2", "--time-limit", "3", "--fault", "kill n1 2..2.2", "--bin",
+        Files.example("../Tests/CommandLineTests/Nodes/crashing.py"), "--", "{dir}", "lock",
+      ]
+      let lines: [String] = try test.run(["simulate", "--seeds", "1..2", "--jobs", "1"] + flags)
+      let cause: String = try require(test.values(of: "Cause: ", in: lines).first)
+      expectNone(lines) { $0.contains("in a rerun") }
+      try expectEqual(test.values(of: "Cause: ", in: test.run(["replay"])), [cause])
+    }
+
+    @Test func aSweepWithShrinkShowsOnlyTheOriginalAndTheShrunkFailure() throws {
+      let flags: String = "simulate -w echo --node-count 1 --bin /bin/false --seeds 1..1 --shrink"
+      try expectEqual(test.values(of: "FAILED  ", in: test.run(flags.components(separatedBy: " "))).count, 2)
+    }
+
+    @Test func aSweepNamesTheSeedOfACauseIfAnotherGaveTheProof() throws {
+      let flags: String = "simulate -w echo --bin /bin/false --seeds 9,1..2 --budget 10m --jobs 1"
+      try expectContains(test.run(flags.components(separatedBy: " ")), "Replaying seed 1:")
+    }
+
+    @Test(.needsNamespaces) func aSweepWhoseServiceDoesNotStartHasACommand() throws {
+      let project = try ProjectFolder(services: "db: {command: /missing}")
+      try expectContains(project.eddy("simulate --seeds 1..2 --awaits-setup false").text, "\nreplay: eddy ")
+    }
+
     @Test(.needsNamespaces) func everyReportSelectsTheFaultOfASuiteByName() throws {
       for name in try FileManager.default.contentsOfDirectory(atPath: Files.example("Deposits")) {
         try FileManager.default.copyItem(

@@ -60,6 +60,12 @@ extension Replay {
       == outline(outcome.run.history, outcome.run.testRecord.since(outcome.run.origin))
   }
 
+  /// The user's command of the stored run; nil if the replay is another run, or only all flags were stored.
+  func storedCommand(of outcome: SimulationOutcome) -> String? {
+    let isSame: Bool = stored.options["replay"]?.text == outcome.command && matches(outcome)
+    return isSame && stored.replay != outcome.command ? stored.replay : nil
+  }
+
   /// The gap in the evidence of a replay that passes, but is another run although no input has changed. Nil for other replays.
   func gap(in outcome: SimulationOutcome, _ target: Target) -> Evidence.Item? {
     guard let inputs, inputs.interrupted == nil, !addsCommands(to: outcome.plan), outcome.passes,

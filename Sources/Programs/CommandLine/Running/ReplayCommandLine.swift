@@ -13,8 +13,8 @@ struct ReplayCommandLine {
   private(set) var expanded: String?
 
   /// - Parameter line: The command as a run has stored it.
-  init(_ words: [String], line: String? = nil) {
-    (self.words, self.line) = (words, line ?? ThisProgram.command(words))
+  init(_ words: [String], line: String? = nil, expanded: String? = nil) {
+    (self.words, self.line, self.expanded) = (words, line ?? ThisProgram.command(words), expanded)
   }
 
   /// The user's own command if it gives this run, or else the run's whole plan.

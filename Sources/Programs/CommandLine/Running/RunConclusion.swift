@@ -62,6 +62,8 @@ struct RunConclusion {
     var results: Results?
     var reason: String = ""
     var causes: [FailureExplanation] = []
+    /// The cause of an abort, without the reruns that have confirmed it.
+    var briefCause: String?
     var notes: [Diagnostic] = []
   }
 
@@ -77,6 +79,7 @@ struct RunConclusion {
     if case .aborted(let reason) = ending, run.hasRaftStates, checkedResults.brokenRaftRule != nil {
       var conclusion = self
       conclusion.notes.append(.note(.remark, "The run was aborted later: \(reason)"))
+      conclusion.output.laterAbort = outcome?.abortEvidence
       return conclusion.conclude(.finished)
     }
     output.showProgress("checking the results")
@@ -109,11 +112,18 @@ struct RunConclusion {
     didExplain(found)
     write(found, to: files)
     output.showEnd(
-      of: found, steps: nextSteps + files.lines, reproducibility: run.hasNotStarted ? nil : reproducibility,
+      of: found, steps: nextSteps + replayInRealTime(after: found) + files.lines,
+      reproducibility: run.hasNotStarted ? nil : reproducibility,
       page: files.finish(), notes: lastNotes)
 
     if case .interrupted(let signal) = ending { return ExitCode(interruptedBy: signal) }
     return found.results.map { ExitCode(RunVerdict($0)) } ?? .notCarriedOut
+  }
+
+  /// The command of a run in real time that has failed. A simulation has its own among ``nextSteps``.
+  private func replayInRealTime(after found: Explanation) -> [String] {
+    let hasFailed: Bool = found.results?.validity == .invalid || run.failure != nil && !run.hasNotStarted
+    return outcome == nil && hasFailed ? [ReplayLabel.replay.line(command.line)] : []
   }
 
   private var checkedResults: Results { outcome?.results ?? Results(of: run, checker: checker) }
@@ -144,14 +154,22 @@ struct RunConclusion {
     // A failed start has no line on reproducibility, but a preemption may be its cause.
     let remarks: [String] =
       run.hasNotStarted ? noteOnReproducibility : reproducibility?.notes.map(\.text) ?? []
-    let text: String = ([reason, recording.storm].compactMap(\.self) + remarks).joined(separator: "\n")
-    let first = Explanation(reason: text, notes: run.evidence.warnings)
+    let whole: String = ([reason, recording.storm].compactMap(\.self) + remarks).joined(separator: "\n")
+    let first = Explanation(reason: whole, notes: run.evidence.warnings)
     func explain(with reruns: (any Reruns)?) -> Explanation {
       guard let abort = outcome?.abortSignature, !run.hasNotStarted else { return first }
-      let (cause, circumstances) = recording.cause(ofAbort: abort, reruns: reruns)
-      let lines: [String] = [cause?.line].compactMap(\.self) + circumstances.flatMap(\.factLines)
       var explained: Explanation = first
-      if !lines.isEmpty { explained.causes = [(abort, lines.joined(separator: "\n"))] }
+      if let stored = exactReplay?.stored.causeOfAbort {
+        explained.causes = [(abort, stored)]
+        return explained
+      }
+      let (cause, circumstances, confirmations) = recording.cause(ofAbort: abort, reruns: reruns)
+      func text(of sentences: [String]) -> String {
+        ([cause?.line].compactMap(\.self) + sentences.flatMap(\.factLines)).joined(separator: "\n")
+      }
+      guard cause != nil || !circumstances.isEmpty else { return first }
+      explained.causes = [(abort, text(of: circumstances))]
+      explained.briefCause = text(of: circumstances.filter { !confirmations.contains($0) })
       return explained
     }
     return (first, explain)
@@ -160,8 +178,9 @@ struct RunConclusion {
   private func write(_ explanation: Explanation, to files: PendingFiles) {
     output.showProgress("writing the HTML report")
     guard var results = explanation.results else {
-      let reason: String = ([explanation.reason] + explanation.causes.map(\.text)).joined(separator: "\n")
-      return files.write { $0.write(failure: reason, of: files.recording) }
+      return files.write {
+        $0.write(failure: explanation.reason, cause: explanation.causes.first?.text, of: files.recording)
+      }
     }
     results.reproducibility = reproducibility?.json
     files.write {

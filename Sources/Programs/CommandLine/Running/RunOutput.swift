@@ -21,6 +21,8 @@ struct RunOutput {
   /// Whether it is one seed of a sweep, which prints its own table, page and verdict.
   var isOfSweep: Bool = false
   var hasPage: Bool = true
+  /// An abort after a broken Raft rule. The full form has it in a note.
+  var laterAbort: FailureEvidence?
 
   init(_ console: Console, store: String, logs: LogFlags) {
     (self.console, self.store, self.logs) = (console, store, logs)
@@ -45,6 +47,7 @@ struct RunOutput {
     }
     guard !isBrief(found) else {
       for evidence in results.failureEvidence { console.report(evidence.consoleText) }
+      if let laterAbort { console.report(laterAbort.consoleText) }
       for warning in results.warnings { console.report(warning) }
       return
     }
@@ -72,7 +75,9 @@ struct RunOutput {
       return
     }
     let notes: [String] = (ownNotes + searchNotes).flatMap { Diagnostic.note(.remark, $0).block }
-    for line in found.causes.map(\.text).uniqued().flatMap(\.causeLines) + notes { console.report(line) }
+    let brief: String? = isBrief(found) ? found.briefCause : nil
+    let causes: [String] = brief.map { [$0] } ?? found.causes.map(\.text).uniqued()
+    for line in causes.flatMap(\.causeLines) + notes { console.report(line) }
   }
 
   func showEnd(

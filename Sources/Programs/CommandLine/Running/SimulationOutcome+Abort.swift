@@ -12,13 +12,20 @@ extension SimulationOutcome {
 
   /// What shows each of its failures.
   var failureEvidence: [FailureEvidence] {
-    guard let failure = decisiveFailure, let signature = abortSignature else {
-      return results.failureEvidence
-    }
+    guard let abortEvidence else { return results.failureEvidence }
+    return results.ofInterruptedRun(because: "").failureEvidence + [abortEvidence]
+  }
+
+  /// What shows the failure that ended the run, even if a broken Raft rule came first.
+  var abortEvidence: FailureEvidence? {
+    guard let failure = run.failure, let signature = abortSignature else { return nil }
     let lines: [String] = reason(for: failure, nodeLogs: nil).split(separator: "\n").map { String($0) }
-    return results.ofInterruptedRun(because: "").failureEvidence + [
-      FailureEvidence(of: [signature], lines: lines)
-    ]
+    return FailureEvidence(of: [signature], lines: lines)
+  }
+
+  /// The verdict for JUnit and SARIF, in which an abort has its evidence. A failed start already quotes its log.
+  func reportedVerdict(known: [String] = []) -> RunVerdict {
+    verdict(known: known, abortReason: run.hasNotStarted ? nil : abortEvidence?.text)
   }
 
   private func reason(for failure: RunFailure, nodeLogs: String?) -> String {

@@ -132,14 +132,14 @@ struct SimulationSession {
     if let gap = replay?.gap(in: outcome, runner.target(of: outcome.plan)) { outcome.add(gap) }
     // A sweep and `eddy replay` need the run's own verdict. Shrinking may lose a failure, so it comes later.
     let listed: [String] = !isSweep && replay == nil ? test.knownFailures : []
-    var verdict: RunVerdict = outcome.verdict(known: listed)
+    var verdict: RunVerdict = outcome.reportedVerdict(known: listed)
     if flags.simulation.shrink {
       // Many smaller runs have the step that does not end, and each waits for the timeout.
       var session = self
       session.unshrunkWarnings = planner.warnings(on: plan)
       if trap?.reason == TrapGuard.endlessStep { runner.stepTimeout = 1 }
       outcome = try logs.timing { try session.shrink(outcome) }
-      verdict.takeChecks(of: outcome.verdict())
+      verdict.takeChecks(of: outcome.reportedVerdict())
     }
     logs.show(outcome, on: console, hasPrintedLog: printsLogAtOnce)
     var explaining: SimulationSession = self
@@ -241,19 +241,23 @@ struct SimulationSession {
     output.isOfSweep = isSweep
     if isSweep { output.detail = showsBriefly ? .onlyCauses : .full }
     if case .failure = directory { output.hasPage = false }
-    let line: ReplayCommandLine = test.commandLine(of: outcome)
+    var line: ReplayCommandLine = test.commandLine(of: outcome)
+    if let stored = replay?.storedCommand(of: outcome) {
+      line = ReplayCommandLine(line.words, line: stored, expanded: outcome.command)
+    }
     // Equal digests mean equal histories.
     let steps: [String?] = [
       ReplayLabel.replay.line(line.line), logs.verbose ? line.expanded.map { "all flags: \($0)" } : nil,
       ReplayLabel.digest.line(digest),
     ]
+    // The failed start of a sweep may depend on its seed.
+    let shownSteps: ArraySlice<String?> = steps.prefix(!outcome.run.hasNotStarted ? .max : isSweep ? 1 : 0)
     return RunConclusion(
       run: outcome.run, checker: outcome.checker, directory: directory, output: output, store: command.store,
       facts: facts, command: line, notes: test.notes(on: outcome),
       isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil, writesEDN: flags.run.edn,
       records: .inMemory(log: outcome.log, states: outcome.states), outcome: outcome,
-      nextSteps: (isSweep ? [] : planner.linesOnDefaultTarget)
-        + (outcome.run.hasNotStarted ? [] : steps.compactMap(\.self)),
+      nextSteps: (isSweep ? [] : planner.linesOnDefaultTarget) + shownSteps.compactMap(\.self),
       writeOwnFiles: writeOwnFiles, didExplain: { didExplain($0.causes) })
   }
 
@@ -294,7 +298,8 @@ struct SimulationSession {
     defer { if let signal = progress.end() { interruption.record(signal) } }
     // Standard output gets only one verdict, that of the smallest run.
     let abort: String? = outcome.decisiveFailure.map { "\(Anomaly.failureLabel)\($0)\n" }
-    if !logs.batch {
+    // A sweep has shown the failure.
+    if !logs.batch, !isSweep {
       console.print(abort ?? outcome.results.failureEvidence.map { $0.consoleText + "\n" }.joined())
     }
     if !logs.quiet { console.print("shrinking: looking for a smaller run with the same failure") }

@@ -6,6 +6,8 @@ final class FindingPrinter {
   private let console: Console
   /// The seed whose evidence was shown for each failure.
   private var shown: [FailureSignature: UInt64] = [:]
+  /// The seeds of which all evidence was shown.
+  private var shownSeeds: Set<UInt64> = []
 
   init(_ console: Console) { self.console = console }
 
@@ -17,7 +19,11 @@ final class FindingPrinter {
       for signature in new { shown[signature] = finding.seed }
       console.report(evidence.consoleText)
     }
+    let isWhole: Bool = finding.evidence.allSatisfy {
+      $0.signatures.contains { shown[$0.finding] == finding.seed }
+    }
+    if isWhole, !finding.evidence.isEmpty { shownSeeds.insert(finding.seed) }
   }
 
-  func hasShown(_ seed: UInt64) -> Bool { shown.values.contains(seed) }
+  func hasShown(_ seed: UInt64) -> Bool { shownSeeds.contains(seed) }
 }

@@ -72,7 +72,8 @@ extension SimulationSession {
         throw ExitCode(ofSweep: conclusion.verdict, isComplete: sweep.isComplete)
       }
       let headings: [String] = conclusion.report.headings(of: replayed)
-      let isAnnounced: Bool = showsBriefly && (printer.hasShown(replayed) || !headings.isEmpty)
+      // The evidence above may be that of a seed that has failed earlier in the same way.
+      let isAnnounced: Bool = showsBriefly && printer.hasShown(replayed)
       console.report("")
       for line in headings + (isAnnounced ? [] : ["Replaying seed \(replayed):"]) { console.report(line) }
       shownSeed = replayed

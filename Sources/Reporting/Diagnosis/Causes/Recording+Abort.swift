@@ -6,12 +6,13 @@ extension Recording {
   /// What has brought about the failure that aborted the run, such as the crash of a node.
   ///
   /// - Parameter reruns: Without them there is no cause, and the circumstances are all troubles of the node's disk.
-  /// - Returns: The cause, and sentences on the evidence. A sentence may have further, indented lines.
+  /// - Returns: The cause, sentences on the evidence, and those of them that only tell how reruns have confirmed the cause.
+  ///   A sentence may have further, indented lines.
   package func cause(ofAbort signature: FailureSignature, reruns: (any Reruns)?) -> (
-    cause: FailureCause?, circumstances: [String]
+    cause: FailureCause?, circumstances: [String], confirmations: [String]
   ) {
     let output = OutputHints(failure: "", logs: logs)
-    guard let reruns, let abortTime else { return (nil, diskTroubles(in: disks, output)) }
+    guard let reruns, let abortTime else { return (nil, diskTroubles(in: disks, output), []) }
     let search = CauseSearch(
       faults: history.faults, reruns: reruns, signature: signature, originals: [signature])
     // Each rerun could exhaust the same resource.
@@ -22,14 +23,16 @@ extension Recording {
     var cause: FailureCause? = finding?.cause
     var circumstances: [String] = finding?.periods ?? []
     circumstances += (isOfFile ? finding?.disk?.sentences ?? [] : []) + diskTroubles(in: unexplained, output)
-    circumstances += (finding?.disk?.findings ?? []) + (finding?.sentences ?? [])
+    let onReruns: [String] = (finding?.disk?.findings ?? []) + (finding?.sentences ?? [])
+    circumstances += onReruns
     // The delays of the whole run may be all that reruns can pin down.
     if !search.hasOccurred(in: { $0.delaySites != nil }),
       let race = ThreadRace(search, in: RunVariant(ofFaults: history.faults.count))
     {
       if cause == nil { cause = race.cause } else { circumstances.append(race.cause.sentence) }
     }
-    return (cause, circumstances)
+    // A quote shows another failure.
+    return (cause, circumstances, cause?.isConfirmed == true ? onReruns.filter { !$0.contains("\n") } : [])
   }
 
   private func diskTroubles(in record: DiskRecord, _ output: OutputHints) -> [String] {

@@ -113,7 +113,6 @@ struct RaftChallenge {
 
   /// Replays a failing seed as a stored run, which prints its explanation. Returns the exit code.
   private func explain(_ seed: UInt64, of sweep: ScheduleSweep, in step: RaftStep) throws -> ExitCode {
-    console.report("\nReplaying seed \(seed) of \(sweep.schedule.name):\n")
     var code = ExitCode(1)
     let words: [String] = sweep.command(for: seed, flags: command.storeFlags + command.verboseFlags)
     let own: [String] = challengeWords(
