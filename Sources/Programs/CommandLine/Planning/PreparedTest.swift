@@ -124,9 +124,9 @@ extension PreparedTest {
 
   func commandLine(of outcome: SimulationOutcome) -> ReplayCommandLine {
     let seed: UInt64 = outcome.plan.options.seed
-    return ReplayCommandLine(
-      of: outcome, isOwnPlan: outcome.plan == (try? planner.plan(seed: seed)),
-      fault: seeds.faultName(of: seed))
+    // A suite adds its scene to the plan of the flags.
+    let isOwnPlan: Bool = flags.project.suite != nil || outcome.plan == (try? planner.plan(seed: seed))
+    return ReplayCommandLine(of: outcome, isOwnPlan: isOwnPlan, fault: seeds.faultName(of: seed))
   }
 
   /// The settings of a run that may be shown and stored. Begins its progress line.

@@ -137,8 +137,10 @@ extension ServiceCauses {
           """
     }
     if let call = stale.first, call.key.service == "seq-kv" {
-      account.sentences.append(
-        "To read the latest value, have \(call.node) write a new value before the read.")
+      let advice: String = "To read the latest value, have \(call.node) write a new value before the read."
+      // A sweep prints only the headline.
+      account.sentences.append(advice)
+      account.headline = account.headline.map { "\($0) \(advice)" }
     }
     return account
   }
