@@ -15,10 +15,9 @@ import Testing
 @Suite(.threaded) struct LongEntryTests {
   /// n2 has just restarted, and lacks long values and then a short one. All other nodes have them.
   func begin(
-    length: Int, count: Int = 1, nodes: Int = 3, kilobits: Int, latency: Double = 5,
-    handler: @escaping () -> any Handler = { TxnRegister() }
+    length: Int, count: Int = 1, nodes: Int = 3, kilobits: Int, latency: Double = 5
   ) -> Simulation {
-    let cluster = Simulation(nodes: nodes, seed: 1, latency: Latency(mean: latency), handler: handler)
+    let cluster = Simulation(nodes: nodes, seed: 1, latency: Latency(mean: latency)) { TxnRegister() }
     cluster.advance(by: .seconds(3))
     cluster.kill(2)
     for key in 0..<count {
@@ -71,21 +70,34 @@ import Testing
     expectAny(traffic) { $0.source == "n1" && $0.line.count > 4000 }
   }
 
-  /// The link from n0 to n2 loses long lines.
+  /// The link from one node to the hub loses long lines.
   private final class BehindSmallLink: Handler {
     private let register = TxnRegister()
+    private let sender: String
+
+    init(from sender: String) { self.sender = sender }
 
     func start(on node: Node) { register.start(on: node) }
 
     func receive(_ message: Message, on node: Node) throws(RPCError) {
-      if message.source == "n0", message.destination == "n2", message.lineLength > 1400 { return }
+      if message.source == sender, message.destination == "n0", message.lineLength > 1400 { return }
       try register.receive(message, on: node)
     }
   }
 
-  @Test func `a sender whose entries never arrive is replaced although it echoes`() throws {
-    let cluster = begin(length: 500, count: 200, kilobits: 1_000_000) { BehindSmallLink() }
-    try expectAtMost(wait(cluster), .seconds(6))
+  @Test(arguments: ["n1", "n2"])
+  func `a sender whose entries never arrive is replaced although it echoes`(sender: String) throws {
+    let cluster = Simulation(nodes: 3, seed: 1, latency: Latency(mean: 5)) { BehindSmallLink(from: sender) }
+    cluster.advance(by: .seconds(3))
+    cluster.kill(0)
+    for key in 0..<200 {
+      cluster.post("n1", "txn", ["txn": [["w", JSONValue(key), longValue(0, length: 500)]]])
+    }
+    cluster.post("n1", "txn", ["txn": [["w", "short", 1]]])
+    cluster.advance(by: .seconds(5))
+    cluster.restart(0)
+    cluster.advance(by: .seconds(6))
+    try expectEqual(cluster.request("n0", "txn", ["txn": [["r", "short", nil]]])["txn"]?[0]?[2], 1)
   }
 
   /// - Parameter time: The milliseconds from the restart to the partition.

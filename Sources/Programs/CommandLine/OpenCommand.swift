@@ -34,7 +34,7 @@ struct OpenCommand: ParsableCommand {
 
   /// The page of the latest `eddy check` of a workload that has no runs.
   private var checkPage: String? {
-    guard let name, (try? RunName.directory(of: name, in: store)) == nil,
+    guard let name, !name.isEmpty, (try? RunName.directory(of: name, in: store)) == nil,
       let latest = try? FileSystem.entries(of: "\(store)/\(name)").max()
     else { return nil }
     return Paths.real("\(store)/\(name)/\(latest)/index.html")

@@ -8,7 +8,7 @@ enum QuotedAssertion {
   /// The text ends with its opening brace.
   case opened
   case unreadable
-  /// It cannot be read, but its condition is true or a placeholder, as in a script that the shell traces.
+  /// It cannot be read, but its condition is true or not yet filled in, as in a script that the shell traces.
   case harmless
 
   private static let key: [UInt8] = Array(#""antithesis_assert""#.utf8)
