@@ -24,9 +24,8 @@ import Testing
     for step in 0..<60 {
       let now: Instant = Instant.zero + Duration.milliseconds(500 * step)
       while let next = injector.nextDeadline, next <= now { directives += injector.step(at: next) }
-      for trap in injector.callTraps where trap.period.contains(now) {
-        let call = TrappedCall(trap.owner, node: trap.node, thread: 1, text: "unlink /log")
-        injector.take(call, leader: nil, at: now)
+      for trap in injector.callTraps() where trap.period.contains(now) {
+        injector.take("unlink /log", for: trap.owner, on: trap.node, leader: nil, at: now)
         directives += injector.table.takeDirectives()
       }
     }
@@ -67,10 +66,9 @@ import Testing
       options.seed = seed
       var injector = FaultInjector(options)
       injector.step(at: .zero)
-      let first = try require(injector.callTraps.first)
-      let call = TrappedCall(first.owner, node: first.node, thread: 1, text: "unlink /log")
-      injector.take(call, leader: nil, at: .zero)
-      guard let next = injector.callTraps.first else { continue }
+      let first = try require(injector.callTraps().first)
+      injector.take("unlink /log", for: first.owner, on: first.node, leader: nil, at: .zero)
+      guard let next = injector.callTraps().first else { continue }
       let restart: Instant? = injector.table.rows.first?.due
       expectEqual(next.node, first.node)
       expectEqual(next.period.lowerBound, restart)

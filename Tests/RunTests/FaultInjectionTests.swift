@@ -21,14 +21,14 @@ import Testing
       for directive in directives {
         switch directive {
         case .setPartition(let partition): self.partition = partition
-        case .setShare(.lost, let probability): loss = probability
+        case .setShare(.lost, let shares): loss = shares.all
         case .setShare(.late, _), .setLateness, .setHeld, .setSlowDNS, .release, .order(.terminate, _),
           .order(.wipe, _):
           Issue.record("unexpected \(directive)")
         case .setShare(.reset, _), .setShare(.split, _), .setShare(.closed, _), .setShare(.cut, _),
           .order(.recreate, _), .countEffects:
           Issue.record("unexpected \(directive)")
-        case .setShare(.duplicated, let probability): duplication = probability
+        case .setShare(.duplicated, let shares): duplication = shares.all
         case .order(.kill, let node), .order(.cutPower, let node): expectTrue(down.insert(node).inserted)
         case .order(.start, let node): expectNotNil(down.remove(node))
         case .order(.pause, let node): expectTrue(paused.insert(node).inserted)

@@ -62,10 +62,10 @@ import Testing
     for (index, name) in ["n0", "n1"].enumerated() {
       table.admit(FaultRecord(.hold, victims: [name]), from: .script(index), at: .zero)
     }
-    table.credit(.held(node: 1), at: .zero)
-    table.credit(.fate(.lost), at: .zero)
+    table.credit(.held(NodeLink(from: 2, to: 1)), at: .zero)
+    table.credit(.fate(.lost, on: nil), at: .zero)
     table.end(at: .zero) { _ in true }
-    table.credit(.held(node: 0), at: .zero)
+    table.credit(.held(NodeLink(from: 2, to: 0)), at: .zero)
     expectEqual(table.rows.map(\.effectCount), [0, 1])
   }
 }

@@ -34,7 +34,7 @@ import Testing
     (
       "burn n0 1..2",
       "\"burn\" in \"burn n0 1..2\" is not a fault. Use one of partition, kill, pause, loss, duplicate, "
-        + "power-loss, stop, wipe, stall, reset, split, recreate, close, cut, dns, late or hold"
+        + "power-loss, stop, wipe, stall, reset, split, recreate, close, cut, dns, late, hold, fail or full"
     ),
     ("partition n0|n1", "has no time"), ("kill n1 2", "has no time"),
     ("partition n0,n1 2..5", "\"n0,n1\" is only one group"), ("partition 2..5", "a node name is missing"),

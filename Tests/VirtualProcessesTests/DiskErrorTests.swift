@@ -12,13 +12,11 @@ import Testing
 extension ProgramTests {
   /// Syncs that fail, disks that are full, and programs that write much.
   @Suite(.needs("/usr/bin/python3")) struct DiskErrorTests {
-    private let failing = DiskConditions(fails: true, isStrict: false)
-
-    /// Lets so much time pass that the next sync fails.
+    /// A run whose next sync fails.
     private func failingRun() throws -> DiskRun {
       let run = try DiskRun(
-        failing, setup: "put('a', b'o' * 4096 + b'old'); f = open('a', O_RDWR); g = open('a', O_RDWR)")
-      run.program.wait(.seconds(11))
+        setup: "put('a', b'o' * 4096 + b'old'); f = open('a', O_RDWR); g = open('a', O_RDWR)")
+      run.inject(.fail, at: .syncs)
       return run
     }
 
@@ -68,22 +66,33 @@ extension ProgramTests {
       expectEqual(run.program.failure, .crashed(status: "exit status 1"))
     }
 
+    @Test(arguments: [
+      "write, f, b'n'", "ftruncate, f, 0", "rename, 'a', 'b'", "unlink, 'a'", "mkdir, 'd'", "fsync, f",
+      "flush, '.'",
+    ])
+    func anyCallCanFailWithoutAnEffect(call: String) throws {
+      let run = try DiskRun(setup: "put('a', b'old'); f = open('a', O_RDWR)")
+      run.inject(.fail, at: call.hasPrefix("flush") ? .syncs : .touches)
+      expectEqual(run.run("print(result(\(call)))"), ["EIO"])
+      expectEqual(run.tree, "a=old")
+    }
+
     @Test func aFullDiskTakesOnlyWhatHasItsBlocks() throws {
       let run = try DiskRun(
-        DiskConditions(faults: [.full]),
         setup:
           "put('a', b'o' * 100); f = open('a', O_RDWR); g = open('b', O_RDWR | O_CREAT); posix_fallocate(g, 0, 9000)"
       )
+      run.inject(.fillDisk(until: run.program.now + .seconds(1)), at: .allocates)
       let results = run.run(
         """
-        while result(mkdir, 'd') is None: rmdir('d'); time.sleep(0.01)
+        print(result(pwrite, f, b'n', 0), result(mkdir, 'd'))
         print(result(pwrite, f, b'n' * 5000, 100), result(pwrite, f, b'n', 4096), result(pwrite, f, b'n', 0))
         print(result(write, g, b'n' * 9000), result(posix_fallocate, g, 0, 20000), result(put, 'c', b''))
         time.sleep(2)
-        while result(pwrite, f, b'n', 4096) != 1: time.sleep(0.1)
+        pwrite(f, b'n', 4096)
         print(fstat(f).st_size)
         """, for: .seconds(30))
-      expectEqual(results, ["3996 ENOSPC 1", "9000 ENOSPC None", "4097"])
+      expectEqual(results, ["1 ENOSPC", "3996 ENOSPC 1", "9000 ENOSPC None", "4097"])
       expectAny(run.events) { if case .full = $0.kind { true } else { false } }
     }
 

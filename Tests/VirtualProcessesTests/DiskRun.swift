@@ -1,9 +1,10 @@
 import EddyHistory
-import EddyRun
 import EddyTiming
 import EddyVirtualProcesses
 import Foundation
 import TestPaths
+
+@testable import EddyRun
 
 /// Python on a node with a simulated disk. It carries out each line that it gets, in its directory.
 final class DiskRun {
@@ -35,6 +36,7 @@ final class DiskRun {
   let program: ProgramRun
   private(set) var events: [DiskEvent] = []
   private(set) var hasGivenUp = false
+  private var outcome: CallOutcome?
 
   /// - Parameter setup: What it does before operations begin.
   init(_ conditions: DiskConditions = DiskConditions(), seed: UInt64 = 1, setup: String = "") throws {
@@ -44,6 +46,7 @@ final class DiskRun {
       disks: (conditions, folder))
     program.host.observeDisks(
       events: { [unowned self] in events.append($0) }, gaveUp: { [unowned self] _ in hasGivenUp = true })
+    program.host.observeCalls { [unowned self] _, _, _, _ in outcome.take() }
     run(setup)
     program.host.beginDiskFaults()
   }
@@ -60,6 +63,16 @@ final class DiskRun {
     program.send(statements.utf8.map { String(format: "%02x", $0) }.joined())
     program.wait(time)
     return program.lines.dropFirst(count).filter { $0 != "ready" }
+  }
+
+  /// Decides the next call that makes a use of the disk.
+  func inject(_ outcome: CallOutcome, at use: DiskUse) {
+    self.outcome = outcome
+    let lottery = CallTrap.Lottery(chance: 0, seed: 0, disk: use, deadline: .zero)
+    let period: Range<Instant> = .zero..<Instant(nanoseconds: .max)
+    program.host.setCallTraps([
+      CallTrap(.rule(0), node: 0, period: period, .random(lottery), stopsBefore: true)
+    ])
   }
 
   func order(_ orders: NodeOrder...) {

@@ -11,12 +11,14 @@ extension ProgramTests {
       let run = ProgramRun("/bin/sh", ["-c", "echo one; echo two; read line"])
       let end: Instant = Instant.zero + Duration.seconds(2)
       var calls: [String] = []
-      run.host.observeCalls { call, _ in
+      run.host.observeCalls { call, _, _, _ in
         calls.append(call.text)
-        return end
+        return .stall(until: end)
       }
       run.host.setCallTraps([
-        CallTrap(.rule(0), node: 0, period: Instant.zero..<end, .every(.send), isForStall: isForStall)
+        CallTrap(
+          .rule(0), node: 0, period: Instant.zero..<end, .matching(CallSite(NamedCall(.send))),
+          stopsBefore: isForStall)
       ])
       run.wait(.seconds(1))
       let printed: [String] = isForStall ? [] : ["one"]

@@ -127,6 +127,9 @@ final class SimulateCommand: ParsableCommand {
       ("--findings", simulationFlags.findings != nil), ("--junit", reports.junit != nil),
       ("--sarif", reports.sarif != nil),
     ]
+    if projectFlags.listFaults, projectFlags.suite == nil, !simulationFlags.swarm {
+      throw ValidationError("--list-faults requires --suite or --swarm")
+    }
     if projectFlags.listFaults, let flag = ofTrials.first(where: { $0.isGiven }) {
       throw ValidationError("--list-faults tries no fault, so it takes no \(flag.name)")
     }
@@ -184,7 +187,9 @@ final class SimulateCommand: ParsableCommand {
     do {
       let session = try prepare(console)
       if let warning = flags.simulation.seeds?.warning, !logs.batch { console.print(warning) }
-      if flags.project.listFaults { return try session.listFaults() }
+      if flags.project.listFaults {
+        return try flags.simulation.swarm ? session.listSites() : session.listFaults()
+      }
       if logs.batch, let list = flags.simulation.seeds {
         throw try SeedBatch(test: session.test, plans: keptPlan).run(list.seeds.bounds)
       }

@@ -9,6 +9,7 @@ import EddyWire
 ///     {"type":"sync","time":5000000,"node":0,"file":"wal","start":4000000,"outcome":"done"}
 ///     {"type":"full","time":6000000,"node":0,"until":8000000}
 ///     {"type":"loss","time":9000000,"node":0,"omitted":0,"changes":[{"kind":"write","cause":"unsynced", …}]}
+///     {"type":"crash","time":9000000,"node":0,"calls":["write of wal"],"next":"fsync of wal","setup":false}
 ///
 /// A sync's `outcome` is `done`, `failed`, or `cut` by a power loss. Its `file` is empty for all files, and ends with `/`
 /// for a directory. If syncs were left out, the first line has the time of the last in `last-dropped-sync`.
@@ -53,7 +54,13 @@ struct DiskFile {
       }
       kind = try .loss(
         changes.map { try LineFields(json: $0).change() }, omitted: line.count("omitted", below: 1 << 40))
-    default: throw LineFields.Wrong("type", "disks, sync, full or loss")
+    case "crash":
+      guard let calls = line.json["calls"]?.strings else {
+        throw LineFields.Wrong("calls", "a list of strings")
+      }
+      kind = .crash(
+        LastCalls(made: calls, next: line.json["next"]?.text, isInSetup: line.json["setup"] == true))
+    default: throw LineFields.Wrong("type", "disks, sync, full, loss or crash")
     }
     record.append(try DiskEvent(node: line.count("node", below: nodes), time: line.time("time"), kind))
   }
@@ -95,6 +102,10 @@ extension DiskFile {
     case .full(let end): line("full", ("until", json(end)))
     case .loss(let changes, let omitted):
       line("loss", ("omitted", .integer(omitted)), ("changes", .array(changes.map(json))))
+    case .crash(let calls):
+      line(
+        "crash", ("calls", JSONValue(strings: calls.made)), ("next", calls.next.map { .string($0) } ?? .null),
+        ("setup", .bool(calls.isInSetup)))
     }
   }
 

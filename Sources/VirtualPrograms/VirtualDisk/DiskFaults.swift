@@ -2,12 +2,8 @@ import EddyRun
 import EddyTiming
 import EddyWire
 
-/// Draws how long the syncs of a program's disk take, which fail, and when the disk is full.
-///
-/// Errors come at drawn times, and not with a probability for each call: programs differ a thousandfold in how often they write.
+/// Draws how long the syncs of a program's disk take, and holds the errors that the run has placed at calls.
 struct DiskFaults {
-  private static let longestGap = Duration.seconds(10)
-
   let conditions: DiskConditions
   private var random: SeededGenerator
   /// Whether operations have begun. Before, syncs take no time.
@@ -15,22 +11,19 @@ struct DiskFaults {
   private var hasEnded = false
   /// Whether the program has not yet answered its `init`. An error then would end the run.
   var isStarting = true
-  private var nextFailure = Instant.zero
-  private var fullPeriod = Instant.zero..<Instant.zero
+  /// The threads whose next calls fail.
+  var failingThreads: Set<Int32> = []
+  var endOfFullness: Instant = .zero
 
   init(_ conditions: DiskConditions, _ random: SeededGenerator) {
     (self.conditions, self.random) = (conditions, random)
   }
 
-  mutating func begin(at now: Instant) {
-    (hasBegun, hasEnded) = (true, false)
-    nextFailure = now + draw(upTo: Self.longestGap)
-    fullPeriod = now..<now
-  }
+  mutating func begin() { (hasBegun, hasEnded) = (true, false) }
 
-  mutating func end() { hasEnded = true }
+  mutating func end() { (hasEnded, endOfFullness) = (true, .zero) }
 
-  private var mayErr: Bool { hasBegun && !hasEnded && !isStarting }
+  var mayErr: Bool { hasBegun && !hasEnded && !isStarting }
 
   private mutating func draw(upTo longest: Duration) -> Duration {
     .nanoseconds(1 + random.below(longest.nanoseconds))
@@ -42,22 +35,5 @@ struct DiskFaults {
     let isSlow = conditions.faults.contains(.slow) && random.chance(DiskConditions.slowness.probability)
     return (conditions.latency / 2 + draw(upTo: conditions.latency))
       * (isSlow && !hasEnded ? DiskConditions.slowness.factor : 1)
-  }
-
-  /// Whether a sync fails that begins now and has data to write.
-  mutating func failsSync(at now: Instant) -> Bool {
-    guard conditions.syncsFail, mayErr, now >= nextFailure else { return false }
-    nextFailure = now + draw(upTo: Self.longestGap)
-    return true
-  }
-
-  /// The time until which the disk is full; nil if it is not.
-  mutating func endOfFullness(at now: Instant) -> Instant? {
-    guard conditions.faults.contains(.full), mayErr else { return nil }
-    while now >= fullPeriod.upperBound {
-      let start = fullPeriod.upperBound + draw(upTo: Self.longestGap)
-      fullPeriod = start..<start + draw(upTo: DiskConditions.longestFullness)
-    }
-    return fullPeriod.contains(now) ? fullPeriod.upperBound : nil
   }
 }

@@ -1,11 +1,19 @@
 import CEddyVirtualProcess
 import EddyProcess
+package import EddyRun
 package import EddyVirtualKernel
 
 extension ProgramDisk {
   /// Decides a call that the kernel model has passed through.
   package func decide(_ call: Syscall, by thread: VirtualThread, on host: any DiskHost) -> Decision {
-    DiskSyscall(call: call, disk: self, host: host, thread: thread).decide()
+    let mustFail: Bool = faults.failingThreads.remove(thread.id) != nil
+    return DiskSyscall(call: call, disk: self, host: host, thread: thread, mustFail: mustFail).decide()
+  }
+
+  /// What a call would do. This changes nothing.
+  package func use(by call: Syscall, of thread: VirtualThread, on host: any DiskHost) -> DiskUse {
+    let use: DiskUse = DiskSyscall(call: call, disk: self, host: host, thread: thread).use
+    return faults.mayErr ? use.union(.mayFail) : use
   }
 
   /// Takes the result of a call that the disk has observed or rewritten. The call may still be delayed, and may fail.
@@ -18,11 +26,17 @@ struct DiskSyscall {
   let disk: ProgramDisk
   let host: any DiskHost
   let thread: VirtualThread
+  var mustFail: Bool = false
 
   func decide() -> Decision {
     guard let fileCall = FileCall(call, host, thread.process) else { return .passThrough }
     disk.concludeWrite()
     disk.noticeClosings()
+    // A sync that fails has an effect on its pages. Any other call has none.
+    if mustFail, !use.contains(.syncs) {
+      disk.lastError = disk.now
+      return .fail(.EIO)
+    }
     switch fileCall {
     case .write(let write):
       return self.write(write, mayBeShort: call.number == .write || call.number == .pwrite64)
@@ -41,13 +55,36 @@ struct DiskSyscall {
     case .changeEntries(let paths, let kind): return change(paths.map { path($0) }, kind)
     case .sync(let fd, let number): return sync(fd, number)
     case .msync(let address, let count):
-      // Only the inode is compared, because /proc/PID/maps shows another device for an overlay.
-      guard let location = host.sharedLocation(of: address, of: thread.process),
-        let file = disk.mapped.first(where: { $0.status.inode == location.inode })
-      else { return .passThrough }
-      return disk.sync(
-        file, pages: (Int(location.offset)..<Int(location.offset) + count).pages, isForData: true
-      ).decision()
+      guard let (file, offset) = mappedFile(at: address) else { return .passThrough }
+      return disk.sync(file, pages: (offset..<offset + count).pages, isForData: true, mustFail: mustFail)
+        .decision()
+    }
+  }
+
+  var use: DiskUse {
+    switch FileCall(call, host, thread.process) {
+    case .write(let write):
+      guard let target = target(of: write) else { return [] }
+      // The last write may have taken the blocks.
+      disk.concludeWrite()
+      let allocates: Bool = disk.unreserved(target.range, in: target.file) != nil
+      return [.touches, allocates ? .allocates : [], target.flags.syncsData ? .syncs : []]
+    case .fallocate(let fd, let mode, let range):
+      guard let (file, _) = file(at: holder(fd).path) else { return [] }
+      return !mode.punchesHole && disk.unreserved(range, in: file) != nil ? [.touches, .allocates] : .touches
+    case .sync(let fd?, let number):
+      guard let status = host.status(of: fd, in: thread.process), disk.tree[status.id] != nil else {
+        return []
+      }
+      return number == .syncfs ? .touches : [.touches, .syncs]
+    case .msync(let address, _): return mappedFile(at: address) == nil ? [] : [.touches, .syncs]
+    case .ftruncate(let fd, _), .mmap(let fd): return file(at: holder(fd).path) == nil ? [] : .touches
+    case .mkdir(let name):
+      guard let path = path(name), place(of: path) != nil else { return [] }
+      return FileStatus(path) == nil ? [.touches, .allocates] : .touches
+    case .open(let name, _), .truncate(let name, _): return place(of: path(name)) == nil ? [] : .touches
+    case .changeEntries(let names, _): return names.contains { place(of: path($0)) != nil } ? .touches : []
+    case .sync(nil, _), nil: return []
     }
   }
 
@@ -74,6 +111,32 @@ extension DiskSyscall {
       let file = disk.tree[status.id]
     else { return nil }
     return (file, Int(status.size))
+  }
+
+  private func mappedFile(at address: UInt64) -> (Inode, offset: Int)? {
+    // Only the inode is compared, because /proc/PID/maps shows another device for an overlay.
+    guard let location = host.sharedLocation(of: address, of: thread.process),
+      let file = disk.mapped.first(where: { $0.status.inode == location.inode })
+    else { return nil }
+    return (file, Int(location.offset))
+  }
+
+  /// The part of a file of the disk that a write changes, and the size that the file has.
+  private func target(of write: FileCall.Write) -> (
+    file: Inode, range: Range<Int>, size: Int, flags: FileCall.OpenFlags
+  )? {
+    var position: Int64 = 0
+    let found = host.withDuplicate(of: write.fd, in: thread.process) {
+      duplicate -> (Inode, Int, FileCall.OpenFlags)? in
+      guard let status = FileStatus(of: duplicate), status.isRegular, let file = disk.tree[status.id] else {
+        return nil
+      }
+      return (file, status.size, FileCall.OpenFlags(eddy_disk_position(duplicate, &position) | write.flags))
+    }
+    guard case (let file, let size, let flags)?? = found, write.count > 0, position >= 0, flags.isWritable
+    else { return nil }
+    let start = flags.appends ? size : write.offset ?? Int(position)
+    return (file, start..<start + write.count, size, flags)
   }
 
   /// The path by which this process reaches what the program names.
@@ -105,19 +168,8 @@ extension DiskSyscall {
 
 extension DiskSyscall {
   private func write(_ write: FileCall.Write, mayBeShort: Bool) -> Decision {
-    var position: Int64 = 0
-    let found = host.withDuplicate(of: write.fd, in: thread.process) {
-      duplicate -> (Inode, Int, FileCall.OpenFlags)? in
-      guard let status = FileStatus(of: duplicate), status.isRegular, let file = disk.tree[status.id] else {
-        return nil
-      }
-      return (file, status.size, FileCall.OpenFlags(eddy_disk_position(duplicate, &position) | write.flags))
-    }
-    guard case (let file, let size, let flags)?? = found, write.count > 0, position >= 0, flags.isWritable
-    else {
-      return .passThrough
-    }
-    let start = flags.appends ? size : write.offset ?? Int(position)
+    guard let (file, range, size, flags) = target(of: write) else { return .passThrough }
+    let start: Int = range.lowerBound
     let room = disk.room(for: start..<start + write.count, in: file)
     if let room, room == 0 || !mayBeShort { return .fail(.ENOSPC) }
     let holder = holder(write.fd)
@@ -138,7 +190,8 @@ extension DiskSyscall {
       record(count)
       guard flags.syncsData else { return .passThrough }
       return disk.sync(
-        file, pages: (start..<start + count).pages, isForData: !flags.syncsMetadata, by: holder
+        file, pages: (start..<start + count).pages, isForData: !flags.syncsMetadata, by: holder,
+        mustFail: mustFail
       ).decision(result: count)
     }
     return room.map { .rewrite(call.shortened(to: $0)) } ?? .observe
@@ -211,8 +264,11 @@ extension DiskSyscall {
       if status.isRegular { noteSyncElsewhere(by: holder(descriptor)) }
       return .emulate(0)
     }
-    return disk.sync(number == .syncfs ? nil : inode, isForData: number == .fdatasync, by: holder(descriptor))
-      .decision()
+    return disk.sync(
+      number == .syncfs ? nil : inode, isForData: number == .fdatasync, by: holder(descriptor),
+      mustFail: mustFail
+    )
+    .decision()
   }
 
   /// Says once that a service keeps data where its disk is not. Locks and temporary files are no such data.

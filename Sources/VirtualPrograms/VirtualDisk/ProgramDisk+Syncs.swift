@@ -38,9 +38,10 @@ extension ProgramDisk {
   /// - Parameters:
   ///   - isForData: Whether it leaves out what is not needed to read the data, as fdatasync(2) does.
   ///   - holder: The descriptor by which it is asked for.
+  ///   - mustFail: Whether it gets an error, even if it has nothing to write.
   func sync(
     _ inode: Inode?, pages: Range<Int> = .everything, isForData: Bool = false,
-    by holder: OpenDescriptor? = nil
+    by holder: OpenDescriptor? = nil, mustFail: Bool = false
   )
     -> Wait
   {
@@ -58,7 +59,10 @@ extension ProgramDisk {
         !journal.isStrict
         && (needsJournal || (isForAll ? inode.stamp?.number ?? inode.birth : inode.birth) > journal.committed)
       hasWork = sync.commits || needsJournal || hasWrites || !inode.direntChanges.isEmpty
-      sync.fails = hasWrites && fails(inode)
+      // Syncs of a file that run together write the same pages, and so have the same fate.
+      sync.fails =
+        mustFail || hasWrites && syncs.first { $0.inode == nil || $0.inode === inode }?.fails == true
+      if mustFail { journal.writeOld(at: now) }
       hasEarlierError = inode.uninformed.contains { $0 == holder }
       inode.uninformed.removeAll { $0 == holder }
       if sync.fails { inode.uninformed = holders(of: inode).filter { holder != nil && $0 != holder } }
@@ -68,18 +72,10 @@ extension ProgramDisk {
     sync.end = now + wait.time
     if wait.time > .zero {
       syncs.insert(sync, at: syncs.firstIndex { $0.end > sync.end } ?? syncs.count)
-    } else if hasWork {
+    } else if hasWork || sync.fails {
       finish(sync)
     }
     return wait
-  }
-
-  /// Syncs of a file that run together write the same pages, and so have the same fate.
-  private func fails(_ file: Inode) -> Bool {
-    if let other = syncs.first(where: { $0.inode == nil || $0.inode === file }) { return other.fails }
-    guard faults.failsSync(at: now) else { return false }
-    journal.writeOld(at: now)
-    return true
   }
 
   func finish(_ sync: Sync) {
@@ -95,6 +91,7 @@ extension ProgramDisk {
 
   /// A sync that fails commits nothing. The size of the file waits for the next commit.
   private func fail(_ sync: Sync, of file: Inode) {
+    guard !file.status.isDirectory else { return }
     file.data.fail(upTo: sync.number, in: sync.pages)
     let size = file.data.size()
     if size > file.data.sizeOnDisk { noteResizing(of: file, to: size) }
@@ -106,11 +103,15 @@ extension ProgramDisk {
     owner.report(now, .sync(file: file ?? "", start: sync.start, outcome: outcome))
   }
 
+  /// The first part of a range of a file that needs new blocks.
+  func unreserved(_ range: Range<Int>, in file: Inode?) -> Range<Int>? {
+    RangeSet(range).subtracting(file?.data.reserved ?? RangeSet()).ranges.first
+  }
+
   /// The number of bytes at the beginning of a part of a file that have room on the disk; nil if all have.
   func room(for range: Range<Int>, in file: Inode?) -> Int? {
-    guard let end = faults.endOfFullness(at: now),
-      let lacking = RangeSet(range).subtracting(file?.data.reserved ?? RangeSet()).ranges.first
-    else { return nil }
+    let end: Instant = faults.endOfFullness
+    guard faults.mayErr, now < end, let lacking = unreserved(range, in: file) else { return nil }
     if reportedFullness != end { owner.report(now, .full(until: end)) }
     reportedFullness = end
     lastError = now

@@ -187,7 +187,7 @@ extension ProgramDisk {
     tree.open()
     if firstStart == nil { firstStart = now }
     lastError = nil
-    faults.isStarting = true
+    (faults.isStarting, faults.failingThreads) = (true, [])
   }
 
   /// From now on, syncs take time and may fail. The first call begins the test, so what the node has set up becomes durable.
@@ -196,10 +196,14 @@ extension ProgramDisk {
   package func beginFaults() {
     scan()
     if !faults.hasBegun, tree.service == nil || firstStart != now { journal.writeAll(upTo: journal.last) }
-    faults.begin(at: now)
+    faults.begin()
   }
 
   package func endFaults() { faults.end() }
+
+  package func failNextCall(of thread: Int32) { faults.failingThreads.insert(thread) }
+
+  package func fill(until end: Instant) { faults.endOfFullness = max(faults.endOfFullness, end) }
 
   /// The program has finished starting, so it may get disk errors.
   package func programIsReady() { faults.isStarting = false }

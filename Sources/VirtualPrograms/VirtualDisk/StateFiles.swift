@@ -34,7 +34,13 @@ extension DiskHost {
     return path
   }
 
-  private func holdsState(_ path: String) -> Bool {
+  /// The name that a call renames a file to; nil for other calls.
+  package func newName(in call: FileCall, of process: VirtualProcess) -> String? {
+    guard case .changeEntries(let names, _) = call, names.count == 2 else { return nil }
+    return path(names[1], of: process)
+  }
+
+  package func holdsState(_ path: String) -> Bool {
     let stateless = ["/dev/", "/proc/", "/memfd:", "/tmp/eddy-output/"]
     return !stateless.contains(where: path.hasPrefix) && !path.contains("__pycache__")
   }

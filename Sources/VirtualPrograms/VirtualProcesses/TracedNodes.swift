@@ -78,7 +78,7 @@ package final class TracedNodes: ServiceHosts {
   package private(set) var logLines: [PrintedLine] = []
   /// The calls before the next of these lines.
   private var calls: [SyscallNumber] = []
-  private var callObserver: ((TrappedCall, Instant) -> Instant?)?
+  private var callObserver: CallObserver?
   private var callTraps: [CallTrap] = []
   private var execs = ExecSchedule()
   private var debugSession: DebugSession?
@@ -229,11 +229,13 @@ extension TracedNodes {
     for node in nodes.indices { tell(node, .vary(clockStep: clockStep, entropy: entropy)) }
   }
 
-  package func setTCPFault(_ fate: MessageFate, share: Double, sparing spared: Set<Int>) {
-    var message = IPCMessage()
-    message.put(list: spared.sorted()) { $0.put($1) }
+  package func setTCPFault(_ fate: MessageFate, shares: LinkShares, sparing spared: Set<Int>) {
     for node in nodes.indices {
-      tell(node, .tcpFault(fate, share: share, seed: seeds[node] ^ 0x7C9), message.bytes)
+      var message = IPCMessage()
+      message.put(list: spared.sorted()) { $0.put($1) }
+      let named: [Double] = nodes.indices.map { shares.named(NodeLink(from: node, to: $0)) }
+      message.put(list: named.contains { $0 > 0 } ? named : []) { $0.put($1) }
+      tell(node, .tcpFault(fate, share: shares.all, seed: seeds[node] ^ 0x7C9), message.bytes)
     }
   }
 
@@ -277,7 +279,7 @@ extension TracedNodes {
 // MARK: - Faults at system calls
 
 extension TracedNodes {
-  package func observeCalls(_ observer: @escaping (TrappedCall, Instant) -> Instant?) {
+  package func observeCalls(_ observer: @escaping CallObserver) {
     callObserver = observer
     setup.trapsCalls = true
   }
@@ -288,7 +290,7 @@ extension TracedNodes {
       let own = traps.filter { $0.node == node }
       guard own != callTraps.filter({ $0.node == node }) else { continue }
       var message = IPCMessage()
-      message.put(list: own) { $0.put($1) }
+      message.put(list: own) { $0.put(trap: $1) }
       tell(node, .callTraps, message.bytes)
     }
     callTraps = traps
@@ -468,9 +470,13 @@ extension TracedNodes {
       container.oldAddress = message.takeList { $0.takeText() }.first
       hostReported(.newContainer(container), node)
     case .usedVacantAddress: hostReported(.usedVacantAddress(event.text), node)
-    case .trapped(let owner, let thread):
-      let call = TrappedCall(owner, node: node, thread: thread, text: event.text)
-      if let end = callObserver?(call, now) { tell(node, .stall(thread: thread, until: end)) }
+    case .trapped(let owner):
+      var message = IPCMessage(event.bytes)
+      var call: TrappedCall = message.takeTrappedCall()
+      call.isServing = hasAcceptedConnection(node)
+      if let outcome = callObserver?(call, owner, node, now) {
+        tell(node, .outcome(outcome, thread: call.thread))
+      }
     case .hookedLocks: hasHookedLocks = true
     case .threadedCode(let hasSites): delays.add(program: event.text, hasSites: hasSites)
     case .abandonedDelays:
@@ -515,7 +521,7 @@ extension TracedNodes {
     case .abandonedControl(let id): hostReported(.abandonedControl(id: id), node)
     case .ignoredStop: hostReported(.ignoredStop, node)
     case .ignoredSignal(let signal): hostReported(.ignoredSignal(signal), node)
-    case .tcpFault(let fate): hostReported(.tcpFault(fate), node)
+    case .tcpFault(let fate, let peer): hostReported(.tcpFault(fate, peer: peer), node)
     case .slowLookup: hostReported(.slowLookup(name: event.text), node)
     case .gaveUp: diskObserver?.gaveUp(node)
     case .nondeterminism: audit.add(reason: event.text)

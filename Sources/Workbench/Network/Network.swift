@@ -17,10 +17,13 @@ public struct Network {
   public var loss = 0.0
   /// The probability that a message between nodes is delivered twice.
   public var duplication = 0.0
+  /// The same two probabilities on the links that faults name.
+  package var (linkLoss, linkDuplication) = (LinkShares(), LinkShares())
   /// The active `late` faults.
   package var lateness: [Lateness] = []
   /// The nodes whose messages from other nodes are kept until ``release(_:at:)``.
   package var heldNodes: Set<Int> = []
+  package var heldLinks: [Partition] = []
   /// The changes to the delivery of single messages.
   public var changes = MessageChanges()
   /// The nodes whose messages, in both directions, never have a fate.
@@ -127,12 +130,12 @@ public struct Network {
     let (first, second) = drawDues(of: envelope, leaving: departure, at: now)
     journal.sent(envelope, kind: kind, copies: second == nil ? 1 : 2, at: now)
     guard let first else {
-      noteEffect(.fate(.lost), now)
+      noteEffect(.fate(.lost, on: envelope.link), now)
       journal.dropped(envelope, at: now, because: .loss)
       return returnToSender(envelope, at: now)
     }
     guard let second else { return carry(envelope, leaving: departure, due: first, at: now) }
-    noteEffect(.fate(.duplicated), now)
+    noteEffect(.fate(.duplicated, on: envelope.link), now)
     // Only one of two copies comes back.
     var duplicate = copy envelope
     duplicate.isLossy = true
@@ -148,12 +151,23 @@ public struct Network {
     let dequeued: Instant = max(queue?.enqueue(at: now) ?? now, earliest)
     let departure: Instant =
       jitter?.departure(from: envelope.source, at: dequeued, latency: latency) ?? dequeued
-    if loss > 0, !isSpared(envelope, .lost), random.chance(loss), !changes.deliveries.contains(envelope.id) {
+    let loss: Double = share(of: .lost, loss, linkLoss, for: envelope)
+    if loss > 0, random.chance(loss), !changes.deliveries.contains(envelope.id) {
       return (nil, nil)
     }
     let first = departure + drawLatency(envelope.source, envelope.destination)
-    let isDuplicated = duplication > 0 && !isSpared(envelope, .duplicated) && random.chance(duplication)
+    let duplication: Double = share(of: .duplicated, duplication, linkDuplication, for: envelope)
+    let isDuplicated = duplication > 0 && random.chance(duplication)
     return (first, isDuplicated ? departure + drawLatency(envelope.source, envelope.destination) : nil)
+  }
+
+  /// A fault that names a link hits it even if its nodes are spared.
+  private func share(of fate: MessageFate, _ all: Double, _ shares: LinkShares, for envelope: Envelope)
+    -> Double
+  {
+    let general: Double = all > 0 && !isSpared(envelope, fate) ? all : 0
+    guard shares.namesLinks, let link = envelope.link else { return general }
+    return max(general, shares.named(link))
   }
 
   private func isSpared(_ envelope: Envelope, _ fate: MessageFate) -> Bool {
@@ -250,7 +264,7 @@ public struct Network {
       launch(envelope, due: due, at: now)
     }
     while let envelope = admission.takeReleased() ?? takeDelayed(at: now) ?? takeDue(at: now) {
-      if !heldNodes.isEmpty, hold(envelope, at: now) { continue }
+      if !heldNodes.isEmpty || !heldLinks.isEmpty, hold(envelope, at: now) { continue }
       if !envelope.isSegment && admission.hold(envelope) || change(envelope, at: now) { continue }
       load.remove(envelope.line)
       statistics.received(involvingClient: envelope.involvesClient)
@@ -280,6 +294,14 @@ public struct Network {
       return envelope
     }
     return nil
+  }
+}
+
+extension Network.Envelope {
+  /// Nil unless it is between two nodes.
+  fileprivate var link: NodeLink? {
+    guard case .node(let sender) = source, case .node(let receiver) = destination else { return nil }
+    return NodeLink(from: sender, to: receiver)
   }
 }
 
@@ -371,9 +393,12 @@ extension Network {
 extension Network {
   /// The additional latency of a message; nil if it is not late.
   private mutating func drawLateness(of envelope: Envelope, at now: Instant) -> Duration? {
-    guard !envelope.involvesClient, !isSpared(envelope, .late) else { return nil }
+    guard !envelope.involvesClient else { return nil }
     var total: Duration?
-    for fault in lateness where random.chance(fault.share) {
+    for fault in lateness {
+      let applies: Bool =
+        fault.links.map { envelope.link.map($0.contains) ?? false } ?? !isSpared(envelope, .late)
+      guard applies, random.chance(fault.share) else { continue }
       total = (total ?? .zero) + fault.delay.randomValue(&random)
       noteEffect(.late(fault), now)
     }
@@ -382,17 +407,23 @@ extension Network {
 
   /// Keeps a message that would be delivered now, if its receiver is held. Returns whether it does.
   private mutating func hold(_ envelope: Envelope, at now: Instant) -> Bool {
-    guard !envelope.wasHeld, envelope.source.isNode, case .node(let node) = envelope.destination,
-      heldNodes.contains(node)
-    else { return false }
-    held[node, default: []].append(envelope)
-    noteEffect(.held(node: node), now)
+    guard !envelope.wasHeld, let link = envelope.link, isHeld(link) else { return false }
+    held[link.receiver, default: []].append(envelope)
+    noteEffect(.held(link), now)
     return true
   }
 
-  /// Delivers the messages that were kept for a node.
+  private func isHeld(_ link: NodeLink) -> Bool {
+    heldNodes.contains(link.receiver) || heldLinks.contains { $0.contains(link) }
+  }
+
+  /// Delivers the messages that were kept for a node, except for those that another fault still holds.
   package mutating func release(_ node: Int, at now: Instant) {
     for var envelope in held.removeValue(forKey: node) ?? [] {
+      if let link = envelope.link, isHeld(link) {
+        held[node, default: []].append(envelope)
+        continue
+      }
       envelope.wasHeld = true
       delayed.insert(envelope, at: now)
     }

@@ -105,6 +105,8 @@ public struct TestOptions: Sendable, Equatable {
   package var optionalFaults: [OptionalFault] = []
   /// Whether the test is one program without peers or disks. Its seeds test thread schedules, even if no fault can hit it.
   package var isOneCommand: Bool = false
+  /// Whether the run records the calls of its programs, in which a swarm finds its sites. No flag sets it.
+  package var listsCalls: Bool = false
   package var controlNeeds: [ControlNeed] = []
   /// Whether services restart in their old containers when a fault is to recreate them. Only a rerun sets it.
   package var keepsContainers = false

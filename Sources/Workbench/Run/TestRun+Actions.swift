@@ -8,7 +8,7 @@ extension TestRun {
     case order(NodeOrder, node: Int)
     case setHostFaults(HostFaults)
     /// Reset or split this share of the TCP writes. Only for programs in virtual time.
-    case setTCPFault(MessageFate, share: Double)
+    case setTCPFault(MessageFate, LinkShares)
     /// Let the forwarded DNS queries of these services time out, and no others.
     case setSlowDNS(Set<Int>)
     /// Start or kill a test command or a health check. Only in a self-driven test.

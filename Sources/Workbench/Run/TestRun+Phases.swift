@@ -54,9 +54,12 @@ extension TestRun {
   }
 
   func makeNemesis() {
+    let earlier: EventFaults? = nemesis?.eventFaults
     nemesis = FaultInjector(
       options, table: faults, profile: driver.faultProfile, random: context.random.split(), start: now,
       disks: diskProbe)
+    if let earlier { nemesis?.eventFaults = earlier }
+    if let failingDisks { diskErrors = DiskErrors(failingDisks, options, start: now) }
     nemesis?.cluster.isAbsent = { [driver] in driver.status(of: $0) == .absent }
     let earlyEvents = context.raft.takeEvents(at: now)
     nemesis?.eventFaults.events = earlyEvents
@@ -76,7 +79,7 @@ extension TestRun {
   /// Handles a timer that is due. A timer of an earlier phase has no effect.
   func fire(_ timer: RunContext.Timer) {
     switch timer {
-    case .nemesis where phase == .running:
+    case .nemesis where [.initializing, .setup, .running].contains(phase):
       nemesisTimer = nil
       nemesis?.act(at: now, leader: context.raft.leader)
       applyFaults()

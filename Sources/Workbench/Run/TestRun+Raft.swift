@@ -26,7 +26,9 @@ extension TestRun {
   package func noteLogLine(_ line: UnsafeRawBufferPointer, of node: Int, at time: Instant) {
     noteFailures(inLogLine: line, of: node)
     // Events before the start of the nemesis wait in the observer.
-    guard context.raft.take(line, from: node, at: time), nemesis != nil else { return }
+    guard context.raft.take(line, from: node, at: time), phase != .initializing, phase != .setup else {
+      return
+    }
     let events = context.raft.takeEvents(at: time)
     guard phase == .running else { return }
     nemesis?.eventFaults.events += events

@@ -36,10 +36,15 @@ public final class TestRun {
   /// The same object if the load comes from Eddy's clients, whose replies and timers skip the protocol.
   let workloadDriver: WorkloadDriver?
   let faults: FaultTable
-  /// Nil during the setup.
+  /// Nil during the setup, unless faults start there.
   @exclusivity(unchecked) var nemesis: FaultInjector?
   var nemesisTimer: TimerID?
   var hostFaults = HostFaults.off
+  /// The disks of programs, if they give errors. To be set before the run begins.
+  package var failingDisks: DiskConditions?
+  var diskErrors: DiskErrors = DiskErrors()
+  /// Empty unless the options ask for it.
+  package internal(set) var census: CallCensus = CallCensus()
   /// The history entries for the ends of stops whose nodes have yet to restart.
   var pendingRestarts: [Operation] = []
   /// The nodes that had written nothing to their simulated disks when the run ended.
@@ -154,6 +159,7 @@ extension TestRun {
   public func begin(at now: Instant) {
     // Times of a run that fails before its operations count from here.
     (context.now, context.origin) = (now, now)
+    beginSetupFaults()
     driver.begin(self)
     pump()
   }
@@ -233,7 +239,9 @@ extension TestRun {
   /// Takes the start or the end of a program.
   package func take(_ event: HostEvent, from node: Int, at now: Instant) {
     move(to: now)
-    if case .tcpFault(let fate) = event { faults.credit(.fate(fate), at: now) }
+    if case .tcpFault(let fate, let peer) = event {
+      faults.credit(.fate(fate, on: NodeLink(from: node, to: peer)), at: now)
+    }
     if case .slowLookup(let name) = event { noteSlowLookup(of: name, by: node) }
     driver.take(event, from: node, self)
   }

@@ -72,9 +72,12 @@ public final class SimulatedRun {
     self.nodes = nodes
     self.conditions = conditions
     serviceHosts = nodes as? any ServiceHosts
-    hasFaultsAtCalls = run.options.hasFaultsAtCalls
     finalLatency = run.options.finalLatency.map(FinalLatency.init)
     disks = conditions.disks(with: run.options)
+    if serviceHosts != nil, let disks, disks.syncsFail || disks.faults.contains(.full) {
+      run.failingDisks = disks
+    }
+    hasFaultsAtCalls = run.options.hasFaultsAtCalls || run.options.listsCalls || run.failingDisks != nil
     // Only what programs do may depend on more than the seed.
     run.hasPrograms = nodes.reproducibility != nil
     conditions.apply(
@@ -119,7 +122,7 @@ public final class SimulatedRun {
   public func runToEnd() {
     let cluster = VirtualTime(nodes, carrier: self)
     observeDisks(in: cluster)
-    if hasFaultsAtCalls { serviceHosts?.observeCalls { [run] in run.startFault(at: $0, time: $1) } }
+    if hasFaultsAtCalls { serviceHosts?.observeCalls { [run] in run.take($0, for: $1, on: $2, at: $3) } }
     nodes.logged = { [run, weak cluster] in run.noteLogLine($0, of: $1, at: cluster?.now ?? run.now) }
     nodes.terminated = { [run, weak cluster] in run.noteTermination(of: $0, at: cluster?.now ?? run.now) }
     nodes.transmitted = { [run, unowned cluster] in run.transmit($0, at: cluster.now) }
@@ -208,8 +211,8 @@ public final class SimulatedRun {
           if state == .on { nodes.beginDiskFaults() } else { nodes.endDiskFaults() }
           diskFaultSwitches.append((time: now, isOn: state == .on))
           setClockJumps(for: state)
-        case .setTCPFault(let fate, let share):
-          nodes.setTCPFault(fate, share: share, sparing: run.network.spared[fate] ?? [])
+        case .setTCPFault(let fate, let shares):
+          nodes.setTCPFault(fate, shares: shares, sparing: run.network.spared[fate] ?? [])
         case .setSlowDNS(let victims): serviceHosts?.setSlowDNS(of: victims)
         case .startSide(let program, let node): serviceHosts?.start(program, on: node)
         case .killSide(let purpose, let node): serviceHosts?.kill(purpose, on: node)

@@ -58,7 +58,7 @@ package protocol VirtualNodes: AnyObject {
   /// Moves all wall clocks forward by the same step, and gives programs other entropy from now on.
   func vary(clockStep: Duration, entropy: UInt64)
   /// Sets the share of the TCP writes that are reset or split.
-  func setTCPFault(_ fate: MessageFate, share: Double, sparing spared: Set<Int>)
+  func setTCPFault(_ fate: MessageFate, shares: LinkShares, sparing spared: Set<Int>)
 
   /// Tells where the disks' events go, and the nodes that end by themselves after an error of their disk.
   func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (_ node: Int) -> Void)
@@ -90,7 +90,7 @@ extension VirtualNodes {
     set {}
   }
   package func deliver(segment line: [UInt8], to node: Int, at now: Instant) {}
-  package func setTCPFault(_ fate: MessageFate, share: Double, sparing spared: Set<Int>) {}
+  package func setTCPFault(_ fate: MessageFate, shares: LinkShares, sparing spared: Set<Int>) {}
   /// Objects of the simulator have no file of events.
   package var wrote: (UnsafeRawBufferPointer, EventWriter) -> Void {
     get { { _, _ in } }

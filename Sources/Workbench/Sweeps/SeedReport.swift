@@ -14,12 +14,12 @@ package struct SeedReport {
   package var shortCommand: String?
   package var evidence: [FailureEvidence] = []
 
-  private var seed: UInt64 { outcome.plan.options.seed }
+  private var seed: UInt64 { outcome.plan.seed }
 
   package init(_ outcome: SimulationOutcome, known: [String]) {
     self.outcome = outcome
     verdict = outcome.verdict(known: known)
-    planSeed = outcome.plan.options.seed
+    planSeed = outcome.plan.seed
   }
 
   package var needsCommand: Bool {
@@ -72,6 +72,7 @@ package struct SeedReport {
     {
       parts.append(cause)
     }
+    if outcome.plan.crashesInFirstStart { parts.append("in the first start, when no data was at stake yet") }
     var finding = SweepFinding(
       verdict, seed: seed, text: parts.joined(separator: "; "), command: outcome.command)
     finding.symptom = symptom

@@ -27,12 +27,14 @@ package struct SweepConclusion {
   package var table: CheckTable
   /// The names of the faults of `--suite`, from seed 1 on.
   package var faultNames: [String] = []
+  package var sites: [SiteTrial] = []
   /// The faults of `--suite` that the seeds leave out, in sentences.
   package var omissions: String?
   /// Why the sweep is unknown, if gaps in its evidence are the reason.
   let gaps: String?
   private let lines: [EvidenceSum.Line]
   private let seedCount: Int
+  private let isWhole: Bool
   private let tally: SweepTally
   /// The warnings on flags and known failures that had no effect.
   private var unused: [Diagnostic] = []
@@ -60,7 +62,7 @@ package struct SweepConclusion {
     gaps =
       verdict == .unknown && !missing.isEmpty ? (missing.prefix(3) + more).joined(separator: "\n  ") : nil
     lines = tally.evidence.lines
-    seedCount = scope.seedCount
+    (seedCount, isWhole) = (scope.seedCount, scope.isWhole)
     self.tally = tally
     table = tally.table(of: scope.seedCount, verdict: verdict, isComplete: scope.isComplete)
     table.doubt = tally.abortReason ?? gaps ?? table.doubt
@@ -144,6 +146,7 @@ package struct SweepConclusion {
     var report = SweepReport(table, verdict: shown, because: reason(for: shown))
     report.neverVaried = tally.neverVaried ?? []
     report.faults = tally.faults
+    report.sites = SiteTable(sites, isPart: !isWhole, outcome: tally.outcome(of:))
     report.suite = tally.suite
     report.suite.names = faultNames.compactMap { SuiteFaultName($0) }
     report.suite.unknown = Set(tally.findings.filter(\.kind.isUnknown).map(\.seed))

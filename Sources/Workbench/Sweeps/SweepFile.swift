@@ -5,6 +5,7 @@ import EddyProcess
 import EddyRun
 package import EddyRunner
 import EddyServices
+package import EddyVerdicts
 import EddyWire
 
 /// The file of a sweep, which grows while it runs: what it is, each finding as it comes, and the seeds that are done.
@@ -38,6 +39,7 @@ package struct SweepFile {
     package var omissions: String?
     /// The names of the faults of `--suite`, from seed 1 on.
     package var faultNames: [String] = []
+    package var sites: [SiteTrial] = []
   }
 
   /// Why a file is not that of a sweep.
@@ -145,6 +147,7 @@ extension SweepFile.Title {
     knownFailures = fields.value("known-failures")?.strings ?? []
     omissions = fields.text("left-out")
     faultNames = fields.value("suite-faults")?.strings ?? []
+    sites = (fields.value("sites")?.elements ?? []).compactMap(SiteTrial.init(json:))
     inputs = Fingerprint(json: fields.value("inputs"))
     identity = Fingerprint(json: fields.value("identity"))
   }
@@ -183,10 +186,11 @@ extension SweepFile.Title {
     let words = JSONValue.array(arguments.map { JSONValue.string($0) })
     let known = knownFailures.isEmpty ? "" : ",\"known-failures\":\(JSONValue(strings: knownFailures))"
     let faults: String = faultNames.isEmpty ? "" : ",\"suite-faults\":\(JSONValue(strings: faultNames))"
+    let walk: String = sites.isEmpty ? "" : ",\"sites\":\(JSONValue.array(sites.map(\.json)))"
     let rest: String = omissions.map { ",\"left-out\":\(RawJSON(string: $0))" } ?? ""
     return """
       {"sweep":\(command),"version":"\(version)","seeds":\(seeds.json),\
-      "part":\(part.json),"inputs":\(digests)\(portable),"arguments":\(words),"swarm":\(areDrawn)\(known)\(rest)\(faults)}
+      "part":\(part.json),"inputs":\(digests)\(portable),"arguments":\(words),"swarm":\(areDrawn)\(known)\(rest)\(faults)\(walk)}
       """
   }
 }

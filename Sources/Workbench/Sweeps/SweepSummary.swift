@@ -87,6 +87,7 @@ package struct SweepSummary {
     conclusion.table.fallbackFile = first.path
     conclusion.table.warnings += warningsOnFiles
     conclusion.faultNames = first.title.faultNames
+    conclusion.sites = first.title.sites
     conclusion.describeOmissions(of: all, after: omissions)
     return conclusion
   }

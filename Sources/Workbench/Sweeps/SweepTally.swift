@@ -65,6 +65,13 @@ struct SweepTally {
     return groups
   }
 
+  func outcome(of seed: UInt64) -> SiteTable.Outcome {
+    let kinds: [SweepFinding.Kind] = findings.filter { $0.seed == seed }.map(\.kind)
+    if kinds.contains(.failing) || kinds.contains(.ended) { return .failed }
+    if kinds.contains(where: \.isUnknown) { return .unknown }
+    return kinds.contains(.known) ? .known : seedsWithEvidence.contains(seed) ? .passed : .notTried
+  }
+
   var isReproducible: Bool { counts[.doubtful] == nil }
   var failing: Int { counts[.failing, default: 0] + counts[.ended, default: 0] }
   private var undecided: Int { counts[.undecided, default: 0] + counts[.incomplete, default: 0] }

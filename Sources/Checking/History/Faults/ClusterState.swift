@@ -5,9 +5,12 @@
 package struct ClusterState: Equatable, Sendable {
   /// A message is dropped if any of them drops it.
   private var partitions: [Partition] = []
-  private var shares: [MessageFate: Double] = [:]
+  private var shares: [MessageFate: LinkShares] = [:]
   private var lateness: [Lateness] = []
   private var victims: [NodeCondition: Set<Int>] = [:]
+  /// The links of the holds that do not keep all messages to their nodes.
+  private var heldLinks: [Partition] = []
+  package private(set) var slowDNS: Set<Int> = []
 
   /// A cluster without faults.
   package init() {}
@@ -15,20 +18,25 @@ package struct ClusterState: Equatable, Sendable {
   /// A cluster of these nodes with one fault.
   package init(_ record: FaultRecord, among nodes: [String]) {
     let numbers = Dictionary(zip(nodes, nodes.indices)) { first, _ in first }
+    let nodes: Set<Int> = Set(record.victims.compactMap { numbers[$0] })
+    let links: Partition? = record.isLimitedToLinks ? record.links.partition(of: numbers) : nil
     switch record.fault.effect {
     case .links: partitions = record.isEffective ? [record.links.partition(of: numbers)] : []
-    case .nodes(let condition, _): victims[condition] = Set(record.victims.compactMap { numbers[$0] })
+    case .nodes(let condition, _): if let links { heldLinks = [links] } else { victims[condition] = nodes }
+    case .lookups: slowDNS = nodes
     case .messages(.late):
-      lateness = record.delay.map { [Lateness(share: record.share ?? 0, delay: $0)] } ?? []
-    case .messages(let fate): shares[fate] = record.share
+      lateness = record.delay.map { [Lateness(share: record.share ?? 0, delay: $0, links: links)] } ?? []
+    case .messages(let fate): shares[fate] = record.share.map { LinkShares($0, on: links) }
     }
   }
 
-  /// Adds the effects of other faults. Of two shares the larger counts.
+  /// Adds the effects of other faults.
   package mutating func formUnion(_ other: ClusterState) {
     partitions += other.partitions
     lateness += other.lateness
-    shares.merge(other.shares, uniquingKeysWith: max)
+    heldLinks += other.heldLinks
+    slowDNS.formUnion(other.slowDNS)
+    shares.merge(other.shares) { $0.union($1) }
     victims.merge(other.victims) { $0.union($1) }
   }
 
@@ -42,11 +50,13 @@ package struct ClusterState: Equatable, Sendable {
       directives.append(.setPartition(next.partition(of: count)))
     }
     for fate in MessageFate.allCases where shares[fate] != next.shares[fate] {
-      directives.append(.setShare(fate, next.shares[fate] ?? 0))
+      directives.append(.setShare(fate, next.shares[fate] ?? LinkShares()))
     }
     if lateness != next.lateness { directives.append(.setLateness(next.lateness)) }
-    if nodes(.held) != next.nodes(.held) { directives.append(.setHeld(next.nodes(.held))) }
-    if nodes(.slowDNS) != next.nodes(.slowDNS) { directives.append(.setSlowDNS(next.nodes(.slowDNS))) }
+    if nodes(.held) != next.nodes(.held) || heldLinks != next.heldLinks {
+      directives.append(.setHeld(next.nodes(.held), links: next.heldLinks))
+    }
+    if slowDNS != next.slowDNS { directives.append(.setSlowDNS(next.slowDNS)) }
     for node in next.nodes(.removed).subtracting(nodes(.removed)).sorted() {
       directives.append(.order(.recreate, node: node))
     }
@@ -64,9 +74,10 @@ package struct ClusterState: Equatable, Sendable {
     switch effect {
     case .cut(let sender, let receiver): partitions.contains { $0.drops(from: sender, to: receiver) }
     case .request(let node): partitions.contains { $0.affects(node) }
-    case .fate(let fate): shares[fate] != nil
+    case .fate(let fate, let link):
+      shares[fate].map { shares in !shares.namesLinks || link.map(shares.named) ?? 0 > 0 } ?? false
     case .late(let fault): lateness.contains(fault)
-    case .held(let node): nodes(.held).contains(node)
+    case .held(let link): nodes(.held).contains(link.receiver) || heldLinks.contains { $0.contains(link) }
     }
   }
 
@@ -103,9 +114,10 @@ package enum NetworkEffect {
   case cut(from: Int, to: Int)
   /// A client has sent a request. A partition tests whether the node can answer it, even if the node sends no message.
   case request(to: Int)
-  case fate(MessageFate)
+  /// The link is nil for a message from or to a Maelstrom service.
+  case fate(MessageFate, on: NodeLink?)
   case late(Lateness)
-  case held(node: Int)
+  case held(NodeLink)
 }
 
 /// A single action of the nemesis.
@@ -113,10 +125,10 @@ package enum FaultDirective: Sendable {
   /// Drop messages between nodes in this way, and no others.
   case setPartition(Partition)
   /// Give this share of the messages between nodes a fate.
-  case setShare(MessageFate, Double)
+  case setShare(MessageFate, LinkShares)
   case setLateness([Lateness])
-  /// Keep the messages of other nodes to these nodes.
-  case setHeld(Set<Int>)
+  /// Keep the messages of other nodes to these nodes, and those on these links.
+  case setHeld(Set<Int>, links: [Partition])
   /// Let the forwarded DNS queries of these nodes time out.
   case setSlowDNS(Set<Int>)
   /// Deliver the messages that were kept for a node.

@@ -78,6 +78,14 @@ extension CutLinks {
     return "some links to \(isolated.count) \(isolated.count == 1 ? "node" : "nodes") blocked"
   }
 
+  /// Such as `from app to cache`, or `between n0 and n1`.
+  var route: String {
+    let (senders, receivers) = (isolated.flatMap(\.unheard).uniqued(), isolated.map(\.node))
+    let names: String = receivers.enumerated(limit: 4)
+    return Set(senders) == Set(receivers)
+      ? "between \(names)" : "from \(senders.enumerated(limit: 4)) to \(names)"
+  }
+
   /// The blocked links in groups: `a | b` for both directions, and `a → b, c blocked` for one. O(nodes²).
   private func cuts(among nodes: [String]) -> [String] {
     var unheard: [String: Set<String>] = [:]

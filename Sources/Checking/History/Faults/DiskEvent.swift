@@ -10,6 +10,8 @@ package struct DiskEvent: Equatable, Sendable {
     /// The power is lost, and with it these changes, in the order in which they were made. Of very many, only the first and
     /// the last ones are there.
     case loss([LostChange], omitted: Int)
+    /// A fault has ended the node right after one of its calls.
+    case crash(LastCalls)
   }
 
   package enum SyncOutcome: String, Sendable {
@@ -24,6 +26,36 @@ package struct DiskEvent: Equatable, Sendable {
 
   package init(node: Int, time: Instant, _ kind: Kind) {
     (self.node, self.time, self.kind) = (node, time, kind)
+  }
+
+  /// The same event with other times.
+  package func moved(by move: (Instant) -> Instant) -> DiskEvent {
+    var event: DiskEvent = self
+    event.time = move(time)
+    switch kind {
+    case .sync(let file, let start, let outcome):
+      event.kind = .sync(file: file, start: move(start), outcome: outcome)
+    case .full(let end): event.kind = .full(until: move(end))
+    case .loss(var changes, let omitted):
+      for index in changes.indices {
+        (changes[index].start, changes[index].time) = (move(changes[index].start), move(changes[index].time))
+      }
+      event.kind = .loss(changes, omitted: omitted)
+    case .crash: break
+    }
+    return event
+  }
+}
+
+/// Where a program was when it crashed. The calls are in words, such as `fsync of log`.
+package struct LastCalls: Equatable, Sendable {
+  package var made: [String]
+  /// The call that it was about to make; nil if that changes no file and sends nothing.
+  package var next: String?
+  package var isInSetup: Bool
+
+  package init(made: [String], next: String?, isInSetup: Bool) {
+    (self.made, self.next, self.isInSetup) = (made, next, isInSetup)
   }
 }
 

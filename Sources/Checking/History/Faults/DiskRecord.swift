@@ -35,7 +35,7 @@ package struct DiskRecord: Equatable, Sendable {
     case .sync:
       if counts.syncs >= limits.syncs { dropOldSyncs() }
       counts.syncs += 1
-    case .full: break
+    case .full, .crash: break
     case .loss(let changes, let omitted):
       var kept = Array(changes.prefix(limits.changes - counts.changes))
       counts.changes += kept.count
@@ -70,22 +70,13 @@ package struct DiskRecord: Equatable, Sendable {
     var record = self
     record.lastDroppedSync = lastDroppedSync.map(moved)
     let order = events.indices.sorted { (events[$0].time, $0) < (events[$1].time, $1) }
-    record.events = order.map { index in
-      var event = events[index]
-      event.time = moved(event.time)
-      switch event.kind {
-      case .sync(let file, let start, let outcome):
-        event.kind = .sync(file: file, start: moved(start), outcome: outcome)
-      case .full(let end): event.kind = .full(until: moved(end))
-      case .loss(var changes, let omitted):
-        for index in changes.indices {
-          (changes[index].start, changes[index].time) = (
-            moved(changes[index].start), moved(changes[index].time)
-          )
-        }
-        event.kind = .loss(changes, omitted: omitted)
+    record.events = order.map { (index: Int) -> DiskEvent in
+      switch events[index].kind {
+      // As in the history, the crashes of the setup are at time 0.
+      case .loss where events[index].time < origin, .crash where events[index].time < origin:
+        events[index].moved { _ in .zero }
+      default: events[index].moved(by: moved)
       }
-      return event
     }
     return record
   }

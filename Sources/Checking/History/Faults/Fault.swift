@@ -15,7 +15,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// The faults that a history can have.
   package static let recorded: [Fault] = scriptable + [.upgrade, .rollback, .dependentRestart, .givingUp]
   /// The faults of `--fault`.
-  package static let scriptable: [Fault] = random + [.late, .hold]
+  package static let scriptable: [Fault] = random + [.late, .hold, .fail, .full]
   /// The faults that act on disks, and so give the nodes some by default.
   package static let needingDisks: [Fault] = scriptable.filter { $0.storage != nil }
   /// The faults of `--nemesis`, with similar faults next to each other.
@@ -87,12 +87,20 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
     help: "of TCP writes", traits: [.needsSimulation, .needsTCP])
   /// The upstream DNS server does not answer, so a lookup of any name but a running container's fails slowly.
   package static let dns = Fault(
-    "dns", .nodes(.slowDNS, "without upstream DNS"), entries: ("start-dns", "stop-dns"), ending: "stop",
+    "dns", .lookups, entries: ("start-dns", "stop-dns"), ending: "stop",
     traits: [.needsSimulation])
   /// One thread of a node waits before a system call or a lock, while its other threads run.
   package static let stall = Fault(
     "stall", .nodes(.stalled, "stalled in one thread"), entries: ("start-stall", "stop-stall"),
-    ending: "resume", help: "of one thread", traits: [.hitsOneNode, .needsSimulation])
+    ending: "resume", help: "of one thread", traits: [.hitsOneNode, .needsSimulation, .precedesCall])
+  /// One call on a file fails with EIO.
+  package static let fail = Fault(
+    "fail", .nodes(.diskError, "EIO"), entries: ("start-fail", "stop-fail"), ending: "stop",
+    traits: [.hitsOneNode, .needsSimulation, .precedesCall], storage: "a simulated disk")
+  /// A node's disk has no free blocks.
+  package static let full = Fault(
+    "full", .nodes(.diskError, "ENOSPC"), entries: ("start-full", "stop-full"), ending: "stop",
+    traits: [.hitsOneNode, .needsSimulation, .precedesCall], storage: "a simulated disk")
   /// Some messages between nodes take longer, so that other messages overtake them.
   package static let late = Fault(
     "late", .messages(.late), entries: ("start-late", "stop-late"), ending: "stop")
@@ -116,6 +124,8 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
     case nodes(NodeCondition, String)
     /// A share of the messages between nodes has this fate.
     case messages(MessageFate)
+    /// The queries that the DNS server of some nodes forwards time out.
+    case lookups
   }
 
   /// A way in which a fault differs from other faults with a similar effect.
@@ -132,6 +142,8 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
     case needsSimulation
     /// The fault acts on the TCP connections of programs.
     case needsTCP
+    /// The fault starts before a system call, and acts on that call.
+    case precedesCall
   }
 
   /// The name, such as `partition`.
@@ -183,7 +195,10 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
     if case .messages(let fate) = effect { fate.endOfConnection } else { nil }
   }
 
-  package var hitsNodes: Bool { if case .nodes = effect { true } else { false } }
+  package var hitsNodes: Bool { if case .nodes = effect { true } else { effect == .lookups } }
+
+  /// Whether it can be limited to some links.
+  package var takesLinks: Bool { !hitsNodes || self == .hold }
 
   /// Whether it acts only on a kind of traffic that a busy system may never have.
   package var mayMeetNoTraffic: Bool { has(.needsTCP) || self == .dns }
@@ -197,13 +212,15 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
     if has(.needsSimulation) { return 4 }
     switch effect {
     case .links: return 0
-    case .nodes: return endsNodes ? 1 : 2
+    case .nodes, .lookups: return endsNodes ? 1 : 2
     case .messages: return 3
     }
   }
 
   /// Whether `--no-heal` keeps it. Under lasting packet loss no time limit for progress would be certain to suffice.
-  package var canLast: Bool { if case .messages = effect { false } else { self != .hold && self != .stall } }
+  package var canLast: Bool {
+    if case .messages = effect { false } else { self != .hold && !has(.precedesCall) }
+  }
 
   public var description: String { rawValue }
 }
@@ -220,8 +237,8 @@ package enum NodeCondition: CaseIterable, Sendable {
   case held
   /// It runs, except for one thread.
   case stalled
-  /// It runs, but the queries that its DNS server forwards time out.
-  case slowDNS
+  /// It runs, but its disk gives it an error.
+  case diskError
 
   /// The order that ends the node, if any; the words after "n0 was"; and the tint of the node's lane.
   var definition: (ending: NodeOrder?, words: String, tint: FaultTint) {
@@ -234,7 +251,7 @@ package enum NodeCondition: CaseIterable, Sendable {
     case .ended: (nil, "down", .down)
     case .stalled: (nil, "stalled in one thread", .paused)
     case .held: (nil, "cut off", .deaf)
-    case .slowDNS: (nil, "without upstream DNS", .deaf)
+    case .diskError: (nil, "hit by a disk error", .paused)
     }
   }
 }

@@ -26,7 +26,7 @@ package struct FaultCodec: Sendable {
   package static func stop(
     of record: FaultRecord, isAlone: Bool = true, at time: Instant
   ) -> Operation {
-    let value = if case .nodes = record.fault.effect { record.value } else { isAlone ? nil : record.value }
+    let value: JSONValue? = record.fault.hitsNodes || !isAlone ? record.value : nil
     return entry(marker(of: record) + record.fault.entries.stop, value, at: time)
   }
 
@@ -82,7 +82,7 @@ package struct FaultCodec: Sendable {
     let own = entry.value ?? RawJSON.null
     switch decode(entry) {
     case .start(let record):
-      guard let kind = record.links.kind else { return [own, own] }
+      guard record.fault.effect == .links, let kind = record.links.kind else { return [own, own] }
       return [
         RawJSON(string: kind), RawJSON(encoding: JSONValue.array(["isolated", record.links.isolatedValue])),
       ]

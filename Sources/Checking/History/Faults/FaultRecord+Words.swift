@@ -3,15 +3,19 @@
 extension FaultRecord {
   /// The name with its parameters, such as `partition (majority)`.
   package var title: String {
-    [fault.rawValue, links.kind.map { "(\($0))" }, percentage].compactMap(\.self).joined(separator: " ")
+    let kind: String? = isLimitedToLinks ? nil : links.kind.map { "(\($0))" }
+    return [fault.rawValue, kind, percentage].compactMap(\.self).joined(separator: " ")
   }
 
   /// The title with the nodes concerned, if any; written on the fault's bar in a picture.
-  package var label: String { ([title] + victims).joined(separator: " ") }
+  package var label: String {
+    ([title] + (isLimitedToLinks ? [links.route] : victims)).joined(separator: " ")
+  }
 
   /// The nodes concerned, for a table cell.
   package func scope(among nodes: [String]) -> String {
     if fault.effect == .links { return links.scope(among: nodes) }
+    if isLimitedToLinks { return links.route }
     if fault.endOfConnection != nil, share == nil { return "one connection" }
     return victims.isEmpty ? "all" : victims.joined(separator: " ")
   }
@@ -27,7 +31,7 @@ extension FaultRecord {
     guard let text = effectWithoutCall(on: nodes) else { return nil }
     if isByTest { return text.hasSuffix(")") ? "\(text.dropLast()), by eddy-ctl)" : "\(text) (by eddy-ctl)" }
     guard let call else { return text }
-    return "\(text) \(fault == .stall ? "before" : "after") `\(call)`"
+    return "\(text) \(fault == .stall ? "before" : fault.has(.precedesCall) ? "at" : "after") `\(call)`"
   }
 
   private func effectWithoutCall(on nodes: [String]) -> String? {
@@ -35,24 +39,32 @@ extension FaultRecord {
     case .links:
       guard nodes.isEmpty else { return nodes.lazy.compactMap(links.effect).first }
       return "the cluster was split by a \(links.kind == CutLinks.scripted ? fault.rawValue : label)"
-    case .nodes(.slowDNS, _) where !lookups.isEmpty:
+    case .lookups where lookups.isEmpty: return state(Self.withoutDNS, of: nodes)
+    case .lookups:
       let own: [SlowLookup] = lookups.filter { nodes.isEmpty || nodes.contains($0.node) }
       guard !own.isEmpty else { return nil }
       let names: String = Set(own.map(\.name)).sorted().enumerated(limit: 4)
       return "DNS lookups of \(names) timed out in \(Set(own.map(\.node)).sorted().enumerated(limit: 4))"
+    case .nodes where isLimitedToLinks: return "messages \(links.route) were held"
     case .nodes(let condition, let word):
-      let concerned = nodes.isEmpty ? victims : nodes.filter(victims.contains)
-      guard !concerned.isEmpty else { return nil }
-      let word: String = word + means(on: concerned)
-      let state = word == condition.words ? word : "\(condition.words) (\(word))"
-      return "\(concerned.enumerated(limit: 4)) \(concerned.count == 1 ? "was" : "were") \(state)"
+      let word: String = word + means(on: nodes.isEmpty ? victims : nodes.filter(victims.contains))
+      return state(word == condition.words ? word : "\(condition.words) (\(word))", of: nodes)
     case .messages(.split): return "long TCP writes arrived in pieces (\(label))"
     case .messages(let fate):
       guard let end = fate.endOfConnection else {
-        return "messages between nodes were \(fate.rawValue) at random (\(label))"
+        let route: String = isLimitedToLinks ? links.route : "between nodes"
+        return "messages \(route) were \(fate.rawValue) at random (\(title))"
       }
       return share == nil ? "a TCP connection was \(end)" : "TCP connections were \(end) at random (\(label))"
     }
+  }
+
+  private static let withoutDNS: String = "without upstream DNS"
+
+  private func state(_ words: String, of nodes: [String]) -> String? {
+    let concerned: [String] = nodes.isEmpty ? victims : nodes.filter(victims.contains)
+    guard !concerned.isEmpty else { return nil }
+    return "\(concerned.enumerated(limit: 4)) \(concerned.count == 1 ? "was" : "were") \(words)"
   }
 
   /// Such as ` with SIGINT` for a stop; empty for other faults.
@@ -68,6 +80,7 @@ extension FaultRecord {
     case .links: links.marks(among: nodes)
     case .nodes(let condition, _):
       victims.map { FaultMark(node: $0, tint: condition.tint, text: "is \(condition.words)") }
+    case .lookups: victims.map { FaultMark(node: $0, tint: .deaf, text: "is \(Self.withoutDNS)") }
     case .messages: []
     }
   }
@@ -82,6 +95,7 @@ extension FaultRecord {
     return switch fault.effect {
     case .links: links.legend(among: nodes)
     case .nodes(let condition, let word): [FaultLegend(tint: condition.tint, text: word + means(on: victims))]
+    case .lookups: [FaultLegend(tint: .deaf, text: Self.withoutDNS)]
     case .messages(.late): [FaultLegend(tint: .bar, text: "messages delayed at random")]
     case .messages(.split): [FaultLegend(tint: .bar, text: "TCP writes delivered in pieces")]
     case .messages: [FaultLegend(tint: .bar, text: "messages lost or duplicated at random")]

@@ -12,7 +12,7 @@ package struct FaultRecord: Equatable, Sendable {
   package private(set) var share: Double?
   /// The additional latency of a late message.
   package var delay: ClosedRange<Duration>?
-  /// The system call that started it, such as `unlink /data/journal`. A stall comes before its call, any other fault after it.
+  /// The system call that started it, such as `unlink /data/journal`. See ``Fault/Trait/precedesCall``.
   package var call: String?
   /// What `dns` has delayed. Only a fault that is read from a history has them.
   package var lookups: [SlowLookup] = []
@@ -28,14 +28,18 @@ package struct FaultRecord: Equatable, Sendable {
   /// Whether Eddy has chosen it or a flag has asked for it, so that a rerun can omit it.
   package var isInjected: Bool { !isByTest && fault != .givingUp && fault != .dependentRestart }
 
+  /// Whether it is not a partition, and hits only the messages on ``links``.
+  package var isLimitedToLinks: Bool { fault.effect != .links && links.kind != nil }
+
   /// Whether it affects any node. A partition that separates no nodes does not.
-  package var isEffective: Bool { fault.effect != .links || !links.isolated.isEmpty }
+  package var isEffective: Bool { fault.effect != .links && !isLimitedToLinks || !links.isolated.isEmpty }
 
   /// Whether the other fault cannot be in force beside this one: it is of the same kind, and neither about other nodes nor
   /// another partition or `late` of a script.
   package func excludes(_ other: FaultRecord) -> Bool {
     guard fault == other.fault, isByTest == other.isByTest else { return false }
     if fault == .late { return self == other }
+    if isLimitedToLinks || other.isLimitedToLinks { return links == other.links }
     if links.kind == CutLinks.scripted, other.links.kind == CutLinks.scripted { return self == other }
     return victims.isEmpty || other.victims.isEmpty || !Set(victims).isDisjoint(with: other.victims)
   }
@@ -51,12 +55,17 @@ package struct FaultRecord: Equatable, Sendable {
 extension FaultRecord {
   /// The fault that an entry with this value starts.
   init(_ fault: Fault, started value: JSONValue?) {
+    if fault.takesLinks, fault.effect != .links, value?["isolated"] != nil {
+      self.init(fault, started: value?["value"])
+      links = CutLinks(value)
+      return
+    }
     self.init(fault)
     switch (fault.effect, value) {
     case (.links, _): links = CutLinks(value)
     // Jepsen maps the nodes to outcomes.
     case (.nodes, .object(let nodes)?): victims = nodes.keys
-    case (.nodes, _): victims = value?.strings ?? []
+    case (.nodes, _), (.lookups, _): victims = value?.strings ?? []
     case (.messages, .string(let text)?) where text.hasSuffix(" %"):
       share = UInt8(text.dropLast(2)).map { Double($0) / 100 }
     case (.messages(.late), .string(let text)?):
@@ -82,10 +91,12 @@ extension FaultRecord {
 
   /// The value of the entry that starts it. In an entry that ends one of several faults it says which.
   var value: JSONValue? {
-    switch fault.effect {
-    case .links: ["kind": links.kind.map { .string($0) } ?? .null, "isolated": links.isolatedValue]
-    case .nodes: JSONValue(strings: victims)
-    case .messages: percentage.map { .string($0) }
-    }
+    var object: JSONObject = [
+      "kind": links.kind.map { .string($0) } ?? .null, "isolated": links.isolatedValue,
+    ]
+    guard fault.effect != .links else { return .object(object) }
+    let own: JSONValue? = fault.hitsNodes ? JSONValue(strings: victims) : percentage.map { .string($0) }
+    object["value"] = own
+    return isLimitedToLinks ? .object(object) : own
   }
 }

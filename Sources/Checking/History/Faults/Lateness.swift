@@ -6,6 +6,8 @@ package import EddyWire
 package struct Lateness: Equatable, Sendable {
   package let share: Double
   package let delay: ClosedRange<Duration>
+  /// Nil for all links.
+  package let links: Partition?
 }
 
 extension ClosedRange<Duration> {

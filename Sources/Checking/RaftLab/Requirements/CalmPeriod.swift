@@ -32,7 +32,7 @@ struct CalmPeriod {
       switch record.fault.effect {
       case .links: partition.formUnion(record.links.partition(of: numbers))
       case .messages, .nodes(.held, _): return nil
-      case .nodes: running.removeAll { record.victims.contains(nodes[$0]) }
+      case .nodes, .lookups: running.removeAll { record.victims.contains(nodes[$0]) }
       }
     }
     let groups = running.map { node in running.filter { !partition.drops(from: $0, to: node) } }.uniqued()

@@ -17,7 +17,7 @@ final class ProjectFlags: ParsableArguments {
 
   var suite: String? { suites.first }
 
-  @Flag(help: "List the faults of --suite with their seeds and names, and try none.")
+  @Flag(help: "List the faults of --suite or the sites of --swarm, and try none.")
   var listFaults: Bool = false
 
   @Option(
@@ -72,9 +72,7 @@ final class ProjectFlags: ParsableArguments {
     for (flag, values) in [("--run", run), ("--suite", suites)] where values.count > 1 {
       throw ValidationError("\(flag) can be given only once. Join several commands with &&")
     }
-    if suite == nil, listFaults || !suiteFaults.isEmpty {
-      throw ValidationError("\(listFaults ? "--list-faults" : "--suite-fault") requires --suite")
-    }
+    if suite == nil, !suiteFaults.isEmpty { throw ValidationError("--suite-fault requires --suite") }
     if suite != nil, let other = testWords.first {
       throw ValidationError("--suite cannot be combined with \(other), because the suite is the whole test")
     }

@@ -50,9 +50,18 @@ final class SimulationFlags: ParsableArguments {
   @Flag(
     help: """
       Let each seed choose its own faults and load. Its choices replace the defaults, but not the flags that \
-      you give.
+      you give. Some seeds crash a program at one of its sites: the distinct calls by which it changes a file or \
+      sends to a peer.
       """)
   var swarm = false
+
+  enum SkippedSites: String, CaseIterable, ExpressibleByArgument {
+    case firstStart = "first-start"
+    case all
+  }
+
+  @Option(help: ArgumentHelp("Leave out some sites of --swarm.", valueName: "sites"))
+  var skipSites: SkippedSites?
 
   @Flag(
     help: """
@@ -125,6 +134,7 @@ final class SimulationFlags: ParsableArguments {
     if randomSchedule, threadPriorities {
       throw ValidationError("--random-schedule and --thread-priorities cannot be used together")
     }
+    if skipSites != nil, !swarm || search { throw ValidationError("--skip-sites requires --swarm") }
     if drawTiming, isDrawn {
       throw ValidationError(
         "--\(swarm ? "swarm" : "search") already includes --draw-timing. Use only one of the two flags.")

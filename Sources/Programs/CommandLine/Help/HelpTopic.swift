@@ -61,7 +61,7 @@ struct HelpTopic {
   private static let ofRuns = [
     HelpTopic(
       "Compose projects", common: "--suite --test",
-      others: "--list-faults --suite-fault --run --file --env-file --profile --without-service --until",
+      others: "--suite-fault --run --file --env-file --profile --without-service --until",
       hidden: "--template --as-given"),
     HelpTopic(
       "Maelstrom nodes", common: "--workload --bin --node-count", others: "--hosts",
@@ -72,7 +72,8 @@ struct HelpTopic {
       "Any test", common: "--time-limit --rate --seed", others: "--concurrency --init-timeout --env",
       hidden: "--date"),
     HelpTopic(
-      "Many seeds", common: "--seeds --swarm", others: "--until-failure --budget --jobs --part --findings",
+      "Many seeds", common: "--seeds --swarm",
+      others: "--list-faults --skip-sites --until-failure --budget --jobs --part --findings",
       hidden: "--search --draw-timing --test-count"),
     HelpTopic(
       "Faults", common: "--nemesis --fault --latency",

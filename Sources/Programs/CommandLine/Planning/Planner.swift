@@ -18,6 +18,8 @@ struct Planner {
   let warnings: [Diagnostic]
   /// Set before the first run if ``fitsFaultsToSuite``.
   var suiteTiming: SuiteTiming?
+  /// Set before the first run if a swarm has sites.
+  var sites: SiteWalk?
 
   /// Whether a swarm places its faults within the suite of `--run`.
   var fitsFaultsToSuite: Bool {
@@ -44,14 +46,43 @@ struct Planner {
   /// Flags take precedence. Without them, transactions are checked for the model that the nodes guarantee, and a swarm
   /// chooses the rest from the seed.
   func plan(seed: UInt64? = nil) throws -> SimulationPlan {
+    guard let sites else { return try drawPlan(seed: seed) }
+    let seed: UInt64 = try seed ?? drawPlan(seed: nil).seed
+    var plan: SimulationPlan
+    switch sites.turn(of: seed) {
+    case .site(let own): plan = own
+    case .random(let other): plan = try drawPlan(seed: other)
+    }
+    plan.selectingSeed = seed
+    return plan
+  }
+
+  /// What a swarm may do at the sites of the programs; nil if it has none.
+  func siteRules() throws(OptionError) -> SiteWalk.Rules? {
+    guard let mode = flags.simulation.swarmMode, flags.simulation.skipSites != .all,
+      !ThisProgram.hasFixedFlags
+    else {
+      return nil
+    }
+    return try Swarm(mode, target: swarmTarget, asked: askedPlan(texts), given: texts).siteRules()
+  }
+
+  private func askedPlan(_ texts: [String: String]) throws(OptionError) -> SimulationPlan {
+    var plan = try SimulationPlan(texts)
+    if flags.run.consistencyModels == nil, let models = promise.models {
+      plan.options.consistencyModels = models
+    }
+    describeTarget(in: &plan)
+    return plan
+  }
+
+  private func drawPlan(seed: UInt64?) throws -> SimulationPlan {
     var texts = texts
     if let seed { texts[PlanOption.seed.name] = String(seed) }
     let (run, simulation) = (flags.run, flags.simulation)
     var plan: SimulationPlan
     do throws(OptionError) {
-      plan = try SimulationPlan(texts)
-      if run.consistencyModels == nil, let models = promise.models { plan.options.consistencyModels = models }
-      describeTarget(in: &plan)
+      plan = try askedPlan(texts)
       if let mode = simulation.swarmMode {
         plan = try Swarm(mode, target: swarmTarget, asked: plan, given: texts).plan()
         describeTarget(in: &plan)

@@ -11,7 +11,7 @@ import EddySweeps
 import EddyTiming
 
 /// All that `eddy simulate` finds out before its first seed: the target, the result of the trial run, and a suite's timing or
-/// baseline. Batches and reruns are forks that inherit it, so every seed tests the same project.
+/// baseline, and a swarm's sites. Batches and reruns are forks that inherit it, so every seed tests the same project.
 final class PreparedTest {
   let command: SimulateCommand
   private(set) var planner: Planner
@@ -49,6 +49,10 @@ final class PreparedTest {
     ending = try runTrial(of: plan, original: original, isInterruptible: isInterruptible, console)
     guard ending == nil else { return }
     if planner.fitsFaultsToSuite { self.planner.suiteTiming = try timeSuite(of: plan, console) }
+    // The first seed is random whatever the sites are.
+    if flags.isSweep || flags.project.listFaults || plan.seed > 1 || command.repetition.testCount > 1 {
+      self.planner.sites = try findSites(console)
+    }
     // The baseline is seed 0.
     guard let suite, flags.isSweep || plan.options.seed > 0 else { return }
     var settings: RunSettings = settingsForReport(on: 0, console)
@@ -99,6 +103,18 @@ final class PreparedTest {
     return RunInputs(json)
   }
 
+  private func findSites(_ console: Console) throws -> SiteWalk? {
+    guard let rules = try planner.siteRules() else { return nil }
+    return try SiteWalk(rules, hasFirstStart: flags.simulation.skipSites == nil) { (plan: SimulationPlan) in
+      var listing: SimulationPlan = plan
+      listing.options.listsCalls = true
+      var settings: RunSettings = settings(showing: "looking for the sites of the programs", console)
+      (settings.keptData, settings.willStartAgain) = (nil, nil)
+      let outcome: SimulationOutcome = try runner.run(listing, settings)
+      return outcome.verdict(known: knownFailures).validity == .invalid ? nil : outcome.run.census
+    }
+  }
+
   private func timeSuite(of plan: SimulationPlan, _ console: Console) throws -> SuiteTiming? {
     var settings = RunSettings()
     if !logs.quiet, !logs.batch {
@@ -118,14 +134,16 @@ extension PreparedTest {
     -> SimulationPlan
   {
     var plan = try planner.plan(seed: SweepGuide.planSeed(of: seed, among: plans))
-    plan.options.seed = seed
+    if plan.seed != seed { plan.options.seed = seed }
     return plan
   }
 
   func commandLine(of outcome: SimulationOutcome) -> ReplayCommandLine {
-    let seed: UInt64 = outcome.plan.options.seed
+    let seed: UInt64 = outcome.plan.seed
     // A suite adds its scene to the plan of the flags.
-    let isOwnPlan: Bool = flags.project.suite != nil || outcome.plan == (try? planner.plan(seed: seed))
+    var isOwnPlan: Bool = flags.project.suite != nil || outcome.plan == (try? planner.plan(seed: seed))
+    // The command of a site names it, because an edit changes the seeds of all sites.
+    if case .site? = planner.sites?.turn(of: seed) { isOwnPlan = false }
     return ReplayCommandLine(of: outcome, isOwnPlan: isOwnPlan, fault: seeds.faultName(of: seed))
   }
 

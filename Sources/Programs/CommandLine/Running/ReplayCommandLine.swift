@@ -23,7 +23,7 @@ struct ReplayCommandLine {
   ///   - isOwnPlan: Whether the user's flags and the seed give the run's plan.
   ///   - fault: The name of the run's fault of `--suite`.
   init(of outcome: SimulationOutcome, isOwnPlan: Bool, fault: String?) {
-    let seed: UInt64 = outcome.plan.options.seed
+    let seed: UInt64 = outcome.plan.seed
     let name: String? = outcome.results.validity == .valid ? nil : fault.flatMap(Self.lastingName)
     let selection: [String] = name.map { ["--suite-fault", $0] } ?? ["--seed", "\(seed)"]
     let setup: [String] = outcome.isSetupIgnored ? ["--awaits-setup", "false"] : []

@@ -47,11 +47,11 @@ struct SimulationSession {
     if hasPrograms { System.announceInterruptions() }
     let first = try planner.plan(seed: selectedSeeds?.first)
     try exitIfNoSeedCanRun()
-    try test.seeds.check(first.options.seed)
+    try test.seeds.check(first.seed)
     for run in 0..<(selectedSeeds?.count ?? command.repetition.testCount) {
       if let signal = interruption.signal { throw ExitCode(interruptedBy: signal) }
       do {
-        let seed: UInt64 = selectedSeeds?[run] ?? first.options.seed &+ UInt64(run)
+        let seed: UInt64 = selectedSeeds?[run] ?? first.seed &+ UInt64(run)
         try runOnce(run == 0 ? first : planner.plan(seed: seed))
       } catch let code as ExitCode where code == .success {}
     }
@@ -84,7 +84,7 @@ struct SimulationSession {
 
   /// Runs a plan whose outcome is shown and stored.
   private func runForReport(_ plan: SimulationPlan, trap: NodeCalls.Trap?) throws -> SimulationOutcome {
-    var settings: RunSettings = test.settingsForReport(on: plan.options.seed, console)
+    var settings: RunSettings = test.settingsForReport(on: plan.seed, console)
     settings.trap = trap
     if printsLogAtOnce { settings.log = { [console] line in console.print(line) } }
     if printsLogAtOnce { settings.willStartAgain = console.print }
@@ -163,7 +163,7 @@ struct SimulationSession {
     reports.write(
       verdict, causes: causes, warnings: outcome.results.warnings,
       notes: test.allNotes(on: outcome) + verdict.notes,
-      seed: outcome.plan.options.seed, command: test.commandLine(of: outcome), console)
+      seed: outcome.plan.seed, command: test.commandLine(of: outcome), console)
   }
 
   /// Prints the results of a run and writes its files.
@@ -179,7 +179,7 @@ struct SimulationSession {
     var conclusion = conclusion(of: outcome, in: directory, console)
     conclusion.search = search(for: outcome, console)
     conclusion.exactReplay = replay?.matches(outcome) == true ? replay : nil
-    let isLast: Bool = selectedSeeds?.dropLast().contains(plan.options.seed) != true
+    let isLast: Bool = selectedSeeds?.dropLast().contains(plan.seed) != true
     conclusion.lastNotes =
       (replay?.conclusion(of: outcome, runner.target(of: outcome.plan), isLast: isLast) ?? [])
       + verdict.notes.map(\.line)
@@ -234,7 +234,7 @@ struct SimulationSession {
     let plan = outcome.plan
     var facts: JSONObject = ["replay": .string(outcome.command)]
     facts["project"] = runner.target.project.map { .string($0.test.composition.name) }
-    let fault: String? = test.seeds.faultName(of: plan.options.seed)
+    let fault: String? = test.seeds.faultName(of: plan.seed)
     facts[SuiteRunner.faultOption] = fault.map { .string($0) }
     for (key, value) in plan.json where plan.options.json[key] == nil { facts[key] = value }
     var output = RunOutput(console, store: command.store, logs: logs)

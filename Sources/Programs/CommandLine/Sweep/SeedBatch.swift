@@ -127,14 +127,14 @@ struct SeedBatch {
       faults.append(item.name)
     }
     return SeedEvidence(
-      seed: outcome.plan.options.seed, evidence: evidence, notes: shared + remarks,
+      seed: outcome.plan.seed, evidence: evidence, notes: shared + remarks,
       notVaried: outcome.notVaried, faults: faults.uniqued(), suite: outcome.suiteCoverage)
   }
 
   /// Prints the findings of a seed's run. Returns whether it has a failure that is not known.
   private func report(on outcome: SimulationOutcome) -> Bool {
     var report = SeedReport(outcome, known: test.knownFailures)
-    report.planSeed = SweepGuide.planSeed(of: outcome.plan.options.seed, among: plans)
+    report.planSeed = SweepGuide.planSeed(of: outcome.plan.seed, among: plans)
     // Most seeds pass, and need no command.
     if report.needsCommand { report.shortCommand = test.commandLine(of: outcome).line }
     if report.verdict.validity == .invalid { report.evidence = outcome.failureEvidence }

@@ -36,6 +36,7 @@ extension SimulationSession {
       result.table.arguments = ThisProgram.arguments
       result.table.warnings += warningsOnFindings.map(\.line)
       result.faultNames = test.seeds.faultNames
+      result.sites = planner.sites?.trials ?? []
       if flags.project.suiteFaults.isEmpty || flags.simulation.seeds != nil {
         result.omissions = test.seeds.omissions(besides: seeds.contains)
       }
@@ -262,7 +263,7 @@ extension SimulationSession {
         .warning(
           .failureNotReplayed,
           """
-          seed \(plan.options.seed) failed in the sweep, but passed when it was replayed.
+          seed \(plan.seed) failed in the sweep, but passed when it was replayed.
             The run depends on more than its seed, for example on files that concurrent runs share.
             Try --jobs 1\(String.flagAdvice(", or find the source of nondeterminism with --verify")).
           """))
@@ -302,6 +303,7 @@ extension SimulationSession {
       SweepIdentity(of: target, inputs: inputs, arguments: ReplayCommandLine.identityOfSweep).fingerprint
     title.knownFailures = test.knownFailures
     title.faultNames = test.seeds.faultNames
+    title.sites = planner.sites?.trials ?? []
     title.omissions = test.seeds.omissions { $0 <= seeds.bounds.upperBound }
     let recorder: SweepRecorder
     do throws(SweepFile.Problem) { recorder = try SweepRecorder(path: path, title) } catch {

@@ -143,8 +143,11 @@ final class CauseFinding {
     sentences.append(Self.sentence(on: confirmation))
     if let race, !race.cause.isConfirmed { sentences.append(race.cause.sentence) }
     let delays: String = race.flatMap { $0.cause.isConfirmed ? " \($0.cause.sentence)" : nil } ?? ""
+    let isDiskOpen: Bool = disk?.culprit == nil && disk?.sentences.isEmpty == false
+    let calls: String =
+      recording.lastCalls(before: faults[last], namesFiles: isDiskOpen).map { " \($0)" } ?? ""
     cause = FailureCause(
-      "\(clause.text)\(rest).\(delays)", faults: named.sorted().map { numbers[$0] },
+      "\(clause.text)\(rest).\(calls)\(delays)", faults: named.sorted().map { numbers[$0] },
       isConfirmed: confirmation == .confirmed && !clause.isGuess)
   }
 

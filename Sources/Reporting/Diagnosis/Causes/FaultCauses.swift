@@ -42,9 +42,13 @@ struct FaultCauses {
       recording.disks, of: recording.nodes, isCluster: true, during: span, values: values)
     disk.examine(RunVariant(ofFaults: faults.count), search, deciding: causes.map { faults[$0] })
     account.sentences += disk.sentences + disk.findings
-    guard let culprit = disk.culprit else { return }
-    account.headline = "\(culprit.clause)."
-    account.isConfirmed = true
+    if let culprit = disk.culprit { (account.headline, account.isConfirmed) = ("\(culprit.clause).", true) }
+    // Of several crashes, the last is the one that the node has not recovered from.
+    guard let crash = causes.first, account.blamesFaults,
+      let calls = recording.lastCalls(
+        before: faults[crash], namesFiles: disk.culprit == nil && !disk.sentences.isEmpty)
+    else { return }
+    account.headline = "\(account.headline ?? "A node crashed between two system calls.") \(calls)"
   }
 
   /// Adds the causes among the faults to an account, before its other sentences. If the anomaly needs no fault,
@@ -142,7 +146,7 @@ struct FaultCauses {
     case .messages(.duplicated):
       return recording.messages.contains { $0.received.count > 1 && $0.received.contains(where: isDuring) }
     case .messages(.late), .nodes(.held, _): return !isOfValue
-    case .nodes(.slowDNS, _): return !fault.record.lookups.isEmpty
+    case .lookups: return !fault.record.lookups.isEmpty
     // A pause loses nothing.
     case .nodes(let condition, _): return condition != .paused || !isOfValue
     }

@@ -70,6 +70,7 @@ package struct NodeDisk {
     case .full(let end): fullPeriods.append(event.time...max(end, event.time))
     case .loss(let changes, let omitted):
       losses.append(Loss(time: event.time, changes: changes, omitted: omitted))
+    case .crash: break
     }
   }
 

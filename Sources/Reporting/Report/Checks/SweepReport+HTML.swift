@@ -23,6 +23,7 @@ extension SweepReport {
           for warning in table.warnings { details.paragraphs(warning, ["class": "note"]) }
         }
       }
+      sites.write(&page, links: links)
       suite.write(&page, failures: table.failures, links: links)
       page.element("h2", text: "All checks")
       if let remark = table.remarkOnUnseen { page.paragraphs(remark, ["class": "note"]) }

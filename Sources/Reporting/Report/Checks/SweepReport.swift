@@ -15,6 +15,7 @@ package struct SweepReport {
   package var unknown: (seed: UInt64, command: String)?
   package var neverVaried: [String] = []
   package var suite: SuiteTable = SuiteTable()
+  package var sites: SiteTable = SiteTable()
   /// The number of seeds in which each kind of fault took effect; nil if some seeds have not recorded that.
   package var faults: [String: Int]?
   /// The relative addresses of the reports of stored runs, by seed.
@@ -46,7 +47,7 @@ package struct SweepReport {
     if isVerbose, !neverVaried.isEmpty {
       lines.append("Never varied: \(neverVaried.joined(separator: ", ")).")
     }
-    return lines + suite.lines
+    return lines + suite.lines + sites.lines
   }
 
   package var verdictLines: [String] {

@@ -7,9 +7,11 @@ import EddyWire
 package struct TCPFaults {
   /// The probability that an active fault hits a write.
   package var chances: [MessageFate: Double] = [:]
-  /// The nodes whose connections never have a fault.
+  /// The same for the faults that name links, by the peer's number. A list is empty if none names a link from this host.
+  package var chancesByPeer: [MessageFate: [Double]] = [:]
+  /// The nodes whose connections have only the faults that name them.
   package var spared: [MessageFate: Set<Int>] = [:]
-  package var didHit: (MessageFate) -> Void = { _ in }
+  package var didHit: (MessageFate, _ peer: Int) -> Void = { _, _ in }
   /// Takes the line of a segment that never reaches its node.
   package var didDiscard: (_ line: [UInt8], _ node: Int) -> Void = { _, _ in }
   /// Whether the server at an address has ever closed a connection right after a reply, before its client did.
@@ -33,10 +35,12 @@ extension NetStack {
   func injectFault(into data: [UInt8], on connection: TCPConnection) -> Bool {
     guard !faults.chances.isEmpty, !connection.isCut, connection.node != table.node else { return false }
     func hits(_ fate: MessageFate) -> Bool {
-      guard faults.spared[fate]?.isDisjoint(with: [table.node, connection.node]) != false,
-        faults.random.unit() < faults.chances[fate] ?? 0
+      let named: Double = faults.chancesByPeer[fate]?.dropFirst(connection.node).first ?? 0
+      let isSpared: Bool = faults.spared[fate]?.isDisjoint(with: [table.node, connection.node]) == false
+      guard !isSpared || named > 0,
+        faults.random.unit() < max(named, isSpared ? 0 : faults.chances[fate] ?? 0)
       else { return false }
-      faults.didHit(fate)
+      faults.didHit(fate, connection.node)
       return true
     }
     func end(by cut: ConnectionCut, keeping count: Int = 0) {

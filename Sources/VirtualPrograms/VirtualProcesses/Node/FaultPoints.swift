@@ -4,15 +4,16 @@ import EddyVirtualKernel
 
 /// A call at which a fault can start.
 struct FaultPoint {
-  let kind: CallKind
-  /// The file or the peer; empty if there is none.
+  let call: NamedCall
+  /// The file or the peer, as the history names it; empty if there is none.
   var object = ""
   /// Tells apart points with the same words. It must be the same in every run.
   var site: UInt64 = 0
   /// Whether the call is on the client's side of a connection.
   var isRequest = false
+  var disk: DiskUse = []
 
-  var text: String { object.isEmpty ? kind.rawValue : "\(kind.rawValue) \(object)" }
+  var text: String { object.isEmpty ? call.kind.rawValue : "\(call.kind.rawValue) \(object)" }
 
   /// Digits do not count, so that numbered files are one point.
   var identity: UInt64 {
@@ -30,35 +31,70 @@ struct FaultPoints {
   struct Pending {
     let thread: VirtualThread
     let owners: [CallTrap.Owner]
-    let point: FaultPoint
+    let trapped: TrappedCall
     let call: Syscall?
   }
+
+  /// A trap that has selected a visit, and whether it stops the thread.
+  typealias Hit = (trap: CallTrap, stops: Bool)
+
+  private struct Counts {
+    var visits: [UInt64: Int] = [:]
+    var selected: Int = 0
+  }
+
+  private static let recentLimit: Int = 4
 
   var report: (NodeEvent) -> Void = { _ in }
   var pending: [Pending] = []
   private(set) var traps: [CallTrap] = []
-  private var visits: [CallTrap.Owner: [UInt64: Int]] = [:]
+  /// The node's last calls on files and sends, without repetitions.
+  private(set) var recent: [NamedCall] = []
+  private var counts: [CallTrap.Owner: Counts] = [:]
+  /// By the inner ID of a process: its last call on a file, and whether it has sent something since.
+  private var predecessors: [Int: (file: NamedCall?, hasSent: Bool)] = [:]
 
   mutating func setTraps(_ traps: [CallTrap]) {
-    self.traps = traps
     let owners: [CallTrap.Owner] = traps.map(\.owner)
-    visits = visits.filter { owners.contains($0.key) }
+    // The sites of the test are the same whether or not the setup had traps.
+    if !self.traps.contains(where: { owners.contains($0.owner) }) { predecessors = [:] }
+    self.traps = traps
+    counts = counts.filter { owners.contains($0.key) }
     pending.removeAll { entry in !entry.owners.contains { owners.contains($0) } }
   }
 
+  mutating func noteStart() { (recent, predecessors) = ([], [:]) }
+
   /// Counts a visit, and returns the traps that select it. The same call after another call is another point.
-  mutating func visit(_ point: FaultPoint, by thread: VirtualThread, at now: Instant) -> [CallTrap] {
+  mutating func visit(_ point: FaultPoint, by thread: VirtualThread, at now: Instant) -> (TrappedCall, [Hit])
+  {
     let identity = point.identity
     let key: UInt64 = identity ^ (thread.lastFaultPoint &* 31)
-    if point.kind != .lock { thread.lastFaultPoint = identity }
-    var selecting: [CallTrap] = []
+    if point.call.kind != .lock { thread.lastFaultPoint = identity }
+    var call = TrappedCall(thread: thread.id, text: point.text, site: follow(point.call, in: thread.process))
+    call.disk = point.disk
+    var hits: [Hit] = []
     for trap in traps where trap.period.contains(now) {
-      let count: Int = (visits[trap.owner]?[key] ?? 0) + 1
-      visits[trap.owner, default: [:]][key] = count
-      if trap.selects(point.kind, isRequest: point.isRequest, point: key, visit: count) {
-        selecting.append(trap)
+      let visit: Int = (counts[trap.owner]?.visits[key] ?? 0) + 1
+      counts[trap.owner, default: Counts()].visits[key] = visit
+      guard trap.selects(call, isRequest: point.isRequest, point: key, visit: visit, at: now) else {
+        continue
       }
+      let earlier: Int = counts[trap.owner]?.selected ?? 0
+      counts[trap.owner]?.selected = earlier + 1
+      hits.append((trap, earlier >= trap.passing))
     }
-    return selecting
+    return (call, hits)
+  }
+
+  /// Calls on files follow each other, whatever was sent in between. Otherwise each would be a site several times.
+  private mutating func follow(_ call: NamedCall, in process: VirtualProcess) -> CallSite {
+    let (file, hasSent) = predecessors[Int(process.innerID)] ?? (nil, false)
+    if call.kind.isOfFile || call.kind == .send {
+      predecessors[Int(process.innerID)] = call.kind == .send ? (file, true) : (call, false)
+      if recent.last != call { recent = recent.suffix(Self.recentLimit - 1) + [call] }
+    }
+    let previous: NamedCall? = hasSent && !call.kind.isOfFile ? NamedCall(.send) : file
+    return CallSite(call, following: previous.map { .call($0) } ?? .nothing)
   }
 }

@@ -40,7 +40,7 @@ struct NodeEvent {
     case control(id: Int)
     case abandonedControl(id: Int)
     /// A TCP write has had this fate.
-    case tcpFault(MessageFate)
+    case tcpFault(MessageFate, peer: Int)
     /// The text is the name in a DNS query whose answer is delayed.
     case slowLookup
     /// The bytes are lines with assertions, operations or other events.
@@ -67,8 +67,8 @@ struct NodeEvent {
     case delayed(site: UInt64)
     /// The wall clock of a running program has jumped.
     case clockJumped
-    /// The text names a call that a trap has selected.
-    case trapped(CallTrap.Owner, thread: Int32)
+    /// The bytes are a message with a call that a trap has selected.
+    case trapped(CallTrap.Owner)
     /// The inspection at a breakpoint is over. The text says why it has failed, if it has.
     case inspected(exitCode: Int32)
     /// The amount of a crash is its exit code or its signal; 0 if that is unknown.

@@ -92,7 +92,7 @@ extension StopHandler {
   /// Lets other threads run before a thread takes a lock, if the scheduler says so. The kernel model does not see the call.
   func reached(_ lock: LockCall, by thread: VirtualThread, isPreempted: Bool) -> Step {
     if let pause = pauseInLockLoop(thread) { return scheduler.sleep(thread, .emulate(0), for: pause) }
-    let point = FaultPoint(kind: .lock, object: "(\(lock.function))", site: lock.site)
+    let point = FaultPoint(call: NamedCall(.lock), object: "(\(lock.function))", site: lock.site)
     if holds(thread, at: point, resumption: .emulate(0)) { return .waits }
     if isPreempted || scheduler.switchesAtLock() { return scheduler.requeue(thread, .emulate(0)) }
     return emulate(0, thread)

@@ -1,3 +1,4 @@
+import EddyProcess
 import EddyRun
 import EddyServices
 import EddyTiming
@@ -17,10 +18,16 @@ extension StopHandler {
     guard !isRepeated, !points.traps.isEmpty else { return false }
     if let index = points.pending.firstIndex(where: { $0.thread === thread }) {
       let pending = points.pending.remove(at: index)
-      var point = pending.point
+      var trapped: TrappedCall = pending.trapped
       // Only now does the socket have a peer.
-      if point.kind == .connect, let call = pending.call { point = faultPoint(of: call, thread) ?? point }
-      hold(thread, at: point, for: pending.owners, .restart)
+      if trapped.site.call.kind == .connect, let point = pending.call.flatMap({ faultPoint(of: $0, thread) })
+      {
+        trapped.text = point.text
+      }
+      trapped.recent = points.recent
+      let next: NamedCall? = Ptrace.call(of: thread.id).flatMap { faultPoint(of: $0, thread) }?.call
+      trapped.next = next?.kind == .log ? nil : next
+      hold(thread, at: trapped, for: pending.owners, .restart)
       return true
     }
     guard let call = Ptrace.call(of: thread.id), let point = faultPoint(of: call, thread) else {
@@ -35,21 +42,27 @@ extension StopHandler {
     -> Bool
   {
     guard !points.traps.isEmpty, table.isUnderTest(thread.process) else { return false }
-    let traps = points.visit(point, by: thread, at: scheduler.now)
-    let before: [CallTrap.Owner] = traps.filter { $0.isForStall }.map(\.owner)
-    let after: [CallTrap.Owner] = traps.filter { !$0.isForStall }.map(\.owner)
+    var (trapped, hits) = points.visit(point, by: thread, at: scheduler.now)
+    trapped.isByTest = table.sessions[thread.process.id] != nil
+    report(trapped, to: hits.filter { !$0.stops }.map(\.trap.owner))
+    let before: [CallTrap.Owner] = hits.filter { $0.stops && $0.trap.stopsBefore }.map(\.trap.owner)
+    let after: [CallTrap.Owner] = hits.filter { $0.stops && !$0.trap.stopsBefore }.map(\.trap.owner)
     if !after.isEmpty {
-      points.pending.append(FaultPoints.Pending(thread: thread, owners: after, point: point, call: call))
+      points.pending.append(FaultPoints.Pending(thread: thread, owners: after, trapped: trapped, call: call))
     }
-    if !before.isEmpty { hold(thread, at: point, for: before, resumption) }
+    if !before.isEmpty { hold(thread, at: trapped, for: before, resumption) }
     return !before.isEmpty
   }
 
   private func hold(
-    _ thread: VirtualThread, at point: FaultPoint, for owners: [CallTrap.Owner], _ resumption: Resumption?
+    _ thread: VirtualThread, at call: TrappedCall, for owners: [CallTrap.Owner], _ resumption: Resumption?
   ) {
-    for owner in owners { points.report(NodeEvent(.trapped(owner, thread: thread.id), point.text)) }
+    report(call, to: owners)
     scheduler.sleep(thread, resumption, for: Self.holdTime)
+  }
+
+  private func report(_ call: TrappedCall, to owners: [CallTrap.Owner]) {
+    for owner in owners { points.report(NodeEvent(.trapped(owner), bytes: IPCMessage(call).bytes)) }
   }
 
   /// Nil for a call that changes no file, sends nothing to another node and prints nothing.
@@ -61,19 +74,38 @@ extension StopHandler {
       // Loopback is the only network of a command that runs alone on the host.
       let isAlone: Bool = setup.services?.all.count == 1 && setup.services?.all[0].host.localhost != nil
       if endpoint.isLocal, !isAlone { return nil }
-      let peer: String = endpoint.peer.map { "to \(setup.hosts.names[$0])" } ?? ""
-      let kind: CallKind = call.number == .connect ? .connect : .send
-      return FaultPoint(kind: kind, object: peer, isRequest: endpoint.isClient)
+      let peer: String = endpoint.peer.map { setup.hosts.names[$0] } ?? ""
+      let named = NamedCall(call.number == .connect ? .connect : .send, target: peer)
+      return FaultPoint(call: named, object: peer.isEmpty ? "" : "to \(peer)", isRequest: endpoint.isClient)
     default: break
     }
     guard call.number.traits.usesDisk, let fileCall = FileCall(call, host, process) else { return nil }
-    if let path = host.stateFile(of: fileCall, in: process) {
+    if let path = file(of: fileCall, in: process) {
+      let target: String = host.newName(in: fileCall, of: process).map(siteName) ?? ""
+      var point = FaultPoint(
+        call: NamedCall(Self.callKind(of: fileCall), file: siteName(path), target: target))
       // Outside a container, the directories have different names in each run.
-      let name = String(path.split(separator: "/").last ?? "")
-      return FaultPoint(kind: Self.callKind(of: fileCall), object: setup.services == nil ? name : path)
+      point.object = setup.services == nil ? String(path.split(separator: "/").last ?? "") : path
+      point.disk = disk?.use(by: call, of: thread, on: host) ?? []
+      return point
     }
     guard call.number.isOutput, call.fd == 1 || call.fd == 2 else { return nil }
-    return FaultPoint(kind: call.fd == 1 && setup.stdout != .log ? .send : .log)
+    return FaultPoint(call: NamedCall(call.fd == 1 && setup.stdout != .log ? .send : .log))
+  }
+
+  private func file(of call: FileCall, in process: VirtualProcess) -> String? {
+    guard case .msync(let address, _) = call else { return host.stateFile(of: call, in: process) }
+    let name: String? = MemoryMapping.all(of: process).first { $0.range.contains(Int(clamping: address)) }?
+      .name
+    return name.flatMap { $0.hasPrefix("/") && host.holdsState($0) ? $0 : nil }
+  }
+
+  /// A file's name that is the same in each run and on each replica. The data directory itself is `.`.
+  private func siteName(_ path: String) -> String {
+    guard setup.services == nil else { return path }
+    let inside: String? = setup.dataDirectory.flatMap { path.path(below: "\($0)/\(node.name)") }
+    let names: [Substring] = (inside ?? path).split(separator: "/")
+    return names.isEmpty ? "." : names.suffix(inside == nil ? 1 : names.count).joined(separator: "/")
   }
 
   private static func callKind(of call: FileCall) -> CallKind {
@@ -82,7 +114,8 @@ extension StopHandler {
     case .truncate, .ftruncate: .truncate
     case .open: .open
     case .mkdir: .mkdir
-    case .sync, .msync: .fsync
+    case .sync: .fsync
+    case .msync: .msync
     case .changeEntries(_, .remove): .unlink
     case .changeEntries(_, .rename), .changeEntries(_, .exchange): .rename
     case .changeEntries: .link

@@ -21,7 +21,7 @@ final class StopHandler: SyscallHandler {
   let table: ProcessTable
   let output: OutputCollector
   let wakeUps: WakeUps
-  private let disk: ProgramDisk?
+  let disk: ProgramDisk?
   let sharedHost: SharedHost
   private var freeCallCount = 0
   var points = FaultPoints()

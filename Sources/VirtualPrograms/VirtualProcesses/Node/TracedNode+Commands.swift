@@ -52,6 +52,7 @@ extension TracedNode {
     case .tcpFault(let fate, let share, let seed):
       var message = IPCMessage(command.bytes)
       kernel.net.faults.spared[fate] = Set(message.takeList { $0.take(Int.self) })
+      kernel.net.faults.chancesByPeer[fate] = message.takeList { $0.take(Double.self) }
       setTCPFault(fate, share: share, seed: seed)
     case .slowDNS(let isSlow): kernel.net.nameServer.isUpstreamDown = isSlow
     case .startSide(let purpose):
@@ -65,8 +66,10 @@ extension TracedNode {
     case .signal(let signal): send(signal: signal)
     case .callTraps:
       var message = IPCMessage(command.bytes)
-      handler.points.setTraps(message.takeList { $0.take(CallTrap.self) })
-    case .stall(let id, let end):
+      handler.points.setTraps(message.takeList { $0.takeTrap() })
+    case .outcome(.fail, let id): disk?.failNextCall(of: id)
+    case .outcome(.fillDisk(let end), _): disk?.fill(until: end)
+    case .outcome(.stall(let end), let id):
       for thread in table.processes.flatMap(\.threads) where thread.id == id { thread.stallEnd = end }
     case .inspect: inspect(after: nil)
     }
@@ -129,8 +132,8 @@ extension TracedNode {
     let net = kernel.net
     // A fault makes the same choices in a rerun that omits earlier faults.
     net.faults.reseed(seed ^ UInt64(truncatingIfNeeded: now.nanoseconds))
-    net.faults.chances[fate] = share > 0 ? share : nil
-    net.faults.didHit = { [report] in report(NodeEvent(.tcpFault($0))) }
+    net.faults.chances[fate] = share > 0 || net.faults.chancesByPeer[fate] != [] ? share : nil
+    net.faults.didHit = { [report] in report(NodeEvent(.tcpFault($0, peer: $1))) }
     net.faults.didDiscard = { [report] in report(NodeEvent(.discarded(to: $1), bytes: $0)) }
   }
 

@@ -27,6 +27,7 @@ extension TracedNode {
     incarnation += 1
     state = .running
     scheduler.unpause()
+    handler.points.noteStart()
     do {
       if let change = nextContainer.take() { try containers?.replace(self, change) }
       let program = try mainProgram(isTest: setup.services?.all[number].exitIsResult == true)

@@ -140,6 +140,7 @@ extension IPCMessage {
         message.put(change.leavesZeros)
       }
       put(omitted)
+    case .crash: preconditionFailure("only the run knows that a fault has started")
     }
   }
 

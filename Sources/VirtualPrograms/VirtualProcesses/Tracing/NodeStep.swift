@@ -69,8 +69,8 @@ struct NodeCommand {
     case signal(Int32)
     /// The bytes are a message with all traps of the node.
     case callTraps
-    /// A thread that a trap has stopped stays stopped.
-    case stall(thread: Int32, until: Instant)
+    /// What happens to the call before which a trap has stopped a thread.
+    case outcome(CallOutcome, thread: Int32)
     /// The run has come to the time of its breakpoint.
     case inspect
   }

@@ -62,7 +62,7 @@ struct EventFaults {
       rules[index].random.below(100) < trigger.percent
     else { return }
     let start = now + trigger.delay.randomValue(&rules[index].random)
-    let duration = trigger.duration?.randomValue(&rules[index].random)
+    let duration: Duration? = kind == .fail ? .zero : trigger.duration?.randomValue(&rules[index].random)
     let end: Instant? = duration.map { start + max($0, .nanoseconds(1)) }
     planned.append(Planned(rule: index, node: node, start: start, end: end, call: call))
   }

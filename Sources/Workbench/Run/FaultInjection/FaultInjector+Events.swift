@@ -10,8 +10,10 @@ extension FaultInjector {
     table.endDue(at: now, where: \.followsEvent)
     for (event, node, _) in exchange(&eventFaults.events, with: []) {
       if table.releases[node] == event {
-        let hold = FaultRecord(.hold, victims: [cluster.nodes[node]])
-        table.end(at: now) { $0.record.excludes(hold) }
+        let name: String = cluster.nodes[node]
+        table.end(at: now) {
+          $0.record.fault == .hold && !$0.record.isByTest && $0.record.victims.contains(name)
+        }
         table.release(node)
       }
       eventFaults.plan(after: .raft(event), of: node, at: now)

@@ -135,8 +135,8 @@ extension FaultTable {
 
   private func enforce(_ row: Row, after trigger: Operation?) {
     if let trigger { directives.append(.record(trigger)) }
-    // The network counts the messages that a hold keeps, and the hosts report slow lookups.
-    if row.record.fault.hitsNodes, ![.hold, .dns].contains(row.record.fault) {
+    // The network counts the messages that a hold keeps, and the hosts report slow lookups and disk errors.
+    if row.record.fault.hitsNodes, ![.hold, .dns, .fail, .full].contains(row.record.fault) {
       directives.append(.countEffects(row: rows.count - 1))
     }
     updateState()
@@ -168,7 +168,9 @@ extension FaultTable {
         (rows[index].effectCount, rows[index].firstEffect, rows[index].miss) = (0, nil, .noDuration)
       }
       updateState()
-      for node in rows[index].state.nodes(.held).sorted() where releases[node] == nil { release(node) }
+      for node in nodes.indices where record.fault == .hold && record.victims.contains(nodes[node]) {
+        if releases[node] == nil { release(node) }
+      }
       let isAlone: Bool = !activeRows.contains { $0.record.fault == record.fault }
       directives.append(.record(FaultCodec.stop(of: record, isAlone: isAlone, at: now)))
     }
@@ -203,13 +205,20 @@ extension FaultTable {
     }
   }
 
+  /// A call of a node has got the error of `fail` or `full`.
+  func credit(_ error: Fault, on node: Int, at now: Instant) {
+    for index in open where !rows[index].isOmitted && rows[index].record.fault == error {
+      if rows[index].state.nodes(.diskError).contains(node) { credit(index, at: now) }
+    }
+  }
+
   /// The most names that the history lists for one fault and node. A program may generate names without end.
   private static let maximumSlowNames: Int = 8
 
   /// Returns whether the lookup belongs in the history.
   func credit(slowLookupOf name: String, by node: Int, at now: Instant) -> Bool {
     var isNew: Bool = false
-    for index in open where !rows[index].isOmitted && rows[index].state.nodes(.slowDNS).contains(node) {
+    for index in open where !rows[index].isOmitted && rows[index].state.slowDNS.contains(node) {
       credit(index, at: now)
       guard rows[index].slowNames[node, default: []].count < Self.maximumSlowNames else { continue }
       if rows[index].slowNames[node, default: []].insert(name).inserted { isNew = true }

@@ -8,12 +8,12 @@ struct FaultTrigger: Hashable, Sendable {
     case raft(RaftTrigger)
     /// The end of a fault has started a node again.
     case restart
-    case systemCall(CallKind)
+    case systemCall(CallSite)
 
     init(parsing word: String) throws(ScriptedFault.Refusal) {
       var all: [Event] = RaftTrigger.allCases.map { Event.raft($0) }
       all.append(.restart)
-      all += CallKind.allCases.map { Event.systemCall($0) }
+      all += CallKind.allCases.map { Event.systemCall(CallSite(NamedCall($0))) }
       guard let event = all.first(where: { $0.name == word }) else {
         let names = all.map(\.name).enumerated(limit: .max, conjunction: "or")
         throw .init("\"\(word)\" is not an event. Use one of \(names)")
@@ -25,12 +25,12 @@ struct FaultTrigger: Hashable, Sendable {
       switch self {
       case .raft(let event): event.rawValue
       case .restart: "restart"
-      case .systemCall(let kind): kind.rawValue
+      case .systemCall(let site): site.call.kind.rawValue
       }
     }
 
     var isOfRaft: Bool { if case .raft = self { true } else { false } }
-    var call: CallKind? { if case .systemCall(let kind) = self { kind } else { nil } }
+    var call: CallKind? { if case .systemCall(let site) = self { site.call.kind } else { nil } }
   }
 
   var event: Event
@@ -38,10 +38,19 @@ struct FaultTrigger: Hashable, Sendable {
   var node: String?
   /// The events that count, numbered from 1 within the run; nil for all.
   var ordinals: ClosedRange<Int>?
+  /// Whether the calls of the setup count, instead of those of the test.
+  var isInSetup: Bool = false
   var delay = Duration.zero ... .zero
   var percent = 100
   /// Nil if the fault lasts until all faults end.
   var duration: ClosedRange<Duration>?
+
+  var site: CallSite? { if case .systemCall(let site) = event { site } else { nil } }
+
+  /// Counts the calls of one node at a site.
+  init(_ site: CallSite, number: Int, in node: String) {
+    (event, self.node, ordinals) = (.systemCall(site), node, number...number)
+  }
 
   /// - Parameter words: The words between `on` and the colon.
   init(parsing words: [String]) throws(ScriptedFault.Refusal) {
@@ -49,8 +58,13 @@ struct FaultTrigger: Hashable, Sendable {
     event = try Event(parsing: String(name[0]))
     if name.count > 1 { ordinals = try Self.ordinals(name[1]) }
     var rest = words.dropFirst()
+    if let kind = event.call { event = .systemCall(try CallSite(kind, parsing: &rest)) }
     if rest.first == "in", rest.count > 1 {
       node = rest.dropFirst().first
+      rest = rest.dropFirst(2)
+    }
+    if rest.starts(with: ["during", "setup"]) {
+      isInSetup = true
       rest = rest.dropFirst(2)
     }
     if rest.first == "after" {
@@ -60,7 +74,7 @@ struct FaultTrigger: Hashable, Sendable {
     guard !rest.isEmpty else { return }
     guard rest.joined().hasSuffix("%") else {
       throw .init(
-        "unexpected \"\(rest.joined(separator: " "))\". Write on EVENT [in NODE] [after A..B] [P%]: FAULT [for A..B]"
+        "unexpected \"\(rest.joined(separator: " "))\". Write on EVENT \(event.call == nil ? "[in NODE]" : "[of FILE] [to NAME] [following CALL] [in NODE] [during setup]") [after A..B] [P%]: FAULT [for A..B]"
       )
     }
     percent = try ScriptedFault.percentage(rest.joined())
@@ -81,7 +95,8 @@ struct FaultTrigger: Hashable, Sendable {
     let numbers = ordinals.map {
       "#\($0.lowerBound)" + ($0.lowerBound == $0.upperBound ? "" : "..\($0.upperBound)")
     }
-    let place: String = node.map { " in \($0)" } ?? ""
+    let place: String =
+      (site?.qualifiers ?? "") + (node.map { " in \($0)" } ?? "") + (isInSetup ? " during setup" : "")
     return "on \(event.name)\(numbers ?? "")\(place)"
       + (delay.upperBound > .zero ? " after \(delay.secondsText)" : "")
       + (percent < 100 ? " \(percent)%" : "") + ": \(fault)"

@@ -65,7 +65,7 @@ package struct RandomFaults {
       let partition = Partition.random(kind, nodes: names.count, first: aim, &random)
       return FaultRecord(fault, links: CutLinks(kind.rawValue, partition, of: names))
     // The containers of a host share its upstream server.
-    case .nodes(.slowDNS, _): return FaultRecord(fault, victims: names)
+    case .lookups: return FaultRecord(fault, victims: names)
     case .nodes:
       // The draws are the same with and without an aim.
       var (order, count) = Self.drawVictims(among: names.count, &random)

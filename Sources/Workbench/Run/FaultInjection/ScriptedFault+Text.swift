@@ -11,6 +11,7 @@ import EddyWire
 //     pause n1,n2 2..                 until all faults end
 //     loss 30% 1..3                   without a number 20 %
 //     late 10% 0.1..1.5               the delay; times may follow
+//     reset app>cache 100% 1..3       any fault of messages takes the links of a partition
 //     hold n1 until leader 2..5       messages to n1 wait until n1 next becomes the leader
 //     on vote 70%: kill it for 0.5    see ``FaultTrigger``
 //
@@ -59,12 +60,30 @@ extension ScriptedFault {
     } else if hasTimes, trigger == nil, fault != .late {
       throw Refusal("\"\(text)\" has no time. Add when the \(fault) happens, such as 2..5 or at 2")
     }
-    let subject = try Self.joined(words[...])
-    switch fault.effect {
-    case .links: (groups, isOneWay) = try Self.partition(subject)
-    case .nodes(.slowDNS, _) where subject.isEmpty: break
-    case .nodes: groups = [try Self.names(subject, in: text)]
-    case .messages: percent = try Self.percentage(subject)
+    if fault == .fail, trigger?.duration != nil {
+      throw Refusal("\"\(text)\" fails one call, so it takes no for")
+    }
+    try readSubject(words, in: text)
+  }
+
+  /// Reads the nodes, the links and the percentage.
+  private mutating func readSubject(_ words: [String], in text: String) throws(Refusal) {
+    let namesLinks: Bool = fault.takesLinks && words.contains { $0.contains("|") || $0.contains(">") }
+    var words: [String] = words
+    if case .messages = fault.effect {
+      // The sign may be a word of its own.
+      let end: Int? = words.firstIndex { $0.hasSuffix("%") }
+      let share: Range<Int> =
+        end.map { max(0, words[$0] == "%" ? $0 - 1 : $0)..<$0 + 1 } ?? 0..<(namesLinks ? 0 : words.count)
+      percent = try Self.percentage(Self.joined(words[share]))
+      words.removeSubrange(share)
+      guard !words.isEmpty else { return }
+    }
+    let subject: String = try Self.joined(words[...])
+    if namesLinks || !fault.hitsNodes {
+      (groups, isOneWay) = try links(subject)
+    } else if fault != .dns || !subject.isEmpty {
+      groups = [try Self.names(subject, in: text)]
     }
   }
 
@@ -123,7 +142,7 @@ extension ScriptedFault {
 
   private static let joints: Set<Character> = [",", "|", ">"]
 
-  private static func partition(_ subject: String) throws(Refusal) -> (groups: [[String]], isOneWay: Bool) {
+  private func links(_ subject: String) throws(Refusal) -> (groups: [[String]], isOneWay: Bool) {
     let isOneWay = subject.contains(">")
     let separator: Character = isOneWay ? ">" : "|"
     guard !isOneWay || !subject.contains("|") else {
@@ -132,12 +151,12 @@ extension ScriptedFault {
     }
     var groups: [[String]] = []
     for part in subject.split(separator: separator, omittingEmptySubsequences: false) {
-      groups.append(try names(String(part), in: subject))
+      groups.append(try Self.names(String(part), in: subject))
     }
     guard groups.count > 1 else {
       throw Refusal(
         """
-        "\(subject)" is only one group. A partition needs several groups (n0,n1|n2) or a direction (n0>n1)
+        "\(subject)" is only one group. \(fault == .partition ? "A partition" : "The fault \(fault)") needs several groups (n0,n1|n2) or a direction (n0>n1)
         """)
     }
     guard !isOneWay || groups.count == 2 else {
@@ -153,7 +172,7 @@ extension ScriptedFault {
       throw Refusal("a node name is missing in \"\(text)\"")
     }
     if let odd = names.first(where: { $0.contains { joints.contains($0) } }) {
-      throw Refusal("\"\(odd)\" in \"\(text)\" is not a node name. Only a partition can use | and >")
+      throw Refusal("\"\(odd)\" in \"\(text)\" is not a node name. Only a network fault can use | and >")
     }
     return names
   }
@@ -225,7 +244,7 @@ extension ScriptedFault: CustomStringConvertible {
     let times = "\(FaultTimes.text(start))..\(end.map(FaultTimes.text) ?? "")"
     let names = groups.map { $0.joined(separator: ",") }.joined(separator: isOneWay ? ">" : "|")
     let words = [
-      fault.rawValue, percent.map { "\($0)%" } ?? names, delay?.secondsText,
+      fault.rawValue, names, percent.map { "\($0)%" }, delay?.secondsText,
       release.map { "until \($0.rawValue)" },
     ]
     let text = words.compactMap(\.self).filter { !$0.isEmpty }.joined(separator: " ")

@@ -29,7 +29,7 @@ public struct ScriptedFault: Sendable, Hashable {
 
   /// The kind of fault.
   public private(set) var fault: Fault
-  /// The nodes that it names: the sides of a partition, the senders and the receivers of one direction, or its victims.
+  /// The nodes that it names: the sides of its links, the senders and the receivers of one direction, or its victims.
   var groups: [[String]] = []
   var isOneWay = false
   /// The share of the messages that it concerns.
@@ -68,6 +68,8 @@ public struct ScriptedFault: Sendable, Hashable {
     (fault, self.start, self.end) = (kind, start, end)
   }
 
+  var namesLinks: Bool { groups.count > 1 }
+
   /// Whether an event starts the fault.
   package var isTriggered: Bool { trigger != nil }
 
@@ -84,7 +86,7 @@ public struct ScriptedFault: Sendable, Hashable {
     get {
       switch fault.effect {
       case .links: isOneWay ? .oneWay(from: groups[0], to: groups[1]) : .partition(groups)
-      case .nodes: fault.endsNodes ? .kill(nodes) : .pause(nodes)
+      case .nodes, .lookups: fault.endsNodes ? .kill(nodes) : .pause(nodes)
       case .messages(let fate):
         fate == .lost ? .loss(percent: percent ?? 0) : .duplicate(percent: percent ?? 0)
       }
@@ -166,12 +168,15 @@ extension ScriptedFault {
       let resolved = Set(names.flatMap { node($0).map { [$0] } ?? rest })
       return nodes.indices.filter { resolved.contains(nodes[$0]) }
     }
-    guard fault.effect == .links else {
-      var record = FaultRecord(
-        fault, victims: members.joined().map { nodes[$0] }, share: percent.map { Double($0) / 100 })
-      record.delay = delay
-      return record
-    }
+    let links: CutLinks = namesLinks ? links(between: members, among: nodes) : CutLinks()
+    let victims: [String] = namesLinks ? links.isolated.map(\.node) : members.joined().map { nodes[$0] }
+    var record = FaultRecord(
+      fault, links: links, victims: fault.hitsNodes ? victims : [], share: percent.map { Double($0) / 100 })
+    record.delay = delay
+    return record
+  }
+
+  private func links(between members: [[Int]], among nodes: [String]) -> CutLinks {
     var partition = Partition(nodes: nodes.count)
     for (from, senders) in members.enumerated() {
       for (to, receivers) in members.enumerated() where isOneWay ? from < to : from != to {
@@ -180,7 +185,7 @@ extension ScriptedFault {
         }
       }
     }
-    return FaultRecord(fault, links: CutLinks(CutLinks.scripted, partition, of: nodes))
+    return CutLinks(CutLinks.scripted, partition, of: nodes)
   }
 }
 
@@ -201,6 +206,15 @@ extension TestOptions {
       if fault.fault == .stall, !fault.hitsCallingThread {
         return "\"\(fault)\": a stall holds the thread that makes a call, as in \"on log: stall it for 0.1\""
       }
+      if fault.fault.has(.precedesCall), fault.fault != .stall,
+        !fault.hitsCallingThread || fault.trigger?.event.call?.isOfFile != true
+      {
+        let example: String = fault.fault == .fail ? "fsync#2: fail it" : "write#2: full it for 1"
+        return "\"\(fault)\": a disk error hits the node that makes a call on a file, as in \"on \(example)\""
+      }
+      if fault.trigger?.isInSetup == true, let problem = fault.problemInSetup {
+        return "\"\(fault)\": \(problem)"
+      }
       if let stranger = fault.nodes.first(where: { !ScriptedFault.isName($0, among: nodes) }) {
         return
           "\"\(fault)\": there is no node or service \(stranger). Choose from \(nodes.enumerated(limit: 10))"
@@ -214,7 +228,7 @@ extension TestOptions {
       for other in script[..<index] where fault.collides(with: other) {
         return
           "\"\(other)\" and \"\(fault)\" overlap. Only one \(fault.fault) can be active at a time"
-          + (fault.nodes.isEmpty ? "" : fault.fault.effect == .links ? " for the same groups" : " per node")
+          + (fault.nodes.isEmpty ? "" : fault.namesLinks ? " for the same groups" : " per node")
       }
     }
     return nil
@@ -227,13 +241,22 @@ extension ScriptedFault {
     return nodes == [Self.subject] || (nodes.count == 1 && nodes.first == trigger.node)
   }
 
+  /// Nodes must come up again, and no client knows what to expect of a setup under other faults.
+  fileprivate var problemInSetup: String? {
+    guard [.kill, .powerLoss].contains(fault), hitsCallingThread, trigger?.duration != nil else {
+      return
+        "during the setup, a node can only crash at its own call, as in \"on fsync#1 during setup: kill it for 0.01\""
+    }
+    return nil
+  }
+
   fileprivate func collides(with other: ScriptedFault) -> Bool {
     guard fault == other.fault else { return false }
     guard trigger == nil, other.trigger == nil else { return self == other }
     guard delay == other.delay, fault != .late || percent == other.percent else { return false }
     if let end, end <= other.start { return false }
     if let end = other.end, end <= start { return false }
-    if fault.effect == .links { return effect == other.effect }
+    if namesLinks || other.namesLinks { return (groups, isOneWay) == (other.groups, other.isOneWay) }
     return nodes.isEmpty || other.nodes.isEmpty || !Set(nodes).isDisjoint(with: other.nodes)
   }
 }

@@ -89,7 +89,7 @@ extension TestRun {
       let own: [FaultTable.Row] = faults.rows.filter { $0.source == .script(index) }
       if fault.isTriggered || own.first?.isOmitted == true { return nil }
       let need: Evidence.Need =
-        isExcused(.script) ? .optional : own.isEmpty ? .run : need(ofStarted: fault.fault)
+        isExcused(.script) ? .optional : own.isEmpty || fault.namesLinks ? .run : need(ofStarted: fault.fault)
       return item(
         .fault, "\(fault)", subject: "the fault \"\(fault)\"", rows: own,
         need: need, ifNone: reasonForNoStart(ofScripted: index))
@@ -123,7 +123,7 @@ extension TestRun {
     return rules.enumerated().filter { !$1.isThinned }.map { index, rule in
       item(
         .fault, "\(rule.fault)", subject: "the fault \"\(rule.fault)\"", rows: rows { $0.rule == index },
-        need: .run, ifNone: reasonForNoStart(of: rule))
+        need: isExcused(.script) ? .optional : .run, ifNone: reasonForNoStart(of: rule))
     }
   }
 
@@ -142,7 +142,13 @@ extension TestRun {
         "no node logged a \(event) event. The built-in nodes log commits and snapshots only with --raft or --election-timeout"
       )
     }
-    return .noEffect("no-event", "no \(event) event occurred before the time limit")
+    let time: String = rule.trigger.isInSetup ? "during the setup" : "before the time limit"
+    guard let site = rule.trigger.site, !site.qualifiers.isEmpty else {
+      return .noEffect("no-event", "no \(event) event occurred \(time)")
+    }
+    let advice: String = .flagAdvice(
+      ". To see the program's sites, replace --fault with --swarm --list-faults")
+    return .noEffect("no-event", "there was no \(site) \(time)\(advice)")
   }
 
   /// An item for each kind of `eddy-ctl fault` whose effect depends on what the services do.
@@ -153,7 +159,7 @@ extension TestRun {
       let own: [FaultTable.Row] = all.filter { $0.record.fault == kind }
       let (name, count, reason) = ("eddy-ctl fault \(kind)", tested(own).count, reason(for: own[0]))
       return Evidence.Item(
-        .fault, name, count: count, need: need(ofStarted: kind),
+        .fault, name, count: count, need: own[0].record.isLimitedToLinks ? .run : need(ofStarted: kind),
         gap: count > 0 ? nil : "`\(name)` \(reason.text).",
         cause: reason.cause)
     }
@@ -264,7 +270,7 @@ extension TestRun {
         let isOn: Bool = switches.last(where: { $0.time <= start })?.isOn ?? false
         if isOn || !hasPrograms { times["slow", default: []].append(event.time) }
         if outcome == .failed { times["fail", default: []].append(event.time) }
-      case .loss: break
+      case .loss, .crash: break
       }
     }
     unusedDisks = Set(options.nodes.indices.filter { diskProbe?.activity($0).isUnused == true })
@@ -277,7 +283,10 @@ extension TestRun {
       "fail": "no fsync was randomly chosen to fail" + .flagAdvice(". Raise --time-limit"),
       "slow": "no node called fsync on a simulated disk while faults were active",
     ]
-    for name in conditions.faultNames where name != "strict" {
+    // A swarm gives a site its disk errors by rules.
+    let scripted: [String] = ["fail", "full"].filter { times[$0] != nil && countTested(times[$0] ?? []) > 0 }
+    let isRequired: Bool = hasPrograms && !options.optionalFaults.contains(.diskFaults)
+    for name in (conditions.faultNames + scripted).uniqued() where name != "strict" {
       let isUnused = unusedDisks.count == options.nodes.count
       let cause: String =
         isUnused
@@ -288,7 +297,7 @@ extension TestRun {
         Evidence.Item(
           option: "disk-faults", value: name,
           count: causes[name] == nil ? losses : countTested(times[name] ?? []),
-          need: hasPrograms && name != "slow" ? .run : .sweep,
+          need: isRequired && name != "slow" ? .run : .sweep,
           ifNever: "--disk-faults \(name) had no effect: \(cause).", cause: isUnused ? "no-files" : nil))
     }
   }

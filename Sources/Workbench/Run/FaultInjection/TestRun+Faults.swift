@@ -18,15 +18,14 @@ extension TestRun {
   private func apply(_ directive: FaultDirective) {
     switch directive {
     case .setPartition(let partition): context.network.partition = partition
-    case .setShare(.lost, let share): context.network.loss = share
-    case .setShare(.duplicated, let share): context.network.duplication = share
-    case .setShare(.reset, let share): context.perform(.setTCPFault(.reset, share: share))
-    case .setShare(.closed, let share): context.perform(.setTCPFault(.closed, share: share))
-    case .setShare(.cut, let share): context.perform(.setTCPFault(.cut, share: share))
-    case .setShare(.split, let share): context.perform(.setTCPFault(.split, share: share))
+    case .setShare(.lost, let shares): (context.network.loss, context.network.linkLoss) = (shares.all, shares)
+    case .setShare(.duplicated, let shares):
+      (context.network.duplication, context.network.linkDuplication) = (shares.all, shares)
     case .setShare(.late, _): preconditionFailure("late messages have a delay too")
+    case .setShare(let fate, let shares): context.perform(.setTCPFault(fate, shares))
     case .setLateness(let faults): context.network.lateness = faults
-    case .setHeld(let nodes): context.network.heldNodes = nodes
+    case .setHeld(let nodes, let links):
+      (context.network.heldNodes, context.network.heldLinks) = (nodes, links)
     case .setSlowDNS(let nodes): context.perform(.setSlowDNS(nodes))
     case .release(let node): context.network.release(node, at: now)
     case .order(let order, let node): driver.take(order, for: node, self)
@@ -124,21 +123,6 @@ extension TestRun {
     guard phase == .running, options.script.contains(where: { $0.trigger?.event == .restart }) else { return }
     nemesis?.eventFaults.plan(after: .restart, of: node, at: now)
     scheduleNemesis()
-  }
-
-  /// The system calls that the nodes must report.
-  package var callTraps: [CallTrap] { phase == .running ? nemesis?.callTraps ?? [] : [] }
-
-  /// Starts the fault that has waited for a call. Returns the time until which the call's thread must stall, if it must.
-  package func startFault(at call: TrappedCall, time: Instant) -> Instant? {
-    guard phase == .running else { return nil }
-    move(to: time)
-    let earlier = nemesis?.endOfStall(of: call.node)
-    nemesis?.take(call, leader: context.raft.leader, at: now)
-    applyFaults()
-    scheduleNemesis()
-    let end = nemesis?.endOfStall(of: call.node)
-    return end == earlier ? nil : end
   }
 
   package func noteEnd(of node: Int) {

@@ -26,7 +26,7 @@ extension TestRun {
   /// as `leader` stands for no service at this time.
   package func readTestFault(_ text: String) throws(ScriptedFault.Refusal) -> [FaultRecord] {
     let scripted = try ScriptedFault(parsing: text, hasTimes: false)
-    guard !scripted.isTriggered, scripted.release == nil, scripted.fault != .stall else {
+    guard !scripted.isTriggered, scripted.release == nil, !scripted.fault.has(.precedesCall) else {
       throw ScriptedFault.Refusal("\"\(text)\" needs an event. Pass such a fault to --fault")
     }
     let nodes: [String] = options.nodes
@@ -41,7 +41,9 @@ extension TestRun {
       record.isEffective
     else { return [] }
     var records: [FaultRecord] = [record]
-    if record.fault.hitsNodes { records = record.victims.map { FaultRecord(record.fault, victims: [$0]) } }
+    if record.fault.hitsNodes, !record.isLimitedToLinks {
+      records = record.victims.map { FaultRecord(record.fault, victims: [$0]) }
+    }
     for index in records.indices { records[index].isByTest = true }
     return records
   }

@@ -62,9 +62,14 @@ extension TestRun {
     }
     let fault: Fault = row.record.fault
     switch fault.effect {
+    case .nodes where row.record.isLimitedToLinks, .messages where row.record.isLimitedToLinks:
+      return .noEffect("no-traffic", "it hit no message on those links while it was active")
+    case .nodes(.diskError, _):
+      let full: String = fault == .full ? ", or no write needed more space" : ""
+      return .noEffect("no-error", "the file is not on a simulated disk\(full)")
     case .nodes(.held, _):
       return .noEffect("no-traffic", "no message from another node arrived while it was active")
-    case .nodes(.slowDNS, _):
+    case .lookups:
       return .noEffect(
         "no-lookup",
         """

@@ -39,7 +39,7 @@ package enum HostEvent {
   /// The same for a signal from `eddy-ctl kill`.
   case ignoredSignal(Int32)
   /// A TCP write of the node has had this fate.
-  case tcpFault(MessageFate)
+  case tcpFault(MessageFate, peer: Int)
   /// The fault `dns` delays the answer to a query of the node.
   case slowLookup(name: String)
   /// A program has ended: the node's own if there is no purpose. The others of the node have ended before that one.

@@ -21,6 +21,8 @@ struct Setup {
   private var queue = 0..<0
   /// The nodes that have not answered yet, with the client that sent the request.
   private var awaited: [Int: Int] = [:]
+  /// The nodes that a fault has killed, and that have yet to start again.
+  private var down: Set<Int> = []
 
   init(request: Request?) { self.request = request }
 
@@ -28,7 +30,9 @@ struct Setup {
   var isSettingUp: Bool { step == .setUp }
 
   /// Whether every node has answered all requests before operations.
-  var isComplete: Bool { queue.isEmpty && awaited.isEmpty && (step == .setUp || request == nil) }
+  var isComplete: Bool {
+    queue.isEmpty && awaited.isEmpty && down.isEmpty && (step == .setUp || request == nil)
+  }
 
   /// Whether a node has yet to answer a request before operations, or the `init` of its restart.
   func awaits(_ node: Int) -> Bool {
@@ -46,6 +50,7 @@ struct Setup {
   /// - Parameter isRestart: Whether the node was killed before. Then `init` says so in a field of Eddy's own: a
   ///   node without a disk has lost what it promised.
   mutating func initialize(_ node: Int, isRestart: Bool = false, in context: inout RunContext) {
+    down.remove(node)
     let names = context.options.nodes
     let policy = context.policy
     let request = Request("init") {
@@ -62,6 +67,7 @@ struct Setup {
 
   /// Cancels the `init` of a node that has been killed.
   mutating func abandon(_ node: Int, in context: inout RunContext) {
+    down.insert(node)
     guard let client = awaited.removeValue(forKey: node) else { return }
     if case .initializing(_, let timer) = context.clients.role(of: client) { context.cancel(timer) }
     context.clients.close(client)
@@ -80,7 +86,7 @@ struct Setup {
     }
     awaited[node] = nil
     askQueued(in: &context)
-    if awaited.isEmpty, step == .initialize, self.request != nil {
+    if awaited.isEmpty, down.isEmpty, step == .initialize, self.request != nil {
       step = .setUp
       queue = context.options.nodes.indices
       askQueued(in: &context)

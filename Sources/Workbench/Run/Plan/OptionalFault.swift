@@ -14,11 +14,13 @@ package enum OptionalFault: Hashable, Sendable {
   /// The wait of a long pause for a request to another node, which a busy server may never make. A run that has had no fault
   /// gets the pause in its last interval.
   case atRequests
+  /// The faults of `--disk-faults`. Each must take effect in some seed of a sweep.
+  case diskFaults
   /// A condition that may have no effect.
   case condition(RunCondition)
 
   static let all: [OptionalFault] =
-    Fault.random.map { .random($0) } + [.script, .atCalls, .atRequests] + conditions
+    Fault.random.map { .random($0) } + [.script, .atCalls, .atRequests, .diskFaults] + conditions
   private static let conditions: [OptionalFault] = RunCondition.table.filter { $0.effect != nil }.map {
     .condition($0)
   }
@@ -29,6 +31,7 @@ package enum OptionalFault: Hashable, Sendable {
     case .random: .nemesis
     case .script: .fault
     case .atCalls, .atRequests: .atCalls
+    case .diskFaults: .diskFaults
     case .condition(let condition): condition.options[0]
     }
   }
@@ -52,6 +55,8 @@ package enum OptionalFault: Hashable, Sendable {
     case .script: !options.script.isEmpty && hasOthers
     case .atCalls: options.faults.contains { $0 != .stall && options.startsAtCalls($0) }
     case .atRequests: options.hasLongPausesAtCalls
+    case .diskFaults:
+      plan.target != .builtIn && plan.disks?.faultNames.contains { $0 != "slow" && $0 != "strict" } == true
     case .condition(let condition): condition.isSet(in: plan)
     }
   }

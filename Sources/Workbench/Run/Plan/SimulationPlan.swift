@@ -17,6 +17,13 @@ public struct SimulationPlan: Sendable, Equatable {
   /// The path of the Compose file or of its directory; nil if the nodes are not services.
   package var composePath: String?
 
+  /// The seed by which the user has selected the plan, if that is not the seed of its run. See ``SiteWalk``.
+  package var selectingSeed: UInt64?
+  /// The seed under which a sweep reports the run.
+  package var seed: UInt64 { selectingSeed ?? options.seed }
+  /// Whether a node crashes during the setup.
+  package var crashesInFirstStart: Bool { options.script.contains { $0.trigger?.isInSetup == true } }
+
   package var target: TargetKind {
     if options.isSelfDriven { return composePath == nil ? .selfDrivenProgram : .compose }
     return programFlags.isEmpty ? .builtIn : .program

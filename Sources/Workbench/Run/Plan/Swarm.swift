@@ -30,7 +30,10 @@ package final class Swarm {
     }
     plan = try asked.options.isSelfDriven ? drawSelfDriven() : drawWorkload()
     if !isGiven(.uptime) { plan.drawUptime() }
-    let drawn: [OptionalFault] = OptionalFault.all.filter { $0.matters(to: plan) && !isGiven($0.option) }
+    // The faults that a seed has drawn decide which of the given disk faults can take effect.
+    let drawn: [OptionalFault] = OptionalFault.all.filter {
+      $0.matters(to: plan) && (!isGiven($0.option) || $0 == .diskFaults)
+    }
     plan.options.optionalFaults = (plan.options.optionalFaults + drawn).uniqued()
     return plan
   }

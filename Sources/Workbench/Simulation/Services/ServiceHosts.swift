@@ -41,12 +41,12 @@ package protocol ServiceHosts: VirtualNodes {
   /// The setup is over. `origin` is time 0 of the test.
   func testDidStart(origin: Instant)
   /// Tells where trapped calls go. To be called before the first node starts.
-  ///
-  /// - Parameter observer: Returns the time until which the call's thread stalls, if it does.
-  func observeCalls(_ observer: @escaping (TrappedCall, Instant) -> Instant?)
+  func observeCalls(_ observer: @escaping CallObserver)
   /// Replaces the traps of all nodes.
   func setCallTraps(_ traps: [CallTrap])
 }
+
+package typealias CallObserver = (TrappedCall, CallTrap.Owner, _ node: Int, Instant) -> CallOutcome?
 
 package struct DeadlockQuery {
   package let node: Int
@@ -77,6 +77,6 @@ package enum TimeFlow: Sendable, BitwiseCopyable {
 
 extension ServiceHosts {
   package func testDidStart(origin: Instant) {}
-  package func observeCalls(_ observer: @escaping (TrappedCall, Instant) -> Instant?) {}
+  package func observeCalls(_ observer: @escaping CallObserver) {}
   package func setCallTraps(_ traps: [CallTrap]) {}
 }

@@ -69,7 +69,7 @@ final class FaultExcuses: ProjectPart {
 
   private func affected(by record: FaultRecord, among nodes: Set<Int>) -> Set<Int> {
     switch record.fault.effect {
-    case .nodes: return nodes.filter { record.victims.contains(services[$0].name) }
+    case .nodes, .lookups: return nodes.filter { record.victims.contains(services[$0].name) }
     case .messages: return nodes.count > 1 ? nodes : []
     case .links:
       let state = ClusterState(record, among: options.nodes)

@@ -20,7 +20,7 @@ struct CallFaults {
     var followUps: [Draw] = []
 
     func trap(on node: Int, during period: Range<Instant>) -> CallTrap {
-      CallTrap(.fault(number), node: node, period: period, selection, isForStall: fault == .stall)
+      CallTrap(.fault(number), node: node, period: period, selection, stopsBefore: fault == .stall)
     }
   }
 
@@ -123,7 +123,7 @@ struct CallFaults {
     // With a high chance, no fault would get to the late calls of a long path.
     let divisor: Double = random.chance(0.25) ? 4 : 1
     let selection = CallTrap.Selection.random(
-      chance: chance / divisor, seed: random.next(), prefersRequests: nodes.count > 1)
+      CallTrap.Lottery(chance: chance / divisor, seed: random.next(), prefersRequests: nodes.count > 1))
     return Draw(number: number, fault: kind, nodes: nodes, duration: duration, selection: selection)
   }
 

@@ -6,7 +6,7 @@ import EddyWire
 
 extension FaultInjector {
   /// The calls that faults wait for. A skipped fault has no trap, so it does not disturb any thread.
-  var callTraps: [CallTrap] {
+  func callTraps(inSetup isInSetup: Bool = false) -> [CallTrap] {
     var traps: [CallTrap] = []
     for (draw, period) in callFaults.waiting where table.remaining > 0 && !table.omits(draw.number) {
       // The other nodes must make progress during a long pause.
@@ -15,12 +15,17 @@ extension FaultInjector {
     }
     for (index, rule) in eventFaults.rules.enumerated() {
       let last = rule.trigger.ordinals?.upperBound ?? Int.max
-      guard let kind = rule.trigger.event.call, rule.eventCount < last else { continue }
-      for node in cluster.nodes.indices where rule.trigger.applies(to: cluster.nodes[node]) {
-        traps.append(
-          CallTrap(
-            .rule(index), node: node, period: Instant.zero..<end, .every(kind),
-            isForStall: rule.fault.fault == .stall))
+      guard let site = rule.trigger.site, rule.trigger.isInSetup == isInSetup, rule.eventCount < last else {
+        continue
+      }
+      let nodes: [Int] = cluster.nodes.indices.filter { rule.trigger.applies(to: cluster.nodes[$0]) }
+      // A rule that names a site leaves the run as it is until its call. One that names only a kind has always stopped each.
+      let isExact: Bool = nodes.count == 1 && (isInSetup || !site.qualifiers.isEmpty)
+      let passing: Int = isExact ? (rule.trigger.ordinals?.lowerBound ?? 1) - 1 : 0
+      traps += nodes.map {
+        CallTrap(
+          .rule(index), node: $0, period: Instant.zero..<end, .matching(site),
+          stopsBefore: rule.fault.fault.has(.precedesCall), passing: passing)
       }
     }
     return traps
@@ -70,24 +75,17 @@ extension FaultInjector {
   }
 
   /// Starts the fault that has waited for a call. If the table rejects it, it keeps waiting.
-  mutating func take(_ call: TrappedCall, leader: Int?, at now: Instant) {
+  mutating func take(_ call: String, for owner: CallTrap.Owner, on node: Int, leader: Int?, at now: Instant) {
     cluster.leader = leader
-    switch call.owner {
+    switch owner {
     case .rule(let index):
-      eventFaults.plan(rule: index, of: call.node, call: call.text, at: now)
+      eventFaults.plan(rule: index, of: node, call: call, at: now)
       followEvents(at: now)
     case .fault(let number):
       guard let draw = callFaults.waiting.first(where: { $0.draw.number == number })?.draw else { return }
-      propose(draw, on: call.node, call: call.text, at: now)
+      propose(draw, on: node, call: call, at: now)
+    case .diskError, .census: preconditionFailure("the nemesis sets no such trap")
     }
-  }
-
-  /// When the active stall of a node ends; nil if it has none.
-  func endOfStall(of node: Int) -> Instant? {
-    let stall = table.activeRows.first {
-      $0.record.fault == .stall && $0.record.victims == [cluster.nodes[node]]
-    }
-    return stall.map { min($0.due ?? end, end) }
   }
 
   private mutating func propose(_ draw: CallFaults.Draw, on node: Int, call: String?, at now: Instant) {

@@ -1,0 +1,30 @@
+import EddyText
+package import EddyWire
+
+/// A seed of a swarm that injects one fault at one site.
+package struct SiteTrial: Equatable, Sendable {
+  package let seed: UInt64
+  /// Such as `fsync of log following write of log in n0`.
+  package let site: String
+  /// Such as `kill`, or the name of a disk fault.
+  package let fault: String
+  package let isInFirstStart: Bool
+
+  package init(seed: UInt64, site: String, fault: String, isInFirstStart: Bool) {
+    (self.seed, self.site, self.fault, self.isInFirstStart) = (seed, site, fault, isInFirstStart)
+  }
+
+  package init?(json: JSONValue) {
+    guard let seed = json["seed"]?.integer.flatMap({ UInt64(exactly: $0) }), let site = json["site"]?.text,
+      let fault = json["fault"]?.text
+    else { return nil }
+    self.init(seed: seed, site: site, fault: fault, isInFirstStart: json["first-start"] == true)
+  }
+
+  package var json: JSONValue {
+    [
+      "seed": .integer(Int(clamping: seed)), "site": .string(site), "fault": .string(fault),
+      "first-start": .bool(isInFirstStart),
+    ]
+  }
+}

@@ -1,0 +1,38 @@
+import ArgumentParser
+import EddyCheckers
+import EddyHistory
+import EddyRun
+
+extension SimulationSession {
+  /// Prints the seed and the `--fault` of each crash that a swarm aims at a site.
+  func listSites() throws {
+    try exitIfNoSeedCanRun()
+    guard let sites = planner.sites else {
+      return console.print("This swarm has no sites: \(try reasonForNoSites()).")
+    }
+    guard !sites.trials.isEmpty else {
+      console.print(
+        "The test fails without faults, so Eddy has listed no sites. To see how, run --swarm --seed 2.")
+      throw ExitCode(Validity.invalid)
+    }
+    console.print("seed  fault")
+    for trial in sites.trials {
+      let plan: SimulationPlan = try planner.plan(seed: trial.seed)
+      let padding: String = String(repeating: " ", count: max(1, 6 - "\(trial.seed)".count))
+      let note: String = trial.fault == "tear" ? " (with torn writes)" : ""
+      console.report("\(trial.seed)\(padding)\(PlanOption.fault.text(plan) ?? "")\(note)")
+    }
+  }
+
+  private func reasonForNoSites() throws -> String {
+    if let option = Swarm.optionsAgainstSites.first(where: { planner.texts[$0.name] != nil }) {
+      return "--\(option.name) chooses its faults"
+    }
+    if flags.simulation.search { return "--search has only random seeds" }
+    if flags.simulation.skipSites == .all { return "--skip-sites leaves out all" }
+    if try planner.siteRules() != nil {
+      return "no program that it may crash changes a file or sends to a peer"
+    }
+    return "it crashes only programs with a data directory ({dir}), and services that may be killed"
+  }
+}

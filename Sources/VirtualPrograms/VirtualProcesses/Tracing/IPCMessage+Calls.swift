@@ -1,0 +1,71 @@
+import EddyRun
+import EddyTiming
+
+// Traps, and the calls that they select.
+
+extension IPCMessage {
+  private enum SelectionKind { case matching, random, sites }
+
+  mutating func put(trap: CallTrap) {
+    put((trap.owner, trap.node, trap.period, trap.stopsBefore, trap.passing))
+    switch trap.selection {
+    case .matching(let site):
+      put(SelectionKind.matching)
+      put(site: site)
+    case .random(let lottery):
+      put(SelectionKind.random)
+      put(lottery)
+    case .sites: put(SelectionKind.sites)
+    }
+  }
+
+  mutating func takeTrap() -> CallTrap {
+    let (owner, node, period, stopsBefore, passing) = take(
+      (CallTrap.Owner, Int, Range<Instant>, Bool, Int).self)
+    let selection: CallTrap.Selection =
+      switch take(SelectionKind.self) {
+      case .matching: .matching(takeSite())
+      case .random: .random(take())
+      case .sites: .sites
+      }
+    return CallTrap(owner, node: node, period: period, selection, stopsBefore: stopsBefore, passing: passing)
+  }
+
+  init(_ call: TrappedCall) {
+    self.init()
+    put((call.thread, call.disk, call.isByTest))
+    put(bytes: Array(call.text.utf8))
+    put(site: call.site)
+    put(list: call.recent) { $0.put(call: $1) }
+    put(list: [call.next].compactMap(\.self)) { $0.put(call: $1) }
+  }
+
+  mutating func takeTrappedCall() -> TrappedCall {
+    let (thread, disk, isByTest) = take((Int32, DiskUse, Bool).self)
+    var call = TrappedCall(thread: thread, text: takeText(), site: takeSite())
+    (call.disk, call.isByTest) = (disk, isByTest)
+    call.recent = takeList { $0.takeCall() }
+    call.next = takeList { $0.takeCall() }.first
+    return call
+  }
+
+  private mutating func put(site: CallSite) {
+    put(site.previous == .any)
+    var calls: [NamedCall] = [site.call]
+    if case .call(let previous) = site.previous { calls.append(previous) }
+    put(list: calls) { $0.put(call: $1) }
+  }
+
+  private mutating func takeSite() -> CallSite {
+    let followsAny: Bool = take()
+    let calls: [NamedCall] = takeList { $0.takeCall() }
+    return CallSite(calls[0], following: calls.count > 1 ? .call(calls[1]) : followsAny ? .any : .nothing)
+  }
+
+  private mutating func put(call: NamedCall) {
+    put(call.kind)
+    for name in [call.file, call.target] { put(bytes: Array(name.utf8)) }
+  }
+
+  private mutating func takeCall() -> NamedCall { NamedCall(take(), file: takeText(), target: takeText()) }
+}

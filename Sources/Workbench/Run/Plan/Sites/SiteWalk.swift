@@ -1,0 +1,147 @@
+package import EddyCheckers
+import EddyHistory
+import EddyTiming
+
+/// The seeds of a swarm that each inject one fault at one site of the programs.
+///
+/// They all vary one run without faults, so each finds its call where that run has made it. Random seeds come between them.
+/// A random seed's plan does not depend on the number of sites, so that an edit of the program leaves it the same.
+package struct SiteWalk {
+  /// What a swarm may do at a site.
+  package struct Rules {
+    /// The run without faults.
+    package let base: SimulationPlan
+    /// The crashes that each node has promised to survive.
+    let crashes: [String: [Fault]]
+    /// The given `--disk-faults`.
+    let diskFaults: [String]
+  }
+
+  private enum Stage: String {
+    case test = ""
+    case firstStart = " during setup"
+    case recovery = " during recovery"
+  }
+
+  private static let downtime: Duration = .milliseconds(10)
+  private static let fullTime: Duration = .seconds(1)
+  /// The seeds that are left when all sites are done take their random plans from here on.
+  private static let spareSeeds: UInt64 = 1 << 32
+
+  private let rules: Rules
+  private var plans: [SimulationPlan] = []
+  /// Empty if the run without faults has failed. That run is then the only plan.
+  package private(set) var trials: [SiteTrial] = []
+  /// One in this many seeds is random from the start.
+  private var period: UInt64 = 2
+
+  /// - Parameters:
+  ///   - hasFirstStart: Whether the calls of the setup are sites.
+  ///   - list: Runs a plan and returns its calls; nil if it has a failure.
+  /// - Returns: Nil if there are no sites.
+  package init?(_ rules: Rules, hasFirstStart: Bool, list: (SimulationPlan) throws -> CallCensus?) rethrows {
+    self.rules = rules
+    let nodes: [String] = rules.base.options.nodes
+    func isOfVictim(_ visit: CallCensus.Visit) -> Bool {
+      rules.crashes[nodes[visit.node]]?.isEmpty == false
+    }
+    guard let census = try list(rules.base) else {
+      plans = [rules.base]
+      return
+    }
+    let all = SiteList(census.limited(to: nodes.count), nodes: nodes, where: isOfVictim)
+    let ofTest: [SiteList.Site] = all.sites.filter { !$0.key.isInSetup }
+    let ofFiles: [SiteList.Site] = ofTest.filter(\.key.pattern.call.kind.isOfFile)
+    // Random faults find little in a single store: it has no peers, and a crash at a random time hits no call.
+    if !ofFiles.isEmpty, Set(ofTest.flatMap(\.visits).map(all.node)).count == 1 { period = 4 }
+    for site in ofTest { add(site, of: all, in: .test) }
+    for site in all.sites where hasFirstStart && site.key.isInSetup && site.key.pattern.call.kind.isOfFile {
+      add(site, of: all, in: .firstStart)
+    }
+    let known: Set<SiteList.Key> = Set(ofTest.map(\.key))
+    for replicas in ofFiles.map(\.key.replicas).uniqued() {
+      guard let busiest = ofFiles.last(where: { $0.key.replicas == replicas }),
+        let visit = all.lateVisit(of: busiest),
+        let kind = rules.crashes[all.node(of: visit)]?.first
+      else { continue }
+      var plan: SimulationPlan = rules.base
+      plan.options.script = [ScriptedFault(kind, at: all.trigger(at: visit, of: busiest), for: Self.downtime)]
+      // If this crash is enough for a failure, its own seed reports that.
+      guard let census = try list(plan) else { continue }
+      let later = SiteList(census.limited(to: nodes.count), nodes: nodes) {
+        $0.isAfterCrash && isOfVictim($0)
+      }
+      for site in later.sites where site.key.pattern.call.kind.isOfFile && !known.contains(site.key) {
+        add(site, of: later, in: .recovery, after: plan.options.script)
+      }
+    }
+    if plans.isEmpty { return nil }
+  }
+
+  private mutating func add(
+    _ site: SiteList.Site, of list: SiteList, in stage: Stage, after earlier: [ScriptedFault] = []
+  ) {
+    guard let visit = stage == .recovery ? site.visits.first : list.lateVisit(of: site) else { return }
+    func add(_ name: String, _ script: [ScriptedFault], diskFaults: [String] = []) {
+      var plan: SimulationPlan = rules.base
+      plan.options.script = earlier + script
+      plan.conditions.disks?.faultNames += diskFaults
+      // The test may end before the crash that follows a disk error.
+      if script.count > 1 { plan.options.optionalFaults.append(.script) }
+      trials.append(
+        SiteTrial(
+          seed: seed(ofPlan: plans.count), site: list.name(of: site) + stage.rawValue, fault: name,
+          isInFirstStart: stage == .firstStart))
+      plans.append(plan)
+    }
+    let strict: [String] = rules.diskFaults.filter { $0 == "strict" }
+    let crashes: [Fault] = rules.crashes[list.node(of: visit)] ?? []
+    for kind in crashes where kind == .kill || list.hasUsedDisk(by: visit) {
+      let crash: [ScriptedFault] = [
+        ScriptedFault(kind, at: list.trigger(at: visit, of: site), for: Self.downtime)
+      ]
+      add(kind.rawValue, crash, diskFaults: kind == .powerLoss ? strict : [])
+      if kind == .powerLoss, rules.diskFaults.contains("tear") {
+        add("tear", crash, diskFaults: ["tear"] + strict)
+      }
+    }
+    for (error, need) in [(Fault.fail, DiskUse.syncs), (.full, .allocates)]
+    where stage == .test && rules.diskFaults.contains(error.rawValue) {
+      guard let visit = list.lateVisit(of: site, needing: [need, .mayFail]) else { continue }
+      var trigger: FaultTrigger = list.trigger(at: visit, of: site)
+      let fault = ScriptedFault(error, at: trigger, for: error == .full ? Self.fullTime : nil)
+      // The damage of an ignored error shows only when the node reads its disk again.
+      let delay: Duration = (error == .full ? Self.fullTime : .zero) + .milliseconds(100)
+      trigger.delay = delay...delay
+      add(
+        error.rawValue, [fault] + crashes.suffix(1).map { ScriptedFault($0, at: trigger, for: Self.downtime) }
+      )
+    }
+  }
+
+  private func seed(ofPlan index: Int) -> UInt64 { UInt64(index) + UInt64(index) / (period - 1) + 2 }
+
+  /// What a seed stands for.
+  package enum Turn {
+    case site(SimulationPlan)
+    /// The plan that a swarm without sites has for this seed.
+    case random(UInt64)
+  }
+
+  package func turn(of seed: UInt64) -> Turn {
+    guard seed > 0 else { return .random(0) }
+    let (round, place) = (seed - 1).quotientAndRemainder(dividingBy: period)
+    guard place > 0 else { return .random(round + 1) }
+    let index: UInt64 = seed - round - 2
+    return index < plans.count ? .site(plans[Int(index)]) : .random(Self.spareSeeds &+ index)
+  }
+}
+
+extension ScriptedFault {
+  /// A fault of the node that makes a call.
+  fileprivate init(_ kind: Fault, at trigger: FaultTrigger, for duration: Duration?) {
+    self.init(kind, of: ["it"], from: .zero, to: nil)
+    self.trigger = trigger
+    self.trigger?.duration = duration.map { $0...$0 }
+  }
+}
