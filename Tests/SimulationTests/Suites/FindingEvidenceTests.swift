@@ -31,7 +31,7 @@ import Testing
     }
     let baseline: SuiteBaseline = healthy.baseline
     let resets: [SuiteFault] = baseline.faults.filter {
-      $0.kind == .reset && $0.peer == nil && $0.isRequest == losesRequest
+      $0.cut != nil && $0.peer == nil && $0.isRequest == losesRequest
     }
     let fault: SuiteFault = resets.sorted { $0.time < $1.time }[0]
     let story = SuiteStory(baseline: baseline, run: traffic.run, fault: fault, pass: traffic.run.tests[0])
@@ -50,7 +50,7 @@ import Testing
     }
     let (baseline, run) = (play(":1", rounds: 0).baseline, play(nil, rounds: 1).run)
     let fault = try require(
-      baseline.faults.first { $0.kind == .reset && $0.subject == "DEL" && $0.isRequest })
+      baseline.faults.first { $0.cut != nil && $0.subject == "DEL" && $0.isRequest })
     let story = SuiteStory(baseline: baseline, run: run, fault: fault, pass: run.tests[0])
     expectEqual(WriteEvidence(story).lines.map { $0.prefix(7) }, ["Missing"])
   }

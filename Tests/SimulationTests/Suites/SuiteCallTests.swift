@@ -90,8 +90,8 @@ import Testing
     }
     let faults: [SuiteFault] = traffic.baseline.faults
     let names: [String] = faults.dropFirst().map { "\($0.link) \($0.subject)" }
-    let victims: [String] = faults.dropFirst().filter { $0.kind != .reset }.map(\.service)
-    expectEqual(faults.first?.kind, .partition)
+    let victims: [String] = faults.dropFirst().filter { $0.cut == nil }.map(\.service)
+    expectEqual(faults.first?.name.kind, .partition)
     expectEqual(Set(names), ["api>mock SET"])
     expectEqual(victims, ["api", "api"])
   }
@@ -104,8 +104,8 @@ import Testing
       traffic.http("PUT /a") { traffic.redis("SET a b", to: "mock") }
     }
     let kinds: [SuiteFault.Kind] = traffic.baseline.faults.map(\.kind)
-    expectContains(kinds, .reset)
-    expectLacks(kinds, .partition)
+    expectContains(kinds, .cut(.reset))
+    expectLacks(kinds, .outage("mock", isPartition: true))
   }
 
   @Test func aLargeSuiteTriesEachEndpointWhereItIsChecked() throws {

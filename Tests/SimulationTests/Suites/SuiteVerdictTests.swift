@@ -62,7 +62,7 @@ import Testing
     let baseline: SuiteBaseline = healthy.baseline
 
     let traffic = Traffic()
-    let fault = baseline.faults.filter { $0.kind == .reset && $0.isRequest != script.isReplyLost }[0]
+    let fault = baseline.faults.filter { $0.cut != nil && $0.isRequest != script.isReplyLost }[0]
     traffic.faults = [fault.time]
     traffic.pass(.test, script.ending, output: script.output) {
       traffic.http("GET /export", 501)
@@ -138,7 +138,7 @@ import Testing
       return traffic
     }
     let baseline: SuiteBaseline = play(losesMessage: false).baseline
-    let resets: [SuiteFault] = baseline.faults.filter { $0.kind == .reset }
+    let resets: [SuiteFault] = baseline.faults.filter { $0.cut != nil }
     let fault: SuiteFault = try require(resets.first)
     expectEqual(fault.clause, "a connection reset lost a published message from redis to worker")
     let traffic: Traffic = play(losesMessage: true)

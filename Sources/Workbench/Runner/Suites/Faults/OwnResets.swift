@@ -40,7 +40,7 @@ struct OwnResets {
           )
         else { continue }
         var fault = SuiteFault(
-          .reset, at: SuiteTarget(call: call, write: write, isAnswer: false, owner: candidate.index),
+          .cut(.reset), at: SuiteTarget(call: call, write: write, isAnswer: false, owner: candidate.index),
           in: pass.span)
         fault.peer = peers.role(of: call.callee)
         fault.isRepetition = candidate.repetition > 0

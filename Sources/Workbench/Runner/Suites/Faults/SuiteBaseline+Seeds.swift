@@ -23,10 +23,11 @@ extension SuiteBaseline {
   private typealias Lists = (others: [Int], own: [Int], endings: [Int])
 
   private func lists(of seeds: [Int]) -> Lists {
-    let plain: [Int] = seeds.filter { faults[$0 - 1].cut == .reset }
+    func isEnding(_ seed: Int) -> Bool { ![nil, .reset].contains(faults[seed - 1].cut) }
+    let plain: [Int] = seeds.filter { !isEnding($0) }
     return (
       plain.filter { faults[$0 - 1].peer == nil }, plain.filter { faults[$0 - 1].peer != nil },
-      seeds.filter { faults[$0 - 1].cut != .reset }
+      seeds.filter(isEnding)
     )
   }
 

@@ -5,37 +5,24 @@ import EddyTraffic
 
 /// One entry of the list of faults that a suite is run under.
 package struct SuiteFault: Sendable {
-  enum Kind: String, Sendable { case outage, partition, reset, killReceiver, killSender }
+  enum Kind: Hashable, Sendable {
+    /// A service is killed, or cut off.
+    case outage(String, isPartition: Bool)
+    /// The connection ends at the write.
+    case cut(ConnectionCut)
+    /// The receiver is killed before it reads the write, or the sender right after it.
+    case killReceiver, killSender
+  }
 
-  let kind: Kind
-  /// How the kind `reset` ends the connection.
-  var cut: ConnectionCut = .reset
-  /// The service that is killed or cut off.
-  let service: String
+  private(set) var kind: Kind
+  /// Nil for an outage.
+  let write: FaultedWrite?
   /// The two parts of a finding's name, such as `api>redis` and `SET`.
   var link: String
   var subject: String = ""
-  /// What happens, such as "redis was killed before it read SET from api".
-  var clause: String
-  /// Such as "the reply to SET from redis to api".
-  var writeWords: String = ""
-  var effect: SuiteCall.Effect = .setup
-  var message: Int = 0
-  /// The last message of a reply, if a part of it can be lost.
-  var divisibleMessage: Int?
-  var hasShortReply: Bool = false
-  /// Whether the call has an unknown protocol, and the baseline does not show that its messages end without FIN.
-  var mayNeedFIN: Bool = false
-  var time: Int = 0
-  /// The start of the call that the message belongs to.
-  var callStart: Int = 0
   /// The index of the suite's call that has caused the message, and its label.
   var owner: Int?
   var endpoint: String = ""
-  /// Whether the message is a part of a request.
-  var isRequest: Bool = false
-  /// The messages at which resets lose the call's request and its reply; nil unless the test pass has both.
-  var twins: (request: Int, reply: Int)?
   /// Nil unless it resets one of the suite's own connections.
   var peer: SuitePeers.Role?
   /// Whether an earlier fault does the same to a call of the same kind.
@@ -50,22 +37,64 @@ package struct SuiteFault: Sendable {
   /// In seconds.
   var passLimit: Int = 0
 
+  init(outageOf service: String, isPartition: Bool, link: String) {
+    (kind, write, self.link) = (.outage(service, isPartition: isPartition), nil, link)
+  }
+
+  /// - Parameter span: The time of the test pass.
+  init(_ kind: Kind, at target: SuiteTarget, in span: Range<Int>) {
+    if case .outage = kind { assertionFailure("an outage hits no write") }
+    (self.kind, write) = (kind, FaultedWrite(target, in: span))
+    (link, subject, owner, call) = (target.call.link, target.call.subject, target.owner, target.call.action)
+  }
+
+  var isOutage: Bool { write == nil }
+  /// How it ends a connection; nil if it does something else.
+  var cut: ConnectionCut? { if case .cut(let cut) = kind { cut } else { nil } }
   /// Whether it cuts a reply of a few bytes, which in practice arrives whole or not at all.
-  var isUnlikely: Bool { cut.isPartial && hasShortReply }
-  var isOutage: Bool { kind == .outage || kind == .partition }
+  var isUnlikely: Bool { cut?.isPartial == true && write?.hasShortReply == true }
+  var isRequest: Bool { write?.isRequest == true }
+  var time: Int { write?.time ?? 0 }
+  var callStart: Int { write?.callStart ?? 0 }
+
+  /// The message at which it starts.
+  var message: Int {
+    guard let write else { return 0 }
+    return kind == .killSender || cut?.isPartial == true ? write.messages.last : write.messages.first
+  }
+
+  /// The service that is killed or cut off.
+  var service: String {
+    if case .outage(let service, _) = kind { return service }
+    return (kind == .killSender ? write?.sender : write?.receiver) ?? ""
+  }
+
+  /// What happens, such as "redis was killed before it read SET from api".
+  var clause: String {
+    guard let write else {
+      return "\(service) was \(name.kind == .partition ? "unreachable" : "down") for 20 s"
+    }
+    switch (kind, cut) {
+    case (_, .reset?): return "a connection reset lost \(write.words)"
+    case (_, .close?): return "a closed connection lost \(write.words)"
+    case (_, .resetInside?): return "the connection was reset in the middle of \(write.words)"
+    case (_, .closeInside?): return "the connection ended in the middle of \(write.words)"
+    case (.killReceiver, _):
+      return "\(write.receiver) was killed before it read \(write.content) from \(write.sender)"
+    default:
+      let deed: String = write.isAnswer ? "answered" : "sent \(write.receiver) \(write.content)"
+      return "\(write.sender) was killed right after it \(deed)"
+    }
+  }
 
   package var name: SuiteFaultName {
     let word: SuiteFaultName.Kind =
       switch kind {
-      case .outage: .outage
-      case .partition: .partition
-      case .reset:
-        switch cut {
-        case .reset: isRequest ? .loseRequest : .loseReply
-        case .close: isRequest ? .closeAtRequest : .closeAtReply
-        case .closeInside: .closeInReply
-        case .resetInside: .resetInReply
-        }
+      case .outage(_, let isPartition): isPartition ? .partition : .outage
+      case .cut(.reset): isRequest ? .loseRequest : .loseReply
+      case .cut(.close): isRequest ? .closeAtRequest : .closeAtReply
+      case .cut(.closeInside): .closeInReply
+      case .cut(.resetInside): .resetInReply
       case .killReceiver: .killBeforeRequest
       case .killSender: isRequest ? .killAfterRequest : .killAfterReply
       }
@@ -78,8 +107,8 @@ package struct SuiteFault: Sendable {
 
   package var scene: SuiteScene {
     switch kind {
-    case .outage, .partition: makeScene(.outage(service, isPartition: kind == .partition))
-    case .reset: makeScene(.cut(message: message, by: cut))
+    case .outage(let service, let isPartition): makeScene(.outage(service, isPartition: isPartition))
+    case .cut(let cut): makeScene(.cut(message: message, by: cut))
     case .killReceiver: makeScene(.killReceiver(message: message))
     case .killSender: makeScene(.killSender(message: message))
     }
@@ -87,16 +116,11 @@ package struct SuiteFault: Sendable {
 
   /// A reset with another ending; nil if its write does not allow that.
   func ending(by cut: ConnectionCut) -> SuiteFault? {
-    guard !mayNeedFIN || cut.whole == .reset else { return nil }
-    var fault: SuiteFault = self
-    (fault.cut, fault.probe, fault.isAtRollback) = (cut, nil, false)
-    fault.clause = "a closed connection lost \(writeWords)"
-    guard cut.isPartial else { return fault }
+    guard let write, !write.mayNeedFIN || cut.whole == .reset else { return nil }
     // Inside the suite, Eddy could not tell a truncated value from an error that the code does not retry.
-    guard let divisibleMessage, peer == nil else { return nil }
-    fault.message = divisibleMessage
-    fault.clause =
-      "the connection \(cut == .resetInside ? "was reset" : "ended") in the middle of \(writeWords)"
+    if cut.isPartial, !write.isDivisible || peer != nil { return nil }
+    var fault: SuiteFault = self
+    (fault.kind, fault.probe, fault.isAtRollback) = (.cut(cut), nil, false)
     return fault
   }
 
@@ -109,50 +133,6 @@ package struct SuiteFault: Sendable {
       scene.testsRecovery = false
     }
     return scene
-  }
-}
-
-extension SuiteFault {
-  /// - Parameter span: The time of the test pass.
-  init(_ kind: Kind, at target: SuiteTarget, in span: Range<Int>) {
-    let call: SuiteCall = target.call
-    let write: SuiteCall.Write = target.write
-    let sender: String = write.isRequest ? call.caller : call.callee
-    let receiver: String = write.isRequest ? call.callee : call.caller
-    let victim: String = kind == .killSender ? sender : receiver
-    var what: String = write.isRequest ? call.words : "the reply to \(call.words)"
-    if call.label.hasSuffix("SUBSCRIBE"), let reply = call.writes.first(where: { !$0.isRequest }),
-      write.time > reply.time
-    {
-      what = "a published message"
-    }
-    let words: String = "\(what) from \(sender) to \(receiver)"
-    var clause: String = "a connection reset lost \(words)"
-    if kind == .killReceiver { clause = "\(receiver) was killed before it read \(what) from \(sender)" }
-    if kind == .killSender {
-      let deed: String = target.isAnswer ? "answered" : "sent \(receiver) \(what)"
-      clause = "\(sender) was killed right after it \(deed)"
-    }
-    self.init(
-      kind: kind, service: victim, link: call.link, subject: call.subject, clause: clause,
-      message: write.messages[kind == .killSender ? write.messages.count - 1 : 0], time: write.time,
-      callStart: call.start, owner: target.owner, isRequest: write.isRequest,
-      twins: target.isAnswer ? nil : call.twins(in: span), call: call.action)
-    (writeWords, effect) = (words, call.effect)
-    let isText: Bool = call.wire == .redis || call.wire == .opaque && !call.body.isEmpty
-    hasShortReply = isText && call.status.utf8.count + call.body.count < 32
-    mayNeedFIN = call.wire == .opaque && (call.error != nil || call.effect == .setup)
-    if !write.isRequest, call.wire != .http || !call.body.isEmpty { divisibleMessage = write.messages.last }
-  }
-}
-
-extension SuiteCall {
-  /// See ``SuiteFault/twins``.
-  func twins(in span: Range<Int>) -> (request: Int, reply: Int)? {
-    guard let request = writes.first(where: \.isRequest), let last = writes.lastIndex(where: \.isRequest),
-      last + 1 < writes.count, span.contains(request.time), span.contains(writes[last + 1].time)
-    else { return nil }
-    return (request.messages[0], writes[last + 1].messages[0])
   }
 }
 

@@ -53,12 +53,10 @@ struct SuiteFaultList {
       if canKill { killable.insert(name) }
       if service.sparedFrom.contains(.network) { sparedFromNetwork.insert(name) }
       if canKill, let use = uses.first(where: { $0.callee == name }) {
-        faults.append(
-          SuiteFault(kind: .outage, service: name, link: use.link, clause: "\(name) was down for 20 s"))
+        faults.append(SuiteFault(outageOf: name, isPartition: false, link: use.link))
       } else if let use = crossing.first(where: { $0.callee == name }), !service.sparedFrom.contains(.network)
       {
-        let clause = "\(name) was unreachable for 20 s"
-        faults.append(SuiteFault(kind: .partition, service: name, link: use.link, clause: clause))
+        faults.append(SuiteFault(outageOf: name, isPartition: true, link: use.link))
       }
     }
     faults += Self.ordered(candidates(at: SuiteTarget.all(in: run, pass))).map(\.fault)
@@ -114,12 +112,12 @@ struct SuiteFaultList {
       for (kind, prospect) in prospects(of: target, isSaved: isSaved) {
         var fault = SuiteFault(kind, at: target, in: span)
         let isAllowed: Bool =
-          kind == .reset
+          kind == .cut(.reset)
           ? sparedFromNetwork.isDisjoint(with: [call.caller, call.callee]) : killable.contains(fault.service)
         guard isAllowed else { continue }
         fault.endpoint = endpoint
         if !target.isAnswer, !endpoint.isEmpty { fault.call += " for \(endpoint)" }
-        if kind == .reset, call.effect == .change, owner >= 0, !target.isDeferred {
+        if kind == .cut(.reset), call.effect == .change, owner >= 0, !target.isDeferred {
           let site = Scout.Site(endpoint: calls[owner].label, action: call.action, ordinal: ordinal)
           fault.probe = Scout.Probe(site: site, place: place, status: calls[owner].status)
           fault.isAtRollback = calls[owner].isRejected && call.start > firstChanges[owner] ?? .max
@@ -141,17 +139,17 @@ struct SuiteFaultList {
   /// - Parameter isSaved: Whether other services had all changes of the suite's call before it was answered.
   private func prospects(of target: SuiteTarget, isSaved: Bool) -> [(SuiteFault.Kind, Prospect)] {
     if target.isAnswer { return [(.killSender, isSaved ? .durability : .earlyAnswer)] }
-    if target.isBackground || target.call.effect == .setup { return [(.reset, .onlyRecovery)] }
+    if target.isBackground || target.call.effect == .setup { return [(.cut(.reset), .onlyRecovery)] }
     if let owner = target.owner, calls[owner].effect == .read {
-      return [(.reset, target.call.effect == .change ? .lostWork : .onlyRecovery)]
+      return [(.cut(.reset), target.call.effect == .change ? .lostWork : .onlyRecovery)]
     }
     let crash: Prospect = target.isDeferred ? .givingUp : .other
     switch (target.call.effect, target.write.isRequest) {
     case (.change, true):
-      return [(.reset, .swallowedError), (.killReceiver, .givingUp), (.killSender, crash)]
-    case (.change, false): return [(.reset, .doubleRetry), (.killSender, .durability)]
-    case (_, true): return [(.reset, .lostWork), (.killReceiver, .other), (.killSender, crash)]
-    case (_, false): return [(.reset, .onlyRecovery), (.killSender, .onlyRecovery)]
+      return [(.cut(.reset), .swallowedError), (.killReceiver, .givingUp), (.killSender, crash)]
+    case (.change, false): return [(.cut(.reset), .doubleRetry), (.killSender, .durability)]
+    case (_, true): return [(.cut(.reset), .lostWork), (.killReceiver, .other), (.killSender, crash)]
+    case (_, false): return [(.cut(.reset), .onlyRecovery), (.killSender, .onlyRecovery)]
     }
   }
 

@@ -43,8 +43,8 @@ struct AnswerCheck {
     if pass.hasPassed { return verdictOnSuccess }
     guard baseline.rank(of: pass) != nil else { return story.unranked(.answers) }
     let rules = AnswerRules(
-      loss: fault.kind != .reset
-        ? nil : fault.isRequest ? .request : fault.cut.isPartial ? .partOfReply : .reply, peer: fault.peer,
+      loss: fault.cut.map { fault.isRequest ? .request : $0.isPartial ? .partOfReply : .reply },
+      peer: fault.peer,
       hasNewError: baseline.hasNewErrors(pass) || matches.contains(where: \.hasNewError), answers: answers,
       repeatsWrite: repeatsWrite, answer: pass.answer(for: fault))
     let decision: AnswerRules.Decision = rules.decide(twin: twin)
@@ -78,9 +78,9 @@ struct AnswerCheck {
   }
 
   private func twin(losing loss: AnswerRules.Loss) -> AnswerRules.Twin? {
-    guard let twins = fault.twins else { return nil }
+    guard let twins = fault.write?.twins else { return nil }
     let scene: SuiteScene = fault.makeScene(
-      .cut(message: loss == .request ? twins.request : twins.reply, by: fault.cut.whole))
+      .cut(message: loss == .request ? twins.request : twins.reply, by: fault.cut?.whole ?? .reset))
     return control(scene.withoutRecovery)?.test
   }
 
@@ -103,7 +103,7 @@ struct AnswerCheck {
   }
 
   private var repeatsWrite: Bool {
-    guard fault.kind == .reset else { return false }
+    guard fault.cut != nil else { return false }
     let writes: [SuiteCall] = story.run.writes(in: pass).filter {
       fault.link.hasPrefix("\($0.caller)>") && baseline.writeCounts[$0.request] != nil
     }
