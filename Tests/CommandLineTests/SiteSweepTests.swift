@@ -30,6 +30,14 @@ import Testing
     expectContains(text, " of . in n0: ")
   }
 
+  @Test func aFileHasOneNameHoweverTheProgramSpellsIt() throws {
+    try folder.shell(
+      "sed -i 's|^os.chdir(.*|&; os.makedirs(\"sub\", exist_ok=True); os.chdir(\"sub\")|' saving.py")
+    let text: String = try simulate("--swarm --list-faults").text
+    expectContains(text, " of sub/set.new to sub/set ")
+    expectLacks(text, " of set")
+  }
+
   @Test(arguments: [
     ("--list-faults", 254, "requires --suite or --swarm"), ("--skip-sites all", 254, "requires --swarm"),
     ("--swarm --nemesis kill --list-faults", 0, "no sites: --nemesis chooses its faults"),

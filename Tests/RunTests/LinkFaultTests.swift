@@ -31,7 +31,9 @@ import Testing
   }
 
   @Test(arguments: [
-    ("loss db 30% 1..2", "is only one group"), ("kill app>db 1..2", "Only a network fault"),
+    ("loss db 30% 1..2", "is only one group"), ("kill app>db 1..2", "takes no links"),
+    ("dns app>db 1..2", "takes no links"),
+    ("loss app,db|cache 1..3; loss cache|db,app 2..4", "overlap"),
     ("loss app>db>cache 1..2", "more than one >"), ("loss app>web 1..2", "no node or service web"),
     ("loss app>db 1..3; loss app>db 50% 2..4", "overlap"),
     ("loss app>db 1..3; loss app>cache 2..4; loss 2..3", nil),

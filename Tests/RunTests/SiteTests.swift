@@ -31,6 +31,7 @@ import Testing
     ("on send: full it for 1", "a call on a file"),
     ("on fsync during setup: pause it for 1", "can only crash"),
     ("on fsync during setup: kill it", "can only crash"),
+    ("on fsync during setup: kill it for 1", "would crash in every start"),
     ("on leader during setup: kill it for 1", "can only crash"),
   ])
   func aWrongRuleIsRejected(text: String, reason: String) {
@@ -56,6 +57,8 @@ import Testing
     (["0f8fad5b-d9cb-469f-a165-70867728950e.seg", "7c9e6679-7425-40de-944b-e07fc1f90ae7.seg"], ["*.seg"]),
     (["d/tmpk_wqzjxo", "d/tmpyhgt_qpr", "d/tmpnmvswuiz", "d/tmpzzxoplqt"], ["d/tmp*"]),
     (["kWqzjX.new", "yHgtqP.new", "nmVswu.new", "Zzxopl.new"], ["*.new"]),
+    (["tmpk_wqzjxo/set", ".tmpAbCdEf", "tmp/a"], ["tmp*/set", ".tmp*", "tmp/a"]),
+    (["newkWqzjX/a", "newyHgtqP/a", "newnmVswu/a", "newZzxopl/a", "newkWqzjX/b"], ["new*/a", "new*/b"]),
     (["pg_xact", "pg_stat", "pg_wals", "pg_logs"], ["pg_xact", "pg_stat", "pg_wals", "pg_logs"]),
   ])
   func numberedAndRandomNamesAreOneSite(names: [String], expected: [String]) {
@@ -125,6 +128,9 @@ import Testing
     expectEqual(
       turns(of: walk, seed...seed),
       ["on fsync#8 of log in n0: fail it; on fsync#8 of log in n0 after 0.1: power-loss it for 0.01"])
+    guard case .site(let plan) = walk.turn(of: seed) else { return }
+    expectGreater(plan.options.timeLimit, .milliseconds(7100), "the crash after the error needs time")
+    expectEqual(plan.options.optionalFaults, [])
   }
 
   @Test func aFailureWithoutFaultsGetsASeed() throws {

@@ -172,7 +172,7 @@ final class SimulateCommand: ParsableCommand {
     {
       throw ValidationError("--bin: \(problem)")
     }
-    if !flags.simulation.isDrawn || planner.target.kind == .compose,
+    if !flags.simulation.isDrawn || planner.target.kind.hasServices,
       let exec = planner.target.settings?.execs.first(where: { !nodes.contains($0.node) })
     {
       throw ValidationError(
@@ -216,7 +216,7 @@ final class SimulateCommand: ParsableCommand {
     }
     let plan = try planner.plan()
     // The grade that has started a batch has made this check.
-    if planner.target.kind != .builtIn, !logs.batch { try Runner.checkMachine() }
+    if planner.target.kind.runsPrograms, !logs.batch { try Runner.checkMachine() }
     try reports.prepare(sparing: [flags.simulation.findings].compactMap(\.self))
     // A step of the Raft lab has its own heading.
     let isRaftStep: Bool = ThisProgram.challenge?.dropFirst().first?.hasPrefix("raft-") == true
@@ -252,7 +252,7 @@ final class SimulateCommand: ParsableCommand {
       ),
       (!isSweep && flags.simulation.untilFailure, "--until-failure has no effect without --seeds."),
       (
-        target.kind != .builtIn && stepTimeout != nil,
+        target.kind.runsPrograms && stepTimeout != nil,
         "--step-timeout has no effect: it applies only to the built-in nodes."
       ),
     ]

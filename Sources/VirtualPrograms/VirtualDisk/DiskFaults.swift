@@ -19,7 +19,11 @@ struct DiskFaults {
     (self.conditions, self.random) = (conditions, random)
   }
 
-  mutating func begin() { (hasBegun, hasEnded) = (true, false) }
+  mutating func begin() {
+    (hasBegun, hasEnded) = (true, false)
+    // Stored runs replay with the same sync times only if those begin at the second number.
+    _ = random.next()
+  }
 
   mutating func end() { (hasEnded, endOfFullness) = (true, .zero) }
 

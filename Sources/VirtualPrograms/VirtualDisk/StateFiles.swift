@@ -34,10 +34,26 @@ extension DiskHost {
     return path
   }
 
-  /// The name that a call renames a file to; nil for other calls.
-  package func newName(in call: FileCall, of process: VirtualProcess) -> String? {
-    guard case .changeEntries(let names, _) = call, names.count == 2 else { return nil }
-    return path(names[1], of: process)
+  /// The absolute form of each path that a call takes, such as the old and the new name of a rename.
+  package func absoluteNames(in call: FileCall, of process: VirtualProcess) -> [String] {
+    let names: [FileCall.Path] =
+      switch call {
+      case .open(let name, _), .mkdir(let name), .truncate(let name, _): [name]
+      case .changeEntries(let names, _): names
+      default: []
+      }
+    return names.map { (name: FileCall.Path) -> String in
+      var path: String = path(name, of: process) ?? ""
+      if !path.hasPrefix("/") {
+        let link: String = "/proc/\(process.id)/" + (name.directory.map { "fd/\($0)" } ?? "cwd")
+        path = "\((try? FileSystem.targetOfLink(link)) ?? "")/\(path)"
+      }
+      var parts: [Substring] = []
+      for part in path.split(separator: "/") where part != "." {
+        if part == ".." { _ = parts.popLast() } else { parts.append(part) }
+      }
+      return "/" + parts.joined(separator: "/")
+    }
   }
 
   package func holdsState(_ path: String) -> Bool {

@@ -235,7 +235,9 @@ extension TracedNodes {
       message.put(list: spared.sorted()) { $0.put($1) }
       let named: [Double] = nodes.indices.map { shares.named(NodeLink(from: node, to: $0)) }
       message.put(list: named.contains { $0 > 0 } ? named : []) { $0.put($1) }
-      tell(node, .tcpFault(fate, share: shares.all, seed: seeds[node] ^ 0x7C9), message.bytes)
+      tell(
+        node, .tcpFault(fate, share: shares.all, seed: RandomStream.tcpFaults.seed(from: seeds[node])),
+        message.bytes)
     }
   }
 

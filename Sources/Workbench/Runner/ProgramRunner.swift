@@ -82,7 +82,7 @@ struct ProgramRunner {
   }
 
   private var directoryPrefix: String {
-    target.kind == .compose ? Runner.serviceDirectoryPrefix : Runner.dataDirectoryPrefix
+    target.kind.hasServices ? Runner.serviceDirectoryPrefix : Runner.dataDirectoryPrefix
   }
 
   /// The services and test commands; nil if Eddy's clients generate the load.
@@ -132,7 +132,7 @@ struct ProgramRunner {
       let names = plan.options.nodes
       nodes.didLog = { line in log("\(names[line.node]): \(line.text)") }
     }
-    if target.kind == .compose, let test {
+    if target.kind.hasServices, let test {
       nodes.giveServices(test.composition.services, folder: directory.path)
     }
     if let (path, isCollecting) = settings.bytecode {

@@ -63,7 +63,7 @@ package struct RunInputs {
     end = outcome.map { ($0.run.now - $0.run.origin).nanoseconds } ?? 0
     version = EddyVersion.current
     build = System.buildID
-    isRoot = target.kind != .builtIn && FileSystem.info(of: "/proc/self")?.owner == 0
+    isRoot = target.kind.runsPrograms && FileSystem.info(of: "/proc/self")?.owner == 0
     host = HostFacts.ofThisMachine
     nearbyCode = target.digestsOfNearbyCode(in: directory)
     let readsAll: Bool = isByContent ?? (outcome?.isSuspect == true && outcome?.interruption == nil)

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
+import EddyWire
 
 /// Hosts nodes in virtual time: passes lines to them, fires their timers and takes their output.
 ///
@@ -112,8 +113,7 @@ final class NodeHost: VirtualNodes {
     logs = NodeLogs(nodeCount: count)
     random = SeededGenerator(seed: seed)
     guard let disks else { return }
-    // A separate generator, so that a run without disks does not depend on them.
-    var random = SeededGenerator(seed: seed ^ 0xD15C)
+    var random = SeededGenerator(seed: seed, stream: .disk)
     self.disks = watch.names.map { SimulatedDisk(disks.of(node: $0), random.split()) }
   }
 

@@ -6,7 +6,7 @@ package struct PowerSupply {
   private var random: SeededGenerator
   private var isCut: Bool = false
 
-  package init(seed: UInt64) { random = SeededGenerator(seed: seed ^ 0xB007_71E) }
+  package init(seed: UInt64) { random = SeededGenerator(seed: seed, stream: .powerSupply) }
 
   package mutating func cut() { isCut = true }
 

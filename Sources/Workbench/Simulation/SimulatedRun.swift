@@ -99,7 +99,9 @@ public final class SimulatedRun {
 
   /// The seed of everything about the nodes. The run's own generator is not used: its course must not depend on what
   /// runs the nodes.
-  package static func seed(of options: TestOptions) -> UInt64 { options.randomSeed ^ 0x5EED_0F_90DE5 }
+  package static func seed(of options: TestOptions) -> UInt64 {
+    RandomStream.nodes.seed(from: options.randomSeed)
+  }
 
   /// Whether another run gives the same messages; nil if that is certain by construction.
   var reproducibility: Reproducibility? { nodes.reproducibility }

@@ -5,7 +5,7 @@ import EddyRun
 extension SimulationOutcome {
   /// What could have been varied in this run of programs and was not, in words. A fault counts only if it was tested.
   package var notVaried: [String] {
-    guard plan.target != .builtIn, plan.options.suite == nil, !plan.options.isOneCommand else { return [] }
+    guard plan.target.runsPrograms, plan.options.suite == nil, !plan.options.isOneCommand else { return [] }
     // A learner cannot add faults to a challenge, and need not survive them.
     guard !ThisProgram.hasFixedFlags else { return [] }
     // A pause in place of a stall is too short to outlast a timeout.
@@ -18,15 +18,17 @@ extension SimulationOutcome {
     let kinds: [Fault] = faults.map(\.fault) + (killsLoseData ? [.powerLoss] : [])
     var names: [String] = Swarm.allFaults.filter { !kinds.contains($0) }.map(\.rawValue)
     if kinds.contains(.recreate) { names.removeAll { $0 == Fault.stop.rawValue } }
-    for fault in [Fault.recreate, .wipe, .dns] where plan.target == .compose && !kinds.contains(fault) {
+    for fault in [Fault.recreate, .wipe, .dns] where plan.target.hasServices && !kinds.contains(fault) {
       names.append(fault.rawValue)
     }
     if !faults.contains(where: { $0.call != nil }) { names.append("faults at system calls") }
     names += RunCondition.table.filter { !$0.isSet(in: plan) || $0.effect?.count(self) == 0 }.compactMap(
       \.variation)
-    if plan.target == .compose, !run.hasTestedLongPause { names.append("a long pause") }
-    if plan.target == .compose, !run.hasTestedLongOutage { names.append("a long outage") }
-    if plan.target == .compose, !run.hasTestedLastingFaults { names.append("failover") }
+    if plan.target.hasServices {
+      if !run.hasTestedLongPause { names.append("a long pause") }
+      if !run.hasTestedLongOutage { names.append("a long outage") }
+      if !run.hasTestedLastingFaults { names.append("failover") }
+    }
     for (fault, name) in [("tear", "torn writes"), ("fail", "fsync errors"), ("full", "full disks")] {
       if !diskFaults.contains(fault) { names.append(name) }
     }

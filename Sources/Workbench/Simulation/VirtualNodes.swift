@@ -116,7 +116,7 @@ extension Conditions {
       nodes.setClock(
         SkewedClock(offset: skew, drift: random.below(2 * clockDrift + 1) - clockDrift), of: node)
     }
-    var boots = SeededGenerator(seed: seed ^ 0x09_713E)
+    var boots = SeededGenerator(seed: seed, stream: .uptimes)
     for node in 0..<count where longestUptime > 0 {
       nodes.setUptime(.seconds(1 + boots.below(longestUptime * 86_400)), of: node)
     }

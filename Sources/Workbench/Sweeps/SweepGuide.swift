@@ -22,7 +22,7 @@ package struct SweepGuide {
 
   /// The seed from which the plan of a seed is drawn.
   package static func planSeed(of seed: UInt64, among plans: [UInt64]) -> UInt64 {
-    var random = SeededGenerator(seed: seed ^ 0x601D_A2CE)
+    var random = SeededGenerator(seed: seed, stream: .guidance)
     return random.chance(0.5) ? random.pick(plans) ?? seed : seed
   }
 

@@ -15,7 +15,7 @@ extension SiteSweepTests {
       let (code, text) = try test.simulate("--swarm --seeds 1..20 --until-failure --jobs 1", bug: "unlink")
       expectEqual(code, 1, "\(text)")
       expectContains(text, "It crashed before `rename of set.new to set`.")
-      expectContains(text, " sites. To try the rest, use --seeds ")
+      expectContains(text, " faults. To try the rest, use --seeds ")
       let replay = try require(
         text.firstMatch(of: /\nreplay: (.* --fault 'on unlink#\d+ of set in n0: .*)\n(digest: \d+)/),
         "\(text)")
@@ -31,6 +31,7 @@ extension SiteSweepTests {
       let (code, text) = try test.folder.eddy("summary 1.jsonl 2.jsonl --html sweep.html")
       expectEqual(code, 0, "\(text)")
       expectContains(text, "Tried all ")
+      try expectLacks(test.folder.text(of: "1.jsonl"), "\"kind\":\"unknown")
       try expectContains(
         test.folder.text(of: "sweep.html"), "rename of set.new to set following fsync of set.new in n0")
     }
@@ -41,6 +42,13 @@ extension SiteSweepTests {
       let found = try require(summary.firstMatch(of: /digests: (\d+) \(seed (\d+)\)/), "\(summary)")
       try expectContains(
         test.simulate("--swarm --seed \(found.2) --no-reruns", bug: "unlink").text, "digest: \(found.1)")
+    }
+
+    @Test func theCommandOfARandomSeedDoesNotDependOnTheSites() throws {
+      let text: String = try test.simulate("--swarm --seed 5").text
+      let replay = try require(
+        text.firstMatch(of: /\nreplay: (.* --skip-sites all --seed 2 .*)\n(digest: \d+)/), "\(text)")
+      try expectContains(test.folder.shell(String(replay.1)).text, String(replay.2))
     }
 
     @Test func aCrashInTheFirstStartSaysSoAndCanBeLeftOut() throws {

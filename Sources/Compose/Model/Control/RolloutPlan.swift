@@ -47,7 +47,7 @@ package struct RolloutPlan {
   /// The steps of a seed. A third of the seeds roll back: at the end, or halfway and then start over.
   package func draw(for replicas: [Int], seed: UInt64, timeLimit: Duration) -> [Step] {
     guard !replicas.isEmpty else { return [] }
-    var random = SeededGenerator(seed: seed ^ 0x0B_6BADE)
+    var random = SeededGenerator(seed: seed, stream: .rollout)
     let upgrades: [Step] = steps(for: random.shuffle(replicas), isUpgrade: true)
     var all: [Step] = upgrades
     if random.below(3) == 0 {

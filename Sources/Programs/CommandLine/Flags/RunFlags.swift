@@ -103,9 +103,9 @@ final class RunFlags: ParsableArguments {
     if let conflict = plan.options.conflict { throw ValidationError("--fault \(conflict)") }
     let options = plan.options
     for name in options.excludedFaults.compactMap(\.service)
-    where plan.target != .compose || !options.nodes.contains(name) {
+    where !plan.target.hasServices || !options.nodes.contains(name) {
       let advice: String =
-        plan.target == .compose
+        plan.target.hasServices
         ? "Choose from \(options.nodes.enumerated(limit: 10))" : "Only a Compose test has services"
       throw ValidationError("--exclude-faults: there is no service \"\(name)\". \(advice)")
     }

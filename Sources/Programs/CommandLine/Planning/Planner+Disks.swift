@@ -26,7 +26,7 @@ extension Planner {
   }
 
   private var diskAdvice: String {
-    target.kind == .compose
+    target.kind.hasServices
       ? "Only volumes are on a simulated disk, so mount a volume for the service's data"
       : "Add {dir} to the program's arguments, as in '-- {dir}', and store its files in that directory"
   }
@@ -44,7 +44,7 @@ extension Planner {
     if isBuiltIn, plan.options.hasFaultsAtCalls {
       throw OptionError("stalls and faults at system calls require --bin or a Compose file")
     }
-    if target.kind != .compose, plan.options.keepsFaults, plan.options.callFaultChance > 0 {
+    if !target.kind.hasServices, plan.options.keepsFaults, plan.options.callFaultChance > 0 {
       throw OptionError("--no-heal cannot keep the faults of --at-calls active. Remove one of the two flags")
     }
     if isBuiltIn, let fault = Fault.all(with: .needsTCP).first(where: plan.options.has) {

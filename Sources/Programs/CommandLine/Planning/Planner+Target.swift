@@ -50,7 +50,7 @@ extension Planner {
         "the services of \(file.path) do not run. To start them, use: eddy simulate \(file.argument.shellQuoted) [FLAGS]"
       warnings.append(.warning(.composeFileNotTested, text))
     }
-    if target.kind == .compose || target.kind == .selfDrivenProgram {
+    if !target.kind.hasWorkload {
       texts[PlanOption.workload.name] = TestOptions.selfDriven
     }
     if let services = target.project?.test.composition.services {

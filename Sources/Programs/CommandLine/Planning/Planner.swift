@@ -106,14 +106,14 @@ struct Planner {
 
   private func describeTarget(in plan: inout SimulationPlan) {
     plan.composePath = target.project?.path
-    plan.nodeArguments = target.kind == .compose ? [] : flags.nodeArguments
+    plan.nodeArguments = target.kind.hasServices ? [] : flags.nodeArguments
     plan.programFlags = (target.project?.words ?? []) + flags.project.words + flags.programs.words
-    // A known failure of a test command lets the run continue, so a replay needs it.
-    if target.kind == .compose {
+    if target.kind.hasServices {
+      // A known failure of a test command lets the run continue, so a replay needs it.
       plan.programFlags += flags.knownFailures.flatMap { ["--known-failure", $0] }
+      // Without the flag, a replay would get a disk from a call of eddy-ctl.
+      if flags.simulation.noDisk { plan.programFlags.append("--no-disk") }
     }
-    // Without the flag, a replay would get a disk from a call of eddy-ctl.
-    if target.kind == .compose, flags.simulation.noDisk { plan.programFlags.append("--no-disk") }
     // Shrinking may remove the schedule that the seed has chosen.
     if runsCommandAlone { plan.programFlags.append("--as-given") }
     plan.options.isOneCommand = runsCommandAlone || runsProgramAlone

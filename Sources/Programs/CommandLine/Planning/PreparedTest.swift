@@ -23,7 +23,7 @@ final class PreparedTest {
 
   private var flags: PlanFlags { command.flags }
   private var logs: LogFlags { command.logs }
-  var hasPrograms: Bool { runner.target.kind != .builtIn }
+  var hasPrograms: Bool { runner.target.kind.runsPrograms }
   /// The names of the failures that do not count for the exit code.
   var knownFailures: [String] {
     let ofProject: [String] = runner.target.project?.test.composition.knownFailures ?? []
@@ -52,6 +52,9 @@ final class PreparedTest {
     // The first seed is random whatever the sites are.
     if flags.isSweep || flags.project.listFaults || plan.seed > 1 || command.repetition.testCount > 1 {
       self.planner.sites = try findSites(console)
+      if flags.isSweep, !logs.batch, self.planner.sites?.trials.isEmpty == true {
+        console.print(SiteWalk.failureNote)
+      }
     }
     // The baseline is seed 0.
     guard let suite, flags.isSweep || plan.options.seed > 0 else { return }
@@ -66,7 +69,7 @@ final class PreparedTest {
     throws
     -> SimulationOutcome?
   {
-    if planner.target.kind == .compose, !logs.quiet { console.show("preparing the services") }
+    if planner.target.kind.hasServices, !logs.quiet { console.show("preparing the services") }
     let replayed: [String] = original.map { [$0] } ?? []
     let earlier: [SetupTrial] = setupTrials(of: planner.target, replayed: replayed)
     var settings = RunSettings()
@@ -142,9 +145,15 @@ extension PreparedTest {
     let seed: UInt64 = outcome.plan.seed
     // A suite adds its scene to the plan of the flags.
     var isOwnPlan: Bool = flags.project.suite != nil || outcome.plan == (try? planner.plan(seed: seed))
-    // The command of a site names it, because an edit changes the seeds of all sites.
-    if case .site? = planner.sites?.turn(of: seed) { isOwnPlan = false }
-    return ReplayCommandLine(of: outcome, isOwnPlan: isOwnPlan, fault: seeds.faultName(of: seed))
+    // An edit changes the sites, and with them what each seed stands for.
+    var selection: [String]?
+    switch planner.sites?.turn(of: seed) {
+    case .site?: isOwnPlan = false
+    case .random(let other)? where other != seed: selection = ["--skip-sites", "all", "--seed", "\(other)"]
+    default: break
+    }
+    return ReplayCommandLine(
+      of: outcome, isOwnPlan: isOwnPlan, fault: seeds.faultName(of: seed), ownSelection: selection)
   }
 
   /// The settings of a run that may be shown and stored. Begins its progress line.

@@ -22,7 +22,8 @@ struct ReplayCommandLine {
   /// - Parameters:
   ///   - isOwnPlan: Whether the user's flags and the seed give the run's plan.
   ///   - fault: The name of the run's fault of `--suite`.
-  init(of outcome: SimulationOutcome, isOwnPlan: Bool, fault: String?) {
+  ///   - ownSelection: The flags that select the run in the user's command, if its seed does not.
+  init(of outcome: SimulationOutcome, isOwnPlan: Bool, fault: String?, ownSelection: [String]? = nil) {
     let seed: UInt64 = outcome.plan.seed
     let name: String? = outcome.results.validity == .valid ? nil : fault.flatMap(Self.lastingName)
     let selection: [String] = name.map { ["--suite-fault", $0] } ?? ["--seed", "\(seed)"]
@@ -31,7 +32,9 @@ struct ReplayCommandLine {
     if isOwnPlan, let challenge = ThisProgram.challenge {
       words = challenge.adding(flags: ["--seeds", "\(seed)..\(seed)"])
     } else if isOwnPlan, ThisProgram.arguments.first == "simulate" {
-      words = Self.ownArguments.without(setup.prefix(1), switches: []).adding(flags: setup + selection)
+      let added: [String] = setup + (ownSelection ?? selection)
+      words = Self.ownArguments.without(added.filter { $0.hasPrefix("--") }, switches: []).adding(
+        flags: added)
     } else {
       words = (name == nil ? whole : whole.without(["--seed"], switches: []) + selection).adding(flags: setup)
     }

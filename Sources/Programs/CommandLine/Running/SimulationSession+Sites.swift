@@ -11,8 +11,7 @@ extension SimulationSession {
       return console.print("This swarm has no sites: \(try reasonForNoSites()).")
     }
     guard !sites.trials.isEmpty else {
-      console.print(
-        "The test fails without faults, so Eddy has listed no sites. To see how, run --swarm --seed 2.")
+      console.print(SiteWalk.failureNote)
       throw ExitCode(Validity.invalid)
     }
     console.print("seed  fault")
@@ -35,4 +34,9 @@ extension SimulationSession {
     }
     return "it crashes only programs with a data directory ({dir}), and services that may be killed"
   }
+}
+
+extension SiteWalk {
+  static let failureNote: String =
+    "The test fails without faults, so the swarm has no sites. Seed 2 shows that failure."
 }

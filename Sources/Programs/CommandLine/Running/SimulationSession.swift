@@ -96,7 +96,7 @@ struct SimulationSession {
   }
 
   private var isSingleComposeRun: Bool {
-    runner.target.kind == .compose && !isSweep && !logs.batch
+    runner.target.kind.hasServices && !isSweep && !logs.batch
   }
 
   /// Log lines that are merged with other lines, or are those of a shrunk run, have to wait for the end.

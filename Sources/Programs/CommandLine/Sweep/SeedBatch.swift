@@ -101,7 +101,7 @@ struct SeedBatch {
       guard let option = item.option, item.name != test.swarmFlag else { return true }
       // A project requests failover in its Compose file.
       return test.planner.texts[option] != nil
-        || option == PlanOption.noHeal.name && outcome.plan.target == .compose
+        || option == PlanOption.noHeal.name && outcome.plan.target.hasServices
     }
     var results = outcome.results
     results.evidence.items.removeAll { !isRequested($0) && !$0.leavesRunUnknown }

@@ -42,7 +42,9 @@ package struct SiteTable {
     var coverage: String =
       "Tried \(total > 1 ? "all " : "")\(total.counted("site")), with \(results.count.counted("fault"))."
     if let first = rest.first, let last = rest.last {
-      coverage = "Tried \((total - Set(rest.map(\.site)).count).grouped) of \(total.counted("site"))."
+      let tried: [SiteTrial] = results.filter { $0.outcome != .notTried }.map(\.trial)
+      coverage =
+        "Tried \(Set(tried.map(\.site)).count.grouped) of \(total.counted("site")), with \(tried.count.grouped) of \(results.count.counted("fault"))."
       if !isPart { coverage += " To try the rest, use --seeds \(first.seed)..\(last.seed)." }
     }
     var lines: [String] = [coverage]

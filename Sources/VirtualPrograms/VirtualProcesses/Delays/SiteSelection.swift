@@ -33,7 +33,7 @@ final class SiteSelection {
   private var executables: [[UInt64]: Executable] = [:]
 
   init(seed: UInt64) {
-    var random = SeededGenerator(seed: seed ^ 0x51_7E5)
+    var random = SeededGenerator(seed: seed, stream: .delaySites)
     self.seed = random.next()
     rarity = 2 << random.below(3)
     quotas = [1_024, random.chance(0.5) ? 256 : 0, random.chance(0.5) ? 512 : 64]

@@ -43,7 +43,7 @@ final class ThreadDelays {
   ) {
     self.selection = selection
     self.keptSites = keptSites
-    salts = SeededGenerator(seed: seed ^ 0xDE1A)
+    salts = SeededGenerator(seed: seed, stream: .threadDelays)
     self.report = report
   }
 

@@ -81,9 +81,9 @@ extension StopHandler {
     }
     guard call.number.traits.usesDisk, let fileCall = FileCall(call, host, process) else { return nil }
     if let path = file(of: fileCall, in: process) {
-      let target: String = host.newName(in: fileCall, of: process).map(siteName) ?? ""
-      var point = FaultPoint(
-        call: NamedCall(Self.callKind(of: fileCall), file: siteName(path), target: target))
+      let names: [String] = host.absoluteNames(in: fileCall, of: process).map(siteName)
+      let (file, target) = (names.first ?? siteName(path), names.dropFirst().first ?? "")
+      var point = FaultPoint(call: NamedCall(Self.callKind(of: fileCall), file: file, target: target))
       // Outside a container, the directories have different names in each run.
       point.object = setup.services == nil ? String(path.split(separator: "/").last ?? "") : path
       point.disk = disk?.use(by: call, of: thread, on: host) ?? []

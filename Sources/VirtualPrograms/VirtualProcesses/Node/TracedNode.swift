@@ -105,7 +105,7 @@ final class TracedNode {
     }
     output = OutputCollector(node: number, setup, scheduler, table, eventFile, report: report)
     wakeUps = WakeUps(kernel, scheduler, table, output)
-    disk = Self.makeDisk(of: number, setup, seed: seed ^ 0xD15C, table, report: report)
+    disk = Self.makeDisk(of: number, setup, seed: RandomStream.disk.seed(from: seed), table, report: report)
     handler = StopHandler(setup, kernel, host, scheduler, table, output, wakeUps, disk, shared)
     handler.node = self
     handler.points.report = report
@@ -151,8 +151,8 @@ final class TracedNode {
     kernel.totalMemory = setup.limits.nodeMemory
     kernel.serviceMounts = namespaces?.serviceMounts
     kernel.liveProcesses = { [unowned table] in table.processes }
-    kernel.bootID = seed ^ 0xB007
-    kernel.net.nameServer = NameServer(seed: seed ^ 0xD25)
+    kernel.bootID = RandomStream.bootID.seed(from: seed)
+    kernel.net.nameServer = NameServer(seed: RandomStream.nameServer.seed(from: seed))
     kernel.net.didDelayLookup = { [report] in report(NodeEvent(.slowLookup, $0)) }
     kernel.net.hasNetworkNamespace = namespaces?.hasOwnNetwork ?? false
     kernel.net.didUseVacantAddress = { [report] in report(NodeEvent(.usedVacantAddress, $0.description)) }
@@ -161,7 +161,7 @@ final class TracedNode {
     }
     if let date = setup.date { kernel.clock.wall = date * 1_000_000_000 }
     // Many programs seed their random numbers with the time, and no two machines start at the same nanosecond.
-    var offset = SeededGenerator(seed: seed ^ 0xC10C)
+    var offset = SeededGenerator(seed: seed, stream: .wallClock)
     kernel.clock.wall += offset.below(1_000_000)
   }
 

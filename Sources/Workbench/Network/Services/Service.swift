@@ -74,7 +74,7 @@ package struct Services {
   ///
   /// - Parameter seed: The run's seed. Drawing from it does not affect the run's own random numbers.
   package init(seed: UInt64) {
-    random = SeededGenerator(seed: seed ^ 0x5E_41CE5)
+    random = SeededGenerator(seed: seed, stream: .maelstromServices)
     let all: [any Service] = [LinearizableKV(), SequentialKV(), LastWriterWinsKV(), TimestampService()]
     for service in all { services[type(of: service).name] = service }
   }

@@ -45,13 +45,12 @@ private struct IdlePeriods {
   private let length: Duration
   /// The longest period of activity. It is short enough for every run to have an idle period.
   private let longestActivity: Duration
-  /// A separate generator, so that the operations are the same with and without idle periods.
   private var random: SeededGenerator
   /// The start of the next idle period.
   private var next: Instant
 
   init(length: Duration, _ options: TestOptions, start: Instant) {
-    (self.length, random, next) = (length, SeededGenerator(seed: options.seed ^ 0x1D1E), start)
+    (self.length, random, next) = (length, SeededGenerator(seed: options.seed, stream: .idlePeriods), start)
     longestActivity = min(length, options.timeLimit / 2)
     beginActivity(at: start)
   }

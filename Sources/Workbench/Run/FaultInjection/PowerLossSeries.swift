@@ -48,7 +48,7 @@ struct PowerLossSeries {
   /// - Parameter start: When operations begin.
   init?(of fault: Fault, _ options: TestOptions, start: Instant) {
     guard options.faults.contains(.powerLoss) else { return nil }
-    random = SeededGenerator(seed: options.randomSeed ^ 0x90_3E_12_05)
+    random = SeededGenerator(seed: options.randomSeed, stream: .powerLossSeries)
     targets = options.targets(of: .powerLoss)
     sceneKind = random.chance(0.5) ? Self.kindOfScenes(options, among: targets) : nil
     guard fault == .powerLoss || fault == .partition && sceneKind != nil else { return nil }

@@ -172,7 +172,7 @@ extension ScriptedFault {
       throw Refusal("a node name is missing in \"\(text)\"")
     }
     if let odd = names.first(where: { $0.contains { joints.contains($0) } }) {
-      throw Refusal("\"\(odd)\" in \"\(text)\" is not a node name. Only a network fault can use | and >")
+      throw Refusal("\"\(odd)\" in \"\(text)\" is not a node name. This fault hits nodes, and takes no links")
     }
     return names
   }

@@ -247,6 +247,10 @@ extension ScriptedFault {
       return
         "during the setup, a node can only crash at its own call, as in \"on fsync#1 during setup: kill it for 0.01\""
     }
+    guard trigger?.ordinals != nil else {
+      return
+        "the node would crash in every start. Give the call a number, as in \"on fsync#1 during setup: kill it for 0.01\""
+    }
     return nil
   }
 
@@ -256,7 +260,10 @@ extension ScriptedFault {
     guard delay == other.delay, fault != .late || percent == other.percent else { return false }
     if let end, end <= other.start { return false }
     if let end = other.end, end <= start { return false }
-    if namesLinks || other.namesLinks { return (groups, isOneWay) == (other.groups, other.isOneWay) }
+    if namesLinks || other.namesLinks {
+      let (own, others): ([Set<String>], [Set<String>]) = (groups.map(Set.init), other.groups.map(Set.init))
+      return isOneWay == other.isOneWay && (isOneWay ? own == others : Set(own) == Set(others))
+    }
     return nodes.isEmpty || other.nodes.isEmpty || !Set(nodes).isDisjoint(with: other.nodes)
   }
 }

@@ -26,7 +26,7 @@ package struct SparedNodes: Sendable, Equatable {
 
   /// Leaves one target for wipes. Eddy cannot tell when a replica has caught up, so a second could lose the last copy.
   mutating func limitWipes(among nodes: [String], seed: UInt64) {
-    var random = SeededGenerator(seed: seed ^ 0x71_9E5)
+    var random = SeededGenerator(seed: seed, stream: .wipeVictims)
     guard let victim = random.pick(targets(of: .wipe, among: nodes)) else { return }
     byWipes = Set(nodes).subtracting([nodes[victim]])
   }

@@ -212,7 +212,7 @@ extension TestRun {
       if workloadDriver != nil, kind == .partition, !own.isEmpty, !isRequired { need = .sweep }
       if isExcused(.random(kind), isAlways: kind.mayMeetNoTraffic && !own.isEmpty) { need = .optional }
       // The user of a swarm has passed neither --nemesis nor --at-calls.
-      if options.isSelfDriven, options.startsAtCalls(kind),
+      if options.startsAtCalls(kind),
         options.optionalFaults.contains(kind == .stall ? .random(.stall) : .atCalls)
       {
         return item(
@@ -291,7 +291,8 @@ extension TestRun {
       let cause: String =
         isUnused
         ? "no program wrote to a simulated disk. \(diskAdvice)"
-        : causes[name] ?? "no node with files on its disk was killed" + .flagAdvice(". Add --nemesis kill")
+        : causes[name] ?? "no node with files on its disk was killed"
+          + (isRequired ? .flagAdvice(". Add --nemesis kill") : "")
       // Swarms choose disk faults for built-in nodes, and slow disks for programs, in runs that are too short for them.
       evidence.add(
         Evidence.Item(

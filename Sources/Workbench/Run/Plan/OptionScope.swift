@@ -1,17 +1,6 @@
 import EddyHistory
 import EddyRaftLab
 
-/// The kind of system that a simulation tests.
-package enum TargetKind: CaseIterable, Sendable {
-  /// Nodes that are objects of the simulator.
-  case builtIn
-  /// A program on each node, with the clients of a Maelstrom workload.
-  case program
-  /// A program on each node that is its own client: `--bin` with `--check`.
-  case selfDrivenProgram
-  case compose
-}
-
 /// The kinds of target that an option applies to.
 package struct OptionScope: Sendable {
   package let targets: Set<TargetKind>
@@ -22,41 +11,45 @@ package struct OptionScope: Sendable {
 
   static let all = OptionScope(targets: Set(TargetKind.allCases), purpose: "", isStrict: false)
   static let clients = OptionScope(
-    targets: [.builtIn, .program],
+    targets: kinds(where: \.hasWorkload),
     purpose: "applies only to the clients of a Maelstrom workload, and this test has no such clients",
     isStrict: true)
   static let finalChecks = OptionScope(
-    targets: [.builtIn, .program, .compose], purpose: "applies only to Maelstrom workloads and Compose tests",
+    targets: kinds(where: \.hasDrivers), purpose: "applies only to Maelstrom workloads and Compose tests",
     isStrict: true)
   static let nodeNames = OptionScope(
-    targets: [.builtIn, .program, .selfDrivenProgram],
+    targets: kinds(where: \.hasMessages),
     purpose: "is not supported in a Compose test, because the Compose file defines the services",
     isStrict: true)
   static let messages = OptionScope(
-    targets: [.builtIn, .program, .selfDrivenProgram],
+    targets: kinds(where: \.hasMessages),
     purpose: "applies only to Maelstrom messages, and Compose services use sockets", isStrict: false)
   static let load = OptionScope(
-    targets: [.builtIn, .program, .compose],
+    targets: kinds(where: \.hasDrivers),
     purpose: "applies only to Maelstrom clients and test commands, and this test has neither", isStrict: false
   )
   static let wallClocks = OptionScope(
-    targets: [.program, .selfDrivenProgram, .compose],
+    targets: kinds(where: \.runsPrograms),
     purpose: "requires --bin or a Compose file, because built-in nodes do not read the wall clock",
     isStrict: true)
   static let threads = OptionScope(
-    targets: [.program, .selfDrivenProgram, .compose],
+    targets: kinds(where: \.runsPrograms),
     purpose: "applies only to programs, because built-in nodes have no threads. Add --bin or a Compose file",
     isStrict: true)
   static let systemCalls = OptionScope(
-    targets: [.program, .selfDrivenProgram, .compose],
+    targets: kinds(where: \.runsPrograms),
     purpose: "requires --bin or a Compose file, because built-in nodes make no system calls", isStrict: true)
   static let composeTests = OptionScope(
-    targets: [.compose], purpose: "applies only to Compose tests", isStrict: true)
+    targets: kinds(where: \.hasServices), purpose: "applies only to Compose tests", isStrict: true)
   static let builtInFlags = OptionScope(
     targets: [.builtIn], purpose: "applies only to built-in nodes. Pass your program's flags after --",
     isStrict: true)
   static let builtInNodes = OptionScope(
     targets: [.builtIn], purpose: "applies only to built-in nodes", isStrict: false)
+
+  private static func kinds(where isIncluded: (TargetKind) -> Bool) -> Set<TargetKind> {
+    Set(TargetKind.allCases.filter(isIncluded))
+  }
 }
 
 extension PlanOption {

@@ -56,7 +56,7 @@ package enum OptionalFault: Hashable, Sendable {
     case .atCalls: options.faults.contains { $0 != .stall && options.startsAtCalls($0) }
     case .atRequests: options.hasLongPausesAtCalls
     case .diskFaults:
-      plan.target != .builtIn && plan.disks?.faultNames.contains { $0 != "slow" && $0 != "strict" } == true
+      plan.target.runsPrograms && plan.disks?.faultNames.contains { $0 != "slow" && $0 != "strict" } == true
     case .condition(let condition): condition.isSet(in: plan)
     }
   }

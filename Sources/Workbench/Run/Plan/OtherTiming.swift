@@ -1,4 +1,5 @@
 package import EddyTiming
+import EddyWire
 
 /// Draws again what a coincidence may depend on: the exact times of messages and test commands, the readings of wall
 /// clocks, and the entropy of programs. The changes are small, so that a failure that follows from a fault recurs.
@@ -15,7 +16,8 @@ extension SimulationPlan {
   /// The same run up to and including an instant, with another timing for each number after it. No command replays it.
   package func withOtherTiming(_ number: Int, from start: Instant?) -> SimulationPlan {
     var plan: SimulationPlan = self
-    let seed: UInt64 = (options.seed ^ 0x71_3146) &+ (UInt64(truncatingIfNeeded: number) << 32)
+    let seed: UInt64 =
+      RandomStream.timing.seed(from: options.seed) &+ (UInt64(truncatingIfNeeded: number) << 32)
     let offset: Duration = .milliseconds(start == nil ? 1_250 * number : 0)
     plan.conditions.otherTiming = OtherTiming(seed: seed, start: start, clockOffset: offset)
     return plan

@@ -168,7 +168,7 @@ extension SimulationPlan {
       words.append(option.short.map { "-\($0)" } ?? "--\(option.name)")
       if !option.isSwitch { words.append(text) }
     }
-    words = target == .compose ? programFlags + words : words + programFlags
+    words = target.hasServices ? programFlags + words : words + programFlags
     return nodeArguments.isEmpty ? words : words + ["--"] + nodeArguments
   }
 

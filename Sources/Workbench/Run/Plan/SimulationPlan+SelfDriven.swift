@@ -39,7 +39,7 @@ extension SimulationPlan {
 
   /// Draws from the plan's seed how the threads of programs interleave.
   mutating func drawThreadOrder() {
-    var random = SeededGenerator(seed: options.seed ^ 0x74_8EAD)
+    var random = SeededGenerator(seed: options.seed, stream: .threadOrder)
     let orders: [ThreadOrder] = [.fair, .random, .random, .priorities, .priorities]
     conditions.threadOrder = random.pick(orders)!
     conditions.switchesAtLocks = random.chance(0.15)

@@ -75,7 +75,7 @@ public struct Shrinker {
     }
     // A command line refuses what has no effect.
     if plan.losesPower, !candidate.losesPower { candidate.conditions.disks?.isStrict = false }
-    if plan.target == .compose, !candidate.options.script.contains(where: \.canOutlastDrivers) {
+    if plan.target.hasServices, !candidate.options.script.contains(where: \.canOutlastDrivers) {
       candidate.options.keepsFaults = false
     }
     guard attempts > 0, candidate != plan else { return false }
@@ -126,7 +126,7 @@ extension Shrinker {
   /// failure that needs a certain timing may need one of the next seeds.
   private mutating func shrinkNodes(_ plan: inout SimulationPlan) {
     // A Compose file says which services there are.
-    if plan.target == .compose {
+    if plan.target.hasServices {
       return minimize(&plan, from: 1, to: plan.options.concurrency) { $0.options.concurrency = $1 }
     }
     let perNode = max(1, plan.options.concurrency / plan.options.nodes.count)
@@ -256,8 +256,7 @@ extension Shrinker {
     if plan.options.latency.distribution != .constant {
       _ = attempt(&plan) { $0.options.latency.distribution = .constant }
     }
-    // The sockets of services have no such order.
-    if plan.options.deliveryOrder != .independent, plan.target != .compose {
+    if plan.options.deliveryOrder != .independent, plan.target.hasMessages {
       _ = attempt(&plan) { $0.options.deliveryOrder = .independent }
     }
     if PlanOption.topology.matters(to: plan) {

@@ -58,7 +58,7 @@ package struct ServiceTest {
 
   /// The template that a seed draws, with its commands.
   func schedule(_ options: TestOptions) -> CommandSchedule? {
-    var random = SeededGenerator(seed: options.seed ^ 0xC0_33A2D)
+    var random = SeededGenerator(seed: options.seed, stream: .commands)
     guard let template = random.pick(composition.templates) else { return nil }
     var settings = CommandSchedule.Settings(rate: options.rate, concurrency: options.concurrency)
     settings.latency = .nanoseconds(Int(options.latency.mean * 1e6))

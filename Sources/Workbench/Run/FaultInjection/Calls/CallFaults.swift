@@ -57,7 +57,7 @@ struct CallFaults {
     crashes = kinds.filter { $0.endsNodes && !$0.has(.endsGracefully) }
     interval = options.nemesisInterval
     chance = options.callFaultChance > 0 ? options.callFaultChance : Self.defaultChance
-    random = SeededGenerator(seed: options.randomSeed ^ 0xCA11_FA17)
+    random = SeededGenerator(seed: options.randomSeed, stream: .callFaults)
     nextWindow = kinds.isEmpty ? nil : start
     lastPackets = options.nodes.map { _ in start }
   }

@@ -34,7 +34,7 @@ struct DiskErrors {
   init() {}
 
   init(_ conditions: DiskConditions, _ options: TestOptions, start: Instant) {
-    var random = SeededGenerator(seed: options.randomSeed ^ 0xD15C_E220)
+    var random = SeededGenerator(seed: options.randomSeed, stream: .diskErrors)
     for node in options.nodes.indices {
       for (kind, isWanted) in [
         (DiskUse.syncs, conditions.syncsFail), (.allocates, conditions.faults.contains(.full)),

@@ -10,22 +10,45 @@ struct NamePatterns {
   private var patterns: [String: String] = [:]
 
   init(_ paths: [String]) {
-    let all: [String] = paths.uniqued()
-    for path in all { patterns[path] = Self.masked(path) }
-    // Temporary files have names of one length, with the same first or last characters.
-    for end in [{ (name: [UInt8]) in name.prefix(3) }, { $0.suffix(4) }] {
-      func key(of path: String) -> [[UInt8]] {
-        let start: Int = Array(path.utf8).lastIndex(of: UInt8(ascii: "/")).map { $0 + 1 } ?? 0
-        let name: [UInt8] = Array(path.utf8.dropFirst(start))
-        return [Array(path.utf8.prefix(start)), Array(end(name)), Array("\(name.count)".utf8)]
-      }
-      let families: [[[UInt8]]: [String]] = Dictionary(grouping: all, by: key)
-      for family in all.map(key).uniqued().compactMap({ families[$0] })
-      where Set(family.map { patterns[$0] }).count >= Self.familySize {
-        guard let pattern = Self.pattern(of: family.map { Array($0.utf8) }) else { continue }
-        for path in family { patterns[path] = pattern }
+    let all: [[String]] = paths.uniqued().map {
+      $0.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+    }
+    var masked: [[String]] = all.map { _ in [] }
+    for depth in 0..<(all.map(\.count).max() ?? 0) {
+      let deep: [Int] = all.indices.filter { all[$0].count > depth }
+      for siblings in Dictionary(grouping: deep, by: { masked[$0] }).values {
+        let names: [String: String] = Self.patterns(of: siblings.map { all[$0][depth] }.uniqued())
+        for index in siblings { masked[index].append(names[all[index][depth]] ?? "*") }
       }
     }
+    for (path, pattern) in zip(all, masked) {
+      patterns[path.joined(separator: "/")] = pattern.joined(separator: "/")
+    }
+  }
+
+  /// The pattern of each name in one directory.
+  private static func patterns(of names: [String]) -> [String: String] {
+    var patterns: [String: String] = [:]
+    for name in names { patterns[name] = masked(withoutTemporaryPart(name)) }
+    // Temporary files have names of one length, with the same first or last characters.
+    for end in [{ (name: [UInt8]) in name.prefix(3) }, { $0.suffix(4) }] {
+      let families: [[[UInt8]]: [String]] = Dictionary(grouping: names) { (name: String) -> [[UInt8]] in
+        [Array(end(Array(name.utf8))), Array("\(name.utf8.count)".utf8)]
+      }
+      for family in families.values where Set(family.map { patterns[$0] }).count >= familySize {
+        guard let pattern = pattern(of: family.map { Array($0.utf8) }) else { continue }
+        for name in family { patterns[name] = pattern }
+      }
+    }
+    return patterns
+  }
+
+  /// Masks the default names of mktemp(1), of Python's tempfile and of Rust's, even if a run has only one of them.
+  private static func withoutTemporaryPart(_ name: String) -> String {
+    guard let prefix = ["tmp.", "tmp", ".tmp"].first(where: name.hasPrefix) else { return name }
+    let rest: Substring = name.dropFirst(prefix.count)
+    let random: Substring = rest.prefix { $0.isLetter || $0.isNumber || $0 == "_" }
+    return random.count < randomLength ? name : prefix + "*" + rest.dropFirst(random.count)
   }
 
   subscript(site: CallSite) -> CallSite {
@@ -39,7 +62,7 @@ struct NamePatterns {
     NamedCall(call.kind, file: patterns[call.file] ?? call.file, target: patterns[call.target] ?? call.target)
   }
 
-  /// What paths of one length have in common; nil if they differ too little to be random.
+  /// What names of one length have in common; nil if they differ too little to be random.
   private static func pattern(of paths: [[UInt8]]) -> String? {
     let first: [UInt8] = paths[0]
     let varying: [Int] = first.indices.filter { index in paths.contains { $0[index] != first[index] } }

@@ -5,7 +5,8 @@ import EddyTiming
 /// The seeds of a swarm that each inject one fault at one site of the programs.
 ///
 /// They all vary one run without faults, so each finds its call where that run has made it. Random seeds come between them.
-/// A random seed's plan does not depend on the number of sites, so that an edit of the program leaves it the same.
+/// An edit of the program can change what any seed stands for, so the command of a finding names its site, or the seed
+/// of a swarm without sites.
 package struct SiteWalk {
   /// What a swarm may do at a site.
   package struct Rules {
@@ -15,6 +16,8 @@ package struct SiteWalk {
     let crashes: [String: [Fault]]
     /// The given `--disk-faults`.
     let diskFaults: [String]
+    /// Whether the test decides when it ends, and not the time limit.
+    let mayEndEarly: Bool
   }
 
   private enum Stage: String {
@@ -82,12 +85,13 @@ package struct SiteWalk {
     _ site: SiteList.Site, of list: SiteList, in stage: Stage, after earlier: [ScriptedFault] = []
   ) {
     guard let visit = stage == .recovery ? site.visits.first : list.lateVisit(of: site) else { return }
-    func add(_ name: String, _ script: [ScriptedFault], diskFaults: [String] = []) {
+    func add(_ name: String, _ script: [ScriptedFault], diskFaults: [String] = [], end: Duration = .zero) {
       var plan: SimulationPlan = rules.base
       plan.options.script = earlier + script
       plan.conditions.disks?.faultNames += diskFaults
-      // The test may end before the crash that follows a disk error.
-      if script.count > 1 { plan.options.optionalFaults.append(.script) }
+      plan.options.timeLimit = max(plan.options.timeLimit, end)
+      // Such a test may end before the crash that follows a disk error.
+      if script.count > 1, rules.mayEndEarly { plan.options.optionalFaults.append(.script) }
       trials.append(
         SiteTrial(
           seed: seed(ofPlan: plans.count), site: list.name(of: site) + stage.rawValue, fault: name,
@@ -113,9 +117,11 @@ package struct SiteWalk {
       // The damage of an ignored error shows only when the node reads its disk again.
       let delay: Duration = (error == .full ? Self.fullTime : .zero) + .milliseconds(100)
       trigger.delay = delay...delay
-      add(
-        error.rawValue, [fault] + crashes.suffix(1).map { ScriptedFault($0, at: trigger, for: Self.downtime) }
-      )
+      let crash: [ScriptedFault] = crashes.suffix(1).map {
+        ScriptedFault($0, at: trigger, for: Self.downtime)
+      }
+      let crashTime: Duration = list.census.visits[visit].time - .zero + delay
+      add(error.rawValue, [fault] + crash, end: .seconds(Int(crashTime.milliseconds / 1000 + 1.2)))
     }
   }
 

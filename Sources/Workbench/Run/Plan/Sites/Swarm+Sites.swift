@@ -9,11 +9,11 @@ extension Swarm {
 
   /// Nil if the swarm may crash no program at a call.
   package func siteRules() throws(OptionError) -> SiteWalk.Rules? {
-    guard mode == .swarm, asked.target != .builtIn, !asked.options.isOneCommand,
+    guard mode == .swarm, asked.target.runsPrograms, !asked.options.isOneCommand,
       !Self.optionsAgainstSites.contains(where: { isGiven($0) })
     else { return nil }
     var base: SimulationPlan = asked
-    if !base.options.isSelfDriven { try setLoadForSites(in: &base) }
+    if base.target.hasWorkload { try setLoadForSites(in: &base) }
     base.options.seed = 1
     var crashes: [String: [Fault]] = [:]
     for fault in [Fault.kill, .powerLoss] {
@@ -25,7 +25,9 @@ extension Swarm {
     guard !crashes.isEmpty else { return nil }
     if crashes.values.contains(where: { $0.contains(.powerLoss) }) { base.giveDisks() }
     base.conditions.disks?.faultNames.removeAll { $0 != "slow" }
-    return SiteWalk.Rules(base: base, crashes: crashes, diskFaults: asked.disks?.faultNames ?? [])
+    return SiteWalk.Rules(
+      base: base, crashes: crashes, diskFaults: asked.disks?.faultNames ?? [],
+      mayEndEarly: !asked.target.hasWorkload)
   }
 
   private func maySuffer(_ fault: Fault, _ node: String) -> Bool {

@@ -7,8 +7,8 @@ import Testing
 
 @testable import EddyRun
 
-/// What the seeds of a self-driven swarm choose.
-@Suite(.threaded) struct FaultMixTests {
+/// What the seeds of a swarm choose.
+@Suite(.threaded) struct ScenarioTests {
   /// The plans of a project in which api depends on db, as `eddy simulate --swarm` draws them.
   private func plans(
     _ seeds: ClosedRange<UInt64> = 1...27, _ flags: [String: String] = [:], isSuite: Bool = false,
@@ -31,6 +31,42 @@ import Testing
       asked.options.spared.byWipes = Set(asked.options.nodes)
       return try Swarm(.swarm, target: target, asked: asked, given: given).plan()
     }
+  }
+
+  private func workloadPlans(_ flags: [String: String], hasProgram: Bool) throws -> [SimulationPlan] {
+    var target = SwarmTarget()
+    (target.hasDataDirectories, target.nodes.isHardened) = (hasProgram, !hasProgram)
+    (target.nodes.isDurable, target.nodes.isSafeWithoutDisk) = (!hasProgram, !hasProgram)
+    return try (UInt64(1)...40).map { seed in
+      let given = flags.merging(["seed": "\(seed)"]) { $1 }
+      var asked = try SimulationPlan(given)
+      asked.programFlags = hasProgram ? ["--bin", "node"] : []
+      return try Swarm(.swarm, target: target, asked: asked, given: given).plan()
+    }
+  }
+
+  @Test func theProgramsOfAWorkloadGetFaultsAtCalls() throws {
+    let drawn = try workloadPlans(["workload": "g-set"], hasProgram: true)
+    for fault in [Fault.kill, .powerLoss, .partition, .stall] {
+      expectAny(drawn, "\(fault)") { $0.options.has(fault) && $0.options.startsAtCalls(fault) }
+    }
+    expectEach(drawn) { !$0.options.has(.stop) && !$0.options.has(.wipe) }
+    let given = try workloadPlans(["workload": "g-set", "nemesis": "kill"], hasProgram: true)
+    expectEach(given) { $0.options.callFaultChance == 0 }
+  }
+
+  @Test func givenDiskFaultsNeedNotTakeEffectInEachSeed() throws {
+    let drawn = try workloadPlans(["workload": "g-set", "disk-faults": "tear,fail"], hasProgram: true)
+    expectEach(drawn) { $0.options.optionalFaults.contains(.diskFaults) }
+  }
+
+  @Test func fortySeedsOfBuiltInNodesHaveEachScript() throws {
+    let sets = try workloadPlans(["workload": "g-set"], hasProgram: false)
+    expectAny(sets, "a dead sender") { $0.options.valueSize == 1_000_000 }
+    expectAny(sets, "narrow links") { $0.options.bandwidth == 200_000 }
+    let registers = try workloadPlans(["workload": "lin-kv"], hasProgram: false)
+    expectAny(registers, "many reboots") { $0.options.script.count == 200 }
+    expectEach(sets + registers) { $0.options.conflict == nil && $0.options.callFaultChance == 0 }
   }
 
   @Test(arguments: [UInt64(1)...10, UInt64(1_007)...1_033])

@@ -51,8 +51,7 @@ extension SimulationPlan {
     conditions.processingDelay = 1 + random.below(200)
     // Drawn last, so that plans without disks are what they were.
     if isDurable { conditions.disks = disks(isKilled: options.faults.contains(where: \.endsNodes), &random) }
-    // A separate generator, so that the other plans are what they were.
-    var chance = SeededGenerator(seed: seed ^ 0x57A11)
+    var chance = SeededGenerator(seed: seed, stream: .stalls)
     if chance.chance(0.3) { conditions.longestStall = 1 + chance.below(300) }
     options.livenessBound = livenessBound(options.latency, conditions)
     var plan = SimulationPlan(options, conditions: conditions)
@@ -134,8 +133,7 @@ extension SimulationPlan {
   /// The added delays end at the time limit, so that a slow final read does not look like lost data.
   public mutating func drawTiming() {
     if !options.isSelfDriven { options.finalLatency = options.latency.mean }
-    // A separate generator, so that the rest of the run does not depend on whether this is drawn.
-    var random = SeededGenerator(seed: options.seed ^ 0x71_3146)
+    var random = SeededGenerator(seed: options.seed, stream: .timing)
     options.latency = Latency(
       mean: random.pick([1, 2, 5, 10, 20])!, distribution: random.pick(Latency.Distribution.allCases)!)
     if random.chance(0.5) { conditions.linkSpread = 1 + random.below(50) }
@@ -157,8 +155,7 @@ extension SimulationPlan {
   ///   - isCertain: Whether nodes lose their power whatever the seed is.
   ///   - syncsMayFail: Whether the nodes promise to survive syncs that fail.
   public mutating func drawPowerLoss(isCertain: Bool = false, syncsMayFail: Bool = false) {
-    // A separate generator, so that the rest of the run does not depend on whether this is drawn.
-    var random = SeededGenerator(seed: options.seed ^ 0xB1AC_0075)
+    var random = SeededGenerator(seed: options.seed, stream: .powerLoss)
     guard random.chance(0.4) || isCertain else { return }
     if !options.faults.contains(.powerLoss) { options.faults.append(.powerLoss) }
     var disks = DiskConditions(
@@ -185,8 +182,7 @@ extension SimulationPlan {
   /// value.
   public mutating func drawLongValues() {
     guard PlanOption.valueSize.matters(to: self), options.valueSize == nil else { return }
-    // A separate generator, so that the rest of the run does not depend on whether this is drawn.
-    var random = SeededGenerator(seed: options.seed ^ 0x10_96_11_9E)
+    var random = SeededGenerator(seed: options.seed, stream: .longValues)
     if options.maximumLineLength == nil, random.chance(Self.longValueShare) {
       options.maximumLineLength = random.pick([2048, 4096, 8192])
     }

@@ -64,7 +64,7 @@ extension Swarm {
       plan.options.script.append(split)
     }
     if asked.lacksPowerLoss, kinds.contains(.powerLoss) { kinds = [.powerLoss] }
-    var random = SeededGenerator(seed: options.seed ^ 0x5_0175)
+    var random = SeededGenerator(seed: options.seed, stream: .suiteFault)
     guard let kind = random.pick(kinds) else { return }
     if hasFewHops {
       (plan.options.latency.distribution, plan.conditions.linkSpread) = (

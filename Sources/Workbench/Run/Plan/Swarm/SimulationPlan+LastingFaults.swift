@@ -14,8 +14,7 @@ extension SimulationPlan {
   /// Only hardened nodes get a large cluster or a capacity, because it is not known how many messages others need.
   mutating func drawLastingFaults(in swarm: Swarm) throws(OptionError) {
     let isHardened: Bool = swarm.target.nodes.isHardened
-    // A separate generator, so that the rest of the run does not depend on these choices.
-    var random = SeededGenerator(seed: options.seed ^ 0x1A57_1116)
+    var random = SeededGenerator(seed: options.seed, stream: .lastingFaults)
     let choosesFaults = !swarm.isGiven(.nemesis, .fault)
     let rule = ProgressRule(options)
     if choosesFaults, random.chance(Self.lastingShare), options.nodes.count >= rule.fewestNodes {

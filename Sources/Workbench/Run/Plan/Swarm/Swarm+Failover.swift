@@ -8,13 +8,13 @@ import EddyWire
 extension Swarm {
   typealias Loss = (fault: Fault, victim: String)
 
-  /// The losses of each turn. Within one lap of the mixes, each member is killed once and cut off once.
+  /// The losses of each turn. Within one lap of the scenarios, each member is killed once and cut off once.
   ///
   /// All groups lose members together, because a quorum may matter only when another group has lost its leader. Later laps
   /// shuffle the members, so that any of them can meet.
   func failovers(inLap lap: UInt64) -> [[Loss]] {
     guard let project = target.project, !isGiven(.nemesis, .fault) else { return [] }
-    var random = SeededGenerator(seed: lap ^ 0xFA11_07E2)
+    var random = SeededGenerator(seed: lap, stream: .failoverOrder)
     let groups: [[[Loss]]] = project.lossGroups.map { group in
       let kinds: [Fault] = [.kill, .partition]
       return lap == 0
@@ -51,7 +51,7 @@ extension Swarm {
 
   /// In the third quarter of the load: replicas have had time to catch up, and drivers still meet the failover.
   private func startOfFailover(in options: TestOptions) -> Duration {
-    var random = SeededGenerator(seed: options.seed ^ 0x105_7A27)
+    var random = SeededGenerator(seed: options.seed, stream: .failoverStart)
     var length: Double = options.timeLimit.milliseconds
     if let project = target.project, !project.hasFinalCommand, project.isSuite || project.endsWithService {
       // No check follows such a test. If its length is unknown, only its beginning is certain to come.
