@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyServices
 import EddyTraffic
 
