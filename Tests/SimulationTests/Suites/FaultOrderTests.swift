@@ -80,7 +80,7 @@ import Testing
         run.segment("end", on: link, isReply: closes)
       }
     }
-    expectEqual(baseline.faults.count { $0.cut.whole == .close }, closes ? 0 : 3)
+    expectEqual(baseline.faults.count { $0.cut?.whole == .close }, closes ? 0 : 3)
   }
 
   /// `/a` reports an error, `/b` retries, and `/c` swallows it.

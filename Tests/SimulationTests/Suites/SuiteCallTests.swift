@@ -91,7 +91,7 @@ import Testing
     let faults: [SuiteFault] = traffic.baseline.faults
     let names: [String] = faults.dropFirst().map { "\($0.link) \($0.subject)" }
     let victims: [String] = faults.dropFirst().filter { $0.cut == nil }.map(\.service)
-    expectEqual(faults.first?.name.kind, .partition)
+    expectEqual(faults.first?.kind, .outage("mock", isPartition: true))
     expectEqual(Set(names), ["api>mock SET"])
     expectEqual(victims, ["api", "api"])
   }
