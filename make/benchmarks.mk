@@ -66,6 +66,11 @@ suite-bugs: build
 library-bugs: build
 	python3 Benchmarks/libraries.py --eddy $(EDDY) $(ARGS)
 
+## store-bugs: crashes embedded stores at each of their sites; ARGS='zodb lmdb' selects stores
+.PHONY: store-bugs
+store-bugs: build
+	python3 Benchmarks/stores.py --eddy $(EDDY) $(ARGS)
+
 ## stacks: the reproducibility and CPU time of MySQL, MongoDB, ASP.NET Core and other servers on PATH
 .PHONY: stacks
 stacks: build
