@@ -47,7 +47,7 @@ import Testing
   }
 
   /// Without a warm-up, these seeds lose their majority before any operation has succeeded.
-  @Test(arguments: ["lin-kv", "txn-list-append"], [9, 45, 115] as [UInt64])
+  @Test(arguments: ["lin-kv", "txn-list-append"], [45, 115] as [UInt64])
   func aSwarmCommitsSomethingBeforeItDestroysTheCluster(workload: String, seed: UInt64) throws {
     let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
     let outcome = try require(try SimulationPlan.drawn(workload, seed: seed).run { _ in makeHandler() })

@@ -58,7 +58,7 @@ import Testing
     let baseline = baseline("abcdefghijklmnopqrstuvwxyz") { run in
       run.http("GET /a") { run.redis("GET a", "+" + String(repeating: "a", count: 40)) }
     }
-    expectEach(baseline.faults.drop { $0.cut == .reset }) { $0.cut != .reset }
+    expectEach(baseline.faults.drop { $0.cut ?? .reset == .reset }) { $0.cut ?? .reset != .reset }
     let order = baseline.order(nil, suspects: [])
     expectEqual(order.count, 80)
     expectEqual(

@@ -75,7 +75,7 @@ import Testing
     traffic.redis("RPOP jobs", "$-1", from: "worker")
     traffic.pass(.recovery) {}
     let endpoints: [String] = traffic.baseline.faults.filter {
-      !$0.isOutage && $0.peer == nil && $0.cut == .reset
+      !$0.isOutage && $0.peer == nil && $0.cut ?? .reset == .reset
     }.map(
       \.endpoint)
     let work: [String] = Array(repeating: "POST /jobs", count: 5)

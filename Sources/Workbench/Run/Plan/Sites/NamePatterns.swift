@@ -16,6 +16,7 @@ struct NamePatterns {
     var masked: [[String]] = all.map { _ in [] }
     for depth in 0..<(all.map(\.count).max() ?? 0) {
       let deep: [Int] = all.indices.filter { all[$0].count > depth }
+      // Any order: each path is in one group.
       for siblings in Dictionary(grouping: deep, by: { masked[$0] }).values {
         let names: [String: String] = Self.patterns(of: siblings.map { all[$0][depth] }.uniqued())
         for index in siblings { masked[index].append(names[all[index][depth]] ?? "*") }
@@ -29,12 +30,14 @@ struct NamePatterns {
   /// The pattern of each name in one directory.
   private static func patterns(of names: [String]) -> [String: String] {
     var patterns: [String: String] = [:]
+    // Any order: each name has its own entry.
     for name in names { patterns[name] = masked(withoutTemporaryPart(name)) }
     // Temporary files have names of one length, with the same first or last characters.
     for end in [{ (name: [UInt8]) in name.prefix(3) }, { $0.suffix(4) }] {
       let families: [[[UInt8]]: [String]] = Dictionary(grouping: names) { (name: String) -> [[UInt8]] in
         [Array(end(Array(name.utf8))), Array("\(name.utf8.count)".utf8)]
       }
+      // Any order: each name is in one family.
       for family in families.values where Set(family.map { patterns[$0] }).count >= familySize {
         guard let pattern = pattern(of: family.map { Array($0.utf8) }) else { continue }
         for name in family { patterns[name] = pattern }
