@@ -24,6 +24,11 @@ import Testing
     expectEqual(time(1), first + ClockPage.step)
   }
 
+  @Test func twoDatesDifferInMicroseconds() {
+    let first = time(0)!
+    expectGreater(time(0)! / 1_000, first / 1_000)
+  }
+
   @Test func aLoopThatReadsTheClockWaitsForTheOthers() {
     var last = 0
     var reads = 0

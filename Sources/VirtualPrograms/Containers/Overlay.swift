@@ -17,6 +17,8 @@ final class Overlay {
   let source: RootFolder
   /// Where it is mounted.
   let path: String
+  /// Docker cannot rename the directories of an image either.
+  var isImage: Bool = false
   private(set) var written: WritableLayer
   private let stage: StagingMount
   private let preface: String
@@ -114,7 +116,7 @@ final class Overlay {
     {
       lowers.insert(bytecode, at: max(1, lowers.count - 1))
     }
-    try stage.mountOverlay(of: lowers, below: layer + name, at: path + folder)
+    try stage.mountOverlay(of: lowers, below: layer + name, at: path + folder, movesDirectories: !isImage)
     written.parts.append((path: folder, upper: layer + name))
     let usesMemory: Bool = parts.count > Self.mostPartsOnDisk && eddy_has_layer_attributes(stage.path)
     let next = usesMemory ? try stage.newFolder() + "/files" : layer

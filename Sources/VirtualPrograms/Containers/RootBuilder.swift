@@ -41,6 +41,7 @@ struct RootBuilder {
       try Overlay(
         FileSystem.realPath(image + "/"), layer: "\(stage.layers)/\(service.name)/\(layer)", on: stage)
     }
+    files.isImage = service.files.image != nil
     root = RootFolder(files.path)
   }
 

@@ -69,7 +69,13 @@ final class StagingMount {
   }
 
   /// Mounts folders, the first one on top, below a writable one. That is made, and is in ``layers`` or in ``path``.
-  func mountOverlay(of lowers: [String], below upper: String, at target: String) throws(Errno) {
+  ///
+  /// - Parameter movesDirectories: Whether the directories of `lowers` can be renamed. Linux allows that only for root.
+  func mountOverlay(
+    of lowers: [String], below upper: String, at target: String, movesDirectories: Bool = false
+  )
+    throws(Errno)
+  {
     let isInMemory = upper.path(below: path) != nil
     let work = "\(isInMemory ? path : layers)/@work/\(newName())"
     for folder in [upper, work] { try FileSystem.makeDirectories(folder) }
@@ -83,7 +89,7 @@ final class StagingMount {
       "upperdir=\(links[0]),workdir=\(links[1]),lowerdir=\(links[2...].joined(separator: ":")),index=off"
     // Otherwise each copy of a file, and the end of the mount, waits for the host's disk.
     if !isInMemory { options += ",volatile" }
-    if isInUserNamespace { options += ",userxattr" }
+    options += isInUserNamespace ? ",userxattr" : movesDirectories ? ",redirect_dir=on" : ""
     // Overlayfs gives it the mode 000.
     defer { _ = eddy_file_set_mode(work + "/work", 0o700) }
     try Errno.check(eddy_mount_new("overlay", target, options))

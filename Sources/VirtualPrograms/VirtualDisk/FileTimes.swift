@@ -9,8 +9,8 @@ package import EddyVirtualKernel
 /// can see the user's files. All nodes of a run share one table, as they can share files. Access times behave as with the
 /// mount option `noatime`.
 ///
-/// A file that the run has not changed keeps its modification time, because Python and Java validate caches by it. Its
-/// other timestamps depend on when the file was unpacked, so they are replaced with the modification time.
+/// A file that the run has not changed keeps its modification time, unless ``ProjectTimes`` moves it. Its other
+/// timestamps depend on when the file was unpacked, so they are replaced with the modification time.
 package final class FileTimes {
   private struct WeakCache { weak var cache: StatusCache? }
 
@@ -27,8 +27,12 @@ package final class FileTimes {
   private let realStartTime: Int
   /// Whether programs have their own root directories.
   private let hasOwnRoots: Bool
+  private let projectTimes: ProjectTimes
+  /// The files of Python's cache that the run has created.
+  private var bytecode: Set<FileID> = []
 
-  package init(startTime: Int, hasOwnRoots: Bool) {
+  package init(startTime: Int, hasOwnRoots: Bool, projectTimes: ProjectTimes) {
+    self.projectTimes = projectTimes
     self.startTime = startTime
     self.hasOwnRoots = hasOwnRoots
     // Files are stamped by a coarse clock, which only a new file shows.
@@ -44,10 +48,13 @@ package final class FileTimes {
 
   /// Handles a call that Linux is about to run. Returns a function that takes the call's result, if the result is needed.
   ///
-  /// - Parameter now: The caller's wall time in nanoseconds since 1970.
-  package func willRun(_ call: Syscall, by thread: VirtualThread, on host: any DiskHost, now: Int) -> (
-    (Int) -> Void
-  )? {
+  /// - Parameter clock: Returns the caller's wall time in nanoseconds since 1970, given whether the call takes time. Writing
+  ///   bytecode takes none, because a run must not depend on what is cached.
+  package func willRun(
+    _ call: Syscall, by thread: VirtualThread, on host: any DiskHost,
+    clock: @escaping (_ takesTime: Bool) -> Int
+  ) -> ((Int) -> Void)? {
+    func time(ofChangeTo path: String) -> Int { clock(!path.contains("__pycache__")) }
     let process = thread.process
     func path(_ path: FileCall.Path, followsLast: Bool = false) -> String? {
       host.pathBytes(at: path.address, of: process).flatMap { String(validating: $0, as: UTF8.self) }.flatMap
@@ -61,6 +68,7 @@ package final class FileTimes {
     if StatusResult.address(in: call) != nil {
       return onSuccess { [self] _ in replaceStatus(in: call, host, process) }
     }
+    let now: Int = clock(false)
     if let change = AttributeCall(call, now: now, host, process) {
       let file: FileStatus? =
         switch change.target {
@@ -69,19 +77,21 @@ package final class FileTimes {
           path(name, followsLast: follows).flatMap { FileStatus($0, followsLink: follows) }
         }
       return onSuccess { [self] _ in
-        update(file, at: now, access: change.access, modification: change.modification)
+        update(file, at: clock(true), access: change.access, modification: change.modification)
       }
     }
     switch FileCall(call, host, process) {
     case .write(let write) where write.count > 0:
       // Waiting for the result would double the stops of a write, so only the usual cause of a failure is checked.
-      modified(host.writableFile(write.fd, in: process), at: now)
+      if let file = host.writableFile(write.fd, in: process) {
+        modified(file, at: clock(!bytecode.contains(file.id)))
+      }
     case .ftruncate(let fd, _), .fallocate(let fd, _, _):
       let file = status(of: fd)
-      return onSuccess { [self] _ in modified(file, at: now) }
+      return onSuccess { [self] _ in modified(file, at: clock(true)) }
     case .truncate(let name, _):
       let file = path(name, followsLast: true).flatMap { FileStatus($0, followsLink: true) }
-      return onSuccess { [self] _ in modified(file, at: now) }
+      return onSuccess { [self] _ in modified(file, at: clock(true)) }
     case .open(let name, let flags):
       guard let path = path(name, followsLast: true) else { return nil }
       let existing = flags.isTemporary ? nil : FileStatus(path, followsLink: true)
@@ -90,6 +100,8 @@ package final class FileTimes {
         guard let file = status(of: Int32(result)), file.isRegular else { return }
         // A path that only the program can follow, such as /dev/stdout, leads to an existing file.
         let isNew = flags.isTemporary || existing == nil && FileStatus(path, followsLink: true)?.id == file.id
+        let now: Int = time(ofChangeTo: path)
+        if path.contains("__pycache__") { bytecode.insert(file.id) } else { bytecode.remove(file.id) }
         guard isNew else { return flags.truncates ? modified(file, at: now) : () }
         add(file, at: now)
         guard !flags.isTemporary else { return }
@@ -97,14 +109,16 @@ package final class FileTimes {
         newFiles.created(file, at: path)
       }
     case .mkdir(let name):
-      return path(name).map { path in onSuccess { [self] _ in created(at: path, now: now) } }
+      return path(name).map { path in onSuccess { [self] _ in created(at: path, now: time(ofChangeTo: path)) }
+      }
     case .changeEntries(let names, .create):
-      return path(names[0]).map { path in onSuccess { [self] _ in created(at: path, now: now) } }
+      return path(names[0]).map { path in onSuccess { [self] _ in created(at: path, now: clock(true)) } }
     case .changeEntries(let names, let change):
       let paths = names.compactMap { path($0) }
       for path in paths { newFiles.willChange(path, by: change) }
       // A rename may copy a file into an overlay's upper layer, so the files are looked up afterwards.
       return onSuccess { [self] _ in
+        let now: Int = time(ofChangeTo: paths.first ?? "")
         for path in paths {
           let file = FileStatus(path)
           if let file { newFiles.named(file, path) }
@@ -172,7 +186,7 @@ package final class FileTimes {
   }
 
   private func initialTimes(modified real: Int) -> StatusResult.Times {
-    StatusResult.Times(real < realStartTime ? real : startTime)
+    StatusResult.Times(real < realStartTime ? projectTimes.shown(real, start: startTime) : startTime)
   }
 
   /// Replaces the real result of stat(2) or one of its variants.
@@ -199,7 +213,7 @@ package final class FileTimes {
 
 extension FileStatus {
   /// In nanoseconds since 1970.
-  fileprivate var modificationTime: Int {
+  package var modificationTime: Int {
     Int(min(max(modified.seconds, -1 << 32), 1 << 32) * 1_000_000_000 + modified.nanoseconds)
   }
 }

@@ -79,13 +79,17 @@ package struct OpenFile: Equatable, Sendable {
     case pipe
     /// A blocking socket of the type `SOCK_STREAM`, or of another type.
     case streamSocket, packetSocket
-    /// An eventfd, a terminal or a nonblocking socket.
+    /// Only for a write.
+    case terminal
+    /// An eventfd or a nonblocking socket, for example.
     case other
   }
 
   package var kind: Kind
   package var channel = Channel.other
   package var isNonBlocking: Bool
+  /// Whether a program learns the number of CPUs from it.
+  package var listsCPUs: Bool = false
   /// `SO_RCVTIMEO` or `SO_SNDTIMEO` in nanoseconds. Nil if the file has no timeout.
   package var timeout: Int?
 

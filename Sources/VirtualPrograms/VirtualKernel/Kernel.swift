@@ -39,6 +39,9 @@ package final class Kernel {
   package var didWarn: (_ text: String, _ subject: String) -> Void = { _, _ in }
   /// Called when the run depends on more than its seed.
   package var didFindNondeterminism: (String) -> Void = { _ in }
+  /// Called when a program first meets a limit.
+  package var didMeetLimit: (SimulationLimit) -> Void = { _ in }
+  private var metLimits: Set<SimulationLimit> = []
   /// Called when a program runs `eddy-ctl`. Nil if the node is not a service.
   package var didRequestControl: ((_ id: Int, _ arguments: [String]) -> Void)?
   /// Called when `eddy-ctl` dies before its reply.
@@ -53,6 +56,9 @@ package final class Kernel {
 
   package internal(set) var now = Instant.zero
   package var clock = NodeClock()
+  /// The process whose clock may be ahead of all others, and the latest reading of those.
+  var lastRunner: VirtualProcess?
+  var latestReading: Int = 0
   var events = TimerQueue<Event>()
   var futexes = FutexTable()
   /// The threads whose calls are retried after another thread has run, oldest first. Some may no longer be blocked.
@@ -118,6 +124,7 @@ package final class Kernel {
     let traits = call.number.traits
     if thread.blocked == nil { thread.recentCalls.add(call.number) }
     if traits.readsSockets { net.flush() }
+    if call.number == .exit_group { noteLastReading() }
     thread.currentCall = call.number
     thread.counterReadCount = 0
     thread.spinWait.reset()
@@ -201,7 +208,10 @@ package final class Kernel {
     switch call.number {
     case .timerfd_create: createdTimerfd(Int32(result), call, thread.process)
     case .signalfd, .signalfd4: thread.process.hasSignalfd = true
-    case .wait4, .waitid: host.store(ResourceUsage(), at: WaitArguments(call).rusage, of: thread.process)
+    case .wait4, .waitid:
+      host.store(
+        ResourceUsage(cpuTime: SimulatedMachine.clockTick), at: WaitArguments(call).rusage, of: thread.process
+      )
     case .statfs, .fstatfs: replaceFreeSpace(call, thread.process)
     case .socket, .accept, .accept4: net.created(Int32(result), call, thread)
     case .uname: replaceKernelVersion(call, thread.process)
@@ -222,6 +232,8 @@ package final class Kernel {
 
   /// The wall clock of a process, in nanoseconds since 1970.
   package func wallTime(of process: VirtualProcess) -> Int { monotonicTime(of: process) + clock.wall }
+
+  func meet(_ limit: SimulationLimit) { if metLimits.insert(limit).inserted { didMeetLimit(limit) } }
 
   /// A sweep shows the warnings with the same subject as one.
   package func warn(_ text: String, about subject: String) { didWarn(text, subject) }

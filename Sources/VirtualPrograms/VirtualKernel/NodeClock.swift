@@ -15,8 +15,8 @@ package struct NodeClock: Sendable {
 /// The clock of a process, which the process reads without a system call. A read returns `now` and advances it by `step`.
 /// Once `now` reaches `limit`, a read makes a system call.
 ///
-/// A read normally takes 1 ns, because the number of reads at a program's start depends on what else is installed. A process
-/// that reads the clock thousands of times at one instant is busy-waiting. Its reads take longer, so that the loop ends.
+/// A read normally takes 1 ns, because the number of reads at a program's start depends on what else is installed. Reads of
+/// the wall clock are rarer, and take a microsecond more, so that dates differ. A process that reads the clock thousands of times at one instant is busy-waiting. Its reads take longer, so that the loop ends.
 package struct ClockPage: BitwiseCopyable, Equatable, Sendable {
   /// Nanoseconds of the monotonic clock.
   package var now = 0
@@ -43,8 +43,10 @@ package struct ClockPage: BitwiseCopyable, Equatable, Sendable {
 
   /// The nanoseconds that a read takes, so that two readings differ.
   package static let step = 1
+  /// What a read of the wall clock and the change of a file add to that. `ADD_WALL_CLOCK` in vdso.c has the same number.
+  package static let wallStep = 1_000
   /// A process whose clock is this many nanoseconds ahead of its node is busy-waiting.
-  package static let loopThreshold = 10_000
+  package static let loopThreshold = 40_000
   /// The nanoseconds that a read takes in a busy-waiting process. With a round number, a program that waits for the
   /// microsecond to change between two particular reads might never see it change.
   package static let loopStep = 101

@@ -46,6 +46,9 @@ package final class VirtualProcess {
   var clockLoopTime: Instant?
   /// The fictitious CPU time in nanoseconds, which grows with each query.
   var cpuTime = 0
+  var hasWaitedForChild: Bool = false
+  /// The simulated files of `/proc` that it has begun to read, by descriptor.
+  var procFiles: [Int32: (path: String, bytes: [UInt8])] = [:]
 
   package var random: RandomSource
   /// The signals whose handlers have `SA_RESTART`.

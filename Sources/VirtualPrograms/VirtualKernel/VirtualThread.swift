@@ -86,6 +86,8 @@ package struct BlockedCall {
   package var deadline: Instant?
   /// The deadline in nanoseconds since 1970, if the call waits for `CLOCK_REALTIME`. A clock jump then moves the deadline.
   var wallDeadline: Int?
+  /// A terminal takes nothing while a signal is pending, so such a write is attempted with `O_NONBLOCK`.
+  package var writesToTerminal: Bool = false
   /// The signal mask that the call itself specifies, as ppoll(2) does.
   var signalMask: UInt64?
   /// The number of bytes or messages transferred so far, and the number at which the call returns.

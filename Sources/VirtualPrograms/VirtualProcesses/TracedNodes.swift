@@ -8,6 +8,7 @@ package import EddyRun
 package import EddyServices
 package import EddySimulation
 package import EddyTiming
+package import EddyVirtualDisk
 package import EddyVirtualKernel
 import EddyWire
 
@@ -68,6 +69,8 @@ package final class TracedNodes: ServiceHosts {
   /// Whether ``switchesAtLocks`` has reached any process.
   package private(set) var hasHookedLocks = false
   package private(set) var delays = DelayRecord()
+  /// By node.
+  package private(set) var metLimits: [Int: Set<SimulationLimit>] = [:]
   package private(set) var clockJumpTimes: [Instant] = []
   /// By node: the first reason why lines for the test may have been lost.
   private var lostLines: [Int: String] = [:]
@@ -195,6 +198,9 @@ extension TracedNodes {
     get { setup.date }
     set { setup.date = newValue }
   }
+
+  /// To be called before the first start.
+  package func moveFileTimes(_ times: ProjectTimes) { setup.projectTimes = times }
 }
 
 // MARK: - Commands
@@ -480,6 +486,7 @@ extension TracedNodes {
         tell(node, .outcome(outcome, thread: call.thread))
       }
     case .hookedLocks: hasHookedLocks = true
+    case .metLimit(let limit): metLimits[node, default: []].insert(limit)
     case .threadedCode(let hasSites): delays.add(program: event.text, hasSites: hasSites)
     case .abandonedDelays:
       delays.obstacle = event.text

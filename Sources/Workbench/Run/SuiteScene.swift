@@ -37,8 +37,10 @@ package struct SuiteScene: Hashable, Sendable {
     package func hash(into hasher: inout Hasher) {}
   }
 
-  /// Nil for the baseline, which ends at once if its first pass fails.
+  /// Nil for the baseline, which ends at once if its first pass fails in more than some tests.
   package var fault: Fault?
+  /// The tests that fail in the baseline.
+  package var failingTests: Set<String> = []
   /// The least length of the hold; nil for no hold.
   package var holdTime: Duration? = .seconds(30)
   /// Otherwise the run ends with its test pass.

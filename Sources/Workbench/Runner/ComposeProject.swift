@@ -17,8 +17,9 @@ package struct ComposeProject {
   package var test: ServiceTest
   /// Nil if no trial run has decided whether the test waits for a report of the setup.
   var setupTrial: SetupTrial?
-  /// Whether a suite uses ``SuiteBytecode``.
+  /// Whether runs start with the Python bytecode of an earlier one.
   var sharesBytecode: Bool = true
+  private(set) var scan = ProjectScan()
   /// What a run depends on in addition to its command and its files, in words. Values of variables may be secrets.
   let dependencies: [String]
   /// The same for a ``Fingerprint``. Findings files store a digest of this text, so its wording must not change.
@@ -91,6 +92,7 @@ package struct ComposeProject {
     test.workingDirectory = (try? FileSystem.workingDirectory()) ?? "."
     self.imageDigests = imageDigests
     self.imagesByRoot = imagesByRoot
+    scan = ProjectScan(self)
     guard let until = file.until else { return }
     let names = composition.services.map(\.name)
     guard let service = names.firstIndex(of: until) else {
@@ -131,11 +133,7 @@ package struct ComposeProject {
     let words: [String] =
       [file.path]
       + ComposeFile.flags(files: file.overrides, environmentFiles: file.environmentFiles, profiles: profiles)
-    let isDirectory = FileSystem.info(of: words[0])?.isDirectory == true
-    let arguments = (words[0] == "." ? words.dropFirst() : words[...]).map { " " + $0.shellQuoted }.joined()
-    let compose =
-      "docker compose" + (words[0] == "." ? "" : isDirectory ? " --project-directory" : " -f")
-      + arguments
+    let (arguments, compose): (String, String) = commandLines(selecting: words)
     var fetch: [String?] = [
       images.contains(where: \.isBuilt) ? "  \(compose) build" : nil,
       images.contains { !$0.isBuilt && $0.isKnownToCompose } ? "  \(compose) pull --ignore-buildable" : nil,
@@ -152,6 +150,17 @@ package struct ComposeProject {
       "  eddy image add images.tar",
       "To use the host file system instead of an image, add 'x-eddy: {image: host}' to a service.",
     ]
+  }
+
+  /// The arguments of `eddy` and the command of Docker that select a project, given its path and its flags.
+  static func commandLines(selecting words: [String]) -> (arguments: String, compose: String) {
+    let isDirectory: Bool = FileSystem.info(of: words[0])?.isDirectory == true
+    let arguments: String = (words[0] == "." ? words.dropFirst() : words[...]).map { " " + $0.shellQuoted }
+      .joined()
+    return (
+      arguments,
+      "docker compose" + (words[0] == "." ? "" : isDirectory ? " --project-directory" : " -f") + arguments
+    )
   }
 
   /// The exit of the `--until` service is the result of the test, and a setup job that has succeeded is done.

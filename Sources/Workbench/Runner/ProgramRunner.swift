@@ -7,6 +7,7 @@ import EddyRun
 import EddyServices
 import EddySimulation
 import EddyTiming
+import EddyVirtualDisk
 import EddyVirtualKernel
 import EddyVirtualProcesses
 
@@ -21,6 +22,9 @@ struct ProgramRunner {
   private static let progressInterval = Duration.seconds(10)
   /// The time before the first such line, if the services are still starting.
   private static let slowStart = Duration.seconds(2)
+
+  /// The virtual time in which programs load most of their code.
+  private static let loadingTime = Duration.seconds(5)
 
   /// The number of quick instants for which the real clock is read once. While programs are traced, that costs a signal.
   private static let instantsPerReading = 64
@@ -109,16 +113,20 @@ struct ProgramRunner {
     nodes.switchesAtLocks = plan.conditions.switchesAtLocks
     if plan.conditions.hasDelays { nodes.delayThreads(onlyAt: plan.conditions.delaySites) }
     nodes.date = programs.date
+    if let project = target.project { nodes.moveFileTimes(project.scan.times) }
     nodes.dataDirectory = directory.exists ? directory.path : nil
     nodes.schedule(programs.execs)
     if let session = settings.debugSession { nodes.debug(session) }
     // Only a run that keeps its data is shown.
     if settings.keptData != nil { nodes.takeStacks() }
     var waiting: String?
+    var (now, lastWait): (Instant, Instant) = (.zero, .zero)
     let watch: (String?) -> Bool = { awaited in
       let text: String? = awaited.map { "waiting for \($0)" }
       if text != waiting { settings.status?(text) }
       waiting = text
+      if text != nil { lastWait = now }
+      if settings.endsSoonAfterSetup, now - lastWait > Self.loadingTime { return false }
       return System.deferredInterruption == nil && !isOutOfTime
     }
     if let report = settings.progress {
@@ -127,6 +135,12 @@ struct ProgramRunner {
         report(parts.compactMap(\.self).joined(separator: "; "))
       }
       nodes.advanced = Self.reportProgress(isStarting: { waiting != nil }, to: reportWithCause)
+    }
+    if settings.endsSoonAfterSetup {
+      nodes.advanced = { [report = nodes.advanced] time in
+        now = time
+        report?(time)
+      }
     }
     if let log = settings.log {
       let names = plan.options.nodes
@@ -164,6 +178,10 @@ struct ProgramRunner {
     nodes.finishDebugging()
     outcome?.hasHookedLocks = nodes.hasHookedLocks
     outcome?.delays = nodes.delays
+    if let project = target.project, let ended = outcome, ended.isSuspect {
+      outcome?.simulationHint = project.hintOnSimulation(
+        for: ended, limits: nodes.metLimits, date: programs.date)
+    }
     if let run = outcome?.run { outcome?.clockJumpCount = run.countTested(nodes.clockJumpTimes) }
     outcome?.addEvidenceOfConditions()
     outcome?.warn(nodes.warningsOnExecs)

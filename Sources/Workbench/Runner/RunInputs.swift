@@ -37,7 +37,7 @@ package struct RunInputs {
   private let shell: [String: String]?
   /// Whether no file counts by its modification time, which another checkout does not share. That is worth its cost for a failure.
   package let isByContent: Bool
-  /// Whether a suite has used ``SuiteBytecode``.
+  /// Whether the run could start with the Python bytecode of an earlier one.
   package let sharesBytecode: Bool
   /// The sizes of the executables that ran.
   private let executables: [String: String]
@@ -78,7 +78,7 @@ package struct RunInputs {
     shell = target.project?.test.composition.hostCommand.map { command in
       System.environment.filter { command.shellVariables.contains($0.key) }.mapValues(sign)
     }
-    sharesBytecode = target.project.map { $0.sharesBytecode && $0.test.composition.suite != nil } ?? false
+    sharesBytecode = target.project?.sharesBytecode ?? false
     images = target.project?.imageDigests ?? [:]
     executables = Dictionary(
       (outcome?.reproducibility?.executables ?? []).map { ($0.path, String($0.length)) },

@@ -25,8 +25,10 @@ package struct RunSettings {
   package var willStartAgain: ((String) -> Void)?
   /// Whether only the setup runs, to find out whether a service reports its end.
   var isTrial = false
-  /// The directory of ``SuiteBytecode``, and whether the run fills it.
+  /// The directory of shared Python bytecode, and whether the run fills it.
   var bytecode: (path: String, isCollecting: Bool)?
+  /// Whether the run may end once its programs have had time to load their code.
+  var endsSoonAfterSetup: Bool = false
   /// Whether a signal ends a self-driven run with an outcome. The caller must then exit.
   package var isInterruptible = false
   /// The call into a built-in node that is known to trap.
@@ -59,6 +61,8 @@ package final class Runner {
   private var extendedTarget: Target?
   /// The same without its catalog, once it has been read.
   private var readTarget: Result<Target, Problem>?
+  /// Nil unless the runs start with shared Python bytecode. A suite has its own.
+  private var bytecode: BytecodeDirectory?
   // Forks that run at the same time must not share these.
   package private(set) var trapGuard: TrapGuard = TrapGuard()
   private var processor: Int32?
@@ -134,7 +138,25 @@ package final class Runner {
     }
     target = try addingCatalog(to: .compose(project, settings), plan)
     (extendedTarget, readTarget) = (nil, nil)
-    return nil
+    return try collectBytecode(for: plan, trialSettings)
+  }
+
+  /// Runs the start of the test once without a seed, and keeps its Python bytecode. Returns that run if it was interrupted.
+  ///
+  /// Bytecode moves memory addresses, and so can change a run. So a single run needs this as much as a sweep does.
+  private func collectBytecode(for original: SimulationPlan, _ trial: RunSettings) throws(Problem)
+    -> SimulationOutcome?
+  {
+    guard case .compose(let project, let programs) = target, project.sharesBytecode,
+      project.scan.hasMuchPython,
+      project.test.composition.suite == nil, let directory = bytecode ?? BytecodeDirectory()
+    else { return nil }
+    bytecode = directory
+    var settings: RunSettings = trial
+    (settings.bytecode, settings.endsSoonAfterSetup, settings.log) = ((directory.files, true), true, nil)
+    let outcome = try ProgramRunner(target, programs, deadline: deadline).runAlone(
+      project.test, original, settings)
+    return outcome?.interruption == nil ? nil : outcome
   }
 
   private func addingCatalog(to target: Target, _ plan: SimulationPlan) throws(Problem) -> Target {
@@ -147,7 +169,7 @@ package final class Runner {
     return .compose(project, settings)
   }
 
-  /// Starts each run of a suite without the baseline's bytecode, as earlier versions did.
+  /// Starts each run without shared bytecode, as earlier versions did.
   package func forgoBytecode() {
     guard case .compose(var project, let settings) = target else { return }
     project.sharesBytecode = false
@@ -227,7 +249,9 @@ package final class Runner {
     case .program(_, let given), .selfDrivenProgram(_, let given), .compose(_, let given):
       var programs: ProgramSettings = given
       programs.processor = processor ?? given.processor
-      outcome = try ProgramRunner(target(of: plan), programs, deadline: deadline).run(plan, settings)
+      var warm: RunSettings = settings
+      if let bytecode, !settings.isTrial { warm.bytecode = (bytecode.files, false) }
+      outcome = try ProgramRunner(target(of: plan), programs, deadline: deadline).run(plan, warm)
     }
     guard let outcome else { throw Problem(description: "there is no workload \(plan.options.workload)") }
     return outcome

@@ -29,6 +29,8 @@ public struct SimulationOutcome: ConditionEffects {
   var testServices: [Int] = []
   /// Sentences on the course of a self-driven test.
   package var notes: [Diagnostic] = []
+  /// Sentences that say how the simulation may have caused a failure, if that needs no fault.
+  package var simulationHint: [String] = []
   /// When one of its programs first reported that the setup is complete.
   package var setupTime: Instant?
   package var isSetupSaid: Bool { setupTime != nil }

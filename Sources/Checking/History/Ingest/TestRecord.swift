@@ -154,6 +154,8 @@ package struct CommandRun: Sendable, Equatable {
   package var lastWords: String?
   /// Nil unless it is the command of `--suite`, whose failure alone is no anomaly.
   package var pass: Pass?
+  /// Whether the pass has failed only in tests that also fail without faults. It is not stored.
+  package var failsOnlyAsUsual: Bool = false
   /// When the pass was held after its fault. That is no part of the digest.
   package var hold: Range<Instant>?
   package var finding: Finding?
@@ -166,6 +168,9 @@ package struct CommandRun: Sendable, Equatable {
   package var site: CrashSite?
   /// The signal with which a descendant of a failed program has crashed, such as `SIGSEGV`. It is not stored.
   package var childSignal: String?
+
+  /// Whether a pass of `--suite` counts as passed.
+  package var isPassed: Bool { ending == .exited(code: 0) || failsOnlyAsUsual }
 
   /// The lines to show. ``output`` may end with a signal handler's report instead.
   package var quote: [String] { site?.output ?? output }

@@ -41,6 +41,12 @@ extension CommandRun {
     return report.earlyStop.map { .stoppedEarly($0) }
   }
 
+  /// The failed tests of a runner that has run all tests, and has no other failure. Empty for any other program.
+  package var accountedFailures: [FailureSignature] {
+    let all: [FailureSignature] = signatures(named: name)
+    return all.allSatisfy { $0.test != nil } && doubt(named: name, known: all.map(\.title)) == nil ? all : []
+  }
+
   /// Describes a failure that only the name of a test makes known, as in a panic after that test.
   private func unreportedTest(named name: String, known: [String]) -> String? {
     let unreported = UnreportedTests(output: output, arguments: arguments, isBySignal: ending.isBySignal)

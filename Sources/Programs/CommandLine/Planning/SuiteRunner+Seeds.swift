@@ -14,7 +14,7 @@ extension SuiteRunner: SeedSource {
   var searchesForCauses: Bool { false }
   /// Nobody knows in advance how many faults a suite has.
   var reasonForEmptyShard: String? {
-    "the suite passes without faults, and other shards try all of its faults."
+    "other shards try all faults of the suite."
   }
 
   func title(of seed: UInt64) -> String {
@@ -50,6 +50,8 @@ extension SuiteRunner: SeedSource {
         list.map { numbers($0.seeds) }, mayStopEarly: mayStop, test.planner.plan(seed: 0), settings)
     }
     guard !seeds.isEmpty else { throw FileProblem("--seeds selects no fault: \(baseline.seedsInWords)") }
+    // The baseline reports its own failures. It comes last, so that it does not end a sweep with --until-failure.
+    if !baseline.failingTests.isEmpty, list != nil || flags.project.suiteFaults.isEmpty { seeds.append(0) }
     let all: [UInt64] = seeds.map { UInt64($0) }
     return (SeedRanges(all.map { $0...$0 }), all)
   }
@@ -105,7 +107,12 @@ extension SuiteRunner: SeedSource {
 
   func beginSweep(of count: Int, _ console: Console) {
     cache.createDirectory()
-    console.print("The suite passes without faults. Trying \(count.counted("fault")), one per seed.")
+    guard let failing = baseline?.failingTests.count, failing > 0 else {
+      return console.print("The suite passes without faults. Trying \(count.counted("fault")), one per seed.")
+    }
+    console.print(
+      "Without faults, the suite fails in \(failing.counted("test")). Trying faults on the others, one per seed."
+    )
   }
 
   func omissions(besides isTried: (UInt64) -> Bool) -> String? { baseline?.omissions(besides: isTried) }

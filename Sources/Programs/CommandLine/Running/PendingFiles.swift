@@ -32,6 +32,7 @@ final class PendingFiles {
       (recording, hasRun) = (written, true)
       conclusion.run.releaseMessages()
     }
+    recording.simulationHint = conclusion.outcome?.simulationHint ?? []
     self.files = files
     if let error = files?.unreadableMessages {
       lines.append(Diagnostic.warning(.unreadableMessages, "the diagrams show no messages: \(error)").line)

@@ -16,6 +16,8 @@ final class CauseFinding {
   private(set) var disk: DiskCause?
   /// What the logs show of the damage, and what to do about it.
   private(set) var pointers: [String] = []
+  /// Whether nothing that Eddy has injected or varied is known to cause the failure.
+  private var needsNothing: Bool = false
   /// What the reruns have shown.
   private(set) var sentences: [String] = []
 
@@ -58,9 +60,13 @@ final class CauseFinding {
   }
 
   private func causeWithoutFaults() -> FailureCause {
-    search.causeAmongDelays() ?? search.causeAmongConditions()
-      ?? FailureCause("The failure needs no \(search.noun).", isConfirmed: true)
+    let variation: FailureCause? = search.causeAmongDelays() ?? search.causeAmongConditions()
+    needsNothing = variation == nil || search.reruns == nil
+    return variation ?? FailureCause("The failure needs no \(search.noun).", isConfirmed: true)
   }
+
+  /// Says that the simulation may be the cause, if no fault is.
+  var simulationHint: [String] { needsNothing ? recording.simulationHint : [] }
 
   private func find(among candidates: [Int]) {
     // A run of `--suite` has one fault, and its baseline has passed.
@@ -68,6 +74,7 @@ final class CauseFinding {
       named = Array(suspects.suffix(Self.guessLimit))
       if !faults.isEmpty, suspects.isEmpty { sentences = ["No fault had started before the failure."] }
       disk = diskCause(during: .zero...max(.zero, time))
+      needsNothing = suspects.isEmpty
       if candidates.isEmpty, !search.conditions.isEmpty { cause = causeWithoutFaults() }
       return
     }

@@ -56,7 +56,8 @@ final class EventCauses {
     let timeline: [String] = finding.periods + effects.sorted { $0.time < $1.time }.map(\.text)
     let waits = recording.waits(at: prelude?.failure)
     let parts: [[String]] = [
-      isOfDisk ? disk : [], waits.sentences, trail.sentences, finding.pointers, timeline,
+      finding.simulationHint, isOfDisk ? disk : [], waits.sentences, trail.sentences, finding.pointers,
+      timeline,
       prelude?.commandSentences ?? [],
       isOfDisk ? [] : disk, finding.sentences,
     ]

@@ -12,7 +12,9 @@ extension Recording {
     cause: FailureCause?, circumstances: [String], confirmations: [String]
   ) {
     let output = OutputHints(failure: "", logs: logs)
-    guard let reruns, let abortTime else { return (nil, diskTroubles(in: disks, output), []) }
+    guard let reruns, let abortTime else {
+      return (nil, (history.faults.isEmpty ? simulationHint : []) + diskTroubles(in: disks, output), [])
+    }
     let search = CauseSearch(
       faults: history.faults, reruns: reruns, signature: signature, originals: [signature])
     // Each rerun could exhaust the same resource.
@@ -21,7 +23,7 @@ extension Recording {
     let isOfFile: Bool = finding?.disk?.isConfirmed == true
     let unexplained: DiskRecord = disksNotRuledOut(by: search, hasLosses: !isOfFile)
     var cause: FailureCause? = finding?.cause
-    var circumstances: [String] = finding?.periods ?? []
+    var circumstances: [String] = (finding?.simulationHint ?? []) + (finding?.periods ?? [])
     circumstances += (isOfFile ? finding?.disk?.sentences ?? [] : []) + diskTroubles(in: unexplained, output)
     let onReruns: [String] = (finding?.disk?.findings ?? []) + (finding?.sentences ?? [])
     circumstances += onReruns

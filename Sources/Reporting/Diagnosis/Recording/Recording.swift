@@ -49,6 +49,8 @@ public struct Recording: Sendable {
   package var abortCause: AbortCause?
   /// Nil if the run was not aborted, or was read from its files.
   package var abortKind: AbortKind?
+  /// What to say of a failure that needs no fault. It is not stored.
+  package var simulationHint: [String] = []
 
   public init(
     nodes: [String], concurrency: Int, history: History, messages: [MessageRecord], logs: [[String]] = [],

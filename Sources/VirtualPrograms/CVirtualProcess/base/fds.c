@@ -58,16 +58,28 @@ static int64_t timeout_of(int32_t descriptor, bool is_write) {
   return (int64_t)time.tv_sec * 1000000000 + time.tv_usec * 1000;
 }
 
+static bool lists_cpus(int32_t descriptor, const struct stat *file) {
+  // Each of them has the line "0".
+  if (!S_ISREG(file->st_mode) || file->st_size != 2) return false;
+  char path[sizeof "/sys/devices/system/cpu/"];
+  path_of(descriptor, path, sizeof path);
+  return strcmp(path, "/sys/devices/system/cpu/") == 0;
+}
+
 int32_t eddy_descriptor_inspect(int32_t descriptor, bool is_write, eddy_open_file *file) {
   struct stat status;
   if (fstat(descriptor, &status) < 0) return -errno;
   bool is_socket = S_ISSOCK(status.st_mode);
   *file = (eddy_open_file){
       .kind = kind_of(descriptor, &status),
+      .lists_cpus = !is_write && lists_cpus(descriptor, &status),
       .socket = is_socket ? (int64_t)status.st_ino : -ENOTSOCK,
   };
   file->is_nonblocking = file->kind != EDDY_KIND_FILE && eddy_descriptor_is_nonblocking(descriptor) == 1;
   if (S_ISFIFO(status.st_mode)) file->channel = EDDY_CHANNEL_PIPE;
+  if (is_write && S_ISCHR(status.st_mode) && file->kind == EDDY_KIND_STREAM && isatty(descriptor)) {
+    file->channel = EDDY_CHANNEL_TERMINAL;
+  }
   if (!is_socket || file->is_nonblocking) return 0;
   file->timeout = timeout_of(descriptor, is_write);
   int type = 0;

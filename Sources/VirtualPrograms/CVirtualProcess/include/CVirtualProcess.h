@@ -352,14 +352,22 @@ typedef enum : int32_t {
   EDDY_KIND_PROCFS,
 } eddy_descriptor_kind;
 
-/// A pipe, or the type of a socket that waits.
-typedef enum : int32_t { EDDY_CHANNEL_OTHER, EDDY_CHANNEL_PIPE, EDDY_CHANNEL_BYTES, EDDY_CHANNEL_PACKETS } eddy_channel;
+/// A pipe, a terminal that is written to, or the type of a socket that waits.
+typedef enum : int32_t {
+  EDDY_CHANNEL_OTHER,
+  EDDY_CHANNEL_PIPE,
+  EDDY_CHANNEL_BYTES,
+  EDDY_CHANNEL_PACKETS,
+  EDDY_CHANNEL_TERMINAL,
+} eddy_channel;
 
 /// The open file behind a descriptor.
 typedef struct {
   eddy_descriptor_kind kind;
   eddy_channel channel;
   bool is_nonblocking;
+  /// Whether it is one of the files in /sys from which the C library takes the number of CPUs.
+  bool lists_cpus;
   /// The inode of a socket, as `eddy_socket_id` returns it.
   int64_t socket;
   /// Timeout of a read or write of a socket, in nanoseconds; 0 if it waits without end or not at all.

@@ -52,8 +52,10 @@ static const uint64_t CODE = EDDY_SCRATCH_ADDRESS(code);
   "  addq $1009, %rax\n" \
   "9: movq %rax, (%r8)\n"
 
-/// Makes the monotonic clock's reading in rax the wall clock's.
-#define ADD_WALL_CLOCK "  addq 8(%r8), %rax\n"
+/// Makes the monotonic clock's reading in rax the wall clock's, and advances the clock by `ClockPage.wallStep`.
+#define ADD_WALL_CLOCK \
+  "  addq $1000, (%r8)\n" \
+  "  addq 8(%r8), %rax\n"
 
 /// Divides nanoseconds in rax: leaves seconds there and the rest in rdx.
 #define DIVIDE_BY_BILLION \
@@ -123,7 +125,9 @@ __asm__(
     // time_t time(time_t *)
     "page_time:\n"
     "  movl $201, %r9d\n"
-    READ_CLOCK ADD_WALL_CLOCK DIVIDE_BY_BILLION
+    READ_CLOCK
+    "  addq 8(%r8), %rax\n"
+    DIVIDE_BY_BILLION
     "  testq %rdi, %rdi\n"
     "  je 1f\n"
     "  movq %rax, (%rdi)\n"

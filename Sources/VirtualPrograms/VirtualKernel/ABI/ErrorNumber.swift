@@ -9,6 +9,7 @@ package enum ErrorNumber: Int, Error {
   case EAGAIN = 11
   case EACCES = 13
   case EFAULT = 14
+  case EXDEV = 18
   case ENODEV = 19
   case EINVAL = 22
   case ENOSPC = 28

@@ -1,4 +1,4 @@
-import EddyTiming
+package import EddyTiming
 
 // MARK: - The clock page
 
@@ -30,8 +30,9 @@ extension Kernel {
     return countdowns
   }
 
-  /// Writes the current time into a process's clock page.
+  /// Writes the current time into the clock page of the process that runs next.
   package func updateClock(of process: VirtualProcess) {
+    if process !== lastRunner { takeOverClock(for: process) }
     guard process.hasClockPage, process.clockUpdateTime != now else { return }
     process.clockUpdateTime = now
     let page = clockPage(of: process, lastReading: lastReading(of: process))
@@ -40,6 +41,30 @@ extension Kernel {
     } else {
       host.store(page, at: ClockPage.address, of: process)
     }
+  }
+
+  /// A host has one clock, so a process must not read an earlier time than another one has.
+  private func takeOverClock(for process: VirtualProcess) {
+    noteLastReading()
+    lastRunner = process
+    if latestReading > max(nodeTime, lastReading(of: process)) { setLastReading(latestReading, process) }
+  }
+
+  /// After a reboot, the readings of the earlier clock mean nothing.
+  package func setMonotonicClock(_ monotonic: SkewedClock) {
+    (clock.monotonic, lastRunner, latestReading) = (monotonic, nil, 0)
+  }
+
+  /// Called before the last process that has run loses its clock page.
+  func noteLastReading() {
+    if let lastRunner = lastRunner.take() { latestReading = max(latestReading, lastReading(of: lastRunner)) }
+  }
+
+  /// The wall time for a change of a file, which takes long enough for the next change to be later.
+  package func takeFileTime(for process: VirtualProcess) -> Int {
+    let reading: Int = monotonicTime(of: process)
+    setLastReading(reading + ClockPage.wallStep, process)
+    return reading + clock.wall
   }
 
   package func resetCountdowns(of process: VirtualProcess) {
@@ -145,10 +170,11 @@ extension Kernel {
       if arguments.result != 0 { host.store(TimeValue(nanoseconds: 1), at: arguments.result, of: process) }
       return .emulate(0)
     }
-    if id == .cpuTime { return store(process.queryCPUTime(), for: call, process) }
+    if id == .cpuTime { return store(queryCPUTime(of: process), for: call, process) }
     let reading = monotonicTime(of: process)
     let lead = reading - nodeTime
-    if lead >= ClockPage.maximumLead {
+    // A thread that has slept gets its reading, even if another thread has used up the lead again.
+    if lead >= ClockPage.maximumLead, !thread.isExpired {
       let end = max(now, deadline(at: reading, isWallClock: false))
       process.clockLoopTime = end
       return block(call, thread, on: .sleep, until: end, hasSlack: false)
@@ -158,7 +184,8 @@ extension Kernel {
       process.clockUpdateTime = nil
       updateClock(of: process)
     }
-    setLastReading(reading + clockStep(of: process), process)
+    let isPreciseDate: Bool = id == .realtime && call.number != .time
+    setLastReading(reading + clockStep(of: process) + (isPreciseDate ? ClockPage.wallStep : 0), process)
     return store(id == .realtime ? reading + clock.wall : reading, for: call, process)
   }
 

@@ -10,7 +10,10 @@ extension Kernel {
   /// The number of bytes that a writable socket accepts at once, even with the smallest send buffer.
   private static let guaranteedSocketRoom = 2048
 
-  /// A write to a blocking pipe or Unix socket. Nil for other descriptors.
+  /// The same for a terminal, whose smallest buffer has 256 bytes, and which may turn one byte into two.
+  private static let guaranteedTerminalRoom = 128
+
+  /// A write to a blocking pipe, terminal or Unix socket. Nil for other descriptors.
   func writeLocally(_ call: Syscall, _ thread: VirtualThread) -> Decision? {
     guard let file = blockingLocalStream(of: call, forWriting: true, thread) else { return nil }
     if thread.blocked == nil, fitsAtOnce(file, call, thread) { return .passThrough }
@@ -18,7 +21,9 @@ extension Kernel {
     case .other: return waitForRoom(in: call.fd, file, call, thread) ?? .passThrough
     // poll(2) does not show whether the receiver of a datagram has room.
     case .packetSocket: return attempt(call, thread, on: .retry, timeout: file.timeout)
-    case .pipe, .streamSocket: return attemptRemainder(of: call, thread, timeout: file.timeout)
+    case .pipe, .streamSocket, .terminal:
+      defer { thread.blocked?.writesToTerminal = file.channel == .terminal }
+      return attemptRemainder(of: call, thread, timeout: file.timeout)
     }
   }
 
@@ -52,7 +57,9 @@ extension Kernel {
     else {
       return false
     }
-    let room = file.channel == .pipe ? PIPE_BUF : Self.guaranteedSocketRoom
+    let room: Int =
+      file.channel == .pipe
+      ? PIPE_BUF : file.channel == .terminal ? Self.guaranteedTerminalRoom : Self.guaranteedSocketRoom
     return file.channel == .other || host.buffers(of: call, thread.process).byteCount <= room
   }
 
@@ -200,7 +207,7 @@ extension Kernel {
     guard let blocked = thread.blocked else { return .emulate(result) }
     let wouldBlock =
       ErrorNumber.isInterruption(result)
-      || blocked.call.number == .recvmmsg && result == ErrorNumber.EAGAIN.result
+      || (blocked.call.number == .recvmmsg || blocked.writesToTerminal) && result == ErrorNumber.EAGAIN.result
     let decision = wouldBlock ? keepBlocked(blocked, thread) : addProgress(result, to: blocked, thread)
     if case .emulate = decision { endCall(of: thread) }
     return decision

@@ -58,6 +58,7 @@ extension Kernel {
   package func executed(_ process: VirtualProcess, by caller: VirtualThread) -> VirtualThread {
     process.addressSpace = newAddressSpace()
     process.execTime = now
+    if lastRunner === process { noteLastReading() }
     process.hasClockPage = false
     process.sharedClock = nil
     process.restartingSignals = 0
@@ -105,6 +106,7 @@ extension Kernel {
         resume(waiter, .emulate(0))
       }
     }
+    if lastRunner === process { noteLastReading() }
     process.threads = []
     process.isZombie = true
     process.sharedClock = nil
@@ -167,6 +169,7 @@ extension Kernel {
     }
     if arguments.options & WNOWAIT == 0 {
       changed.unreportedChange = 0
+      thread.process.hasWaitedForChild = true
       if changed.isZombie { thread.process.children.removeAll { $0 === changed } }
     }
     // The resource usage differs from run to run, so it is replaced after the call.

@@ -4,6 +4,7 @@ extension Kernel {
   /// read(2), readv(2) and pread(2).
   func read(_ call: Syscall, _ thread: VirtualThread) -> Decision {
     guard let file = host.inspect(call.fd, forWriting: false, by: thread) else { return .passThrough }
+    if file.listsCPUs { meet(.cpuCount) }
     switch file.kind {
     case .file: return .accessFile
     case .procfs(let path): return readProcFile(path, call, thread)

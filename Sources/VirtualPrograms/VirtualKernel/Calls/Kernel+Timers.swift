@@ -27,7 +27,10 @@ extension Kernel {
     interval: Int,
     _ process: VirtualProcess
   ) {
-    if let old = timer.event.take() { events.remove(old) }
+    if let old = timer.event.take() {
+      events.remove(old)
+      if case .alarm = event, deadline == nil, timer.interval == .zero { meet(.unexpiredTimer) }
+    }
     timer.deadline = deadline
     timer.wallDeadline = wallDeadline
     timer.interval = .nanoseconds(interval)
@@ -76,6 +79,8 @@ extension Kernel {
 
   /// Disarms all timers of a process that has exited.
   func removeTimers(of process: VirtualProcess) {
+    let signalTimers: [IntervalTimer] = [process.alarm] + process.posixTimers.values.map(\.timer)
+    if signalTimers.contains(where: { $0.event != nil }) { meet(.unexpiredTimer) }
     if let event = process.alarm.event.take() { events.remove(event) }
     removePosixTimers(of: process)
     // Any order: each timer has a separate event.
@@ -113,6 +118,7 @@ extension Kernel {
         value: TimeValue(timevalOf: remaining(timer)))
       guard host.store(old, at: arguments.oldValue, of: process) else { return .fail(.EFAULT) }
     }
+    if call.number == .setitimer, arguments.timer != ITIMER_REAL { meet(.cpuTime) }
     guard call.number == .setitimer, arguments.timer == ITIMER_REAL else { return .emulate(0) }
     guard let new = host.load(IntervalTimerValue.self, at: arguments.newValue, of: process) else {
       return .fail(.EFAULT)

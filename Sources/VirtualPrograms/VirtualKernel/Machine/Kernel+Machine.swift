@@ -64,6 +64,7 @@ extension Kernel {
         let input: OpenFile.Channel = host.inspect(0, forWriting: false, by: thread)?.channel ?? .other
         if input != .other { process.cpuCount = 2 }
       }
+      if !process.isParallelGo { meet(.cpuCount) }
       let cpus: UInt64 = (1 << process.cpuCount) - 1
       guard size >= MemoryLayout<UInt64>.size else { return .fail(.EINVAL) }
       return host.store(cpus, at: mask, of: process)
@@ -73,21 +74,23 @@ extension Kernel {
       for address in [cpu, node] where address != 0 { host.store(UInt32(0), at: address, of: process) }
       return .emulate(0)
     case .times(let address):
-      let tms = (process.queryCPUTime() / SimulatedMachine.clockTick, 0, 0, 0)
+      let ticks: Int =
+        queryCPUTime(of: process, step: SimulatedMachine.clockTick) / SimulatedMachine.clockTick
+      let tms = (ticks, 0, process.hasWaitedForChild ? ticks : 0, 0)
       guard address == 0 || host.store(tms, at: address, of: process) else { return .fail(.EFAULT) }
       // MySQL calls it until the tick changes.
       return spin(call, thread, returning: monotonicTime(of: process) / SimulatedMachine.clockTick)
     case .getrusage(let address):
-      return host.returning(ResourceUsage(cpuTime: process.queryCPUTime()), at: address, of: process)
+      return host.returning(ResourceUsage(cpuTime: queryCPUTime(of: process)), at: address, of: process)
     case nil: return .passThrough
     }
   }
-}
 
-extension VirtualProcess {
-  /// The CPU time in nanoseconds. Each query adds 1 µs, so that a loop which waits for CPU time ends.
-  func queryCPUTime() -> Int {
-    cpuTime += 1000
-    return cpuTime
+  /// The CPU time in nanoseconds. Each query adds its own unit, so that no duration is zero, and a loop which waits for CPU
+  /// time ends.
+  func queryCPUTime(of process: VirtualProcess, step: Int = 1_000) -> Int {
+    meet(.cpuTime)
+    process.cpuTime += step
+    return process.cpuTime
   }
 }

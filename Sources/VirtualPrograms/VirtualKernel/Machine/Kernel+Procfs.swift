@@ -9,11 +9,17 @@ extension Kernel {
 
   /// read(2), readv(2) or pread(2) of a file in `/proc`.
   func readProcFile(_ path: String, _ call: Syscall, _ thread: VirtualThread) -> Decision {
-    guard let text = procFile(path, at: call.fd, thread.process) else { return .accessFile }
+    let process: VirtualProcess = thread.process
     let position = call.readOffset ?? host.seek(call.fd, by: 0, thread)
+    // As on Linux, only a read from the start makes the content anew.
+    let begun: [UInt8]? = process.procFiles[call.fd].flatMap {
+      position > 0 && $0.path == path ? $0.bytes : nil
+    }
+    guard let text = begun ?? procFile(path, at: call.fd, process) else { return .accessFile }
     guard position >= 0 else { return .fail(.EINVAL) }
-    let buffers = host.buffers(of: call, thread.process)
+    let buffers = host.buffers(of: call, process)
     let part = text.dropFirst(position).prefix(buffers.byteCount)
+    process.procFiles[call.fd] = position < text.count ? (path, text) : nil
     guard host.scatter(part, into: buffers, of: thread.process) else { return .fail(.EFAULT) }
     if call.readOffset == nil { _ = host.seek(call.fd, by: part.count, thread) }
     return .emulate(part.count)
@@ -54,6 +60,7 @@ extension Kernel {
 
   private func machineFile(_ path: String, at fd: Int32, _ process: VirtualProcess) -> String? {
     if path == "cpuinfo" {
+      meet(.cpuCount)
       if cpuInfo == nil { cpuInfo = CPUInfo.text(real: realProcFile(fd, process)) }
       return cpuInfo
     }

@@ -55,7 +55,8 @@ enum ProcessFiles {
   }
 
   private static func mapLines(of text: String, _ transform: (Substring) -> String?) -> String {
-    text.split(separator: "\n").compactMap(transform).map { $0 + "\n" }.joined()
+    text.utf8.split(separator: UInt8(ascii: "\n")).compactMap { transform(Substring($0)) }.map { $0 + "\n" }
+      .joined()
   }
 
   private static func stat(_ text: String, startTime: Int, state: State) -> String {

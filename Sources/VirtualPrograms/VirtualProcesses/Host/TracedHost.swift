@@ -278,7 +278,9 @@ extension OpenFile {
       case EDDY_CHANNEL_PIPE: .pipe
       case EDDY_CHANNEL_BYTES: .streamSocket
       case EDDY_CHANNEL_PACKETS: .packetSocket
+      case EDDY_CHANNEL_TERMINAL: .terminal
       default: .other
       }
+    listsCPUs = file.lists_cpus
   }
 }

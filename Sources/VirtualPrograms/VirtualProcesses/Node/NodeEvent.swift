@@ -19,6 +19,7 @@ struct NodeEvent {
     case nondeterminism
     /// The bytes are a subject, followed by a text that says what is not supported.
     case warning(subjectLength: Int)
+    case metLimit(SimulationLimit)
     /// The text says why assertions or operations may have been lost.
     case lostLines
     /// The host's file system that holds the nodes' files is full.

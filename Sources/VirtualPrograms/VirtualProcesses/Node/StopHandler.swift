@@ -1,3 +1,4 @@
+import CEddyEventLoop
 import CEddyVirtualProcess
 import EddyProcess
 import EddyRun
@@ -261,10 +262,13 @@ extension StopHandler {
     case .rewrite(let shorter): replacement = shorter
     default: return apply(decision, to: thread, isPreempted: false)
     }
-    let updateTimes = fileTimes.willRun(call, by: thread, on: host, now: kernel.wallTime(of: thread.process))
+    let updateTimes = fileTimes.willRun(call, by: thread, on: host) { [kernel] takesTime in
+      takesTime ? kernel.takeFileTime(for: thread.process) : kernel.wallTime(of: thread.process)
+    }
     guard updateTimes != nil || decision != .passThrough else { return run(thread) }
     return step(thread, through: call, as: replacement) { result in
       updateTimes?(result)
+      if result == ErrorNumber.EXDEV.result { warnOfUnmovableDirectory(call, thread) }
       // Otherwise the thread may have waited, and a signal may be pending.
       if isFree { redirectStatusIfFrequent(call, thread) }
       // A file that is opened after close(1) takes the place of standard output.
@@ -329,10 +333,21 @@ extension StopHandler {
   private func attempt(_ call: Syscall, _ thread: VirtualThread) -> Step {
     guard let original = thread.blocked?.call else { return run(thread) }
     Ptrace.replaceCall(of: thread.id, with: call)
-    // These two calls check for signals before they do anything. They are attempted only if the output has room.
-    if call.number != .sendfile, call.number != .splice { Ptrace.interrupt(thread.id) }
-    Ptrace.runToCallEnd(thread.id)
-    guard let stop = waitForStop(of: thread) else { return .waits }
+    // sendfile(2) and splice(2) check for signals before they do anything. They are attempted only if the output has room.
+    let isTerminal: Bool = thread.blocked?.writesToTerminal == true
+    if !isTerminal, call.number != .sendfile, call.number != .splice { Ptrace.interrupt(thread.id) }
+    func runCall() -> Ptrace.Stop? {
+      Ptrace.runToCallEnd(thread.id)
+      return waitForStop(of: thread)
+    }
+    func runWithoutBlocking(_ file: Int32) -> Ptrace.Stop? {
+      _ = eddy_set_nonblocking(file, true)
+      defer { _ = eddy_set_nonblocking(file, false) }
+      return runCall()
+    }
+    let onTerminal: Ptrace.Stop?? =
+      isTerminal ? host.withDuplicate(of: call.fd, in: thread.process, runWithoutBlocking) : nil
+    guard let stop = onTerminal ?? runCall() else { return .waits }
     guard case .callReturned = stop else { return handle(stop, of: thread, isPreempted: false) }
     let result = Ptrace.result(of: thread.id)
     if result > 0 { wakeUps.noteProgress() }

@@ -38,7 +38,7 @@ extension TracedNode {
     case .timeFlow(let flow):
       isTimeStopped = flow == .stopped
       if flow == .normal { scheduler.lag = .zero }
-    case .clock(let clock): kernel.clock.monotonic = clock
+    case .clock(let clock): kernel.setMonotonicClock(clock)
     case .uptime(let uptime): setUptime(uptime)
     case .clockJumps(let largest):
       largestClockJump = largest

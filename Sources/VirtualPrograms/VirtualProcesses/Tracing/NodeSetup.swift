@@ -2,6 +2,7 @@ import EddyContainers
 import EddyHistory
 import EddyRun
 import EddyServices
+import EddyVirtualDisk
 import EddyVirtualKernel
 
 /// Settings that all nodes of a run share.
@@ -34,6 +35,7 @@ struct NodeSetup {
   var delays: (seed: UInt64, keptSites: Set<UInt64>?)?
   /// The wall clocks at the start, in seconds since 1970; nil for the usual date.
   var date: Int?
+  var projectTimes = ProjectTimes()
   var limits = ResourceLimits()
   /// Whether printed lines are reported with the last calls of their thread.
   var recordsCalls = false

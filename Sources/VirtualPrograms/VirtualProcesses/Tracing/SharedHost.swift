@@ -22,7 +22,8 @@ final class SharedHost {
   init(_ setup: NodeSetup) {
     let hasOwnRoots = setup.services != nil
     fileTimes = FileTimes(
-      startTime: setup.date.map { $0 * 1_000_000_000 } ?? NodeClock.defaultDate, hasOwnRoots: hasOwnRoots)
+      startTime: setup.date.map { $0 * 1_000_000_000 } ?? NodeClock.defaultDate, hasOwnRoots: hasOwnRoots,
+      projectTimes: setup.projectTimes)
     sites = setup.delays.map { SiteSelection(seed: $0.seed) }
     let services = setup.services?.all ?? []
     peers = setup.hosts.names.indices.map { node in

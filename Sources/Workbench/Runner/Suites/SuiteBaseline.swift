@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyHistory
 import EddyServices
 package import EddySimulation
@@ -13,6 +14,9 @@ package struct SuiteBaseline: Sendable {
   /// Seed 1 selects the first. Empty if the suite fails without faults.
   package private(set) var faults: [SuiteFault] = []
   private var totalCount = 0
+
+  /// The tests that fail without faults. Other runs ignore their results.
+  package private(set) var failingTests: [String] = []
 
   let client: String
   /// The calls of the test pass.
@@ -49,6 +53,7 @@ package struct SuiteBaseline: Sendable {
     client = run.client
     healthChecks = run.healthChecks
     guard let pass = run.tests.first, pass.hasPassed else { return }
+    failingTests = pass.command.accountedFailures.compactMap(\.test)
     calls = pass.calls
     peers = SuitePeers(run, pass, services: services)
     isComplete = pass.isComplete
@@ -113,6 +118,12 @@ package struct SuiteBaseline: Sendable {
     var found: [Diagnostic] = []
     func warn(_ subject: String, _ text: String) {
       found.append(.warning(.missingEvidence, text, about: "suite", subject))
+    }
+    if !failingTests.isEmpty {
+      warn(
+        "failing-tests",
+        "\(failingTests.enumerated(limit: 3)) \(failingTests.count == 1 ? "fails" : "fail") without faults (seed 0), "
+          + "so only the other tests can find bugs.")
     }
     if !isComplete {
       warn(

@@ -14,16 +14,12 @@ import EddyTiming
 final class SuiteBytecode {
   typealias Play = (SuiteScene, RunSettings) throws(Runner.Problem) -> SimulationOutcome
 
-  /// Its name hides it from the services.
-  private let directory: DataDirectory = DataDirectory(isNeeded: true, prefix: Runner.serviceDirectoryPrefix)
-  private var files: String { directory.path + "/bytecode" }
-  /// Has a file named after the first message that bytecode changes, which spares all forks a run to be discarded.
-  private var differences: String { directory.path + "/differences" }
+  private let directory: BytecodeDirectory
   /// Nil unless the baseline has written bytecode.
   private var baseline: (messages: [Int], setupCount: Int)?
   private var hasCollected: Bool = false
 
-  init?() { guard directory.create() else { return nil } }
+  init(_ directory: BytecodeDirectory) { self.directory = directory }
 
   func play(_ scene: SuiteScene, _ cold: RunSettings, by run: Play) throws(Runner.Problem)
     -> SimulationOutcome
@@ -41,7 +37,7 @@ final class SuiteBytecode {
         .disconnect(let id):
         id + 1
       }
-    let known: [Int] = ((try? FileSystem.entries(of: differences)) ?? []).compactMap { Int($0) }
+    let known: [Int] = ((try? FileSystem.entries(of: directory.differences)) ?? []).compactMap { Int($0) }
     guard count <= known.min() ?? baseline.messages.count else { return try run(scene, cold) }
     let expected: ArraySlice<Int> = baseline.messages.prefix(count)
     if cold.debugSession != nil {
@@ -62,7 +58,7 @@ final class SuiteBytecode {
 
   private func warm(_ cold: RunSettings, isCollecting: Bool = false) -> RunSettings {
     var settings: RunSettings = cold
-    settings.bytecode = (files, isCollecting)
+    settings.bytecode = (directory.files, isCollecting)
     return settings
   }
 
@@ -71,7 +67,7 @@ final class SuiteBytecode {
   {
     hasCollected = true
     let outcome: SimulationOutcome = try run(scene, warm(settings, isCollecting: true))
-    if FileStatus(files) != nil, let start = outcome.run.testRecord.commands.first?.start {
+    if FileStatus(directory.files) != nil, let start = outcome.run.testRecord.commands.first?.start {
       let setup: [MessageRecord] = outcome.run.network.journal.records(since: .zero).prefix {
         $0.sent < start
       }
@@ -85,7 +81,7 @@ final class SuiteBytecode {
     guard let first = found.indices.first(where: { found[$0] != expected[$0] }) else {
       return found.count == expected.count
     }
-    try? FileSystem.make("\(differences)/\(first)")
+    try? FileSystem.make("\(directory.differences)/\(first)")
     return false
   }
 

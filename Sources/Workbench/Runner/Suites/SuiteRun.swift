@@ -18,7 +18,7 @@ struct SuiteRun {
     var waits: [(wait: Wait, request: (label: String?, message: Int)?)] = []
 
     var span: Range<Int> { command.start.nanoseconds..<command.end.nanoseconds }
-    var hasPassed: Bool { command.ending == .exited(code: 0) }
+    var hasPassed: Bool { command.isPassed }
 
     /// A failed lookup leaves no trace on the network.
     var hasFailedLookup: Bool { command.output.contains(where: \.reportsUnknownHost) }

@@ -14,7 +14,7 @@ package final class SuiteRunner {
   /// Whether scouting has found a write that hides an error.
   package private(set) var hasSuspects: Bool = false
   package let cache = SuiteCache()
-  /// Nil until the suite has passed without faults, and if there is no fault to try.
+  /// Nil until the suite has run without faults, and if there is no fault to try.
   package private(set) var baseline: SuiteBaseline?
   /// The signs of a bug that leave the baseline unknown. A sweep lacks that run, so its seeds carry them.
   private var baselineGaps: [Evidence.Item] = []
@@ -24,7 +24,8 @@ package final class SuiteRunner {
     guard let test = runner.target.project?.test, test.composition.suite != nil else { return nil }
     self.test = test
     self.runner = runner
-    bytecode = runner.target.project?.sharesBytecode == true ? SuiteBytecode() : nil
+    bytecode =
+      runner.target.project?.sharesBytecode == true ? BytecodeDirectory().map(SuiteBytecode.init) : nil
   }
 
   package func run(_ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem)
@@ -42,6 +43,7 @@ package final class SuiteRunner {
     func run(_ scene: SuiteScene, _ settings: RunSettings) throws(Runner.Problem) -> SimulationOutcome {
       var plan: SimulationPlan = original
       plan.options.suite = scene
+      plan.options.suite?.failingTests = Set(baseline?.failingTests ?? [])
       return try runner.run(plan, settings)
     }
     guard let bytecode else { return try run(scene, settings) }
@@ -56,11 +58,16 @@ package final class SuiteRunner {
     var outcome: SimulationOutcome = try play(SuiteScene(), plan, settings)
     guard outcome.interruption == nil else { return outcome }
     let first: CommandRun? = outcome.run.testRecord.commands.first
+    let found = SuiteBaseline(outcome, test)
     // Nothing excuses this failure, so it counts like that of any test command.
     if first?.failure != nil { outcome.amendCommand(0) { $0.pass = nil } }
     let failures: [String] = outcome.verdict(known: test.composition.knownFailures).newNames
-    guard first?.ending == CommandRun.Ending.exited(code: 0), outcome.failure == nil, failures.isEmpty else {
-      return outcome.withoutFaults(because: "the run without faults does not pass. Fix that first.")
+    let ownName: String? = first.map { FailureName.command(title: $0.title(among: plan.options.nodes)).text }
+    guard first?.isPassed == true, outcome.failure == nil, failures.allSatisfy({ $0 == ownName }) else {
+      return outcome.withoutFaults(
+        because:
+          "the run without faults fails. Eddy can go on only if the runner finishes, and names the failed tests."
+      )
     }
     // A run that lacks them would have other messages.
     if let need = outcome.plan.options.controlNeeds.first(where: { !plan.options.controlNeeds.contains($0) })
@@ -68,7 +75,6 @@ package final class SuiteRunner {
       return outcome.withoutFaults(
         because: "the suite calls eddy-ctl. Add --ctl-needs \(need), or use --run.")
     }
-    let found = SuiteBaseline(outcome, test)
     outcome.warn(found.warnings)
     guard !found.faults.isEmpty else {
       return outcome.withoutFaults(

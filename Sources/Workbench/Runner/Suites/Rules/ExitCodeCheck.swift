@@ -13,8 +13,8 @@ struct ExitCodeCheck {
   func evidence(_ control: SuiteControl.Source) -> Evidence.Item? {
     let passes: [SuiteRun.Pass] = run.tests + run.recoveries
     let shown = Evidence.Item(.suiteExitCode, need: .run)
-    if passes.contains(where: { $0.command.ending.exitCode ?? 0 != 0 }) { return shown }
-    guard passes.contains(where: hadReasonToFail) else { return nil }
+    if passes.contains(where: { !$0.hasPassed && $0.command.ending.exitCode != nil }) { return shown }
+    guard !baseline.failingTests.isEmpty || passes.contains(where: hadReasonToFail) else { return nil }
     guard let cut = runWithoutServices(control), let test = cut.test, !cut.isOverdue else {
       let gap: String =
         "the suite did not fail, and it does not end if its connections keep breaking. "
@@ -22,8 +22,11 @@ struct ExitCodeCheck {
       return Evidence.Item(.suiteExitCode, need: .sweep, gap: gap)
     }
     let gap: String =
-      "the suite exits with 0 even if its connections keep breaking, so bugs may be missed. "
-      + "Check that no pipe or later command hides its exit code."
+      baseline.failingTests.isEmpty
+      ? "the suite exits with 0 even if its connections keep breaking, so bugs may be missed. "
+        + "Check that no pipe or later command hides its exit code."
+      : "no further test fails even if the suite's connections keep breaking, so bugs may be missed. "
+        + "Make the tests that call the services pass without faults."
     return test.hasPassed ? Evidence.Item(.suiteExitCode, need: .everyRun, gap: gap) : shown
   }
 

@@ -96,7 +96,11 @@ struct SuiteStory {
     return "at \(time), \(request.caller) sent \(request.fullWords) to \(request.callee)\(doubt)"
   }
 
-  private var signatures: [FailureSignature] { pass.command.signatures(named: pass.command.name) }
+  private var signatures: [FailureSignature] {
+    pass.command.signatures(named: pass.command.name).filter {
+      !baseline.failingTests.contains($0.test ?? "")
+    }
+  }
   private var failedTests: [String] { signatures.compactMap(\.test) }
 
   private var failedTest: String {

@@ -30,7 +30,10 @@ extension SuiteBaseline {
     {
       return [story.unclear(.answers, "the run differed from the run without faults before its fault")]
     }
-    let answers: SuiteVerdict = fault.isOutage ? .onlyRecovery : AnswerCheck(story, control).verdict
+    // The error may have reached only a test that fails anyway.
+    let isUnnoticed: Bool = pass.command.failsOnlyAsUsual && hasNewErrors(pass)
+    let answers: SuiteVerdict =
+      fault.isOutage || isUnnoticed ? .onlyRecovery : AnswerCheck(story, control).verdict
     if case .failed = answers { return [answers] }
     if case .onlyRecovery = answers, rerun == .failedWithErrors {
       return [.untested(reason: "the fault could only test recovery, but the suite cannot run twice")]

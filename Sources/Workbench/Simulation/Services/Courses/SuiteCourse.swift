@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyHistory
 import EddyNetwork
 package import EddyRun
@@ -37,7 +38,7 @@ final class SuiteCourse: Course {
   /// Of each kind. An outage leaks more with each pass, and each stale connection may fail one pass.
   private static let mostPasses: Int = 3
 
-  private let scene: SuiteScene
+  private var scene: SuiteScene
   private let command: TestTemplate.Command
   unowned let project: RunningProject
   private var step = Step.running(.test)
@@ -118,7 +119,8 @@ final class SuiteCourse: Course {
   /// Begins what comes after a pass.
   private func follow(_ pass: CommandRun.Pass) -> CourseStep {
     let ending: CommandRun.Ending? = run.testRecord.commands.last?.ending
-    let hasPassed: Bool = ending == .exited(code: 0)
+    excuseUsualFailures(of: pass)
+    let hasPassed: Bool = run.testRecord.commands.last?.isPassed == true
     let mayRepeat: Bool = count(pass) < Self.mostPasses
     if pass == .recovery {
       // Each further hour would cost minutes of CPU time.
@@ -135,6 +137,17 @@ final class SuiteCourse: Course {
     }
     hosts.setTimeFlow(.normal, of: command.service)
     return wait(Self.restTime + scene.extraWait)
+  }
+
+  /// A test that fails without faults says nothing about them, and must not keep them from the other tests.
+  private func excuseUsualFailures(of pass: CommandRun.Pass) {
+    let isFirstOfBaseline: Bool = scene.fault == nil && pass == .test
+    guard isFirstOfBaseline || !scene.failingTests.isEmpty, let last = run.testRecord.commands.indices.last
+    else { return }
+    let failed: Set<String> = Set(run.testRecord.commands[last].accountedFailures.compactMap(\.test))
+    if isFirstOfBaseline { scene.failingTests = failed }
+    run.testRecord.commands[last].failsOnlyAsUsual =
+      !failed.isEmpty && failed.isSubset(of: scene.failingTests)
   }
 
   private func wait(_ time: Duration) -> CourseStep {

@@ -1,0 +1,114 @@
+import Expectations
+import Foundation
+import Skipping
+import TestThreads
+import Testing
+
+/// Correct programs, which must pass in the simulation, or get a hint that it may be the cause.
+@Suite(.threaded, .needsNamespaces) struct FidelityTests {
+  let folder: ProjectFolder
+
+  init() throws {
+    folder = try ProjectFolder(services: "")
+    try folder.shell("rm compose.yaml")
+  }
+
+  func python(_ code: String, _ flags: String = "--seed 1") throws -> (code: Int32, text: String) {
+    try folder.write("check.py", "import os, time\n\(code)\n")
+    return try folder.eddy("simulate --run '/usr/bin/python3 -S check.py' --no-reruns \(flags)")
+  }
+
+  @Test(arguments: [
+    "first = time.time_ns() // 1000; assert time.time_ns() // 1000 > first",
+    """
+    stamps = []
+    for name in "aba":
+        with open(name, "w") as file: file.write("x")
+        stamps += [os.stat(name).st_mtime, time.time()]
+    assert stamps == sorted(set(stamps)), stamps
+    """,
+    """
+    late = max(time.time() for _ in range(20))
+    assert float(os.popen("date +%s.%N").read()) > late
+    """,
+    "assert os.stat(__file__).st_mtime < time.time()",
+    """
+    first = os.times().user
+    assert os.times().user > first > 0
+    if os.fork() == 0: os._exit(0)
+    assert os.wait3(0)[2].ru_utime > 0 and os.times().children_user > 0
+    """,
+    """
+    ours, theirs = os.openpty()
+    if os.fork() == 0: os._exit(os.write(theirs, b"x" * 100_000) != 100_000)
+    os.close(theirs)
+    count = 0
+    while count < 100_000: count += len(os.read(ours, 4096))
+    assert os.wait()[1] == 0
+    """,
+    """
+    def read(size):
+        with open("/proc/self/status", "rb", buffering=0) as file:
+            start = file.read(size)
+            os.umask(size & 0o777)
+            return start + file.read()
+    os.umask(0)
+    assert b"Umask:\\t0000" in read(1) and b"Umask:\\t0001" in read(4096)
+    """,
+  ])
+  func aCorrectProgramPasses(code: String) throws {
+    let (exit, text) = try python(code)
+    expectEqual(exit, 0, "\(text)")
+  }
+
+  @Test func aThreadThatPollsTheClockLetsOthersRun() throws {
+    let code = """
+      import _signal, _thread
+      _signal.alarm(1)
+      def poll():
+          while True: time.monotonic()
+      _thread.start_new_thread(poll, ())
+      time.sleep(0.001)
+      time.monotonic()
+      os._exit(0)
+      """
+    let (exit, text) = try python(code, "--as-given")
+    expectEqual(exit, 0, "\(text)")
+  }
+
+  @Test func theFilesOfACheckoutKeepTheirOrderAndLieInThePast() throws {
+    try folder.writeScript(
+      "check", "touch new; [ built -ot source -a source -ot new ] && stat -c 'at %y' source")
+    let times: [String] = try ["2026-06-01", "2026-09-01"].map { (day: String) -> String in
+      try folder.shell("touch -d '\(day) 00:00:01' built; touch -d '\(day) 00:00:01.01' source")
+      let (code, text) = try folder.eddy("simulate --run ./check --seed 1")
+      expectEqual(code, 0, "\(text)")
+      return String(try require(text.firstMatch(of: /at 20.*/), "\(text)").0)
+    }
+    expectEqual(times[0], times[1])
+  }
+
+  @Test func aDirectoryOfTheProjectCanBeRenamedOrIsNamed() throws {
+    try folder.write("logs/today", "")
+    let (code, text) = try python("os.rename('logs', 'old'); assert os.listdir('old') == ['today']")
+    let isRealRoot: Bool = try folder.shell("grep -q 4294967295 /proc/self/uid_map && [ $UID = 0 ]").code == 0
+    expectEqual(code, isRealRoot ? 0 : 1, "\(text)")
+    if !isRealRoot { expectContains(text, "/logs (EXDEV)") }
+    try expectEqual(folder.text(of: "logs/today"), "")
+  }
+
+  @Test(arguments: [
+    ("assert os.cpu_count() > 1", "asked for the number of CPUs"),
+    ("assert time.process_time() > 1", "its CPU time"),
+    ("import _signal; _signal.setitimer(0, 0.01); assert False", "a timer that never expired"),
+    ("assert time.time() > 1_780_000_000", "(--date)"),
+  ])
+  func aFailureWithoutFaultsNamesTheLimitThatItMet(code: String, limit: String) throws {
+    let (exit, text) = try python(code)
+    expectEqual(exit, 1, "\(text)")
+    expectContains(text, "The simulation may be the cause.")
+    expectContains(text, "natively: /usr/bin/python3 -S check.py\n")
+    expectContains(text, limit)
+    expectAtMost(text.ranges(of: "A program ").count, 1)
+  }
+}
