@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyCompose
 import EddyHistory
 import EddyRun
@@ -47,10 +48,10 @@ extension ComposeProject {
       return "\(compose) up" + (file.until.map { " --exit-code-from \($0.shellQuoted)" } ?? "")
     }
     if test.composition.isOneCommand { return command }
-    if ComposeFile.namesService(command), case (let service, let line?) = command.cut(at: ":") {
-      let words: [String] = [
-        service.filter { !$0.isWhitespace }, "sh", "-c", String(line.drop(while: \.isWhitespace)),
-      ]
+    if ComposeFile.namesService(command) {
+      let service: String = command.prefix { $0 != ":" }.filter { !$0.isWhitespace }
+      let line: Substring = command.drop { $0 != ":" }.dropFirst().drop(while: \.isWhitespace)
+      let words: [String] = [service, "sh", "-c", String(line)]
       command = "\(compose) exec \(words.map(\.shellQuoted).joined(separator: " "))"
     }
     return "\(compose) up -d --wait && \(command)"
