@@ -62,7 +62,8 @@ extension Kernel {
     switch cause {
     case .futex: resume(thread, .emulate(ErrorNumber.ETIMEDOUT.result))
     case .spinning(let result): resume(thread, .emulate(result))
-    case .sleep, .descriptors, .connection, .child, .control, .signal, .retry: resume(thread, .decide)
+    case .sleep, .descriptors, .connection, .child, .control, .signal, .retry, .terminal:
+      resume(thread, .decide)
     }
   }
 

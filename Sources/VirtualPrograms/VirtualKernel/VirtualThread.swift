@@ -69,6 +69,8 @@ package struct BlockedCall {
     case connection
     /// Something that no descriptor shows, such as a file lock. The call is retried after another thread has run.
     case retry
+    /// The end of the pause between two parts of a write to a terminal.
+    case terminal
     /// The exit, stop or continuation of a child process.
     case child
     /// The reply to `eddy-ctl`.

@@ -15,7 +15,8 @@ import Testing
 
   func python(_ code: String, _ flags: String = "--seed 1") throws -> (code: Int32, text: String) {
     try folder.write("check.py", "import os, time\n\(code)\n")
-    return try folder.eddy("simulate --run '/usr/bin/python3 -S check.py' --no-reruns \(flags)")
+    return try folder.eddy(
+      "simulate --run '/usr/bin/python3 -S check.py' --env PYTHONDONTWRITEBYTECODE= --no-reruns \(flags)")
   }
 
   @Test(arguments: [
@@ -63,14 +64,15 @@ import Testing
 
   @Test func aThreadThatPollsTheClockLetsOthersRun() throws {
     let code = """
-      import _signal, _thread
+      import _signal, threading
       _signal.alarm(1)
+      lock, is_done = threading.Lock(), False
       def poll():
-          while True: time.monotonic()
-      _thread.start_new_thread(poll, ())
-      time.sleep(0.001)
-      time.monotonic()
-      os._exit(0)
+          while True:
+              with lock:
+                  if is_done: return
+      threading.Thread(target=poll).start()
+      with lock: is_done = True
       """
     let (exit, text) = try python(code, "--as-given")
     expectEqual(exit, 0, "\(text)")

@@ -41,14 +41,14 @@ extension FidelityTests {
         expectContains(text, part)
       }
       let (knownCode, known) = try project.eddy(
-        "\(command) --known-failure 'test command python3 in host: test_date'")
+        "\(command) --known-failure 'command python3 in host: test_date'")
       expectEqual(knownCode, 0, "\(known)")
       expectContains(known, "Tried ")
     }
 
     @Test func aTestThatAlwaysFailsIsNoEvidence() throws {
       let (code, text) = try suite(callsServerIn: "date").eddy(
-        "simulate --suite '/usr/bin/python3 -m unittest' --known-failure 'test command python3 in host: test_date'"
+        "simulate --suite '/usr/bin/python3 -m unittest' --known-failure 'command python3 in host: test_date'"
       )
       expectEqual(code, 2, "\(text)")
       expectContains(text, "no further test fails")

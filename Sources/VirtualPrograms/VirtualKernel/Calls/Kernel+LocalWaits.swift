@@ -13,6 +13,10 @@ extension Kernel {
   /// The same for a terminal, whose smallest buffer has 256 bytes, and which may turn one byte into two.
   private static let guaranteedTerminalRoom = 128
 
+  /// Linux passes on what exceeds a terminal's 4,095 bytes in the background, at times that vary. So a long write pauses
+  /// after each chunk, and the reader can take it.
+  private static let terminalChunk = 2_047
+
   /// A write to a blocking pipe, terminal or Unix socket. Nil for other descriptors.
   func writeLocally(_ call: Syscall, _ thread: VirtualThread) -> Decision? {
     guard let file = blockingLocalStream(of: call, forWriting: true, thread) else { return nil }
@@ -21,9 +25,14 @@ extension Kernel {
     case .other: return waitForRoom(in: call.fd, file, call, thread) ?? .passThrough
     // poll(2) does not show whether the receiver of a datagram has room.
     case .packetSocket: return attempt(call, thread, on: .retry, timeout: file.timeout)
-    case .pipe, .streamSocket, .terminal:
-      defer { thread.blocked?.writesToTerminal = file.channel == .terminal }
-      return attemptRemainder(of: call, thread, timeout: file.timeout)
+    case .pipe, .streamSocket: return attemptRemainder(of: call, thread, timeout: file.timeout)
+    case .terminal:
+      let decision: Decision = attemptRemainder(of: call, thread, timeout: nil, limit: Self.terminalChunk)
+      thread.blocked?.writesToTerminal = true
+      // Only the pause after the previous chunk has ended.
+      thread.blocked?.deadline = nil
+      thread.blocked?.hasEverExpired = false
+      return decision
     }
   }
 
@@ -95,11 +104,14 @@ extension Kernel {
   }
 
   /// Attempts to transfer the bytes that a call has not transferred yet.
-  private func attemptRemainder(of call: Syscall, _ thread: VirtualThread, timeout: Int?) -> Decision {
+  private func attemptRemainder(of call: Syscall, _ thread: VirtualThread, timeout: Int?, limit: Int? = nil)
+    -> Decision
+  {
     var skipped = thread.transferredCount
     let buffers = host.buffers(of: call, thread.process)
     let wholeCall = attempt(call, thread, on: .descriptors, timeout: timeout)
-    guard skipped > 0 else {
+    if limit != nil { thread.blocked?.requestedCount = buffers.byteCount }
+    guard skipped > 0 || limit != nil else {
       // A call that receives file descriptors returns with the bytes that the descriptors came with.
       let receivesControl =
         call.number == .recvmsg && (try? host.messageHeader(of: call, thread.process))?.controlLength != 0
@@ -110,7 +122,7 @@ extension Kernel {
       defer { skipped -= buffer.count }
       guard skipped < buffer.count else { continue }
       let address = buffer.address &+ UInt64(skipped)
-      let count = UInt64(buffer.count - skipped)
+      let count = UInt64(min(buffer.count - skipped, limit ?? .max))
       switch call.number {
       case .write, .writev: return .tryNonBlocking(call.onSameFD(.write, address, count))
       case .sendto, .sendmsg:
@@ -215,6 +227,10 @@ extension Kernel {
 
   private func keepBlocked(_ blocked: BlockedCall, _ thread: VirtualThread) -> Decision {
     if blocked.hasEverExpired { return timeoutResult(of: blocked.call, thread) }
+    if blocked.writesToTerminal {
+      didFindNondeterminism(
+        "\(nodeName) filled a terminal, whose capacity varies, before a program read from it")
+    }
     if blocked.cause == .descriptors {
       // The tracer reads the node's output after the turn, which makes room.
       hasMovedData = true
@@ -242,7 +258,9 @@ extension Kernel {
     }
     guard total < blocked.requestedCount else { return .emulate(total) }
     thread.blocked?.transferredCount = total
-    return dispatch(blocked.call, thread)
+    guard blocked.writesToTerminal else { return dispatch(blocked.call, thread) }
+    hasMovedData = true
+    return block(blocked.call, thread, on: .terminal, until: now + .microseconds(1), hasSlack: false)
   }
 
   private func timeoutResult(of call: Syscall, _ thread: VirtualThread) -> Decision {
