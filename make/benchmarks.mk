@@ -66,6 +66,11 @@ suite-bugs: build
 library-bugs: build
 	python3 Benchmarks/libraries.py --eddy $(EDDY) $(ARGS)
 
+## fidelity: compares the tests of public packages natively and under Eddy; ARGS='libuv tcl' selects packages
+.PHONY: fidelity
+fidelity: build
+	python3 Benchmarks/fidelity.py --eddy $(EDDY) $(ARGS)
+
 ## store-bugs: crashes embedded stores at each of their sites; ARGS='zodb lmdb' selects stores
 .PHONY: store-bugs
 store-bugs: build
