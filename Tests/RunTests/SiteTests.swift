@@ -59,6 +59,7 @@ import Testing
     (["kWqzjX.new", "yHgtqP.new", "nmVswu.new", "Zzxopl.new"], ["*.new"]),
     (["tmpk_wqzjxo/set", ".tmpAbCdEf", "tmp/a"], ["tmp*/set", ".tmp*", "tmp/a"]),
     (["newkWqzjX/a", "newyHgtqP/a", "newnmVswu/a", "newZzxopl/a", "newkWqzjX/b"], ["new*/a", "new*/b"]),
+    (["af/x", "0b/x", "da/x", "cc/x", "db"], ["*/x", "*"]),
     (["pg_xact", "pg_stat", "pg_wals", "pg_logs"], ["pg_xact", "pg_stat", "pg_wals", "pg_logs"]),
   ])
   func numberedAndRandomNamesAreOneSite(names: [String], expected: [String]) {
@@ -78,6 +79,11 @@ import Testing
     target.hasDataDirectories = true
     let rules = try require(Swarm(.swarm, target: target, asked: asked, given: texts).siteRules())
     var census = CallCensus()
+    for node in 0..<nodes {
+      var call = TrappedCall(thread: 1, text: "", site: try site("open of log following nothing"))
+      call.disk = .touches
+      census.add(call, of: node, at: .zero, isInSetup: true, isOpen: false, isAfterCrash: false)
+    }
     for second in 0..<10 {
       let calls: [String] =
         ["fsync of log following write of log"] + (second == 3 ? ["rename of 3.tmp following nothing"] : [])
@@ -105,25 +111,27 @@ import Testing
     expectEqual(
       turns(of: walk, 1...9),
       [
-        "1", "on rename#1 of *.tmp in n0: kill it for 0.01",
-        "on rename#1 of *.tmp in n0: power-loss it for 0.01",
-        "on fsync#8 of log in n0: kill it for 0.01", "2", "on fsync#8 of log in n0: power-loss it for 0.01",
-        "4294967300", "4294967301", "3",
+        "1", "on fsync#1 of log in n0: kill it for 0.01; on restart#1 after 0.1: power-loss it for 0.01",
+        "on rename#1 of *.tmp in n0: kill it for 0.01", "on rename#1 of *.tmp in n0: power-loss it for 0.01",
+        "2",
+        "on fsync#8 of log in n0: kill it for 0.01", "on fsync#8 of log in n0: power-loss it for 0.01",
+        "4294967301", "3",
       ])
-    expectEqual(walk.trials.map(\.seed), [2, 3, 4, 6])
+    expectEqual(walk.trials.map(\.seed), [2, 3, 4, 6, 7])
   }
 
   @Test func replicasShareTheirSitesAndAlternateWithRandomSeeds() throws {
     let walk = try walk(nodes: 3)
-    expectEqual(walk.trials.map(\.seed), [2, 4, 6, 8])
-    expectEqual(turns(of: walk, 1...3), ["1", "on rename#1 of *.tmp in n2: kill it for 0.01", "2"])
-    expectEqual(walk.trials[0].site, "rename of *.tmp following nothing in n*")
+    expectEqual(walk.trials.map(\.seed), [2, 4, 6, 8, 10, 12, 14])
+    expectEqual(turns(of: walk, 7...9), ["4", "on rename#1 of *.tmp in n2: kill it for 0.01", "5"])
+    expectEqual(walk.trials[3].site, "rename of *.tmp following nothing in n*")
   }
 
   @Test func aSiteGetsTheDiskFaultsThatTheUserHasEnabled() throws {
     let walk = try walk(nodes: 1, diskFaults: "tear,fail,full")
     expectEqual(
-      walk.trials.map(\.fault), ["kill", "power-loss", "tear", "kill", "power-loss", "tear", "fail"])
+      walk.trials.dropFirst().map(\.fault),
+      ["kill", "power-loss", "tear", "kill", "power-loss", "tear", "fail"])
     let seed = try require(walk.trials.last?.seed)
     expectEqual(
       turns(of: walk, seed...seed),

@@ -27,11 +27,13 @@ package final class FileTimes {
   private let realStartTime: Int
   /// Whether programs have their own root directories.
   private let hasOwnRoots: Bool
-  private let projectTimes: ProjectTimes
+  private let projectTimes: ProjectTimes?
+  /// What ``projectTimes`` has given for each file, which depends on its first name.
+  private var movedTimes: [FileID: (real: Int, shown: Int)] = [:]
   /// The files of Python's cache that the run has created.
   private var bytecode: Set<FileID> = []
 
-  package init(startTime: Int, hasOwnRoots: Bool, projectTimes: ProjectTimes) {
+  package init(startTime: Int, hasOwnRoots: Bool, projectTimes: ProjectTimes?) {
     self.projectTimes = projectTimes
     self.startTime = startTime
     self.hasOwnRoots = hasOwnRoots
@@ -172,7 +174,8 @@ package final class FileTimes {
   /// Sets the change time, and the other timestamps that are given.
   private func update(_ file: FileStatus?, at now: Int, access: Int? = nil, modification: Int? = nil) {
     guard let file else { return }
-    var times = table[file.id] ?? initialTimes(modified: file.modificationTime)
+    let stamp = ProjectTimes.Stamp(time: file.modificationTime, size: file.size)
+    var times = table[file.id] ?? initialTimes(of: file.id, stamp, isDirectory: file.isDirectory) { "" }
     times.access = access ?? times.access
     times.modification = modification ?? times.modification
     times.change = now
@@ -185,8 +188,25 @@ package final class FileTimes {
     for known in caches { known.cache?.remove(file) }
   }
 
-  private func initialTimes(modified real: Int) -> StatusResult.Times {
-    StatusResult.Times(real < realStartTime ? projectTimes.shown(real, start: startTime) : startTime)
+  private func initialTimes(
+    of file: FileID, _ stamp: ProjectTimes.Stamp, isDirectory: Bool, name: () -> String
+  )
+    -> StatusResult.Times
+  {
+    guard stamp.time < realStartTime else { return StatusResult.Times(startTime) }
+    guard let projectTimes else { return StatusResult.Times(stamp.time) }
+    if let known = movedTimes[file], known.real == stamp.time { return StatusResult.Times(known.shown) }
+    let shown: Int = projectTimes.shown(stamp, isDirectory: isDirectory, start: startTime, name: name)
+    movedTimes[file] = (stamp.time, shown)
+    return StatusResult.Times(shown)
+  }
+
+  private func name(in call: Syscall, _ host: any DiskHost, _ process: VirtualProcess) -> String {
+    let (fd, address): (Int32, UInt64?) = StatusResult.file(in: call)
+    let path: [UInt8] = address.flatMap { host.pathBytes(at: $0, of: process) } ?? []
+    return path.isEmpty
+      ? (try? FileSystem.targetOfLink("/proc/\(process.id)/fd/\(fd)")) ?? ""
+      : String(decoding: path, as: UTF8.self)
   }
 
   /// Replaces the real result of stat(2) or one of its variants.
@@ -196,7 +216,11 @@ package final class FileTimes {
     guard var result = StatusResult(call, host, process) else { return }
     let real = result.bytes
     let file = FileID(device: result.device, number: result.inode)
-    result.setTimes(table[file] ?? initialTimes(modified: result.isSpecial ? .max : result.modificationTime))
+    let stamp = ProjectTimes.Stamp(time: result.isSpecial ? .max : result.modificationTime, size: result.size)
+    let times: StatusResult.Times =
+      table[file]
+      ?? initialTimes(of: file, stamp, isDirectory: result.isDirectory) { name(in: call, host, process) }
+    result.setTimes(times)
     result.hideFileSystem()
     if !result.isSpecial {
       result.device = numbers.device(file.device)

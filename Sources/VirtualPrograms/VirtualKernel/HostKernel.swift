@@ -79,7 +79,7 @@ package struct OpenFile: Equatable, Sendable {
     case pipe
     /// A blocking socket of the type `SOCK_STREAM`, or of another type.
     case streamSocket, packetSocket
-    /// Only for a write.
+    /// For a read, only the master of a pseudoterminal.
     case terminal
     /// An eventfd or a nonblocking socket, for example.
     case other

@@ -2,7 +2,7 @@ package import EddyTiming
 
 /// A node's clocks, as functions of virtual time.
 package struct NodeClock: Sendable {
-  package var monotonic = SkewedClock()
+  package internal(set) var monotonic = SkewedClock()
   /// Wall time minus monotonic time, in nanoseconds.
   package var wall = NodeClock.defaultDate
 

@@ -7,7 +7,7 @@ package enum SimulationLimit: CaseIterable, Sendable, BitwiseCopyable {
     switch self {
     case .cpuCount: "asked for the number of CPUs, which is 1"
     case .cpuTime: "read or limited its CPU time, which is fictitious"
-    case .unexpiredTimer: "set a timer that never expired, as happens while it only computes"
+    case .unexpiredTimer: "set a timer that had not expired when it ended or canceled it"
     }
   }
 }

@@ -25,7 +25,7 @@ extension ComposeProject {
     else { return [] }
     let start = CalendarTime(.seconds(date ?? NodeClock.defaultDate / 1_000_000_000))
     var sentences: [String] = [
-      "The simulation may be the cause. To check, run the test natively: \(nativeCommand(of: file))",
+      "The simulation may be the cause. To check natively, \(nativeCommand(of: file))",
       "The simulated clock starts at \(start.readable) (--date), and stands still while a program computes.",
     ]
     let failed: [Int] = (services + record.commands.filter { $0.failure != nil }).map(\.node)
@@ -38,22 +38,27 @@ extension ComposeProject {
     return sentences
   }
 
+  /// The rest of a sentence.
   private func nativeCommand(of file: ComposeFile) -> String {
     let selection: [String] =
       [file.path]
       + ComposeFile.flags(
         files: file.overrides, environmentFiles: file.environmentFiles, profiles: file.profiles)
     let compose: String = Self.commandLines(selecting: selection).compose
+    // Docker cannot start a service without an image.
+    let hasImages: Bool = versions.allSatisfy { $0.files.image != nil || $0.name == hostService?.name }
     guard var command = file.run ?? file.suite else {
-      return "\(compose) up" + (file.until.map { " --exit-code-from \($0.shellQuoted)" } ?? "")
+      guard hasImages else { return "start the services without Eddy." }
+      return "run: \(compose) up" + (file.until.map { " --exit-code-from \($0.shellQuoted)" } ?? "")
     }
-    if test.composition.isOneCommand { return command }
+    if test.composition.isOneCommand { return "run: \(command)" }
+    guard hasImages else { return "start the services, and then run: \(command)" }
     if ComposeFile.namesService(command) {
       let service: String = command.prefix { $0 != ":" }.filter { !$0.isWhitespace }
       let line: Substring = command.drop { $0 != ":" }.dropFirst().drop(while: \.isWhitespace)
       let words: [String] = [service, "sh", "-c", String(line)]
       command = "\(compose) exec \(words.map(\.shellQuoted).joined(separator: " "))"
     }
-    return "\(compose) up -d --wait && \(command)"
+    return "run: \(compose) up -d --wait && \(command)"
   }
 }

@@ -113,7 +113,7 @@ struct ProgramRunner {
     nodes.switchesAtLocks = plan.conditions.switchesAtLocks
     if plan.conditions.hasDelays { nodes.delayThreads(onlyAt: plan.conditions.delaySites) }
     nodes.date = programs.date
-    if let project = target.project { nodes.moveFileTimes(project.scan.times) }
+    if let times = target.project?.scan.times { nodes.moveFileTimes(times) }
     nodes.dataDirectory = directory.exists ? directory.path : nil
     nodes.schedule(programs.execs)
     if let session = settings.debugSession { nodes.debug(session) }

@@ -1,52 +1,67 @@
 import EddyEventLoop
 import EddyProcess
 import EddyServices
-import EddyTiming
 import EddyVirtualDisk
 
 /// What one look at the files of a Compose project shows. It holds for all runs of a command.
 struct ProjectScan {
   /// Python compiles about this much source in the time that a small project takes to start.
   private static let muchPython: Int = 200_000
-  /// The clock that stamps files may lag by a tick.
-  private static let tick: Int = 20_000_000
 
-  /// Empty if the project is too large, because files with moved and with real times would be out of order.
-  private(set) var times = ProjectTimes()
+  /// Nil if the project is too large.
+  private(set) var times: ProjectTimes?
   /// Whether its programs may compile so much Python that a run to collect the bytecode pays off.
   private(set) var hasMuchPython: Bool = false
 
   init() {}
 
   init(_ project: ComposeProject) {
-    let scanTime: Int = System.wallClockNow.nanoseconds - Self.tick
-    let mounted: [String] = project.versions.flatMap(\.files.mounts).compactMap {
-      if case .path(let path) = $0.source { path } else { nil }
+    var mounts: [(path: String, isReadOnly: Bool)] = project.versions.flatMap(\.files.mounts).compactMap {
+      mount in
+      guard case .path(let path) = mount.source, let real = Paths.real(path) else { return nil }
+      return (real, mount.isReadOnly)
     }
-    let roots: [String] =
-      mounted + project.hostDirectories + [project.hostService?.program.workingDirectory].compactMap(\.self)
-    var pending: [String] = Set(roots.compactMap { Paths.real($0) }).sorted()
+    let directories: [String] =
+      project.hostDirectories + [project.hostService?.program.workingDirectory].compactMap(\.self)
+    mounts += directories.compactMap { Paths.real($0) }.map { ($0, false) }
+    var pending: [String] = Set(mounts.map(\.path)).sorted()
     // Eddy's results must not decide what a later run sees.
     var seen: Set<String> = Set(
       pending + project.versions.flatMap(\.hiddenPaths) + ["/proc", "/sys", "/dev"])
-    var (found, pythonSize): ([Int], Int) = ([], 0)
+    var (count, found): (Int, [Int]) = (0, [])
+    var sources: [(path: String, stamp: ProjectTimes.Stamp, size: Int)] = []
     var libraries: [String] = project.imagesByRoot.keys.flatMap(Self.standardLibraries)
-    while found.count < ProjectTimes.mostFiles, let path = pending.popLast() {
+    while count < ProjectTimes.mostFiles, let path = pending.popLast() {
+      count += 1
       guard let status = FileStatus(path) else { continue }
       let name: String = String(path.pathNames.last ?? "")
-      // Installed Python packages keep their times, so that their bytecode stays valid.
-      if status.isDirectory, Self.isLibrary(name, in: path.parentPath) {
+      if !status.isDirectory {
+        found.append(status.modificationTime)
+        guard name.hasSuffix(".py") else { continue }
+        sources.append(
+          (path, ProjectTimes.Stamp(time: status.modificationTime, size: status.size), status.size))
+      } else if Self.isLibrary(name, in: path.parentPath) {
         libraries += [path, path + "/site-packages"]
-        continue
+      } else if ![".git", "node_modules", "__pycache__"].contains(name) {
+        let entries: [String] = ((try? FileSystem.entries(of: path)) ?? []).sorted()
+        pending += entries.map { Paths.join(path, $0) }.filter { seen.insert($0).inserted }
       }
-      found.append(status.modificationTime)
-      if name.hasSuffix(".py") { pythonSize += status.size }
-      guard status.isDirectory, ![".git", "node_modules", "__pycache__"].contains(name) else { continue }
-      let entries: [String] = ((try? FileSystem.entries(of: path)) ?? []).sorted()
-      pending += entries.map { Paths.join(path, $0) }.filter { seen.insert($0).inserted }
     }
-    if pending.isEmpty { times = ProjectTimes(found, scanTime: scanTime) }
-    hasMuchPython = pythonSize >= Self.muchPython || libraries.contains(where: Self.lacksBytecode)
+    let forbids: [Bool] = project.versions.map(Self.forbidsBytecode)
+    let isLarge: Bool = sources.map(\.size).reduce(0, +) >= Self.muchPython
+    hasMuchPython = forbids.contains(false) && (isLarge || libraries.contains(where: Self.lacksBytecode))
+    // Bytecode that no run can write again is worth more than a file's place in the past.
+    let fixed: [String] = mounts.filter(\.isReadOnly).map(\.path)
+    sources.removeAll { (source) -> Bool in
+      isLarge && (forbids.contains(true) || fixed.contains { source.path.path(below: $0) != nil })
+        && FileStatus(source.path.parentPath + "/__pycache__") != nil
+    }
+    if pending.isEmpty { times = ProjectTimes(found, movedSources: Set(sources.map(\.stamp))) }
+  }
+
+  private static func forbidsBytecode(_ service: ServiceDefinition) -> Bool {
+    let prefix: String = "PYTHONDONTWRITEBYTECODE="
+    return service.program.environment.contains { $0.hasPrefix(prefix) && $0 != prefix }
   }
 
   private static func isLibrary(_ name: String, in parent: String) -> Bool {

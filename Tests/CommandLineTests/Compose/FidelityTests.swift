@@ -1,6 +1,7 @@
 import Expectations
 import Foundation
 import Skipping
+import TestPaths
 import TestThreads
 import Testing
 
@@ -80,14 +81,35 @@ import Testing
 
   @Test func theFilesOfACheckoutKeepTheirOrderAndLieInThePast() throws {
     try folder.writeScript(
-      "check", "touch new; [ built -ot source -a source -ot new ] && stat -c 'at %y' source")
+      "project/check",
+      """
+      touch new
+      [ ../header -ot built -a built -ot first -a first -ot second -a second -ot node_modules/lock ] || exit
+      [ node_modules/lock -ot new -a $(stat -c %Y built) -lt $(stat -c %Y first) ] && stat -c 'at %y' second
+      """)
     let times: [String] = try ["2026-06-01", "2026-09-01"].map { (day: String) -> String in
-      try folder.shell("touch -d '\(day) 00:00:01' built; touch -d '\(day) 00:00:01.01' source")
-      let (code, text) = try folder.eddy("simulate --run ./check --seed 1")
+      let (code, text) = try folder.shell(
+        """
+        cd project; mkdir -p node_modules
+        at() { touch -d "\(day) 00:00:$1" "$2"; }
+        at 01 ../header; at 05 built; at 06 first; at 06.01 second; at 09 node_modules/lock
+        eddy simulate --run ./check --seed 1
+        """)
       expectEqual(code, 0, "\(text)")
       return String(try require(text.firstMatch(of: /at 20.*/), "\(text)").0)
     }
     expectEqual(times[0], times[1])
+  }
+
+  @Test func aClockStartsAnewAfterALatePowerLoss() throws {
+    let node: String = TestPath.root.path + "/Tests/CommandLineTests/Nodes/saving.py"
+    try folder.shell(
+      "sed 's/^import sys/import sys, time; time.time(); time.sleep(0.01)/' '\(node)' > node.py; chmod +x node.py"
+    )
+    let (code, text) = try folder.eddy(
+      "simulate -w g-set --bin ./node.py --node-count 1 --time-limit 3 --uptime 90 --fault 'power-loss n0 1..2' -- {dir}"
+    )
+    expectEqual(code, 0, "\(text)")
   }
 
   @Test func aDirectoryOfTheProjectCanBeRenamedOrIsNamed() throws {
@@ -102,14 +124,14 @@ import Testing
   @Test(arguments: [
     ("assert os.cpu_count() > 1", "asked for the number of CPUs"),
     ("assert time.process_time() > 1", "its CPU time"),
-    ("import _signal; _signal.setitimer(0, 0.01); assert False", "a timer that never expired"),
+    ("import _signal; _signal.setitimer(0, 0.01); assert False", "a timer that had not expired"),
     ("assert time.time() > 1_780_000_000", "(--date)"),
   ])
   func aFailureWithoutFaultsNamesTheLimitThatItMet(code: String, limit: String) throws {
     let (exit, text) = try python(code)
     expectEqual(exit, 1, "\(text)")
     expectContains(text, "The simulation may be the cause.")
-    expectContains(text, "natively: /usr/bin/python3 -S check.py\n")
+    expectContains(text, "natively, run: /usr/bin/python3 -S check.py\n")
     expectContains(text, limit)
     expectAtMost(text.ranges(of: "A program ").count, 1)
   }

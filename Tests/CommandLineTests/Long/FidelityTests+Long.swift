@@ -36,10 +36,13 @@ extension FidelityTests {
       let (code, text) = try project.eddy(command)
       expectEqual(code, 1, "\(text)")
       for part in [
-        "seed 0: ", "test_date", "may be the cause", "docker compose up -d --wait && /usr/bin/", "Tried ",
+        "seed 0: ", "test_date", "may be the cause", "start the services, and then run: /usr/bin/", "Tried ",
       ] {
         expectContains(text, part)
       }
+      expectContains(text, "--known-failure 'command python3 in host: ")
+      try expectContains(project.eddy("\(command) --jobs 1 --until-failure").text, "\n1 seed, 1 failing")
+      try expectEqual(project.eddy("\(command) --seed 1").code, 2)
       let (knownCode, known) = try project.eddy(
         "\(command) --known-failure 'command python3 in host: test_date'")
       expectEqual(knownCode, 0, "\(known)")

@@ -50,8 +50,12 @@ extension SuiteRunner: SeedSource {
         list.map { numbers($0.seeds) }, mayStopEarly: mayStop, test.planner.plan(seed: 0), settings)
     }
     guard !seeds.isEmpty else { throw FileProblem("--seeds selects no fault: \(baseline.seedsInWords)") }
-    // The baseline reports its own failures. It comes last, so that it does not end a sweep with --until-failure.
-    if !baseline.failingTests.isEmpty, list != nil || flags.project.suiteFaults.isEmpty { seeds.append(0) }
+    if !baseline.failingTests.isEmpty {
+      // The baseline reports its own failures. Only the replay of a named fault comes before it.
+      let isReplay: Bool = !flags.project.suiteFaults.isEmpty && flags.simulation.budget == nil
+      seeds.insert(0, at: isReplay ? seeds.count : 0)
+      hasBaselineInSweep = true
+    }
     let all: [UInt64] = seeds.map { UInt64($0) }
     return (SeedRanges(all.map { $0...$0 }), all)
   }

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -66,6 +67,12 @@ static bool lists_cpus(int32_t descriptor, const struct stat *file) {
   return strcmp(path, "/sys/devices/system/cpu/") == 0;
 }
 
+/// Whether it is the master of a pseudoterminal, and gives bytes instead of packets.
+static bool is_plain_master(int32_t descriptor) {
+  int has_packets = 0;
+  return ioctl(descriptor, TIOCGPKT, &has_packets) == 0 && !has_packets;
+}
+
 int32_t eddy_descriptor_inspect(int32_t descriptor, bool is_write, eddy_open_file *file) {
   struct stat status;
   if (fstat(descriptor, &status) < 0) return -errno;
@@ -77,7 +84,8 @@ int32_t eddy_descriptor_inspect(int32_t descriptor, bool is_write, eddy_open_fil
   };
   file->is_nonblocking = file->kind != EDDY_KIND_FILE && eddy_descriptor_is_nonblocking(descriptor) == 1;
   if (S_ISFIFO(status.st_mode)) file->channel = EDDY_CHANNEL_PIPE;
-  if (is_write && S_ISCHR(status.st_mode) && file->kind == EDDY_KIND_STREAM && isatty(descriptor)) {
+  if (S_ISCHR(status.st_mode) && file->kind == EDDY_KIND_STREAM && isatty(descriptor) &&
+      (is_write || is_plain_master(descriptor))) {
     file->channel = EDDY_CHANNEL_TERMINAL;
   }
   if (!is_socket || file->is_nonblocking) return 0;

@@ -352,7 +352,7 @@ typedef enum : int32_t {
   EDDY_KIND_PROCFS,
 } eddy_descriptor_kind;
 
-/// A pipe, a terminal that is written to, or the type of a socket that waits.
+/// A pipe, a terminal (for a read, only a master), or the type of a socket that waits.
 typedef enum : int32_t {
   EDDY_CHANNEL_OTHER,
   EDDY_CHANNEL_PIPE,

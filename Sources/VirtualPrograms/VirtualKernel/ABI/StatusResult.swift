@@ -42,6 +42,15 @@ package struct StatusResult {
     }
   }
 
+  /// The descriptor and the address of the path by which such a call names its file. The path may be empty.
+  package static func file(in call: Syscall) -> (fd: Int32, path: UInt64?) {
+    switch call.number {
+    case .fstat: (call.fd, nil)
+    case .newfstatat, .statx: (call.fd, call.arguments[1])
+    default: (-1, call.arguments[0])
+    }
+  }
+
   package init?(_ call: Syscall, _ host: any HostKernel, _ process: VirtualProcess) {
     isStatx = call.number == .statx
     guard let address = Self.address(in: call),
@@ -85,6 +94,9 @@ package struct StatusResult {
 
   /// Whether the file is a device, a FIFO or a socket.
   package var isSpecial: Bool { type != S_IFREG && type != S_IFDIR && type != S_IFLNK }
+
+  package var isDirectory: Bool { type == S_IFDIR }
+  package var size: Int { self[layout.size, as: Int.self] }
 
   package var modificationTime: Int {
     let time = self[layout.modification, as: TimeValue.self]

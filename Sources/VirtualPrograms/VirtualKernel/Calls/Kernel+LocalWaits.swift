@@ -104,7 +104,7 @@ extension Kernel {
   }
 
   /// Attempts to transfer the bytes that a call has not transferred yet.
-  private func attemptRemainder(of call: Syscall, _ thread: VirtualThread, timeout: Int?, limit: Int? = nil)
+  func attemptRemainder(of call: Syscall, _ thread: VirtualThread, timeout: Int?, limit: Int? = nil)
     -> Decision
   {
     var skipped = thread.transferredCount
@@ -125,6 +125,7 @@ extension Kernel {
       let count = UInt64(min(buffer.count - skipped, limit ?? .max))
       switch call.number {
       case .write, .writev: return .tryNonBlocking(call.onSameFD(.write, address, count))
+      case .read, .readv: return .tryNonBlocking(call.onSameFD(.read, address, count))
       case .sendto, .sendmsg:
         return .tryNonBlocking(call.onSameFD(.sendto, address, count, call.io.flags | MSG_NOSIGNAL))
       default: return .tryNonBlocking(call.onSameFD(.recvfrom, address, count, call.io.flags))

@@ -17,8 +17,19 @@ extension Kernel {
     // Linux fails pread(2) on a stream with ESPIPE.
     case _ where call.isPositionalRead: return .passThrough
     case .timerfd: return readTimerfd(call, thread.process) ?? readStream(call.fd, file, call, thread)
+    case .stream where file.channel == .terminal: return readTerminal(file, call, thread)
     case .stream: return readStream(call.fd, file, call, thread)
     }
+  }
+
+  /// Linux passes a terminal's output on in the background, and finishes that when a poll finds nothing. So a read that goes
+  /// on until then gets the same bytes in each run.
+  private func readTerminal(_ file: OpenFile, _ call: Syscall, _ thread: VirtualThread) -> Decision {
+    guard thread.transferredCount > 0 else {
+      return waitForInput(call.fd, file, call, thread) ?? attemptRemainder(of: call, thread, timeout: nil)
+    }
+    return isReady(call.fd, for: POLLIN, thread)
+      ? attemptRemainder(of: call, thread, timeout: nil) : .emulate(thread.transferredCount)
   }
 
   /// accept(2), recv(2) and their variants.

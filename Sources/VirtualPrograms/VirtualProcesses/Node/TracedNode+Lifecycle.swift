@@ -16,7 +16,9 @@ extension TracedNode {
   /// Sets the monotonic clocks while no process runs. The wall clock stays as it is.
   func setUptime(_ uptime: Duration) {
     let wallTime: Int = kernel.wallTime
-    kernel.clock.monotonic.set(to: uptime, at: now)
+    var monotonic: SkewedClock = kernel.clock.monotonic
+    monotonic.set(to: uptime, at: now)
+    kernel.setMonotonicClock(monotonic)
     kernel.clock.wall += wallTime - kernel.wallTime
   }
 

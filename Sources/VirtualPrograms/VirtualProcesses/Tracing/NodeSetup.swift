@@ -35,7 +35,8 @@ struct NodeSetup {
   var delays: (seed: UInt64, keptSites: Set<UInt64>?)?
   /// The wall clocks at the start, in seconds since 1970; nil for the usual date.
   var date: Int?
-  var projectTimes = ProjectTimes()
+  /// Nil if unchanged files keep their times.
+  var projectTimes: ProjectTimes?
   var limits = ResourceLimits()
   /// Whether printed lines are reported with the last calls of their thread.
   var recordsCalls = false

@@ -47,6 +47,8 @@ struct FaultTrigger: Hashable, Sendable {
 
   var site: CallSite? { if case .systemCall(let site) = event { site } else { nil } }
 
+  init(afterFirstRestart delay: Duration) { (event, ordinals, self.delay) = (.restart, 1...1, delay...delay) }
+
   /// Counts the calls of one node at a site.
   init(_ site: CallSite, number: Int, in node: String) {
     (event, self.node, ordinals) = (.systemCall(site), node, number...number)

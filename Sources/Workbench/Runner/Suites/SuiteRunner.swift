@@ -19,6 +19,10 @@ package final class SuiteRunner {
   /// The signs of a bug that leave the baseline unknown. A sweep lacks that run, so its seeds carry them.
   private var baselineGaps: [Evidence.Item] = []
 
+  /// Says which tests fail in the baseline and are not known; nil if there are none.
+  private var newFailures: String?
+  package var hasBaselineInSweep: Bool = false
+
   /// Nil if the runner's target has no suite.
   package init?(_ runner: Runner) {
     guard let test = runner.target.project?.test, test.composition.suite != nil else { return nil }
@@ -83,6 +87,12 @@ package final class SuiteRunner {
       )
     }
     baseline = found
+    if let failure = outcome.verdict(known: test.composition.knownFailures).newFailures.first {
+      let text: String =
+        "a test fails without faults (seed 0). Fix it, or add --known-failure \(failure.title.shellQuoted)."
+      newFailures = text
+      outcome.warn([.warning(.missingEvidence, text, about: "suite", "new-failures")])
+    }
     baselineGaps = outcome.results.evidence.items.filter { $0.need == .everyRun && $0.leavesRunUnknown }
     outcome.notes.append(
       .note(.suiteFault, "seed 0 has no fault. Seeds 1..\(found.faults.count) have one each."))
@@ -161,6 +171,9 @@ package final class SuiteRunner {
     outcome.interruption = interruption
     guard interruption == nil else { return outcome }
     if let exitCode { outcome.add(exitCode) }
+    if let newFailures, !hasBaselineInSweep {
+      outcome.add(Evidence.Item(option: "suite", count: 0, need: .everyRun, ifNever: newFailures))
+    }
     for gap in baselineGaps { outcome.add(gap) }
     outcome.take(verdicts, on: fault)
     return outcome

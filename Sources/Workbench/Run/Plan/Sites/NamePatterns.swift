@@ -32,6 +32,9 @@ struct NamePatterns {
     var patterns: [String: String] = [:]
     // Any order: each name has its own entry.
     for name in names { patterns[name] = masked(withoutTemporaryPart(name)) }
+    // A store may spread its files over directories that are named after the start of a hash.
+    let shards: [String] = names.filter { (2...4).contains($0.count) && $0.allSatisfy(\.isHexDigit) }
+    for name in shards where shards.count >= familySize { patterns[name] = "*" }
     // Temporary files have names of one length, with the same first or last characters.
     for end in [{ (name: [UInt8]) in name.prefix(3) }, { $0.suffix(4) }] {
       let families: [[[UInt8]]: [String]] = Dictionary(grouping: names) { (name: String) -> [[UInt8]] in

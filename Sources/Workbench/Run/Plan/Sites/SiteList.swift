@@ -38,9 +38,11 @@ struct SiteList {
     }
     let chosen: [Int] = keys.indices.filter { census.visits[$0].isOpen && isIncluded(census.visits[$0]) }
     sites = Dictionary(grouping: chosen) { keys[$0] }.map { Site(key: $0, visits: $1) }
-      .sorted { ($0.visits.count, $0.visits[0]) < ($1.visits.count, $1.visits[0]) }
+      .sorted { ($0.key.rank, $0.visits.count, $0.visits[0]) < ($1.key.rank, $1.visits.count, $1.visits[0]) }
     ambiguous = Set(Dictionary(grouping: Set(keys), by: \.withoutPredecessor).filter { $1.count > 1 }.keys)
-    for (index, visit) in census.visits.enumerated().reversed() where visit.disk.contains(.touches) {
+    // Other calls may fail, as the removal of a file that is not there.
+    for (index, visit) in census.visits.enumerated().reversed()
+    where visit.disk.contains(.touches) && [.open, .write].contains(patterns[visit.site].call.kind) {
       firstDiskUse[visit.node] = index
     }
     let end: Instant = census.visits.last { !$0.isInSetup }?.time ?? .zero
@@ -78,6 +80,12 @@ struct SiteList {
 }
 
 extension SiteList.Key {
+  /// A thread's first call and a series of removals are rare, but seldom dangerous, so they come last.
+  fileprivate var rank: Int {
+    guard case .call(let previous) = pattern.previous else { return pattern.call.kind == .rename ? 0 : 1 }
+    return previous.kind == .unlink && pattern.call.kind == .unlink ? 1 : 0
+  }
+
   fileprivate var withoutPredecessor: Self {
     Self(replicas: replicas, pattern: CallSite(pattern.call), isInSetup: isInSetup)
   }

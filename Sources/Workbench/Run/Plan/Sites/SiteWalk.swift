@@ -27,6 +27,7 @@ package struct SiteWalk {
   }
 
   private static let downtime: Duration = .milliseconds(10)
+  private static let recoveryTime: Duration = .milliseconds(100)
   private static let fullTime: Duration = .seconds(1)
   /// The seeds that are left when all sites are done take their random plans from here on.
   private static let spareSeeds: UInt64 = 1 << 32
@@ -57,6 +58,9 @@ package struct SiteWalk {
     let ofFiles: [SiteList.Site] = ofTest.filter(\.key.pattern.call.kind.isOfFile)
     // Random faults find little in a single store: it has no peers, and a crash at a random time hits no call.
     if !ofFiles.isEmpty, Set(ofTest.flatMap(\.visits).map(all.node)).count == 1 { period = 4 }
+    for node in nodes where rules.crashes[node] == [.kill, .powerLoss] {
+      addLossAfterRecovery(of: node, at: ofFiles, of: all)
+    }
     for site in ofTest { add(site, of: all, in: .test) }
     for site in all.sites where hasFirstStart && site.key.isInSetup && site.key.pattern.call.kind.isOfFile {
       add(site, of: all, in: .firstStart)
@@ -79,6 +83,32 @@ package struct SiteWalk {
       }
     }
     if plans.isEmpty { return nil }
+  }
+
+  /// A recovery often rewrites files, and is done before they are durable. The first call of a node's busiest site interrupts
+  /// more of what the node has only begun than a late one.
+  private mutating func addLossAfterRecovery(of node: String, at sites: [SiteList.Site], of list: SiteList) {
+    func visits(of site: SiteList.Site) -> [Int] { site.visits.filter { list.node(of: $0) == node } }
+    guard let site = sites.max(by: { visits(of: $0).count < visits(of: $1).count }),
+      let visit = visits(of: site).first,
+      list.hasUsedDisk(by: visit)
+    else { return }
+    var plan: SimulationPlan = rules.base
+    plan.options.script = [
+      ScriptedFault(.kill, at: list.trigger(at: visit, of: site), for: Self.downtime),
+      ScriptedFault(.powerLoss, at: FaultTrigger(afterFirstRestart: Self.recoveryTime), for: Self.downtime),
+    ]
+    // The test may end first.
+    if rules.mayEndEarly { plan.options.optionalFaults.append(.script) }
+    plan.options.timeLimit = max(
+      plan.options.timeLimit,
+      .seconds(Int((list.census.visits[visit].time - .zero).milliseconds / 1000 + 1.3)))
+    plan.conditions.disks?.faultNames += rules.diskFaults.filter { $0 == "strict" }
+    trials.append(
+      SiteTrial(
+        seed: seed(ofPlan: plans.count), site: "the end of a recovery in \(node)",
+        fault: Fault.powerLoss.rawValue, isInFirstStart: false))
+    plans.append(plan)
   }
 
   private mutating func add(

@@ -46,6 +46,8 @@ extension Swarm {
     try change(&plan) {
       let pairs: Int = 2 * $0.options.nodes.count
       $0.options.concurrency = (23 + pairs) / pairs * pairs
+      // Otherwise only the first of many registers has readers.
+      if $0.options.workload == LinKVWorkload.name { $0.options.keyCount = 2 }
       $0.options.timeLimit = .seconds(Int(min(60, max(5, 100 / $0.options.rate))))
     }
   }
