@@ -96,7 +96,7 @@ extension Kernel {
 // nothing, each further poll takes `spinPause`.
 extension Kernel {
   static let spinLimit = 50
-  private static let spinPause = Duration.milliseconds(1)
+  static let spinPause = Duration.milliseconds(1)
 
   /// Returns the result of a poll that found nothing.
   func spin(_ call: Syscall, _ thread: VirtualThread, returning result: Int) -> Decision {

@@ -44,8 +44,10 @@ package final class VirtualProcess {
   var startTime = 0
   /// When the process was last found reading the clock in a loop, or when the resulting sleep ends.
   var clockLoopTime: Instant?
-  /// The fictitious CPU time in nanoseconds, which grows with each query.
+  /// The fictitious CPU time in nanoseconds.
   var cpuTime = 0
+  /// By their signals.
+  var cpuTimers: [Int32: CPUTimer] = [:]
   var hasWaitedForChild: Bool = false
   /// The simulated files of `/proc` that it has begun to read, by descriptor.
   var procFiles: [Int32: (path: String, bytes: [UInt8])] = [:]

@@ -33,6 +33,27 @@ import Testing
     late = max(time.time() for _ in range(20))
     assert float(os.popen("date +%s.%N").read()) > late
     """,
+    """
+    import _socket
+    lite = _socket.socket(_socket.AF_INET, _socket.SOCK_DGRAM, _socket.IPPROTO_UDPLITE)
+    lite.bind(("127.0.0.1", 0))
+    lite.sendto(b"x", lite.getsockname())
+    assert lite.recv(1) == b"x"
+    """,
+    "try: os.sched_setaffinity(0, [])\nexcept OSError: pass\nelse: assert False",
+    """
+    import _signal
+    _signal.signal(_signal.SIGPROF, lambda *_: os._exit(0))
+    _signal.setitimer(_signal.ITIMER_PROF, 0.002)
+    end = time.monotonic() + 0.004
+    while time.monotonic() < end: pass
+    assert False
+    """,
+    """
+    start = time.monotonic()
+    while time.process_time() < 0.02: pass
+    assert time.monotonic() - start > 0.01
+    """,
     "assert os.stat(__file__).st_mtime < time.time()",
     """
     first = os.times().user

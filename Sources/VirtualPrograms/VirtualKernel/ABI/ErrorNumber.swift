@@ -4,6 +4,7 @@
 package enum ErrorNumber: Int, Error {
   case EPERM = 1
   case ENOENT = 2
+  case ESRCH = 3
   case EINTR = 4
   case EIO = 5
   case EAGAIN = 11

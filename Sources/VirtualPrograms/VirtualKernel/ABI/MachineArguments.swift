@@ -3,7 +3,7 @@ enum MachineArguments {
   case getrandom(buffer: UInt64, length: UInt64)
   case sysinfo(UInt64)
   case getAffinity(size: UInt64, mask: UInt64)
-  case setAffinity
+  case setAffinity(size: UInt64, mask: UInt64)
   case getcpu(cpu: UInt64, node: UInt64)
   case times(UInt64)
   case getrusage(UInt64)
@@ -15,7 +15,7 @@ enum MachineArguments {
     case .getrandom: self = .getrandom(buffer: all[0], length: all[1])
     case .sysinfo: self = .sysinfo(all[0])
     case .sched_getaffinity: self = .getAffinity(size: all[1], mask: all[2])
-    case .sched_setaffinity: self = .setAffinity
+    case .sched_setaffinity: self = .setAffinity(size: all[1], mask: all[2])
     case .getcpu: self = .getcpu(cpu: all[0], node: all[1])
     case .times: self = .times(all[0])
     case .getrusage: self = .getrusage(all[1])

@@ -30,6 +30,8 @@ let SIGTSTP: Int32 = 20
 let SIGTTIN: Int32 = 21
 let SIGTTOU: Int32 = 22
 let SIGURG: Int32 = 23
+let SIGVTALRM: Int32 = 26
+let SIGPROF: Int32 = 27
 let SIGWINCH: Int32 = 28
 let SIGIO: Int32 = 29
 

@@ -24,6 +24,7 @@ let SOL_SOCKET: Int32 = 1
 let IPPROTO_IP: Int32 = 0
 let IPPROTO_TCP: Int32 = 6
 let IPPROTO_UDP: Int32 = 17
+let IPPROTO_UDPLITE: Int32 = 136
 let IPPROTO_IPV6: Int32 = 41
 
 // shutdown(2)

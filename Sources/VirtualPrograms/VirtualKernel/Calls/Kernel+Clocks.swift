@@ -170,13 +170,19 @@ extension Kernel {
       if arguments.result != 0 { host.store(TimeValue(nanoseconds: 1), at: arguments.result, of: process) }
       return .emulate(0)
     }
-    if id == .cpuTime { return store(queryCPUTime(of: process), for: call, process) }
+    if id == .cpuTime {
+      // A loop that reads only this clock must let other threads run too.
+      let step: Int = thread.spinCount < Self.spinLimit ? 1_000 : Self.spinPause.nanoseconds
+      let decision: Decision = store(queryCPUTime(of: process, step: step), for: call, process)
+      return decision == .emulate(0) ? spin(call, thread, returning: 0) : decision
+    }
     let reading = monotonicTime(of: process)
     let lead = reading - nodeTime
     // A thread that has slept gets its reading, even if another thread has used up the lead again.
     if lead >= ClockPage.maximumLead, !thread.isExpired {
       let end = max(now, deadline(at: reading, isWallClock: false))
       process.clockLoopTime = end
+      spendCPUTime(ClockPage.maximumLead, in: process)
       return block(call, thread, on: .sleep, until: end, hasSlack: false)
     }
     if lead >= ClockPage.loopThreshold, !isInClockLoop(process) {

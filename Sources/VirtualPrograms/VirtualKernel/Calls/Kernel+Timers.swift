@@ -107,24 +107,34 @@ extension Kernel {
     return .emulate(seconds)
   }
 
-  /// setitimer(2) and getitimer(2). `ITIMER_VIRTUAL` and `ITIMER_PROF` never expire, because no CPU time passes.
+  /// setitimer(2) and getitimer(2).
   func intervalTimer(_ call: Syscall, _ process: VirtualProcess) -> Decision {
     let arguments = TimerArguments(call)
     guard (ITIMER_REAL...ITIMER_PROF).contains(arguments.timer) else { return .fail(.EINVAL) }
+    let signal: Int32? =
+      arguments.timer == ITIMER_REAL ? nil : arguments.timer == ITIMER_PROF ? SIGPROF : SIGVTALRM
     if arguments.oldValue != 0 {
-      let timer = arguments.timer == ITIMER_REAL ? process.alarm : IntervalTimer()
+      let timer: CPUTimer? = signal.flatMap { process.cpuTimers[$0] }
+      let (interval, value): (Int, Int) =
+        signal == nil
+        ? (process.alarm.interval.nanoseconds, remaining(process.alarm))
+        : (timer?.interval ?? 0, timer.map { $0.deadline - process.cpuTime } ?? 0)
       let old = IntervalTimerValue(
-        interval: TimeValue(timevalOf: timer.interval.nanoseconds),
-        value: TimeValue(timevalOf: remaining(timer)))
+        interval: TimeValue(timevalOf: interval), value: TimeValue(timevalOf: value))
       guard host.store(old, at: arguments.oldValue, of: process) else { return .fail(.EFAULT) }
     }
-    if call.number == .setitimer, arguments.timer != ITIMER_REAL { meet(.cpuTime) }
-    guard call.number == .setitimer, arguments.timer == ITIMER_REAL else { return .emulate(0) }
+    guard call.number == .setitimer else { return .emulate(0) }
     guard let new = host.load(IntervalTimerValue.self, at: arguments.newValue, of: process) else {
       return .fail(.EFAULT)
     }
     guard let value = new.value.timevalNanoseconds, let interval = new.interval.timevalNanoseconds else {
       return .fail(.EINVAL)
+    }
+    if let signal {
+      if value > 0 { meet(.cpuTime) }
+      process.cpuTimers[signal] =
+        value == 0 ? nil : CPUTimer(deadline: process.cpuTime + value, interval: interval)
+      return .emulate(0)
     }
     arm(
       &process.alarm, .alarm(process), at: value == 0 ? nil : deadline(in: value, process),

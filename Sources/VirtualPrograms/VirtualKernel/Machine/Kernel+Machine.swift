@@ -56,6 +56,7 @@ extension Kernel {
         freeRAM: UInt64(totalMemory / 2),
         processCount: 100)
       return host.returning(information, at: address, of: process)
+    case .getAffinity where call.int(0) < 0, .setAffinity where call.int(0) < 0: return .fail(.ESRCH)
     case .getAffinity(let size, let mask):
       if delaysThreads, size == GoRuntime.affinitySize {
         process.cpuCount = GoRuntime.cpusWithDelays
@@ -69,7 +70,10 @@ extension Kernel {
       guard size >= MemoryLayout<UInt64>.size else { return .fail(.EINVAL) }
       return host.store(cpus, at: mask, of: process)
         ? .emulate(MemoryLayout<UInt64>.size) : .fail(.EFAULT)
-    case .setAffinity: return .emulate(0)
+    case .setAffinity(let size, let mask):
+      // A program may be configured for a larger machine, so any CPU of a plausible one will do.
+      guard let cpus = host.bytes(Int(min(size, 8)), at: mask, of: process) else { return .fail(.EFAULT) }
+      return cpus.contains { $0 != 0 } ? .emulate(0) : .fail(.EINVAL)
     case .getcpu(let cpu, let node):
       for address in [cpu, node] where address != 0 { host.store(UInt32(0), at: address, of: process) }
       return .emulate(0)
@@ -84,13 +88,5 @@ extension Kernel {
       return host.returning(ResourceUsage(cpuTime: queryCPUTime(of: process)), at: address, of: process)
     case nil: return .passThrough
     }
-  }
-
-  /// The CPU time in nanoseconds. Each query adds its own unit, so that no duration is zero, and a loop which waits for CPU
-  /// time ends.
-  func queryCPUTime(of process: VirtualProcess, step: Int = 1_000) -> Int {
-    meet(.cpuTime)
-    process.cpuTime += step
-    return process.cpuTime
   }
 }

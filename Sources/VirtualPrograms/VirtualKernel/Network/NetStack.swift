@@ -87,7 +87,8 @@ package final class NetStack {
     if arguments.domain == AF_VSOCK { return .fail(.EAFNOSUPPORT) }
     guard arguments.isTCPOrUDP else { return .passThrough }
     guard (0..<256).contains(arguments.protocol) else { return .fail(.EINVAL) }
-    let supported = [IPPROTO_IP, arguments.type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP]
+    let supported =
+      [IPPROTO_IP] + (arguments.type == SOCK_STREAM ? [IPPROTO_TCP] : [IPPROTO_UDP, IPPROTO_UDPLITE])
     return supported.contains(arguments.protocol) ? .rewrite(arguments.asUnixSocket) : .fail(.EPROTONOSUPPORT)
   }
 
@@ -114,6 +115,7 @@ package final class NetStack {
     if table.count >= table.pruningCount { table.prune(unix.openSockets(process)) }
     guard let arguments else { return accepted(id, fd, call, thread) }
     let socket = table.add(id, isStream: arguments.type == SOCK_STREAM, isV6: arguments.domain == AF_INET6)
+    socket.isLite = arguments.isTCPOrUDP && arguments.protocol == IPPROTO_UDPLITE
     if arguments.isRouteNetlink { socket.netlink = NetlinkAddress() }
     unix.setName(socket.number, of: fd, of: process)
   }

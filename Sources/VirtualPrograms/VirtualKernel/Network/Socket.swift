@@ -19,6 +19,8 @@ final class Socket {
   var local: SocketAddress?
   /// Nil for an internet socket.
   var netlink: NetlinkAddress?
+  /// No datagram is damaged, so UDP-Lite differs from UDP only in its number and its options.
+  var isLite: Bool = false
   var isBoundByProgram = false
   var remote: SocketAddress?
   var connection: TCPConnection?
@@ -50,7 +52,9 @@ final class Socket {
   }
 
   var domain: Int32 { netlink != nil ? AF_NETLINK : isV6 ? AF_INET6 : AF_INET }
-  var `protocol`: Int32 { netlink != nil ? NETLINK_ROUTE : isStream ? IPPROTO_TCP : IPPROTO_UDP }
+  var `protocol`: Int32 {
+    netlink != nil ? NETLINK_ROUTE : isStream ? IPPROTO_TCP : isLite ? IPPROTO_UDPLITE : IPPROTO_UDP
+  }
   /// The wildcard address of the socket's family.
   var anyHost: InternetAddress { isV6 ? .anyV6 : .any }
 
@@ -61,6 +65,7 @@ final class Socket {
 
   func hasOptions(at level: Int32) -> Bool {
     [SOL_SOCKET, IPPROTO_IP, self.protocol].contains(level) || level == IPPROTO_IPV6 && isV6
+      || level == IPPROTO_UDP && isLite
   }
 
   /// The value of an option of the type `int`.
