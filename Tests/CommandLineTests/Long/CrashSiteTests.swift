@@ -24,7 +24,7 @@ import Testing
     }
 
     @Test(arguments: [
-      ("-O2 -g", "config return", "SIGSEGV in load_config at crashes.c:30, called from main at crashes.c:"),
+      ("-O2 -g", "config return", "SIGSEGV in load_config at crashes.c:29, called from main at crashes.c:"),
       ("-O2", "config raise", "SIGSEGV in load_config at crashes+0x"),
       ("-O2", "config abort", "SIGSEGV in load_config"), ("-O2", "config exit", "SIGSEGV in load_config"),
       ("-O2", "thread exit", "SIGSEGV in load_config"), ("-O2", "libc", "SIGSEGV in copy_name"),
@@ -54,7 +54,7 @@ import Testing
 
     @Test(arguments: [
       "--bin ./crashes -w echo --node-count 1 -- config", "--run 'db: /app/crashes config'",
-      "--run 'db: sh -c \"/app/crashes config; exit $?\"'",
+      "--run 'db: /app/crashes config; exit $?'",
     ])
     func nodesAndTestCommandsHaveSitesToo(flags: String) throws {
       let text: String = try build(running: "sleep infinity").eddy("simulate --time-limit 3 \(flags)").text

@@ -18,8 +18,7 @@ void (*volatile nothing)(void);
 volatile int depth;
 
 static void report(int number) {
-  puts("Please send this report.");
-  fflush(stdout);
+  fputs("Please send this report.\n", stderr);
   if (strcmp(reaction, "exit") == 0) _exit(1);
   if (strcmp(reaction, "survive") == 0) siglongjmp(recovery, 1);
   signal(number, SIG_DFL);

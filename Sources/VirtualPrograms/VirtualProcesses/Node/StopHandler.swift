@@ -1,5 +1,5 @@
-import CEddyEventLoop
 import CEddyVirtualProcess
+import EddyEventLoop
 import EddyProcess
 import EddyRun
 import EddyTiming
@@ -341,9 +341,12 @@ extension StopHandler {
       return waitForStop(of: thread)
     }
     func runWithoutBlocking(_ file: Int32) -> Ptrace.Stop? {
-      _ = eddy_set_nonblocking(file, true)
-      defer { _ = eddy_set_nonblocking(file, false) }
-      return runCall()
+      guard var terminal = try? Descriptor(duplicating: file) else { return runCall() }
+      try? terminal.makeNonBlocking()
+      let stop: Ptrace.Stop? = runCall()
+      // This restores the mode.
+      _ = consume terminal
+      return stop
     }
     let onTerminal: Ptrace.Stop?? =
       isTerminal ? host.withDuplicate(of: call.fd, in: thread.process, runWithoutBlocking) : nil
