@@ -36,7 +36,8 @@ import Testing
     let flood = String(repeating: "x\n", count: 65_536 - shift / 2)
     try append(flood + assertion + "\n" + flood + flood, to: path)
     var lines: [String] = []
-    try LogTail(path: path).read(wantsAllLines: { false }) {
+    let never: () -> Bool = { false }
+    try LogTail(path: path).read(wantsAllLines: never) {
       if $0.count > 1 { lines.append(String(decoding: $0, as: UTF8.self)) }
     }
     expectEqual(lines, [assertion])

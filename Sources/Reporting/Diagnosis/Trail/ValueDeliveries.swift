@@ -37,9 +37,8 @@ final class ValueDeliveries {
         isOpaque = true
         continue
       }
-      places.visit(message, seeking: { sought.contains($0) ? $0 : nil }) {
-        occurrences[$0, default: []].append((index, $1))
-      }
+      let lookUp: (String) -> String? = { sought.contains($0) ? $0 : nil }
+      places.visit(message, seeking: lookUp) { occurrences[$0, default: []].append((index, $1)) }
     }
   }
 

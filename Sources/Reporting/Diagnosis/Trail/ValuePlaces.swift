@@ -63,7 +63,7 @@ package struct ValuePlaces {
   /// What a text means at each of its places in a message.
   package func meanings(of text: String, in message: MessageRecord) -> [Meaning] {
     var all: [Meaning] = []
-    visit(message, seeking: { $0 == text ? $0 : nil }) { all.append($1) }
+    visit(message, seeking: { $0 == text ? $0 : nil }, { all.append($1) })
     return all
   }
 

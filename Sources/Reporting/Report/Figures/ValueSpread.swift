@@ -159,7 +159,8 @@ struct ValueSpread {
       let known: ValuePlaces = places ?? ValuePlaces(recording)
       places = known
       var news: [Int] = []
-      known.visit(message, seeking: { indexOfValue[$0] }) { value, meaning in
+      let lookUp: (String) -> Int? = { indexOfValue[$0] }
+      known.visit(message, seeking: lookUp) { value, meaning in
         if sender == nil || meaning == .value, isNews(value) { news.append(value) }
       }
       for value in news { note(value, node, time) }

@@ -49,8 +49,8 @@ package struct SuiteFault: Sendable {
   }
 
   var isOutage: Bool { write == nil }
-  /// How it ends a connection; nil if it does something else.
-  var cut: ConnectionCut? { if case .cut(let cut) = kind { cut } else { nil } }
+  /// How it ends a connection; nil if it does something else. The optimizer of Swift 6.3.1 crashes if it inlines this.
+  @inline(never) var cut: ConnectionCut? { if case .cut(let cut) = kind { cut } else { nil } }
   /// Whether it cuts a reply of a few bytes, which in practice arrives whole or not at all.
   var isUnlikely: Bool { cut?.isPartial == true && write?.hasShortReply == true }
   var isRequest: Bool { write?.isRequest == true }
