@@ -60,9 +60,9 @@ import Testing
 
   func replay(_ flags: String) throws -> String? {
     try eddy(
-      ["simulate", "--store", store.path, "--time-limit", "1"]
+      ["simulate", "--verbose", "--store", store.path, "--time-limit", "1"]
         + flags.split(separator: " ").map(String.init)
-    ).text.firstMatch(of: /replay: (.*)/).map { String($0.1) }
+    ).text.firstMatch(of: /all flags: (.*)/).map { String($0.1) }
   }
 
   @Test func aRealRunNamesTheFlagThatKilledNodesNeed() throws {

@@ -152,7 +152,7 @@ import Testing
 /// `EDDY_TEST_GO_SDK` and `EDDY_TEST_CPP_SDK` to their checkouts.
 @Suite(.threaded, .needsNamespaces) struct RealSDKTests {
   func expectVerdicts(of project: ProjectFolder) throws {
-    let (code, text) = try project.eddy("simulate --seeds 1..2 --jobs 1 --time-limit 5")
+    let (code, text) = try project.eddy("simulate --seeds 1..2 --jobs 1 --time-limit 5 --verbose")
     expectEqual(code, 1, "\(text)")
     #expect(text.contains(/failed +always +0 +2 +balance/), "\(text)")
     let page = try project.text(of: "store/sweeps/latest").replacing(/<[^>]*>/, with: " ")

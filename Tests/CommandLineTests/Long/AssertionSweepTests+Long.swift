@@ -23,8 +23,12 @@ extension AssertionSweepTests {
       let lines = try runs[0].map { try JSONValue(parsing: String($0)) }
       let taker = try require(lines.first { $0["plan"] != nil })
       let giver = try require(lines.first { $0["seed"] == taker["plan"] })
-      let commands = [taker, giver].map { "\($0["command"] ?? "")".replacing(/--seed \d+/, with: "") }
-      expectEqual(commands[0], commands[1])
+      // The giver's own command has --search in place of its plan.
+      let own: String = try suite.run(
+        "\(search.replacing("--seeds 1..12", with: "--verbose")) --seed \(giver["seed"] ?? 0) 1000"
+      ).text
+      let plan = try require(own.firstMatch(of: /all flags: (.*) --seed \d+/), "\(own)")
+      expectPrefix(taker["command"]?.text ?? "", String(plan.1))
     }
 
     @Test(.needsNamespaces) func aSweepHasTheSameTableInPartsContinuedAndWithMoreJobs() throws {

@@ -51,7 +51,7 @@ extension DrawnTimingTests {
         "--store", store.path,
       ])
       expectEqual(result.code, 1, "\(result.text)")
-      expectContains(result.text, "Challenge 4 is not solved")
+      expectSuffix(result.text, "Invalid: challenge 4 is not solved.\n")
     }
 
     @Test func aRunWithDrawnLatenciesCanBeReplayed() throws {
@@ -63,9 +63,9 @@ extension DrawnTimingTests {
       for seed in 1...6 {
         let run = try eddy([
           "simulate", "-w", "broadcast", "--node-count", "3", "--time-limit", "1", "--draw-timing", "--seed",
-          "\(seed)", "--store", store.path,
+          "\(seed)", "--store", store.path, "--verbose",
         ])
-        let replay = try require(line("replay: eddy ", run.text))
+        let replay = try require(line("all flags: eddy ", run.text))
         expectLacks(replay, "draw-timing")
         latencies.formUnion(replay.matches(of: /--latency [0-9]+/).map { String($0.output) })
         let again = try eddy(replay.split(separator: " ").map(String.init) + ["--store", store.path])

@@ -34,7 +34,7 @@ import Testing
 
     @Test func aTrapOfABuiltInNodeIsRerun() throws {
       let (code, text) = try ProjectFolder(services: "").shell(
-        "rm compose.yaml; eddy simulate -w echo --time-limit 2 --rate 50 --fault 'pause n0 0.1..0.2' --planted-trap 60"
+        "rm compose.yaml; eddy simulate -w echo --time-limit 2 --rate 50 --fault 'pause n1 0.1..0.2' --planted-trap 60"
       )
       expectEqual(code, 255, "\(text)")
       expectContains(text, "Cause: The failure needs no fault.")

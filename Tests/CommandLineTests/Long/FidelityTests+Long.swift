@@ -41,7 +41,8 @@ extension FidelityTests {
         expectContains(text, part)
       }
       expectContains(text, "--known-failure 'command python3 in host: ")
-      try expectContains(project.eddy("\(command) --jobs 1 --until-failure").text, "\n1 seed, 1 failing")
+      try expectContains(
+        project.eddy("\(command) --jobs 1 --until-failure").text, " seeds, 1 failing (stopped")
       try expectEqual(project.eddy("\(command) --seed 1").code, 2)
       let (knownCode, known) = try project.eddy(
         "\(command) --known-failure 'command python3 in host: test_date'")

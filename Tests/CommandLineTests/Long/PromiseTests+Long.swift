@@ -22,7 +22,7 @@ extension PromiseTests {
         + "Use --consistency-models to check other models."
       expectTrue(suite.isSaidBeforeTheVerdict(note, standard), "\(standard)")
       expectContains(standard, "\nValid: ")
-      #expect(standard.contains(/replay: .*--consistency-models read-atomic/))
+      #expect(standard.contains(/all flags: .*--consistency-models read-atomic/))
       let strict = try suite.simulate("\(run) --consistency-models read-committed,strict-serializable")
       let warning =
         "note: The built-in nodes guarantee only read-atomic, but this run also checks strict-serializable."

@@ -53,7 +53,7 @@ extension ReplayCommandTests {
         MARK=first eddy replay $run; code=$?; diff -r ../before $run && exit $code
         """)
       expectEqual(code, 1, "\(text)")
-      expectSuffix(text, "The replay matches the stored run.\n")
+      expectContains(text, "The replay matches the stored run.\nInvalid: ")
       expectLacks(text, "differs:")
       expectLacks(text, "Rerunning")
       expectContains(text, "The failure disappears in a rerun without faults (")

@@ -15,7 +15,7 @@ extension SecondStartTests {
         c=eddy; (( $(od -An -N1 -tu1 /dev/urandom) % 2 )) || exit 0
         $c-ctl up -d spare; $c-ctl fault power-loss db; $c-ctl heal; sleep 1
         """)
-      let simulate = "\(tests.simulate) --swarm --time-limit 3"
+      let simulate = "\(tests.simulate) --swarm --skip-sites all --time-limit 3"
       try project.shell("\(simulate) --seeds 1..6 --jobs 1 --findings found")
       let found = try project.text(of: "found")
       var needy = 0

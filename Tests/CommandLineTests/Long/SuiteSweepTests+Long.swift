@@ -97,7 +97,7 @@ extension SuiteSweepTests {
       let check: String = "assert 'out' not in posix.listdir('/p') and "
       try project.write("p/app.py", SuiteSweepTests.program.replacing("assert ", with: check))
       let text: String = try project.eddy("\(suite.simulate) --seeds 2..3 --store p/out").text
-      for words in ["2 seeds, 1 failing\n", "FAILED  wrong-answer", "\nSeed 2:"] {
+      for words in ["2 seeds, 1 failing\n", "FAILED  wrong-answer", "\nseed 2: wrong-answer"] {
         expectContains(text, words)
       }
     }

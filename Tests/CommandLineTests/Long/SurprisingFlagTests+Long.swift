@@ -81,7 +81,8 @@ extension SurprisingFlagTests {
         try project.shell(
           "rm -f f; taskset -c \(last) eddy simulate --seeds 1..2 --jobs \(jobs) --findings f")
         let found = try project.text(of: "f").matches(of: /\| CPU=(\d+)/).map(\.1)
-        expectEqual(found, [last, last])
+        expectEqual(Set(found), [last])
+        expectGreater(found.count, 1)
       }
     }
   }

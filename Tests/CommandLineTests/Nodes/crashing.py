@@ -17,7 +17,8 @@ for line in sys.stdin:
     body = message["body"]
     if body.get("node_id") == "n1" and size is not None and (bug == "lock" or bug == "empty" and size == 0):
         sys.exit("cannot open the log")
-    print("a request", file=log, flush=True)
+    if "echo" in body:
+        print("a request", file=log, flush=True)
     if bug == "errors":
         os.fsync(log.fileno())
     reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}

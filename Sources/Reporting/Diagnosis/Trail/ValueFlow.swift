@@ -32,8 +32,9 @@ final class ValueFlow {
 
   private static let limit = (messages: 5_000, bytes: 1 << 20, returnedValues: 200_000)
 
+  /// - Parameter horizon: The time from which on nothing counts.
   /// - Complexity: O(operations). It reads only the first messages.
-  init(_ recording: Recording, isKeyed: Bool) {
+  init(_ recording: Recording, isKeyed: Bool, until horizon: Instant) {
     let history: History = recording.history
     var timed: [(time: Instant, node: String, event: Event)] = []
     var numbers: [String: Int] = [:]
@@ -45,6 +46,7 @@ final class ValueFlow {
 
     var (keys, values): (Set<String>, Set<String>) = ([], [])
     for entry in history.clientEntries where entry.kind == .invoke && entry.function != "poll" {
+      guard entry.time < horizon else { break }
       guard let node = entry.node else { continue }
       let items: [Accesses.Item] = isKeyed ? Accesses(entry.index, history).writes : []
       let plain: [String] = isKeyed ? [] : [entry.value?.plainText].compactMap(\.self)
@@ -54,7 +56,7 @@ final class ValueFlow {
     }
     let writtenCount: Int = numbers.count
 
-    let (samples, end): ([MessageRecord], Instant?) = Self.samples(of: recording)
+    let (samples, end): ([MessageRecord], Instant) = Self.samples(of: recording, until: horizon)
     layout = MessageLayout(samples: samples, values: values, keys: isKeyed ? keys : nil)
     for message in samples {
       var found: [Occurrence] = []
@@ -68,7 +70,7 @@ final class ValueFlow {
     // A read shows how values travel only if all messages before it are known.
     var rest: Int = recording.hasAllMessages ? Self.limit.returnedValues : 0
     for entry in history.clientEntries where entry.kind == .ok {
-      guard rest > 0, end.map({ entry.time < $0 }) ?? true else { break }
+      guard rest > 0, entry.time < end else { break }
       guard let node = entry.node, isKeyed || entry.function == "read" else { continue }
       let texts: [String] =
         isKeyed
@@ -85,15 +87,19 @@ final class ValueFlow {
   }
 
   /// The first messages between nodes, and when the next one was sent.
-  private static func samples(of recording: Recording) -> ([MessageRecord], end: Instant?) {
+  private static func samples(of recording: Recording, until horizon: Instant) -> (
+    [MessageRecord], end: Instant
+  ) {
     let nodes: Set<String> = Set(recording.nodes)
     var (samples, rest): ([MessageRecord], Int) = ([], limit.bytes)
     for message in recording.messages
     where nodes.contains(message.source) && nodes.contains(message.destination) {
-      guard samples.count < limit.messages, rest > 0 else { return (samples, message.sent) }
+      guard samples.count < limit.messages, rest > 0, message.sent < horizon else {
+        return (samples, min(message.sent, horizon))
+      }
       rest -= message.line.count
       samples.append(message)
     }
-    return (samples, nil)
+    return (samples, horizon)
   }
 }

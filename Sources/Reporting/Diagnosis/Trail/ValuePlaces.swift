@@ -1,5 +1,6 @@
 import EddyHistory
 package import EddyNetwork
+package import EddyTiming
 import EddyWire
 
 /// Learns from a run which places in the messages between nodes hold the values that clients write. Values are small
@@ -25,8 +26,10 @@ package struct ValuePlaces {
   private static let passLimit: Int = 8
 
   /// - Complexity: O(operations). It reads only the first messages.
-  package init(_ recording: Recording, isKeyed: Bool = false) {
-    let flow = ValueFlow(recording, isKeyed: isKeyed)
+  package init(
+    _ recording: Recording, isKeyed: Bool = false, until horizon: Instant = Instant(nanoseconds: .max)
+  ) {
+    let flow = ValueFlow(recording, isKeyed: isKeyed, until: horizon)
     let refuted: Set<Place> = Self.refutedPlaces(in: flow)
     let sources = Sources(flow, ignoring: refuted)
     let forwarding = Forwarding(flow, ignoring: refuted)
@@ -45,7 +48,7 @@ package struct ValuePlaces {
   }
 
   /// Whether any place is known to hold values.
-  var areKnown: Bool { meanings.values.contains(.value) }
+  package var areKnown: Bool { meanings.values.contains(.value) }
 
   static func text(of value: String, key: String?) -> String { key.map { "\($0) \(value)" } ?? value }
 

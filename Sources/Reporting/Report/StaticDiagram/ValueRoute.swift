@@ -7,6 +7,7 @@ import EddyTraffic
 struct ValueRoute {
   /// Earlier values meet a cluster that is still starting, and resemble the small numbers of its protocol.
   private static let preferredValue: Int = 100
+  private static let sampleSize: Int = 30
   private static let candidateLimit: Int = 8
   /// The number of bytes of messages that are searched for one value.
   private static let searchLimit: Int = 8 << 20
@@ -16,7 +17,7 @@ struct ValueRoute {
   /// Nil unless the messages show how one of a few values reached all nodes. A fault or an abort matters more.
   init?(_ spread: ValueSpread, _ trace: Trace) {
     guard trace.recording.abortReason == nil, trace.recording.history.faults.isEmpty else { return nil }
-    let (values, places) = (spread.values, spread.places ?? ValuePlaces(trace.recording))
+    let (values, places) = (spread.values, spread.places ?? Self.places(of: spread, trace.recording))
     guard !places.hasHiddenRoute else { return nil }
     let first: Int = min(Self.preferredValue, values.count / 2)
     for value in values[first...].prefix(Self.candidateLimit) where value.known != nil {
@@ -32,6 +33,13 @@ struct ValueRoute {
       return
     }
     return nil
+  }
+
+  /// Every valid run gets this figure, so the start of the run must do if it can.
+  private static func places(of spread: ValueSpread, _ recording: Recording) -> ValuePlaces {
+    guard spread.values.count > sampleSize else { return ValuePlaces(recording) }
+    let early = ValuePlaces(recording, until: recording.history[spread.values[sampleSize].add].time)
+    return early.areKnown ? early : ValuePlaces(recording)
   }
 
   /// For each node, the index of the first message that brought it the value. Nil if a node got none, or if a node sent

@@ -172,7 +172,9 @@ package final class SuiteRunner {
     guard interruption == nil else { return outcome }
     if let exitCode { outcome.add(exitCode) }
     if let newFailures, !hasBaselineInSweep {
-      outcome.add(Evidence.Item(option: "suite", count: 0, need: .everyRun, ifNever: newFailures))
+      outcome.add(
+        Evidence.Item(
+          option: "suite", value: "without faults", count: 0, need: .everyRun, ifNever: newFailures))
     }
     for gap in baselineGaps { outcome.add(gap) }
     outcome.take(verdicts, on: fault)

@@ -67,7 +67,8 @@ package struct SiteWalk {
     }
     let known: Set<SiteList.Key> = Set(ofTest.map(\.key))
     for replicas in ofFiles.map(\.key.replicas).uniqued() {
-      guard let busiest = ofFiles.last(where: { $0.key.replicas == replicas }),
+      let own: [SiteList.Site] = ofFiles.filter { $0.key.replicas == replicas }
+      guard let busiest = own.max(by: { ($0.visits.count, $0.visits[0]) < ($1.visits.count, $1.visits[0]) }),
         let visit = all.lateVisit(of: busiest),
         let kind = rules.crashes[all.node(of: visit)]?.first
       else { continue }
