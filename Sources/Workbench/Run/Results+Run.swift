@@ -33,6 +33,16 @@ extension Results {
     }
   }
 
+  /// `SilenceChecker` requires two requests without a reply, but a single client may have had no time for the second.
+  package func requiringLastReply(_ options: TestOptions) -> Results {
+    guard options.concurrency == 1, let silence, silence.validity == .valid else { return self }
+    var results: Results = self
+    let gap: String? = silence.details["explanation"]?.text
+    results.evidence.add(
+      Evidence.Item(.service, "last reply", count: 0, need: .everyRun, gap: gap, cause: "silent"))
+    return results
+  }
+
   /// The broken invariant of Raft. Unlike the requirements of `--raft`, it counts even if the run was aborted later.
   package var brokenRaftRule: Anomaly? { raft?.anomalies.first { RaftRule(rawValue: $0.name) != nil } }
 

@@ -18,6 +18,8 @@ extension StoredRun {
         availability: options.availability, checker: checker)
       : resultsOfClients(options, checker.check(history).includingChallengeRules(history, options))
         .including(recording.testRecord, nodes: nodes, evidence: recording.evidence, history)
+    // Runs of other tools, and histories without their run, do not say how many clients there were.
+    if recording.evidence != nil, !isImported { results = results.requiringLastReply(options) }
     results = results.includingRaft(recording.raft, history, options, disks: recording.disks)
     results.statesCoverage = true
     results.reproducibility = reproducibility

@@ -60,16 +60,10 @@ final class WorkloadDriver: LoadDriver {
     }
     let advice: String = run.adviceForMoreOperations
     results.clients?.advice = advice.isEmpty ? nil : advice
-    var evidence: Evidence = run.recordedEvidence
-    // `SilenceChecker` requires two requests without a reply, but a single client may have had no time for the second.
-    if run.options.concurrency == 1, let silence = results.silence, silence.validity == .valid {
-      let gap: String? = silence.details["explanation"]?.text
-      evidence.add(
-        Evidence.Item(.service, "last reply", count: 0, need: .everyRun, gap: gap, cause: "silent")
-      )
-    }
     return results.including(
-      run.testRecord.since(run.origin), nodes: run.options.nodes, evidence: evidence, run.history)
+      run.testRecord.since(run.origin), nodes: run.options.nodes, evidence: run.recordedEvidence, run.history
+    )
+    .requiringLastReply(run.options)
   }
 }
 
