@@ -50,6 +50,12 @@ import Testing
     assert False
     """,
     """
+    import _signal
+    _signal.signal(_signal.SIGVTALRM, _signal.SIG_IGN)
+    _signal.setitimer(_signal.ITIMER_VIRTUAL, 0.1)
+    assert 0 in [_signal.getitimer(_signal.ITIMER_VIRTUAL)[0] for _ in range(200)][1:]
+    """,
+    """
     start = time.monotonic()
     while time.process_time() < 0.02: pass
     assert time.monotonic() - start > 0.01

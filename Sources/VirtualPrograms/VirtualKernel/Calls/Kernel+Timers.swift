@@ -113,6 +113,8 @@ extension Kernel {
     guard (ITIMER_REAL...ITIMER_PROF).contains(arguments.timer) else { return .fail(.EINVAL) }
     let signal: Int32? =
       arguments.timer == ITIMER_REAL ? nil : arguments.timer == ITIMER_PROF ? SIGPROF : SIGVTALRM
+    // A program may compute until the timer has run out.
+    if let signal, process.cpuTimers[signal] != nil { spendCPUTime(Self.spinPause.nanoseconds, in: process) }
     if arguments.oldValue != 0 {
       let timer: CPUTimer? = signal.flatMap { process.cpuTimers[$0] }
       let (interval, value): (Int, Int) =
