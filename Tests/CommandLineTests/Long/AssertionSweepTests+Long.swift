@@ -1,4 +1,5 @@
 import EddyNode
+import EddyText
 import Expectations
 import Foundation
 import Skipping
