@@ -75,6 +75,19 @@ import Testing
     try expectEqual(FileSystem.targetOfLink(path), "second")
   }
 
+  @Test func aForkDoesNotRemoveTheDirectoryOfItsParent() throws {
+    let (directory, lock) = (temporaryPath("removal"), temporaryPath("removal.lock"))
+    try FileSystem.makeDirectories(directory)
+    var removal: FileSystem.Removal? = try FileSystem.Removal(of: directory, lock, FileSystem.lock(lock)!)
+    if try System.fork(isQuiet: false) == nil {
+      removal = nil
+      _exit(0)
+    }
+    try expectEqual([directory, lock].map { access($0, F_OK) }, [0, 0])
+    _ = removal.take()
+    try expectEqual([directory, lock].map { access($0, F_OK) }, [-1, -1])
+  }
+
   @Test func aMissingFileIsAnError() throws {
     #expect(throws: Errno.noSuchFile) { try FileSystem.remove("/nowhere/at/all") }
     #expect(throws: Errno.noSuchFile) { try FileSystem.realPath("/nowhere/at/all") }

@@ -76,6 +76,11 @@ package enum FileSystem {
     private let lockPath: String
     private let lock: Descriptor
     private let process: Int32
+    private let creator: Int32 = System.processID
+
+    /// A fork must leave the directory alone. If it removed the lock's file, two runs could get the same directory, and each
+    /// would then remove the lock of a third.
+    package var isInherited: Bool { System.processID != creator }
 
     /// - Parameters:
     ///   - directory: It may be missing.
@@ -89,6 +94,7 @@ package enum FileSystem {
     }
 
     deinit {
+      guard !isInherited else { return }
       // The child takes over if this process is killed meanwhile.
       try? FileSystem.removeTree(directory)
       _ = eddy_end_child(process)

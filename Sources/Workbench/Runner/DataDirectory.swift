@@ -16,6 +16,9 @@ final class DataDirectory {
   /// Whether the nodes have directories here.
   var exists: Bool { removal != nil }
 
+  /// Whether it belongs to the process that has forked this one.
+  var isInherited: Bool { removal?.isInherited == true }
+
   private static let mostRuns = 1_000
   fileprivate static let lockSuffix = ".lock"
 

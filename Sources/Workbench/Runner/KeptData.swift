@@ -26,6 +26,7 @@ package final class KeptData {
   /// Moves a run's files aside, so that reruns can use the same path as the run.
   func take(_ source: DataDirectory) {
     guard source.exists else { return }
+    if directory?.isInherited == true { directory = nil }
     let target = directory ?? DataDirectory(isNeeded: true, prefix: source.prefix)
     target.empty()
     directory = target.exists && (try? FileSystem.rename(source.path, to: target.path)) != nil ? target : nil
