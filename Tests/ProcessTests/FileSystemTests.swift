@@ -78,14 +78,14 @@ import Testing
   @Test func aForkDoesNotRemoveTheDirectoryOfItsParent() throws {
     let (directory, lock) = (temporaryPath("removal"), temporaryPath("removal.lock"))
     try FileSystem.makeDirectories(directory)
-    var removal: FileSystem.Removal? = try FileSystem.Removal(of: directory, lock, FileSystem.lock(lock)!)
+    var removal: FileSystem.Removal? = try FileSystem.Removal(of: directory, lock, FileSystem.lock(lock))
     if try System.fork(isQuiet: false) == nil {
       removal = nil
       _exit(0)
     }
-    try expectEqual([directory, lock].map { access($0, F_OK) }, [0, 0])
+    expectEqual([access(directory, F_OK), access(lock, F_OK)], [0, 0])
     _ = removal.take()
-    try expectEqual([directory, lock].map { access($0, F_OK) }, [-1, -1])
+    expectEqual([access(directory, F_OK), access(lock, F_OK)], [-1, -1])
   }
 
   @Test func aMissingFileIsAnError() throws {
