@@ -109,7 +109,8 @@ import Testing
       """
       '\(Files.executable("eddy"))' simulate compose.yaml --awaits-setup false --seeds 4..5 --jobs 1 &
       for _ in $(seq \(hangLimit * 10)); do
-        for child in $(cat /proc/$!/task/$!/children); do
+        # Until the sweep listens for signals, a child is only a probe of the machine.
+        ls -l /proc/$!/fd 2>/dev/null | grep -q signalfd && for child in $(cat /proc/$!/task/$!/children); do
           # A batch leads a process group in the sweep's session.
           read -r _ _ _ _ group session _ < /proc/$child/stat
           (( group == child && session != child )) && break 2
