@@ -155,7 +155,7 @@ let package = Package(
     // Programs in virtual time: ptrace and seccomp, the kernel as the programs see it, and the nodes they are.
     .target(
       name: "CEddyVirtualProcess", dependencies: ["CEddyEventLoop", "CEddyProcess"],
-      path: "Sources/VirtualPrograms/CVirtualProcess"),
+      path: "Sources/VirtualPrograms/CVirtualProcess", exclude: ["sites/python_hooks.py"]),
     library("VirtualKernel", in: "VirtualPrograms/", base, ["EddyHistory", "EddyTraffic"]),
     library(
       "VirtualDisk", in: "VirtualPrograms/", histories, system,
@@ -167,7 +167,7 @@ let package = Package(
       "VirtualProcesses", in: "VirtualPrograms/", histories, system,
       [
         "CEddyVirtualProcess", "EddyContainers", "EddyRun", "EddyServices", "EddySimulation", "EddyTraffic",
-        "EddyVirtualDisk", "EddyVirtualKernel",
+        "EddyVerdicts", "EddyVirtualDisk", "EddyVirtualKernel",
       ]),
     // SHA-256, for reports, grades and images.
     .target(name: "CEddyDigest", path: "Sources/Support/CDigest"),

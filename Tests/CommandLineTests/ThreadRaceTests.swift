@@ -31,7 +31,8 @@ import Testing
   func aRaceIsFoundAndNamed(flags: String, scene: String, place: String) throws {
     let run = try build("\(Self.plain) \(flags)").eddy(
       "\(Self.single) --delay-threads \(Self.search) -- \(scene)")
-    expectContains(run.text, "Cause: The failure occurs when a thread is delayed at \(place)")
+    let thread = scene == "main" ? "the main thread" : "thread 2"
+    expectContains(run.text, "Cause: The failure occurs when \(thread) is delayed at \(place)")
   }
 
   @Test func theFailingSeedOfASwarmReplays() throws {
@@ -52,7 +53,10 @@ import Testing
 
   @Test(arguments: ["safe-deadline"], ["1..2"])
   func aCorrectProgramPassesReproducibly(scene: String, seeds: String) throws {
-    let run = try build().eddy("\(Self.single) --delay-threads --seeds \(seeds) --verify -- \(scene)")
+    // A long delay may miss any deadline. Without a budget, even these short ones would.
+    let limit = scene == "safe-deadline" ? "--max-delay 0.1" : ""
+    let run = try build().eddy(
+      "\(Self.single) --delay-threads \(limit) --seeds \(seeds) --verify -- \(scene)")
     expectEqual(run.code, 0, "\(run.text)")
     expectLacks(run.text, "not reproducible")
   }
@@ -124,6 +128,12 @@ import Testing
     expectEqual(run.code, 2, "\(run.text)")
   }
 
+  @Test func stallsThatAreSkippedWithTheDelaysAreNamed() throws {
+    let run = try build().eddy("\(Self.single) --delay-threads --nemesis stall -- safe-unreadable-code")
+    expectContains(run.text, "--nemesis stall was skipped")
+    expectEqual(run.code, 2, "\(run.text)")
+  }
+
   @Test func anIgnoredSIGTRAPStaysIgnoredAfterExec() throws {
     let run = try build("\(Self.plain) && rm compose.yaml").eddy(
       #"simulate --run "trap '' TRAP; ./races safe-ignoring" --delay-threads --seeds 1..2"#)
@@ -141,7 +151,8 @@ import Testing
   @Test func theLastOfManyProgramsIsDelayed() throws {
     let folder = try build("\(Self.plain) && cp races other && rm compose.yaml")
     try folder.writeScript("all", "for i in {1..20}; do ./other safe-deadline || exit; done; ./races")
-    let run = try folder.eddy("simulate --run ./all --delay-threads \(Self.search) --no-reruns")
+    let run = try folder.eddy(
+      "simulate --run ./all --delay-threads --max-delay 0.1 \(Self.search) --no-reruns")
     expectContains(run.text, "Assertion `next == 2' failed")
   }
 
@@ -156,7 +167,7 @@ import Testing
     let folder = try build("\(Self.plain) -s && rm compose.yaml")
     let run = try folder.eddy("\(Self.single) --delay-threads")
     expectEqual(run.code, 2)
-    expectContains(run.text, "--delay-threads had no effect")
+    expectContains(run.text, "effect: threads were not delayed in races between their system calls")
     for command in ["simulate --run ./races", "\(Self.single) --swarm"] {
       try expectContains(folder.eddy("\(command) --seeds 1..4").text, "threads were not delayed in races")
     }

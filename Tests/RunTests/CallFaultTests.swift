@@ -38,7 +38,7 @@ import Testing
   }
 
   @Test func aNumberMeansTheSameFaultWhenAllOthersAreLeftOut() throws {
-    var options = makeOptions([.kill, .pause, .stall])
+    var options = makeOptions([.kill, .pause])
     let all = faults(options)
     expectEach(all.values) { $0.record.victims != ["client"] }
     let pauses: [Int] = all.filter { $0.value.fault == .pause }.keys.sorted()

@@ -23,6 +23,17 @@ import Testing
     expectContains((1_040...1_060), now.nanoseconds / 1_000_000)
   }
 
+  @Test func longDelaysRangeFrom1To128Milliseconds() {
+    let lengths = [(0, 0), (6, 64_000)].map { DelayBudget.longDelay(scale: $0, jitter: $1) }
+    expectEqual(lengths, [.milliseconds(1), .milliseconds(128)])
+  }
+
+  @Test func longDelaysTakeAnEighthOfTheTimeAfterAnAllowance() {
+    var budget = DelayBudget()
+    let count = (0..<8_000).count { budget.admitLongDelay(.milliseconds(1), at: .zero + .milliseconds($0)) }
+    expectContains(1_250...1_260, count)
+  }
+
   @Test func onlyCallsEarnMoreWork() {
     var budget = DelayBudget()
     while budget.hasCredit { budget.spend(on: .step) }

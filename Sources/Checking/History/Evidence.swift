@@ -6,6 +6,9 @@ package import EddyWire
 ///
 /// A run without an anomaly is valid only if it has no gap. A sweep adds up the evidence of its seeds.
 package struct Evidence: Sendable, Equatable {
+  /// What a run of one command has not varied if it had one thread at a time, and punctual timers.
+  package static let everyOrder: String = "the order of events"
+
   package enum Kind: String, Sendable {
     case command, checker, fault, service, sdk
     /// The list of assertions that may never be reached.

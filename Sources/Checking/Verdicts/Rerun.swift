@@ -36,8 +36,8 @@ package struct Rerun {
 
   package var candidate: Candidate = Candidate()
   package var signatures: [FailureSignature]
-  /// The functions and lines at which threads were delayed, if the rerun has kept only a few.
-  package var siteNames: [String] = []
+  /// A clause on the delay that the variant's ``DelayProbe`` has asked for.
+  package var delayDescription: String?
   /// On the history's clock.
   package let log: [LogLine]
   /// By anomaly: the values that have it, if the checker lists them.
@@ -74,7 +74,8 @@ package struct Rerun {
     }
     return [
       "signatures": .array(signatures.map(\.json)), "values": values, "log": .array(lines),
-      "sites": .array(siteNames.map { .string($0) }), "causes": .array(candidate.causes.map { .string($0) }),
+      "delay": delayDescription.map { .string($0) } ?? .null,
+      "causes": .array(candidate.causes.map { .string($0) }),
       "fault": .bool(candidate.hasFault), "size": .string(candidate.size),
       "command": .string(candidate.command),
     ]
@@ -82,7 +83,7 @@ package struct Rerun {
 
   package init(json: JSONValue) {
     signatures = (json["signatures"]?.elements ?? []).compactMap(FailureSignature.init(json:))
-    siteNames = json["sites"]?.strings ?? []
+    delayDescription = json["delay"]?.text
     candidate = Candidate(
       causes: json["causes"]?.strings ?? [], hasFault: json["fault"] == true, size: json["size"]?.text ?? "",
       command: json["command"]?.text ?? "")

@@ -20,6 +20,10 @@ package struct RunVariant: Hashable, Sendable {
   package var keepsContainers = false
   /// The sites that still delay threads, by their indices among those of the run; nil for all.
   package var delaySites: Set<Int>?
+  /// In microseconds: the length of every delay, and the length to which longer ones are cut.
+  package var delayLength: Int?
+  package var longestDelay: Int?
+  package var delayProbe: DelayProbe<Int>?
   package private(set) var timing: Timing?
 
   package init(faults: [Int]) { self.faults = Set(faults) }
@@ -37,5 +41,17 @@ package struct RunVariant: Hashable, Sendable {
       variant.timing = Timing(number: number, fault: fault)
       return variant
     }
+  }
+}
+
+/// Leaves a site only its first delays, to find the one that a failure needs.
+package struct DelayProbe<Site: Hashable & Sendable>: Hashable, Sendable {
+  package let site: Site
+  package let count: Int
+  /// Whether the run describes the last of them. That can change the rest of the run.
+  package let describesLast: Bool
+
+  package init(site: Site, count: Int, describesLast: Bool) {
+    (self.site, self.count, self.describesLast) = (site, count, describesLast)
   }
 }

@@ -1,5 +1,6 @@
 /// Stubs for CPUs other than x86-64, on which no program can be traced. They stand in for functions of every layer.
 #include "eddy_locks.h"
+#include "eddy_python.h"
 #include "eddy_sites.h"
 #include "eddy_spins.h"
 #include "eddy_stacks.h"
@@ -119,6 +120,15 @@ bool eddy_frame_describe(int32_t process, uint64_t address, bool needs_line, edd
   (void)process, (void)address, (void)needs_line, (void)name;
   return false;
 }
+
+int32_t eddy_go_describe_stack(int32_t process, const eddy_registers *registers, eddy_go_frame *frames, int32_t capacity) {
+  (void)process, (void)registers, (void)frames, (void)capacity;
+  return -1;
+}
+
+eddy_python eddy_python_find(int32_t process) { return (void)process, (eddy_python){0}; }
+bool eddy_python_start_sites(int32_t thread, const eddy_python *python) { return (void)thread, (void)python, false; }
+bool eddy_python_describe_stack(int32_t thread, const eddy_python *python) { return (void)thread, (void)python, false; }
 
 eddy_signal_origin eddy_origin_of_signal(int32_t thread) { return (void)thread, (eddy_signal_origin){0}; }
 

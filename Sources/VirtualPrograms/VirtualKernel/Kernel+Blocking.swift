@@ -37,6 +37,7 @@ extension Kernel {
 
   /// Makes a blocked thread runnable.
   func resume(_ thread: VirtualThread, _ resumption: Resumption) {
+    thread.endedWait = thread.blocked.flatMap { $0.cause.isWait ? ($0.call, $0.isExpired) : nil }
     if resumption != .decide { endCall(of: thread) }
     // A signal may still interrupt a thread that is already queued.
     thread.resumption = resumption

@@ -13,6 +13,7 @@ package final class VirtualProcess {
   package internal(set) var addressSpace: Int
   /// In the order of their creation.
   package internal(set) var threads: [VirtualThread] = []
+  var createdThreadCount: Int = 0
   var children: [VirtualProcess] = []
   /// Whether the process has exited, and its parent has not waited for it.
   var isZombie = false

@@ -5,6 +5,8 @@ package final class VirtualThread {
   /// The thread ID in the tracer's PID namespace.
   package let id: Int32
   package let process: VirtualProcess
+  /// Counts the threads of its process from 1, in the order of their creation.
+  package internal(set) var number: Int = 1
 
   /// `clear_child_tid`: when the thread exits, Linux writes 0 to this address and wakes the futex there.
   var clearChildTID: UInt64 = 0
@@ -37,6 +39,8 @@ package final class VirtualThread {
   package var repeatsCall = false
   /// The time before which the thread gets no turn.
   package var stallEnd: Instant?
+  /// The call in which the thread was blocked until its next turn, and whether its time ran out.
+  package var endedWait: (call: Syscall, isTimeout: Bool)?
   /// The address of the breakpoint at which the thread is delayed.
   package var delayedAt: UInt64?
   /// The call that was decided last.
@@ -79,6 +83,14 @@ package struct BlockedCall {
     case signal(mask: UInt64)
     /// The end of the pause after a poll that found nothing. The call then returns the result.
     case spinning(result: Int)
+
+    /// Whether the program has asked to wait for an event or a time.
+    var isWait: Bool {
+      switch self {
+      case .sleep, .futex, .descriptors, .signal: true
+      case .connection, .retry, .terminal, .child, .control, .spinning: false
+      }
+    }
   }
 
   /// The call as the program made it.

@@ -143,8 +143,10 @@ extension TracedNodes {
     set { setup.switchesAtLocks = newValue }
   }
 
-  /// - Parameter sites: The only sites that delay threads; nil for all that the seed chooses.
-  package func delayThreads(onlyAt sites: Set<UInt64>?) { setup.delays = (seeds[0], sites) }
+  package func delayThreads(_ plan: DelayPlan) {
+    setup.delays = (seeds[0], plan)
+    setup.trapsCalls = true
+  }
 
   /// Whether the invariants of the models are checked after every step.
   package var checksInvariants: Bool {
@@ -384,8 +386,8 @@ extension TracedNodes {
   }
 
   package func diskActivity(of node: Int) -> DiskActivity { nodes[node].state.disk }
-  package func beginDiskFaults() { tellDisks(mayHaveFaults: true) }
-  package func endDiskFaults() { tellDisks(mayHaveFaults: false) }
+  package func beginDiskFaults() { tellHosts(mayHaveFaults: true) }
+  package func endDiskFaults() { tellHosts(mayHaveFaults: false) }
 
   package var largestDirectorySize: Int? {
     guard let dataDirectory else { return nil }
@@ -396,8 +398,10 @@ extension TracedNodes {
     }.max()
   }
 
-  private func tellDisks(mayHaveFaults: Bool) {
-    for node in nodes.indices where setup.disks != nil { tell(node, .diskFaults(mayHaveFaults)) }
+  private func tellHosts(mayHaveFaults: Bool) {
+    for node in nodes.indices where setup.disks != nil || setup.delays != nil {
+      tell(node, .hostFaults(mayHaveFaults))
+    }
   }
 }
 
@@ -491,7 +495,9 @@ extension TracedNodes {
     case .abandonedDelays:
       delays.obstacle = event.text
       fail(.notStarted(reason: event.text), node)
-    case .delayed(let site): delays.add(site: site, name: event.text)
+    case .delayed(let site, let isLong): delays.add(site: site, isLong: isLong)
+    case .describedDelay: delays.descriptions[node] = event.text
+    case .varied: delays.hasVaried = true
     case .clockJumped: clockJumpTimes.append(time)
     case .inspected: endAtBreakpoint()
     case .ended(let purpose): pass(endOf: purpose, report)

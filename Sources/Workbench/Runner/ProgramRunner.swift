@@ -52,6 +52,7 @@ struct ProgramRunner {
     // The first run may have started over without its delays.
     var same: SimulationPlan = plan
     same.conditions.delaySites = first.plan.conditions.delaySites
+    same.options.faults = first.plan.options.faults
     if programs.verifies, outcome.interruption == nil,
       let (second, others) = try run(same, test, in: directory, again)
     {
@@ -111,7 +112,7 @@ struct ProgramRunner {
     defer { nodes.end() }
     nodes.recordsLines = programs.verifies
     nodes.switchesAtLocks = plan.conditions.switchesAtLocks
-    if plan.conditions.hasDelays { nodes.delayThreads(onlyAt: plan.conditions.delaySites) }
+    if let delays = plan.delays { nodes.delayThreads(delays) }
     nodes.date = programs.date
     if let times = target.project?.scan.times { nodes.moveFileTimes(times) }
     nodes.dataDirectory = directory.exists ? directory.path : nil
@@ -170,6 +171,7 @@ struct ProgramRunner {
       nodes.end()
       var plain: SimulationPlan = plan
       plain.conditions.delaySites = []
+      plain.options.faults.removeAll { $0 == .stall }
       var repeated = try run(plain, test, in: directory, settings)
       repeated?.outcome.noteSkippedDelays(because: obstacle, after: outcome)
       return repeated

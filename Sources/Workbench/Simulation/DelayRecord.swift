@@ -1,26 +1,37 @@
-/// What `--delay-threads` has done in a run.
+/// What the thread delays have done in a run.
 package struct DelayRecord {
-  /// Whether any program with several threads had sites.
-  package private(set) var hasSites: Bool = false
+  /// Whether any program with several threads had sites in its code.
+  package private(set) var hasCodeSites: Bool = false
   /// The names of the programs and libraries that had none.
   private(set) var unvariedPrograms: [String] = []
   /// The IDs of the sites at which threads were delayed, in the order of their first delays.
   private(set) var sites: [UInt64] = []
+  /// Whether one of them was a long delay, which `--nemesis stall` asks for.
+  package private(set) var hasStalled: Bool = false
+  /// Whether the seed could affect anything but random numbers: threads or processes have run side by side, or a timer was late.
+  package var hasVaried: Bool = false
   /// Why the run could not go on with delays, if it has ended for that reason.
   package var obstacle: String?
-  private var names: [UInt64: String] = [:]
+  /// By node: a clause on the delay that the run's `DelayProbe` has asked for.
+  package var descriptions: [Int: String] = [:]
+  private var known: Set<UInt64> = []
 
   package init() {}
 
-  /// The functions and lines of ``sites``. Empty unless the run has only a few `--delay-sites`.
-  var siteNames: [String] { sites.compactMap { names[$0] }.filter { !$0.isEmpty } }
-
   package mutating func add(program: String, hasSites: Bool) {
-    if hasSites { self.hasSites = true }
+    if hasSites { hasCodeSites = true }
     if !hasSites, !unvariedPrograms.contains(program) { unvariedPrograms.append(program) }
   }
 
-  package mutating func add(site: UInt64, name: String) {
-    if names.updateValue(name, forKey: site) == nil { sites.append(site) }
+  package mutating func add(site: UInt64, isLong: Bool) {
+    if known.insert(site).inserted { sites.append(site) }
+    if isLong { hasStalled = true }
+  }
+
+  /// Such as ``thread 2 is delayed at `draw (tickets.c:8)` ``.
+  func description(among nodes: [String]) -> String? {
+    guard let (node, text) = descriptions.min(by: { $0.key < $1.key }) else { return nil }
+    // If several nodes run the same code, the probe cannot tell whose delay matters.
+    return nodes.count > 1 && descriptions.count == 1 ? "in \(nodes[node]), \(text)" : text
   }
 }

@@ -46,7 +46,6 @@ public struct SimulationOutcome: ConditionEffects {
   /// Whether `--switch-at-locks` has reached any process.
   package var hasHookedLocks = false
   package var delays = DelayRecord()
-  package var hasDelaySites: Bool { delays.hasSites }
   package var delaySiteCount: Int { delays.sites.count }
   /// How often the wall clock of a program has jumped before the last check.
   package var clockJumpCount = 0
@@ -163,7 +162,7 @@ extension SimulationOutcome {
     if plan.options.keepsContainers, !run.history.faults.contains(where: { replacing.contains($0.fault) }) {
       reasons.append((.keepContainers, "no fault replaced a container"))
     }
-    if plan.conditions.delaysThreads, plan.conditions.delaySites?.isEmpty == false, delays.sites.isEmpty {
+    if plan.delays?.keptSites != nil, delays.sites.isEmpty {
       reasons.append(
         (.delaySites, "no thread was delayed there. The sites depend on the seed and on the build"))
     }

@@ -94,14 +94,14 @@ import Testing
   @Test func aSwarmDoesNotRequireACallOfAnIdleService() throws { try expectOptionalKillsAtCalls() }
 
   /// Seed 2 chooses only stalls.
-  @Test(arguments: [("", 0), ("--exclude-faults db:pause", 2)])
-  func anIdleServiceIsPausedInPlaceOfAStall(flags: String, expected: Int) throws {
+  @Test(arguments: [("--swarm --seed 2", 0), ("--nemesis stall", 2)])
+  func onlyStallsThatTheUserHasRequestedMustTakeEffect(flags: String, expected: Int) throws {
     let project = try ProjectFolder(
       services: """
         db: {command: sleep infinity}
         client: {command: sleep infinity, labels: {com.antithesis.exclude_from_faults: all}}
         """, commands: ["singleton_driver_a": "sleep 5"])
-    let (code, text) = try project.simulate("--swarm --seed 2 --verbose \(flags)")
+    let (code, text) = try project.simulate("--verbose \(flags)")
     expectEqual(Int(code), expected, "\(text)")
     expectContains(text, "--nemesis stall")
   }

@@ -93,7 +93,7 @@ extension ThreadRaceTests {
       expectEqual(undelayed.code, 2)
       _ = try folder.eddy("\(command) --junit one.xml --sarif one.sarif")
       for report in ["one.xml", "one.sarif"] {
-        try expectContains(folder.text(of: report), "Cause: The failure occurs when a thread is delayed")
+        try expectContains(folder.text(of: report), "Cause: The failure occurs when thread 2 is delayed")
       }
       try expectContains(folder.eddy("\(command) --delay-sites draw").text, "must be none, or sites")
     }

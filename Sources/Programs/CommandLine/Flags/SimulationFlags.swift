@@ -118,6 +118,8 @@ final class SimulationFlags: ParsableArguments {
   @Flag(help: ArgumentHelp(PlanOption.switchAtLocks.help)) var switchAtLocks = false
   @Flag(help: ArgumentHelp(PlanOption.delayThreads.help)) var delayThreads = false
   @Option(.delaySites) var delaySites: PlanArgument?
+  @Option(.maxDelay) var maxDelay: PlanArgument?
+  @Option(.delayLength) var delayLength: PlanArgument?
 
   @Flag(help: ArgumentHelp(PlanOption.disk.help)) var disk = false
   @Flag(help: ArgumentHelp(PlanOption.noDisk.help)) var noDisk = false

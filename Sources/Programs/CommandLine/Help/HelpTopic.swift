@@ -82,7 +82,7 @@ struct HelpTopic {
         --nemesis-target --partitions --no-heal --link-spread --receivers --capacity --bandwidth --nemesis-delay --at-calls
         --disk --no-disk --disk-latency --uptime --clock-skew --clock-drift --clock-jump --clock-jump-target --long-pause
         --slow-nodes --processing-delay --stalls --random-schedule --thread-priorities --switch-at-locks
-        --delay-threads --delay-sites
+        --delay-threads --delay-sites --max-delay --delay-length
         """),
     HelpTopic(
       "Checks and failures", common: "--check --shrink", others: "--known-failure --require-seen --verify",

@@ -77,7 +77,8 @@ extension Planner {
       + given.flatMap { option in
         let isDecidedByFlags = option.name == PlanOption.partitions.name && flags.run.nemesis != nil
         return PlanOption.warnings(
-          on: [option], in: plan, isDrawn: flags.simulation.isDrawn && !isDecidedByFlags)
+          on: [option], in: plan,
+          isDrawn: flags.simulation.isDrawn && !isDecidedByFlags || limitsChosenDelays(option))
       }
     if target.project?.test.composition.templates.isEmpty == true {
       warnings += given.filter(\.shapesLoad).map {
@@ -144,6 +145,11 @@ extension PlanOption {
       }
       if option.name == noDisk.name, plan.disks != nil {
         return option.warning(because: "is overridden by the disk flags")
+      }
+      let isOnlyStall: Bool =
+        !isDrawn && plan.options.faults == [.stall] && plan.options.optionalFaults.isEmpty
+      if isOnlyStall, [nemesisInterval.name, nemesisTarget.name].contains(option.name) {
+        return option.warning(because: "does not apply to the fault stall")
       }
       let needsLatency = [latencyDistribution.name, linkSpread.name].contains(option.name)
       let missing =

@@ -10,6 +10,8 @@ import EddyVerdicts
 // `--run` without services, which runs one test under many thread schedules, and the errors that lead there.
 
 extension Planner {
+  private static let simpleSeeds: UInt64 = 10
+
   var runsCommandAlone: Bool { target.project?.test.composition.isOneCommand == true }
 
   /// Whether `--bin` is used for the same purpose.
@@ -30,12 +32,31 @@ extension Planner {
     ]
     let (order, atLocks) = schedules[Int(plan.options.seed % UInt64(schedules.count))]
     plan.conditions.threadOrder = order
-    let given: [RunCondition] = RunCondition.all(in: plan)
+    let given: [OptionalFault] = OptionalFault.conditions.filter { $0.matters(to: plan) }
     if atLocks { plan.conditions.switchesAtLocks = true }
     if !plan.options.seed.isMultiple(of: 2) { plan.conditions.delaysThreads = true }
-    plan.options.optionalFaults += RunCondition.all(in: plan).filter { !given.contains($0) }.map {
-      .condition($0)
+    plan.options.optionalFaults += OptionalFault.conditions.filter {
+      $0.matters(to: plan) && !given.contains($0)
     }
+  }
+
+  /// Whether an option limits the delays that ``chooseSchedule(of:)`` gives to some seeds.
+  func limitsChosenDelays(_ option: PlanOption) -> Bool {
+    option.name == PlanOption.maxDelay.name && runsCommandAlone && !flags.project.asGiven
+  }
+
+  /// The first seeds with delays give the clearest causes. Their delays are short, so that a race is found before a sleep that is
+  /// too short. Their threads take turns, because a random order can fail at a place that no delay names.
+  func simplifyFirstDelays(of plan: inout SimulationPlan) {
+    let options: [PlanOption] = [.delayThreads, .maxDelay, .nemesis]
+    guard plan.options.isOneCommand, plan.delays != nil, plan.options.seed <= Self.simpleSeeds,
+      options.allSatisfy({ texts[$0.name] == nil })
+    else { return }
+    if plan.conditions.delayLength == nil { plan.conditions.longestDelay = DelayPlan.shortLimit }
+    let orders: [PlanOption] = [.randomSchedule, .threadPriorities, .switchAtLocks]
+    guard plan.conditions.delaysThreads, orders.allSatisfy({ texts[$0.name] == nil }) else { return }
+    (plan.conditions.threadOrder, plan.conditions.switchesAtLocks) = (.fair, false)
+    plan.options.optionalFaults.removeAll { $0.option.name == PlanOption.switchAtLocks.name }
   }
 
   /// What the command of `--run` has printed.

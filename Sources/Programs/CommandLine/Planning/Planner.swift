@@ -89,6 +89,7 @@ struct Planner {
       } else {
         chooseSchedule(of: &plan)
       }
+      simplifyFirstDelays(of: &plan)
       // A swarm has decided about the kills that it has drawn.
       let areKillsGiven = !simulation.isDrawn || run.nemesis != nil || !run.fault.isEmpty
       if promise.needsDiskWhenKilled, plan.kills, areKillsGiven, !simulation.noDisk { plan.giveDisks() }

@@ -122,6 +122,7 @@ struct SeedBatch {
       $0.key.code != .versions && $0.key.code != .suiteFault
     }
     var faults: [String] = outcome.run.testedFaults.map(\.fault.rawValue)
+    if outcome.delays.hasStalled { faults.append(Fault.stall.rawValue) }
     if outcome.clockJumpCount > 0 { faults.append("clock jumps") }
     for item in outcome.run.evidence.items where item.option == PlanOption.diskFaults.name && item.count > 0 {
       faults.append(item.name)

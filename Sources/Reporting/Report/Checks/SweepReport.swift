@@ -44,7 +44,11 @@ package struct SweepReport {
       "\"\($0.tally.name.onOneLine.shortened(to: 60))\""
     }
     var lines: [String] = unseen.isEmpty ? [] : ["Never seen: \(unseen.enumerated(limit: 4))."]
-    if isVerbose, !neverVaried.isEmpty {
+    if neverVaried == [Evidence.everyOrder] {
+      lines.append(
+        "Nothing varied but random numbers and clock readings: no threads or processes ran side by side, and no timer was late."
+      )
+    } else if isVerbose, !neverVaried.isEmpty {
       lines.append("Never varied: \(neverVaried.joined(separator: ", ")).")
     }
     return lines + suite.lines + sites.lines

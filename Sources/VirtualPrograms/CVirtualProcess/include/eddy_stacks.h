@@ -30,6 +30,16 @@ typedef struct {
 bool eddy_frame_describe(int32_t process, uint64_t address, bool needs_line, eddy_frame_name *name);
 
 typedef struct {
+  /// As `FUNCTION (FILE:LINE)`.
+  char text[256];
+  bool is_dependency;
+} eddy_go_frame;
+
+/// Stores the frames of a goroutine that are outside the standard library, from the inside out, and returns their number. It
+/// follows Go's frame pointers. Returns -1 for other programs.
+int32_t eddy_go_describe_stack(int32_t process, const eddy_registers *registers, eddy_go_frame *frames, int32_t capacity);
+
+typedef struct {
   /// Whether a program has sent it. Otherwise an instruction has raised it.
   bool is_sent;
   /// The ID of that program in the thread's namespace.

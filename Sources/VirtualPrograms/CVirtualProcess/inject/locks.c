@@ -50,7 +50,7 @@ typedef struct {
 
 _Static_assert(offsetof(lock_pages, random) == 4096 && offsetof(lock_pages, visits) == 4104, "The code has these offsets.");
 _Static_assert(offsetof(lock_pages, stops_at_random) == 1796 && offsetof(eddy_clock_page, lock_countdown) == 40, "And these.");
-_Static_assert(sizeof(lock_pages) <= (EDDY_INJECTED_PAGES - 2) * EDDY_PAGE_SIZE, "The hooks must fit into their pages.");
+_Static_assert(sizeof(lock_pages) <= (EDDY_PYTHON_PAGE - 2) * EDDY_PAGE_SIZE, "The hooks must fit into their pages.");
 
 // Each hook jumps here with the real function in r10 and its index in r8. The nth visit of a call site stops with a chance of
 // 256/n, so a million visits cost about 2,400 stops, and a billion about 4,100.

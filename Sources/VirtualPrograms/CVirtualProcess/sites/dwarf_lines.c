@@ -211,3 +211,31 @@ eddy_source_line eddy_dwarf_line(eddy_bytes file, uint64_t entry, uint64_t addre
   }
   return (eddy_source_line){.file = ""};
 }
+
+// MARK: Ranges
+
+static bool is_dependency_path(const char *path) {
+  static const char *const directories[] = {"/.cargo/registry/", "/.cargo/git/", "/rust/deps/", "/_deps/", "/.conan", "/vcpkg/"};
+  for (size_t i = 0; i < sizeof directories / sizeof *directories; i++) {
+    if (strstr(path, directories[i]) != NULL) return true;
+  }
+  return false;
+}
+
+void eddy_dwarf_visit_own_code(eddy_bytes file, void (*visit)(uint64_t start, uint64_t end, void *context), void *context) {
+  for (eddy_bytes section = eddy_section_bytes(file, eddy_section_named(file, ".debug_line")); section.size > 0;) {
+    unit rest = take_unit(&section);
+    if (rest.version < 2 || rest.version > 5 || rest.line_range == 0) continue;
+    for (row state = initial_row, first = {0}; rest.program.size > 0;) {
+      const effect effect = execute(&rest, &state);
+      if (effect != NO_ROW && first.line == 0) first = (row){state.address, state.file, 1};
+      if (effect != LAST_ROW) continue;
+      unit lists = rest;
+      const list_entry entry = file_entry(file, lists, first.file);
+      const bool is_foreign = is_dependency_path(entry.path) || is_dependency_path(take_directories(file, &lists, entry.directory));
+      if (first.address != 0 && !is_foreign) visit(first.address, state.address, context);
+      state = initial_row;
+      first = (row){0};
+    }
+  }
+}

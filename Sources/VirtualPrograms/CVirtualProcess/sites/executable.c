@@ -17,20 +17,6 @@ static const char *const excluding_symbols[] = {
     "Py_BytesMain", "_ZN4node5StartEiPPc", "JLI_Launch", "ruby_run_node", "erl_start", "hostfxr_main", "BORINGSSL_bcm_text_start",
     NULL};
 
-/// The mangled names of C++ and Rust.
-static const char *const mangled_names[] = {"_Z", "_R", NULL};
-
-/// Functions of the C library and the compiler that the linker may put among those of the program.
-static const char *const reserved_names[] = {"__", "_dl_", "_nl_", "_IO_", "_Unwind_", "_GLOBAL_", NULL};
-
-/// The standard libraries of C++, Rust and Swift.
-static const char *const library_names[] = {
-    "_ZSt", "_ZNS", "_ZNKS", "_ZN9__gnu_cxx", "_ZN3std", "_ZN4core", "_ZN5alloc", "$ss", "$sS", "swift_", NULL};
-
-/// Rust's standard library, as the crate of a v0 name and as the type of a trait's method in a legacy name.
-static const char *const rust_crates[] = {"_3std", "_4core", "_5alloc", "_7___rustc", NULL};
-static const char *const rust_types[] = {"$LT$std..", "$LT$core..", "$LT$alloc..", NULL};
-
 static eddy_bytes map_executable(int32_t process) {
   char path[64];
   snprintf(path, sizeof path, "/proc/%d/exe", process);
@@ -64,38 +50,23 @@ uint64_t eddy_sites_load_bias(int32_t process) {
 
 typedef struct {
   uint64_t seed;
-  /// Where a statically linked C library begins, because the linker puts it after the program.
-  uint64_t libc_start;
+  eddy_owners owners;
   eddy_sample samples[EDDY_SITE_CLASS_COUNT];
 } sampling;
-
-static void find_libc(const char *name, const Elf64_Sym *symbol, const Elf64_Shdr *code, void *context) {
-  (void)code;
-  if (strcmp(name, "__libc_start_main") == 0) *(uint64_t *)context = symbol->st_value;
-}
-
-static bool is_library_name(const char *name) {
-  // An optimizer inlines the closure of a thread into these functions of the library.
-  if (strstr(name, "6_M_run") != NULL || strstr(name, "begin_short_backtrace") != NULL) return false;
-  const char *crate = strncmp(name, "_R", 2) == 0 ? strstr(name, "Cs") : NULL;
-  if (crate != NULL) return eddy_has_any_prefix(strchrnul(crate, '_'), rust_crates);
-  return eddy_has_any_prefix(name, library_names) || eddy_has_any_prefix(strchrnul(name, '$'), rust_types);
-}
 
 static void offer_function(const char *name, const Elf64_Sym *symbol, const Elf64_Shdr *code, void *context) {
   sampling *all = context;
   const uint64_t offset = symbol->st_value - code->sh_addr;
   if ((code->sh_flags & SHF_EXECINSTR) == 0 || offset >= code->sh_size) return;
   if (symbol->st_size == 0 || symbol->st_size > code->sh_size - offset) return;
-  if (eddy_has_any_prefix(name, reserved_names) || strcmp(name, "_start") == 0) return;
-  const bool is_of_libc = symbol->st_value > all->libc_start;
-  if (is_of_libc && name[0] == '_' && !eddy_has_any_prefix(name, mangled_names)) return;
-  const eddy_site_class class = is_of_libc || is_library_name(name) ? EDDY_SITE_LIBRARY : EDDY_SITE_OWN;
+  const eddy_owner owner = eddy_owner_of(&all->owners, name, symbol->st_value);
+  if (owner == EDDY_OWNER_RUNTIME) return;
+  const eddy_site_class class = owner == EDDY_OWNER_USER ? EDDY_SITE_OWN : EDDY_SITE_LIBRARY;
   eddy_sample_offer(&all->samples[class], (eddy_site){symbol->st_value, symbol->st_size, eddy_site_key(all->seed, name)});
 }
 
 int32_t eddy_sites_sample(int32_t process, uint64_t seed, const int32_t quotas[EDDY_SITE_CLASS_COUNT], eddy_site *sites) {
-  sampling all = {.seed = seed, .libc_start = UINT64_MAX};
+  sampling all = {.seed = seed};
   for (int i = 0; i < EDDY_SITE_CLASS_COUNT; i++) {
     const size_t quota = (size_t)quotas[i];
     all.samples[i] = (eddy_sample){.sites = calloc(2 * quota + 1, sizeof *sites), .quota = quota, .highest_key = UINT64_MAX};
@@ -106,8 +77,9 @@ int32_t eddy_sites_sample(int32_t process, uint64_t seed, const int32_t quotas[E
     const eddy_go_table table = eddy_go_find_table(file, process, eddy_sites_load_bias(process));
     eddy_go_offer_sites(file, &table, seed, all.samples);
   } else if (has_functions(file)) {
-    eddy_visit_symbols(file, SHT_SYMTAB, find_libc, &all.libc_start);
+    all.owners = eddy_read_owners(file, true);
     eddy_visit_symbols(file, SHT_SYMTAB, offer_function, &all);
+    eddy_free_owners(all.owners);
   }
   eddy_unmap_file(file);
   int32_t count = 0;
@@ -141,6 +113,18 @@ static void remove_rust_hash(char *name) {
   if (last != NULL && last > name && last[1] == 'h' && strspn(last + 2, "0123456789abcdef") == 16 && last[18] == 0) last[-1] = 0;
 }
 
+static void write_place(const place *place, char *text, size_t capacity) {
+  char name[161];
+  eddy_demangle(place->function, name, sizeof name);
+  remove_rust_hash(name);
+  if (place->source.file[0] == 0) {
+    snprintf(text, capacity, "%s+0x%" PRIx64, name, place->address - place->entry);
+  } else {
+    const char *near = place->source.is_near ? "near " : "";
+    snprintf(text, capacity, "%s (%s%s:%" PRIu64 ")", name, near, basename(place->source.file), place->source.line);
+  }
+}
+
 void eddy_sites_describe(int32_t process, uint64_t address, char *text, size_t capacity) {
   const eddy_bytes file = map_executable(process);
   place place = {.address = address, .function = "", .source = {.file = ""}};
@@ -151,29 +135,41 @@ void eddy_sites_describe(int32_t process, uint64_t address, char *text, size_t c
     eddy_visit_symbols(file, SHT_SYMTAB, match_function, &place);
     place.source = eddy_dwarf_line(file, place.entry, address);
   }
-  char name[161];
-  eddy_demangle(place.function, name, sizeof name);
-  remove_rust_hash(name);
-  if (place.source.file[0] == 0) {
-    snprintf(text, capacity, "%s+0x%" PRIx64, name, address - place.entry);
-  } else {
-    const char *near = place.source.is_near ? "near " : "";
-    snprintf(text, capacity, "%s (%s%s:%" PRIu64 ")", name, near, basename(place.source.file), place.source.line);
+  write_place(&place, text, capacity);
+  eddy_unmap_file(file);
+}
+
+int32_t eddy_go_describe_stack(int32_t process, const eddy_registers *registers, eddy_go_frame *frames, int32_t capacity) {
+  const eddy_bytes file = map_executable(process);
+  const bool is_go = eddy_is_go(file);
+  const uint64_t bias = eddy_sites_load_bias(process);
+  const eddy_go_table table = is_go ? eddy_go_find_table(file, process, bias) : (eddy_go_table){0};
+  int32_t count = 0;
+  // The caller's frame pointer, and the return address.
+  uint64_t link[2] = {registers->rbp, registers->rip + 1};
+  for (int depth = 0; is_go && depth < 256 && count < capacity; depth++) {
+    place place = {.address = link[1] - 1 - bias, .source = {.file = ""}};
+    place.function = eddy_go_locate(&table, place.address, &place.source);
+    if (place.source.file[0] != 0) {
+      frames[count].is_dependency = eddy_go_is_dependency(place.source.file);
+      write_place(&place, frames[count++].text, sizeof frames->text);
+    }
+    if (eddy_memory_read(process, link[0], link, sizeof link) != sizeof link) break;
   }
   eddy_unmap_file(file);
+  return is_go ? count : -1;
 }
 
 /// Whether a function of a file is not the program's own. The linker puts the unlikely parts of the C library before the program.
 static bool is_runtime_function(eddy_bytes file, const place *place) {
-  static const char *const aborts[] = {"abort", "abort.cold", "rust_panic", "rust_begin_unwind", "_start"};
+  static const char *const aborts[] = {"abort", "abort.cold", "rust_panic", "rust_begin_unwind"};
   for (size_t i = 0; i < sizeof aborts / sizeof *aborts; i++) {
     if (strcmp(place->function, aborts[i]) == 0) return true;
   }
-  static const char *const runtimes[] = {"_ZN10__cxxabiv1", "_ZN11__sanitizer", "_ZN6__asan", "_ZN7__ubsan", "_ZN6__tsan", NULL};
-  if (eddy_has_any_prefix(place->function, reserved_names) || eddy_has_any_prefix(place->function, runtimes)) return true;
-  uint64_t libc_start = UINT64_MAX;
-  eddy_visit_symbols(file, SHT_SYMTAB, find_libc, &libc_start);
-  return (place->address >= libc_start && !eddy_has_any_prefix(place->function, mangled_names)) || is_library_name(place->function);
+  const eddy_owners owners = eddy_read_owners(file, false);
+  const eddy_owner owner = eddy_owner_of(&owners, place->function, place->function[0] == 0 ? place->address : place->entry);
+  eddy_free_owners(owners);
+  return owner >= EDDY_OWNER_STANDARD;
 }
 
 bool eddy_frame_describe(int32_t process, uint64_t address, bool needs_line, eddy_frame_name *name) {

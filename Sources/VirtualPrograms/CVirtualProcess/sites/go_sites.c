@@ -87,11 +87,13 @@ static bool synchronizes(const program *program, const eddy_go_function *row) {
   return false;
 }
 
+bool eddy_go_is_dependency(const char *file) { return strstr(file, "@v") != NULL || strstr(file, "/vendor/") != NULL; }
+
 // The path that does not block often jumps into the middle of a row. So the row after a synchronizing one ranks as high,
 // even if it is inlined from the standard library.
 static void offer_lines(const program *program, eddy_go_function *function, uint64_t seed, eddy_sample *samples) {
   const char *file = function->source.file;
-  const bool is_library = strstr(file, "@v") != NULL || strstr(file, "/vendor/") != NULL;
+  const bool is_library = eddy_go_is_dependency(file);
   bool was_sync = false;
   do {
     const eddy_site site = {function->row_start, 0, eddy_site_key(seed++, "")};

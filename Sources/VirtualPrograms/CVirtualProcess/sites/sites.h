@@ -22,6 +22,35 @@ typedef struct {
 /// begins at `entry`.
 eddy_source_line eddy_dwarf_line(eddy_bytes file, uint64_t entry, uint64_t address);
 
+/// Visits the ranges of addresses that have lines, except for those of dependencies that a package manager has fetched.
+void eddy_dwarf_visit_own_code(eddy_bytes file, void (*visit)(uint64_t start, uint64_t end, void *context), void *context);
+
+// MARK: owners.c
+
+typedef struct {
+  uint64_t start, end;
+} eddy_range;
+
+typedef struct {
+  eddy_range *all;
+  size_t count;
+} eddy_ranges;
+
+typedef struct {
+  /// Where a statically linked C library begins, because the linker puts it after the program.
+  uint64_t libc_start;
+  /// The entries of the functions of sanitizers and allocators.
+  eddy_ranges runtime;
+  /// The code with debug information, if `main` has it. Other code then comes from libraries.
+  eddy_ranges described;
+} eddy_owners;
+
+typedef enum { EDDY_OWNER_USER, EDDY_OWNER_DEPENDENCY, EDDY_OWNER_STANDARD, EDDY_OWNER_RUNTIME } eddy_owner;
+
+eddy_owners eddy_read_owners(eddy_bytes file, bool uses_lines);
+void eddy_free_owners(eddy_owners owners);
+eddy_owner eddy_owner_of(const eddy_owners *owners, const char *name, uint64_t entry);
+
 // MARK: call_frames.c
 
 /// DWARF's numbers of the registers.
@@ -93,6 +122,9 @@ bool eddy_has_any_prefix(const char *text, const char *const *prefixes);
 // MARK: go_sites.c
 
 void eddy_go_offer_sites(eddy_bytes file, const eddy_go_table *table, uint64_t seed, eddy_sample *samples);
+
+/// Whether a file of Go belongs to a module that the project requires.
+bool eddy_go_is_dependency(const char *file);
 
 /// Returns the name of the function. Code that is inlined from the standard library counts for the line before it.
 const char *eddy_go_locate(const eddy_go_table *table, uint64_t address, eddy_source_line *source);

@@ -17,7 +17,10 @@ extension Kernel {
   package func isCreatingThread(_ thread: VirtualThread) -> Bool { thread.cloning.flags & CLONE_THREAD != 0 }
 
   package func addThread(id: Int32, createdBy creator: VirtualThread) -> VirtualThread {
-    addThread(id: id, to: creator.process, createdBy: creator)
+    let thread: VirtualThread = addThread(id: id, to: creator.process, createdBy: creator)
+    creator.process.createdThreadCount += 1
+    thread.number = creator.process.createdThreadCount + 1
+    return thread
   }
 
   /// - Parameter isVFork: Whether the parent waits until the child calls exec or exits.

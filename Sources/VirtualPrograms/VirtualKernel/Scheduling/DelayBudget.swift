@@ -20,13 +20,30 @@ package struct DelayBudget {
   /// Computation takes no virtual time, so the shortest delay already lets all other threads run until they block. The
   /// longest, about a time slice of Linux, also lets timers and messages overtake the thread.
   private static let exponents: Range<Int> = 10..<22
-  private static let timeAllowance: Duration = .milliseconds(5)
-  private static let timePerDelay: Int = 20
+  /// A throttled container holds a thread back for up to about 128 ms.
+  private static let longExponents: Range<Int> = 0..<7
+
+  /// The sum of some delays, of which those that overlap count once.
+  private struct Account {
+    let allowance: Duration
+    /// The time that must pass for each unit of delay beyond the allowance.
+    let timePerDelay: Int
+    var lastEnd: Instant = .zero
+    var repaidAt: Instant = .zero
+
+    mutating func admit(_ delay: Duration, at now: Instant) -> Bool {
+      let added: Duration = max(.zero, now + delay - max(now, lastEnd))
+      let end: Instant = max(repaidAt, now) + added * timePerDelay
+      guard end - now <= allowance * timePerDelay else { return false }
+      (repaidAt, lastEnd) = (end, max(lastEnd, now + delay))
+      return true
+    }
+  }
 
   private var credit: Int = workAllowance
   package private(set) var callCount: Int = 0
-  private var lastEnd: Instant = .zero
-  private var repaidAt: Instant = .zero
+  private var short = Account(allowance: .milliseconds(5), timePerDelay: 20)
+  private var long = Account(allowance: .milliseconds(256), timePerDelay: 8)
 
   package init() {}
 
@@ -63,14 +80,16 @@ package struct DelayBudget {
   package mutating func takeDelay(scale: UInt64, jitter: UInt64, at now: Instant) -> Duration {
     let low: Int = 1 << (Self.exponents.lowerBound + Int(scale % UInt64(Self.exponents.count)))
     let delay: Duration = .nanoseconds(low + Int(jitter % UInt64(low)))
-    // Delays that overlap count once.
-    let added: Duration = max(.zero, now + delay - max(now, lastEnd))
-    let end: Instant = max(repaidAt, now) + added * Self.timePerDelay
-    guard end - now <= Self.timeAllowance * Self.timePerDelay else {
-      return .nanoseconds(delay.nanoseconds / 1_000)
-    }
-    repaidAt = end
-    lastEnd = max(lastEnd, now + delay)
-    return delay
+    return short.admit(delay, at: now) ? delay : .nanoseconds(delay.nanoseconds / 1_000)
+  }
+
+  /// The same for 1 to 128 ms.
+  package static func longDelay(scale: UInt64, jitter: UInt64) -> Duration {
+    let low: Int = 1_000 << Int(scale % UInt64(longExponents.count))
+    return .microseconds(low + Int(jitter % UInt64(low + 1)))
+  }
+
+  package mutating func admitLongDelay(_ delay: Duration, at now: Instant) -> Bool {
+    long.admit(delay, at: now)
   }
 }

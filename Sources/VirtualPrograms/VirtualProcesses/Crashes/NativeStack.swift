@@ -68,6 +68,26 @@ struct NativeStack {
     }
   }
 
+  /// As `FUNCTION (FILE:LINE)`. Nil in an interpreter.
+  var innermostOwnLine: String? {
+    let addresses: [UInt64] = frames.prefix(32).map { $0.address &- ($0.is_interrupted ? 0 : 1) }
+    guard let own = addresses.lazy.compactMap({ name($0, needsLine: false) }).first(where: { !$0.isRuntime }),
+      !isInterpreter(own.file), let frame = name(own.address, needsLine: true)?.frame
+    else { return nil }
+    return frame.function.isEmpty ? frame.place : "\(frame.function) (\(frame.place))"
+  }
+
+  /// Nil unless the address is in a named function of the program's own code.
+  static func ownFunction(at address: UInt64, in process: VirtualProcess) -> String? {
+    let stack = NativeStack(process: process)
+    guard let named = stack.name(address, needsLine: false), !named.isRuntime,
+      !stack.isInterpreter(named.file)
+    else { return nil }
+    return named.frame.function.isEmpty ? nil : named.frame.function
+  }
+
+  private init(process: VirtualProcess) { (self.process, frames) = (process, []) }
+
   /// The functions of an endless recursion, in an order that does not depend on which of them ran out of stack.
   private func recursion(in addresses: ArraySlice<UInt64>) -> [CrashSite.Frame] {
     let own: [Named] = Set(addresses).sorted().compactMap { name($0, needsLine: false) }.filter {
@@ -87,12 +107,9 @@ struct NativeStack {
   private func name(_ address: UInt64, needsLine: Bool) -> Named? {
     var name = eddy_frame_name()
     guard eddy_frame_describe(process.id, address, needsLine, &name) else { return nil }
-    func text(_ field: some BitwiseCopyable) -> String {
-      withUnsafeBytes(of: field) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
-    }
-    let (file, line): (String, String) = (text(name.file), text(name.line))
+    let (file, line): (String, String) = (String(field: name.file), String(field: name.line))
     let frame = CrashSite.Frame(
-      function: Self.plainName(text(name.function)),
+      function: Self.plainName(String(field: name.function)),
       place: line.isEmpty ? "\(file)+0x\(String(name.address, radix: 16))" : line)
     let isRuntime: Bool = name.is_runtime || Self.systemLibraries.contains(where: file.hasPrefix)
     return Named(address: address, file: file, frame: frame, isRuntime: isRuntime)

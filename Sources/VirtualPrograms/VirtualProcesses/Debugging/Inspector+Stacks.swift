@@ -48,8 +48,7 @@ extension Inspector {
     var stackCount: Int = 0
     let lines: [String] = processes.flatMap { (process: VirtualProcess) -> [String] in
       let threads: [String] = process.threads.map { "thread \(eddy_inner_id($0.id)): \(state(of: $0))" }
-      guard withStacks, stackCount < Self.briefLimits.processes,
-        Self.shells.isDisjoint(with: process.names.prefix(1))
+      guard withStacks, stackCount < Self.briefLimits.processes, !process.isShell
       else { return [process.title] + threads }
       stackCount += 1
       let stacks: [String] = briefStacks(of: process)

@@ -113,6 +113,8 @@ extension VirtualProcess {
   /// The file names of the program and of its first two arguments, which include the name of a script.
   var names: [String] { ([executable] + arguments.prefix(2)).compactMap(\.pathNames.last) }
 
+  var isShell: Bool { !Inspector.shells.isDisjoint(with: names.prefix(1)) }
+
   var isPython: Bool { names.first?.hasPrefix("python") == true }
 
   /// Such as `process 1002: python3 app.py`.

@@ -22,13 +22,17 @@ final class SiteSelection {
     }
   }
 
-  private let seed: UInt64
+  let seed: UInt64
   /// One in this many sites delays threads. Some races need several delays, and others need a thread that has none.
   private let rarity: Int
   /// The most sites of each `eddy_site_class`, before ``rarity`` applies.
   private let quotas: [Int32]
   /// Delays of the thread that starts the others let each of them finish before the next one begins.
   let sparesMainThread: Bool
+  /// The kinds of sites that get long delays. They share one budget, so each seed leaves some out.
+  let longKinds: [ThreadDelays.Kind]
+  /// The chance of a long delay at the first visit of a site.
+  let chance: Double
   /// By device, inode and time of the last change.
   private var executables: [[UInt64]: Executable] = [:]
 
@@ -38,7 +42,13 @@ final class SiteSelection {
     rarity = 2 << random.below(3)
     quotas = [1_024, random.chance(0.5) ? 256 : 0, random.chance(0.5) ? 512 : 64]
     sparesMainThread = random.chance(0.5)
+    // Long delays of other kinds keep threads apart, which hides the races that need a short one.
+    let share: Double = random.chance(0.4) ? 0 : 0.7
+    longKinds = ThreadDelays.Kind.allCases.filter { random.chance($0 == .timeout ? 0.75 : share) }
+    chance = [0.125, 0.25, 0.5][random.below(3)]
   }
+
+  var includesLibraries: Bool { quotas[Int(EDDY_SITE_LIBRARY.rawValue)] > 0 }
 
   func selects(key: UInt64) -> Bool {
     var random = SeededGenerator(seed: key)

@@ -1,206 +1,154 @@
-import CEddyVirtualProcess
+import EddyRun
 import EddyTiming
+import EddyVerdicts
 import EddyVirtualKernel
 import EddyWire
 
-/// Delays the threads of a node at breakpoints: `--delay-threads`.
+/// Decides which threads of a node are delayed, and for how long.
 ///
-/// **Invariant.** A breakpoint that delays no thread leaves the run unchanged. So a rerun with only the sites that came
-/// first is the same run up to the next site, and a bisection can find the sites that matter.
+/// A **short** delay lasts up to 4 ms, and hits every visit of a chosen site in the code. A **long** one lasts up to 128 ms,
+/// and hits a single visit of any site. It has an ID of its own.
+///
+/// **Invariant.** A visit that delays no thread leaves the run unchanged, and a delay that is left out still uses up the budget.
+/// So a rerun with only the sites that came first is the same run up to the next site, and a bisection can find the sites that
+/// matter.
 final class ThreadDelays {
-  /// How a thread goes on from a breakpoint.
-  enum Action {
-    case run
-    case sleep(Duration)
-    /// The thread has stopped at a signal for the program.
-    case deliver(Int32)
-    /// The breakpoint cannot be removed, so the thread cannot pass it.
-    case stuck
+  enum Kind: UInt64, CaseIterable {
+    /// An instruction, or a place at which CPython may hand over the GIL.
+    case code
+    /// A call on a file, a socket or a lock, or a log line.
+    case call
+    case start
+    /// The end of a wait for another thread or a descriptor, and that of a wait whose time has run out.
+    case wakeup, timeout
+
+    /// Whether a test may sleep to wait for it. There are few such visits, and the delay must outlast the sleep.
+    var racesWithSleeps: Bool { self == .start || self == .timeout }
   }
 
-  /// Looking up a line is slow, so only a run with at most this many `--delay-sites` names them.
-  private static let namedLimit: Int = 16
+  struct Delay {
+    let length: Duration
+    /// Whether the run has asked for its description.
+    let isDescribed: Bool
+  }
+
   /// Calls take no virtual time, so without a limit, any number of them would fit into the shortest delay.
   private static let callsPerDelay: Int = 256
+  /// A thread that spins may wait for something else than the delayed thread.
+  private static let longestPause: Duration = .milliseconds(4)
+  /// The IDs of long delays have this bit, which those of sites in the code lack.
+  private static let longMark: UInt64 = 1 << 48
 
-  private let selection: SiteSelection
-  private let keptSites: Set<UInt64>?
-  private var salts: SeededGenerator
-  private let report: (NodeEvent) -> Void
-  private var budget = DelayBudget()
-  /// By the ID of the process. A child of vfork(2) shares the table of its parent.
-  private var tables: [Int32: BreakpointTable] = [:]
+  let selection: SiteSelection
+  let report: (NodeEvent) -> Void
+  var budget = DelayBudget()
+  /// Nil without `--delay-threads`.
+  private(set) var instructions: InstructionSites?
+  private(set) var python: PythonSites?
+  private let plan: DelayPlan
+  private let salt: UInt64
+  private let mayStall: Bool
+  /// Nil while faults are off.
+  private var longDelaysStart: Instant?
+  private var firstLongDelay: Instant?
+  private var visitCounts: [UInt64: Int] = [:]
+  private var delayCounts: [UInt64: Int] = [:]
+  private var codeVisitCount: Int = 0
+  private var longCount: Int = 0
   private var lastDelayEnd: Instant = .zero
   private var callsDuringDelay: (count: Int, time: Instant) = (0, .zero)
-  /// By their prefixes: the executables that have got breakpoints, and those that have started a thread.
-  private var armedPrograms: Set<UInt64> = []
-  private var threadedPrograms: Set<UInt64> = []
-  private var reportedSites: Set<UInt64> = []
 
   init(
-    _ selection: SiteSelection, keeping keptSites: Set<UInt64>?, seed: UInt64,
+    _ selection: SiteSelection, _ plan: DelayPlan, node: Int, seed: UInt64,
     report: @escaping (NodeEvent) -> Void
   ) {
-    self.selection = selection
-    self.keptSites = keptSites
-    salts = SeededGenerator(seed: seed, stream: .threadDelays)
-    self.report = report
+    (self.selection, self.plan, self.report) = (selection, plan, report)
+    salt = RandomStream.stalls.seed(from: seed)
+    mayStall = plan.nodes.contains(node)
+    guard plan.hasCodeSites else { return }
+    instructions = InstructionSites(of: self, seed: seed)
+    python = PythonSites(of: self, salt: salt)
   }
 
-  // MARK: Processes
-
-  func didExecute(_ process: VirtualProcess) {
-    forget(process)
-    let executable: SiteSelection.Executable = selection.executable(of: process)
-    if executable.expectsThreads { addTable(to: process, executable) }
+  /// Like other faults, long delays spare the setup and the final checks.
+  func allowLongDelays(_ areAllowed: Bool, at now: Instant) {
+    if areAllowed, firstLongDelay == nil { firstLongDelay = now + plan.quietTime }
+    longDelaysStart = areAllowed && mayStall ? firstLongDelay : nil
   }
 
-  func didFork(_ child: VirtualProcess, from parent: VirtualProcess) {
-    guard let table = tables[parent.id] else { return }
-    budget.countProcess(isNewProgram: false)
-    tables[child.id] = child.addressSpace == parent.addressSpace ? table : table.copy(salt: salts.next())
+  /// Whether visits of a kind can lead to a long delay.
+  func wants(_ kind: Kind, at now: Instant) -> Bool {
+    guard let start = longDelaysStart, start <= now else { return false }
+    return selection.longKinds.contains(kind) || kind == .call && plan.needsCalls
   }
 
-  func willAddSecondThread(to process: VirtualProcess) {
-    let executable: SiteSelection.Executable =
-      tables[process.id]?.executable ?? selection.executable(of: process)
-    if tables[process.id] == nil { addTable(to: process, executable) }
-    tables[process.id]?.armWaiting(in: process, &budget)
-    if threadedPrograms.insert(executable.prefix).inserted {
-      reportCoverage(of: process, named: executable.name)
+  // MARK: Visits
+
+  /// - Parameter point: Tells apart the places of a kind, so that rare ones get about as many delays as hot ones.
+  func visit(_ kind: Kind, point: UInt64, at now: Instant) -> Delay? {
+    guard wants(kind, at: now) else { return nil }
+    let key: UInt64 = salt ^ point &* 0x9E37_79B9_7F4A_7C15 &+ kind.rawValue
+    visitCounts[key, default: 0] += 1
+    let visit: Int = visitCounts[key, default: 0]
+    // A program has hundreds of sites in its code, which would use up the budget at their first visits.
+    if kind == .code { codeVisitCount += 1 }
+    let rank = Double(kind == .code ? codeVisitCount : visit)
+    var random = SeededGenerator(seed: key ^ UInt64(visit) << 40)
+    let site: UInt64 = Self.longMark | random.next() >> 16
+    let lengths: [Duration] = (0..<(kind.racesWithSleeps ? 2 : 1)).map { _ in
+      DelayBudget.longDelay(scale: random.next(), jitter: random.next())
     }
+    let length: Duration = lengths.reduce(.zero, max)
+    let chance: Double = (plan.chance ?? selection.chance) * Double(lengths.count) / rank.squareRoot()
+    let isDrawn: Bool =
+      random.chance(chance) && longCount < plan.longLimit && budget.admitLongDelay(length, at: now)
+    if isDrawn { longCount += 1 }
+    // The budget may differ in a rerun, but the ID already says that this visit had a delay.
+    guard plan.keptSites?.contains(site) ?? isDrawn else { return nil }
+    return begin(length, at: site, now)
   }
 
-  func forget(_ process: VirtualProcess) { tables[process.id] = nil }
-
-  private func addTable(to process: VirtualProcess, _ executable: SiteSelection.Executable) {
-    let sample: [eddy_site] = selection.sample(of: executable, in: process)
-    guard !sample.isEmpty else { return }
-    budget.countProcess(isNewProgram: armedPrograms.insert(executable.prefix).inserted)
-    let table = BreakpointTable(
-      executable, bias: eddy_sites_load_bias(process.id), salt: salts.next(), selection)
-    tables[process.id] = table
-    table.add(sample, in: process)
-    table.armWaiting(in: process, &budget)
+  /// - Parameters:
+  ///   - site: Its ID, which is the same on all nodes.
+  ///   - key: Gives the site other lengths in each process.
+  ///   - number: The number of the visit.
+  func visit(code site: UInt64, key: UInt64, number: Int, at now: Instant) -> Delay? {
+    var ofSite = SeededGenerator(seed: key)
+    var ofVisit = SeededGenerator(seed: key ^ UInt64(number + 1) << 40)
+    // Half of the sites hold all threads equally long, for races that need many threads in the same place.
+    let scale: UInt64 = ofSite.chance(0.5) ? ofSite.next() : ofVisit.next()
+    let length: Duration = budget.takeDelay(scale: scale, jitter: ofVisit.next(), at: now)
+    if let long = visit(.code, point: site, at: now) { return long }
+    return plan.keptSites?.contains(site) ?? true ? begin(length, at: site, now) : nil
   }
 
-  private func reportCoverage(of process: VirtualProcess, named name: String) {
-    report(NodeEvent(.threadedCode(hasSites: tables[process.id] != nil), name))
-    guard tables[process.id] != nil else { return }
-    for mapping in MemoryMapping.all(of: process) where mapping.isOfFile && mapping.permissions.contains("x")
-    {
-      let file = String(mapping.name.split(separator: "/").last ?? "")
-      let isOfSystem: Bool = mapping.name.hasPrefix("/lib") || mapping.name.hasPrefix("/usr/lib")
-      if file != name, !isOfSystem { report(NodeEvent(.threadedCode(hasSites: false), file)) }
-    }
-    guard process.isParallelGo,
-      process.procFile("environ").split(separator: 0).contains(where: {
-        $0.elementsEqual("GOMAXPROCS=1".utf8)
-      })
-    else { return }
-    let text: String = "\(name) has GOMAXPROCS=1, so no goroutine can overtake a delayed one"
-    report(NodeEvent(warning: text, about: "GOMAXPROCS \(name)"))
+  private func begin(_ drawn: Duration, at site: UInt64, _ now: Instant) -> Delay? {
+    delayCounts[site, default: 0] += 1
+    let count: Int = delayCounts[site, default: 0]
+    if count == 1 { report(NodeEvent(.delayed(site: site, isLong: site & Self.longMark != 0))) }
+    let probe = plan.probe?.site == site ? plan.probe : nil
+    guard count <= probe?.count ?? .max else { return nil }
+    let wanted: Duration = plan.length ?? drawn
+    let length: Duration = min(wanted, plan.longest ?? wanted)
+    lastDelayEnd = max(lastDelayEnd, now + length)
+    return Delay(length: length, isDescribed: probe?.describesLast == true && count == probe?.count)
   }
 
-  // MARK: Stops
+  // MARK: Threads that wait for a delayed thread
 
-  func countCall(by thread: VirtualThread) {
-    budget.countCall()
-    armWaiting(in: thread.process)
-  }
+  func isDelaying(at now: Instant) -> Bool { lastDelayEnd > now }
 
   /// Returns how long a spinning thread must sleep, if a thread is delayed. A yield would not let that delay end.
   func pauseInSpinWait(at now: Instant) -> Duration? {
-    guard lastDelayEnd > now else { return nil }
+    guard isDelaying(at: now) else { return nil }
     budget.spend(on: .spinProbe)
-    return lastDelayEnd - now
+    return min(lastDelayEnd - now, Self.longestPause)
   }
 
   /// The same for a thread that is about to make a call, in a loop that may wait for a delayed thread.
   func pauseBeforeCall(at now: Instant) -> Duration? {
-    guard lastDelayEnd > now else { return nil }
+    guard isDelaying(at: now) else { return nil }
     callsDuringDelay = (callsDuringDelay.time == now ? callsDuringDelay.count + 1 : 1, now)
     return callsDuringDelay.count > Self.callsPerDelay ? pauseInSpinWait(at: now) : nil
-  }
-
-  private func armWaiting(in process: VirtualProcess) {
-    if process.threads.count > 1 { tables[process.id]?.armWaiting(in: process, &budget) }
-  }
-
-  /// Handles a thread that has stopped at `SIGTRAP`. Nil if the signal is the program's own.
-  func trapped(_ thread: VirtualThread, at now: Instant) -> Action? {
-    guard let table = tables[thread.process.id] else { return nil }
-    var registers: Ptrace.Registers = Ptrace.registers(of: thread.id)
-    registers.rip &-= 1
-    let address = UInt64(registers.rip)
-    guard table[address] != nil, eddy_breakpoint_is_hit(thread.id) else { return nil }
-    _ = eddy_trace_set_registers(thread.id, &registers)
-    budget.spend(on: .hit)
-    // A program that patches its code may have copied the breakpoint back.
-    table.arm(address, in: thread.process)
-    armWaiting(in: thread.process)
-    return delay(thread, at: address, table, now) ?? proceed(thread, from: address, at: now)
-  }
-
-  /// Takes a thread past a breakpoint, and steps through the instructions after it that no thread has executed yet.
-  func proceed(_ thread: VirtualThread, from start: UInt64, at now: Instant) -> Action {
-    let process: VirtualProcess = thread.process
-    guard let table = tables[process.id] else { return .run }
-    var address: UInt64 = start
-    while let instruction = table[address] {
-      let hasCredit: Bool = process.threads.count > 1 ? budget.hasCredit : budget.hasSpareCredit
-      if address != start, let action = delay(thread, at: address, table, now) { return action }
-      guard table.disarm(address, in: process) else { return .stuck }
-      guard hasCredit, !instruction.isExplored else {
-        table.pass(address, isExplored: instruction.isExplored, budget)
-        break
-      }
-      budget.spend(on: .step)
-      let step: eddy_step = eddy_instruction_step(thread.id)
-      table.pass(address, isExplored: step.signal == 0 && !step.has_unknown_successors, budget)
-      if step.signal != 0 { return .deliver(step.signal) }
-      let isNew: Bool = table.discover(step.next, of: instruction.origin, in: process)
-      for other in [step.successors.0, step.successors.1]
-      where table.discover(other, of: instruction.origin, in: process) {
-        table.arm(other, in: process)
-      }
-      guard isNew else { break }
-      address = step.next
-    }
-    return .run
-  }
-
-  private func delay(_ thread: VirtualThread, at address: UInt64, _ table: BreakpointTable, _ now: Instant)
-    -> Action?
-  {
-    let process: VirtualProcess = thread.process
-    guard let instruction = table[address], process.threads.count > 1 else { return nil }
-    table.countVisit(to: address)
-    let isSpared: Bool = selection.sparesMainThread && thread.id == process.id && !instruction.origin.isGoLine
-    guard instruction.isSite, !isSpared else { return nil }
-    let key: UInt64 = table.key(of: address, in: instruction.origin) ^ table.salt
-    var ofSite = SeededGenerator(seed: key)
-    var ofVisit = SeededGenerator(seed: key ^ UInt64(instruction.visitCount + 1) << 40)
-    // Half of the sites hold all threads equally long, for races that need many threads in the same place.
-    let scale: UInt64 = ofSite.chance(0.5) ? ofSite.next() : ofVisit.next()
-    let site: UInt64 = table.executable.prefix ^ (address &- table.bias)
-    // A site that is left out still takes its time, so that the others keep their lengths.
-    let length: Duration = budget.takeDelay(scale: scale, jitter: ofVisit.next(), at: now)
-    guard keptSites?.contains(site) ?? true else { return nil }
-    if reportedSites.insert(site).inserted {
-      report(NodeEvent(.delayed(site: site), bytes: name(of: address &- table.bias, in: process)))
-    }
-    // Other threads that come here meanwhile are delayed too.
-    table.arm(address, in: process)
-    thread.delayedAt = address
-    lastDelayEnd = max(lastDelayEnd, now + length)
-    return .sleep(length)
-  }
-
-  private func name(of address: UInt64, in process: VirtualProcess) -> [UInt8] {
-    guard let keptSites, keptSites.count <= Self.namedLimit else { return [] }
-    var text = [UInt8](repeating: 0, count: 256)
-    eddy_sites_describe(process.id, address, &text, text.count)
-    return Array(text.prefix { $0 != 0 })
   }
 }

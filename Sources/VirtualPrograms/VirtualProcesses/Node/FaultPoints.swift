@@ -23,6 +23,13 @@ struct FaultPoint {
     }
     return hash
   }
+
+  /// The same call after another call is another point.
+  func key(ofVisitBy thread: VirtualThread) -> UInt64 {
+    let identity: UInt64 = identity
+    defer { if call.kind != .lock { thread.lastFaultPoint = identity } }
+    return identity ^ (thread.lastFaultPoint &* 31)
+  }
 }
 
 /// The traps of a node, and the visits that each has seen.
@@ -65,12 +72,10 @@ struct FaultPoints {
 
   mutating func noteStart() { (recent, predecessors) = ([], [:]) }
 
-  /// Counts a visit, and returns the traps that select it. The same call after another call is another point.
-  mutating func visit(_ point: FaultPoint, by thread: VirtualThread, at now: Instant) -> (TrappedCall, [Hit])
-  {
-    let identity = point.identity
-    let key: UInt64 = identity ^ (thread.lastFaultPoint &* 31)
-    if point.call.kind != .lock { thread.lastFaultPoint = identity }
+  /// Counts a visit, and returns the traps that select it.
+  mutating func visit(_ point: FaultPoint, key: UInt64, by thread: VirtualThread, at now: Instant) -> (
+    TrappedCall, [Hit]
+  ) {
     var call = TrappedCall(thread: thread.id, text: point.text, site: follow(point.call, in: thread.process))
     call.disk = point.disk
     var hits: [Hit] = []

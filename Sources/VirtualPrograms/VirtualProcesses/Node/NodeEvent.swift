@@ -64,8 +64,12 @@ struct NodeEvent {
     case threadedCode(hasSites: Bool)
     /// The text says why the node cannot go on with its thread delays. It has halted.
     case abandonedDelays
-    /// The first delay at a site. The text names the site, or is empty.
-    case delayed(site: UInt64)
+    /// The first delay at a site.
+    case delayed(site: UInt64, isLong: Bool)
+    /// The text is a clause on the delay that the run has asked for. A better one may follow.
+    case describedDelay
+    /// Threads or processes run side by side, or a timer is late.
+    case varied
     /// The wall clock of a running program has jumped.
     case clockJumped
     /// The bytes are a message with a call that a trap has selected.

@@ -19,6 +19,7 @@ final class ProcessTable {
   private let host: TracedHost
   private let scheduler: Scheduler
   private let report: (NodeEvent) -> Void
+  private var hasConcurrency: Bool = false
 
   /// The process of the node's main program. Nil while the node is down.
   var main: VirtualProcess?
@@ -32,7 +33,7 @@ final class ProcessTable {
   var redirected: Set<Int32> = []
   /// By process ID. Empty unless a process has got a signal such as SIGSEGV.
   var crashes: [Int32: CrashWatch] = [:]
-  /// Nil without `--delay-threads`.
+  /// Nil unless threads are delayed.
   var delays: ThreadDelays?
 
   init(
@@ -96,24 +97,37 @@ extension ProcessTable {
     let process = kernel.addProgram(id: id, innerID: eddy_inner_id(id), random: random)
     processes.append(process)
     prepare(process)
-    if isUnderTest { delays?.didExecute(process) }
+    if isUnderTest { delays?.instructions?.didExecute(process) }
     scheduler.enqueue(process.threads[0])
     return process
   }
 
-  func addThread(id: Int32, createdBy creator: VirtualThread) {
+  /// The caller schedules the thread.
+  func addThread(id: Int32, createdBy creator: VirtualThread) -> VirtualThread {
     Ptrace.waitForFirstStop(of: id)
-    if creator.process.threads.count == 1, isUnderTest(creator.process) {
-      delays?.willAddSecondThread(to: creator.process)
+    noteConcurrency()
+    if isUnderTest(creator.process), let delays {
+      let hasPythonSites: Bool = delays.python?.didAddThread(by: creator) == true
+      if creator.process.threads.count == 1 {
+        delays.instructions?.willAddSecondThread(to: creator.process, hasPythonSites: hasPythonSites)
+      }
     }
-    scheduler.enqueue(kernel.addThread(id: id, createdBy: creator))
+    return kernel.addThread(id: id, createdBy: creator)
   }
+
+  private func noteConcurrency() { if !exchange(&hasConcurrency, with: true) { report(NodeEvent(.varied)) } }
 
   func addChild(id: Int32, createdBy creator: VirtualThread, isVFork: Bool) {
     Ptrace.waitForFirstStop(of: id)
     let child = kernel.addChild(id: id, innerID: eddy_inner_id(id), createdBy: creator, isVFork: isVFork)
+    let parent: VirtualProcess = creator.process
+    // A shell only waits for its command.
+    if !hasConcurrency, processes.contains(where: { $0.parent === parent }) || !parent.isShell {
+      noteConcurrency()
+    }
     processes.append(child)
-    delays?.didFork(child, from: creator.process)
+    delays?.instructions?.didFork(child, from: parent)
+    delays?.python?.didFork(child, from: parent)
     if redirected.contains(creator.process.id) { redirected.insert(id) }
     sessions[id] = sessions[creator.process.id]
     if isVFork { vforkParents[id] = creator }
@@ -127,7 +141,8 @@ extension ProcessTable {
     crashes[process.id] = nil
     let leader = kernel.executed(process, by: thread)
     prepare(process)
-    if isUnderTest(process) { delays?.didExecute(process) }
+    delays?.python?.forget(process)
+    if isUnderTest(process) { delays?.instructions?.didExecute(process) }
     process.clockUpdateTime = nil
     kernel.updateClock(of: process)
     if let parent = vforkParents.removeValue(forKey: process.id) { scheduler.enqueue(parent) }
@@ -197,7 +212,8 @@ extension ProcessTable {
     processes.removeAll { $0 === process }
     redirected.remove(process.id)
     crashes[process.id] = nil
-    delays?.forget(process)
+    delays?.instructions?.forget(process)
+    delays?.python?.forget(process)
     sessions[process.id] = nil
   }
 }

@@ -5,17 +5,21 @@ import EddyTiming
 import EddyVirtualDisk
 import EddyVirtualKernel
 
-// Stops threads at the calls that faults wait for.
+// Stops threads at the calls that faults wait for, and that are sites of delays.
 
 extension StopHandler {
   /// The run starts a fault at the instant of the report, so any later instant would do.
   private static let holdTime = Duration.microseconds(1)
 
+  private var watchesPoints: Bool {
+    !points.traps.isEmpty || table.delays?.wants(.call, at: scheduler.now) == true
+  }
+
   /// Handles a thread that is about to make a call. Returns whether its turn is over; it then makes the call again later.
   func holdsAtCall(_ thread: VirtualThread) -> Bool {
     let isRepeated = thread.repeatsCall
     thread.repeatsCall = false
-    guard !isRepeated, !points.traps.isEmpty else { return false }
+    guard !isRepeated, watchesPoints else { return false }
     if let index = points.pending.firstIndex(where: { $0.thread === thread }) {
       let pending = points.pending.remove(at: index)
       var trapped: TrappedCall = pending.trapped
@@ -38,11 +42,12 @@ extension StopHandler {
   }
 
   /// Reports that a thread has come to a point. Returns whether its turn is over; it then continues as `resumption` says.
-  func holds(_ thread: VirtualThread, at point: FaultPoint, call: Syscall? = nil, resumption: Resumption?)
+  func holds(_ thread: VirtualThread, at point: FaultPoint, call: Syscall? = nil, resumption: Resumption)
     -> Bool
   {
-    guard !points.traps.isEmpty, table.isUnderTest(thread.process) else { return false }
-    var (trapped, hits) = points.visit(point, by: thread, at: scheduler.now)
+    guard watchesPoints, table.isUnderTest(thread.process) else { return false }
+    let key: UInt64 = point.key(ofVisitBy: thread)
+    var (trapped, hits) = points.visit(point, key: key, by: thread, at: scheduler.now)
     trapped.isByTest = table.sessions[thread.process.id] != nil
     report(trapped, to: hits.filter { !$0.stops }.map(\.trap.owner))
     let before: [CallTrap.Owner] = hits.filter { $0.stops && $0.trap.stopsBefore }.map(\.trap.owner)
@@ -50,8 +55,9 @@ extension StopHandler {
     if !after.isEmpty {
       points.pending.append(FaultPoints.Pending(thread: thread, owners: after, trapped: trapped, call: call))
     }
-    if !before.isEmpty { hold(thread, at: trapped, for: before, resumption) }
-    return !before.isEmpty
+    guard !before.isEmpty else { return delays(thread, before: point, key: key, resumption) }
+    hold(thread, at: trapped, for: before, resumption)
+    return true
   }
 
   private func hold(

@@ -27,6 +27,8 @@ final class StopHandler: SyscallHandler {
   private var freeCallCount = 0
   var points = FaultPoints()
   var busyWatch = BusyWatch()
+  /// Takes the description of a stack that CPython has been asked for.
+  var awaitedStack: (([UInt8]) -> Void)?
   /// Whether the turn ends because a call of poll(2) or epoll_wait(2) has just blocked.
   private var isBlockedInPoll = false
   private var hasWarnedOfSlowdown = false
@@ -65,21 +67,30 @@ final class StopHandler: SyscallHandler {
     switch thread.resumption.take() {
     case nil: return endDelay(of: thread) ?? continueSpinWait(of: thread) ?? run(thread)
     case .passThrough: return passThrough(thread)
-    case .emulate(let result): return emulate(result, thread)
+    case .emulate(let result): return delayEndOfWait(of: thread, result: result) ?? emulate(result, thread)
     case .restart:
+      thread.endedWait = nil
       _ = eddy_trace_restart_call(thread.id)
       return run(thread)
     case .decide:
       let wasPostponed = thread.blocked == nil
       guard let call = thread.blocked?.call ?? Ptrace.call(of: thread.id) else { return run(thread) }
-      let step =
-        wasPostponed
-        ? decide(call, by: thread, isPreempted: false)
-        : apply(kernel.decide(call, by: thread), to: thread, isPreempted: false)
+      let step = wasPostponed ? decide(call, by: thread, isPreempted: false) : decideAgain(call, by: thread)
       // A signal may have arrived while the thread was not blocked.
       if wasPostponed, thread.blocked != nil { wakeUps.hasSignalled = true }
       return step
     }
+  }
+
+  /// Continues a call that has blocked.
+  private func decideAgain(_ call: Syscall, by thread: VirtualThread) -> Step {
+    let decision: Decision = kernel.decide(call, by: thread)
+    defer { thread.endedWait = nil }
+    if case .emulate(let result) = decision, let step = delayEndOfWait(of: thread, result: result) {
+      return step
+    }
+    if decision == .passThrough, let step = delayEndOfWait(of: thread, result: nil) { return step }
+    return apply(decision, to: thread, isPreempted: false)
   }
 
   func nextStop(of thread: VirtualThread) -> Ptrace.Stop? {
@@ -95,6 +106,11 @@ final class StopHandler: SyscallHandler {
       var call: Syscall?
       if case .call = stop { call = Ptrace.call(of: thread.id) }
       if let call, answersCacheMiss(call, of: thread) || notesSignalSource(call, of: thread) { continue }
+      if let call, takesStack(from: call, of: thread) { continue }
+      if let call, let step = answerPython(call, of: thread) {
+        guard step == .runs else { return nil }
+        continue
+      }
       freeCallCount += chargeCachedCalls(to: thread)
       if setup.trapsCalls, case .call = stop, holdsAtCall(thread) { return nil }
       guard let call, freeCallCount < Self.freeCallLimit, let step = handleFreeCall(call, of: thread)
@@ -151,7 +167,7 @@ final class StopHandler: SyscallHandler {
       thread.hostSleepCount = 0
       if let lock = LockCall(call) { return reached(lock, by: thread, isPreempted: isPreempted) }
       if let step = delayIfBusy(call, thread) { return step }
-      table.delays?.countCall(by: thread)
+      table.delays?.instructions?.countCall(by: thread)
       // Other threads must be able to overtake the effect of the call, such as a listen(2) or an exit.
       if isPreempted, setup.order != .fair, thread.blocked == nil {
         return scheduler.requeue(thread, .decide)
@@ -160,7 +176,7 @@ final class StopHandler: SyscallHandler {
     case .cloned(let id) where kernel.isCreatingThread(thread):
       hookLocks(of: thread.process)
       if thread.process.threads.count == 1 { eddy_hide_counter_from_java(thread.process.id) }
-      table.addThread(id: id, createdBy: thread)
+      start(table.addThread(id: id, createdBy: thread), createdBy: thread)
       return run(thread)
     case .cloned(let id): return forked(id, by: thread, isVFork: false)
     case .forked(let id, let isVFork): return forked(id, by: thread, isVFork: isVFork)

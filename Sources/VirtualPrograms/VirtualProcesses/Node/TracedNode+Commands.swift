@@ -48,7 +48,9 @@ extension TracedNode {
       addedEntropy = entropy
       for process in table.processes { process.random.mix(entropy) }
     case .processingDelay(let delay): processingDelay = delay
-    case .diskFaults(let areAllowed): if areAllowed { disk?.beginFaults() } else { disk?.endFaults() }
+    case .hostFaults(let areAllowed):
+      if areAllowed { disk?.beginFaults() } else { disk?.endFaults() }
+      table.delays?.allowLongDelays(areAllowed, at: scheduler.now)
     case .tcpFault(let fate, let share, let seed):
       var message = IPCMessage(command.bytes)
       kernel.net.faults.spared[fate] = Set(message.takeList { $0.take(Int.self) })

@@ -100,8 +100,8 @@ final class TracedNode {
     kernel = Kernel(host: host, sockets: sockets, node: number, hosts: setup.hosts)
     scheduler = Scheduler(setup.order, seed: random.next())
     table = ProcessTable(node: number, setup, namespaces, kernel, host, scheduler, report: report)
-    table.delays = shared.sites.map {
-      ThreadDelays($0, keeping: setup.delays?.keptSites, seed: seed, report: report)
+    if let sites = shared.sites, let plan = setup.delays?.plan {
+      table.delays = ThreadDelays(sites, plan, node: number, seed: seed, report: report)
     }
     output = OutputCollector(node: number, setup, scheduler, table, eventFile, report: report)
     wakeUps = WakeUps(kernel, scheduler, table, output)
@@ -147,7 +147,7 @@ final class TracedNode {
     }
     kernel.hasDisk = disk != nil
     kernel.readsMessages = setup.stdout == .messages && setup.services == nil
-    kernel.delaysThreads = setup.delays != nil
+    kernel.delaysThreads = setup.delays?.plan.hasCodeSites == true
     kernel.nodeName = name
     kernel.totalMemory = setup.limits.nodeMemory
     kernel.serviceMounts = namespaces?.serviceMounts

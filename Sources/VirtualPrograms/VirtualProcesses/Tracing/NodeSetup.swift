@@ -31,8 +31,8 @@ struct NodeSetup {
   let order: RunQueue.Order
   /// Whether threads stop at the lock functions of the C library.
   var switchesAtLocks = false
-  /// What chooses the sites at which threads are delayed, and `--delay-sites`; nil without `--delay-threads`.
-  var delays: (seed: UInt64, keptSites: Set<UInt64>?)?
+  /// The seed chooses the sites at which threads are delayed.
+  var delays: (seed: UInt64, plan: DelayPlan)?
   /// The wall clocks at the start, in seconds since 1970; nil for the usual date.
   var date: Int?
   /// Nil if unchanged files keep their times.
@@ -52,7 +52,7 @@ struct NodeSetup {
   var dataDirectory: String?
   /// Whether the invariants of the models are checked after every step, which is slow.
   var checksInvariants = false
-  /// Whether faults may start at system calls, which include log lines.
+  /// Whether faults and delays may start at system calls, which include log lines.
   var trapsCalls = false
   var breakpoint: Breakpoint?
   var takesStacks: Bool = false

@@ -55,8 +55,8 @@ struct NodeCommand {
     case vary(clockStep: Duration, entropy: UInt64)
     /// The largest delay before it processes a line from now on.
     case processingDelay(Duration)
-    /// Its disk may have faults from now on, or works.
-    case diskFaults(Bool)
+    /// Whether its disk may have faults, and its threads long delays, from now on.
+    case hostFaults(Bool)
     /// The share of its TCP writes that have this fate from now on.
     case tcpFault(MessageFate, share: Double, seed: UInt64)
     case slowDNS(Bool)

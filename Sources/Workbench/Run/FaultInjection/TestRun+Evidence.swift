@@ -197,12 +197,10 @@ extension TestRun {
     let isThinned: Bool = !options.skippedFaults.isEmpty || faults.remaining == 0
     let removed = Reason(
       cause: "removed", text: "had no effect, because --faults or --without-faults removed all of its faults")
-    return options.faults.uniqued().compactMap { kind in
+    // Only the nodes know of random stalls.
+    return options.faults.uniqued().filter { $0 != .stall }.map { kind in
       let own: [FaultTable.Row] = rows { $0.isRandom || $0 == .call }.filter {
         $0.record.fault == kind
-      }
-      if options.isOneCommand, options.optionalFaults.contains(.random(kind)), tested(own).isEmpty {
-        return nil
       }
       if isThinned { return item(.nemesis, kind.rawValue, rows: own, need: .optional, ifNone: removed) }
       var need: Evidence.Need = own.isEmpty ? .run : need(ofStarted: kind)
@@ -212,9 +210,7 @@ extension TestRun {
       if workloadDriver != nil, kind == .partition, !own.isEmpty, !isRequired { need = .sweep }
       if isExcused(.random(kind), isAlways: kind.mayMeetNoTraffic && !own.isEmpty) { need = .optional }
       // The user of a swarm has passed neither --nemesis nor --at-calls.
-      if options.startsAtCalls(kind),
-        options.optionalFaults.contains(kind == .stall ? .random(.stall) : .atCalls)
-      {
+      if options.startsAtCalls(kind), options.optionalFaults.contains(.atCalls) {
         return item(
           .nemesis, kind.rawValue, subject: "the random fault \(kind)", rows: own, need: need,
           ifNone: .noEffect("not-started", "no system call was chosen for it"))

@@ -30,13 +30,16 @@ public struct Conditions: Sendable, Equatable {
 
   /// The order in which the threads of a node's programs run.
   package var threadOrder = ThreadOrder.fair
-  /// Whether threads also switch, and can stall, before they take a lock of the C library.
+  /// Whether threads also switch, and can be delayed, before they take a lock of the C library.
   package var switchesAtLocks = false
-  /// Whether threads are delayed at instructions that the seed chooses.
+  /// Whether threads are delayed at sites that the seed chooses.
   package var delaysThreads: Bool = false
-  /// The IDs of the only such instructions that delay threads; nil for all.
+  /// The IDs of the only sites that delay threads; nil for all.
   package var delaySites: Set<UInt64>?
-  package var hasDelays: Bool { delaysThreads && delaySites != [] }
+  /// In milliseconds: the length of every delay instead of a random one, and the length to which longer ones are cut.
+  package var delayLength: Double?
+  package var longestDelay: Double?
+  package var delayProbe: DelayProbe<UInt64>?
 
   /// The nodes' disks; nil if they have none.
   public var disks: DiskConditions?

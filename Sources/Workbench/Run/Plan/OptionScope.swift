@@ -93,8 +93,9 @@ extension PlanOption {
         ? nil : "--nemesis kill, power-loss, stop, pause, partition or stall"
     case Self.keepWrites.name:
       !plan.losesPower && plan.options.controlNeeds.isEmpty ? "the fault power-loss" : nil
-    case Self.delaySites.name:
-      plan.conditions.delaysThreads || plan.conditions.delaySites == [] ? nil : "--delay-threads"
+    case Self.delaySites.name, Self.maxDelay.name:
+      plan.delays != nil || plan.conditions.delaySites == [] ? nil : "--delay-threads"
+    case Self.delayLength.name: plan.conditions.delaySites == nil ? "--delay-sites" : nil
     case Self.retryNode.name: plan.options.raft.retriesRequests ? nil : "--client-retries"
     case Self.processingDelay.name: plan.conditions.slowNodes > 0 ? nil : "--slow-nodes"
     default: nil

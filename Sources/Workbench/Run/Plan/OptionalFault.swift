@@ -21,7 +21,7 @@ package enum OptionalFault: Hashable, Sendable {
 
   static let all: [OptionalFault] =
     Fault.random.map { .random($0) } + [.script, .atCalls, .atRequests, .diskFaults] + conditions
-  private static let conditions: [OptionalFault] = RunCondition.table.filter { $0.effect != nil }.map {
+  package static let conditions: [OptionalFault] = RunCondition.table.filter { $0.effect != nil }.map {
     .condition($0)
   }
 
@@ -51,12 +51,13 @@ package enum OptionalFault: Hashable, Sendable {
     return switch self {
     case .random(let fault):
       options.faults.contains(fault)
-        && (hasOthers || options.isOneCommand || fault == .stall || fault.mayMeetNoTraffic)
+        && (hasOthers || fault == .stall || fault.mayMeetNoTraffic)
     case .script: !options.script.isEmpty && hasOthers
     case .atCalls: options.faults.contains { $0 != .stall && options.startsAtCalls($0) }
     case .atRequests: options.hasLongPausesAtCalls
     case .diskFaults:
       plan.target.runsPrograms && plan.disks?.faultNames.contains { $0 != "slow" && $0 != "strict" } == true
+    case .condition(.threadDelays): plan.delays?.hasCodeSites == true
     case .condition(let condition): condition.isSet(in: plan)
     }
   }

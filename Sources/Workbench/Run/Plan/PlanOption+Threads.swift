@@ -3,7 +3,9 @@ import EddyHistory
 // The options that choose how the threads of programs interleave.
 
 extension PlanOption {
-  static let ofThreads = [randomSchedule, threadPriorities, switchAtLocks, delayThreads, delaySites]
+  static let ofThreads = [
+    randomSchedule, threadPriorities, switchAtLocks, delayThreads, delaySites, maxDelay, delayLength,
+  ]
 
   package static let randomSchedule = selecting(
     .random, "random-schedule",
@@ -27,8 +29,8 @@ extension PlanOption {
   package static let delayThreads = PlanOption(
     switch: "delay-threads", \.conditions.delaysThreads,
     help: """
-      Delay threads at instructions that the seed chooses. Finds races between goroutines, and between the threads of \
-      compiled programs that are not stripped.
+      Delay threads at places that the seed chooses: in Python, Go and compiled code, at system calls, at their start, \
+      and when they wake up.
       """
   ).limited(to: .threads)
 
@@ -39,6 +41,27 @@ extension PlanOption {
       out of --swarm.
       """
   ).limited(to: .threads)
+
+  package static let maxDelay = PlanOption(
+    "max-delay", \.conditions.longestDelay, .optional(delayLimit), onlySimulated: true,
+    help: "Cut the delays of threads to this many milliseconds. They last up to 128."
+  ).limited(to: .threads)
+
+  package static let delayLength = PlanOption(
+    "delay-length", \.conditions.delayLength, .optional(delayLimit), onlySimulated: true,
+    help: "Give each delay at the sites of --delay-sites this many milliseconds, instead of a random length."
+  ).limited(to: .threads)
+
+  private static let delayLimit = OptionFormat<Double>(
+    valueName: "ms", notation: .number,
+    parse: { (text) throws(OptionError) in
+      let limit: Double = try OptionFormat<Double>.latency.parse(text)
+      guard limit >= 0.001 else {
+        throw OptionError("must be at least 0.001. --delay-sites none turns delays off")
+      }
+      return limit
+    },
+    print: { $0.shortest })
 
   private static let siteList = OptionFormat<Set<UInt64>>(
     valueName: "sites",

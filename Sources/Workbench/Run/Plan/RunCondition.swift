@@ -53,9 +53,8 @@ package struct RunCondition: Sendable {
   package static let threadDelays: RunCondition = RunCondition(
     options: [.delayThreads], words: "thread delays, or several CPUs for Go", variation: "thread delays",
     effect: Effect(
-      count: { $0.delaySiteCount },
-      reasonForNone: { _ in "no thread came to a site; \(delayRequirement), once they have several threads" }),
-    unset: { if $0.conditions.hasDelays { $0.conditions.delaysThreads = false } })
+      count: { $0.delaySiteCount }, reasonForNone: { _ in "no thread came to a site that the seed chose" }),
+    unset: { if $0.delays != nil { $0.removeDelays() } })
 
   /// The other disk faults only say what a power loss does.
   package static let diskErrors: RunCondition = RunCondition(
@@ -65,7 +64,7 @@ package struct RunCondition: Sendable {
     })
 
   package static let delayRequirement: String =
-    "delays reach only the executables of Go 1.18 or later, and of other compiled programs that are not stripped"
+    "that requires CPython 3.11 or later, Go 1.18 or later, or another compiled executable that is not stripped"
 
   private static let jumps: Effect = Effect(
     count: { $0.clockJumpCount },
@@ -91,6 +90,7 @@ package struct RunCondition: Sendable {
 
   /// The words after "The failure needs".
   package func name(in plan: SimulationPlan) -> String {
+    if self == .threadDelays, !plan.conditions.delaysThreads { return "thread delays (--nemesis stall)" }
     let option: PlanOption = options.first { $0.text(plan) != nil } ?? options[0]
     return "\(words) (--\(option.name))"
   }

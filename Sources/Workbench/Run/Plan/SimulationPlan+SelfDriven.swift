@@ -45,6 +45,7 @@ extension SimulationPlan {
     conditions.switchesAtLocks = random.chance(0.15)
     // A single program has little else to vary.
     conditions.delaysThreads = random.chance(options.nodes.count == 1 ? 0.7 : 0.3)
+    if conditions.delaysThreads, !options.isOneCommand { conditions.longestDelay = DelayPlan.shortLimit }
   }
 
   mutating func drawLoadAndNetwork(_ random: inout SeededGenerator) {

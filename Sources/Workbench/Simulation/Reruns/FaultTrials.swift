@@ -164,7 +164,7 @@ extension FaultTrials: Reruns {
       }
       var rerun = Rerun(trial.results, log: log)
       if let abort = trial.abortSignature { rerun.signatures.append(abort) }
-      rerun.siteNames = trial.delays.siteNames
+      rerun.delayDescription = trial.delays.description(among: trial.plan.options.nodes)
       return rerun
     }
   }

@@ -22,8 +22,8 @@ struct RerunBudget {
   private static let timingRuns: Int = 12
   /// Often only a rerun that keeps writes can identify a file.
   private static let keepingRuns: Int = 10
-  /// Enough to find four sites among a few hundred.
-  private static let delayRuns: Int = 48
+  /// Enough to find four sites among a few hundred, to describe them, and to find the shortest delay.
+  private static let delayRuns: Int = 100
 
   private let limit: Int
   /// Only reruns tell which faults an abort or a self-driven test needs.

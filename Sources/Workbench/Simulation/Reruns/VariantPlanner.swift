@@ -18,12 +18,15 @@ final class VariantPlanner {
 
   init(_ outcome: SimulationOutcome) {
     self.outcome = outcome
-    conditions = RunCondition.all(in: outcome.plan).filter { $0 != .threadDelays || outcome.hasDelaySites }
+    conditions = RunCondition.all(in: outcome.plan).filter {
+      $0 != .threadDelays || outcome.delays.hasCodeSites || outcome.delaySiteCount > 0
+    }
   }
 
   /// Whether a rerun of ``plan(of:)`` proves anything about the variant.
   func isEvidence(_ trial: SimulationOutcome, for variant: RunVariant) -> Bool {
-    let hasLostDelays: Bool = trial.plan.conditions.delaySites == [] && plan(of: variant).conditions.hasDelays
+    if variant.delayProbe?.describesLast == true { return true }
+    let hasLostDelays: Bool = trial.plan.conditions.delaySites == [] && plan(of: variant).delays != nil
     // An abort may come before the anomaly that is sought.
     let mayAbort: Bool = outcome.failure != nil || variant.delaySites != nil
     return (trial.failure == nil || mayAbort) && !hasLostDelays
@@ -73,10 +76,16 @@ final class VariantPlanner {
     plan.options.skippedFaults.formUnion(skippedFaults(in: variant))
     plan.options.messageChanges.deliveries.formUnion(variant.deliveries)
     for index in conditions.indices where variant.removedConditions.contains(index) {
-      conditions[index].remove(&plan)
+      if conditions[index] != .threadDelays || variant.delaySites == nil { conditions[index].remove(&plan) }
+    }
+    if let length = variant.delayLength { plan.conditions.delayLength = Double(length) / 1_000 }
+    if let limit = variant.longestDelay {
+      plan.conditions.longestDelay = min(Double(limit) / 1_000, plan.conditions.longestDelay ?? .infinity)
+    }
+    plan.conditions.delayProbe = variant.delayProbe.map {
+      DelayProbe(site: outcome.delays.sites[$0.site], count: $0.count, describesLast: $0.describesLast)
     }
     if let kept = variant.delaySites {
-      plan.conditions.delaysThreads = true
       // No site has the ID 0. Unlike `none`, it keeps the breakpoints and the CPUs of Go.
       plan.conditions.delaySites = kept.isEmpty ? [0] : Set(kept.map { outcome.delays.sites[$0] })
     }
@@ -99,6 +108,10 @@ final class VariantPlanner {
     if variant.delaySites != nil {
       values.append((.delaySites, PlanOption.delaySites.text(plan(of: variant))))
     }
+    if variant.delayLength != nil {
+      values.append((.delayLength, PlanOption.delayLength.text(plan(of: variant))))
+    }
+    if variant.longestDelay != nil { values.append((.maxDelay, PlanOption.maxDelay.text(plan(of: variant)))) }
     var words: [String] = values.compactMap { option, text in
       text.map { "--\(option.name) \($0.shellQuoted)" }
     }

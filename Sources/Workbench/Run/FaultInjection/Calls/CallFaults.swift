@@ -20,15 +20,12 @@ struct CallFaults {
     var followUps: [Draw] = []
 
     func trap(on node: Int, during period: Range<Instant>) -> CallTrap {
-      CallTrap(.fault(number), node: node, period: period, selection, stopsBefore: fault == .stall)
+      CallTrap(.fault(number), node: node, period: period, selection, stopsBefore: false)
     }
   }
 
-  /// The chance for stalls without `--at-calls`.
-  private static let defaultChance = 0.25
   /// The chance of each of the two kinds of follow-up.
   private static let followUpChance = 0.5
-  private static let stallsPerSecond = 4.0
   /// From this interval on, a run has room for only a few pauses. They go to whichever node is in a request to another node,
   /// because that node may hold a lease or act on a stale reply.
   fileprivate static let longInterval = Duration.seconds(5)
@@ -52,11 +49,13 @@ struct CallFaults {
   var lastPackets: [Instant]
 
   init(_ options: TestOptions, start: Instant) {
-    let kinds: [Fault] = options.faults.uniqued().filter { options.startsAtCalls($0) && options.canHit($0) }
+    let kinds: [Fault] = options.faults.uniqued().filter {
+      $0 != .stall && options.startsAtCalls($0) && options.canHit($0)
+    }
     self.kinds = kinds
     crashes = kinds.filter { $0.endsNodes && !$0.has(.endsGracefully) }
     interval = options.nemesisInterval
-    chance = options.callFaultChance > 0 ? options.callFaultChance : Self.defaultChance
+    chance = options.callFaultChance
     random = SeededGenerator(seed: options.randomSeed, stream: .callFaults)
     nextWindow = kinds.isEmpty ? nil : start
     lastPackets = options.nodes.map { _ in start }
@@ -77,20 +76,15 @@ struct CallFaults {
     let end = now + interval
     nextWindow = end
     waiting.removeAll { $0.period.upperBound <= now }
-    let stallCount = min(64, max(1, Int(interval.milliseconds / 1000 * Self.stallsPerSecond)))
     for kind in kinds {
-      for _ in 0..<(kind == .stall ? stallCount : 1) {
-        let targets = Self.targets(of: kind, in: cluster)
-        guard let node = random.pick(targets) else { continue }
-        let isLongPause = kind == .pause && interval >= Self.longInterval
-        var nodes: [Int] = isLongPause ? targets : [node]
-        if let leader = cluster.aim(of: kind) { nodes = [leader] }
-        var first = draw(kind, on: nodes, number: &number)
-        if kind != .stall, !isLongPause {
-          first.followUps = drawFollowUps(of: first, in: cluster, number: &number)
-        }
-        waiting.append((first, now..<end))
-      }
+      let targets = Self.targets(of: kind, in: cluster)
+      guard let node = random.pick(targets) else { continue }
+      let isLongPause = kind == .pause && interval >= Self.longInterval
+      var nodes: [Int] = isLongPause ? targets : [node]
+      if let leader = cluster.aim(of: kind) { nodes = [leader] }
+      var first = draw(kind, on: nodes, number: &number)
+      if !isLongPause { first.followUps = drawFollowUps(of: first, in: cluster, number: &number) }
+      waiting.append((first, now..<end))
     }
   }
 
@@ -128,7 +122,6 @@ struct CallFaults {
   }
 
   private mutating func drawDuration(of kind: Fault) -> Duration {
-    if kind == .stall { return .milliseconds(Int(1) << random.below(8)) }
     // A crash does its harm at once, but a pause or a partition has to outlast a timeout.
     let shortest: Duration = kind.endsNodes ? .milliseconds(1) : interval * 3 / 4
     return shortest + Duration.nanoseconds(random.below(interval.nanoseconds))
@@ -141,7 +134,7 @@ extension TestOptions {
     .kill, .powerLoss, .stop, .recreate, .pause, .partition, .stall,
   ]
 
-  /// Whether the random faults of a kind wait for system calls.
+  /// Whether the random faults of a kind wait for system calls. Random stalls are not numbered faults, but a ``DelayPlan``.
   package func startsAtCalls(_ fault: Fault) -> Bool {
     fault == .stall || (callFaultChance > 0 && Self.faultsAtCalls.contains(fault))
   }

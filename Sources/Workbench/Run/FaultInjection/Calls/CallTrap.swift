@@ -75,7 +75,7 @@ package struct CallTrap: Equatable, Sendable {
     case .sites: return kind.isOfFile || kind == .send
     case .random(let lottery):
       // Log lines and locks change nothing that outlasts a crash, or that other nodes see.
-      guard stopsBefore || kind != .log && kind != .lock, call.disk.isSuperset(of: lottery.disk) else {
+      guard kind != .log, kind != .lock, call.disk.isSuperset(of: lottery.disk) else {
         return false
       }
       var random = SeededGenerator(seed: (lottery.seed ^ point) &+ UInt64(visit))

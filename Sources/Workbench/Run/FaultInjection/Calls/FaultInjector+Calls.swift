@@ -47,17 +47,10 @@ extension FaultInjector {
   /// Starts the faults whose window ends now if their nodes are idle, because those may never make a call.
   private mutating func proposeForIdleNodes(at now: Instant) {
     let idleTime: Duration = min(CallFaults.idleTime, options.timeLimit / 4)
-    for case (var draw, let period) in callFaults.waiting where period.upperBound == now {
-      guard options.optionalFaults.contains(draw.fault == .stall ? .random(.stall) : .atCalls),
+    for (draw, period) in callFaults.waiting where period.upperBound == now {
+      guard options.optionalFaults.contains(.atCalls),
         draw.nodes.allSatisfy({ now - callFaults.lastPackets[$0] >= idleTime })
       else { continue }
-      if draw.fault == .stall {
-        // Without a call there is no thread to hold, so a run that has had no fault yet holds the whole node.
-        guard !table.rows.contains(where: \.source.isInjected),
-          options.targets(of: .pause).contains(draw.nodes[0])
-        else { continue }
-        draw.fault = .pause
-      }
       propose(draw, on: draw.nodes[0], call: nil, at: now)
     }
   }

@@ -51,6 +51,7 @@ package final class Swarm {
         FaultExclusion(fault: .recreate, service: $0)
       }
     }
+    if plan.options.faults.contains(.stall), !isGiven(.maxDelay) { plan.conditions.longestDelay = nil }
     if !isGiven(.uptime) { plan.drawUptime() }
     // The faults that a seed has drawn decide which of the given disk faults can take effect.
     let drawn: [OptionalFault] = OptionalFault.all.filter {
