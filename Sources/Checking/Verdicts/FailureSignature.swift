@@ -28,6 +28,9 @@ package struct FailureSignature: Hashable, Sendable {
   private var site: CrashSite?
   /// The last line before a fatal signal, which a known failure may quote. It is not compared.
   private var lineBeforeSignal: String?
+  /// Those of a finding of `--suite`. They are not compared.
+  private var aliases: [String] = []
+  package private(set) var repeatedCommand: String?
 
   init(name: String, status: String = "", _ kind: Kind, _ text: String, detail: String = "") {
     self.name = name
@@ -40,6 +43,11 @@ package struct FailureSignature: Hashable, Sendable {
 
   package init(name: String, status: String = "", message: String = "") {
     self.init(name: name, status: status, .output, message.plainLine)
+  }
+
+  init(_ finding: CommandRun.Finding) {
+    self.init(name: finding.name, message: finding.detail)
+    (aliases, repeatedCommand) = (finding.aliases, finding.repeatedCommand)
   }
 
   /// The failure of a program that did not say why it ended.
@@ -78,11 +86,12 @@ package struct FailureSignature: Hashable, Sendable {
     a.name == b.name && a.status == b.status && a.comparedWords == b.comparedWords
   }
 
-  /// Equal for the failures that are one finding. A crash is the same in every service, and with any exit code.
+  /// Equal for the failures that are one finding. A crash is the same in every service, and with any exit code. So are
+  /// the retries of a client in any test.
   ///
   /// Signatures themselves stay apart, because a known failure may cover only one of them.
   package var finding: FailureSignature {
-    guard var site else { return self }
+    guard var site else { return repeatedCommand == nil ? self : FailureSignature(name: name) }
     site.output = []
     return FailureSignature(name: "").at(site)
   }
@@ -121,8 +130,9 @@ package struct FailureSignature: Hashable, Sendable {
 
   /// The names by which a known failure can refer to it.
   package var names: [String] {
-    if let proven = FailureName.provenName(for: name) { return [name, proven] }
-    guard let title = FailureName.commandTitle(in: name) else { return [name] }
+    guard let title = FailureName.commandTitle(in: name) else {
+      return [name] + aliases + ([name] + aliases).compactMap(FailureName.provenName(for:))
+    }
     return [name, FailureName.command(title: CommandRun.prefixed(title)).text]
   }
 
@@ -185,6 +195,8 @@ extension FailureSignature {
     if !detail.isEmpty { object["detail"] = .string(detail) }
     if let site { object["crash"] = site.json }
     if let lineBeforeSignal { object["last-line"] = .string(lineBeforeSignal) }
+    if !aliases.isEmpty { object["aliases"] = JSONValue(strings: aliases) }
+    if let repeatedCommand { object["repeated"] = .string(repeatedCommand) }
     return .object(object)
   }
 
@@ -195,6 +207,7 @@ extension FailureSignature {
     self.init(name: name, status: field("status"), kind, field("message"), detail: field("detail"))
     site = CrashSite(json: json["crash"])
     lineBeforeSignal = json["last-line"]?.text
+    (aliases, repeatedCommand) = (json["aliases"]?.strings ?? [], json["repeated"]?.text)
   }
 }
 

@@ -154,7 +154,7 @@ package struct ComposeFile {
       var project: Project = project
       project.suiteService = suite?.service
       project.hasHostCommand = (suite ?? run).map { $0.service == nil } ?? false
-      project.needsServices = run == nil || run?.service != nil
+      project.needsServices = !project.hasHostCommand
       let targets: [String] = try self.targets()
       try project.require(targets + [suite?.service].compactMap(\.self))
       let cluster = try Cluster(

@@ -90,6 +90,7 @@ extension LineFields {
       var finding = try CommandRun.Finding(
         name: text(key), detail: text("detail"), story: text("story"), messages: messages)
       (finding.file, finding.line) = (json["file"]?.text ?? "", json["line"]?.integer ?? 0)
+      (finding.aliases, finding.repeatedCommand) = (json["aliases"]?.strings ?? [], json["repeated"]?.text)
       return finding
     }
     if json["hold-start"] != nil {
@@ -205,6 +206,8 @@ extension RecordFile {
     writer.field("detail", finding.detail)
     writer.field("story", finding.story)
     writer.field("messages", finding.messages)
+    if !finding.aliases.isEmpty { writer.field("aliases", finding.aliases) }
+    if let command = finding.repeatedCommand { writer.field("repeated", command) }
     guard !finding.file.isEmpty else { return }
     writer.field("file", finding.file)
     writer.field("line", finding.line)

@@ -69,6 +69,7 @@ package final class TracedNodes: ServiceHosts {
   /// Whether ``switchesAtLocks`` has reached any process.
   package private(set) var hasHookedLocks = false
   package private(set) var delays = DelayRecord()
+  package private(set) var senderStack: [SourceFrame] = []
   /// By node.
   package private(set) var metLimits: [Int: Set<SimulationLimit>] = [:]
   package private(set) var clockJumpTimes: [Instant] = []
@@ -216,6 +217,8 @@ extension TracedNodes {
 
   package func setVersion(_ index: Int, of node: Int) { tell(node, .version(index)) }
   package func setTimeFlow(_ flow: TimeFlow, of node: Int) { tell(node, .timeFlow(flow)) }
+  package func exposeLoopback(of node: Int) { tell(node, .exposeLoopback) }
+  package func findSender(of segment: [UInt8], on node: Int) { tell(node, .findSender, segment) }
   package func cutConnection(of write: SocketTransmission, by cut: ConnectionCut) {
     tell(write.source, .cut(cut), write.line)
   }
@@ -497,6 +500,9 @@ extension TracedNodes {
       fail(.notStarted(reason: event.text), node)
     case .delayed(let site, let isLong): delays.add(site: site, isLong: isLong)
     case .describedDelay: delays.descriptions[node] = event.text
+    case .foundSender:
+      var message = IPCMessage(event.bytes)
+      senderStack = message.takeList { SourceFrame(text: $0.takeText(), file: $0.takeText()) }
     case .varied: delays.hasVaried = true
     case .clockJumped: clockJumpTimes.append(time)
     case .inspected: endAtBreakpoint()

@@ -3,7 +3,7 @@ package import EddyNetwork
 
 /// What happens in one run of `--suite`. All randomness is the same in every scene, so a run equals the baseline until its fault.
 package struct SuiteScene: Hashable, Sendable {
-  /// A `message` is the ID of a TCP write in the baseline. The suite is held from that write on, except in the last three.
+  /// A `message` is the ID of a TCP write in the baseline. The suite is held from that write on, except in the last four.
   package enum Fault: Hashable, Sendable {
     /// A service is killed, or cut off from all but the suite. The suite runs up to three times meanwhile.
     case outage(String, isPartition: Bool)
@@ -19,6 +19,8 @@ package struct SuiteScene: Hashable, Sendable {
     case interrupt(message: Int)
     /// A control in which every request of the suite gets a reset, from this one on.
     case disconnect(message: Int)
+    /// A run that ends after a write, and reads the stack of the thread that makes it. The segment is the line of that message.
+    case findSender(message: Int, segment: [UInt8], node: Int)
     case scouting(Scouting)
   }
 
@@ -41,6 +43,8 @@ package struct SuiteScene: Hashable, Sendable {
   package var fault: Fault?
   /// The tests that fail in the baseline.
   package var failingTests: Set<String> = []
+  /// Whether the TCP connections within the suite's service cross the network, so that faults can hit them.
+  package var exposesLoopback: Bool = false
   /// The least length of the hold; nil for no hold.
   package var holdTime: Duration? = .seconds(30)
   /// Otherwise the run ends with its test pass.

@@ -180,6 +180,7 @@ struct ProgramRunner {
     nodes.finishDebugging()
     outcome?.hasHookedLocks = nodes.hasHookedLocks
     outcome?.delays = nodes.delays
+    outcome?.senderStack = nodes.senderStack
     if let project = target.project, let ended = outcome, ended.isSuspect {
       outcome?.simulationHint = project.hintOnSimulation(
         for: ended, limits: nodes.metLimits, date: programs.date)

@@ -37,6 +37,8 @@ package struct SeedRanges: Equatable, Sendable {
     return SeedRanges(parts)
   }
 
+  func adding(_ seeds: [UInt64]) -> SeedRanges { SeedRanges(ranges + seeds.map { $0...$0 }) }
+
   /// O(log n).
   package func contains(_ seed: UInt64) -> Bool { first(endingAtOrAfter: seed).first?.contains(seed) == true }
 

@@ -1,6 +1,7 @@
 package import EddyEventLoop
 import EddyHistory
 import EddyProcess
+import EddyRunner
 import EddySimulation
 package import EddyTiming
 
@@ -30,7 +31,12 @@ package final class SeedSweep {
   private static let largestBatchOfPrograms: UInt64 = 5
 
   private let runBatch: (Batch) -> Int32
-  private let seeds: SeedRanges
+  /// Those that it began with, and those that they have led to.
+  package private(set) var seeds: SeedRanges
+  /// Those with which all shards began.
+  private let whole: SeedRanges
+  /// Whether a failure or an error has ended the sweep, apart from the running batches.
+  private var isEnding: Bool = false
   /// The seeds that no batch has begun.
   private var waiting: SeedRanges
   /// What is left of batches whose processes have ended early.
@@ -78,18 +84,23 @@ package final class SeedSweep {
   package var changed: (SeedSweep) -> Void = { _ in }
 
   /// - Parameters:
+  ///   - whole: The seeds of all shards, if it is one.
+  ///   - mayGrow: Whether seeds may lead to further ones.
   ///   - isPinned: Whether each job keeps to one processor, as it does with programs.
   ///   - isGuided: Whether later seeds take the plans that hold records.
   ///   - recorder: Writes the findings to a file, and knows those of an earlier sweep that was interrupted.
   ///   - runBatch: Called in each fork. Prints its messages on standard output, and returns its exit code.
   package init(
-    seeds: SeedRanges, jobs: Int, isPinned: Bool, isGuided: Bool = false,
+    seeds: SeedRanges, of whole: SeedRanges? = nil, mayGrow: Bool = false, jobs: Int, isPinned: Bool,
+    isGuided: Bool = false,
     recorder: SweepRecorder? = nil, runBatch: @escaping (Batch) -> Int32
   ) {
-    let jobs = min(jobs, seeds.count)
+    let jobs = mayGrow ? jobs : min(jobs, seeds.count)
     precondition(jobs > 0, "a sweep needs a job and a seed")
     self.runBatch = runBatch
-    self.seeds = seeds
+    let whole: SeedRanges = whole ?? seeds
+    let seeds: SeedRanges = seeds.adding((recorder?.earlier?.added ?? []).filter { !whole.contains($0) })
+    (self.seeds, self.whole) = (seeds, whole)
     self.isPinned = isPinned
     processors = isPinned && jobs > 1 ? System.allowedProcessors : []
     self.jobs = jobs
@@ -245,7 +256,9 @@ package final class SeedSweep {
     case .finding(let finding):
       findings.append(finding)
       if endsAtFailure, finding.kind == .failing { firstFailure[batch] = finding.seed }
-      if endsAtFailure, finding.kind == .failing || finding.kind == .ended { waiting = SeedRanges() }
+      if endsAtFailure, finding.kind == .failing || finding.kind == .ended {
+        (waiting, isEnding) = (SeedRanges(), true)
+      }
       recorder?.append(message)
     case .checks(let run):
       guide?.add(run)
@@ -253,8 +266,13 @@ package final class SeedSweep {
     case .kept(let run): keptRuns[run.seed] = run
     case .evidence: recorder?.append(message)
     case .aborted:
-      waiting = SeedRanges()
-      rests = []
+      (waiting, rests, isEnding) = (SeedRanges(), [], true)
+    case .next(let next, let areUrgent):
+      let new: [UInt64] = next.filter { !seeds.contains($0) && !whole.contains($0) }
+      seeds = seeds.adding(new)
+      if !isEnding { waiting = waiting.adding(new) }
+      urgent = areUrgent ? next.alternating(with: Array(urgent))[...] : urgent + next
+      recorder?.append(message)
     case .stage(.slow(let progress)): slowSeeds[batch.lowerBound] = progress
     case .ran: slowSeeds[batch.lowerBound] = nil
     case .explained, .done, .outOfTime, .stage, .stored, .created: break

@@ -55,6 +55,8 @@ package struct SweepFile {
   /// The runs that have assertions, commands or services. A seed may be there twice.
   private(set) var runs: [SeedChecks] = []
   private(set) var evidence: [SeedEvidence] = []
+  /// The seeds that the sweep has added to those of its title, or has moved forward.
+  private(set) var added: [UInt64] = []
   /// The messages with the causes of failures.
   private(set) var causes: [JobMessage] = []
   /// The message that `--budget` has ended the sweep, unless more seeds have run since.
@@ -84,6 +86,7 @@ package struct SweepFile {
         budgetEnd = nil
       case .outOfTime(let gap)?: budgetEnd = .outOfTime(gap: gap)
       case .finding(let finding)?: findings.append(finding)
+      case .next(let seeds, _)?: added += seeds
       case .checks(let run)?: runs.append(run)
       case .evidence(let run)?: evidence.append(run)
       case .explained(let seed, let failure, let cause)?:

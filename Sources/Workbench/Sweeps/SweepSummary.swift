@@ -35,9 +35,11 @@ package struct SweepSummary {
     func lastSeed(_ file: SweepFile) -> UInt64 { file.title.seeds.ranges.last?.upperBound ?? 0 }
     omissions = files.max(by: { lastSeed($0) < lastSeed($1) })?.title.omissions
     done = SeedRanges(files.flatMap(\.done.ranges))
-    let all = SeedRanges(files.flatMap(\.title.seeds.ranges))
+    let all = SeedRanges(files.flatMap(\.title.seeds.ranges)).adding(files.flatMap(\.added))
     self.all = all
-    let excused: [ClosedRange<UInt64>] = files.filter { $0.budgetEnd != nil }.flatMap(\.title.part.ranges)
+    let excused: [ClosedRange<UInt64>] = files.filter { $0.budgetEnd != nil }.flatMap {
+      $0.title.part.adding($0.added).ranges
+    }
     isComplete = SeedRanges(done.ranges + excused).missing(from: all).count == 0
     var mismatch: [Diagnostic] = []
     let absent: SeedRanges = Self.seedsWithoutFile(in: files)

@@ -14,12 +14,14 @@ final class ConnectionReader {
   private var transactionStart = 0
   private var call: TCPCall
   private var lastNumbers: (request: Int, answer: Int) = (0, 0)
+  private let serverAddress: String
   private var isAccepted = false
   private var isClosedByCaller = false
   private var isClosedByCallee = false
   private var isBroken = false
 
   init(_ record: MessageRecord, to address: String) {
+    serverAddress = address
     let port: Int = Int(address.split(separator: ":").last ?? "") ?? 0
     call = TCPCall(
       caller: record.source, callee: record.destination, port: port, connection: record.id,
@@ -49,7 +51,8 @@ final class ConnectionReader {
 
   func add(_ record: MessageRecord, _ segment: Message, kind: String) {
     let time: Int = record.sent.nanoseconds
-    let isRequest: Bool = record.source == call.caller
+    let isRequest: Bool =
+      call.caller == call.callee ? segment.segmentHeader?.to == serverAddress : record.source == call.caller
     let isHeard: Bool = !isClosedByCaller && (isRequest || !record.received.isEmpty)
     var isTrouble: Bool = kind == "reset" || !record.dropped.isEmpty
     beganRequest = nil

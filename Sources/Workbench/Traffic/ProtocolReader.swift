@@ -4,6 +4,7 @@ package struct ProtocolReader {
   private static let beginnings = Array("*$:+-".utf8) + (UInt8(ascii: "A")...UInt8(ascii: "Z"))
 
   private var postgreSQL: PostgreSQL?
+  private var mySQL: MySQL?
   private var isEncrypted = false
 
   /// The name of the first message in a segment; nil for an unknown protocol and for the rest of a message.
@@ -62,6 +63,8 @@ package struct ProtocolReader {
     } else {
       if isEncrypted { call.label = isHello ? "handshake" : "TLS" }
       call.effect = isHello || (call.answerBytes.isEmpty && isEncrypted) ? .setup : .change
+      if mySQL == nil { mySQL = MySQL(handshake: call.requestBytes) }
+      mySQL?.name(&call)
     }
     if call.wire != .opaque, call.error == nil, let last = call.writes.last { call.end = last.time }
   }

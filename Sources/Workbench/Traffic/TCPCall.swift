@@ -23,7 +23,7 @@ package struct TCPCall: Sendable {
   }
 
   package let caller: String
-  package let callee: String
+  package var callee: String
   /// The callee's.
   package let port: Int
   /// The `id` of the message that opened the connection.
@@ -45,6 +45,10 @@ package struct TCPCall: Sendable {
   package var subject: String = ""
   /// The names of the commands in a request to Redis, which may be a pipeline.
   package var commands: [String] = []
+  /// The same with their keys.
+  package var keyedCommands: [String] = []
+  /// A better ``label`` and ``subject`` for a call to MySQL. It stays opaque, because the seeds of a suite depend on that.
+  package var statement: (label: String, subject: String)?
   /// The table, the key or the path.
   package var resource: String = ""
   /// Such as `HTTP 201` or `UPDATE 1`; empty for an opaque answer.
@@ -64,6 +68,8 @@ package struct TCPCall: Sendable {
 
   /// A hash of the request; its length if it is opaque.
   package var request: Int = 0
+  /// A hash of the request without its IDs and times.
+  package var requestShape: Int = 0
   /// A hash of the answer, without headers that differ each time.
   package var answer: Int = 0
   /// A hash of the answer without its IDs and times; its length if it is opaque.

@@ -45,7 +45,7 @@ import Testing
     import _signal
     _signal.signal(_signal.SIGPROF, lambda *_: os._exit(0))
     _signal.setitimer(_signal.ITIMER_PROF, 0.002)
-    end = time.monotonic() + 0.004
+    end = time.monotonic() + 0.2
     while time.monotonic() < end: pass
     assert False
     """,

@@ -12,11 +12,12 @@ import Testing
     return project
   }
 
-  @Test(arguments: ["run -- go test", "simulate -- go test", "simulate --suite 'go test'"])
+  @Test(arguments: ["run -- go test", "simulate -- go test", "simulate --suite 'api: go test'"])
   func usageErrorsLeadToRun(words: String) throws {
     let (code, text) = try emptyDirectory().eddy(words)
     expectEqual(code, 254, "\(text)")
-    expectContains(text, "eddy simulate --run 'go test'")
+    expectContains(
+      text, words.contains("api:") ? "eddy simulate --run COMMAND" : "eddy simulate --run 'go test'")
   }
 
   @Test func aCommandChangesNoFileAndIsReplayedFromElsewhere() throws {

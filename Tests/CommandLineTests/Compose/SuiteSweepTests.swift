@@ -123,7 +123,12 @@ import Testing
   @Test(.needsNamespaces, .needs("python3"), arguments: [("--seeds 1", "1 failure")])
   func anExcusedFailureIsCountedAndListed(seeds: String, count: String) throws {
     let project = try makeProject()
-    try project.write("p/app.py", Self.program.replacing(#"call(b"api""#, with: #"call(b"db""#))
+    // The tests call the database, and hide its errors.
+    let hiding = "sys.excepthook = lambda *_: print('no luck')\nif sys.argv[1] == \"tests\""
+    try project.write(
+      "p/app.py",
+      Self.program.replacing(#"call(b"api""#, with: #"call(b"db""#).replacing(
+        "if sys.argv[1] == \"tests\"", with: hiding))
     for command in ["\(simulate) \(seeds) --findings f.jsonl", "summary f.jsonl --html out.html"] {
       let (code, text) = try project.eddy(command)
       expectEqual(code, 0, "\(text)")

@@ -102,13 +102,14 @@ extension SuiteSweepTests {
       }
     }
 
-    @Test(.needsNamespaces, .needs("python3")) func scoutingPutsTheLastEndpointFirst() throws {
+    @Test(.needsNamespaces, .needs("python3"))
+    func aSuiteThatStopsAtItsFirstErrorGetsItsSeedsBeforeALongScoutingRun() throws {
       let project = try suite.makeProject()
       let honest = #"assert all(call(b"api", verb) != 503 for verb in b"ADD DEL SET".split()) and "#
       try project.write("p/app.py", SuiteSweepTests.program.replacing("assert ", with: honest))
       let (code, text) = try project.eddy("\(suite.simulate) --until-failure --jobs 2 --findings f.jsonl")
       expectEqual(code, 1, "\(text)")
-      expectContains(text, "Tried 1 fault,")
+      expectContains(text, "stopped at")
       _ = try project.eddy("summary f.jsonl --html new/out.html")
       let page = try project.text(of: "new/out.html")
       for words in ["db DEL /note for DEL /note", "failed: ", "not tried: "] { expectContains(page, words) }

@@ -33,7 +33,7 @@ import Testing
     let fault = try require(baseline.faults.first { $0.peer != nil })
     let twin = SuiteControl(play([nil, ":1"]).run, fault.scene, of: fault, baseline)
     let verdicts = baseline.check(play([nil, ":2"], code: 1).run, of: fault) { _ in twin }
-    expectContains(verdicts[0].text, "does not send the request again")
+    expectContains(verdicts[0].text, "its client does not retry")
   }
 
   @Test func aRetryIsComparedWithItsOwnCall() throws {
@@ -68,7 +68,7 @@ import Testing
   }
 
   @Test func anUnsafeRetryIsFoundAndAnHonestErrorIsExcused() {
-    expectContains(verdict(twin: [nil, ":1"]), "wrong-answer tests>redis INCR: ")
+    expectContains(verdict(twin: [nil, ":1"]), "wrong-answer tests>redis: ")
     expectContains(verdict(twin: [nil, ":1"]), "INCR got :2 instead of :1")
     expectEqual(verdict(twin: [nil]), "excused")
   }
@@ -88,7 +88,7 @@ import Testing
   @Test func itsResetsComeAfterTheOlderSeedsButRunByDefault() {
     let baseline = play(Array(repeating: ":1", count: 70)).baseline
     expectEqual(baseline.faults.firstIndex { $0.peer != nil }, 71)
-    expectEqual(baseline.defaultSeeds, [1, 2] + Array(72...131) + Array(212...231))
+    expectEqual(baseline.defaultSeeds, [1, 2, 72, 212])
   }
 
   @Test(arguments: [(["wrong", "done"], true), (["done"], false), (["wait", "wait", "done"], false)])

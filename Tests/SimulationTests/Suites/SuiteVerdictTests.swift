@@ -88,6 +88,7 @@ import Testing
       wrong-answer api>redis SET: a test failed, although no answer reported the fault.
       Request: at 0.007 s, tests sent PUT /notes/:id to api
       Fault:   a connection reset lost SET from api to redis
+      Call:    SET a
       Answer:  api answered HTTP 201 saved at 12:00:31, and reported no error
       Test:    test_api.py::test_save failed
       | test_api.py: assert 404 == 200
@@ -157,12 +158,13 @@ import Testing
     let story = """
       undecided: the suite failed after an answer that is either wrong or a report of the fault.
         Fault:   a connection reset lost SET from api to redis (PUT /notes/:id)
+        Call:    SET a
         Test:    test_api.py::test_save failed
         | test_api.py: assert 404 == 200
         Differs: PUT /notes/:id got HTTP 201 0 instead of HTTP 201 saved at 12:00:01
         Differs: GET /notes/:id got HTTP 404 instead of HTTP 200 milk
         Missing: redis gets SET from api without the fault, but did not get it here
-        If that is intended, add --known-failure 'unclear-answer api>redis SET'.
+        This may be a bug. If you find that it is none, add --known-failure 'unclear-answer api>redis SET'.
       """
     expect(story) { $0.body = "0" }
   }

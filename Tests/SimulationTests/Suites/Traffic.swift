@@ -114,6 +114,7 @@ extension SuiteVerdict {
     switch self {
     case .passed: "passed"
     case .onlyRecovery: "told"
+    case .raised: "raised"
     case .excused: "excused"
     case .untested: "untested"
     case .undecided(let suspicion, _): "undecided: \(suspicion.story)"

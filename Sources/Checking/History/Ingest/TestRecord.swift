@@ -131,6 +131,10 @@ package struct CommandRun: Sendable, Equatable {
     /// Where the test has failed, on the host. Empty and 0 if that is not known.
     package var file: String = ""
     package var line: Int = 0
+    /// The other names by which a known failure can refer to it.
+    package var aliases: [String] = []
+    /// Nil unless it is an unsafe retry of a client. All of those are one finding.
+    package var repeatedCommand: String?
 
     package init(name: String, detail: String, story: String, messages: [Int]) {
       self.name = name

@@ -82,7 +82,7 @@ struct RecordChecker {
     var result = CheckResult(
       !anomalies.isEmpty ? .invalid : reason == nil ? .valid : .unknown, details: details,
       anomalies: anomalies, reason: reason)
-    result.suspicions = suspicions.map { (FailureSignature(name: $0.name, message: $0.detail), $0.story) }
+    result.suspicions = suspicions.map { (FailureSignature($0), $0.story) }
     return result
   }
 
@@ -147,7 +147,7 @@ struct RecordChecker {
     entries[index].name = finding.name
     entries[index].category = .suite
     entries[index].time = record.commands[number].end.nanoseconds
-    let signature = FailureSignature(name: finding.name, message: finding.detail)
+    let signature = FailureSignature(finding)
     fail(index, times: 1, finding.story, .command(number), [signature])
     entries[index].examples[0].messages = finding.messages
   }

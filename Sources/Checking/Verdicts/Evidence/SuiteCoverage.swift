@@ -4,6 +4,8 @@ package struct SuiteCoverage: Sendable {
     case full
     /// The suite got an error, so its answers prove nothing.
     case recovery
+    /// A test has failed with the error of one of the suite's own connections.
+    case raised
     /// The suite failed, and other runs show a harmless reason.
     case excused
     /// The rules could not tell a bug from correct behavior.

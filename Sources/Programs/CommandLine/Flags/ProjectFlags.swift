@@ -68,6 +68,9 @@ final class ProjectFlags: ParsableArguments {
 
   var runsOnHost: Bool { run.first.map { !ComposeFile.namesService($0) } ?? false }
 
+  /// Whether the command of `--run` or `--suite` can do without a Compose file.
+  var needsNoService: Bool { (suite ?? run.first).map { !ComposeFile.namesService($0) } ?? false }
+
   func validate() throws {
     for (flag, values) in [("--run", run), ("--suite", suites)] where values.count > 1 {
       throw ValidationError("\(flag) can be given only once. Join several commands with &&")

@@ -22,8 +22,9 @@ extension Planner {
     case .selfDrivenProgram: return "Testing \(programs) with --check \(plan.options.check.name ?? "none")."
     case .compose(let project, _):
       let composition = project.test.composition
-      if runsCommandAlone {
-        return "Testing \(flags.project.run[0].shellQuoted) on the host, without services."
+      if hasNoServices {
+        return
+          "Testing \((flags.project.suite ?? flags.project.run[0]).shellQuoted) on the host, without services."
       }
       let commands = composition.templates.reduce(0) { $0 + $1.commands.count }
       let services: Int = composition.services.count - (composition.hostCommand == nil ? 0 : 1)
@@ -106,22 +107,11 @@ extension Planner {
 }
 
 extension SimulationOutcome {
-  /// How C libraries, curl and the usual runtimes report a refused or reset connection, or a failed lookup. In lowercase.
-  private static let connectionErrors: [String] = [
-    "connection refused", "connection reset", "connection closed", "closed connection",
-    "closed the connection",
-    "connectionerror", "connecterror", "connectexception", "econnrefused", "econnreset", "socket hang up",
-    "broken pipe", "no route to host", "failed to connect", "could not connect", "empty reply from server",
-    "name or service not known", "failure in name resolution", "not resolve", "no such host", "bad address '",
-    "enotfound ", "eai_again", "unknownhostexception",
-  ]
-
-  /// Whether a driver has failed under faults, and printed such an error.
+  /// Whether a driver has failed under faults, and printed the error of a connection or a lookup.
   fileprivate var hasFailedByConnectionError: Bool {
     guard run.effectiveFaultCount > 0 else { return false }
     let failed: [CommandRun] = run.testRecord.commands.filter { $0.isDriver && $0.failure != nil }
-    let output: String = failed.flatMap(\.output).joined(separator: "\n").lowercased()
-    return Self.connectionErrors.contains { output.contains($0) }
+    return failed.flatMap(\.output).contains { $0.reportsConnectionError || $0.reportsUnknownHost }
   }
 }
 

@@ -12,7 +12,9 @@ import EddyVerdicts
 extension Planner {
   private static let simpleSeeds: UInt64 = 10
 
-  var runsCommandAlone: Bool { target.project?.test.composition.isOneCommand == true }
+  /// Whether the command of `--run` or `--suite` is all that runs.
+  var hasNoServices: Bool { target.project?.test.composition.isOneCommand == true }
+  var runsCommandAlone: Bool { hasNoServices && flags.project.suite == nil }
 
   /// Whether `--bin` is used for the same purpose.
   var runsProgramAlone: Bool {
@@ -94,11 +96,9 @@ extension Planner {
       throw ValidationError("\(flag) cannot be combined with --bin, --workload or arguments for nodes")
     }
     let hasService: Bool = ComposeFile.namesService(command)
-    let reason: String =
-      hasService ? "its command begins with a service" : "it injects faults into calls to services"
     throw ValidationError(
       """
-      \(flag) requires a Compose file, because \(reason). This directory has none, so pass one with -f.
+      \(flag) requires a Compose file\(hasService ? ", because its command begins with a service" : ""). This directory has none, so pass one with -f.
       To run a command without services, use: eddy simulate --run \(hasService ? "COMMAND" : command.shellQuoted) --seeds 1..100
       """)
   }

@@ -30,7 +30,8 @@ extension Planner {
     let found =
       isUnspecified && firstFile == nil ? ComposeFile.inWorkingDirectory(variables: System.environment) : nil
     let lacksFile: Bool = isUnspecified && firstFile == nil && found == nil
-    let isAlone: Bool = lacksFile && flags.project.runsOnHost && [[], ["."]].contains(flags.nodeArguments)
+    let isAlone: Bool =
+      lacksFile && flags.project.needsNoService && [[], ["."]].contains(flags.nodeArguments)
     if lacksFile, !isAlone, !isBatch { try Self.rejectNearbyComposeFile(flags) }
     let isImplicit = found != nil && flags.nodeArguments.isEmpty
     target = try Self.target(

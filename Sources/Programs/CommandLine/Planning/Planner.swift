@@ -116,7 +116,7 @@ struct Planner {
       if flags.simulation.noDisk { plan.programFlags.append("--no-disk") }
     }
     // Shrinking may remove the schedule that the seed has chosen.
-    if runsCommandAlone { plan.programFlags.append("--as-given") }
+    if hasNoServices { plan.programFlags.append("--as-given") }
     plan.options.isOneCommand = runsCommandAlone || runsProgramAlone
     if let project = target.project { plan.options.spared = project.test.spared }
   }

@@ -85,7 +85,7 @@ final class PreparedTest {
     let stored: Bool? = original == nil ? nil : earlier.first?.isReported
     // A sweep must know in advance whether to wait for the setup, so that its batches agree. A suite's baseline shows that.
     return try runner.prepare(
-      for: plan, awaitsSetup: planner.runsCommandAlone ? false : command.awaitsSetup ?? stored,
+      for: plan, awaitsSetup: planner.hasNoServices ? false : command.awaitsSetup ?? stored,
       maySkipTrial: (!flags.isSweep || flags.project.suite != nil) && original == nil
         && !planner.fitsFaultsToSuite,
       earlier: earlier, outputs: command.outputs + replayed, trialSettings: settings)

@@ -16,6 +16,11 @@ protocol SeedSource {
   func check(_ seed: UInt64) throws
   /// The seeds of a sweep, and those of them to run first.
   func select(for test: PreparedTest, _ console: Console) throws -> (all: SeedRanges, first: [UInt64])
+  var mayAddSeeds: Bool { get }
+  /// The seeds that a sweep should add after the run that a batch has just made. Suspects come early, and others last.
+  func seeds(following plan: SimulationPlan, _ settings: RunSettings) throws -> (
+    suspects: [UInt64], others: [UInt64]
+  )
   /// Whether the first selected seed is likely to fail.
   var hasSuspects: Bool { get }
   /// The names of the faults that the seeds from 1 on stand for; empty if they stand for plans.
@@ -36,6 +41,7 @@ struct PlannedSeeds: SeedSource {
   var reasonForEmptyShard: String? { nil }
   var faultNames: [String] { [] }
   var hasSuspects: Bool { false }
+  var mayAddSeeds: Bool { false }
 
   func run(_ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem) -> SimulationOutcome {
     try runner.run(plan, settings)
@@ -51,6 +57,9 @@ struct PlannedSeeds: SeedSource {
     return (list.seeds, flags.budget == nil ? [] : Array(list.singles.ranges.joined()))
   }
 
+  func seeds(following plan: SimulationPlan, _ settings: RunSettings) -> (
+    suspects: [UInt64], others: [UInt64]
+  ) { ([], []) }
   func beginSweep(of count: Int, _ console: Console) {}
   func omissions(besides isTried: (UInt64) -> Bool) -> String? { nil }
 }

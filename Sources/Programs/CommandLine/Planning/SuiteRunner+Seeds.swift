@@ -57,7 +57,14 @@ extension SuiteRunner: SeedSource {
       hasBaselineInSweep = true
     }
     let all: [UInt64] = seeds.map { UInt64($0) }
-    return (SeedRanges(all.map { $0...$0 }), all)
+    return (SeedRanges(all.map { $0...$0 }), all.filter { !mayAddSeeds || !baseline.isLate(Int($0)) })
+  }
+
+  func seeds(following plan: SimulationPlan, _ settings: RunSettings) throws -> (
+    suspects: [UInt64], others: [UInt64]
+  ) {
+    let others: [Int] = seeds(afterReactionIn: Int(clamping: plan.options.seed))
+    return (try suspects(after: plan, settings).map { UInt64($0) }, others.map { UInt64($0) })
   }
 
   /// The seeds that now have the fault of a stored run. Throws the exit code if its call is gone.
@@ -112,7 +119,9 @@ extension SuiteRunner: SeedSource {
   func beginSweep(of count: Int, _ console: Console) {
     cache.createDirectory()
     guard let failing = baseline?.failingTests.count, failing > 0 else {
-      return console.print("The suite passes without faults. Trying \(count.counted("fault")), one per seed.")
+      let more: String = mayAddSeeds ? ", and more wherever an error vanishes" : ""
+      return console.print(
+        "The suite passes without faults. Trying \(count.counted("fault")), one per seed\(more).")
     }
     console.print(
       "Without faults, the suite fails in \(failing.counted("test")). Trying faults on the others, one per seed."

@@ -64,8 +64,12 @@ struct SeedBatch {
     for seed in seeds {
       test.runner.trapGuard.seed = seed
       do {
-        if try report(on: test.run(test.plan(of: seed, among: plans), reportingProgress(of: seed))) {
-          code = ExitCode(1)
+        let plan: SimulationPlan = try test.plan(of: seed, among: plans)
+        if try report(on: test.run(plan, reportingProgress(of: seed))) { code = ExitCode(1) }
+        if code == .success || !endsAtFailure {
+          let (suspects, others) = try test.seeds.seeds(following: plan, reportingProgress(of: seed))
+          if !suspects.isEmpty { console.send(.next(suspects, areUrgent: true)) }
+          if !others.isEmpty { console.send(.next(others, areUrgent: false)) }
         }
       } catch let error as ValidationError {
         // The flags may not fit the plan that this seed draws.

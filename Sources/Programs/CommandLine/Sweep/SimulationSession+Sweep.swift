@@ -24,7 +24,7 @@ extension SimulationSession {
     test.seeds.beginSweep(of: part.count, console)
     let (recorder, warningsOnFindings) = try recorder(of: part, seeds)
     let printer = FindingPrinter(console)
-    let sweep = try runBatches(of: part, first: urgent, recorder, printer)
+    let sweep = try runBatches(of: part, among: seeds, first: urgent, recorder, printer)
     if let problem = recorder?.problem {
       console.print(.warning(.findingsNotWritten, "cannot write all findings: \(problem)"))
     }
@@ -38,7 +38,7 @@ extension SimulationSession {
       result.faultNames = test.seeds.faultNames
       result.sites = planner.sites?.trials ?? []
       if flags.project.suiteFaults.isEmpty || flags.simulation.seeds != nil {
-        result.omissions = test.seeds.omissions(besides: seeds.contains)
+        result.omissions = test.seeds.omissions { seeds.contains($0) || sweep.seeds.contains($0) }
       }
       return result
     }
@@ -150,12 +150,14 @@ extension SimulationSession {
 
   /// Runs the seeds in forks, and prints the findings as they come.
   private func runBatches(
-    of seeds: SeedRanges, first: [UInt64], _ recorder: SweepRecorder?, _ printer: FindingPrinter
+    of seeds: SeedRanges, among whole: SeedRanges, first: [UInt64], _ recorder: SweepRecorder?,
+    _ printer: FindingPrinter
   ) throws
     -> SeedSweep
   {
     let sweep = SeedSweep(
-      seeds: seeds, jobs: flags.simulation.jobs ?? System.processorCount, isPinned: hasPrograms,
+      seeds: seeds, of: whole, mayGrow: test.seeds.mayAddSeeds,
+      jobs: flags.simulation.jobs ?? System.processorCount, isPinned: hasPrograms,
       isGuided: flags.simulation.search && hasPrograms, recorder: recorder
     ) { batch in SeedBatch.runInFork(batch, isOnly: seeds.count == 1, of: self).rawValue }
     sweep.endsAtFailure = flags.simulation.untilFailure

@@ -51,7 +51,8 @@ extension CheckTable {
       // A sweep of a workload has no rows of its own.
       let evidence: String? = hasChecks || whole.finding != nil ? nil : group?.evidence
       whole.fail(
-        [row.account, evidence].compactMap(\.self).joined(separator: "\n"), cause: group?.cause,
+        [row.account, evidence, found.first?.harm.map { "In all, \($0)." }].compactMap(\.self).joined(
+          separator: "\n"), cause: group?.cause,
         seedCount: row.failed, isKnown: row.tally.isKnown)
     }
     return [whole]

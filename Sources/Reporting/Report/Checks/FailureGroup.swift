@@ -7,6 +7,8 @@ package struct FailureGroup {
   package let signature: FailureSignature
   /// The names under which it has occurred, beginning with that of ``signature``. A crash may have one for each replica.
   package private(set) var names: [String]
+  /// The commands that the retries of a client harm; empty for any other failure.
+  private var repeatedCommands: [String]
   package let isKnown: Bool
   /// In ascending order, and never empty.
   package private(set) var seeds: [UInt64]
@@ -21,6 +23,7 @@ package struct FailureGroup {
     self.signature = signature
     self.isKnown = isKnown
     names = [signature.name]
+    repeatedCommands = [signature.repeatedCommand].compactMap(\.self)
     seeds = [seed]
     self.command = command
   }
@@ -34,6 +37,7 @@ package struct FailureGroup {
       for part in sorted where part.isKnown == isKnown {
         if let index = indices[part.signature.finding] {
           groups[index].names = (groups[index].names + part.names).uniqued()
+          groups[index].repeatedCommands = (groups[index].repeatedCommands + part.repeatedCommands).uniqued()
           if groups[index].seeds.last != part.seeds.last { groups[index].seeds += part.seeds }
         } else {
           indices[part.signature.finding] = groups.count
@@ -49,6 +53,13 @@ package struct FailureGroup {
     names.count > 1 ? "also \(names.dropFirst().sorted().enumerated(limit: 4).onOneLine)" : nil
   }
 
+  /// Nil unless it is a client that repeats commands.
+  var harm: String? {
+    let commands: String = repeatedCommands.sorted().enumerated(limit: 20).onOneLine
+    return repeatedCommands.isEmpty
+      ? nil : "the client repeats commands after a lost reply, which harms \(commands)"
+  }
+
   /// The number of seeds, with its other names, and with the exit status if only that tells the failure from another one.
   func frequency(among all: [FailureGroup]) -> String {
     let count: String = seeds.count.counted("seed") + (otherNames.map { " (\($0))" } ?? "")
@@ -62,7 +73,7 @@ package struct FailureGroup {
   /// The count and the failure, for the console.
   func line(among all: [FailureGroup]) -> String {
     let count: String = frequency(among: all) + (isKnown ? " (known failure)" : "")
-    let parts: [String] = [count, signature.name.onOneLine.shortened(to: 200), signature.message]
+    let parts: [String] = [count, signature.name.onOneLine.shortened(to: 200), harm ?? signature.message]
     return parts.filter { !$0.isEmpty }.joined(separator: ": ")
   }
 }

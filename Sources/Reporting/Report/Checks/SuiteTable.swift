@@ -24,9 +24,14 @@ package struct SuiteTable {
   var lines: [String] {
     guard !seeds.isEmpty else { return [] }
     let unchecked: Int = seeds(.unchecked).count
-    let rest: String = unchecked > 0 ? " and \(unchecked.grouped) could not be checked" : ""
+    let raised: Int = seeds(.raised).count
+    let parts: [String?] = [
+      raised > 0 ? "\(raised.grouped) raised an error in a test" : nil,
+      "\(seeds(.recovery).count.grouped) tested only recovery",
+      unchecked > 0 ? "\(unchecked.grouped) could not be checked" : nil,
+    ]
     var lines: [String] = [
-      "Tried \(seeds.count.counted("fault")), of which \(seeds(.recovery).count.grouped) tested only recovery\(rest)."
+      "Tried \(seeds.count.counted("fault")), of which \(parts.compactMap(\.self).enumerated(limit: 3))."
     ]
     let excused: [UInt64] = seeds(.excused)
     if !excused.isEmpty {
@@ -43,6 +48,7 @@ package struct SuiteTable {
     case failed, unknown
     case known = "known failure"
     case excused, passed
+    case raised = "raised an error"
     case recovery = "tested only recovery"
     case notTried = "not tried"
 
@@ -57,6 +63,7 @@ package struct SuiteTable {
     switch seeds[seed]?.kind {
     case .full?: return .passed
     case .recovery?: return .recovery
+    case .raised?: return .raised
     case .excused?: return .excused
     case .unchecked?: return .unknown
     case nil: return .notTried

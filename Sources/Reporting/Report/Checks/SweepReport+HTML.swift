@@ -51,6 +51,7 @@ extension SweepReport {
     let (seeds, title) = (group.seeds, group.signature.title)
     page.element("h2", text: group.isKnown ? "Known failure: \(title)" : title)
     if let evidence = table.evidence(of: group) { page.finding(evidence) }
+    if let harm = group.harm { page.paragraphs("In all, \(harm).") }
     if let cause = group.cause {
       page.paragraphs(seeds.count > 1 ? "\(cause) (Found in seed \(seeds[0]).)" : cause)
     }

@@ -61,9 +61,10 @@ package struct SweepReport {
     }
   }
 
-  /// The lines that name the failures of a seed, before its replay. A single failure needs none.
+  /// The lines that name the failures of a seed, before its replay. A single failure needs none, unless it has several parts.
   package func headings(of seed: UInt64) -> [String] {
-    guard table.failures.count > 1 else { return [] }
+    guard table.failures.count > 1 || table.failures.contains(where: { $0.harm != nil && $0.seeds.count > 1 })
+    else { return [] }
     return shownFailures.filter { !$0.isKnown && $0.seeds[0] == seed }.map { $0.line(among: table.failures) }
   }
 

@@ -83,6 +83,10 @@ struct GoTest: TestRunner {
     own += report.block
     let starts: [Int] = own.indices.filter { StackFrame(startOf: own[$0].withoutMargins) != nil }
     guard let last = starts.last else { return }
+    // The earlier entries may be logs, unless testify has written them.
+    message.failure =
+      own[last...]
+      + zip(own, own.dropFirst()).filter { $0.0.hasSuffix("Received unexpected error:") }.map(\.1)
     message.place = StackFrame(own[last])
     message.text = Array(own[(starts.first { own.count - $0 <= TestMessage.lineLimit } ?? last)...])
   }

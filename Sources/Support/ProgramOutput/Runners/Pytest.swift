@@ -129,11 +129,8 @@ extension Pytest {
 
   /// The styles `long` and `short`.
   private static func readFrames(_ section: Lines, file: String?, into message: inout TestMessage) {
-    let last: Lines =
-      section.split {
-        $0.hasPrefix("During handling of the above") || $0.hasPrefix("The above exception was")
-      }
-      .last ?? []
+    let last: Lines = section.split(whereSeparator: \.linksExceptions).last ?? []
+    message.causes = section.filter { $0.hasPrefix("E  ") }
     message.text = last.filter { $0.hasPrefix("E  ") }.map { String($0.dropFirst()) }
     let frames: [StackFrame] = last.compactMap { StackFrame(startOf: $0) }.filter { $0.origin == .program }
     message.place = frames.first { $0.file == file } ?? frames.first

@@ -14,18 +14,46 @@ package struct TestMessage {
   /// False if a script went on after this assertion, so that it may have failed for another reason.
   package private(set) var isCertain: Bool = true
   var text: [String] = []
+  /// The exceptions that have led to the last one.
+  var causes: [String] = []
+  /// The lines of the failure itself, if ``text`` may have logs.
+  var failure: [String]?
 
   /// - Parameters:
   ///   - output: All that the command has printed.
   ///   - excerpt: The part that names the failed tests.
   package init(output: [String], excerpt: [String]) {
     let all: Lines = output.map(\.plainLine)[...]
-    guard let failed = FailedTests(excerpt).tests.first else {
-      if !readNumberedReport(all) { readCrash(all) }
-      return
-    }
+    self =
+      FailedTests(excerpt).tests.first.map { TestMessage(of: $0, in: all) }
+      ?? TestMessage(ofUnknownRunner: all)
+  }
+
+  private init(of failed: FailedTest, in all: Lines) {
     test = failed.name
     failed.runner.type.read(TestReport(of: failed, in: all), into: &self)
+  }
+
+  private init(ofUnknownRunner all: Lines) { if !readNumberedReport(all) { readCrash(all) } }
+
+  /// Whether one of the first failed tests, or a script, has failed with the error of a connection.
+  ///
+  /// - Parameter usual: The tests that fail anyway.
+  package static func namesBrokenConnection(in output: [String], excerpt: [String], besides usual: [String])
+    -> Bool
+  {
+    let all: Lines = output.map(\.plainLine)[...]
+    let failed: [FailedTest] = FailedTests(excerpt).tests
+    var lines: [String] = failed.filter { !usual.contains($0.name) }.prefix(8).flatMap {
+      (test: FailedTest) -> [String] in
+      let message = TestMessage(of: test, in: all)
+      return message.failure ?? message.text + message.causes
+    }
+    if failed.isEmpty {
+      let message = TestMessage(ofUnknownRunner: all)
+      lines = message.text.isEmpty ? all.filter { !$0.isEmpty }.suffix(1) : message.text + message.causes
+    }
+    return lines.contains { $0.reportsConnectionError || $0.containsAny(" EOF", "EOFError", "EOFException") }
   }
 
   /// The beginning of the message, without its indentation.

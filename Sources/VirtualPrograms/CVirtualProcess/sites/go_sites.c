@@ -87,7 +87,10 @@ static bool synchronizes(const program *program, const eddy_go_function *row) {
   return false;
 }
 
-bool eddy_go_is_dependency(const char *file) { return strstr(file, "@v") != NULL || strstr(file, "/vendor/") != NULL; }
+/// The module cache, a vendored module, or a library of Debian.
+bool eddy_go_is_dependency(const char *file) {
+  return strstr(file, "@v") != NULL || strstr(file, "/vendor/") != NULL || strstr(file, "/share/gocode/") != NULL;
+}
 
 // The path that does not block often jumps into the middle of a row. So the row after a synchronizing one ranks as high,
 // even if it is inlined from the standard library.

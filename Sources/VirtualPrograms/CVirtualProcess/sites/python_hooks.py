@@ -158,8 +158,17 @@ def sleeping_task(frames: "list[FrameType]") -> "list[FrameType]":
     return found
 
 
+def line_of(frame: "FrameType") -> str:
+    names = frame.f_code.co_filename.split("/")
+    file = "/".join(names[-2:]) if names[-1] == "__init__.py" else names[-1]
+    return f"{frame.f_code.co_name} ({file}:{frame.f_lineno})"
+
+
 def describe_stack() -> None:
-    """Writes the names of this thread and of one that it is starting, its innermost line, and the user's line behind that."""
+    """Writes the names of this thread and of one that it is starting, its innermost line, and the user's line behind that.
+
+    After an empty field follow the innermost line and the path of each file outside the standard library.
+    """
     frames = callers()
     current = threading and threading._active.get(threading.get_ident())
     started = frames[0].f_locals.get("self") if frames and frames[0].f_code.co_name == "start" else None
@@ -172,8 +181,8 @@ def describe_stack() -> None:
         frame for frame in frames if owner(frame.f_code) == OWN and frame.f_code.co_filename != chosen[0].f_code.co_filename
     ][:1]
     fields = [getattr(current, "name", ""), getattr(started, "name", "")]
-    for frame in chosen:
-        names = frame.f_code.co_filename.split("/")
-        file = "/".join(names[-2:]) if names[-1] == "__init__.py" else names[-1]
-        fields.append(f"{frame.f_code.co_name} ({file}:{frame.f_lineno})")
+    fields += [*map(line_of, chosen), ""]
+    files = {frame.f_code.co_filename: frame for frame in reversed(frames) if owner(frame.f_code) != STANDARD}
+    for frame in [frame for frame in frames if frame in files.values()][:32]:
+        fields += [line_of(frame), frame.f_code.co_filename]
     posix.write(CHANNEL, "\0".join(map(str, fields)).encode(errors="replace"))

@@ -23,17 +23,27 @@ extension NetStack {
     }
     // The address may have moved to another service.
     let node: Int = table.hosts.node(at: segment.to.host) ?? node
-    guard node != table.node else { return table.loopbackSegments.append(segment) }
+    let isDatagram: Bool = if case .datagram = segment.content { true } else { false }
+    guard node != table.node || exposesLoopback && !isDatagram else {
+      return table.loopbackSegments.append(segment)
+    }
     let names = table.hosts.names
     sendLine(
-      segment.line(from: names[table.node], to: names[node]), node, isLossy || segment.content.isLossy,
+      segment.line(from: names[table.node], to: names[node]), node,
+      isLossy || segment.content.isLossy || node == table.node,
       segment.packetLength)
   }
 
   /// Takes a message from another host, or a lost message of this host. Call ``Kernel/recheck(_:besides:)`` afterwards.
   package func receive(_ line: [UInt8]) {
-    guard hasPower, let message = try? Message(parsing: line), let segment = Segment(message: message),
-      let holder = table.hosts.node(at: segment.from.host),
+    guard hasPower, let message = try? Message(parsing: line), let segment = Segment(message: message) else {
+      return
+    }
+    if message.source == message.destination {
+      table.loopbackSegments.append(segment)
+      return flush()
+    }
+    guard let holder = table.hosts.node(at: segment.from.host),
       let node = table.hosts.areServices ? table.hosts.names.firstIndex(of: message.source) : holder
     else { return }
     guard node != table.node else { return scheduleRetransmission(of: segment) }

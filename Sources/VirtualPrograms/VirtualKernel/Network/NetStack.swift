@@ -1,5 +1,6 @@
 package import EddyHistory
 import EddyTiming
+import EddyWire
 
 /// The model of TCP and UDP on one host.
 ///
@@ -32,6 +33,11 @@ package final class NetStack {
   /// Called when a program connects, or sends a datagram, to the address of a removed container.
   package var didUseVacantAddress: (InternetAddress) -> Void = { _ in }
   package var didDelayLookup: (_ name: String) -> Void = { _ in }
+
+  /// Whether TCP segments between this host's own sockets go to ``sendLine`` too.
+  package var exposesLoopback: Bool = false
+  /// The segment whose sender is sought.
+  private var expectedSegment: Segment?
 
   package var faults = TCPFaults()
   package var nameServer: NameServer = NameServer(seed: 0)
@@ -76,6 +82,22 @@ package final class NetStack {
     let local: SocketAddress? = socket.connection?.local ?? socket.local
     let isClient: Bool = local.map { SocketTable.ephemeralPorts.contains($0.port) } ?? true
     return (peer, peer == table.node, isClient)
+  }
+
+  package var expectsSegment: Bool { expectedSegment != nil }
+
+  package func expect(segment line: [UInt8]) {
+    expectedSegment = (try? Message(parsing: line)).flatMap(Segment.init(message:))
+  }
+
+  /// Whether a write to a descriptor would become the expected segment. That is true only once.
+  package func takesExpectedSegment(_ fd: Int32, of process: VirtualProcess) -> Bool {
+    guard let segment = expectedSegment, let id = unix.socket(fd, of: process),
+      let connection = table[id]?.connection,
+      connection === table.connection(segment.from, segment.to), connection.nextNumber == segment.number
+    else { return false }
+    expectedSegment = nil
+    return true
   }
 
   /// socket(2). For TCP and UDP, Linux creates a Unix socket instead.

@@ -1,5 +1,6 @@
 import CEddyVirtualProcess
 import EddyHistory
+import EddySimulation
 import EddyVirtualKernel
 
 /// A stopped thread, and the lines of the user's program that it is running.
@@ -10,6 +11,8 @@ struct Caller {
   var startedThread: String?
   /// As `FUNCTION (FILE:LINE)`: the innermost line outside the standard library, and perhaps the user's line behind that.
   var frames: [String]
+  /// Of Python, a line for each file outside the standard library, from the inside out. Of Go, the user's innermost line.
+  var stack: [SourceFrame] = []
 
   /// An interpreted program has no frames here. CPython can give them: see ``init(python:fallback:)``.
   init(_ thread: VirtualThread) {
@@ -25,6 +28,9 @@ struct Caller {
     let chosen: [eddy_go_frame?] = [stack.first, stack.first { !$0.is_dependency }]
     let lines: [String] = chosen.compactMap { $0.map { String(field: $0.text) } }.uniqued()
     frames = lines
+    if let text = chosen[1].map({ String(field: $0.text) }), let place = text.split(separator: " (").last {
+      self.stack = [SourceFrame(text: text, file: String(place.prefix { $0 != ":" }))]
+    }
     // Goroutines have no names, and move between threads.
     let outermost: String? = stack.last.map { String(field: $0.text) }
     self.thread =
@@ -34,15 +40,18 @@ struct Caller {
   /// - Parameter fields: What `describe_stack` of python_hooks.py has written.
   init(python fields: [UInt8], fallback: Caller) {
     let texts: [String] = fields.split(separator: 0, omittingEmptySubsequences: false).map {
-      String(decoding: $0, as: UTF8.self).visible(limit: 160)
+      String(decoding: $0, as: UTF8.self).visible(limit: 1_000)
     }
     self = fallback
     guard texts.count > 2 else { return }
     if !texts[0].isEmpty {
-      thread = texts[0] == "MainThread" ? "the main thread" : "the thread `\(texts[0])`"
+      thread = texts[0] == "MainThread" ? "the main thread" : "the thread `\(texts[0].visible(limit: 160))`"
     }
-    if !texts[1].isEmpty { startedThread = "the thread `\(texts[1])`" }
-    frames = Array(texts.dropFirst(2))
+    if !texts[1].isEmpty { startedThread = "the thread `\(texts[1].visible(limit: 160))`" }
+    frames = Array(texts.dropFirst(2).prefix { !$0.isEmpty })
+    stack = stride(from: frames.count + 3, to: texts.count - 1, by: 2).map {
+      SourceFrame(text: texts[$0], file: texts[$0 + 1])
+    }
   }
 
   /// Such as `` at `draw (tickets.c:8)` ``; empty without frames.

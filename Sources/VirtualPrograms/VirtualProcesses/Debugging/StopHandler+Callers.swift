@@ -1,4 +1,5 @@
 import CEddyVirtualProcess
+import EddySimulation
 import EddyVirtualKernel
 
 // Asks CPython for the stack of a thread. That changes the run, so only reruns that need nothing else do it.
@@ -25,12 +26,28 @@ extension StopHandler {
     return nil
   }
 
+  /// Reports the stack of a thread that is about to write the segment that the run has asked for. Returns whether its turn is over.
+  func holdsAsSender(_ thread: VirtualThread) -> Bool {
+    guard let call = Ptrace.call(of: thread.id), [.sendto, .sendmsg, .write, .writev].contains(call.number),
+      kernel.net.takesExpectedSegment(call.fd, of: thread.process)
+    else { return false }
+    let rest: Resumption? = describe(thread, resuming: .restart) { [report = points.report] caller in
+      var message = IPCMessage()
+      message.put(list: caller.stack) { (message, frame) in
+        for text in [frame.text, frame.file] { message.put(bytes: Array(text.utf8)) }
+      }
+      report(NodeEvent(.foundSender, bytes: message.bytes))
+    }
+    scheduler.sleep(thread, rest, for: .microseconds(1))
+    return true
+  }
+
   /// Returns whether the call is CPython's answer. The models do not see it.
   func takesStack(from call: Syscall, of thread: VirtualThread) -> Bool {
     guard call.number == .write, call.fd == PythonSites.channel, let take = awaitedStack.take() else {
       return false
     }
-    var bytes = [UInt8](repeating: 0, count: Int(min(call.arguments[2], 4_096)))
+    var bytes = [UInt8](repeating: 0, count: Int(min(call.arguments[2], 16_384)))
     if bytes.withUnsafeMutableBytes({ host.read(thread.process, at: call.arguments[1], into: $0) }) {
       take(bytes)
     }

@@ -68,6 +68,8 @@ struct NodeEvent {
     case delayed(site: UInt64, isLong: Bool)
     /// The text is a clause on the delay that the run has asked for. A better one may follow.
     case describedDelay
+    /// The bytes are a message with the stack of the sender that the run has asked for. A better one may follow.
+    case foundSender
     /// Threads or processes run side by side, or a timer is late.
     case varied
     /// The wall clock of a running program has jumped.

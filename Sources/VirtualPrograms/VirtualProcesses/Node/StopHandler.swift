@@ -112,6 +112,7 @@ final class StopHandler: SyscallHandler {
         continue
       }
       freeCallCount += chargeCachedCalls(to: thread)
+      if kernel.net.expectsSegment, case .call = stop, holdsAsSender(thread) { return nil }
       if setup.trapsCalls, case .call = stop, holdsAtCall(thread) { return nil }
       guard let call, freeCallCount < Self.freeCallLimit, let step = handleFreeCall(call, of: thread)
       else {

@@ -35,6 +35,8 @@ extension TracedNode {
     case .segment:
       deliver(segment: isTimeStopped ? HeldSegment.endingKeepAlive(command.bytes) : command.bytes)
     case .cut(let cut): kernel.net.cutConnection(of: command.bytes, by: cut)
+    case .exposeLoopback: kernel.net.exposesLoopback = true
+    case .findSender: kernel.net.expect(segment: command.bytes)
     case .timeFlow(let flow):
       isTimeStopped = flow == .stopped
       if flow == .normal { scheduler.lag = .zero }

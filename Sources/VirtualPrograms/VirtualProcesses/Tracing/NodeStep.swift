@@ -46,6 +46,9 @@ struct NodeCommand {
     case segment
     /// The bytes are a line with a lost segment of its own, whose connection ends.
     case cut(ConnectionCut)
+    case exposeLoopback
+    /// The bytes are a line with a segment that it will send.
+    case findSender
     case timeFlow(TimeFlow)
     case clock(SkewedClock)
     case uptime(Duration)

@@ -175,7 +175,7 @@ extension TestRun {
 
   private var sceneItem: Evidence.Item? {
     switch options.suite?.fault {
-    case nil, .hold?, .interrupt?, .disconnect?, .scouting?: return nil
+    case nil, .hold?, .interrupt?, .disconnect?, .findSender?, .scouting?: return nil
     default: break
     }
     let own: [FaultTable.Row] = faults.rows.filter { $0.source == .scene }

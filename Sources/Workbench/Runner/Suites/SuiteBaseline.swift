@@ -14,6 +14,8 @@ package struct SuiteBaseline: Sendable {
   /// Seed 1 selects the first. Empty if the suite fails without faults.
   package private(set) var faults: [SuiteFault] = []
   private var totalCount = 0
+  private(set) var ownPolls = OwnPolls()
+  private(set) var ownKinds = OwnCallKinds()
 
   /// The tests that fail without faults. Other runs ignore their results.
   package private(set) var failingTests: [String] = []
@@ -76,13 +78,19 @@ package struct SuiteBaseline: Sendable {
     idleWork = Set(run.idle.map(\.work))
     writes = run.attemptedWrites(in: pass, without: idleWork).filter(\.hasReply)
     // A seed keeps its fault in later releases, so new lists go to the end.
-    var lists: [[SuiteFault]] = [
-      SuiteFaultList(run, pass, services: services).faults, OwnResets(pass, peers, services: services).faults,
-    ]
+    let own = OwnResets(pass, peers, services: services)
+    var lists: [[SuiteFault]] = [SuiteFaultList(run, pass, services: services).faults, own.faults]
     lists.append(OtherEndings(of: Array(lists.joined())).faults)
-    for index in lists.indices { lists[index].assignPositions() }
+    for index in lists.indices { lists[index].assignNames() }
+    // The first read of a kind keeps its name without a position.
+    var reads: [SuiteFault] = own.faults.filter { $0.write?.effect != .change } + own.furtherReads
+    reads.assignNames()
+    lists.append(reads.suffix(own.furtherReads.count))
     faults = lists.flatMap { $0.prefix(Self.listLimit) }
     totalCount = lists.joined().count
+    ownPolls = OwnPolls(calls)
+    ownKinds = OwnCallKinds(faults, calls: calls, polls: ownPolls)
+    for index in ownKinds.repetitions { faults[index].isRepetition = true }
     let seconds: Int = (pass.command.end.nanoseconds - pass.command.start.nanoseconds) / 1_000_000_000
     for index in faults.indices { faults[index].passLimit = 150 + 3 * seconds }
   }
@@ -96,7 +104,7 @@ package struct SuiteBaseline: Sendable {
     let rest: [SuiteFault] = untried.map { faults[$0] }.filter { !$0.isRepetition }
     var ranges: [(first: Int, last: Int)] = []
     for index in untried where rest.isEmpty || !faults[index].isRepetition {
-      // A range also covers the few seeds in it that scouting has chosen.
+      // A range also covers the few seeds in it that the sweep has chosen.
       if let end = ranges.last?.last, index - end < 4 {
         ranges[ranges.count - 1].last = index + 1
       } else {
@@ -148,7 +156,8 @@ package struct SuiteBaseline: Sendable {
         "the code that calls \(dependencies.enumerated(limit: 3)) runs inside the suite. Resets test its retries, "
           + "but not its crashes or whether it reconnects. To test those, run it as a service.")
     }
-    let servers: [String] = peers.names(of: .unclear)
+    // A server that the suite has started cannot be given a volume.
+    let servers: [String] = peers.names(of: .unclear).filter { !$0.hasPrefix(SuiteCall.localPrefix) }
     if !servers.isEmpty, faults.first?.peer != nil {
       warn(
         "only-own",

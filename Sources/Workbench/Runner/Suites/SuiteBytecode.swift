@@ -33,6 +33,7 @@ final class SuiteBytecode {
       // It refers to no message of the baseline, and decides no verdict.
       case .scouting: 0
       case .outage: baseline.setupCount
+      case .findSender(let id, _, _): id
       case .cut(let id, _), .killReceiver(let id), .killSender(let id), .hold(let id), .interrupt(let id),
         .disconnect(let id):
         id + 1

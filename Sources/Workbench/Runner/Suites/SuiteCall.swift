@@ -1,3 +1,4 @@
+import EddyText
 import EddyTraffic
 
 /// A call that has hashes instead of its bytes, and only the headers that equal answers share.
@@ -9,15 +10,29 @@ extension SuiteCall {
     "date", "etag", "expires", "-modified", "-length", "-id", "time", "timing", "connection", "keep-alive",
   ]
 
+  /// The beginning of the name of a server that the suite has started.
+  static let localPrefix: String = "local-"
+
   var link: String { "\(caller)>\(callee)" }
   var kind: String { "\(link) \(label)" }
   /// The kind, with the main call of its transaction.
   var action: String { subject == label ? kind : "\(kind) of \(subject)" }
+  /// The same as names show them.
+  var shownSubject: String { statement?.subject ?? subject }
+  var shownAction: String {
+    guard let (label, subject) = statement else { return action }
+    return "\(link) \(label)" + (subject == label ? "" : " of \(subject)")
+  }
   /// The kind, with the error if there is one.
   var result: String { "\(kind) \(error ?? "")" }
 
   var isRejected: Bool { error != nil || status.hasPrefix("HTTP 4") }
   var isToDatabase: Bool { wire == .postgreSQL || wire == .redis }
+
+  /// The action with all commands of a pipeline. Each script of Redis is a command of its own.
+  var command: String {
+    "\(shownAction) \(commands.uniqued()) \(label.hasPrefix("EVAL") || label.hasPrefix("FCALL") ? resource : "")"
+  }
 
   /// What the idle rounds of a poll share, and so do the attempts at one job.
   var work: String { "\(kind) \(pattern)" }
@@ -34,6 +49,7 @@ extension SuiteCall {
     }
     let content: [UInt8] = headers + body
     request = requestBytes.stableHash
+    requestShape = requestBytes.withoutIDs.stableHash
     answer = answerBytes.stableHash
     shape = (Array(status.utf8) + content).withoutIDs.stableHash
     switch wire {
@@ -76,7 +92,7 @@ extension Sequence<UInt8> {
   }
 
   /// A hash to which all numbers and hexadecimal IDs are equal.
-  fileprivate var maskedHash: Int {
+  var maskedHash: Int {
     var masked: [UInt8] = []
     var wordStart = 0
     var isInNumber = false

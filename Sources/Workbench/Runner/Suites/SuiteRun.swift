@@ -62,6 +62,7 @@ struct SuiteRun {
     for index in all.indices {
       all[index].replaceBytesWithHashes(context: &contexts[all[index].connection, default: 0])
     }
+    all.nameLocalServers()
     self.client = client
     inner = all.filter { $0.caller != client }
     incidents = faults + record.endedServices.map(\.end.nanoseconds)
@@ -124,5 +125,20 @@ struct SuiteRun {
       for time in all { found.append((time: time, call: call, key: key)) }
     }
     return found
+  }
+}
+
+extension [SuiteCall] {
+  /// A server that the suite has started is no service, and its port may be random. So it is named after its protocol.
+  fileprivate mutating func nameLocalServers() {
+    let local: [Int] = indices.filter { self[$0].caller == self[$0].callee }
+    var protocols: [Int: String] = [:]
+    for call in local.map({ self[$0] }) where protocols[call.port] == nil {
+      if call.wire != .opaque { protocols[call.port] = call.wire.rawValue.lowercased() }
+      if call.statement != nil { protocols[call.port] = "mysql" }
+    }
+    for index in local {
+      self[index].callee = SuiteCall.localPrefix + (protocols[self[index].port] ?? "server")
+    }
   }
 }

@@ -22,12 +22,21 @@ package final class SuiteRunner {
   /// Says which tests fail in the baseline and are not known; nil if there are none.
   private var newFailures: String?
   package var hasBaselineInSweep: Bool = false
+  /// Whether connections within the suite's own service cross the network, because it calls no other.
+  private var exposesLoopback: Bool
+  /// Whether the sweep has the default seeds, to which it adds those that they lead to.
+  private var learns: Bool = false
+  /// The reaction in the last run of a fault inside the suite.
+  private var lastReaction: (seed: Int, reaction: Reaction)?
+  /// The scouting that is left, and the seed after which it goes on.
+  private var laterScouting: (seed: Int, scout: Scout)?
 
   /// Nil if the runner's target has no suite.
   package init?(_ runner: Runner) {
     guard let test = runner.target.project?.test, test.composition.suite != nil else { return nil }
     self.test = test
     self.runner = runner
+    exposesLoopback = test.composition.services.count == 1
     bytecode =
       runner.target.project?.sharesBytecode == true ? BytecodeDirectory().map(SuiteBytecode.init) : nil
   }
@@ -48,6 +57,7 @@ package final class SuiteRunner {
       var plan: SimulationPlan = original
       plan.options.suite = scene
       plan.options.suite?.failingTests = Set(baseline?.failingTests ?? [])
+      plan.options.suite?.exposesLoopback = exposesLoopback
       return try runner.run(plan, settings)
     }
     guard let bytecode else { return try run(scene, settings) }
@@ -79,11 +89,19 @@ package final class SuiteRunner {
       return outcome.withoutFaults(
         because: "the suite calls eddy-ctl. Add --ctl-needs \(need), or use --run.")
     }
+    if found.calls.isEmpty, !exposesLoopback {
+      exposesLoopback = true
+      settings.keptData?.discard()
+      if settings.log != nil {
+        settings.willStartAgain?("The suite calls no service. Starting again, to watch its own servers.")
+      }
+      return try runBaseline(plan, settings)
+    }
     outcome.warn(found.warnings)
     guard !found.faults.isEmpty else {
       return outcome.withoutFaults(
         because:
-          "the suite calls no service that a fault can hit. Check that it runs tests, and that they call the services over TCP."
+          "the suite calls no service that a fault can hit. Check that it runs tests, and that they call a server over TCP."
       )
     }
     baseline = found
@@ -103,8 +121,10 @@ package final class SuiteRunner {
 
   /// Fewer kinds of reset are quicker to try than to scout.
   private static let leastToScout: Int = 7
+  /// The seeds that run before a long scouting run.
+  private static let seedsBeforeScouting: Int = 10
 
-  /// The seeds of a sweep, in the order in which to try them. Scouts first, unless that can change nothing.
+  /// The seeds of a sweep, in the order in which to try them. Scouts briefly first, unless that can change nothing.
   ///
   /// - Parameters:
   ///   - requested: Nil for the default seeds.
@@ -113,16 +133,46 @@ package final class SuiteRunner {
     _ requested: [Int]?, mayStopEarly: Bool, _ plan: SimulationPlan, _ settings: RunSettings
   ) throws(Runner.Problem) -> [Int] {
     guard let baseline else { preconditionFailure("a sweep begins after a baseline that has passed") }
+    learns = requested == nil
     let plain: [Int] = baseline.order(requested, suspects: [])
     let faults: [SuiteFault] = requested?.map { baseline.faults[$0 - 1] } ?? baseline.faults
     let scout = Scout(faults, client: baseline.client)
     let isCovered: Bool = scout.untried.isSubset(
       of: plain.compactMap { baseline.faults[$0 - 1].probe?.place })
     guard !isCovered || mayStopEarly && scout.untried.count >= Self.leastToScout else { return plain }
-    _ = try play(
-      faults[0].makeScene(.scouting(scout.scouting)).withoutRecovery, plan, settings.withOnlyProgress)
+    try play(scout, isBrief: true, plan, settings)
+    if scout.isUnfinished, !isCovered {
+      laterScouting = (plain[min(Self.seedsBeforeScouting, plain.count) - 1], scout)
+    }
     hasSuspects = !scout.suspects.isEmpty
     return baseline.order(requested, suspects: scout.suspects)
+  }
+
+  /// Whether the default seeds may lead to others.
+  package var mayAddSeeds: Bool {
+    learns && (laterScouting != nil || baseline?.ownKinds.probes.isEmpty == false)
+  }
+
+  /// The seeds that a sweep should add because of the reaction in the run that has just ended.
+  package func seeds(afterReactionIn seed: Int) -> [Int] {
+    guard learns, let baseline, let last = lastReaction, last.seed == seed else { return [] }
+    return baseline.ownKinds.faults(after: seed - 1, last.reaction).map { $0 + 1 }
+  }
+
+  /// Finishes the scouting if that is due after a plan's seed, and returns the suspect seeds.
+  package func suspects(after plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem) -> [Int] {
+    guard let baseline, let later = laterScouting, later.seed == plan.options.seed else { return [] }
+    try play(later.scout, isBrief: false, plan, settings)
+    return baseline.suspectedSeeds(among: nil, at: later.scout.suspects)
+  }
+
+  private func play(_ scout: Scout, isBrief: Bool, _ plan: SimulationPlan, _ settings: RunSettings)
+    throws(Runner.Problem)
+  {
+    guard let scene = baseline?.faults[0].makeScene(.scouting(scout.scouting(isBrief: isBrief))) else {
+      return
+    }
+    _ = try play(scene.withoutRecovery, plan, settings.withOnlyProgress)
   }
 
   // MARK: - Faults
@@ -151,21 +201,37 @@ package final class SuiteRunner {
 
     var problem: Runner.Problem?
     var interruption: Int32?
-    func runControl(_ scene: SuiteScene) -> SuiteControl? {
+    func rerun(_ scene: SuiteScene) -> SimulationOutcome? {
       guard problem == nil, interruption == nil else { return nil }
       do throws(Runner.Problem) {
         let other: SimulationOutcome = try play(scene, plan, settings.withOnlyProgress)
         interruption = other.interruption
-        guard interruption == nil else { return nil }
-        let run = SuiteRun(other, client: baseline.client, healthChecks: baseline.healthChecks)
-        return SuiteControl(run, scene, of: fault, baseline)
+        return interruption == nil ? other : nil
       } catch {
         problem = error
         return nil
       }
     }
+    func runControl(_ scene: SuiteScene) -> SuiteControl? {
+      rerun(scene).map {
+        SuiteControl(
+          SuiteRun($0, client: baseline.client, healthChecks: baseline.healthChecks), scene, of: fault,
+          baseline)
+      }
+    }
+    var knownSender: Sender??
+    let findSender: () -> Sender? = { [test, outcome] in
+      if knownSender == nil {
+        knownSender = .some(fault.sender(in: outcome, among: test.composition.services, rerun: rerun))
+      }
+      return knownSender ?? nil
+    }
     let control: SuiteControl.Source = { [cache] scene in cache.control(of: scene) { runControl(scene) } }
-    let verdicts: [SuiteVerdict] = baseline.check(run, of: fault, control: control)
+    let verdicts: [SuiteVerdict] = baseline.check(run, of: fault, sender: findSender, control: control)
+    if let signs = run.tests.first.flatMap({ ReactionSigns(of: fault, in: $0, baseline) }) {
+      let isRaised: Bool = verdicts.contains { if case .raised = $0 { true } else { false } }
+      lastReaction = (number, isRaised ? .raised : signs.isRetried(control) ? .retried : .carriedOn)
+    }
     let exitCode: Evidence.Item? = ExitCodeCheck(baseline: baseline, run: run, fault: fault).evidence(control)
     if let problem { throw problem }
     outcome.interruption = interruption
@@ -196,52 +262,5 @@ extension RunSettings {
     settings.progress = progress
     settings.isInterruptible = isInterruptible
     return settings
-  }
-}
-
-extension SimulationOutcome {
-  /// The baseline at which the test ends. Not even a known failure makes it valid.
-  fileprivate func withoutFaults(because reason: String) -> SimulationOutcome {
-    let gap = "no fault was tried, because \(reason)"
-    var outcome: SimulationOutcome = self
-    outcome.add(Evidence.Item(option: "suite", count: 0, need: .everyRun, ifNever: gap))
-    // A failed run does not show its gaps.
-    outcome.warn([.warning(.missingEvidence, gap)])
-    return outcome
-  }
-
-  /// Puts the verdicts into the record and the evidence, where a check of the stored run finds them too.
-  fileprivate mutating func take(_ verdicts: [SuiteVerdict], on fault: SuiteFault) {
-    // Another failure, even a known one, explains why the rules do not apply.
-    let hasOtherFailure: Bool = symptom != nil
-    var coverage = SuiteCoverage(.full)
-    var gap: String?
-    var note: String? = "in this run, \(fault.title)."
-    for verdict in verdicts {
-      switch verdict {
-      case .passed: break
-      case .onlyRecovery:
-        coverage = SuiteCoverage(.recovery)
-        note = "in this run, \(fault.title). This tested only recovery."
-      case .excused(let story):
-        coverage = SuiteCoverage(.excused, excuse: story)
-        note = "a failure of the suite was excused.\n\(story)"
-      case .untested(let reason):
-        coverage = SuiteCoverage(hasOtherFailure ? .full : .unchecked)
-        gap = "the fault could not be checked: \(reason)."
-      case .undecided(let suspicion, _) where hasOtherFailure:
-        (coverage, note) = (SuiteCoverage(.full), "in this run, \(fault.title).")
-        gap = "the fault could not be checked: \(suspicion.story.prefix { !$0.isNewline })"
-      case .undecided(let suspicion, let pass):
-        (coverage, note) = (SuiteCoverage(.unchecked), nil)
-        amendCommand(pass) { $0.suspicion = $0.suspicion ?? suspicion }
-      case .failed(let finding, let pass):
-        (coverage, note, gap) = (SuiteCoverage(.full), nil, nil)
-        amendCommand(pass) { $0.finding = finding }
-      }
-    }
-    suiteCoverage = coverage
-    if let note { notes.append(.note(.suiteFault, note)) }
-    add(Evidence.Item(.suiteUnderFault, need: .run, gap: gap, cause: gap))
   }
 }

@@ -27,9 +27,7 @@ struct TestSources: Sendable {
     guard let suite = composition.suite else { return [] }
     let service: ServiceDefinition = composition.services[suite.service]
     let start: String = service.program.workingDirectory
-    func onHost(_ path: String) -> String? {
-      (service.files.source(of: path) ?? (service.files.image == nil ? path : nil)).flatMap(Paths.real)
-    }
+    let onHost: (String) -> String? = ServiceSources(service: service).onHost
     // Go names a file without its package.
     let isFromStart: Bool = !file.hasSuffix(".go") && !suite.arguments.contains { $0.contains("cd ") }
     if file.hasPrefix("/") || isFromStart, let path = onHost(Paths.join(start, file)) { return [path] }

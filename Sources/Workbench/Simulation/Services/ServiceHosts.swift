@@ -30,6 +30,10 @@ package protocol ServiceHosts: VirtualNodes {
   func setSlowDNS(of victims: Set<Int>)
   /// Ends the TCP connection on which a write was lost.
   func cutConnection(of write: SocketTransmission, by cut: ConnectionCut)
+  /// Sends the TCP segments between a node's own programs through the network.
+  func exposeLoopback(of node: Int)
+  /// Reads the stack of the thread that will write a segment, which is known from an earlier run. That changes this run.
+  func findSender(of segment: [UInt8], on node: Int)
   /// Whether another node has ever established a TCP connection to this one.
   func hasAcceptedConnection(_ node: Int) -> Bool
   /// When a node next runs by itself; nil if it waits for other nodes.
@@ -77,6 +81,8 @@ package enum TimeFlow: Sendable, BitwiseCopyable {
 
 extension ServiceHosts {
   package func testDidStart(origin: Instant) {}
+  package func exposeLoopback(of node: Int) {}
+  package func findSender(of segment: [UInt8], on node: Int) {}
   package func observeCalls(_ observer: @escaping CallObserver) {}
   package func setCallTraps(_ traps: [CallTrap]) {}
 }

@@ -10,6 +10,8 @@ package enum JobMessage {
   case evidence(SeedEvidence)
   /// The sweep has found the cause of a failure in a seed.
   case explained(seed: UInt64, failure: FailureSignature, cause: String)
+  /// A seed has shown that the sweep should try these too.
+  case next([UInt64], areUrgent: Bool)
   /// The job has run this seed, and sent all of its messages.
   case ran(UInt64)
   /// The findings file has all messages of these seeds.
@@ -27,7 +29,7 @@ package enum JobMessage {
 
   /// The fields that identify the cases. Each line has exactly one of them.
   private enum Tag: String, CaseIterable {
-    case done, kind, checks, evidence, explained, ran, aborted, stage, directory, created, budget, kept
+    case done, kind, checks, evidence, explained, ran, aborted, stage, directory, created, budget, kept, next
   }
 
   package var json: String {
@@ -80,6 +82,9 @@ package enum JobMessage {
       if let suite = run.suite { writer.field("suite", suite.kind.rawValue) }
       if let excuse = run.suite?.excuse, !excuse.isEmpty { writer.field("excuse", excuse) }
     case .ran(let seed): writer.field("ran") { $0.encoded("\(seed)") }
+    case .next(let seeds, let areUrgent):
+      writer.field("next") { $0.encoded("[\(seeds.map { "\($0)" }.joined(separator: ","))]") }
+      writer.field("urgent", areUrgent)
     case .done(let seeds): writer.field("done") { $0.encoded("[\(seeds.lowerBound),\(seeds.upperBound)]") }
     case .outOfTime(let gap):
       writer.field("budget", "spent")
@@ -178,6 +183,11 @@ package enum JobMessage {
     case .done:
       guard let seeds = fields.range("done") else { return nil }
       self = .done(seeds)
+    case .next:
+      let seeds: [UInt64] = (fields.value("next")?.elements ?? []).compactMap {
+        $0.integer.flatMap(UInt64.init(exactly:))
+      }
+      self = .next(seeds, areUrgent: fields.value("urgent") == true)
     case .budget: self = .outOfTime(gap: fields.text("text"))
     case .aborted:
       guard let reason = fields.text("aborted") else { return nil }

@@ -1,6 +1,7 @@
 extension ArraySlice<UInt8> {
   /// At most seven bytes as a number in network order.
   var bigEndian: Int { reduce(0) { $0 << 8 | Int($1) } }
+  var littleEndian: Int { ArraySlice(reversed()).bigEndian }
 
   /// Removes a line, and returns it without its ending. Nil if no bytes are left.
   mutating func popLine() -> String? {

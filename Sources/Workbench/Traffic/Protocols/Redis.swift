@@ -39,6 +39,17 @@ enum Redis {
     return commands
   }
 
+  /// The first argument, which is usually the key, or the first few keys of a script. Values may be secrets.
+  private static func keys(of command: [ArraySlice<UInt8>], named name: String) -> [String] {
+    let words: [String] = command.dropFirst().prefix(5).map {
+      String(decoding: $0.prefix(100), as: UTF8.self)
+    }
+    if name.hasPrefix("EVAL") || name.hasPrefix("FCALL") {
+      return Array(words.dropFirst(2).prefix(max(0, words.dropFirst().first.flatMap { Int($0) } ?? 0)))
+    }
+    return setup.contains(name[...]) && name != "WATCH" ? [] : Array(words.prefix(1))
+  }
+
   static func read(_ call: inout TCPCall) {
     call.wire = .redis
     // The first change stands for a pipeline.
@@ -46,6 +57,7 @@ enum Redis {
       let words: [String] = command.prefix(2).map { String(decoding: $0.prefix(100), as: UTF8.self) }
       let name: String = words[0].uppercased()
       call.commands.append(name)
+      call.keyedCommands.append(([name] + keys(of: command, named: name)).joined(separator: " "))
       if ["MULTI", "EXEC", "DISCARD"].contains(name) { call.isInTransaction = name == "MULTI" }
       guard call.effect != .change, !setup.contains(name[...]) else { continue }
       if name == "EXEC", call.effect == .read { continue }

@@ -18,7 +18,7 @@ struct SQLStatement {
     var rest: ArraySlice<String> = words.dropFirst((change ?? 0) + 1)
     if change == nil { rest = word == "select" ? rest.drop(while: { $0 != "from" }) : [] }
     verb = word.uppercased()
-    let name: String? = rest.first { !["into", "from", "only"].contains($0) }
+    let name: String? = rest.first { !["into", "from", "only", "ignore"].contains($0) }
     table = name?.split(separator: ".").last.map { String($0) }
   }
 

@@ -6,6 +6,10 @@ struct FaultedWrite: Sendable {
   let receiver: String
   /// Such as "the reply to SET".
   let content: String
+  /// The whole request, if that says more than ``content``.
+  let keyedCall: String?
+  /// The main command of the call, such as `INSERT`; nil if the protocol is unknown.
+  let verb: String?
   let isRequest: Bool
   /// Whether it answers a call of the suite.
   let isAnswer: Bool
@@ -21,6 +25,8 @@ struct FaultedWrite: Sendable {
   /// Whether the call has an unknown protocol, and the baseline does not show that its messages end without FIN.
   let mayNeedFIN: Bool
 
+  var caller: String { isRequest ? sender : receiver }
+
   /// Such as "the reply to SET from redis to api".
   var words: String { "\(content) from \(sender) to \(receiver)" }
 
@@ -34,6 +40,8 @@ struct FaultedWrite: Sendable {
       ? "a published message" : write.isRequest ? call.words : "the reply to \(call.words)"
     (isRequest, isAnswer, effect) = (write.isRequest, target.isAnswer, call.effect)
     messages = (write.messages[0], write.messages[write.messages.count - 1])
+    keyedCall = call.keyedWords
+    verb = call.wire == .opaque ? nil : String(call.subject.prefix { $0 != " " })
     (time, callStart) = (write.time, call.start)
     twins = target.isAnswer ? nil : call.twins(in: span)
     isDivisible = !write.isRequest && (call.wire != .http || !call.body.isEmpty)

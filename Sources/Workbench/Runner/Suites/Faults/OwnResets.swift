@@ -12,24 +12,36 @@ struct OwnResets {
     let round: Int
   }
 
+  /// Those of all changes, and of the first other call of each kind.
   private(set) var faults: [SuiteFault] = []
+  /// Those of the remaining reads. The twins of a read rarely differ, so each loses only its reply.
+  private(set) var furtherReads: [SuiteFault] = []
 
   init(_ pass: SuiteRun.Pass, _ peers: SuitePeers, services: [ServiceDefinition]) {
     let spared: Set<String> = Set(services.filter { $0.sparedFrom.contains(.network) }.map(\.name))
     let calls: [SuiteCall] = pass.calls
     var counts: [String: Int] = [:]
-    var candidates: [Candidate] = []
+    var (candidates, reads): ([Candidate], [Candidate]) = ([], [])
     for (index, call) in calls.enumerated() where call.effect != .setup && call.twins(in: pass.span) != nil {
       guard [.dependency, .unclear].contains(peers.role(of: call.callee)),
         spared.isDisjoint(with: [call.caller, call.callee])
       else { continue }
       let kind: String = "\(call.kind) \(call.subject)"
-      // The twins of other calls rarely differ, so one of each kind is enough.
-      guard call.effect == .change || counts.next("other \(kind)") == 0 else { continue }
-      let repetition: Int = counts.next("work \(call.work)")
-      candidates.append(
-        Candidate(index: index, repetition: repetition, round: counts.next("round \(kind) \(repetition)")))
+      let isFirst: Bool = call.effect == .change || counts.next("other \(kind)") == 0
+      let repetition: Int = counts.next("work \(call.work) \(isFirst)")
+      let candidate = Candidate(
+        index: index, repetition: repetition, round: counts.next("round \(kind) \(repetition) \(isFirst)"))
+      if isFirst { candidates.append(candidate) } else { reads.append(candidate) }
     }
+    faults = Self.faults(at: candidates, in: pass, peers)
+    furtherReads = Self.faults(at: reads, in: pass, peers)
+  }
+
+  private static func faults(at candidates: [Candidate], in pass: SuiteRun.Pass, _ peers: SuitePeers)
+    -> [SuiteFault]
+  {
+    let calls: [SuiteCall] = pass.calls
+    var faults: [SuiteFault] = []
     func rank(_ one: Candidate) -> (Int, Int, Int) {
       (one.repetition, calls[one.index].effect == .change ? 0 : 1, one.round)
     }
@@ -48,5 +60,6 @@ struct OwnResets {
         faults.append(fault)
       }
     }
+    return faults
   }
 }

@@ -33,7 +33,7 @@ final class Scout {
   }
 
   /// An error ends a test early, and a script altogether, so later passes reach further. One costs at most a third of a seed.
-  private static let mostPasses: (withSuspects: Int, without: Int) = (2, 40)
+  private static let mostPasses: (withSuspects: Int, beforeSeeds: Int, inAll: Int) = (2, 3, 40)
 
   private let client: String
   private var places: [Site: [(place: String, isRequest: Bool)]] = [:]
@@ -49,6 +49,8 @@ final class Scout {
   private var resetCount: Int = 0
   /// A suite that stops at its first error takes a pass for each reset, so lost requests go first.
   private var defersReplies: Bool = false
+  /// Whether its last run has ended early, so as not to keep the first seeds waiting.
+  private(set) var isUnfinished: Bool = false
 
   init(_ faults: [SuiteFault], client: String) {
     self.client = client
@@ -60,21 +62,25 @@ final class Scout {
     }
   }
 
-  var scouting: SuiteScene.Scouting {
-    SuiteScene.Scouting(
+  /// - Parameter isBrief: Whether the seeds of a sweep wait for this run.
+  func scouting(isBrief: Bool) -> SuiteScene.Scouting {
+    (reader, doomed, open, isUnfinished) = (nil, [], [], false)
+    return SuiteScene.Scouting(
       loses: { [self] (record: MessageRecord, journal: Journal) -> Bool in
         if reader == nil { reader = TCPReader(journal.records(since: .zero)) }
         return reader?.follow(record).map { loses($0.call, isRequest: $0.isRequest) } ?? false
-      }, needsAnotherPass: needsAnotherPass)
+      }, needsAnotherPass: { [self] in needsAnotherPass(isBrief: isBrief) })
   }
 
-  func needsAnotherPass() -> Bool {
+  func needsAnotherPass(isBrief: Bool = false) -> Bool {
     let hasAdvanced: Bool = resetCount > 0 || defersReplies
     defersReplies = resetCount == 1 && (passCount == 0 || defersReplies)
     (resetCount, open) = (0, [])
     passCount += 1
-    let limit: Int = suspects.isEmpty ? Self.mostPasses.without : Self.mostPasses.withSuspects
-    return hasAdvanced && !untried.isEmpty && passCount < limit
+    let limit: Int = suspects.isEmpty ? Self.mostPasses.inAll : Self.mostPasses.withSuspects
+    guard hasAdvanced, !untried.isEmpty, passCount < limit else { return false }
+    isUnfinished = isBrief && suspects.isEmpty && (defersReplies || passCount >= Self.mostPasses.beforeSeeds)
+    return !isUnfinished
   }
 
   /// Whether to lose the request or the reply of a call, which has just begun.

@@ -1,6 +1,7 @@
 package import EddyCheckers
 import EddyHistory
 import EddyText
+import EddyTraffic
 
 // Chooses the seeds of a sweep and their order. A seed's number never depends on that.
 
@@ -10,14 +11,26 @@ extension SuiteBaseline {
   private static let endingLimit: Int = 20
   private static let endingStart: Int = 10
 
-  /// The seeds to try without `--seeds`.
+  /// The seeds with which a sweep begins without `--seeds`.
   package var defaultSeeds: [Int] {
     var (others, own, endings): Lists = lists(of: faults.indices.map { $0 + 1 })
     // Further crashes of a database would only test the database.
     if !own.isEmpty, peers.areAllDependencies { others.removeAll { faults[$0 - 1].isRepetition } }
-    endings.removeAll { faults[$0 - 1].isUnlikely }
-    return Array(others.prefix(Self.defaultLimit) + own.prefix(Self.defaultLimit))
-      + endings.prefix(Self.endingLimit)
+    var links: Set<String> = []
+    endings.removeAll { (seed: Int) -> Bool in
+      let fault: SuiteFault = faults[seed - 1]
+      // A client inside the suite may retry only after FIN. One write shows that.
+      let canShowRetry: Bool = !fault.isRequest && fault.write?.effect == .change
+      return fault.isUnlikely || fault.peer != nil && !(canShowRetry && links.insert(fault.link).inserted)
+    }
+    return others.prefix(Self.defaultLimit) + ownKinds.probes.map { $0 + 1 }
+      + endings.prefix(Self.endingLimit) + ownKinds.deferred.map { $0 + 1 }
+  }
+
+  /// Whether a default seed waits for those that the sweep adds: it repeats a kind of call, or tests only a database.
+  package func isLate(_ seed: Int) -> Bool {
+    seed > 0
+      && (ownKinds.deferred.contains(seed - 1) || peers.areAllDependencies && faults[seed - 1].peer == nil)
   }
 
   private typealias Lists = (others: [Int], own: [Int], endings: [Int])
@@ -35,12 +48,15 @@ extension SuiteBaseline {
   ///
   /// If the suite now makes that call more or less often, its position means nothing, so all are selected, the nearest first.
   package func seeds(named name: SuiteFaultName) -> [Int] {
-    let same: [Int] = faults.indices.filter { faults[$0].name.withoutPosition == name.withoutPosition }
-    if let exact = same.first(where: { faults[$0].position == name.position }) { return [exact + 1] }
-    func distance(_ index: Int) -> Int {
-      abs((faults[index].position?.number ?? 1) - (name.position?.number ?? 1))
+    let same: [(index: Int, name: SuiteFaultName)] = faults.indices.compactMap { (index: Int) in
+      [faults[index].name, faults[index].formerName].compactMap(\.self)
+        .first { $0.withoutPosition == name.withoutPosition }.map { (index, $0) }
     }
-    return same.sorted { distance($0) < distance($1) }.map { $0 + 1 }
+    if let exact = same.first(where: { $0.name == name }) { return [exact.index + 1] }
+    func distance(_ other: SuiteFaultName) -> Int {
+      abs((other.position?.number ?? 1) - (name.position?.number ?? 1))
+    }
+    return same.sorted { distance($0.name) < distance($1.name) }.map { $0.index + 1 }
   }
 
   /// The seeds whose fault a finding of 0.4.0 describes. That version stored no names.
@@ -56,28 +72,31 @@ extension SuiteBaseline {
   ///   - requested: Nil for the default seeds, to which the suspects are added.
   ///   - suspects: The places that scouting suspects.
   func order(_ requested: [Int]?, suspects: Set<String>) -> [Int] {
-    func first(where isWanted: (SuiteFault) -> Bool) -> [Int] {
-      var seen: Set<String?> = []
-      return (requested ?? Array(1...faults.count)).filter {
-        isWanted(faults[$0 - 1]) && seen.insert(faults[$0 - 1].probe?.place).inserted
-      }
-    }
-    func isSuspect(_ fault: SuiteFault) -> Bool { fault.probe.map { suspects.contains($0.place) } == true }
-    // Most retries are harmless.
-    let suspected: [Int] = first { isSuspect($0) && $0.isRequest } + first { isSuspect($0) && !$0.isRequest }
+    let rollbacks: [Int] = firstSeeds(among: requested, where: \.isAtRollback)
     let early: [Int] = Array(
-      suspected.alternating(with: first(where: \.isAtRollback)).prefix(Self.defaultLimit))
+      suspectedSeeds(among: requested, at: suspects).alternating(with: rollbacks).prefix(Self.defaultLimit))
     let (others, own, endings): Lists = lists(of: requested ?? defaultSeeds)
+    // The other faults would test only the databases.
+    if peers.areAllDependencies { return (early + own + endings + others).uniqued() }
     let plain: [Int] = early.alternating(with: others.alternating(with: own))
     return plain.prefix(Self.endingStart)
       + endings.alternating(with: Array(plain.dropFirst(Self.endingStart)))
   }
-}
 
-extension [Int] {
-  /// Takes turns between two lists, and leaves out repetitions.
-  fileprivate func alternating(with other: [Int]) -> [Int] {
-    let pairs: [Int] = zip(self, other).flatMap { [$0, $1] }
-    return (pairs + self + other).uniqued()
+  func suspectedSeeds(among requested: [Int]?, at places: Set<String>) -> [Int] {
+    func isSuspect(_ fault: SuiteFault) -> Bool { fault.probe.map { places.contains($0.place) } == true }
+    // Most retries are harmless.
+    let all: [Int] = [true, false].flatMap { (isRequest: Bool) -> [Int] in
+      firstSeeds(among: requested) { isSuspect($0) && $0.isRequest == isRequest }
+    }
+    return Array(all.prefix(Self.defaultLimit))
+  }
+
+  /// One for each place.
+  private func firstSeeds(among requested: [Int]?, where isWanted: (SuiteFault) -> Bool) -> [Int] {
+    var seen: Set<String?> = []
+    return (requested ?? Array(1...faults.count)).filter {
+      isWanted(faults[$0 - 1]) && seen.insert(faults[$0 - 1].probe?.place).inserted
+    }
   }
 }

@@ -42,27 +42,51 @@ struct AnswerCheck {
   var verdict: SuiteVerdict {
     if pass.hasPassed { return verdictOnSuccess }
     guard baseline.rank(of: pass) != nil else { return story.unranked(.answers) }
+    let signs = ReactionSigns(of: fault, in: pass, baseline)
+    let (isRetried, isRaised): (Bool, Bool) = (
+      signs?.isRetried(control) == true, signs?.isRaised(in: story.run) == true
+    )
+    if isRaised, !isRetried { return .raised }
+    let newWrite: SuiteCall? = isRetried ? nil : signs?.newWrite
     let rules = AnswerRules(
       loss: fault.cut.map { fault.isRequest ? .request : $0.isPartial ? .partOfReply : .reply },
       peer: fault.peer,
       hasNewError: baseline.hasNewErrors(pass) || matches.contains(where: \.hasNewError), answers: answers,
-      repeatsWrite: repeatsWrite, answer: pass.answer(for: fault))
+      repeatsWrite: repeatsWrite, answer: pass.answer(for: fault), hasNewWrite: newWrite != nil)
     let decision: AnswerRules.Decision = rules.decide(twin: twin)
     if decision == .reportedByError { return .onlyRecovery }
+    // The error of a failed retry may have the reset as its cause.
+    if isRaised, decision != .wrongAnswer, decision != .unknown(.testClient) { return .raised }
     if pass.command.ending == .overdue { return unclear("the suite did not end") }
     if decision == .reportedInOwnWords {
-      return story.excused(
-        "It fails whether the request or the reply is lost, as after an honest error",
-        isInside ? story.request.map { CallMatch(call: $0) } : witness)
+      return isInside
+        ? story.excused(
+          "It fails whether the request or the reply is lost, but does not name the broken connection", hit)
+        : story.excused(
+          "It fails whether the request or the reply is lost, as after an honest error", witness)
+    }
+    let sender: Sender? = isInside ? story.sender() : nil
+    if let sender, sender.origin == .test {
+      return story.excused("Test code has sent the call, in \(sender.line)", hit)
     }
     guard let differing = matches.witness else {
       return unclear("the suite failed, although it got the same answers as without faults")
     }
     if !isInside, let verdict = verdictOfHolds { return verdict }
     let afterRetry: CallMatch? = isInside ? ownWitness(from: story.retry) : nil
-    guard case .unknown(let doubt) = decision else { return story.wrongAnswer(afterRetry ?? differing) }
-    return story.unclear(.answers, doubt.words, doubt == .testClient ? afterRetry : witness)
+    switch decision {
+    case .unknown(.testClient): return story.unclearRetry(AnswerRules.Doubt.testClient.words, afterRetry)
+    case .unknown(.newWrite):
+      let write: String = newWrite.map { $0.keyedWords ?? $0.fullWords } ?? ""
+      return story.unclear(.answers, "\(AnswerRules.Doubt.newWrite.words) (\(write))", witness)
+    case .unknown(let doubt): return story.unclear(.answers, doubt.words, witness)
+    default:
+      guard sender?.origin == .testOrPackage else { return story.wrongAnswer(afterRetry ?? differing) }
+      return story.unclearRetry(AnswerRules.Doubt.testClient.words, afterRetry)
+    }
   }
+
+  private var hit: CallMatch? { story.request.map { CallMatch(call: $0) } }
 
   /// Exit code 0 proves nothing about tests that were skipped.
   private var verdictOnSuccess: SuiteVerdict {
@@ -81,7 +105,11 @@ struct AnswerCheck {
     guard let twins = fault.write?.twins else { return nil }
     let scene: SuiteScene = fault.makeScene(
       .cut(message: loss == .request ? twins.request : twins.reply, by: fault.cut?.whole ?? .reset))
-    return control(scene.withoutRecovery)?.test
+    var twin: AnswerRules.Twin? = control(scene.withoutRecovery)?.test
+    if twin?.hasRetried == true, ReactionSigns(of: fault, in: pass, baseline)?.canBeRetry(control) == false {
+      twin?.hasRetried = false
+    }
+    return twin
   }
 
   /// Nil unless the length of the hold explains the failure.
@@ -135,10 +163,11 @@ extension AnswerRules.Doubt {
     switch self {
     case .lateError: "the suite got an error after the fault, but none if the other half of the call was lost"
     case .testClient: "only a lost reply fails the suite, but the unsafe retry may be that of a test client"
-    case .noRetry: "only a lost reply fails the suite, although it does not send the request again"
+    case .noRetry: "only a lost reply fails the suite, although its client does not retry"
     case .repeatedWrite: "the suite failed after a write was repeated that had already succeeded"
-    case .ignoredError:
-      "the suite failed after a reset of its own connection"
+    case .newWrite:
+      "the code carried on after a reset, and a test failed after a write that it does not make otherwise"
+    case .ignoredError: "the code carried on after a reset, and a test failed without naming the error"
     case .unmatched: "the suite failed, but its calls cannot be matched with those of the run without faults"
     case .changedAnswer: "the suite failed after an answer that is either wrong or a report of the fault"
     }

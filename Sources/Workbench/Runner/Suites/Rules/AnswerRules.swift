@@ -29,7 +29,9 @@ struct AnswerRules {
     case unknown(Doubt)
   }
 
-  enum Doubt { case lateError, testClient, noRetry, repeatedWrite, ignoredError, unmatched, changedAnswer }
+  enum Doubt {
+    case lateError, testClient, noRetry, repeatedWrite, newWrite, ignoredError, unmatched, changedAnswer
+  }
 
   /// Nil for a crash.
   let loss: Loss?
@@ -40,6 +42,8 @@ struct AnswerRules {
   /// Whether the caller has reacted by repeating an earlier write that had succeeded.
   let repeatsWrite: Bool
   var answer: Answer?
+  /// Whether code inside the suite has carried on, and written something that it did not write in the baseline.
+  var hasNewWrite: Bool = false
 
   /// - Parameter twin: Nil if the call has no such twin. Each costs a run, so it is asked last.
   func decide(twin: (Loss) -> Twin?) -> Decision {
@@ -77,7 +81,7 @@ struct AnswerRules {
       lost == loss || twin(lost).map { !$0.hasPassed && (isInsideSuite || !$0.hasErrors) } == true
     }
     if isInsideSuite || answers != .unmatched, failsQuietly(.request), failsQuietly(.reply) {
-      return repeatsWrite ? .unknown(.repeatedWrite) : .reportedInOwnWords
+      return repeatsWrite ? .unknown(.repeatedWrite) : hasNewWrite ? .unknown(.newWrite) : .reportedInOwnWords
     }
 
     // 5. Otherwise only the user can tell.

@@ -31,12 +31,25 @@ extension SuiteCall {
   fileprivate static let quoteLimit: Int = 60
 
   /// The request in a sentence.
-  var words: String { ["tcp", "TLS", "connect", "handshake"].contains(label) ? "a \(label) request" : label }
+  var words: String {
+    let name: String = statement?.label ?? label
+    return ["tcp", "TLS", "connect", "handshake"].contains(name) ? "a \(name) request" : name
+  }
+
+  /// The commands of a request to Redis with their keys; nil for other protocols.
+  var keyedWords: String? {
+    let all: [String] = keyedCommands.prefix(12).map { $0.visible(limit: 120) }
+    let rest: [String] =
+      keyedCommands.count > all.count ? ["and \(keyedCommands.count - all.count) more"] : []
+    return all.isEmpty ? nil : (all + rest).joined(separator: "; ")
+  }
 
   /// The same with the other commands of a pipeline, or with what a commit makes last.
   var fullWords: String {
     guard commands.count > 1 else {
-      return effect == .change && isToDatabase && subject != label ? "\(label) (after \(subject))" : words
+      let isCommit: Bool =
+        statement.map { $0.label != $0.subject } ?? (effect == .change && isToDatabase && subject != label)
+      return isCommit ? "\(words) (after \(shownSubject))" : words
     }
     let names: [String] = commands.filter { $0 != "MULTI" && $0 != "EXEC" }.uniqued().map {
       $0.visible(limit: 30)

@@ -35,12 +35,7 @@ extension SuiteControl {
     guard let pass = run.tests.first, pass.command.ending != .killed else { return }
     test = AnswerRules.Twin(
       hasPassed: pass.hasPassed, hasErrors: baseline.hasNewErrors(pass), answer: pass.answer(for: fault))
-    if fault.peer != nil, let owner = fault.owner {
-      let hit: SuiteCall = baseline.calls[owner]
-      // A retry may have a new ID, and a poll of the same kind may have fewer rounds.
-      let likenesses: [(SuiteCall) -> Bool] = [{ $0.request == hit.request }, { $0.kind == hit.kind }]
-      test?.hasRetried = likenesses.contains { pass.calls.count(where: $0) > baseline.calls.count(where: $0) }
-    }
+    test?.hasRetried = ReactionSigns(of: fault, in: pass, baseline, scene: scene)?.isRepeated == true
     isOverdue = pass.command.ending == .overdue
     guard scene.holdTime == LongHold.time, pass.isComplete else { return }
     var seen: Set<String> = []

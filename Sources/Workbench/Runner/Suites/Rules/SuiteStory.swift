@@ -13,6 +13,7 @@ struct SuiteStory {
   let run: SuiteRun
   let fault: SuiteFault
   let pass: SuiteRun.Pass
+  var sender: () -> Sender? = { nil }
 
   /// The call with which the suite has probably repeated the one that a reset of its own connection has hit.
   var retry: SuiteCall? {
@@ -21,17 +22,30 @@ struct SuiteStory {
     return later.first { $0.request == request.request } ?? later.first
   }
 
+  /// Whether a service has sent a command to Redis again after losing its reply, as many clients do by default.
+  private var repeatsCommand: Bool {
+    guard fault.cut != nil, !fault.isRequest else { return false }
+    let calls: [SuiteCall] = run.inner.filter {
+      $0.link == fault.link && $0.start >= fault.callStart && $0.effect != .setup
+    }
+    return calls.count > 1 && calls[0].wire == .redis && calls[0].effect == .change
+      && calls[0].request == calls[1].request
+  }
+
   func wrongAnswer(_ witness: CallMatch) -> SuiteVerdict {
-    var claim: String = "a test failed, although no answer reported the fault"
+    let isRetry: Bool = fault.peer != nil || repeatsCommand
+    let claim: String =
+      isRetry
+      ? "the client repeats a command whose reply is lost, and a test then fails"
+      : "a test failed, although no answer reported the fault"
     var answer: String = "no call of the suite got an error"
     if fault.peer != nil, let request {
-      claim = "a test fails if a reply is lost, but passes if the request is lost"
       answer =
-        "your code or a fixture sent \(request.fullWords) again, although the server had answered the first one"
+        "\(request.callee) had answered \(request.fullWords), and got it again. The test passes if the request is lost"
     } else if let request {
       answer = "\(request.callee) answered \(request.answerWords), and reported no error"
     }
-    return failure(.answers, claim, line: "Answer:  \(answer)", detail: place, witness)
+    return failure(.answers, claim, line: "Answer:  \(answer)", detail: place, witness, isRetry: isRetry)
   }
 
   func noRecovery(_ witness: CallMatch?, hasErrors: Bool) -> SuiteVerdict {
@@ -42,16 +56,26 @@ struct SuiteStory {
       detail: hasErrors ? "calls keep failing" : "answers stay wrong", witness)
   }
 
-  func unclear(_ check: FailureName.SuiteCheck, _ reason: String, _ witness: CallMatch? = nil) -> SuiteVerdict
+  func unclear(
+    _ check: FailureName.SuiteCheck, _ reason: String, _ witness: CallMatch? = nil, isRetry: Bool = false
+  )
+    -> SuiteVerdict
   {
-    let name: String = name(of: check, isProven: false)
-    let advice: String = "If that is intended, add --known-failure \(name.shellQuoted)."
+    let names: [String] = names(of: check, isProven: false, isRetry: isRetry)
+    let advice: String =
+      "This may be a bug. If you find that it is none, add --known-failure \(names[0].shellQuoted)."
     let later: [String] = check == .recovery ? witness.map { ["Later:   \($0.words)"] } ?? [] : []
-    let suspicion: CommandRun.Finding = finding(check, name, detail: check == .answers ? place : "", witness)
-    {
-      (["\(reason).", "Fault:   \(fault.title)"] + later + $0 + [advice]).joined(separator: "\n  ")
+    let start: [String] = ["\(reason).", "Fault:   \(fault.title)"] + callLines(for: check) + later
+    let suspicion: CommandRun.Finding = finding(
+      check, names, detail: check == .answers ? place : "", witness, isRetry: isRetry
+    ) {
+      (start + $0 + [advice]).joined(separator: "\n  ")
     }
     return .undecided(suspicion, pass: pass.number)
+  }
+
+  func unclearRetry(_ reason: String, _ witness: CallMatch?) -> SuiteVerdict {
+    unclear(.answers, reason, witness, isRetry: true)
   }
 
   func unranked(_ check: FailureName.SuiteCheck) -> SuiteVerdict {
@@ -75,10 +99,21 @@ struct SuiteStory {
     return ["Fault: \(fault.title)."] + (failedTest.isEmpty ? [] : ["Test: \(failedTest)\(answers)."])
   }
 
-  /// That for recovery has no call, because any fault on a link finds a client that never reconnects.
-  private func name(of check: FailureName.SuiteCheck, isProven: Bool) -> String {
-    let place: String = check == .answers ? "\(fault.link) \(fault.subject)" : fault.link
-    return FailureName.suite(check, place: place, isProven: isProven).text
+  /// The name of a finding, and then the others by which a known failure can refer to it.
+  ///
+  /// A client that never reconnects, or that repeats commands, is one cause. So its name has only the link.
+  private func names(of check: FailureName.SuiteCheck, isProven: Bool, isRetry: Bool) -> [String] {
+    let calls: [String] = [fault.shownSubject, fault.subject].uniqued().map { "\(fault.link) \($0)" }
+    let places: [String] = check == .recovery ? [fault.link] : isRetry ? [fault.link] + calls : calls
+    return places.map { FailureName.suite(check, place: $0, isProven: isProven).text }
+  }
+
+  /// The keys of the fault's call, and the line that has sent it. Empty if neither is known.
+  private func callLines(for check: FailureName.SuiteCheck) -> [String] {
+    guard check == .answers, let write = fault.write, !write.isAnswer else { return [] }
+    let line: String? = sender()?.line
+    guard line != nil || write.keyedCall != nil else { return [] }
+    return ["Call:    \(write.keyedCall ?? fault.shownSubject)" + (line.map { ", sent by \($0)" } ?? "")]
   }
 
   /// What sets two findings at one kind of call apart: the endpoint, or inside the suite the test.
@@ -108,18 +143,25 @@ struct SuiteStory {
   }
 
   private func failure(
-    _ check: FailureName.SuiteCheck, _ claim: String, line: String, detail: String, _ witness: CallMatch?
+    _ check: FailureName.SuiteCheck, _ claim: String, line: String, detail: String, _ witness: CallMatch?,
+    isRetry: Bool = false
   ) -> SuiteVerdict {
-    let name: String = name(of: check, isProven: true)
-    let start: [String] = ["\(name): \(claim).", "Request: \(requestWords)", "Fault:   \(fault.clause)"]
+    let names: [String] = names(of: check, isProven: true, isRetry: isRetry)
+    let start: [String] =
+      ["\(names[0]): \(claim).", "Request: \(requestWords)", "Fault:   \(fault.clause)"]
+      + callLines(for: check) + [line]
+    let advice: [String] =
+      isRetry ? ["To accept all retries of this client, add --known-failure \(names[0].shellQuoted)."] : []
     return .failed(
-      finding(check, name, detail: detail, witness) { (start + [line] + $0).joined(separator: "\n") },
+      finding(check, names, detail: detail, witness, isRetry: isRetry) {
+        (start + $0 + advice).joined(separator: "\n")
+      },
       pass: pass.number)
   }
 
   /// - Parameter story: Makes the text around the lines of evidence.
   private func finding(
-    _ check: FailureName.SuiteCheck, _ name: String, detail: String, _ witness: CallMatch?,
+    _ check: FailureName.SuiteCheck, _ names: [String], detail: String, _ witness: CallMatch?, isRetry: Bool,
     story: ([String]) -> String
   ) -> CommandRun.Finding {
     let test = TestEvidence(
@@ -142,7 +184,9 @@ struct SuiteStory {
       if let request { ids.append(request.message) }
     }
     var finding = CommandRun.Finding(
-      name: name, detail: detail, story: story(lines), messages: ids.uniqued().sorted())
+      name: names[0], detail: detail, story: story(lines), messages: ids.uniqued().sorted())
+    finding.aliases = Array(names.dropFirst())
+    if isRetry { finding.repeatedCommand = fault.shownSubject }
     if let place = test.place { (finding.file, finding.line) = (place.file, place.line) }
     return finding
   }

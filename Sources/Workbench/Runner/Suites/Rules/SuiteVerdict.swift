@@ -8,6 +8,8 @@ enum SuiteVerdict {
   case passed
   /// The suite got an error, so its failure means nothing.
   case onlyRecovery
+  /// A test has failed with the error of a connection of the suite itself.
+  case raised
   /// The suite failed without an error from a service, and other runs show a harmless reason.
   case excused(story: String)
   /// The run says nothing about the services. The reason is a clause without a period.
@@ -19,12 +21,16 @@ enum SuiteVerdict {
 
 extension SuiteBaseline {
   /// The verdict on the answers, and that on the recovery unless the services have recovered.
-  func check(_ run: SuiteRun, of fault: SuiteFault, control: @escaping SuiteControl.Source) -> [SuiteVerdict]
-  {
+  ///
+  /// - Parameter sender: Finds the line that has sent the fault's call. That costs a run.
+  func check(
+    _ run: SuiteRun, of fault: SuiteFault, sender: @escaping () -> Sender? = { nil },
+    control: @escaping SuiteControl.Source
+  ) -> [SuiteVerdict] {
     guard run.hasFault, let pass = run.tests.first else {
       return [.untested(reason: "the run did not reach its fault")]
     }
-    let story = SuiteStory(baseline: self, run: run, fault: fault, pass: pass)
+    let story = SuiteStory(baseline: self, run: run, fault: fault, pass: pass, sender: sender)
     if let owner = fault.owner, pass.isComplete,
       pass.calls.dropFirst(owner).first?.start != calls[owner].start
     {

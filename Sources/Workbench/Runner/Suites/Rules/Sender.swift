@@ -1,0 +1,75 @@
+import EddyNetwork
+import EddyRun
+import EddyServices
+import EddySimulation
+import EddyText
+import EddyTiming
+
+/// The line of the project that has sent a call.
+struct Sender: Equatable {
+  enum Origin: Equatable {
+    case project
+    /// A test that names the command, with nothing but a client between it and the connection.
+    case test
+    /// A test, through installed packages. One of them may be the code under test.
+    case testOrPackage
+  }
+
+  /// Such as `add (cart.py:17)`.
+  let line: String
+  let origin: Origin
+
+  /// Nil if the stack has no line of the project.
+  ///
+  /// - Parameters:
+  ///   - stack: From the inside out.
+  ///   - verb: The command that was sent, such as `LPUSH`; nil if the protocol is unknown.
+  init?(_ stack: [SourceFrame], verb: String?, files: some SourceFiles) {
+    let packages: [String?] = stack.map { files.package(of: $0.file) }
+    guard var index = packages.firstIndex(of: nil) else { return nil }
+    /// Whether a file has the command, in any case, after one of some beginnings. Nil if that is not known.
+    func names(in frame: Int, after starts: [String]) -> Bool? {
+      guard let verb, let text = files.text(of: stack[frame].file)?.lowercased() else { return nil }
+      return starts.contains { text.contains($0 + verb.lowercased()) }
+    }
+    // A client in the project's own directory gets the command from its caller.
+    let quotes: [String] = ["\"", "'"]
+    if index == 0, packages.dropFirst().first == .some(nil), !files.isTest(stack[0].file),
+      names(in: 0, after: quotes) == false, names(in: 1, after: quotes) == true
+    {
+      index = 1
+    }
+    line = stack[index].text
+    let isDirect: Bool =
+      index == 0 || Set(packages[..<index]).count == 1 && names(in: index, after: quotes + ["."]) == true
+    origin = !files.isTest(stack[index].file) ? .project : isDirect ? .test : .testOrPackage
+  }
+}
+
+extension SuiteFault {
+  /// Runs the suite up to the request of the fault's call, and reads the stack there. Nil unless Python or Go has sent it.
+  ///
+  /// - Parameter outcome: The run with the fault.
+  func sender(
+    in outcome: SimulationOutcome, among services: [ServiceDefinition],
+    rerun: (SuiteScene) -> SimulationOutcome?
+  ) -> Sender? {
+    guard let write, let id = write.twins?.request,
+      let node = services.firstIndex(where: { $0.name == write.caller }),
+      let request = outcome.run.network.journal.records(since: .zero).first(where: { $0.id == id }),
+      let stack = rerun(
+        makeScene(.findSender(message: id, segment: Array(request.line), node: node)).withoutRecovery)?
+        .senderStack
+    else { return nil }
+    return Sender(stack, verb: write.verb, files: ServiceSources(service: services[node]))
+  }
+}
+
+/// What is known of the files that a service's stack names.
+protocol SourceFiles {
+  /// The name of the installed package that a file belongs to; nil for a file of the project.
+  func package(of file: String) -> String?
+  func isTest(_ file: String) -> Bool
+  /// Nil if the file cannot be read.
+  func text(of file: String) -> String?
+}
