@@ -19,9 +19,21 @@ package struct SuiteScene: Hashable, Sendable {
     case interrupt(message: Int)
     /// A control in which every request of the suite gets a reset, from this one on.
     case disconnect(message: Int)
-    /// A run that ends after a write, and reads the stack of the thread that makes it. The segment is the line of that message.
-    case findSender(message: Int, segment: [UInt8], node: Int)
+    /// A control in which the suite is killed after the write of ``SuiteScene/senderQuery``.
+    case findSender
     case scouting(Scouting)
+  }
+
+  /// Asks for the stack of the thread that makes a write. From there on, the run may differ from the baseline.
+  package struct SenderQuery: Hashable, Sendable {
+    package let message: Int
+    /// The line of that message.
+    package let segment: [UInt8]
+    package let node: Int
+
+    package init(message: Int, segment: [UInt8], node: Int) {
+      (self.message, self.segment, self.node) = (message, segment, node)
+    }
   }
 
   /// Many resets, which are chosen while the suite runs. Only the thread of that one run calls it.
@@ -45,6 +57,7 @@ package struct SuiteScene: Hashable, Sendable {
   package var failingTests: Set<String> = []
   /// Whether the TCP connections within the suite's service cross the network, so that faults can hit them.
   package var exposesLoopback: Bool = false
+  package var senderQuery: SenderQuery?
   /// The least length of the hold; nil for no hold.
   package var holdTime: Duration? = .seconds(30)
   /// Otherwise the run ends with its test pass.

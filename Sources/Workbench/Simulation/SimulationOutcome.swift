@@ -46,7 +46,7 @@ public struct SimulationOutcome: ConditionEffects {
   /// Whether `--switch-at-locks` has reached any process.
   package var hasHookedLocks = false
   package var delays = DelayRecord()
-  /// What ``SuiteScene/Fault/findSender(message:segment:node:)`` has found, from the inside out.
+  /// What ``SuiteScene/senderQuery`` has found, from the inside out.
   package var senderStack: [SourceFrame] = []
   package var delaySiteCount: Int { delays.sites.count }
   /// How often the wall clock of a program has jumped before the last check.

@@ -56,7 +56,7 @@ import Testing
         code:
           "def up(): return call('INCR', 'a', attempts=2)\ndef down(): return call('DECR', 'b', attempts=2)",
         tests: ["assert shop.up() == 1", "assert shop.down() == -1"])
-      let (code, text) = try folder.eddy("\(Self.simulate) --junit junit.xml")
+      let (code, text) = try folder.eddy("\(Self.simulate) --junit junit.xml --jobs 1")
       expectEqual(code, 1, "\(text)")
       for words in [
         "Invalid: 1 distinct failure", "which harms DECR and INCR", "Call:    INCR a, sent by up (shop.py:2)",

@@ -125,6 +125,26 @@ import Testing
     expectContains(story, retries ? "the client repeats a command" : "undecided: only a lost reply")
   }
 
+  @Test(arguments: [
+    ("INCR a", "api>redis"), ("SUBSCRIBE a", "api>redis SUBSCRIBE"), ("BLPOP a 0", "api>redis BLPOP"),
+  ])
+  func aServiceThatRepeatsACommandIsNamedByItsLinkUnlessItOnlyWaits(command: String, name: String) throws {
+    func play(_ replies: [String?]) -> Traffic {
+      let traffic = Traffic()
+      traffic.pass(.test, .exited(code: replies.count - 1)) {
+        traffic.http("PUT /a") { for reply in replies { traffic.redis(command, reply) } }
+        traffic.http("GET /a", 200, "\(replies.count)")
+      }
+      return traffic
+    }
+    let (baseline, traffic) = (play([":1"]).baseline, play([nil, ":2"]))
+    let fault = try require(baseline.faults.first { $0.name.kind == .loseReply })
+    traffic.faults = [fault.time]
+    let story = SuiteStory(baseline: baseline, run: traffic.run, fault: fault, pass: traffic.run.tests[0])
+    expectContains(
+      story.wrongAnswer(CallMatch(call: traffic.run.tests[0].calls[1])).text, "wrong-answer \(name): ")
+  }
+
   private struct Files: SourceFiles {
     func package(of file: String) -> String? {
       file.hasPrefix("/") ? String(file.dropFirst().prefix { $0 != "/" }) : nil

@@ -111,6 +111,7 @@ package struct SuiteBaseline: Sendable {
         ranges.append((index + 1, index + 1))
       }
     }
+    if ranges.count > 8, let last = ranges.last?.last { ranges = [(ranges[0].first, last)] }
     let seeds: String = ranges.map { "\($0.first)..\($0.last)" }.joined(separator: ",")
     let advice: String = ranges.isEmpty ? "" : " Try them with --seeds \(seeds)."
     guard !rest.isEmpty else {

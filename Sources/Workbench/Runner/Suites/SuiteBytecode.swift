@@ -28,16 +28,16 @@ final class SuiteBytecode {
       return try hasCollected ? run(scene, cold) : collect(scene, cold, run)
     }
     guard let baseline else { return try run(scene, cold) }
-    let count: Int =
+    let upToFault: Int =
       switch fault {
-      // It refers to no message of the baseline, and decides no verdict.
-      case .scouting: 0
+      // They refer to no message of the baseline.
+      case .scouting, .findSender: 0
       case .outage: baseline.setupCount
-      case .findSender(let id, _, _): id
       case .cut(let id, _), .killReceiver(let id), .killSender(let id), .hold(let id), .interrupt(let id),
         .disconnect(let id):
         id + 1
       }
+    let count: Int = scene.senderQuery?.message ?? upToFault
     let known: [Int] = ((try? FileSystem.entries(of: directory.differences)) ?? []).compactMap { Int($0) }
     guard count <= known.min() ?? baseline.messages.count else { return try run(scene, cold) }
     let expected: ArraySlice<Int> = baseline.messages.prefix(count)

@@ -201,32 +201,32 @@ package final class SuiteRunner {
 
     var problem: Runner.Problem?
     var interruption: Int32?
-    func rerun(_ scene: SuiteScene) -> SimulationOutcome? {
+    func runControl(_ scene: SuiteScene) -> SuiteControl? {
       guard problem == nil, interruption == nil else { return nil }
       do throws(Runner.Problem) {
         let other: SimulationOutcome = try play(scene, plan, settings.withOnlyProgress)
         interruption = other.interruption
-        return interruption == nil ? other : nil
+        guard interruption == nil else { return nil }
+        let run = SuiteRun(other, client: baseline.client, healthChecks: baseline.healthChecks)
+        var control = SuiteControl(run, scene, of: fault, baseline)
+        control.senderStack = other.senderStack
+        return control
       } catch {
         problem = error
         return nil
       }
     }
-    func runControl(_ scene: SuiteScene) -> SuiteControl? {
-      rerun(scene).map {
-        SuiteControl(
-          SuiteRun($0, client: baseline.client, healthChecks: baseline.healthChecks), scene, of: fault,
-          baseline)
-      }
+    let query: SuiteScene.SenderQuery? = fault.senderQuery(in: outcome)
+    let control: SuiteControl.Source = { [cache] asked in
+      var scene: SuiteScene = asked
+      if asked == fault.senderScene { scene.senderQuery = query }
+      return cache.control(of: scene) { runControl(scene) }
     }
-    var knownSender: Sender??
-    let findSender: () -> Sender? = { [test, outcome] in
-      if knownSender == nil {
-        knownSender = .some(fault.sender(in: outcome, among: test.composition.services, rerun: rerun))
-      }
-      return knownSender ?? nil
+    let findSender: () -> Sender? = { [test] in
+      guard let query, let stack = control(fault.senderScene)?.senderStack else { return nil }
+      return Sender(
+        stack, verb: fault.write?.verb, files: ServiceSources(service: test.composition.services[query.node]))
     }
-    let control: SuiteControl.Source = { [cache] scene in cache.control(of: scene) { runControl(scene) } }
     let verdicts: [SuiteVerdict] = baseline.check(run, of: fault, sender: findSender, control: control)
     if let signs = run.tests.first.flatMap({ ReactionSigns(of: fault, in: $0, baseline) }) {
       let isRaised: Bool = verdicts.contains { if case .raised = $0 { true } else { false } }

@@ -6,8 +6,8 @@ struct FaultedWrite: Sendable {
   let receiver: String
   /// Such as "the reply to SET".
   let content: String
-  /// The whole request, if that says more than ``content``.
-  let keyedCall: String?
+  /// The whole request, and whether that has keys.
+  let request: (words: String, hasKeys: Bool)
   /// The main command of the call, such as `INSERT`; nil if the protocol is unknown.
   let verb: String?
   let isRequest: Bool
@@ -40,7 +40,7 @@ struct FaultedWrite: Sendable {
       ? "a published message" : write.isRequest ? call.words : "the reply to \(call.words)"
     (isRequest, isAnswer, effect) = (write.isRequest, target.isAnswer, call.effect)
     messages = (write.messages[0], write.messages[write.messages.count - 1])
-    keyedCall = call.keyedWords
+    request = (call.keyedWords ?? call.fullWords, call.keyedWords != nil)
     verb = call.wire == .opaque ? nil : String(call.subject.prefix { $0 != " " })
     (time, callStart) = (write.time, call.start)
     twins = target.isAnswer ? nil : call.twins(in: span)

@@ -1,6 +1,5 @@
 import EddyNetwork
 import EddyRun
-import EddyServices
 import EddySimulation
 import EddyText
 import EddyTiming
@@ -47,21 +46,20 @@ struct Sender: Equatable {
 }
 
 extension SuiteFault {
-  /// Runs the suite up to the request of the fault's call, and reads the stack there. Nil unless Python or Go has sent it.
+  /// Nil unless the fault hits a call.
   ///
   /// - Parameter outcome: The run with the fault.
-  func sender(
-    in outcome: SimulationOutcome, among services: [ServiceDefinition],
-    rerun: (SuiteScene) -> SimulationOutcome?
-  ) -> Sender? {
+  func senderQuery(in outcome: SimulationOutcome) -> SuiteScene.SenderQuery? {
     guard let write, let id = write.twins?.request,
-      let node = services.firstIndex(where: { $0.name == write.caller }),
-      let request = outcome.run.network.journal.records(since: .zero).first(where: { $0.id == id }),
-      let stack = rerun(
-        makeScene(.findSender(message: id, segment: Array(request.line), node: node)).withoutRecovery)?
-        .senderStack
+      let node = outcome.plan.options.nodes.firstIndex(of: write.caller),
+      let request = outcome.run.network.journal.records(since: .zero).first(where: { $0.id == id })
     else { return nil }
-    return Sender(stack, verb: write.verb, files: ServiceSources(service: services[node]))
+    return SuiteScene.SenderQuery(message: id, segment: Array(request.line), node: node)
+  }
+
+  /// The control that answers that query. The finding of a service needs one with only the hold anyway.
+  var senderScene: SuiteScene {
+    makeScene(peer == nil ? .hold(message: message) : .findSender).withoutRecovery
   }
 }
 

@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyRun
+import EddySimulation
 import EddyTiming
 import EddyTraffic
 import EddyWire
@@ -27,6 +28,7 @@ struct SuiteControl: Codable, Equatable, Sendable {
   var recovery: Rank?
   /// The last call of each ``SuiteCall/work`` before the end of a long hold; nil if messages are missing.
   var activity: [Activity]?
+  var senderStack: [SourceFrame] = []
 }
 
 extension SuiteControl {

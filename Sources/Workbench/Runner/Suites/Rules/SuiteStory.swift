@@ -28,8 +28,12 @@ struct SuiteStory {
     let calls: [SuiteCall] = run.inner.filter {
       $0.link == fault.link && $0.start >= fault.callStart && $0.effect != .setup
     }
-    return calls.count > 1 && calls[0].wire == .redis && calls[0].effect == .change
-      && calls[0].request == calls[1].request
+    guard calls.count > 1, calls[0].wire == .redis, calls[0].effect == .change else { return false }
+    // A worker waits again, whatever has happened.
+    let label: String = calls[0].label
+    let waits: Bool =
+      label.hasSuffix("SUBSCRIBE") || ["BL", "BR", "BZ", "XREAD"].contains(where: label.hasPrefix)
+    return calls[0].request == calls[1].request && !waits && !baseline.polls.contains(calls[0].kind)
   }
 
   func wrongAnswer(_ witness: CallMatch) -> SuiteVerdict {
@@ -112,8 +116,8 @@ struct SuiteStory {
   private func callLines(for check: FailureName.SuiteCheck) -> [String] {
     guard check == .answers, let write = fault.write, !write.isAnswer else { return [] }
     let line: String? = sender()?.line
-    guard line != nil || write.keyedCall != nil else { return [] }
-    return ["Call:    \(write.keyedCall ?? fault.shownSubject)" + (line.map { ", sent by \($0)" } ?? "")]
+    guard line != nil || write.request.hasKeys else { return [] }
+    return ["Call:    \(write.request.words)" + (line.map { ", sent by \($0)" } ?? "")]
   }
 
   /// What sets two findings at one kind of call apart: the endpoint, or inside the suite the test.

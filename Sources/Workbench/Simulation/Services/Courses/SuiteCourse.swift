@@ -57,7 +57,7 @@ final class SuiteCourse: Course {
 
   func begin() -> CourseStep {
     if scene.exposesLoopback { hosts.exposeLoopback(of: command.service) }
-    if case .findSender(_, let segment, let node)? = scene.fault { hosts.findSender(of: segment, on: node) }
+    if let query = scene.senderQuery { hosts.findSender(of: query.segment, on: query.node) }
     if case .outage(let name, let isPartition)? = scene.fault {
       inject(
         isPartition ? isolation(of: name) : FaultRecord(.kill, victims: [name]), for: SuiteScene.outageTime)
@@ -175,7 +175,7 @@ final class SuiteCourse: Course {
     case .killSender(let message) where message == id:
       inject(FaultRecord(.kill, victims: [names[write.source]]), for: Self.senderDowntime)
     case .hold(let message) where message == id: break
-    case .findSender(let message, let segment, _) where id >= message && write.line == segment:
+    case .findSender where write.line == scene.senderQuery?.segment:
       project.commands.kill(project.commands.running)
       return false
     case .interrupt(let message) where message == id:
