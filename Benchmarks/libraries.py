@@ -15,7 +15,7 @@ from pathlib import Path
 
 CORPUS = Path(__file__).resolve().parent / "Libraries"
 BUILD = CORPUS.parents[1] / ".build"
-SWARM = ["--swarm", "--seeds", "1..27", "--until-failure"]
+SWARM = ["--swarm", "--seeds", "1..54", "--until-failure"]
 # The final check of rq waits for its DEADLINE.
 PROJECT_FLAGS = {"rq": ["--liveness", "4000"]}
 VERDICTS = {0: "Valid", 1: "Invalid"}
