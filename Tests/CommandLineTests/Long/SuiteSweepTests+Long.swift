@@ -115,6 +115,20 @@ extension SuiteSweepTests {
       for words in ["db DEL /note for DEL /note", "failed: ", "not tried: "] { expectContains(page, words) }
     }
 
+    /// The second write swallows its error. No test reads it, so only scouting can notice that.
+    @Test(.needsNamespaces, .needs("python3")) func scoutingGoesOnAfterTheFirstSeeds() throws {
+      let project = try suite.makeProject()
+      let verbs = #"[b"ADD", b"PUT"] + [bytes([a, b, 88]) for a in b"JKLMN" for b in b"QRSTUV"]"#
+      let test = #"assert all(call(b"api", verb) != 503 for verb in \#(verbs))"#
+      try project.write(
+        "p/app.py", SuiteSweepTests.program.replacing(/assert not .*"<b>lost"/, with: test))
+      let (code, text) = try project.eddy("\(suite.simulate) --findings f.jsonl")
+      expectEqual(code, 0, "\(text)")
+      let lines = try project.text(of: "f.jsonl").split(separator: "\n")
+      let suspects = try require(lines.firstIndex { $0.contains(#""urgent":true"#) }, "\(text)")
+      expectEqual(lines[..<suspects].count { $0.hasPrefix(#"{"done""#) }, 9)
+    }
+
     @Test(.needsNamespaces, .needs("python3")) func theFixPassesAndTheSweepEndsWithTheFaults() throws {
       let project = try suite.makeProject()
       for command in ["\(suite.simulate) --env FIXED=1 --seeds 1..999 --findings f.jsonl", "summary f.jsonl"]
