@@ -12,6 +12,7 @@ docs: build
 .PHONY: doc-tests
 doc-tests: build
 	$(with_programs) python3 Tests/Documents/reference.py
+	python3 Tests/Documents/examples.py
 	$(with_programs) python3 Tests/Documents/commands.py $(DOCUMENTS)
 
 ## tutorial: runs the Maelstrom and Raft tutorials and compares the output; UPDATE=--update rewrites the quoted output

@@ -28,6 +28,8 @@ NOT_IN_A_CLONE = (".build", ".deps", "store")
 # A file that the reader writes. The groups are its name and its text.
 FILE = re.compile(r"^Write `([\w./-]+)`[^\n]*\n\n```\w+\n(.*?)^```", re.MULTILINE | re.DOTALL)
 LINE = re.compile(r"(?:\\\n|.)+")
+# A comment that says how its command ends.
+EXIT_CODE = re.compile(r"\s# .*\bexits with (\d+)")
 
 
 @dataclass(frozen=True)
@@ -37,6 +39,7 @@ class Command:
     line: int
     text: str
     quoted: str | None
+    code: int | None = None
 
 
 @dataclass(frozen=True)
@@ -65,7 +68,9 @@ def commands(text: str) -> Iterator[Command]:
         lines = [line for line in LINE.finditer(text, *block.span(2)) if line[0].strip()[:1] not in ("", "#")]
         for line in lines:
             words = re.sub(r"\s+# .*", "", re.sub(r" *\\\n *", " ", line[0])).strip()
-            command = Command(text.count("\n", 0, line.start()) + 1, words, quoted if line is lines[-1] else None)
+            code = EXIT_CODE.search(line[0])
+            number = text.count("\n", 0, line.start()) + 1
+            command = Command(number, words, quoted if line is lines[-1] else None, int(code[1]) if code else None)
             yield command
             if command.quoted:
                 yield from variations(command, rest.split("\n## ")[0])
@@ -115,9 +120,12 @@ def check(command: Command, folder: Path, prelude: str) -> Outcome:
     if not rules.KNOWN.match(command.text):
         return Outcome(failure="rules.py has no rule for this command.")
     is_compose = "compose" in (prelude + command.text).lower()
-    text = command.text + rules.SHORTCUTS.get(command.text, "") if command.quoted else rules.cut_down(command.text, is_compose)
+    if command.quoted or command.code is not None:
+        text = command.text + rules.SHORTCUTS.get(command.text, "")
+    else:
+        text = rules.cut_down(command.text, is_compose)
     result = run(prelude + rules.offline(text), folder)
-    codes = rules.exit_codes(command.text, command.quoted)
+    codes = rules.exit_codes(command.text, command.quoted) if command.code is None else {command.code}
     transcript = f"$ {text}\n{result.output}"
     if result.code not in codes:
         return Outcome(failure=f"The exit code is {result.code}, not {' or '.join(map(str, sorted(codes)))}:\n{transcript}")

@@ -7,11 +7,13 @@ import subprocess
 
 from documents import ROOT
 
-VALID, INVALID, UNKNOWN, CRASHED = 0, 1, 2, 255
+VALID, INVALID, UNKNOWN, USAGE, CRASHED = 0, 1, 2, 254, 255
 
 # A command is run only if it begins so.
 KNOWN = re.compile(
-    r"(eddy|parallel eddy|cat|cc|cd|chmod|cp|diff|export|grep|head|ls|mkdir|patch|python3|rm -rf store|sed|tail|tar"
+    r"([A-Z_]+=\S* )*"
+    r"(eddy|eddy-node|parallel eddy|cat|cc|cd|chmod|cp|diff|echo|export|grep|head|jq|ls|mkdir|patch|printf|python3"
+    r"|rm -rf store|sed|tail|tar"
     r"|make maelstrom-\S+|\S+/test\.sh)(\s|$)"
 )
 
@@ -35,6 +37,7 @@ NEVER = {
 # A word of a command, and the program or file that the command then needs.
 NEEDS = {
     r"^parallel ": "parallel",
+    r"\bjq ": "jq",
     rf"^{PIP_INSTALL} |Examples/Compose": str(WHEELS),
     r" --hosts ": "/dev/net/tun",
     r"/etcd\w*\.py": "etcd",
@@ -105,7 +108,7 @@ def exit_codes(command: str, quoted: str | None) -> set[int]:
     """The codes with which a command may end. A quoted verdict decides."""
     for verdict, code in (
         (r"^Invalid|\b[1-9]\d* failing", INVALID), (r"^Unknown", UNKNOWN), (r"^Valid|\b0 failing", VALID),
-        (r"^FAILED +node \w+ crashed", CRASHED),
+        (r"^FAILED +node \w+ crashed", CRASHED), (r"^error: ", USAGE),
     ):
         if re.search(verdict, quoted or "", re.MULTILINE):
             return {code}
