@@ -10,21 +10,22 @@ import textwrap
 from documents import ROOT
 
 PAGE = ROOT / "docs" / "reference" / "cli.md"
+EXAMPLES = ROOT / "Tests" / "Documents" / "cli-examples.md"
 WIDTH = 120
 INTRODUCTION = """\
 # Command-line reference
 
 `eddy COMMAND -h` prints the common flags, `--help` prints more, and `--help-hidden` prints all. Below, a flag that
-is the same in several commands is described once. See also [Verdicts and exit codes](verdicts.md).
+several commands have is described once. Later examples use the results of earlier ones.
 
-<!-- Generated from the help by `make reference`. Do not edit. -->
+<!-- `make reference` generates this page from the help and Tests/Documents/cli-examples.md. -->
 """
-# The guides have examples that are tested, and every command has these flags.
+# The help's examples need the reader's files, and every command has these flags.
 OMITTED_SECTIONS = ("Examples", "EXAMPLES")
 OMITTED_TERMS = ("-h, --help", "--version")
 # A flag, {dir}, a file pattern, an environment variable, or a quoted command.
 CODE = re.compile(
-    r"(?<![\w`-])(--[a-z][a-z-]*(?:=\S*[^\s.,])?|--(?= )|-[a-z]\b|\{dir\}|\*\.jsonl|\$[\w/]+)"
+    r"(?<![\w`-])(--[a-z][a-z-]*(?:=\S*[^\s.,]| '[^']+')?|--(?= )|-[a-z]\b|\{dir\}|\*\.jsonl|\$[\w/]+)"
     r"|(?<!\w)'([^']+)'(?!\w)"
 )
 
@@ -58,10 +59,35 @@ def flag_names(terms: list[str]) -> str:
     return ", ".join(f"`{flag}`" for term in terms for flag in re.findall(r"--[\w-]+", term))
 
 
-def describe(command: list[str], owners: dict[tuple[str, str], str]) -> list[str]:
+def example(name: str) -> str:
+    """The tested example of a command."""
+    sections = dict(re.findall(r"^## ([^\n]*)\n(.*?)(?=^## |\Z)", EXAMPLES.read_text(), re.MULTILINE | re.DOTALL))
+    return sections[name].strip() if name in sections else sys.exit(f"{EXAMPLES.name} has no example of {name}.")
+
+
+def adds_nothing(text: str, earlier: str) -> bool:
+    """Whether a description is an earlier one with some words left out."""
+    words = iter(re.findall(r"\w+", earlier))
+    return all(word in words for word in re.findall(r"\w+", text))
+
+
+def without_known_values(text: str, earlier: list[tuple[str, str]]) -> str:
+    """A description without its list of values, if its own sentences or an earlier description have them all."""
+    values = re.search(r"values: ([^;)]*)", text)
+    if not values:
+        return text
+    for owner, description in earlier:
+        if values[0] in description:
+            return text.replace(values[0], f"values: as in '{owner}'")
+    sentences = re.findall(r"[\w-]+", text[:values.start()])
+    is_named = all(value in sentences for value in values[1].split(", "))
+    return text.replace(f"{values[0]}; ", "").replace(f" ({values[0]})", "") if is_named else text
+
+
+def describe(command: list[str], described: dict[str, list[tuple[str, str]]]) -> list[str]:
     """The Markdown blocks for a command and its subcommands.
 
-    `owners` maps each flag and its description to the first command that has them. Later commands only link to it.
+    `described` maps each flag to the commands that have described it, with their descriptions. Later commands link to them.
     """
     name = " ".join(command)
     blocks, subcommands = [f"## {name}"], []
@@ -70,16 +96,18 @@ def describe(command: list[str], owners: dict[tuple[str, str], str]) -> list[str
         first, *rest = paragraph.splitlines()
         title = first.removesuffix(":")
         if usage := re.fullmatch(r"usage: (.*)", " ".join(paragraph.split()), re.IGNORECASE):
-            blocks.append(f"Usage: `{usage[1]}`")
+            blocks += [f"Usage: `{usage[1]}`", example(name)]
         elif title in OMITTED_SECTIONS or re.match(r"Run '|Example: | ", first):
             continue
         elif first.endswith(":") and rest:
             rows = []
             for term, text in entries(rest):
-                if term.startswith("-") and (owner := owners.setdefault((term, text), name)) != name:
+                earlier = described.setdefault(term, []) if term.startswith("-") else []
+                if owner := next((owner for owner, description in earlier if adds_nothing(text, description)), None):
                     shared.setdefault(owner, []).append(term)
                 else:
-                    rows.append((term, text))
+                    rows.append((term, without_known_values(text, earlier)))
+                    earlier.append((name, text))
             subcommands += [term for term, _ in rows if term[0].islower()]
             if rows:
                 blocks += [f"**{title.capitalize() if title.isupper() else title}:**", bullets(rows)]
@@ -89,7 +117,7 @@ def describe(command: list[str], owners: dict[tuple[str, str], str]) -> list[str
             blocks.append(fill(markdown(prose)))
     for owner, terms in shared.items():
         blocks.append(fill(f"**As in [{owner}](#{owner.replace(' ', '-')}):** {flag_names(terms)}."))
-    return blocks + [block for subcommand in subcommands for block in describe([*command, subcommand], owners)]
+    return blocks + [block for subcommand in subcommands for block in describe([*command, subcommand], described)]
 
 
 def section_entries(command: list[str], title_ending: str) -> list[tuple[str, str]]:
@@ -109,7 +137,8 @@ def describe_daemon() -> list[str]:
         groups.setdefault("all workloads" if len(names) == len(workloads) else ", ".join(names), []).append(row)
     overview = " ".join(help_paragraphs(["eddy-node"])[0].split()).removeprefix("OVERVIEW: ")
     table = ["| Workload | Purpose |", "| --- | --- |", *(f"| `{name}` | {markdown(text)} |" for name, text in workloads)]
-    blocks = ["## eddy-node", fill(markdown(overview)), "Usage: `eddy-node <workload> [options]`", "\n".join(table)]
+    usage = "Usage: `eddy-node <workload> [options]`"
+    blocks = ["## eddy-node", fill(markdown(overview)), usage, example("eddy-node"), "\n".join(table)]
     return blocks + [block for title, rows in groups.items() for block in (f"**Options of {title}:**", bullets(rows))]
 
 
