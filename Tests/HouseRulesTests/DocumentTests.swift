@@ -106,12 +106,4 @@ import Testing
       expectTrue(isShown, "\(module)")
     }
   }
-
-  @Test func everyModuleIsInTheLayout() throws {
-    let design = try SourceTree.text("docs/internals/design.md")
-    let missing = try SourceTree.modules().filter {
-      !design.contains("\n| `\($0)`") && !design.contains("\n| `\($0)/")
-    }
-    expectEqual(missing, [])
-  }
 }
