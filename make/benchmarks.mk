@@ -74,7 +74,7 @@ fidelity: build
 ## store-bugs: crashes embedded stores at each of their sites; ARGS='zodb lmdb' selects stores
 .PHONY: store-bugs
 store-bugs: build
-	python3 Benchmarks/stores.py --eddy $(EDDY) $(ARGS)
+	$(with_programs) python3 Benchmarks/stores.py $(ARGS)
 
 ## stacks: the reproducibility and CPU time of MySQL, MongoDB, ASP.NET Core and other servers on PATH
 .PHONY: stacks

@@ -20,7 +20,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import rules
-from documents import BLOCK, CHAPTERS, ROOT, STOP, is_excerpt, run
+from documents import BLOCK, CHAPTERS, ROOT, STOP, WHEELS, is_excerpt, run
 
 # Documents at a time. Runs in real time mostly wait.
 JOBS = 4
@@ -53,7 +53,7 @@ class Outcome:
 def all_documents() -> list[Path]:
     examples = [path for path in ROOT.glob("Examples/**/README.md") if ".build" not in path.relative_to(ROOT).parts]
     manual = [path for path in ROOT.glob("docs/**/*.md") if path.parent != CHAPTERS]
-    return sorted({path.resolve() for path in [*ROOT.glob("*.md"), *manual, *examples]})
+    return sorted({path.resolve() for path in [*ROOT.glob("*.md"), ROOT / "Benchmarks/README.md", *manual, *examples]})
 
 
 def commands(text: str) -> Iterator[Command]:
@@ -110,8 +110,8 @@ def prepare(folder: Path, document: Path, programs: Path) -> None:
         path.chmod(0o755)
     text = "\n".join(command.text for command in commands(document.read_text()))
     # A document may leave the installation of the example's SDK to the tutorial.
-    if "Examples/Compose" in text and rules.PIP_INSTALL not in text and rules.WHEELS.exists():
-        run(rules.offline(f"{rules.PIP_INSTALL} --target .deps -r requirements.txt"), folder / "Examples" / "Compose")
+    if "Examples/Compose" in text and rules.PIP_INSTALL not in text and WHEELS.exists():
+        run(f"{rules.PIP_INSTALL} --target .deps -r requirements.txt", folder / "Examples" / "Compose")
 
 
 def check(command: Command, folder: Path, prelude: str) -> Outcome:
@@ -124,7 +124,7 @@ def check(command: Command, folder: Path, prelude: str) -> Outcome:
         text = command.text + rules.SHORTCUTS.get(command.text, "")
     else:
         text = rules.cut_down(command.text, is_compose)
-    result = run(prelude + rules.offline(text), folder)
+    result = run(prelude + text, folder)
     codes = rules.exit_codes(command.text, command.quoted) if command.code is None else {command.code}
     transcript = f"$ {text}\n{result.output}"
     if result.code not in codes:

@@ -1,11 +1,10 @@
 """The rules of commands.py: which commands are skipped, how long ones are cut down, and how each must end."""
 import os
 import re
-import shlex
 import shutil
 import subprocess
 
-from documents import ROOT
+from documents import WHEELS
 
 VALID, INVALID, UNKNOWN, USAGE, CRASHED = 0, 1, 2, 254, 255
 
@@ -14,11 +13,9 @@ KNOWN = re.compile(
     r"([A-Z_]+=\S* )*"
     r"(eddy|eddy-node|parallel eddy|cat|cc|cd|chmod|cp|diff|echo|export|grep|head|jq|ls|mkdir|patch|printf|python3"
     r"|rm -rf store|sed|tail|tar"
-    r"|make maelstrom-\S+|\S+/test\.sh)(\s|$)"
+    r"|make maelstrom-\S+|\S+/test\.sh|\S+/sweep\.py)(\s|$)"
 )
 
-# .ci/install-tools puts pip and the wheels here, so that a document installs packages without a network.
-PIP, WHEELS = ROOT / ".build/python/bin/pip", ROOT / ".build/wheels"
 PIP_INSTALL = "python3 -m pip install"
 
 # Beginnings of commands that are never run, with the reason.
@@ -26,6 +23,8 @@ NEVER = {
     r"sudo ": "it changes the machine",
     r"swift test( --package-path Tests/Loop)?$": ".ci/run runs it",
     r"(docker|podman) ": "it needs a container engine",
+    r"\S+/sweep\.py (?!zodb|sqlite)": "it downloads or compiles a large package",
+    r".*Examples/Clusters/": "it needs the servers of Examples/Clusters",
     r"cluster/": "it needs a cluster",
     r"gh run download |eddy replay \.\./artifact": "it needs an artifact from GitHub",
     r"maelstrom |make \S+ MAELSTROM=": "it needs Maelstrom",
@@ -38,7 +37,7 @@ NEVER = {
 NEEDS = {
     r"^parallel ": "parallel",
     r"\bjq ": "jq",
-    rf"^{PIP_INSTALL} |Examples/Compose": str(WHEELS),
+    rf"^{PIP_INSTALL} |Examples/Compose|/sweep\.py": str(WHEELS),
     r" --hosts ": "/dev/net/tun",
     r"/etcd\w*\.py": "etcd",
     r"/redis\.py": "redis-sentinel",
@@ -81,11 +80,6 @@ def reason_to_skip(command: str) -> str | None:
     if re.search(r"/nats\.py .*--seed ", command) and NATS_VERSION not in subprocess.getoutput("nats-server --version"):
         return f"it needs NATS {NATS_VERSION}"
     return None
-
-
-def offline(command: str) -> str:
-    """The command with pip's packages taken from WHEELS."""
-    return command.replace(PIP_INSTALL, shlex.join([str(PIP), "install", "--no-index", "--find-links", str(WHEELS)]))
 
 
 def cut_down(command: str, is_compose: bool) -> str:

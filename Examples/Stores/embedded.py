@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Examples/Servers"))
+sys.path.append(str(Path(__file__).resolve().parents[1] / "Servers"))
 from server import Adapter, log
 
 # A short test adds about 40 elements, and must reach several compactions.

@@ -13,8 +13,8 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
-sys.path.append(str(Path(__file__).resolve().parents[2]))
-from Examples.Servers.server import OPTIONS, TIMEOUT, Adapter
+sys.path.append(str(Path(__file__).resolve().parents[1] / "Servers"))
+from server import OPTIONS, TIMEOUT, Adapter
 
 S3_PORT, RPC_PORT, ADMIN_PORT = 3900, 3901, 3903
 KEY_ID, SECRET = "GK" + "0" * 24, "0" * 64

@@ -11,8 +11,8 @@ from typing import Any
 from pysyncobj import SyncObj, SyncObjConf, SyncObjException  # type: ignore[import-not-found]
 from pysyncobj.batteries import ReplSet  # type: ignore[import-not-found]
 
-sys.path.append(str(Path(__file__).resolve().parents[2]))
-from Examples.Servers.server import TIMEOUT, Adapter
+sys.path.append(str(Path(__file__).resolve().parents[1] / "Servers"))
+from server import TIMEOUT, Adapter
 
 PORT = 4321
 # The default of 300 s would leave a short run without a snapshot.

@@ -9,8 +9,8 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, BinaryIO
 
-sys.path.append(str(Path(__file__).resolve().parents[2]))
-from Examples.Servers.server import OPTIONS, TIMEOUT, Adapter
+sys.path.append(str(Path(__file__).resolve().parents[1] / "Servers"))
+from server import OPTIONS, TIMEOUT, Adapter
 
 END_OF_BATCH, NO_MESSAGES = 204, 404
 
