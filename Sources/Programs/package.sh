@@ -23,11 +23,13 @@ for license in Yams/LICENSE swift-argument-parser/LICENSE.txt; do
   { printf '\n\neddy contains code of %s:\n\n' "${license%/*}"; cat ".build/checkouts/$license"; } >>"$documents/copyright"
 done
 cp README.md CHANGELOG.md "$documents"
-git ls-files Examples/BuggyNodes Examples/Compose Examples/Nodes Examples/Python Examples/Servers | while read -r file; do
-  install -D -m "$([ -x "$file" ] && echo 755 || echo 644)" "$file" "$documents/examples/${file#Examples/}"
-done
-# Stored commands name the folder so.
-ln -s BuggyNodes "$documents/examples/Wrong"
+# Slim container images do not unpack share/doc, so the manual and its examples are in share/eddy.
+manual="$root/usr/share/eddy"
+mkdir -p "$manual"
+git ls-files -z README.md CHANGELOG.md LICENSE docs Examples | xargs -0 cp --no-dereference --parents -t "$manual"
+chmod -R u=rwX,go=rX "$manual"
+# Scripts that were written for 0.5.0 and earlier look for the examples here.
+cp -a "$manual/Examples" "$documents/examples"
 
 cat >"$root/DEBIAN/control" <<END
 Package: eddy
