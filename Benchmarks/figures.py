@@ -118,7 +118,7 @@ def main():
     results.say("# Messages and latency of the built-in nodes\n")
     results.say(
         "`make figures` writes this page. Each row simulates the built-in nodes with the seeds 1 to 10, so the results do\n"
-        "not depend on the machine. [Benchmarks](../../docs/internals/benchmarks.md#how-messages-and-latency-are-measured) defines the\n"
+        "not depend on the machine. [Benchmarks](../README.md#how-messages-and-latency-are-measured) defines the\n"
         "measures and the `receivers` column.\n\n"
         "- Messages per operation is the mean of the seeds, with the minimum and maximum in parentheses.\n"
         "- A median latency is the median of the seeds' medians. A maximum latency is the maximum of all seeds.\n"

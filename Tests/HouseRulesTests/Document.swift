@@ -21,7 +21,7 @@ struct Document {
   /// the tests, and the benchmarks' results.
   static func all() throws -> [Document] {
     let top = try SourceTree.names(in: ".").filter { $0.hasSuffix(".md") }
-    let results = try SourceTree.files(["Benchmarks/Results"], extensions: ["md"]).map(\.path)
+    let results = try SourceTree.files(["Benchmarks"], extensions: ["md"]).map(\.path)
     let readmes = try SourceTree.files(["Examples", "Tests"], extensions: ["md"]).map(\.path).filter { path in
       // Hidden directories hold builds and installed packages.
       path.hasSuffix("/README.md") && !path.contains("/.")
