@@ -92,12 +92,16 @@ let package = Package(
   ],
   targets: [
     // What a node is, without IO.
+
+    // `Instant`, and the queue of timers.
     library("Timing"),
     // JSON, the messages that are made of it, and seeded random numbers: all that the workbench needs of a node.
     library("Wire"),
+    // The node runtime, the disk as handlers see it, and clients of the Maelstrom services. It re-exports EddyWire.
     library("Node", base),
     // Consensus, without IO and without Maelstrom.
     library("Raft", ["EddyTiming"]),
+    // One handler per workload, and what they share: gossip, consensus and durability.
     library("Workloads", ["EddyNode", "EddyRaft", "EddyTiming"]),
 
     // The event loop, and the daemon that joins a node to it.
@@ -108,6 +112,7 @@ let package = Package(
     library("Process", in: "Support/", ["CEddyEventLoop", "CEddyProcess", "EddyEventLoop", "EddyTiming"]),
     // The files of a node's disk.
     .target(name: "CEddyStorage", dependencies: ["CEddyEventLoop"], path: "Sources/Support/CStorage"),
+    // Runs a node on the standard streams, with a real disk.
     library("Daemon", ["CEddyStorage", "EddyEventLoop", "EddyNode", "EddyTiming"]),
     // One import for whoever writes a node.
     .target(
@@ -121,6 +126,8 @@ let package = Package(
 
     // The workbench. Checkers know histories and nothing else, a report knows no run, and only the
     // drivers of real processes and of files see the event loop.
+
+    // Operations and faults, their file formats, and the pairing of invocations with completions.
     library("History", in: "Checking/", base, ["EddyProgramOutput", "EddyText"]),
     // Formats of numbers and sentences, and helpers for collections. Nothing in it is public.
     library("Text", in: "Support/", base),
@@ -128,41 +135,53 @@ let package = Package(
     library("ProgramOutput", in: "Support/", base, ["EddyText"]),
     // What checkers find and reports show, so that neither waits for the other to compile.
     library("Verdicts", in: "Checking/", histories),
+    // The linearizability checker for registers.
     library("Linearizability", in: "Checking/", histories, ["EddyVerdicts"]),
+    // The checkers of transactions, and the consistency models.
     library("Transactions", in: "Checking/", histories, ["EddyVerdicts"]),
     // The checkers of histories that no built-in workload makes.
     library("ApplicationCheckers", in: "Checking/", named: "Judges", histories, ["EddyVerdicts"]),
+    // The checkers of the other workloads, adapters for users' histories, and the challenges' rules. It re-exports
+    // all checkers.
     library(
       "Checkers", in: "Checking/", histories,
       ["EddyJudges", "EddyLinearizability", "EddyTransactions", "EddyVerdicts"]),
     // State lines of Raft nodes, Raft's invariants, and the steps of the Raft lab.
     library("RaftLab", in: "Checking/", histories, ["EddyVerdicts"]),
+    // Messages in flight, partitions, packet loss, the Maelstrom services, and the record of all messages.
     library("Network", in: "Workbench/", histories),
     // Recognizes protocols, and pairs requests with replies.
     library("Traffic", in: "Workbench/", histories, ["EddyNetwork"]),
+    // One run without IO: its network, faults and history, the plan of a seed, and each workload's clients.
     library("Run", in: "Workbench/", histories, ["EddyCheckers", "EddyNetwork", "EddyRaftLab"]),
     // Watches the code of simulated nodes in real time.
     .target(name: "CEddySteps", path: "Sources/Workbench/CSteps"),
+    // Drives a run in virtual time, with built-in nodes or a Compose project.
     library(
       "Simulation", in: "Workbench/", histories,
       ["CEddySteps", "EddyCheckers", "EddyNetwork", "EddyNode", "EddyRaftLab", "EddyRun", "EddyServices"]),
     // Compose tests: services and commands without IO, the Compose files that describe them, and their images.
     library("Model", in: "Compose/", named: "Services", histories),
-    // Of Yams it imports only the parser; see `STATIC` in make/swift.mk.
+    // Reads Compose files and test commands. Of Yams it imports only the parser; see `STATIC` in make/swift.mk.
     library("Reader", in: "Compose/", named: "Compose", base, system, ["EddyServices", "EddyText", yams]),
+    // The image store: reads archives, merges their layers, and runs container engines.
     library(
       "Images", in: "Compose/", base, system, ["CEddyProcess", "EddyDigest", "EddyServices", "EddyText"]),
     // Programs in virtual time: ptrace and seccomp, the kernel as the programs see it, and the nodes they are.
     .target(
       name: "CEddyVirtualProcess", dependencies: ["CEddyEventLoop", "CEddyProcess"],
       path: "Sources/VirtualPrograms/CVirtualProcess", exclude: ["sites/python_hooks.py"]),
+    // The kernel model, which decides the outcome of each intercepted system call.
     library("VirtualKernel", in: "VirtualPrograms/", base, ["EddyHistory", "EddyTraffic"]),
+    // The disk model, file timestamps and directory listings.
     library(
       "VirtualDisk", in: "VirtualPrograms/", histories, system,
       ["CEddyVirtualProcess", "EddyRun", "EddyVirtualKernel"]),
+    // The root file systems, mounts and volumes of Compose services.
     library(
       "Containers", in: "VirtualPrograms/", system,
       ["CEddyVirtualProcess", "EddyServices", "EddyVirtualDisk", "EddyVirtualKernel"]),
+    // Nodes under ptrace: the tracer, their output, and their inspection for `eddy debug`.
     library(
       "VirtualProcesses", in: "VirtualPrograms/", histories, system,
       [
@@ -179,12 +198,14 @@ let package = Package(
     // The recording of a run, and the search for the causes of its anomalies. It draws nothing.
     library(
       "Diagnosis", in: "Reporting/", histories, ["EddyNetwork", "EddyRaftLab", "EddyTraffic", "EddyVerdicts"]),
+    // The HTML reports, with their charts and Lamport diagrams, and the exports.
     library(
       "Report", in: "Reporting/", histories,
       [
         "CEddyPage", "EddyDiagnosis", "EddyDigest", "EddyNetwork", "EddyRaftLab", "EddyTraffic",
         "EddyVerdicts",
       ]),
+    // A run's nodes as child processes in real time.
     library(
       "ProcessCluster", in: "Workbench/", histories, system, ["EddyNetwork", "EddyRun", "EddyVirtualKernel"]),
     // The files that a run leaves behind.
@@ -222,6 +243,7 @@ let package = Package(
         "EddyVirtualKernel", "EddyVirtualProcesses", argumentParser,
       ]),
     program("EddyTool", folder: "Sources/Programs/eddy", ["EddyCommandLine"]),
+    // Replaces two functions of glibc that the static runtimes refer to.
     .target(name: "CEddyStaticRuntime", path: "Sources/Programs/CStaticRuntime"),
 
     // What `make bench` measures from within; no product.

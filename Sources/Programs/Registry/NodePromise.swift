@@ -26,6 +26,7 @@ package struct NodePromise: Sendable, Equatable {
   package var needsDiskWhenKilled: Bool { isDurable && !isDiskOptional }
 
   /// Whether nodes that are killed without their disks make the others wait at most, and never make them wrong.
+  /// A swarm then also crashes them without a disk.
   package var isSafeWithoutDisk = false
 
   /// By default, the promise to survive every fault, without transactions and without a disk.

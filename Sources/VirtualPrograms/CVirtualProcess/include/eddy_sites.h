@@ -1,7 +1,8 @@
 /// Sites: the instructions of a program before which a thread can be delayed by a breakpoint.
 ///
 /// A breakpoint must be on the first byte of an instruction. Go's line table lists such bytes. Other programs list only the
-/// entries of their functions, from which single steps lead to the other instructions.
+/// entries of their functions, from which single steps lead to the other instructions. DWARF only names and ranks
+/// sites, so a wrong line table cannot corrupt a program.
 #ifndef EDDY_SITES_H
 #define EDDY_SITES_H
 

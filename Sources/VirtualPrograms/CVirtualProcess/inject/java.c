@@ -37,6 +37,7 @@ static const struct {
     // ThreadLocalRandom would take its seed from the clock.
     {"-Djava.util.secureRandomSeed=true", "java.util.secureRandomSeed"},
     // A compiler thread gets no turn during a loop, which would stay interpreted and be preempted.
+    // The flag can cost a third more CPU time.
     {"-Xbatch", "BackgroundCompilation"},
 };
 

@@ -42,6 +42,7 @@ package struct DelayBudget {
 
   private var credit: Int = workAllowance
   package private(set) var callCount: Int = 0
+  /// Beyond their allowances, short delays take up a twentieth of the time, and long ones an eighth.
   private var short = Account(allowance: .milliseconds(5), timePerDelay: 20)
   private var long = Account(allowance: .milliseconds(256), timePerDelay: 8)
 

@@ -13,6 +13,7 @@ import EddyTiming
 struct SimulatedDisk {
   /// The probability with which a sync finds the disk full.
   private static let filling = 0.05
+  /// The probability with which a sync fails under `--disk-faults fail`.
   private static let failureProbability = 0.02
   /// The name of the daemon's file.
   private static let fileName = "log"
