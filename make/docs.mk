@@ -13,6 +13,8 @@ docs: build
 doc-tests: build
 	$(with_programs) python3 Tests/Documents/reference.py
 	python3 Tests/Documents/examples.py
+	$(with_programs) python3 Tests/Documents/exchanges.py
+	$(with_programs) .build/python/bin/python3 Tests/Documents/schemas.py
 	$(with_programs) python3 Tests/Documents/commands.py $(DOCUMENTS)
 
 ## tutorial: runs the Maelstrom and Raft tutorials and compares the output; UPDATE=--update rewrites the quoted output
