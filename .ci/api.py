@@ -31,17 +31,20 @@ def public_part(node: dict[str, Any]) -> dict[str, Any]:
     return node
 
 
-def dump(build: Path, scratch: Path) -> str:
-    """The public declarations of the modules in a build directory."""
-    # The digester must find the C modules that the Swift modules import.
+def import_flags(build: Path) -> list[str]:
+    """Where to find the Swift modules of a build directory, and the C modules that they import."""
     root = build.resolve().parents[1]
     maps = [*build.glob("C*.build/module.modulemap"), *root.glob("checkouts/Yams/Sources/CYaml/include/*.modulemap")]
+    return ["-I", str(build / "Modules")] + [word for path in maps for word in ("-Xcc", f"-fmodule-map-file={path}")]
+
+
+def dump(build: Path, scratch: Path) -> str:
+    """The public declarations of the modules in a build directory."""
     output = scratch / "dump.json"
     subprocess.run(
         ["swift-api-digester", "-dump-sdk", "-abort-on-module-fail", "-avoid-location", "-avoid-tool-args"]
-        + ["-I", str(build / "Modules"), "-o", str(output)]
-        + [word for module in MODULES for word in ("-module", module)]
-        + [word for path in maps for word in ("-Xcc", f"-fmodule-map-file={path}")],
+        + [*import_flags(build), "-o", str(output)]
+        + [word for module in MODULES for word in ("-module", module)],
         check=True,
     )
     return json.dumps({"ABIRoot": public_part(json.loads(output.read_text())["ABIRoot"])})
@@ -71,7 +74,8 @@ def main() -> int:
             return 0
         allowed = set((BASELINES / "allowed.txt").read_text().splitlines())
         baselines = sorted(BASELINES.glob("*.json.xz"))
-        is_compatible = bool(baselines)
+        compiler = ["swiftc", "-typecheck", "-suppress-warnings", *import_flags(arguments.build), str(BASELINES / "EarlierCalls.swift")]
+        is_compatible = subprocess.run(compiler).returncode == 0 and bool(baselines)
         for path in baselines:
             changes = breaking_changes(lzma.decompress(path.read_bytes()).decode(), current, Path(scratch))
             changes = [change for change in changes if change not in allowed]
