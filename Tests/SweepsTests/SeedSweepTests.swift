@@ -125,6 +125,15 @@ import Testing
     expectContains(log.text(of: [conclusion.table]), "my%20node")
   }
 
+  @Test func aSummaryOfOneSeedSaysSoInTheSingular() throws {
+    let text = """
+      {"sweep":"eddy simulate -w echo","version":"0.2.0","seeds":[1,1],"part":[1,1]}
+      {"done":[1,1]}
+      """
+    try text.write(toFile: path, atomically: true, encoding: .utf8)
+    try expectEqual(summary().lines, ["1 seed, 0 failing"])
+  }
+
   @Test func anOldFileGetsItsOptionsFromItsCommand() throws {
     let text = """
       {"sweep":"eddy simulate --bin 'my node' --swarm","version":"0.2.0","seeds":[1,2],"part":[1,2]}

@@ -54,6 +54,7 @@ import Testing
       #""type":"poll""#, #""type":"poll","offsets":{"k":-1}"#, #""type":"poll","offsets":{"k":"0"}"#,
       #""type":"poll","offsets":{"k":0.0}"#, #""type":"poll","offsets":{"k":1}"#,
       #""type":"append","batch":[1,2,9223372036854775807]"#, #""type":"segment","segment":[]"#,
+      #""type":"commit_offsets","offsets":{"k":0}"#,
       #""type":"commit_offsets","offsets":{"k":-1}"#, #""type":"list_committed_offsets","keys":"k""#,
     ],
     "txn-rw-register": [

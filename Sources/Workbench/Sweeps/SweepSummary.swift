@@ -99,8 +99,8 @@ package struct SweepSummary {
 
   /// The counts, the seeds that are missing, and the first finding of each kind that the result does not describe.
   package var lines: [String] {
-    let total = missing.isEmpty ? done.count.grouped : "\(done.count.grouped) of \(all.count.grouped)"
-    var lines = ["\(total) seeds, \(tally.summary)"]
+    let part = missing.isEmpty ? "" : "\(done.count.grouped) of "
+    var lines = ["\(part)\((missing.isEmpty ? done : all).count.counted("seed")), \(tally.summary)"]
     if !missing.isEmpty {
       let named = missing.prefix(8).map { "\($0.lowerBound)..\($0.upperBound)" }.joined(separator: ", ")
       lines.append("not run: \(named)\(missing.count > 8 ? ", …" : "")")

@@ -222,7 +222,7 @@ extension Kafka {
   private func commitOffsets(_ request: Message, on node: Node) throws(RPCError) {
     let offsets = try checkedOffsets(request)
     for (key, offset) in offsets where offset >= logs.end(of: key) {
-      throw .preconditionFailed("the key \"\(key)\" ends at offset \(logs.end(of: key)), before \(offset)")
+      throw .preconditionFailed("the key \"\(key)\" has no record at offset \(offset)")
     }
     for (key, offset) in offsets { commit(offset, of: key, on: node) }
     node.reply(to: request, type: "commit_offsets_ok")

@@ -57,6 +57,11 @@ import Testing
     expectContains(text, "--partitions has no effect")
   }
 
+  @Test func theAdviceNamesEachFaultThatCanStartAtACall() throws {
+    let text = try makeProject("true").eddy("simulate . --until client --nemesis loss --at-calls 1").text
+    expectContains(text, "--nemesis kill, power-loss, stop, recreate, pause, partition or stall")
+  }
+
   static let rejections: [(String, String)] = [
     ("simulate -w echo --nemesis stall", "require --bin or a Compose file"),
     ("simulate -w echo --fault 'on fsync: kill it'", "require --bin or a Compose file"),

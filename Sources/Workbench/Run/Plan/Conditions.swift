@@ -8,7 +8,7 @@ import EddyWire
 public struct Conditions: Sendable, Equatable {
   /// The longest time for which a host has been up at the start, in days.
   package var longestUptime = 0
-  /// The largest offset of a node's clock at the start, in either direction, in milliseconds.
+  /// The clock skew in milliseconds. At the start, each node's clock is ahead by between 0 and twice this much.
   public var clockSkew = 0
   /// The largest deviation of a clock's speed, in parts per million.
   public var clockDrift = 0

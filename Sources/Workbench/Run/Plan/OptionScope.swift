@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyRaftLab
+import EddyText
 
 /// The kinds of target that an option applies to.
 package struct OptionScope: Sendable {
@@ -90,7 +91,8 @@ extension PlanOption {
     case Self.clockJumpTarget.name: plan.conditions.clockJump > 0 ? nil : "--clock-jump"
     case Self.atCalls.name:
       plan.options.faults.contains(where: { TestOptions.faultsAtCalls.contains($0) })
-        ? nil : "--nemesis kill, power-loss, stop, pause, partition or stall"
+        ? nil
+        : "--nemesis " + TestOptions.faultsAtCalls.map(\.rawValue).enumerated(limit: .max, conjunction: "or")
     case Self.keepWrites.name:
       !plan.losesPower && plan.options.controlNeeds.isEmpty ? "the fault power-loss" : nil
     case Self.delaySites.name, Self.maxDelay.name:

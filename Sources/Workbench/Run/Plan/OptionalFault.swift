@@ -70,7 +70,8 @@ extension PlanOption {
 
   package static let optionalFaults: PlanOption = PlanOption(
     "optional-faults", optionalFaultList, standard: nil, isAlwaysWritten: false,
-    help: "Faults that need not take effect, separated by commas. A swarm adds those that it has chosen.",
+    help:
+      "Faults that need not take effect if another fault does, separated by commas. A swarm adds those that it has chosen.",
     reader: { (text, plan) throws(OptionError) in
       plan.options.optionalFaults = try optionalFaultList.parse(text)
     },

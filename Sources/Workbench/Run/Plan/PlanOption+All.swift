@@ -312,7 +312,7 @@ extension PlanOption {
 
   public static let clockSkew = PlanOption(
     "clock-skew", \.conditions.clockSkew, .wholeMilliseconds(0...1_000_000_000), onlySimulated: true,
-    help: "The maximum clock skew of a node, in milliseconds.")
+    help: "The clock skew, in milliseconds. Each node's clock is ahead by between 0 and twice this much.")
 
   public static let clockDrift = PlanOption(
     "clock-drift", \.conditions.clockDrift, .integer(0...999_999, "ppm"), onlySimulated: true,
