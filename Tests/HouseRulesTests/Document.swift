@@ -23,8 +23,7 @@ struct Document {
     let top = try SourceTree.names(in: ".").filter { $0.hasSuffix(".md") }
     let results = try SourceTree.files(["Benchmarks"], extensions: ["md"]).map(\.path)
     let readmes = try SourceTree.files(["Examples", "Tests"], extensions: ["md"]).map(\.path).filter { path in
-      // Hidden directories hold builds and installed packages.
-      path.hasSuffix("/README.md") && !path.contains("/.")
+      path.hasSuffix("/README.md")
     }
     return try (top + readmes + results).map { try Document($0) } + pages()
   }

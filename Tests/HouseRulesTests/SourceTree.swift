@@ -22,8 +22,8 @@ enum SourceTree {
     for folder in folders {
       let paths = FileManager.default.enumerator(atPath: root.appending(path: folder).path)
       while let name = paths?.nextObject() as? String {
-        // Nested packages have separate build directories.
-        guard !name.contains("/.build"), extensions.contains(URL(filePath: name).pathExtension) else {
+        // Hidden directories hold builds and installed packages.
+        guard !name.contains("/."), extensions.contains(URL(filePath: name).pathExtension) else {
           continue
         }
         let path = "\(folder)/\(name)"
