@@ -30,6 +30,16 @@ import Testing
     expectSuffix(table.text, "Next: eddy challenge 2 --bin ./node.py\n")
   }
 
+  @Test(.needsPtrace) func aMistakenProgramGetsNoUsageOfAnotherCommand() throws {
+    let result = try challenge("1", "--bin", "/etc/passwd", "--simulate")
+    expectContains(result.text, "is not executable")
+    expectLacks(result.text, "eddy simulate")
+  }
+
+  @Test func shrinkingRequiresASimulation() throws {
+    try expectContains(challenge("1", "--bin", "node", "--shrink").text, "--shrink requires --simulate")
+  }
+
   @Test(.needsPtrace, arguments: [true])
   func theAdviceMentionsPartitionsOnlyIfTheFailureNeedsThem(needsThem: Bool) throws {
     let node = needsThem ? [Files.example("BuggyNodes/flood.py")] : [Files.node("mistaken"), "--", "twice"]

@@ -85,12 +85,13 @@ import Testing
     let example = try require(anomaly.examples.first).explanation
     let said = try require(
       example.firstMatch(
-        of: /(n\d) completed no `(\w+)` request successfully within (\d+) s after all faults had healed/))
+        of: /(n\d) completed no `(\w+)` request successfully within (\d+) s/))
     expectEqual(Int(said.3).map { .seconds($0) }, bound)
     // Of several unanswered requests the summary names nodes, functions and the bound as well.
     #expect(anomaly.explanation.contains(said.1))
     expectContains(anomaly.explanation, "`\(said.2)`")
-    expectContains(anomaly.explanation, "within \(said.3) s after all faults had healed")
+    let period = trigger.faults.isEmpty ? "at the end of the test" : "after all faults had healed"
+    expectContains(anomaly.explanation, "within \(said.3) s \(period)")
   }
 
   /// The nodes of a plan with a planted bug.

@@ -77,6 +77,9 @@ struct ChallengeCommand: ParsableCommand {
       valueName: "name=value"))
   var env: [String] = []
 
+  @Flag(help: "Minimize a failing run of --simulate or of the Raft lab.")
+  var shrink = false
+
   @Option(help: ArgumentHelp("Run only this schedule of a Raft step.", valueName: "name"))
   var schedule: String?
 
@@ -114,6 +117,7 @@ struct ChallengeCommand: ParsableCommand {
 
   var storeFlags: [String] { store == ResultsDirectory.standard ? [] : ["--store", store] }
   var verboseFlags: [String] { verbose ? ["--verbose"] : [] }
+  var shrinkFlags: [String] { shrink ? ["--shrink"] : [] }
   var jobFlags: [String] { jobs.map { ["--jobs", "\($0)"] } ?? [] }
 
   var environmentFlags: [String] {
@@ -133,6 +137,7 @@ struct ChallengeCommand: ParsableCommand {
     try ProgramFlags.checkEnvironment(env)
     if !env.isEmpty, bin == nil { throw ValidationError("--env requires --bin") }
     if jobs != nil, !simulate, raftSteps.isEmpty { throw ValidationError("--jobs requires --simulate") }
+    if shrink, !simulate, raftSteps.isEmpty { throw ValidationError("--shrink requires --simulate") }
     if !all, number == nil, bin != nil {
       throw ValidationError("no challenge specified. Example: eddy challenge 1 --bin \(bin!.shellQuoted)")
     }
@@ -334,7 +339,7 @@ extension ChallengeCommand {
     collect: ((String) -> Void)? = nil
   ) throws -> ChildProcess.Exit {
     func filled(_ text: String) -> String { text.replacing("{workload}", with: challenge.workload) }
-    let kept: [String] = environmentFlags + storeFlags + verboseFlags
+    let kept: [String] = environmentFlags + storeFlags + verboseFlags + shrinkFlags
     let words =
       [command] + flags + challenge.restrictions + ["--bin", filled(bin!)]
       + kept

@@ -107,6 +107,8 @@ public enum CommandLineTool {
     guard text.hasSuffix("--help' for more information."), let usage = text.ranges(of: "\nUsage: ").last,
       let command = CommandInfo(selectedBy: ThisProgram.arguments, of: program), command.isListed
     else { return text }
+    // The user of a challenge has not typed this command.
+    guard ThisProgram.challenge == nil else { return String(text[..<usage.lowerBound]) }
     let name = command.path.joined(separator: " ")
     return "\(text[..<usage.upperBound])\(command.usage)\n  See '\(name) --help' for more information."
   }

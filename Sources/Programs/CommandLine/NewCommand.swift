@@ -75,13 +75,13 @@ struct NewCommand: ParsableCommand {
         """
         the Raft starter node exists only in Python, but the lab accepts any language. For a \(language.title) node \
         that reads and sends messages, run 'eddy new echo --language \(language.rawValue) raft'. Then follow \
-        \(first.chapter)
+        \(first.chapterToRead)
         """)
     }
     let folder = folder ?? "raft"
     try create(NodeTemplate.raftFiles, in: folder, for: "raft")
     Console().report(
-      "Read: \(first.chapter)\nNext: cd \(folder.shellQuoted) && eddy challenge \(first.name) --bin ./node.py"
+      "Read: \(first.chapterToRead)\nNext: cd \(folder.shellQuoted) && eddy challenge \(first.name) --bin ./node.py"
     )
   }
 

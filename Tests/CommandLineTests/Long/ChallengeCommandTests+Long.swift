@@ -30,6 +30,20 @@ extension ChallengeCommandTests {
       expectContains(result.text, "-- '{workload}'")
     }
 
+    @Test(.needsPtrace, arguments: [("3a", "3a --simulate"), ("raft", "raft-1")])
+    func theReplayCommandOfAChallengeCanBeShrunk(starter: String, challenge: String) throws {
+      let folder = try ProjectFolder(services: "")
+      try folder.shell(
+        #"rm compose.yaml; eddy new \#(starter) s; sed -i 's/raise RPCError(10.*/return {"messages": []}/' s/node.py"#
+      )
+      let first = try folder.eddy("challenge \(challenge) --bin s/node.py --seeds 1..1")
+      let replay = try require(first.text.firstMatch(of: /replay: (eddy challenge .*)/), "\(first.text)")
+      let (code, text) = try folder.shell("\(replay.1) --shrink")
+      expectEqual(code, 1, "\(text)")
+      expectContains(text, "\nshrunk: ")
+      expectContains(text, "\nreplay: eddy simulate ")
+    }
+
     @Test(.needsPtrace, arguments: [false])
     func theAdviceMentionsPartitionsOnlyIfTheFailureNeedsThem(needsThem: Bool) throws {
       try suite.theAdviceMentionsPartitionsOnlyIfTheFailureNeedsThem(needsThem: needsThem)

@@ -34,6 +34,10 @@ extension LikelyCauseTests {
           "-w broadcast --time-limit 3 --rate 20 --nemesis loss --nemesis-interval 9", "no-time-out",
           "(which|the reply) was lost"
         ),
+        (
+          "-w broadcast --time-limit 8 --rate 10 --latency 20 --nemesis partition --nemesis-interval 8",
+          "few-attempts", "None of \\d+ attempts to send a value arrived"
+        ),
         ("-w broadcast --time-limit 1 --latency 200", "circle", "passed around the same"),
         (
           "-w txn-rw-register --time-limit 4 --availability 0.9", "kept-lock",

@@ -36,7 +36,7 @@ extension RerunSentenceTests {
       try expectContains(check(project, "compose.yaml \(flags)", sentences: 3), "--keep-containers")
     }
 
-    @Test(arguments: [("3", "The failure disappears"), ("10", "Only other values")])
+    @Test(arguments: [("3", "The failure disappears"), ("10", "but not this one")])
     func `a message that is delivered`(operations: String, words: String) throws {
       let project = try ProjectFolder(services: "")
       try project.shell("rm compose.yaml")

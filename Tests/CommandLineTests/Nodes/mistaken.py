@@ -47,6 +47,15 @@ def broadcast(body):
                 call(node, "take", value=body["message"])
             lock.release()
         return
+    if mistake == "few-attempts":
+        if body["message"] not in values:
+            values.add(body["message"])
+            for node in others():
+                try:
+                    call(node, "broadcast", attempts=3, message=body["message"])
+                except TimeoutError:
+                    pass
+        return
     with lock:
         values.add(body["message"])
         for node in others():

@@ -59,7 +59,7 @@ public struct LivenessChecker {
   private func demands(in history: History) -> [Demand] {
     let isHealed = LastingFaults(history) == nil
     return history.entries { !$0.isClient }.filter { $0.function == Self.function }
-      .compactMap { Demand($0, isHealed: isHealed) }
+      .compactMap { Demand($0, isHealed: isHealed, hadFaults: !history.faults.isEmpty) }
   }
 
   private func check(_ history: History, _ demand: Demand) -> CheckResult {
@@ -121,6 +121,7 @@ private struct Demand {
   var questions: [Question]
   /// Whether all faults had ended.
   var isHealed: Bool
+  var hadFaults: Bool
   var limitsOutages: Bool
   var fullDisks: [FullDisk] = []
 
@@ -128,17 +129,19 @@ private struct Demand {
   var period: String {
     let seconds = Double(bound.nanoseconds) / 1e9
     let number = seconds == seconds.rounded() ? "\(Int(seconds))" : "\(seconds)"
+    guard hadFaults else { return "within \(number) s at the end of the test" }
     return "within \(number) s "
       + (isHealed ? "after all faults had healed" : "while the unhealed faults were active")
   }
 
-  init?(_ entry: Operation, isHealed: Bool) {
+  init?(_ entry: Operation, isHealed: Bool, hadFaults: Bool) {
     guard let value = entry.value?.decoded(), let seconds = value["bound"]?.seconds, seconds > 0,
       seconds < 1e9,
       case .array(let nodes)? = value["nodes"], case .array(let functions)? = value["functions"]
     else { return nil }
     index = entry.index
     self.isHealed = isHealed
+    self.hadFaults = hadFaults
     limitsOutages = value["limits-outages"] != false
     start = entry.time
     bound = .nanoseconds(Int(seconds * 1e9))

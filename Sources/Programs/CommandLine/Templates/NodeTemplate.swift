@@ -81,7 +81,14 @@ struct NodeTemplate {
 
       When a run fails, Eddy prints a command that replays it. Add `--shrink` to that command to minimize \
       the failing run.
-      \(language == .swift ? SwiftStarter.instructions : "")
+      \(language == .swift ? SwiftStarter.instructions : language == .python ? Self.pythonInstructions : "")
       """
   }
+
+  private static let pythonInstructions: String = """
+
+    To talk to other nodes, use `send` and `call` of `maelstrom.py`. After `init`, `maelstrom.node_id` is this node's
+    name, and `maelstrom.node_ids` lists all nodes. Eddy's manual has a tutorial in docs/tutorials/maelstrom.
+
+    """
 }

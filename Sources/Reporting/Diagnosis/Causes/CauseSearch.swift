@@ -75,8 +75,9 @@ struct CauseSearch {
   /// A sentence on a rerun without the failure. Other values may still have the anomaly there.
   func disappearance(in variant: RunVariant, _ change: String) -> String {
     let hasOthers: Bool = reruns?.rerun(variant, next: [])?.signatures.contains(signature) ?? false
-    let result: String = hasOthers ? "Only other values are affected" : "The failure disappears"
-    return "\(result) in a rerun that \(change)\(citation(of: variant))."
+    let rerun: String = "a rerun that \(change)\(citation(of: variant))"
+    return hasOthers
+      ? "In \(rerun), other values still fail, but not this one." : "The failure disappears in \(rerun)."
   }
 
   /// The search for the first of several failures that needs a fault. The others would fail without Eddy too.

@@ -83,6 +83,9 @@ final class Deadlock {
     }.sorted { ($0.arrival, $0.call.request.id) < ($1.arrival, $1.call.request.id) }
   }
 
+  /// Whether one of the calls was answered in the end.
+  var isResolved: Bool { cycle.contains { $0.reply != nil } }
+
   var cause: Anomaly.Example {
     let since = cycle.compactMap(\.arrival).max() ?? .zero
     let list = cycle.map { "\($0.request.source) sent \($0.words)" }.enumerated(limit: 6)

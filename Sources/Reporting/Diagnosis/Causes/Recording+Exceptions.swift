@@ -67,7 +67,7 @@ extension Recording {
       others.isEmpty ? "" : " An exception with the same stack occurred on \(others.enumerated(limit: 4))."
     let summary = """
       \(subject) exception\(when), in \(exception.stack).\(restart)\(also) See line \(exception.line + 1) of \
-      node-logs/\(name).log:
+      node-logs/\(name).log in the run's directory:
       """
     return (summary.quoting([exception.text]), exception.isUncaught, first.isBeforeRestart)
   }

@@ -8,7 +8,7 @@ import EddyWire
 struct RemoteCalls {
   struct Call {
     let request: MessageRecord
-    /// The first reply that was sent; nil if there is none.
+    /// The first reply that was sent to it, or to a retry with the same text; nil if there is none.
     var reply: MessageRecord?
     /// The code of a reply that is an error.
     var code: Int?
@@ -37,6 +37,23 @@ struct RemoteCalls {
       let code: Int? = reply?.type == "error" ? try? reply?.parsed.integer("code") : nil
       byCaller[request.source, default: []].append(all.count)
       all.append(Call(request: request, reply: reply, code: code))
+    }
+    shareRepliesOfRetries()
+  }
+
+  /// The index gives a reply to the latest request with its number, but it answers the earlier attempts too.
+  private mutating func shareRepliesOfRetries() {
+    var unanswered: [[UInt8]: [Int]] = [:]
+    for (index, call) in all.enumerated() {
+      guard let reply = call.reply else {
+        unanswered[call.request.line, default: []].append(index)
+        continue
+      }
+      guard !unanswered.isEmpty else { continue }
+      for earlier in unanswered.removeValue(forKey: call.request.line) ?? [] where all[earlier].arrival != nil
+      {
+        (all[earlier].reply, all[earlier].code) = (reply, call.code)
+      }
     }
   }
 

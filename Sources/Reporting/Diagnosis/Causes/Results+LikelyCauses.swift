@@ -35,7 +35,10 @@ extension Results {
       mistakes.isEmpty
     {
       let calls = calls()
-      causes += [Deadlock(recording, calls)?.cause].compactMap(\.self)
+      // A wait that has ended says less about a wrong answer than the answer's own explanation.
+      if let deadlock = Deadlock(recording, calls), isStuck || headline == nil || !deadlock.isResolved {
+        causes.append(deadlock.cause)
+      }
       // An anomaly that cites messages already names its stuck request.
       if causes.isEmpty, isStuck, validity != .valid, anomalies.first?.examples[0].messages.isEmpty ?? true {
         let standstill = Standstill(recording, calls, ignoresFaults: needsNoFault)

@@ -82,7 +82,7 @@ final class ValueFate {
         """
     }
     if carriers.isEmpty {
-      return "No node forwarded \(value.label) as a number or a string."
+      return "No node forwarded \(value.label). Eddy looked for it as a number and as a string."
     }
     guard let loss = losses.last(where: { $0.destination == reader }) ?? losses.last(where: isFinal) else {
       guard value.key == nil, !carriers.contains(where: { $0.destination == reader }) else { return nil }

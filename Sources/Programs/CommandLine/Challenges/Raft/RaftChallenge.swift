@@ -59,7 +59,7 @@ struct RaftChallenge {
     guard let next = firstUnknown ?? RaftStep.all.first(where: { $0.number - 1 == steps.last?.number }) else {
       return console.report("Next: run 'eddy challenge' to see the status of all challenges")
     }
-    console.report("Read: \(next.chapter)\nNext: \(commandLine(for: next))")
+    console.report("Read: \(next.chapterToRead)\nNext: \(commandLine(for: next))")
     if firstUnknown != nil { throw ExitCode(1) }
   }
 
@@ -114,7 +114,8 @@ struct RaftChallenge {
   /// Replays a failing seed as a stored run, which prints its explanation. Returns the exit code.
   private func explain(_ seed: UInt64, of sweep: ScheduleSweep, in step: RaftStep) throws -> ExitCode {
     var code = ExitCode(1)
-    let words: [String] = sweep.command(for: seed, flags: command.storeFlags + command.verboseFlags)
+    let words: [String] = sweep.command(
+      for: seed, flags: command.storeFlags + command.verboseFlags + command.shrinkFlags)
     let own: [String] = challengeWords(
       for: step, flags: ["--schedule", sweep.schedule.name] + command.environmentFlags)
     switch try ChildProcess.runThisProgram(words, for: own) {
@@ -131,7 +132,7 @@ struct RaftChallenge {
     case .code(let other): return ExitCode(other)
     case .signal(let signal): return ExitCode(interruptedBy: signal)
     }
-    console.report("Read: \(step.chapter)")
+    console.report("Read: \(step.chapterToRead)")
     console.report(
       "Invalid: challenge \(step.name) is not solved. The schedule \(sweep.schedule.name) failed with seed \(seed)."
     )
