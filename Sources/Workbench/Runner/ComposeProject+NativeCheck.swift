@@ -28,6 +28,10 @@ extension ComposeProject {
       "The simulation may be the cause. To check natively, \(nativeCommand(of: file))",
       "The simulated clock starts at \(start.readable) (--date), and stands still while a program computes.",
     ]
+    if outcome.plan.delays != nil || outcome.plan.conditions.threadOrder != .fair {
+      sentences.insert(
+        "If other seeds pass, suspect a race condition instead, which native runs may rarely show.", at: 1)
+    }
     let failed: [Int] = (services + record.commands.filter { $0.failure != nil }).map(\.node)
     for limit in SimulationLimit.allCases {
       let nodes: [Int] = limits.keys.sorted().filter { limits[$0]?.contains(limit) == true }

@@ -125,6 +125,21 @@ extension FlakyTestTests {
       expectLacks(run.text, "not reproducible")
     }
 
+    @Test func aRaceIsFollowedFromItsCauseToItsFix() throws {
+      guard try suite.hasPythonSites() else { return try skip("it needs Python 3.11") }
+      let source = lazy.replacing("def use():", with: "def use(): create()\ndef create():")
+      let folder = try suite.folder(["test_lazy.py": source])
+      let found = try suite.search("python3 -IS test_lazy.py", in: folder)
+      expectContains(found, "`create (test_lazy.py:10)`, called from `use (test_lazy.py:5)`")
+      let command = try require(found.firstMatch(of: /\nreplay: (.*)/), "\(found)").1
+      try expectContains(folder.eddy("replay").text, "Stored command: \(command)\n")
+      try expectContains(folder.shell("\(command) --no-reruns").text, "suspect a race condition")
+      let fixed = try folder.shell("sed -i 's/if sys.argv.1:./if True/' test_lazy.py; eddy replay").text
+      expectContains(fixed, "The stored failure did not occur")
+      expectLacks(fixed, "warning: the replay")
+      try expectContains(folder.shell("\(command) --delay-sites 0x1").text, "An edit can change the sites")
+    }
+
     @Test func theHooksLeaveNoReferenceCycles() throws {
       let source = """
         import gc, threading

@@ -176,7 +176,13 @@ extension Replay {
     lines += firstDifferingEvent(of: outcome)
     lines += inLog?.lines ?? []
     if stored.originalVerdict == false, outcome.passes {
-      lines.append("The stored failure did not occur. A change can also hide a bug, so run more seeds.")
+      let result: String =
+        "The stored failure did not occur. A change can also hide a bug, so run more seeds."
+      // After a fix, another run is what the user hopes for.
+      guard changes.isEmpty else {
+        return lines + ["With these changes, the replay does NOT match the stored run.", result]
+      }
+      lines.append(result)
     }
     return lines + [
       Diagnostic.warning(.replayDiffers, "the replay does NOT match the stored run. \(reason)").line

@@ -109,7 +109,8 @@ final class Replay {
     }
     let arguments = plan.neededArguments.map { relocated($0, to: directory) }
     let place: String = isElsewhere ? " (in \(directory))" : ""
-    console.print("Stored command\(place): \(ThisProgram.command(["simulate"] + arguments))")
+    let typed: String? = isElsewhere || extra.contains("--verbose") ? nil : stored.replay
+    console.print("Stored command\(place): \(typed ?? ThisProgram.command(["simulate"] + arguments))")
     do {
       return try SimulateCommand.parse(
         ["--store", isElsewhere ? store : flags.source.store] + (flags.quiet ? ["--quiet"] : []) + extra

@@ -165,7 +165,7 @@ def line_of(frame: "FrameType") -> str:
 
 
 def describe_stack() -> None:
-    """Writes the names of this thread and of one that it is starting, its innermost line, and the user's line behind that.
+    """Writes the names of this thread and of one that it is starting, its innermost line, and the user's lines behind that.
 
     After an empty field follow the innermost line and the path of each file outside the standard library.
     """
@@ -177,6 +177,10 @@ def describe_stack() -> None:
     if len(frames) > 1 and frames[0].f_code.co_code[frames[0].f_lasti] == RESUME and owner(frames[1].f_code) == OWN:
         del frames[0]
     chosen = ([frame for frame in frames if owner(frame.f_code) != STANDARD] or frames)[:1]
+    # A race is often in the function that calls the delayed one.
+    if chosen and owner(chosen[0].f_code) == OWN:
+        behind = frames[frames.index(chosen[0]) + 1 :][:1]
+        chosen += [frame for frame in behind if frame.f_code.co_filename == chosen[0].f_code.co_filename]
     chosen += [
         frame for frame in frames if owner(frame.f_code) == OWN and frame.f_code.co_filename != chosen[0].f_code.co_filename
     ][:1]

@@ -9,7 +9,7 @@ struct Caller {
   var thread: String
   /// The name of a Python thread that this one is starting.
   var startedThread: String?
-  /// As `FUNCTION (FILE:LINE)`: the innermost line outside the standard library, and perhaps the user's line behind that.
+  /// As `FUNCTION (FILE:LINE)`: the innermost line outside the standard library, and perhaps the user's lines behind that.
   var frames: [String]
   /// Of Python, a line for each file outside the standard library, from the inside out. Of Go, the user's innermost line.
   var stack: [SourceFrame] = []
@@ -56,7 +56,7 @@ struct Caller {
 
   /// Such as `` at `draw (tickets.c:8)` ``; empty without frames.
   var place: String {
-    zip([" at", ", called from"], frames).map { "\($0) `\($1.visible(limit: 240))`" }.joined()
+    zip([" at", ", called from", " and"], frames).map { "\($0) `\($1.visible(limit: 240))`" }.joined()
   }
 
   /// Threads are numbered in the order of their creation. Some runtimes also give them names.

@@ -53,7 +53,12 @@ package struct RunCondition: Sendable {
   package static let threadDelays: RunCondition = RunCondition(
     options: [.delayThreads], words: "thread delays, or several CPUs for Go", variation: "thread delays",
     effect: Effect(
-      count: { $0.delaySiteCount }, reasonForNone: { _ in "no thread came to a site that the seed chose" }),
+      count: { $0.delaySiteCount },
+      reasonForNone: { (plan: SimulationPlan) -> String in
+        plan.delays?.keptSites == nil
+          ? "no thread came to a site that the seed chose"
+          : "no thread came to a site of --delay-sites. An edit can change the sites, so run a sweep without that flag"
+      }),
     unset: { if $0.delays != nil { $0.removeDelays() } })
 
   /// The other disk faults only say what a power loss does.
