@@ -53,6 +53,13 @@ import Testing
     ("-w echo --time-limit 2 --bin ./odd -- creates-key", 0, "Valid"),
   ]
 
+  @Test(arguments: [("", true), (" --optional-faults partition", false)])
+  func onlyARequestedPartitionOfOneNodeIsReported(flags: String, isReported: Bool) throws {
+    let test = "simulate -w echo --node-count 1 --time-limit 9 --nemesis partition --fault 'pause n0 1..2'"
+    let text = try ProjectFolder(services: "").eddy(test + flags).text
+    expectEqual(text.contains("Raise --node-count"), isReported, "\(text)")
+  }
+
   @Test(.needsPtrace, arguments: runs.prefix(4)) func aRunOfOneNodeEndsSo(
     flags: String, code: Int32, words: String
   ) throws {

@@ -9,6 +9,8 @@ package struct SiteTrial: Equatable, Sendable {
   /// Such as `kill`, or the name of a disk fault.
   package let fault: String
   package let isInFirstStart: Bool
+  /// Whether it is a power loss that keeps what ext4 keeps, and not only what POSIX guarantees.
+  package var followsExt4: Bool = false
 
   package init(seed: UInt64, site: String, fault: String, isInFirstStart: Bool) {
     (self.seed, self.site, self.fault, self.isInFirstStart) = (seed, site, fault, isInFirstStart)
@@ -19,12 +21,13 @@ package struct SiteTrial: Equatable, Sendable {
       let fault = json["fault"]?.text
     else { return nil }
     self.init(seed: seed, site: site, fault: fault, isInFirstStart: json["first-start"] == true)
+    followsExt4 = json["ext4"] == true
   }
 
   package var json: JSONValue {
     [
       "seed": .integer(Int(clamping: seed)), "site": .string(site), "fault": .string(fault),
-      "first-start": .bool(isInFirstStart),
+      "first-start": .bool(isInFirstStart), "ext4": .bool(followsExt4),
     ]
   }
 }

@@ -31,9 +31,16 @@ extension SiteSweepTests {
       let (code, text) = try test.folder.eddy("summary 1.jsonl 2.jsonl --html sweep.html")
       expectEqual(code, 0, "\(text)")
       expectContains(text, "Tried all ")
+      expectContains(text, "add --disk-faults strict")
       try expectLacks(test.folder.text(of: "1.jsonl"), "\"kind\":\"unknown")
       try expectContains(
         test.folder.text(of: "sweep.html"), "rename of set.new to set following fsync of set.new in n0")
+    }
+
+    @Test func aStrictSweepIsNotAskedToBeStrict() throws {
+      let text: String = try test.simulate("--swarm --disk-faults strict --seeds 1..40").text
+      expectContains(text, "Tried all ")
+      expectLacks(text, "add --disk-faults strict")
     }
 
     @Test func aSeedIsTheSameAloneAndInASweep() throws {

@@ -48,6 +48,10 @@ package struct SiteTable {
       if !isPart { coverage += " To try the rest, use --seeds \(first.seed)..\(last.seed)." }
     }
     var lines: [String] = [coverage]
+    if rest.isEmpty, trials(.failed).isEmpty, results.contains(where: \.trial.followsExt4) {
+      lines.append(
+        "Power losses kept what ext4 keeps. To keep only what POSIX guarantees, add --disk-faults strict.")
+    }
     if !unknown.isEmpty { lines.append("The result at a site is unknown in \(Self.words(for: unknown)).") }
     if trials(.failed).contains(where: \.isInFirstStart) {
       lines.append("To leave out the sites of a first start, add --skip-sites first-start.")

@@ -127,6 +127,8 @@ package struct SiteWalk {
         SiteTrial(
           seed: seed(ofPlan: plans.count), site: list.name(of: site) + stage.rawValue, fault: name,
           isInFirstStart: stage == .firstStart))
+      trials[trials.count - 1].followsExt4 =
+        name == Fault.powerLoss.rawValue && !diskFaults.contains("strict")
       plans.append(plan)
     }
     let strict: [String] = rules.diskFaults.filter { $0 == "strict" }
