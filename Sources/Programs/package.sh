@@ -26,7 +26,9 @@ cp README.md CHANGELOG.md "$documents"
 # Slim container images do not unpack share/doc, so the manual and its examples are in share/eddy.
 manual="$root/usr/share/eddy"
 mkdir -p "$manual"
-git ls-files -z README.md CHANGELOG.md LICENSE docs Examples | xargs -0 cp --no-dereference --parents -t "$manual"
+git ls-files -z README.md CHANGELOG.md CONTRIBUTING.md LICENSE docs Examples Benchmarks/README.md Benchmarks/Results |
+  xargs -0 cp --no-dereference --parents -t "$manual"
+ln -s ../eddy-swift/Sources "$manual/Sources"
 chmod -R u=rwX,go=rX "$manual"
 # Scripts that were written for 0.5.0 and earlier look for the examples here.
 cp -a "$manual/Examples" "$documents/examples"
