@@ -1,6 +1,5 @@
 #!/usr/bin/python3
 """etcd behind a proxy on each node, which reads for all clients that ask within 5 ms at once (txn-list-append)."""
-import os
 import threading
 import time
 from concurrent.futures import Future
@@ -35,7 +34,4 @@ class Proxy(EtcdTransactions):
 
 
 if __name__ == "__main__":
-    # Each further variable moves Go's garbage collections, and with them the timing that the stale read needs.
-    for name in [name for name in os.environ if name.startswith("ANTITHESIS_")]:
-        del os.environ[name]
     Proxy().serve()

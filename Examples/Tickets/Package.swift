@@ -16,7 +16,7 @@ let package = Package(
     .executableTarget(name: "ticket-node", dependencies: ["TicketNode", node]),
     // What clients ask for and how the answers are judged, and the program that runs it.
     .target(name: "TicketWorkload", dependencies: [workbench]),
-    .executableTarget(name: "ticket-test", dependencies: ["TicketWorkload", workbench]),
+    .executableTarget(name: "ticket-test", dependencies: ["TicketWorkload"]),
     // The same with the command line of `eddy`.
     .executableTarget(name: "tickets", dependencies: ["TicketNode", "TicketWorkload", commandLine]),
     .testTarget(

@@ -142,7 +142,7 @@ extension ServerSimulationTests {
         "--concurrency", "40n", "--rate", "100", "--latency", "10", "--time-limit", "4", "--key-count", "3",
         "--max-txn-length", "1", "--max-writes-per-key", "1000", "--fault",
         "pause n0 1.97..3.055; partition n1>n0 1.977..3.4085; partition n2>n0 2.27..3.079; partition n2>n0 3.0798..3.5",
-        "--seeds", "4..4", "--date", "2026-01-04",
+        "--seeds", "4..4",
       ]
       let run = try suite.simulate(
         "txn-list-append", ServerSimulationTests.adapter("etcd_proxy"), flags, ["{dir}"])
