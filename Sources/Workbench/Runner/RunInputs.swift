@@ -138,14 +138,16 @@ package struct RunInputs {
     return found
   }
 
+  /// How Eddy itself differs from that of an earlier run, in words; nil if it does not.
+  package func differenceOfEddy(from earlier: RunInputs) -> String? {
+    if version != earlier.version { return "Eddy's version is \(version), and was \(earlier.version)" }
+    guard let build, let earlierBuild = earlier.build, build != earlierBuild else { return nil }
+    return "another build of Eddy \(version) made the stored run"
+  }
+
   /// What differs from the inputs of an earlier run, in words.
   package func differences(from earlier: RunInputs) -> [String] {
-    var found: [String] = []
-    if version != earlier.version {
-      found.append("Eddy's version is \(version), and was \(earlier.version)")
-    } else if let build, let earlierBuild = earlier.build, build != earlierBuild {
-      found.append("another build of Eddy \(version) made the stored run")
-    }
+    var found: [String] = differenceOfEddy(from: earlier).map { [$0] } ?? []
     func compare(_ noun: String, _ tables: Tables, added: String?, removed: (String) -> String?) {
       let (now, before) = tables
       for name in Set(now.keys).union(before.keys).sorted() where now[name] != before[name] {

@@ -105,6 +105,14 @@ extension ReplayCommandTests {
       expectContains(changed.text, "does NOT match")
     }
 
+    @Test func `a failure that disappears under another version still gets a warning`() throws {
+      let project = try makeRun()
+      try project.shell(#"sed -i 's/"version": "[^"]*"/"version": "0.0.1"/' store/latest/replay.json"#)
+      let text = try project.shell("echo 'sleep 99' > p/script; eddy replay").text
+      expectContains(text, "The stored failure did not occur")
+      expectContains(text, "warning: the replay does NOT match")
+    }
+
     @Test func `shrinking prints each smaller command`() throws {
       let text = try makeRun().eddy(
         "simulate compose.yaml --fault 'kill app 2..3; pause app 0.5..1' --shrink --quiet"

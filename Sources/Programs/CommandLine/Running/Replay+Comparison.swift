@@ -15,12 +15,18 @@ extension Replay {
   /// The most changed inputs that are listed.
   private static let differenceLimit = 12
 
-  /// Lines on the inputs that have changed, and on the properties of the machine that differ. The latter matter only if the
-  /// replay diverges.
-  ///
+  struct Differences {
+    /// Lines on the inputs that have changed, including Eddy itself.
+    var inputs: [String] = []
+    /// Lines on the properties of the machine that differ. They matter only if the replay diverges.
+    var host: [String] = []
+    /// Whether the user has changed an input, and Eddy is the same.
+    var areTheUsers: Bool = false
+  }
+
   /// - Parameter outcome: Nil before the replay has run.
-  func differences(in target: Target, _ outcome: SimulationOutcome?) -> (inputs: [String], host: [String]) {
-    guard let inputs else { return ([], []) }
+  func differences(in target: Target, _ outcome: SimulationOutcome?) -> Differences {
+    guard let inputs else { return Differences() }
     let current = RunInputs(
       of: target, outcome, storedAt: path, ignoring: [store, path], isByContent: inputs.isByContent)
     var changes: [String] = current.differences(from: inputs)
@@ -41,7 +47,9 @@ extension Replay {
       let rank: String = changes.isEmpty ? "The likely" : "One possible"
       host.append("\(rank) reason is the CPU: a JVM adapts to it. Replay on the same CPU model.")
     }
-    return (changes.map { "differs: \($0)" }, host)
+    return Differences(
+      inputs: changes.map { "differs: \($0)" }, host: host,
+      areTheUsers: !changes.isEmpty && current.differenceOfEddy(from: inputs) == nil)
   }
 
   /// Whether a replay has the history of the stored run.
@@ -136,7 +144,8 @@ extension Replay {
   /// - Parameter isLast: False if the stored fault is tried at another call next, should this run pass.
   func conclusion(of outcome: SimulationOutcome, _ target: Target, isLast: Bool) -> [String] {
     if outcome.passes, !isLast { return [""] }
-    let (changes, host) = differences(in: target, outcome)
+    let found: Differences = differences(in: target, outcome)
+    let (changes, host) = (found.inputs, found.host)
     if addsCommands(to: outcome.plan) {
       return changes + [
         Diagnostic.note(
@@ -179,7 +188,7 @@ extension Replay {
       let result: String =
         "The stored failure did not occur. A change can also hide a bug, so run more seeds."
       // After a fix, another run is what the user hopes for.
-      guard changes.isEmpty else {
+      if found.areTheUsers {
         return lines + ["With these changes, the replay does NOT match the stored run.", result]
       }
       lines.append(result)
