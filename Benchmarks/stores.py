@@ -27,7 +27,7 @@ def outcome(output: str) -> str:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("stores", nargs="*", default=DEFECTIVE + CORRECT, help="default: all")
-    rows = ["| Store | Sites tried | Result | CPU s, with pip |", "| --- | --- | --- | --- |"]
+    rows = ["| Store | Sites | Result | CPU s, with pip |", "| --- | --- | --- | --- |"]
     surprises = 0
     for name in parser.parse_args().stores:
         start = child_cpu_seconds()

@@ -71,10 +71,11 @@ library-bugs: build
 fidelity: build
 	python3 Benchmarks/fidelity.py --eddy $(EDDY) $(ARGS)
 
-## store-bugs: crashes embedded stores at each of their sites; ARGS='zodb lmdb' selects stores
+## store-bugs: crashes embedded stores at each of their sites, and runs the manual's command for each defect; ARGS='zodb lmdb' selects stores
 .PHONY: store-bugs
 store-bugs: build
 	$(with_programs) python3 Benchmarks/stores.py $(ARGS)
+	$(if $(ARGS),,EDDY_DOCS_ONLINE=1 $(with_programs) python3 Tests/Documents/commands.py docs/explanation/real-server-bugs.md)
 
 ## stacks: the reproducibility and CPU time of MySQL, MongoDB, ASP.NET Core and other servers on PATH
 .PHONY: stacks

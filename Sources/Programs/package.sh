@@ -39,7 +39,7 @@ Version: $version
 Architecture: $architecture
 Maintainer: the authors of Eddy <eddy@localhost>
 Depends: libc6 (>= $glibc)
-Recommends: python3
+Recommends: python3, python3-pip
 Section: devel
 Priority: optional
 Installed-Size: $(du -sk "$root/usr" | cut -f1)

@@ -14,6 +14,8 @@ ROOT = Path(__file__).resolve().parents[2]
 CHAPTERS = ROOT / "docs" / "tutorials" / "maelstrom"
 # .ci/install-tools puts the wheels here, so that a document installs packages without a network.
 WHEELS = ROOT / ".build" / "wheels"
+# Whether pip may download further packages.
+IS_ONLINE = bool(os.environ.get("EDDY_DOCS_ONLINE"))
 # The groups are the language and the text.
 BLOCK = re.compile(r"^ *```([^\n]*)\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
 # In quoted output it stands for any text.
@@ -43,7 +45,8 @@ class Result:
 def environment() -> dict[str, str]:
     """The variables of commands: no browser opens, pip stays offline, and no flag of a calling make reaches them."""
     variables = {name: value for name, value in os.environ.items() if not name.startswith("MAKE")}
-    return variables | {"BROWSER": "true", "PIP_NO_INDEX": "1", "PIP_FIND_LINKS": str(WHEELS)}
+    offline = {"PIP_NO_INDEX": "1", "PIP_FIND_LINKS": str(WHEELS)}
+    return variables | {"BROWSER": "true"} | ({} if IS_ONLINE else offline)
 
 
 def run(commands: str, folder: Path) -> Result:

@@ -4,7 +4,7 @@ import re
 import shutil
 import subprocess
 
-from documents import WHEELS
+from documents import IS_ONLINE, WHEELS
 
 VALID, INVALID, UNKNOWN, USAGE, CRASHED = 0, 1, 2, 254, 255
 
@@ -23,8 +23,6 @@ NEVER = {
     r"sudo ": "it changes the machine",
     r"swift test( --package-path Tests/Loop)?$": ".ci/run runs it",
     r"(docker|podman) ": "it needs a container engine",
-    r"\S+/sweep\.py (?!zodb|sqlite)": "it downloads or compiles a large package",
-    r".*Examples/Clusters/": "it needs the servers of Examples/Clusters",
     r"cluster/": "it needs a cluster",
     r"gh run download |eddy replay \.\./artifact": "it needs an artifact from GitHub",
     r"maelstrom |make \S+ MAELSTROM=": "it needs Maelstrom",
@@ -46,6 +44,8 @@ NEEDS = {
     r"/tarantool\.py": "tarantool",
     r"/zookeeper\.py": "/usr/share/java/zookeeper.jar",
     r"/nats\.py": "nats-server",
+    r"Clusters/valkey": "valkey-server",
+    r"/garage\.py": "garage",
     r"/galera\.py": "mariadbd",
     r"/ovsdb\.py": "ovsdb-server",
     r"/postgresql\.py": "/usr/lib/postgresql",
@@ -75,6 +75,8 @@ def reason_to_skip(command: str) -> str | None:
     for word, need in NEEDS.items():
         if re.search(word, command) and not (os.access(need, os.R_OK) if need.startswith("/") else shutil.which(need)):
             return f"it needs {need}"
+    if re.search(r"/sweep\.py (?!zodb|sqlite)", command) and not IS_ONLINE:
+        return "it downloads a large package; make store-bugs runs it"
     if "/etcd_proxy.py" in command and ETCD_VERSION not in subprocess.getoutput("etcd --version"):
         return f"it needs etcd {ETCD_VERSION}"
     if re.search(r"/nats\.py .*--seed ", command) and NATS_VERSION not in subprocess.getoutput("nats-server --version"):
