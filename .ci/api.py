@@ -74,8 +74,8 @@ def main() -> int:
             return 0
         allowed = set((BASELINES / "allowed.txt").read_text().splitlines())
         baselines = sorted(BASELINES.glob("*.json.xz"))
-        compiler = ["swiftc", "-typecheck", "-suppress-warnings", *import_flags(arguments.build), str(BASELINES / "EarlierCalls.swift")]
-        is_compatible = subprocess.run(compiler).returncode == 0 and bool(baselines)
+        compiler = ["swiftc", "-typecheck", "-suppress-warnings", *import_flags(arguments.build)]
+        is_compatible = subprocess.run([*compiler, BASELINES / "EarlierCalls.swift"]).returncode == 0 and bool(baselines)
         for path in baselines:
             changes = breaking_changes(lzma.decompress(path.read_bytes()).decode(), current, Path(scratch))
             changes = [change for change in changes if change not in allowed]
