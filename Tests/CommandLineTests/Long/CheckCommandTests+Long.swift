@@ -34,7 +34,7 @@ extension CheckCommandTests {
       let account = try require(run.text.firstMatch(of: /Explanation of lost:\n((?:  .*\n)*)/)).1
       #expect(account.contains("fault 0"))
       // A check recalls what the reruns have shown.
-      let rerun = " in a rerun that delivers the lost messages ("
+      let rerun = " a rerun that delivers the lost messages ("
       #expect(account.contains(rerun), "\(account)")
       #expect(again.text.contains(account), "\(again.text)")
     }
