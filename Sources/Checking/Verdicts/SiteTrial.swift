@@ -10,18 +10,20 @@ package struct SiteTrial: Equatable, Sendable {
   package let fault: String
   package let isInFirstStart: Bool
   /// Whether it is a power loss that keeps what ext4 keeps, and not only what POSIX guarantees.
-  package var followsExt4: Bool = false
+  package let followsExt4: Bool
 
-  package init(seed: UInt64, site: String, fault: String, isInFirstStart: Bool) {
+  package init(seed: UInt64, site: String, fault: String, isInFirstStart: Bool, followsExt4: Bool) {
     (self.seed, self.site, self.fault, self.isInFirstStart) = (seed, site, fault, isInFirstStart)
+    self.followsExt4 = followsExt4
   }
 
   package init?(json: JSONValue) {
     guard let seed = json["seed"]?.integer.flatMap({ UInt64(exactly: $0) }), let site = json["site"]?.text,
       let fault = json["fault"]?.text
     else { return nil }
-    self.init(seed: seed, site: site, fault: fault, isInFirstStart: json["first-start"] == true)
-    followsExt4 = json["ext4"] == true
+    self.init(
+      seed: seed, site: site, fault: fault, isInFirstStart: json["first-start"] == true,
+      followsExt4: json["ext4"] == true)
   }
 
   package var json: JSONValue {

@@ -108,7 +108,8 @@ package struct SiteWalk {
     trials.append(
       SiteTrial(
         seed: seed(ofPlan: plans.count), site: "the end of a recovery in \(node)",
-        fault: Fault.powerLoss.rawValue, isInFirstStart: false))
+        fault: Fault.powerLoss.rawValue, isInFirstStart: false,
+        followsExt4: !rules.diskFaults.contains("strict")))
     plans.append(plan)
   }
 
@@ -126,9 +127,8 @@ package struct SiteWalk {
       trials.append(
         SiteTrial(
           seed: seed(ofPlan: plans.count), site: list.name(of: site) + stage.rawValue, fault: name,
-          isInFirstStart: stage == .firstStart))
-      trials[trials.count - 1].followsExt4 =
-        name == Fault.powerLoss.rawValue && !diskFaults.contains("strict")
+          isInFirstStart: stage == .firstStart,
+          followsExt4: name == Fault.powerLoss.rawValue && !diskFaults.contains("strict")))
       plans.append(plan)
     }
     let strict: [String] = rules.diskFaults.filter { $0 == "strict" }
