@@ -198,7 +198,7 @@ extension TestRun {
     let removed = Reason(
       cause: "removed", text: "had no effect, because --faults or --without-faults removed all of its faults")
     // Only the nodes know of random stalls.
-    return options.faults.uniqued().filter { $0 != .stall }.compactMap { (kind: Fault) -> Evidence.Item? in
+    return options.faults.uniqued().filter { $0 != .stall }.map { kind in
       let own: [FaultTable.Row] = rows { $0.isRandom || $0 == .call }.filter {
         $0.record.fault == kind
       }
@@ -209,8 +209,6 @@ extension TestRun {
         options.hasChallengeRules && options.nodes.count > 1 && !own.contains(where: \.record.isEffective)
       if workloadDriver != nil, kind == .partition, !own.isEmpty, !isRequired { need = .sweep }
       if isExcused(.random(kind), isAlways: kind.mayMeetNoTraffic && !own.isEmpty) { need = .optional }
-      // The user of a swarm has not asked to partition a single node.
-      if kind == .partition, options.nodes.count == 1, isExcused(.random(kind)) { return nil }
       // The user of a swarm has passed neither --nemesis nor --at-calls.
       if options.startsAtCalls(kind), options.optionalFaults.contains(.atCalls) {
         return item(

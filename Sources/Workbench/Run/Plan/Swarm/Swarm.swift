@@ -39,6 +39,9 @@ package final class Swarm {
     plan = try asked.target.hasWorkload ? drawWorkload(for: scenario) : drawOwnLoad(for: scenario)
     (plan.programFlags, plan.composePath) = (asked.programFlags, asked.composePath)
     assert(plan.target == asked.target, "a swarm does not change the kind of test")
+    if plan.options.nodes.count == 1, !isGiven(.nemesis) {
+      plan.options.faults.removeAll { $0 == .partition }
+    }
     // A partition at a call always isolates the caller.
     if isGiven(.partitions), plan.options.faults.contains(.partition) {
       try change(&plan) { $0.options.callFaultChance = 0 }
