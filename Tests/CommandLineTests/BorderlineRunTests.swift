@@ -53,11 +53,55 @@ import Testing
     ("-w echo --time-limit 2 --bin ./odd -- creates-key", 0, "Valid"),
   ]
 
-  @Test(arguments: [("", true), (" --optional-faults partition", false)])
-  func onlyARequestedPartitionOfOneNodeIsReported(flags: String, isReported: Bool) throws {
+  @Test(arguments: ["", " --optional-faults partition"])
+  func aRequestedPartitionOfOneNodeIsReported(flags: String) throws {
     let test = "simulate -w echo --node-count 1 --time-limit 9 --nemesis partition --fault 'pause n0 1..2'"
-    let text = try ProjectFolder(services: "").eddy(test + flags).text
-    expectEqual(text.contains("Raise --node-count"), isReported, "\(text)")
+    try expectContains(ProjectFolder(services: "").eddy(test + flags).text, "Raise --node-count")
+  }
+
+  @Test func aSwarmDoesNotPartitionOneNode() throws {
+    let swarm = "simulate -w echo --node-count 1 --operations 5 --swarm --verbose --seed "
+    let texts = try (1...8).map { try run(swarm + "\($0)").text }
+    for text in texts { expectNil(text.firstMatch(of: /--nemesis [a-z,-]*partition/), "\(text)") }
+    expectTrue(texts.contains { $0.contains("--nemesis ") })
+  }
+
+  @Test(.needsPtrace, arguments: ["--seed 1", "--seeds 1..2"])
+  func aStrayLineOfEveryNodeIsReportedOnce(seeds: String) throws {
+    let flood = Files.example("BuggyNodes/flood.py")
+    let text = try ProjectFolder(services: "").shell(
+      """
+      sed 's/^    if kind == "broadcast":/&\\n        print("got", body)/' \(flood) > node.py; chmod +x node.py
+      eddy simulate -w broadcast --node-count 3 --rate 20 --time-limit 30 \(seeds) --bin ./node.py
+      """
+    ).text
+    expectEqual(text.ranges(of: "Standard output is only for messages").count, 1, "\(text)")
+    expectEqual(text.ranges(of: /\nwarning.*stopped reading/).count, 1, "\(text)")
+    expectNotNil(text.firstMatch(of: /n. and n. printed such a line later/), "\(text)")
+    guard seeds.hasPrefix("--seeds") else { return }
+    expectNotNil(text.firstMatch(of: /seed 1: .*; n. printed an invalid line on standard output:/), "\(text)")
+  }
+
+  @Test(.needsPtrace) func aLostMessageComesWithTheTimesOfItsPartition() throws {
+    let text = try ProjectFolder(services: "").eddy(
+      """
+      simulate -w broadcast --node-count 3 --operations 1 --time-limit 3 --rate 3 --seeds 3..3 \
+      --fault 'partition n0|n1,n2 0..2' --bin \(Files.example("BuggyNodes/flood.py"))
+      """
+    ).text
+    expectContains(text, "\n  The partition lasted from 0.000 s to 2.000 s.\n")
+  }
+
+  @Test(.needsPtrace) func theStacksOfAnEndedPythonAreItsTraceback() throws {
+    try write("def divide():\n    return 1 / 0\n\ndivide()\n", to: "fails.py")
+    _ = try output(
+      of: Files.executable("eddy"), ["simulate", "--run", "python3 -IS fails.py", "--no-reruns"],
+      in: directory)
+    let (code, text) = try run("debug --stacks")
+    expectEqual(code, 0, "\(text)")
+    for part in ["Python has already shut down", "line 2, in divide", "ZeroDivisionError"] {
+      expectContains(text, part)
+    }
   }
 
   @Test(.needsPtrace, arguments: runs.prefix(4)) func aRunOfOneNodeEndsSo(

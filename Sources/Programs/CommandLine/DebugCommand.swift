@@ -159,6 +159,8 @@ struct DebugCommand: ParsableCommand {
 // MARK: - Where to stop
 
 extension DebugCommand {
+  private static let lastLineLimit: Int = 30
+
   /// Time 0 of the test, on the clock of the run.
   private static func origin(of stored: StoredRun) throws(FileProblem) -> Instant {
     guard let nanoseconds = stored.options["origin"]?.integer, (0..<1 << 60).contains(nanoseconds) else {
@@ -200,6 +202,8 @@ extension DebugCommand {
       return [Breakpoint(at: origin + (end - .zero), on: .time, inspection)]
     }
     inspection.timeLabel = failure.time.seconds
+    inspection.lastLines = stored.recording.marks
+      .filter { $0.node == inspection.node && $0.time <= failure.time }.suffix(Self.lastLineLimit).map(\.text)
     let time = origin + (failure.time - .zero)
     let before = Breakpoint(at: max(.zero, time - .nanoseconds(1)), on: .time, inspection)
     switch (failure.kind, failure.node) {

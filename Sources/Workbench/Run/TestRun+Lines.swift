@@ -16,6 +16,8 @@ struct OddLines {
     let time: Instant
     let isRead: Bool
     var count = 1
+    /// The nodes that have printed such a line, the first one first.
+    var nodes: [String]
   }
 
   /// The nodes whose output is not read any more.
@@ -28,11 +30,11 @@ struct OddLines {
 
   /// Notes a line that was read all the same, or the last one that was read of a node.
   mutating func note(_ failure: RunFailure, isRead: Bool, at time: Instant) {
-    let place = kinds.firstIndex {
-      $0.isRead == isRead && $0.first.kindOfLine == failure.kindOfLine
-        && (isRead || $0.first.node == failure.node)
-    }
-    guard let place else { return kinds.append(Kind(first: failure, time: time, isRead: isRead)) }
+    guard
+      let place = kinds.firstIndex(where: { $0.isRead == isRead && $0.first.kindOfLine == failure.kindOfLine }
+      )
+    else { return kinds.append(Kind(first: failure, time: time, isRead: isRead, nodes: [failure.node])) }
+    if !kinds[place].nodes.contains(failure.node) { kinds[place].nodes.append(failure.node) }
     kinds[place].count += 1
   }
 
@@ -46,10 +48,12 @@ struct OddLines {
   func remarks(onRead isRead: Bool) -> [Diagnostic] {
     kinds.filter { $0.isRead == isRead }.map { kind in
       let others = kind.count > 1 ? " \((kind.count - 1).counted("more line")) like it followed." : ""
+      let later: [String] = Array(kind.nodes.dropFirst())
+      let also = later.isEmpty ? "" : " \(later.enumerated(limit: 4)) printed such a line later."
       let effect =
         kind.isRead
         ? "Eddy accepted the line anyway, as Maelstrom does.\(others)"
-        : "Eddy stopped reading the output of \(kind.first.node) at \(kind.time.seconds), as Maelstrom does."
+        : "Eddy stopped reading the output of \(kind.first.node) at \(kind.time.seconds), as Maelstrom does.\(also)"
       return Diagnostic.note(
         .oddLine, "\(kind.first)\n\(effect)", about: kind.first.node, kind.first.kindOfLine, "\(isRead)",
         kind.first.printedLine.withoutQuantities)

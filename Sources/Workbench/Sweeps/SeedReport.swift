@@ -72,6 +72,9 @@ package struct SeedReport {
     {
       parts.append(cause)
     }
+    if outcome.failure == nil, let unread = UnreadOutput(run.history).periods.first {
+      parts.append("\(unread.node) printed an invalid line on standard output")
+    }
     if outcome.plan.crashesInFirstStart { parts.append("in the first start, when no data was at stake yet") }
     var finding = SweepFinding(
       verdict, seed: seed, text: parts.joined(separator: "; "), command: outcome.command)

@@ -55,13 +55,17 @@ extension Results {
   mutating func addEvidence(_ recorded: Evidence?, _ history: History, _ record: TestRecord, nodes: [String])
   {
     if let recorded { evidence.add(recorded) }
-    for period in UnreadOutput(history).periods {
+    let unread = UnreadOutput(history).periods
+    if let first = unread.first {
+      let others: [String] = Array(unread.map(\.node).uniqued().dropFirst())
+      let rest: String =
+        others.isEmpty
+        ? "so the node was not tested after that time"
+        : "and later that of \(others.enumerated(limit: 4)), so those nodes were not fully tested"
       let gap =
-        "Eddy stopped reading the output of \(period.node) at \(period.start.seconds), so the node was not tested after "
-        + "that time. Print only messages on standard output, and log to standard error."
-      evidence.add(
-        Evidence.Item(
-          .service, "output of \(period.node)", count: 0, need: .everyRun, gap: gap, cause: "unread"))
+        "Eddy stopped reading the output of \(first.node) at \(first.start.seconds), \(rest). "
+        + "Print only messages on standard output, and log to standard error."
+      evidence.add(Evidence.Item(.service, "output", count: 0, need: .everyRun, gap: gap, cause: "unread"))
     }
     if let gap = record.remark(on: ObservationLines.malformedLine, nodes: nodes) {
       evidence.add(

@@ -96,7 +96,17 @@ final class ValueFate {
     return """
       \(start) \(loss.source) sent \(value.label) to \(loss.destination) (message \(loss.id)), but the message was \
       lost (\(loss.dropped[0].reason.words)). No later message delivered the value to \(reader).
-      """
+      """ + (timesOfPartition(dropping: loss).map { " \($0)" } ?? "")
+  }
+
+  /// Nil unless a message was lost to a partition, and no other one was active.
+  private func timesOfPartition(dropping message: MessageRecord) -> String? {
+    guard let drop = message.dropped.first, drop.reason == .partition else { return nil }
+    let active: [FaultInterval] = recording.history.faults.filter {
+      $0.fault.effect == .links && $0.overlaps(drop.time...drop.time)
+    }
+    guard active.count == 1, let end = active[0].end else { return nil }
+    return "The partition lasted from \(active[0].start.seconds) to \(end.seconds)."
   }
 
   /// The nodes that got the value.

@@ -37,6 +37,8 @@ package struct Inspection {
   package var command: [String]?
   /// The stored run, which a command on the host's files sees read-only.
   package var storedRun: String?
+  /// The node's last log lines before its failure, which stand in for the stacks of a program that has shut down.
+  package var lastLines: [String] = []
   /// The time in the shell's prompt.
   package var timeLabel = ""
   /// Whether the shell becomes the terminal's foreground job.

@@ -20,9 +20,9 @@ extension Inspector {
       if isPython, cause?.thread.process === process,
         [.exit, .exit_group].contains(Ptrace.call(of: cause?.thread.id ?? 0)?.number)
       {
-        print(
-          "Python has already shut down. 'eddy logs' shows its traceback, and an earlier --at shows its variables."
-        )
+        let advice: String = "Python has already shut down. An earlier --at shows its variables."
+        let lines: [String] = inspection.lastLines.map { $0.visible(limit: 200) }
+        print(lines.isEmpty ? advice : "\(advice) Its log ends with:".quoting(lines))
         continue
       }
       if isPython, pySpy == nil {
