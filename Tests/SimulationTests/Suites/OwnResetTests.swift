@@ -36,6 +36,22 @@ import Testing
     expectContains(verdicts[0].text, "its client does not retry")
   }
 
+  @Test(arguments: [[], ["INCR b"]]) func aRetryOnlyInTheTwinIsNotBlamed(later: [String]) throws {
+    func play(_ replies: [String?], code: Int = 0, retry: String? = nil) -> Traffic {
+      self.play(replies, code: code) { traffic in
+        if replies == [nil] { traffic.redis("GET a", retry == nil ? ":1" : ":0", from: "tests") }
+        if let retry { traffic.redis("INCR a", retry, from: "tests") }
+        for command in later { traffic.redis(command, ":1", from: "tests") }
+      }
+    }
+    let baseline = play([":1"]).baseline
+    let fault = try require(baseline.faults.first { $0.peer != nil && $0.owner == 0 })
+    let twin = SuiteControl(play([nil], retry: ":1").run, fault.scene, of: fault, baseline)
+    expectEqual(twin.test?.hasRetried, true)
+    let verdicts = baseline.check(play([nil], code: 1).run, of: fault) { _ in twin }
+    expectContains(verdicts[0].text, "its client does not retry")
+  }
+
   @Test func aRetryIsComparedWithItsOwnCall() throws {
     let baseline = play(["-NOSCRIPT", ":1"]) { $0.redis("GET b", ":7", from: "tests") }.baseline
     let fault = try require(baseline.faults.first { $0.peer != nil && $0.owner == 1 })

@@ -106,7 +106,10 @@ struct AnswerCheck {
     let scene: SuiteScene = fault.makeScene(
       .cut(message: loss == .request ? twins.request : twins.reply, by: fault.cut?.whole ?? .reset))
     var twin: AnswerRules.Twin? = control(scene.withoutRecovery)?.test
-    if twin?.hasRetried == true, ReactionSigns(of: fault, in: pass, baseline)?.canBeRetry(control) == false {
+    // A client may first look whether the call has taken effect, and then retry in only one twin.
+    if twin?.hasRetried == true, let signs = ReactionSigns(of: fault, in: pass, baseline),
+      !signs.mayBeRepeated || !signs.canBeRetry(control)
+    {
       twin?.hasRetried = false
     }
     return twin

@@ -61,6 +61,15 @@ struct ReactionSigns {
         && row(in: pass.calls, where: likenesses[0]) > row(in: baseline.calls, where: likenesses[0])
   }
 
+  /// Whether the call may have been sent again. A failure can end a test early, so the counts of ``isRepeated`` miss some retries.
+  var mayBeRepeated: Bool {
+    let call: SuiteCall = baseline.calls[hit]
+    let later: [SuiteCall] = pass.calls.dropFirst(hit + 1).filter {
+      $0.effect != .setup && $0.callee == call.callee
+    }
+    return isRepeated || later.first?.kind == call.kind || later.contains { $0.request == call.request }
+  }
+
   /// Whether the failure of a test names the broken connection.
   func isRaised(in run: SuiteRun) -> Bool {
     !pass.hasPassed && pass.command.ending.exitCode != nil
