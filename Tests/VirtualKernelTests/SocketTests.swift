@@ -9,6 +9,13 @@ import Testing
 @Suite(.threaded) struct SocketTests {
   private let two = TwoHosts()
 
+  /// Linux numbers them across the whole machine.
+  @Test(arguments: [57, 71] as [UInt64]) func cookiesDoNotComeFromTheHost(option: UInt64) {
+    two.socket(7, on: 0, isNonBlocking: true)
+    two.hosts[0].set(Int32(8), at: 0x6000)
+    expectEqual(two.hosts[0].call(.getsockopt, 7, 1, option, 0x6100, 0x6000), .fail(.ENOPROTOOPT))
+  }
+
   @Test func aConnectionIsEstablishedOnce() throws {
     try two.connect()
     expectEqual(two.hosts[0].machine.sockets.links[0]?.isConfirmed, true)

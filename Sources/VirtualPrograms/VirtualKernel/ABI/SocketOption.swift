@@ -39,11 +39,13 @@ extension SocketOption {
   static let SO_ATTACH_BPF = SocketOption(SOL_SOCKET, 50)
   static let SO_ATTACH_REUSEPORT_CBPF = SocketOption(SOL_SOCKET, 51)
   static let SO_ATTACH_REUSEPORT_EBPF = SocketOption(SOL_SOCKET, 52)
+  static let SO_COOKIE = SocketOption(SOL_SOCKET, 57)
   static let SO_TIMESTAMP_NEW = SocketOption(SOL_SOCKET, 63)
   static let SO_TIMESTAMPNS_NEW = SocketOption(SOL_SOCKET, 64)
   static let SO_TIMESTAMPING_NEW = SocketOption(SOL_SOCKET, 65)
   static let SO_RCVTIMEO_NEW = SocketOption(SOL_SOCKET, 66)
   static let SO_SNDTIMEO_NEW = SocketOption(SOL_SOCKET, 67)
+  static let SO_NETNS_COOKIE = SocketOption(SOL_SOCKET, 71)
 
   // tcp(7)
   static let TCP_MAXSEG = SocketOption(IPPROTO_TCP, 2)

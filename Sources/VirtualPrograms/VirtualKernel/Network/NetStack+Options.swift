@@ -90,6 +90,8 @@ extension NetStack {
     case .TCP_INFO where socket.isStream: value = [socket.tcpState.rawValue] + option.defaultValue.dropFirst()
     // An internet socket does not know its peer's process, user or group.
     case .SO_PEERCRED: value = [0, -1, -1].flatMap(SocketOption.bytes)
+    // Linux numbers these across the whole machine, so they would differ between runs.
+    case .SO_COOKIE, .SO_NETNS_COOKIE: throw .ENOPROTOOPT
     case .SO_REUSEADDR, .SO_REUSEPORT, .SO_KEEPALIVE: value = SocketOption.bytes(socket.isSet(option) ? 1 : 0)
     default:
       guard option.isEmulated else { return .passThrough }
