@@ -224,7 +224,7 @@ maelstrom-kafka-5a: runner $(CHALLENGE_BUILD)
 maelstrom-kafka-5b: runner $(CHALLENGE_BUILD)
 	$(call challenge,kafka,2,1000,,20,,,--concurrency 2n)
 
-## maelstrom-kafka-5c: the log on two nodes, below 0.5 messages per operation
+## maelstrom-kafka-5c: the log on two nodes with few messages, which is the run of 5b
 .PHONY: maelstrom-kafka-5c
 maelstrom-kafka-5c: maelstrom-kafka-5b
 
