@@ -184,7 +184,10 @@ TABLE = {
         ("append a 3996; fail a; append a 50; fsync a", "a: A100 _3996 C50"),
     ) + after(
         SPARSE,
-        ("write a 0 50; fail a; write a 50 50; fdatasync a", "a: A50 B50 _8092"),
+        (
+            "write a 0 50; fail a; write a 50 50; fdatasync a", "a: _8192", "a: A50 B50 _8092",
+            "If the first write to a preallocated block has failed, Linux 6.18 also loses the next one, although its\n"
+            "fdatasync succeeds. Linux 7.3 keeps it, as the model does."),
         ("write a 0 50; fail a; write a 4096 50; fdatasync a", "a: _4096 B50 _4046"),
     ),
 }
