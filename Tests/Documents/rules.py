@@ -11,7 +11,7 @@ VALID, INVALID, UNKNOWN, USAGE, CRASHED = 0, 1, 2, 254, 255
 # A command is run only if it begins so.
 KNOWN = re.compile(
     r"([A-Z_]+=\S* )*"
-    r"(eddy|eddy-node|parallel eddy|cat|cc|cd|chmod|cp|diff|echo|export|grep|head|jq|ls|mkdir|patch|printf|python3"
+    r"(eddy|eddy-node|parallel eddy|for .*; do eddy|cat|cc|cd|chmod|cp|diff|echo|export|grep|head|jq|ls|mkdir|patch|printf|python3"
     r"|rm -rf store|sed|tail|tar"
     r"|make maelstrom-\S+|\S+/test\.sh|\S+/sweep\.py)(\s|$)"
 )

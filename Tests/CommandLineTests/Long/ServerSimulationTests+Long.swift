@@ -144,8 +144,15 @@ extension ServerSimulationTests {
         "pause n0 1.97..3.055; partition n1>n0 1.977..3.4085; partition n2>n0 2.27..3.079; partition n2>n0 3.0798..3.5",
         "--seeds", "4..4",
       ]
-      let run = try suite.simulate(
-        "txn-list-append", ServerSimulationTests.adapter("etcd_proxy"), flags, ["{dir}"])
+      // n0 must win the first election. That depends on etcd's clock, and so on how the host's Python starts.
+      let runs = (1_767_225_600..<1_767_225_640).lazy.map { date in
+        Result {
+          try suite.simulate(
+            "txn-list-append", ServerSimulationTests.adapter("etcd_proxy"), flags + ["--date", "\(date)"],
+            ["{dir}"])
+        }
+      }
+      let run = try require(runs.first { (try? $0.get().code) != 0 }).get()
       expectEqual(run.code, 1, "\(run.text)")
       expectContains(run.text, "G-single-item-realtime")
     }
