@@ -87,6 +87,14 @@ extension Recording {
       "a power loss on n0 discarded the value from wal")
   }
 
+  @Test func withoutRerunsAllFilesWithTheValueAreNamed() {
+    let loss = powerLoss(change("spool", 4110, "17\n"), change("other", 4120), change("wal", 4150, "17\n"))
+    let recording = Recording(Self.lostElement, disks: [loss])
+    let cause = explained(recording).briefCause(
+      in: recording.disks, recording.history, nodes: recording.nodes)
+    expectEqual(cause, "a power loss on n0 discarded the value from spool and wal")
+  }
+
   static let mistakes: [(DiskEvent, String)] = [
     (powerLoss(change("a", 4150), change("b", 4800, "16 17")), "n0 did not fsync `b`"),
     (powerLoss(change("wal", 4150, "17", .write, .syncRunning)), "n0 did not finish the fsync of `wal`"),

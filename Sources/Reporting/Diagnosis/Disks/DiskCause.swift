@@ -13,7 +13,7 @@ final class DiskCause {
   /// What the reruns have shown.
   private(set) var findings: [String] = []
 
-  private var files: [LostFile]
+  fileprivate var files: [LostFile]
   private let start: Instant
   /// Whether all nodes run one program, so that a file needs the same fix on each.
   private let isCluster: Bool
@@ -112,9 +112,11 @@ extension Results {
     let values: [LostValue] = anomaly.examples.flatMap { LostValue.all(in: $0, history) }
     let cause: DiskCause = DiskCause(
       disks, of: nodes, isCluster: true, during: .zero...Instant(nanoseconds: .max), values: values)
-    return cause.culprit.map {
-      "a power loss on \($0.disk.name) discarded the value from \($0.file.file.asFileName)"
-    }
+    guard let node = cause.culprit?.disk.name else { return nil }
+    // Only reruns can tell which of several files matters.
+    let names: [String] = cause.files.filter { $0.changeWithValue != nil && $0.disk.name == node }
+      .map(\.file.file.asFileName)
+    return "a power loss on \(node) discarded the value from \(names.uniqued().enumerated(limit: 3))"
   }
 }
 
