@@ -280,7 +280,7 @@ let package = Package(
     program(
       "MistakenHandler", folder: "Tests/Support/MistakenHandler",
       ["Eddy", "EddyCommandLine", "EddyNode", "EddyWorkbench"]),
-    // A program that makes each system call in every way.
+    // A program that makes most of the intercepted system calls, in several ways.
     .executableTarget(name: "SystemCallProbe", path: "Tests/Support/SystemCallProbe"),
 
     // Checks the sources, the documents and the Makefile against the project's conventions.

@@ -17,7 +17,7 @@ struct GradeCommand: ParsableCommand {
     abstract: "Grade submissions against a grading plan.",
     discussion: """
       The grading plan lists the challenges or Raft steps to run, with their seeds, limits and points. Runs \
-      use virtual time, so a submission gets the same score every time. See docs/guides/grade-a-course.md \
+      use virtual time, so the machine's load does not affect a score. See docs/guides/grade-a-course.md \
       for the plan format.
 
         eddy grade plan.json --bin ./node.py
