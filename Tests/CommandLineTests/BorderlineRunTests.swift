@@ -64,6 +64,8 @@ import Testing
     let texts = try (1...8).map { try run(swarm + "\($0)").text }
     for text in texts { expectNil(text.firstMatch(of: /--nemesis [a-z,-]*partition/), "\(text)") }
     expectTrue(texts.contains { $0.contains("--nemesis ") })
+    let asked = "simulate -w echo --node-count 1 --operations 20 --swarm --partitions one-way --seeds 1..12"
+    try expectContains(run(asked).text, "--partitions has no effect: it requires at least two nodes")
   }
 
   @Test(.needsPtrace, arguments: ["--seed 1", "--seeds 1..2"])
@@ -79,7 +81,17 @@ import Testing
     expectEqual(text.ranges(of: /\nwarning.*stopped reading/).count, 1, "\(text)")
     expectNotNil(text.firstMatch(of: /n. and n. printed such a line later/), "\(text)")
     guard seeds.hasPrefix("--seeds") else { return }
-    expectNotNil(text.firstMatch(of: /seed 1: .*; n. printed an invalid line on standard output:/), "\(text)")
+    expectNotNil(text.firstMatch(of: /seed 1: .*; Eddy stopped reading n. after an invalid line:/), "\(text)")
+  }
+
+  @Test(.needsPtrace) func differentStrayLinesAreAllQuoted() throws {
+    let test = "simulate -w echo --node-count 2 --rate 20 --time-limit 2 --bin ./odd"
+    let text = try run("\(test) --seed 1 -- own-line").text
+    for line in ["cache warm", "lease lost"] { expectContains(text, line) }
+    try expectLacks(run("check store/latest").text, "never replied")
+    _ = try run("\(test) --seeds 1..2 --junit report.xml -- own-line")
+    let report = try String(contentsOf: directory.appending(path: "report.xml"), encoding: .utf8)
+    for line in ["cache warm", "lease lost"] { expectContains(report, line) }
   }
 
   @Test(.needsPtrace) func aLostMessageComesWithTheTimesOfItsPartition() throws {

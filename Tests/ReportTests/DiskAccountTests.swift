@@ -89,7 +89,8 @@ extension Recording {
 
   @Test func withoutRerunsAllFilesWithTheValueAreNamed() {
     let loss = powerLoss(change("spool", 4110, "17\n"), change("other", 4120), change("wal", 4150, "17\n"))
-    let recording = Recording(Self.lostElement, disks: [loss])
+    let recording = Recording(
+      Self.lostElement, disks: [loss, powerLoss(change("copy", 5000, "17\n"), at: 6000)])
     let cause = explained(recording).briefCause(
       in: recording.disks, recording.history, nodes: recording.nodes)
     expectEqual(cause, "a power loss on n0 discarded the value from spool and wal")

@@ -25,6 +25,7 @@ extension Diagnostic {
     case exitAfterDiskError = "exit-after-disk-error"
     case exitCountsAsPass = "exit-counts-as-pass"
     case expiredLeases = "expired-leases"
+    case unreadLine = "unread-line"
     case unusedReplica = "unused-replica"
     case failedControlCall = "failed-control-call"
     case failureNotReplayed = "failure-not-replayed"

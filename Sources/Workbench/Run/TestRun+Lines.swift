@@ -30,10 +30,13 @@ struct OddLines {
 
   /// Notes a line that was read all the same, or the last one that was read of a node.
   mutating func note(_ failure: RunFailure, isRead: Bool, at time: Instant) {
-    guard
-      let place = kinds.firstIndex(where: { $0.isRead == isRead && $0.first.kindOfLine == failure.kindOfLine }
-      )
-    else { return kinds.append(Kind(first: failure, time: time, isRead: isRead, nodes: [failure.node])) }
+    let place: Int? = kinds.firstIndex {
+      $0.isRead == isRead && $0.first.kindOfLine == failure.kindOfLine
+        && (isRead || $0.first.printedLine.withoutIdentifiers == failure.printedLine.withoutIdentifiers)
+    }
+    guard let place else {
+      return kinds.append(Kind(first: failure, time: time, isRead: isRead, nodes: [failure.node]))
+    }
     if !kinds[place].nodes.contains(failure.node) { kinds[place].nodes.append(failure.node) }
     kinds[place].count += 1
   }
@@ -55,8 +58,8 @@ struct OddLines {
         ? "Eddy accepted the line anyway, as Maelstrom does.\(others)"
         : "Eddy stopped reading the output of \(kind.first.node) at \(kind.time.seconds), as Maelstrom does.\(also)"
       return Diagnostic.note(
-        .oddLine, "\(kind.first)\n\(effect)", about: kind.first.node, kind.first.kindOfLine, "\(isRead)",
-        kind.first.printedLine.withoutQuantities)
+        isRead ? .oddLine : .unreadLine, "\(kind.first)\n\(effect)", about: kind.first.kindOfLine,
+        kind.first.printedLine.withoutIdentifiers)
     }
   }
 }

@@ -73,7 +73,7 @@ package struct SeedReport {
       parts.append(cause)
     }
     if outcome.failure == nil, let unread = UnreadOutput(run.history).periods.first {
-      parts.append("\(unread.node) printed an invalid line on standard output")
+      parts.append("Eddy stopped reading \(unread.node) after an invalid line")
     }
     if outcome.plan.crashesInFirstStart { parts.append("in the first start, when no data was at stake yet") }
     var finding = SweepFinding(

@@ -127,10 +127,14 @@ package struct SweepConclusion {
   }
 
   /// The notes for the console, each once.
-  package func notes(withRoutine: Bool) -> [String] {
-    let notes: [EvidenceSum.Line] = lines.filter {
+  ///
+  /// - Parameter replayed: The seed that is explained next. A line that ended the reading of a node is its likely cause.
+  package func notes(withRoutine: Bool, replayed: UInt64? = nil) -> [String] {
+    var notes: [EvidenceSum.Line] = lines.filter {
       !$0.isWarning && (withRoutine || !$0.diagnostic.isRoutine)
     }
+    let unread: [EvidenceSum.Line] = notes.filter { $0.diagnostic.key.code == .unreadLine }
+    if unread.count == 1, unread[0].firstSeed == replayed { notes.removeAll { $0 == unread[0] } }
     return shown(notes, limit: Self.lineLimit.notes, noun: "more note")
   }
 

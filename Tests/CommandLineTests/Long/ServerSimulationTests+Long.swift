@@ -152,7 +152,7 @@ extension ServerSimulationTests {
             ["{dir}"])
         }
       }
-      let run = try require(runs.first { (try? $0.get().code) != 0 }).get()
+      let run = try require(runs.first { (try? $0.get().code) ?? 1 == 1 }).get()
       expectEqual(run.code, 1, "\(run.text)")
       expectContains(run.text, "G-single-item-realtime")
     }

@@ -23,6 +23,8 @@ for number, line in enumerate(sys.stdin):
         behind = " sent"
     elif mode == "blank-line" and number == 5:
         behind = "\n"
+    elif mode == "own-line" and number == 5:
+        behind = "\ncache warm" if message["dest"] == "n0" else "\nlease lost"
     elif mode == "creates-key":
         cas = {"type": "cas", "key": number, "to": 1, "create_if_not_exists": True}
         print(json.dumps({"src": message["dest"], "dest": "lin-kv", "body": cas}), flush=True)

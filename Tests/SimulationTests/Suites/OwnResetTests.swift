@@ -33,10 +33,12 @@ import Testing
     let fault = try require(baseline.faults.first { $0.peer != nil })
     let twin = SuiteControl(play([nil, ":1"]).run, fault.scene, of: fault, baseline)
     let verdicts = baseline.check(play([nil, ":2"], code: 1).run, of: fault) { _ in twin }
-    expectContains(verdicts[0].text, "its client does not retry")
+    expectContains(verdicts[0].text, "its client did not repeat the call")
   }
 
-  @Test(arguments: [[], ["INCR b"]]) func aRetryOnlyInTheTwinIsNotBlamed(later: [String]) throws {
+  @Test(arguments: [[], ["SET b 5", "INCR b"], ["SET a 5", "INCR a"]]) func aRetryOnlyInTheTwinIsNotBlamed(
+    later: [String]
+  ) throws {
     func play(_ replies: [String?], code: Int = 0, retry: String? = nil) -> Traffic {
       self.play(replies, code: code) { traffic in
         if replies == [nil] { traffic.redis("GET a", retry == nil ? ":1" : ":0", from: "tests") }
@@ -49,7 +51,7 @@ import Testing
     let twin = SuiteControl(play([nil], retry: ":1").run, fault.scene, of: fault, baseline)
     expectEqual(twin.test?.hasRetried, true)
     let verdicts = baseline.check(play([nil], code: 1).run, of: fault) { _ in twin }
-    expectContains(verdicts[0].text, "its client does not retry")
+    expectContains(verdicts[0].text, "its client did not repeat the call")
   }
 
   @Test func aRetryIsComparedWithItsOwnCall() throws {

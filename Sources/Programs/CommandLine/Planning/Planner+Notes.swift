@@ -81,6 +81,13 @@ extension Planner {
           on: [option], in: plan,
           isDrawn: flags.simulation.isDrawn && !isDecidedByFlags || limitsChosenDelays(option))
       }
+    // A swarm can draw the number of nodes.
+    if flags.simulation.isDrawn, flags.run.nemesis == nil, plan.options.nodes.count == 1,
+      texts[PlanOption.partitions.name] != nil,
+      target.project != nil || [PlanOption.nodeCount, .nodes].contains(where: { texts[$0.name] != nil })
+    {
+      warnings.append(PlanOption.partitions.warning(because: "requires at least two nodes"))
+    }
     if target.project?.test.composition.templates.isEmpty == true {
       warnings += given.filter(\.shapesLoad).map {
         $0.warning(because: "applies only to test commands, and this test has none")

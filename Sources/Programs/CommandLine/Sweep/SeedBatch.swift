@@ -121,12 +121,9 @@ struct SeedBatch {
       evidence.warnings.removeAll { $0 == gap }
       remarks.append(.note(.seedWithoutFaults, gap.text, about: gap.key.subject.joined(separator: " ")))
     }
-    // Which version ran when, and the fault of a suite, are true of one seed only. A line after which a node is not read has
-    // a warning, and the replay quotes it.
-    let mistakes: [String] = outcome.run.mistakes
+    // Which version ran when, and the fault of a suite, are true of one seed only.
     let shared: [Diagnostic] = test.allNotes(on: outcome).filter {
       $0.key.code != .versions && $0.key.code != .suiteFault
-        && !($0.key.code == .oddLine && mistakes.contains($0.text))
     }
     var faults: [String] = outcome.run.testedFaults.map(\.fault.rawValue)
     if outcome.delays.hasStalled { faults.append(Fault.stall.rawValue) }

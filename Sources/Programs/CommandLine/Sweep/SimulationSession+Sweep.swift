@@ -51,7 +51,7 @@ extension SimulationSession {
     // A suite's replay must find the files that its baseline has found.
     let waitsForReplay: Bool = replayed != nil && flags.project.suite != nil && isStoreMounted
     var written: PageOutcome? = waitsForReplay ? nil : page.write(conclusion.report)
-    showRemarks(of: conclusion, warnings: warningsOnFindings)
+    showRemarks(of: conclusion, warnings: warningsOnFindings, replayed: replayed)
     var shownSeed: UInt64?
     defer {
       // A sweep that ends at its first failure has nothing to add to the page of that run.
@@ -92,8 +92,8 @@ extension SimulationSession {
     isSweep && !logs.verbose && noteOnFailingRun == nil && flags.programs.exec.isEmpty
   }
 
-  private func showRemarks(of conclusion: SweepConclusion, warnings: [Diagnostic]) {
-    for note in conclusion.notes(withRoutine: logs.verbose) { console.print(note) }
+  private func showRemarks(of conclusion: SweepConclusion, warnings: [Diagnostic], replayed: UInt64?) {
+    for note in conclusion.notes(withRoutine: logs.verbose, replayed: replayed) { console.print(note) }
     for warning in conclusion.warnings + warnings.map(\.line) { console.report(warning) }
     if logs.verbose || conclusion.verdict == .unknown {
       for line in conclusion.table.lines(rest: "the sweep report") { console.report(line) }

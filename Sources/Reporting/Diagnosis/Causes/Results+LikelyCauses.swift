@@ -32,7 +32,7 @@ extension Results {
       .compactMap(plain)
     // Raft's one-way messages would look like calls that wait for each other.
     if validity != .valid || isSilent, recording.raft.changes.isEmpty, recording.hasAllMessages,
-      mistakes.isEmpty
+      mistakes.isEmpty, UnreadOutput(recording.history).periods.isEmpty
     {
       let calls = calls()
       // A wait that has ended says less about a wrong answer than the answer's own explanation.

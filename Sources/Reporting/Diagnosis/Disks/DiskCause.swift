@@ -112,11 +112,14 @@ extension Results {
     let values: [LostValue] = anomaly.examples.flatMap { LostValue.all(in: $0, history) }
     let cause: DiskCause = DiskCause(
       disks, of: nodes, isCluster: true, during: .zero...Instant(nanoseconds: .max), values: values)
-    guard let node = cause.culprit?.disk.name else { return nil }
+    guard let culprit = cause.culprit else { return nil }
     // Only reruns can tell which of several files matters.
-    let names: [String] = cause.files.filter { $0.changeWithValue != nil && $0.disk.name == node }
-      .map(\.file.file.asFileName)
-    return "a power loss on \(node) discarded the value from \(names.uniqued().enumerated(limit: 3))"
+    let names: [String] = cause.files.filter {
+      $0.changeWithValue != nil && $0.disk.name == culprit.disk.name && $0.loss.time == culprit.loss.time
+    }
+    .map(\.file.file.asFileName)
+    return
+      "a power loss on \(culprit.disk.name) discarded the value from \(names.uniqued().enumerated(limit: 3))"
   }
 }
 

@@ -107,8 +107,8 @@ struct AnswerCheck {
       .cut(message: loss == .request ? twins.request : twins.reply, by: fault.cut?.whole ?? .reset))
     var twin: AnswerRules.Twin? = control(scene.withoutRecovery)?.test
     // A client may first look whether the call has taken effect, and then retry in only one twin.
-    if twin?.hasRetried == true, let signs = ReactionSigns(of: fault, in: pass, baseline),
-      !signs.mayBeRepeated || !signs.canBeRetry(control)
+    if let other = twin, other.hasRetried, let signs = ReactionSigns(of: fault, in: pass, baseline),
+      !signs.hasRetry(of: other) || !signs.canBeRetry(control)
     {
       twin?.hasRetried = false
     }
@@ -166,7 +166,7 @@ extension AnswerRules.Doubt {
     switch self {
     case .lateError: "the suite got an error after the fault, but none if the other half of the call was lost"
     case .testClient: "only a lost reply fails the suite, but the unsafe retry may be that of a test client"
-    case .noRetry: "only a lost reply fails the suite, although its client does not retry"
+    case .noRetry: "only a lost reply fails the suite, although its client did not repeat the call"
     case .repeatedWrite: "the suite failed after a write was repeated that had already succeeded"
     case .newWrite:
       "the code carried on after a reset, and a test failed after a write that it does not make otherwise"

@@ -10,6 +10,7 @@ struct AnswerRules {
     let hasErrors: Bool
     /// Whether the suite itself has made the call again.
     var hasRetried: Bool = false
+    var callsBeforeRetry: Int?
     var answer: Answer?
   }
 

@@ -61,13 +61,21 @@ struct ReactionSigns {
         && row(in: pass.calls, where: likenesses[0]) > row(in: baseline.calls, where: likenesses[0])
   }
 
-  /// Whether the call may have been sent again. A failure can end a test early, so the counts of ``isRepeated`` miss some retries.
-  var mayBeRepeated: Bool {
-    let call: SuiteCall = baseline.calls[hit]
-    let later: [SuiteCall] = pass.calls.dropFirst(hit + 1).filter {
-      $0.effect != .setup && $0.callee == call.callee
-    }
-    return isRepeated || later.first?.kind == call.kind || later.contains { $0.request == call.request }
+  /// The later calls to the same service.
+  private var later: [SuiteCall] {
+    let callee: String = baseline.calls[hit].callee
+    return pass.calls.dropFirst(hit + 1).filter { $0.effect != .setup && $0.callee == callee }
+  }
+
+  /// How many calls come between the one that was reset and its retry, if it has one.
+  var callsBeforeRetry: Int? {
+    let (call, later): (SuiteCall, [SuiteCall]) = (baseline.calls[hit], later)
+    return later.firstIndex { $0.request == call.request } ?? later.firstIndex { $0.kind == call.kind }
+  }
+
+  /// Whether this pass has the retry of its twin. A failure can end a test early, so ``isRepeated`` misses some.
+  func hasRetry(of twin: AnswerRules.Twin) -> Bool {
+    isRepeated || later.dropFirst(twin.callsBeforeRetry ?? 0).first?.kind == baseline.calls[hit].kind
   }
 
   /// Whether the failure of a test names the broken connection.

@@ -37,7 +37,10 @@ extension SuiteControl {
     guard let pass = run.tests.first, pass.command.ending != .killed else { return }
     test = AnswerRules.Twin(
       hasPassed: pass.hasPassed, hasErrors: baseline.hasNewErrors(pass), answer: pass.answer(for: fault))
-    test?.hasRetried = ReactionSigns(of: fault, in: pass, baseline, scene: scene)?.isRepeated == true
+    if let signs = ReactionSigns(of: fault, in: pass, baseline, scene: scene), signs.isRepeated {
+      test?.hasRetried = true
+      test?.callsBeforeRetry = signs.callsBeforeRetry
+    }
     isOverdue = pass.command.ending == .overdue
     guard scene.holdTime == LongHold.time, pass.isComplete else { return }
     var seen: Set<String> = []
