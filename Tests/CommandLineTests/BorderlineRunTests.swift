@@ -63,7 +63,7 @@ import Testing
     let swarm = "simulate -w echo --node-count 1 --operations 5 --swarm --verbose --seed "
     let texts = try (1...8).map { try run(swarm + "\($0)").text }
     for text in texts { expectNil(text.firstMatch(of: /--nemesis [a-z,-]*partition/), "\(text)") }
-    expectTrue(texts.contains { $0.contains("--nemesis ") })
+    expectContains(texts.joined(), "--nemesis ")
     let asked = "simulate -w echo --node-count 1 --operations 20 --swarm --partitions one-way --seeds 1..12"
     try expectContains(run(asked).text, "--partitions has no effect: it requires at least two nodes")
   }
