@@ -26,10 +26,12 @@ cp README.md CHANGELOG.md "$documents"
 # Slim container images do not unpack share/doc, so the manual and its examples are in share/eddy.
 manual="$root/usr/share/eddy"
 mkdir -p "$manual"
-git ls-files -z README.md CHANGELOG.md CONTRIBUTING.md LICENSE docs Examples Benchmarks/README.md Benchmarks/Results |
+git ls-files -z README.md CHANGELOG.md CONTRIBUTING.md LICENSE Package.swift docs Examples Benchmarks \
+  Tests/ParityTests/README.md Tests/WorkloadsTests/Transcripts |
   xargs -0 cp --no-dereference --parents -t "$manual"
 ln -s ../eddy-swift/Sources "$manual/Sources"
 chmod -R u=rwX,go=rX "$manual"
+for linked in Benchmarks CONTRIBUTING.md Examples LICENSE Sources docs; do ln -s "../../eddy/$linked" "$documents"; done
 # Scripts that were written for 0.5.0 and earlier look for the examples here.
 cp -a "$manual/Examples" "$documents/examples"
 
@@ -39,7 +41,7 @@ Version: $version
 Architecture: $architecture
 Maintainer: the authors of Eddy <eddy@localhost>
 Depends: libc6 (>= $glibc)
-Recommends: python3, python3-pip
+Recommends: patch, python3, python3-pip
 Section: devel
 Priority: optional
 Installed-Size: $(du -sk "$root/usr" | cut -f1)
