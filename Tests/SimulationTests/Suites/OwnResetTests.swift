@@ -36,7 +36,7 @@ import Testing
     expectContains(verdicts[0].text, "its client did not repeat the call")
   }
 
-  @Test(arguments: [[], ["SET b 5", "INCR b"], ["SET a 5", "INCR a"]]) func aRetryOnlyInTheTwinIsNotBlamed(
+  @Test(arguments: [[], ["INCR b"], ["SET a 5", "INCR a"]]) func aRetryOnlyInTheTwinIsNotBlamed(
     later: [String]
   ) throws {
     func play(_ replies: [String?], code: Int = 0, retry: String? = nil) -> Traffic {

@@ -10,8 +10,15 @@ struct AnswerRules {
     let hasErrors: Bool
     /// Whether the suite itself has made the call again.
     var hasRetried: Bool = false
-    var callsBeforeRetry: Int?
+    var retry: Retry?
     var answer: Answer?
+  }
+
+  struct Retry: Codable, Equatable, Sendable {
+    /// The number of calls to the same service since the reset.
+    let position: Int
+    /// False if it is only of the same kind as the first attempt, as with a new ID.
+    let isEqual: Bool
   }
 
   /// What the suite got for the call that has led to the fault.

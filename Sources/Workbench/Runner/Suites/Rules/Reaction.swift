@@ -67,15 +67,20 @@ struct ReactionSigns {
     return pass.calls.dropFirst(hit + 1).filter { $0.effect != .setup && $0.callee == callee }
   }
 
-  /// How many calls come between the one that was reset and its retry, if it has one.
-  var callsBeforeRetry: Int? {
+  /// The later call that is most like the one that was reset.
+  var retry: AnswerRules.Retry? {
     let (call, later): (SuiteCall, [SuiteCall]) = (baseline.calls[hit], later)
-    return later.firstIndex { $0.request == call.request } ?? later.firstIndex { $0.kind == call.kind }
+    let equal: Int? = later.firstIndex { $0.request == call.request }
+    guard let position = equal ?? later.firstIndex(where: { $0.kind == call.kind }) else { return nil }
+    return AnswerRules.Retry(position: position, isEqual: equal != nil)
   }
 
   /// Whether this pass has the retry of its twin. A failure can end a test early, so ``isRepeated`` misses some.
   func hasRetry(of twin: AnswerRules.Twin) -> Bool {
-    isRepeated || later.dropFirst(twin.callsBeforeRetry ?? 0).first?.kind == baseline.calls[hit].kind
+    if isRepeated { return true }
+    guard let retry = twin.retry, let other = later.dropFirst(retry.position).first else { return false }
+    let call: SuiteCall = baseline.calls[hit]
+    return retry.isEqual ? other.request == call.request : other.kind == call.kind
   }
 
   /// Whether the failure of a test names the broken connection.

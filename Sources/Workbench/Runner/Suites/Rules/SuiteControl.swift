@@ -39,7 +39,7 @@ extension SuiteControl {
       hasPassed: pass.hasPassed, hasErrors: baseline.hasNewErrors(pass), answer: pass.answer(for: fault))
     if let signs = ReactionSigns(of: fault, in: pass, baseline, scene: scene), signs.isRepeated {
       test?.hasRetried = true
-      test?.callsBeforeRetry = signs.callsBeforeRetry
+      test?.retry = signs.retry
     }
     isOverdue = pass.command.ending == .overdue
     guard scene.holdTime == LongHold.time, pass.isComplete else { return }
