@@ -1,5 +1,6 @@
 import Expectations
 import Foundation
+import Skipping
 import TestPaths
 import TestThreads
 import Testing
@@ -145,13 +146,23 @@ import Testing
     let file = "\(directory)/findings.jsonl"
     let echo: [String] = ["simulate", "-w", "echo", "--time-limit", "1", "--store", directory]
     let sweep: [String] = echo + ["--seeds", "100", "--findings", file]
-    let cut = try eddy(sweep + ["--budget", "1ms", "-j1", "--verbose"])
+    // No seed can start in that time, however fast the machine is.
+    let cut = try eddy(sweep + ["--budget", "1ns", "-j1", "--verbose"])
     expectEqual(cut.code, 2, "\(cut.text)")
     expectContains(cut.text, "Unknown: no seed finished within --budget.")
     let rest = try eddy(sweep + ["--budget=10m", "-j", "2"])
     expectEqual(rest.code, 0, "\(rest.text)")
     expectContains(rest.text, "use --seeds 1..100.")
     try expectEqual(eddy(echo + ["--budget", "10m"]).code, 254)
+  }
+
+  @Test(.needsPtrace) func theBudgetStopsASeedThatNeverEnds() throws {
+    let (code, text) = try eddy([
+      "simulate", "--run", "while sleep 0.01; do :; done", "--time-limit", "1000000",
+      "--seeds", "1..2", "--budget", "200ms", "--store", directory,
+    ])
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "Unknown: no seed finished within --budget.")
   }
 
   @Test func anUnknownSweepHasOneVerdict() throws {

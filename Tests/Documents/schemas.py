@@ -68,7 +68,8 @@ TESTS = [
     (".", "eddy simulate -w broadcast --time-limit 3 --fault 'kill n1 1..' --no-heal --liveness 1"),
     (".", "eddy simulate -w broadcast --time-limit 3 --fault 'kill n1 8..9' --seeds 1..1"),
     (".", "eddy simulate -w echo --time-limit 1 --node-count 1 --nemesis loss --seeds 1..1"),
-    (".", "eddy simulate -w echo --seeds 1..100000 --budget 0.001"),
+    # The budget ends before a seed can start, however fast the machine is.
+    (".", "eddy simulate -w echo --seeds 1..2 --budget 1ns"),
     (".", "eddy simulate -w echo --bin ./stale.py --node-count 1"),
     (".", "eddy simulate -w echo --bin ./tired.py --node-count 1 --time-limit 30 --seeds 1..1"),
     (".", "eddy simulate -w echo --bin ./tired.py --node-count 1 --fault 'pause n0 0..0.1' --env CRASH=1"),
