@@ -33,6 +33,16 @@ extension LastingFaultTests {
       try expectEqual(scene.lacking(side), [])
     }
 
+    /// The manual promises this for up to 64 nodes.
+    @Test(arguments: workloads, [[62, 63], [3, 63], [31, 50, 63], Array(1..<64)])
+    func anUpdateReachesItsSideOfTheLargestStarInTime(workload: String, side: [Int]) throws {
+      let scene = try GossipScene(workload, nodes: 64)
+      scene.cluster.partition([side])
+      try scene.update(on: 63)
+      scene.wait()
+      try expectEqual(scene.lacking(side), [])
+    }
+
     @Test(arguments: [25], [0, 3]) func messagesToADeadNodeBecomeRareAndSmall(
       nodes: Int, victim: Int
     ) throws {
