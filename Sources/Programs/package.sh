@@ -32,6 +32,10 @@ git ls-files -z README.md CHANGELOG.md CONTRIBUTING.md LICENSE Package.swift doc
 ln -s ../eddy-swift/Sources "$manual/Sources"
 chmod -R u=rwX,go=rX "$manual"
 for linked in Benchmarks CONTRIBUTING.md Examples LICENSE Sources docs; do ln -s "../../eddy/$linked" "$documents"; done
+# The pages that come with the Swift libraries link to the rest of the manual.
+for part in guides reference; do
+  sed -i -E "s,\]\(([^#:)][^:)]*)\),](../../../eddy/docs/$part/\1),g" "$root/usr/share/eddy-swift/docs/$part"/*.md
+done
 # Scripts that were written for 0.5.0 and earlier look for the examples here.
 cp -a "$manual/Examples" "$documents/examples"
 
