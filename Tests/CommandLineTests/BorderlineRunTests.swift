@@ -114,6 +114,16 @@ import Testing
     for part in ["Python has already shut down", "line 2, in divide", "ZeroDivisionError"] {
       expectContains(text, part)
     }
+    expectLacks(text, "eddy-ctl")
+  }
+
+  @Test(.needsPtrace) func aCoreFileIsOfTheCommandAndNotOfEddysIdleProcess() throws {
+    _ = try output(
+      of: Files.executable("eddy"), ["simulate", "--run", "sleep 5; false", "--no-reruns"], in: directory)
+    let (code, text) = try run("debug --at 1 --core sleep.core")
+    expectEqual(code, 0, "\(text)")
+    expectContains(text, ": sleep 5\n")
+    expectLacks(text, "eddy-ctl")
   }
 
   @Test(.needsPtrace, arguments: runs.prefix(4)) func aRunOfOneNodeEndsSo(

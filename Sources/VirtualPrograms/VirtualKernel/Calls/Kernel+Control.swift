@@ -9,6 +9,13 @@ struct PendingControl {
   var exitCode: UInt8?
   var output: ArraySlice<UInt8> = []
   var errors: ArraySlice<UInt8> = []
+  /// The main program of a suite's service never gets a reply.
+  var isIdle: Bool = false
+}
+
+extension VirtualProcess {
+  /// Whether it is Eddy's own process, which only keeps a service running for its commands.
+  package var isIdle: Bool { control?.isIdle == true }
 }
 
 /// What the program does next.
@@ -49,9 +56,8 @@ extension Kernel {
     let words: [ArraySlice<UInt8>] = bytes.split(separator: 0, omittingEmptySubsequences: false)
     let texts: [String] = words.dropFirst().dropLast().map { String(decoding: $0, as: UTF8.self) }
     controlCount += 1
-    process.control = PendingControl(id: controlCount)
-    // The main program of a suite's service never gets a reply.
-    if texts != ["--idle"] { didRequestControl?(controlCount, texts) }
+    process.control = PendingControl(id: controlCount, isIdle: texts == ["--idle"])
+    if !process.isIdle { didRequestControl?(controlCount, texts) }
     return ControlStep.wait.decision(0)
   }
 

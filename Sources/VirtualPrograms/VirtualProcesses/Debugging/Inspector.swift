@@ -44,7 +44,7 @@ struct Inspector {
 
   /// The processes that `--process` selects, or else all. The process that has hit the breakpoint comes first.
   func selectedProcesses() throws(Problem) -> [VirtualProcess] {
-    let running = node.table.processes.filter { !$0.threads.isEmpty }
+    let running = node.table.processes.filter { !$0.threads.isEmpty && !$0.isIdle }
     guard !running.isEmpty else {
       throw Problem("\(node.name) is not running at that time. A shell still shows its files")
     }
