@@ -165,6 +165,29 @@ import Testing
     expectContains(text, "Unknown: no seed finished within --budget.")
   }
 
+  @Test func anUnknownSweepNamesEachUnclearResult() throws {
+    let unclear: [String] = ["LREM", "EVAL", "LREM", "EVAL", "SADD"].enumerated().map { (index, call) in
+      """
+      {"seed":\(index + 1),"kind":"undecided","text":"<\(call)> vanished.","command":"eddy --seed \(index + 1)",\
+      "suspicion":"unclear-answer a>b \(call)"}
+      """
+    }
+    let title = #"{"sweep":"eddy simulate","version":"0.6.0","seeds":[1,20],"part":[1,20]}"#
+    let (file, page) = ("\(directory)/findings.jsonl", "\(directory)/page.html")
+    try ([title] + unclear.reversed() + [#"{"done":[1,20]}"#]).joined(separator: "\n")
+      .write(toFile: file, atomically: true, encoding: .utf8)
+    let (code, text) = try eddy(["summary", file, "--html", page])
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "Unknown: in seed 1, <LREM> vanished.")
+    expectLacks(text, "a>b LREM")
+    expectContains(text, "2 seeds: unclear-answer a>b EVAL\nreplay: eddy --seed 2\n")
+    expectContains(text, "1 seed: unclear-answer a>b SADD\nreplay: eddy --seed 5\n")
+    let html = try String(contentsOfFile: page, encoding: .utf8)
+    for part in ["unclear-answer a&gt;b EVAL", "&lt;EVAL&gt; vanished.", "Unknown in 2 seeds: 2 and 4"] {
+      expectContains(html, part)
+    }
+  }
+
   @Test func anUnknownSweepHasOneVerdict() throws {
     let text: String = try eddy([
       "simulate", "-w", "lin-kv", "--time-limit", "0.1", "--seeds", "1..2", "--store", directory,

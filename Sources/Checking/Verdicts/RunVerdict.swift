@@ -41,6 +41,8 @@ package struct RunVerdict {
     /// What sets a checker's reason apart from others.
     package let cause: String?
     package let weight: Weight
+    /// The name of the unclear result of `--suite` that the text describes; nil for other gaps.
+    package var suspicion: String?
   }
 
   package let newFailures: [FailureSignature]
@@ -83,6 +85,7 @@ package struct RunVerdict {
     rest.evidence.items += hiddenChecks.filter { $0.need == .everyRun }
     if let reason = rest.reason {
       gap = Gap(text: reason, cause: rest.causeOfReason, weight: rest.isIncomplete ? .incomplete : .undecided)
+      gap?.suspicion = results?.assertions?.suspicions.first { reason.hasPrefix($0.reason) }?.signature.name
     } else if let reason = self.hiddenChecks.first(where: \.leavesRunUnknown)?.gap {
       gap = Gap(text: reason, cause: nil, weight: .excusable)
     }

@@ -53,7 +53,7 @@ package struct SeedReport {
     guard let gap = verdict.gap, gap.weight != .excusable else { return nil }
     let kind: SweepFinding.Kind = gap.weight == .incomplete || isStarvedRaftRun ? .incomplete : .undecided
     var finding = SweepFinding(seed: seed, kind: kind, text: gap.text, command: outcome.command)
-    finding.cause = gap.cause
+    (finding.cause, finding.suspicion) = (gap.cause, gap.suspicion)
     return finding
   }
 

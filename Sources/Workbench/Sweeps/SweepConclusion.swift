@@ -158,6 +158,11 @@ package struct SweepConclusion {
     if verdict == .unknown, tally.budgetGap == nil, let first = tally.firstFinding, !first.command.isEmpty {
       report.unknown = (first.seed, first.shortCommand ?? first.command)
     }
+    if verdict == .unknown {
+      // Unless there are gaps, the verdict quotes the first finding.
+      let quoted: UInt64? = gaps == nil ? tally.firstFinding?.seed : nil
+      report.otherSuspicions = tally.suspicions.filter { $0.seeds[0] != quoted }
+    }
     return report
   }
 

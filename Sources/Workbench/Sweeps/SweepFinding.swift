@@ -31,6 +31,8 @@ package struct SweepFinding: Hashable, Sendable {
   var symptom: Symptom?
   /// What sets a checker's reason for an unknown verdict apart from others. Nil for other findings, and in old files.
   package var cause: String?
+  /// The name of an unclear result of `--suite`. Nil for other findings, and in files of earlier versions.
+  var suspicion: String?
   /// The known failures that the run has.
   package var known: [String] = []
   /// The failures that are neither known nor part of the symptom, such as an assertion that failed before a crash.

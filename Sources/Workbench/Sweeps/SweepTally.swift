@@ -65,6 +65,19 @@ struct SweepTally {
     return groups
   }
 
+  /// The unclear results of `--suite`, by name.
+  var suspicions: [FailureGroup] {
+    FailureGroup.merging(
+      findings.compactMap { (finding: SweepFinding) -> FailureGroup? in
+        guard let name = finding.suspicion else { return nil }
+        let command: String = finding.shortCommand ?? finding.command
+        var group = FailureGroup(
+          FailureSignature(name: name), isKnown: false, seed: finding.seed, command: command)
+        group.evidence = finding.text
+        return group
+      })
+  }
+
   func outcome(of seed: UInt64) -> SiteTable.Outcome {
     let kinds: [SweepFinding.Kind] = findings.filter { $0.seed == seed }.map(\.kind)
     if kinds.contains(.failing) || kinds.contains(.ended) { return .failed }

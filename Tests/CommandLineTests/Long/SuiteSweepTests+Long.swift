@@ -181,6 +181,7 @@ extension SuiteSweepTests {
         expectEqual(code, 2, "\(text)")
         for words in ["PUT /note got HTTP 202 instead of HTTP 201", known] { expectContains(text, words) }
       }
+      expectContains(try project.text(of: "f.jsonl"), #""suspicion":"unclear-answer api>db PUT /note""#)
       for flags in ["--seeds 2 \(known)", "--seed 2 \(known.replacing("unclear", with: "wrong"))"] {
         let (code, text) = try project.eddy("\(suite.simulate) \(flags) --junit out.xml")
         expectEqual(code, 0, "\(text)")

@@ -12,6 +12,7 @@ extension SweepReport {
         page.element("h2", text: "First seed with an Unknown verdict")
         writeReplay(unknown.command, of: unknown.seed, &page)
       }
+      for group in otherSuspicions { writeSuspicion(group, &page) }
       for group in table.failures { writeFailure(group, &page) }
       page.element("h2", text: "What was tested")
       if verdict == .invalid { writeScope(&page) }
@@ -60,6 +61,14 @@ extension SweepReport {
       "Failed in \(group.frequency(among: table.failures)): \(numbers.enumerated(limit: 50))",
       ["class": "note"])
     writeReplay(group.command, of: seeds[0], &page)
+  }
+
+  private func writeSuspicion(_ group: FailureGroup, _ page: inout Markup) {
+    page.element("h2", text: group.signature.title)
+    if let evidence = group.evidence { page.finding(evidence) }
+    let numbers: String = group.seeds.map { "\($0)" }.enumerated(limit: 50)
+    page.paragraphs("Unknown in \(group.seeds.count.counted("seed")): \(numbers)", ["class": "note"])
+    writeReplay(group.command, of: group.seeds[0], &page)
   }
 
   private func writeReplay(_ command: String, of seed: UInt64, _ page: inout Markup) {

@@ -13,6 +13,8 @@ package struct SweepReport {
   package var summary = ""
   /// The first seed whose verdict is unknown, if that of the sweep is too.
   package var unknown: (seed: UInt64, command: String)?
+  /// The unclear results of `--suite` that an unknown verdict does not quote.
+  package var otherSuspicions: [FailureGroup] = []
   package var neverVaried: [String] = []
   package var suite: SuiteTable = SuiteTable()
   package var sites: SiteTable = SiteTable()
@@ -93,8 +95,17 @@ package struct SweepReport {
     lines += groups.filter(\.isKnown).map { "\($0.line(among: table.failures)): \($0.command)" }
     let hidden: Int = table.failures.count - Self.limits.failures
     if hidden > 0 { lines.append("… and \(hidden.counted("more failure")). See \(rest).") }
+    lines += suspicionLines(rest: rest)
     if let unknown, unknown.seed != replayed { lines.append("replay: \(unknown.command)") }
     return lines
+  }
+
+  private func suspicionLines(rest: String) -> [String] {
+    let lines: [String] = otherSuspicions.prefix(Self.limits.failures).flatMap {
+      [$0.line(among: otherSuspicions), "replay: \($0.command)", ""]
+    }
+    let hidden: Int = otherSuspicions.count - Self.limits.failures
+    return lines + (hidden > 0 ? ["… and \(hidden.counted("more unclear result")). See \(rest)."] : [])
   }
 
   /// The names take turns, so that the many failures of one test command do not crowd out another name.

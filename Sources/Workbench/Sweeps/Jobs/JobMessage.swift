@@ -48,6 +48,7 @@ package enum JobMessage {
       if case .anomalies(let names)? = finding.symptom { writer.field("anomalies", names.sorted()) }
       if case .failure(let kind)? = finding.symptom { writer.field("failure", kind) }
       if let cause = finding.cause { writer.field("cause", cause) }
+      if let suspicion = finding.suspicion { writer.field("suspicion", suspicion) }
       if !finding.known.isEmpty { writer.field("known", finding.known) }
       if !finding.further.isEmpty { writer.field("further", finding.further) }
       writer.signatures("signatures", finding.signatures)
@@ -133,6 +134,7 @@ package enum JobMessage {
       if let names = fields.value("anomalies")?.strings { finding.symptom = .anomalies(Set(names)) }
       if let failure = fields.text("failure") { finding.symptom = .failure(kind: failure) }
       finding.cause = fields.text("cause")
+      finding.suspicion = fields.text("suspicion")
       finding.known = fields.value("known")?.strings ?? []
       finding.further = fields.value("further")?.strings ?? []
       finding.signatures = fields.signatures("signatures")
