@@ -25,6 +25,7 @@ PHASE = r"starting the nodes|setting up|running|waiting for [\w ]+|recovering|fi
 # Lines that no comparison sees. Whether Eddy prints most of them, and how often, depends on the speed of the machine.
 PROGRESS = re.compile(
     r"^(?:(?:shrinking: |sweeping: |explaining: |Rerunning |data: |[\d.,]+ \w+ of virtual time after ).*"
+    r"|\w+ seed \d+ for the sweep report\."
     rf"|(?:{PHASE})(?:, \d+ s left)?(?: · .*)?)\n",
     re.MULTILINE,
 )

@@ -109,7 +109,8 @@ extension SuiteSweepTests {
       try project.write("p/app.py", SuiteSweepTests.program.replacing("assert ", with: honest))
       let (code, text) = try project.eddy("\(suite.simulate) --until-failure --jobs 2 --findings f.jsonl")
       expectEqual(code, 1, "\(text)")
-      expectContains(text, "stopped at")
+      // The other job may find a second failure meanwhile.
+      expectContains(text, text.contains(", 1 failing") ? "stopped at the first" : "stopped after a failure")
       _ = try project.eddy("summary f.jsonl --html new/out.html")
       let page = try project.text(of: "new/out.html")
       for words in ["db DEL /note for DEL /note", "failed: ", "not tried: "] { expectContains(page, words) }
