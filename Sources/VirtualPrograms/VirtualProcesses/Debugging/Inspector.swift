@@ -44,9 +44,12 @@ struct Inspector {
 
   /// The processes that `--process` selects, or else all. The process that has hit the breakpoint comes first.
   func selectedProcesses() throws(Problem) -> [VirtualProcess] {
-    let running = node.table.processes.filter { !$0.threads.isEmpty && !$0.isIdle }
+    let alive = node.table.processes.filter { !$0.threads.isEmpty }
+    let running = alive.filter { !$0.isIdle }
     guard !running.isEmpty else {
-      throw Problem("\(node.name) is not running at that time. A shell still shows its files")
+      let state: String =
+        alive.isEmpty ? "\(node.name) is not running" : "no command is running in \(node.name)"
+      throw Problem("\(state) at that time. A shell still shows its files")
     }
     let all =
       running.filter { $0 === cause?.thread.process } + running.filter { $0 !== cause?.thread.process }
