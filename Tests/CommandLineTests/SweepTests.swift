@@ -165,27 +165,36 @@ import Testing
     expectContains(text, "Unknown: no seed finished within --budget.")
   }
 
-  @Test func anUnknownSweepNamesEachUnclearResult() throws {
+  @Test(arguments: [false, true]) func aSweepNamesEachUnclearResult(isInvalid: Bool) throws {
     let unclear: [String] = ["LREM", "EVAL", "LREM", "EVAL", "SADD"].enumerated().map { (index, call) in
       """
       {"seed":\(index + 1),"kind":"undecided","text":"<\(call)> vanished.","command":"eddy --seed \(index + 1)",\
       "suspicion":"unclear-answer a>b \(call)"}
       """
     }
+    let failing = isInvalid ? [#"{"seed":6,"kind":"failing","text":"lost","command":"eddy --seed 6"}"#] : []
     let title = #"{"sweep":"eddy simulate","version":"0.6.0","seeds":[1,20],"part":[1,20]}"#
-    let (file, page) = ("\(directory)/findings.jsonl", "\(directory)/page.html")
-    try ([title] + unclear.reversed() + [#"{"done":[1,20]}"#]).joined(separator: "\n")
+    let (file, page, junit) = ("\(directory)/f.jsonl", "\(directory)/page.html", "\(directory)/junit.xml")
+    try ([title] + unclear.reversed() + failing + [#"{"done":[1,20]}"#]).joined(separator: "\n")
       .write(toFile: file, atomically: true, encoding: .utf8)
-    let (code, text) = try eddy(["summary", file, "--html", page])
-    expectEqual(code, 2, "\(text)")
-    expectContains(text, "Unknown: in seed 1, <LREM> vanished.")
-    expectLacks(text, "a>b LREM")
-    expectContains(text, "2 seeds: unclear-answer a>b EVAL\nreplay: eddy --seed 2\n")
-    expectContains(text, "1 seed: unclear-answer a>b SADD\nreplay: eddy --seed 5\n")
+    let (code, text) = try eddy(["summary", file, "--html", page, "--junit", junit])
+    expectEqual(code, isInvalid ? 1 : 2, "\(text)")
+    expectContains(
+      text,
+      """
+      2 seeds (unknown): unclear-answer a>b EVAL: eddy --seed 2
+      2 seeds (unknown): unclear-answer a>b LREM: eddy --seed 1
+      1 seed (unknown): unclear-answer a>b SADD: eddy --seed 5
+      """)
+    expectLacks(text, "5 × ")
+    let replays = text.split(separator: "\n").filter { $0.hasPrefix("replay: ") }
+    expectEqual(replays, ["replay: eddy --seed \(isInvalid ? 6 : 1)"])
     let html = try String(contentsOfFile: page, encoding: .utf8)
-    for part in ["unclear-answer a&gt;b EVAL", "&lt;EVAL&gt; vanished.", "Unknown in 2 seeds: 2 and 4"] {
-      expectContains(html, part)
+    for call in ["LREM", "EVAL", "SADD"] {
+      expectEqual(html.ranges(of: "&lt;\(call)&gt; vanished.").count, 1)
     }
+    expectContains(html, "Unknown in 2 seeds: 2 and 4")
+    try expectContains(String(contentsOfFile: junit, encoding: .utf8), "b SADD: eddy --seed 5")
   }
 
   @Test func anUnknownSweepHasOneVerdict() throws {

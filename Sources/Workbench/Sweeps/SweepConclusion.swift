@@ -69,6 +69,7 @@ package struct SweepConclusion {
     table.requiresSeen = scope.requiresSeen && scope.isComplete
     self.verdict = table.missesRequired ? .invalid : verdict
     table.warnings = lines.map(text)
+    table.warnings += tally.suspicions.map { Diagnostic.note(.remark, $0.lineOfSuspicion).line }
     if tally.isOutOfTime {
       let text: String = "--budget ended the sweep after \(scope.seedCount.counted("seed"))."
       table.warnings.append(Diagnostic.note(.remark, text).line)
@@ -158,11 +159,7 @@ package struct SweepConclusion {
     if verdict == .unknown, tally.budgetGap == nil, let first = tally.firstFinding, !first.command.isEmpty {
       report.unknown = (first.seed, first.shortCommand ?? first.command)
     }
-    if verdict == .unknown {
-      // Unless there are gaps, the verdict quotes the first finding.
-      let quoted: UInt64? = gaps == nil ? tally.firstFinding?.seed : nil
-      report.otherSuspicions = tally.suspicions.filter { $0.seeds[0] != quoted }
-    }
+    report.suspicions = tally.suspicions
     return report
   }
 

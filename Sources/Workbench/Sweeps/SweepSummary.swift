@@ -106,7 +106,7 @@ package struct SweepSummary {
       lines.append("not run: \(named)\(missing.count > 8 ? ", …" : "")")
     }
     for kind in [SweepFinding.Kind.ended, .undecided, .doubtful] {
-      let found: [SweepFinding] = tally.findings.filter { $0.kind == kind }
+      let found: [SweepFinding] = tally.findings.filter { $0.kind == kind && $0.suspicion == nil }
       if let example = found.first { lines.append("\(found.count.grouped) × \(example.line)") }
     }
     return digests.isEmpty ? lines : lines + ["digests: \(digests.joined(separator: ", "))"]

@@ -166,6 +166,13 @@ extension SuiteSweepTests {
       expectContains(text, "hides its exit code")
     }
 
+    @Test(.needsNamespaces) func debugSaysThatNoCommandRunsAfterTheSuite() throws {
+      let project = try ProjectFolder(services: "db: {command: sleep 999}")
+      _ = try project.eddy("simulate --suite true --seed 0")
+      try expectContains(
+        project.eddy("debug --at 1 --node host --stacks").text, "no command is running in host")
+    }
+
     @Test(.needsNamespaces, .needs("python3")) func anUnclearFailureHasANameInEveryMode() throws {
       let project = try suite.makeProject()
       // The fixture ignores the answer, so only the lost request fails the suite.
@@ -181,6 +188,7 @@ extension SuiteSweepTests {
         let (code, text) = try project.eddy(command)
         expectEqual(code, 2, "\(text)")
         for words in ["PUT /note got HTTP 202 instead of HTTP 201", known] { expectContains(text, words) }
+        expectLacks(text, "(unknown): ")
       }
       expectContains(try project.text(of: "f.jsonl"), #""suspicion":"unclear-answer api>db PUT /note""#)
       for flags in ["--seeds 2 \(known)", "--seed 2 \(known.replacing("unclear", with: "wrong"))"] {

@@ -70,6 +70,11 @@ package struct FailureGroup {
     return Int(status) == nil ? "\(count) (\(status.onOneLine))" : "\(count) (exit code \(status))"
   }
 
+  /// The count, the name and the command of an unclear result of `--suite`.
+  package var lineOfSuspicion: String {
+    "\(seeds.count.counted("seed")) (unknown): \(signature.name.onOneLine.shortened(to: 200)): \(command)"
+  }
+
   /// The count and the failure, for the console.
   func line(among all: [FailureGroup]) -> String {
     let count: String = frequency(among: all) + (isKnown ? " (known failure)" : "")

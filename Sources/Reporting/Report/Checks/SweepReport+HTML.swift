@@ -12,8 +12,8 @@ extension SweepReport {
         page.element("h2", text: "First seed with an Unknown verdict")
         writeReplay(unknown.command, of: unknown.seed, &page)
       }
-      for group in otherSuspicions { writeSuspicion(group, &page) }
       for group in table.failures { writeFailure(group, &page) }
+      for group in listedSuspicions { writeSuspicion(group, &page) }
       page.element("h2", text: "What was tested")
       if verdict == .invalid { writeScope(&page) }
       if suite.names.isEmpty { writeFaults(&page) }
@@ -65,7 +65,7 @@ extension SweepReport {
 
   private func writeSuspicion(_ group: FailureGroup, _ page: inout Markup) {
     page.element("h2", text: group.signature.title)
-    if let evidence = group.evidence { page.finding(evidence) }
+    if let evidence = group.evidence, !isQuoted(group) { page.finding(evidence) }
     let numbers: String = group.seeds.map { "\($0)" }.enumerated(limit: 50)
     page.paragraphs("Unknown in \(group.seeds.count.counted("seed")): \(numbers)", ["class": "note"])
     writeReplay(group.command, of: group.seeds[0], &page)

@@ -13,8 +13,8 @@ package struct SweepReport {
   package var summary = ""
   /// The first seed whose verdict is unknown, if that of the sweep is too.
   package var unknown: (seed: UInt64, command: String)?
-  /// The unclear results of `--suite` that an unknown verdict does not quote.
-  package var otherSuspicions: [FailureGroup] = []
+  /// The unclear results of `--suite`.
+  package var suspicions: [FailureGroup] = []
   package var neverVaried: [String] = []
   package var suite: SuiteTable = SuiteTable()
   package var sites: SiteTable = SiteTable()
@@ -95,16 +95,18 @@ package struct SweepReport {
     lines += groups.filter(\.isKnown).map { "\($0.line(among: table.failures)): \($0.command)" }
     let hidden: Int = table.failures.count - Self.limits.failures
     if hidden > 0 { lines.append("… and \(hidden.counted("more failure")). See \(rest).") }
-    lines += suspicionLines(rest: rest)
     if let unknown, unknown.seed != replayed { lines.append("replay: \(unknown.command)") }
-    return lines
+    return lines + suspicionLines(rest: rest)
   }
 
+  /// Empty if the verdict describes the only one.
+  var listedSuspicions: [FailureGroup] { suspicions.count == 1 && isQuoted(suspicions[0]) ? [] : suspicions }
+
+  func isQuoted(_ suspicion: FailureGroup) -> Bool { suspicion.evidence.map(reason.contains) ?? false }
+
   private func suspicionLines(rest: String) -> [String] {
-    let lines: [String] = otherSuspicions.prefix(Self.limits.failures).flatMap {
-      [$0.line(among: otherSuspicions), "replay: \($0.command)", ""]
-    }
-    let hidden: Int = otherSuspicions.count - Self.limits.failures
+    let lines: [String] = listedSuspicions.prefix(Self.limits.failures).map(\.lineOfSuspicion)
+    let hidden: Int = suspicions.count - Self.limits.failures
     return lines + (hidden > 0 ? ["… and \(hidden.counted("more unclear result")). See \(rest)."] : [])
   }
 
