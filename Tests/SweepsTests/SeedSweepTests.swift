@@ -71,11 +71,39 @@ import Testing
       play(jobs[index], failing: [2, 7, 12], text: text)
       shown += takeSeeds(from: sweep)
     }
-    expectEqual(shown, order.compactMap { [2, nil, 7, 12][$0] })
+    expectEqual(shown, [2, 7, 12])
     expectEqual(sweep.first, 2)
     expectEqual(sweep.summary, "12 seeds, 3 failing")
     expectEqual(verdict(of: sweep), .invalid)
     try expectEqual(summary().lines.first, "12 seeds, 3 failing")
+  }
+
+  @Test func aFindingWaitsOnlyForEarlierSeeds() throws {
+    let sweep = try makeSweep()
+    let jobs = startJobs(of: sweep)
+    play(jobs[1], failing: [4])
+    jobs[0].reported(.finding(SweepFinding(seed: 1, kind: .failing, text: "lost")))
+    jobs[0].reported(.ran(1))
+    expectEqual(takeSeeds(from: sweep), [1])
+    // Seed 3 gets another process.
+    jobs[0].ended(Job.End(exit: .code(9)))
+    expectEqual(takeSeeds(from: sweep), [2])
+    for job in startJobs(of: sweep) { play(job, failing: [3]) }
+    expectEqual(takeSeeds(from: sweep), [3, 4])
+  }
+
+  @Test func aHangingSeedHoldsBackAFindingForTenSeconds() throws {
+    let sweep = try makeSweep()
+    let jobs = startJobs(of: sweep)
+    play(jobs[2], failing: [7])
+    seconds = 9
+    play(jobs[1], failing: [4])
+    play(jobs[3], failing: [10])
+    expectEqual(takeSeeds(from: sweep), [])
+    seconds = 10
+    expectEqual(takeSeeds(from: sweep), [4, 7])
+    jobs[0].ended(Job.End(wasStopped: true))
+    expectEqual(takeSeeds(from: sweep), [10])
   }
 
   @Test func aCrashedBatchFailsOneSeedAndIsRetriedOnResuming() throws {

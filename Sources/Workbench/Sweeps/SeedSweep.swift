@@ -55,7 +55,7 @@ package final class SeedSweep {
   /// With ``endsAtFailure``, the failing seed at which each batch stops.
   private var firstFailure: [ClosedRange<UInt64>: UInt64] = [:]
   /// The findings that were not taken yet.
-  private var findings: [SweepFinding] = []
+  private var findings: FindingQueue = FindingQueue()
   private var tally = SweepTally()
   /// Nil unless the guidance of programs chooses plans.
   private var guide: SweepGuide?
@@ -110,10 +110,11 @@ package final class SeedSweep {
     let done = recorder?.earlier?.done ?? SeedRanges()
     waiting = done.missing(from: seeds)
     finished = done.count
-    findings = (recorder?.earlier?.findings ?? []).filter { done.contains($0.seed) }.sorted {
-      $0.seed < $1.seed
+    let earlier: [SweepFinding] = (recorder?.earlier?.findings ?? []).filter { done.contains($0.seed) }
+    for finding in earlier.sorted(by: { $0.seed < $1.seed }) {
+      findings.add(finding, of: nil, at: pace.now())
+      tally.add(.finding(finding))
     }
-    for finding in findings { tally.add(.finding(finding)) }
     for run in recorder?.earlier?.runs ?? [] where done.contains(run.seed) {
       tally.add(.checks(run))
       guide?.add(run)
@@ -177,14 +178,18 @@ package final class SeedSweep {
     return parts.compactMap(\.self).joined(separator: "; ")
   }
 
-  /// Takes the findings that have arrived since the last call. An incomplete run gets no line of its own.
+  /// Takes the findings that are ready to be shown; see ``FindingQueue``. An incomplete run gets no line of its own.
   package func takeFindings() -> [SweepFinding] {
-    exchange(&findings, with: []).filter { $0.kind != .incomplete }
+    findings.take(at: pace.now()).filter { $0.kind != .incomplete }
   }
 
   /// Runs all batches, or until a signal or the budget ends them. No process is left.
   package func run() throws {
     changed(self)
+    defer {
+      findings.endAllBatches()
+      changed(self)
+    }
     if runsFirstAlone {
       var first: Job? = nextBatch(of: (seeds.bounds, []), in: 0)
       interruption = try JobQueue(atOnce: 1) { _ in first.take() }.run(until: pace.deadline)
@@ -210,7 +215,10 @@ package final class SeedSweep {
   }
 
   private func run(_ round: SweepGuide.Round) throws {
-    interruption = try JobQueue(atOnce: jobs) { self.nextBatch(of: round, in: $0) }.run(until: pace.deadline)
+    let queue = try JobQueue(atOnce: jobs) { self.nextBatch(of: round, in: $0) }
+    // A finding can become overdue while no batch reports anything.
+    queue.everySecond { if !self.findings.isEmpty { self.changed(self) } }
+    interruption = try queue.run(until: pace.deadline)
   }
 
   /// Removes and returns the seeds of a round for the next process; nil if none is left.
@@ -233,6 +241,7 @@ package final class SeedSweep {
   func nextBatch(of round: SweepGuide.Round, in slot: Int) -> Job? {
     guard !pace.isOutOfTime, let rest = takeSeeds(of: round.seeds) else { return nil }
     let processor: Int32? = processors.isEmpty ? nil : processors[slot % processors.count]
+    findings.begin(rest.batch)
     var last: UInt64?
     var start: Instant = pace.now()
     return Job(
@@ -254,7 +263,7 @@ package final class SeedSweep {
     tally.add(message)
     switch message {
     case .finding(let finding):
-      findings.append(finding)
+      findings.add(finding, of: batch, at: pace.now())
       if endsAtFailure, finding.kind == .failing { firstFailure[batch] = finding.seed }
       if endsAtFailure, finding.kind == .failing || finding.kind == .ended {
         (waiting, isEnding) = (SeedRanges(), true)
@@ -307,5 +316,6 @@ package final class SeedSweep {
         return rests.append((rest.batch, (seed + 1)...rest.seeds.upperBound))
       }
     }
+    findings.end(rest.batch)
   }
 }

@@ -148,7 +148,7 @@ extension SimulationSession {
     }
   }
 
-  /// Runs the seeds in forks, and prints the findings as they come.
+  /// Runs the seeds in forks, and prints their findings meanwhile.
   private func runBatches(
     of seeds: SeedRanges, among whole: SeedRanges, first: [UInt64], _ recorder: SweepRecorder?,
     _ printer: FindingPrinter

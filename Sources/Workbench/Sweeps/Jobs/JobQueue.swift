@@ -25,6 +25,9 @@ package final class JobQueue {
     self.next = next
   }
 
+  /// Repeats an action while the jobs run.
+  func everySecond(_ action: @escaping () -> Void) { loop.schedule(every: .seconds(1), action) }
+
   /// Runs all jobs. Returns the signal that interrupted them; nil if none did. No process is left.
   ///
   /// - Parameter deadline: When to stop the jobs that are running.
