@@ -194,6 +194,7 @@ import Testing
       expectEqual(html.ranges(of: "&lt;\(call)&gt; vanished.").count, 1)
     }
     expectContains(html, "Unknown in 2 seeds: 2 and 4")
+    expectEqual(html.ranges(of: "described at the top of this page").count, isInvalid ? 0 : 1)
     try expectContains(String(contentsOfFile: junit, encoding: .utf8), "b SADD: eddy --seed 5")
   }
 

@@ -92,18 +92,28 @@ import Testing
     expectEqual(takeSeeds(from: sweep), [3, 4])
   }
 
-  @Test func aHangingSeedHoldsBackAFindingForTenSeconds() throws {
+  @Test func aSeedHoldsBackLaterFindingsForTenSeconds() throws {
     let sweep = try makeSweep()
     let jobs = startJobs(of: sweep)
     play(jobs[2], failing: [7])
-    seconds = 9
     play(jobs[1], failing: [4])
-    play(jobs[3], failing: [10])
+    seconds = 9
+    // Seed 2 never ends.
+    jobs[0].reported(.ran(1))
+    jobs[3].reported(.ran(10))
+    seconds = 18
     expectEqual(takeSeeds(from: sweep), [])
-    seconds = 10
+    seconds = 19
     expectEqual(takeSeeds(from: sweep), [4, 7])
+  }
+
+  @Test func aStoppedBatchHoldsBackNothing() throws {
+    let sweep = try makeSweep()
+    let jobs = startJobs(of: sweep)
+    play(jobs[1], failing: [4])
+    expectEqual(takeSeeds(from: sweep), [])
     jobs[0].ended(Job.End(wasStopped: true))
-    expectEqual(takeSeeds(from: sweep), [10])
+    expectEqual(takeSeeds(from: sweep), [4])
   }
 
   @Test func aCrashedBatchFailsOneSeedAndIsRetriedOnResuming() throws {

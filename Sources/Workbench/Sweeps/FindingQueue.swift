@@ -5,37 +5,36 @@ import EddyTiming
 /// A sweep shows the evidence of a failure once, and then explains its first seed. Without this order, the evidence could
 /// be that of another seed.
 struct FindingQueue {
-  /// How long a finding waits for earlier batches, one of which may never end.
+  /// How long one seed can hold back the findings of later batches. It may never end.
   private static let longestWait: Duration = .seconds(10)
 
   private var batchCount: Int = 0
-  /// The number of each batch that has not ended, in the order in which they began.
-  private var numbers: [ClosedRange<UInt64>: Int] = [:]
-  private var entries: [(finding: SweepFinding, batch: Int, due: Instant)] = []
+  /// The batches that have not ended. They are numbered in the order in which they began.
+  private var batches: [ClosedRange<UInt64>: (number: Int, seedStart: Instant)] = [:]
+  private var entries: [(finding: SweepFinding, batch: Int)] = []
 
   var isEmpty: Bool { entries.isEmpty }
 
-  /// A batch that goes on in another process keeps its place.
-  mutating func begin(_ batch: ClosedRange<UInt64>) {
-    guard numbers[batch] == nil else { return }
-    batchCount += 1
-    numbers[batch] = batchCount
+  /// Records that a batch starts its first seed, or goes on to the next.
+  mutating func startSeed(of batch: ClosedRange<UInt64>, at time: Instant) {
+    if batches[batch] == nil { batchCount += 1 }
+    batches[batch, default: (batchCount, time)].seedStart = time
   }
 
-  mutating func end(_ batch: ClosedRange<UInt64>) { numbers[batch] = nil }
+  mutating func end(_ batch: ClosedRange<UInt64>) { batches[batch] = nil }
 
-  mutating func endAllBatches() { numbers = [:] }
+  mutating func endAllBatches() { batches = [:] }
 
   /// - Parameter batch: Nil for a finding of an earlier sweep, which does not wait.
-  mutating func add(_ finding: SweepFinding, of batch: ClosedRange<UInt64>?, at time: Instant) {
-    entries.append((finding, batch.flatMap { numbers[$0] } ?? 0, time + Self.longestWait))
+  mutating func add(_ finding: SweepFinding, of batch: ClosedRange<UInt64>?) {
+    entries.append((finding, batch.flatMap { batches[$0]?.number } ?? 0))
   }
 
-  /// Removes and returns the findings that no earlier batch can precede, or that have waited long enough.
+  /// Removes and returns the findings that no earlier batch holds back.
   mutating func take(at time: Instant) -> [SweepFinding] {
     guard !isEmpty else { return [] }
-    let overdue: Int? = entries.lazy.filter { $0.due <= time }.map(\.batch).max()
-    let last: Int = max(numbers.values.min() ?? batchCount, overdue ?? 0)
+    let awaited: [Int] = batches.values.filter { time < $0.seedStart + Self.longestWait }.map(\.number)
+    let last: Int = awaited.min() ?? batchCount
     let ready = entries.filter { $0.batch <= last }.sorted { $0.batch < $1.batch }
     entries.removeAll { $0.batch <= last }
     return ready.map(\.finding)

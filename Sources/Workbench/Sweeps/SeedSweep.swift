@@ -112,7 +112,7 @@ package final class SeedSweep {
     finished = done.count
     let earlier: [SweepFinding] = (recorder?.earlier?.findings ?? []).filter { done.contains($0.seed) }
     for finding in earlier.sorted(by: { $0.seed < $1.seed }) {
-      findings.add(finding, of: nil, at: pace.now())
+      findings.add(finding, of: nil)
       tally.add(.finding(finding))
     }
     for run in recorder?.earlier?.runs ?? [] where done.contains(run.seed) {
@@ -216,7 +216,7 @@ package final class SeedSweep {
 
   private func run(_ round: SweepGuide.Round) throws {
     let queue = try JobQueue(atOnce: jobs) { self.nextBatch(of: round, in: $0) }
-    // A finding can become overdue while no batch reports anything.
+    // The wait for a seed can run out while no batch reports anything.
     queue.everySecond { if !self.findings.isEmpty { self.changed(self) } }
     interruption = try queue.run(until: pace.deadline)
   }
@@ -241,9 +241,9 @@ package final class SeedSweep {
   func nextBatch(of round: SweepGuide.Round, in slot: Int) -> Job? {
     guard !pace.isOutOfTime, let rest = takeSeeds(of: round.seeds) else { return nil }
     let processor: Int32? = processors.isEmpty ? nil : processors[slot % processors.count]
-    findings.begin(rest.batch)
     var last: UInt64?
     var start: Instant = pace.now()
+    findings.startSeed(of: rest.batch, at: start)
     return Job(
       .batch(
         Batch(seeds: rest.seeds, plans: round.plans, processor: processor, keptRuns: Array(keptRuns.values)),
@@ -253,6 +253,7 @@ package final class SeedSweep {
           self.finishedInBatches += 1
           self.pace.finishSeed(startedAt: start)
           (last, start) = (seed, self.pace.now())
+          self.findings.startSeed(of: rest.batch, at: start)
         }
         self.take(message, of: rest.batch)
       },
@@ -263,7 +264,7 @@ package final class SeedSweep {
     tally.add(message)
     switch message {
     case .finding(let finding):
-      findings.add(finding, of: batch, at: pace.now())
+      findings.add(finding, of: batch)
       if endsAtFailure, finding.kind == .failing { firstFailure[batch] = finding.seed }
       if endsAtFailure, finding.kind == .failing || finding.kind == .ended {
         (waiting, isEnding) = (SeedRanges(), true)

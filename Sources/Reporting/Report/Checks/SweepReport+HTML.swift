@@ -65,7 +65,11 @@ extension SweepReport {
 
   private func writeSuspicion(_ group: FailureGroup, _ page: inout Markup) {
     page.element("h2", text: group.signature.title)
-    if let evidence = group.evidence, !isQuoted(group) { page.finding(evidence) }
+    if isQuoted(group) {
+      page.paragraphs("This result is described at the top of this page.")
+    } else if let evidence = group.evidence {
+      page.finding(evidence)
+    }
     let numbers: String = group.seeds.map { "\($0)" }.enumerated(limit: 50)
     page.paragraphs("Unknown in \(group.seeds.count.counted("seed")): \(numbers)", ["class": "note"])
     writeReplay(group.command, of: group.seeds[0], &page)

@@ -99,7 +99,7 @@ package struct SweepReport {
     return lines + suspicionLines(rest: rest)
   }
 
-  /// Empty if the verdict describes the only one.
+  /// The unclear results of `--suite` to list. A single one is left out if the verdict already describes it.
   var listedSuspicions: [FailureGroup] { suspicions.count == 1 && isQuoted(suspicions[0]) ? [] : suspicions }
 
   func isQuoted(_ suspicion: FailureGroup) -> Bool { suspicion.evidence.map(reason.contains) ?? false }
