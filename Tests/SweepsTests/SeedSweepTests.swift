@@ -107,6 +107,17 @@ import Testing
     expectEqual(takeSeeds(from: sweep), [4, 7])
   }
 
+  @Test(arguments: [false, true]) func aFindingAlsoWaitsForASeedThatBeganLongAgo(ends: Bool) throws {
+    let sweep = try makeSweep()
+    let jobs = startJobs(of: sweep)
+    seconds = 60
+    play(jobs[1], failing: [4])
+    seconds = 69
+    expectEqual(takeSeeds(from: sweep), [])
+    if ends { play(jobs[0], failing: [1]) } else { seconds = 70 }
+    expectEqual(takeSeeds(from: sweep), ends ? [1, 4] : [4])
+  }
+
   @Test func aStoppedBatchHoldsBackNothing() throws {
     let sweep = try makeSweep()
     let jobs = startJobs(of: sweep)

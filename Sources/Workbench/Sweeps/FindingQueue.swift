@@ -11,7 +11,7 @@ struct FindingQueue {
   private var batchCount: Int = 0
   /// The batches that have not ended. They are numbered in the order in which they began.
   private var batches: [ClosedRange<UInt64>: (number: Int, seedStart: Instant)] = [:]
-  private var entries: [(finding: SweepFinding, batch: Int)] = []
+  private var entries: [(finding: SweepFinding, batch: Int, arrival: Instant)] = []
 
   var isEmpty: Bool { entries.isEmpty }
 
@@ -26,15 +26,15 @@ struct FindingQueue {
   mutating func endAllBatches() { batches = [:] }
 
   /// - Parameter batch: Nil for a finding of an earlier sweep, which does not wait.
-  mutating func add(_ finding: SweepFinding, of batch: ClosedRange<UInt64>?) {
-    entries.append((finding, batch.flatMap { batches[$0]?.number } ?? 0))
+  mutating func add(_ finding: SweepFinding, of batch: ClosedRange<UInt64>?, at time: Instant) {
+    entries.append((finding, batch.flatMap { batches[$0]?.number } ?? 0, time))
   }
 
   /// Removes and returns the findings that no earlier batch holds back.
   mutating func take(at time: Instant) -> [SweepFinding] {
-    guard !isEmpty else { return [] }
-    let awaited: [Int] = batches.values.filter { time < $0.seedStart + Self.longestWait }.map(\.number)
-    let last: Int = awaited.min() ?? batchCount
+    guard let oldest: Instant = entries.first?.arrival else { return [] }
+    let awaited = batches.values.filter { time < max($0.seedStart, oldest) + Self.longestWait }
+    let last: Int = awaited.map(\.number).min() ?? batchCount
     let ready = entries.filter { $0.batch <= last }.sorted { $0.batch < $1.batch }
     entries.removeAll { $0.batch <= last }
     return ready.map(\.finding)

@@ -112,7 +112,7 @@ package final class SeedSweep {
     finished = done.count
     let earlier: [SweepFinding] = (recorder?.earlier?.findings ?? []).filter { done.contains($0.seed) }
     for finding in earlier.sorted(by: { $0.seed < $1.seed }) {
-      findings.add(finding, of: nil)
+      findings.add(finding, of: nil, at: pace.now())
       tally.add(.finding(finding))
     }
     for run in recorder?.earlier?.runs ?? [] where done.contains(run.seed) {
@@ -264,7 +264,7 @@ package final class SeedSweep {
     tally.add(message)
     switch message {
     case .finding(let finding):
-      findings.add(finding, of: batch)
+      findings.add(finding, of: batch, at: pace.now())
       if endsAtFailure, finding.kind == .failing { firstFailure[batch] = finding.seed }
       if endsAtFailure, finding.kind == .failing || finding.kind == .ended {
         (waiting, isEnding) = (SeedRanges(), true)
