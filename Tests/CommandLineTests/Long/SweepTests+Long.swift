@@ -48,7 +48,7 @@ extension SweepTests {
   @Suite(.long) struct Long {
     private let suite = SweepTests()
 
-    /// Both seeds fail. A stopped process reports nothing, so without the timer only the budget would end the wait.
+    /// Both seeds fail. A stopped batch reports nothing, so without the timer only the budget would end the wait.
     @Test func aFindingIsPrintedWhileAnEarlierSeedHangs() throws {
       let store = TestPath.temporary()
       defer { try? FileManager.default.removeItem(at: store) }
@@ -57,21 +57,21 @@ extension SweepTests {
       sweep.arguments = [
         "simulate", "-w", "txn-rw-register", "--consistency-models", "strict-serializable",
         "--node-count", "5", "--rate", "200", "--latency", "100", "--seeds", "1..2", "--jobs", "2",
-        "--no-reruns", "--budget", "120s", "--store", store.path,
+        "--no-reruns", "--budget", "120s", "--step-timeout", "120", "--store", store.path,
       ]
       (sweep.standardOutput, sweep.standardError) = (pipe, FileHandle.nullDevice)
       try sweep.run()
       var first: Int32?
       while first == nil, sweep.isRunning { first = batches(of: sweep.processIdentifier).first }
       let stopped = try require(first)
-      kill(stopped, SIGSTOP)
+      kill(-stopped, SIGSTOP)
       var text = ""
       while !text.contains(#/seed \d: /#), case let more = pipe.fileHandleForReading.availableData,
         !more.isEmpty
       {
         text += String(decoding: more, as: UTF8.self)
       }
-      kill(stopped, SIGCONT)
+      kill(-stopped, SIGCONT)
       text += String(decoding: pipe.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
       sweep.waitUntilExit()
       expectContains(text, "\n2 seeds, 2 failing")
