@@ -4,6 +4,8 @@ from celery import Celery
 
 app = Celery("tasks", broker="redis://redis")
 app.conf.update(task_acks_late=True, broker_connection_retry_on_startup=True)
+# Without a timeout, a worker of either version can wait forever for a Redis that has lost power.
+app.conf.broker_transport_options = {"socket_timeout": 5}
 store = redis.Redis("redis", socket_timeout=5)
 
 
