@@ -83,7 +83,7 @@ def measure_others(results):
         ("g-counter, `--flush 500`", "g-counter", 0.25, {**counter, "node_flags": ["--flush", 500]}),
         ("pn-counter, `--flush 500`", "pn-counter", 0.25, {**counter, "node_flags": ["--flush", 500]}),
         ("g-set, `--window 400`", "g-set", 0.25, {**counter, "node_flags": ["--window", 400]}),
-        ("kafka 5c", "kafka", 0.5, {**pair, "rate": 1000}),
+        ("kafka 5c", "kafka", 0.6, {**pair, "rate": 1000}),
         ("txn 6c, rate 100", "txn-rw-register", 0.2, {**transactions, "rate": 100}),
         ("txn 6c, rate 1,000", "txn-rw-register", 0.2, {**transactions, "rate": 1000}),
     ]:

@@ -17,11 +17,6 @@ final class ScriptedNode {
     let cluster = (0..<count).map { JSONValue.string("n\($0)") }
     receive("init", ["node_id": .string(name), "node_ids": .array(cluster)], from: "c0")
     _ = take("init_ok")
-    // No kafka node has stopped before.
-    while let index = sent.firstIndex(where: { (try? $0.string("key"))?.hasPrefix("kafka/offsets/") == true })
-    {
-      answer(sent.remove(at: index), error: 20)
-    }
   }
 
   /// Hands it a message that is no reply. Returns its `msg_id`.

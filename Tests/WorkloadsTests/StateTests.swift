@@ -63,6 +63,8 @@ import Testing
       node.advance(by: .milliseconds(200))
     }
     node.receive("commit_offsets", ["offsets": ["10": 1, "9": 0]])
+    node.advance(by: .milliseconds(200))
+    node.answer(try require(node.take("cas")), "cas_ok")
     let logs = #""logs":{"9":[[0,8]],"10":[[0,7],[1,9]]},"committed":{"9":0,"10":1}"#
     expectEqual(node.state, "{\(logs),\"pending\":[],\"owner\":\"n0\"}")
   }

@@ -3,16 +3,13 @@ import EddyTiming
 
 /// Timing of the writes and `append` messages for waiting records and offsets.
 extension Kafka {
-  /// The maximum time that committed offsets wait for a segment to carry them.
-  static let commitDelay = Duration.seconds(1)
-
   func isOwner(_ node: Node) -> Bool { owner.index == node.index }
 
   /// Writes or forwards what waits if it is due. Otherwise sets a timer.
   func flushIfDue(on node: Node) {
     if let timer = flushTimer.take() { node.cancel(timer) }
     guard isReady, !(isOwner(node) && isBusy), let deadline = flushDeadline(on: node) else { return }
-    if deadline <= node.now || (isIdle(node) && hasUnsentRecords(node) && isBatchComplete(on: node)) {
+    if deadline <= node.now || (isIdle(node) && isBatchComplete(on: node)) {
       lastFlush = node.now
       if isOwner(node) { write(on: node) } else { forward(on: node) }
     } else {
@@ -27,13 +24,11 @@ extension Kafka {
   private func flushDeadline(on node: Node) -> Instant? {
     if owner.appended?.isFull == true, !isOwner(node) { return nil }
     let window = node.isStopping ? .zero : options.window
-    let records = unsentArrival(node).map { arrival in
+    // While the owner is asked to write, offsets that came later wait for its answer.
+    let arrivals: [Instant?] = [unsentArrival(node), owner.appended == nil ? backlog.oldestCommit : nil]
+    return arrivals.compactMap(\.self).min().map { arrival in
       options.countsFromLastBatch ? lastFlush.map { min($0, arrival) + window } ?? arrival : arrival + window
     }
-    // While the owner is asked to write, offsets that came later can wait.
-    let delay = node.isStopping ? .zero : Self.commitDelay
-    let commits = owner.appended == nil ? backlog.oldestCommit.map { $0 + delay } : nil
-    return [records, commits].compactMap(\.self).min()
   }
 
   /// The arrival time of the first record that was neither written nor forwarded.
@@ -42,8 +37,6 @@ extension Kafka {
     let first = backlog.sends.dropFirst(sent).first?.arrival
     return isOwner(node) ? ([first] + backlog.forwarded.map(\.arrival)).compactMap(\.self).min() : first
   }
-
-  private func hasUnsentRecords(_ node: Node) -> Bool { unsentArrival(node) != nil }
 
   /// Whether no write and no append is pending. Otherwise waiting costs nothing, because an answer is due
   /// anyway.

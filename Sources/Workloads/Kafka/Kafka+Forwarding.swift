@@ -9,7 +9,10 @@ extension Kafka {
   /// Asks the owner to write the waiting records, as many as a segment holds.
   func forward(on node: Node) {
     let portion = backlog.takePortion(of: segmentRoom, origin: localOrigin, withForwarded: false, logs: logs)
-    sendAppend(portion.own, portion.commits, to: owner.index, on: node)
+    node.send(to: node.cluster[owner.index], type: "append") {
+      $0.field("batch", portion.own)
+      if !portion.commits.isEmpty { $0.field("commits") { portion.commits.write(to: &$0) } }
+    }
     if owner.appended == nil {
       owner.appended = .init(end: portion.own.end, since: node.now, timer: awaitOwner(on: node))
     } else {
@@ -17,13 +20,6 @@ extension Kafka {
       owner.appended?.isMeasured = false
     }
     owner.appended?.isFull = portion.isCut || portion.length >= Self.longAppend
-  }
-
-  func sendAppend(_ batch: KafkaBatch, _ commits: [ByteString: Int], to peer: Int, on node: Node) {
-    node.send(to: node.cluster[peer], type: "append") {
-      $0.field("batch", batch)
-      if !commits.isEmpty { $0.field("commits") { commits.write(to: &$0) } }
-    }
   }
 
   /// Takes records that another node forwards, and writes them, whether or not this node is the owner: the
@@ -47,13 +43,11 @@ extension Kafka {
   /// Adds another node's records and offsets to the backlog. Returns whether any is not stored yet.
   func adopt(_ batches: [KafkaBatch], _ commits: [ByteString: Int], on node: Node) -> Bool {
     let newBatches = batches.filter { $0.end > logs.count(from: $0.origin) }
-    let newCommits = commits.filter { key, offset in offset > logs.committedOffset(of: key.string) ?? -1 }
+    let newCommits = logs.uncommitted(of: commits)
     // Offsets without records have already waited long enough at the sender.
-    let since = batches.allSatisfy(\.records.isEmpty) ? node.now - Self.commitDelay : node.now
+    let since = batches.allSatisfy(\.records.isEmpty) ? node.now - options.window : node.now
     for batch in newBatches { backlog.addForwarded(batch, at: node.now) }
-    for (key, offset) in newCommits.sorted(by: { $0.key < $1.key }) {
-      backlog.commit(offset, of: key, since: since)
-    }
+    backlog.commit(newCommits, since: since)
     return !newBatches.isEmpty || !newCommits.isEmpty
   }
 }

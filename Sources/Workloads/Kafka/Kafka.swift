@@ -37,8 +37,7 @@ import EddyTiming
 /// **Lines.** An append and a segment hold a part of the longest line, or one record; what is left waits for the next. A
 /// record that would not fit alone is refused. A poll returns what fits into a line.
 ///
-/// Committed offsets never fall. They are acknowledged at once, and stored with the next segment, after a second at
-/// the latest, or when the node stops. If it is killed before, clients read some records again.
+/// **Committed offsets** never fall. They travel in the same batches as records, and are acknowledged when a segment has them.
 ///
 /// The log of write-once slots is from CORFU (Balakrishnan et al., "CORFU: A Shared Log Design for Flash Clusters",
 /// 2012), the numbers of records from Kafka's idempotent producers.
@@ -67,8 +66,8 @@ public final class Kafka: Handler {
   var flushTimer: TimerID?
   var lastFlush: Instant?
   var contention = SlotContention()
-  /// The number of writes of offsets that a stop has begun and lin-kv has not confirmed.
-  var unconfirmedOffsetWrites = 0
+  /// The requests `commit_offsets` whose offsets are not all stored.
+  private var waitingCommits: [(request: Message, offsets: [ByteString: Int])] = []
 
   /// Requests that wait for the node to catch up after its start; nil from then on.
   private var earlyRequests: [Message]? = []
@@ -95,13 +94,18 @@ public final class Kafka: Handler {
     budget = LineBudget(node)
     audience = SegmentAudience(nodes: node.cluster.count)
     store.chunkRoom = segmentRoom
-    recover(on: node) { [unowned self] node in
+    store.catchUp(on: node) { [unowned self] node in
       for request in earlyRequests.take() ?? [] {
         admission.remove(request)
         do throws(RPCError) { try receive(request, on: node) } catch { node.reply(to: request, error: error) }
       }
     }
   }
+
+  /// All that is acknowledged is in lin-kv. The node stays only to answer the requests that it has accepted.
+  public func stop(on node: Node) { flushIfDue(on: node) }
+
+  public func isReadyToExit(on node: Node) -> Bool { backlog.isEmpty }
 
   public func receive(_ message: Message, on node: Node) throws(RPCError) {
     switch message.type {
@@ -144,6 +148,7 @@ extension Kafka {
     let stored = logs.count(from: localOrigin) - known
     for send in backlog.sends.prefix(stored) { admission.remove(send.request) }
     backlog.removeStored(segment, own: stored, logs: logs)
+    if !segment.commits.isEmpty { acknowledgeCommits(on: node) }
     noteAnswer(stored: stored, on: node)
     // After its start a node asks the last writer, until a node sends a segment.
     if !isReady, owner.slot < 0, node.cluster.indices.contains(segment.writer) {
@@ -218,21 +223,32 @@ extension Kafka {
     if node.now - store.lastUpToDate > Self.staleAfter { store.catchUp(on: node) }
   }
 
-  /// Acknowledged at once, and stored with the next segment.
+  /// Acknowledged when the offsets are stored.
   private func commitOffsets(_ request: Message, on node: Node) throws(RPCError) {
     let offsets = try checkedOffsets(request)
     for (key, offset) in offsets where offset >= logs.end(of: key) {
       throw .preconditionFailed("the key \"\(key)\" has no record at offset \(offset)")
     }
-    for (key, offset) in offsets { commit(offset, of: key, on: node) }
-    node.reply(to: request, type: "commit_offsets_ok")
+    let all = [ByteString: Int](offsets.map { (ByteString($0.key), $0.value) }, uniquingKeysWith: max)
+    let new: [ByteString: Int] = logs.uncommitted(of: all)
+    guard !new.isEmpty else { return node.reply(to: request, type: "commit_offsets_ok") }
+    try admission.checkRoom()
+    admission.add(request)
+    groupCommit.hear(request.source, at: node.now)
+    waitingCommits.append((request, new))
+    backlog.commit(new, since: node.now)
     flushIfDue(on: node)
   }
 
-  func commit(_ offset: Int, of key: String, on node: Node) {
-    guard offset > logs.committedOffset(of: key) ?? -1 else { return }
-    logs.commit(offset, of: key)
-    backlog.commit(offset, of: ByteString(key), since: node.now)
+  private func acknowledgeCommits(on node: Node) {
+    for (request, offsets) in exchange(&waitingCommits, with: []) {
+      if logs.uncommitted(of: offsets).isEmpty {
+        admission.remove(request)
+        node.reply(to: request, type: "commit_offsets_ok")
+      } else {
+        waitingCommits.append((request, offsets))
+      }
+    }
   }
 
   private func listCommittedOffsets(_ request: Message, on node: Node) throws(RPCError) {

@@ -37,11 +37,13 @@ struct KafkaBacklog {
     }
   }
 
-  mutating func commit(_ offset: Int, of key: ByteString, since arrival: Instant) {
-    let known = commits[key]
-    if known == nil { commitQueue.append(key) }
-    commits[key] = max(offset, known ?? offset)
-    oldestCommit = min(oldestCommit ?? arrival, arrival)
+  mutating func commit(_ offsets: [ByteString: Int], since arrival: Instant) {
+    for (key, offset) in offsets.sorted(by: { $0.key < $1.key }) {
+      let known = commits[key]
+      if known == nil { commitQueue.append(key) }
+      commits[key] = max(offset, known ?? offset)
+      oldestCommit = min(oldestCommit ?? arrival, arrival)
+    }
   }
 
   /// Removes what a segment has stored: the first `count` of this node's own records, and the forwarded
@@ -119,19 +121,6 @@ extension KafkaBacklog {
     (portion.length, portion.isCut) = (bytes - room.left, room.hasRefused)
     turn = portion.isCut ? turn + 1 : 0
     return portion
-  }
-
-  /// All offsets, in portions of at most `bytes`.
-  func commitPortions(of bytes: Int) -> [[ByteString: Int]] {
-    var rest = self
-    var portions: [[ByteString: Int]] = []
-    while !rest.commits.isEmpty {
-      var room = Room(bytes)
-      let portion = rest.takeCommits(&room)
-      rest.removeStored(portion)
-      portions.append(portion)
-    }
-    return portions
   }
 
   private static func take(_ records: some Sequence<KafkaBatch.Record>, _ room: inout Room) -> [KafkaBatch

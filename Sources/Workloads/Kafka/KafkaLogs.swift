@@ -1,7 +1,7 @@
 import EddyNode
 
 /// All logs, as the segments up to some slot define them. They are the same on every node that has applied
-/// the same segments. Only committed offsets may be ahead of what is stored.
+/// the same segments.
 struct KafkaLogs {
   /// The records of one key, encoded as polls return them, so that a poll is one copy.
   private struct Log {
@@ -55,6 +55,11 @@ struct KafkaLogs {
 
   /// The highest offset committed; nil if there is none.
   func committedOffset(of key: String) -> Int? { places[ByteString(key)].flatMap { logs[$0].committed } }
+
+  /// The offsets that are higher than the committed ones.
+  func uncommitted(of offsets: [ByteString: Int]) -> [ByteString: Int] {
+    offsets.filter { key, offset in offset > committedOffset(of: key.string) ?? -1 }
+  }
 
   /// Raises a key's committed offset; it never falls.
   mutating func commit(_ offset: Int, of key: String) {

@@ -29,7 +29,7 @@ extension DefaultsTests {
         ("txn-list-append --window 0", "4n", "100", 10), ("txn-list-append --window 1", "4n", "100", 10),
         ("lin-kv", "4n", "30", 4.35),
         ("pn-counter --flush 500", "10n", "100", 0.25), ("g-set --window 400", "10n", "100", 0.3),
-        ("kafka", "2n", "1000", 0.5),
+        ("kafka", "2n", "1000", 0.6),
       ] as [(String, String, String, Double)])
     func `an operation costs few messages`(subject: String, clients: String, rate: String, limit: Double)
       throws

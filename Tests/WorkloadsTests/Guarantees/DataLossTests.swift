@@ -105,17 +105,4 @@ import Testing
     try subject.add(0, at: 0, cluster)
     expectEqual(losesData(stopping: 0, cluster), !hasDisks)
   }
-
-  @Test func `a kafka offset is at risk until lin-kv confirms it`() throws {
-    let node = ScriptedNode(Kafka(), of: 1)
-    while let read = node.take("read") { node.answer(read, error: 20) }
-    node.receive("send", ["key": "a", "msg": 1])
-    node.advance(by: .milliseconds(100))
-    node.answer(try require(node.take("cas")), "cas_ok")
-    node.receive("commit_offsets", ["offsets": ["a": 0]])
-    node.stop()
-    expectTrue(node.reportDataLoss())
-    node.answer(try require(node.take("write")), "write_ok")
-    expectTrue(!node.reportDataLoss())
-  }
 }

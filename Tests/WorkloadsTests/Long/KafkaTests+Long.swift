@@ -16,8 +16,8 @@ extension KafkaTests {
     private let suite = KafkaTests()
 
     @Test(arguments: [UInt64(2), 3])
-    func challenge5cTakesLessThanHalfAMessageAnOperation(seed: UInt64) throws {
-      try suite.challenge5cTakesLessThanHalfAMessageAnOperation(seed: seed)
+    func challenge5cTakesFewMessages(seed: UInt64) throws {
+      try suite.challenge5cTakesFewMessages(seed: seed)
     }
   }
 }
