@@ -16,7 +16,7 @@ public import EddyNode
 /// signal, it waits for a slow reader of its output as long as that takes. It also exits with 0 when its output has no
 /// reader any more. It logs the reason and exits with 1 when it cannot read its input or write its output.
 ///
-/// **The disk.** With ``Options/dataDirectory`` the node has a disk (`node.storage`). If the disk cannot be
+/// **The disk.** With ``Options/storesData`` or ``Options/dataDirectory`` the node has a disk (`node.storage`). If it cannot be
 /// opened, because another process uses it or its contents are damaged, the node answers `init` with an error
 /// and the daemon exits with 1. It also exits with 1 if a later write or sync fails. If the disk is full,
 /// only the sync fails.
@@ -40,10 +40,15 @@ public enum Daemon {
     /// The number of bytes queued for standard output at which reading pauses.
     public var outputHighWaterMark: Int
 
-    /// The directory of the node's disk (`node.storage`), which no other process may use at the same time; nil for a
-    /// node without one. Created if it does not exist; its parent must. ``nodeWord`` in it is replaced by the node's name,
-    /// for whoever starts all nodes with the same arguments, as Maelstrom does.
+    /// The directory of the node's disk (`node.storage`), which no other process may use at the same time. It is created
+    /// with its parents if it does not exist. ``nodeWord`` in it is replaced by the node's name, for whoever starts all
+    /// nodes with the same arguments, as Maelstrom does.
     public var dataDirectory: String?
+
+    /// Whether a node without a ``dataDirectory`` uses the directory of its run, as `eddy-node` does. Under Maelstrom and
+    /// Eddy, a restart finds the data there, and the next run starts empty. Other runners set `EDDY_DATA_DIR`. Without a
+    /// runner, `node.storage` is nil.
+    public var storesData: Bool
 
     /// `{node}`: stands for the node's name in ``dataDirectory``.
     public static let nodeWord = "{node}"
@@ -58,13 +63,15 @@ public enum Daemon {
     public init(
       seed: UInt64? = nil, logLevel: LogLevel = .info,
       maximumLineLength: Int = Self.defaultMaximumLineLength,
-      outputHighWaterMark: Int = Self.defaultOutputHighWaterMark, dataDirectory: String? = nil
+      outputHighWaterMark: Int = Self.defaultOutputHighWaterMark, dataDirectory: String? = nil,
+      storesData: Bool = false
     ) {
       self.seed = seed
       self.logLevel = logLevel
       self.maximumLineLength = maximumLineLength
       self.outputHighWaterMark = outputHighWaterMark
       self.dataDirectory = dataDirectory
+      self.storesData = storesData
     }
   }
 

@@ -15,6 +15,8 @@ import EddyTiming
 /// **A failed sync** ends the use of the disk. The kernel may go on showing bytes that it could not write, and the next
 /// sync succeeds without them. So a log that does not end with a mark is written anew when it is opened.
 ///
+/// **Without syncs,** the files survive a kill, but not a power loss. Appends then get no marks.
+///
 /// **One process.** The directory is locked while this object lives.
 final class FileStorage {
   /// The reason why the disk cannot be used from now on: a clause in words.
@@ -38,6 +40,7 @@ final class FileStorage {
   let tornBytes: Int
 
   private let path: String
+  private let device: Device
   private let directory: Descriptor
   private var file: Descriptor
   private var log: RecordLog
@@ -47,13 +50,14 @@ final class FileStorage {
   private var isDirty = false
 
   /// Opens the disk in the directory `path`, and reads it. Creates the directory and its missing parents.
-  init(_ path: String) throws(Failure) {
+  init(_ path: String, syncs: Bool = true) throws(Failure) {
     self.path = path
-    directory = try Self.openDirectory(path)
+    device = Device(syncs: syncs)
+    directory = try Self.openDirectory(path, on: device)
     do throws(Errno) {
       // Left behind by an interrupted replacement of the log.
       try Self.remove(Self.newName, in: directory)
-      file = try Self.openOrCreate(in: directory)
+      file = try Self.openOrCreate(in: directory, on: device)
     } catch {
       throw Failure(reason: "cannot open \(path)/\(Self.name): \(error)")
     }
@@ -68,8 +72,8 @@ final class FileStorage {
 
   /// Makes what was read durable: the node is about to rely on it.
   private func makeDurable(isMarked: Bool) throws(Errno) {
-    if isMarked, (try? Errno.check(eddy_storage_sync_data(file.number))) != nil {
-      return try Self.sync(directory: directory)
+    if isMarked, (try? device.sync(file: file)) != nil {
+      return try device.sync(directory: directory)
     }
     do throws(Errno) {
       return try replaceFile(recovered.snapshot, recovered.records)
@@ -79,8 +83,8 @@ final class FileStorage {
     // There is no room for a second file. The same bytes are written in their place.
     try Errno.check(eddy_storage_truncate(file.number, Int64(log.length)))
     try Self.write(try Self.contents(of: file), to: file, at: 0)
-    try Errno.check(eddy_storage_sync_data(file.number))
-    try Self.sync(directory: directory)
+    try device.sync(file: file)
+    try device.sync(directory: directory)
     markSynced()
   }
 
@@ -104,7 +108,7 @@ final class FileStorage {
     }
     guard work.sync != nil, isDirty else { return nil }
     do throws(Errno) {
-      try Errno.check(eddy_storage_sync_data(file.number))
+      try device.sync(file: file)
     } catch {
       throw Failure(reason: "cannot sync \(path)/\(Self.name): \(error)")
     }
@@ -116,7 +120,7 @@ final class FileStorage {
 
   /// Writes behind what is durable that it is. Without the mark a later reader knows less, so a failure does not matter.
   private func markSynced() {
-    guard log.length > RecordLog.headerLength else { return }
+    guard device.syncs, log.length > RecordLog.headerLength else { return }
     var next = log
     var mark: [UInt8] = []
     next.markSynced(in: &mark)
@@ -128,9 +132,9 @@ final class FileStorage {
 // MARK: - Opening
 
 extension FileStorage {
-  private static func openDirectory(_ path: String) throws(Failure) -> Descriptor {
+  private static func openDirectory(_ path: String, on device: Device) throws(Failure) -> Descriptor {
     do throws(Errno) {
-      try makeDirectory(path)
+      try makeDirectory(path, on: device)
       let directory = Descriptor(owning: try Errno.check(eddy_storage_open_directory(path)))
       if try lock(directory) { return directory }
     } catch {
@@ -141,13 +145,13 @@ extension FileStorage {
 
   /// Creates the directory and its parents if they are missing, and makes its entry in its parent durable: whoever created it
   /// may not have.
-  private static func makeDirectory(_ path: String) throws(Errno) {
+  private static func makeDirectory(_ path: String, on device: Device) throws(Errno) {
     var parent = path[...]
     while parent.last == "/" { parent.removeLast() }
     parent = parent.lastIndex(of: "/").map { parent[...$0] } ?? "."
     var result = eddy_storage_make_directory(path)
     if result == -Errno.noSuchFile.code, parent != ".", parent.count < path.count {
-      try makeDirectory(String(parent))
+      try makeDirectory(String(parent), on: device)
       result = eddy_storage_make_directory(path)
     }
     var isNew = true
@@ -156,7 +160,7 @@ extension FileStorage {
     }
     do throws(Errno) {
       let directory = Descriptor(owning: try Errno.check(eddy_storage_open_directory(String(parent))))
-      try sync(directory: directory)
+      try device.sync(directory: directory)
     } catch  where !isNew && error == .permissionDenied {
       // A parent that this process may not read is its owner's to make durable.
     }
@@ -184,13 +188,15 @@ extension FileStorage {
     }
   }
 
-  private static func openOrCreate(in directory: borrowing Descriptor) throws(Errno) -> Descriptor {
+  private static func openOrCreate(in directory: borrowing Descriptor, on device: Device) throws(Errno)
+    -> Descriptor
+  {
     do throws(Errno) {
       return Descriptor(owning: try Errno.check(eddy_storage_open(directory.number, name)))
     } catch .noSuchFile {
       var bytes: [UInt8] = []
       _ = RecordLog(generation: 1, to: &bytes)
-      return try create(bytes, in: directory)
+      return try create(bytes, in: directory, on: device)
     }
   }
 
@@ -249,26 +255,21 @@ extension FileStorage {
   private func replaceFile(_ snapshot: [UInt8]?, _ records: [[UInt8]]) throws(Errno) {
     var bytes: [UInt8] = []
     let next = RecordLog(generation: log.generation + 1, snapshot: snapshot, records: records, to: &bytes)
-    file = try Self.create(bytes, in: directory)
+    file = try Self.create(bytes, in: directory, on: device)
     syncCount += 1
     log = next
     isDirty = false
-    try Self.sync(directory: directory)
-  }
-
-  /// Makes a directory's entries durable. Some file systems have no such call, and answer EINVAL.
-  private static func sync(directory: borrowing Descriptor) throws(Errno) {
-    let result = eddy_storage_sync_directory(directory.number)
-    if result != -EDDY_STORAGE_EINVAL { try Errno.check(result) }
+    try device.sync(directory: directory)
   }
 
   /// Writes a new file, makes it durable, renames it to the log's name, and returns it open. The directory is not synced.
-  private static func create(_ bytes: [UInt8], in directory: borrowing Descriptor) throws(Errno) -> Descriptor
+  private static func create(_ bytes: [UInt8], in directory: borrowing Descriptor, on device: Device)
+    throws(Errno) -> Descriptor
   {
     let file = Descriptor(owning: try Errno.check(eddy_storage_create(directory.number, newName)))
     do throws(Errno) {
       try write(bytes, to: file, at: 0)
-      try Errno.check(eddy_storage_sync_data(file.number))
+      try device.sync(file: file)
       try Errno.check(eddy_storage_rename(directory.number, newName, name))
     } catch {
       try? remove(newName, in: directory)
@@ -295,6 +296,22 @@ extension FileStorage {
     } catch {
       throw Failure(reason: "cannot cut \(path)/\(Self.name): \(error)")
     }
+  }
+}
+
+/// The calls that wait for the device.
+private struct Device {
+  let syncs: Bool
+
+  func sync(file: borrowing Descriptor) throws(Errno) {
+    if syncs { try Errno.check(eddy_storage_sync_data(file.number)) }
+  }
+
+  /// Makes a directory's entries durable. Some file systems have no such call, and answer EINVAL.
+  func sync(directory: borrowing Descriptor) throws(Errno) {
+    guard syncs else { return }
+    let result: Int32 = eddy_storage_sync_directory(directory.number)
+    if result != -EDDY_STORAGE_EINVAL { try Errno.check(result) }
   }
 }
 

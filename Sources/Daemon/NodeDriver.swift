@@ -26,6 +26,9 @@ final class NodeDriver {
   private var disk: FileStorage?
   /// The directory of the disk as long as it lacks the node's name, which comes with the `init`.
   private var unnamedDirectory: String?
+  private let needsSync: Bool
+  /// Whether the node would store its data, but has no directory.
+  private let lacksDirectory: Bool
   @exclusivity(unchecked) private var isStarting = true
   private let output: BufferedOutput
   private let log: LogOutput
@@ -53,14 +56,12 @@ final class NodeDriver {
     if output.number != StandardStream.output.rawValue { try System.divertStandardOutput() }
     loop = try EventLoop()
     let seed = if let seed = options.seed { seed } else { try System.entropy() }
-    let isNamed = options.dataDirectory.map { $0.naming("") == $0 } ?? true
-    unnamedDirectory = isNamed ? nil : options.dataDirectory
-    let disk = Result { () throws(FileStorage.Failure) in
-      try isNamed ? options.dataDirectory.map(FileStorage.init) : nil
-    }
-    self.disk = (try? disk.get()) ?? nil
-    let storage = isNamed ? self.disk.map { NodeStorage($0.recovered) } : NodeStorage()
-    node = Node(handler, seed: seed, logLevel: options.logLevel, storage: storage)
+    let run: RunEnvironment? = options.storesData && options.dataDirectory == nil ? .current : nil
+    let directory: String? = options.dataDirectory ?? run?.dataDirectory
+    needsSync = run?.needsSync ?? true
+    lacksDirectory = options.storesData && directory == nil
+    node = Node(
+      handler, seed: seed, logLevel: options.logLevel, storage: directory.map { _ in NodeStorage() })
     if options.seed != nil { node.entropy = try System.entropy() }
     node.thread = NodeThread { System.currentThread }
     // The output comes first: only this order makes restoring O_NONBLOCK safe. The streams may share one open
@@ -74,16 +75,23 @@ final class NodeDriver {
     self.output.onDrain = { self.resume() }
     self.output.onFailure = { self.outputFailed($0) }
     signals = try loop.onSignals([.terminate, .interrupt]) { _ in self.interrupt() }
-    report(disk)
+    if let directory, directory.naming("") == directory {
+      openDisk(at: directory)
+    } else {
+      unnamedDirectory = directory
+    }
   }
 
-  /// Tells the node that its disk could not be opened: it will answer its `init` with the reason.
-  private func report(_ disk: Result<FileStorage?, FileStorage.Failure>) {
-    switch disk {
-    case .failure(let failure): storageFailed(failure)
-    case .success(let disk?) where disk.tornBytes > 0:
-      node.log(.warning, "cut an interrupted write off the disk's log", ["bytes": "\(disk.tornBytes)"])
-    case .success: return
+  /// If that fails, the node answers its `init` with the reason.
+  private func openDisk(at path: String) {
+    do throws(FileStorage.Failure) {
+      let opened = try FileStorage(path, syncs: needsSync)
+      disk = opened
+      node.storage?.recover(opened.recovered, from: path)
+      guard opened.tornBytes > 0 else { return }
+      node.log(.warning, "cut an interrupted write off the disk's log", ["bytes": "\(opened.tornBytes)"])
+    } catch {
+      storageFailed(error)
     }
     scheduleFlush()
   }
@@ -95,17 +103,13 @@ final class NodeDriver {
       (try? message.strings("node_ids"))?.contains(name) == true
     else { return }
     unnamedDirectory = nil
-    let disk = Result { () throws(FileStorage.Failure) -> FileStorage? in
-      // Else the directory could be anywhere.
-      guard !name.utf8.contains(UInt8(ascii: "/")), !["", ".", ".."].contains(name) else {
-        throw FileStorage.Failure(
-          reason: "the node name \"\(name)\" is not a valid name for a data directory")
-      }
-      return try FileStorage(directory.naming(name))
+    // Else the directory could be anywhere.
+    guard !name.utf8.contains(UInt8(ascii: "/")), !["", ".", ".."].contains(name) else {
+      return storageFailed(
+        FileStorage.Failure(
+          reason: "the node name \"\(name)\" is not a valid name for the data directory \(directory)"))
     }
-    self.disk = (try? disk.get()) ?? nil
-    if let recovered = self.disk?.recovered { node.storage?.recover(recovered) }
-    report(disk)
+    openDisk(at: directory.naming(name))
   }
 
   /// Runs to the end, then closes the streams and so restores them. Returns whether nothing has failed.
@@ -154,6 +158,11 @@ extension NodeDriver {
     // The reply to `init` must precede the replies to the lines that were read with it.
     if node.owesInitReply { carryOutOnce() }
     isStarting = node.id.isEmpty
+    if lacksDirectory, node.cluster.count > 1 {
+      node.log(
+        .info,
+        "has no data directory, so a restart loses its data. To keep it, set \(RunVariable.dataDirectory)")
+    }
   }
 
   private func fireTimers() {

@@ -107,7 +107,8 @@ import Testing
     let valid = try run("simulate -w echo --time-limit 1 --seeds 1..2 --jobs 1 --junit junit.xml")
     expectContains(valid.text, "echo.\n2 seeds, 0 failing\nValid: no failures in 2 seeds.\nPage: ")
     try expectEqual(cases(), ["judge"])
-    let lossy = "simulate -w broadcast --time-limit 3 --node-count 1 --fault kill_n0_2..2.5 --junit junit.xml"
+    let lossy =
+      "simulate -w broadcast --no-disk --time-limit 3 --node-count 1 --fault kill_n0_2..2.5 --junit junit.xml"
     try expectEqual(run("\(lossy) \(failingSeeds)").code, 1)
     try expectEqual(cases(), ["judge failure"])
     #expect(try text("junit.xml").contains(/Seed 2: lost(?s:.*)replay: eddy simulate .*--seed 2/))

@@ -144,7 +144,7 @@ import Testing
 
   @Test(arguments: [
     ("-w echo", #""echo""#), ("-w txn-rw-register", "read-atomic"),
-    ("-w lin-kv --concurrency 2 --nemesis kill --nemesis-interval 0.2", "--data-dir"),
+    ("-w lin-kv --concurrency 2 --nemesis kill --nemesis-interval 0.2", #""lin-kv""#),
   ])
   func aTestWithoutAProgramRunsEddysOwnNode(flags: String, option: String) throws {
     let words = "--node-count 1 --rate 50 --time-limit 2 --seed 1 " + flags

@@ -14,6 +14,7 @@ import Testing
   /// Built-in nodes without disks lose values when they are killed.
   private static let failingRun = [
     "simulate", "-w", "broadcast", "--node-count", "1", "--time-limit", "4", "--fault", "kill n0 2..3",
+    "--no-disk",
   ]
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
@@ -31,7 +32,7 @@ import Testing
   }
 
   @Test func aFailureComesBeforeTheVerdictAndTheNextSteps() throws {
-    let lines = try piped(Self.failingRun).split(separator: "\n")
+    let lines = try piped(Self.failingRun + ["--", "--simple"]).split(separator: "\n")
     let labels = ["FAILED  lost: ", "  Value ", "note: ", "replay: ", "digest: ", "Page: ", "Invalid: "]
     let places = labels.compactMap { label in lines.firstIndex { $0.hasPrefix(label) } }
     expectEqual(places.count, labels.count, "\(lines)")

@@ -35,17 +35,17 @@ import Testing
   }
 
   /// The first kill waits as long as a client does, so that the node has acknowledged something by then.
-  private func judged(_ nodeArguments: [String]) throws -> WorkbenchRun {
+  private func judged(_ flags: [String]) throws -> WorkbenchRun {
     try WorkbenchRun(
       patientFlags + [
         "-q", "-w", "g-set", "--bin", Files.executable("DurableNode"), "--node-count", "1", "--rate", "10",
         "--time-limit", "6", "--fault", "kill n0 5..5.1; kill n0 5.8..5.9", "--seed", "1",
-      ], nodeArguments: nodeArguments)
+      ] + flags, nodeArguments: ["durable"])
   }
 
   @Test func aNodeWithADirectoryOfItsOwnSurvivesKillsAndOneWithoutIsCaughtLosing() throws {
-    let durable = try judged(["durable", "{dir}"])
-    let forgetful = try judged(["durable"])
+    let durable = try judged([])
+    let forgetful = try judged(["--no-disk"])
     try durable.start()
     try forgetful.start()
     durable.end()

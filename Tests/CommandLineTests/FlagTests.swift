@@ -189,7 +189,6 @@ import Testing
         "--random-schedule and --thread-priorities cannot be used together"
       ),
       (["--clock-jump", "5"], "built-in nodes do not read the wall clock"),
-      (["--bin", "/bin/cat", "--disk"], "Add {dir} to the program's arguments"),
       (["--bin", "/bin/cat", "--date", "-1"], "--date must be from 0"),
       (["--bin", "/no/such/program"], "there is no program /no/such/program"),
       (["--bin", "/etc/passwd"], "is not executable"),

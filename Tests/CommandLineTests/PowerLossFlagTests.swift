@@ -33,6 +33,7 @@ import Testing
       ("simulate \(program) --nemesis power-loss", "power-loss requires a simulated disk"),
       ("simulate -w kafka --nemesis wipe", "built-in kafka nodes store nothing on disk"),
       ("simulate -w lin-kv --nemesis wipe --no-disk", "--no-disk disables disks"),
+      ("simulate \(program) --disk", "Add {dir} to the program's arguments"),
       ("simulate \(program) --disk-faults fail", "Add {dir} to the program's arguments"),
       (
         "simulate \(program) --nemesis kill --disk-faults strict -- --data={dir}",
@@ -43,8 +44,9 @@ import Testing
       ("simulate -w lin-kv --disk-faults burn", "must be one of lose, tear, slow, full, fail, strict"),
     ])
   func whatWouldDoNothingIsRefused(command: String, reason: String) throws {
-    let error = try #require(throws: (any Error).self) { try EddyCommand.parseAsRoot(words(command)) }
-    expectContains(EddyCommand.message(for: error), reason)
+    let (code, text) = try eddy(words(command))
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, reason)
   }
 
   @Test(

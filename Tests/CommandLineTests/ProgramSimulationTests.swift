@@ -214,9 +214,9 @@ import Testing
   @Test func aRunTakesTheFirstFreeDataDirectory() {
     defer { remove() }
     let prefix = directory.path + "/"
-    func pathOfNextRun() -> String { DataDirectory(isNeeded: true, prefix: prefix).path }
+    func pathOfNextRun() -> String { DataDirectory(prefix: prefix).path }
     var paths: [String] = [pathOfNextRun()]
-    withExtendedLifetime(DataDirectory(isNeeded: true, prefix: prefix)) { paths.append(pathOfNextRun()) }
+    withExtendedLifetime(DataDirectory(prefix: prefix)) { paths.append(pathOfNextRun()) }
     paths.append(pathOfNextRun())
     let expected: [String] = ["000", "001", "000"].map { prefix + $0 }
     expectEqual(paths, expected)

@@ -37,23 +37,15 @@ import Testing
     try expectLacks(simulate("\(run) --nemesis kill"), "had no effect")
   }
 
-  @Test(arguments: ["broadcast", "g-set"])
-  func whatAKillErasesIsSaid(workload: String) throws {
-    let run = "-w \(workload) --time-limit 2 --nemesis partition,kill --nemesis-interval 1"
-    let local = try simulate(run)
-    let note =
-      "note: The \(workload) nodes keep values in memory, so a kill loses any value that has not reached another node. "
-      + "With '-- --ack replicated', a value survives the crash of any one node. "
-      + "To make values survive any crash, use 'eddy simulate --disk' or 'eddy-node --data-dir'."
-    expectTrue(isSaidBeforeTheVerdict(note, local), "\(local)")
+  @Test func whatAKillErasesIsSaid() throws {
+    let text = try simulate("-w broadcast --time-limit 2 --nemesis kill --nemesis-interval 1 -- --simple")
+    let note = "note: With --simple, a node that restarts loses all of its values."
+    expectTrue(isSaidBeforeTheVerdict(note, text), "\(text)")
     try expectContains(page(), note)
-    let replicated = try simulate("\(run) -- --ack replicated")
-    expectLacks(unwrapped(replicated), note)
-    expectContains(replicated, "--ack replicated, \(workload) keeps each acknowledged value")
   }
 
   @Test(arguments: [
-    "-w broadcast --nemesis partition,pause,loss,duplicate", "-w echo --nemesis kill",
+    "-w broadcast --nemesis partition,pause,loss,duplicate,kill", "-w echo --nemesis kill",
     "-w unique-ids --nemesis kill", "-w g-counter --nemesis kill", "-w kafka --nemesis kill",
     "-w txn-rw-register --nemesis kill --consistency-models read-committed",
   ])

@@ -64,18 +64,4 @@ import Testing
         + flags.split(separator: " ").map(String.init)
     ).text.firstMatch(of: /all flags: (.*)/).map { String($0.1) }
   }
-
-  @Test func aRealRunNamesTheFlagThatKilledNodesNeed() throws {
-    func start(_ nodeFlags: [String]) throws -> String {
-      try eddy(
-        [
-          "test", "-q", "-w", "lin-kv", "--node-count", "1", "--time-limit", "1", "--nemesis", "kill",
-          "--bin",
-          Files.executable("eddy-node"), "--store", store.path, "--", "lin-kv",
-        ] + nodeFlags
-      ).text
-    }
-    try expectContains(start([]), "--data-dir {dir}")
-    try expectLacks(start(["--data-dir", "{dir}"]), "--data-dir {dir}")
-  }
 }

@@ -59,18 +59,6 @@ import Testing
     expectAny(outcome.log) { $0.contains("neither stored nor handed over") }
   }
 
-  @Test(arguments: [
-    ("g-set", #""type":"read""#, #""type":"add","element":1"#),
-    ("txn-list-append", #""type":"txn","txn":[]"#, #""type":"txn","txn":[["append",1,1]]"#),
-  ])
-  func `an ambiguous workload names its argument`(workload: String, read: String, update: String) throws {
-    for requests in [[update], [read, update]] {
-      let outcome = try DaemonProcess.run([], on: [Line.initialize] + requests.map(Line.request))
-      expectEqual(outcome.exit, .code(1))
-      expectAny(outcome.log) { $0.contains("Add '-- \(workload)'") }
-    }
-  }
-
   @Test(arguments: [["--direct"], ["--ack", "local"], ["--topology", "given"], ["--data-dir", "/nowhere"]])
   func `the simple node rejects flags that it does not support`(flags: [String]) throws {
     try expectEqual(DaemonProcess.run(["broadcast", "--simple"] + flags, on: []).exit, .code(64))

@@ -163,7 +163,7 @@ import Testing
       #"{"src":"c0","dest":"x","body":{"type":"init","msg_id":1,"node_id":"../x","node_ids":["../x"]}}"#)
     let outcome = try node.waitForEnd()
     expectEqual(outcome.exit, .code(1))
-    expectContains(outcome.output.first, "is not a valid name for a data directory")
+    expectContains(outcome.output.first, "is not a valid name for the data directory")
   }
 
   @Test func aWorkloadThatStoresNothingRefusesADirectory() throws {

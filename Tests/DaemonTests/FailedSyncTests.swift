@@ -45,6 +45,21 @@ final class FailedSyncTests {
     try RecordLog.read(Array(Data(contentsOf: URL(filePath: data + "/log"))))
   }
 
+  @Test(arguments: [("EDDY_FSYNC=", 0), ("EDDY_FSYNC=0", 1)])
+  func `a node syncs the directory of its run, unless it can only be killed`(
+    variable: String, acknowledged: Int
+  ) throws {
+    let node = try DaemonProcess(
+      [
+        "LD_PRELOAD=" + library, "FAILING_DATA_SYNC=1 \(EIO)", "EDDY_DATA_DIR=" + data, variable,
+        builtProgram("DurableNode"),
+      ],
+      program: "/usr/bin/env")
+    node.write(Line.initialize)
+    node.write(Line.request(#""type":"add","msg_id":2,"element":1"#))
+    try expectEqual(node.finish().output.count { $0.contains("add_ok") }, acknowledged)
+  }
+
   /// The first sync is that of the opening.
   @Test(arguments: [EIO, ENOSPC]) func theNextProcessWritesTheLogAnew(code: Int32) throws {
     try expectEqual(run(adding: [1]), 1)

@@ -9,15 +9,12 @@ import Testing
 extension SimulationPlan {
   /// A run of a swarm that asks for no more than Eddy's nodes for a workload promise.
   ///
-  /// - Parameter faults: The faults to draw from; those that the nodes survive if nil.
+  /// - Parameter faults: The faults to draw from; all if nil.
   static func promised(_ workload: String, faults: [Fault]? = nil, seed: UInt64) throws -> SimulationPlan {
     let promise = try require(try HandlerRegistry.flags(workload, arguments: [])).promise
-    let survived = Fault.allCases.filter {
-      promise.isDurable || !$0.endsNodes || promise.lossWhenKilled == nil
-    }
     let model = promise.consistencyModel.flatMap { ConsistencyModel(rawValue: $0) }
     return swarm(
-      workload: workload, faults: faults ?? survived, models: [model ?? .strictSerializable],
+      workload: workload, faults: faults ?? Fault.allCases, models: [model ?? .strictSerializable],
       isDurable: promise.isDurable, isSafeWithoutDisk: promise.isSafeWithoutDisk, seed: seed)
   }
 
@@ -28,7 +25,7 @@ extension SimulationPlan {
     let promise = try require(try HandlerRegistry.flags(workload, arguments: [])).promise
     var target = SwarmTarget()
     target.nodes.survivesKills = promise.lossWhenKilled == nil
-    (target.nodes.isDurable, target.nodes.isDiskOptional) = (promise.isDurable, promise.isDiskOptional)
+    target.nodes.isDurable = promise.isDurable
     (target.nodes.isSafeWithoutDisk, target.nodes.isHardened) = (promise.isSafeWithoutDisk, true)
     var given = flags.merging(["workload": workload, "seed": "\(seed)"]) { $1 }
     given["consistency-models"] = promise.consistencyModel

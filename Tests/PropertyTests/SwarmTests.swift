@@ -13,6 +13,15 @@ import Testing
 /// Safety under faults, and liveness once they have healed: every final read of a run demands
 /// that what was acknowledged is there.
 @Suite(.threaded) struct SwarmTests {
+  @Test(arguments: HandlerRegistry.all.map { $0.workload }, [Fault.kill, .powerLoss])
+  func `a swarm crashes all nodes at once`(workload: String, fault: Fault) throws {
+    let isDurable = try require(try HandlerRegistry.flags(workload, arguments: [])).promise.isDurable
+    expectAny(try (1...80).map { try SimulationPlan.drawn(workload, seed: $0) }) { plan in
+      (plan.disks != nil) == isDurable
+        && plan.options.script.contains { $0.fault == fault && $0.nodes == plan.options.nodes }
+    }
+  }
+
   @Test(arguments: ["echo", "broadcast", "g-counter", "kafka", "lin-kv"], [UInt64(1)...2])
   func noSeedOfASwarmViolatesTheWorkload(workload: String, seeds: ClosedRange<UInt64>) throws {
     let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
@@ -46,14 +55,19 @@ import Testing
     }
   }
 
-  /// Without a warm-up, these seeds lose their majority before any operation has succeeded.
-  @Test(arguments: ["lin-kv", "txn-list-append"], [45, 115] as [UInt64])
-  func aSwarmCommitsSomethingBeforeItDestroysTheCluster(workload: String, seed: UInt64) throws {
+  /// Without a warm-up, such plans can lose their majority before any operation has succeeded.
+  @Test(arguments: ["lin-kv", "txn-list-append"])
+  func aSwarmCommitsSomethingBeforeItDestroysTheCluster(workload: String) throws {
     let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
-    let outcome = try require(try SimulationPlan.drawn(workload, seed: seed).run { _ in makeHandler() })
-    expectTrue(outcome.plan.kills)
-    expectNil(outcome.plan.disks)
-    expectEqual(outcome.results.validity, .valid, "\(outcome.results.conclusion)")
+    let plans = try (1...120).map { try SimulationPlan.drawn(workload, seed: $0) }.filter {
+      $0.kills && $0.disks == nil && $0.options.livenessBound == nil
+    }
+    expectAtLeast(plans.count, 2)
+    for plan in plans.prefix(2) {
+      expectNotNil(plan.options.nemesisDelay)
+      let outcome = try require(plan.run { _ in makeHandler() })
+      expectEqual(outcome.results.validity, .valid, "\(outcome.results.conclusion)")
+    }
   }
 
   /// Without a warm-up, all clients of these seeds wait for killed nodes before any add has succeeded.

@@ -64,10 +64,7 @@ import Testing
     ("replies wait for the disk", Subject.durable, waitsForDisk),
     ("queues are bounded", Subject.gossiping + ["kafka"], boundsQueue),
     ("a value is rejected or kept", Subject.durable + ["kafka"], rejectsOrKeeps),
-    (
-      "the workload is detected", Subject.counters + ["broadcast", "txn-rw-register", "kafka", "lin-kv"],
-      isDetected
-    ),
+    ("the workload is detected", Subject.stateful, isDetected),
   ]
 
   static let cases = table.flatMap { name, subjects, check in

@@ -38,6 +38,11 @@ extension Node {
     answerInit()
   }
 
+  /// Stops the node, because what its disk holds is not its own or cannot be read.
+  package func rejectStorage(_ reason: String) {
+    stopTakingPart("cannot use its data directory\(storage?.path.map { " \($0)" } ?? ""): \(reason)")
+  }
+
   private func endSync(through position: Int, _ error: StorageError?, at now: Instant) {
     guard let storage, storageFailure == nil else { return }
     move(to: now)

@@ -29,6 +29,8 @@ public final class NodeStorage {
   private var underWay: Int?
   /// Whether the latest sync has failed.
   var isFull = false
+  /// The directory, for messages; nil for a simulated disk.
+  private(set) var path: String?
 
   /// The disk of a node that is about to start.
   ///
@@ -93,9 +95,10 @@ extension NodeStorage {
     return waiting.prefix(count).map(\.then)
   }
 
-  /// Takes the disk's content from a driver that could read it only after it had made the node. To be called before the
-  /// node handles its `init`.
-  package func recover(_ content: RecoveredStorage) { recovered = content }
+  /// Takes the content of a directory. To be called before the node handles its `init`.
+  package func recover(_ content: RecoveredStorage, from path: String) {
+    (recovered, self.path) = (content, path)
+  }
 
   /// Forgets what was recovered.
   func releaseRecovered() { recovered = RecoveredStorage() }

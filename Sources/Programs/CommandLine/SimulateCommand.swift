@@ -164,7 +164,10 @@ final class SimulateCommand: ParsableCommand {
 
   private func checked(_ planner: Planner) throws -> Planner {
     try planner.rejectFlagsBesideSuite()
-    let nodes = try planner.plan().options.nodes
+    // No program runs yet, so the flags that need its data are checked later.
+    var hopeful: Planner = planner
+    hopeful.writesData = planner.needsDataTrial
+    let nodes = try hopeful.plan().options.nodes
     // A swarm chooses the nodes, and a shrunk run has fewer than were named.
     if let program = planner.target.program, !flags.simulation.isDrawn,
       let problem = program.problem(for: nodes),
@@ -214,9 +217,12 @@ final class SimulateCommand: ParsableCommand {
     {
       planner = addingInactiveServices(to: planner) ?? planner
     }
-    let plan = try planner.plan()
     // The grade that has started a batch has made this check.
     if planner.target.kind.runsPrograms, !logs.batch { try Runner.checkMachine() }
+    if planner.needsDataTrial {
+      planner.writesData = try planner.target.writesData(in: SimulationPlan(planner.texts))
+    }
+    let plan = try planner.plan()
     try reports.prepare(sparing: [flags.simulation.findings].compactMap(\.self))
     // A step of the Raft lab has its own heading.
     let isRaftStep: Bool = ThisProgram.challenge?.dropFirst().first?.hasPrefix("raft-") == true

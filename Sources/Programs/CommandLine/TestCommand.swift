@@ -66,6 +66,8 @@ struct TestCommand: ParsableCommand {
       valueName: "name=value"))
   var env: [String] = []
 
+  @Flag(help: ArgumentHelp(PlanOption.noDisk.help)) var noDisk = false
+
   @OptionGroup var repetition: RepetitionFlags
 
   @OptionGroup var reports: ReportFlags
@@ -109,20 +111,14 @@ struct TestCommand: ParsableCommand {
 
   func run() throws {
     let program = try findProgram()
-    if let fault = try Fault.all(with: .erasesDisk).first(where: flags.plan().options.has),
-      !program.needsDirectory
-    {
-      throw ValidationError(
-        "\(fault) would lose no more data than kill: there is no data directory. Use kill instead"
-          + (bins.isEmpty ? "" : ", or add {dir} to the program's arguments")
-      )
-    }
-    for entry in env {
-      let parts = entry.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-      try System.setVariable(String(parts[0]), to: String(parts[1]))
-    }
     let console = Console()
     var options = try flags.plan().options
+    if let fault = Fault.all(with: .erasesDisk).first(where: options.has), !program.needsDirectory,
+      try noDisk || ownPromise(options)?.isDurable == false
+    {
+      throw ValidationError(
+        "\(fault) would lose no more data than kill: there is no data directory. Use kill instead")
+    }
     let nodes = bins.isEmpty ? "eddy-node" : bins.enumerated(limit: 4)
     let origin: String =
       flags.workload == nil && ThisProgram.workloads.isEmpty ? " (the default workload)" : ""
@@ -146,9 +142,6 @@ struct TestCommand: ParsableCommand {
 
   private func run(_ program: Program, _ options: TestOptions, on console: Console) throws -> ExitCode {
     console.report(ReplayLabel.seed.line("\(options.seed)"))
-    if let note = noteOnMissingDisk(program, SimulationPlan(options)) {
-      console.report(.note(.missingDisk, note))
-    }
     guard let workload = WorkloadRegistry.workload(options) else {
       throw ValidationError("there is no workload \(options.workload)")
     }
@@ -185,7 +178,7 @@ struct TestCommand: ParsableCommand {
     }
     let session = try TestSession(
       run, program: program, directory: directory, messages: messages, history: history, console: console,
-      flags: logs, givesHosts: hosts)
+      flags: logs, givesHosts: hosts, variables: variables)
     switch try logs.timing({ try session.run() }) {
     case .finished: return conclusion.conclude(.finished)
     case .failed(let report): return conclusion.conclude(.aborted(reason: report.description))
@@ -193,17 +186,14 @@ struct TestCommand: ParsableCommand {
     }
   }
 
-  /// Names the flag without which the built-in durable nodes forget everything when they are killed; nil if none is missing.
-  private func noteOnMissingDisk(_ program: Program, _ plan: SimulationPlan) -> String? {
-    guard plan.kills, !bins.isEmpty, program.path.split(separator: "/").last == "eddy-node",
-      let workload = arguments.first,
-      !arguments.contains(where: { $0.hasPrefix("--data-dir") }),
-      let promise = (try? HandlerRegistry.flags(workload, arguments: []))?.promise, promise.isDurable,
-      let loss = promise.lossWhenKilled,
-      promise.notes(on: plan, areModelsGiven: true).map(\.text).contains(loss)
-    else { return nil }
-    return
-      "The nodes are killed but have no data directories. Add: -- \(workload) --data-dir {dir}\n  \(loss)"
+  /// The environment variables that the flags give the nodes.
+  private var variables: [String: String] {
+    var variables: [String: String] = noDisk ? [RunVariable.dataDirectory: ""] : [:]
+    for entry in env {
+      let parts = entry.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+      variables[String(parts[0])] = String(parts[1])
+    }
+    return variables
   }
 
   /// The command line with the run's seed. If a flag is given twice, the last one counts.
@@ -235,10 +225,8 @@ struct TestCommand: ParsableCommand {
 
   /// Notes on what the run demands beyond the guarantees of the built-in nodes.
   private func notes(on options: TestOptions) throws -> [Diagnostic] {
-    var plan = SimulationPlan(options)
-    let promise = try ownPromise(options)
-    if promise?.needsDiskWhenKilled == true { plan.giveDisks() }
-    return promise?.notes(on: plan, areModelsGiven: flags.consistencyModels != nil) ?? []
+    try ownPromise(options)?.notes(
+      on: SimulationPlan(options), areModelsGiven: flags.consistencyModels != nil) ?? []
   }
 
   /// A warning for each given flag that has no effect.
@@ -248,15 +236,13 @@ struct TestCommand: ParsableCommand {
       on: PlanOption.all.filter { texts[$0.name] != nil }, in: SimulationPlan(options))
   }
 
-  /// `eddy-node`, beside this program or else on `PATH`. Nodes that are killed get disks, as in a simulation.
+  /// `eddy-node`, beside this program or else on `PATH`.
   private func ownProgram() throws -> Program {
     let plan = try flags.plan()
-    let promise = try ownPromise(plan.options)
-    let needsDisk =
-      promise?.needsDiskWhenKilled == true && plan.kills
-      || promise?.isDurable == true && Fault.all(with: .erasesDisk).contains(where: plan.options.has)
+    // It rejects a command without a workload, and flags that the nodes do not have.
+    _ = try ownPromise(plan.options)
     let words =
-      [plan.options.workload] + arguments + (needsDisk ? ["--data-dir", Program.directoryWord] : [])
+      [plan.options.workload] + arguments
       + (plan.options.maximumLineLength.map { ["--max-line", "\($0)"] } ?? [])
     let folder = try FileSystem.realPath("/proc/self/exe").split(separator: "/").dropLast().joined(
       separator: "/")

@@ -64,7 +64,7 @@ package struct BroadcastFlags: WorkloadFlags {
   }
 
   package var promise: NodePromise {
-    guard isSimple else { return AcknowledgementFlag.promise(Self.workload, options.acknowledgement) }
+    guard isSimple else { return AcknowledgementFlag.promise(options.acknowledgement) }
     var promise = NodePromise(lossWhenKilled: "With --simple, a node that restarts loses all of its values.")
     promise.isMinimal = true
     return promise
@@ -93,6 +93,6 @@ package struct GSetFlags: WorkloadFlags {
     acknowledgement = AcknowledgementFlag.value(values)
   }
 
-  package var promise: NodePromise { AcknowledgementFlag.promise(Self.workload, acknowledgement) }
+  package var promise: NodePromise { AcknowledgementFlag.promise(acknowledgement) }
   package func makeHandler() -> any Handler { GSet(gossip: gossip, acknowledgement: acknowledgement) }
 }

@@ -12,7 +12,7 @@ package struct LinKVFlags: WorkloadFlags {
   private let consensus: ConsensusFlags
 
   package init(_ values: FlagValues) { consensus = ConsensusFlags(values) }
-  package var promise: NodePromise { consensus.promise(Self.workload) }
+  package var promise: NodePromise { consensus.promise() }
   package func makeHandler() -> any Handler { LinKV(consensus.options) }
 }
 
@@ -28,7 +28,7 @@ package struct TxnListAppendFlags: WorkloadFlags {
 
   package init(_ values: FlagValues) { consensus = ConsensusFlags(values) }
   package var promise: NodePromise {
-    consensus.promise(Self.workload, consistencyModel: "strict-serializable")
+    consensus.promise(consistencyModel: "strict-serializable")
   }
   package func makeHandler() -> any Handler { TxnListAppend(consensus.options) }
 }
@@ -67,13 +67,11 @@ struct ConsensusFlags {
     options.rejoins = values.isOn(Self.rejoin)
   }
 
-  func promise(_ workload: String, consistencyModel: String? = nil) -> NodePromise {
-    var promise = NodePromise(
-      lossWhenKilled: """
-        Without --data-dir, a \(workload) node loses its Raft vote when it is killed, and rejoins as a \
-        non-voting learner. Once half of the nodes have been killed, the cluster cannot commit anything.
-        """, consistencyModel: consistencyModel, isDurable: true)
+  func promise(consistencyModel: String? = nil) -> NodePromise {
+    var promise = NodePromise(consistencyModel: consistencyModel, isDurable: true)
     promise.isSafeWithoutDisk = true
+    promise.effectOfWipe =
+      "A wiped node votes again only when a leader reaches all nodes. That requires a majority with intact disks."
     return promise
   }
 }

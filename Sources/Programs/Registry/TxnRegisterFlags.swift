@@ -16,11 +16,11 @@ package struct TxnRegisterFlags: WorkloadFlags {
     gossip = GossipFlags.options(values, window: Self.window, standard: TxnRegister.defaultWindow)
   }
 
-  /// A write in memory may be lost with its node, which read-atomic allows. A stronger model is not possible
+  /// A write may be lost with its node's disk, which read-atomic allows. A stronger model is not possible
   /// while every node answers during a partition.
   package var promise: NodePromise {
     var promise = NodePromise(consistencyModel: "read-atomic", isDurable: true)
-    (promise.isDiskOptional, promise.isSafeWithoutDisk) = (true, true)
+    promise.isSafeWithoutDisk = true
     return promise
   }
 

@@ -18,21 +18,21 @@ enum DaemonFlags {
     help: """
       Maximum length of an input line, in bytes. Longer lines are logged and dropped.
       """)
-  static let dataDir = NodeFlag(
+  private static let dataDir = NodeFlag(
     "data-dir", "directory", .text,
     help: """
       Directory for data that must survive a crash, in broadcast, g-set, txn-rw-register, lin-kv and \
-      txn-list-append. It is created if necessary. {node} in the path stands for the node's name. Under \
-      eddy, use '--data-dir {dir}'.
+      txn-list-append. It is created if necessary. {node} in the path stands for the node's name. The default \
+      is $EDDY_DATA_DIR, or a directory of the Maelstrom run.
       """)
 
   static let all = [logLevel, seed, maxLine, dataDir]
 
-  static func options(_ values: FlagValues) -> Daemon.Options {
+  static func options(_ values: FlagValues, storesData: Bool) -> Daemon.Options {
     Daemon.Options(
       seed: values[seed].flatMap { UInt64($0) },
       logLevel: LogLevel.allCases.first { "\($0)" == values[logLevel] } ?? .info,
       maximumLineLength: values[maxLine].flatMap { Int($0) } ?? Daemon.Options.defaultMaximumLineLength,
-      dataDirectory: values[dataDir])
+      dataDirectory: values[dataDir], storesData: storesData)
   }
 }

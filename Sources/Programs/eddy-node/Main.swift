@@ -8,25 +8,37 @@ import EddyRegistry
 enum Main {
   static func main() {
     let arguments = CommandLine.arguments.dropFirst()
-    if arguments.isEmpty, !System.isInputTerminal { return runWithoutWorkload([]) }
+    if arguments.isEmpty, !System.isInputTerminal { return run([]) }
     guard let text = Manual.answer(Array(arguments)) else { return run(arguments) }
     print(text)
   }
 
   /// Runs a workload until standard input ends or a signal ends the process.
   private static func run(_ arguments: ArraySlice<String>) {
-    if arguments.first?.hasPrefix("--") == true { return runWithoutWorkload(arguments) }
-    guard let name = arguments.first, let workload = HandlerRegistry.all.first(where: { $0.workload == name })
-    else {
-      refuse(FlagError("Unexpected argument '\(arguments.first ?? "")'"), nil)
+    if let name = arguments.first, !name.hasPrefix("--") {
+      guard let workload = workload(named: name) else {
+        refuse(FlagError("Unexpected argument '\(name)'"), nil)
+      }
+      run(workload, arguments.dropFirst())
+    } else if let workload = workload(named: RunEnvironment.current.workload) {
+      run(workload, arguments)
+    } else {
+      runWithoutWorkload(arguments)
     }
+  }
+
+  private static func workload(named name: String?) -> (any WorkloadFlags.Type)? {
+    HandlerRegistry.all.first { $0.workload == name }
+  }
+
+  private static func run(_ workload: any WorkloadFlags.Type, _ arguments: ArraySlice<String>) {
     do throws(FlagError) {
-      let values = try FlagValues(arguments.dropFirst(), of: workload.flags + DaemonFlags.all)
+      let values = try FlagValues(arguments, of: workload.flags + DaemonFlags.all)
       let flags = try workload.init(values)
-      let options = DaemonFlags.options(values)
-      if options.dataDirectory != nil, !flags.promise.isDurable {
+      let options = DaemonFlags.options(values, storesData: flags.promise.isDurable)
+      if options.dataDirectory != nil, !options.storesData {
         throw FlagError(
-          "--data-dir is not supported: \(name)\(flags.promise.isMinimal ? " --simple" : "") nodes store nothing on disk"
+          "--data-dir is not supported: \(workload.workload)\(flags.promise.isMinimal ? " --simple" : "") nodes store nothing on disk"
         )
       }
       Daemon.run(flags.makeHandler(), options: options)
@@ -37,14 +49,14 @@ enum Main {
 
   private static func runWithoutWorkload(_ arguments: ArraySlice<String>) {
     do throws(FlagError) {
-      let needWorkload = HandlerRegistry.all.flatMap { $0.flags } + [DaemonFlags.dataDir]
       let names = arguments.map { $0.prefix { $0 != "=" } }
-      if let flag = needWorkload.first(where: { names.contains("--\($0.name)") }) {
+      if let flag = HandlerRegistry.all.flatMap({ $0.flags }).first(where: { names.contains("--\($0.name)") })
+      {
         throw FlagError(
           "--\(flag.name) requires a workload. Put its name first, as in '-- WORKLOAD --\(flag.name)'")
       }
-      Daemon.run(
-        DetectedWorkload(), options: DaemonFlags.options(try FlagValues(arguments, of: DaemonFlags.all)))
+      let values = try FlagValues(arguments, of: DaemonFlags.all)
+      Daemon.run(DetectedWorkload(), options: DaemonFlags.options(values, storesData: true))
     } catch {
       refuse(error, nil)
     }

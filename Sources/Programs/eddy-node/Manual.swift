@@ -7,10 +7,10 @@ enum Manual {
   private static let abstract =
     "Run one cluster node that speaks Maelstrom's protocol on standard input and output."
   private static let example = """
-    Each workload is a subcommand. Without one, the first message selects it, except
-    for g-set and txn-list-append. To run a cluster of five nodes:
+    Each workload is a subcommand. Without one, the node runs the workload of its
+    test. To run a cluster of five nodes:
 
-      eddy test -w broadcast --bin eddy-node --node-count 5 -- broadcast
+      eddy test -w broadcast --bin eddy-node --node-count 5
       maelstrom test -w broadcast --bin eddy-node --node-count 5
     """
   private static let general = [("--version", "Show the version."), ("-h, --help", "Show help information.")]

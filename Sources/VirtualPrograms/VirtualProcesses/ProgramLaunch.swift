@@ -10,6 +10,8 @@ package struct ProgramLaunch: Sendable {
   package var arguments: @Sendable (_ node: Int) throws(CannotStart) -> [String]
   /// The whole environment: each entry is `NAME=VALUE`.
   package var environment: [String]
+  /// A further entry for each node, by number.
+  package var ownVariable: [Int: String] = [:]
 
   /// A program with these arguments on each node.
   package init(

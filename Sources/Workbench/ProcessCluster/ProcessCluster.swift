@@ -3,6 +3,7 @@ import EddyHistory
 import EddyProcess
 public import EddyRun
 import EddyTiming
+import EddyWire
 
 /// Drives a run whose nodes are child processes, in real time, on the event loop of one thread.
 ///
@@ -38,6 +39,8 @@ public final class ProcessCluster {
   private var logs: [BoundedLog]
   private let outputs: [NodeOutput]
   private let dataDirectory: String?
+  /// Environment variables of the nodes. They override those that describe the run.
+  package var givenVariables: [String: String] = [:]
   private let onLogLine: ((_ node: String, UnsafeRawBufferPointer) -> Void)?
   // Every message uses these properties, and no access is open during a call of another method.
   @exclusivity(unchecked) private var nodes: [NodeProcess?]
@@ -56,8 +59,8 @@ public final class ProcessCluster {
   ///   - program: The program of the nodes.
   ///   - logDirectory: An existing directory for the files `NAME.log` with the nodes' standard error.
   ///   - dataDirectory: Where each node gets a directory of its own, which is empty at first and outlives the node's
-  ///     kills. It replaces ``Program/directoryWord`` in the program's arguments, and is created only for that. Nil
-  ///     if nothing is replaced.
+  ///     kills. It replaces ``Program/directoryWord`` in the program's arguments, and is the value of
+  ///     `EDDY_DATA_DIR`. Nil for none.
   ///   - loop: The event loop, which the caller runs.
   ///   - onLogLine: Called with each line of the nodes' standard error.
   public init(
@@ -132,7 +135,7 @@ extension ProcessCluster {
   ///   - program: The program that each node runs.
   ///   - logDirectory: An existing directory for the files `NAME.log` that get what the nodes
   ///     write on standard error.
-  ///   - dataDirectory: Where each node gets a directory of its own, if the program's arguments ask for one.
+  ///   - dataDirectory: Where each node gets a directory of its own.
   public static func carryOut(
     _ run: TestRun, program: Program, logDirectory: String, dataDirectory: String? = nil
   ) throws(Errno) -> FailureReport? {
@@ -259,20 +262,27 @@ extension ProcessCluster {
     if let hostsProblem { return fail(.notStarted(reason: hostsProblem), node) }
     // Its last life may still have its ports and locks.
     awaitEnd(of: node, until: System.monotonicNow + ChildProcess.endLimit)
-    let program: Program
+    let directory: String?
     do throws(Errno) {
-      program = try self.program(of: name)
+      directory = try makeDirectory(of: name)
     } catch {
       return fail(
         .notStarted(reason: "cannot create the directory \(dataDirectory ?? "")/\(name): \(error)"), node)
     }
+    let own: Program = self.program.program(of: name) ?? self.program
+    let program: Program = directory.map(own.withDirectory) ?? own
     run.noteStart(of: node)
-    let variables: [String: String]
+    var variables: [String: String]
     do throws(Errno) {
       variables = try outputs[node].begin()
     } catch {
       return fail(.notStarted(reason: "cannot create a file in \(logDirectory): \(error)"), node)
     }
+    let ofRun: [String: String] = [
+      RunVariable.workload: run.options.workload, RunVariable.dataDirectory: directory ?? "",
+      RunVariable.sync: "0",
+    ]
+    for further in [givenVariables, ofRun] { variables.merge(further) { first, _ in first } }
     do throws(Errno) {
       nodes[node] = try NodeProcess(
         program, host: hosts?.host(of: node), variables: variables, logPath: logPath(name), on: loop,
@@ -283,13 +293,11 @@ extension ProcessCluster {
     }
   }
 
-  /// The program with the node's own directory, if its arguments ask for one.
-  private func program(of name: String) throws(Errno) -> Program {
-    let program = program.program(of: name) ?? program
-    guard let dataDirectory, program.needsDirectory else { return program }
+  /// Returns an absolute path, because nodes run in another directory.
+  private func makeDirectory(of name: String) throws(Errno) -> String? {
+    guard let dataDirectory else { return nil }
     try FileSystem.makeDirectories("\(dataDirectory)/\(name)")
-    // Absolute: nodes run in another directory.
-    return program.withDirectory(try FileSystem.realPath("\(dataDirectory)/\(name)"))
+    return try FileSystem.realPath("\(dataDirectory)/\(name)")
   }
 
   private func handle(_ event: NodeProcess.Event, from node: Int) {

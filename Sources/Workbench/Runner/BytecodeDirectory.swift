@@ -1,6 +1,6 @@
 /// Holds the Python bytecode that the runs of one command share. Its name hides it from the services.
 struct BytecodeDirectory {
-  private let directory = DataDirectory(isNeeded: true, prefix: Runner.serviceDirectoryPrefix)
+  private let directory = DataDirectory(prefix: Runner.serviceDirectoryPrefix)
 
   /// Exists once a run has collected some bytecode.
   var files: String { directory.path + "/bytecode" }

@@ -10,7 +10,7 @@ import EddyVirtualProcesses
 final class DataDirectory {
   let path: String
   let prefix: String
-  /// Nil if no node has a directory.
+  /// Nil if no directory could be locked.
   private let removal: FileSystem.Removal?
 
   /// Whether the nodes have directories here.
@@ -22,9 +22,9 @@ final class DataDirectory {
   private static let mostRuns = 1_000
   fileprivate static let lockSuffix = ".lock"
 
-  init(isNeeded: Bool, prefix: String = Runner.dataDirectoryPrefix) {
+  init(prefix: String = Runner.dataDirectoryPrefix) {
     self.prefix = prefix
-    for number in 0..<(isNeeded ? Self.mostRuns : 0) {
+    for number in 0..<Self.mostRuns {
       let path = prefix + String(Self.mostRuns + number).dropFirst()
       guard let lock = try? FileSystem.lock(path + Self.lockSuffix) else { continue }
       self.path = path

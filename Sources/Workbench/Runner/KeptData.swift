@@ -27,7 +27,7 @@ package final class KeptData {
   func take(_ source: DataDirectory) {
     guard source.exists else { return }
     if directory?.isInherited == true { directory = nil }
-    let target = directory ?? DataDirectory(isNeeded: true, prefix: source.prefix)
+    let target = directory ?? DataDirectory(prefix: source.prefix)
     target.empty()
     directory = target.exists && (try? FileSystem.rename(source.path, to: target.path)) != nil ? target : nil
   }

@@ -10,6 +10,7 @@ import EddyTiming
 import EddyVirtualDisk
 import EddyVirtualKernel
 import EddyVirtualProcesses
+import EddyWire
 
 /// Runs plans whose nodes are programs.
 struct ProgramRunner {
@@ -42,7 +43,7 @@ struct ProgramRunner {
       return try runAlone(test, plan, settings)
     }
     // Both runs use one directory, whose path is among the programs' arguments.
-    let directory = DataDirectory(isNeeded: target.program?.needsDirectory ?? true, prefix: directoryPrefix)
+    let directory = DataDirectory(prefix: directoryPrefix)
     let test = test(of: plan)
     guard let (first, lines) = try run(plan, test, in: directory, settings) else { return nil }
     var outcome = first
@@ -83,7 +84,16 @@ struct ProgramRunner {
     var programs = programs
     programs.execs = []
     return try ProgramRunner(target, programs, deadline: deadline).run(
-      plan, test, in: DataDirectory(isNeeded: true, prefix: directoryPrefix), settings)?.outcome
+      plan, test, in: DataDirectory(prefix: directoryPrefix), settings)?.outcome
+  }
+
+  /// Runs a plan, and returns whether a node has left a file in its data directory.
+  func writesData(under plan: SimulationPlan) throws(Runner.Problem) -> Bool {
+    let directory = DataDirectory(prefix: directoryPrefix)
+    _ = try run(plan, nil, in: directory, RunSettings())
+    return plan.options.nodes.contains {
+      (try? FileSystem.entries(of: "\(directory.path)/\($0)"))?.isEmpty == false
+    }
   }
 
   private var directoryPrefix: String {
@@ -106,7 +116,7 @@ struct ProgramRunner {
     System.ignoreBrokenPipes()
     directory.empty()
     let nodes = TracedNodes(
-      launch(plan.options, directory.path), names: plan.options.nodes,
+      launch(plan, directory.path), names: plan.options.nodes,
       seed: SimulatedRun.seed(of: plan.options),
       order: Self.queueOrder(plan.conditions.threadOrder), processor: programs.processor)
     defer { nodes.end() }
@@ -244,26 +254,34 @@ struct ProgramRunner {
     }
   }
 
-  private func launch(_ options: TestOptions, _ directory: String) -> ProgramLaunch {
-    let names = options.nodes
+  private func launch(_ plan: SimulationPlan, _ directory: String) -> ProgramLaunch {
+    let (options, names) = (plan.options, plan.options.nodes)
     // Services have programs of their own.
     guard let program = target.program else { return ProgramLaunch(path: "", environment: []) { _ in [] } }
-    let environment =
-      ProgramLaunch.environment(inherited: System.environment, given: programs.environment)
-      + (options.initTimeoutVariable.map { ["\($0.name)=\($0.value)"] } ?? [])
-    var launch = ProgramLaunch(path: program.path, environment: environment) {
+    let given: [String] = ProgramLaunch.environment(
+      inherited: System.environment, given: programs.environment)
+    func entry(_ name: String, _ value: String) -> String? {
+      given.contains { $0.hasPrefix("\(name)=") } ? nil : "\(name)=\(value)"
+    }
+    let ofRun: [String?] = [
+      options.initTimeoutVariable.map { "\($0.name)=\($0.value)" },
+      entry(RunVariable.workload, options.isSelfDriven ? "" : options.workload),
+    ]
+    var launch = ProgramLaunch(path: program.path, environment: given + ofRun.compactMap(\.self)) {
       [program] node throws(ProgramLaunch.CannotStart) in
-      let program = program.program(of: names[node]) ?? program
-      guard program.needsDirectory else { return program.arguments }
       let path = "\(directory)/\(names[node])"
       do throws(Errno) {
         try FileSystem.makeDirectories(path)
       } catch {
         throw ProgramLaunch.CannotStart(reason: "cannot create the directory \(path): \(error)")
       }
-      return program.withDirectory(path).arguments
+      return (program.program(of: names[node]) ?? program).withDirectory(path).arguments
     }
-    for (node, name) in names.enumerated() { launch.otherPaths[node] = program.others[name]?.path }
+    for (node, name) in names.enumerated() {
+      launch.otherPaths[node] = program.others[name]?.path
+      launch.ownVariable[node] = entry(
+        RunVariable.dataDirectory, plan.withholdsDisks ? "" : "\(directory)/\(name)")
+    }
     return launch
   }
 }

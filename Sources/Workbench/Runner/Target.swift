@@ -56,7 +56,7 @@ package indirect enum Target {
     }
   }
 
-  /// Whether the nodes are programs with directories that simulated disks can hold.
+  /// Whether the nodes are programs whose volumes or arguments name directories that simulated disks can hold.
   package var hasDataDirectories: Bool {
     project?.test.composition.hasVolumes ?? program?.needsDirectory ?? false
   }

@@ -72,7 +72,7 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
       disk = try DurableLog(of: node, workload: Machine.workload)
       start = try disk?.startRaft(Machine.self, wasMember: wasMember, on: node) ?? (wasMember ? .lost : .new)
     } catch {
-      return node.stopTakingPart("cannot use its data directory: \(error.text)")
+      return node.rejectStorage(error.text)
     }
     disk?.didSync = { [unowned self] node in
       raft?.noteDurable(durableCount, at: node.now)
@@ -253,7 +253,7 @@ extension ConsensusHost {
     let names = raft.nodesWithoutVote.map { node.cluster[$0] }.joined(separator: ", ")
     return (raft.canHaveLeader ? "no leader has taken the request" : "no leader can be elected any more")
       + (disk == nil
-        ? "; killed without a disk (--data-dir), and so without a vote: "
+        ? "; killed without a data directory, and so without a vote: "
         : "; without a vote after a lost disk: ") + names
       + (disk == nil || raft.canHaveLeader
         ? "" : ". To accept a loss of data, empty their directories and start them as new nodes")
@@ -372,8 +372,7 @@ extension ConsensusHost {
       node.log(
         .warning,
         "has lost its log and its vote: it takes part as a learner"
-          + (disk == nil
-            ? "; a --data-dir that is kept prevents this" : " until the leader has reached all nodes"))
+          + (disk == nil ? "; a data directory prevents this" : " until the leader has reached all nodes"))
     }
   }
 }

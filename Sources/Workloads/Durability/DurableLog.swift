@@ -2,13 +2,9 @@ import EddyNode
 
 /// A workload's data directory: who owns it, how much of it is durable, and the retries while the disk is full.
 ///
-/// One record names the owner. Directories of version 0.3 and earlier lack it, and get it when they are first opened.
-///
-///     {"owner":{"workload":"lin-kv","node":"n0","nodes":["n0","n1","n2"]}}
-///
-/// A new directory has that record before the node answers `init`. So an empty directory after a restart is a lost disk.
+/// A new directory has its ``DirectoryOwner`` before the node answers `init`. So an empty directory after a restart is a lost
+/// disk. An old directory without an owner gets one when it is first opened.
 final class DurableLog {
-  private static let ownerPrefix = Array(#"{"owner":"#.utf8)
   private static let fullDiskDelay = Duration.milliseconds(100)
 
   private let storage: NodeStorage
@@ -30,41 +26,21 @@ final class DurableLog {
   init?(of node: Node, workload: String) throws(RPCError) {
     guard let storage = node.storage else { return nil }
     self.storage = storage
-    var writer = JSONWriter()
-    writer.object { record in
-      record.field("owner") { value in
-        value.object {
-          $0.field("workload", workload)
-          $0.field("node", node.id)
-          $0.field("nodes", node.cluster)
-        }
-      }
-    }
-    owner = writer.bytes
-    let stored = storage.recovered.records.first { $0.starts(with: Self.ownerPrefix) }
-    wasClaimed = stored != nil
-    wasEmpty = storage.recovered.snapshot == nil && storage.recovered.records.isEmpty
-    guard let stored else { return }
-    let fields = try Message(fields: stored.dropFirst(Self.ownerPrefix.count + 1).dropLast(2), of: "a record")
+    owner = DirectoryOwner.record(of: node, workload: workload)
+    let fields: Message? = try DirectoryOwner.fields(in: storage.recovered)
+    wasClaimed = fields != nil
+    wasEmpty = storage.recovered == RecoveredStorage()
+    guard let fields else { return }
     let found = try fields.string("workload")
     guard found == workload else { throw .crash("it holds the data of another workload, \(found)") }
-    try Self.checkOwner(fields, is: node)
-  }
-
-  /// Throws unless the fields `node` and `nodes` are those of this node.
-  static func checkOwner(_ fields: Message, is node: Node) throws(RPCError) {
-    let name = try fields.string("node")
-    let cluster = try fields.strings("nodes")
-    guard name == node.id, cluster == node.cluster else {
-      throw .crash("it belongs to node \(name) of the cluster \(cluster.joined(separator: ", "))")
-    }
+    try DirectoryOwner.check(fields, is: node)
   }
 
   /// What the workload has stored. Only available while the node starts.
   var recovered: RecoveredStorage {
     RecoveredStorage(
       snapshot: storage.recovered.snapshot,
-      records: storage.recovered.records.filter { !$0.starts(with: Self.ownerPrefix) })
+      records: storage.recovered.records.filter { !$0.starts(with: DirectoryOwner.prefix) })
   }
 
   /// Records the owner. Call it once the workload has accepted what is stored.

@@ -57,7 +57,7 @@ struct GroupCommit {
 
 /// The condition under which a node acknowledges a value that a client gives it.
 public enum Acknowledgement: String, Sendable, CaseIterable {
-  /// The node has the value in its memory.
+  /// The node has the value, on its disk if it has one.
   case local
   /// Another node is known to have the value too, on its disk if it has one, so that it survives the death of any one node. A single-node cluster
   /// acknowledges at once.

@@ -72,7 +72,8 @@ import Testing
 
   @Test(arguments: ["--seed 2", "--seeds 2"]) func theFlagNamesAnAnomaly(seeds: String) throws {
     let project = try ProjectFolder(services: "")
-    let lossy = "simulate -w broadcast --time-limit 3 --node-count 1 --fault 'kill n0 2..2.5' \(seeds)"
+    let lossy =
+      "simulate -w broadcast --no-disk --time-limit 3 --node-count 1 --fault 'kill n0 2..2.5' \(seeds)"
     try expectEqual(project.eddy("\(lossy) --known-failure lost").code, 0)
     let (code, text) = try project.eddy("\(lossy) --known-failure los")
     expectEqual(code, 1, "\(text)")

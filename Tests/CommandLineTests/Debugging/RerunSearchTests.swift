@@ -7,7 +7,8 @@ import Testing
 @Suite(.threaded) struct RerunSearchTests {
   /// Built-in nodes without disks lose values when they are killed.
   private func simulate(_ flags: String) throws -> String {
-    let run = "eddy simulate -w broadcast --node-count 1 --time-limit 4 --fault 'pause n0 0..1; kill n0 2..3'"
+    let run =
+      "eddy simulate -w broadcast --no-disk --node-count 1 --time-limit 4 --fault 'pause n0 0..1; kill n0 2..3'"
     return try ProjectFolder(services: "").shell("rm compose.yaml; \(run) --quiet \(flags)").text
   }
 

@@ -36,7 +36,9 @@ package final class DaemonProcess {
     stdin = Ends(try Pipe())
     let (stdout, stderr) = (Ends(try Pipe()), Ends(try Pipe()))
     child = try ChildProcess(
-      program, arguments, standardInput: stdin.read!, standardOutput: stdout.write!,
+      // Another test of this process may have the logs of a run open, which the daemon must not take for its own.
+      Launch(program, arguments, variables: ["EDDY_DATA_DIR": "", "EDDY_WORKLOAD": ""]),
+      standardInput: stdin.read!, standardOutput: stdout.write!,
       standardError: stderr.write!)
     input = try BufferedOutput(stdin.write.take()!, on: loop)
     outputReader = try LineInput(stdout.read.take()!, on: loop) { [unowned self] in note($0, in: \.output) }

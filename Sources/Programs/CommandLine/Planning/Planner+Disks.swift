@@ -8,6 +8,15 @@ import EddySimulation
 // Which nodes can have disks and lose their power.
 
 extension Planner {
+  /// Whether the nodes are programs that keep their data where a simulated disk can hold it.
+  var hasDataDirectories: Bool { target.hasDataDirectories || writesData }
+
+  /// Whether the plans depend on that, and only a run can tell.
+  var needsDataTrial: Bool {
+    guard target.kind == .program, !target.hasDataDirectories, !flags.simulation.noDisk else { return false }
+    return flags.simulation.isDrawn || (try? SimulationPlan(texts))?.disks != nil
+  }
+
   private func checkContainerFaults(of options: TestOptions) throws(OptionError) {
     guard let services = target.project?.test.composition.services else {
       if options.has(.dns) {
@@ -33,7 +42,7 @@ extension Planner {
 
   /// Nothing is known about the nodes of a custom workload, so they may.
   func mayUseDisks(in plan: SimulationPlan) -> Bool {
-    guard target.kind == .builtIn else { return target.hasDataDirectories }
+    guard target.kind == .builtIn else { return hasDataDirectories }
     return promise.isDurable || plan.options.workload == HandlerRegistry.own?.workload
   }
 
@@ -58,7 +67,7 @@ extension Planner {
       if flags.simulation.noDisk {
         throw OptionError(refusal + "--no-disk disables disks. Remove --no-disk, or use kill instead")
       }
-      if !isBuiltIn, !target.hasDataDirectories {
+      if !isBuiltIn, !hasDataDirectories {
         throw OptionError(refusal + "there is no data directory. \(diskAdvice). Or use kill instead")
       }
       if isBuiltIn, !mayUseDisks(in: plan) {
@@ -66,18 +75,18 @@ extension Planner {
           refusal
             + """
             the built-in \(plan.options.workload) nodes store nothing on disk. Use kill instead, or a \
-            workload that supports --data-dir, such as lin-kv
+            workload that does, such as lin-kv
             """
         )
       }
     }
     // A program may store its data where no power loss reaches it, and would then pass without a test.
-    if !isBuiltIn, plan.options.has(.powerLoss), !target.hasDataDirectories, !flags.simulation.noDisk {
+    if !isBuiltIn, plan.options.has(.powerLoss), !hasDataDirectories, !flags.simulation.noDisk {
       throw OptionError(
         "power-loss requires a simulated disk. \(diskAdvice). To only reboot hosts, pass --no-disk")
     }
     guard let disks = plan.disks else { return }
-    if !isBuiltIn, !target.hasDataDirectories {
+    if !isBuiltIn, !hasDataDirectories {
       throw OptionError("the disk flags require a data directory. \(diskAdvice)")
     }
     guard disks.isStrict else { return }
@@ -85,7 +94,7 @@ extension Planner {
       throw OptionError(
         """
         --disk-faults strict applies only to programs, because built-in nodes use no files in a simulation. \
-        Remove the flag, or use --bin eddy-node -- \(plan.options.workload) --data-dir {dir}
+        Remove the flag, or use --bin eddy-node
         """
       )
     }

@@ -198,12 +198,7 @@ extension Planner {
   private static func promise(of target: Target, _ flags: PlanFlags) -> NodePromise {
     let workload = flags.run.workload?.text ?? WorkloadRegistry.standard
     switch target.kind {
-    case .compose: return NodePromise()
-    case .program, .selfDrivenProgram:
-      return NodePromise(
-        lossWhenKilled: target.hasDataDirectories
-          ? nil : "A program without a data directory loses its state when it is killed."
-      )
+    case .compose, .program, .selfDrivenProgram: return NodePromise()
     case .builtIn where workload == HandlerRegistry.own?.workload:
       return NodePromise(
         lossWhenKilled: "Nodes may lose their state when they are killed. Add --disk to give them disks.")

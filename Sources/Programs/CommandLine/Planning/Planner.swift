@@ -10,7 +10,7 @@ import EddySimulation
 struct Planner {
   let flags: PlanFlags
   let target: Target
-  /// What the nodes guarantee. Of a program nothing is known, except that one with a data directory is durable.
+  /// What the built-in nodes guarantee.
   let promise: NodePromise
   /// The texts of the given options that apply to the target, by the options' names.
   let texts: [String: String]
@@ -18,6 +18,8 @@ struct Planner {
   let warnings: [Diagnostic]
   /// Set before the first run if ``fitsFaultsToSuite``.
   var suiteTiming: SuiteTiming?
+  /// Whether the program writes to `EDDY_DATA_DIR`. Set before the first run if ``needsDataTrial``.
+  var writesData = false
   /// Set before the first run if a swarm has sites.
   var sites: SiteWalk?
 
@@ -92,7 +94,7 @@ struct Planner {
       simplifyFirstDelays(of: &plan)
       // A swarm has decided about the kills that it has drawn.
       let areKillsGiven = !simulation.isDrawn || run.nemesis != nil || !run.fault.isEmpty
-      if promise.needsDiskWhenKilled, plan.kills, areKillsGiven, !simulation.noDisk { plan.giveDisks() }
+      if promise.isDurable, plan.kills, areKillsGiven, !simulation.noDisk { plan.giveDisks() }
       if !mayUseDisks(in: plan), plan.conditions.disks == nil, plan.options.controlNeeds.isEmpty {
         plan.removeDisks()
       }
@@ -112,9 +114,9 @@ struct Planner {
     if target.kind.hasServices {
       // A known failure of a test command lets the run continue, so a replay needs it.
       plan.programFlags += flags.knownFailures.flatMap { ["--known-failure", $0] }
-      // Without the flag, a replay would get a disk from a call of eddy-ctl.
-      if flags.simulation.noDisk { plan.programFlags.append("--no-disk") }
     }
+    // Without the flag, a replay would get `EDDY_DATA_DIR`, or a disk from a call of eddy-ctl.
+    if target.kind.runsPrograms, flags.simulation.noDisk { plan.programFlags.append("--no-disk") }
     // Shrinking may remove the schedule that the seed has chosen.
     if hasNoServices { plan.programFlags.append("--as-given") }
     plan.options.isOneCommand = runsCommandAlone || runsProgramAlone
@@ -123,13 +125,13 @@ struct Planner {
 
   private var swarmTarget: SwarmTarget {
     var known = SwarmTarget()
-    known.hasDataDirectories = target.hasDataDirectories
+    known.hasDataDirectories = hasDataDirectories
     known.project = target.project?.test.structure
     known.project?.suiteTiming = suiteTiming
     let services: [ServiceDefinition] = target.project?.test.composition.services ?? []
     known.project?.keptContainers = services.filter(\.hasUnknownVolumes).map(\.name)
-    known.nodes.survivesKills = promise.lossWhenKilled == nil
-    (known.nodes.isDurable, known.nodes.isDiskOptional) = (promise.isDurable, promise.isDiskOptional)
+    known.nodes.survivesKills = target.kind == .builtIn ? promise.lossWhenKilled == nil : hasDataDirectories
+    known.nodes.isDurable = promise.isDurable
     known.nodes.isSafeWithoutDisk = promise.isSafeWithoutDisk
     known.nodes.waitsForReplica = promise.waitsForReplica
     let isCustom: Bool =

@@ -17,22 +17,10 @@ extension NodePromise {
   /// - Parameter areModelsGiven: Whether the flag for consistency models was given.
   func notes(on plan: SimulationPlan, areModelsGiven: Bool) -> [Diagnostic] {
     let options = plan.options
-    let hasDisks = isDurable && plan.disks != nil
-    // A node that is stopped hands over its data, unless it is alone or another fault is in the way.
-    let kinds = options.faults + options.script.map(\.fault)
-    let handsOver =
-      !needsDiskWhenKilled && !isMinimal && options.nodes.count > 1
-      && kinds.allSatisfy { $0.has(.endsGracefully) || $0 == .duplicate }
-    var notes: [String] = hasDisks || handsOver || !plan.kills ? [] : [lossWhenKilled].compactMap(\.self)
-    let erasesDisks = Fault.all(with: .erasesDisk).contains(where: options.has)
-    if erasesDisks, needsDiskWhenKilled {
-      notes.append(
-        "A wiped node votes again only when a leader reaches all nodes. That requires a majority with intact disks."
-      )
-    } else if erasesDisks, lossWhenKilled != nil, !waitsForReplica {
-      notes.append(
-        "A wipe loses any value that has not reached another node. Use '-- --ack replicated' to prevent that."
-      )
+    var notes: [String] =
+      plan.kills && (isMinimal || plan.disks == nil) ? [lossWhenKilled].compactMap(\.self) : []
+    if let effectOfWipe, Fault.all(with: .erasesDisk).contains(where: options.has) {
+      notes.append(effectOfWipe)
     }
     if waitsForReplica, options.keepsFaults, options.livenessBound != nil {
       notes.append("With --ack replicated, an isolated node does not answer, so it fails --liveness.")

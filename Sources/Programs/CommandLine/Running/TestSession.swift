@@ -37,7 +37,8 @@ final class TestSession {
 
   init(
     _ run: TestRun, program: Program, directory: RunDirectory, messages: MessageWriter,
-    history: HistoryWriter, console: Console, flags: LogFlags, givesHosts: Bool
+    history: HistoryWriter, console: Console, flags: LogFlags, givesHosts: Bool,
+    variables: [String: String]
   ) throws(Errno) {
     loop = try EventLoop()
     self.console = console
@@ -52,6 +53,7 @@ final class TestSession {
       onLogLine: flags.logStderr
         ? { node, line in console.print("\(node): \(String(decoding: line, as: UTF8.self))") } : nil)
     cluster.givesHosts = givesHosts
+    cluster.givenVariables = variables
   }
 
   /// Runs to the end. No process of a node is left.

@@ -55,5 +55,16 @@ int32_t eddy_storage_remove(int32_t directory, const char *name);
 /// Stops this thread for a number of nanoseconds below 10⁹.
 int32_t eddy_storage_sleep(int64_t nanoseconds);
 
+// What a node reads to find its directory.
+
+/// The value of an environment variable; null if it is not set.
+const char *_Nullable eddy_storage_variable(const char *name);
+
+/// The parent of a process, or of this one if `process` is 0. Returns 0 if it is not known.
+int32_t eddy_storage_parent(int32_t process);
+
+/// Calls `visit` with the path of each file that a process has open for writing. Does nothing if /proc hides them.
+void eddy_storage_written_files(int32_t process, void *context, void (*visit)(void *context, const char *path));
+
 #pragma clang assume_nonnull end
 #endif

@@ -66,7 +66,7 @@ struct NodeSetup {
   func program(of node: Int) throws(ProgramLaunch.CannotStart) -> ServiceProgram {
     if let services { return services.all[node].program }
     var own = ServiceProgram([program.otherPaths[node] ?? program.path] + (try program.arguments(node)))
-    own.environment = program.environment
+    own.environment = program.environment + [program.ownVariable[node]].compactMap(\.self)
     return own
   }
 }

@@ -367,8 +367,8 @@ extension PlanOption {
   public static let disk = PlanOption(
     "disk", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
     help: """
-      Give each node a simulated disk that survives crashes. A --bin program finds it at {dir}. The built-in \
-      Raft nodes get one automatically if nodes are killed.
+      Give each node a simulated disk, even in a run without crashes. A --bin program finds it at {dir} and \
+      $EDDY_DATA_DIR.
       """,
     reader: { (text, plan) throws(OptionError) in
       _ = try presence.parse(text)
@@ -376,13 +376,15 @@ extension PlanOption {
     },
     writer: { presence.print($0.conditions.disks != nil) })
 
-  /// The workloads whose nodes get disks by default when they are killed.
-  private static let durableWorkloads = ["lin-kv", "txn-list-append"]
+  /// The workloads whose built-in nodes get disks by default when they are killed.
+  private static let durableWorkloads = [
+    "broadcast", "g-set", "txn-rw-register", "lin-kv", "txn-list-append",
+  ]
 
   public static let noDisk = PlanOption(
     "no-disk", presence, standard: nil,
     isAlwaysWritten: false, isSwitch: true,
-    help: "Run without disks, so that a crashed node loses all its data.",
+    help: "Run without disks and $EDDY_DATA_DIR, so that a crashed node loses its data.",
     reader: { (text, plan) throws(OptionError) in
       _ = try presence.parse(text)
       plan.removeDisks()

@@ -32,6 +32,9 @@ public struct SimulationPlan: Sendable, Equatable {
   /// The disks that the run has: those of the conditions, or default ones if nodes lose their power.
   package var disks: DiskConditions? { conditions.disks(with: options) }
 
+  /// Whether `--no-disk` was given for programs, and no other flag overrides it.
+  package var withholdsDisks: Bool { disks == nil && programFlags.contains("--no-disk") }
+
   /// Whether disks lose what is not synced: by the fault `power-loss`, or by kills that count as such.
   package var losesPower: Bool {
     disks.map { options.has(.powerLoss) || kills && $0.killsLosePower } ?? false

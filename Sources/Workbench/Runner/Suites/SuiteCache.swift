@@ -14,7 +14,7 @@ package final class SuiteCache {
   private var controls: [SuiteScene: SuiteControl] = [:]
 
   package func createDirectory() {
-    let directory = DataDirectory(isNeeded: true, prefix: "/tmp/eddy-suite-")
+    let directory = DataDirectory(prefix: "/tmp/eddy-suite-")
     guard directory.create() else { return }
     ownDirectory = directory
     path = directory.path

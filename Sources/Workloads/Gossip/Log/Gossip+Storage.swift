@@ -16,7 +16,7 @@ extension Gossip {
       }
       restoreConfirmations(except: unconfirmed?.resolve(in: &log) ?? [], on: node)
     } catch {
-      return node.stopTakingPart("cannot use its data directory: \(error.text)")
+      return node.rejectStorage(error.text)
     }
     journal?.noteRecovered(log, on: node)
     start(on: node)

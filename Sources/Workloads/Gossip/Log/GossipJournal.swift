@@ -52,7 +52,7 @@ final class GossipJournal {
     guard let snapshot = stored.snapshot, let header = try? Self.fields(of: snapshot),
       (try? header.string("format")) == Self.format, (try? header.string("content")) == content.rawValue
     else { throw .crash("it holds the data of another workload") }
-    try DurableLog.checkOwner(header, is: node)
+    try DirectoryOwner.check(header, is: node)
     func replay(_ record: Message) throws(RPCError) {
       let runs = try record.runs(nodes: node.cluster.count)
       guard runs.allSatisfy(apply) else { throw .crash("a record is missing") }

@@ -31,7 +31,8 @@ struct Scenario: Sendable {
     Scenario(weight: 1, if: [.longRun, .backend(.partition)], .outage(.partition)),
     Scenario(weight: 1, if: [.ownLoad], [.kill, .partition, .dns], every: [1, 2, 4]),
 
-    Scenario(weight: 6, if: [.hardened, .noMajority], .script { $0.restartInTurn(&$1) }),
+    Scenario(weight: 6, if: [.hardened, .disks], .script { $0.crashAllAtOnce(hasDisks: true, &$1) }),
+    Scenario(weight: 6, if: [.hardened, .stateless], .script { $0.crashAllAtOnce(hasDisks: false, &$1) }),
     Scenario(weight: 2, if: [.hardened, .majority, .disks], .script { $0.wipeBesideStaleNodes(&$1) }),
     Scenario(
       weight: 3, if: [.hardened, .gossip, .disks, .freeLength], .script { $0.rebootAcrossPartition(&$1) }),
@@ -55,7 +56,9 @@ struct Scenario: Sendable {
     case calls
     /// Eddy's own nodes, at least three, with faults that the swarm chooses.
     case hardened
-    case gossip, majority, noMajority, replicaAck, disks
+    case gossip, majority, replicaAck, disks
+    /// The nodes keep their data in a service, or have none.
+    case stateless
     /// The swarm may choose the time limit; the interval of faults too; or the time limit, the nodes and their traffic.
     case freeLength, longRun, freeLoad
     /// All servers can be paused, and a test command can run afterwards.

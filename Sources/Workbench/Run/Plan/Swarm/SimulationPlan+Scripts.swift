@@ -23,19 +23,19 @@ extension SimulationPlan {
     giveDisks()
   }
 
-  /// A rolling restart, which even nodes without disks survive.
-  mutating func restartInTurn(_ random: inout SeededGenerator) {
-    replaceFaults(with: [])
-    // Longer than the built-in nodes take to exit.
-    let turn = Duration.seconds(4)
-    var start = drawTime(below: min(turn, options.timeLimit), &random)
-    for node in random.shuffle(options.nodes) where start < options.timeLimit {
-      let wipes = random.chance(0.5) && disks != nil && start + turn < options.timeLimit
-      let end = start + .milliseconds(1) + (wipes ? turn : drawTime(below: .seconds(2), &random))
-      options.script.append(ScriptedFault(.stop, of: [node], from: start, to: end))
-      if wipes { options.script.append(ScriptedFault(.wipe, of: [node], from: start + turn, to: end)) }
-      start += turn + .milliseconds(2)
+  /// All nodes are killed or lose power at the same instant, up to three times. No peer then has in memory what a node has
+  /// acknowledged and not stored.
+  mutating func crashAllAtOnce(hasDisks: Bool, _ random: inout SeededGenerator) {
+    let count: Int = 1 + random.below(3)
+    let quarter: Duration = options.timeLimit / (4 * count)
+    let script: [ScriptedFault] = (0..<count).map { turn in
+      let start: Duration =
+        .milliseconds(Int((quarter * (4 * turn + 1)).milliseconds)) + drawTime(below: quarter * 2, &random)
+      let end: Duration = start + .milliseconds(1) + drawTime(below: quarter, &random)
+      return ScriptedFault(random.pick([.kill, .powerLoss])!, of: options.nodes, from: start, to: end)
     }
+    replaceFaults(with: script)
+    if hasDisks { giveDisks() } else { removeDisks() }
   }
 
   /// A host reboots, and its node then starts twice without data, each time on another side of a

@@ -61,7 +61,7 @@ extension Swarm {
         && (!isGiven(.nodeCount, .nodes) || options.nodes.count >= 3)
     case .gossip: return ProgressRule(options).comparesFinalReads
     case .majority: return ProgressRule(options).needsMajority
-    case .noMajority: return !meets(.majority)
+    case .stateless: return !target.nodes.isDurable
     case .replicaAck: return target.nodes.waitsForReplica
     case .disks: return target.nodes.isDurable && !isGiven(.noDisk)
     case .freeLength: return isLengthFree

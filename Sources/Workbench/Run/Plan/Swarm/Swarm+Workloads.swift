@@ -8,11 +8,13 @@ extension Swarm {
     let options: TestOptions = asked.options
     let choosesFaults: Bool = !isGiven(.nemesis, .fault)
     var nodes: SwarmTarget.Nodes = target.nodes
-    // A swarm gives optional disks only for the kills that it draws itself.
-    if nodes.isDiskOptional, isGiven(.noDisk) || !choosesFaults && asked.disks == nil && !asked.losesPower {
-      (nodes.isDurable, nodes.isSafeWithoutDisk) = (false, false)
+    // Without disks, a set loses values when it is killed, and Raft can lose its majority.
+    let needsDisks: Bool =
+      nodes.isDurable && (!nodes.isSafeWithoutDisk || ProgressRule(options).needsMajority)
+    if isGiven(.noDisk), nodes.isDurable, !ProgressRule(options).needsMajority {
+      (nodes.survivesKills, nodes.isDurable, nodes.isSafeWithoutDisk) = (!needsDisks, false, false)
     }
-    let faults: [Fault] = Fault.allCases.filter { !$0.endsNodes || nodes.survivesKills || nodes.isDurable }
+    let faults: [Fault] = Fault.allCases.filter { !$0.endsNodes || nodes.survivesKills }
     var plan = choose { seed in
       .swarm(
         workload: options.workload, faults: faults, models: options.consistencyModels,
@@ -46,7 +48,8 @@ extension Swarm {
       let hasDisks: Bool = nodes.isDurable && plan.disks != nil
       if nodes.isHardened, choosesFaults, !scenario.isScript {
         plan.drawRestarts(
-          survivesKills: hasDisks || nodes.survivesKills, survivesWipes: hasDisks && nodes.isSafeWithoutDisk,
+          survivesKills: hasDisks || nodes.survivesKills && !needsDisks,
+          survivesWipes: hasDisks && nodes.isSafeWithoutDisk,
           isLivenessGiven: isGiven(.liveness))
       }
       if plan.options.keepsFaults, nodes.waitsForReplica { plan.options.livenessBound = nil }

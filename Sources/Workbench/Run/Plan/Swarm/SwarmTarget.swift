@@ -2,10 +2,10 @@
 package struct SwarmTarget {
   /// What the nodes of a Maelstrom workload guarantee.
   package struct Nodes {
-    /// Whether they lose no acknowledged data when they are killed without a disk.
+    /// Whether they lose no acknowledged data when they are killed.
     package var survivesKills = true
-    /// Whether they lose none with a disk, and whether they get one only on request.
-    package var (isDurable, isDiskOptional) = (false, false)
+    /// Whether they are built in, and store their data on a disk.
+    package var isDurable = false
     /// Whether a node that has lost its disk makes the others wait at most, and never makes them wrong.
     package var isSafeWithoutDisk = false
     /// Whether a node that is left alone acknowledges nothing.
