@@ -85,7 +85,8 @@ class Adapter:
         variables, so that its garbage collector runs at other times if there is one more."""
         if "EDDY_ENV" not in os.environ:
             return dict(os.environ)
-        given = {name: os.environ[name] for name in os.environ["EDDY_ENV"].split() if name in os.environ}
+        names = [name for name in os.environ["EDDY_ENV"].split() if not name.startswith("EDDY_")]
+        given = {name: os.environ[name] for name in names if name in os.environ}
         path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
         return {"PATH": path, "HOME": self.directory, "LANG": "C.UTF-8", "TMPDIR": os.environ["TMPDIR"], **given}
 

@@ -16,7 +16,8 @@ package struct RunEnvironment: Sendable {
   let needsSync: Bool
 
   private init() {
-    let directory: String? = Self.value(of: RunVariable.dataDirectory)
+    let directory: String? =
+      Self.value(of: RunVariable.noDisk) == "1" ? "" : Self.value(of: RunVariable.dataDirectory)
     let named: String? = Self.value(of: RunVariable.workload)
     let run: MaelstromRun? = directory == nil || named == nil ? MaelstromRun.ofAncestor() : nil
     workload = named ?? run?.workload
@@ -47,6 +48,8 @@ private struct MaelstromRun {
     path = "/" + names.dropLast(2).joined(separator: "/")
     workload = String(names[names.count - 4])
     time = String(names[names.count - 3])
+    // Another runner may use one directory for all its runs, which would then share their data.
+    guard String(time.prefix(15).map { $0.isNumber ? "0" : $0 }) == "00000000T000000" else { return nil }
   }
 
   /// The run of the nearest ancestor that writes a node's log. The ones in between are wrapper scripts.

@@ -48,17 +48,48 @@ import Testing
     expectEqual(text.contains("on fsync"), isCrashed, "\(text)")
   }
 
-  @Test(arguments: [("", "/node-data/n0"), ("--no-disk", ""), ("--env EDDY_DATA_DIR=/x", "/x")])
-  func `a node in real time is told its run`(flags: String, directory: String) throws {
+  private func script(_ text: String) throws -> String {
     try FileManager.default.createDirectory(at: store, withIntermediateDirectories: true)
-    let script = store.appending(path: "node.sh")
-    let text =
-      "#!/bin/sh\necho \"$EDDY_WORKLOAD $EDDY_FSYNC [$EDDY_DATA_DIR]\" >&2\nexec \(DaemonProcess.path)\n"
+    let path = store.appending(path: "node.sh").path
     _ = FileManager.default.createFile(
-      atPath: script.path, contents: Data(text.utf8), attributes: [.posixPermissions: 0o755])
-    _ = try run("test -w echo --bin \(script.path) --node-count 1 --time-limit 0.1 \(flags)")
+      atPath: path, contents: Data("#!/bin/sh\n\(text)\n".utf8), attributes: [.posixPermissions: 0o755])
+    return path
+  }
+
+  /// The nodes keep their values in memory, so each crash of all loses them.
+  @Test(.needsPtrace, arguments: [(1, "", 1), (99, "", 0), (99, "--disk", 1)])
+  func `a swarm crashes a program that writes late, and says if it does not`(
+    delay: Int, flag: String, code: Int32
+  ) throws {
+    let node = try script(
+      "(sleep \(delay).5; echo >$EDDY_DATA_DIR/f) >/dev/null &\nEDDY_NO_DISK=1 exec \(DaemonProcess.path)")
+    let outcome = try run(
+      "simulate -w g-set --bin \(node) --node-count 1 --rate 20 --time-limit 5 --swarm --seeds 1..6 --until-failure \(flag)"
+    )
+    expectEqual(outcome.code, code, "\(outcome.text)")
+    expectEqual(outcome.text.contains("Nodes are not crashed"), code == 0, "\(outcome.text)")
+  }
+
+  @Test(.needsPtrace) func `a program that cannot start is reported, and not its power loss`() throws {
+    let text = try run("simulate -w broadcast \(Self.program) --nemesis power-loss -- broadcast --windw 3")
+      .text
+    expectContains(text, "Unknown option '--windw'")
+  }
+
+  @Test(.needsPtrace) func `a wrapper that forwards EDDY_ENV keeps the data`() throws {
+    let node = try script(
+      #"for n in $EDDY_ENV; do a="$a $n=$(printenv $n)"; done; exec env -i $a \#(DaemonProcess.path)"#)
+    let outcome = try run("simulate -w g-set --bin \(node) \(Self.cluster)", fault: "kill n0,n1,n2 1..1.5")
+    expectEqual(outcome.code, 0, "\(outcome.text)")
+  }
+
+  @Test(arguments: [("", "/node-data/n0"), ("--no-disk", "[unset"), ("--env EDDY_DATA_DIR=/x", "/x")])
+  func `a node in real time is told its run`(flags: String, directory: String) throws {
+    let node = try script(
+      #"echo "$EDDY_WORKLOAD $EDDY_FSYNC [${EDDY_DATA_DIR-unset}]" >&2; exec \#(DaemonProcess.path)"#)
+    _ = try run("test -w echo --bin \(node) --node-count 1 --time-limit 0.1 \(flags)")
     let log = try String(contentsOf: store.appending(path: "latest/node-logs/n0.log"), encoding: .utf8)
     expectContains(log, "echo 0 [")
-    expectContains(log, directory.isEmpty ? "[]" : directory + "]")
+    expectContains(log, directory + "]")
   }
 }

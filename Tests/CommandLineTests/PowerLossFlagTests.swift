@@ -13,6 +13,7 @@ import Testing
 /// Which runs can have losses of power and faults of disks.
 @Suite(.threaded) struct PowerLossFlagTests {
   static let program = "-w g-set --bin /bin/cat"
+  static let withoutFiles = "simulate -w echo --bin \(Files.executable("eddy-node"))"
 
   func words(_ text: String) -> [String] { text.split(separator: " ").map(String.init) }
 
@@ -24,17 +25,16 @@ import Testing
   @Test(
     .needsPtrace,
     arguments: [
-      ("simulate \(program) --nemesis wipe", "no more data than kill: there is no data directory"),
+      ("\(withoutFiles) --nemesis wipe", "no more data than kill: there is no data directory"),
       (
-        "simulate -w g-set --bin n1=/bin/cat --bin /bin/sh --nemesis wipe",
-        "Add {dir} to the program's arguments"
+        "\(withoutFiles) --bin n1=\(Files.executable("eddy-node")) --nemesis wipe",
+        "Store the program's files in $EDDY_DATA_DIR"
       ),
       ("test \(program) --nemesis kill,power-loss -- {dir}", "power-loss is not supported in real time"),
-      ("simulate \(program) --nemesis power-loss", "power-loss requires a simulated disk"),
+      ("\(withoutFiles) --nemesis power-loss", "power-loss requires a simulated disk"),
       ("simulate -w kafka --nemesis wipe", "built-in kafka nodes store nothing on disk"),
       ("simulate -w lin-kv --nemesis wipe --no-disk", "--no-disk disables disks"),
-      ("simulate \(program) --disk", "Add {dir} to the program's arguments"),
-      ("simulate \(program) --disk-faults fail", "Add {dir} to the program's arguments"),
+      ("\(withoutFiles) --disk-faults fail", "Store the program's files in $EDDY_DATA_DIR"),
       (
         "simulate \(program) --nemesis kill --disk-faults strict -- --data={dir}",
         "this run has no power loss. Add --nemesis"

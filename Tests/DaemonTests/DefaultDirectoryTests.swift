@@ -75,6 +75,12 @@ import Testing
     try expectContains(ask(underMaelstrom(run, command: command), Self.broadcast.read), "[42]")
   }
 
+  @Test func `a log directory without a time is no Maelstrom run`() throws {
+    try expectContains(ask(underMaelstrom("broadcast/out"), Self.broadcast.write), "_ok")
+    expectEqual(
+      try FileManager.default.contentsOfDirectory(atPath: "\(root.path)/store/broadcast/out"), ["node-logs"])
+  }
+
   @Test func `the run's workload takes its flags`() throws {
     let node = try underMaelstrom("g-set/20270105T100000.000Z", command: #""$0" --ack replicated"#)
     try expectContains(ask(node, #""read""#), #""value":[]"#)

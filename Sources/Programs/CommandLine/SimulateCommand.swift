@@ -219,15 +219,21 @@ final class SimulateCommand: ParsableCommand {
     }
     // The grade that has started a batch has made this check.
     if planner.target.kind.runsPrograms, !logs.batch { try Runner.checkMachine() }
+    var notes: [Diagnostic] = []
     if planner.needsDataTrial {
-      planner.writesData = try planner.target.writesData(in: SimulationPlan(planner.texts))
+      let writes: Bool? = try planner.target.writesData(in: SimulationPlan(planner.texts))
+      // If the program fails without faults, the run should report that, and not the flags.
+      planner.writesData = writes ?? !flags.simulation.isDrawn
+      if writes == false, flags.run.nemesis == nil, flags.run.fault.isEmpty {
+        notes = [Planner.noteOnNoCrashes]
+      }
     }
     let plan = try planner.plan()
     try reports.prepare(sparing: [flags.simulation.findings].compactMap(\.self))
     // A step of the Raft lab has its own heading.
     let isRaftStep: Bool = ThisProgram.challenge?.dropFirst().first?.hasPrefix("raft-") == true
     if !logs.batch, original == nil, !isRaftStep { console.print(planner.heading(plan)) }
-    for note in logs.batch ? [] : notesOnFlags(planner.target, plan) { console.print(note) }
+    for note in logs.batch ? [] : notesOnFlags(planner.target, plan) + notes { console.print(note) }
     let test = try PreparedTest(self, planner, original: original, console)
     var session = SimulationSession(test: test, console: console)
     session.isSweep = flags.isSweep

@@ -188,7 +188,7 @@ struct TestCommand: ParsableCommand {
 
   /// The environment variables that the flags give the nodes.
   private var variables: [String: String] {
-    var variables: [String: String] = noDisk ? [RunVariable.dataDirectory: ""] : [:]
+    var variables: [String: String] = noDisk ? [RunVariable.noDisk: "1"] : [:]
     for entry in env {
       let parts = entry.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       variables[String(parts[0])] = String(parts[1])

@@ -70,6 +70,8 @@ struct ConsensusFlags {
   func promise(consistencyModel: String? = nil) -> NodePromise {
     var promise = NodePromise(consistencyModel: consistencyModel, isDurable: true)
     promise.isSafeWithoutDisk = true
+    promise.effectOfNoDisk =
+      "Without a disk, a killed node loses its vote. If a majority is killed, no leader is elected."
     promise.effectOfWipe =
       "A wiped node votes again only when a leader reaches all nodes. That requires a majority with intact disks."
     return promise

@@ -22,6 +22,8 @@ package struct NodePromise: Sendable, Equatable {
   /// Whether nodes that are killed without their disks make the others wait at most, and never make them wrong.
   /// A swarm then also crashes them without a disk.
   package var isSafeWithoutDisk = false
+  /// What a kill costs such nodes if they have no disk.
+  package var effectOfNoDisk: String?
 
   /// By default, the promise to survive every fault, without transactions and without a disk.
   package init(lossWhenKilled: String? = nil, consistencyModel: String? = nil, isDurable: Bool = false) {

@@ -103,13 +103,17 @@ extension ProgramLaunch {
   /// - Parameters:
   ///   - inherited: This process's variables.
   ///   - given: Entries `NAME=VALUE`, or `NAME` for this process's value.
-  package static func environment(inherited: [String: String], given: [String]) -> [String] {
+  ///   - addedLater: The names of further variables that a wrapper must forward.
+  package static func environment(inherited: [String: String], given: [String], addedLater: [String] = [])
+    -> [String]
+  {
     var variables = inherited.filter { name, _ in
       kept.contains(name) || keptPrefixes.contains { name.hasPrefix($0) }
     }
     variables["LANG"] = locale
     // For programs that start others: these variables are meant for all of them.
-    variables[givenNames] = given.map { String($0.prefix { $0 != "=" }) }.joined(separator: " ")
+    variables[givenNames] = (given.map { String($0.prefix { $0 != "=" }) } + addedLater).joined(
+      separator: " ")
     for entry in given {
       let parts = entry.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
       variables[parts[0]] = parts.count == 2 ? parts[1] : inherited[parts[0]]

@@ -278,9 +278,10 @@ extension ProcessCluster {
     } catch {
       return fail(.notStarted(reason: "cannot create a file in \(logDirectory): \(error)"), node)
     }
+    let (variable, value) = RunVariable.entry(
+      for: givenVariables[RunVariable.noDisk] == nil ? directory : nil)
     let ofRun: [String: String] = [
-      RunVariable.workload: run.options.workload, RunVariable.dataDirectory: directory ?? "",
-      RunVariable.sync: "0",
+      RunVariable.workload: run.options.workload, variable: value, RunVariable.sync: "0",
     ]
     for further in [givenVariables, ofRun] { variables.merge(further) { first, _ in first } }
     do throws(Errno) {

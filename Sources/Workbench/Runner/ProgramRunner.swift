@@ -87,13 +87,14 @@ struct ProgramRunner {
       plan, test, in: DataDirectory(prefix: directoryPrefix), settings)?.outcome
   }
 
-  /// Runs a plan, and returns whether a node has left a file in its data directory.
-  func writesData(under plan: SimulationPlan) throws(Runner.Problem) -> Bool {
+  /// Runs a plan, and returns whether a node has left a file in its data directory; nil if a node failed before that.
+  func writesData(under plan: SimulationPlan) throws(Runner.Problem) -> Bool? {
     let directory = DataDirectory(prefix: directoryPrefix)
-    _ = try run(plan, nil, in: directory, RunSettings())
-    return plan.options.nodes.contains {
+    let failure: RunFailure? = try run(plan, nil, in: directory, RunSettings())?.outcome.failure
+    let hasFiles: Bool = plan.options.nodes.contains {
       (try? FileSystem.entries(of: "\(directory.path)/\($0)"))?.isEmpty == false
     }
+    return hasFiles || failure == nil ? hasFiles : nil
   }
 
   private var directoryPrefix: String {
@@ -259,7 +260,10 @@ struct ProgramRunner {
     // Services have programs of their own.
     guard let program = target.program else { return ProgramLaunch(path: "", environment: []) { _ in [] } }
     let given: [String] = ProgramLaunch.environment(
-      inherited: System.environment, given: programs.environment)
+      inherited: System.environment, given: programs.environment,
+      addedLater: [
+        RunVariable.workload, plan.withholdsDisks ? RunVariable.noDisk : RunVariable.dataDirectory,
+      ])
     func entry(_ name: String, _ value: String) -> String? {
       given.contains { $0.hasPrefix("\(name)=") } ? nil : "\(name)=\(value)"
     }
@@ -279,8 +283,8 @@ struct ProgramRunner {
     }
     for (node, name) in names.enumerated() {
       launch.otherPaths[node] = program.others[name]?.path
-      launch.ownVariable[node] = entry(
-        RunVariable.dataDirectory, plan.withholdsDisks ? "" : "\(directory)/\(name)")
+      let (variable, value) = RunVariable.entry(for: plan.withholdsDisks ? nil : "\(directory)/\(name)")
+      launch.ownVariable[node] = entry(variable, value)
     }
     return launch
   }

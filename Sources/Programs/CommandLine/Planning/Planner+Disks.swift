@@ -9,13 +9,19 @@ import EddySimulation
 
 extension Planner {
   /// Whether the nodes are programs that keep their data where a simulated disk can hold it.
-  var hasDataDirectories: Bool { target.hasDataDirectories || writesData }
+  var hasDataDirectories: Bool {
+    target.hasDataDirectories || writesData || target.kind == .program && texts[PlanOption.disk.name] != nil
+  }
 
   /// Whether the plans depend on that, and only a run can tell.
   var needsDataTrial: Bool {
-    guard target.kind == .program, !target.hasDataDirectories, !flags.simulation.noDisk else { return false }
+    guard target.kind == .program, !hasDataDirectories, !flags.simulation.noDisk else { return false }
     return flags.simulation.isDrawn || (try? SimulationPlan(texts))?.disks != nil
   }
+
+  static let noteOnNoCrashes: Diagnostic = .note(
+    .plan,
+    "Nodes are not crashed, because they write nothing to $EDDY_DATA_DIR. To crash them anyway, add --disk.")
 
   private func checkContainerFaults(of options: TestOptions) throws(OptionError) {
     guard let services = target.project?.test.composition.services else {
@@ -37,7 +43,7 @@ extension Planner {
   private var diskAdvice: String {
     target.kind.hasServices
       ? "Only volumes are on a simulated disk, so mount a volume for the service's data"
-      : "Add {dir} to the program's arguments, as in '-- {dir}', and store its files in that directory"
+      : "Store the program's files in $EDDY_DATA_DIR. If it does, but not in a run without faults, add --disk"
   }
 
   /// Nothing is known about the nodes of a custom workload, so they may.

@@ -19,6 +19,7 @@ extension NodePromise {
     let options = plan.options
     var notes: [String] =
       plan.kills && (isMinimal || plan.disks == nil) ? [lossWhenKilled].compactMap(\.self) : []
+    if let effectOfNoDisk, plan.kills, plan.disks == nil { notes.append(effectOfNoDisk) }
     if let effectOfWipe, Fault.all(with: .erasesDisk).contains(where: options.has) {
       notes.append(effectOfWipe)
     }

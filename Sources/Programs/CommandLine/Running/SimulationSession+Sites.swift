@@ -32,7 +32,7 @@ extension SimulationSession {
     if try planner.siteRules() != nil {
       return "no program that it may crash changes a file or sends to a peer"
     }
-    return "it crashes only programs with a data directory ({dir}), and services that may be killed"
+    return "it crashes only programs that use their data directory, and services that may be killed"
   }
 }
 

@@ -134,7 +134,8 @@ extension TestRun {
 
   /// Where programs must keep their data for disk faults to reach it, without a full stop.
   var diskAdvice: String {
-    let place = hasServices ? "a volume that only one service writes to" : "{dir}"
+    let place =
+      hasServices ? "a volume that only one service writes to" : "the data directory, $EDDY_DATA_DIR or {dir}"
     return "Keep the data in \(place). If the program stores no data, use the fault kill instead"
   }
 }

@@ -368,7 +368,7 @@ extension PlanOption {
     "disk", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
     help: """
       Give each node a simulated disk, even in a run without crashes. A --bin program finds it at {dir} and \
-      $EDDY_DATA_DIR.
+      $EDDY_DATA_DIR, and a swarm then always crashes it.
       """,
     reader: { (text, plan) throws(OptionError) in
       _ = try presence.parse(text)
@@ -384,7 +384,7 @@ extension PlanOption {
   public static let noDisk = PlanOption(
     "no-disk", presence, standard: nil,
     isAlwaysWritten: false, isSwitch: true,
-    help: "Run without disks and $EDDY_DATA_DIR, so that a crashed node loses its data.",
+    help: "Run without simulated disks and $EDDY_DATA_DIR. A crashed node keeps only the files in {dir}.",
     reader: { (text, plan) throws(OptionError) in
       _ = try presence.parse(text)
       plan.removeDisks()
