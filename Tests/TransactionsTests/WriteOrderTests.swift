@@ -41,6 +41,21 @@ import Testing
     expectEqual(check([.serializable], transactions).validity, .valid)
   }
 
+  /// No order of the writes serializes these eight transactions, which are far apart.
+  @Test(arguments: [10, 100]) func aSearchThatGivesUpIsNotValid(padding: Int) {
+    let core = [
+      "wx1 wa1", "wx2 wb1", "wy1 wc1", "wy2 wd1", "rx1 rc1 rd1", "rx2 rc1 rd1", "ry1 ra1 rb1", "ry2 ra1 rb1",
+    ]
+    let transactions = core.enumerated().flatMap { index, steps in
+      let first = index * padding
+      let others = (first + 1...first + padding).map {
+        txn("rp\($0 == 1 ? "_" : "\($0 - 1)") wp\($0)", (10 * $0)...(10 * $0 + 1))
+      }
+      return [txn(steps, (10 * first + 2)...(10 * first + 3))] + others
+    }
+    expectEqual(check([.serializable], transactions).validity, padding == 10 ? .invalid : .unknown)
+  }
+
   @Test func aTransactionMayRestoreAValueThatItHasOverwritten() {
     let restoring = txn("wx2 rx2 wx1 wx2", 0...1)
     expectEqual(check([.serializable], [restoring, txn("rx2", 2...3)]).validity, .valid)

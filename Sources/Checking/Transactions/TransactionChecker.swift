@@ -83,21 +83,27 @@ extension TransactionChecker {
     // The order of time gives a single transaction an edge too.
     let isUnrelated =
       graph.edgeCount == 0 || index.transactions.indices.count(where: index.hasTakenEffect) < 2
-    let isTooLittle = isUnrelated || seesNothing
+    let names: String = unproved.map(\.rawValue).joined(separator: ", ")
+    let reasons: [(applies: Bool, text: String)] = [
+      (isUnrelated, "no transaction depends on another."),
+      (seesNothing, "no read saw another transaction's write, so isolation was not tested."),
+      (
+        index.type == .register && unproved.contains { Self.writeOrderRule(of: $0) != nil },
+        "the checker found no anomaly, but also no order of the register writes that satisfies \(names). "
+          + "Use list-append transactions, whose reads reveal the order."
+      ),
+      (
+        unread?.isIncomplete == true,
+        "too many appends were never read to try all their orders. Read each key at the end."
+      ),
+    ]
+    let reason: String? = doubt ?? reasons.first { $0.applies }?.text
     var result = CheckResult(
-      !anomalies.isEmpty || !unconditional.isEmpty
-        ? .invalid : isTooLittle || doubt != nil ? .unknown : .valid,
-      details: details(reported, found), anomalies: unconditional + anomalies,
-      reason: doubt
-        ?? (isUnrelated
-          ? "no transaction depends on another."
-          : "no read saw another transaction's write, so isolation was not tested."),
+      !anomalies.isEmpty || !unconditional.isEmpty ? .invalid : reason != nil ? .unknown : .valid,
+      details: details(reported, found), anomalies: unconditional + anomalies, reason: reason,
       needsMore: doubt == nil && isUnrelated)
-    if result.validity == .valid {
-      result.isProved = unproved.isEmpty && unread?.isIncomplete != true
-      result.note = remark(on: unproved, index.type) ?? unread?.remark
-      assert(result.isProved || result.remark != nil, "a verdict without a proof says so")
-    }
+    result.isProved = result.validity == .valid && unproved.isEmpty
+    if result.validity == .valid, !result.isProved { result.note = Self.remark(on: names, index.type) }
     return result.covering(coverage(of: index))
   }
 
@@ -110,16 +116,19 @@ extension TransactionChecker {
       models = []
       return nil
     }
-    let rules = models.map { model -> WriteOrders.Rule? in
-      [false, true].map { WriteOrders.Rule(hasSnapshots: $0, order: model.order) }.first {
-        model.rulesOut($0.anomaly)
-      }
-    }
+    let rules: [WriteOrders.Rule?] = models.map(Self.writeOrderRule)
     var distinct: [WriteOrders.Rule] = []
     for case let rule? in rules where !distinct.contains(rule) { distinct.append(rule) }
     let orders = WriteOrders(index, history, rules: distinct, suspect: suspect)
     models = zip(models, rules).filter { $1.map(orders.satisfied.contains) != true }.map(\.0)
     return orders.conflict
+  }
+
+  /// Nil for a model whose write orders are not searched.
+  private static func writeOrderRule(of model: ConsistencyModel) -> WriteOrders.Rule? {
+    [false, true].map { WriteOrders.Rule(hasSnapshots: $0, order: model.order) }.first {
+      model.rulesOut($0.anomaly)
+    }
   }
 
   private func coverage(of index: TransactionHistory) -> String {
@@ -158,11 +167,9 @@ extension TransactionChecker {
     return isFree ? nil : UnreadWrites(graph, writes, rules)
   }
 
-  /// A sentence on what a verdict of valid does not prove; nil if the verdict is certain.
-  private func remark(on unproved: [ConsistencyModel], _ type: TransactionReader.DataType) -> Diagnostic? {
-    guard !unproved.isEmpty else { return nil }
-    let names = unproved.map(\.rawValue).joined(separator: ", ")
-    return type == .list
+  /// A sentence on the models for which the checker knows only some anomalies.
+  private static func remark(on names: String, _ type: TransactionReader.DataType) -> Diagnostic {
+    type == .list
       ? Diagnostic.note(
         .onlyPairsChecked, "For \(names), the checker only looks for anomalies between two transactions.",
         about: names)

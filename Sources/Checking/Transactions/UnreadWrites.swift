@@ -83,14 +83,6 @@ struct UnreadWrites {
   /// Whether the search was given up: there may be conflicts that it has not found.
   var isIncomplete: Bool { budget <= 0 }
 
-  /// A sentence on a search that was given up; nil for others.
-  var remark: Diagnostic? {
-    isIncomplete
-      ? Diagnostic.note(
-        .unreadAppends,
-        "Too many appends were never read, so the checker did not try all their possible orders.") : nil
-  }
-
   init(_ graph: DependencyGraph, _ groups: [Group], _ rules: [Rule]) {
     self.graph = graph
     walks = rules.map { RuledWalk($0, graph) }
