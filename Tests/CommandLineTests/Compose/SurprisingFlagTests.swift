@@ -37,12 +37,19 @@ import Testing
   @Test(
     .needsNamespaces,
     arguments: [
-      ("compose.yaml", "--stalls 900")
+      ("compose.yaml", "--receivers independent")
     ]) func aFlagWithoutAnEffectGetsAWarning(target: String, flag: String) throws
   {
     let (code, text) = try project().eddy("simulate \(target) \(flag)")
     expectEqual(code, 0, "\(text)")
     expectContains(text, "\(flag.prefix { $0 != " " }) has no effect")
+  }
+
+  @Test(arguments: ["compose.yaml", "-w echo --bin /bin/cat"])
+  func aFaultThatCannotApplyIsAUsageError(target: String) throws {
+    let (code, text) = try project().eddy("simulate \(target) --stalls 900")
+    expectEqual(code, 254, "\(text)")
+    expectContains(text, "--stalls applies only to built-in nodes")
   }
 
   @Test(

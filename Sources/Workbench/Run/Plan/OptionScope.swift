@@ -46,7 +46,8 @@ package struct OptionScope: Sendable {
     targets: [.builtIn], purpose: "applies only to built-in nodes. Pass your program's flags after --",
     isStrict: true)
   static let builtInNodes = OptionScope(
-    targets: [.builtIn], purpose: "applies only to built-in nodes", isStrict: false)
+    targets: [.builtIn], purpose: "applies only to built-in nodes. Use --nemesis pause for programs",
+    isStrict: true)
 
   private static func kinds(where isIncluded: (TargetKind) -> Bool) -> Set<TargetKind> {
     Set(TargetKind.allCases.filter(isIncluded))
