@@ -32,7 +32,7 @@ import Testing
   // A limit on the size of files stands in for a full disk: both fail in a write.
   @Test(
     arguments: [
-      ("simulate -w broadcast --time-limit 2", 0)
+      ("simulate -w broadcast --time-limit 2", 255)
     ])
   func aFullDiskKeepsTheVerdictFromNobody(command: String, code: Int32) throws {
     let result = try shell(
@@ -46,7 +46,7 @@ import Testing
 
   @Test func aStoreThatCannotBeWrittenKeepsTheVerdictFromNobody() throws {
     let result = try shell("$EDDY simulate -w echo --time-limit 1 --store /dev/null/x")
-    expectEqual(result.code, 0)
+    expectEqual(result.code, 255)
     let lines = result.text.split(separator: "\n")
     expectContains(lines, "Valid: all checks passed.", "\(result.text)")
     expectPrefix(lines.dropLast().last, "error: this run was not stored: cannot write /dev/null/x")

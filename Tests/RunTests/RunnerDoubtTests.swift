@@ -91,15 +91,6 @@ import Testing
   }
 
   @Test(arguments: [
-    ("test_refund (t.T) ... FAIL", "FAILED (failures=1)"),
-    ("test_a.py::test_refund FAILED [ 50%]", "1 failed in 0.01s"),
-  ])
-  func aFailedTestNeedsTotals(line: String, totals: String) {
-    expectEqual(UnreportedTests.failureWithoutTotals(in: [line, "more"]), line)
-    expectEqual(UnreportedTests.failureWithoutTotals(in: [line, totals]), nil)
-  }
-
-  @Test(arguments: [
     ("test_shop: t.c:5: test_refund: Assertion `paid' failed.", 134, "test_refund", "./shop"),
     ("FATAL: the log is full", 139, "log is full", "./db"),
     ("error: no memory", 139, "error: no memory", "./db"),

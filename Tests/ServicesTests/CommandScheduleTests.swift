@@ -77,9 +77,10 @@ import Testing
     expectEqual(some.map(\.time), [1, 2, 4].map { all[$0].time })
   }
 
-  @Test func aSingletonIsTheOnlyDriverAndEachRunHasOneEnd() {
+  @Test func aSingletonIsTheOnlyDriverAndEachRunHasAllFinalCommands() {
     let schedules = (UInt64(1)...40).map { schedule(CommandKind.allCases, seed: $0) }
-    expectEqual(Set(schedules.map(\.last?.kind)), [.eventually, .finally])
+    expectEqual(
+      Set(schedules.map { $0.finals.map(\.kind) }), [[.eventually, .finally], [.finally, .eventually]])
     expectEqual(Set(schedules.map(\.singleton?.kind)), [nil, .singletonDriver])
     for schedule in schedules where schedule.singleton != nil {
       expectEqual(Set(starts(schedule, longest: .seconds(1)).map(\.kind)), [.anytime])

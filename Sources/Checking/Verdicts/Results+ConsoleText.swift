@@ -50,15 +50,30 @@ extension Results {
     for note in notes {
       switch note.key.code {
       case .suiteFault: facts.append("\(note.text.prefix(1).uppercased())\(note.text.dropFirst())")
-      case .versions: facts.append(note.text)
+      case .versions, .testTotals: facts.append(note.text)
       case .faultAdvice: facts.append("No faults (try --swarm).")
       default: if !note.isRoutine { kept.append(note.text) }
       }
     }
+    if let faults = sentenceOnFaults { facts.append(faults) }
     let shown: [Diagnostic] = diagnostics(ofNotes: allNotes(with: kept)) + warnings
     var lines: [String] = shown.map { $0.line.replacing("\n", with: "\n  ") }
     if !facts.isEmpty { lines.append(facts.joined(separator: " ")) }
     return lines
+  }
+
+  /// The requested faults that took effect; nil if there are none, or if the fault of `--suite` has its own sentence.
+  private var sentenceOnFaults: String? {
+    let names: [String] = evidence.items.filter { $0.kind == .fault && $0.count > 0 }.compactMap { item in
+      guard item.option == nil || ["nemesis", "fault", "disk-faults"].contains(item.option) else {
+        return nil
+      }
+      let name: Substring = item.name.drop { $0 != " " }.dropFirst()
+      let kind: String =
+        item.option == "disk-faults" ? "disk fault \(name)" : String(name.trimmingPrefix("fault "))
+      return item.count == 1 ? kind : "\(kind) (\(item.count.grouped) times)"
+    }
+    return names.isEmpty ? nil : "Faults: \(names.enumerated(limit: 4))."
   }
 
   private func allNotes(with notes: [String]) -> [String] {

@@ -29,10 +29,8 @@ package struct CommandSchedule {
   package let first: Command?
   /// The only driver of the run, which starts when drivers begin.
   package let singleton: Command?
-  /// The run's end.
-  package let last: Command?
-  /// The end in place of a `finally_` that cannot run, because a command was killed.
-  package let eventually: Command?
+  /// The `eventually_` and `finally_` commands, in the order in which they run.
+  package let finals: [Command]
   /// Whether the template has any driver. Without one, the services generate the load.
   package let hasDrivers: Bool
   /// When ``take(at:nextFault:running:)`` is next due; nil if only the end of a command can change anything.
@@ -58,8 +56,10 @@ package struct CommandSchedule {
     hasDrivers = !drivers.isEmpty || !all(.singletonDriver).isEmpty
     first = random.pick(all(.first))
     singleton = random.chance(0.25) || drivers.isEmpty ? random.pick(all(.singletonDriver)) : nil
-    eventually = random.pick(all(.eventually))
-    last = random.pick([eventually, random.pick(all(.finally))].compactMap(\.self))
+    // Any of them may come first, because an earlier one may change what it sees.
+    let opener: Command? = random.pick(
+      [random.pick(all(.eventually)), random.pick(all(.finally))].compactMap(\.self))
+    finals = [opener].compactMap(\.self) + all(.eventually, .finally).filter { $0 != opener }
     repeated = (singleton == nil ? drivers : []) + all(.anytime) + all(.anytime)
     (self.settings, self.random) = (settings, random)
   }

@@ -38,7 +38,8 @@ package struct Composition: Sendable, Equatable {
   /// Whether a command on the host is all that runs.
   package var isOneCommand: Bool { hostCommand != nil && services.count == 1 }
 
-  package var hasVolumes: Bool { services.contains { !$0.volumes.isEmpty } }
+  /// Whether a service has a volume, or a bind mount that can be on its disk.
+  package var hasVolumes: Bool { services.contains { !$0.volumes.isEmpty || !$0.ownBindMounts.isEmpty } }
 }
 
 /// A test command that runs as if in the user's shell.

@@ -22,6 +22,8 @@ package struct ServiceDefinition: Sendable, Equatable {
   package var previous: PreviousVersion?
   /// The names of the volumes whose loss the project promises to survive.
   package var disposableVolumes: [String] = []
+  /// Its bind mounts of directories that no other service writes to. In a run with disks, they are on its disk.
+  package var ownBindMounts: [ServiceFiles.Mount] = []
   /// Whether Docker might keep files that a new container loses here, so that a swarm must not choose to recreate it.
   package var hasUnknownVolumes = false
   /// Whether its lookups would wait for an upstream DNS server with the default timeouts.

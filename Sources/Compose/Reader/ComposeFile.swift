@@ -181,6 +181,7 @@ package struct ComposeFile {
           try run.addAsDriver(to: &composition, in: number, notes: notes)
         }
       }
+      composition.assignBindMounts()
       composition.lossGroups = try project.lossGroups(in: composition, until: until)
       (composition.notes, composition.warnings) = (notes.diagnostics, notes.warnings)
       composition.variables = notes.used.sorted().filter { variables[$0] != nil }

@@ -135,7 +135,7 @@ struct CheckCommand: ParsableCommand {
       }
     } catch {
       console.report(
-        .error(
+        UnwrittenFiles.error(
           .incompleteFiles,
           "the files of this check are incomplete: \(error). Choose another directory with --output."))
     }

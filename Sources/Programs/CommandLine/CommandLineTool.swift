@@ -60,8 +60,9 @@ public enum CommandLineTool {
         throw MistakenFlag.error(in: ThisProgram.arguments, message: program.message(for: error)) ?? error
       }
       try command.run()
+      throw ExitCode.success
     } catch let code as ExitCode {
-      program.exit(withError: code)
+      program.exit(withError: UnwrittenFiles.exitCode(insteadOf: code))
     } catch {
       let code = program.exitCode(for: error)
       // Help and version go to standard output.

@@ -110,8 +110,10 @@ extension LineFields {
     case "restarted": run.ending = .restarted(code: try integer("code"))
     case "crash-loop": run.ending = .crashLoop(code: try integer("code"), restarts: try integer("restarts"))
     case "optional": run.ending = .optional(code: try integer("code"))
+    case "failed": run.ending = .failed(try text("cause"), code: try integer("code"))
     default:
-      throw Wrong("ending", "exited, broken, killed, overdue, unhealthy, restarted, crash-loop or optional")
+      throw Wrong(
+        "ending", "exited, broken, killed, overdue, unhealthy, restarted, crash-loop, optional or failed")
     }
     return run
   }
@@ -191,6 +193,10 @@ extension RecordFile {
     case .optional(let code):
       writer.field("ending", "optional")
       writer.field("code", code)
+    case .failed(let cause, let code):
+      writer.field("ending", "failed")
+      writer.field("code", code)
+      writer.field("cause", cause)
     }
     writer.field("output", run.output)
     if let message = run.lastWords { writer.field("message", message) }

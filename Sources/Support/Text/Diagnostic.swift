@@ -34,7 +34,7 @@ package struct Diagnostic: Equatable, Sendable {
   private static let routineCodes: [Code] = [
     .defaultModel, .faultAdvice, .ignoredKeys, .partialRecording, .seedWithoutFaults,
     .setupNotReported,
-    .testArrangement, .waitingClients,
+    .testArrangement, .testTotals, .waitingClients,
   ]
 
   /// Such as `warning: TEXT`.

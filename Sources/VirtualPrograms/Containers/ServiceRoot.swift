@@ -79,13 +79,16 @@ package final class ServiceRoots {
   private var hosts: Hosts
   private let folder: String
   private let bytecode: BytecodeStore?
+  private let hasDisks: Bool
   private var staging: (mount: StagingMount, shared: SharedFiles)?
   /// The node of each call of ``replace(_:with:hosts:)``.
   private var replaced: [Int] = []
 
   /// Each service begins in its oldest version.
-  package init(_ services: [ServiceDefinition], hosts: Hosts, folder: String, bytecode: BytecodeStore?) {
-    self.bytecode = bytecode
+  package init(
+    _ services: [ServiceDefinition], hosts: Hosts, folder: String, bytecode: BytecodeStore?, hasDisks: Bool
+  ) {
+    (self.bytecode, self.hasDisks) = (bytecode, hasDisks)
     (self.services, self.hosts, self.folder) = (services, hosts, folder)
     stage = eddy_stage_make(
       { Unmanaged<ServiceRoots>.fromOpaque($0).takeUnretainedValue().build() },
@@ -108,7 +111,7 @@ package final class ServiceRoots {
       // Copies there may be of files that only their folders protect.
       _ = eddy_file_set_mode(path, 0o700)
     }
-    let shared = SharedFiles(of: services, on: stage)
+    let shared = SharedFiles(of: services, on: stage, hasDisks: hasDisks)
     staging = (stage, shared)
     services = services.map(\.beforeUpgrade)
     all = services.indices.map { makeRoot(of: $0, layer: "files", shared, stage) }

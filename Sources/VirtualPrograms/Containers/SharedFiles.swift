@@ -8,18 +8,29 @@ final class SharedFiles {
   /// The host's own are no part of what is installed on it.
   private static let temporaryFolders = ["/tmp", "/var/tmp"]
 
+  /// A bind mount is copied to a disk for each run, so a larger one stays in its overlay.
+  private static let copyLimit: (entries: Int, bytes: Int) = (5_000, 256 << 20)
+
   private let stage: StagingMount
   private let services: [ServiceDefinition]
   /// The sources that some service may write, without links, a folder before what is in it.
   private let writable: [String]
+  /// The bind mounts that belong on a disk, each with its place there.
+  private let owned: [(source: String, place: String)]
   /// Where sources are shown, by their paths.
   private var shown: [String: String] = [:]
   private var layerNames: Set<String> = []
   private var volumes: [String: String] = [:]
   private var filledVolumes: Set<String> = []
 
-  init(of services: [ServiceDefinition], on stage: StagingMount) {
+  init(of services: [ServiceDefinition], on stage: StagingMount, hasDisks: Bool) {
     (self.services, self.stage) = (services, stage)
+    owned = (hasDisks ? services : []).flatMap { service in
+      service.ownBindMounts.compactMap { mount -> (String, String)? in
+        guard case .path(let source) = mount.source else { return nil }
+        return RootFolder("\(stage.folder)/\(service.name)/volumes").locate(mount.target).map { (source, $0) }
+      }
+    }
     try? FileSystem.removeTree(stage.folder + "/@shared")
     let versions: [ServiceDefinition] = services.flatMap(\.versions)
     writable = versions.flatMap(\.files.mounts).compactMap { mount in
@@ -121,7 +132,8 @@ final class SharedFiles {
   /// - Parameter real: Its path without links.
   func copy(of real: String) throws(Errno) -> String? {
     let real = RootFolder(real).path
-    let written = writable.first { real.path(below: $0) != nil }
+    let own = owned.first { real.path(below: $0.source) != nil }
+    let written = own?.source ?? writable.first { real.path(below: $0) != nil }
     let source = written ?? real
     let isFolder = FileStatus(source + "/") != nil
     guard written != nil || isFolder else { return nil }
@@ -130,9 +142,21 @@ final class SharedFiles {
       if !layerNames.insert(name).inserted { name += "-" + stage.newName() }
       let layers = written == nil ? stage.path + "/unwritten" : stage.layers + "/@shared/mounts"
       try FileSystem.makeDirectories(layers)
-      shown[source] = try show(source, isFolder: isFolder, layer: "\(layers)/\(name)")
+      let view: String = try show(source, isFolder: isFolder, layer: "\(layers)/\(name)")
+      shown[source] =
+        try own.flatMap { own throws(Errno) in try copy(view, of: source, to: own.place) } ?? view
     }
     return shown[source].map { $0 + (real.path(below: source) ?? "") }
+  }
+
+  /// Copies the overlay of a directory, which lacks the hidden files. Returns the place; nil if the directory is too large.
+  private func copy(_ view: String, of source: String, to place: String) throws(Errno) -> String? {
+    let (files, isComplete) = FileSystem.files(below: view, limit: Self.copyLimit.entries) { _, _ in false }
+    guard isComplete, files.reduce(0, { $0 + $1.info.size }) <= Self.copyLimit.bytes else { return nil }
+    try FileSystem.makeDirectories(place.parentPath)
+    try Errno.check(eddy_file_copy(view, place))
+    try FileOrigin.copy(place, of: source).record(on: stage)
+    return place
   }
 
   private func show(_ source: String, isFolder: Bool, layer: String) throws(Errno) -> String {

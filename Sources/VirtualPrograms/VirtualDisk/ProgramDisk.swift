@@ -94,6 +94,8 @@ package final class ProgramDisk {
       isUnused: journal.last == 0 && mapped.isEmpty)
   }
 
+  package var hasTestBegun: Bool { faults.hasBegun }
+
   /// To be called after a turn of a thread, and before its next call that concerns the disk.
   package func concludeWrite() { unconcludedWrite.take()?() }
 

@@ -75,6 +75,8 @@ package final class TracedNodes: ServiceHosts {
   package private(set) var clockJumpTimes: [Instant] = []
   /// By node: the first reason why lines for the test may have been lost.
   private var lostLines: [Int: String] = [:]
+  package private(set) var workerCrashes: [WorkerCrash] = []
+  private var testOutcomes: [(node: Int, purpose: SideProgram.Purpose?, tests: TestOutcome)] = []
 
   /// Everything that the nodes have printed, if ``recordsLines`` is set.
   package private(set) var lines: [PrintedLine] = []
@@ -330,6 +332,10 @@ extension TracedNodes {
     crashes.last { $0.node == node && $0.purpose == purpose }?.site
   }
 
+  package func testOutcome(of purpose: SideProgram.Purpose?, on node: Int) -> TestOutcome {
+    testOutcomes.last { $0.node == node && $0.purpose == purpose }?.tests ?? TestOutcome()
+  }
+
   package func childSignal(of purpose: SideProgram.Purpose?, on node: Int, since start: Instant) -> String? {
     childCrashes.last { $0.node == node && $0.purpose == purpose && $0.time >= start }?.signal
   }
@@ -511,6 +517,16 @@ extension TracedNodes {
       var message = IPCMessage(event.bytes)
       guard let crash = message.takeCrashReport() else { return }
       crashes.append((node, purpose, crash.site(quoting: log, of: node, at: now)))
+    case .workerCrashed(let signal):
+      guard workerCrashes.count < WorkerCrash.limit else { return }
+      var message = IPCMessage(event.bytes)
+      let site: CrashSite? =
+        event.bytes.isEmpty ? nil : message.takeCrashReport()?.site(quoting: log, of: node, at: now)
+      workerCrashes.append(WorkerCrash(node: node, signal: signal, time: now, site: site))
+    case .ranTests(let purpose):
+      var message = IPCMessage(event.bytes)
+      testOutcomes.removeAll { $0.node == node && $0.purpose == purpose }
+      testOutcomes.append((node, purpose, message.takeTestOutcome()))
     case .childCrashed(let purpose):
       childCrashes.removeAll { $0.node == node && $0.purpose == purpose }
       childCrashes.append((node, purpose, event.text, now))
@@ -578,6 +594,7 @@ extension TracedNodes {
   private func pass(endOf purpose: SideProgram.Purpose?, _ report: NodeReport) {
     var message = IPCMessage(report.event.bytes)
     let (ending, output) = message.takeEnd()
+    defer { testOutcomes.removeAll { $0.node == report.node && $0.purpose == purpose } }
     didEndProgram?(output, report.node)
     if recordsLines {
       let text = (["a program's end, \(ending.digestText)"] + output).joined(separator: ": ")

@@ -1,9 +1,13 @@
+import EddyEventLoop
 import EddyHistory
 import EddyStore
 import EddyVirtualKernel
 
 /// Finds signs in the output of programs that a certificate is newer than the simulated date.
 struct CertificateErrors {
+  /// The next full minute, at which any certificate is valid that works outside of the simulation. In seconds since 1970.
+  private static let today: Int = (Int(System.wallClockNow.components.seconds) / 60 + 1) * 60
+
   /// The first node that has printed each kind of error.
   private var early: Int?
   private var vague: Int?
@@ -13,21 +17,18 @@ struct CertificateErrors {
     if error == .notYetValid { early = node } else { vague = vague ?? node }
   }
 
-  /// Suggests the real time, at which any certificate is valid that works outside of the simulation.
-  ///
-  /// - Parameters:
-  ///   - date: The value of `--date`.
-  ///   - now: The real time, in seconds since 1970.
-  func warning(nodes: [String], date: Int?, now: Int) -> Diagnostic? {
-    let start: Int = date ?? NodeClock.defaultDate / 1_000_000_000
-    let suspect: Int? = date == nil ? vague : nil
-    guard start < now, let node = early ?? suspect else { return nil }
-    let problem = early == nil ? "could not be verified" : "is not yet valid"
-    let nextMinute: Int = (now / 60 + 1) * 60
-    let text = """
-      \(nodes[node]) reported a certificate that \(problem). The simulated clock starts at \
-      \(CalendarTime(.seconds(start)).readable). If the certificate is newer, pass --date \(nextMinute) to start \
-      at the current time.
+  /// The date at which the run must start again; nil if no certificate was rejected, or if the user has chosen the date.
+  func neededDate(insteadOf date: Int?) -> Int? {
+    date == nil && early ?? vague != nil && NodeClock.defaultDate / 1_000_000_000 < Self.today
+      ? Self.today : nil
+  }
+
+  /// - Parameter date: The value of `--date`.
+  func warning(nodes: [String], date: Int?) -> Diagnostic? {
+    guard let date, date < Self.today - 60, let early else { return nil }
+    let text: String = """
+      \(nodes[early]) reported a certificate that is not yet valid. The simulated clock starts at \
+      \(CalendarTime(.seconds(date)).readable). If the certificate is newer, remove --date.
       """
     return Diagnostic.warning(.certificateDate, text)
   }

@@ -63,7 +63,12 @@ struct ProgramRunner {
         ?? ((first.symptom == nil) == (second.symptom == nil) ? nil : "only one of the two runs failed")
       // A failure counts even if only the second run has it.
       if outcome.symptom == nil, second.symptom != nil { outcome = second }
-      if let difference { outcome.reproducibility?.add(reason: difference) }
+      if let difference {
+        outcome.reproducibility?.add(reason: difference)
+        let gap: String =
+          "--verify found that the seed gives two different runs. Remove what depends on more than the seed."
+        outcome.add(Evidence.Item(.checker, "--verify", count: 0, need: .everyRun, gap: gap))
+      }
     }
     outcome.reproducibility?.inputs = target.project?.dependencies ?? []
     outcome.warn((test?.composition.warnings ?? []).map { .warning(.composeFile, $0, about: $0) })
@@ -201,8 +206,8 @@ struct ProgramRunner {
     outcome?.warn(nodes.warningsOnExecs)
     if let ended = outcome, ended.isSuspect {
       for line in ended.log { certificates.read(line.text, of: line.node) }
-      let now = Int(System.wallClockNow.components.seconds)
-      if let warning = certificates.warning(nodes: plan.options.nodes, date: programs.date, now: now) {
+      outcome?.neededDate = certificates.neededDate(insteadOf: programs.date)
+      if let warning = certificates.warning(nodes: plan.options.nodes, date: programs.date) {
         outcome?.warn([warning])
       }
     }

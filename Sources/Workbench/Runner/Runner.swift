@@ -200,6 +200,13 @@ package final class Runner {
     var excused: [String] = []
     while true {
       var outcome = try start(plan, settings)
+      if let date = outcome.neededDate, outcome.interruption == nil {
+        settings.willStartAgain?(
+          "A program rejected a certificate. Starting again at today's date, with --date \(date).")
+        settings.keptData?.discard()
+        plan.programFlags += ["--date", "\(date)"]
+        continue
+      }
       let isLate: Bool = skippedTrial != nil && outcome.isSetupSaid
       guard let test = target(of: plan).project?.test, outcome.interruption == nil else { return outcome }
       let harmless: [String] = test.composition.knownFailures + (isLate ? outcome.failuresBeforeSetup : [])
@@ -249,6 +256,7 @@ package final class Runner {
     case .program(_, let given), .selfDrivenProgram(_, let given), .compose(_, let given):
       var programs: ProgramSettings = given
       programs.processor = processor ?? given.processor
+      programs.date = given.date ?? plan.date
       var warm: RunSettings = settings
       if let bytecode, !settings.isTrial { warm.bytecode = (bytecode.files, false) }
       outcome = try ProgramRunner(target(of: plan), programs, deadline: deadline).run(plan, warm)

@@ -158,6 +158,8 @@ public final class SimulatedRun {
     addEvidence()
   }
 
+  var workerCrashes: [WorkerCrash] { nodes.workerCrashes }
+
   private func begin(_ timing: OtherTiming) {
     var random = SeededGenerator(seed: timing.seed)
     run.network.jitter = Jitter(seed: random.next())

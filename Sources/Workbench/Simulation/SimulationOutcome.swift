@@ -43,6 +43,8 @@ public struct SimulationOutcome: ConditionEffects {
   package var isTrial = false
   /// The call of `eddy-ctl` at which the run has ended, in quotes, and what the run lacked for it.
   package var unmetNeed: (need: ControlNeed, call: String)?
+  /// The `--date` that a failed run needs, because a program has rejected a certificate.
+  package var neededDate: Int?
   /// Whether `--switch-at-locks` has reached any process.
   package var hasHookedLocks = false
   package var delays = DelayRecord()

@@ -53,6 +53,7 @@ extension SimulationPlan {
 
   private func run(_ cluster: SimulatedRun, checking workload: any Workload) -> SimulationOutcome {
     cluster.runToEnd()
+    cluster.run.record(cluster.workerCrashes)
     return SimulationOutcome(plan: self, cluster, checker: workload.checker)
   }
 }

@@ -33,6 +33,10 @@ package protocol VirtualNodes: AnyObject {
   func fatalSignal(of purpose: SideProgram.Purpose?, on node: Int) -> CrashSite?
   /// The signal with which a descendant of that program has crashed since its start, such as `SIGSEGV`.
   func childSignal(of purpose: SideProgram.Purpose?, on node: Int, since start: Instant) -> String?
+  /// The tests of a program whose end is being reported. For the node's own, only the exits of their processes are known.
+  func testOutcome(of purpose: SideProgram.Purpose?, on node: Int) -> TestOutcome
+  /// In the order of time.
+  var workerCrashes: [WorkerCrash] { get }
 
   /// The time of the next event of any node; nil if there is none.
   var nextDeadline: Instant? { get }
@@ -82,6 +86,8 @@ extension VirtualNodes {
   package func childSignal(of purpose: SideProgram.Purpose?, on node: Int, since start: Instant) -> String? {
     nil
   }
+  package func testOutcome(of purpose: SideProgram.Purpose?, on node: Int) -> TestOutcome { TestOutcome() }
+  package var workerCrashes: [WorkerCrash] { [] }
   /// Only objects of the simulator stall.
   package func setStalls(upTo longest: Duration, seed: UInt64) {}
   /// Objects of the simulator have no sockets.

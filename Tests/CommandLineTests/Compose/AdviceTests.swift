@@ -20,8 +20,8 @@ import Testing
     .needsPtrace, .needsNamespaces,
     arguments: [
       ("--run 'db: true' --date 20270301", "is a Unix timestamp in 1970"),
-      ("--run 'db: echo Ran 0 tests in 0.0s'", "Unknown: a test runner ran no test"),
-      ("--run 'db: cd / && echo Ran 0 tests in 0.0s'", "Unknown: a test runner ran no test"),
+      ("--run 'db: echo Ran 0 tests in 0.0s'", "in db ran no test"),
+      ("--run 'db: cd / && echo Ran 0 tests in 0.0s'", "in db ran no test"),
     ])
   func aRunPointsOutAMistake(flags: String, advice: String) throws {
     try aMistakeLeadsToTheRightFlag(flags: flags, advice: advice)

@@ -61,8 +61,9 @@ import Testing
       services: client,
       commands: ["singleton_driver_a": "operation invoke generate null; operation ok generate 7"])
     let (code, text) = try project.simulate("--seeds 1..2 --verbose")
-    expectEqual(code, 0, "\(text)")
-    expectContains(text, "warning (2 seeds): 1 operation went unchecked")
+    expectEqual(code, 2, "\(text)")
+    try expectEqual(project.simulate("--check none").code, 0)
+    expectContains(text, "seed 2: 1 operation went unchecked")
     #expect(text.contains(/never seen +checker/), "\(text)")
   }
 

@@ -139,12 +139,11 @@ import Testing
     expectEqual(code, 0, "\(text)")
   }
 
-  @Test func aDirectoryOfTheProjectCanBeRenamedOrIsNamed() throws {
+  @Test func aDirectoryOfTheProjectCanBeRenamed() throws {
     try folder.write("logs/today", "")
-    let (code, text) = try python("os.rename('logs', 'old'); assert os.listdir('old') == ['today']")
-    let isRealRoot: Bool = try folder.shell("grep -q 4294967295 /proc/self/uid_map && [ $UID = 0 ]").code == 0
-    expectEqual(code, isRealRoot ? 0 : 1, "\(text)")
-    if !isRealRoot { expectContains(text, "/logs (EXDEV)") }
+    let (code, text) = try python(
+      "os.rename('logs', 'old'); assert os.listdir('old') == ['today'] and not os.path.exists('logs')")
+    expectEqual(code, 0, "\(text)")
     try expectEqual(folder.text(of: "logs/today"), "")
   }
 

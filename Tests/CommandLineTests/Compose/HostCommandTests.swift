@@ -48,7 +48,7 @@ import Testing
 
   @Test(arguments: [
     ("true --seed 2 --verbose", 0, " --switch-at-locks"), ("true --latency 5", 0, "--latency has no effect"),
-    ("'echo Ran 0 tests in 0.0s' --seeds 1..2 --jobs 1", 2, "runner ran no test"),
+    ("'echo Ran 0 tests in 0.0s' --seeds 1..2 --jobs 1", 2, "in host ran no test"),
     ("'exec true'", 0, "Valid"), ("./missing", 254, "does not exist"),
   ])
   func aRunSaysWhatItTested(words: String, expected: Int, message: String) throws {

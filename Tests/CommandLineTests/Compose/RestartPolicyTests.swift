@@ -41,7 +41,8 @@ import Testing
       "\($0): {restart: on-failure, command: [sh, -c, 'mkdir /ran || exec sleep infinity; sleep \($1); exit 1']}"
     }
     let (code, text) = try run(services.joined(separator: "\n"), "--time-limit 600")
-    expectEqual(code, 0, "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "Unknown: a exited with code 1, although no fault had started")
   }
 
   @Test func `a service that becomes healthy late must be healthy after the faults`() throws {

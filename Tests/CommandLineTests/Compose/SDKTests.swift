@@ -135,7 +135,7 @@ import Testing
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}",
       commands: ["singleton_driver_a": "echo '\(Self.falseAssertion)' > $ANTITHESIS_OUTPUT_DIR/client.jsonl"])
-    try expectContains(project.simulate().text, "client.jsonl were ignored")
+    try expectContains(project.simulate().text, "write to that file instead of client.jsonl")
   }
 
   @Test func aFileThatIsReplacedByALinkLeavesTheRunUnknown() throws {

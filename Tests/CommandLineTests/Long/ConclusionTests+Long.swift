@@ -22,7 +22,7 @@ extension ConclusionTests {
 
     @Test(
       arguments: [
-        ("test -q -w echo --bin $NODE --time-limit 1 echo", 0),
+        ("test -q -w echo --bin $NODE --time-limit 1 echo", 255),
         ("simulate -w broadcast --time-limit 3 --availability total --nemesis kill --nemesis-interval 1", 1),
       ])
     func aFullDiskKeepsTheVerdictFromNobody(command: String, code: Int32) throws {

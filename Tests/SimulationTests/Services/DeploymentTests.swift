@@ -293,7 +293,9 @@ struct FakeShop {
     shop.project.programs["migrate"] = [.exits(after: 400)]
     shop.project.programs["anytime_b"] = [.endless]
     shop.project.test.composition.templates[0].commands.append(.init(.anytime, service: 0, path: "anytime_b"))
-    try expectEqual(shop.run().validity, .valid)
+    let reason = try shop.run().outcome.unknownReason
+    expectContains(reason, "anytime_b in client never exited")
+    expectLacks(reason, "migrate")
   }
 
   @Test func aRandomPauseShowsInPsAndDelaysAWait() throws {

@@ -86,13 +86,12 @@ import Testing
     try expectContains(project.run().unknownReason, "It may be hanging")
   }
 
-  @Test func anAnytimeCommandMayLoop() throws {
+  @Test func anAnytimeCommandThatLoopsInSilenceHasCheckedNothing() throws {
     let project = FakeProject([
       "parallel_driver_a": [.exits()], "anytime_b": [.endless], "eventually_c": [.exits()],
     ])
     let outcome = try project.run()
-    expectEqual(outcome.results.validity, .valid)
-    expectContains(outcome.warningText, "anytime_b in client never exited")
+    expectContains(outcome.unknownReason, "anytime_b in client never exited")
   }
 
   @Test func aResultFromARestartedServiceGetsAWarning() throws {

@@ -53,7 +53,7 @@ import Testing
     ]
     let counts: [Int] = values.map { Mirror(reflecting: $0).children.count }
     // `hasExplicitRestart` and the names of versions are left out, because they change only messages.
-    // `hiddenPaths` are only those of results.
-    expectEqual(counts, [18, 7, 3, 9, 6], "Add the new field to Fingerprint.settings")
+    // `hiddenPaths` are only those of results, and `ownBindMounts` follow from the mounts.
+    expectEqual(counts, [19, 7, 3, 9, 6], "Add the new field to Fingerprint.settings")
   }
 }

@@ -83,7 +83,7 @@ import Testing
     }
     let (finished, hung) = (project(.exits(after: 5)), project(.endless))
     try expectContains(
-      gaps(ofSweep: [finished, hung]).joined(), "seed 1 reached its time limit before the exit of job")
+      gaps(ofSweep: [finished, hung]).joined(), "seed 1 ended before the exit of job")
     try expectEqual(gaps(ofSweep: [finished, finished]), [])
     try expectEqual(gaps(ofSweep: [hung, hung]), [])
   }

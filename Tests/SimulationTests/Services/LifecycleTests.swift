@@ -122,15 +122,15 @@ extension SimulationOutcome {
     expectTrue(outcome.results.isIncomplete)
   }
 
-  @Test func anEventuallyTakesThePlaceOfAFinallyAfterAKill() throws {
+  @Test func anEventuallyDoesNotMakeUpForAFinallyThatAKillPrevents() throws {
     let project = FakeProject([
       "parallel_driver_a": [.exits(after: 2)], "finally_b": [.exits(1)], "eventually_c": [.exits()],
     ])
     let outcomes = try (1...8).map {
       try project.run(["rate": "5", "fault": "kill client 5..6", "seed": "\($0)"])
     }
-    expectEach(outcomes) { $0.results.validity == .valid && $0.commandNames.last == "eventually_c" }
-    expectAny(outcomes) { $0.warningText.contains("eventually_c ran instead") }
+    expectEach(outcomes) { $0.commandNames.last == "eventually_c" }
+    expectEach(outcomes) { $0.unknownReason.contains("finally_b in client did not run") }
   }
 
   @Test(arguments: ["eventually_b", "finally_b"]) func theLastCommandNeedsADriverThatHasStarted(last: String)
@@ -157,11 +157,12 @@ extension SimulationOutcome {
     try expectContains(project.run().unknownReason, "its service had exited")
   }
 
-  @Test func aValidRunSaysWhichCommandsItsSeedDidNotChoose() throws {
+  @Test func aValidRunSaysWhichDriversItsSeedDidNotChoose() throws {
     let project = FakeProject([
-      "parallel_driver_a": [.exits()], "finally_b": [.exits()], "finally_c": [.exits()],
+      "singleton_driver_a": [.exits()], "singleton_driver_b": [.exits()],
     ])
     #expect(
-      try project.run().results.conclusion.contains(/^Valid.* This seed did not run finally_[bc] in client/))
+      try project.run().results.conclusion.contains(
+        /^Valid.* This seed did not run singleton_driver_[ab] in client/))
   }
 }

@@ -1,3 +1,4 @@
+package import EddyProgramOutput
 package import EddyTiming
 package import EddyWire
 
@@ -82,11 +83,13 @@ package struct CommandRun: Sendable, Equatable {
     case crashLoop(code: Int, restarts: Int)
     /// A service exited, and the services that wait for it do not require it. That is no failure.
     case optional(code: Int)
+    /// It has failed, although its own exit does not fail a run. The words say how, and the code is that of what failed.
+    case failed(String, code: Int)
 
     /// The code that Docker reports for an exit, or for a death by a signal; nil for other endings.
     package var exitCode: Int? {
       switch self {
-      case .exited(let code): return code
+      case .exited(let code), .failed(_, let code): return code
       case .broken(_, let signal): return signal.map { 128 + $0 }
       default: return nil
       }
@@ -95,12 +98,16 @@ package struct CommandRun: Sendable, Equatable {
     /// Whether a signal has ended the program, or the child of a shell.
     package var isBySignal: Bool { (129...159).contains(exitCode ?? 0) }
 
+    /// Whether a child process has crashed, and the program has run on.
+    package var isOfChild: Bool { if case .failed = self { isBySignal } else { false } }
+
     /// What a program did: `exited with code 1`.
     package var inWords: String {
       switch self {
       case .exited(let code), .restarted(let code), .crashLoop(let code, _), .optional(let code):
         "exited with code \(code)"
       case .broken(let words, _): "failed (\(words))"
+      case .failed(let words, _): words
       case .killed, .overdue, .unhealthy: "was killed"
       }
     }
@@ -173,6 +180,9 @@ package struct CommandRun: Sendable, Equatable {
   /// The signal with which a descendant of a failed program has crashed, such as `SIGSEGV`. It is not stored.
   package var childSignal: String?
 
+  /// It is not stored.
+  package var tests: TestOutcome = TestOutcome()
+
   /// Whether a pass of `--suite` counts as passed.
   package var isPassed: Bool { ending == .exited(code: 0) || failsOnlyAsUsual }
 
@@ -184,6 +194,12 @@ package struct CommandRun: Sendable, Equatable {
 
   /// Whether lines such as `FAIL: too late` in its output are failed checks.
   package var mayBeScript: Bool { lastWords.map(FailureMessage.endsScript) ?? true }
+
+  /// Fails a program that has exited with code 0 after a test had failed.
+  package mutating func failIfTestsFailed() {
+    guard ending == .exited(code: 0), let failure = tests.failure else { return }
+    ending = .failed("\(failure), but exited with code 0", code: 1)
+  }
 
   package init(node: Int, name: String, start: Instant) {
     (self.node, self.name, self.start, end) = (node, name, start, start)

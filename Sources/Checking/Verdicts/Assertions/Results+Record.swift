@@ -55,15 +55,7 @@ extension Results {
   private mutating func addOperations(hasChecker: Bool) {
     let count = stats.details["count"]?.integer ?? 0
     isJudged = hasChecker && (okCount > 0 || workload.validity == .invalid)
-    guard hasChecker else {
-      if count > 0 {
-        evidence.warnings.append(
-          .warning(
-            .uncheckedOperations,
-            "\(count.counted("operation")) went unchecked. Select a checker with --check."))
-      }
-      return
-    }
+    guard hasChecker else { return }
     if isJudged { stats.note = remarkOnFunctions }
     lacksOperations = !isJudged && (workload.validity != .unknown || workload.needsMore || count == 0)
     let cause =

@@ -111,6 +111,7 @@ extension CommandRun {
       "never stayed up: after \(restarts.counted("restart")), it exited with code \(code) again"
     case .exited(let code): "exited with code \(code)"
     case .broken(let cause, _): cause.hasPrefix("SIG") ? "was killed by \(cause)" : "was aborted (\(cause))"
+    case .failed(let words, _): words
     case .overdue: deadlock.isEmpty ? Self.timeoutWords : "was in a deadlock"
     case .unhealthy(let check): "was still unhealthy after the faults (its last health check \(check))"
     }
@@ -125,8 +126,9 @@ extension CommandRun {
   ///
   /// - Parameter subject: Such as `Service till`.
   package func explanation(as subject: String) -> String {
+    let age: String = ending.isOfChild ? "" : ", \((end - start).short) after it started"
     let sentence =
-      "\(subject) \(failure ?? "exited") at \(end.seconds), \((end - start).short) after it started."
+      "\(subject) \(failure ?? "exited") at \(end.seconds)\(age)."
       + (site.map { " \($0.sentence)" } ?? "")
     var printed: [String] = quote.filter { !$0.allSatisfy(\.isWhitespace) }.map {
       $0.onOneLine.excerpt(limit: 400)

@@ -117,7 +117,7 @@ package struct EvidenceSum {
       }
       if total.hasHappened, let seed = total.firstWithout {
         let text: String =
-          "seed \(seed) reached its time limit before the \(key.name), unlike other seeds. The program may be hanging: "
+          "seed \(seed) ended before the \(key.name), unlike other seeds. The program may be hanging: "
           + "look at it with --seed \(seed). If it only needs more time, raise --time-limit, or pass a Compose service to --until."
         return (0, text, key.name)
       }

@@ -55,6 +55,10 @@ extension Results {
   mutating func addEvidence(_ recorded: Evidence?, _ history: History, _ record: TestRecord, nodes: [String])
   {
     if let recorded { evidence.add(recorded) }
+    // An unknown or invalid run has a better reason.
+    if validity == .valid, let outage = FinalOutage(history, needsFault: clients == nil) {
+      evidence.add(outage.evidence)
+    }
     let unread = UnreadOutput(history).periods
     if let first = unread.first {
       let others: [String] = Array(unread.map(\.node).uniqued().dropFirst())

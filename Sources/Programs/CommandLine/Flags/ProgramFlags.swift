@@ -30,14 +30,14 @@ final class ProgramFlags: ParsableArguments {
     help: ArgumentHelp(
       """
       The wall-clock time at the start of the run, in UTC: 2027-03-01, 2027-03-01T12:30 or a Unix timestamp. \
-      (default: 2026-01-01)
+      (default: 2026-01-01, or now if a program rejects a newer certificate)
       """, valueName: "date"), transform: FlagValue.date)
   var date: Int?
 
   @Flag(
     help: """
-      Run the seed twice to detect nondeterminism, and show the first line that differs. Data on sockets is \
-      not compared.
+      Run the seed twice to detect nondeterminism, and show the first line that differs. The run is then \
+      Unknown. Data on sockets is not compared.
       """
   )
   var verify = false

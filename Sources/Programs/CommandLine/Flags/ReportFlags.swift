@@ -86,7 +86,7 @@ struct ReportFlags: ParsableArguments {
     return table
   }
 
-  /// Writes the files. An error, such as a full disk, is reported and changes no exit code.
+  /// Writes the files, and reports an error such as a full disk.
   func write(_ tables: [CheckTable], _ console: Console) {
     if let junit { Self.write(tables, as: .junit, to: junit, console) }
     if let sarif { Self.write(tables, as: .sarif, to: sarif, console) }
@@ -100,7 +100,7 @@ struct ReportFlags: ParsableArguments {
     let log = SARIFLog(version: EddyVersion.current, quote: { $0.shellQuoted }, locate: pathInRepository)
     let text = format == .junit ? tables.junit : log.text(of: tables)
     do throws(Errno) { try FileSystem.open(path, for: .replace).writeAll(text) } catch {
-      console.print(.error(.reportNotWritten, "cannot write \(path): \(error)"))
+      console.print(UnwrittenFiles.error(.reportNotWritten, "cannot write \(path): \(error)"))
     }
   }
 

@@ -204,10 +204,6 @@ extension PreparedTest {
     if flags.simulation.isDrawn, plan.options.isSelfDriven, !plan.options.isOneCommand {
       outcome.add(swarmItem(of: outcome))
     }
-    if outcome.results.anomalies.isEmpty, let empty = EmptyTestRun(output: planner.commandOutput(of: outcome))
-    {
-      outcome.add(empty.evidence)
-    }
     return outcome
   }
 

@@ -54,12 +54,14 @@ final class PendingFiles {
   /// Writes the list of runs anew. Returns the path of the run's page, or the first error.
   func finish() -> PageOutcome {
     switch conclusion.directory {
-    case .failure(let error): return .failed(.error(.runNotStored, "this run was not stored: \(error)"))
+    case .failure(let error):
+      return .failed(UnwrittenFiles.error(.runNotStored, "this run was not stored: \(error)"))
     case .success(let directory):
       var problem: StoreError? = files?.problem
       do throws(StoreError) { try StoreIndex.update(conclusion.store) } catch { problem = problem ?? error }
       guard let problem else { return .written("\(directory.path)/index.html") }
-      return .failed(.error(.incompleteFiles, "the files of this run are incomplete: \(problem)"))
+      return .failed(
+        UnwrittenFiles.error(.incompleteFiles, "the files of this run are incomplete: \(problem)"))
     }
   }
 }

@@ -13,7 +13,7 @@ import EddyTiming
 
 /// The steps after any run: check it, show its failures, find their causes, write its files, and print the verdict.
 ///
-/// An error in writing a file, such as a full disk, affects neither the verdict nor the exit code.
+/// An error in writing a file, such as a full disk, does not affect the verdict. See ``UnwrittenFiles``.
 struct RunConclusion {
   enum Ending {
     case finished

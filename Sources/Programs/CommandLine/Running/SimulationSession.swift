@@ -68,7 +68,9 @@ struct SimulationSession {
 
   /// Runs a plan and stores its files. Always throws, usually the exit code.
   func runOnce(_ plan: SimulationPlan) throws {
-    switch try runner.inFork(isQuiet: false, { try runHere(plan).rawValue }) {
+    switch try runner.inFork(
+      isQuiet: false, { try UnwrittenFiles.exitCode(insteadOf: runHere(plan)).rawValue })
+    {
     case nil: throw try runHere(plan)
     case .exited(let code):
       // A second signal must not cost the exit code.

@@ -26,7 +26,7 @@ extension SimulationSession {
     let printer = FindingPrinter(console)
     let sweep = try runBatches(of: part, among: seeds, first: urgent, recorder, printer)
     if let problem = recorder?.problem {
-      console.print(.warning(.findingsNotWritten, "cannot write all findings: \(problem)"))
+      console.print(UnwrittenFiles.error(.findingsNotWritten, "cannot write all findings: \(problem)"))
     }
     func conclude() -> SweepConclusion {
       var result = sweep.conclusion(

@@ -45,7 +45,8 @@ struct SweepPage {
       try FileSystem.link(RunName.latestSweep(in: store), to: name)
       return .written(path)
     } catch {
-      return .failed(.error(.reportNotWritten, "cannot write the sweep report \(path): \(error)"))
+      return .failed(
+        UnwrittenFiles.error(.reportNotWritten, "cannot write the sweep report \(path): \(error)"))
     }
   }
 }

@@ -1,9 +1,22 @@
+import EddyWire
+
 /// `go test`.
 struct GoTest: TestRunner {
   static let namesPackages: Bool = true
   static let stopFlags: (long: [String], short: Character?) = (
     ["-failfast", "--failfast", "-test.failfast"], nil
   )
+
+  /// Whether `-v` has shown a skipped test of the current package, and a passed one.
+  private var seen: (skip: Bool, pass: Bool) = (false, false)
+
+  /// The line that an event of `go test -json` contains; nil for any other text.
+  static func output(ofEvent line: String) -> String? {
+    guard line.hasPrefix("{\""), line.contains("\"Action\":\"output\""),
+      case .string(let text)? = (try? JSONValue(parsing: line))?["Output"]
+    else { return nil }
+    return text.upTo("\n")
+  }
 
   static func isStarted(by step: [String]) -> Bool { step.contains("go") && step.contains("test") }
 
@@ -46,9 +59,13 @@ struct GoTest: TestRunner {
     }
   }
 
-  func hasPassedTests(_ words: [Substring]) -> Bool? {
-    if words.count > 2, words[0] == "ok" || words[0] == "?" {
-      return !words.contains("[no") && words[2] != "(cached)"
+  mutating func hasPassedTests(_ words: [Substring]) -> Bool? {
+    if words.starts(with: ["---", "SKIP:"]) { seen.skip = true }
+    if words.starts(with: ["---", "PASS:"]) { seen.pass = true }
+    // A result of TAP begins with `ok` too.
+    if words.count > 2, words[0] == "ok" || words[0] == "?", Int(words[1]) == nil, words[1] != "-" {
+      defer { seen = (false, false) }
+      return !words.contains("[no") && words[2] != "(cached)" && (seen.pass || !seen.skip)
     }
     return words.suffix(5) == ["warning:", "no", "tests", "to", "run"] ? false : nil
   }

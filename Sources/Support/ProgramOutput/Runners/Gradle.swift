@@ -27,6 +27,15 @@ struct Gradle: TestRunner {
     return list.add(text.upToLast(" FAILED"), in: line, of: .gradle)
   }
 
+  /// It counts tests only after a failure, but says whether their task has run.
+  func hasPassedTests(_ words: [Substring]) -> Bool? {
+    let rest: ArraySlice<Substring> = words.starts(with: [">", "Task"]) ? words.dropFirst(2) : words[...]
+    guard let task = rest.first, task.hasPrefix(":"), task.hasSuffix(":test") || task.hasSuffix("Test"),
+      rest.count <= 2
+    else { return nil }
+    return !["UP-TO-DATE", "FROM-CACHE", "NO-SOURCE", "SKIPPED"].contains(rest.last)
+  }
+
   static func isProgress(_ line: PrintedLine) -> Bool {
     line.text.contains(" > ") && [" STARTED", " PASSED", " SKIPPED"].contains { line.text.hasSuffix($0) }
   }

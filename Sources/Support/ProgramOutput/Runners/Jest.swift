@@ -26,7 +26,7 @@ struct Jest: TestRunner {
   }
 
   func hasPassedTests(_ words: [Substring]) -> Bool? {
-    words[0] == "Tests:" ? EmptyTestRun.hasPassedTests(inTotals: words) : nil
+    words[0] == "Tests:" ? words.totalsHavePasses : nil
   }
 
   static func isProgress(_ line: PrintedLine) -> Bool {

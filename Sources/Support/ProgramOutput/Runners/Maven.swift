@@ -18,7 +18,8 @@ struct Maven: TestRunner {
     guard line.depth == 0, line.first == "[" || line.first == "T" else { return nil }
     let info: String? = line.text.following("[INFO] ")
     if let info, !info.hasPrefix("Tests"), !info.hasSuffix("SKIPPED") { return nil }
-    let text: String = line.text.following("[ERROR] ") ?? info ?? line.text
+    let text: String =
+      line.text.following("[ERROR] ") ?? line.text.following("[WARNING] ") ?? info ?? line.text
     if text.hasPrefix("Tests run: "), !text.contains("Time elapsed") { return .end(of: .maven, Counts(text)) }
     guard line.first == "[" else { return nil }
     if text.hasSuffix(". SKIPPED") { return .stop(.maven, exitCode: 1) }
@@ -36,6 +37,15 @@ struct Maven: TestRunner {
     let rest: String = line.text.following("[ERROR] ") ?? line.text
     let name: String = rest.upTo(" -- Time elapsed").upTo(" Time elapsed").withoutMargins
     return !rest.hasPrefix("Tests run:") && list.add(name, in: line, of: .maven)
+  }
+
+  func hasPassedTests(_ words: [Substring]) -> Bool? {
+    let rest: [Substring] = Array(words.drop { $0.hasPrefix("[") })
+    if rest == ["No", "tests", "to", "run."] || rest == ["Tests", "are", "skipped."] { return false }
+    guard rest.starts(with: ["Tests", "run:"]), rest.count > 2,
+      let index = rest.dropLast().firstIndex(of: "Skipped:")
+    else { return nil }
+    return rest[2] != rest[index + 1]
   }
 
   static func isProgress(_ line: PrintedLine) -> Bool {

@@ -74,6 +74,13 @@ struct Pytest: TestRunner {
     return rest.contains("] - ") ? rest.upTo("] - ") + "]" : rest
   }
 
+  /// Whether a line of `pytest -v` reports a failed test.
+  static func showsFailure(_ line: PrintedLine) -> Bool {
+    guard line.text.contains(".py::") else { return false }
+    let words: [Substring] = line.text.split(separator: " ")
+    return words.count > 1 && words[0].contains(".py::") && ["FAILED", "ERROR"].contains(words[1])
+  }
+
   static func isProgress(_ line: PrintedLine) -> Bool {
     let words: [Substring] = line.text.split(separator: " ")
     guard let first = words.first.map({ String($0) }) else { return false }
@@ -98,7 +105,7 @@ struct Pytest: TestRunner {
     guard Int(words[0]) != nil,
       zip(words, words.dropFirst()).suffix(2).contains(where: { $0 == "in" && $1.hasSuffix("s") })
     else { return nil }
-    return EmptyTestRun.hasPassedTests(inTotals: words)
+    return words.totalsHavePasses
   }
 }
 

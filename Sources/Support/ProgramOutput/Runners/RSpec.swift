@@ -19,7 +19,8 @@ struct RSpec: TestRunner {
   }
 
   func hasPassedTests(_ words: [Substring]) -> Bool? {
-    words.count > 3 && words[1].hasPrefix("example") && words[3] == "failures" ? words[0] != "0" : nil
+    guard words.count > 3, words[1].hasPrefix("example"), words[3] == "failures" else { return nil }
+    return words[0] != "0" && words.suffix(2) != [words[0], "pending"]
   }
 
   static func isProgress(_ line: PrintedLine) -> Bool {

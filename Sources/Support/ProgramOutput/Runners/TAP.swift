@@ -37,6 +37,12 @@ struct TAP: TestRunner {
       || list.add(name, in: line, of: .tap) { ($0.depth, $0.isSetup) = (line.depth, Mocha.isSetup(name)) }
   }
 
+  func hasPassedTests(_ words: [Substring]) -> Bool? {
+    if words[0] == "1..0" { return false }
+    guard words.count > 1, words[0] == "ok", Int(words[1]) != nil || words[1] == "-" else { return nil }
+    return !zip(words, words.dropFirst()).contains { $0 == "#" && $1.lowercased().hasPrefix("skip") }
+  }
+
   private static func name(in line: String) -> String? {
     guard let rest = line.following("not ok "), rest.first?.isNumber == true || rest.first == "-",
       !line.lowercased().contains(excuse)

@@ -34,6 +34,11 @@ struct Unittest: TestRunner {
   /// Whether a line of `unittest -v` begins a test that did not end.
   static func lacksResult(_ line: String) -> Bool { line.hasPrefix("test") && line.hasSuffix(") ...") }
 
+  /// Whether a line of `unittest -v` reports a failed test.
+  static func showsFailure(_ line: PrintedLine) -> Bool {
+    line.first == "t" && line.text.containsAny(") ... FAIL", ") ... ERROR")
+  }
+
   /// It counts in one line, and gives the result in another.
   mutating func hasPassedTests(_ words: [Substring]) -> Bool? {
     if words.count == 5, words[0] == "Ran", words[2].hasPrefix("test"), let count = Int(words[1]) {

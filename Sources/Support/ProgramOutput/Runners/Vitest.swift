@@ -22,7 +22,7 @@ struct Vitest: TestRunner {
   }
 
   func hasPassedTests(_ words: [Substring]) -> Bool? {
-    words[0] == "Tests" ? EmptyTestRun.hasPassedTests(inTotals: words) : nil
+    words[0] == "Tests" ? words.totalsHavePasses : nil
   }
 
   static func read(_ report: TestReport, into message: inout TestMessage) {

@@ -34,21 +34,4 @@ package struct UnreportedTests {
     return quote.looksLikeTestName || thread?.comparableWords.firstRange(of: quote.comparableWords) != nil
       || isCutShort && !message.mentionsError && !CrashLogLines.explains(message)
   }
-
-  /// The line in which pytest or unittest shows a failed test, if no totals follow it.
-  package static func failureWithoutTotals(in output: [String]) -> String? {
-    let last: Int? = output.lastIndex { (text: String) -> Bool in
-      guard text.contains(" FAIL") || text.contains(" ERROR") else { return false }
-      let words: [Substring] = text.plainLine.split(separator: " ")
-      guard words.count > 1, String(words[0]).looksLikeTestName else { return false }
-      return words[0].contains(".py::") && ["FAILED", "ERROR"].contains(words[1])
-        || text.containsAny(") ... FAIL", ") ... ERROR")
-    }
-    guard let last else { return nil }
-    var runners: [any TestRunner] = RunnerName.readers
-    let hasTotals: Bool = output[last...].contains { (text: String) -> Bool in
-      runners.indices.contains { runners[$0].mark(in: PrintedLine(text))?.endedRunner != nil }
-    }
-    return hasTotals ? nil : output[last].plainLine
-  }
 }

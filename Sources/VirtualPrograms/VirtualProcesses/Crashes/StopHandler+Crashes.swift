@@ -2,6 +2,7 @@ import CEddyVirtualProcess
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
+import EddySimulation
 import EddyTiming
 import EddyVirtualKernel
 
@@ -25,6 +26,8 @@ struct CrashWatch {
   /// The latest signals that had a handler.
   var handled: [Delivery] = []
   var crash: FatalSignal?
+  /// Whether another process has sent the fatal signal.
+  var isSent: Bool = false
   /// The crash of the last child that failed, with the exit code that a shell makes of it.
   var ofChild: (crash: FatalSignal, code: Int)?
 }
@@ -71,6 +74,9 @@ extension StopHandler {
       table.isUnderTest(process)
     {
       output.report(childSignal: name, of: session)
+      if session == nil, isWorkerCrash(signal.rawValue, of: process) {
+        output.report(workerSignal: signal.rawValue, table.crashes[process.id]?.crash)
+      }
     }
     guard !table.crashes.isEmpty, let code = CommandRun.Ending(exit).exitCode, code != 0 else { return }
     var crash: FatalSignal? = table.crashes[process.id]?.crash
@@ -84,6 +90,13 @@ extension StopHandler {
     } else if let parent = process.parent, !parent.threads.isEmpty {
       table.crashes[parent.id, default: CrashWatch()].ofChild = crash.map { ($0, code) }
     }
+  }
+
+  /// SIGILL does not count, because libraries probe the CPU in a child. Nor does an abort that a watchdog sends, or with which a
+  /// server answers a disk error.
+  private func isWorkerCrash(_ signal: Int32, of process: VirtualProcess) -> Bool {
+    guard signal == Self.abortSignal else { return WorkerCrash.signalNames[signal] != nil }
+    return table.crashes[process.id]?.isSent != true && !node.hasRecentDiskError
   }
 
   /// The earliest signal whose handler has not returned.
@@ -116,7 +129,10 @@ extension StopHandler {
       if isAtSamePlace || isSameAbort { first = earlier }
     }
     // Another program's signal finds the thread anywhere.
-    guard !first.origin.is_sent || first.origin.sender == process.innerID else { return }
+    guard !first.origin.is_sent || first.origin.sender == process.innerID else {
+      table.crashes[process.id, default: CrashWatch()].isSent = true
+      return
+    }
     let stack = NativeStack(of: process, from: first.registers)
     let site = CrashSite(kind: Self.crashSignals[first.signal] ?? "", frames: stack.ownFrames(first.origin))
     table.crashes[process.id, default: CrashWatch()].crash = site.map {

@@ -58,6 +58,10 @@ struct NodeEvent {
     case crashed(SideProgram.Purpose?)
     /// The text is the signal with which a descendant of that program has crashed.
     case childCrashed(SideProgram.Purpose?)
+    /// A descendant of the main program has crashed. The bytes are empty, or a ``CrashReport``.
+    case workerCrashed(signal: Int32)
+    /// The bytes are the `TestOutcome` of that program so far.
+    case ranTests(SideProgram.Purpose?)
     /// The threads of a process stop at locks from now on.
     case hookedLocks
     /// The text is the name of a program or library that runs on several threads under `--delay-threads`.

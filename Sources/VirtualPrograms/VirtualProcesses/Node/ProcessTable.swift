@@ -33,6 +33,7 @@ final class ProcessTable {
   var redirected: Set<Int32> = []
   /// By process ID. Empty unless a process has got a signal such as SIGSEGV.
   var crashes: [Int32: CrashWatch] = [:]
+  var tests = TestWatch()
   /// Nil unless threads are delayed.
   var delays: ThreadDelays?
 
@@ -143,10 +144,19 @@ extension ProcessTable {
     prepare(process)
     delays?.python?.forget(process)
     if isUnderTest(process) { delays?.instructions?.didExecute(process) }
+    watchForTests(in: process)
     process.clockUpdateTime = nil
     kernel.updateClock(of: process)
     if let parent = vforkParents.removeValue(forKey: process.id) { scheduler.enqueue(parent) }
     return leader
+  }
+
+  /// Call it after each exec, once the process has its session.
+  func watchForTests(in process: VirtualProcess) {
+    guard setup.onExit == .report, isUnderTest(process),
+      let root = sessions[process.id].map(\.process) ?? main
+    else { return }
+    tests.noteExec(of: process, below: root)
   }
 
   /// Gives a process that has called exec its clock page and its `AT_RANDOM` bytes.
@@ -212,6 +222,7 @@ extension ProcessTable {
     processes.removeAll { $0 === process }
     redirected.remove(process.id)
     crashes[process.id] = nil
+    tests.forget(process)
     delays?.instructions?.forget(process)
     delays?.python?.forget(process)
     sessions[process.id] = nil

@@ -86,6 +86,9 @@ extension StopHandler {
     node.checkHostSpace()
     output.finishTurn(hasExited: true)
     reportCrash(of: process, exit)
+    if let test = table.tests.test(of: process) {
+      output.noteExit(of: test, code: exit?.codeOfTest, in: session)
+    }
     table.remove(process)
     // Linux continues a process group that this exit has orphaned.
     continueProcesses()

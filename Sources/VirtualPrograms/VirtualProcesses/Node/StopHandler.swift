@@ -34,6 +34,8 @@ final class StopHandler: SyscallHandler {
   private var hasWarnedOfSlowdown = false
   /// Whether a program has written a file, on the simulated disk or elsewhere. Only a node with a disk tracks that.
   private(set) var hasWrittenState = false
+  /// See ``DiskActivity/missedMount``.
+  private(set) var missedMount: Int?
   /// Whether a call may have used up space on the host since the node last reset this flag.
   var mayHaveUsedSpace = false
   /// Set on the node whose failure is the run's breakpoint. Called with the thread, and with its signal or 0.
@@ -272,6 +274,7 @@ extension StopHandler {
     defer { disk?.endCall() }
     if call.number.traits.usesDisk { mayHaveUsedSpace = true }
     if disk != nil, !hasWrittenState { hasWrittenState = host.writesState(call, by: thread) }
+    if let disk, missedMount == nil { missedMount = mount(writtenBy: call, of: thread, beside: disk) }
     let decision = disk?.decide(call, by: thread, on: host) ?? .passThrough
     var replacement: Syscall?
     switch decision {
@@ -285,7 +288,9 @@ extension StopHandler {
     guard updateTimes != nil || decision != .passThrough else { return run(thread) }
     return step(thread, through: call, as: replacement) { result in
       updateTimes?(result)
-      if result == ErrorNumber.EXDEV.result { warnOfUnmovableDirectory(call, thread) }
+      if result == ErrorNumber.EXDEV.result, let moved = moveDirectory(call, thread) {
+        Ptrace.setResult(moved, of: thread.id)
+      }
       // Otherwise the thread may have waited, and a signal may be pending.
       if isFree { redirectStatusIfFrequent(call, thread) }
       // A file that is opened after close(1) takes the place of standard output.

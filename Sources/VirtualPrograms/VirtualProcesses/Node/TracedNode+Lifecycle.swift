@@ -43,7 +43,9 @@ extension TracedNode {
           program, streams: (input, ends.output.number, ends.errors.number), incarnation: incarnation)
       }
       table.linkStreams(of: id)
-      table.main = addProgram(id: id, isUnderTest: true)
+      let main: VirtualProcess = addProgram(id: id, isUnderTest: true)
+      table.main = main
+      table.watchForTests(in: main)
       if setup.onExit == .report { report(NodeEvent(.started)) }
     } catch let error as ProgramLaunch.CannotStart {
       fail(.notStarted(reason: error.reason), exit: nil)
@@ -74,7 +76,9 @@ extension TracedNode {
         return addProgram(id: id, isUnderTest: command.purpose.isUnderTest)
       }
       session.firstLine = output.lineCount
-      if let process = session.process { table.sessions[process.id] = session }
+      guard let process = session.process else { return }
+      table.sessions[process.id] = session
+      table.watchForTests(in: process)
     } catch {
       output.reportExit(of: command.purpose, .broken("not started: \(error)"))
     }
@@ -260,6 +264,7 @@ extension TracedNode {
         if case .volume = mount.source { !mount.isReadOnly } else { false }
       } == true
     activity.hasExposedConnections = hasVolume && kernel.net.hasRemoteConnections
+    activity.missedMount = handler.missedMount
     return activity
   }
 

@@ -257,10 +257,14 @@ final class TracedNode {
 
 /// What the parts of a node need of its life cycle.
 protocol NodeLifecycle: AnyObject {
+  var number: Int { get }
   var name: String { get }
 
   /// False once the node has failed or its main program has exited.
   var mayRun: Bool { get }
+
+  /// Whether an injected disk error may be the reason for an exit now.
+  var hasRecentDiskError: Bool { get }
 
   /// - Parameter exit: How the main program has exited, if that is the cause.
   func fail(_ cause: RunFailure.Cause, exit: ChildProcess.Exit?)

@@ -23,6 +23,7 @@ final class ExecSession {
   /// The number of lines in the log of the node's main program before it started.
   var firstLine: Int = 0
   private(set) var excerpt = OutputExcerpt()
+  var tests = TestOutcomeReader()
 
   /// Calls `start` with the descriptor for the program's output, which is closed afterwards.
   init(_ program: SideProgram, start: (Int32) throws -> VirtualProcess) throws {
@@ -48,7 +49,9 @@ final class ExecSession {
       if bytes.count > Self.longestLine, !EventLine.isEvent(bytes) { return leaveOut(bytes.count) }
       line(bytes)
       guard !EventLine.isEvent(bytes), !bytes.isEmpty, !bytes.starts(with: Self.greeting.utf8) else { return }
-      excerpt.take(String(decoding: bytes.prefix(2_000), as: UTF8.self).withoutColors, at: time)
+      let text: String = String(decoding: bytes.prefix(2_000), as: UTF8.self).withoutColors
+      excerpt.take(text, at: time)
+      if purpose.isUnderTest { tests.take(text) }
     }
     func leaveOut(_ length: Int) { Array(NodeStreams.note(onLineOf: length).utf8).withUnsafeBytes(take) }
     let count = NodeStreams.read(output, 0, &lines, take, leaveOut, awaitsEnd: true).count

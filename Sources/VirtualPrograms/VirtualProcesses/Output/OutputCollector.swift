@@ -11,6 +11,7 @@ import EddyWire
 /// up in one log. To keep their order reproducible, they are reported only at the end of a turn, stream by stream.
 final class OutputCollector {
   unowned var node: (any NodeLifecycle)!
+  private var testsOfMain = TestOutcomeReader()
   private let number: Int
   private let setup: NodeSetup
   private let scheduler: Scheduler
@@ -108,9 +109,9 @@ final class OutputCollector {
     guard let eventFile, let process else { return }
     report(events: eventFile.take(from: process.id, hasEnded: hasExited), of: currentSession)
     for name in hasExited ? eventFile.takeMisplacedFiles() : [] {
-      let warning =
-        "the assertions in $ANTITHESIS_OUTPUT_DIR/\(name) were ignored, because Eddy reads only sdk.jsonl in that directory"
-      report(NodeEvent(warning: warning, about: "misplaced \(name)"))
+      let reason: String =
+        "Eddy reads only sdk.jsonl in $ANTITHESIS_OUTPUT_DIR, so write to that file instead of \(name)"
+      report(NodeEvent(.lostLines, reason))
     }
   }
 
@@ -119,13 +120,27 @@ final class OutputCollector {
     drain(session, isLast: true)
     reportLines(of: session)
     session.process = nil
-    reportExit(of: session.purpose, ending, output: session.excerpt.lines(after: ending, at: scheduler.now))
+    let tests: TestOutcome = session.tests.outcome
+    if tests != TestOutcome() {
+      report(NodeEvent(.ranTests(session.purpose), bytes: IPCMessage(tests).bytes))
+    }
+    let quoted: CommandRun.Ending =
+      ending == .exited(code: 0) && tests.failure != nil ? .exited(code: 1) : ending
+    reportExit(of: session.purpose, ending, output: session.excerpt.lines(after: quoted, at: scheduler.now))
+  }
+
+  /// - Parameter session: Nil for the main program, whose output the run reads from the log.
+  func noteExit(of test: TestProcess, code: Int?, in session: ExecSession?) {
+    if let session { return session.tests.noteExit(of: test, code: code) }
+    testsOfMain.noteExit(of: test, code: code)
+    report(NodeEvent(.ranTests(nil), bytes: IPCMessage(testsOfMain.outcome).bytes))
   }
 
   /// - Parameter purpose: Nil for the node's main program.
   func reportExit(of purpose: SideProgram.Purpose?, _ ending: CommandRun.Ending, output: [String] = []) {
     let isExec = if case .exec = purpose { true } else { false }
     guard setup.onExit == .report || isExec else { return }
+    if purpose == nil { testsOfMain = TestOutcomeReader() }
     report(NodeEvent(.ended(purpose), bytes: IPCMessage(ending, output: output).bytes))
   }
 
@@ -221,6 +236,15 @@ extension OutputCollector {
 
   /// - Parameter session: Nil for the main program.
   func report(_ signal: FatalSignal, of session: ExecSession?) {
+    report(NodeEvent(.crashed(session?.purpose), bytes: bytes(of: signal, in: session)))
+  }
+
+  /// Reports the crash of a descendant of the main program.
+  func report(workerSignal: Int32, _ crash: FatalSignal?) {
+    report(NodeEvent(.workerCrashed(signal: workerSignal), bytes: crash.map { bytes(of: $0, in: nil) } ?? []))
+  }
+
+  private func bytes(of signal: FatalSignal, in session: ExecSession?) -> [UInt8] {
     let late: [String] = signal.log.unreported.flatMap { $0.bytes.split(separator: UInt8(ascii: "\n")) }.map {
       String(decoding: $0, as: UTF8.self).withoutColors
     }
@@ -228,7 +252,7 @@ extension OutputCollector {
     let crash = CrashReport(
       site: signal.site, age: scheduler.now - signal.time, label: session?.label ?? "",
       lineCounts: (before, lineCount - signal.log.lineCount), lateLines: late)
-    report(NodeEvent(.crashed(session?.purpose), bytes: IPCMessage(crash).bytes))
+    return IPCMessage(crash).bytes
   }
 }
 

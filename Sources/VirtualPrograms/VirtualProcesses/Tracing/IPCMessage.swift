@@ -177,7 +177,8 @@ extension IPCMessage {
     case .broken(let words, let signal):
       put((EndingKind.broken, signal ?? 0))
       put(bytes: Array(words.utf8))
-    case .killed, .overdue, .unhealthy, .restarted, .crashLoop, .optional: put((EndingKind.killed, 0))
+    case .killed, .overdue, .unhealthy, .restarted, .crashLoop, .optional, .failed:
+      put((EndingKind.killed, 0))
     }
     put(list: output) { $0.put(bytes: Array($1.utf8)) }
   }

@@ -35,7 +35,9 @@ final class Tracer {
       sharesNamespaces
       ? nil
       : setup.services.map {
-        ServiceRoots(services, hosts: setup.hosts, folder: $0.folder, bytecode: setup.bytecode)
+        ServiceRoots(
+          services, hosts: setup.hosts, folder: $0.folder, bytecode: setup.bytecode,
+          hasDisks: setup.disks != nil)
       }
     nodes = seeds.enumerated().map { number, seed in
       let namespaces = sharesNamespaces ? shared : Namespaces(node: number, hosts: setup.hosts, roots: roots)

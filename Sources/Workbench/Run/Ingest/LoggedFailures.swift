@@ -93,14 +93,6 @@ package struct LoggedFailures {
       items.append(
         Evidence.Item(.service, "sanitizers of \(nodes[node])", count: 0, need: .everyRun, gap: gap))
     }
-    for run in record.commands + record.endedServices where run.ending == .exited(code: 0) {
-      guard let line = UnreportedTests.failureWithoutTotals(in: run.output) else { continue }
-      let gap: String =
-        "a test runner in \(nodes[run.node]) exited with code 0 before its totals, although a test had failed: "
-        + "\(line.shortened(to: 160)). Fix what ends the runner, and print its whole report."
-      items.append(Evidence.Item(.service, "totals of test runners", count: 0, need: .everyRun, gap: gap))
-      break
-    }
     return items
   }
 

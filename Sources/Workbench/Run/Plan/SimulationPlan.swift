@@ -32,6 +32,11 @@ public struct SimulationPlan: Sendable, Equatable {
   /// The disks that the run has: those of the conditions, or default ones if nodes lose their power.
   package var disks: DiskConditions? { conditions.disks(with: options) }
 
+  /// The value of `--date` among the ``programFlags``.
+  package var date: Int? {
+    programFlags.suffix(2).first == "--date" ? programFlags.last.flatMap { Int($0) } : nil
+  }
+
   /// Whether `--no-disk` was given for programs, and no other flag overrides it.
   package var withholdsDisks: Bool { disks == nil && programFlags.contains("--no-disk") }
 

@@ -20,7 +20,7 @@ final class ServiceDriver: LoadDriver {
   init(
     _ test: ServiceTest, _ plan: SimulationPlan, _ hosts: any ServiceHosts, watch: ((String?) -> Bool)? = nil
   ) {
-    project = RunningProject(test, plan.options, hosts)
+    project = RunningProject(test, plan, hosts)
     course = StartupCourse(project, initTimeout: plan.options.initTimeout)
     awaitedFailures = plan.conditions.awaitedFailures
     self.watch = watch

@@ -134,6 +134,7 @@ package struct ServiceTest {
       for mount in service.files.mounts where !mount.isReadOnly {
         if case .volume = mount.source { project.writers.insert(service.name) }
       }
+      if !service.ownBindMounts.isEmpty { project.writers.insert(service.name) }
       if !clients.contains(service.name) { project.backends.formUnion(service.dependencies.map(\.service)) }
     }
     project.setupJobs = composition.services.setupJobs
@@ -161,6 +162,9 @@ extension SimulationPlan {
     let cluster = SimulatedRun(run, conditions: conditions, nodes: hosts)
     cluster.runToEnd()
     project.addEvidence()
+    // A test may let a child crash on purpose, and then says itself whether that is a failure.
+    let tests: [Int] = test.possibleTests.filter { $0 == test.until || project.states[$0].hasExited }
+    if !test.isOnlySetup { run.record(hosts.workerCrashes.filter { !tests.contains($0.node) }) }
     if losesPower || disks?.faultNames.isEmpty == false {
       run.evidence.warnings += test.warningsOnSharedVolumes
     }

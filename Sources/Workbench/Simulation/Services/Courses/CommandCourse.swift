@@ -4,7 +4,7 @@ import EddyRun
 import EddyServices
 import EddyTiming
 
-/// Runs the drivers under faults, and then the last command. The rules for test commands are those of Antithesis.
+/// Runs the drivers under faults, and then the final commands. The rules for test commands are those of Antithesis.
 ///
 /// Invariant: the faults have ended in every stage after `driving`, except those of ``ServiceLosses``.
 final class CommandCourse: Course {
@@ -19,12 +19,13 @@ final class CommandCourse: Course {
     case settling
     /// The services are paused for `--long-pause`. Then the drivers run again.
     case paused
-    /// Services that were killed become healthy. Then this command runs.
-    case recovering(TestTemplate.Command, since: Instant)
+    /// Services that were killed become healthy.
+    case recovering(since: Instant)
+    /// The final commands run one after another.
     case last
   }
 
-  /// The time that the last command waits for restarted services to become healthy.
+  /// The time that the final commands wait for restarted services to become healthy.
   private static let recoveryTime = Duration.seconds(60)
 
   unowned let project: RunningProject
@@ -35,6 +36,7 @@ final class CommandCourse: Course {
   private var jobDeadline: Instant?
   /// The length of the long pause, until its turn comes.
   private var pendingPause: Duration?
+  private var pendingFinals: ArraySlice<TestTemplate.Command> = []
 
   private var commands: TestCommands { project.commands }
 
@@ -71,8 +73,8 @@ final class CommandCourse: Course {
     case .finishingSingleton: awaitSingleton()
     case .settling: settle()
     case .paused: endLongPause()
-    case .recovering(let command, let since): recover(before: command, since: since)
-    case .last: commands.awaitAll(until: deadline) && awaitJobs() ? HealthCourse.begin(project) : .wait
+    case .recovering(let since): recover(since: since)
+    case .last: runFinalCommands()
     }
   }
 
@@ -124,8 +126,10 @@ final class CommandCourse: Course {
       deadline = now + TestCommands.singletonOvertime
       return .wait
     }
-    // Before an `eventually_` the other commands are killed. A slow command may hang, and gets time to show that.
-    if commands.lastCommand?.kind == .eventually {
+    // Only a `finally_` needs the other commands to finish. A slow command may hang, and gets time to show that.
+    if case let finals = commands.finalCommands, !finals.isEmpty,
+      finals.allSatisfy({ $0.kind == .eventually })
+    {
       commands.kill(
         commands.running.filter {
           !commands.isUnusuallySlow($0.index) && !project.actions.isControlling($0.index)
@@ -152,9 +156,10 @@ final class CommandCourse: Course {
       deadline = end
       return .wait
     }
-    guard let last = commands.chooseLastCommand() else { return HealthCourse.begin(project) }
+    pendingFinals = commands.chooseFinalCommands()[...]
+    guard !pendingFinals.isEmpty else { return HealthCourse.begin(project) }
     project.enter(.finalChecks)
-    return enter(.recovering(last, since: now), for: Self.recoveryTime)
+    return enter(.recovering(since: now), for: Self.recoveryTime)
   }
 
   /// Returns whether the migrations have finished, or have used up their time without faults.
@@ -174,8 +179,8 @@ final class CommandCourse: Course {
     return true
   }
 
-  /// The command runs whatever the health checks find, because it may be what repairs a service.
-  private func recover(before command: TestTemplate.Command, since: Instant) -> CourseStep {
+  /// The final commands run whatever the health checks find, because they may be what repairs a service.
+  private func recover(since: Instant) -> CourseStep {
     for node in states.indices where project.hasRestarted(node) && project.mustWork(node) {
       guard let check = states[node].service.healthCheck else { continue }
       // It gets as much time as if it had just started.
@@ -183,7 +188,15 @@ final class CommandCourse: Course {
       project.send(.checkHealth(.verdict, since: since + interval), to: node)
     }
     guard now >= deadline || project.isStartupSettled && !project.isAnyStarting else { return .wait }
-    commands.startOrReport(command)
+    return enter(.last, for: project.patience)
+  }
+
+  private func runFinalCommands() -> CourseStep {
+    guard commands.awaitAll(until: deadline) else { return .wait }
+    guard let next = pendingFinals.popFirst() else {
+      return awaitJobs() ? HealthCourse.begin(project) : .wait
+    }
+    commands.startOrReport(next)
     return enter(.last, for: project.patience)
   }
 }

@@ -4,13 +4,15 @@ import EddyRun
 import EddyServices
 import EddyTiming
 
-/// Watches the services that their restart policy has restarted. One that never stays up has failed.
+/// Watches the services that their restart policy has restarted. One that never stays up has failed, and so has one that
+/// an uncaught exception ends before any fault.
 final class CrashLoops: ProjectPart {
   unowned let project: RunningProject
   /// The only services that can still turn out to be in a crash loop; nil for all.
   private(set) var suspects: [Int]?
   /// When the wait for them ran out of time.
   private var lastChance: Instant?
+  private var exitsWithoutFault: [CommandRun] = []
 
   init(_ project: RunningProject) { self.project = project }
 
@@ -91,14 +93,66 @@ final class CrashLoops: ProjectPart {
     }
   }
 
-  /// Adds a warning for each service that its policy has restarted, because the restarts may hide a bug.
+  /// Whether a running service has no reason to exit: nothing has disturbed the run, and it no longer waits for a dependency.
+  func mustStayUp(_ node: Int) -> Bool {
+    guard project.period != .afterFailure, node != test.until, !project.isDisturbed else { return false }
+    let state: ServiceLifecycle = states[node]
+    if run.phase == .setup {
+      return now - state.lastStart >= RunningProject.startTime && state.restarts.count == 0
+        && isSetupOnlyWaiting(for: node)
+    }
+    let hasServed: Bool =
+      hosts.hasAcceptedConnection(node) || state.health.isHealthy(since: state.lastStart) == true
+    return hasServed && state.restarts.probation == .zero
+      || now - state.lastStart >= max(RunningProject.startTime, state.restarts.probation)
+  }
+
+  /// A service without a health check prolongs the setup while it sleeps. If the others are ready, it has nothing to wait for.
+  private func isSetupOnlyWaiting(for node: Int) -> Bool {
+    guard project.isStartupSettled, project.commands.schedule?.first == nil else { return false }
+    return services.indices.allSatisfy { other in
+      let isIdle: Bool = hosts.nextDeadline(of: other).map { $0 > now + project.patience } ?? true
+      return other == node || states[other].hasExited
+        || states[other].isUp && (isIdle || states[other].hasHealthCheck)
+    }
+  }
+
+  /// Takes the exit of a service that ``mustStayUp(_:)``. It is allowed if a dependency did not listen yet.
+  func noteExitWithoutFault(_ exit: CommandRun) {
+    guard !exit.output.contains(where: { $0.reportsConnectionError || $0.reportsUnknownHost }) else { return }
+    if run.phase != .setup || exit.site != nil { exitsWithoutFault.append(exit) }
+  }
+
+  /// Turns those exits into failures, or into gaps if only their code says that something went wrong. Call it when the run is over.
+  func recordExitsWithoutFault() {
+    let failed: [Int] = run.testRecord.endedServices.filter { $0.failure != nil }.map(\.node)
+    for exit in exitsWithoutFault where !failed.contains(exit.node) {
+      guard case .restarted(let code) = exit.ending,
+        let index = run.testRecord.endedServices.firstIndex(of: exit)
+      else { continue }
+      if exit.site != nil {
+        run.testRecord.endedServices[index].ending = .failed(
+          "exited with code \(code) before any fault", code: code)
+        continue
+      }
+      let name: String = services[exit.node].name
+      let printed: String =
+        exit.message.flatMap { $0.isEmpty ? nil : " after printing `\($0.excerpt(limit: 200))`" } ?? ""
+      let gap: String =
+        "\(name) exited with code \(code)\(printed), although no fault had started, and its policy restarted it. "
+        + "If it is meant to exit, let it use the code 0."
+      run.addGap(.service, "exits of \(name)", need: .everyRun, gap)
+    }
+  }
+
+  /// Adds a warning for each other service that its policy has restarted: while it started, or after a fault.
   func warnOfRestarts() {
     for (node, service) in services.enumerated() where states[node].restarts.count > 0 {
       let exits = run.testRecord.endedServices.filter { $0.node == node }
       let restarted = exits.compactMap {
         if case .restarted(let code) = $0.ending { (code, $0.message ?? "") } else { nil }
       }
-      guard exits.allSatisfy({ $0.failure == nil }),
+      guard exits.allSatisfy({ $0.failure == nil }), !exitsWithoutFault.contains(where: { $0.node == node }),
         let (code, line) = restarted.last(where: { $0.0 != 0 }) ?? restarted.last
       else { continue }
       let printed = line.isEmpty ? "" : " after printing `\(line.excerpt(limit: 200))`"

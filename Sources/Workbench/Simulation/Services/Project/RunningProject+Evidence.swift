@@ -11,11 +11,6 @@ extension RunningProject {
   func warnOfTimeLimit() {
     let limit = options.timeLimit.short
     let exits = run.testRecord.endedServices.filter { $0.ending == .exited(code: 0) && $0.end > run.origin }
-    if checksOnlyHealth, run.effectiveFaultCount == 0, !exits.isEmpty {
-      let names = exits.map { services[$0.node].name }.enumerated(limit: 4)
-      let text = "\(names) exited with code 0, which counts as a pass. A server that exits may have failed."
-      run.warn(.warning(.exitCountsAsPass, text, about: names))
-    }
     // A run that checks only the health after faults has no workload, and another warning says so.
     let isHealthTest =
       checksOnlyHealth && run.effectiveFaultCount > 0 && exits.isEmpty && run.testRecord.observations.isEmpty
@@ -55,7 +50,11 @@ extension RunningProject {
   func addEvidence() {
     rollout.addEvidence()
     hangs.addEvidence()
+    crashLoops.recordExitsWithoutFault()
     crashLoops.warnOfRestarts()
+    addEvidenceOfTests()
+    requireChecker()
+    addEvidenceOfMounts()
     health.warnOfUnhealthyStarts()
     warnOfUnusedReplicas()
     if let until = test.until, hasRestarted(until) {
@@ -82,6 +81,66 @@ extension RunningProject {
         if case .restarted = ended.ending { .restarts } else { .exitCode(service: name) }
       run.evidence.add(Evidence.Item(check, need: .optional))
     }
+  }
+
+  /// Adds what the test runners of the commands and services that passed have shown.
+  private func addEvidenceOfTests() {
+    let record: TestRecord = run.testRecord
+    let ended: [CommandRun] =
+      record.commands + record.endedServices.filter { test.possibleTests.contains($0.node) }
+    let passed = Dictionary(grouping: ended.filter { $0.ending == .exited(code: 0) }) {
+      $0.title(among: options.nodes)
+    }
+    var totals: [String] = []
+    for (title, runs) in passed.sorted(by: { $0.key < $1.key }) {
+      let sound: [CommandRun] = runs.filter { $0.tests.doubt == nil }
+      // A driver that runs many times may find nothing to test in some of them.
+      let doubtful: CommandRun? = runs.first {
+        $0.tests.doubt != nil && (sound.isEmpty || $0.tests.emptyRun == nil)
+      }
+      if let doubt = doubtful?.tests.doubt {
+        run.addGap(
+          .command, "tests of \(title)", need: .everyRun, "\(title) \(doubt)", cause: doubt.withoutQuantities)
+      } else if let line = sound.last?.tests.passes {
+        totals.append("\(title) printed \"\(line.visible(limit: 80))\"")
+      }
+    }
+    guard !passed.isEmpty, ended.allSatisfy({ $0.failure == nil }),
+      ended.allSatisfy({ $0.ending != .exited(code: 0) || $0.tests.doubt == nil })
+    else { return }
+    let hasAssertions: Bool = record.observations.contains {
+      if case .assertion = $0.kind { true } else { false }
+    }
+    if !totals.isEmpty {
+      addNote(.note(.testTotals, "Tests: \(totals.enumerated(limit: 3))."))
+    } else if !hasAssertions, CheckerRegistry.checker(options) is NoChecker {
+      addNote(
+        .note(.testTotals, "Eddy knows only the exit \(passed.count == 1 ? "code" : "codes") of the test."))
+    }
+  }
+
+  /// A power loss has not tested a service whose data it could not reach, whatever it did to the others.
+  private func addEvidenceOfMounts() {
+    let losses: [FaultRecord] = run.history.faults.map(\.record).filter { $0.fault == .powerLoss }
+    let isChosenBySwarm: Bool = options.optionalFaults.contains { $0 == .script || $0 == .random(.powerLoss) }
+    for (node, service) in services.enumerated()
+    where losses.contains(where: { $0.victims.contains(service.name) }) {
+      guard let index = hosts.diskActivity(of: node).missedMount, service.files.mounts.indices.contains(index)
+      else { continue }
+      let target: String = service.files.mounts[index].target
+      let gap: String =
+        "the power loss of \(service.name) did not reach what it wrote to \(target). Mount a named volume there "
+        + "that no other service can write to."
+      run.addGap(.fault, "power-loss of \(service.name)", need: isChosenBySwarm ? .optional : .everyRun, gap)
+    }
+  }
+
+  private func requireChecker() {
+    let count: Int = run.history.count { $0.isClient && $0.kind == .invoke }
+    guard options.check.name == nil, count > 0 else { return }
+    let gap: String =
+      "\(count.counted("operation")) went unchecked. Select a checker with --check, or pass --check none."
+    run.addGap(.checker, "--check", need: .everyRun, gap)
   }
 
   /// A check of the test that has not run yet; nil if each has run at least once.

@@ -4,8 +4,8 @@ import EddyRun
 import EddyServices
 import EddyTiming
 
-// The exits of services. Those under a restart policy, of optional dependencies and of disturbed setup jobs do not fail a run
-// by themselves. A crash, such as SIGSEGV, always fails.
+// The exits of services. Those of optional dependencies and of disturbed setup jobs do not fail a run by themselves, and
+// ``CrashLoops`` decides on those under a restart policy. A crash, such as SIGSEGV, always fails.
 
 extension RunningProject {
   func noteEnd(of node: Int, _ ending: CommandRun.Ending) {
@@ -19,11 +19,14 @@ extension RunningProject {
       return actions.hold(node, by: .kill, for: nil)
     }
     let wasSettled: Bool = isStartupSettled
+    let hasNoReason: Bool = code != 0 && crashLoops.mustStayUp(node)
     let isJob: Bool = node != test.until && services.setupJobs.contains(services[node].name)
     send(
       .exited(code: code, isExcused: isJob && code != 0 && excuses.mayHaveFailedByFault(job: node)), to: node)
     guard states[node].hasExited else {
-      return run.testRecord.endedServices.append(record(of: node, .restarted(code: code)))
+      let restart: CommandRun = record(of: node, .restarted(code: code))
+      if hasNoReason { crashLoops.noteExitWithoutFault(restart) }
+      return run.testRecord.endedServices.append(restart)
     }
     // It may have exited only because of that failure.
     if period == .afterFailure, crashLoops.suspects?.contains(node) != true { return }
@@ -42,7 +45,7 @@ extension RunningProject {
       return
     }
     // A call of eddy-ctl that waits for a job returns its failure.
-    if code != 0, !isJob || calls.isEmpty { fail() }
+    if exit.failure != nil, !isJob || calls.isEmpty { fail() }
   }
 
   /// Records the failure of a service that the waiting services do not require. Returns false for any other exit.
@@ -80,6 +83,13 @@ extension RunningProject {
     run.warn(.warning(.earlyExit, text, about: name, isInSetup ? "setup" : "test"))
   }
 
+  private func isOfCommand(_ line: LogLine) -> Bool {
+    line.text.hasPrefix("[")
+      && run.testRecord.commands.contains {
+        $0.node == line.node && line.text.hasPrefix(SideProgram.label(ofCommand: $0.arguments))
+      }
+  }
+
   /// The record of a service's own program, with the end of its log.
   func record(of node: Int, _ ending: CommandRun.Ending) -> CommandRun {
     let name = states[node].service.program.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
@@ -97,16 +107,24 @@ extension RunningProject {
     }
     let tail: [LogLine] = Array(recent).reversed().map { $0.element }
     // The service may be a test suite.
-    if case .exited(let code) = ending, code != 0 {
+    if case .exited = ending {
       let all: [LogLine] = Array(lines)
-      for line in all[tail.count...].reversed() where line.time >= record.start { excerpt.skim(line.text) }
+      var reader = TestOutcomeReader()
+      for line in all.reversed() where line.time >= record.start && !isOfCommand(line) {
+        reader.take(line.text)
+      }
+      record.tests = reader.outcome.adding(processes: hosts.testOutcome(of: nil, on: node))
+      record.failIfTestsFailed()
+      for line in all[tail.count...].reversed() where record.failure != nil && line.time >= record.start {
+        excerpt.skim(line.text)
+      }
     }
     for line in tail { excerpt.take(line.text, at: line.time) }
     // A restart may turn out to be part of a crash loop.
     let exit: CommandRun.Ending =
-      if case .restarted(let code) = ending { .exited(code: code) } else { ending }
+      if case .restarted(let code) = ending { .exited(code: code) } else { record.ending }
     record.lastWords = OutputExcerpt.lastWords(in: tail, before: exit, at: run.now)
-    record.output = excerpt.lines(after: ending, at: run.now, mayBeScript: record.mayBeScript)
+    record.output = excerpt.lines(after: record.ending, at: run.now, mayBeScript: record.mayBeScript)
     if (exit.exitCode ?? 0) != 0 {
       record.site = CrashSite.of(
         hosts.fatalSignal(of: nil, on: node), message: record.lastWords, at: run.now, reversedLog: lines)

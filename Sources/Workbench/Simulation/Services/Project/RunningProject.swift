@@ -49,6 +49,8 @@ final class RunningProject {
   private var startsInSetup: [Int]?
   /// Whether a service has changed since the course, calls and deployments that may wait for it have had their turn.
   private var hasChanged: Bool = false
+  /// Whether clocks may jump or disks may fail at any time, without an entry among the run's faults.
+  private let hasErrorsWithoutTime: Bool
 
   private(set) var commands: TestCommands!
   private(set) lazy var deployments: Deployments = Deployments(self)
@@ -61,13 +63,16 @@ final class RunningProject {
   private(set) lazy var hangs: ServiceHangs = ServiceHangs(self)
   private(set) lazy var losses: ServiceLosses = ServiceLosses(self)
 
-  init(_ test: ServiceTest, _ options: TestOptions, _ hosts: any ServiceHosts) {
+  init(_ test: ServiceTest, _ plan: SimulationPlan, _ hosts: any ServiceHosts) {
     self.test = test
+    hasErrorsWithoutTime =
+      plan.conditions.clockJump > 0
+      || plan.disks?.faultNames.contains(where: ["fail", "full"].contains) == true
     self.hosts = hosts
     states = test.composition.services.enumerated().map {
       ServiceLifecycle($1, isActive: !test.composition.onDemand.contains($0))
     }
-    commands = TestCommands(self, test.schedule(options))
+    commands = TestCommands(self, test.schedule(plan.options))
   }
 
   /// Each in its new version. For the version that runs, see ``states``.
@@ -81,6 +86,12 @@ final class RunningProject {
   /// Whether the test has no test command, checker or `--until` service, so that it checks little more than health.
   var checksOnlyHealth: Bool {
     test.consistsOfServices && !test.usesMessages && options.check.name == nil
+  }
+
+  /// Whether Eddy or the test has done anything to which a service may react by exiting.
+  var isDisturbed: Bool {
+    run.startedFaultCount > 0 || hasErrorsWithoutTime
+      || run.testRecord.observations.contains { $0.action != nil }
   }
 
   /// Whether a service runs or will run again, and no lasting fault excuses it.

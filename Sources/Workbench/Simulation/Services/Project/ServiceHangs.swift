@@ -109,12 +109,11 @@ final class ServiceHangs: ProjectPart {
 
   // MARK: Other hangs
 
-  /// Without test commands and `--until`, only its exit in another seed or replica shows that a program is meant to exit.
+  /// Only its exit in another seed or replica shows that a program is meant to exit, unless the test waits for it.
   func addEvidence() {
-    guard test.consistsOfServices, run.failure == nil,
-      run.testRecord.endedServices.allSatisfy({ $0.failure == nil })
-    else { return }
+    guard run.failure == nil, run.testRecord.endedServices.allSatisfy({ $0.failure == nil }) else { return }
     let hasFaults: Bool = run.effectiveFaultCount > 0
+    guard test.consistsOfServices else { return addEvidenceBesideTest(hasFaults: hasFaults) }
     for node in test.possibleTests {
       let name: String = services[node].name
       func add(underFaults: Bool, count: Int) {
@@ -133,6 +132,21 @@ final class ServiceHangs: ProjectPart {
         + "It may be hanging. If it only needs more time, raise --time-limit."
         + (test.usesMessages ? "" : " If it is a server, pass the test's service to --until.")
       run.evidence.add(Evidence.Item(.exit(service: name, underFaults: false), need: .everyRun, gap: gap))
+    }
+  }
+
+  /// The test may end while a correct job is still at work. So only an exit in the first quarter of another run counts.
+  private func addEvidenceBesideTest(hasFaults: Bool) {
+    let quarter: Instant = run.origin + (now - run.origin) / 4
+    for node in services.indices where !test.clients.contains(node) && !project.isServer(node) {
+      let name = Evidence.Name.exit(service: services[node].name, underFaults: false)
+      if let exit = successfulExit(of: node), exit.end <= quarter {
+        run.evidence.add(Evidence.Item(name, count: 1, need: .allOrNone))
+      } else if !hasFaults, !project.isDisturbed, states[node].isUp, states[node].startCount == 1,
+        states[node].lastStart <= run.origin
+      {
+        run.evidence.add(Evidence.Item(name, count: 0, need: .allOrNone))
+      }
     }
   }
 

@@ -20,6 +20,8 @@ final class TestCommands: ProjectPart {
   private(set) var running: [Running] = []
   /// The kinds of the commands that have passed or failed.
   private var completedKinds: Set<CommandKind> = []
+  /// The indices of the commands that were killed because they did not end.
+  private var abandoned: Set<Int> = []
 
   init(_ project: RunningProject, _ schedule: CommandSchedule?) {
     self.project = project
@@ -45,12 +47,13 @@ final class TestCommands: ProjectPart {
     return usual.map { run.now - command.start > $0 } ?? true
   }
 
-  /// A command that the run needs, and that has not ended by itself. It needs only one driver and one final command.
+  /// A command that the run needs, and that has not ended by itself. It needs only one driver.
   var missingCommand: String? {
     guard let schedule else { return nil }
-    if let last = schedule.last, completedKinds.isDisjoint(with: [.eventually, .finally]) {
-      return title(of: last)
+    let ended: [String] = run.testRecord.commands.filter { $0.ending != .killed }.map {
+      $0.title(among: options.nodes)
     }
+    if let missing = finalCommands.map(title).first(where: { !ended.contains($0) }) { return missing }
     guard schedule.hasDrivers else { return completedKinds.isEmpty ? "the test commands" : nil }
     guard completedKinds.isDisjoint(with: [.singletonDriver, .serialDriver, .parallelDriver]) else {
       return nil
@@ -110,6 +113,7 @@ final class TestCommands: ProjectPart {
     if ending != .killed, run.testRecord.commands[index].deadlock.isEmpty {
       run.testRecord.commands[index].ending = ending
     }
+    noteTests(of: index)
     if run.testRecord.commands[index].ending != .killed { completedKinds.insert(kind) }
     run.testRecord.commands[index].end = now
     run.testRecord.commands[index].output = output
@@ -125,6 +129,22 @@ final class TestCommands: ProjectPart {
       }
     }
     run.abandonOperations { $0.command == index }
+  }
+
+  /// A failed test fails its command, also if that exits with code 0, or if the test has left something that keeps it alive.
+  private func noteTests(of index: Int) {
+    var command: CommandRun = run.testRecord.commands[index]
+    command.tests = hosts.testOutcome(of: .command(index), on: command.node)
+    // The rules of `--suite` decide what a pass means.
+    if command.pass == nil {
+      command.failIfTestsFailed()
+      if abandoned.contains(index), command.ending == .killed,
+        command.tests.failure ?? command.tests.openFailure != nil
+      {
+        command.ending = .failed("reported a failed test, and was still running", code: 1)
+      }
+    }
+    run.testRecord.commands[index] = command
   }
 
   private func crashSite(of index: Int) -> CrashSite? {
@@ -174,6 +194,7 @@ final class TestCommands: ProjectPart {
   func abandon(_ commands: [Running], after time: Duration, raise flag: String) {
     for (index, command) in commands {
       if failIfDeadlocked((index, command), isOverdue: command.kind != .anytime) { continue }
+      abandoned.insert(index)
       let title = title(of: command)
       let gap: String =
         project.losses.isEmpty
@@ -203,12 +224,12 @@ final class TestCommands: ProjectPart {
         \(title) never exited, so Eddy killed it. If it loops on purpose, make it exit after one check \
         instead. Eddy runs it repeatedly.
         """
-      run.addGap(.command, title, need: hasReported ? .optional : .sweep, warning, cause: "endless")
+      run.addGap(.command, title, need: hasReported ? .optional : .run, warning, cause: "endless")
     }
     kill(commands)
   }
 
-  // MARK: The last command
+  // MARK: The final commands
 
   /// The first command that a fault or the end of the drivers has killed.
   private var firstKilled: CommandRun? {
@@ -219,37 +240,36 @@ final class TestCommands: ProjectPart {
     .map { commands[$0] }
   }
 
-  /// The command that ends the test: a `finally_` only if no command was killed, and otherwise an `eventually_`.
-  var lastCommand: TestTemplate.Command? {
-    schedule?.last?.kind == .finally && firstKilled != nil ? schedule?.eventually : schedule?.last
+  /// The commands that end the test. A `finally_` is among them only if no command was killed.
+  var finalCommands: [TestTemplate.Command] {
+    let all: [TestTemplate.Command] = schedule?.finals ?? []
+    return firstKilled == nil ? all : all.filter { $0.kind == .eventually }
   }
 
-  /// Returns the last command if it may run, and records why one does not.
-  func chooseLastCommand() -> TestTemplate.Command? {
-    guard let schedule else { return nil }
+  /// Returns the final commands that may run, and records why the others do not.
+  func chooseFinalCommands() -> [TestTemplate.Command] {
+    guard let schedule else { return [] }
     if schedule.hasDrivers, !run.testRecord.commands.contains(where: \.isDriver) {
-      let skipped = schedule.last.map { ", so \($0.name) did not run" } ?? ""
+      let skipped = schedule.finals.first.map { ", so \($0.name) did not run" } ?? ""
       let gap = "no driver command started\(skipped). Raise --time-limit, --rate or --operations."
       run.evidence.add(Evidence.Item(.anyDriver, need: .run, gap: gap, cause: "not-started"))
-      return nil
+      return []
     }
-    let last = lastCommand
-    if let planned = schedule.last, planned != last, let killed = firstKilled {
+    let chosen: [TestTemplate.Command] = finalCommands
+    if let killed = firstKilled {
       let hasHung = run.evidence.items.contains { $0.kind == .command && $0.gap != nil }
       let advice =
-        last.map { " \($0.name) ran instead." }
-        ?? (hasHung
-          ? " Make the killed command exit, or use an eventually_ command." : " " + Evidence.exemption)
-      let gap = "\(title(of: planned)) did not run, because \(killed.name) was killed.\(advice)"
-      run.addGap(
-        .command, title(of: planned), need: last == nil ? .run : .sweep, gap,
-        cause: "skipped \(killed.name) \(last?.name ?? "") \(hasHung)")
+        hasHung ? "Make the killed command exit, or use an eventually_ command." : Evidence.exemption
+      for skipped in schedule.finals where !chosen.contains(skipped) {
+        let gap = "\(title(of: skipped)) did not run, because \(killed.name) was killed. \(advice)"
+        run.addGap(.command, title(of: skipped), need: .run, gap, cause: "skipped \(killed.name) \(hasHung)")
+      }
     }
-    if let last, last.kind == .eventually, !schedule.hasDrivers {
+    if let last = chosen.first(where: { $0.kind == .eventually }), !schedule.hasDrivers {
       let text =
         "the test template has no driver command. Eddy runs \(last.name) anyway, but Antithesis would not."
       run.warn(.warning(.noDriver, text, about: last.name))
     }
-    return last
+    return chosen
   }
 }

@@ -1,0 +1,43 @@
+/// What the test runners of one program have shown, whatever the program's own exit code is.
+package struct TestOutcome: Sendable, Equatable {
+  /// How the program has hidden a failure, as a predicate: `reported a failed test`. Nil if a retry has passed.
+  package var failure: String?
+  /// The line of a failed test that no totals follow.
+  package var openFailure: String?
+  /// The line that says that no test ran. Nil if any test has passed.
+  package var emptyRun: String?
+  /// The last line that counts passed tests.
+  package var passes: String?
+  /// The number of runners that have started, and the number of totals.
+  package var runnerCount: Int = 0
+  package var totalsCount: Int = 0
+
+  package init() {}
+
+  /// Why an exit code of 0 does not show that the tests have passed, as a predicate with advice; nil if it does.
+  package var doubt: String? {
+    if let openFailure {
+      return "exited with code 0 before its totals, although a test had failed: \(openFailure). "
+        + "Fix what ends the runner, and print its whole report."
+    }
+    if let emptyRun {
+      let isCached: Bool = emptyRun.containsAny("(cached)", "UP-TO-DATE", "FROM-CACHE")
+      let advice: String =
+        !isCached
+        ? "Check the directory, the names of the tests and the variables that they need."
+        : emptyRun.contains("(cached)") ? "Add -count=1 to go test." : "Pass --rerun-tasks to Gradle."
+      return "ran no test: it printed \"\(emptyRun)\". \(advice)"
+    }
+    guard totalsCount < runnerCount else { return nil }
+    return "started a test runner that printed no totals, so its tests may not have finished. "
+      + "Let the runner print its summary, without -qq or a redirection."
+  }
+
+  /// The outcome of a program whose output and processes were read separately.
+  package func adding(processes other: TestOutcome) -> TestOutcome {
+    var sum: TestOutcome = self
+    sum.failure = failure ?? other.failure
+    sum.runnerCount = max(runnerCount, other.runnerCount)
+    return sum
+  }
+}

@@ -1,0 +1,58 @@
+import CEddyVirtualProcess
+import EddyEventLoop
+import EddyProcess
+import EddyRun
+import EddyServices
+import EddyVirtualDisk
+import EddyVirtualKernel
+
+// Where a container's mounts differ from Docker's.
+
+extension StopHandler {
+  /// The index of the volume or bind mount that a call of the test writes to, if it is not on the disk.
+  func mount(writtenBy call: Syscall, of thread: VirtualThread, beside disk: ProgramDisk) -> Int? {
+    guard disk.hasTestBegun, let mounts = setup.services?.all[node.number].files.mounts, !mounts.isEmpty,
+      let change = FileCall(call, host, thread.process)
+    else { return nil }
+    guard case .write(let write) = change, write.count > 0,
+      !disk.use(by: call, of: thread, on: host).contains(.touches),
+      let path = host.stateFile(of: change, in: thread.process),
+      let index = mounts.lastIndex(where: { path.path(below: $0.target) != nil })
+    else { return nil }
+    return mounts[index].source == .memory ? nil : index
+  }
+
+  /// Copies a directory that overlayfs has refused to rename. Returns the result of the call; nil if `EXDEV` stands.
+  ///
+  /// It stands between two mounts, and within an image, as in Docker.
+  func moveDirectory(_ call: Syscall, _ thread: VirtualThread) -> Int? {
+    guard let files = setup.services?.all[node.number].files,
+      let change = FileCall(call, host, thread.process), case .changeEntries(_, .rename) = change
+    else { return nil }
+    let names: [String] = host.absoluteNames(in: change, of: thread.process)
+    let paths: [String] = names.compactMap {
+      thread.hostPath(of: $0, from: nil, hasOwnRoot: true, followsLast: false)
+    }
+    guard paths.count == 2, let status = FileStatus(paths[0]), status.isDirectory,
+      status.device == FileStatus(paths[1].parentPath + "/")?.device
+    else { return nil }
+    let mounts: [Int?] = names.map { name in files.mounts.lastIndex { name.path(below: $0.target) != nil } }
+    guard mounts[0] == mounts[1] else { return nil }
+    guard files.image == nil || mounts[0] != nil else {
+      kernel.warn(
+        "\(node.name) could not rename the directory \(names[0]) (EXDEV), because it is part of the image, as in Docker",
+        about: "rename \(names[0])")
+      return nil
+    }
+    let copy: String = "\(paths[1].parentPath)/.eddy-rename"
+    do throws(Errno) {
+      try Errno.check(eddy_file_copy(paths[0], copy))
+      try FileSystem.rename(copy, to: paths[1])
+      try FileSystem.removeTree(paths[0])
+      return 0
+    } catch {
+      try? FileSystem.removeTree(copy)
+      return -Int(error.code)
+    }
+  }
+}

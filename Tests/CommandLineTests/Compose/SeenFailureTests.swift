@@ -1,0 +1,165 @@
+import Expectations
+import Skipping
+import TestThreads
+import Testing
+
+/// A failure that Eddy saw fails the run, and what did not happen leaves it unknown. Each case has a correct twin.
+@Suite(.threaded, .needsNamespaces) struct SeenFailureTests {
+  private static let client = "client: {command: sleep infinity}"
+
+  /// A stand-in for pytest, whose argument says how it ends.
+  private static let runner = """
+    #!/bin/sh
+    case $1 in
+      fail) echo 'FAILED test_a.py::test_a - assert 0'; echo '1 failed in 0.01s'; exit 1;;
+      flaky) [ -e /tmp/tried ] || { touch /tmp/tried; echo '1 failed in 0.01s'; exit 1; };;
+      skip) echo '1 skipped in 0.01s'; exit;;
+      quit) exit;;
+    esac
+    echo '1 passed in 0.01s'
+
+    """
+
+  private func run(_ command: String, _ flags: String = "") throws -> (code: Int32, text: String) {
+    let project = try ProjectFolder(services: "")
+    try project.write("pytest", Self.runner)
+    try project.write("run-tests.sh", "#!/bin/sh\nexit $1\n")
+    return try project.shell("rm compose.yaml; eddy simulate --no-reruns --run '\(command)' \(flags)")
+  }
+
+  @Test(arguments: [
+    ("./pytest fail | tee log", 1), ("./pytest pass | tee log", 0),
+    ("./pytest fail >log; echo done", 1), ("./pytest fail; ./pytest pass", 1),
+    ("./pytest flaky || ./pytest flaky", 0), ("./run-tests.sh 3 | cat", 1), ("./run-tests.sh 0 | cat", 0),
+    ("./pytest skip", 2), ("./pytest quit", 2), ("echo not ok 1 - a; sleep 1d", 1),
+    ("echo ok 1 - a; sleep 1d", 2),
+    ("sh -c \"kill -SEGV \\$\\$\"; ./pytest pass", 0),
+  ])
+  func `a command has the result of its tests`(command: String, code: Int32) throws {
+    let result = try run(command)
+    expectEqual(result.code, code, "\(result.text)")
+  }
+
+  @Test func `a known failure excuses a test behind a pipe`() throws {
+    let result = try run("./pytest fail | cat", "--known-failure 'command pytest in host: test_a.py::test_a'")
+    expectEqual(result.code, 0, "\(result.text)")
+  }
+
+  @Test(arguments: [("./pytest pass", "printed \"1 passed in 0.01s\""), ("true", "only the exit code")])
+  func `a valid run says what it knows`(command: String, evidence: String) throws {
+    try expectContains(run(command).text, evidence)
+  }
+
+  @Test(arguments: [
+    ("echo 1 failed in 0.01s", 1), ("echo 1 skipped in 0.01s", 2), ("echo 1 passed in 0.01s", 0),
+  ])
+  func `so does the service of --until`(command: String, code: Int32) throws {
+    let project = try ProjectFolder(services: "tests: {command: \(command)}")
+    let result = try project.eddy("simulate --until tests --no-reruns")
+    expectEqual(result.code, code, "\(result.text)")
+    try expectEqual(project.eddy("check store/latest").code, code)
+  }
+
+  @Test(arguments: [("SEGV", 1), ("BUS", 1), ("FPE", 1), ("ABRT", 1), ("ILL", 0), ("TERM", 0)])
+  func `the crash of a worker fails its service`(signal: String, code: Int32) throws {
+    let project = try ProjectFolder(
+      services: "web: {command: /web, volumes: [./web:/web:ro]}\n" + Self.client)
+    try project.write("web", "#!/bin/sh\nsleep 5\nsh -c 'kill -\(signal) $$'\nsleep infinity\n")
+    let result = try project.eddy("simulate --run 'client: sleep 10' --no-reruns")
+    expectEqual(result.code, code, "\(result.text)")
+    expectEqual(result.text.contains("child process that was killed by SIG\(signal)"), code == 1)
+  }
+
+  @Test(arguments: [
+    ("time.sleep(8); {}['key']", "", 1), ("time.sleep(8); exit(3)", "", 2), ("time.sleep(8); exit(0)", "", 0),
+    ("{}['key']", "", 0), ("time.sleep(8); raise ConnectionRefusedError(111, 'Connection refused')", "", 0),
+    ("time.sleep(8); {}['key']", "--fault 'pause app 1..2'", 0),
+  ])
+  func `a restart policy excuses no exception before a fault`(once: String, flags: String, code: Int32) throws
+  {
+    let project = try ProjectFolder(
+      services: """
+        app:
+          command: /usr/bin/python3 -S /app.py
+          restart: always
+          volumes: [./app.py:/app.py:ro]
+          healthcheck: {test: 'true', interval: 1s}
+        \(Self.client)
+        """)
+    try project.write(
+      "app.py",
+      "import os, time\nfrom sys import exit\nif not os.path.exists('/once'):\n    open('/once', 'w'); \(once)\ntime.sleep(1e6)\n"
+    )
+    let result = try project.eddy("simulate --run 'client: sleep 15' --no-reruns \(flags)")
+    expectEqual(result.code, code, "\(result.text)")
+  }
+
+  /// Without a health check, the setup lasts as long as `app` sleeps.
+  @Test(arguments: [("sleep infinity", 1), ("sh -c 'sleep 9; exec sleep infinity'", 0)])
+  func `an exception during a long setup is excused only while another service starts`(
+    other: String, code: Int32
+  ) throws {
+    let project = try ProjectFolder(
+      services: """
+        app: {command: /usr/bin/python3 -S /app.py, restart: always, volumes: [./app.py:/app.py:ro]}
+        other: {command: "\(other)"}
+        """)
+    try project.write(
+      "app.py",
+      "import os, time\nif not os.path.exists('/once'):\n    open('/once', 'w'); time.sleep(8); {}['key']\ntime.sleep(1e6)\n"
+    )
+    let result = try project.eddy("simulate --run 'other: sleep 15' --no-reruns")
+    expectEqual(result.code, code, "\(result.text)")
+  }
+
+  @Test(arguments: [nil, "finally_a", "finally_b", "eventually_c"]) func `every final command runs`(
+    failing: String?
+  ) throws {
+    var commands = [
+      "parallel_driver_work": "true", "finally_a": "true", "finally_b": "true", "eventually_c": "true",
+    ]
+    if let failing { commands[failing] = "false" }
+    let result = try ProjectFolder(services: Self.client, commands: commands).simulate(
+      "--time-limit 1 --no-reruns")
+    expectEqual(result.code, failing == nil ? 0 : 1, "\(result.text)")
+  }
+
+  @Test(arguments: [("", 2), ("--check none", 0), ("--check register", 0)])
+  func `recorded operations need a checker`(flags: String, code: Int32) throws {
+    let project = try ProjectFolder(
+      services: Self.client,
+      commands: [
+        "singleton_driver_a":
+          "operation invoke write 1; operation ok write 1; operation invoke read null; operation ok read 1"
+      ])
+    let result = try project.simulate(flags)
+    expectEqual(result.code, code, "\(result.text)")
+  }
+
+  @Test(arguments: [("sleep 1d", 2), ("sleep 3", 0)]) func `a job must not hang in some seeds`(
+    slow: String, code: Int32
+  ) throws {
+    let project = try ProjectFolder(
+      services: "job: {command: /job, volumes: [./job:/job:ro]}\ntests: {command: sleep 5}")
+    try project.write("job", "#!/bin/sh\n[ $(shuf -i 0-1 -n 1) = 0 ] || \(slow)\n")
+    let result = try project.eddy("simulate --until tests --seeds 1..8")
+    expectEqual(result.code, code, "\(result.text)")
+  }
+
+  @Test(arguments: [("md5sum /proc/interrupts /proc/timer_list /proc/vmstat; true", 2), ("date", 0)])
+  func `a difference under --verify is unknown`(command: String, code: Int32) throws {
+    let result = try run(command, "--verify")
+    expectEqual(result.code, code, "\(result.text)")
+  }
+
+  @Test(.needs("openssl")) func `a certificate of today works, and the run replays`() throws {
+    let project = try ProjectFolder(services: "")
+    let made =
+      "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out cert -subj /CN=a"
+    let result = try project.shell(
+      "rm compose.yaml; \(made) && eddy simulate --run 'openssl verify -CAfile cert cert'")
+    expectEqual(result.code, 0, "\(result.text)")
+    try expectContains(project.text(of: "store/latest/options.json"), "--date")
+    try expectEqual(project.eddy("replay").code, 0)
+  }
+}
