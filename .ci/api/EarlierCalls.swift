@@ -1,6 +1,7 @@
 // Code that was written for 0.1.0 and 0.2.0, and uses each declaration in allowed.txt. api.py checks that it compiles.
 import Eddy
 import EddyWorkbench
+import EddyWorkloads
 
 func movedProtocols<Value: JSONDecodable & JSONEncodable, Transactions: TransactionChecker>(
   _ message: Message, _ checker: Transactions, _ history: History, _ writer: inout JSONWriter, as: Value.Type
@@ -26,6 +27,8 @@ func newParameters(
   _ = try cluster.request("n0", "read", [:], timeout: .seconds(1))
   network.send([], parsed: nil, from: end, to: end, at: cluster.now)
   _ = SimulationPlan.swarm(workload: "echo", faults: [], models: [], isDurable: false, seed: 1)
+  _ = Daemon.Options(
+    seed: 1, logLevel: .info, maximumLineLength: 1, outputHighWaterMark: 1, dataDirectory: nil)
 }
 
 func renamedTypes(_ directory: RunDirectory, _ files: inout RunFiles) {
@@ -43,3 +46,5 @@ func others(_ client: some Client, _ timers: inout TimerQueue<String>, _ name: S
   _ = try await node.call(name, "read")
   _ = try await node.call([name], "read", enough: 1)
 }
+
+func defaults(_ kafka: Kafka, _ node: Node) -> Bool { kafka.wouldLoseData(on: node) }

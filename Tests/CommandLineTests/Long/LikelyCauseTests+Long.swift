@@ -119,7 +119,7 @@ extension LikelyCauseTests {
 
     @Test func theCountsOfTheDaemonAreNoValues() throws {
       let flags: String =
-        "-w broadcast --node-count 3 --concurrency 4n --time-limit 8 --rate 10 --seed 2 --no-reruns"
+        "-w broadcast --node-count 3 --concurrency 4n --time-limit 8 --rate 10 --seed 2 --no-reruns --no-disk"
       let text: String = try eddy(
         ["simulate", "--store", suite.store.path, "--fault", "partition n2|n0,n1 1..5; kill n2 4..6"]
           + flags.split(separator: " ").map(String.init)

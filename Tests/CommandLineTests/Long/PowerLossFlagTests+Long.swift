@@ -19,7 +19,7 @@ extension PowerLossFlagTests {
         "\(program) --search --nemesis kill -- {dir}", "-w kafka --swarm",
         "-w lin-kv --swarm --no-disk", "-w lin-kv --swarm --no-heal --no-disk",
         "\(program) --swarm --no-heal",
-        "-w broadcast --swarm --no-disk", "-w broadcast --swarm --nemesis kill",
+        "-w broadcast --swarm --no-disk",
       ])
     func aSwarmOfNodesWithoutDisksHasNoLossOfPower(flags: String) throws {
       try suite.aSwarmOfNodesWithoutDisksHasNoLossOfPower(flags: flags)
