@@ -95,6 +95,8 @@ import Testing
   @Test func `the process of a runner needs totals`() {
     expectContains(read("..", exits: [("pytest -q", 0)]).doubt, "printed no totals")
     expectNil(read("2 passed in 0.01s", exits: [("pytest -q", 0)]).doubt)
+    expectNil(read("<xml>", exits: [("node --test --test-reporter=junit", 0), ("pytest --co -q", 0)]).doubt)
+    expectNil(read("1 passed in 0.01s", exits: [("pytest", 0), ("pytest -m slow", 5)]).failure)
     expectNil(read("done", exits: [("./run-tests.sh", 0), ("gradle test", 0)]).doubt)
   }
 
@@ -102,6 +104,10 @@ import Testing
     ("pytest", "pytest", true), ("pytest -q tests", "pytest -v tests/test_a.py", true),
     ("pytest a.py b.py", "pytest b.py", true), ("pytest unit", "pytest --lf", true),
     ("pytest unit", "pytest integration", false), ("pytest -k a", "pytest -k b", false),
+    ("pytest a.py --junitxml 1.xml", "pytest a.py --junitxml 2.xml", true),
+    ("pytest a.py b.py", "pytest b.py::T", true),
+    ("pytest -k test_b test_bad.py", "pytest -k test_a test_bad.py", false),
+    ("python3 -X dev -m pytest a.py", "pytest b.py", false),
     ("pytest", "go test", false), ("python3 test_a.py", "python3 test_b.py", false),
   ])
   func `only a retry makes up for an exit code`(first: String, second: String, isRetry: Bool) {

@@ -6,11 +6,13 @@ import Testing
 /// A power loss reaches the data in a bind mount, or the run says that it has not.
 @Suite(.threaded, .needsNamespaces) struct BindMountTests {
   /// `db` exits if it has lost a row that it had acknowledged. The power loss always has an effect on `cache`.
-  private func project(sync: String = "true", clientMounts: String = "") throws -> ProjectFolder {
+  private func project(sync: String = "true", dbMounts: String = "", clientMounts: String = "") throws
+    -> ProjectFolder
+  {
     let health = "healthcheck: {test: 'true', interval: 1s}"
     let project = try ProjectFolder(
       services: """
-        db: {command: /db, volumes: [./db:/db:ro, ./data:/data], \(health)}
+        db: {command: /db, volumes: [./db:/db:ro, ./data:/data, \(dbMounts)], \(health)}
         cache: {command: [sh, -c, 'sleep 6; echo x >/cache/x; sleep infinity'], volumes: [data:/cache], \(health)}
         client: {command: sleep infinity, volumes: [\(clientMounts)], \(health)}
         """)
@@ -35,6 +37,11 @@ import Testing
     let (code, text) = try project.eddy("simulate --run '\(command)' \(fault)")
     expectEqual(code, db.code, "\(text)")
     try expectEqual(project.text(of: "data/rows"), "first\n")
+  }
+
+  @Test func `a power loss reaches a directory that its service mounts twice`() throws {
+    let (code, text) = try project(dbMounts: ".:/app").eddy("simulate --run 'client: sleep 15' \(fault)")
+    expectEqual(code, 1, "\(text)")
   }
 
   @Test(arguments: ["", "--seeds 1..2"]) func `a mount with two writers leaves the run unknown`(flags: String)

@@ -141,8 +141,13 @@ import Testing
 
   @Test func aDirectoryOfTheProjectCanBeRenamed() throws {
     try folder.write("logs/today", "")
+    try folder.write("logs/past/a", "")
     let (code, text) = try python(
-      "os.rename('logs', 'old'); assert os.listdir('old') == ['today'] and not os.path.exists('logs')")
+      """
+      log = open('logs/today', 'a'); os.rename('logs', 'old'); log.write('x'); log.close()
+      assert open('old/today').read() == 'x' and sorted(os.listdir('old')) == ['past', 'today']
+      assert os.listdir('old/past') == ['a'] and not os.path.exists('logs')
+      """)
     expectEqual(code, 0, "\(text)")
     try expectEqual(folder.text(of: "logs/today"), "")
   }

@@ -31,6 +31,8 @@ import Testing
     ("./pytest fail | tee log", 1), ("./pytest pass | tee log", 0),
     ("./pytest fail >log; echo done", 1), ("./pytest fail; ./pytest pass", 1),
     ("./pytest flaky || ./pytest flaky", 0), ("./run-tests.sh 3 | cat", 1), ("./run-tests.sh 0 | cat", 0),
+    ("timeout 60 ./run-tests.sh 3 | cat", 1), ("(./run-tests.sh 3; echo done) | cat", 1),
+    ("./run-tests.sh 3 || true; ./pytest pass", 0),
     ("./pytest skip", 2), ("./pytest quit", 2), ("echo not ok 1 - a; sleep 1d", 1),
     ("echo ok 1 - a; sleep 1d", 2),
     ("sh -c \"kill -SEGV \\$\\$\"; ./pytest pass", 0),
@@ -38,6 +40,16 @@ import Testing
   func `a command has the result of its tests`(command: String, code: Int32) throws {
     let result = try run(command)
     expectEqual(result.code, code, "\(result.text)")
+  }
+
+  @Test(arguments: [("fail", 1), ("pass", 0)])
+  func `a service that stays alive has the result of its tests`(word: String, code: Int32) throws {
+    let project = try ProjectFolder(
+      services: "tests: {command: sh -c '/pytest \(word); sleep infinity', volumes: [./pytest:/pytest:ro]}")
+    try project.write("pytest", Self.runner)
+    let result = try project.eddy("simulate --run 'sleep 5' --no-reruns")
+    expectEqual(result.code, code, "\(result.text)")
+    try expectEqual(project.eddy("check store/latest").code, code)
   }
 
   @Test func `a known failure excuses a test behind a pipe`() throws {
@@ -73,6 +85,7 @@ import Testing
   @Test(arguments: [
     ("time.sleep(8); {}['key']", "", 1), ("time.sleep(8); exit(3)", "", 2), ("time.sleep(8); exit(0)", "", 0),
     ("{}['key']", "", 0), ("time.sleep(8); raise ConnectionRefusedError(111, 'Connection refused')", "", 0),
+    ("time.sleep(8); raise RuntimeError('db is not ready')", "", 2),
     ("time.sleep(8); {}['key']", "--fault 'pause app 1..2'", 0),
   ])
   func `a restart policy excuses no exception before a fault`(once: String, flags: String, code: Int32) throws

@@ -27,8 +27,8 @@ extension BorderlineRunTests {
       let end = try suite.check(
         "-w txn-list-append --consistency-models \(model)",
         (ring + ["[[:r 0 [1]]]"]).map { ":f :txn :value \($0)" })
-      expectEqual(end.code, 0, "\(end.text)")
-      expectEqual(end.text.contains("did not try all their possible orders"), isGivenUp, "\(end.text)")
+      expectEqual(end.code, isGivenUp ? 2 : 0, "\(end.text)")
+      expectEqual(end.text.contains("too many appends were never read"), isGivenUp, "\(end.text)")
     }
   }
 }

@@ -43,20 +43,20 @@ extension ComposeEvidenceTests {
         "\(suite.powerLoss) --seeds 1..3 --findings found.jsonl --junit sweep.xml")
       expectEqual(sweep.code, 2, "\(sweep.text)")
       expectEqual(sweep.text.ranges(of: warning).count, 1, "\(sweep.text)")
-      #expect(sweep.text.contains(/\nUnknown: in .*affected no files/), "\(sweep.text)")
+      #expect(sweep.text.contains(/\nUnknown: .*did not reach what it wrote/), "\(sweep.text)")
       let summary = try project.eddy("summary found.jsonl --junit summary.xml --sarif summary.sarif")
       expectEqual(summary.code, 2, "\(summary.text)")
       expectContains(summary.text, warning)
       for text in try ["sweep.xml", "summary.xml"].map(project.text) {
         expectContains(text, warning)
-        #expect(text.contains(/<error message="[^"]*affected no files/), "\(text)")
+        #expect(text.contains(/<error message="[^"]*did not reach what it wrote/), "\(text)")
       }
       try expectContains(project.text(of: "summary.sarif"), warning)
       try expectContains(project.shell("cat store/sweeps/*.html").text, warning)
       try expectContains(project.text(of: "store/latest/index.html"), "do not affect the volume data")
       let stored = try project.eddy("check store/latest")
       expectEqual(stored.code, 2, "\(stored.text)")
-      expectContains(stored.text, "affected no files")
+      expectContains(stored.text, "did not reach what it wrote")
     }
 
     @Test func seedsMakeUpForEachOthersKilledCommands() throws {
@@ -98,7 +98,7 @@ extension ComposeEvidenceTests {
       let project = try ProjectFolder(
         services: suite.client,
         commands: [
-          "parallel_driver_a": "true", "finally_b": "true", "finally_c": "true", "finally_d": "true",
+          "parallel_driver_a": "true", "first_b": "true", "first_c": "true", "first_d": "true",
         ])
       let whole = try project.simulate("--time-limit 3 --seeds 1..2")
       expectEqual(whole.code, 2, "\(whole.text)")

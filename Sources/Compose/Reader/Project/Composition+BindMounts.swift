@@ -15,8 +15,14 @@ extension Composition {
       let hasNestedVolume: Bool = services[node].files.mounts.contains {
         if case .volume = $0.source { Self.overlaps($0.target, mount.target) } else { false }
       }
-      guard !hasNestedVolume, written.count(where: { Self.overlaps($0.source, source) }) == 1,
-        !services[node].ownBindMounts.contains(where: { Self.overlaps($0.target, mount.target) })
+      // The service's mounts of subdirectories are parts of this one.
+      let isShared: Bool = written.contains {
+        Self.overlaps($0.source, source) && ($0.node != node || $0.source.path(below: source) == nil)
+      }
+      guard !hasNestedVolume, !isShared,
+        !services[node].ownBindMounts.contains(where: {
+          $0.source == mount.source || Self.overlaps($0.target, mount.target)
+        })
       else { continue }
       services[node].ownBindMounts.append(mount)
     }

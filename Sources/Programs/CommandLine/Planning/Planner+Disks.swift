@@ -42,7 +42,7 @@ extension Planner {
 
   private var diskAdvice: String {
     target.kind.hasServices
-      ? "Only volumes are on a simulated disk, so mount a volume for the service's data"
+      ? "Only volumes and bind mounts with one writer are on a simulated disk, so mount a volume for the service's data"
       : "Store the program's files in $EDDY_DATA_DIR. If it does, but not in a run without faults, add --disk"
   }
 

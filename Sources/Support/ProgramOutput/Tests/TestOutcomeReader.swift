@@ -40,7 +40,7 @@ package struct TestOutcomeReader {
     if process.printsTotals, code == 0 || code == nil { result.runnerCount += 1 }
     if code == 0 {
       failedProcesses.removeAll { process.repeats($0.process) }
-    } else if let code {
+    } else if let code, process.isFailure(code) {
       failedProcesses.append((process, code))
     }
   }

@@ -15,17 +15,30 @@ package struct TestProcess {
     "gradle": ["test", "check"], "gradlew": ["test", "check"],
   ]
   /// With these flags, a runner runs no test.
-  private static let idleFlags: [String] = ["--version", "--help", "-h", "--no-run", "-DskipTests"]
+  private static let idleFlags: [String] = [
+    "--version", "--help", "-h", "--no-run", "-DskipTests", "--collect-only", "--co", "-list", "--list",
+    "--listTests",
+    "--dry-run",
+  ]
+  /// The word after one of these flags selects no tests.
+  private static let settingFlags: [String] = [
+    "-X", "-W", "-o", "-n", "--junitxml", "--junit-xml", "--html", "--cov-report", "--tb", "--maxfail",
+    "--timeout",
+    "--basetemp", "-count", "-timeout", "-coverprofile", "--out", "--outputFile",
+  ]
+  /// With a flag that begins so, a runner may print a report that Eddy does not know.
+  private static let formatFlags: [String] = ["--test-reporter", "--reporter", "--format", "--json"]
 
   /// Such as `pytest` or `go test`.
   let name: String
   /// Whether Eddy knows the line with which it ends. Gradle has none after a pass.
-  var printsTotals: Bool { isRunner && !name.hasPrefix("gradle") }
+  var printsTotals: Bool { isRunner && !name.hasPrefix("gradle") && !hasOwnFormat }
   /// False for a script or a task that is only named like a test.
   package let isRunner: Bool
   /// The arguments that may select tests.
   private let operands: [String]
   private let directory: String
+  private let hasOwnFormat: Bool
 
   /// Nil for any other program.
   ///
@@ -33,7 +46,9 @@ package struct TestProcess {
   package init?(arguments: [String], isTyped: Bool, directory: @autoclosure () -> String) {
     guard let first = arguments.first.map(Self.fileName), !arguments.contains(where: Self.idleFlags.contains)
     else { return nil }
-    var words: ArraySlice<String> = arguments.dropFirst().filter { !$0.hasPrefix("-") }[...]
+    var words: ArraySlice<String> = zip(arguments, arguments.dropFirst()).filter { flag, word in
+      !word.hasPrefix("-") && !Self.settingFlags.contains(flag)
+    }.map(\.1)[...]
     var program: String = first
     let isNodeTest: Bool = ["node", "nodejs"].contains(first) && arguments.contains("--test")
     if !isNodeTest,
@@ -63,13 +78,20 @@ package struct TestProcess {
     }
     operands = arguments.contains("--lf") ? [] : Array(words)
     self.directory = directory()
+    hasOwnFormat = arguments.contains { word in Self.formatFlags.contains(where: word.hasPrefix) }
   }
+
+  /// Whether an exit code reports a failure. With 5, pytest says that no test was selected.
+  func isFailure(_ code: Int) -> Bool { code != 0 && !(code == 5 && ["pytest", "py.test"].contains(name)) }
 
   /// Whether it may be a retry: of the same tests, of some of them, or of more.
   func repeats(_ earlier: TestProcess) -> Bool {
     guard name == earlier.name, directory == earlier.directory else { return false }
-    return operands.allSatisfy(earlier.operands.contains)
-      || earlier.operands.allSatisfy { old in operands.contains { $0.hasPrefix(old) } }
+    func isPart(_ new: String, of old: String) -> Bool {
+      new == old || [":", "/", "."].contains { new.hasPrefix(old.hasSuffix("/") ? old : old + $0) }
+    }
+    return operands.allSatisfy { new in earlier.operands.contains { isPart(new, of: $0) } }
+      || earlier.operands.allSatisfy { old in operands.contains { isPart($0, of: old) } }
   }
 
   private static func fileName(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }

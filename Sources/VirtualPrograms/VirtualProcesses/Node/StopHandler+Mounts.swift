@@ -22,7 +22,7 @@ extension StopHandler {
     return mounts[index].source == .memory ? nil : index
   }
 
-  /// Copies a directory that overlayfs has refused to rename. Returns the result of the call; nil if `EXDEV` stands.
+  /// Moves a directory that overlayfs has refused to rename. Returns the result of the call; nil if `EXDEV` stands.
   ///
   /// It stands between two mounts, and within an image, as in Docker.
   func moveDirectory(_ call: Syscall, _ thread: VirtualThread) -> Int? {
@@ -44,15 +44,27 @@ extension StopHandler {
         about: "rename \(names[0])")
       return nil
     }
-    let copy: String = "\(paths[1].parentPath)/.eddy-rename"
     do throws(Errno) {
-      try Errno.check(eddy_file_copy(paths[0], copy))
-      try FileSystem.rename(copy, to: paths[1])
-      try FileSystem.removeTree(paths[0])
+      try Self.moveToWritableLayer(paths[0])
+      try FileSystem.rename(paths[0], to: paths[1])
       return 0
     } catch {
-      try? FileSystem.removeTree(copy)
       return -Int(error.code)
     }
+  }
+
+  /// Replaces a directory by a new one with the same entries. Files are renamed, so those that are open stay the same.
+  private static func moveToWritableLayer(_ directory: String) throws(Errno) {
+    let new: String = "\(directory.parentPath)/.eddy-rename"
+    let time: Int64 = FileStatus(directory)?.modified.seconds ?? 0
+    try FileSystem.makeDirectories(new)
+    try Errno.check(eddy_file_resemble(new, directory))
+    for name in try FileSystem.entries(of: directory) {
+      let entry: String = "\(directory)/\(name)"
+      if FileStatus(entry)?.isDirectory == true { try moveToWritableLayer(entry) }
+      try FileSystem.rename(entry, to: "\(new)/\(name)")
+    }
+    try FileSystem.rename(new, to: directory)
+    _ = eddy_file_set_time(directory, time)
   }
 }

@@ -12,7 +12,7 @@ struct TestWatch {
 
   /// - Parameter root: The first process of its command or service.
   mutating func noteExec(of process: VirtualProcess, below root: VirtualProcess) {
-    let isTyped: Bool = process.parent === root && root.arguments.dropFirst().first == "-c"
+    let isTyped: Bool = Self.isStep(process, of: root)
     let directory: String = "/proc/\(process.id)/cwd"
     processes[process.id] = TestProcess(
       arguments: process.arguments, isTyped: isTyped,
@@ -25,6 +25,20 @@ struct TestWatch {
       else { return forget(process) }
       child = parent
     }
+  }
+
+  /// Whether the command line itself has started a process, and expects it to pass. With `||`, a step may be optional.
+  private static func isStep(_ process: VirtualProcess, of root: VirtualProcess) -> Bool {
+    let words: [String] = root.arguments
+    guard words.count > 2, words[1] == "-c", !words[2].contains("||") else { return false }
+    var parent: VirtualProcess? = process.parent
+    // A subshell has the arguments of its shell.
+    while let current = parent, current !== root,
+      current.arguments == words || ["timeout", "time"].contains(current.names.first)
+    {
+      parent = current.parent
+    }
+    return parent === root
   }
 
   func test(of process: VirtualProcess) -> TestProcess? { processes[process.id] }

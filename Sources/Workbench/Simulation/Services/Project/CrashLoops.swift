@@ -113,14 +113,21 @@ final class CrashLoops: ProjectPart {
     return services.indices.allSatisfy { other in
       let isIdle: Bool = hosts.nextDeadline(of: other).map { $0 > now + project.patience } ?? true
       return other == node || states[other].hasExited
-        || states[other].isUp && (isIdle || states[other].hasHealthCheck)
+        || states[other].isUp && (isIdle || project.isServer(other))
     }
   }
 
   /// Takes the exit of a service that ``mustStayUp(_:)``. It is allowed if a dependency did not listen yet.
   func noteExitWithoutFault(_ exit: CommandRun) {
-    guard !exit.output.contains(where: { $0.reportsConnectionError || $0.reportsUnknownHost }) else { return }
+    // The earlier errors of a service that has served are over.
+    let lines: [String] = hosts.hasAcceptedConnection(exit.node) ? [exit.message ?? ""] : exit.output
+    guard !lines.contains(where: { $0.reportsConnectionError || $0.reportsUnknownHost }) else { return }
     if run.phase != .setup || exit.site != nil { exitsWithoutFault.append(exit) }
+  }
+
+  private static func reportsWait(_ message: String) -> Bool {
+    let words: [String] = ["ready", "unavailable", "503", "timeout", "timed out", "starting up", "connect"]
+    return words.contains { message.lowercased().contains($0) }
   }
 
   /// Turns those exits into failures, or into gaps if only their code says that something went wrong. Call it when the run is over.
@@ -130,7 +137,9 @@ final class CrashLoops: ProjectPart {
       guard case .restarted(let code) = exit.ending,
         let index = run.testRecord.endedServices.firstIndex(of: exit)
       else { continue }
-      if exit.site != nil {
+      let mayHaveWaited: Bool =
+        !hosts.hasAcceptedConnection(exit.node) && Self.reportsWait(exit.message ?? "")
+      if exit.site != nil, !mayHaveWaited {
         run.testRecord.endedServices[index].ending = .failed(
           "exited with code \(code) before any fault", code: code)
         continue
@@ -140,7 +149,9 @@ final class CrashLoops: ProjectPart {
         exit.message.flatMap { $0.isEmpty ? nil : " after printing `\($0.excerpt(limit: 200))`" } ?? ""
       let gap: String =
         "\(name) exited with code \(code)\(printed), although no fault had started, and its policy restarted it. "
-        + "If it is meant to exit, let it use the code 0."
+        + (mayHaveWaited
+          ? "If it waits for another service, use depends_on with the condition service_healthy."
+          : "If it is meant to exit, let it use the code 0.")
       run.addGap(.service, "exits of \(name)", need: .everyRun, gap)
     }
   }

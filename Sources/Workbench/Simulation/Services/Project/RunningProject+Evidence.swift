@@ -52,6 +52,7 @@ extension RunningProject {
     hangs.addEvidence()
     crashLoops.recordExitsWithoutFault()
     crashLoops.warnOfRestarts()
+    recordTestsOfRunningServices()
     addEvidenceOfTests()
     requireChecker()
     addEvidenceOfMounts()
@@ -80,6 +81,19 @@ extension RunningProject {
       let check: Evidence.Name =
         if case .restarted = ended.ending { .restarts } else { .exitCode(service: name) }
       run.evidence.add(Evidence.Item(check, need: .optional))
+    }
+  }
+
+  /// Fails a service that keeps running after its tests have failed, as with `pytest; sleep infinity`.
+  private func recordTestsOfRunningServices() {
+    guard !test.isOnlySetup, run.failure == nil,
+      run.testRecord.endedServices.allSatisfy({ $0.failure == nil })
+    else { return }
+    for node in services.indices where states[node].isUp {
+      guard let failure = hosts.testOutcome(of: nil, on: node).failure else { continue }
+      var ended: CommandRun = record(of: node, .exited(code: 0))
+      ended.ending = .failed("\(failure), and kept running", code: 1)
+      run.testRecord.endedServices.append(ended)
     }
   }
 
