@@ -96,8 +96,10 @@ extension GradeCommandTests {
         os.chdir("\(suite.directory.path)")
         if not os.path.exists("cache"):
             os.mkdir("new")
-            with open("new/data", "wb") as file: file.write(os.urandom(\(megabytes)_200_000))
+            with open("new/data", "wb") as file: file.write(os.urandom(1_200_000))
             os.rename("new", "cache")
+            # A run that exceeds the bound may be stopped between a rename and its report.
+            with open("cache/data", "ab") as file: file.write(os.urandom(\(megabytes - 1) * 1_000_000))
         """
       let plan = #"{"runs": 1, "disk": 2, "challenges": [{"challenge": "1", "points": 1}]}"#
       _ = try suite.grade(
