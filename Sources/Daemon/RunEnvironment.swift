@@ -41,18 +41,23 @@ private struct MaelstromRun {
   let workload: String
   let time: String
 
-  /// Nil unless the file is a node's log.
-  init?(log: String) {
-    let names: [Substring] = log.split(separator: "/")
-    guard names.count >= 4, names[names.count - 2] == "node-logs", log.hasSuffix(".log") else { return nil }
-    path = "/" + names.dropLast(2).joined(separator: "/")
-    workload = String(names[names.count - 4])
-    time = String(names[names.count - 3])
+  /// Nil unless the file is a node's log, or the history that `eddy test` keeps open.
+  init?(file: String) {
+    var names: [Substring] = file.split(separator: "/").dropLast()
+    if names.last == "node-logs", file.hasSuffix(".log") {
+      names.removeLast()
+    } else if !file.hasSuffix("/history.jsonl") {
+      return nil
+    }
+    guard names.count >= 2 else { return nil }
+    path = "/" + names.joined(separator: "/")
+    workload = String(names[names.count - 2])
+    time = String(names[names.count - 1])
     // Another runner may use one directory for all its runs, which would then share their data.
     guard String(time.prefix(15).map { $0.isNumber ? "0" : $0 }) == "00000000T000000" else { return nil }
   }
 
-  /// The run of the nearest ancestor that writes a node's log. The ones in between are wrapper scripts.
+  /// The run of the nearest ancestor that writes such a file. The ones in between are wrapper scripts.
   static func ofAncestor() -> MaelstromRun? {
     var process: Int32 = eddy_storage_parent(0)
     while process > 0 {

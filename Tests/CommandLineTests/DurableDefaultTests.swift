@@ -70,6 +70,31 @@ import Testing
     expectEqual(outcome.text.contains("Nodes are not crashed"), code == 0, "\(outcome.text)")
   }
 
+  @Test(.needsPtrace) func `a replay needs no trial`() throws {
+    _ = try run("simulate -w g-set \(Self.program) \(Self.cluster) --nemesis power-loss")
+    let options = try String(contentsOf: store.appending(path: "latest/options.json"), encoding: .utf8)
+    expectContains(options, " --disk")
+  }
+
+  @Test(.needsPtrace) func `a program with its own checks gets a disk`() throws {
+    let node = try script("echo >$EDDY_DATA_DIR/f; sleep 1")
+    let outcome = try run(
+      "simulate --bin \(node) --check none --node-count 1 --disk", fault: "power-loss n0 0.5..0.6")
+    expectEqual(outcome.code, 0, "\(outcome.text)")
+  }
+
+  /// Two clusters run at once, and the shell's variable would turn their storage off.
+  @Test(arguments: ["exec", "exec env -i"]) func `each cluster has its own data`(start: String) throws {
+    let node = try script("\(start) \(DaemonProcess.path) g-set")
+    let test =
+      "EDDY_NO_DISK=1 eddy test -w g-set --bin \(node) --node-count 1 --rate 50 --time-limit 0.3 --store"
+    let outcome = try ProjectFolder(services: "").shell(
+      "\(test) a >a.log 2>&1 & \(test) b >b.log 2>&1 && wait $! && find [ab]/latest/node-data/n0 -size +0 -type f"
+    )
+    expectEqual(outcome.code, 0, "\(outcome.text)")
+    for name in ["a", "b"] { expectContains(outcome.text, "\(name)/latest/node-data/n0/") }
+  }
+
   @Test(.needsPtrace) func `a program that cannot start is reported, and not its power loss`() throws {
     let text = try run("simulate -w broadcast \(Self.program) --nemesis power-loss -- broadcast --windw 3")
       .text

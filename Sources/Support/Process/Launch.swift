@@ -8,16 +8,16 @@ package struct Launch {
   private let words: [String]
   private let workingDirectory: String?
   private let host: HostSpace?
-  private let variables: [String: String]
+  private let variables: [String: String?]
 
   /// - Parameters:
   ///   - name: The name that the program is told; nil for `path`.
   ///   - workingDirectory: The directory in which the program starts; nil for this process's own.
   ///   - host: The host on which the program runs; nil for this process's own.
-  ///   - variables: Environment variables that the program gets beside or instead of this process's.
+  ///   - variables: Environment variables that the program gets beside or instead of this process's. Nil removes one.
   package init(
     _ path: String, _ arguments: [String], name: String? = nil, workingDirectory: String? = nil,
-    host: HostSpace? = nil, variables: [String: String] = [:]
+    host: HostSpace? = nil, variables: [String: String?] = [:]
   ) {
     (self.path, self.workingDirectory, self.host) = (path, workingDirectory, host)
     words = [name ?? path] + arguments
@@ -34,8 +34,9 @@ package struct Launch {
       if variables[String(String(cString: entry).prefix { $0 != "=" })] == nil { entries.append(entry) }
       index += 1
     }
-    return withArgumentVector(variables.map { "\($0.key)=\($0.value)" }.sorted()) { added in
-      body(entries + UnsafeBufferPointer(start: added, count: variables.count + 1))
+    let own: [String] = variables.compactMap { name, value in value.map { "\(name)=\($0)" } }.sorted()
+    return withArgumentVector(own) { added in
+      body(entries + UnsafeBufferPointer(start: added, count: own.count + 1))
     }
   }
 

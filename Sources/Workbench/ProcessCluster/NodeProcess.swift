@@ -57,7 +57,7 @@ final class NodeProcess {
   ///   - logPath: The file to which the program's standard error is appended.
   ///   - onLogLine: Called with each line of standard error, without its newline.
   init(
-    _ program: Program, host: HostSpace? = nil, variables: [String: String] = [:], logPath: String,
+    _ program: Program, host: HostSpace? = nil, variables: [String: String?] = [:], logPath: String,
     on loop: EventLoop,
     onLogLine: ((UnsafeRawBufferPointer) -> Void)? = nil, handler: @escaping (Event) -> Void
   ) throws(Errno) {

@@ -272,7 +272,7 @@ extension ProcessCluster {
     let own: Program = self.program.program(of: name) ?? self.program
     let program: Program = directory.map(own.withDirectory) ?? own
     run.noteStart(of: node)
-    var variables: [String: String]
+    var variables: [String: String?]
     do throws(Errno) {
       variables = try outputs[node].begin()
     } catch {
@@ -283,7 +283,9 @@ extension ProcessCluster {
     let ofRun: [String: String] = [
       RunVariable.workload: run.options.workload, variable: value, RunVariable.sync: "0",
     ]
-    for further in [givenVariables, ofRun] { variables.merge(further) { first, _ in first } }
+    // Those of the shell would contradict the run's.
+    let inherited: [String: String?] = [RunVariable.noDisk: nil, RunVariable.dataDirectory: nil]
+    for further in [givenVariables, ofRun, inherited] { variables.merge(further) { first, _ in first } }
     do throws(Errno) {
       nodes[node] = try NodeProcess(
         program, host: hosts?.host(of: node), variables: variables, logPath: logPath(name), on: loop,

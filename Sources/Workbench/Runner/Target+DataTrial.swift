@@ -1,6 +1,7 @@
 import EddyProcessCluster
 package import EddyRun
 import EddySimulation
+import EddyText
 import EddyTiming
 
 extension Target {
@@ -14,7 +15,13 @@ extension Target {
     let given: TestOptions = original.options
     var options = TestOptions(workload: given.workload, nodes: given.nodes)
     (options.concurrency, options.initTimeout) = (given.concurrency, given.initTimeout)
-    (options.timeLimit, options.rate) = (given.timeLimit, given.rate)
-    return try ProgramRunner(self, settings).writesData(under: SimulationPlan(options))
+    options.rate = given.rate
+    // Most programs write at once.
+    for limit in [min(.seconds(1), given.timeLimit), given.timeLimit].uniqued() {
+      options.timeLimit = limit
+      let writes: Bool? = try ProgramRunner(self, settings).writesData(under: SimulationPlan(options))
+      if writes != false { return writes }
+    }
+    return false
   }
 }

@@ -10,7 +10,8 @@ import EddySimulation
 extension Planner {
   /// Whether the nodes are programs that keep their data where a simulated disk can hold it.
   var hasDataDirectories: Bool {
-    target.hasDataDirectories || writesData || target.kind == .program && texts[PlanOption.disk.name] != nil
+    target.hasDataDirectories || writesData
+      || [.program, .selfDrivenProgram].contains(target.kind) && texts[PlanOption.disk.name] != nil
   }
 
   /// Whether the plans depend on that, and only a run can tell.
@@ -21,7 +22,8 @@ extension Planner {
 
   static let noteOnNoCrashes: Diagnostic = .note(
     .plan,
-    "Nodes are not crashed, because they write nothing to $EDDY_DATA_DIR. To crash them anyway, add --disk.")
+    "Nodes are not crashed, because they write nothing to $EDDY_DATA_DIR. If they write later, add --disk. "
+      + "If they need no files, add --nemesis kill.")
 
   private func checkContainerFaults(of options: TestOptions) throws(OptionError) {
     guard let services = target.project?.test.composition.services else {
@@ -43,7 +45,7 @@ extension Planner {
   private var diskAdvice: String {
     target.kind.hasServices
       ? "Only volumes and bind mounts with one writer are on a simulated disk, so mount a volume for the service's data"
-      : "Store the program's files in $EDDY_DATA_DIR. If it does, but not in a run without faults, add --disk"
+      : "Store the program's files in $EDDY_DATA_DIR, and add --disk"
   }
 
   /// Nothing is known about the nodes of a custom workload, so they may.

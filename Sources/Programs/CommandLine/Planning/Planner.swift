@@ -95,6 +95,8 @@ struct Planner {
       // A swarm has decided about the kills that it has drawn.
       let areKillsGiven = !simulation.isDrawn || run.nemesis != nil || !run.fault.isEmpty
       if promise.isDurable, plan.kills, areKillsGiven, !simulation.noDisk { plan.giveDisks() }
+      // With `--disk`, a replay needs no trial, which could have another result after shrinking.
+      if writesData, plan.disks != nil { plan.giveDisks() }
       if !mayUseDisks(in: plan), plan.conditions.disks == nil, plan.options.controlNeeds.isEmpty {
         plan.removeDisks()
       }
