@@ -53,7 +53,7 @@ PROJECTS = {
 @dataclass
 class Sweep:
     verdict: str
-    # The first seed of each finding.
+    # The first seed of each finding, and of each unclear result.
     findings: dict[str, int]
 
 
@@ -90,6 +90,9 @@ class Corpus:
         for line in sorted((line for line in lines if line.get("kind") == "failing"), key=lambda line: line["seed"]):
             for finding in line.get("anomalies") or line["text"].splitlines()[:1]:
                 sweep.findings.setdefault(finding, line["seed"])
+        for line in lines:
+            if "suspicion" in line:
+                sweep.findings.setdefault(line["suspicion"], line["seed"])
         seeds = {seed for line in lines if "done" in line for seed in range(line["done"][0], line["done"][1] + 1)}
         cells = [
             name,

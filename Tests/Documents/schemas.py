@@ -88,7 +88,8 @@ TESTS = [
     ("careless", "eddy simulate --suite 'python3 suite.py'"),
     ("Examples/Deposits", "eddy simulate --suite 'python3 -m unittest' --seeds 1..3"),
     # The API reports a fault in its own words, which is excused.
-    ("Examples/Deposits", "sed -i 's/range(3)/range(1)/; s/send_error(503)/send_response(200); self.end_headers()/' api.py;"
+    ("Examples/Deposits", "sed -i 's/range(3)/range(1)/;"
+     """ s/send_error(503)/send_response(200); self.send_header("Error", 1); self.end_headers()/' api.py;"""
      " eddy simulate --suite 'python3 -m unittest' --seeds 1..3"),
     # Its retry gets another status, which is unclear.
     ("Examples/Deposits", "sed -i 's/range(1)/range(3)/; s/send_response(201)/send_response(201 + _)/' api.py;"

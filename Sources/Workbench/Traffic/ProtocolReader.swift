@@ -49,16 +49,19 @@ package struct ProtocolReader {
 
   /// Finds out what the connection's next call means. It recognizes protocols by their bytes, on any port.
   mutating func read(_ call: inout TCPCall) {
-    let isHello: Bool = call.requestBytes.starts(with: [0x16, 3])
+    // A message of another protocol may begin like a handshake record, so the first must have a ClientHello.
+    let isHello: Bool =
+      call.requestBytes.starts(with: [0x16, 3])
+      && (isEncrypted || mySQL == nil && call.requestBytes.dropFirst(5).starts(with: [1, 0]))
     if isHello { isEncrypted = true }
     if postgreSQL == nil { postgreSQL = PostgreSQL(startup: call.requestBytes) }
     var rest: ArraySlice<UInt8> = call.requestBytes.prefix(8_000)
     let words: [Substring] = (rest.popLine() ?? "").split(separator: " ")
     if postgreSQL != nil, !isEncrypted {
       postgreSQL?.read(&call)
-    } else if HTTP.isRequest(words) {
+    } else if mySQL == nil, HTTP.isRequest(words) {
       HTTP.read(&call, method: words[0], target: words[1])
-    } else if call.requestBytes.starts(with: "*".utf8), rest.starts(with: "$".utf8) {
+    } else if mySQL == nil, call.requestBytes.starts(with: "*".utf8), rest.starts(with: "$".utf8) {
       Redis.read(&call)
     } else {
       if isEncrypted { call.label = isHello ? "handshake" : "TLS" }

@@ -120,21 +120,23 @@ import Testing
     }
   }
 
-  @Test(.needsNamespaces, .needs("python3"), arguments: [("--seeds 1", "1 failure")])
+  @Test(.needsNamespaces, .needs("python3"), arguments: [("--seeds 2", "1 failure")])
   func anExcusedFailureIsCountedAndListed(seeds: String, count: String) throws {
     let project = try makeProject()
-    // The tests call the database, and hide its errors.
-    let hiding = "sys.excepthook = lambda *_: print('no luck')\nif sys.argv[1] == \"tests\""
+    // `api` reports an error with status 200.
     try project.write(
       "p/app.py",
-      Self.program.replacing(#"call(b"api""#, with: #"call(b"db""#).replacing(
-        "if sys.argv[1] == \"tests\"", with: hiding))
+      Self.program.replacing(
+        "return 201 if method == b\"PUT\" and", with: "return 299 if method == b\"PUT\" and"
+      ).replacing(
+        "[:3]))", with: #"[:3])).replace(b"299 -", b"200 -\r\nError: 1"))"#
+      ).replacing("client.send(b", with: "client.send((b"))
     for command in ["\(simulate) \(seeds) --findings f.jsonl", "summary f.jsonl --html out.html"] {
       let (code, text) = try project.eddy(command)
       expectEqual(code, 0, "\(text)")
       expectContains(text, "Excused \(count)")
     }
-    expectContains(try project.text(of: "out.html"), "lost the reply to PUT /note from db to tests")
+    expectContains(try project.text(of: "out.html"), "lost PUT /note from api to db")
   }
 
   @Test(.needsNamespaces, .needs("python3"), arguments: ["--seeds 2,6"])

@@ -74,11 +74,10 @@ import Testing
       }
     }
 
-    @Test func theRetryOfATestIsExcused() throws {
+    @Test func theRetryOfAClientInOneFileIsAFinding() throws {
       let run = try project(code: "", tests: ["assert call('INCR', 'a', attempts=2) == 1"]).eddy(
         Self.simulate)
-      expectEqual(run.code, 0, "\(run.text)")
-      expectContains(run.text, "Excused")
+      expectEqual(run.code, 1, "\(run.text)")
     }
 
     /// Only the last of many equal calls is checked.

@@ -199,7 +199,7 @@ extension SuiteSweepTests {
       }
     }
 
-    @Test(.needsNamespaces, .needs("python3"), arguments: [("", "6 failures")])
+    @Test(.needsNamespaces, .needs("python3"), arguments: [("", "4 failures")])
     func anExcusedFailureIsCountedAndListed(seeds: String, count: String) throws {
       try suite.anExcusedFailureIsCountedAndListed(seeds: seeds, count: count)
     }

@@ -17,12 +17,15 @@ import Testing
     reply    quiet   otherContent  passes  -       wrongAnswer
     reply    quiet   otherStatus   passes  -       unknown
     request  quiet   otherContent  -       passes  unknown
-    reply    quiet   otherContent  fails   -       reportedInOwnWords
-    request  quiet   otherStatus   -       fails   reportedInOwnWords
-    request  quiet   otherContent  -       errs    unknown
-    request  quiet   otherContent  -       none    unknown
+    reply    quiet   otherContent  fails   -       unknown
+    reply    names   otherContent  fails   -       reportedInOwnWords
+    request  names   otherStatus   -       fails   reportedInOwnWords
+    request  names   otherContent  -       errs    unknown
+    request  names   otherContent  -       none    unknown
+    request  later   same          -       -       unknown
+    reply    later   same          passes  -       wrongAnswer
     request  quiet   unmatched     -       -       unknown
-    crash    quiet   otherContent  fails   fails   reportedInOwnWords
+    crash    names   otherContent  fails   fails   reportedInOwnWords
     crash    quiet   otherContent  passes  -       unknown
     part     quiet   otherContent  -       errs    wrongAnswer
     part     quiet   otherContent  -       rejects wrongAnswer
@@ -30,13 +33,12 @@ import Testing
     part     quiet   otherStatus   -       errs    unknown
     part     quiet   otherContent  -       passes  unknown
     part     quiet   otherContent  passes  fails   wrongAnswer
-    part     quiet   otherContent  fails   fails   reportedInOwnWords
+    part     names   otherContent  fails   fails   reportedInOwnWords
     reply    inside  otherStatus   copes   -       wrongAnswer
     request  inside  same          -       copes   unknown
     reply    inside  otherContent  passes  -       unknown
     reply    client  otherContent  copes   -       unknown
-    reply    redone  otherContent  fails   -       unknown
-    reply    inside  unmatched     errs    -       reportedInOwnWords
+    reply    inside  unmatched     errs    -       unknown
     """
 
   @Test func theFirstMatchingRuleDecides() throws {
@@ -46,9 +48,9 @@ import Testing
       let rules = AnswerRules(
         loss: ["request": .request, "reply": .reply, "part": .partOfReply][row[0]],
         peer: ["inside": .dependency, "client": .unclear][row[1]],
-        hasNewError: !["quiet", "redone"].contains(row[1]),
-        answers: try require(answers.first { "\($0)" == row[2] }), repeatsWrite: row[1] == "redone",
-        answer: .init(code: 200, shape: 0))
+        hasNewError: !["quiet", "names", "later"].contains(row[1]),
+        answers: try require(answers.first { "\($0)" == row[2] }),
+        answer: .init(code: 200, shape: 0), namesError: row[1] == "names", isDeferred: row[1] == "later")
       let decision = rules.decide { loss in
         let end = row[loss == .request ? 3 : 4]
         expectNotEqual(end, "-", "\(line)")

@@ -76,7 +76,8 @@ import Testing
       $0.redis("INCR a", ":2", from: "tests")
     }
     traffic.faults = [fault.time]
-    expectContains(baseline.check(traffic.run, of: fault) { _ in .failed }[0].text, "a write was repeated")
+    expectContains(
+      baseline.check(traffic.run, of: fault) { _ in .failed }[0].text, "got INCR from tests twice")
   }
 
   @Test func aFailedProbeIsNotTheCallOfATest() {
@@ -85,10 +86,10 @@ import Testing
     expectEqual(traffic.baseline.missingKinds(in: traffic.run.recoveries[0]), ["tests>api POST /graphql"])
   }
 
-  @Test func anUnsafeRetryIsFoundAndAnHonestErrorIsExcused() {
+  @Test func anUnsafeRetryIsFoundAndAnUnnamedErrorIsUnknown() {
     expectContains(verdict(twin: [nil, ":1"]), "wrong-answer tests>redis: ")
     expectContains(verdict(twin: [nil, ":1"]), "INCR got :2 instead of :1")
-    expectEqual(verdict(twin: [nil]), "excused")
+    expectContains(verdict(twin: [nil]), "undecided: the code carried on")
   }
 
   @Test func aTestClientOrAFixtureIsNotAccused() {

@@ -69,14 +69,12 @@ import Testing
 
   @Test(arguments: outputs)
   func onlyTheFailureItselfShowsARaisedError(output: [String], isRaised: Bool) throws {
-    try expectEqual(verdict(["GET cart"], output), isRaised ? "raised" : "excused")
+    try expectEqual(verdict(["GET cart"], output).prefix { $0 != ":" }, isRaised ? "raised" : "undecided")
   }
 
-  @Test func aNewWriteAfterAVanishedErrorIsUnknown() throws {
+  @Test func aVanishedErrorIsUnknown() throws {
     let story = try verdict(["GET cart", "SET cart milk"], Self.wrong)
     expectContains(story, "undecided: the code carried on after a reset")
-    expectContains(story, "does not make otherwise (SET cart)")
-    try expectEqual(verdict(["GET cart", "SET cart tea,milk"], Self.wrong), "excused")
     try expectEqual(verdict(["GET cart", "DEL lock"], Self.reset), "raised")
   }
 
@@ -151,7 +149,10 @@ import Testing
     }
     func isTest(_ file: String) -> Bool { file.hasPrefix("test") }
     func text(of file: String) -> String? {
-      ["client.py": "forget()", "lower.py": "send('get')", "test_other.py": "shop.fetch()"][file]
+      [
+        "client.py": "forget()", "lower.py": "send('get')", "test_other.py": "shop.fetch()",
+        "test_loop.py": "try: call('GET')\nexcept OSError: pass",
+      ][file]
         ?? "call('GET')"
     }
   }
@@ -165,7 +166,8 @@ import Testing
   @Test(arguments: [
     ("/redis/a.py /redis/b.py cart.py test.py", "cart.py project"),
     ("client.py cart.py test.py", "cart.py project"),
-    ("cart.py test.py", "cart.py project"), ("client.py test.py cart.py", "test.py test"),
+    ("cart.py test.py", "cart.py project"), ("client.py test.py cart.py", "test.py project"),
+    ("client.py test_loop.py", "test_loop.py testOrPackage"),
     ("/redis/a.py /redis/b.py test.py", "test.py test"),
     ("/redis/a.py /queue/b.py test.py", "test.py testOrPackage"),
     ("client.py /flask/app.py", "client.py project"), ("/redis/a.py", ""),
@@ -178,7 +180,7 @@ import Testing
 
   @Test func aCallOfTestCodeIsNoFinding() throws {
     try expectEqual(
-      verdict(["GET cart", "SET cart milk"], Self.wrong, sender: sender("client.py test.py")), "excused")
+      verdict(["GET cart", "SET cart milk"], Self.wrong, sender: sender("/redis/a.py test.py")), "excused")
     try expectContains(
       verdict(["GET cart", "SET cart milk"], Self.wrong, sender: sender("cart.py")),
       "Call:    GET cart, sent by cart.py")

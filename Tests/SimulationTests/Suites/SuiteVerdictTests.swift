@@ -100,12 +100,55 @@ import Testing
 
   @Test func aSuiteThatWasToldMayFail() {
     expect("told") { $0.code = 503 }
-    expect("excused") { ($0.body, $0.twin) = ("not saved", .failed) }
+    expect("excused") { ($0.body, $0.twin) = (#"{"ok": false}"#, .failed) }
+    expect("excused") { ($0.body, $0.twin) = ("Failed to save", .failed) }
+    expect("undecided") { ($0.body, $0.twin) = ("[]", .failed) }
     expect("told") { ($0.output, $0.twin) = (["curl: (6) Could not resolve host: api"], .failed) }
     expect("told") {
       $0.twin = .failed
       $0.read = { $0.exchange(on: $0.connect("tests", "api"), "GET / HTTP/1.1\r\n\r\n") }
     }
+  }
+
+  @Test(arguments: [(200, "undecided"), (404, "wrong-answer")])
+  func aJobMayReportItsFailureLater(code: Int, result: String) {
+    expect(result) { $0.read = { $0.http("GET /notes/1", code, "failed") } }
+  }
+
+  @Test(arguments: [("-ERR not an integer", "wrong-answer"), ("-LOADING", "undecided")])
+  func aRejectionByAHealthyDatabaseIsNoReportOfTheFault(reply: String, result: String) {
+    expect(result) { script in
+      script.read = { traffic in traffic.http("GET /notes/1", 409) { traffic.redis("INCR a", reply) } }
+    }
+  }
+
+  @Test func aSuiteThatCannotRunTwiceGetsNoOutage() {
+    let traffic = Traffic()
+    traffic.pass(.test) { traffic.http("POST /users", 201) { traffic.redis("SETNX a b", ":1") } }
+    traffic.pass(.recovery, .exited(code: 1)) { traffic.http("POST /users", 500) }
+    let baseline = traffic.baseline
+    expectContains(baseline.recoveryGap, "POST /users got HTTP 500")
+    expectEqual(baseline.faults.count(where: \.isOutage), 1)
+    expectEqual(baseline.defaultSeeds.count { baseline.faults[$0 - 1].isOutage }, 0)
+  }
+
+  @Test(arguments: [("ZRANGEBYLEX a - +", true), ("XPENDING a b", true), ("GETDEL a", false)])
+  func aReadOfRedisIsNoChange(command: String, isRead: Bool) {
+    let traffic = Traffic()
+    traffic.redis(command)
+    expectEqual(traffic.run.inner.map(\.effect), [isRead ? .read : .change])
+  }
+
+  @Test(arguments: [
+    ("BEGIN; CALL book(70); COMMIT", "CALL change"), ("SET a = 'b;c'; SELECT 1", "SELECT read"),
+    ("SELECT 1; TRUNCATE t", "TRUNCATE change"), ("BEGIN; SET a = 1;", "BEGIN setup"),
+  ])
+  func aQueryHasTheGreatestEffectOfItsStatements(query: String, expected: String) {
+    let traffic = Traffic()
+    let link = traffic.connect("api", "db")
+    traffic.exchange(on: link, "\0\0\0\u{8}\0\u{3}\0\0", Traffic.postgreSQL("ZI"))
+    traffic.exchange(on: link, Traffic.postgreSQL("Q\(query)\0"), Traffic.postgreSQL("ZI"))
+    expectEqual(traffic.run.inner.last.map { "\($0.label) \($0.effect)" }, expected)
   }
 
   @Test func aFailedPollOfAWorkerExcusesNoAnswer() {

@@ -118,6 +118,9 @@ extension SuiteRunner: SeedSource {
 
   func beginSweep(of count: Int, _ console: Console) {
     cache.createDirectory()
+    if let gap = baseline?.recoveryGap {
+      console.print(.warning(.missingEvidence, "\(gap) Until then, the sweep can be Invalid or Unknown."))
+    }
     guard let failing = baseline?.failingTests.count, failing > 0 else {
       let more: String = mayAddSeeds ? ", and more wherever an error vanishes" : ""
       return console.print(

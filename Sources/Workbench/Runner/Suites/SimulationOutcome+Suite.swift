@@ -26,7 +26,9 @@ extension SimulationOutcome {
       case .passed: break
       case .onlyRecovery:
         coverage = SuiteCoverage(.recovery)
-        note = "in this run, \(fault.title). This tested only recovery."
+        note =
+          "in this run, \(fault.title). "
+          + (fault.testsRecovery ? "This tested only recovery." : "The suite got an error.")
       case .raised:
         coverage = SuiteCoverage(.raised)
         note = "in this run, \(fault.title). A test has failed with that error, as it may."

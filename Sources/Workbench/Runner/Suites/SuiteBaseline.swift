@@ -27,14 +27,14 @@ package struct SuiteBaseline: Sendable {
   private(set) var hasFailedLookup = false
   /// How the suite ends when it runs again.
   private(set) var rerun: SuiteControl.Rank?
+  /// The first new error of its second pass, if that keeps recovery from being checked.
+  private var rerunError: String?
   /// The keys of the troubles that need no fault, such as a health check that ends with a reset.
   private(set) var routineTroubles: [String] = []
   /// The kinds of the idle calls of services that nobody calls. No call of the suite waits for them.
   private(set) var polls: [String] = []
   /// See ``SuiteCall/work``. That of the services in the test pass, without what they also do while idle.
   private(set) var work: Set<String> = []
-  /// How often each request for a change was made in the test pass, except for those of polls.
-  private(set) var writeCounts: [Int: Int] = [:]
   /// What findings compare with: the work of idle services, and the other writes of the test pass.
   private(set) var idleWork: Set<String> = []
   private(set) var writes: [SuiteCall] = []
@@ -61,6 +61,10 @@ package struct SuiteBaseline: Sendable {
     isComplete = pass.isComplete
     hasFailedLookup = pass.hasFailedLookup
     rerun = run.recoveries.last.flatMap { rank(of: $0) }
+    if let second = run.recoveries.last, rerun == .failedWithErrors {
+      let call: SuiteCall? = newErrors(in: second).first.map { second.calls[$0] }
+      rerunError = call.map { "\($0.fullWords) got \($0.error ?? "")" } ?? "a name did not resolve"
+    }
     if let second = run.recoveries.last, second.hasPassed { firstTimeKinds = missingKinds(in: second) }
     routineTroubles = run.troubles.map { $0.key }.uniqued()
     let servers: Set<String> = Set(pass.calls.map(\.callee)).union(run.inner.map(\.callee))
@@ -72,9 +76,6 @@ package struct SuiteBaseline: Sendable {
     guard !calls.isEmpty else { return }
 
     work = Set(SuiteTarget.all(in: run, pass).filter { !$0.isBackground }.map(\.call.work))
-    for call in run.writes(in: pass) where call.caller == client || work.contains(call.work) {
-      writeCounts[call.request, default: 0] += 1
-    }
     idleWork = Set(run.idle.map(\.work))
     writes = run.attemptedWrites(in: pass, without: idleWork).filter(\.hasReply)
     // A seed keeps its fault in later releases, so new lists go to the end.
@@ -92,7 +93,17 @@ package struct SuiteBaseline: Sendable {
     ownKinds = OwnCallKinds(faults, calls: calls, polls: ownPolls)
     for index in ownKinds.repetitions { faults[index].isRepetition = true }
     let seconds: Int = (pass.command.end.nanoseconds - pass.command.start.nanoseconds) / 1_000_000_000
-    for index in faults.indices { faults[index].passLimit = 150 + 3 * seconds }
+    for index in faults.indices {
+      (faults[index].passLimit, faults[index].testsRecovery) = (150 + 3 * seconds, rerunError == nil)
+    }
+  }
+
+  /// Why no sweep can be valid; nil if the suite can run twice.
+  package var recoveryGap: String? {
+    rerunError.map {
+      "recovery cannot be checked, because the suite cannot run twice: the second time, \($0). "
+        + "Make it clean up, or use unique names."
+    }
   }
 
   /// Says what some seeds leave out; nil if they are all.
@@ -138,11 +149,6 @@ package struct SuiteBaseline: Sendable {
       warn(
         "journal",
         "the run has more messages than Eddy keeps, so failures cannot be checked. Run a part of the suite.")
-    } else if rerun == .failedWithErrors {
-      warn(
-        "rerun",
-        "the suite gets errors when it runs a second time, so recovery cannot be checked. "
-          + "Make it clean up, or use unique names.")
     }
     if !firstTimeKinds.isEmpty, !peers.areAllDependencies {
       warn(

@@ -27,6 +27,13 @@ extension SuiteCall {
   var result: String { "\(kind) \(error ?? "")" }
 
   var isRejected: Bool { error != nil || status.hasPrefix("HTTP 4") }
+  /// Whether a healthy database has rejected its data, as for a broken constraint. That reports no fault.
+  var hasInvalidData: Bool {
+    error.map {
+      ["-ERR", "-WRONGTYPE", "SQLSTATE 22", "SQLSTATE 23", "SQLSTATE P0"].contains(where: $0.hasPrefix)
+    }
+      ?? false
+  }
   var isToDatabase: Bool { wire == .postgreSQL || wire == .redis }
 
   /// The action with all commands of a pipeline. Each script of Redis is a command of its own.

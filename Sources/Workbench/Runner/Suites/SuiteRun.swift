@@ -109,17 +109,10 @@ struct SuiteRun {
     .map { String(decoding: $0.text.utf8.dropFirst(label.utf8.count), as: UTF8.self) }
   }
 
-  /// The changes that have succeeded during a pass: the suite's, and then those of the services.
-  func writes(in pass: Pass) -> [SuiteCall] {
-    (pass.calls + inner).filter {
-      $0.effect == .change && $0.wire != .opaque && $0.error == nil && pass.span.contains($0.start)
-    }
-  }
-
   /// When a call between services failed, or its connection had trouble. Troubles of one kind have one key.
   var troubles: [(time: Int, call: SuiteCall, key: String)] {
     var found: [(time: Int, call: SuiteCall, key: String)] = []
-    for call in inner where call.error != nil || !call.troubles.isEmpty {
+    for call in inner where call.error != nil && !call.hasInvalidData || !call.troubles.isEmpty {
       let key: String = call.wire == .opaque ? "\(call.result) \(call.request)" : call.result
       let all: [Int] = call.troubles + (call.error == nil ? [] : [call.writes.last?.time ?? call.start])
       for time in all { found.append((time: time, call: call, key: key)) }

@@ -243,6 +243,9 @@ package final class SuiteRunner {
           option: "suite", value: "without faults", count: 0, need: .everyRun, ifNever: newFailures))
     }
     for gap in baselineGaps { outcome.add(gap) }
+    if let gap = baseline.recoveryGap, fault.peer == nil {
+      outcome.add(Evidence.Item(option: "suite", value: "recovery", count: 0, need: .sweep, ifNever: gap))
+    }
     outcome.take(verdicts, on: fault)
     return outcome
   }

@@ -1,8 +1,5 @@
 /// PostgreSQL's protocol, and the state of one session.
 struct PostgreSQL {
-  private static let setup: [Substring] =
-    "BEGIN CLOSE DEALLOCATE DISCARD RELEASE RESET SAVEPOINT SET SHOW START UNLISTEN".split(separator: " ")
-  private static let reads: [Substring] = "COMMIT DECLARE END FETCH ROLLBACK SELECT".split(separator: " ")
   private static let types: [Unicode.Scalar: String] = [
     "Q": "Query", "P": "Parse", "B": "Bind", "E": "Execute", "C": "CommandComplete", "T": "RowDescription",
     "Z": "ReadyForQuery", "R": "Authentication", "X": "Terminate", "W": "CopyBothResponse",
@@ -46,12 +43,12 @@ struct PostgreSQL {
       let statement: SQLStatement? = message.letter == "B" ? prepared[message.string(1)] : message.statement
       if message.letter == "P" { prepared[message.string(0)] = statement }
       guard let statement, call.effect != .change else { continue }
-      commits = statement.verb == "COMMIT" || statement.verb == "END"
+      commits = statement.isCommit
       if call.effect == .setup { call.label = statement.label }
-      guard message.letter != "P", !Self.setup.contains(statement.verb[...]) else { continue }
+      guard message.letter != "P", statement.effect != .setup else { continue }
       call.label = statement.label
       call.resource = statement.table ?? ""
-      call.effect = Self.reads.contains(statement.verb[...]) ? .read : .change
+      call.effect = statement.effect
     }
     for message in PostgreSQLMessage.all(in: call.answerBytes) {
       switch message.letter {

@@ -14,6 +14,7 @@ extension SuiteBaseline {
   /// The seeds with which a sweep begins without `--seeds`.
   package var defaultSeeds: [Int] {
     var (others, own, endings): Lists = lists(of: faults.indices.map { $0 + 1 })
+    others.removeAll { faults[$0 - 1].isOutage && !faults[$0 - 1].testsRecovery }
     // Further crashes of a database would only test the database.
     if !own.isEmpty, peers.areAllDependencies { others.removeAll { faults[$0 - 1].isRepetition } }
     var links: Set<String> = []

@@ -39,6 +39,8 @@ package struct SuiteFault: Sendable {
   var isAtRollback: Bool = false
   /// In seconds.
   var passLimit: Int = 0
+  /// False if the suite cannot run twice.
+  var testsRecovery: Bool = true
 
   init(outageOf service: String, isPartition: Bool, link: String) {
     (kind, write, self.link) = (.outage(service, isPartition: isPartition), nil, link)
@@ -139,7 +141,7 @@ package struct SuiteFault: Sendable {
 
   func makeScene(_ fault: SuiteScene.Fault) -> SuiteScene {
     var scene = SuiteScene(fault: fault)
-    scene.passLimit = .seconds(passLimit)
+    (scene.passLimit, scene.testsRecovery) = (.seconds(passLimit), testsRecovery)
     if peer != nil {
       // A hold would stop the code under test too, and the next pass is a new process.
       scene.holdTime = nil

@@ -47,28 +47,26 @@ struct AnswerCheck {
       signs?.isRetried(control) == true, signs?.isRaised(in: story.run) == true
     )
     if isRaised, !isRetried { return .raised }
-    let newWrite: SuiteCall? = isRetried ? nil : signs?.newWrite
     let rules = AnswerRules(
       loss: fault.cut.map { fault.isRequest ? .request : $0.isPartial ? .partOfReply : .reply },
       peer: fault.peer,
       hasNewError: baseline.hasNewErrors(pass) || matches.contains(where: \.hasNewError), answers: answers,
-      repeatsWrite: repeatsWrite, answer: pass.answer(for: fault), hasNewWrite: newWrite != nil)
+      answer: pass.answer(for: fault), namesError: affected.contains(where: \.namesNewError),
+      isDeferred: isDeferred)
     let decision: AnswerRules.Decision = rules.decide(twin: twin)
     if decision == .reportedByError { return .onlyRecovery }
     // The error of a failed retry may have the reset as its cause.
     if isRaised, decision != .wrongAnswer, decision != .unknown(.testClient) { return .raised }
     if pass.command.ending == .overdue { return unclear("the suite did not end") }
     if decision == .reportedInOwnWords {
-      return isInside
-        ? story.excused(
-          "It fails whether the request or the reply is lost, but does not name the broken connection", hit)
-        : story.excused(
-          "It fails whether the request or the reply is lost, as after an honest error", witness)
+      return story.excused(
+        "The answer names an error, and the test fails whether the request or the reply is lost", witness)
     }
     let sender: Sender? = isInside ? story.sender() : nil
     if let sender, sender.origin == .test {
       return story.excused("Test code has sent the call, in \(sender.line)", hit)
     }
+    if decision == .unknown(.ignoredError) { return unclear(AnswerRules.Doubt.ignoredError.words) }
     guard let differing = matches.witness else {
       return unclear("the suite failed, although it got the same answers as without faults")
     }
@@ -76,9 +74,6 @@ struct AnswerCheck {
     let afterRetry: CallMatch? = isInside ? ownWitness(from: story.retry) : nil
     switch decision {
     case .unknown(.testClient): return story.unclearRetry(AnswerRules.Doubt.testClient.words, afterRetry)
-    case .unknown(.newWrite):
-      let write: String = newWrite.map { $0.keyedWords ?? $0.fullWords } ?? ""
-      return story.unclear(.answers, "\(AnswerRules.Doubt.newWrite.words) (\(write))", witness)
     case .unknown(let doubt): return story.unclear(.answers, doubt.words, witness)
     default:
       guard sender?.origin == .testOrPackage else { return story.wrongAnswer(afterRetry ?? differing) }
@@ -133,14 +128,9 @@ struct AnswerCheck {
     }
   }
 
-  private var repeatsWrite: Bool {
-    guard fault.cut != nil else { return false }
-    let writes: [SuiteCall] = story.run.writes(in: pass).filter {
-      fault.link.hasPrefix("\($0.caller)>") && baseline.writeCounts[$0.request] != nil
-    }
-    guard let next = writes.first(where: { $0.start > fault.time }) else { return false }
-    let same: [SuiteCall] = writes.filter { $0.request == next.request }
-    return same[0].start < fault.callStart && same.count > baseline.writeCounts[next.request] ?? 0
+  /// HTTP 202 promises no effect, and the state of a job may report its failure with status 200.
+  private var isDeferred: Bool {
+    story.request?.code == 202 || matches.contains { $0.namesNewError && !$0.call.isRejected }
   }
 
   /// The call that tells the user most.
@@ -167,9 +157,8 @@ extension AnswerRules.Doubt {
     case .lateError: "the suite got an error after the fault, but none if the other half of the call was lost"
     case .testClient: "only a lost reply fails the suite, but the unsafe retry may be that of a test client"
     case .noRetry: "only a lost reply fails the suite, although its client did not repeat the call"
-    case .repeatedWrite: "the suite failed after a write was repeated that had already succeeded"
-    case .newWrite:
-      "the code carried on after a reset, and a test failed after a write that it does not make otherwise"
+    case .deferredWork:
+      "the suite failed after work that the service had only accepted, or that it reported as failed"
     case .ignoredError: "the code carried on after a reset, and a test failed without naming the error"
     case .unmatched: "the suite failed, but its calls cannot be matched with those of the run without faults"
     case .changedAnswer: "the suite failed after an answer that is either wrong or a report of the fault"

@@ -38,7 +38,7 @@ struct AnswerRules {
   }
 
   enum Doubt {
-    case lateError, testClient, noRetry, repeatedWrite, newWrite, ignoredError, unmatched, changedAnswer
+    case lateError, testClient, noRetry, deferredWork, ignoredError, unmatched, changedAnswer
   }
 
   /// Nil for a crash.
@@ -47,11 +47,11 @@ struct AnswerRules {
   let peer: SuitePeers.Role?
   let hasNewError: Bool
   let answers: Answers
-  /// Whether the caller has reacted by repeating an earlier write that had succeeded.
-  let repeatsWrite: Bool
   var answer: Answer?
-  /// Whether code inside the suite has carried on, and written something that it did not write in the baseline.
-  var hasNewWrite: Bool = false
+  /// Whether an affected answer has words of an error that the baseline's lacks.
+  var namesError: Bool = false
+  /// Whether the service has only accepted the work, or has reported its failure later.
+  var isDeferred: Bool = false
 
   /// - Parameter twin: Nil if the call has no such twin. Each costs a run, so it is asked last.
   func decide(twin: (Loss) -> Twin?) -> Decision {
@@ -67,7 +67,7 @@ struct AnswerRules {
     }
 
     // 2. No affected answer differs from the baseline's.
-    if answers == .same, !isInsideSuite { return .wrongAnswer }
+    if answers == .same, !isInsideSuite, !isDeferred { return .wrongAnswer }
 
     // A part of a reply is no twin of anything, so it is compared with the loss of the whole.
     if loss == .partOfReply {
@@ -84,15 +84,14 @@ struct AnswerRules {
       return peer == .unclear ? .unknown(.testClient) : .wrongAnswer
     }
 
-    // 4. Both twins fail, without new errors. So does the retry of a whole handler, which repeats its earlier writes.
+    // 4. The answer names an error, and both twins fail without an error status.
     func failsQuietly(_ lost: Loss) -> Bool {
-      lost == loss || twin(lost).map { !$0.hasPassed && (isInsideSuite || !$0.hasErrors) } == true
+      lost == loss || twin(lost).map { !$0.hasPassed && !$0.hasErrors } == true
     }
-    if isInsideSuite || answers != .unmatched, failsQuietly(.request), failsQuietly(.reply) {
-      return repeatsWrite ? .unknown(.repeatedWrite) : hasNewWrite ? .unknown(.newWrite) : .reportedInOwnWords
-    }
+    if !isInsideSuite, namesError, failsQuietly(.request), failsQuietly(.reply) { return .reportedInOwnWords }
 
     // 5. Otherwise only the user can tell.
-    return .unknown(isInsideSuite ? .ignoredError : answers == .unmatched ? .unmatched : .changedAnswer)
+    if isInsideSuite { return .unknown(.ignoredError) }
+    return .unknown(answers == .same ? .deferredWork : answers == .unmatched ? .unmatched : .changedAnswer)
   }
 }

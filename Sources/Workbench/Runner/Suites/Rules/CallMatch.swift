@@ -48,12 +48,27 @@ struct CallMatch {
   }
   var hasNewShape: Bool { call.shape != original?.shape }
 
+  /// Whether the answer has a word of an error that its counterpart lacks.
+  var namesNewError: Bool {
+    guard let original, hasNewShape else { return false }
+    let (text, usual): (String, String) = (call.answerText, original.answerText)
+    let words: [String] = ["error", "fail", "exception", "unavailable", #""ok":false"#, #""success":false"#]
+    return words.contains { text.contains($0) && !usual.contains($0) }
+  }
+
   /// Whether it is a subscription that gets nothing after this time, unlike its counterpart.
   ///
   /// HTTP is left out, because a closed WebSocket tells the suite of the fault but is no error of the call.
   func fallsSilent(at time: Int) -> Bool {
     guard let original, call.wire != .http else { return false }
     return call.end < time && original.end >= time
+  }
+}
+
+extension SuiteCall {
+  /// In lowercase and without spaces.
+  fileprivate var answerText: String {
+    String(decoding: (headers + body).filter { $0 != UInt8(ascii: " ") }, as: UTF8.self).lowercased()
   }
 }
 

@@ -89,13 +89,4 @@ struct ReactionSigns {
       && TestMessage.namesBrokenConnection(
         in: run.output(of: pass), excerpt: pass.command.output, besides: baseline.failingTests)
   }
-
-  /// The next write after the reset, if the baseline has none like it. Later ones may be those of other tests, which meet other data.
-  var newWrite: SuiteCall? {
-    let isWrite: (SuiteCall) -> Bool = {
-      [.change, .tentative].contains($0.effect) && $0.wire != .opaque && !baseline.ownPolls.contains($0)
-    }
-    guard let next = pass.calls.dropFirst(hit + 1).first(where: isWrite) else { return nil }
-    return baseline.calls.contains { $0.requestShape == next.requestShape } ? nil : next
-  }
 }

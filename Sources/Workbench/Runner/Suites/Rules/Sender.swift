@@ -10,7 +10,7 @@ struct Sender: Equatable {
     case project
     /// A test that names the command, with nothing but a client between it and the connection.
     case test
-    /// A test, through installed packages. One of them may be the code under test.
+    /// A test, through code that may be under test.
     case testOrPackage
   }
 
@@ -25,18 +25,25 @@ struct Sender: Equatable {
   ///   - verb: The command that was sent, such as `LPUSH`; nil if the protocol is unknown.
   init?(_ stack: [SourceFrame], verb: String?, files: some SourceFiles) {
     let packages: [String?] = stack.map { files.package(of: $0.file) }
-    guard var index = packages.firstIndex(of: nil) else { return nil }
-    /// Whether a file has the command, in any case, after one of some beginnings. Nil if that is not known.
+    guard let index = packages.firstIndex(of: nil) else { return nil }
+    /// Whether a file has one of some words, in any case. Nil if that is not known.
+    func has(_ words: [String], in frame: Int) -> Bool? {
+      files.text(of: stack[frame].file).map { words.contains(where: $0.lowercased().contains) }
+    }
     func names(in frame: Int, after starts: [String]) -> Bool? {
-      guard let verb, let text = files.text(of: stack[frame].file)?.lowercased() else { return nil }
-      return starts.contains { text.contains($0 + verb.lowercased()) }
+      verb.flatMap { verb in has(starts.map { $0 + verb.lowercased() }, in: frame) }
     }
     // A client in the project's own directory gets the command from its caller.
     let quotes: [String] = ["\"", "'"]
     if index == 0, packages.dropFirst().first == .some(nil), !files.isTest(stack[0].file),
       names(in: 0, after: quotes) == false, names(in: 1, after: quotes) == true
     {
-      index = 1
+      line = stack[1].text
+      // The retry is the client's, unless the test can catch an error and try again.
+      let mayRetry: Bool =
+        files.isTest(stack[1].file) && has(["except ", "except:", "continue"], in: 1) == true
+      origin = mayRetry ? .testOrPackage : .project
+      return
     }
     line = stack[index].text
     let isDirect: Bool =

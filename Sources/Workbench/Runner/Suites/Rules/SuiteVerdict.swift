@@ -41,7 +41,7 @@ extension SuiteBaseline {
     let answers: SuiteVerdict =
       fault.isOutage || isUnnoticed ? .onlyRecovery : AnswerCheck(story, control).verdict
     if case .failed = answers { return [answers] }
-    if case .onlyRecovery = answers, rerun == .failedWithErrors {
+    if fault.isOutage, !fault.testsRecovery {
       return [.untested(reason: "the fault could only test recovery, but the suite cannot run twice")]
     }
     guard fault.scene.testsRecovery else { return [answers] }
