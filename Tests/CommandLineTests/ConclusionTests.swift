@@ -53,7 +53,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("--node-count 1 --nemesis partition", "partition"), ("--faults 0 --nemesis kill,pause", "pause"),
+    ("--faults 0 --nemesis kill,pause", "pause")
   ])
   func aFaultThatNeverHappenedIsTold(flags: String, missing: String) throws {
     let result = try shell("$EDDY simulate -w unique-ids --time-limit 5 \(flags) --store $STORE")

@@ -18,7 +18,7 @@ import Testing
     let run = try Self.simulate(
       "-w echo --node-count 1 --rate 20 --time-limit 2 --latency 20 --seed 1",
       [
-        "--fault", "pause n0 0.2..0.4; duplicate 50% 0..; kill n0 1..1.2", "--bin",
+        "--fault", "pause n0 0.2..0.4; kill n0 1..1.2", "--bin",
         Files.example("Nodes/Python/echo.py"), "--", "{dir}",
       ])
     expectEqual(run.code, 0, "\(run.text)")

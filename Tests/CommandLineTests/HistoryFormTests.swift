@@ -86,9 +86,9 @@ import Testing
     ("echo", "0 echo 'value': # => 'value': ?", "#", "1"),
     ("unique-ids", "0 generate => 'value': #; 1 generate => 'value': ?", "1", "#"),
     (
-      "bank",
+      "bank bank-total",
       "0 read => 'value': {'a': #, 'b': 0}; 1 transfer 'value': {'from': 'a', 'to': 'b', 'amount': #} =>; "
-        + "0 read => 'value': {'a': ?, 'b': #}", "0", "#"
+        + "0 read 'final': true => 'value': {'a': ?, 'b': #}", "0", "#"
     ),
     (
       "txn-list-append",

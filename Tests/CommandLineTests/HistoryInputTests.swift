@@ -141,7 +141,8 @@ import Testing
   @Test(arguments: [("", 2), ("--time-unit ms", 0), ("--time-unit us", 1), ("--time-unit hours", 64)])
   func `a unit that decides the verdict is asked for`(flags: String, code: Int32) throws {
     let acquires = [
-      ("'f': 'acquire', 'time': 100", "'time': 105"), ("'f': 'acquire', 'time': 9000", "'time': 9005"),
+      ("'f': 'acquire', 'value': {'owner': 'a'}, 'time': 100", "'time': 105"),
+      ("'f': 'acquire', 'value': {'owner': 'b'}, 'time': 9000", "'time': 9005"),
     ]
     let result = try run("eddy check h --check lease --lease-duration 2 \(flags)", acquires)
     expectEqual(result.code, (code == 64 ? try run("eddy check --bogus", []).code : code), "\(result.text)")

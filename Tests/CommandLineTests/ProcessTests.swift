@@ -142,7 +142,7 @@ import Testing
     let run = try WorkbenchRun(
       "echo", on: "echo", "--node-count", "1", "--time-limit", "0.2", "--log-stderr", "--log-net-send",
       "--log-net-recv", "--log-ops", "--rate", "50", "--nemesis", "partition", "--nemesis-interval", "0.01")
-    try expectEqual(run.exitCode(), 0)
+    try expectEqual(run.exitCode(), 2, "one node has no partition")
     #expect(run.errors.contains(/n0: pid \d+\n/))
     #expect(run.errors.contains(/sent +\{"src":"c0","dest":"n0","body":\{"type":"init"/))
     #expect(run.errors.contains(/received +.*init_ok/))

@@ -27,8 +27,7 @@ import Testing
     expectEqual(services.map(\.host.aliases), [["shop-b-1"], ["box", "h.d", "x", "linked"]])
     expectEqual(services.map(\.host.address), [nil, 0x0A01_0203])
     expectEqual(services[0].dependencies, [.init(on: "a", .started)])
-    try expectEqual(
-      project.notes().map { $0.hasPrefix("Eddy puts all services on one network: b and a") }, [true])
+    expectEqual(services.map(\.restrictions.unreachable), [["a"], ["b"]])
   }
 
   @Test func `names with a network are left to the DNS server`() throws {
@@ -69,9 +68,11 @@ import Testing
   @Test func `the flag for profiles overrides the variable`() throws {
     let project = try project(["a": "", "b": "profiles: [debug]", "c": "profiles: [tools]"])
     project.file.variables["COMPOSE_PROFILES"] = "debug"
-    project.file.profiles = ["tools", "debgu"]
+    project.file.profiles = ["tools"]
     try expectEqual(project.read().services.map(\.name), ["a", "c"])
-    try expectContains(project.warnings().joined(), "no service has the profile")
+    project.file.profiles = ["debgu"]
+    let error = #expect(throws: (any Error).self) { try project.read() }
+    expectContains(error.map { "\($0)" }, "no service has the profile")
   }
 
   @Test func `a service declares what it may lose`() throws {

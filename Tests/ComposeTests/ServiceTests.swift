@@ -158,13 +158,13 @@ import Testing
     try expectEqual(project.notes(), ["compose.yaml: ignored keys: expose, ports"])
   }
 
-  @Test func `keys that only restrict a service are ignored with a warning`() throws {
+  @Test func `the restrictions of a service are read`() throws {
     let project = try withImage(
       "read_only: true, cap_drop: [ALL], cap_add: [CAP_CHOWN], security_opt: [no-new-privileges]")
-    try expectEqual(
-      project.warnings().map {
-        $0.hasPrefix("compose.yaml: ignored keys: cap_add, cap_drop, read_only, security_opt.")
-      }, [true])
+    let restrictions = try project.read().services[0].restrictions
+    expectTrue(restrictions.hasReadOnlyRoot)
+    expectEqual(restrictions.droppedCapabilities & 0b11, 0b10)
+    expectNil(restrictions.securityProfile)
   }
 
   @Test func `a command ends at a shell operator, with a warning`() throws {

@@ -55,9 +55,15 @@ struct Bank: System {
     var ops = bank.run(seed: seed, count: 120, clients: seed < 4 ? 40 : 4)
     var checker = fifty
     checker.demandsFreshReads = !bank.isStale
-    expectEqual(checker.check(ops: ops).validity, .valid)
+    // With 40 clients, the search may give up.
+    func expectVerdict(_ expected: Validity) {
+      let result = checker.check(ops: ops)
+      let hasGivenUp = seed < 4 && result.reason?.contains("too many transfers") == true
+      expectEqual(result.validity, hasGivenUp ? .unknown : expected)
+    }
+    expectVerdict(bank.isStale ? .unknown : .valid)
     bank.finish(&ops, with: "read")
-    expectEqual(checker.check(ops: ops).validity, .valid)
+    expectVerdict(.valid)
   }
 
   @Test(arguments: Bank.Mistake.allCases) func aMistakeIsFoundAndItsOperationIsNamed(_ mistake: Bank.Mistake)
@@ -101,7 +107,9 @@ struct Bank: System {
       ("[9223372036854775807,9223372036854775807]", "wrong-total"),
     ] as [(String, String?)])
   func aReadIsJudgedInEachForm(_ read: String, _ anomaly: String?) {
-    let result = BankChecker().check { op in
+    var checker = BankChecker()
+    checker.needsOnlyTotal = true
+    let result = checker.check { op in
       op(0, "read", returns: "[50,50]")
       op(0, "transfer", #"{"from":1,"to":"2","amount":5}"#)
       op(0, "read", returns: read)
@@ -122,7 +130,10 @@ struct Bank: System {
 
   @Test func withoutParametersTheTotalIsThatOfTheFirstRead() {
     let ops = Cases.noInitialRead
-    let result = BankChecker().check(ops: ops)
+    var checker = BankChecker()
+    expectContains(checker.check(ops: ops).reason, "the initial balances are unknown")
+    checker.needsOnlyTotal = true
+    let result = checker.check(ops: ops)
     expectEqual(result.validity, .valid)
     expectEqual(result.details["total"]?.integer, 99)
     expectContains(result.remark, "(operation 3)")

@@ -66,6 +66,10 @@ import Testing
     expectLacks(blocked, "No acquire by owner a")
   }
 
+  @Test func `one owner tests no contention`() {
+    expectEqual(MutexChecker().check { $0(0, "acquire") }.validity, .unknown)
+  }
+
   @Test(arguments: [
     (#"{"lock_id":"a","owner":"w"}"#, "null", Validity.unknown),
     (#""a""#, #"{"lock":"a","revision":7}"#, .unknown),
@@ -73,7 +77,11 @@ import Testing
     (#"{"lock":"a","session":"s"}"#, "null", .unknown), (#"{"lock":"a","attempt":3}"#, "null", .valid),
   ])
   func `an unused field is reported`(_ argument: String, _ result: String, _ validity: Validity) {
-    let found = MutexChecker().check { $0(0, "acquire", argument, returns: result) }
+    let found = MutexChecker().check { op in
+      op(0, "acquire", argument, returns: result)
+      op(0, "release", argument)
+      op(1, "acquire", argument, returns: result)
+    }
     expectEqual(found.validity, validity)
     #expect(
       validity == .unknown || found.remark?.contains(#""attempt""#) == true, "\(found.remark ?? "no remark")")

@@ -181,7 +181,7 @@ import Testing
       nemesisInterval: .seconds(1), seed: 42)
     let makeHandler = try require(try HandlerRegistry.factory("broadcast", arguments: []))
     let outcome = try require(SimulationPlan(options).run { _ in makeHandler() })
-    expectEqual(outcome.digest, 1_137_968_330_040_854_185)
+    expectEqual(outcome.digest, 5_014_911_526_568_145_342)
   }
 
   @Test(arguments: HandlerRegistry.all.map { $0.workload }.prefix(3))

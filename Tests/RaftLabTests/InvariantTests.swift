@@ -116,12 +116,12 @@ import Testing
       TraceScript(script + "n0 role=leader term=2", isOrdered: false).violation?.name, "two-leaders")
   }
 
-  @Test func servicesThatLogNoVotesOnlyGetAWarning() {
+  @Test func servicesThatLogNoVotesAreOnlyUnknown() {
     let results = TraceScript("n0 role=leader term=1\nn1 role=leader term=1").results {
       $0.hasServices = true
     }
-    expectEqual(results.validity, .valid)
-    expectContains(results.warnings.first?.text, "two-leaders")
+    expectEqual(results.validity, .unknown)
+    expectContains(results.reason, "two-leaders")
     // The other services do not count for the majority.
     expectEqual(TraceScript(Self.committed, nodes: 7).results { $0.hasServices = true }.validity, .valid)
     expectEqual(

@@ -14,8 +14,9 @@ import Testing
   }
 
   private func process(_ command: String, isTyped: Bool = true) -> TestProcess? {
-    TestProcess(
-      arguments: command.split(separator: " ").map(String.init), isTyped: isTyped, directory: "/app")
+    var process = TestProcess(arguments: command.split(separator: " ").map(String.init))
+    process?.origin = isTyped ? .step : .script
+    return process
   }
 
   private static func event(_ line: String) -> String {
@@ -125,9 +126,31 @@ import Testing
   @Test(arguments: [
     "./run-tests.sh", "python3 test_api.py", "node ping.test.js", "make test", "node /usr/bin/npm test",
   ])
-  func `a name counts only on the command line`(command: String) {
-    expectNotNil(process(command))
-    expectNil(process(command, isTyped: false))
+  func `a name counts on the command line, or beside failed totals`(command: String) throws {
+    for (isTyped, output, fails) in [
+      (true, "", true), (false, "", false), (false, "FAILED (failures=1)\nOK", true),
+    ] {
+      var reader = TestOutcomeReader()
+      for line in output.split(separator: "\n") { reader.take(String(line)) }
+      reader.noteExit(of: try require(process(command, isTyped: isTyped)), code: 1)
+      expectEqual(reader.outcome.failure != nil, fails)
+    }
+  }
+
+  @Test(arguments: [
+    ("pytest", true), ("pytest --lf", true), ("pytest test_a.py", true), ("pytest -k test_one", true),
+    ("pytest test_b.py", false), ("pytest -k test_two", false), ("pytest --ignore=test_a.py", false),
+    ("pytest -m fast", false),
+    ("pytest test_a.py --deselect test_a.py::test_one", false), ("pytest -vv --tb=short", true),
+  ])
+  func `a retry must run the failed test`(retry: String, isComplete: Bool) {
+    let output = """
+      === short test summary info ===
+      FAILED test_a.py::test_one - assert 0
+      1 failed in 0.01s
+      1 passed in 0.01s
+      """
+    expectEqual(read(output, exits: [("pytest", 1), (retry, 0)]).doubt == nil, isComplete)
   }
 
   @Test(arguments: [

@@ -23,7 +23,7 @@ struct SeededCalls {
     let isLock: Bool = ["mutex", "lease"].contains(checker)
     // An attempt that fails or times out has no effect here.
     if !isLock, checker != "echo" {
-      var attempt: Call = Self.steps(of: checker, numbers: [999]).0[checker == "bank" ? 1 : 0]
+      var attempt: Call = Self.steps(of: checker, numbers: [999]).0[checker.hasPrefix("bank") ? 1 : 0]
       (attempt.type, attempt.output) = (random.pick(["fail", "info"])!, nil)
       steps.insert(attempt, at: 1 + random.below(steps.count - 1))
     }
@@ -68,7 +68,7 @@ struct SeededCalls {
       return (each { n, _ in [call("add", "\(n)")] } + [call("read", nil, "\(sum)", isFinal: true)], "1")
     case "echo": return (each { n, _ in [call("echo", "\(n)", "\(n)")] }, "1")
     case "unique-ids": return (each { n, _ in [call("generate", nil, "\(n)")] }, "\(first)")
-    case "bank":
+    case "bank", "bank-total":
       let transfers = each { n, _ in [call("transfer", "{'from': 'a', 'to': 'b', 'amount': \(n)}")] }
       let (before, after) = ("{'a': 9000, 'b': 0}", "{'a': \(9_000 - sum), 'b': \(sum)}")
       return ([call("read", nil, before)] + transfers + [call("read", nil, after, isFinal: true)], before)

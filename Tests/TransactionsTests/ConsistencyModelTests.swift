@@ -157,13 +157,14 @@ import Testing
   }
 
   @Test func everyModelForbidsSomethingThatAWeakerOneAllows() {
-    // Adya's two models of single reads are judged by what they share with monotonic-atomic-view, and say so.
+    // Adya's two models of single reads are judged by what they share with monotonic-atomic-view, unless a stronger one holds.
     let named = Set(Self.phenomena.flatMap(\.forbidden))
     expectAtLeast(named.count, 21)
     for model in [ConsistencyModel.monotonicView, .monotonicSnapshotRead] {
       let result = checkLists([model], [txn("ax1"), txn("lx1")])
       expectEqual(result.validity, .valid)
-      expectContains(result.remark, model.rawValue)
+      let skew = [txn("ax1"), txn("ay1"), txn("lx1 ly"), txn("lx ly1")]
+      expectContains(checkLists([model], skew).reason, model.rawValue)
     }
   }
 

@@ -24,7 +24,8 @@ import Testing
         let result = judge([model], transactions, isList)
         let isRight =
           satisfied.contains(model)
-          ? result.validity != .invalid : result.validity == .invalid || !isList && result.remark != nil
+          ? result.validity != .invalid
+          : result.validity == .invalid || !isList && result.validity == .unknown
         expectTrue(isRight, "\(model.rawValue): \(script(transactions)) \(result.names)")
       }
     }

@@ -24,7 +24,11 @@ struct ExpectedAnomaly: Sendable, CustomTestStringConvertible {
         expectEqual(check(model, history).names, [name], "\(steps) under \(model)")
       }
       for model in validUnder {
-        expectEqual(check(model, history).validity, .valid, "\(steps) under \(model)")
+        let result = check(model, history)
+        // Without an order of the writes, the models below snapshot isolation cannot be proved.
+        let isUnproved = result.reason?.contains("no order of the register writes") == true
+        let isWeak = model != .snapshotIsolation && model.isImplied(by: .snapshotIsolation)
+        expectEqual(result.validity, isUnproved && isWeak ? .unknown : .valid, "\(steps) under \(model)")
       }
     }
   }

@@ -85,7 +85,7 @@ import Testing
   func forgettingWhatOneReadOrWroteIsInternal(steps: String) {
     let writers = [txn("wx7", 0...1), txn("rx7 wx8", 2...3)]
     expectContains(check([.readAtomic], writers + [txn(steps, 0...9)]).names, "internal")
-    expectTrue(isValid(.cursorStability, writers + [txn(steps, 0...9)]))
+    expectEqual(check([.cursorStability], writers + [txn(steps, 0...9)]).names, [])
   }
 
   @Test(arguments: ["rx5", "wx1 rx1 ry5"])
@@ -221,7 +221,7 @@ import Testing
     ] {
       expectEqual(check([model], transactions).names, ["G-single-item"], "\(model)")
     }
-    expectTrue(isValid(.cursorStability, transactions))
+    expectEqual(check([.cursorStability], transactions).names, [])
   }
 
   @Test func twoValuesOfOneKeyAreExplainedWithoutTheirOrder() {

@@ -170,7 +170,7 @@ extension ProgramTests {
       var lost: [String] = []
       for case .loss(let changes, _) in run.events.map(\.kind) { lost += changes.map(\.file) }
       expectEqual(Set(lost), ["/var/lib/app/seed", "/var/lib/app/moved", "/var/lib/app/new"])
-      expectAny(run.host.reproducibility?.remarks ?? []) { $0.contains("a syncs /etc/group") }
+      expectEqual(run.host.diskActivity(of: 0).missedMount, 1)
     }
 
     @Test func twoRunsSeeTheSameMounts() {

@@ -34,11 +34,12 @@ package struct RaftChecker {
     let coverage = RaftCoverage(trace, options)
     var findings = brokenRule(coverage).map { [$0] } ?? []
     guard !trace.hasServices || options.isLab || coverage.hasVotes else {
-      results.evidence.warnings += findings.map {
-        Diagnostic.warning(
-          .possibleRaftViolation,
-          "If the services are one Raft group, they broke a rule (\($0.name)): \($0.facts[0]) To make this a failure, log vote= too.",
-          about: $0.name)
+      for finding in findings {
+        let gap: String =
+          "if the services are one Raft group, they broke a rule (\(finding.name)): \(finding.facts[0]) "
+          + "To make this a failure, log vote= too. If they are not, pass --raft off to 'eddy simulate'."
+        results.evidence.add(
+          Evidence.Item(.input, "Raft state lines", count: 0, need: .everyRun, gap: gap, cause: finding.name))
       }
       return results
     }

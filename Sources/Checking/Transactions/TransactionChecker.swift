@@ -78,6 +78,11 @@ extension TransactionChecker {
       (reported, anomalies) = ([conflict.anomaly], explainer.explain(conflict))
       found.insert(conflict.anomaly)
     }
+    if anomalies.isEmpty, unproved.contains(where: Self.followsFromSnapshots),
+      Self([.snapshotIsolation]).check(history).validity == .valid
+    {
+      unproved.removeAll(where: Self.followsFromSnapshots)
+    }
     // A node that forgets every write has no anomaly under the weaker models. Of few transactions none may see another.
     let seesNothing = !graph.relations.contains(.wr) && index.transactions.count >= 10
     // The order of time gives a single transaction an edge too.
@@ -88,9 +93,13 @@ extension TransactionChecker {
       (isUnrelated, "no transaction depends on another."),
       (seesNothing, "no read saw another transaction's write, so isolation was not tested."),
       (
-        index.type == .register && unproved.contains { Self.writeOrderRule(of: $0) != nil },
+        index.type == .register && !unproved.isEmpty,
         "the checker found no anomaly, but also no order of the register writes that satisfies \(names). "
           + "Use list-append transactions, whose reads reveal the order."
+      ),
+      (
+        !unproved.isEmpty,
+        "the checker found no anomaly between two transactions, which does not prove \(names). Check another model."
       ),
       (
         unread?.isIncomplete == true,
@@ -98,12 +107,10 @@ extension TransactionChecker {
       ),
     ]
     let reason: String? = doubt ?? reasons.first { $0.applies }?.text
-    var result = CheckResult(
+    let result = CheckResult(
       !anomalies.isEmpty || !unconditional.isEmpty ? .invalid : reason != nil ? .unknown : .valid,
       details: details(reported, found), anomalies: unconditional + anomalies, reason: reason,
       needsMore: doubt == nil && isUnrelated)
-    result.isProved = result.validity == .valid && unproved.isEmpty
-    if result.validity == .valid, !result.isProved { result.note = Self.remark(on: names, index.type) }
     return result.covering(coverage(of: index))
   }
 
@@ -167,17 +174,9 @@ extension TransactionChecker {
     return isFree ? nil : UnreadWrites(graph, writes, rules)
   }
 
-  /// A sentence on the models for which the checker knows only some anomalies.
-  private static func remark(on names: String, _ type: TransactionReader.DataType) -> Diagnostic {
-    type == .list
-      ? Diagnostic.note(
-        .onlyPairsChecked, "For \(names), the checker only looks for anomalies between two transactions.",
-        about: names)
-      : Diagnostic.note(
-        .unknownWriteOrder,
-        "No anomaly was found, but that does not prove \(names), "
-          + "because the order of some register writes is unknown. "
-          + "Use list-append transactions, whose reads reveal the write order.", about: names)
+  /// Whether only a check of snapshot isolation can prove a model.
+  private static func followsFromSnapshots(_ model: ConsistencyModel) -> Bool {
+    writeOrderRule(of: model) == nil && model.isImplied(by: .snapshotIsolation)
   }
 
   private func details(_ reported: [TransactionAnomaly], _ found: Set<TransactionAnomaly>) -> JSONObject {
@@ -309,7 +308,7 @@ extension TransactionChecker {
       guard !broken.contains(where: { $0.isImplied(by: model) }) else { return false }
       let result = Self([model]).check(history)
       if result.validity == .invalid { broken.append(model) }
-      return result.validity == .valid && result.isProved
+      return result.validity == .valid
     }
     return satisfied.filter { model in !satisfied.contains { $0 != model && model.isImplied(by: $0) } }
   }

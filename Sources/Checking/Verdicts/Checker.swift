@@ -51,8 +51,6 @@ public struct CheckResult: Sendable {
   }
   /// The remark with its code. Only custom checkers assign text.
   package var note: Diagnostic?
-  /// Whether the checker has shown that no anomaly exists, and not only found none. Set by the checkers of transactions.
-  package var isProved = false
   /// What the checker could compare, in clauses such as "FIFO order compared for 61% of the messages".
   package var coverage: [String] = []
   /// Possible failures, each of which leaves the verdict unknown unless it is a known failure.

@@ -45,6 +45,7 @@ extension Results {
     guard validity == .valid, !isVerbose else {
       return lines(notes: notes.map(\.text), hasReport: hasPage, hasSuspicions: hasSuspicions)
     }
+    assert((notes + warnings).allSatisfy { $0.key.code.harmlessness != .notValid }, "a gap is missing")
     var facts: [String] = (statistics.map { [$0] } ?? []) + CheckTally.sentences(on: checks)
     var kept: [String] = []
     for note in notes {

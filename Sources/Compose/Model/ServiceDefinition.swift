@@ -18,6 +18,7 @@ package struct ServiceDefinition: Sendable, Equatable {
   package var stop = StopPolicy()
   /// The limit that its cgroup shows, in bytes.
   package var memoryLimit: Int?
+  package var restrictions: Restrictions = Restrictions()
   /// Nil if the project declares no upgrade of this service.
   package var previous: PreviousVersion?
   /// The names of the volumes whose loss the project promises to survive.
@@ -41,6 +42,19 @@ package struct ServiceDefinition: Sendable, Equatable {
   /// The names of the volumes that it mounts.
   package var volumes: [String] {
     files.mounts.compactMap { if case .volume(let name) = $0.source { name } else { nil } }
+  }
+
+  /// What its container forbids.
+  package struct Restrictions: Sendable, Equatable {
+    package var hasReadOnlyRoot: Bool = false
+    /// A bit for each capability, by its number.
+    package var droppedCapabilities: UInt64 = 0
+    /// The services with which it shares no network.
+    package var unreachable: [String] = []
+    /// An entry of `security_opt` with a profile that Eddy cannot apply.
+    package var securityProfile: String?
+
+    package init() {}
   }
 
   package struct Dependency: Sendable, Equatable {

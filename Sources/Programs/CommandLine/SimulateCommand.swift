@@ -229,11 +229,12 @@ final class SimulateCommand: ParsableCommand {
       }
     }
     let plan = try planner.plan()
+    try planner.rejectIdleFlags(of: plan)
     try reports.prepare(sparing: [flags.simulation.findings].compactMap(\.self))
     // A step of the Raft lab has its own heading.
     let isRaftStep: Bool = ThisProgram.challenge?.dropFirst().first?.hasPrefix("raft-") == true
     if !logs.batch, original == nil, !isRaftStep { console.print(planner.heading(plan)) }
-    for note in logs.batch ? [] : notesOnFlags(planner.target, plan) + notes { console.print(note) }
+    for note in logs.batch ? [] : notesOnFlags(planner.target) + notes { console.print(note) }
     let test = try PreparedTest(self, planner, original: original, console)
     var session = SimulationSession(test: test, console: console)
     session.isSweep = flags.isSweep
@@ -247,7 +248,7 @@ final class SimulateCommand: ParsableCommand {
   }
 
   /// Notes on the flags that are not part of a plan and have no effect.
-  private func notesOnFlags(_ target: Target, _ plan: SimulationPlan) -> [Diagnostic] {
+  private func notesOnFlags(_ target: Target) -> [Diagnostic] {
     let isSweep: Bool = flags.isSweep
     let unused: [(Bool, String)] = [
       (
@@ -268,8 +269,7 @@ final class SimulateCommand: ParsableCommand {
         "--step-timeout has no effect: it applies only to the built-in nodes."
       ),
     ]
-    let programs = flags.simulation.isDrawn ? nil : target.program?.problem(for: plan.options.nodes)
-    let notes = unused.filter(\.0).map(\.1) + [programs.map { "--bin: \($0)" }].compactMap(\.self)
+    let notes = unused.filter(\.0).map(\.1)
     return notes.map { Diagnostic.warning(.unusedFlag, $0) } + [ignored.remark].compactMap(\.self)
   }
 }

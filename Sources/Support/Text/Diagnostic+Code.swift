@@ -1,7 +1,6 @@
 extension Diagnostic {
   /// The kinds of diagnostics. Findings files store the raw values, so never change one.
   package enum Code: String, Sendable {
-    case accountsCheckedSeparately = "accounts-checked-separately"
     case ambiguousSeeds = "ambiguous-seeds"
     case awaitedServiceKilled = "awaited-service-killed"
     case badArguments = "bad-arguments"
@@ -59,9 +58,7 @@ extension Diagnostic {
     case networkQueue = "network-queue"
     case neverSucceeded = "never-succeeded"
     case noClients = "no-clients"
-    case noContention = "no-contention"
     case noDriver = "no-driver"
-    case noFinalRead = "no-final-read"
     case noHealthCheck = "no-health-check"
     case noLines = "no-lines"
     case noPorts = "no-ports"
@@ -71,13 +68,11 @@ extension Diagnostic {
     case omittedLines = "omitted-lines"
     case onlyHealthChecked = "only-health-checked"
     case onlyLocalReads = "only-local-reads"
-    case onlyPairsChecked = "only-pairs-checked"
     case optionalServiceExited = "optional-service-exited"
     case outsideVirtualTime = "outside-virtual-time"
     case oversizedInput = "oversized-input"
     case partialRecording = "partial-recording"
     case plan
-    case possibleRaftViolation = "possible-raft-violation"
     case possiblyDequeued = "possibly-dequeued"
     case progressNotRecorded = "progress-not-recorded"
     /// A note on a run that is known only as text.
@@ -93,7 +88,6 @@ extension Diagnostic {
     case seedWithoutFaults = "seed-without-faults"
     case setupNotReported = "setup-not-reported"
     case shardsDiffer = "shards-differ"
-    case sharedVolume = "shared-volume"
     case skippedChecksums = "skipped-checksums"
     case skippedCommands = "skipped-commands"
     case skippedPartitions = "skipped-partitions"
@@ -112,10 +106,7 @@ extension Diagnostic {
     case uncleanShutdown = "unclean-shutdown"
     case unfinishedLine = "unfinished-line"
     case unhealthyStart = "unhealthy-start"
-    case unknownAccounts = "unknown-accounts"
-    case unknownBalances = "unknown-balances"
     case unknownFields = "unknown-fields"
-    case unknownWriteOrder = "unknown-write-order"
     case unorderedStates = "unordered-states"
     case unreadOperations = "unread-operations"
     case unreadableLines = "unreadable-lines"

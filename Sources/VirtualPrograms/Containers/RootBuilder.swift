@@ -61,6 +61,11 @@ struct RootBuilder {
     try ContainerError.when("\(EDDY_VOIDSTAR_PATH) cannot be provided") { () throws(Errno) in
       try mountSDKLibrary()
     }
+    if service.restrictions.hasReadOnlyRoot {
+      readOnly += files.written.parts.map(\.path).filter { part in
+        !targets.contains { part.path(below: $0) != nil }
+      }
+    }
     let directory = service.program.workingDirectory
     try ContainerError.when("its working directory \(directory) cannot be created") { () throws(Errno) in
       targets.append(try makeFolder(directory))
@@ -73,6 +78,7 @@ struct RootBuilder {
         kept: targets, layer: files.written)
       result.mounts = entries
       result.memoryLimit = service.memoryLimit
+      result.droppedCapabilities = service.restrictions.droppedCapabilities
       return result
     }
   }

@@ -11,6 +11,7 @@ package struct ServiceLaunch {
   package let program: ServiceProgram
   /// Whether there is one real user, who appears as this one.
   package let isPretended: Bool
+  package let droppedCapabilities: UInt64
   private let root: RootFolder
   package private(set) var path = ""
   package private(set) var environment: [String]
@@ -18,12 +19,12 @@ package struct ServiceLaunch {
   package private(set) var group: UInt32 = 0
   package private(set) var groups: [UInt32] = []
 
-  package init(_ program: ServiceProgram, in root: RootFolder, host: String, isPretended: Bool)
+  package init(_ program: ServiceProgram, in root: RootFolder, host: String, of service: ServiceRoot)
     throws(ContainerError)
   {
     self.program = program
     self.root = root
-    self.isPretended = isPretended
+    (isPretended, droppedCapabilities) = (service.hasOneUser, service.droppedCapabilities)
     environment = program.environment
     let home = try findUser()
     for (name, value) in [("HOME", home), ("HOSTNAME", host), ("PATH", Self.usualPath)]

@@ -20,6 +20,7 @@ package final class ServiceRoot {
   package internal(set) var mounts: [MountEntry] = []
   /// The limit that its cgroup shows, in bytes.
   package internal(set) var memoryLimit: Int?
+  var droppedCapabilities: UInt64 = 0
   private let memory: [Memory]
   /// The places of its mounts, and its working directory.
   private let kept: [String]

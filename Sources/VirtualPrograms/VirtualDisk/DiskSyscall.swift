@@ -143,9 +143,7 @@ extension DiskSyscall {
   private func path(_ path: FileCall.Path, followsLast: Bool = false) -> String? {
     guard let bytes = host.pathBytes(at: path.address, of: thread.process) else { return nil }
     guard let text = String(validating: bytes, as: UTF8.self) else {
-      disk.owner.warn(
-        "a file name is not valid UTF-8, so a power loss does not undo changes to that name",
-        about: "file-name")
+      disk.isInexact = true
       return nil
     }
     return thread.hostPath(
@@ -261,7 +259,6 @@ extension DiskSyscall {
     else { return .passThrough }
     guard let inode = disk.tree[status.id] else {
       guard number != .syncfs else { return disk.sync(nil).decision() }
-      if status.isRegular { noteSyncElsewhere(by: holder(descriptor)) }
       return .emulate(0)
     }
     return disk.sync(
@@ -269,19 +266,5 @@ extension DiskSyscall {
       mustFail: mustFail
     )
     .decision()
-  }
-
-  /// Says once that a service keeps data where its disk is not. Locks and temporary files are no such data.
-  private func noteSyncElsewhere(by holder: OpenDescriptor) {
-    guard let service = disk.tree.service, !disk.hasSyncedElsewhere,
-      let file = try? FileSystem.targetOfLink(holder.path),
-      !["/dev", "/run", "/tmp", "/var/run"].contains(where: { file.path(below: $0) != nil })
-    else { return }
-    disk.hasSyncedElsewhere = true
-    disk.owner.warn(
-      """
-      \(service) syncs \(file), which is not in a volume that only this service writes to. Disk faults and \
-      power losses do not affect such files
-      """, about: "sync \(service) \(file)")
   }
 }

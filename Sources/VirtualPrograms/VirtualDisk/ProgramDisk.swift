@@ -71,7 +71,7 @@ package final class ProgramDisk {
   /// When it last gave the program an error; nil if it has not since the program's start.
   package var lastError: Instant?
   /// Whether a service has synced a file that is not on the disk.
-  var hasSyncedElsewhere = false
+  var isInexact: Bool = false
 
   package init(_ conditions: DiskConditions, below tree: DiskTree, seed: UInt64, owner: Owner) {
     var random = SeededGenerator(seed: seed)
@@ -89,9 +89,11 @@ package final class ProgramDisk {
   }
 
   package var activity: DiskActivity {
-    DiskActivity(
+    var activity = DiskActivity(
       hasUnsynced: journal.hasUnsynced || !mapped.isEmpty, syncEnd: syncs.first?.end,
       isUnused: journal.last == 0 && mapped.isEmpty)
+    activity.isInexact = isInexact
+    return activity
   }
 
   package var hasTestBegun: Bool { faults.hasBegun }
@@ -174,6 +176,7 @@ package final class ProgramDisk {
     do {
       return try work()
     } catch {
+      isInexact = true
       owner.warn(
         "a disk was not simulated exactly, because of an error in the host file system: \(error)",
         about: "host-error \(error)")

@@ -37,6 +37,8 @@ package final class Kernel {
   package var didSignal: () -> Void = {}
   /// Called when a program uses a feature that is not supported.
   package var didWarn: (_ text: String, _ subject: String) -> Void = { _, _ in }
+  /// Called with a clause on a call that fails only because of the simulation.
+  package var didRefuse: (ErrorNumber, _ clause: String) -> Void = { _, _ in }
   /// Called when the run depends on more than its seed.
   package var didFindNondeterminism: (String) -> Void = { _ in }
   /// Called when a program first meets a limit.
@@ -221,13 +223,15 @@ package final class Kernel {
   }
 
   private func reject(_ call: Syscall) -> Decision {
-    if call.number == .io_uring_setup {
-      warn("io_uring is not supported, so io_uring_setup failed", about: "io-uring")
+    switch call.number {
+    case .io_uring_setup:
+      .fail(refuse(.ENOSYS, "io_uring is not supported, so io_uring_setup failed", about: "io-uring"))
+    case .io_setup:
+      .fail(refuse(.ENOSYS, "Linux asynchronous I/O is not supported, so io_setup failed", about: "aio"))
+    case .ptrace:
+      .fail(refuse(.EPERM, "ptrace is not supported, because Eddy traces the program", about: "ptrace"))
+    default: .fail(.ENOSYS)
     }
-    if call.number == .io_setup {
-      warn("Linux asynchronous I/O is not supported, so io_setup failed", about: "aio")
-    }
-    return .fail(call.number == .ptrace ? .EPERM : .ENOSYS)
   }
 
   /// The wall clock of a process, in nanoseconds since 1970.
@@ -235,8 +239,18 @@ package final class Kernel {
 
   func meet(_ limit: SimulationLimit) { if metLimits.insert(limit).inserted { didMeetLimit(limit) } }
 
+  /// Reports a difference from Linux that cannot hide a bug, because the program sees it, or because Linux allows it too.
+  ///
   /// A sweep shows the warnings with the same subject as one.
   package func warn(_ text: String, about subject: String) { didWarn(text, subject) }
+
+  /// Reports a call that would work on Linux, and returns its error.
+  @discardableResult
+  func refuse(_ error: ErrorNumber, _ text: String, about subject: String) -> ErrorNumber {
+    warn(text, about: subject)
+    didRefuse(error, text)
+    return error
+  }
 }
 
 extension Kernel: NetStackKernel {

@@ -76,6 +76,8 @@ package final class TracedNodes: ServiceHosts {
   /// By node: the first reason why lines for the test may have been lost.
   private var lostLines: [Int: String] = [:]
   package private(set) var workerCrashes: [WorkerCrash] = []
+  package private(set) var failedChildren: [(node: Int, time: Instant)] = []
+  package private(set) var refusedCalls: [RefusedCall] = []
   private var testOutcomes: [(node: Int, purpose: SideProgram.Purpose?, tests: TestOutcome)] = []
 
   /// Everything that the nodes have printed, if ``recordsLines`` is set.
@@ -523,6 +525,15 @@ extension TracedNodes {
       let site: CrashSite? =
         event.bytes.isEmpty ? nil : message.takeCrashReport()?.site(quoting: log, of: node, at: now)
       workerCrashes.append(WorkerCrash(node: node, signal: signal, time: now, site: site))
+    case .childFailed:
+      if failedChildren.last.map({ $0 != (node, now) }) ?? true { failedChildren.append((node, now)) }
+    case .refused(let error):
+      refusedCalls.removeAll { $0.node == node && $0.clause == event.text }
+      let description: Substring = Errno(code: Int32(error.rawValue)).description.prefix { $0 != "(" }
+      let words: [String] = [String(description.dropLast()), "\(error)"]
+      // Nothing can replace ptrace or a raw socket.
+      let sign: RefusedCall.Sign = error == .EPERM ? .anyFailure : .errorWords(words)
+      refusedCalls.append(RefusedCall(node: node, time: now, clause: event.text, sign: sign))
     case .ranTests(let purpose):
       var message = IPCMessage(event.bytes)
       testOutcomes.removeAll { $0.node == node && $0.purpose == purpose }

@@ -38,6 +38,8 @@ public struct Network {
 
   /// Called when a fault may have affected a message.
   package var noteEffect: (NetworkEffect, Instant) -> Void = { _, _ in }
+  /// Whether a loss or a duplication must hit the next message that it can, whatever its probability.
+  package var isOwed: (NetworkEffect) -> Bool = { _ in false }
   /// The counts of messages so far.
   public private(set) var statistics = NetworkStatistics()
   /// The messages sent so far, with their events.
@@ -152,12 +154,15 @@ public struct Network {
     let departure: Instant =
       jitter?.departure(from: envelope.source, at: dequeued, latency: latency) ?? dequeued
     let loss: Double = share(of: .lost, loss, linkLoss, for: envelope)
-    if loss > 0, random.chance(loss), !changes.deliveries.contains(envelope.id) {
+    if loss > 0, random.chance(loss) || isOwed(.fate(.lost, on: envelope.link)),
+      !changes.deliveries.contains(envelope.id)
+    {
       return (nil, nil)
     }
     let first = departure + drawLatency(envelope.source, envelope.destination)
     let duplication: Double = share(of: .duplicated, duplication, linkDuplication, for: envelope)
-    let isDuplicated = duplication > 0 && random.chance(duplication)
+    let isDuplicated =
+      duplication > 0 && (random.chance(duplication) || isOwed(.fate(.duplicated, on: envelope.link)))
     return (first, isDuplicated ? departure + drawLatency(envelope.source, envelope.destination) : nil)
   }
 

@@ -75,7 +75,7 @@ public final class TestRun {
   public convenience init(_ options: TestOptions, workload: any Workload) {
     self.init(
       options,
-      driver: WorkloadDriver(workload, faultProfile: options.hasChallengeRules ? .challenge : .replicas))
+      driver: WorkloadDriver(workload))
   }
 
   package init(_ options: TestOptions, driver: any LoadDriver) {
@@ -96,6 +96,7 @@ public final class TestRun {
     }
     faults = FaultTable(options)
     network.noteEffect = faults.credit(_:at:)
+    network.isOwed = faults.owes
     context = RunContext(options, network: network, random: random)
     self.driver = driver
     workloadDriver = driver as? WorkloadDriver

@@ -29,6 +29,7 @@ extension Fingerprint {
     // These count only if they are set, so that other projects keep the digests in their findings files.
     if !service.hasDefaultResolver { fields.append("own resolver") }
     if service.hasUnknownVolumes { fields.append("unknown volumes") }
+    if service.restrictions != ServiceDefinition.Restrictions() { fields.append(service.restrictions) }
     if let previous = service.previous {
       var earlier: ServiceDefinition = service.beforeUpgrade
       earlier.previous = nil

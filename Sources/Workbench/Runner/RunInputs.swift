@@ -23,6 +23,8 @@ package struct RunInputs {
   package let storedAt: String
   /// The digest of the run's history.
   package let digest: String
+  /// The digest of its messages; nil in the files of earlier versions.
+  private let messages: String?
   /// The time at which the run ended, in nanoseconds since time 0 of the test.
   package let end: Int
   private let version: String
@@ -60,6 +62,7 @@ package struct RunInputs {
     directory = (try? FileSystem.workingDirectory()) ?? "/"
     self.storedAt = Paths.real(storedAt) ?? storedAt
     self.digest = digest ?? outcome.map { String($0.digest) } ?? ""
+    messages = outcome.map { String($0.digestOfMessages) }
     end = outcome.map { ($0.run.now - $0.run.origin).nanoseconds } ?? 0
     version = EddyVersion.current
     build = System.buildID
@@ -104,6 +107,11 @@ package struct RunInputs {
       names += inherited.filter { $0 != "LANG" && (target.project == nil || $0 != "HOME" && $0 != "USER") }
     }
     return environment.filter { names.contains($0.key) }
+  }
+
+  /// Whether a run has the same history and the same messages.
+  package func matches(_ outcome: SimulationOutcome) -> Bool {
+    digest == String(outcome.digest) && messages.map { $0 == String(outcome.digestOfMessages) } != false
   }
 
   /// Whether a path is that of an input file below the run's working directory.
@@ -199,6 +207,7 @@ extension RunInputs {
       "files": object(files), "variables": object(variables), "images": object(images),
       "executables": object(executables), "build": build.map(JSONValue.string) ?? .null,
     ]
+    fields["messages"] = messages.map(JSONValue.string)
     fields["host"] = object(host.values)
     fields["nearby-code"] = object(nearbyCode)
     fields["shell-variables"] = shell.map(object)
@@ -225,6 +234,7 @@ extension RunInputs {
     self.version = version
     build = json["build"]?.text
     self.digest = digest
+    messages = json["messages"]?.text
     self.end = end
     self.directory = directory
     self.storedAt = storedAt

@@ -117,6 +117,8 @@ final class NodeHost: VirtualNodes {
     self.disks = watch.names.map { SimulatedDisk(disks.of(node: $0), random.split()) }
   }
 
+  func makeDiskErrorsLikely() { for node in disks.indices { disks[node].owesErrors = (true, true) } }
+
   deinit { for node in slots.indices { discard(node) } }
 
   /// Takes a node from its slot. Its tasks are cancelled, and may take their last steps.

@@ -59,6 +59,7 @@ public final class SimulatedRun {
     if recordsStates {
       host.stateRecorder = StateRecorder(nodes: run.options.nodes.count, limits: run.limits)
     }
+    if !run.options.optionalFaults.contains(.diskFaults) { host.makeDiskErrorsLikely() }
     self.init(run, conditions: conditions, nodes: host)
     self.host = host
   }

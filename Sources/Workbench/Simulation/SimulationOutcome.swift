@@ -106,6 +106,13 @@ public struct SimulationOutcome: ConditionEffects {
 }
 
 extension SimulationOutcome {
+  /// FNV-1a of the messages that the journal has kept. O(bytes).
+  package var digestOfMessages: UInt64 {
+    run.network.journal.messages.reduce(0xCBF2_9CE4_8422_2325) { digest, entry in
+      entry.line.reduce(digest) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+    }
+  }
+
   /// Adds warnings that do not come from the run itself, such as those on flags.
   package mutating func warn(_ warnings: [Diagnostic]) {
     run.evidence.warnings += warnings

@@ -36,7 +36,7 @@ package struct SweepConclusion {
   private let seedCount: Int
   private let isWhole: Bool
   private let tally: SweepTally
-  /// The warnings on flags and known failures that had no effect.
+  /// The warnings on known failures that had no effect.
   private var unused: [Diagnostic] = []
 
   init(_ tally: SweepTally, _ scope: Scope) {
@@ -56,6 +56,13 @@ package struct SweepConclusion {
     {
       missing.append(gap)
     }
+    if scope.requiresSeen, scope.seedCount > 0,
+      !tally.table(of: scope.seedCount, verdict: .valid, isComplete: scope.isComplete).rows.contains(where: {
+        $0.tally.kind.isAssertion || $0.tally.kind == .command
+      })
+    {
+      missing.append("--require-seen found no assertions or test commands. Add some, or remove the flag.")
+    }
     let ofSeeds = tally.verdict(on: scope.seedCount, areDrawn: scope.areDrawn)
     let verdict = Validity.merge([ofSeeds, missing.isEmpty ? .valid : .unknown])
     let more = missing.count > 3 ? ["… and \((missing.count - 3).counted("more reason"))."] : []
@@ -73,11 +80,6 @@ package struct SweepConclusion {
     if tally.isOutOfTime {
       let text: String = "--budget ended the sweep after \(scope.seedCount.counted("seed"))."
       table.warnings.append(Diagnostic.note(.remark, text).line)
-    }
-    if scope.requiresSeen, scope.seedCount > 0,
-      !table.rows.contains(where: { $0.tally.kind.isAssertion || $0.tally.kind == .command })
-    {
-      unused.append(Self.unusedRequirement)
     }
     // Seeds that have not run may still have the failure.
     if scope.isWhole, scope.isComplete, !tally.isOutOfTime {
@@ -111,10 +113,6 @@ package struct SweepConclusion {
         .knownFailureAbsent, "the known failure \(name) did not occur in \(seeds). \(advice)", about: name)
     }
   }
-
-  private static let unusedRequirement =
-    Diagnostic.warning(
-      .unusedFlag, "--require-seen has no effect, because the runs have no assertions or test commands.")
 
   private func text(of line: EvidenceSum.Line) -> String {
     let first = line.seedCount < seedCount ? ", first in seed \(line.firstSeed)" : ""

@@ -32,7 +32,7 @@ import Testing
         """, commands: ["parallel_driver_a": "true", "eventually_b": "grep kept /data/log"])
     let (code, text) = try project.simulate("--init-timeout 1 --fault 'power-loss db 8..9'")
     expectEqual(code, 2, "\(text)")
-    expectContains(text, "because job and db can write to it")
+    expectContains(text, "did not reach what it wrote to /data")
   }
 
   @Test(arguments: ["--seed 1"])

@@ -51,7 +51,7 @@ import Testing
       services: "client: {command: sleep infinity, volumes: ['data:/data']}",
       commands: ["singleton_driver_a": "$ANTITHESIS_STOP_FAULTS 3; sleep \(time); \(sync)"])
     let (code, text) = try project.simulate("--disk-faults slow --seed 1")
-    expectEqual(code, 0, "\(text)")
+    expectEqual(code, isTested ? 0 : 2, "\(text)")
     expectNotEqual(text.contains("slow had no effect"), isTested, "\(text)")
   }
 

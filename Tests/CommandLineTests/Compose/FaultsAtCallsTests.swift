@@ -54,7 +54,7 @@ import Testing
     let flags = "simulate . --until client --nemesis partition --partitions one --at-calls 1"
     let project = try makeProject("true")
     let text = try project.eddy(flags).text
-    expectContains(text, "--partitions has no effect")
+    expectContains(text, "--partitions requires --nemesis partition without --at-calls")
   }
 
   @Test func theAdviceNamesEachFaultThatCanStartAtACall() throws {

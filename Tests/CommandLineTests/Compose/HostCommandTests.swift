@@ -47,7 +47,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("true --seed 2 --verbose", 0, " --switch-at-locks"), ("true --latency 5", 0, "--latency has no effect"),
+    ("true --seed 2 --verbose", 0, " --switch-at-locks"), ("true --latency 5", 254, "--latency applies only"),
     ("'echo Ran 0 tests in 0.0s' --seeds 1..2 --jobs 1", 2, "in host ran no test"),
     ("'exec true'", 0, "Valid"), ("./missing", 254, "does not exist"),
   ])

@@ -73,7 +73,8 @@ import Testing
   @Test func `an unhealthy service that nobody waits for does not stop the test`() throws {
     let web = "web: {command: sleep infinity, healthcheck: {test: 'false', interval: 1s}}"
     let (code, text) = try run(web, "--run 'web: true'")
-    expectEqual(code, 0, "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "so the test went on")
     expectContains(text, "healthcheck: {disable: true}")
     try expectEqual(run(web, "--fault 'kill web 1..2'").code, 2)
   }

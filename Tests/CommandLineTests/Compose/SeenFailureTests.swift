@@ -24,6 +24,7 @@ import Testing
     let project = try ProjectFolder(services: "")
     try project.write("pytest", Self.runner)
     try project.write("run-tests.sh", "#!/bin/sh\nexit $1\n")
+    try project.write("test-slow.sh", "#!/bin/sh\nsleep 9\n")
     return try project.shell("rm compose.yaml; eddy simulate --no-reruns --run '\(command)' \(flags)")
   }
 
@@ -33,6 +34,11 @@ import Testing
     ("./pytest flaky || ./pytest flaky", 0), ("./run-tests.sh 3 | cat", 1), ("./run-tests.sh 0 | cat", 0),
     ("timeout 60 ./run-tests.sh 3 | cat", 1), ("(./run-tests.sh 3; echo done) | cat", 1),
     ("./run-tests.sh 3 || true; ./pytest pass", 0),
+    ("./run-tests.sh 3 | cat; false || true", 1), ("bash -ec \"./run-tests.sh 3 | cat\"", 1),
+    ("if ./run-tests.sh 3; then false; fi", 0), ("! ./run-tests.sh 3", 0), ("./run-tests.sh 3 & wait", 0),
+    ("timeout 1 ./test-slow.sh | cat", 1), ("jest | cat", 2), ("A=1 ./pytest flaky; A=2 ./pytest flaky", 2),
+    ("perl -e \"system qw(./pytest fail); system qw(./pytest pass)\"", 1),
+    ("perl -e \"system qw(./pytest flaky); system qw(./pytest flaky)\"", 0),
     ("./pytest skip", 2), ("./pytest quit", 2), ("echo not ok 1 - a; sleep 1d", 1),
     ("echo ok 1 - a; sleep 1d", 2),
     ("sh -c \"kill -SEGV \\$\\$\"; ./pytest pass", 0),
@@ -122,6 +128,59 @@ import Testing
       "import os, time\nif not os.path.exists('/once'):\n    open('/once', 'w'); time.sleep(8); {}['key']\ntime.sleep(1e6)\n"
     )
     let result = try project.eddy("simulate --run 'other: sleep 15' --no-reruns")
+    expectEqual(result.code, code, "\(result.text)")
+  }
+
+  @Test(arguments: [
+    ("raise ConnectionResetError(104, 'Connection reset by peer')", "", 1), ("{}['key']", "| cat", 1),
+    ("raise ConnectionRefusedError(111, 'Connection refused')", "", 2), ("pass", "| cat", 0),
+  ])
+  func `a server that has served must not die of an exception`(line: String, pipe: String, code: Int32) throws
+  {
+    let project = try ProjectFolder(
+      services: """
+        app:
+          command: sh -c '/usr/bin/python3 -S /app.py \(pipe)'
+          restart: always
+          volumes: [./app.py:/app.py:ro]
+        \(Self.client)
+        """)
+    try project.write("app.py", "import socket\nsocket.create_server(('', 80)).accept()\n\(line)\n")
+    let result = try project.eddy(
+      "simulate --run 'client: bash -c \"sleep 8; : </dev/tcp/app/80; sleep 30\"' --no-reruns")
+    expectEqual(result.code, code, "\(result.text)")
+  }
+
+  @Test(arguments: [("{}['key']", 2), ("exit(1)", 0), ("pass", 0)])
+  func `an exception of a background process is not ignored`(line: String, code: Int32) throws {
+    let project = try ProjectFolder(
+      services: """
+        app:
+          command: sh -c '/usr/bin/python3 -S /worker.py & sleep infinity'
+          volumes: [./worker.py:/worker.py:ro]
+          healthcheck: {test: 'true', interval: 1s}
+        """)
+    try project.write("worker.py", "import time\nfrom sys import exit\ntime.sleep(8)\n\(line)\n")
+    let result = try project.eddy("simulate --run 'app: sleep 15'")
+    expectEqual(result.code, code, "\(result.text)")
+  }
+
+  @Test(arguments: [
+    ("command: sleep 5, healthcheck: {test: 'true', interval: 1s}", 2),
+    ("command: sleep 5, healthcheck: {test: 'true', interval: 1s}, restart: 'no'", 0),
+    ("command: sleep infinity, healthcheck: {test: 'false', interval: 1s}", 2),
+    ("command: sleep infinity, healthcheck: {test: 'true', interval: 1s}", 0),
+  ])
+  func `a server must work until the end`(keys: String, code: Int32) throws {
+    let project = try ProjectFolder(services: "web: {\(keys)}\n" + Self.client)
+    let result = try project.eddy("simulate --run 'client: sleep 15'")
+    expectEqual(result.code, code, "\(result.text)")
+  }
+
+  @Test(arguments: [("sleep 1d", 2), ("sleep 1", 0)])
+  func `one job does not pass for another that never ends`(command: String, code: Int32) throws {
+    let project = try ProjectFolder(services: "job: {command: 'true'}\ntests: {command: \(command)}")
+    let result = try project.eddy("simulate compose.yaml --time-limit 20")
     expectEqual(result.code, code, "\(result.text)")
   }
 

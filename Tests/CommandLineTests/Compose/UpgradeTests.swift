@@ -41,7 +41,7 @@ import Testing
   @Test func `each version has its own bind mounts`() throws {
     let project = try ProjectFolder(
       services:
-        "db: {command: /app, init: true, volumes: ['./new:/app'], x-eddy: {previous: {volumes: ['./old:/app']}}}"
+        "db: {command: /app, init: true, healthcheck: {test: 'true', interval: 1s}, volumes: ['./new:/app'], x-eddy: {previous: {volumes: ['./old:/app']}}}"
     )
     for name in ["old", "new"] { try project.writeScript(name, "echo \(name); exec sleep 99") }
     let (code, text) = try project.shell("eddy simulate compose.yaml --seed 1 --log-stderr")

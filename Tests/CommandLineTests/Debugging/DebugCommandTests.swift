@@ -130,7 +130,7 @@ import Testing
   @discardableResult func expectExecToReachAServer() throws -> ProjectFolder {
     let project = try ProjectFolder(
       services: """
-        server: {command: [python3, -Sc, 'import socket; socket.create_server(("", 9000)).accept()[0].send(b"pong")']}
+        server: {command: [python3, -Sc, 'import socket; socket.create_server(("", 9000)).accept()[0].send(b"pong")'], restart: "no"}
         client: {command: sleep 5}
         """)
     let exec = "--exec '2:client:bash -c \"cat < /dev/tcp/server/9000\"; exit 3' --exec '99:client:true'"

@@ -10,7 +10,7 @@ import Testing
     let project = try ProjectFolder(
       services: """
         cache: {command: [sh, -c, 'sleep 1; echo 1 > /c/a; sleep 99'], volumes: [/c]}
-        app: {command: [sh, /p/script], volumes: ['.:/p:ro', 'data:/data']}
+        app: {command: [sh, /p/script], volumes: ['.:/p:ro', 'data:/data'], healthcheck: {test: 'true', interval: 1s}}
         """)
     try project.write(
       "script",

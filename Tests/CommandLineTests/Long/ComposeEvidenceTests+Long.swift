@@ -38,7 +38,7 @@ extension ComposeEvidenceTests {
       let project = try ProjectFolder(
         services: "\(suite.client)\nother: {command: sleep infinity, volumes: [data:/data]}",
         commands: suite.durability)
-      let warning = "warning (3 seeds): power losses and disk faults do not affect the volume data"
+      let warning = "warning (3 seeds): the power loss of client did not reach what it wrote to /data"
       let sweep = try project.simulate(
         "\(suite.powerLoss) --seeds 1..3 --findings found.jsonl --junit sweep.xml")
       expectEqual(sweep.code, 2, "\(sweep.text)")
@@ -53,7 +53,7 @@ extension ComposeEvidenceTests {
       }
       try expectContains(project.text(of: "summary.sarif"), warning)
       try expectContains(project.shell("cat store/sweeps/*.html").text, warning)
-      try expectContains(project.text(of: "store/latest/index.html"), "do not affect the volume data")
+      try expectContains(project.text(of: "store/latest/index.html"), "did not reach what it wrote")
       let stored = try project.eddy("check store/latest")
       expectEqual(stored.code, 2, "\(stored.text)")
       expectContains(stored.text, "did not reach what it wrote")

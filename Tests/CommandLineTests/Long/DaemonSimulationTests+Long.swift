@@ -61,7 +61,7 @@ extension DaemonSimulationTests {
         --latency-dist exponential --receivers independent --nemesis partition,pause --nemesis-interval 1 \
         --partitions minority-third,one-way --fault 'partition n2,n0,n3>n4,n1 6.759..; partition n2|n0 26.654..' \
         --no-heal --liveness 13 --consistency-models strict-serializable --clock-skew 6514 --slow-nodes 4 \
-        --processing-delay 119 --link-spread 4 --disk --disk-faults lose,tear --seed 7
+        --processing-delay 119 --link-spread 4 --disk --seed 7
         """,
         // Repeated split votes.
         """

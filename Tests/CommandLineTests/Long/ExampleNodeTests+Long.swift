@@ -20,7 +20,8 @@ extension ExampleNodeTests {
     return try simulate(
       """
       -w \(workload) \(models) --node-count 3 --concurrency 4n --rate \(isLight ? 5 : 20) --time-limit 8 --latency 20 \
-      --latency-dist exponential --nemesis partition,pause,kill,loss,duplicate --nemesis-interval 2 --slow-nodes 1 \
+      --latency-dist exponential --nemesis partition,pause,kill,loss,duplicate --optional-faults loss,duplicate \
+      --nemesis-interval 2 --slow-nodes 1 \
       --processing-delay 20 --clock-skew 5000 --clock-drift 10000 --clock-jump 60000 \(keepsFiles ? "--disk-faults tear,strict" : "") \
       --seeds \(ProcessInfo.processInfo.environment["EDDY_EXAMPLE_SEEDS"] ?? seeds)
       """,
@@ -95,7 +96,7 @@ extension ExampleNodeTests {
       let run = try ExampleNodeTests.simulate(
         """
         -w \(workload) --node-count 9 --concurrency 3n --rate 50 --time-limit 5 --latency 200 \
-        --latency-dist exponential --liveness 12 --nemesis loss --seeds 2
+        --latency-dist exponential --liveness 12 --nemesis loss --optional-faults loss --seeds 2
         """, ["--bin", Files.example("Nodes/Python/\(workload).py")])
       expectEqual(run.code, 0, "\(run.text)")
     }

@@ -27,7 +27,10 @@ extension FirstRunTests {
     }
 
     @Test(.needsNamespaces) func `without tests, only the health after the faults is checked`() throws {
-      let healthy = try ProjectFolder(services: "app: {command: sleep infinity}")
+      let bare = "app: {command: sleep infinity}"
+      try expectEqual(ProjectFolder(services: bare).eddy("simulate --fault 'kill app 1..2'").code, 2)
+      let healthy = try ProjectFolder(
+        services: "\(bare)\ndb: {command: sleep infinity, healthcheck: {test: 'true', interval: 1s}}")
       let (code, text) = try healthy.eddy("simulate --fault 'kill app 1..2'")
       expectEqual(code, 0, "\(text)")
       expectContains(text, "the only check was")

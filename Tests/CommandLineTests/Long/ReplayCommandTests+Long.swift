@@ -10,7 +10,13 @@ extension ReplayCommandTests {
 
     private func makeRun(_ flags: String = "") throws -> ProjectFolder {
       let project = try ProjectFolder(
-        services: "app: {command: [sh, /p/script], environment: [MARK], volumes: ['./p:/p:ro', 'data:/data']}"
+        services: """
+          app:
+            command: [sh, /p/script]
+            environment: [MARK]
+            volumes: ['./p:/p:ro', 'data:/data']
+            healthcheck: {test: 'true', interval: 1s}
+          """
       )
       try project.write(
         "p/script",

@@ -51,7 +51,7 @@ extension RestartPolicyTests {
         """
       let (code, text) = try suite.run(services, "--fault 'kill db 1..30' --time-limit 30 --liveness 5")
       expectEqual(code, 0, "\(text)")
-      expectContains(text, "the only check was")
+      expectContains(text, "by its restart policy")
     }
 
     @Test(arguments: ["kill", "pause"]) func `a policy does not end a fault early`(fault: String) throws {

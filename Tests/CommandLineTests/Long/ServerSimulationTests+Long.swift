@@ -71,7 +71,7 @@ extension ServerSimulationTests {
       defer { suite.remove() }
       let program = try suite.script("transfer.py", ServerSimulationTests.transfer)
       let run = try suite.simulate(
-        "echo", program, ["--rate", "2", "--time-limit", "8", "--latency", "2", "--fault", "loss 5% 1..2"])
+        "echo", program, ["--rate", "2", "--time-limit", "8", "--latency", "2", "--fault", "loss 5% 0.4..2"])
       expectEqual(run.code, 0, "\(run.text)")
       expectContains(run.text, "reproducible: yes")
       let digests = try ["n0", "n1"].map { node in

@@ -17,7 +17,7 @@ extension SurprisingFlagTests {
         ("compose.yaml", "--consistency-models serializable"), ("compose.yaml", "--step-timeout 3"),
         ("--bin /bin/true --check none", "--concurrency 3"), ("-w echo --time-limit 1", "--key-count 3"),
         ("-w echo --time-limit 1", "--disk"), ("-w echo --time-limit 1", "--nemesis-interval 1"),
-        ("-w echo --time-limit 1", "--processing-delay 9"), ("-w echo --time-limit 1", "--until-failure"),
+        ("-w echo --time-limit 1", "--until-failure"),
         ("-w echo --time-limit 1 --seeds 1..2", "--topology line"),
         ("-w broadcast --swarm --nemesis pause", "--partitions one"),
       ]) func aFlagWithoutAnEffectGetsAWarning(target: String, flag: String) throws

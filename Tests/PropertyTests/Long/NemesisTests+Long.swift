@@ -19,7 +19,10 @@ extension NemesisTests {
         let options = TestOptions(
           workload: "echo", nodes: TestOptions.nodeNames(3), timeLimit: .seconds(20), rate: 0,
           faults: [fault], nemesisInterval: .seconds(10), seed: seed)
-        let outcome = try require(SimulationPlan(options).run { _ in makeHandler() })
+        // A named fault would wait for traffic.
+        var plan = SimulationPlan(options)
+        plan.options.optionalFaults = [.random(fault)]
+        let outcome = try require(plan.run { _ in makeHandler() })
         expectEqual(outcome.failure, nil)
         let acts = outcome.run.history.operations.filter { $0.process == .nemesis }.map(\.time)
         expectEqual(acts.first, .zero, "the first fault starts with the operations")

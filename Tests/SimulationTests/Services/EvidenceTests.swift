@@ -21,6 +21,7 @@ import Testing
 
   @Test func theExitOfASetupJobIsNoCheck() throws {
     var project = FakeProject(services: ["server", "job"], ["job": [.exits()]])
+    project.test.composition.services[0].restart = .always
     try expectEqual(project.run().results.validity, .valid)
     project.test.composition.services[0].dependencies = [.init(on: "job", .completedSuccessfully)]
     try expectContains(project.run().unknownReason, "nothing was checked")
@@ -105,10 +106,11 @@ import Testing
     (["nemesis": "loss"], "it affected no messages"),
     (["fault": "duplicate 1..2"], "it affected no messages"),
     (["without": "900"], "--without 900 has no effect"),
-  ]) func aRequestThatMeetsNothingGetsAWarning(flags: [String: String], words: String) throws {
+  ]) func aRequestThatMeetsNothingIsTold(flags: [String: String], words: String) throws {
     let outcome = try FakeProject(services: ["client", "db"], ["anytime_a": [.exits()]]).run(flags)
-    expectEqual(outcome.results.validity, .valid)
-    expectContains(outcome.warningText, words)
+    let isFault = flags["without"] == nil
+    expectEqual(outcome.results.validity, isFault ? .unknown : .valid)
+    expectContains(isFault ? outcome.unknownReason : outcome.warningText, words)
   }
 
   @Test func aServiceThatCrashesAfterItsLastRestartFails() throws {

@@ -41,6 +41,8 @@ struct FakeProgram {
 
 /// Hosts whose programs only wait, write lines and exit.
 final class FakeHosts: ServiceHosts {
+  let failedChildren: [(node: Int, time: Instant)] = []
+  let refusedCalls: [RefusedCall] = []
   var terminated: (Int) -> Void = { _ in }
   private struct Event {
     var time: Instant

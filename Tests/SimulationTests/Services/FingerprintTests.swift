@@ -30,6 +30,7 @@ import Testing
     edited.append(fingerprint { $0.previous = PreviousVersion(program: ServiceProgram(["old"])) })
     edited.append(fingerprint { $0.hasDefaultResolver = false })
     edited.append(fingerprint { $0.hasUnknownVolumes = true })
+    edited.append(fingerprint { $0.restrictions.hasReadOnlyRoot = true })
     for other in edited {
       expectEqual(other.differences(from: plain), [Fingerprint.configuration])
     }
@@ -54,6 +55,6 @@ import Testing
     let counts: [Int] = values.map { Mirror(reflecting: $0).children.count }
     // `hasExplicitRestart` and the names of versions are left out, because they change only messages.
     // `hiddenPaths` are only those of results, and `ownBindMounts` follow from the mounts.
-    expectEqual(counts, [19, 7, 3, 9, 6], "Add the new field to Fingerprint.settings")
+    expectEqual(counts, [20, 7, 3, 9, 6], "Add the new field to Fingerprint.settings")
   }
 }

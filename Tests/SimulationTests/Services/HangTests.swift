@@ -85,7 +85,7 @@ import Testing
     try expectContains(
       gaps(ofSweep: [finished, hung]).joined(), "seed 1 ended before the exit of job")
     try expectEqual(gaps(ofSweep: [finished, finished]), [])
-    try expectEqual(gaps(ofSweep: [hung, hung]), [])
+    try expectEqual(gaps(ofSweep: [hung, hung]).count, hasHealthCheck ? 0 : 1)
   }
 
   @Test func aServerThatFailsAsAnOptionalDependencyIsNoJob() throws {

@@ -127,7 +127,11 @@ import Testing
   @Test(arguments: [(0.5, "2"), (2.5, "0")]) func aFaultMayDelayALongJob(seconds: Double, sweep: String)
     throws
   {
-    let projects = [seconds, 4].map { FakeProject(services: ["job", "db"], ["job": [.exits(after: $0)]]) }
+    let projects = [seconds, 4].map { seconds in
+      var project = FakeProject(services: ["job", "db"], ["job": [.exits(after: seconds)]])
+      project.test.composition.services[0].dependencies = [.init(on: "db", .started)]
+      return project
+    }
     try expectEqual(cells(projects, known: [], flags: ["fault": "pause db 0.1..0.2"])[1], sweep)
   }
 

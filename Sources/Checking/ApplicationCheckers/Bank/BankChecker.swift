@@ -10,7 +10,8 @@ public import EddyWire
 /// If the initial balances are known, the transfers must also explain the balances. A read may be a snapshot of an
 /// earlier instant. A final read has every transfer that was acknowledged before it began.
 ///
-/// The verdict is unknown if no read or no transfer succeeded, or if an operation has another form.
+/// The verdict is unknown if no read or no transfer succeeded, if a lost transfer would not show, or if an operation has
+/// another form.
 public struct BankChecker: Checker {
   /// The sum of all balances; nil for that of the initial balances, or else of the first read.
   public var total: Int?
@@ -20,6 +21,9 @@ public struct BankChecker: Checker {
   public var allowsNegativeBalances: Bool
   /// Whether every read must have the transfers that were acknowledged before it began.
   public var demandsFreshReads: Bool
+
+  /// Whether the verdict can be valid although a lost or duplicated transfer would not show, as in Jepsen.
+  package var needsOnlyTotal: Bool = false
 
   /// A checker with these parameters.
   public init(
@@ -47,49 +51,41 @@ public struct BankChecker: Checker {
         ? "no read succeeded, so no balance is known."
         : !opening.isKnown
           ? "no read returned a balance."
-          : acknowledged == 0 ? "no transfer succeeded, so the reads prove nothing." : nil
+          : acknowledged == 0 ? "no transfer succeeded, so the reads prove nothing." : blindSpot(bank, audit)
       return CheckResult(
         anomalies: flaws.anomalies + (audit.map { AuditAccount(bank, opening, $0).anomalies } ?? []),
         details: [
           "read-count": JSONValue(bank.reads.count), "transfer-count": JSONValue(acknowledged),
           "total": JSONValue(Int(clamping: opening.total)),
-        ], lack: lack, remark: lack == nil ? remark(bank, opening, audit) : nil
+        ], lack: lack, remark: lack == nil ? remark(on: opening) : nil
       ).covering(
         "the total compared in \(bank.reads.count.counted("read"))",
         "\(acknowledged.counted("acknowledged transfer"))")
     }
   }
 
-  private func remark(_ bank: BankHistory, _ opening: Opening, _ audit: Audit?) -> Diagnostic? {
-    var sentences: [Diagnostic] = []
-    if let read = opening.totalRead {
-      sentences.append(
-        Diagnostic.note(
-          .inferredTotal,
-          "The expected total of \(opening.total) comes from the first read (operation \(read.entry))."))
+  private func remark(on opening: Opening) -> Diagnostic? {
+    opening.totalRead.map {
+      Diagnostic.note(
+        .inferredTotal,
+        "The expected total of \(opening.total) comes from the first read (operation \($0.entry)).")
     }
-    let unseen = "so a lost or duplicated transfer may go unnoticed."
-    if !bank.knowsAccounts {
-      sentences.append(
-        Diagnostic.note(
-          .unknownAccounts, "The reads do not say which balance belongs to which account, \(unseen)"))
-    } else if let audit {
-      if !audit.hasFreshReads {
-        sentences.append(Diagnostic.note(.noFinalRead, "The history has no final read, \(unseen)"))
-      }
-      if audit.undecidedCount > 0 {
-        sentences.append(
-          Diagnostic.note(
-            .accountsCheckedSeparately,
-            "For \(audit.undecidedCount.counted("read")), each account was only checked separately, "
-              + "because too many transfers are concurrent or have an unknown outcome."))
-      }
-    } else {
-      sentences.append(
-        Diagnostic.note(
-          .unknownBalances,
-          "The initial balances were neither specified nor read before the first transfer, \(unseen)"))
-    }
-    return sentences.combined
+  }
+
+  /// Why a lost or duplicated transfer would not show; nil if it would.
+  private func blindSpot(_ bank: BankHistory, _ audit: Audit?) -> String? {
+    let cause: (reason: String, advice: String)? =
+      if !bank.knowsAccounts {
+        ("the reads do not say which balance belongs to which account", "Record the accounts")
+      } else if audit == nil {
+        ("the initial balances are unknown", "Read them before the first transfer, pass --initial-balances")
+      } else if audit?.hasFreshReads == false {
+        ("the history has no final read", "Mark the last read as final, pass --fresh-reads")
+      } else if audit?.undecidedCount != 0 {
+        ("too many transfers are concurrent or have an unknown outcome", "Make the test shorter")
+      } else { nil }
+    guard let cause, !needsOnlyTotal else { return nil }
+    return
+      "a lost or duplicated transfer could go unnoticed, because \(cause.reason). \(cause.advice), or use --check bank-total."
   }
 }

@@ -85,12 +85,11 @@ extension LockHistory {
       } else if steps.allSatisfy({ !$0.isCertain || $0.action == .release || hasExpiredInFlight($0) }) {
         "every lease had expired before its client got the reply, so the checker could not test whether holds overlap. "
           + "A lease counts from the invocation of its acquire. Use longer leases, or let an acquire fail instead of wait."
+      } else if !isContended {
+        "no lock was requested by more than one owner, so contention was not tested. Let two owners request the same lock."
       } else { reason }
     let remarks: [Diagnostic?] = [
-      isContended || acquireCount == 0
-        ? remark(on: delays)
-        : Diagnostic.note(
-          .noContention, "No lock was requested by more than one owner, so contention was not tested."),
+      remark(on: delays),
       expiredCount == 0 || lack != nil
         ? nil
         : Diagnostic.note(

@@ -120,8 +120,11 @@ package struct DiskActivity: Equatable, Sendable {
   package var isUnused: Bool
   /// Whether a power loss would test something even with an unused disk, because it would leave connections half-open.
   package var hasExposedConnections = false
-  /// The index of a service's first mount that it has written to during the test, and that is not on the disk.
+  /// The index of a service's first mount that it has written to during the test, and that is not on the disk. The index
+  /// after the last stands for its root file system.
   package var missedMount: Int?
+  /// Whether a change of a file has escaped the model.
+  package var isInexact: Bool = false
 
   package init(hasUnsynced: Bool = false, syncEnd: Instant? = nil, isUnused: Bool = false) {
     self.hasUnsynced = hasUnsynced

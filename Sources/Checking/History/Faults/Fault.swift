@@ -201,7 +201,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   package var takesLinks: Bool { !hitsNodes || self == .hold }
 
   /// Whether it acts only on a kind of traffic that a busy system may never have.
-  package var mayMeetNoTraffic: Bool { has(.needsTCP) || self == .dns }
+  package var mayMeetNoTraffic: Bool { !hitsNodes || self == .dns }
 
   package func has(_ trait: Trait) -> Bool { traits.contains(trait) }
 

@@ -170,7 +170,7 @@ package struct CommandRun: Sendable, Equatable {
   /// When the pass was held after its fault. That is no part of the digest.
   package var hold: Range<Instant>?
   package var finding: Finding?
-  /// What may be a bug, although the rules of `--suite` cannot tell.
+  /// What may be a bug, although the rules of `--suite` cannot tell, or although Eddy may have caused it.
   package var suspicion: Finding?
   /// The threads of an overdue program, if all of them were waiting for each other; otherwise empty.
   package var deadlock: [String] = []

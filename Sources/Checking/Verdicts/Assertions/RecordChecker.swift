@@ -77,7 +77,8 @@ struct RecordChecker {
     let doubt = record.remark(on: ObservationLines.malformedLine, nodes: nodes)?.text
     var details: JSONObject = ["checks": .array(checks.map(\.json))]
     if !remarks.isEmpty { details["notes"] = JSONValue(strings: remarks) }
-    let suspicions: [CommandRun.Finding] = doubt == nil ? record.commands.compactMap(\.suspicion) : []
+    let suspicions: [CommandRun.Finding] =
+      doubt == nil ? (record.commands + record.endedServices).compactMap(\.suspicion) : []
     let reason: String? = doubt ?? suspicions.first?.story
     var result = CheckResult(
       !anomalies.isEmpty ? .invalid : reason == nil ? .valid : .unknown, details: details,

@@ -37,6 +37,9 @@ extension Results {
     var results = self
     if !record.isEmpty { results.add(RecordChecker(record, nodes: nodes, hasServices: false)) }
     results.addEvidence(recorded, history, record, nodes: nodes)
+    if let unread = record.notes(nodes: nodes).first(where: { $0.key.code == .unreadOperations }) {
+      results.evidence.add(Evidence.Item(.checker, "--check", count: 0, need: .everyRun, gap: unread.text))
+    }
     // The checkers of a workload say themselves when they have too few operations.
     if recorded != nil {
       results.evidence.add(Evidence.Item(.checker, "operations", count: okCount, need: .optional))
@@ -56,7 +59,7 @@ extension Results {
     let count = stats.details["count"]?.integer ?? 0
     isJudged = hasChecker && (okCount > 0 || workload.validity == .invalid)
     guard hasChecker else { return }
-    if isJudged { stats.note = remarkOnFunctions }
+    if isJudged { addFunctionsWithoutSuccess() }
     lacksOperations = !isJudged && (workload.validity != .unknown || workload.needsMore || count == 0)
     let cause =
       count == 0
@@ -72,15 +75,25 @@ extension Results {
         cause: subject))
   }
 
-  /// A sentence on the functions that never succeeded; nil if there are none.
-  private var remarkOnFunctions: Diagnostic? {
-    guard case .object(let functions)? = stats.details["by-f"] else { return nil }
-    let names = functions.filter { $0.value["ok-count"] == 0 }.map { "`\($0.key)`" }
-    return names.isEmpty
-      ? nil
-      : Diagnostic.note(
-        .neverSucceeded, "No \(names.enumerated(limit: 6, conjunction: "or")) ever succeeded.",
-        about: names.joined())
+  /// A few attempts may fail by chance, and so may any number of `cas`. More leave the checker without a part of its input.
+  private mutating func addFunctionsWithoutSuccess() {
+    guard case .object(let functions)? = stats.details["by-f"] else { return }
+    var rare: [String] = []
+    for (name, counts) in functions {
+      let successes: Int = counts["ok-count"]?.integer ?? 0
+      guard successes > 0 || name != "cas" && counts["count"]?.integer ?? 0 >= 10 else {
+        rare.append("`\(name)`")
+        continue
+      }
+      evidence.add(
+        Evidence.Item(
+          .checker, "a success of `\(name)`", count: successes, need: .run,
+          ifNever: "no `\(name)` ever succeeded. Let it succeed once, or do not record it."))
+    }
+    guard !rare.isEmpty else { return }
+    stats.note = Diagnostic.note(
+      .neverSucceeded, "No \(rare.enumerated(limit: 6, conjunction: "or")) ever succeeded.",
+      about: rare.joined())
   }
 }
 

@@ -104,7 +104,9 @@ extension CommandRun {
   static let timeoutWords: String = "was still running at its timeout"
 
   /// How it has failed, such as `exited with code 1`; nil if it has not.
-  package var failure: String? {
+  package var failure: String? { pass == nil && suspicion != nil ? nil : wordsOfFailure }
+
+  private var wordsOfFailure: String? {
     switch ending {
     case .exited(code: 0), .killed, .restarted, .optional: nil
     case .crashLoop(let code, let restarts):

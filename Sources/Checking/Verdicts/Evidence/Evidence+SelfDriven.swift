@@ -77,7 +77,7 @@ extension Evidence {
     let gap =
       "nothing was checked: no test command or service ran to completion, no assertion was evaluated, and no checker saw an "
       + "operation. If a program only needs more time, raise --time-limit. "
-      + "In a Compose project, run your tests with --suite and no fault flags, add test commands with --test, or use --until to select the service whose exit code decides the result."
+      + "In a Compose project, run your tests with --suite and no fault flags, add a healthcheck, add test commands with --test, or use --until to select the service whose exit code decides the result."
     // A fault that never happened matters less.
     items.insert(Item(.anyCheck, count: checks.count, need: .run, gap: checks.isEmpty ? gap : nil), at: 0)
   }

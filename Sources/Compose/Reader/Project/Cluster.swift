@@ -66,7 +66,7 @@ struct Cluster {
         $0 != service.name && $0 != service.host.name
       }
     }
-    try noteNetworks()
+    try separateNetworks()
   }
 
   private mutating func add(
@@ -107,6 +107,7 @@ struct Cluster {
       definition.hasExplicitRestart = service.hasExplicitRestart
       definition.hasUnknownVolumes = service.hasUnknownVolumes
       try problems.attempt { definition.memoryLimit = try service.memoryLimit() }
+      try problems.attempt { definition.restrictions = try service.restrictions() }
       try problems.attempt { definition.stop = try service.stopPolicy(image: image) }
       try problems.attempt { definition.sparedFrom = try service.sparedFrom() }
       let current = definition
@@ -228,9 +229,9 @@ struct Cluster {
     return isExternal ? key : "\(project.name)_\(key)"
   }
 
-  /// Notes two services that have no network in common.
-  private func noteNetworks() throws {
-    let networks = try active.map { service in
+  /// Records the services that have no network in common.
+  private mutating func separateNetworks() throws {
+    let networks: [Set<String>] = try active.map { service in
       notes.problems.currentService = service.name
       defer { notes.problems.currentService = nil }
       let entries = (try? service.value["networks"]?.pairs()) ?? []
@@ -241,14 +242,11 @@ struct Cluster {
       }
       return Set(entries.isEmpty ? ["default"] : entries.map(\.key))
     }
-    for second in networks.indices {
-      guard let first = networks[..<second].firstIndex(where: networks[second].isDisjoint) else { continue }
-      return notes.add(
-        """
-        Eddy puts all services on one network: \(active[first].name) and \(active[second].name) can reach \
-        each other, although they share no network in the Compose file
-        """
-      )
+    let nodes: [Range<Int>] = active.map { numbers[$0.name] ?? 0..<0 }
+    for own in active.indices {
+      let others: [String] = active.indices.filter { networks[$0].isDisjoint(with: networks[own]) }
+        .flatMap { nodes[$0] }.map { definitions[$0].name }
+      for node in nodes[own] { definitions[node].restrictions.unreachable = others }
     }
   }
 }

@@ -6,8 +6,6 @@ final class Notes {
 
   /// The ignored keys of each file.
   private var ignored: [String: Set<String>] = [:]
-  /// The same for keys that would restrict or tune a service.
-  private var unenforced: [String: Set<String>] = [:]
   private var missing: [String] = []
   private var missingNames: Set<String> = []
   private var otherNotes: [Diagnostic] = []
@@ -19,8 +17,6 @@ final class Notes {
 
   func ignore(_ key: String, at place: Place) { ignored[place.file, default: []].insert(key) }
 
-  func ignoreRestriction(_ key: String, at place: Place) { unenforced[place.file, default: []].insert(key) }
-
   /// Records a variable that is used and not set.
   func miss(_ name: String, at place: Place) {
     if missingNames.insert(name).inserted { missing.append("\(name) (\(place))") }
@@ -30,6 +26,7 @@ final class Notes {
     if !otherNotes.contains(where: { $0.text == sentence }) { otherNotes.append(.fixedNote(code, sentence)) }
   }
 
+  /// Only for what Docker does too, or what the user has asked for. Anything that can hide a bug needs a gap.
   func warn(_ sentence: String) { otherWarnings.append(sentence) }
 
   var unsetVariables: [String] {
@@ -37,19 +34,11 @@ final class Notes {
   }
 
   var diagnostics: [Diagnostic] {
-    let keys: [Diagnostic] = Self.lists(ignored).map {
-      .fixedNote(.ignoredKeys, "\($0): ignored keys: \($1)")
+    let keys: [Diagnostic] = ignored.sorted { $0.key < $1.key }.map {
+      .fixedNote(.ignoredKeys, "\($0.key): ignored keys: \($0.value.sorted().joined(separator: ", "))")
     }
     return keys + unsetVariables.map { Diagnostic.fixedNote(.composeFile, $0) } + otherNotes
   }
 
-  var warnings: [String] {
-    Self.lists(unenforced).map {
-      "\($0): ignored keys: \($1). Every service runs with Docker's default privileges and a writable root file system."
-    } + otherWarnings.uniqued()
-  }
-
-  private static func lists(_ keys: [String: Set<String>]) -> [(file: String, keys: String)] {
-    keys.sorted { $0.key < $1.key }.map { ($0.key, $0.value.sorted().joined(separator: ", ")) }
-  }
+  var warnings: [String] { otherWarnings.uniqued() }
 }

@@ -81,7 +81,7 @@ struct Project {
     }
     let declared: [String] = services.flatMap { (try? $0.profiles) ?? [] }
     for profile in profiles where profile != "*" && !declared.contains(profile) {
-      variables.notes.warn(
+      throw start.problem(
         "no service has the profile \(profile.quoted)\(Spelling.advice(for: profile, among: declared))")
     }
     services = try remainingServices(in: root)

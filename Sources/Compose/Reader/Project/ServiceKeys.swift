@@ -8,6 +8,7 @@ enum ServiceKeys {
     "links", "networks", "profiles", "pull_policy", "restart", "scale", "secrets", "stdin_open", "tmpfs",
     "tty", "user",
     "volumes", "volumes_from", "working_dir", "init", "stop_grace_period", "stop_signal", "mem_limit",
+    "cap_drop", "read_only", "security_opt",
   ]
 
   /// Settings of the container engine, resource limits, and settings for a network outside of the project.
@@ -22,9 +23,6 @@ enum ServiceKeys {
     "ulimits",
     "userns_mode",
   ]
-
-  /// Eddy applies no seccomp, AppArmor or SELinux profile, so `security_opt` can only restrict a service.
-  private static let restrictions = ["cap_drop", "read_only", "security_opt"]
 
   /// The capabilities that root has in a service anyway, or that make no difference in a simulation.
   private static let harmlessCapabilities = [
@@ -48,7 +46,7 @@ enum ServiceKeys {
 
   /// Records a problem for each key that is unknown or would change the outcome, and notes the ignored keys.
   static func check(_ service: Value, notes: Notes) throws {
-    let known = read + ignored + restrictions + rejected.flatMap(\.keys)
+    let known = read + ignored + rejected.flatMap(\.keys)
     try notes.problems.attempt { try service.named("the service \(service.key)").allow(known) }
     for entry in (try? service.entries()) ?? [] where !isDefault(entry) {
       try notes.problems.attempt { try check(entry: entry, notes: notes) }
@@ -61,16 +59,13 @@ enum ServiceKeys {
     case "deploy":
       for path in try unreadPaths(in: entry, at: "deploy") { notes.ignore(path, at: entry.keyPlace) }
     case "cap_add":
-      let names = try entry.items().map { String(try $0.text().uppercased().trimmingPrefix("CAP_")) }
-      let others = names.filter { !harmlessCapabilities.contains($0) }
+      let others = try entry.capabilityNames().filter { !harmlessCapabilities.contains($0) }
       guard others.isEmpty else {
         throw entry.keyPlace.problem("cap_add is not supported: services cannot have \(others.listed)")
       }
-      notes.ignoreRestriction(entry.key, at: entry.keyPlace)
     // Programs ask for the host's IPC namespace to get a larger /dev/shm.
     case "ipc" where ["host", "shareable", "none"].contains(entry.scalar):
       notes.ignore(entry.key, at: entry.keyPlace)
-    case _ where restrictions.contains(entry.key): notes.ignoreRestriction(entry.key, at: entry.keyPlace)
     case _ where ignored.contains(entry.key): notes.ignore(entry.key, at: entry.keyPlace)
     default: if let reason { throw entry.unsupported(reason) }
     }

@@ -1,3 +1,4 @@
+import ArgumentParser
 import EddyCheckers
 import EddyHistory
 import EddyNetwork
@@ -70,6 +71,30 @@ extension Planner {
     return notes + [Diagnostic.fixedNote(.faultAdvice, advice)]
   }
 
+  /// Rejects the flags without which the run would test less than the user thinks.
+  func rejectIdleFlags(of plan: SimulationPlan) throws {
+    let names: [String] = plan.options.nodes
+    if texts[PlanOption.nodes.name] != nil, target.project == nil, names.count == 1,
+      let count = Int(names[0]), count > 1
+    {
+      throw ValidationError("--nodes takes names. To run \(count) nodes, use --node-count \(count)")
+    }
+    if runsCommandAlone, !flags.project.asGiven, texts[PlanOption.latency.name] != nil {
+      throw ValidationError("--latency applies only between services, and not to loopback")
+    }
+    guard !flags.simulation.isDrawn else { return }
+    if let problem = target.program?.problem(for: names) { throw ValidationError("--bin: \(problem)") }
+    // Each describes a fault. Replay commands leave out those that have lost their fault.
+    for option in [
+      PlanOption.partitions, .nemesisTarget, .atCalls, .clockJumpTarget, .keepWrites, .processingDelay,
+    ]
+    where texts[option.name] != nil {
+      if let missing = option.missingPrerequisite(in: plan) {
+        throw ValidationError("--\(option.name) requires \(missing)")
+      }
+    }
+  }
+
   /// A warning for each given flag that has no effect on a plan.
   func warnings(on plan: SimulationPlan) -> [Diagnostic] {
     let given = PlanOption.all.filter { texts[$0.name] != nil && $0.scope.targets.contains(target.kind) }
@@ -97,7 +122,7 @@ extension Planner {
     if runsCommandAlone, !flags.project.asGiven {
       let once: String = "applies only to repeated test commands, and --run runs its command once"
       let unused: [(PlanOption, String)] = [
-        (.latency, "applies only between services, and not to loopback"), (.rate, once), (.concurrency, once),
+        (.rate, once), (.concurrency, once),
         (.operations, once),
       ]
       warnings += unused.filter { texts[$0.0.name] != nil }.map { $0.0.warning(because: $0.1) }
@@ -134,12 +159,6 @@ extension PlanOption {
   static func warnings(on given: [PlanOption], in plan: SimulationPlan, isDrawn: Bool = false) -> [Diagnostic]
   {
     given.compactMap { option in
-      let names: [String] = plan.options.nodes
-      if option.name == nodes.name, names.count == 1, let count = Int(names[0]), count > 1 {
-        return Diagnostic.warning(
-          .plan,
-          "--nodes \(count) runs one node with that name. To run \(count) nodes, use --node-count \(count).")
-      }
       if option.name == noDisk.name, plan.disks != nil {
         return option.warning(because: "is overridden by the disk flags")
       }

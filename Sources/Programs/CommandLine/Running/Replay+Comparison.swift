@@ -52,9 +52,9 @@ extension Replay {
       areTheUsers: !changes.isEmpty && current.differenceOfEddy(from: inputs) == nil)
   }
 
-  /// Whether a replay has the history of the stored run.
+  /// Whether a replay has the history and the messages of the stored run.
   func matches(_ outcome: SimulationOutcome) -> Bool {
-    if let inputs { return inputs.digest == String(outcome.digest) }
+    if let inputs { return inputs.matches(outcome) }
     // Earlier versions did not store the digest.
     func outline(_ history: History, _ record: TestRecord) -> [String] {
       history.map { "\($0.time) \(OperationLog.line($0))" }
@@ -180,7 +180,10 @@ extension Replay {
       lines.append("The stored run was not reproducible: \(doubt.visible(limit: 200)).")
     }
     var reason: String = "An earlier version of Eddy stored the run, and seeds can change between versions."
-    if let inputs { reason = "Its digest was \(inputs.digest)." }
+    if let inputs {
+      reason =
+        inputs.digest == String(outcome.digest) ? "Its messages differ." : "Its digest was \(inputs.digest)."
+    }
     if inputs != nil, lines.isEmpty { reason += " Neither the inputs nor the machine are known to differ." }
     lines += firstDifferingEvent(of: outcome)
     lines += inLog?.lines ?? []

@@ -238,7 +238,7 @@ struct SimulationSession {
     facts["project"] = runner.target.project.map { .string($0.test.composition.name) }
     let fault: String? = test.seeds.faultName(of: plan.seed)
     facts[SuiteRunner.faultOption] = fault.map { .string($0) }
-    for (key, value) in plan.json where plan.options.json[key] == nil { facts[key] = value }
+    for (key, value) in plan.json where plan.options.json[key] != value { facts[key] = value }
     var output = RunOutput(console, store: command.store, logs: logs)
     output.isOfSweep = isSweep
     if isSweep { output.detail = showsBriefly ? .onlyCauses : .full }

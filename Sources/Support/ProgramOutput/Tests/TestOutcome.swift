@@ -8,6 +8,12 @@ package struct TestOutcome: Sendable, Equatable {
   package var emptyRun: String?
   /// The last line that counts passed tests.
   package var passes: String?
+  /// The failure of a script that is only named like a test. It counts if failed totals confirm it.
+  package var scriptFailure: String?
+  /// The arguments of a retry that has run only some of the tests.
+  package var selection: [String] = []
+  /// The names of the tests that have failed at any time; nil if no totals have had a failure.
+  package var failedTests: [String]?
   /// The number of runners that have started, and the number of totals.
   package var runnerCount: Int = 0
   package var totalsCount: Int = 0
@@ -28,15 +34,26 @@ package struct TestOutcome: Sendable, Equatable {
         : emptyRun.contains("(cached)") ? "Add -count=1 to go test." : "Pass --rerun-tasks to Gradle."
       return "ran no test: it printed \"\(emptyRun)\". \(advice)"
     }
+    if !selection.isEmpty, (failedTests ?? []).isEmpty || failedTests?.allSatisfy(isSelected) == false {
+      return
+        "passed after a failed run, but with other arguments or variables, which may have left out the failed tests. "
+        + "Repeat the same command, or name those tests."
+    }
     guard totalsCount < runnerCount else { return nil }
     return "started a test runner that printed no totals, so its tests may not have finished. "
       + "Let the runner print its summary, without -qq or a redirection."
   }
 
+  private func isSelected(_ test: String) -> Bool {
+    let name: Substring = test.split { !$0.isLetter && !$0.isNumber && $0 != "_" }.last ?? ""
+    return selection.contains { test.hasPrefix($0) || !name.isEmpty && $0.contains(name) }
+  }
+
   /// The outcome of a program whose output and processes were read separately.
   package func adding(processes other: TestOutcome) -> TestOutcome {
     var sum: TestOutcome = self
-    sum.failure = failure ?? other.failure
+    sum.failure = failure ?? other.failure ?? (failedTests == nil ? nil : other.scriptFailure)
+    sum.selection += other.selection
     sum.runnerCount = max(runnerCount, other.runnerCount)
     return sum
   }

@@ -19,6 +19,9 @@ package struct TestOutcomeReader {
   private var isPackageFailed: Bool = false
   private var hasPassedTest: Bool = false
   private var startCount: Int = 0
+  /// The first ones.
+  private var failedTests: [String] = []
+  private var hadFailedTotals: Bool = false
   private var failedProcesses: [(process: TestProcess, code: Int)] = []
 
   package init() {}
@@ -29,9 +32,12 @@ package struct TestOutcomeReader {
     if hasPassedTest { outcome.emptyRun = nil }
     if hasFailedTotals || hasFailedFile || isPackageFailed || !failedPackages.isEmpty {
       outcome.failure = "reported a failed test"
-    } else if let (process, code) = failedProcesses.first {
-      outcome.failure = "ignored the exit code \(code) of `\(process.name)`"
+    } else if let (process, code) = failedProcesses.first(where: { $0.process.isCertain || hadFailedTotals })
+    {
+      outcome.failure = process.clause(onIgnored: code)
     }
+    outcome.scriptFailure = failedProcesses.first.map { $0.process.clause(onIgnored: $0.code) }
+    outcome.failedTests = hadFailedTotals ? failedTests : nil
     return outcome
   }
 
@@ -39,6 +45,11 @@ package struct TestOutcomeReader {
   package mutating func noteExit(of process: TestProcess, code: Int?) {
     if process.printsTotals, code == 0 || code == nil { result.runnerCount += 1 }
     if code == 0 {
+      for (earlier, _) in failedProcesses where process.repeats(earlier) {
+        result.selection += process.selection(after: earlier)
+        // A script may have failed only because of the runner that it has started.
+        if earlier.isRunner { failedProcesses.removeAll { !$0.process.isRunner && !$0.process.isCertain } }
+      }
       failedProcesses.removeAll { process.repeats($0.process) }
     } else if let code, process.isFailure(code) {
       failedProcesses.append((process, code))
@@ -55,6 +66,7 @@ package struct TestOutcomeReader {
     }
     if let test = list.tests.last {
       result.openFailure = test.line.shortened(to: 160)
+      if failedTests.count < 100 { failedTests.append(test.name) }
       // TAP has no totals.
       if test.runner == .tap { hasFailedTotals = true }
     } else if Pytest.showsFailure(line) || Unittest.showsFailure(line) {
@@ -63,6 +75,8 @@ package struct TestOutcomeReader {
     let isFailedPoint: Bool = list.tests.last?.runner == .tap
     list = FailureList()
     if let mark { take(mark, in: line, isFailedPoint: isFailedPoint) }
+    hadFailedTotals = hadFailedTotals || hasFailedTotals || isPackageFailed || !failedPackages.isEmpty
+    if TestProcess.isMissing(in: line.text) { result.emptyRun = line.text.shortened(to: 160) }
     // A test of Go may quote the failure of another.
     if line.text == "PASS" { (isPackageFailed, result.openFailure) = (false, nil) }
     if !line.text.isEmpty, line.text.utf8.count <= Self.longestTotals { readPasses(in: line) }

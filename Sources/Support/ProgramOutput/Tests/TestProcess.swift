@@ -29,21 +29,42 @@ package struct TestProcess {
   /// With a flag that begins so, a runner may print a report that Eddy does not know.
   private static let formatFlags: [String] = ["--test-reporter", "--reporter", "--format", "--json"]
 
+  /// These flags leave out no test, unless their values do.
+  private static let neutralFlags: [String] = [
+    "-q", "-v", "-x", "-s", "-r", "-p", "--lf", "--last-failed", "--ff", "--verbose", "--quiet", "--color",
+    "--only-failures",
+    "--onlyFailures", "-k", "-run", "-test.run", "-test.v", "-t", "-g", "--grep", "--tests",
+  ]
+
+  /// How a process was started.
+  package enum Origin {
+    /// By the command line, which expects it to pass.
+    case step
+    /// By a script, or as an optional step.
+    case script
+    /// By another program, which may expect it to fail.
+    case program
+  }
+
   /// Such as `pytest` or `go test`.
   let name: String
   /// Whether Eddy knows the line with which it ends. Gradle has none after a pass.
-  var printsTotals: Bool { isRunner && !name.hasPrefix("gradle") && !hasOwnFormat }
+  var printsTotals: Bool { isRunner && isCertain && !name.hasPrefix("gradle") && !hasOwnFormat }
   /// False for a script or a task that is only named like a test.
   package let isRunner: Bool
+  package var origin: Origin = .step
+  /// Whether its exit code counts even if no totals have had a failure.
+  var isCertain: Bool { origin == .step || isRunner && origin == .script }
+  /// Where it runs, and with which variables.
+  package var context: (directory: String, environment: [Substring]) = ("", [])
   /// The arguments that may select tests.
   private let operands: [String]
-  private let directory: String
+  /// The flags that may leave tests out.
+  private let filters: [String]
   private let hasOwnFormat: Bool
 
   /// Nil for any other program.
-  ///
-  /// - Parameter isTyped: Whether it is a step of the test's own command line. Then a name such as `test_api.py` is enough.
-  package init?(arguments: [String], isTyped: Bool, directory: @autoclosure () -> String) {
+  package init?(arguments: [String]) {
     guard let first = arguments.first.map(Self.fileName), !arguments.contains(where: Self.idleFlags.contains)
     else { return nil }
     var words: ArraySlice<String> = zip(arguments, arguments.dropFirst()).filter { flag, word in
@@ -69,15 +90,21 @@ package struct TestProcess {
     {
       guard stem != "go" || !arguments.contains("-c") else { return nil }
       (name, isRunner) = (subcommands.isEmpty ? stem : "\(stem) test", true)
-    } else if isTyped, program != "test", Self.namesTests(program) {
+    } else if program != "test", Self.namesTests(program) {
       (name, isRunner) = (program, false)
-    } else if isTyped, Self.taskRunners.contains(program), let task = words.first(where: Self.namesTests) {
+    } else if Self.taskRunners.contains(program), let task = words.first(where: Self.namesTests) {
       (name, isRunner) = ("\(program) \(task)", false)
     } else {
       return nil
     }
-    operands = arguments.contains("--lf") ? [] : Array(words)
-    self.directory = directory()
+    let patterns: [String] = arguments.filter { word in
+      ["-run=", "-test.run="].contains(where: word.hasPrefix)
+    }
+    operands = arguments.contains("--lf") ? [] : words + patterns
+    filters = arguments.filter { word in
+      word.hasPrefix("-") && !(Self.neutralFlags + Self.settingFlags).contains { word.upTo("=") == $0 }
+        && !word.dropFirst().allSatisfy("qvxs".contains)
+    }
     hasOwnFormat = arguments.contains { word in Self.formatFlags.contains(where: word.hasPrefix) }
   }
 
@@ -86,7 +113,7 @@ package struct TestProcess {
 
   /// Whether it may be a retry: of the same tests, of some of them, or of more.
   func repeats(_ earlier: TestProcess) -> Bool {
-    guard name == earlier.name, directory == earlier.directory else { return false }
+    guard name == earlier.name, context.directory == earlier.context.directory else { return false }
     func isPart(_ new: String, of old: String) -> Bool {
       new == old || [":", "/", "."].contains { new.hasPrefix(old.hasSuffix("/") ? old : old + $0) }
     }
@@ -94,7 +121,29 @@ package struct TestProcess {
       || earlier.operands.allSatisfy { old in operands.contains { isPart($0, of: old) } }
   }
 
+  /// The arguments that select the tests of a retry; empty if it runs all tests of an earlier run. If it may leave out any
+  /// test, the result is a word that names none.
+  func selection(after earlier: TestProcess) -> [String] {
+    // Python's `-m` comes before that of pytest.
+    guard context.environment == earlier.context.environment, filters.count <= earlier.filters.count,
+      filters.allSatisfy(earlier.filters.contains)
+    else { return ["?"] }
+    let added: [String] = operands.filter { !earlier.operands.contains($0) }
+    if added.contains(where: { $0.hasPrefix("not ") }) { return ["?"] }
+    let hasFewer: Bool = earlier.operands.contains { !operands.contains($0) }
+    return added.isEmpty && hasFewer ? operands : added
+  }
+
+  func clause(onIgnored code: Int) -> String { "ignored the exit code \(code) of `\(name)`" }
+
   private static func fileName(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
+
+  /// Whether a shell says that it has not found a test, as in `sh: 1: jest: not found`.
+  static func isMissing(in line: String) -> Bool {
+    guard [": not found", ": command not found"].contains(where: line.hasSuffix) else { return false }
+    let name: Substring? = line.split(separator: ": ").dropLast().last
+    return name.flatMap { TestProcess(arguments: [String($0), "test"]) } != nil
+  }
 
   private static func namesTests(_ name: String) -> Bool {
     name.lowercased().split { !$0.isLetter }.contains { ["test", "tests", "spec", "specs"].contains($0) }

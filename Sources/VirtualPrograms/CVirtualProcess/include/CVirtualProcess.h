@@ -80,6 +80,8 @@ typedef struct {
   int32_t group_count;
   /// Whether there is one real user, who appears as this one.
   bool is_pretended;
+  /// A bit for each capability that root lacks beyond those that no service has.
+  uint64_t dropped_capabilities;
 } eddy_service_user;
 
 /// A traced program. The environment is given whole.

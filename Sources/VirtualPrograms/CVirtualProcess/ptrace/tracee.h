@@ -37,6 +37,8 @@ typedef struct {
   bool is_exposed;
   /// Whether it runs in the root of a service, and whether the tracer keeps the ids of its users.
   bool is_service, pretends_users;
+  /// See `eddy_service_user`.
+  uint64_t dropped_capabilities;
   /// Answers a call that ptrace has stopped a thread at, and returns true; or returns false to leave it to the caller. May be null.
   bool (*answer_call)(struct eddy_tracee *tracee);
   eddy_notified_calls notified;

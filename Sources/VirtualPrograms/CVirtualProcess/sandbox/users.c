@@ -30,10 +30,13 @@ int eddy_become_user(const eddy_service_user *user) {
   for (int i = 0; i <= STDERR_FILENO; i++) {
     if (fstat(i, &stream) == 0 && S_ISFIFO(stream.st_mode)) fchmod(i, 0666);
   }
-  if (user->is_pretended) return 0;
+  // Docker lets any user bind a low port.
+  const uint64_t dropped = user->dropped_capabilities & ~(1 << CAP_NET_BIND_SERVICE);
+  const uint64_t kept = (user->is_pretended ? UINT64_MAX : CAPABILITIES) & ~dropped;
   for (int i = 0; i < 64; i++) {
-    if ((CAPABILITIES >> i & 1) == 0) prctl(PR_CAPBSET_DROP, i, 0, 0, 0);
+    if ((kept >> i & 1) == 0) prctl(PR_CAPBSET_DROP, i, 0, 0, 0);
   }
+  if (user->is_pretended) return 0;
   // By system call: the C library would tell the threads that this child does not have.
   bool is_done = syscall(SYS_setgroups, user->group_count, user->groups) == 0 && syscall(SYS_setgid, user->group) == 0 &&
                  syscall(SYS_setuid, user->user) == 0;
@@ -43,6 +46,7 @@ int eddy_become_user(const eddy_service_user *user) {
 void eddy_note_user(eddy_tracee *tracee, const eddy_service_user *user) {
   tracee->family->is_service = true;
   tracee->family->pretends_users = user->is_pretended;
+  tracee->family->dropped_capabilities = user->dropped_capabilities;
   tracee->family->answer_call = user->is_pretended ? eddy_pretend_user : NULL;
   tracee->users = (eddy_ids){user->user, user->user, user->user, .mapped = geteuid()};
   tracee->groups = (eddy_ids){user->group, user->group, user->group, .mapped = getegid()};
@@ -100,12 +104,19 @@ static int64_t store_ids(const eddy_tracee *tracee, const eddy_ids *ids) {
   return 0;
 }
 
-/// Groups may always change: programs that keep their capabilities change them after the user.
+static int64_t change_owner(const eddy_tracee *tracee, int first) {
+  const uint32_t user = (uint32_t)tracee->call.arguments[first], group = (uint32_t)tracee->call.arguments[first + 1];
+  const bool is_free = (tracee->family->dropped_capabilities & 1 << CAP_CHOWN) == 0;
+  return is_free || (may_take(&tracee->users, user) && may_take(&tracee->groups, group)) ? 0 : -EPERM;
+}
+
+/// Any user may change groups: programs that keep their capabilities change them after the user.
 static int64_t answer(eddy_tracee *tracee) {
   eddy_ids *users = &tracee->users, *groups = &tracee->groups;
   const uint64_t *arguments = tracee->call.arguments;
   const uint32_t a = (uint32_t)arguments[0], b = (uint32_t)arguments[1], c = (uint32_t)arguments[2];
-  const bool is_root = users->effective == 0;
+  const bool is_root = users->effective == 0 && (tracee->family->dropped_capabilities & 1 << CAP_SETUID) == 0;
+  const bool may_set_group = (tracee->family->dropped_capabilities & 1 << CAP_SETGID) == 0;
   switch (tracee->call.number) {
     case SYS_getuid: return users->real;
     case SYS_geteuid: return users->effective;
@@ -116,9 +127,11 @@ static int64_t answer(eddy_tracee *tracee) {
     case SYS_setuid: return set_ids(users, is_root, is_root ? a : SAME, a, is_root ? a : SAME);
     case SYS_setreuid: return set_two(users, is_root, a, b);
     case SYS_setresuid: return set_ids(users, is_root, a, b, c);
-    case SYS_setgid: return set_ids(groups, true, a, a, a);
-    case SYS_setregid: return set_two(groups, true, a, b);
-    case SYS_setresgid: return set_ids(groups, true, a, b, c);
+    case SYS_setgid: return set_ids(groups, may_set_group, a, a, a);
+    case SYS_setregid: return set_two(groups, may_set_group, a, b);
+    case SYS_setresgid: return set_ids(groups, may_set_group, a, b, c);
+    case SYS_chown: case SYS_fchown: case SYS_lchown: return change_owner(tracee, 1);
+    case SYS_fchownat: return change_owner(tracee, 2);
     default: return 0;
   }
 }

@@ -22,10 +22,10 @@ extension Kernel {
         return .emulate(requeue(futex, key, process))
       case FUTEX_WAKE_OP: return .emulate(try wakeOp(futex, key, process))
       default:
-        warn(
+        throw refuse(
+          .ENOSYS,
           "futex operation \(futex.operation) (priority inheritance) is not supported, so the call failed",
           about: "futex")
-        throw .ENOSYS
       }
     }
   }

@@ -12,9 +12,9 @@ extension NetStack {
     if !socket.isStream, try setUDPOption(of: socket, arguments, process) { return .emulate(0) }
     let option = arguments.option
     if socket.isStream || option.level == SOL_SOCKET, let (name, error) = option.unsupported {
-      kernel.warn(
-        "the socket option \(name) is not supported, so the call failed", about: "socket-option \(name)")
-      throw error
+      throw kernel.refuse(
+        error, "the socket option \(name) is not supported, so the call failed",
+        about: "socket-option \(name)")
     }
     guard option.isEmulated else {
       recordInheritedOption(of: socket, arguments, process)

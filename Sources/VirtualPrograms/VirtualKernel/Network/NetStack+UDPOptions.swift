@@ -73,8 +73,9 @@ extension NetStack {
     // struct group_req has an interface of 8 bytes, and then a socket address.
     case MCAST_JOIN_GROUP, MCAST_LEAVE_GROUP: group = SocketAddress(Array(value.dropFirst(8)))?.host
     case (isV6 ? MCAST_JOIN_GROUP : SocketOption.IP_UNBLOCK_SOURCE.name)...MCAST_MSFILTER:
-      kernel.warn("multicast source filters are not supported, so the call failed", about: "source-filter")
-      throw .ENOPROTOOPT
+      throw kernel.refuse(
+        .ENOPROTOOPT, "multicast source filters are not supported, so the call failed", about: "source-filter"
+      )
     default: return false
     }
     guard let group, group.isMulticast else { throw .EINVAL }

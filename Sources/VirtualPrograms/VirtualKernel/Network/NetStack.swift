@@ -106,20 +106,22 @@ package final class NetStack {
     if arguments.isRaw { return rawSocket() }
     if arguments.domain == AF_NETLINK { return netlinkSocket(arguments) }
     // A vsock reaches the hypervisor from any network namespace.
-    if arguments.domain == AF_VSOCK { return .fail(.EAFNOSUPPORT) }
+    if arguments.domain == AF_VSOCK {
+      return .fail(kernel.refuse(.EAFNOSUPPORT, "AF_VSOCK is not supported", about: "vsock"))
+    }
     guard arguments.isTCPOrUDP else { return .passThrough }
     guard (0..<256).contains(arguments.protocol) else { return .fail(.EINVAL) }
     let supported =
       [IPPROTO_IP] + (arguments.type == SOCK_STREAM ? [IPPROTO_TCP] : [IPPROTO_UDP, IPPROTO_UDPLITE])
-    return supported.contains(arguments.protocol) ? .rewrite(arguments.asUnixSocket) : .fail(.EPROTONOSUPPORT)
+    if supported.contains(arguments.protocol) { return .rewrite(arguments.asUnixSocket) }
+    guard arguments.protocol == IPPROTO_SCTP else { return .fail(.EPROTONOSUPPORT) }
+    return .fail(kernel.refuse(.EPROTONOSUPPORT, "SCTP is not supported", about: "sctp"))
   }
 
   private func rawSocket() -> Decision {
     guard hasNetworkNamespace else {
-      kernel.warn(
-        "a program was denied a raw socket, because its packets would leave the cluster",
-        about: "raw-socket-denied")
-      return .fail(.EPERM)
+      let text: String = "a program was denied a raw socket, because its packets would leave the cluster"
+      return .fail(kernel.refuse(.EPERM, text, about: "raw-socket-denied"))
     }
     kernel.warn(
       "a program opened a raw socket, whose packets reach neither other nodes nor anything outside the cluster",
@@ -207,8 +209,8 @@ package final class NetStack {
         "packets to \(address) are delivered only inside the cluster, because a run has no external network access",
         about: "group-address")
     } else {
-      kernel.warn(
-        "\(address) was blocked, because a run has no network access outside the cluster",
+      kernel.refuse(
+        .ENETUNREACH, "\(address) was blocked, because a run has no network access outside the cluster",
         about: "blocked-address")
     }
   }
@@ -245,4 +247,6 @@ protocol NetStackKernel: AnyObject {
 
   func raiseSIGPIPE(in process: VirtualProcess)
   func warn(_ text: String, about subject: String)
+  @discardableResult
+  func refuse(_ error: ErrorNumber, _ text: String, about subject: String) -> ErrorNumber
 }

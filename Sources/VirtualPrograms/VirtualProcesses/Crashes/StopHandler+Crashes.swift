@@ -78,6 +78,9 @@ extension StopHandler {
         output.report(workerSignal: signal.rawValue, table.crashes[process.id]?.crash)
       }
     }
+    if !isFirst, session == nil, case .code(let code)? = exit, code != 0, table.isUnderTest(process) {
+      output.reportFailedChild()
+    }
     guard !table.crashes.isEmpty, let code = CommandRun.Ending(exit).exitCode, code != 0 else { return }
     var crash: FatalSignal? = table.crashes[process.id]?.crash
     if crash == nil, let child = table.crashes[process.id]?.ofChild, child.code == code,

@@ -63,7 +63,7 @@ extension Inspector {
       var program = main
       program.arguments = words
       let host = node.setup.hosts.hostName(of: node.number)
-      return try ServiceLaunch(program, in: namespaces.files, host: host, isPretended: root.hasOneUser)
+      return try ServiceLaunch(program, in: namespaces.files, host: host, of: root)
     }
     for words in choices {
       guard let service = try? launch(words),

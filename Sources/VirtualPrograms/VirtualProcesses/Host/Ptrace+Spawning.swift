@@ -58,7 +58,8 @@ extension Ptrace {
       service.groups.withUnsafeBufferPointer { groups in
         let user = eddy_service_user(
           working_directory: directory, user: service.user, group: service.group, groups: groups.baseAddress!,
-          group_count: Int32(groups.count), is_pretended: service.isPretended)
+          group_count: Int32(groups.count), is_pretended: service.isPretended,
+          dropped_capabilities: service.droppedCapabilities)
         return withUnsafePointer(to: user, body)
       }
     }

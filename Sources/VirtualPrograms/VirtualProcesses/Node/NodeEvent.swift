@@ -60,6 +60,10 @@ struct NodeEvent {
     case childCrashed(SideProgram.Purpose?)
     /// A descendant of the main program has crashed. The bytes are empty, or a ``CrashReport``.
     case workerCrashed(signal: Int32)
+    /// A descendant of the main program has exited with a code other than 0.
+    case childFailed
+    /// The text is a clause on a call that has failed only because of the simulation.
+    case refused(ErrorNumber)
     /// The bytes are the `TestOutcome` of that program so far.
     case ranTests(SideProgram.Purpose?)
     /// The threads of a process stop at locks from now on.

@@ -80,7 +80,7 @@ extension ProcessTable {
     }
     root.begin(incarnation: incarnation, in: namespaces.files)
     return try ServiceLaunch(
-      program, in: namespaces.files, host: setup.hosts.hostName(of: node), isPretended: root.hasOneUser)
+      program, in: namespaces.files, host: setup.hosts.hostName(of: node), of: root)
   }
 
   /// Makes `/proc/1/fd` of a service lead to the standard streams of its main program, as in a container.

@@ -9,17 +9,27 @@ import EddyVirtualKernel
 // Where a container's mounts differ from Docker's.
 
 extension StopHandler {
-  /// The index of the volume or bind mount that a call of the test writes to, if it is not on the disk.
+  /// The directories of a root file system whose files are not expected to survive a reboot.
+  private static let transientDirectories: [String] = [
+    "/run", "/tmp", "/var/cache", "/var/log", "/var/run", "/var/tmp",
+  ]
+
+  /// The ``DiskActivity/missedMount`` that a call of the test writes to.
   func mount(writtenBy call: Syscall, of thread: VirtualThread, beside disk: ProgramDisk) -> Int? {
-    guard disk.hasTestBegun, let mounts = setup.services?.all[node.number].files.mounts, !mounts.isEmpty,
+    guard disk.hasTestBegun, let mounts = setup.services?.all[node.number].files.mounts,
       let change = FileCall(call, host, thread.process)
     else { return nil }
     guard case .write(let write) = change, write.count > 0,
       !disk.use(by: call, of: thread, on: host).contains(.touches),
-      let path = host.stateFile(of: change, in: thread.process),
-      let index = mounts.lastIndex(where: { path.path(below: $0.target) != nil })
+      let path = host.stateFile(of: change, in: thread.process)
     else { return nil }
-    return mounts[index].source == .memory ? nil : index
+    if let index = mounts.lastIndex(where: { path.path(below: $0.target) != nil }) {
+      return mounts[index].source == .memory ? nil : index
+    }
+    let isTransient: Bool =
+      Self.transientDirectories.contains { path.path(below: $0) != nil } || path.contains("/.cache/")
+      || [".log", ".pid", ".lock"].contains(where: path.hasSuffix)
+    return isTransient ? nil : mounts.count
   }
 
   /// Moves a directory that overlayfs has refused to rename. Returns the result of the call; nil if `EXDEV` stands.

@@ -87,7 +87,7 @@ extension StopHandler {
     output.finishTurn(hasExited: true)
     reportCrash(of: process, exit)
     if let test = table.tests.test(of: process) {
-      output.noteExit(of: test, code: exit?.codeOfTest, in: session)
+      output.noteExit(of: test, code: process.codeOfTest(exit), in: session)
     }
     table.remove(process)
     // Linux continues a process group that this exit has orphaned.

@@ -135,6 +135,7 @@ final class TracedNode {
     kernel.enqueue = { [unowned scheduler] in scheduler.enqueue($0) }
     kernel.didSignal = { [unowned wakeUps] in wakeUps.hasSignalled = true }
     kernel.didWarn = { [report] in report(NodeEvent(warning: $0, about: $1)) }
+    kernel.didRefuse = { [report] in report(NodeEvent(.refused($0), $1)) }
     kernel.didMeetLimit = { [report] in report(NodeEvent(.metLimit($0))) }
     kernel.didFindNondeterminism = { [report] in report(NodeEvent(.nondeterminism, $0)) }
     if setup.services != nil {

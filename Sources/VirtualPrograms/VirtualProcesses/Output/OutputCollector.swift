@@ -239,6 +239,8 @@ extension OutputCollector {
     report(NodeEvent(.crashed(session?.purpose), bytes: bytes(of: signal, in: session)))
   }
 
+  func reportFailedChild() { if setup.services != nil { report(NodeEvent(.childFailed)) } }
+
   /// Reports the crash of a descendant of the main program.
   func report(workerSignal: Int32, _ crash: FatalSignal?) {
     report(NodeEvent(.workerCrashed(signal: workerSignal), bytes: crash.map { bytes(of: $0, in: nil) } ?? []))

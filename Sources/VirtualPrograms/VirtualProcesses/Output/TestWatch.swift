@@ -3,42 +3,64 @@ import EddyProcess
 import EddyVirtualKernel
 
 /// Finds the processes that run tests below a test command or a service's program, and follows their exits.
-///
-/// Only shells and wrappers may stand between that program and a test. Any other parent may start a test that is meant to fail.
 struct TestWatch {
   private static let wrappers: Set<String> = Inspector.shells.union(["make", "timeout", "time", "xargs"])
+  private static let packageManagers: [String] = ["npm", "pnpm", "yarn"]
 
   private var processes: [Int32: TestProcess] = [:]
 
   /// - Parameter root: The first process of its command or service.
   mutating func noteExec(of process: VirtualProcess, below root: VirtualProcess) {
-    let isTyped: Bool = Self.isStep(process, of: root)
-    let directory: String = "/proc/\(process.id)/cwd"
-    processes[process.id] = TestProcess(
-      arguments: process.arguments, isTyped: isTyped,
-      directory: (try? FileSystem.targetOfLink(directory)) ?? "")
-    guard processes[process.id] != nil else { return }
+    forget(process)
+    let arguments: [String] = process.arguments
+    guard var test = TestProcess(arguments: arguments) else { return }
+    test.origin = Self.isStep(process, arguments: arguments, of: root) ? .step : .script
     var child: VirtualProcess = process
     while child !== root {
-      guard let parent = child.parent, processes[parent.id]?.isRunner != true,
-        Self.wrappers.contains(parent.names.first ?? "")
-      else { return forget(process) }
+      // A runner's tests may start tests that are meant to fail.
+      guard let parent = child.parent, processes[parent.id]?.isRunner != true else { return }
+      if !Self.isWrapper(parent) { test.origin = .program }
       child = parent
     }
+    let variables: [Substring] = String(decoding: process.procFile("environ"), as: UTF8.self).split(
+      separator: "\0")
+    test.context = (
+      (try? FileSystem.targetOfLink("/proc/\(process.id)/cwd")) ?? "",
+      variables.filter { !["_=", "OLDPWD=", "SHLVL=", "npm_"].contains(where: $0.hasPrefix) }.sorted()
+    )
+    processes[process.id] = test
   }
 
-  /// Whether the command line itself has started a process, and expects it to pass. With `||`, a step may be optional.
-  private static func isStep(_ process: VirtualProcess, of root: VirtualProcess) -> Bool {
-    let words: [String] = root.arguments
-    guard words.count > 2, words[1] == "-c", !words[2].contains("||") else { return false }
-    var parent: VirtualProcess? = process.parent
-    // A subshell has the arguments of its shell.
-    while let current = parent, current !== root,
-      current.arguments == words || ["timeout", "time"].contains(current.names.first)
-    {
-      parent = current.parent
+  private static func isWrapper(_ process: VirtualProcess) -> Bool {
+    let names: [String] = process.names
+    return wrappers.contains(names.first ?? "")
+      || names.contains { packageManagers.contains(String($0.prefix { $0 != " " })) }
+  }
+
+  /// Whether the command line itself has started a process, and expects it to pass.
+  private static func isStep(_ process: VirtualProcess, arguments: [String], of root: VirtualProcess) -> Bool
+  {
+    var lines: [String] = []
+    var child: VirtualProcess = process
+    while child !== root, let parent = child.parent {
+      child = parent
+      if ["timeout", "time"].contains(parent.names.first) { continue }
+      let words: [String] = parent.arguments
+      guard parent.isShell,
+        let line = words.drop(while: { !$0.hasPrefix("-") || $0.hasPrefix("--") || !$0.contains("c") })
+          .dropFirst().first
+      else { return false }
+      lines.append(line)
     }
-    return parent === root
+    // The part of the line that names it must not test its result, or start it in the background.
+    let names: [String] = arguments.prefix(2).compactMap(\.pathNames.last)
+    let steps: [Substring] = (lines.first ?? "").split { $0 == ";" || $0.isNewline }
+    let own: [Substring] = steps.filter { step in names.contains { step.contains($0) } }
+    return child === root && !lines.isEmpty
+      && !(own.isEmpty ? steps : own).contains { step in
+        step.contains("||")
+          || step.split(separator: " ").contains { ["if", "elif", "!", "while", "until", "&"].contains($0) }
+      }
   }
 
   func test(of process: VirtualProcess) -> TestProcess? { processes[process.id] }
@@ -46,28 +68,34 @@ struct TestWatch {
   mutating func forget(_ process: VirtualProcess) { processes[process.id] = nil }
 }
 
-extension ChildProcess.Exit {
+extension VirtualProcess {
   /// The exit code of a test; nil if another process has ended it, as with a test server in the background.
-  var codeOfTest: Int? {
-    let code: Int? = CommandRun.Ending(self).exitCode
+  func codeOfTest(_ exit: ChildProcess.Exit?) -> Int? {
+    let code: Int? = CommandRun.Ending(exit).exitCode
     // SIGHUP, SIGINT, SIGKILL, SIGPIPE and SIGTERM.
-    return [1, 2, 9, 13, 15].contains { 128 + $0 == code } ? nil : code
+    guard [1, 2, 9, 13, 15].contains(where: { 128 + $0 == code }) else { return code }
+    return parent?.names.first == "timeout" ? 124 : nil
   }
 }
 
 extension IPCMessage {
   init(_ tests: TestOutcome) {
-    for text in [tests.failure, tests.openFailure, tests.emptyRun, tests.passes] {
+    for text in [tests.failure, tests.openFailure, tests.emptyRun, tests.passes, tests.scriptFailure] {
       put(bytes: Array((text ?? "").utf8))
+    }
+    for words in [tests.selection, tests.failedTests ?? []] {
+      put(bytes: Array(words.joined(separator: "\n").utf8))
     }
     put((tests.runnerCount, tests.totalsCount))
   }
 
   mutating func takeTestOutcome() -> TestOutcome {
     var tests = TestOutcome()
-    for field in [\TestOutcome.failure, \.openFailure, \.emptyRun, \.passes] {
+    for field in [\TestOutcome.failure, \.openFailure, \.emptyRun, \.passes, \.scriptFailure] {
       if case let text = takeText(), !text.isEmpty { tests[keyPath: field] = text }
     }
+    tests.selection = takeText().split(separator: "\n").map(String.init)
+    tests.failedTests = takeText().split(separator: "\n").map(String.init)
     (tests.runnerCount, tests.totalsCount) = take((Int, Int).self)
     return tests
   }

@@ -65,7 +65,10 @@ package enum CheckerRegistry {
       Entry(
         name: "bank", functions: .bank,
         parameters: [.total, .initialBalances, .negativeBalances, .freshReads],
-        make: bank),
+        make: { bank($0) }),
+      Entry(
+        name: "bank-total", functions: .bank, parameters: [.total, .initialBalances, .negativeBalances],
+        make: { bank($0, needsOnlyTotal: true) }),
       Entry(name: "mutex", functions: .mutex, needsClients: { _ in true }, make: { _ in MutexChecker() }),
       Entry(
         name: "lease", functions: .lease, parameters: [.leaseDuration], timeUse: .always,
@@ -90,11 +93,13 @@ package enum CheckerRegistry {
       make: { QueueChecker(guarantee, demandsOrder: $0.check.demandsOrder) })
   }
 
-  private static func bank(_ options: TestOptions) -> any Checker {
+  private static func bank(_ options: TestOptions, needsOnlyTotal: Bool = false) -> any Checker {
     let check = options.check
-    return BankChecker(
+    var checker = BankChecker(
       total: check.total, initialBalances: check.initialBalances,
       allowsNegativeBalances: check.allowsNegativeBalances, demandsFreshReads: check.demandsFreshReads)
+    checker.needsOnlyTotal = needsOnlyTotal
+    return checker
   }
 
   private static func counter(_ options: TestOptions) -> any Checker {

@@ -71,8 +71,15 @@ struct FaultInjector {
     // Two series of one kind would be the same.
     let faults = options.faults.contains(.powerLoss) ? options.faults.uniqued() : options.faults
     let timed = faults.filter { !options.startsAtCalls($0) }
+    // Nodes that are down for a whole run would send no message to lose.
+    let needsMessages: Bool =
+      !profile.delaysFirstFault
+      && [Fault.loss, .duplicate].contains { faults.contains($0) && options.isNamed(.random($0)) }
+    let wait: Duration =
+      needsMessages
+      ? min(options.nemesisInterval, max(.zero, options.timeLimit - (first - start))) / 3 : .zero
     schedules = timed.filter { !options.targets(of: $0).isEmpty }.map {
-      Schedule($0, options, start: first)
+      Schedule($0, options, start: $0.hitsNodes ? first + wait : first)
     }
     pending = options.script.indices.filter { !options.script[$0].isTriggered }
     let longestDelay: Duration = min(
@@ -122,6 +129,7 @@ struct FaultInjector {
 
   mutating func propose(_ record: FaultRecord, of index: Int, at now: Instant) {
     schedules[index].isOn = true
+    table.end(at: now) { $0.source == .nemesis(index) }
     table.admit(record, from: .nemesis(index), at: now)
   }
 
@@ -133,6 +141,11 @@ struct FaultInjector {
     }
     schedules[index].next = nextStart
     schedules[index].isOn = false
+    // A short first fault may have met no traffic. It then lasts until the next one, so that no run is unknown by luck.
+    let own: [FaultTable.Row] = table.rows.filter { $0.source == .nemesis(index) }
+    if own.count == 1, !own[0].record.fault.hitsNodes, table.mustStillHit(own[0]), table.remaining > 0 {
+      return
+    }
     table.end(at: now) { $0.source == .nemesis(index) }
   }
 

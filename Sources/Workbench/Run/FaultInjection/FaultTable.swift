@@ -47,6 +47,7 @@ final class FaultTable {
 
   private let nodes: [String]
   private let omittedNumbers: Set<Int>
+  private let options: TestOptions
   private(set) var rows: [Row] = []
   /// The indices of the rows that have not ended.
   private var open: [Int] = []
@@ -63,6 +64,7 @@ final class FaultTable {
   init(_ options: TestOptions) {
     nodes = options.nodes
     omittedNumbers = options.skippedFaults
+    self.options = options
     remaining = options.faultLimit
   }
 
@@ -203,6 +205,17 @@ extension FaultTable {
     for index in open where !rows[index].isOmitted && rows[index].state.causes(effect) {
       credit(index, at: now)
     }
+  }
+
+  /// Whether a fault that the user has named has hit nothing yet.
+  func mustStillHit(_ row: Row) -> Bool {
+    row.effectCount == 0
+      && (row.source == .test || options.isNamed(row.source.isRandom ? .random(row.record.fault) : .script))
+  }
+
+  /// Whether such a fault would have this effect.
+  func owes(_ effect: NetworkEffect) -> Bool {
+    open.contains { !rows[$0].isOmitted && mustStillHit(rows[$0]) && rows[$0].state.causes(effect) }
   }
 
   /// A call of a node has got the error of `fail` or `full`.

@@ -57,11 +57,7 @@ package struct RandomFaults {
     case .links:
       var kind = random.pick(partitions) ?? .majority
       // These kinds would separate nothing.
-      if profile.avoidsEmptyPartitions,
-        names.count < (kind == .minorityThird ? 4 : kind == .majoritiesRing ? 3 : 0)
-      {
-        kind = .one
-      }
+      if names.count < (kind == .minorityThird ? 4 : kind == .majoritiesRing ? 3 : 0) { kind = .one }
       let partition = Partition.random(kind, nodes: names.count, first: aim, &random)
       return FaultRecord(fault, links: CutLinks(kind.rawValue, partition, of: names))
     // The containers of a host share its upstream server.

@@ -70,15 +70,14 @@ extension TestRun {
       ifNever: "\(subject ?? flag) \(reason.text).", cause: reason.cause)
   }
 
-  /// Packet loss and duplication are a matter of chance, and some workloads send no messages between nodes.
-  private func need(ofStarted fault: Fault) -> Evidence.Need {
-    guard case .messages = fault.effect, options.canHit(fault), !fault.has(.needsTCP) else { return .run }
-    return options.isSelfDriven ? .sweep : .optional
-  }
-
   /// Whether the run can be valid although a fault was not tested.
-  private func isExcused(_ fault: OptionalFault, isAlways: Bool = false) -> Bool {
-    options.optionalFaults.contains(fault)
+  ///
+  /// - Parameter started: The kind of the fault, if it has started.
+  private func isExcused(_ fault: OptionalFault, started: Fault? = nil) -> Bool {
+    // A course may run a challenge on one node.
+    if started == .partition, options.hasChallengeRules, options.nodes.count == 1 { return true }
+    let isAlways: Bool = started == .partition ? !options.isSelfDriven : started?.mayMeetNoTraffic == true
+    return options.optionalFaults.contains(fault)
       && (isAlways || !tested(rows { $0.isInjected && $0 != .rollout }).isEmpty)
   }
 
@@ -88,8 +87,8 @@ extension TestRun {
     options.script.enumerated().compactMap { index, fault in
       let own: [FaultTable.Row] = faults.rows.filter { $0.source == .script(index) }
       if fault.isTriggered || own.first?.isOmitted == true { return nil }
-      let need: Evidence.Need =
-        isExcused(.script) ? .optional : own.isEmpty || fault.namesLinks ? .run : need(ofStarted: fault.fault)
+      let isOptional: Bool = isExcused(.script, started: own.first?.record.fault)
+      let need: Evidence.Need = isOptional ? .optional : .run
       return item(
         .fault, "\(fault)", subject: "the fault \"\(fault)\"", rows: own,
         need: need, ifNone: reasonForNoStart(ofScripted: index))
@@ -159,7 +158,7 @@ extension TestRun {
       let own: [FaultTable.Row] = all.filter { $0.record.fault == kind }
       let (name, count, reason) = ("eddy-ctl fault \(kind)", tested(own).count, reason(for: own[0]))
       return Evidence.Item(
-        .fault, name, count: count, need: own[0].record.isLimitedToLinks ? .run : need(ofStarted: kind),
+        .fault, name, count: count, need: .run,
         gap: count > 0 ? nil : "`\(name)` \(reason.text).",
         cause: reason.cause)
     }
@@ -203,12 +202,8 @@ extension TestRun {
         $0.record.fault == kind
       }
       if isThinned { return item(.nemesis, kind.rawValue, rows: own, need: .optional, ifNone: removed) }
-      var need: Evidence.Need = own.isEmpty ? .run : need(ofStarted: kind)
-      // As in Maelstrom, a partition of one or two nodes may separate none of them, and the run is valid all the same.
-      let isRequired: Bool =
-        options.hasChallengeRules && options.nodes.count > 1 && !own.contains(where: \.record.isEffective)
-      if workloadDriver != nil, kind == .partition, !own.isEmpty, !isRequired { need = .sweep }
-      if isExcused(.random(kind), isAlways: kind.mayMeetNoTraffic && !own.isEmpty) { need = .optional }
+      let isOptional: Bool = isExcused(.random(kind), started: own.first?.record.fault)
+      let need: Evidence.Need = isOptional ? .optional : .run
       // The user of a swarm has passed neither --nemesis nor --at-calls.
       if options.startsAtCalls(kind), options.optionalFaults.contains(.atCalls) {
         return item(
@@ -237,9 +232,9 @@ extension TestRun {
   private var leaderItem: Evidence.Item? {
     guard options.nemesisTarget == .leader, !options.faults.isEmpty else { return nil }
     return Evidence.Item(
-      option: "nemesis-target", value: "leader", count: context.raft.leaderCount, need: .sweep,
+      option: "nemesis-target", value: "leader", count: context.raft.leaderCount, need: .run,
       ifNever:
-        "--nemesis-target leader had no effect, because no node logged role=leader. Faults targeted random nodes instead."
+        "--nemesis-target leader had no effect, because no node logged role=leader. Log that line, or remove the flag."
     )
   }
 
@@ -274,6 +269,12 @@ extension TestRun {
       row.hasHitFiles
         && (row.record.fault == .powerLoss || row.record.fault == .kill && conditions.killsLosePower)
     }
+    for node in options.nodes.indices where losses > 0 && diskProbe?.activity(node).isInexact == true {
+      let gap: String =
+        "the power loss of \(options.nodes[node]) may have spared data, because Eddy could not follow each change of its "
+        + "files. Use file names in UTF-8, and keep enough space free on the host."
+      addGap(.fault, "disk of \(options.nodes[node])", need: .everyRun, gap)
+    }
     let causes: [String: String] = [
       "full": "no write needed more space while the disk was full" + .flagAdvice(". Raise --time-limit"),
       "fail": "no fsync was randomly chosen to fail" + .flagAdvice(". Raise --time-limit"),
@@ -281,7 +282,7 @@ extension TestRun {
     ]
     // A swarm gives a site its disk errors by rules.
     let scripted: [String] = ["fail", "full"].filter { times[$0] != nil && countTested(times[$0] ?? []) > 0 }
-    let isRequired: Bool = hasPrograms && !options.optionalFaults.contains(.diskFaults)
+    let isRequired: Bool = !options.optionalFaults.contains(.diskFaults)
     for name in (conditions.faultNames + scripted).uniqued() where name != "strict" {
       let isUnused = unusedDisks.count == options.nodes.count
       let cause: String =
@@ -289,12 +290,11 @@ extension TestRun {
         ? "no program wrote to a simulated disk. \(diskAdvice)"
         : causes[name] ?? "no node with files on its disk was killed"
           + (isRequired ? .flagAdvice(". Add --nemesis kill") : "")
-      // Swarms choose disk faults for built-in nodes, and slow disks for programs, in runs that are too short for them.
       evidence.add(
         Evidence.Item(
           option: "disk-faults", value: name,
           count: causes[name] == nil ? losses : countTested(times[name] ?? []),
-          need: isRequired && name != "slow" ? .run : .sweep,
+          need: isRequired ? .run : .sweep,
           ifNever: "--disk-faults \(name) had no effect: \(cause).", cause: isUnused ? "no-files" : nil))
     }
   }

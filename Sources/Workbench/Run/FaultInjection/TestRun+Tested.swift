@@ -82,9 +82,7 @@ extension TestRun {
     case .links where options.nodes.count == 1 || row.source.isRandom && !options.canHit(fault):
       return Self.tooFewServices
     case .links where !row.record.isEffective:
-      return .noEffect(
-        "not-separated", "it did not separate any nodes" + .flagAdvice(". Use more nodes or --partitions one")
-      )
+      return .noEffect("not-separated", "it did not separate any nodes")
     case .links:
       return .noEffect(
         "no-traffic",
@@ -135,7 +133,7 @@ extension TestRun {
   /// Where programs must keep their data for disk faults to reach it, without a full stop.
   var diskAdvice: String {
     let place =
-      hasServices ? "a volume that only one service writes to" : "the data directory, $EDDY_DATA_DIR or {dir}"
+      hasServices ? "a volume that only one service writes to" : "$EDDY_DATA_DIR or {dir}"
     return "Keep the data in \(place). If the program stores no data, use the fault kill instead"
   }
 }

@@ -66,16 +66,12 @@ package struct FaultProfile: Sendable, Equatable {
   var delaysFirstFault = false
   /// Whether half of the kills and pauses hit a single node, in addition to the usual share.
   var prefersSingleVictims = false
-  /// Whether a kind of partition that needs more nodes than there are is replaced by one that isolates a node.
-  var avoidsEmptyPartitions = false
   /// Whether a stop waits for its victim to be at work.
   var aimsStops = false
 
   /// For a cluster of identical nodes, as in Jepsen.
   package static let replicas = FaultProfile()
-  /// For `--challenge-rules`, under which a single run must test partitions.
-  static let challenge = FaultProfile(avoidsEmptyPartitions: true)
   /// For a few different services. A service shows its bugs while it runs and its dependencies fail.
   package static let services = FaultProfile(
-    delaysFirstFault: true, prefersSingleVictims: true, avoidsEmptyPartitions: true, aimsStops: true)
+    delaysFirstFault: true, prefersSingleVictims: true, aimsStops: true)
 }

@@ -21,10 +21,9 @@ final class WorkloadDriver: LoadDriver {
   var requiredNodes: [Int]?
   /// The nodes that have got SIGTERM and have not exited: the end of the grace period, and whether their fault has ended.
   var terminating: [Int: (timer: TimerID, restarts: Bool)] = [:]
-  let faultProfile: FaultProfile
+  let faultProfile: FaultProfile = .replicas
 
-  init(_ workload: any Workload, faultProfile: FaultProfile) {
-    self.faultProfile = faultProfile
+  init(_ workload: any Workload) {
     setup = Setup(request: workload.setupRequest())
     clients = ClientPool(workload)
   }

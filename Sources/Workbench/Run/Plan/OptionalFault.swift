@@ -1,11 +1,12 @@
 package import EddyHistory
+import EddyRaftLab
 
 /// What a swarm chooses without knowing whether it can affect the nodes.
 ///
 /// A run is unknown if a fault that the user has requested was not tested. A replay command has no `--swarm`, so it lists the
 /// others in `--optional-faults` to get the same run and the same verdict.
 package enum OptionalFault: Hashable, Sendable {
-  /// A kind of `--nemesis`. Unless it acts on TCP or DNS, another fault must be tested in its place.
+  /// A kind of `--nemesis`. Unless it acts on the network, another fault must be tested in its place.
   case random(Fault)
   /// The faults of `--fault`, on the same condition.
   case script
@@ -52,15 +53,21 @@ package enum OptionalFault: Hashable, Sendable {
     case .random(let fault):
       options.faults.contains(fault)
         && (hasOthers || fault == .stall || fault.mayMeetNoTraffic)
-    case .script: !options.script.isEmpty && hasOthers
+    case .script:
+      !options.script.isEmpty && hasOthers || options.script.contains(where: \.fault.mayMeetNoTraffic)
     case .atCalls: options.faults.contains { $0 != .stall && options.startsAtCalls($0) }
     case .atRequests: options.hasLongPausesAtCalls
     case .diskFaults:
-      plan.target.runsPrograms && plan.disks?.faultNames.contains { $0 != "slow" && $0 != "strict" } == true
+      plan.disks?.faultNames.contains { $0 != "strict" } == true
     case .condition(.threadDelays): plan.delays?.hasCodeSites == true
     case .condition(let condition): condition.isSet(in: plan)
     }
   }
+}
+
+extension TestOptions {
+  /// Whether the user has asked for a fault, and neither a swarm nor the Raft lab has chosen it.
+  func isNamed(_ fault: OptionalFault) -> Bool { !optionalFaults.contains(fault) && !raft.isLab }
 }
 
 extension PlanOption {

@@ -15,6 +15,8 @@ struct SimulatedDisk {
   private static let filling = 0.05
   /// The probability with which a sync fails under `--disk-faults fail`.
   private static let failureProbability = 0.02
+  /// Both probabilities under ``owesErrors``.
+  private static let owedProbability: Double = 0.2
   /// The name of the daemon's file.
   private static let fileName = "log"
   /// The number of changes, and of the bytes of each, that an event has from either end.
@@ -47,6 +49,8 @@ struct SimulatedDisk {
   private(set) var hasFailed = false
   /// Whether syncs may fail now, if the conditions let them.
   var mayFail = false
+  /// Whether the user has named its faults. Its first error of each kind then comes soon, so that no run lacks one by luck.
+  var owesErrors: (failure: Bool, fullness: Bool) = (false, false)
   /// Called with what happens to the disk; nil if nobody wants to know.
   var observe: ((DiskEvent.Kind, _ time: Instant) -> Void)?
 
@@ -74,14 +78,17 @@ struct SimulatedDisk {
     }
     let isFull = !isStarting && isFull(at: now)
     let isDoomed =
-      !isStarting && !isFull && mayFail && conditions.syncsFail && random.chance(Self.failureProbability)
+      !isStarting && !isFull && mayFail && conditions.syncsFail
+      && random.chance(owesErrors.failure ? Self.owedProbability : Self.failureProbability)
+    if isDoomed { owesErrors.failure = false }
     running = RunningSync(start: now, end: now + latency, count: pending.count, isDoomed: isDoomed)
     return (now + latency, isFull ? StorageError("the disk is full") : nil)
   }
 
   private mutating func isFull(at now: Instant) -> Bool {
     guard conditions.faults.contains(.full) else { return false }
-    if now >= isFullUntil, random.chance(Self.filling) {
+    if now >= isFullUntil, random.chance(owesErrors.fullness ? Self.owedProbability : Self.filling) {
+      owesErrors.fullness = false
       isFullUntil = now + .nanoseconds(1 + random.below(DiskConditions.longestFullness.nanoseconds))
       observe?(.full(until: isFullUntil), now)
     }

@@ -117,6 +117,7 @@ final class ServiceDriver: LoadDriver {
 
   func intercept(_ packet: SocketTransmission, id: Int) -> Bool {
     project.excuses.notePacket(from: packet.source)
+    project.checkNetworks(from: packet.source, to: packet.destination)
     return course.intercept(packet, id: id)
   }
 

@@ -9,6 +9,11 @@ package protocol ServiceHosts: VirtualNodes {
   /// Called when a program starts or ends.
   var hostReported: (HostEvent, _ node: Int) -> Void { get set }
 
+  /// When descendants of the services' main programs have exited with a code other than 0.
+  var failedChildren: [(node: Int, time: Instant)] { get }
+  /// The last of each kind on each node.
+  var refusedCalls: [RefusedCall] { get }
+
   /// Starts a program in the environment of the node's main program. If the node is down, the program ends at once, as killed.
   func start(_ program: SideProgram, on node: Int)
   /// Kills such a program and its children, if it runs.

@@ -165,9 +165,8 @@ extension SimulationPlan {
     // A test may let a child crash on purpose, and then says itself whether that is a failure.
     let tests: [Int] = test.possibleTests.filter { $0 == test.until || project.states[$0].hasExited }
     if !test.isOnlySetup { run.record(hosts.workerCrashes.filter { !tests.contains($0.node) }) }
-    if losesPower || disks?.faultNames.isEmpty == false {
-      run.evidence.warnings += test.warningsOnSharedVolumes
-    }
+    if let disks { project.addEvidenceOfMounts(under: disks) }
+    run.doubtFailures(after: hosts.refusedCalls + project.crossings)
     test.locateAssertions(in: &run.testRecord)
     var outcome = SimulationOutcome(plan: self, cluster, checker: CheckerRegistry.checker(options))
     // A service that the test never started has passed nothing.

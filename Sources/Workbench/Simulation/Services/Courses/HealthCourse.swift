@@ -79,7 +79,9 @@ final class HealthCourse: Course {
   /// Records that the services were healthy after the faults, and which services that does not cover.
   private func addHealthEvidence(checked: [Int], live: [Int]) {
     guard run.effectiveFaultCount > 0, !checked.isEmpty || project.checksOnlyHealth else { return }
-    run.evidence.add(Evidence.Item(.healthAfterFaults, count: live.count, need: .optional))
+    if !checked.isEmpty {
+      run.evidence.add(Evidence.Item(.healthAfterFaults, count: live.count, need: .optional))
+    }
     guard project.checksOnlyHealth else { return }
     let unchecked = live.filter { !states[$0].hasHealthCheck }.map { services[$0].name }
     if !unchecked.isEmpty {

@@ -119,10 +119,13 @@ final class CrashLoops: ProjectPart {
 
   /// Takes the exit of a service that ``mustStayUp(_:)``. It is allowed if a dependency did not listen yet.
   func noteExitWithoutFault(_ exit: CommandRun) {
-    // The earlier errors of a service that has served are over.
-    let lines: [String] = hosts.hasAcceptedConnection(exit.node) ? [exit.message ?? ""] : exit.output
-    guard !lines.contains(where: { $0.reportsConnectionError || $0.reportsUnknownHost }) else { return }
+    let isStarting: Bool = !hosts.hasAcceptedConnection(exit.node)
+    if isStarting, exit.output.contains(where: Self.reportsNoPeer) { return }
     if run.phase != .setup || exit.site != nil { exitsWithoutFault.append(exit) }
+  }
+
+  private static func reportsNoPeer(_ line: String) -> Bool {
+    line.reportsConnectionError || line.reportsUnknownHost
   }
 
   private static func reportsWait(_ message: String) -> Bool {
@@ -137,8 +140,10 @@ final class CrashLoops: ProjectPart {
       guard case .restarted(let code) = exit.ending,
         let index = run.testRecord.endedServices.firstIndex(of: exit)
       else { continue }
+      let message: String = exit.message ?? ""
       let mayHaveWaited: Bool =
-        !hosts.hasAcceptedConnection(exit.node) && Self.reportsWait(exit.message ?? "")
+        message.lowercased().contains("refused") || message.reportsUnknownHost
+        || !hosts.hasAcceptedConnection(exit.node) && Self.reportsWait(message)
       if exit.site != nil, !mayHaveWaited {
         run.testRecord.endedServices[index].ending = .failed(
           "exited with code \(code) before any fault", code: code)

@@ -61,8 +61,11 @@ final class ProjectHealth: ProjectPart {
       }
       let gap =
         "\(sentence) It was still not healthy at the end. Raise its start_period, fix the health check, or turn it off with healthcheck: {disable: true}."
-      let isOnlyCheck = project.checksOnlyHealth && run.effectiveFaultCount > 0
-      run.addGap(.service, name, need: isOnlyCheck ? .everyRun : .optional, gap, cause: cause)
+      let uses: [ServiceDefinition.Dependency] = services.flatMap(\.dependencies).filter {
+        $0.service == name
+      }
+      let isOptional: Bool = !uses.isEmpty && !uses.contains(where: \.isRequired) && !project.checksOnlyHealth
+      run.addGap(.service, name, need: isOptional ? .optional : .everyRun, gap, cause: cause)
     }
   }
 }

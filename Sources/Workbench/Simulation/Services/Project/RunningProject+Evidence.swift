@@ -33,6 +33,29 @@ extension RunningProject {
     }
   }
 
+  /// The exit of one job is no result while another, which may be the test, still runs.
+  private func addEvidenceOfJobs() {
+    let ended: [Int] = test.possibleTests.filter { states[$0].hasExited }
+    guard test.consistsOfServices, !test.usesMessages, !ended.isEmpty, !hasAssertions,
+      CheckerRegistry.checker(options) is NoChecker,
+      run.testRecord.endedServices.allSatisfy({ $0.failure == nil })
+    else { return }
+    let needed = test.composition.withDependencies(ended)
+    let running: [String] = test.possibleTests.filter {
+      !needed.contains($0) && states[$0].isUp && !isServer($0) && services[$0].restart != .always
+    }.map { services[$0].name }
+    run.evidence.add(
+      Evidence.Item(
+        .service, "the end of the jobs", count: running.isEmpty ? 1 : 0, need: .run,
+        ifNever:
+          "\(running.enumerated(limit: 4)) never ended, and may be the test. Pass the test's service to --until, or raise --time-limit."
+      ))
+  }
+
+  private var hasAssertions: Bool {
+    run.testRecord.observations.contains { if case .assertion = $0.kind { true } else { false } }
+  }
+
   /// DNS shuffles the replicas, but a client may sort the addresses or keep one connection.
   private func warnOfUnusedReplicas() {
     for group in test.composition.groups where group.nodes.contains(where: hosts.hasAcceptedConnection) {
@@ -51,11 +74,13 @@ extension RunningProject {
     rollout.addEvidence()
     hangs.addEvidence()
     crashLoops.recordExitsWithoutFault()
+    recordExceptionsOfChildren()
     crashLoops.warnOfRestarts()
     recordTestsOfRunningServices()
     addEvidenceOfTests()
+    addEvidenceOfJobs()
     requireChecker()
-    addEvidenceOfMounts()
+    addEvidenceOfSecurityProfiles()
     health.warnOfUnhealthyStarts()
     warnOfUnusedReplicas()
     if let until = test.until, hasRestarted(until) {
@@ -122,9 +147,6 @@ extension RunningProject {
     guard !passed.isEmpty, ended.allSatisfy({ $0.failure == nil }),
       ended.allSatisfy({ $0.ending != .exited(code: 0) || $0.tests.doubt == nil })
     else { return }
-    let hasAssertions: Bool = record.observations.contains {
-      if case .assertion = $0.kind { true } else { false }
-    }
     if !totals.isEmpty {
       addNote(.note(.testTotals, "Tests: \(totals.enumerated(limit: 3))."))
     } else if !hasAssertions, CheckerRegistry.checker(options) is NoChecker {
@@ -133,27 +155,56 @@ extension RunningProject {
     }
   }
 
-  /// A power loss has not tested a service whose data it could not reach, whatever it did to the others.
-  private func addEvidenceOfMounts() {
-    let losses: [FaultRecord] = run.history.faults.map(\.record).filter { $0.fault == .powerLoss }
-    let isChosenBySwarm: Bool = options.optionalFaults.contains { $0 == .script || $0 == .random(.powerLoss) }
-    for (node, service) in services.enumerated()
-    where losses.contains(where: { $0.victims.contains(service.name) }) {
-      guard let index = hosts.diskActivity(of: node).missedMount, service.files.mounts.indices.contains(index)
-      else { continue }
-      let target: String = service.files.mounts[index].target
+  /// A disk fault has not tested a service whose data it could not reach, whatever it did to the others.
+  func addEvidenceOfMounts(under disks: DiskConditions) {
+    let losses: [FaultRecord] = run.history.faults.map(\.record).filter {
+      $0.fault == .powerLoss || $0.fault == .kill && disks.killsLosePower
+    }
+    let choices: [OptionalFault] = [.script, .random(.powerLoss), .diskFaults]
+    let isChosenBySwarm: Bool = options.optionalFaults.contains(where: choices.contains)
+    let hasErrors: Bool = disks.faultNames.contains(where: ["fail", "full"].contains)
+    for (node, service) in services.enumerated() {
+      let losesPower: Bool = losses.contains { $0.victims.contains(service.name) }
+      guard losesPower || hasErrors, let index = hosts.diskActivity(of: node).missedMount else { continue }
+      let place: String =
+        service.files.mounts.dropFirst(index).first.map { "to \($0.target)" } ?? "outside of its volumes"
       let gap: String =
-        "the power loss of \(service.name) did not reach what it wrote to \(target). Mount a named volume there "
+        "the \(losesPower ? "power loss" : "disk errors") of \(service.name) did not reach what it wrote \(place). Mount a named volume there "
         + "that no other service can write to."
       run.addGap(.fault, "power-loss of \(service.name)", need: isChosenBySwarm ? .optional : .everyRun, gap)
     }
   }
 
+  /// Eddy puts all services on one network. Only published ports lead across Docker's.
+  func checkNetworks(from sender: Int, to receiver: Int) {
+    let (own, other): (ServiceDefinition, ServiceDefinition) = (services[sender], services[receiver])
+    guard own.restrictions.unreachable.contains(other.name), own.host.localhost == nil,
+      other.host.localhost == nil,
+      !crossings.contains(where: { $0.node == sender })
+    else { return }
+    let clause: String =
+      "\(own.name) reached \(other.name), which Docker would forbid, because they share no network"
+    crossings.append(RefusedCall(node: sender, time: now, clause: clause, sign: .anyFailure))
+    run.addGap(.service, "networks", need: .everyRun, "\(clause). Add one to both.")
+  }
+
+  private func addEvidenceOfSecurityProfiles() {
+    for service in services {
+      guard let profile = service.restrictions.securityProfile else { continue }
+      let gap: String =
+        "\(service.name) ran without its security_opt \(profile.visible(limit: 80)), which Eddy cannot apply. "
+        + "Remove the entry in an override file."
+      run.addGap(.service, "security_opt of \(service.name)", need: .run, gap)
+    }
+  }
+
   private func requireChecker() {
     let count: Int = run.history.count { $0.isClient && $0.kind == .invoke }
-    guard options.check.name == nil, count > 0 else { return }
+    guard options.check.name == nil,
+      count > 0 || run.notes.contains(where: { $0.key.code == .unusableOperations })
+    else { return }
     let gap: String =
-      "\(count.counted("operation")) went unchecked. Select a checker with --check, or pass --check none."
+      "\(count > 0 ? count.counted("operation") : "recorded operations") went unchecked. Select a checker with --check, or pass --check none."
     run.addGap(.checker, "--check", need: .everyRun, gap)
   }
 
@@ -199,22 +250,5 @@ extension RunningProject {
       times += [observation.time, min(exit?.end ?? run.now, endOfFaults ?? run.now)]
     }
     return times.max()
-  }
-}
-
-extension ServiceTest {
-  /// A warning for each volume that disk faults cannot reach because several services write to it.
-  var warningsOnSharedVolumes: [Diagnostic] {
-    composition.services.flatMap(\.volumes).uniqued().compactMap { volume -> Diagnostic? in
-      let writers = composition.services.writers(ofVolume: volume).map(\.service)
-      guard writers.count > 1 else { return nil }
-      return Diagnostic.warning(
-        .sharedVolume,
-        """
-        power losses and disk faults do not affect the volume \(volume), because \
-        \(writers.enumerated(limit: 4)) can write to it. Mount it read-only (:ro) in all services but one, \
-        or make one service depend on the other writers with service_completed_successfully.
-        """, about: volume)
-    }
   }
 }

@@ -80,10 +80,16 @@ extension RunningProject {
     let advice: String = mayBeJob ? " If it is a one-shot job, give it restart: \"no\"." : ""
     let time = isInSetup ? "during setup" : "at \((Instant.zero + (run.now - run.origin)).seconds)"
     let text = "\(name) exited with code 0 \(time) and was not restarted.\(advice)"
+    if !isInSetup, isServer(node), !test.clients.contains(node), !services[node].hasExplicitRestart,
+      !isDisturbed
+    {
+      let gap: String = "\(text) If this server is meant to exit, give it restart: \"no\"."
+      return run.addGap(.service, "exit of \(name)", need: .everyRun, gap)
+    }
     run.warn(.warning(.earlyExit, text, about: name, isInSetup ? "setup" : "test"))
   }
 
-  private func isOfCommand(_ line: LogLine) -> Bool {
+  func isOfCommand(_ line: LogLine) -> Bool {
     line.text.hasPrefix("[")
       && run.testRecord.commands.contains {
         $0.node == line.node && line.text.hasPrefix(SideProgram.label(ofCommand: $0.arguments))

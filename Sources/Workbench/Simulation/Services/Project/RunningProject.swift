@@ -50,7 +50,7 @@ final class RunningProject {
   /// Whether a service has changed since the course, calls and deployments that may wait for it have had their turn.
   private var hasChanged: Bool = false
   /// Whether clocks may jump or disks may fail at any time, without an entry among the run's faults.
-  private let hasErrorsWithoutTime: Bool
+  let hasErrorsWithoutTime: Bool
 
   private(set) var commands: TestCommands!
   private(set) lazy var deployments: Deployments = Deployments(self)
@@ -59,6 +59,8 @@ final class RunningProject {
   private(set) lazy var actions: ControlActions = ControlActions(self)
   private(set) lazy var health: ProjectHealth = ProjectHealth(self)
   private(set) lazy var crashLoops: CrashLoops = CrashLoops(self)
+  /// The first packet of each service to another network. A test may expect it to fail.
+  var crossings: [RefusedCall] = []
   private(set) lazy var excuses: FaultExcuses = FaultExcuses(self)
   private(set) lazy var hangs: ServiceHangs = ServiceHangs(self)
   private(set) lazy var losses: ServiceLosses = ServiceLosses(self)

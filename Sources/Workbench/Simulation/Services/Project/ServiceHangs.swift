@@ -65,6 +65,9 @@ final class ServiceHangs: ProjectPart {
       if mayBeTest(node) {
         let gap: String = "\(text) If it is only idle, pass the test's service to --until."
         run.evidence.add(Evidence.Item(.exit(service: name, underFaults: false), need: .everyRun, gap: gap))
+      } else if hosts.hasAcceptedConnection(node), !hasFailed {
+        let gap: String = "\(text) None waited for a connection. If it is meant to stop serving, let it exit."
+        run.addGap(.service, "deadlock of \(name)", need: .everyRun, gap)
       } else {
         run.warn(.warning(.possibleDeadlock, text, about: name))
       }
