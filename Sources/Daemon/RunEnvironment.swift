@@ -1,4 +1,5 @@
 import CEddyStorage
+import EddyEventLoop
 import EddyNode
 
 /// What the runner of a cluster has given this process: a workload, and a directory that survives a restart.
@@ -46,8 +47,10 @@ private struct MaelstromRun {
     var names: [Substring] = file.split(separator: "/").dropLast()
     if names.last == "node-logs", file.hasSuffix(".log") {
       names.removeLast()
-    } else if !file.hasSuffix("/history.jsonl") {
-      return nil
+    } else {
+      // With `--no-disk`, Eddy does not create this directory.
+      guard file.hasSuffix("/history.jsonl"), Self.isDirectory("/\(names.joined(separator: "/"))/node-data")
+      else { return nil }
     }
     guard names.count >= 2 else { return nil }
     path = "/" + names.joined(separator: "/")
@@ -67,6 +70,12 @@ private struct MaelstromRun {
       process = eddy_storage_parent(process)
     }
     return nil
+  }
+
+  private static func isDirectory(_ path: String) -> Bool {
+    let number: Int32 = eddy_storage_open_directory(path)
+    if number >= 0 { _ = Descriptor(owning: number) }
+    return number >= 0
   }
 
   private static func writtenFiles(of process: Int32) -> [String] {

@@ -95,6 +95,14 @@ import Testing
     for name in ["a", "b"] { expectContains(outcome.text, "\(name)/latest/node-data/n0/") }
   }
 
+  @Test func `--no-disk holds behind env -i`() throws {
+    let node = try script("sleep 0.1; exec env -i \(DaemonProcess.path) g-set")
+    _ = try run("test -w g-set --bin \(node) --node-count 1 --rate 50 --time-limit 0.3 --no-disk")
+    let names = try FileManager.default.contentsOfDirectory(atPath: store.path + "/latest/")
+    expectContains(names, "node-logs")
+    expectLacks(names, "node-data")
+  }
+
   @Test(.needsPtrace) func `a program that cannot start is reported, and not its power loss`() throws {
     let text = try run("simulate -w broadcast \(Self.program) --nemesis power-loss -- broadcast --windw 3")
       .text

@@ -444,7 +444,8 @@ class ActionInputs(RunnerCase):
     def test_a_project_in_a_subdirectory_with_several_files(self):
         project = self.repository / "my shop"
         write_project(project, ALWAYS)
-        write(project / "ci settings.yaml", "services: {api: {environment: {MODE: '${MODE:?}'}}}\n")
+        api = "{environment: {MODE: '${MODE:?}'}, profiles: [a, b]}"
+        write(project / "ci settings.yaml", f"services: {{api: {api}}}\n")
         write(project / "ci.env", "MODE=ci\n")
         place = {"working-directory": "my shop", "results": "results"}
         files = {"compose-files": "compose.yaml\nci settings.yaml\n", "env-files": "ci.env"}

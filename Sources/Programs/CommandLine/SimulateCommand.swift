@@ -229,7 +229,7 @@ final class SimulateCommand: ParsableCommand {
       }
     }
     let plan = try planner.plan()
-    try planner.rejectIdleFlags(of: plan)
+    if original == nil { try planner.rejectIdleFlags(of: plan) }
     try reports.prepare(sparing: [flags.simulation.findings].compactMap(\.self))
     // A step of the Raft lab has its own heading.
     let isRaftStep: Bool = ThisProgram.challenge?.dropFirst().first?.hasPrefix("raft-") == true

@@ -76,7 +76,8 @@ package final class TracedNodes: ServiceHosts {
   /// By node: the first reason why lines for the test may have been lost.
   private var lostLines: [Int: String] = [:]
   package private(set) var workerCrashes: [WorkerCrash] = []
-  package private(set) var failedChildren: [(node: Int, time: Instant)] = []
+  package private(set) var failedChildren: [FailedChild] = []
+  private var lastLines: [Int: LogLine] = [:]
   package private(set) var refusedCalls: [RefusedCall] = []
   private var testOutcomes: [(node: Int, purpose: SideProgram.Purpose?, tests: TestOutcome)] = []
 
@@ -526,7 +527,9 @@ extension TracedNodes {
         event.bytes.isEmpty ? nil : message.takeCrashReport()?.site(quoting: log, of: node, at: now)
       workerCrashes.append(WorkerCrash(node: node, signal: signal, time: now, site: site))
     case .childFailed:
-      if failedChildren.last.map({ $0 != (node, now) }) ?? true { failedChildren.append((node, now)) }
+      let line: String? = lastLines[node].flatMap { $0.time == now ? $0.text : nil }
+      let child: FailedChild = FailedChild(node: node, time: now, lastLine: line)
+      if failedChildren.last != child { failedChildren.append(child) }
     case .refused(let error):
       refusedCalls.removeAll { $0.node == node && $0.clause == event.text }
       let description: Substring = Errno(code: Int32(error.rawValue)).description.prefix { $0 != "(" }
@@ -546,6 +549,7 @@ extension TracedNodes {
         logged?(line, node)
         if recordsLines { logLines.append(PrintedLine(time: time, node: node, text: Array(line), calls: [])) }
         let line = LogLine(time: time, node: node, text: String(decoding: line, as: UTF8.self).withoutColors)
+        lastLines[line.node] = line
         logs.append(line, limit: limits.logsInMemory)
         didLog?(line)
       }

@@ -106,11 +106,20 @@ public struct SimulationOutcome: ConditionEffects {
 }
 
 extension SimulationOutcome {
-  /// FNV-1a of the messages that the journal has kept. O(bytes).
+  /// A hash of the messages that the journal has kept. It takes eight bytes at a time, because each stored run needs it.
   package var digestOfMessages: UInt64 {
-    run.network.journal.messages.reduce(0xCBF2_9CE4_8422_2325) { digest, entry in
-      entry.line.reduce(digest) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+    var digest: UInt64 = 0
+    func add(_ word: UInt64) { digest = ((digest ^ word) &* 0x9E37_79B9_7F4A_7C15) ^ (digest >> 29) }
+    for entry in run.network.journal.messages {
+      entry.line.withUnsafeBytes { bytes in
+        let whole: Int = bytes.count & ~7
+        for offset in stride(from: 0, to: whole, by: 8) {
+          add(bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self))
+        }
+        add(bytes[whole...].reduce(1) { $0 << 8 | UInt64($1) })
+      }
     }
+    return digest
   }
 
   /// Adds warnings that do not come from the run itself, such as those on flags.

@@ -15,6 +15,7 @@ import Testing
       flaky) [ -e /tmp/tried ] || { touch /tmp/tried; echo '1 failed in 0.01s'; exit 1; };;
       skip) echo '1 skipped in 0.01s'; exit;;
       quit) exit;;
+      broken) exit 1;;
     esac
     echo '1 passed in 0.01s'
 
@@ -36,6 +37,10 @@ import Testing
     ("./run-tests.sh 3 || true; ./pytest pass", 0),
     ("./run-tests.sh 3 | cat; false || true", 1), ("bash -ec \"./run-tests.sh 3 | cat\"", 1),
     ("if ./run-tests.sh 3; then false; fi", 0), ("! ./run-tests.sh 3", 0), ("./run-tests.sh 3 & wait", 0),
+    ("./run-tests.sh 3 >/dev/null 2>&1& wait", 0), ("{ true; ./run-tests.sh 3; } || true", 0),
+    ("./run-tests.sh 3; [ $? = 3 ]", 0), ("sleep 9 & ./run-tests.sh 3; kill $!", 1),
+    ("cd . || exit 1 && ./run-tests.sh 3 | cat", 1), ("./pytest broken || ./run-tests.sh 0", 2),
+    ("echo lookup: test-user: not found", 0),
     ("timeout 1 ./test-slow.sh | cat", 1), ("jest | cat", 2), ("A=1 ./pytest flaky; A=2 ./pytest flaky", 2),
     ("perl -e \"system qw(./pytest fail); system qw(./pytest pass)\"", 1),
     ("perl -e \"system qw(./pytest flaky); system qw(./pytest flaky)\"", 0),
@@ -151,7 +156,13 @@ import Testing
     expectEqual(result.code, code, "\(result.text)")
   }
 
-  @Test(arguments: [("{}['key']", 2), ("exit(1)", 0), ("pass", 0)])
+  @Test(arguments: [
+    ("{}['key']", 2), ("raise ValueError('login refused')", 2), ("exit(1)", 0), ("pass", 0),
+    (
+      "import subprocess, logging\ntry: subprocess.check_call('false')\nexcept Exception: logging.exception('x')",
+      0
+    ),
+  ])
   func `an exception of a background process is not ignored`(line: String, code: Int32) throws {
     let project = try ProjectFolder(
       services: """

@@ -139,6 +139,21 @@ import Testing
     expectContains(try project.text(of: "out.html"), "lost PUT /note from api to db")
   }
 
+  @Test(.needsNamespaces, .needs("python3")) func aSuiteThatCannotRunTwiceIsUnknownAndSaysSoFirst() throws {
+    let project = try makeProject()
+    try project.write(
+      "p/app.py",
+      Self.program.replacing(
+        "        stored = stored or",
+        with: "        if stored and method == b'PUT': return 500\n        stored = stored or"))
+    let (code, text) = try project.eddy("\(simulate) --env FIXED=1 --seeds 2,3")
+    expectEqual(code, 2, "\(text)")
+    #expect(
+      text.contains(/(?s)cannot run twice: the second time, PUT \/note got HTTP 500.*Trying 2 faults/),
+      "\(text)")
+    expectContains(text, "2 seeds, 0 failing\n")
+  }
+
   @Test(.needsNamespaces, .needs("python3"), arguments: ["--seeds 2,6"])
   func aKnownCrashDoesNotMakeTheSweepUnknown(seeds: String) throws {
     let project = try makeProject()

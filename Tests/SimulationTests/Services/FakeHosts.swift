@@ -41,7 +41,7 @@ struct FakeProgram {
 
 /// Hosts whose programs only wait, write lines and exit.
 final class FakeHosts: ServiceHosts {
-  let failedChildren: [(node: Int, time: Instant)] = []
+  let failedChildren: [FailedChild] = []
   let refusedCalls: [RefusedCall] = []
   var terminated: (Int) -> Void = { _ in }
   private struct Event {

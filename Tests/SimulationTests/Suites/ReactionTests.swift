@@ -150,7 +150,8 @@ import Testing
     func isTest(_ file: String) -> Bool { file.hasPrefix("test") }
     func text(of file: String) -> String? {
       [
-        "client.py": "forget()", "lower.py": "send('get')", "test_other.py": "shop.fetch()",
+        "client.py": "forget()\nexcept OSError: pass", "lower.py": "send('get')",
+        "test_other.py": "shop.fetch()",
         "test_loop.py": "try: call('GET')\nexcept OSError: pass",
       ][file]
         ?? "call('GET')"

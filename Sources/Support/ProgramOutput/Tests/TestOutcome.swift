@@ -45,8 +45,9 @@ package struct TestOutcome: Sendable, Equatable {
   }
 
   private func isSelected(_ test: String) -> Bool {
-    let name: Substring = test.split { !$0.isLetter && !$0.isNumber && $0 != "_" }.last ?? ""
-    return selection.contains { test.hasPrefix($0) || !name.isEmpty && $0.contains(name) }
+    func words(in text: String) -> [Substring] { text.split { !$0.isLetter && !$0.isNumber && $0 != "_" } }
+    let name: Substring = words(in: test).last ?? ""
+    return selection.contains { test.hasPrefix($0) || words(in: $0).contains(name) }
   }
 
   /// The outcome of a program whose output and processes were read separately.

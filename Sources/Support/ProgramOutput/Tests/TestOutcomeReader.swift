@@ -28,7 +28,11 @@ package struct TestOutcomeReader {
 
   package var outcome: TestOutcome {
     var outcome: TestOutcome = result
-    outcome.runnerCount = max(result.runnerCount, startCount)
+    // An optional runner may have failed because it is not installed.
+    let optional: Int = failedProcesses.count {
+      $0.process.origin == .optionalStep && $0.process.printsTotals
+    }
+    outcome.runnerCount = max(result.runnerCount + optional, startCount)
     if hasPassedTest { outcome.emptyRun = nil }
     if hasFailedTotals || hasFailedFile || isPackageFailed || !failedPackages.isEmpty {
       outcome.failure = "reported a failed test"

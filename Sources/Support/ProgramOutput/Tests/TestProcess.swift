@@ -40,7 +40,8 @@ package struct TestProcess {
   package enum Origin {
     /// By the command line, which expects it to pass.
     case step
-    /// By a script, or as an optional step.
+    /// By the command line, which tests its result or does not wait for it.
+    case optionalStep
     case script
     /// By another program, which may expect it to fail.
     case program
@@ -49,7 +50,7 @@ package struct TestProcess {
   /// Such as `pytest` or `go test`.
   let name: String
   /// Whether Eddy knows the line with which it ends. Gradle has none after a pass.
-  var printsTotals: Bool { isRunner && isCertain && !name.hasPrefix("gradle") && !hasOwnFormat }
+  var printsTotals: Bool { isRunner && origin != .program && !name.hasPrefix("gradle") && !hasOwnFormat }
   /// False for a script or a task that is only named like a test.
   package let isRunner: Bool
   package var origin: Origin = .step
@@ -140,9 +141,12 @@ package struct TestProcess {
 
   /// Whether a shell says that it has not found a test, as in `sh: 1: jest: not found`.
   static func isMissing(in line: String) -> Bool {
-    guard [": not found", ": command not found"].contains(where: line.hasSuffix) else { return false }
-    let name: Substring? = line.split(separator: ": ").dropLast().last
-    return name.flatMap { TestProcess(arguments: [String($0), "test"]) } != nil
+    guard
+      [": not found", ": command not found", ": No such file or directory"].contains(where: line.hasSuffix)
+    else { return false }
+    let parts: [Substring] = line.split(separator: ": ")
+    guard parts.count > 2, parts[0].hasSuffix("sh") else { return false }
+    return TestProcess(arguments: [String(parts[parts.count - 2]), "test"]) != nil
   }
 
   private static func namesTests(_ name: String) -> Bool {

@@ -26,9 +26,12 @@ extension StopHandler {
     if let index = mounts.lastIndex(where: { path.path(below: $0.target) != nil }) {
       return mounts[index].source == .memory ? nil : index
     }
+    // Databases call their data files `wal.log` or `000003.log`.
+    let name: String = path.pathNames.last ?? ""
+    let isLog: Bool = name.hasSuffix(".log") && !name.contains("wal") && name.first?.isNumber == false
     let isTransient: Bool =
       Self.transientDirectories.contains { path.path(below: $0) != nil } || path.contains("/.cache/")
-      || [".log", ".pid", ".lock"].contains(where: path.hasSuffix)
+      || isLog || [".pid", ".lock"].contains(where: path.hasSuffix)
     return isTransient ? nil : mounts.count
   }
 

@@ -14,7 +14,10 @@ struct TestWatch {
     forget(process)
     let arguments: [String] = process.arguments
     guard var test = TestProcess(arguments: arguments) else { return }
-    test.origin = Self.isStep(process, arguments: arguments, of: root) ? .step : .script
+    test.origin =
+      Self.commandLine(of: process, below: root).map {
+        TestProcess.Origin(of: arguments.prefix(2).compactMap(\.pathNames.last), in: $0)
+      } ?? .script
     var child: VirtualProcess = process
     while child !== root {
       // A runner's tests may start tests that are meant to fail.
@@ -37,9 +40,8 @@ struct TestWatch {
       || names.contains { packageManagers.contains(String($0.prefix { $0 != " " })) }
   }
 
-  /// Whether the command line itself has started a process, and expects it to pass.
-  private static func isStep(_ process: VirtualProcess, arguments: [String], of root: VirtualProcess) -> Bool
-  {
+  /// The argument of `sh -c` that has started a process; nil if a script has.
+  private static func commandLine(of process: VirtualProcess, below root: VirtualProcess) -> String? {
     var lines: [String] = []
     var child: VirtualProcess = process
     while child !== root, let parent = child.parent {
@@ -49,18 +51,10 @@ struct TestWatch {
       guard parent.isShell,
         let line = words.drop(while: { !$0.hasPrefix("-") || $0.hasPrefix("--") || !$0.contains("c") })
           .dropFirst().first
-      else { return false }
+      else { return nil }
       lines.append(line)
     }
-    // The part of the line that names it must not test its result, or start it in the background.
-    let names: [String] = arguments.prefix(2).compactMap(\.pathNames.last)
-    let steps: [Substring] = (lines.first ?? "").split { $0 == ";" || $0.isNewline }
-    let own: [Substring] = steps.filter { step in names.contains { step.contains($0) } }
-    return child === root && !lines.isEmpty
-      && !(own.isEmpty ? steps : own).contains { step in
-        step.contains("||")
-          || step.split(separator: " ").contains { ["if", "elif", "!", "while", "until", "&"].contains($0) }
-      }
+    return lines.first
   }
 
   func test(of process: VirtualProcess) -> TestProcess? { processes[process.id] }

@@ -142,7 +142,7 @@ struct FaultInjector {
     schedules[index].next = nextStart
     schedules[index].isOn = false
     // A short first fault may have met no traffic. It then lasts until the next one, so that no run is unknown by luck.
-    let own: [FaultTable.Row] = table.rows.filter { $0.source == .nemesis(index) }
+    let own: [FaultTable.Row] = Array(table.rows.lazy.filter { $0.source == .nemesis(index) }.prefix(2))
     if own.count == 1, !own[0].record.fault.hitsNodes, table.mustStillHit(own[0]), table.remaining > 0 {
       return
     }

@@ -288,8 +288,10 @@ extension TestRun {
       let cause: String =
         isUnused
         ? "no program wrote to a simulated disk. \(diskAdvice)"
-        : causes[name] ?? "no node with files on its disk was killed"
-          + (isRequired ? .flagAdvice(". Add --nemesis kill") : "")
+        : !hasPrograms && disks.events.isEmpty && causes[name] != nil
+          ? "these nodes did not use their disks" + .flagAdvice(". Remove the flag")
+          : causes[name] ?? "no node with files on its disk was killed"
+            + (isRequired ? .flagAdvice(". Add --nemesis kill") : "")
       evidence.add(
         Evidence.Item(
           option: "disk-faults", value: name,

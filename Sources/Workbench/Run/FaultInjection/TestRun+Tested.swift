@@ -96,7 +96,8 @@ extension TestRun {
     case .messages:
       return .noEffect(
         "no-traffic",
-        "it affected no messages, because little or no network traffic was sent while it was active")
+        "it affected no messages, because little or no network traffic was sent while it was active"
+          + .flagAdvice(". Add load, or remove the fault"))
     }
   }
 

@@ -25,7 +25,7 @@ extension SimulationOutcome {
       switch verdict {
       case .passed: break
       case .onlyRecovery:
-        coverage = SuiteCoverage(.recovery)
+        coverage = SuiteCoverage(fault.testsRecovery ? .recovery : .full)
         note =
           "in this run, \(fault.title). "
           + (fault.testsRecovery ? "This tested only recovery." : "The suite got an error.")

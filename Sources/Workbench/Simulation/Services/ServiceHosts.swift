@@ -9,8 +9,7 @@ package protocol ServiceHosts: VirtualNodes {
   /// Called when a program starts or ends.
   var hostReported: (HostEvent, _ node: Int) -> Void { get set }
 
-  /// When descendants of the services' main programs have exited with a code other than 0.
-  var failedChildren: [(node: Int, time: Instant)] { get }
+  var failedChildren: [FailedChild] { get }
   /// The last of each kind on each node.
   var refusedCalls: [RefusedCall] { get }
 

@@ -39,10 +39,10 @@ struct Sender: Equatable {
       names(in: 0, after: quotes) == false, names(in: 1, after: quotes) == true
     {
       line = stack[1].text
-      // The retry is the client's, unless the test can catch an error and try again.
-      let mayRetry: Bool =
-        files.isTest(stack[1].file) && has(["except ", "except:", "continue"], in: 1) == true
-      origin = mayRetry ? .testOrPackage : .project
+      // Only code that handles an error can try again.
+      let handlers: [String] = ["except ", "except:", "suppress(", "continue"]
+      let isClients: Bool = has(handlers, in: 0) == true && has(handlers, in: 1) == false
+      origin = isClients || !files.isTest(stack[1].file) ? .project : .testOrPackage
       return
     }
     line = stack[index].text

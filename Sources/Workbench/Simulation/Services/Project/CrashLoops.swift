@@ -128,6 +128,12 @@ final class CrashLoops: ProjectPart {
     line.reportsConnectionError || line.reportsUnknownHost
   }
 
+  /// Whether another service may only not have been ready.
+  static func reportsMissingPeer(_ message: String) -> Bool {
+    ["connection refused", "econnrefused"].contains { message.lowercased().contains($0) }
+      || message.reportsUnknownHost
+  }
+
   private static func reportsWait(_ message: String) -> Bool {
     let words: [String] = ["ready", "unavailable", "503", "timeout", "timed out", "starting up", "connect"]
     return words.contains { message.lowercased().contains($0) }
@@ -142,7 +148,7 @@ final class CrashLoops: ProjectPart {
       else { continue }
       let message: String = exit.message ?? ""
       let mayHaveWaited: Bool =
-        message.lowercased().contains("refused") || message.reportsUnknownHost
+        Self.reportsMissingPeer(message)
         || !hosts.hasAcceptedConnection(exit.node) && Self.reportsWait(message)
       if exit.site != nil, !mayHaveWaited {
         run.testRecord.endedServices[index].ending = .failed(

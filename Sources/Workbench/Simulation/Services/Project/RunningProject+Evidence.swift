@@ -193,7 +193,7 @@ extension RunningProject {
       guard let profile = service.restrictions.securityProfile else { continue }
       let gap: String =
         "\(service.name) ran without its security_opt \(profile.visible(limit: 80)), which Eddy cannot apply. "
-        + "Remove the entry in an override file."
+        + "Remove it, or set security_opt: !reset [] in an override file."
       run.addGap(.service, "security_opt of \(service.name)", need: .run, gap)
     }
   }

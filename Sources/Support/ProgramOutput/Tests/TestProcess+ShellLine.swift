@@ -1,0 +1,40 @@
+extension TestProcess.Origin {
+  /// The origin of a process that a shell's command line has started.
+  ///
+  /// - Parameter names: The file names of the program and of its first argument.
+  package init(of names: [String], in line: String) {
+    let words: [Substring] = Self.words(in: line)
+    let places: [Int] =
+      names.reversed().lazy.map { name in
+        words.indices.filter { words[$0] == name || words[$0].hasSuffix("/" + name) }
+      }.first { !$0.isEmpty } ?? []
+    // A variable or a pattern may stand for the name.
+    let isOptional: Bool =
+      places.isEmpty ? words.contains("||") : places.contains { Self.isOptional(at: $0, in: words) }
+    self = isOptional ? .optionalStep : .step
+  }
+
+  /// Operators are words of their own. Quotes are ignored.
+  private static func words(in line: String) -> [Substring] {
+    let spacings: [(String, String)] = [
+      (">&", ">"), ("&>", ">"), ("|&", "|"), ("\n", ";"), (";", " ; "), ("&", " & "), ("|", " | "),
+      (" &  & ", " && "),
+      (" |  | ", " || "),
+    ]
+    return spacings.reduce(line) { $0.replacing($1.0, with: $1.1) }.split {
+      $0.isWhitespace || "()\"'".contains($0)
+    }
+  }
+
+  private static func isOptional(at index: Int, in words: [Substring]) -> Bool {
+    let before: [Substring] = words[..<index].reversed().prefix { $0 != ";" }
+    if before.contains(where: { ["if", "elif", "!", "while", "until"].contains($0) }) { return true }
+    for (position, word) in words.enumerated().dropFirst(index + 1) {
+      if word == "||" || word == "&" { return true }
+      // The operator after a group applies to its last step.
+      guard word == ";", words.dropFirst(position + 1).first != "}" else { continue }
+      return words.dropFirst(position + 1).prefix { $0 != ";" }.contains { $0.contains("$?") }
+    }
+    return false
+  }
+}
