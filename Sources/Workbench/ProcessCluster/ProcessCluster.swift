@@ -262,14 +262,17 @@ extension ProcessCluster {
     if let hostsProblem { return fail(.notStarted(reason: hostsProblem), node) }
     // Its last life may still have its ports and locks.
     awaitEnd(of: node, until: System.monotonicNow + ChildProcess.endLimit)
+    let own: Program = self.program.program(of: name) ?? self.program
+    let hasDisk: Bool = givenVariables[RunVariable.noDisk] == nil
     let directory: String?
     do throws(Errno) {
-      directory = try makeDirectory(of: name)
+      // A node without variables would find the directory through /proc.
+      let isNeeded: Bool = hasDisk || own.needsDirectory
+      directory = isNeeded ? try makeDirectory(of: name) : nil
     } catch {
       return fail(
         .notStarted(reason: "cannot create the directory \(dataDirectory ?? "")/\(name): \(error)"), node)
     }
-    let own: Program = self.program.program(of: name) ?? self.program
     let program: Program = directory.map(own.withDirectory) ?? own
     run.noteStart(of: node)
     var variables: [String: String?]
@@ -278,8 +281,7 @@ extension ProcessCluster {
     } catch {
       return fail(.notStarted(reason: "cannot create a file in \(logDirectory): \(error)"), node)
     }
-    let (variable, value) = RunVariable.entry(
-      for: givenVariables[RunVariable.noDisk] == nil ? directory : nil)
+    let (variable, value) = RunVariable.entry(for: hasDisk ? directory : nil)
     let ofRun: [String: String] = [
       RunVariable.workload: run.options.workload, variable: value, RunVariable.sync: "0",
     ]
