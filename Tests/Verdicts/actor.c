@@ -136,10 +136,10 @@ static void answer(const char *ending) {
 static void run_for_three_seconds(const char *role, const char *ending) {
   sleep(1);
   if (ending[0] != '+') end(ending);
-  if (strcmp(role, "caller") == 0 && call() < 0) puts("connection lost"), exit(1);
+  if (strcmp(role, "caller") == 0 && call() < 0) puts("\nconnection lost"), exit(1);
   if (ending[0] == '+') end(ending);
   sleep(2);
-  if (strcmp(role, "caller") == 0 && call() < 0) puts("connection lost"), exit(1);
+  if (strcmp(role, "caller") == 0 && call() < 0) puts("\nconnection lost"), exit(1);
 }
 
 /// The server of adapter.py, with which it talks through files.
@@ -166,7 +166,7 @@ int main(int count, char **words) {
   if (strcmp(role, "child") == 0) run_as_child(ending);
   if (strcmp(role, "caller") == 0 || strcmp(role, "loner") == 0) return run_for_three_seconds(role, ending), 0;
   usleep(strcmp(role, "server") == 0 ? 100000 : 1000000);
-  if (strcmp(role, "client") == 0 && call() < 0) puts("connection lost"), exit(1);
+  if (strcmp(role, "client") == 0 && call() < 0) puts("\nconnection lost"), exit(1);
   end(ending);
   if (strcmp(role, "server") == 0) serve("pass");
 }

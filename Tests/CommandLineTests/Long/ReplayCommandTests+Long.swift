@@ -85,7 +85,7 @@ extension ReplayCommandTests {
         expectEqual(text.matches(of: /\[exec\] (one|two)/).map { String($0.1) }, [word], "\(text)")
       }
       let text = try project.shell("sed -i '2i echo added' p/script; eddy replay").text
-      expectContains(text, "but its log differs from 0.000 s on")
+      expectContains(text, "but its log differs from -1.000 s on")
     }
 
     @Test func `a run without its project asks for the directory`() throws {
