@@ -43,7 +43,7 @@ PROJECTS = {
     "fallback": Project(needs_known_failure=True),
     "fixed-ids": Project(),
     "slow-breaker": Project(),
-    "tls": Project(),
+    "tls": Project(needs_known_failure=True),
     "best-effort": Project(needs_known_failure=True),
     "failed-job": Project(needs_known_failure=True),
     "shop": Project(bug_within=60),
