@@ -93,7 +93,7 @@ import Testing
   func aFlagThatTheNodesDoNotNoticeIsReported(flag: String, value: String, affected: String) throws {
     func isReported(_ workload: String) throws -> Bool {
       let outcome = try run(workload, [flag: value, "fault": "kill n0 2..3"])
-      return (outcome.run.remarks + outcome.results.warnings.map(\.text)).contains {
+      return (outcome.run.remarks + outcome.results.evidence.items.compactMap(\.gap)).contains {
         $0.hasPrefix("--\(flag) had no effect")
       }
     }

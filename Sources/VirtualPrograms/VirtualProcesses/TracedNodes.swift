@@ -571,6 +571,7 @@ extension TracedNodes {
       let arguments: [String] = message.takeList { $0.takeText() }
       hostReported(.control(id: id, arguments: arguments), node)
     case .abandonedControl(let id): hostReported(.abandonedControl(id: id), node)
+    case .exceededMemory: hostReported(.exceededMemory, node)
     case .ignoredStop: hostReported(.ignoredStop, node)
     case .ignoredSignal(let signal): hostReported(.ignoredSignal(signal), node)
     case .tcpFault(let fate, let peer): hostReported(.tcpFault(fate, peer: peer), node)

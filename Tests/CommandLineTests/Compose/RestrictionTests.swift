@@ -12,6 +12,8 @@ import Testing
     ("cap_drop: [ALL]", "touch /tmp/a", 0), ("cap_drop: [ALL]", "touch /tmp/a && chown 1 /tmp/a", 1),
     ("cap_drop: [ALL], cap_add: [CHOWN]", "touch /tmp/a && chown 1 /tmp/a", 0),
     ("security_opt: ['no-new-privileges:true', seccomp=unconfined]", "true", 0),
+    ("mem_limit: 32m", "dd if=/dev/zero of=/dev/null bs=64M count=1", 2),
+    ("mem_limit: 128m", "dd if=/dev/zero of=/dev/null bs=64M count=1", 0),
     ("security_opt: [seccomp=strict.json]", "true", 2),
   ])
   func `a container has its restrictions`(keys: String, command: String, code: Int32) throws {

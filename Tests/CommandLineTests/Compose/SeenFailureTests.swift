@@ -21,8 +21,11 @@ import Testing
 
     """
 
-  private func run(_ command: String, _ flags: String = "") throws -> (code: Int32, text: String) {
+  private func run(_ command: String, _ flags: String = "", script: String = "") throws -> (
+    code: Int32, text: String
+  ) {
     let project = try ProjectFolder(services: "")
+    try project.write("all.sh", "#!/bin/sh\n\(script)\n")
     try project.write("pytest", Self.runner)
     try project.write("run-tests.sh", "#!/bin/sh\nexit $1\n")
     try project.write("test-slow.sh", "#!/bin/sh\nsleep 9\n")
@@ -61,6 +64,17 @@ import Testing
     let result = try project.eddy("simulate --run 'sleep 5' --no-reruns")
     expectEqual(result.code, code, "\(result.text)")
     try expectEqual(project.eddy("check store/latest").code, code)
+  }
+
+  @Test(arguments: [
+    ("./run-tests.sh 3\necho done", 1), ("for t in ./run-*.sh; do $t 3; done; echo done", 1),
+    ("if ./run-tests.sh 3; then exit 1; fi", 0), ("./run-tests.sh 3\n[ $? = 3 ]", 0),
+    ("check() {\n./run-tests.sh 3\n}\n! check", 0), ("./pytest pass; jest; true", 2),
+    ("/usr/bin/python3 -Sc 'from threading import *; Thread(target=lambda: 1 / 0).start()'", 2),
+  ])
+  func `a script has the result of its tests`(lines: String, code: Int32) throws {
+    let result = try run("./all.sh", script: lines)
+    expectEqual(result.code, code, "\(result.text)")
   }
 
   @Test func `a known failure excuses a test behind a pipe`() throws {

@@ -151,7 +151,8 @@ import Testing
     #expect(
       text.contains(/(?s)cannot run twice: the second time, PUT \/note got HTTP 500.*Trying 2 faults/),
       "\(text)")
-    expectContains(text, "2 seeds, 0 failing\n")
+    expectContains(text, "2 seeds, 0 failing, 2 unknown\n")
+    try expectEqual(project.eddy("\(simulate) --env FIXED=1 --seed 2").code, 2)
   }
 
   @Test(.needsNamespaces, .needs("python3"), arguments: ["--seeds 2,6"])

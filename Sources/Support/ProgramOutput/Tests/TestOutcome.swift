@@ -6,6 +6,8 @@ package struct TestOutcome: Sendable, Equatable {
   package var openFailure: String?
   /// The line that says that no test ran. Nil if any test has passed.
   package var emptyRun: String?
+  /// The line in which a shell says that it has not found a runner.
+  package var missingRunner: String?
   /// The last line that counts passed tests.
   package var passes: String?
   /// The failure of a script that is only named like a test. It counts if failed totals confirm it.
@@ -25,6 +27,10 @@ package struct TestOutcome: Sendable, Equatable {
     if let openFailure {
       return "exited with code 0 before its totals, although a test had failed: \(openFailure). "
         + "Fix what ends the runner, and print its whole report."
+    }
+    if let missingRunner {
+      return
+        "ran no test of one runner: it printed \"\(missingRunner)\". Install that runner, or remove its step."
     }
     if let emptyRun {
       let isCached: Bool = emptyRun.containsAny("(cached)", "UP-TO-DATE", "FROM-CACHE")

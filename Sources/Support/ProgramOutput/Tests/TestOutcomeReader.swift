@@ -80,7 +80,7 @@ package struct TestOutcomeReader {
     list = FailureList()
     if let mark { take(mark, in: line, isFailedPoint: isFailedPoint) }
     hadFailedTotals = hadFailedTotals || hasFailedTotals || isPackageFailed || !failedPackages.isEmpty
-    if TestProcess.isMissing(in: line.text) { result.emptyRun = line.text.shortened(to: 160) }
+    if TestProcess.isMissing(in: line.text) { result.missingRunner = line.text.shortened(to: 160) }
     // A test of Go may quote the failure of another.
     if line.text == "PASS" { (isPackageFailed, result.openFailure) = (false, nil) }
     if !line.text.isEmpty, line.text.utf8.count <= Self.longestTotals { readPasses(in: line) }

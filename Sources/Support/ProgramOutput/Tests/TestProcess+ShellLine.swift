@@ -4,14 +4,32 @@ extension TestProcess.Origin {
   /// - Parameter names: The file names of the program and of its first argument.
   package init(of names: [String], in line: String) {
     let words: [Substring] = Self.words(in: line)
-    let places: [Int] =
-      names.reversed().lazy.map { name in
-        words.indices.filter { words[$0] == name || words[$0].hasSuffix("/" + name) }
-      }.first { !$0.isEmpty } ?? []
+    let places: [Int] = Self.places(of: names, in: words)
     // A variable or a pattern may stand for the name.
     let isOptional: Bool =
       places.isEmpty ? words.contains("||") : places.contains { Self.isOptional(at: $0, in: words) }
     self = isOptional ? .optionalStep : .step
+  }
+
+  /// The origin of a process that a shell script has started. The caller of a function may test its result.
+  package init(of names: [String], inScript text: String) {
+    let code: [Substring] = text.split(separator: "\n").filter {
+      !$0.drop(while: \.isWhitespace).hasPrefix("#")
+    }
+    let line: String = code.joined(separator: "\n").replacing("\\\n", with: " ")
+    let words: [Substring] = Self.words(in: line)
+    let places: [Int] = Self.places(of: names, in: words)
+    let testsResult: Bool =
+      places.isEmpty
+      ? words.indices.contains { Self.isOptional(at: $0, in: words) }
+      : places.contains { Self.isOptional(at: $0, in: words) }
+    self = testsResult || line.containsAny("()", "function ") ? .script : .step
+  }
+
+  private static func places(of names: [String], in words: [Substring]) -> [Int] {
+    names.reversed().lazy.map { name in
+      words.indices.filter { words[$0] == name || words[$0].hasSuffix("/" + name) }
+    }.first { !$0.isEmpty } ?? []
   }
 
   /// Operators are words of their own. Quotes are ignored.

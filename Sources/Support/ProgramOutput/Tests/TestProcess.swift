@@ -38,7 +38,7 @@ package struct TestProcess {
 
   /// How a process was started.
   package enum Origin {
-    /// By the command line, which expects it to pass.
+    /// By the command line or a script that expects it to pass.
     case step
     /// By the command line, which tests its result or does not wait for it.
     case optionalStep

@@ -62,6 +62,8 @@ struct NodeEvent {
     case workerCrashed(signal: Int32)
     /// A descendant of the main program has exited with a code other than 0.
     case childFailed
+    /// A process of a service has had more memory of its own than the service's limit.
+    case exceededMemory
     /// The text is a clause on a call that has failed only because of the simulation.
     case refused(ErrorNumber)
     /// The bytes are the `TestOutcome` of that program so far.

@@ -3,6 +3,7 @@ import EddyEventLoop
 import EddyHistory
 import EddyProcess
 import EddyRun
+import EddyServices
 import EddySimulation
 import EddyVirtualKernel
 
@@ -51,6 +52,7 @@ extension StopHandler {
     if Ptrace.call(of: thread.id)?.number == .exit_group || process.threads.count == 1 {
       if breaks(atExitOf: thread) { return .waits }
       watchForCrash(atExitOf: thread)
+      checkMemoryLimit(of: process)
       eddy_notifications_expect_signal(thread.id)
       Ptrace.resume(thread.id)
       return exited(process, table.reap(process))
@@ -66,6 +68,16 @@ extension StopHandler {
     }
     kernel.threadExited(thread)
     return .waits
+  }
+
+  /// Compares the peak of a process with its service's `mem_limit`. Linux can reclaim the pages of files, so they do not count.
+  func checkMemoryLimit(of process: VirtualProcess) {
+    guard let limit = setup.services?.all[node.number].memoryLimit, limit > 0 else { return }
+    let lines: [Substring] = process.procLines("status")
+    func kibibytes(_ field: String) -> Int {
+      lines.first { $0.hasPrefix(field) }.flatMap { Int($0.filter(\.isNumber)) } ?? 0
+    }
+    if kibibytes("VmHWM:") - kibibytes("RssFile:") > limit >> 10 { points.report(NodeEvent(.exceededMemory)) }
   }
 
   /// A signal has terminated the process of the running thread.

@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyProcess
+import EddyVirtualDisk
 import EddyVirtualKernel
 
 /// Finds the processes that run tests below a test command or a service's program, and follows their exits.
@@ -17,7 +18,7 @@ struct TestWatch {
     test.origin =
       Self.commandLine(of: process, below: root).map {
         TestProcess.Origin(of: arguments.prefix(2).compactMap(\.pathNames.last), in: $0)
-      } ?? .script
+      } ?? Self.origin(inScript: process, below: root)
     var child: VirtualProcess = process
     while child !== root {
       // A runner's tests may start tests that are meant to fail.
@@ -32,6 +33,19 @@ struct TestWatch {
       variables.filter { !["_=", "OLDPWD=", "SHLVL=", "npm_"].contains(where: $0.hasPrefix) }.sorted()
     )
     processes[process.id] = test
+  }
+
+  /// A shell script says as plainly as a command line whether it expects a test to pass, if it names that test.
+  private static func origin(inScript process: VirtualProcess, below root: VirtualProcess)
+    -> TestProcess.Origin
+  {
+    guard process !== root, let shell = process.parent, shell.isShell,
+      let name = shell.arguments.dropFirst().first(where: { !$0.hasPrefix("-") }),
+      let path = shell.threads.first?.hostPath(of: name, from: nil, hasOwnRoot: true, followsLast: true),
+      FileStatus(path)?.isRegular == true, let bytes = try? FileSystem.bytes(of: path, limit: 64 << 10)
+    else { return .script }
+    let names: [String] = process.arguments.prefix(2).compactMap(\.pathNames.last)
+    return TestProcess.Origin(of: names, inScript: String(decoding: bytes, as: UTF8.self))
   }
 
   private static func isWrapper(_ process: VirtualProcess) -> Bool {
@@ -74,7 +88,10 @@ extension VirtualProcess {
 
 extension IPCMessage {
   init(_ tests: TestOutcome) {
-    for text in [tests.failure, tests.openFailure, tests.emptyRun, tests.passes, tests.scriptFailure] {
+    for text in [
+      tests.failure, tests.openFailure, tests.emptyRun, tests.missingRunner, tests.passes,
+      tests.scriptFailure,
+    ] {
       put(bytes: Array((text ?? "").utf8))
     }
     for words in [tests.selection, tests.failedTests ?? []] {
@@ -85,7 +102,9 @@ extension IPCMessage {
 
   mutating func takeTestOutcome() -> TestOutcome {
     var tests = TestOutcome()
-    for field in [\TestOutcome.failure, \.openFailure, \.emptyRun, \.passes, \.scriptFailure] {
+    for field in [
+      \TestOutcome.failure, \.openFailure, \.emptyRun, \.missingRunner, \.passes, \.scriptFailure,
+    ] {
       if case let text = takeText(), !text.isEmpty { tests[keyPath: field] = text }
     }
     tests.selection = takeText().split(separator: "\n").map(String.init)

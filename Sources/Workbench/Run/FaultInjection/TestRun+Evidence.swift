@@ -243,7 +243,7 @@ extension TestRun {
     let kills = SimulationPlan(options).kills
     return Evidence.Item(
       option: "stale-seq-kv", count: context.serviceNetwork.hasForgottenView ? 1 : 0,
-      need: kills ? .sweep : .run,
+      need: options.optionalFaults.isEmpty || !kills ? .run : .sweep,
       ifNever: "--stale-seq-kv had no effect, because no node was restarted after it had used seq-kv."
         + (kills ? "" : .flagAdvice(" Add --nemesis kill.")), cause: kills ? nil : "no-kills")
   }

@@ -10,6 +10,10 @@ package struct LoggedFailures {
   private static let indentedLimit: Int = 16 << 10
   private static let sanitizer: [UInt8] = Array("Sanitizer: ".utf8)
   private static let goRace: [UInt8] = Array("WARNING: DATA RACE".utf8)
+  /// What Python and Java, and Ruby, print when an exception ends a thread.
+  private static let threadEnds: [[UInt8]] = ["Exception in thread ", "> terminated with exception "].map {
+    Array($0.utf8)
+  }
   private static let markers: [[UInt8]] = [
     Array(#""antithesis_"#.utf8), Array(#""eddy_operation""#.utf8), sanitizer, goRace,
   ]
@@ -20,6 +24,9 @@ package struct LoggedFailures {
   private var indented: [Int: [UInt8]] = [:]
   /// For each node, the first report of a sanitizer.
   private var reports: [Int: String] = [:]
+
+  /// For each node, the first line on a thread that an exception has ended.
+  private var exceptions: [Int: String] = [:]
 
   /// Whether a part of a log may have such a failure, or a line for the test. O(length).
   package static func mayMatter(_ text: UnsafeRawBufferPointer) -> Bool {
@@ -65,6 +72,16 @@ package struct LoggedFailures {
     }
   }
 
+  /// Takes a line that was logged after the setup and before any fault.
+  mutating func findException(in line: UnsafeRawBufferPointer, of node: Int) {
+    guard exceptions[node] == nil, Self.threadEnds.contains(where: { line.offset(of: $0) != nil }) else {
+      return
+    }
+    let text: String = Self.excerpt(of: line)
+    // The exit code of a JVM says whether its main thread has failed.
+    if !text.contains(#"thread "main""#) { exceptions[node] = text }
+  }
+
   /// The gaps for the failures that the record does not account for.
   func items(beside record: TestRecord, nodes: [String]) -> [Evidence.Item] {
     var items: [Evidence.Item] = []
@@ -92,6 +109,13 @@ package struct LoggedFailures {
         + "set TSAN_OPTIONS or GORACE to halt_on_error=1."
       items.append(
         Evidence.Item(.service, "sanitizers of \(nodes[node])", count: 0, need: .everyRun, gap: gap))
+    }
+    for (node, line) in exceptions.sorted(by: { $0.key < $1.key })
+    where !(record.commands + record.endedServices).contains(where: { $0.node == node && $0.failure != nil })
+    {
+      let gap: String =
+        "an uncaught exception ended a thread of \(nodes[node]) before any fault: `\(line)`. If that is expected, catch it."
+      items.append(Evidence.Item(.service, "threads of \(nodes[node])", count: 0, need: .everyRun, gap: gap))
     }
     return items
   }

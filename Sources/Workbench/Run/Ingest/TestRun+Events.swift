@@ -19,9 +19,13 @@ extension TestRun {
     driver.take(EventLine(bytes: line, fields: fields, writer: writer), self)
   }
 
-  /// Looks for a sanitizer's report, and for an assertion that does not start its line.
+  /// Looks for a sanitizer's report, for the exception of a thread, and for an assertion that does not start its line.
   package func noteFailures(inLogLine line: UnsafeRawBufferPointer, of node: Int) {
-    if hasPrograms { loggedFailures.take(line, of: node) }
+    guard hasPrograms else { return }
+    loggedFailures.take(line, of: node)
+    if options.isSelfDriven, phase != .initializing, phase != .setup, faults.rows.isEmpty {
+      loggedFailures.findException(in: line, of: node)
+    }
   }
 
   /// Leaves the run unknown, because not all of a node's lines for the test could be read.

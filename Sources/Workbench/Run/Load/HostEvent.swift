@@ -36,6 +36,8 @@ package enum HostEvent {
   case usedVacantAddress(String)
   /// The node's own program has no handler for its stop signal, and runs on.
   case ignoredStop
+  /// One of its processes has used more than `mem_limit`.
+  case exceededMemory
   /// The same for a signal from `eddy-ctl kill`.
   case ignoredSignal(Int32)
   /// A TCP write of the node has had this fate.

@@ -98,7 +98,7 @@ package struct SuiteBaseline: Sendable {
     }
   }
 
-  /// Why no sweep can be valid; nil if the suite can run twice.
+  /// Why no seed can be valid; nil if the suite can run twice.
   package var recoveryGap: String? {
     rerunError.map {
       "recovery cannot be checked, because the suite cannot run twice: the second time, \($0). "

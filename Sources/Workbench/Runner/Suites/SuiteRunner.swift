@@ -244,7 +244,7 @@ package final class SuiteRunner {
     }
     for gap in baselineGaps { outcome.add(gap) }
     if let gap = baseline.recoveryGap, fault.peer == nil {
-      outcome.add(Evidence.Item(.checker, "recovery", count: 0, need: .sweep, gap: gap))
+      outcome.add(Evidence.Item(.checker, "recovery", count: 0, need: .run, gap: gap))
     }
     outcome.take(verdicts, on: fault)
     return outcome

@@ -34,7 +34,8 @@ extension TestRun {
   /// Makes the failures that such calls explain unknown. Call it when the run is over.
   func doubtFailures(after calls: [RefusedCall]) {
     func doubt(_ failed: inout CommandRun) {
-      guard failed.pass == nil, failed.failure != nil, let call = calls.last(where: { $0.explains(failed) })
+      guard failed.pass == nil || options.suite?.fault == nil, failed.failure != nil,
+        let call = calls.last(where: { $0.explains(failed) })
       else { return }
       let service: String = options.nodes[failed.node]
       let story: String =

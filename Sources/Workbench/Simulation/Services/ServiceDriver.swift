@@ -76,6 +76,7 @@ final class ServiceDriver: LoadDriver {
     case .ended(.command(let index)?, let ending, let output):
       project.commands.noteEnd(of: index, ending, output: output)
       awaitedFailures?.subtract(project.commands.failures(of: run.testRecord.commands[index]))
+    case .exceededMemory: project.noteExceededMemory(of: node)
     case .ignoredStop: project.send(.ignoredStop, to: node)
     case .ended(.exec?, _, _), .ended(.healthCheck?, .killed, _), .tcpFault, .slowLookup: break
     case .ended(.healthCheck?, let ending, let output):

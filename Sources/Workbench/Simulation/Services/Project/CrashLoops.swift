@@ -13,6 +13,8 @@ final class CrashLoops: ProjectPart {
   /// When the wait for them ran out of time.
   private var lastChance: Instant?
   private var exitsWithoutFault: [CommandRun] = []
+  /// Those of them that came soon after a start.
+  private var earlyExits: [CommandRun] = []
 
   init(_ project: RunningProject) { self.project = project }
 
@@ -124,6 +126,15 @@ final class CrashLoops: ProjectPart {
     if run.phase != .setup || exit.site != nil { exitsWithoutFault.append(exit) }
   }
 
+  /// Takes any other exit. After the setup, an uncaught exception of a young service may be a bug, or its way to wait.
+  func noteEarlyExit(_ exit: CommandRun) {
+    guard exit.site != nil, run.phase != .setup, project.period != .afterFailure, !project.isDisturbed,
+      !exit.output.contains(where: Self.reportsNoPeer)
+    else { return }
+    exitsWithoutFault.append(exit)
+    earlyExits.append(exit)
+  }
+
   private static func reportsNoPeer(_ line: String) -> Bool {
     line.reportsConnectionError || line.reportsUnknownHost
   }
@@ -148,7 +159,7 @@ final class CrashLoops: ProjectPart {
       else { continue }
       let message: String = exit.message ?? ""
       let mayHaveWaited: Bool =
-        Self.reportsMissingPeer(message)
+        Self.reportsMissingPeer(message) || earlyExits.contains(exit)
         || !hosts.hasAcceptedConnection(exit.node) && Self.reportsWait(message)
       if exit.site != nil, !mayHaveWaited {
         run.testRecord.endedServices[index].ending = .failed(

@@ -25,7 +25,7 @@ extension RunningProject {
       .exited(code: code, isExcused: isJob && code != 0 && excuses.mayHaveFailedByFault(job: node)), to: node)
     guard states[node].hasExited else {
       let restart: CommandRun = record(of: node, .restarted(code: code))
-      if hasNoReason { crashLoops.noteExitWithoutFault(restart) }
+      if hasNoReason { crashLoops.noteExitWithoutFault(restart) } else { crashLoops.noteEarlyExit(restart) }
       return run.testRecord.endedServices.append(restart)
     }
     // It may have exited only because of that failure.
