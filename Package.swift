@@ -239,7 +239,8 @@ let package = Package(
       "CommandLine", in: "Programs/", simulator, system,
       [
         "CEddyTemplates", "EddyCompose", "EddyDigest", "EddyImages", "EddyProcessCluster", "EddyRegistry",
-        "EddyReport", "EddyRunner", "EddyServices", "EddyStore", "EddySweeps", "EddyVirtualDisk",
+        "EddyReport", "EddyRunner", "EddyServices", "EddyStore", "EddySweeps", "EddyTraffic",
+        "EddyVirtualDisk",
         "EddyVirtualKernel", "EddyVirtualProcesses", argumentParser,
       ]),
     program("EddyTool", folder: "Sources/Programs/eddy", ["EddyCommandLine"]),

@@ -47,7 +47,7 @@ import Testing
     let taken = flags(in: EddyCommand.helpMessage(for: TestCommand.self, includeHidden: true)[...])
     let simulated = flags(in: EddyCommand.helpMessage(for: SimulateCommand.self, includeHidden: true)[...])
     expectEqual(named.subtracting(taken).subtracting(simulated), [])
-    expectEqual(taken.subtracting(named), ["--batch", "--batch-files", "--help", "--node-flag", "--version"])
+    expectEqual(taken.subtracting(named), ["--batch", "--batch-nodes", "--help", "--node-flag", "--version"])
     // Rows elsewhere name flags of these commands.
     expectEqual(flags(in: document[...]).subtracting(taken).subtracting(simulated), [])
   }

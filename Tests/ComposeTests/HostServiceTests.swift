@@ -42,7 +42,7 @@ import Testing
     expectEqual(try project.service().host.publishedPorts, [80: 81])
   }
 
-  @Test func `the shell's variables are inherited, except for sessions and credentials`() throws {
+  @Test func `the shell's variables are inherited, except for those of its session`() throws {
     let project = try project("check ${A_KEY}", keys: "environment: {P: local, Q: 'x$B_KEY'}")
     project.file.variables = [
       "DATABASE_URL": "db", "TERM": "xterm", "http_proxy": "p", "GH_TOKEN": "t", "PGPASSWORD": "local",
@@ -51,8 +51,8 @@ import Testing
     ]
     expectEqual(
       try project.environment("host"),
-      ["A_KEY=1", "B_KEY=2", "DATABASE_URL=db", "PGPASSWORD=local", "PWD=\(project.path)"])
-    expectContains(try project.warnings().joined(), "credentials: GH_TOKEN.")
+      ["A_KEY=1", "B_KEY=2", "DATABASE_URL=db", "GH_TOKEN=t", "PGPASSWORD=local", "PWD=\(project.path)"])
+    expectEmpty(try project.warnings())
   }
 
   @Test(arguments: ["SSH_HOST", "CI_DATABASE", "AUTH_URL", "KEY_PREFIX", "BYPASS_CACHE"])

@@ -57,6 +57,9 @@ package struct ComposeFile {
   /// Whether to add the services of inactive profiles, which only `eddy-ctl` starts.
   package var readsInactiveServices = false
 
+  /// Whether reading the project adds to ``EddyText/Secrets/known``.
+  package var addsSecrets: Bool = false
+
   package init(path: String) { self.path = path }
 
   /// The flags that select a project, which are the same for Eddy and Docker Compose.
@@ -181,6 +184,7 @@ package struct ComposeFile {
           try run.addAsDriver(to: &composition, in: number, notes: notes)
         }
       }
+      if addsSecrets { addSecrets(notes, of: composition) }
       composition.assignBindMounts()
       composition.lossGroups = try project.lossGroups(in: composition, until: until)
       (composition.notes, composition.warnings) = (notes.diagnostics, notes.warnings)
@@ -207,8 +211,23 @@ package struct ComposeFile {
     return tests.map { $0.cut(at: ":").head } + [ofRun, until].compactMap(\.self)
   }
 
+  private func addSecrets(_ notes: Notes, of composition: Composition?) {
+    let services: [ServiceDefinition] = composition?.services.flatMap(\.versions) ?? []
+    let names: [String] = (composition?.groups.map(\.name) ?? []) + services.flatMap(\.host.aliases)
+    for name in names + [composition?.name ?? ""] { Secrets.known.spare(name) }
+    for (name, value) in notes.variables { Secrets.known.add(variable: name, value) }
+    for (name, value) in notes.secrets {
+      Secrets.known.add(secret: value, named: name)
+      // It may be a file of variables or a URL.
+      Secrets.known.add(arguments: [value])
+    }
+    for entry in services.flatMap(\.program.environment) { Secrets.known.add(entry: entry) }
+  }
+
   private func withProject<Result>(_ body: (Project, Notes) throws -> Result) throws(Problem) -> Result {
     let notes = Notes()
+    // An error may quote a value.
+    defer { if addsSecrets { addSecrets(notes, of: nil) } }
     do {
       let shell = Variables(values: variables, budget: Budget(), notes: notes)
       guard exists else { return try body(Project(emptyIn: workingDirectory, variables: shell), notes) }

@@ -300,7 +300,7 @@ extension ChallengeCommand {
     // A seed that has failed in a sweep can pass when it is replayed.
     if exit != .code(0), row.figures?.validity == .valid { return (.init(challenge, nil), nil) }
     try FileSystem.makeDirectories("\(store)/challenges")
-    try FileSystem.link("\(store)/challenges/\(challenge.name)", to: run)
+    try RunName.setLink("\(store)/challenges/\(challenge.name)", to: run)
     return (row, results.flatMap { SlowestValue(ofRun: run, results: $0, limits: challenge.limits) })
   }
 
@@ -331,7 +331,9 @@ extension ChallengeCommand {
     return .code(0)
   }
 
-  private var latestRun: String? { try? FileSystem.realPath("\(store)/latest") }
+  private var latestRun: String? {
+    (try? RunName.directory(of: "\(store)/latest", in: store)).flatMap(Paths.real)
+  }
 
   /// Runs a command of a challenge.
   private func run(

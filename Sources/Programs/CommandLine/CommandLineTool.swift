@@ -52,6 +52,8 @@ public enum CommandLineTool {
     // Foundation, for one, starts programs from threads that block them.
     SignalQueue.unblock([.interrupt, .terminate, .hangUp])
     ThisProgram.arguments = CanonicalArguments.of(ThisProgram.arguments)
+    for (name, value) in System.environment.sorted(by: <) { Secrets.known.add(variable: name, value) }
+    Secrets.known.add(arguments: ThisProgram.arguments)
     do {
       try UnknownCommand.refuse(ThisProgram.arguments, of: program)
       var command: any ParsableCommand

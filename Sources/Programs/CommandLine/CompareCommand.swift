@@ -50,7 +50,7 @@ struct CompareCommand: ParsableCommand {
     do {
       if output == nil { try FileSystem.makeDirectories(store) }
       ResultsDirectory.hideFromGit(store)
-      try FileSystem.replace(path, with: comparison.html)
+      try FileSystem.replace(path, with: comparison.html.masked)
     } catch {
       throw FileProblem("cannot write \(path): \(error)")
     }

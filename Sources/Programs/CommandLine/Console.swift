@@ -2,13 +2,14 @@ import EddyEventLoop
 import EddyHistory
 import EddyProcess
 import EddyStore
+import EddySweeps
 import EddyTiming
 
 /// Output for people: results on standard output, progress on standard error. If that is a terminal, its last
 /// line is rewritten.
 ///
 /// Write errors are ignored: a run does not end because nobody reads its output. Control characters in lines
-/// are escaped, because lines may contain text from nodes.
+/// are escaped, and secrets are masked, because lines may contain text from nodes.
 final class Console {
   /// Whether standard error is a terminal, so that its last line can be rewritten.
   let isTerminal: Bool
@@ -44,8 +45,11 @@ final class Console {
 
   func report(_ diagnostic: Diagnostic) { report(diagnostic.line) }
 
-  /// Prints a line for a program on standard output, as it is.
-  func pass(_ line: String) { try? output?.writeAll(line + "\n") }
+  /// Prints a line for a program on standard output, with its control characters.
+  func pass(_ line: String) { try? output?.writeMasked(line + "\n") }
+
+  /// Sends a message to the process whose job this is. That process masks what it shows.
+  func send(_ message: JobMessage) { try? output?.writeAll(message.json + "\n") }
 
   /// Prints a permanent line on standard error, above the progress line.
   func print(_ line: String) {
@@ -66,7 +70,7 @@ final class Console {
   func show(_ line: String) {
     guard isTerminal, let width else { return }
     // With the cursor at the start of the line, a crash report overwrites the progress instead of following it.
-    let shown = String(Self.printable(line).prefix(width)) + "\r"
+    let shown = String(Self.printable(line).masked.prefix(width)) + "\r"
     liveLine = shown
     write(Self.restart + shown)
   }
@@ -109,7 +113,7 @@ final class Console {
   }
 
   private static func styled(_ text: String, inColor: Bool) -> String {
-    inColor ? LineStyle.colored(printable(text)) : printable(text)
+    inColor ? LineStyle.colored(printable(text).masked) : printable(text).masked
   }
 
   /// Moves to the start of the line and erases it.

@@ -124,7 +124,7 @@ struct DiagramCommand: ParsableCommand {
     let stored = try StoredRun(directory: directory)
     let export = format.export(stored.recording, filter: try filter(stored))
     let path = output ?? "\(directory)/\(format.fileName)"
-    if output != nil, !isPiped { try format.outputFormat.checkReplaceable(path, flag: "--output") }
+    if !isPiped { try format.outputFormat.checkReplaceable(path, flag: "--output") }
     do throws(Errno) {
       try write(export.text, to: path)
     } catch {
@@ -140,9 +140,9 @@ struct DiagramCommand: ParsableCommand {
   }
 
   private func write(_ text: String, to path: String) throws(Errno) {
-    guard isPiped else { return try FileSystem.open(path, for: .replace).writeAll(text) }
+    guard isPiped else { return try FileSystem.open(path, for: .replace).writeMasked(text) }
     do throws(Errno) {
-      try Descriptor(duplicating: 1).writeAll(text)
+      try Descriptor(duplicating: 1).writeMasked(text)
     } catch .brokenPipe {
       // The reader has seen enough, as in `eddy diagram … -o - | head`.
     }

@@ -186,7 +186,7 @@ final class SimulateCommand: ParsableCommand {
 
   func run() throws {
     let console = Console()
-    if logs.batchFiles { console.startReportingOnNodes() }
+    if logs.batchNodes { console.startReportingOnNodes() }
     do {
       let session = try prepare(console)
       if let warning = flags.simulation.seeds?.warning, !logs.batch { console.print(warning) }

@@ -77,7 +77,7 @@ struct SummaryCommand: ParsableCommand {
     report.summary = summaries[0].lines[0]
     do throws(Errno) {
       try FileSystem.makeDirectories(Paths.folder(of: path))
-      try FileSystem.open(path, for: .replace).writeAll(report.html)
+      try FileSystem.open(path, for: .replace).writeMasked(report.html)
     } catch {
       throw FileProblem("cannot write \(path): \(error)")
     }

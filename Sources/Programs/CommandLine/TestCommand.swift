@@ -104,9 +104,7 @@ struct TestCommand: ParsableCommand {
     if !bins.isEmpty, let problem = try findProgram().problem(for: plan.options.nodes) {
       throw ValidationError("--bin: \(problem)")
     }
-    if let odd = env.first(where: { $0.hasPrefix("=") || !$0.contains("=") }) {
-      throw ValidationError("--env \(odd): must have the form NAME=VALUE")
-    }
+    try ProgramFlags.checkEnvironment(env)
   }
 
   func run() throws {
@@ -191,7 +189,7 @@ struct TestCommand: ParsableCommand {
     var variables: [String: String] = noDisk ? [RunVariable.noDisk: "1"] : [:]
     for entry in env {
       let parts = entry.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-      variables[String(parts[0])] = String(parts[1])
+      if parts.count == 2 { variables[String(parts[0])] = String(parts[1]) }
     }
     return variables
   }

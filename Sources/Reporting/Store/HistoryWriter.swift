@@ -10,7 +10,7 @@ public final class HistoryWriter {
   private var count = 0
 
   /// Creates the file, or empties it if it exists.
-  init(path: String) { lines = LineWriter(path: path) }
+  init(path: String) { lines = LineWriter(path: path, masking: .data) }
 
   /// The first error; nil if there was none.
   public var problem: StoreError? { lines.problem }

@@ -1,5 +1,6 @@
 import EddyEventLoop
 import EddyProcess
+import EddyText
 import EddyWire
 
 /// A file of JSON lines that is written while a run goes on.
@@ -11,6 +12,7 @@ final class LineWriter {
 
   private let path: String
   private let file: Descriptor?
+  private let scope: Secrets.Scope
   // Every line uses these properties. No line knows the file, so no access can meet another.
 
   @exclusivity(unchecked) private var writer = JSONWriter()
@@ -18,8 +20,8 @@ final class LineWriter {
   @exclusivity(unchecked) private(set) var problem: StoreError?
 
   /// Creates the file, or empties it if it exists.
-  init(path: String) {
-    self.path = path
+  init(path: String, masking scope: Secrets.Scope = .text) {
+    (self.path, self.scope) = (path, scope)
     do throws(Errno) {
       file = try FileSystem.open(path, for: .replace)
     } catch {
@@ -51,7 +53,7 @@ final class LineWriter {
   func flush() {
     guard problem == nil, writer.count > 0 else { return }
     do throws(Errno) {
-      try writer.withUnsafeBytes { (bytes) throws(Errno) in try file?.writeAll(bytes) }
+      try writer.withUnsafeBytes { (bytes) throws(Errno) in try file?.writeMasked(bytes, scope) }
     } catch {
       problem = StoreError(path: path, reason: error)
     }

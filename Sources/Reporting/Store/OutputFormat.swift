@@ -2,17 +2,17 @@ import EddyEventLoop
 import EddyHistory
 import EddyProcess
 
-/// A kind of file that Eddy writes to a path of the user's choice. Such a file replaces only a file of its own kind: the name
+/// A kind of file that Eddy writes to a path of the user's choice. Such a file replaces only an earlier one of Eddy: the name
 /// after a flag is easily forgotten, and then the next argument takes its place.
 package enum OutputFormat: String {
-  case junit = "a JUnit report"
-  case sarif = "a SARIF report"
+  case junit = "a JUnit report that Eddy wrote"
+  case sarif = "a SARIF report that Eddy wrote"
   case page = "an HTML report that Eddy wrote"
   case results = "a results file"
   case edn = "a history or results in Jepsen's format"
   case svg = "a diagram that Eddy wrote"
-  case mermaid = "a Mermaid diagram"
-  case trace = "a trace file"
+  case mermaid = "a Mermaid diagram that Eddy wrote"
+  case trace = "a trace file that Eddy wrote"
   case gradeSummary = "a grade summary"
   case gradeTable = "a table of grades that Eddy wrote"
   case gradescope = "a Gradescope file that Eddy wrote"
@@ -33,18 +33,21 @@ package enum OutputFormat: String {
     let text = start.drop(while: \.isWhitespace)
     return switch self {
     case _ where text.isEmpty: info.size <= Self.sampleLength
-    case .junit: text.hasPrefix("<") && Self.rootElement(of: text).hasPrefix("testsuite")
+    case .junit:
+      text.hasPrefix("<") && ["eddy", "eddy grade"].contains { text.contains("<testsuites name=\"\($0)\"") }
     case .sarif:
-      text.hasPrefix("{") && (text + end).contains("\"2.1.0\"") && (text + end).contains("\"runs\"")
+      text.hasPrefix("{") && (text + end).contains("\"2.1.0\"") && text.contains(#""name": "eddy""#)
     case .page:
       text.hasPrefix("<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=")
         && text.contains("Content-Security-Policy")
     case .results: text.hasPrefix("{") && (text + end).contains("\"valid?\"")
-    case .svg: text.hasPrefix("<svg ") && text.contains("class=\"lamport\"")
+    case .svg:
+      text.hasPrefix(#"<svg xmlns="http://www.w3.org/2000/svg" class=""#)
+        && text.contains(#"role="img"><title>"#)
     case .edn: text.hasPrefix("{") && [":process", ":valid?"].contains { (text + end).contains($0) }
-    case .mermaid: text.hasPrefix("sequenceDiagram")
+    case .mermaid: text.hasPrefix("sequenceDiagram\n  participant p0 as ") || text == "sequenceDiagram\n"
     case .trace:
-      text.hasPrefix("{") && (text.contains("\"displayTimeUnit\"") || text.contains("\"traceEvents\""))
+      text.hasPrefix(#"{"displayTimeUnit":"ms","otherData":{"start of operations"#)
     case .gradeSummary: text.hasPrefix("| submission | points")
     case .gradeTable:
       // A long heading may end beyond the sample.
@@ -52,17 +55,6 @@ package enum OutputFormat: String {
         && text.firstIndex(where: \.isNewline).map { text[..<$0].hasSuffix(",note") } ?? true
     case .gradescope: text.hasPrefix("{") && text.contains(#""generator": "eddy grade""#)
     }
-  }
-
-  /// Whether a file is a JUnit or SARIF report that Eddy has written.
-  package func isOwnReport(_ path: String) -> Bool {
-    let marker = self == .junit ? #"<testsuites name="eddy""# : #""name": "eddy""#
-    return mayReplace(path) && (try? Self.sample(of: path))?.start.contains(marker) == true
-  }
-
-  /// The text of an XML document from the name of its first element on.
-  private static func rootElement(of text: Substring) -> Substring {
-    text.split(separator: "<").first { $0.first?.isLetter == true } ?? ""
   }
 
   /// Why a path must not be written, in a sentence; nil if it may.

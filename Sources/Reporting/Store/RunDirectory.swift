@@ -51,11 +51,11 @@ public struct RunDirectory: Sendable {
     let links: [(String, String)] = [
       ("\(store)/\(workload)/latest", name), ("\(store)/latest", "\(workload)/\(name)"),
     ]
-    // An archive may have replaced a link with a copy of its run. `RunName` does without the link then.
-    for (link, target) in links where FileStatus(link)?.isDirectory != true {
-      try Self.perform(on: link) { (path) throws(Errno) in try FileSystem.link(path, to: target) }
+    // If something else has the name, `RunName` does without the link.
+    for (link, target) in links {
+      try Self.perform(on: link) { (path) throws(Errno) in try RunName.setLink(path, to: target) }
     }
-    try? FileSystem.remove(RunName.latestSweep(in: store))
+    try? RunName.setLink(RunName.latestSweep(in: store), to: nil)
     RunName.setLatestPage("\(path)/index.html", in: store)
   }
 
@@ -119,7 +119,8 @@ public struct RunDirectory: Sendable {
 
   /// Writes `history.jsonl`.
   public func write(_ history: History) throws(StoreError) {
-    try write(to: "history.jsonl", parts: stride(from: 0, to: history.count, by: 256)) { start, writer in
+    try write(to: "history.jsonl", masking: .data, parts: stride(from: 0, to: history.count, by: 256)) {
+      start, writer in
       history.write(start..<min(start + 256, history.count), into: &writer)
     }
     if !history.source.isEmpty { try write(lines: [SourceFile(history.source)], to: SourceFile.name) }
@@ -130,7 +131,7 @@ public struct RunDirectory: Sendable {
     try Self.perform(on: "\(path)/history.edn") { (path) throws(Errno) in
       try FileSystem.replace(path) { (file) throws(Errno) in
         try EDNHistoryWriter.encode(history) { (line) throws(Errno) in
-          try line.span.bytes.withUnsafeBytes { (bytes) throws(Errno) in try file.writeAll(bytes) }
+          try line.span.bytes.withUnsafeBytes { (bytes) throws(Errno) in try file.writeMasked(bytes, .data) }
         }
       }
     }
@@ -146,7 +147,7 @@ public struct RunDirectory: Sendable {
   public func write(log lines: [String], of node: String) throws(StoreError) {
     // A real node's log does not wait for the disk either.
     try Self.perform(on: "\(nodeLogs)/\(node).log") { (path) throws(Errno) in
-      try FileSystem.replace(path, with: lines.map { $0 + "\n" }.joined(), isSynchronized: false)
+      try FileSystem.replace(path, with: lines.map { $0 + "\n" }.joined().masked, isSynchronized: false)
     }
   }
 
@@ -164,11 +165,19 @@ public struct RunDirectory: Sendable {
   public func write(_ report: Report) throws(StoreError) {
     var report = report
     report.raftStep = (try? TestOptions(json: report.options))?.raftStepTitle
-    for (name, text) in report.contents {
+    let contents: [(name: String, text: [UInt8])] = report.contents
+    // `EarlierResults` has a copy of the pictures of a run.
+    for (name, _) in contents where name.hasSuffix(".svg") && !OutputFormat.svg.mayReplace("\(path)/\(name)")
+    {
+      if FileStatus("\(path)/earlier/1") == nil {
+        throw StoreError(path: "\(path)/\(name)", reason: .fileExists)
+      }
+    }
+    for (name, text) in contents {
       try Self.perform(on: "\(path)/\(name)") { (path) throws(Errno) in
         // `eddy check` makes it again from the other files.
         try FileSystem.replace(path, isSynchronized: false) { (file) throws(Errno) in
-          try text.span.bytes.withUnsafeBytes { (bytes) throws(Errno) in try file.writeAll(bytes) }
+          try text.span.bytes.withUnsafeBytes { (bytes) throws(Errno) in try file.writeMasked(bytes) }
         }
       }
     }
@@ -251,29 +260,32 @@ extension RunDirectory {
   }
 
   private func write<Part>(
-    to name: String, parts: some Sequence<Part>, by encode: (Part, inout JSONWriter) -> Void
+    to name: String, masking scope: Secrets.Scope = .text, parts: some Sequence<Part>,
+    by encode: (Part, inout JSONWriter) -> Void
   ) throws(StoreError) {
     try Self.perform(on: "\(path)/\(name)") { (path) throws(Errno) in
       try FileSystem.replace(path) { (file) throws(Errno) in
         var writer = JSONWriter()
         for part in parts {
           encode(part, &writer)
-          if writer.count >= LineWriter.chunkSize { try Self.flush(&writer, to: file) }
+          if writer.count >= LineWriter.chunkSize { try Self.flush(&writer, to: file, scope) }
         }
-        try Self.flush(&writer, to: file)
+        try Self.flush(&writer, to: file, scope)
       }
     }
   }
 
-  private static func flush(_ writer: inout JSONWriter, to file: borrowing Descriptor) throws(Errno) {
-    try writer.withUnsafeBytes { (bytes) throws(Errno) in try file.writeAll(bytes) }
+  private static func flush(_ writer: inout JSONWriter, to file: borrowing Descriptor, _ scope: Secrets.Scope)
+    throws(Errno)
+  {
+    try writer.withUnsafeBytes { (bytes) throws(Errno) in try file.writeMasked(bytes, scope) }
     writer.removeAll(keepingCapacity: true)
   }
 
   /// Writes text to a file in the directory.
   public func write(_ text: String, to name: String) throws(StoreError) {
     try Self.perform(on: "\(path)/\(name)") { (path) throws(Errno) in
-      try FileSystem.replace(path, with: text)
+      try FileSystem.replace(path, with: text.masked)
     }
   }
 

@@ -94,7 +94,9 @@ public struct RunFiles {
       recording = Recording(
         run, messages: Array(run.network.journal.records(since: run.origin)), logs: logs)
     case .streamed(let file):
-      return Recording(run, messages: complete(file), logs: logs)
+      recording = Recording(run, messages: complete(file), logs: logs)
+      // The secrets of a connection can be masked only when all of its segments are known.
+      guard run.network.transmissionCount > 0, unreadableMessages == nil else { return recording }
     }
     write { (directory) throws(StoreError) in try directory.write(recording.messages) }
     return recording

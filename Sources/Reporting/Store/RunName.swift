@@ -1,4 +1,4 @@
-import EddyEventLoop
+package import EddyEventLoop
 import EddyHistory
 import EddyProcess
 import EddyWire
@@ -54,7 +54,20 @@ public enum RunName {
     else { return }
     let whole: String = "\(directory)/\(name)"
     let target: String = whole.hasPrefix(root + "/") ? String(whole.dropFirst(root.count + 1)) : whole
+    guard FileStatus(latestPage(in: store))?.kind ?? .symbolicLink == .symbolicLink else { return }
     try? FileSystem.link(latestPage(in: store), to: target)
+  }
+
+  /// Points a link to a run or to a sweep's report, or removes it. Leaves a file or a link of the user alone.
+  package static func setLink(_ path: String, to target: String?) throws(Errno) {
+    if let status = FileStatus(path) {
+      // An archive may replace a link with a file that has its target.
+      let bytes: [UInt8] = status.isRegular ? (try? FileSystem.bytes(of: path, limit: 4_096)) ?? [] : []
+      let old: String = (try? FileSystem.targetOfLink(path)) ?? String(decoding: bytes, as: UTF8.self)
+      guard let name = old.pathNames.last, CalendarTime.isName(String(name.prefix(24))), !old.contains("\n")
+      else { return }
+    }
+    if let target { try FileSystem.link(path, to: target) } else { try? FileSystem.remove(path) }
   }
 
   /// The run at a path. An archive may drop or break the link `latest`, or replace it with a file or a copy, and it does not keep

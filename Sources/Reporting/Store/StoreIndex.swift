@@ -20,7 +20,7 @@ public enum StoreIndex {
     guard OutputFormat.page.mayReplace(path) else { throw StoreError(path: path, reason: .fileExists) }
     do throws(Errno) {
       try FileSystem.replace(
-        path, with: StoreIndexPage(entries, total: runs.count).html, isSynchronized: false)
+        path, with: StoreIndexPage(entries, total: runs.count).html.masked, isSynchronized: false)
     } catch {
       throw StoreError(path: path, reason: error)
     }

@@ -548,7 +548,8 @@ extension TracedNodes {
       event.forEachLine { line in
         logged?(line, node)
         if recordsLines { logLines.append(PrintedLine(time: time, node: node, text: Array(line), calls: [])) }
-        let line = LogLine(time: time, node: node, text: String(decoding: line, as: UTF8.self).withoutColors)
+        let line = LogLine(
+          time: time, node: node, text: String(decoding: line, as: UTF8.self).withoutColors.masked)
         lastLines[line.node] = line
         logs.append(line, limit: limits.logsInMemory)
         didLog?(line)

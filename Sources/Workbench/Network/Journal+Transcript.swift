@@ -14,12 +14,19 @@ extension Journal {
   ///   - log: The nodes' log lines.
   ///   - shown: Selects the messages to write; all by default.
   public func transcript(log: [LogLine] = [], where shown: (Message) -> Bool = { _ in true }) -> String {
+    transcript(log: log, lines: nil, where: shown)
+  }
+
+  /// - Parameter texts: The lines to show in place of those of ``messages``.
+  package func transcript(
+    log: [LogLine], lines texts: [[UInt8]]?, where shown: (Message) -> Bool = { _ in true }
+  ) -> String {
     var lines: [(time: Instant, text: String)] = log.map { ($0.time, "# \($0.text)") }
     let messages = messages
     for event in events {
       let entry = messages[event.message]
       if event.kind == .sent, entry.involvesClient { continue }
-      let message = entry.message
+      let message: Message = texts.map { Message(accepted: $0[event.message]) } ?? entry.message
       guard shown(message) else { continue }
       let arrow =
         switch event.kind {

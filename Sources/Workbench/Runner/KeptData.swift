@@ -1,5 +1,6 @@
 import EddyEventLoop
 import EddyProcess
+import EddyText
 import EddyVirtualDisk
 
 /// The files that a failing run's nodes have written, from the end of the run until the run is stored.
@@ -13,8 +14,6 @@ package final class KeptData {
   }
 
   private static let entryLimit = 20_000
-  /// Earlier versions kept the data here, and scripts may still look for it.
-  private static let formerPath = "/tmp/eddy-data-failed"
 
   private var directory: DataDirectory?
 
@@ -42,13 +41,14 @@ package final class KeptData {
     guard let source = directory?.path, limit > 0 else { return summary }
     var remaining = limit
     for (name, status) in entries(below: source, &summary) {
-      let (from, to) = ("\(source)/\(name)", "\(target)/\(name)")
+      let (from, to) = ("\(source)/\(name)", "\(target)/\(Secrets.known.mask(name, .data))")
       do throws(Errno) {
         if status.isRegular {
           guard let size = try Self.copyFile(from, to: to, status, limit: remaining) else {
             summary.oversized.append(name)
             continue
           }
+          MaskedFile.mask(data: to)
           remaining -= size
         } else if status.isDirectory {
           try FileSystem.makeDirectories(to)
@@ -60,10 +60,6 @@ package final class KeptData {
       } catch {
         summary.failed.append(name)
       }
-    }
-    if summary.fileCount > 0, let path = Paths.real(target) {
-      if FileStatus(Self.formerPath)?.isDirectory == true { try? FileSystem.removeTree(Self.formerPath) }
-      try? FileSystem.link(Self.formerPath, to: path)
     }
     return summary
   }

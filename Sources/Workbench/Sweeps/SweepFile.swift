@@ -5,6 +5,7 @@ import EddyProcess
 import EddyRun
 package import EddyRunner
 import EddyServices
+import EddyStore
 package import EddyVerdicts
 import EddyWire
 
@@ -175,7 +176,7 @@ extension SweepFile.Title {
       let range: String = part.count == 0 ? "none" : "\(part.bounds.lowerBound)..\(part.bounds.upperBound)"
       return "for other seeds (\(range)). Use another file."
     }
-    if knownFailures != other.knownFailures {
+    if knownFailures != other.knownFailures.map(\.masked) {
       return "from before the known failures changed. Remove the file, or use another file."
     }
     guard !changed.isEmpty else { return nil }
@@ -230,8 +231,8 @@ package final class SweepRecorder {
     self.path = path
     // Of a sweep that was killed at once, the first line may be cut off.
     let length = (try? FileSystem.length(of: path)) ?? 0
-    let start = length > 0 && length <= title.json.utf8.count ? try? FileSystem.bytes(of: path) : nil
-    let isCutOff = start.map { title.json.utf8.starts(with: $0) } ?? false
+    let start = length > 0 && length <= title.json.masked.utf8.count ? try? FileSystem.bytes(of: path) : nil
+    let isCutOff = start.map { title.json.masked.utf8.starts(with: $0) } ?? false
     earlier = length > 0 && !isCutOff ? try SweepFile(path: path) : nil
     guard earlier?.isUTF8 != false else {
       throw SweepFile.Problem(
@@ -251,6 +252,6 @@ package final class SweepRecorder {
 
   private func write(_ line: String) {
     guard problem == nil else { return }
-    do throws(Errno) { try file.writeAll(line + "\n") } catch { problem = error }
+    do throws(Errno) { try file.writeMasked(line + "\n") } catch { problem = error }
   }
 }

@@ -160,6 +160,12 @@ struct MountReader {
     return .volume(actualName)
   }
 
+  private static func content(of source: Mount.Source) -> String? {
+    if case .text(let text, _) = source { return text }
+    guard case .path(let path) = source, FileSystem.info(of: path)?.isRegular == true else { return nil }
+    return (try? FileSystem.bytes(of: path, limit: 1 << 20)).map { String(decoding: $0, as: UTF8.self) }
+  }
+
   /// A config or a secret.
   private mutating func file(_ entry: Value, of section: String, in folder: String, variables: Variables)
     throws
@@ -189,6 +195,9 @@ struct MountReader {
       source = .text(text, mode: mode)
     } else {
       source = try bound(declared.required("file"), variables, mayMiss: false)
+    }
+    if section == "secrets", let text = Self.content(of: source) {
+      variables.notes.secrets.append((declared["environment"]?.scalar ?? name, text))
     }
     return Mount(source, at: Paths.join(folder, try entry["target"]?.text() ?? name), isReadOnly: true)
   }

@@ -13,6 +13,10 @@ final class Notes {
   /// The names of the variables that were asked for.
   private(set) var used: Set<String> = []
 
+  /// The variables of environment files, and the content of the project's secrets.
+  var variables: [(name: String, value: String)] = []
+  var secrets: [(name: String, value: String)] = []
+
   func use(_ name: String) { used.insert(name) }
 
   func ignore(_ key: String, at place: Place) { ignored[place.file, default: []].insert(key) }

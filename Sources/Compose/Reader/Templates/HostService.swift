@@ -16,7 +16,7 @@ struct HostService {
     try checkProgram(in: directory, services: composition.groups.map(\.name))
     let number: Int = composition.services.count
     let name: String = composition.unusedName("host")
-    let environment = HostEnvironment(of: command, file, services: composition.services, notes: notes)
+    let environment = HostEnvironment(of: command, file, notes: notes)
     var host = ServiceDefinition(name: name, program: ServiceProgram(SuiteService.idleCommand))
     host.program.environment = (environment.entries + ["PWD=\(directory)"]).sorted()
     host.program.workingDirectory = directory

@@ -28,6 +28,7 @@ struct EnvironmentFile {
         ? String(decoding: file.take { $0 != 10 }, as: UTF8.self)
         : try variables.substitute(file.template(), at: place, fallback: values)
       values[name] = value
+      variables.notes.variables.append((name, value))
     }
   }
 

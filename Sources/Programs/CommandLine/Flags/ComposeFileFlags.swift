@@ -51,6 +51,7 @@ struct ComposeFileFlags: ParsableArguments {
     file.profiles = profiles
     file.omittedServices = omittedServices
     file.variables = System.environment
+    file.addsSecrets = true
     return file
   }
 

@@ -5,6 +5,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import EddyTraffic
 
 /// The flags for what is shown during a run.
 final class LogFlags: ParsableArguments {
@@ -30,8 +31,8 @@ final class LogFlags: ParsableArguments {
   /// Whether this process is a ``Job`` of another one.
   @Flag(help: .hidden) var batch = false
 
-  /// Whether the job reports the files that its nodes create; see ``JobFiles``.
-  @Flag(help: .hidden) var batchFiles = false
+  /// Whether the job reports the nodes that take its time.
+  @Flag(help: .hidden) var batchNodes = false
 }
 
 extension LogFlags {
@@ -48,9 +49,11 @@ extension LogFlags {
     }
     let packets = PacketLog(logsSent: logNetSend, logsReceived: logNetRecv)
     if packets.isOn {
-      let messages = run.network.journal.messages
+      let messages: [[UInt8]] = run.network.journal.maskedLines
       lines += run.network.journal.events.compactMap { event in
-        packets.text(of: event, messages[event.message].message.description).map { (event.time, $0) }
+        packets.text(of: event, Message(accepted: messages[event.message]).description).map {
+          (event.time, $0)
+        }
       }
     }
     let sorted = lines.enumerated().sorted { ($0.element.time, $0.offset) < ($1.element.time, $1.offset) }

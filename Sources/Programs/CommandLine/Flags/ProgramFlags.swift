@@ -20,8 +20,9 @@ final class ProgramFlags: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       """
-      Set an environment variable for the program. A name alone copies your value. Only PATH, HOME, USER, \
-      TZ and runtime variables such as PYTHONPATH are inherited. Can be repeated.
+      Set an environment variable for the programs. A name alone copies your value. A command on the host \
+      inherits your variables, and --bin only PATH, HOME, USER, TZ and those of runtimes, such as PYTHONPATH. \
+      Can be repeated.
       """, valueName: "name=value"))
   var env: [String] = []
 

@@ -99,7 +99,7 @@ struct ReportFlags: ParsableArguments {
     for index in tables.indices { tables[index].fallbackFile = tables[index].fallbackFile ?? path }
     let log = SARIFLog(version: EddyVersion.current, quote: { $0.shellQuoted }, locate: pathInRepository)
     let text = format == .junit ? tables.junit : log.text(of: tables)
-    do throws(Errno) { try FileSystem.open(path, for: .replace).writeAll(text) } catch {
+    do throws(Errno) { try FileSystem.open(path, for: .replace).writeMasked(text) } catch {
       console.print(UnwrittenFiles.error(.reportNotWritten, "cannot write \(path): \(error)"))
     }
   }
@@ -126,7 +126,9 @@ struct ReportFlags: ParsableArguments {
       let separate = zip(words, words.dropFirst()).filter { $0.0 == flag }.map(\.1)
       let joined = words.filter { $0.hasPrefix(flag + "=") }.map { String($0.dropFirst(flag.count + 1)) }
       for path in separate + joined where isReplaceable(path) {
-        if format.isOwnReport(path) { write([table], as: format, to: path, Console()) }
+        if format.mayReplace(path), FileSystem.info(of: path)?.size != 0 {
+          write([table], as: format, to: path, Console())
+        }
       }
     }
   }

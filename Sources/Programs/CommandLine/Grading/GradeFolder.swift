@@ -104,7 +104,7 @@ struct GradeFolder {
   private func write(_ text: String, to name: String, in folder: String) throws {
     do throws(Errno) {
       try FileSystem.makeDirectories(folder)
-      try FileSystem.replace("\(folder)/\(name)", with: text)
+      try FileSystem.replace("\(folder)/\(name)", with: text.masked)
     } catch {
       throw FileProblem("cannot write \(folder)/\(name): \(error)")
     }

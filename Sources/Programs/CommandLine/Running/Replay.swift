@@ -44,7 +44,8 @@ final class Replay {
     guard stored.options["replay"] != nil else {
       throw FileProblem("\(directory) cannot be replayed, because it is not a run of 'eddy simulate'")
     }
-    do throws(OptionError) { plan = try SimulationPlan(json: stored.options) } catch {
+    let options: JSONObject = try Self.restoringSecrets(in: stored.options)
+    do throws(OptionError) { plan = try SimulationPlan(json: options) } catch {
       throw FileProblem("\(directory)/options.json: \(error)")
     }
     if let word = Self.unexpectedWord(in: plan.programFlags) {
@@ -61,6 +62,25 @@ final class Replay {
     guard inputs != nil else {
       throw FileProblem("\(file.path) is damaged. To replay without its checks, remove the file")
     }
+  }
+
+  /// The field of `options.json` with the variables that stand for secrets in its field `program`.
+  static let secretsOption: String = "secrets"
+
+  private static func restoringSecrets(in stored: JSONObject) throws -> JSONObject {
+    var options: JSONObject = stored
+    for name in stored[secretsOption]?.strings ?? [] {
+      guard let value = System.environment[name] ?? Secrets.known.value(of: name) else {
+        throw FileProblem(
+          "the run's command had a secret, which is not stored. Set the environment variable \(name.visible(limit: 80)) to it"
+        )
+      }
+      Secrets.known.add(secret: value, named: name)
+      options["program"] = options["program"]?.strings.map { words in
+        JSONValue(strings: words.map { $0.replacing("${\(name)}", with: value) })
+      }
+    }
+    return options
   }
 
   /// The first word that no run stores as part of its target. A run may come from someone else, and must not choose where

@@ -68,7 +68,7 @@ struct ReplayCommandLine {
   private static var ownArguments: [String] {
     identityOfSweep.without(
       ["--seed", "--suite-fault", "--test-count", "--processor", "--kept-plan", "--suite-cache"],
-      switches: ["--until-failure", "--shrink", "--batch", "--batch-files"])
+      switches: ["--until-failure", "--shrink", "--batch", "--batch-nodes"])
   }
 }
 

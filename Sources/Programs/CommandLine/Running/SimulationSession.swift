@@ -11,6 +11,7 @@ import EddySimulation
 import EddyStore
 import EddySweeps
 import EddyTiming
+import EddyTraffic
 import EddyWire
 
 /// The runs of one `eddy simulate`, with their console output and their files.
@@ -239,6 +240,11 @@ struct SimulationSession {
     let fault: String? = test.seeds.faultName(of: plan.seed)
     facts[SuiteRunner.faultOption] = fault.map { .string($0) }
     for (key, value) in plan.json where plan.options.json[key] != value { facts[key] = value }
+    let secrets: [String] = plan.programFlags.flatMap(Secrets.known.variables)
+    if !secrets.isEmpty {
+      facts["program"] = JSONValue(strings: plan.programFlags.map { Secrets.known.mask($0, .command) })
+      facts[Replay.secretsOption] = JSONValue(strings: secrets.uniqued())
+    }
     var output = RunOutput(console, store: command.store, logs: logs)
     output.isOfSweep = isSweep
     if isSweep { output.detail = showsBriefly ? .onlyCauses : .full }
@@ -270,7 +276,8 @@ struct SimulationSession {
       let named = outcome.log.map {
         LogLine(time: $0.time, node: $0.node, text: "\(nodes[$0.node]): \($0.text)")
       }
-      console.report(outcome.run.network.journal.transcript(log: hasPrograms ? named : outcome.log))
+      let journal: Journal = outcome.run.network.journal
+      console.report(journal.transcript(log: hasPrograms ? named : outcome.log, lines: journal.maskedLines))
     }
     if planner.runsCommandAlone, !isSweep, !logs.batch, !logs.logStderr {
       for line in planner.commandOutput(of: outcome) { console.report(line) }

@@ -2,12 +2,8 @@ import EddySweeps
 import EddyVirtualProcesses
 
 extension Console {
-  /// Sends a message to the process whose job this is.
-  func send(_ message: JobMessage) { pass(message.json) }
-
-  /// Makes this job report the files that its nodes create, and the nodes that take its time.
+  /// Makes this job report the nodes that take its time.
   func startReportingOnNodes() {
-    JobFiles.startReporting(to: send)
     BusyWatch.observer = { node, message in
       self.send(.stage(.busy(RunStage.BusyNode(name: node, lastMessage: message))))
     }

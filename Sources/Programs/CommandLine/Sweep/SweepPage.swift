@@ -41,8 +41,8 @@ struct SweepPage {
     do throws(Errno) {
       try FileSystem.makeDirectories("\(store)/sweeps")
       ResultsDirectory.hideFromGit(store)
-      try FileSystem.replace(path, with: report.html, isSynchronized: false)
-      try FileSystem.link(RunName.latestSweep(in: store), to: name)
+      try FileSystem.replace(path, with: report.html.masked, isSynchronized: false)
+      try RunName.setLink(RunName.latestSweep(in: store), to: name)
       return .written(path)
     } catch {
       return .failed(

@@ -60,7 +60,7 @@ public struct Recording: Sendable {
     self.nodes = nodes
     self.concurrency = concurrency
     self.history = history
-    self.messages = messages.labellingHTTPBodies()
+    self.messages = messages.labellingHTTPBodies().maskingConnections()
     self.logs = logs
     self.marks = marks
   }

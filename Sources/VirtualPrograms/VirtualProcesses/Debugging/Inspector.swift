@@ -37,7 +37,7 @@ struct Inspector {
 
   /// Prints a line on standard output, or on standard error.
   func print(_ line: String, to stream: Int32 = 1) {
-    try? Descriptor(duplicating: stream).writeAll(line + "\n")
+    try? Descriptor(duplicating: stream).writeAll(line.masked + "\n")
   }
 
   // MARK: Processes

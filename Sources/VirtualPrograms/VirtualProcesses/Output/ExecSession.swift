@@ -49,7 +49,9 @@ final class ExecSession {
       if bytes.count > Self.longestLine, !EventLine.isEvent(bytes) { return leaveOut(bytes.count) }
       line(bytes)
       guard !EventLine.isEvent(bytes), !bytes.isEmpty, !bytes.starts(with: Self.greeting.utf8) else { return }
-      let text: String = String(decoding: bytes.prefix(2_000), as: UTF8.self).withoutColors
+      // A secret is masked before anything shortens it or derives a name from it.
+      let start: String = String(decoding: bytes.prefix(8_000), as: UTF8.self).withoutColors.masked
+      let text: String = String(decoding: start.utf8.prefix(2_000), as: UTF8.self)
       excerpt.take(text, at: time)
       if purpose.isUnderTest { tests.take(text) }
     }

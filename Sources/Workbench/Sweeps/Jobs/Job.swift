@@ -162,7 +162,7 @@ final class RunningJob {
       return try ChildProcess(standardInput: input, standardOutput: output) { run(batch) }
     case .program(let path, let arguments): launch = Launch(path, arguments)
     case .command(let words):
-      let flags: [String] = job.bounds == nil ? ["--batch"] : ["--batch", "--batch-files"]
+      let flags: [String] = job.bounds == nil ? ["--batch"] : ["--batch", "--batch-nodes"]
       let arguments: [String] = ThisProgram.inheritedWords + [words[0]] + flags
       // Not its path, where another version may be by now. It prints commands that begin with its name.
       launch = Launch("/proc/self/exe", arguments + words.dropFirst(), name: ThisProgram.name)

@@ -59,3 +59,26 @@ struct MySQL {
     }
   }
 }
+
+extension MySQL {
+  /// What a client's data has between the user's name and the first command.
+  static func credentials(in bytes: [UInt8]) -> [Range<Int>] {
+    // HandshakeResponse41 has the sequence number 1, and zeros after its capabilities and its character set.
+    guard bytes.count > 36, bytes[3] == 1, bytes[13..<32].allSatisfy({ $0 == 0 }) else { return [] }
+    var found: [Range<Int>] = []
+    var rest: ArraySlice<UInt8> = bytes[...]
+    while rest.count > 4, rest[rest.startIndex + 3] != 0 {
+      let length: Int = rest.prefix(3).littleEndian
+      var body: ArraySlice<UInt8> = rest.dropFirst(4).prefix(length)
+      if found.isEmpty {
+        // A packet that ends before the name asks for TLS.
+        guard let name = body.dropFirst(32).firstIndex(of: 0), let size = body[name...].dropFirst().first
+        else { break }
+        body = body[name...].dropFirst(2).prefix(Int(size))
+      }
+      found.append(body.indices)
+      rest = rest.dropFirst(4 + length)
+    }
+    return found.filter { !$0.isEmpty }
+  }
+}

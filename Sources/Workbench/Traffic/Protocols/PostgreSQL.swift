@@ -112,3 +112,23 @@ private struct PostgreSQLMessage {
     letter == "Q" || letter == "P" ? SQLStatement(string(letter == "Q" ? 0 : 1)) : nil
   }
 }
+
+extension PostgreSQL {
+  /// The bodies of the messages with a password or its proof in a client's data.
+  static func credentials(in bytes: [UInt8]) -> [Range<Int>] {
+    var start: Int = 0
+    // A request for encryption may precede the StartupMessage.
+    while bytes.count >= start + 8, bytes[start] == 0, case let length = bytes[start..<start + 4].bigEndian,
+      length >= 8,
+      bytes[start + 4..<start + 7] == [0, 3, 0] || bytes[start + 4..<start + 7] == [4, 0xD2, 0x16]
+    {
+      start += length
+    }
+    guard start > 0 else { return [] }
+    return PostgreSQLMessage.all(in: Array(bytes.dropFirst(start).prefix(1 << 16))).prefix {
+      $0.letter == "p"
+    }.map {
+      (start + $0.body.startIndex)..<(start + $0.body.endIndex - ($0.body.last == 0 ? 1 : 0))
+    }
+  }
+}

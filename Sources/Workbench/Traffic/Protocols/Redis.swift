@@ -80,3 +80,24 @@ enum Redis {
     }
   }
 }
+
+extension Redis {
+  /// The arguments of `AUTH` in a client's data, also within `HELLO`, and the passwords in `CONFIG SET`.
+  static func credentials(in bytes: [UInt8]) -> [Range<Int>] {
+    func isKeyword(_ word: ArraySlice<UInt8>) -> Bool {
+      word.count <= 11
+        && ["AUTH", "AUTH2", "REQUIREPASS", "MASTERAUTH"].contains(
+          String(decoding: word, as: UTF8.self).uppercased())
+    }
+    guard bytes.first == UInt8(ascii: "*") else {
+      // An inline command is a line of words.
+      let line: ArraySlice<UInt8> = bytes.prefix { $0 != 0x0D && $0 != 0x0A }
+      return line.dropFirst(4).first == 0x20 && isKeyword(line.prefix(4)) ? [line.dropFirst(5).indices] : []
+    }
+    return commands(in: bytes).flatMap { (words: [ArraySlice<UInt8>]) -> [Range<Int>] in
+      let name: String = String(decoding: words[0].prefix(8), as: UTF8.self).uppercased()
+      guard ["AUTH", "HELLO", "CONFIG", "MIGRATE"].contains(name) else { return [] }
+      return words.drop { !isKeyword($0) }.dropFirst().prefix(2).map(\.indices)
+    }
+  }
+}

@@ -21,6 +21,7 @@ struct RaftProgress {
   func record(_ verdict: Validity, of step: RaftStep) throws(Errno) {
     try FileSystem.makeDirectories("\(store)/challenges")
     ResultsDirectory.hideFromGit(store)
+    guard FileStatus(path(of: step)) == nil || self.verdict(of: step) != nil else { throw .fileExists }
     try FileSystem.replace(path(of: step), with: Self.status(for: verdict) + "\n")
   }
 

@@ -1,0 +1,81 @@
+import EddyText
+import Expectations
+import TestThreads
+import Testing
+
+@Suite(.threaded) struct SecretsTests {
+  private func secrets(_ variables: [String]) -> Secrets {
+    var secrets = Secrets()
+    for entry in variables { secrets.add(entry: entry) }
+    return secrets
+  }
+
+  @Test(arguments: [
+    #"d"m/y &é😀\4711"#, #"d\"m/y &é😀\\4711"#, #"d\"m\/y \u0026\u00e9\ud83d\ude00\\4711"#,
+    #"d\\\"m/y &\\u00e9\\ud83d\\ude00\\\\4711"#, "d%22m%2Fy+%26%C3%A9%F0%9F%98%80%5C4711",
+    "d%22m/y%20%26%c3%a9%f0%9f%98%80%5c4711", #"d&quot;m/y &amp;é😀\4711"#,
+    #"d"m/y &\xc3\xa9\xf0\x9f\x98\x80\\4711"#,
+  ])
+  func `a value is masked however it is escaped`(text: String) {
+    expectEqual(secrets([#"API_TOKEN=d"m/y &é😀\4711"#]).mask("<\(text)>"), "<${API_TOKEN}>")
+  }
+
+  @Test(arguments: ["ZHVtbXktdG9rZW4tNDcxMQ==", "YTpkdW1teS10b2tlbi00NzEx", "YWJjOmR1bW15LXRva2VuLTQ3MTE="])
+  func `a value is masked in base64`(text: String) {
+    expectContains(secrets(["GH_PAT=dummy-token-4711"]).mask(text), "${GH_PAT}")
+  }
+
+  @Test(arguments: [
+    ("'dummy-to...ken-4711'", "'${KEY}...${KEY}'"), ("got dummy-token-4…", "got ${KEY}…"),
+    ("waiting... dummy", "waiting... dummy"),
+  ])
+  func `the ends of a truncated value are masked`(text: String, masked: String) {
+    expectEqual(secrets(["KEY=dummy-token-4711"]).mask(text), masked)
+  }
+
+  @Test(arguments: [
+    ("amqp://app:dummy-pw@queue:5672/", "amqp://app:***@queue:5672/"),
+    ("GET /a?api_key=dummy-1&key=x&token=33 HTTP/1.1", "GET /a?api_key=***&key=x&token=33 HTTP/1.1"),
+    ("> Authorization: Bearer dummy-1", "> Authorization: Bearer ***"),
+    (#""GET /\r\ncookie: a=dummy-1\r\nHost: b""#, #""GET /\r\ncookie: ***\r\nHost: b""#),
+    ("{'X-Api-Key': 'dummy-1', 'key': 'a'}", "{'X-Api-Key': '***', 'key': 'a'}"),
+  ])
+  func `an unknown value is masked by its place`(text: String, masked: String) {
+    expectEqual(Secrets().mask(text), masked)
+    expectEqual(Secrets().mask(masked), masked)
+  }
+
+  @Test(arguments: [
+    "postgres://postgres:postgres@postgres/app_db", "--- FAIL: TestCookie: bad", "Idempotency-Key: dummy-1",
+    "curl -H \"Authorization: Bearer $TOKEN\"", "test_password_reset", "/run/secrets/key", "86400 disabled",
+    "http://a:80/b@c", "a swordfish",
+  ])
+  func `names and settings stay readable`(text: String) {
+    let known = secrets([
+      "POSTGRES_PASSWORD=postgres", "DB_PASSWORD=app_db", "POSTGRES_DB=app_db", "A_PASSWORD=test_password",
+      "TLS_KEY=/run/secrets/key", "TOKEN_LIFETIME=86400", "AUTH=disabled", "B_PASSWORD=swordfish",
+    ])
+    expectEqual(known.mask(text), text)
+  }
+
+  @Test func `a weak value is masked beside its name`() {
+    expectEqual(
+      secrets(["PASS=swordfish"]).mask("PASS=swordfish a://b:swordfish@c"), "PASS=${PASS} a://b:${PASS}@c")
+  }
+
+  @Test func `a URL and its password have variables`() {
+    let known = secrets(["DATABASE_URL=pg://app:dummy-pw-1@db/app"])
+    expectEqual(
+      known.mask("pg://app:dummy-pw-1@db/app dummy-pw-1"), "${DATABASE_URL} ${DATABASE_URL_PASSWORD}")
+  }
+
+  @Test func `each line of a key is masked`() {
+    var known = Secrets()
+    known.add(secret: "-----BEGIN KEY-----\nZHVtbXktbGluZS1vbmUK\nZHVtbXktbGluZS10d28K\n", named: "tls.key")
+    expectEqual(known.mask("-----BEGIN KEY----- ZHVtbXktbGluZS10d28K"), "-----BEGIN KEY----- ${tls_key}")
+  }
+
+  @Test func `a masked number is still JSON`() {
+    expectEqual(secrets(["CARD_KEY=4111111111111111"]).mask(#"{"a":4111111111111111}"#), #"{"a":0}"#)
+  }
+}
