@@ -168,10 +168,10 @@ import Testing
 
   @Test(.needsPtrace) func anInterruptedSimulationSaysSo() throws {
     // The program cannot know the process outside its namespace, so the shell waits for its sign of life.
-    try write("#!/bin/sh\n: > \(directory.path)/started\nexec \(Files.node("odd")) plain\n", to: "node")
+    try write("#!/bin/sh\n: < \(directory.path)/started\nexec \(Files.node("odd")) plain\n", to: "node")
     let script = """
-      chmod +x node; "$0" simulate -w echo --time-limit 100000 --bin ./node &
-      for _ in $(seq \(hangLimit * 10)); do [ -e started ] && break; sleep 0.1; done; kill $!; wait $!
+      chmod +x node; mkfifo started; "$0" simulate -w echo --node-count 1 --time-limit 100000 --bin ./node &
+      timeout \(hangLimit) sh -c ': > started'; kill $!; wait $!
       """
     let end = try output(of: "/bin/bash", ["-c", script, Files.executable("eddy")], in: directory)
     expectEqual(end.code, 143, "\(end.text)")

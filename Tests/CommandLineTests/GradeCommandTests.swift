@@ -39,16 +39,6 @@ import Testing
     try eddy(["grade", plan] + arguments + ["--output", directory.appending(path: "grades").path])
   }
 
-  /// Grades a submission with a disk limit of 2 MB, on one CPU, so that each run finds the files of the previous run.
-  func gradeInTurn(runs: Int, _ submission: String) throws {
-    let text =
-      #"{"runs": \#(runs), "disk": 2, "time": \#(hangLimit), "challenges": [{"challenge": "1", "points": 1}]}"#
-    let command = ["grade", try write("plan.json", Data(text.utf8)), "--bin", submission + "/node.py"]
-    _ = try output(
-      of: "/usr/bin/taskset", ["-c", "\(System.allowedProcessors[0])", Files.executable("eddy")] + command,
-      in: directory)
-  }
-
   func result(_ name: String) throws -> String {
     try String(contentsOf: directory.appending(path: "grades/\(name)"), encoding: .utf8)
   }
@@ -148,48 +138,6 @@ import Testing
   @Test func aNewPathDoesNotTakeTheNameOfAnother() throws {
     let earlier = [Submission(name: "src", path: Submission.place(of: try submission("alice/src", "")))]
     expectEqual(Submission.named([try submission("bob/src", "")], after: earlier).map(\.name), ["bob-src"])
-  }
-
-  @Test(.needsPtrace, arguments: [true])
-  func aReplacedFileCountsIfAnEarlierRunCreatedIt(isUsers: Bool) throws {
-    if isUsers { _ = try write("cache", Data()) }
-    let program = """
-      import os
-      os.chdir("\(directory.path)")
-      if os.path.exists("cache"):
-          with open("new", "wb") as file: file.write(b"x")
-          os.rename("new", "cache")
-          with open("cache", "ab") as file: file.write(os.urandom(3_200_000))
-      else:
-          open("cache", "w").close()
-      """
-    try gradeInTurn(runs: 2, submission("caching", program))
-    let size = (try? Data(contentsOf: directory.appending(path: "cache")))?.count ?? 0
-    expectEqual(size > 2_000_000, isUsers)
-  }
-
-  @Test(.needsPtrace, arguments: [true], ["log", "logs"])
-  func aRenamedFileCountsIfAnEarlierRunCreatedIt(isUsers: Bool, name: String) throws {
-    let isDirectory = name == "logs"
-    if isUsers { _ = try write(isDirectory ? "logs/log" : "log", Data()) }
-    let program = """
-      import os
-      os.chdir("\(directory.path)")
-      if os.path.exists("\(name)"):
-          os.rename("\(name)", "old")
-          os.mkdir("renamed")
-          with open("big", "wb") as file: file.write(os.urandom(3_200_000))
-      else:
-          os.makedirs("logs")
-          open("\(isDirectory ? "logs/log" : "log")", "w").close()
-      """
-    try gradeInTurn(runs: isUsers ? 1 : 2, submission("rotating", program))
-    func exists(_ path: String) -> Bool {
-      FileManager.default.fileExists(atPath: "\(directory.path)/\(path)")
-    }
-    expectTrue(exists("renamed"))
-    expectTrue(!exists("big"))
-    expectEqual(exists(isDirectory ? "old/log" : "old"), isUsers)
   }
 
   @Test(.needsPtrace, arguments: ["grades.csv", "submission/results.json", "submission/grade.html"])
@@ -349,8 +297,13 @@ import Testing
   }
 
   @Test(.needsPtrace) func aKilledGraderLeavesResults() throws {
-    let text = Self.quickPlan.replacing("\"time\"", with: #""build": "kill -9 $PPID", "time""#)
-    _ = try grade(write("plan.json", Data(text.utf8)), "--bin", "/bin/false")
+    let text = Self.quickPlan.replacing("\"time\"", with: #""build": "touch started; sleep 1d", "time""#)
+    _ = try write("plan.json", Data(text.utf8))
+    let script = """
+      "$0" grade plan.json --bin /bin/false &
+      for _ in $(seq \(hangLimit * 10)); do [ -e started ] && break; sleep 0.1; done; kill -9 $!
+      """
+    _ = try output(of: "/bin/sh", ["-c", script, Files.executable("eddy")], in: directory)
     try expectContains(result("submission/results.json"), "one: not graded")
   }
 

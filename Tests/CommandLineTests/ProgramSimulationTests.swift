@@ -157,13 +157,15 @@ import Testing
     throws
   {
     defer { remove() }
+    try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
+    let turns = TurnCounter(in: directory)
+    defer { withExtendedLifetime(turns) {} }
     let program = try write(
       "twice.py",
       """
       #!/usr/bin/env python3
       import json, os, sys
-      is_second = os.path.exists(__file__ + ".ran")
-      open(__file__ + ".ran", "w").close()
+      is_second = not \(turns.isFirst)
       for line in sys.stdin:
           message = json.loads(line)
           body = {"type": message["body"]["type"] + "_ok", "in_reply_to": message["body"]["msg_id"]}
@@ -238,15 +240,12 @@ import Testing
     throws
   {
     defer { remove() }
-    // Says where its directory is.
-    let program = try write(
-      "place.sh",
-      "#!/bin/sh\necho \"$1\" > \"$2.new\"\nmv \"$2.new\" \"$2\"\nexec \"\(Files.node("echo"))\"\n")
-    let note = directory.appending(path: "note")
+    let name = UUID().uuidString
+    let program = try write("place.sh", "#!/bin/sh\n: > \"$1/\(name)\"\nexec \"\(Files.node("echo"))\"\n")
     let arguments = [
       "simulate", "-w", "echo", "--bin", program, "--node-count", "1", "--rate", "50", "--time-limit",
       "100000",
-      "--store", directory.path, "--", "{dir}", note.path,
+      "--store", directory.path, "--", "{dir}",
     ]
     // Foundation's processes inherit the signals that this one blocks.
     let input = try FileSystem.open("/dev/null", for: .read)
@@ -255,11 +254,15 @@ import Testing
       Files.executable("eddy"), arguments, standardInput: input, standardOutput: output, standardError: output
     )
     defer { run.signalGroup(.kill) }
-    try eventually("the node") { FileManager.default.fileExists(atPath: note.path) }
-    let place = try String(contentsOf: note, encoding: .utf8).trimmingCharacters(in: .newlines)
-    let data = URL(filePath: place).deletingLastPathComponent().path
-    expectPrefix(data, "/tmp/eddy-data-")
-    expectFile(place)
+    var data = ""
+    try eventually("the node") {
+      let runs = try FileManager.default.contentsOfDirectory(atPath: "/tmp").filter {
+        $0.hasPrefix("eddy-data-")
+      }
+      data =
+        runs.map { "/tmp/\($0)" }.first { FileManager.default.fileExists(atPath: "\($0)/n0/\(name)") } ?? ""
+      return !data.isEmpty
+    }
     run.signal(signal)
     expectNotNil(run.wait(until: System.monotonicNow + .seconds(hangLimit)))
     let rest = [data, data + ".lock"]

@@ -49,12 +49,12 @@ import Testing
   }
 
   @Test func aFailureThatDoesNotRepeatIsNoSuccess() throws {
-    let marker = directory.appending(path: "marker").path
+    let turns = TurnCounter(in: directory)
+    defer { withExtendedLifetime(turns) {} }
     let (code, text) = try sweep(
       """
       is_silent = lambda: False
-      if not os.path.exists("\(marker)"):
-          open("\(marker)", "w").close()
+      if \(turns.isFirst):
           sys.exit(1)
       """)
     expectEqual(code, 1)

@@ -134,6 +134,24 @@ final class WorkbenchRun {
   }
 }
 
+/// A FIFO with some digits. Simulated nodes cannot leave a file on the host, but each can take a digit to learn its turn.
+final class TurnCounter {
+  let path: String
+  private let file: Int32
+
+  init(in directory: URL) {
+    path = directory.appending(path: "turns").path
+    mkfifo(path, 0o600)
+    file = open(path, O_RDWR | O_CLOEXEC)
+    write(file, "0123456789", 10)
+  }
+
+  deinit { close(file) }
+
+  /// An expression in Python for whether it is the first turn.
+  var isFirst: String { #"os.read(os.open("\#(path)", os.O_RDONLY | os.O_NONBLOCK), 1) == b"0""# }
+}
+
 /// Waits until `condition` holds; records an issue if it never does.
 func eventually(_ what: String, _ condition: () throws -> Bool) throws {
   if try !holdsSoon(condition) { Issue.record("no sign of \(what)") }

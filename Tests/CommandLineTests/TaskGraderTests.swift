@@ -90,16 +90,6 @@ import Testing
     try expectNotNil(grade(step(#", "limit-points": 2"#), inLimits: true, findings)[0].problem)
   }
 
-  @Test func theFilesOfARunningJobDoNotCountForOtherJobs() throws {
-    let shared = JobFiles.Created()
-    let (writer, other) = (JobFiles(shared), JobFiles(shared))
-    let path: String = #filePath
-    let inode = try require(FileStatus(path)).inode
-    writer.add(path, inode: inode, isReplacement: false, origin: nil)
-    expectGreater(writer.leftoverSize, 0)
-    expectEqual(other.leftoverSize, 0)
-  }
-
   @Test func oneSeedCanSupplyTheEvidenceOfASchedule() throws {
     let gaps = [1, 2].map { SweepFinding(seed: $0, kind: .incomplete, text: "no rivals.") }
     try expectEqual(grade(step(), inLimits: false, [gaps[0]])[0].problem, nil)

@@ -13,7 +13,7 @@ import Testing
     linux/magic.h linux/netlink.h linux/rtnetlink.h linux/sockios.h
     """
   /// Debian 12's headers do not have these system calls yet.
-  private static let newCalls = ["futex_wake", "futex_wait", "futex_requeue"]
+  private static let newCalls = ["futex_wake", "futex_wait", "futex_requeue", "fchmodat2"]
 
   private func assertions() throws -> [String] {
     var all: [String] = []

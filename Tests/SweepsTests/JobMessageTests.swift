@@ -14,7 +14,7 @@ import Testing
     #"{"seed":1,"kind":"undecided","text":"why","cause":"workload too-few"}"#,
     #"{"stage":"started"}"#, #"{"stage":"ended"}"#, #"{"stage":"repeating","explanation":"e","command":"c"}"#,
     #"{"stage":"slow","text":"t"}"#,
-    #"{"directory":"d","command":"c"}"#, #"{"created":"a","inode":7,"replaces":true,"origin":"b"}"#,
+    #"{"directory":"d","command":"c"}"#,
   ])
   func aMessageIsWrittenAsItWasRead(line: String) throws {
     let fields = try require(JSONFields(line.utf8))

@@ -243,7 +243,7 @@ import Testing
 
   @Test func theFilterFollowsTheTable() {
     let plain = FilterRule.stops(hasDisk: false, stopsAtOutput: false)
-    let withDisk = FilterRule.stops(hasDisk: true, stopsAtOutput: true)
+    let withDisk = FilterRule.stops(hasDisk: true, stopsAtOutput: true, watchesHost: true)
     expectEqual(plain.filter { $0.number == .write }.map(\.tests), [[.isNoStandardStream]])
     expectEqual(withDisk.filter { $0.number == .write }.map(\.tests), [[]])
     expectEqual(Set(withDisk.map(\.number)), Set(SyscallNumber.allCases))

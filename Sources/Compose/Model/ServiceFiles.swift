@@ -19,6 +19,8 @@ package struct ServiceFiles: Sendable, Equatable {
     package enum Source: Sendable, Equatable {
       /// A file or a folder of the machine, by its absolute path.
       case path(String)
+      /// The same without a layer, so that writes reach the machine. No Compose file has one.
+      case host(String)
       /// A volume, by a name that can be a file's. It begins as a copy of the folder that it covers.
       case volume(String)
       /// An empty folder at each start.

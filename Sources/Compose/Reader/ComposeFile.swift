@@ -217,7 +217,7 @@ package struct ComposeFile {
     for name in names + [composition?.name ?? ""] { Secrets.known.spare(name) }
     for (name, value) in notes.variables { Secrets.known.add(variable: name, value) }
     for (name, value) in notes.secrets {
-      Secrets.known.add(secret: value, named: name)
+      Secrets.known.add(secret: value.last?.isNewline == true ? String(value.dropLast()) : value, named: name)
       // It may be a file of variables or a URL.
       Secrets.known.add(arguments: [value])
     }

@@ -4,6 +4,7 @@ public import EddyNode
 import EddyProcess
 import EddyRegistry
 public import EddyRun
+import EddyRunner
 import EddyStore
 import EddyText
 
@@ -11,6 +12,9 @@ import EddyText
 public enum CommandLineTool {
   /// Runs `eddy`.
   public static func main() {
+    if ThisProgram.arguments.first == Confinement.word {
+      runConfined(Array(ThisProgram.arguments.dropFirst()))
+    }
     ThisProgram.takeInheritedWords()
     let command: (any ParsableCommand.Type)? = EddyCommand.subcommand(named: ThisProgram.arguments.first)
     if command is ChallengeCommand.Type || command is GradeCommand.Type { ThisProgram.hasFixedFlags = true }
@@ -41,6 +45,14 @@ public enum CommandLineTool {
       ThisProgram.arguments.insert("simulate", at: 0)
     }
     run(OwnWorkloadCommand.self)
+  }
+
+  private static func runConfined(_ arguments: [String]) -> Never {
+    do { try Confinement.run(arguments) } catch {
+      Console().print(.error(.commandFailed, "\(error)"))
+      // As a shell does for a command that it cannot run.
+      System.exit(126)
+    }
   }
 
   /// Like the parser's `main`, but with Maelstrom's exit codes.

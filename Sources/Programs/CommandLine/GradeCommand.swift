@@ -87,7 +87,12 @@ struct GradeCommand: ParsableCommand {
     }
   }
 
-  private static let submissionWord = "{submission}"
+  private static let submissionWord: String = SubmissionSandbox.submissionWord
+
+  private static let refusalWithoutNamespaces: String = """
+    this machine does not let Eddy confine submissions, so they could read and change each other. Grade each in its own \
+    container, or allow namespaces and overlayfs. 'eddy doctor' shows what is missing
+    """
 
   func run() throws {
     let console = Console()
@@ -99,8 +104,10 @@ struct GradeCommand: ParsableCommand {
       self.submissions.isEmpty ? [""] : self.submissions, after: earlier.filter { !$0.path.isEmpty },
       reserved: GradeFolder.files)
     let plan: GradePlan
+    let isConfined: Bool = Confinement.isSupported
     do {
       plan = try checkedPlan()
+      guard isConfined || submissions.count == 1 else { throw FileProblem(Self.refusalWithoutNamespaces) }
       _ = try stored.get()
       try folder.checkWritable(for: submissions)
     } catch {
@@ -114,7 +121,11 @@ struct GradeCommand: ParsableCommand {
     let queue = GradingQueue(
       plan: plan, jobCount: jobCount, console: console,
       progressed: { folder.writeUnfinished($0, title: plan.name) })
-    let results = try queue.run(submissions.map { ($0.name, $0.path, setup(of: $0, within: plan.bounds)) })
+    let sandbox = SubmissionSandbox(
+      NodeCommand(bins: bin, arguments: arguments), plan: plan, files: [self.plan, output],
+      submissions: (submissions + earlier).map(\.path), isConfined: isConfined)
+    let results = try queue.run(
+      submissions.map { ($0.name, $0.path, setup(of: $0, within: plan.bounds, sandbox)) })
     let digest = plan.digest
     let grades = zip(submissions, results).map { submission, runs in
       Grade(
@@ -140,19 +151,25 @@ struct GradeCommand: ParsableCommand {
     if realTime, jobs != nil { throw ValidationError("specify either --jobs or --real-time, not both") }
     let plan = try readPlan()
     if !realTime { try Runner.checkMachine(alternative: "with --real-time, this command") }
+    if let path = plan.visible.first(where: { Paths.real($0) == nil }) {
+      throw FileProblem("\(self.plan): \"visible\": \(path) does not exist")
+    }
     for entry in plan.entries { try checkArguments(of: entry) }
     return plan
   }
 
   private var jobCount: Int { realTime ? 1 : jobs ?? System.processorCount }
 
-  private func setup(of submission: Submission, within bounds: Job.Bounds) -> GradingSetup {
-    var bounds = bounds
-    bounds.leftovers = JobFiles.Created()
-    return GradingSetup(
+  private func setup(of submission: Submission, within bounds: Job.Bounds, _ sandbox: SubmissionSandbox)
+    -> GradingSetup
+  {
+    var setup = GradingSetup(
       program: NodeCommand(bins: bin, arguments: arguments).replacing(
         Self.submissionWord, with: submission.path),
       store: "\(output)/\(submission.name)", bounds: bounds, isRealTime: realTime)
+    setup.bounds.variables = sandbox.variables(of: submission.path, forBuild: false)
+    setup.buildVariables = sandbox.variables(of: submission.path, forBuild: true)
+    return setup
   }
 
   private func warnings(on plan: GradePlan) -> [Diagnostic] {

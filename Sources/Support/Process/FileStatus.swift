@@ -41,6 +41,7 @@ package struct FileStatus {
   package var isRegular: Bool { kind == .regular }
   package var isDirectory: Bool { kind == .directory }
   package var isSocket: Bool { raw.attributes.mode & 0o170000 == 0o140000 }
+  package var isCharacterDevice: Bool { raw.attributes.mode & 0o170000 == 0o020000 }
   package var permissions: UInt32 { raw.attributes.mode & 0o7777 }
   package var owner: UInt32 { raw.attributes.user }
   package var group: UInt32 { raw.attributes.group }

@@ -1,6 +1,7 @@
-/// Starts the programs of `eddy debug`. See eddy_debug.h.
+/// Starts the programs that are not traced. See eddy_debug.h.
 #define _GNU_SOURCE
 #include "eddy_debug.h"
+#include "CProcess.h"
 #include "eddy_child.h"
 #include "eddy_result.h"
 #include "eddy_roots.h"
@@ -57,12 +58,8 @@ static void join_world(const eddy_debug_command *command) {
       give_up("make a read-only mount on", target);
     }
   }
-  if (command->user == NULL) {
-    if (eddy_enter_working_directory() < 0) give_up("enter", "the node's working directory");
-    return;
-  }
-  if (chdir(command->user->working_directory) < 0) give_up("enter", command->user->working_directory);
-  if (eddy_become_user(command->user) < 0) give_up("switch to", "the service's user");
+  if (chdir(command->working_directory) < 0) give_up("enter", command->working_directory);
+  if (command->user != NULL && eddy_become_user(command->user) < 0) give_up("switch to", "the service's user");
 }
 
 /// Without root, the tracer has its capabilities only from its user namespace, and exec would drop them.
@@ -76,8 +73,13 @@ static void keep_ptrace_capability(void) {
 
 static _Noreturn void execute(const eddy_debug_command *command) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
-  eddy_take_counter();
-  eddy_use_processor(-1);
+  if (command->replaces_caller) {
+    // It must not reach the terminal of the user.
+    setsid();
+  } else {
+    eddy_take_counter();
+    eddy_use_processor(-1);
+  }
   // A shell needs a process group that exists in its PID namespace. SIGTTOU is still blocked here.
   if (command->takes_terminal && setpgid(0, 0) == 0) tcsetpgrp(STDIN_FILENO, getpid());
   eddy_reset_signals();
@@ -90,10 +92,25 @@ static _Noreturn void execute(const eddy_debug_command *command) {
   give_up("run", command->arguments[0]);
 }
 
+/// Passes signals on to the child, and ends as the child does.
+static _Noreturn void stand_for(pid_t child) {
+  prctl(PR_SET_NAME, EDDY_KEEPER_NAME);
+  // The peers learn from the end of a stream that the program has closed it.
+  for (int stream = STDIN_FILENO; stream <= STDERR_FILENO; stream++) close(stream);
+  eddy_exit end = {.status = 126};
+  eddy_fork_wait(child, &end);
+  if (!end.signalled) _exit(end.status);
+  prctl(PR_SET_DUMPABLE, 0);
+  eddy_reset_signals();
+  raise(end.status);
+  _exit(128 + end.status);
+}
+
 int32_t eddy_debug_run(const eddy_debug_command *command) {
   pid_t child = eddy_fork_undisturbed();
   if (child == 0) execute(command);
   if (child < 0) return -errno;
+  if (command->replaces_caller) stand_for(child);
   int status = 0;
   int64_t result;
   EDDY_UNINTERRUPTED(result, waitpid(child, &status, 0));

@@ -51,8 +51,7 @@ static step execute(const eddy_traced_command *command) {
     return STEP_EXEC;
   }
   if (eddy_close_others_on_exec() < 0) return STEP_EXEC;
-  if (user == NULL && eddy_enter_working_directory() < 0) return STEP_EXEC;
-  if (user != NULL && chdir(user->working_directory) < 0) return STEP_DIRECTORY;
+  if (chdir(command->working_directory) < 0) return STEP_DIRECTORY;
   if (user != NULL && eddy_become_user(user) < 0) return STEP_USER;
   eddy_fix_limits();
   // Containers forbid it: see `eddy_trace_fixes_addresses`.
@@ -142,7 +141,8 @@ int32_t eddy_trace_try(void) {
   // It is killed before its first instruction.
   eddy_traced_command command = {
       .path = "/proc/self/exe", .arguments = arguments, .environment = arguments + 1, .standard_input = null,
-      .standard_output = null, .standard_error = null, .rules = &no_rule, .rule_count = 0};
+      .standard_output = null, .standard_error = null, .rules = &no_rule, .rule_count = 0,
+      .working_directory = "/"};
   int32_t pid = eddy_trace_spawn(&command);
   if (null >= 0) eddy_close(null);
   if (pid > 0) discard(pid);

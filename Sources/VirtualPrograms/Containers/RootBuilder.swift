@@ -89,7 +89,7 @@ struct RootBuilder {
       ("resolv.conf", "nameserver 127.0.0.11\noptions ndots:0\n"),
       ("nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n"),
     ]
-    for (name, text) in settings { try files.add("/etc/" + name, text) }
+    for (name, text) in settings where !stage.access.keepsNetwork { try files.add("/etc/" + name, text) }
     for folder in Overlay.kernelFolders { try files.add(folder: folder) }
     if files.source.status(of: "/tmp") == nil, let folder = files.source.resolve("/tmp") {
       try files.adopt(folder)
@@ -100,7 +100,7 @@ struct RootBuilder {
     // Without root, the library's directory can get a new file only if that directory is in the preface.
     if let library = files.source.resolve(EDDY_VOIDSTAR_PATH) { try files.adopt(library.parentPath) }
     guard stage.hasOneUser else { return }
-    var folders = Self.usualFolders + [service.program.workingDirectory]
+    var folders = Self.usualFolders + [service.program.workingDirectory] + stage.access.directories
     folders += service.files.mounts.compactMap { files.source.resolve($0.target)?.parentPath }
     for folder in Self.stateFolders {
       let names = files.source.locate(folder).flatMap { try? FileSystem.entries(of: $0) } ?? []
@@ -207,6 +207,10 @@ extension RootBuilder {
         try makeMountPoint(root.path + target)
         try Errno.check(eddy_mount_bind(file, root.path + target))
       }
+    case .host(let path):
+      try ContainerError.when("\(path) cannot be mounted") { () throws(Errno) in
+        try bind(path, at: target, hiding: mount.isReadOnly ? [] : stage.hiddenPaths)
+      }
     case .path(let path):
       try add(path, at: target, named: "\(path) cannot be mounted at \(mount.target)")
       binds.append((target, RootFolder(Paths.real(path) ?? path).path))
@@ -216,6 +220,19 @@ extension RootBuilder {
     entries.append(MountEntry(target, type: mount.source == .memory ? "tmpfs" : "ext4", options: options))
     readOnly.removeAll { $0 == target }
     if mount.isReadOnly { readOnly.append(target) }
+  }
+
+  /// Only a layer can lack a name, so a hidden path inside the source becomes empty.
+  private func bind(_ source: String, at target: String, hiding hidden: [String]) throws(Errno) {
+    let place: String = root.path + target
+    if Paths.isFolder(source) { try FileSystem.makeDirectories(place) } else { try makeMountPoint(place) }
+    try Errno.check(eddy_mount_bind(source, place))
+    for inner in hidden.sorted().compactMap({ $0.path(below: source) }) where !inner.isEmpty {
+      guard let status = FileStatus(place + inner), status.kind != .symbolicLink else { continue }
+      let cover: String = try stage.newFolder() + (status.isDirectory ? "" : "/empty")
+      if !status.isDirectory { try FileSystem.make(cover) }
+      try Errno.check(eddy_mount_bind_read_only(cover, place + inner))
+    }
   }
 
   private func add(_ path: String, at target: String, named failure: String) throws(ContainerError) {

@@ -69,7 +69,8 @@ package final class ServiceRoot {
 /// it. All roots are built together in one mount namespace, because services share volumes and bind mounts. Each service
 /// then enters a copy of that namespace, and makes its root the root directory.
 ///
-/// **Invariant.** Nothing that a service writes reaches the image, or a file of the host outside the run's data directory.
+/// **Invariant.** Nothing that a service writes reaches the image, or a file of the host outside the run's data directory and
+/// the mounts of the kind `host`.
 package final class ServiceRoots {
   /// The mount namespace that has them; negative if there is none.
   package private(set) var stage: Int32 = -1
@@ -81,15 +82,17 @@ package final class ServiceRoots {
   private let folder: String
   private let bytecode: BytecodeStore?
   private let hasDisks: Bool
+  package let access: HostAccess
   private var staging: (mount: StagingMount, shared: SharedFiles)?
   /// The node of each call of ``replace(_:with:hosts:)``.
   private var replaced: [Int] = []
 
   /// Each service begins in its oldest version.
   package init(
-    _ services: [ServiceDefinition], hosts: Hosts, folder: String, bytecode: BytecodeStore?, hasDisks: Bool
+    _ services: [ServiceDefinition], hosts: Hosts, folder: String, bytecode: BytecodeStore?, hasDisks: Bool,
+    access: HostAccess
   ) {
-    (self.bytecode, self.hasDisks) = (bytecode, hasDisks)
+    (self.bytecode, self.hasDisks, self.access) = (bytecode, hasDisks, access)
     (self.services, self.hosts, self.folder) = (services, hosts, folder)
     stage = eddy_stage_make(
       { Unmanaged<ServiceRoots>.fromOpaque($0).takeUnretainedValue().build() },
@@ -105,9 +108,9 @@ package final class ServiceRoots {
     let stage: StagingMount
     do { stage = try StagingMount(folder: folder) } catch { return failAll(error) }
     stage.bytecode = bytecode
-    stage.hiddenPaths = services.flatMap(\.hiddenPaths)
+    stage.access = access
+    stage.hiddenPaths = Set(services.flatMap(\.hiddenPaths)).sorted()
     for path in services.map({ "\(stage.folder)/\($0.name)" }) {
-      try? FileSystem.removeTree(path)
       try? FileSystem.makeDirectories(path + "/volumes")
       // Copies there may be of files that only their folders protect.
       _ = eddy_file_set_mode(path, 0o700)

@@ -26,6 +26,7 @@ final class StagingMount {
   let hasOneUser: Bool
   /// Further files and directories to hide, which need not exist.
   var hiddenPaths: [String] = []
+  var access = HostAccess()
   var bytecode: BytecodeStore?
   private var names = 0
   private var hidesData = false
@@ -116,7 +117,7 @@ extension StagingMount {
   func hideData(in source: String) throws(Errno) -> [String] {
     let temporary = (try? FileSystem.realPath("/tmp")) ?? "/tmp"
     let others: [String] = hiddenPaths.filter { Paths.isFolder($0.parentPath) }
-    let parents = ([temporary, folder.parentPath] + others.map(\.parentPath)).compactMap {
+    let parents = Set([temporary, folder.parentPath] + others.map(\.parentPath)).sorted().compactMap {
       $0.path(below: source)
     }
     guard !parents.isEmpty, !hidesData else { return parents }
@@ -126,7 +127,7 @@ extension StagingMount {
       try hideRuns(in: folder.parentPath)
     }
     // Each may be in a directory that is already hidden.
-    for path in [folder] + others.sorted() { try? hide(path) }
+    for path in ([folder] + others).sorted() { try? hide(path) }
     return parents
   }
 

@@ -20,7 +20,6 @@ package final class FileTimes {
   package let listings: DirectoryListings
   /// The caches that hold results from this table.
   private var caches: [WeakCache] = []
-  private var newFiles = NewFiles()
   /// The virtual date at which the run starts, in nanoseconds since 1970.
   private let startTime: Int
   /// The real time at which the run starts. A newer file without an entry was created by Eddy or by Linux.
@@ -108,23 +107,19 @@ package final class FileTimes {
         add(file, at: now)
         guard !flags.isTemporary else { return }
         modified(directory(of: path), at: now)
-        newFiles.created(file, at: path)
       }
     case .mkdir(let name):
       return path(name).map { path in onSuccess { [self] _ in created(at: path, now: time(ofChangeTo: path)) }
       }
     case .changeEntries(let names, .create):
       return path(names[0]).map { path in onSuccess { [self] _ in created(at: path, now: clock(true)) } }
-    case .changeEntries(let names, let change):
+    case .changeEntries(let names, _):
       let paths = names.compactMap { path($0) }
-      for path in paths { newFiles.willChange(path, by: change) }
       // A rename may copy a file into an overlay's upper layer, so the files are looked up afterwards.
       return onSuccess { [self] _ in
         let now: Int = time(ofChangeTo: paths.first ?? "")
         for path in paths {
-          let file = FileStatus(path)
-          if let file { newFiles.named(file, path) }
-          update(file, at: now)
+          update(FileStatus(path), at: now)
           modified(directory(of: path), at: now)
         }
       }

@@ -197,6 +197,9 @@ package final class Kernel {
       .renameat, .renameat2, .unlink, .unlinkat, .rmdir, .stat, .fstat, .lstat, .newfstatat, .statx,
       .utimensat, .utimes, .utime, .chmod, .fchmod, .fchmodat, .dup2, .dup3:
       .accessFile
+    case .chown, .fchown, .lchown, .fchownat, .fchmodat2, .futimesat, .setxattr, .lsetxattr, .fsetxattr,
+      .removexattr, .lremovexattr, .fremovexattr:
+      .passThrough
     case .getrusage, .sysinfo, .times, .sched_setaffinity, .sched_getaffinity, .getcpu, .getrandom:
       describeMachine(call, thread)
     case .ptrace, .rseq, .io_setup, .io_uring_setup, .futex_waitv, .futex_wake, .futex_wait, .futex_requeue:

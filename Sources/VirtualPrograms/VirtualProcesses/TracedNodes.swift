@@ -64,6 +64,8 @@ package final class TracedNodes: ServiceHosts {
   private var audit = Reproducibility()
   /// Whether the run was ended because the file system of ``dataDirectory`` is full.
   package private(set) var isHostFull = false
+  /// Whether the run was ended because it needs the next kind of ``HostFiles``.
+  package private(set) var needsOtherFiles: Bool = false
   /// The node whose memory became inaccessible, if that has ended the run.
   package private(set) var inaccessibleNode: Int?
   /// Whether ``switchesAtLocks`` has reached any process.
@@ -194,6 +196,9 @@ extension TracedNodes {
     }
     setup.hosts = Hosts(names: setup.hosts.names, services: hosts)
   }
+
+  /// Keeps the nodes of `--bin` from changing the host's files. Their ``NodeDirectories`` must exist in ``dataDirectory``.
+  package func protectHost(by files: HostFiles) { setup.hostFiles = files }
 
   /// The host's directory that holds what the nodes write. The run ends if its file system is full.
   package var dataDirectory: String? {
@@ -580,6 +585,9 @@ extension TracedNodes {
     case .gaveUp: diskObserver?.gaveUp(node)
     case .nondeterminism: audit.add(reason: event.text)
     case .lostLines: lostLines[node] = lostLines[node] ?? event.text
+    case .needsOtherFiles:
+      needsOtherFiles = true
+      fail(.notStarted(reason: "it cannot get a private layer: \(event.text)"), node)
     case .hostFull:
       isHostFull = true
       fail(.notStarted(reason: "the host file system is full"), node)

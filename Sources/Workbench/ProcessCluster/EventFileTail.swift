@@ -13,7 +13,7 @@ final class EventFileTail {
   private static let releaseStep = 16 << 20
 
   /// An absolute path.
-  private let directory: String
+  let directory: String
   private var path: String { "\(directory)/sdk.jsonl" }
   private var offset = 0
   private var lastBytes: [UInt8] = []

@@ -29,6 +29,9 @@ final class NodeOutput {
     log = logPath.map(LogTail.init)
   }
 
+  /// The directory of the file for the SDKs; nil while the node is down.
+  var directory: String? { events?.directory }
+
   var logsThroughPipe: Bool { log == nil }
 
   /// Creates the file for the SDKs. Returns the environment variables that lead to it.

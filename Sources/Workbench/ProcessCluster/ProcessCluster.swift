@@ -15,6 +15,14 @@ import EddyWire
 /// the run, with this object, and with this process, however it ends. The process ignores SIGPIPE
 /// from the creation of this object on.
 public final class ProcessCluster {
+  package struct Start {
+    package let node: String
+    package var program: Program
+    package var variables: [String: String?]
+    /// The directories that the run has made for the node.
+    package let directories: [String]
+  }
+
   /// The run. Its clock is the loop's.
   public let run: TestRun
 
@@ -38,7 +46,10 @@ public final class ProcessCluster {
   /// One for each node.
   private var logs: [BoundedLog]
   private let outputs: [NodeOutput]
-  private let dataDirectory: String?
+  /// To be changed before ``begin()``.
+  package var dataDirectory: String?
+  /// Changes how each node starts.
+  package var wrap: ((inout Start) -> Void)?
   /// Environment variables of the nodes. They override those that describe the run.
   package var givenVariables: [String: String] = [:]
   private let onLogLine: ((_ node: String, UnsafeRawBufferPointer) -> Void)?
@@ -288,9 +299,14 @@ extension ProcessCluster {
     // Those of the shell would contradict the run's.
     let inherited: [String: String?] = [RunVariable.noDisk: nil, RunVariable.dataDirectory: nil]
     for further in [givenVariables, ofRun, inherited] { variables.merge(further) { first, _ in first } }
+    let directories: [String?] = [directory, outputs[node].directory]
+    var start = Start(
+      node: name, program: program, variables: variables, directories: directories.compactMap(\.self))
+    wrap?(&start)
     do throws(Errno) {
       nodes[node] = try NodeProcess(
-        program, host: hosts?.host(of: node), variables: variables, logPath: logPath(name), on: loop,
+        start.program, host: hosts?.host(of: node), variables: start.variables, logPath: logPath(name),
+        on: loop,
         onLogLine: outputs[node].logsThroughPipe ? { [weak self] in self?.take(logLine: $0, of: node) } : nil,
         handler: { [weak self] in self?.handle($0, from: node) })
     } catch {

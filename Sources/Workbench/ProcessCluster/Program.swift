@@ -7,6 +7,8 @@ public struct Program: Hashable, Sendable {
   public let path: String
   /// The arguments after the program's name.
   public let arguments: [String]
+  /// The path as the user has written it.
+  package let givenPath: String
   /// The programs of single nodes that run another one, by the nodes' names.
   package private(set) var others: [String: Program] = [:]
   /// Whether the nodes without another program run this one.
@@ -16,6 +18,7 @@ public struct Program: Hashable, Sendable {
   /// looked up as a shell does, on `PATH`. Throws an explanation for people if the file does not exist or is not
   /// executable.
   public init(path: String, arguments: [String] = []) throws(Unusable) {
+    givenPath = path
     let command = Self.command(named: path)
     do throws(Errno) {
       self.path = try FileSystem.realPath(command ?? path)
@@ -98,7 +101,14 @@ public struct Program: Hashable, Sendable {
 
   /// The program of the node whose own directory is at `path`.
   package func withDirectory(_ path: String) -> Program {
-    Program(path: self.path, checked: arguments.map { $0.replacing(Self.directoryWord, with: path) })
+    Program(
+      path: self.path, given: givenPath,
+      checked: arguments.map { $0.replacing(Self.directoryWord, with: path) })
+  }
+
+  /// Another program, which gets this one and its arguments as its last arguments.
+  package func started(by wrapper: String, arguments first: [String]) -> Program {
+    Program(path: wrapper, given: givenPath, checked: first + [path] + arguments)
   }
 
   /// The programs of a cluster.
@@ -146,7 +156,8 @@ public struct Program: Hashable, Sendable {
     return "there is no node \(node). The nodes are \(nodes.joined(separator: ", "))"
   }
 
-  private init(path: String, checked arguments: [String]) {
+  private init(path: String, given: String, checked arguments: [String]) {
+    givenPath = given
     self.path = path
     self.arguments = arguments
   }

@@ -3,7 +3,7 @@ import EddyProcess
 import EddyText
 import EddyVirtualDisk
 
-/// The files that a failing run's nodes have written, from the end of the run until the run is stored.
+/// The files that a run's nodes have written, from the end of the run until the run is stored.
 package final class KeptData {
   /// What a copy contains.
   package struct Summary {

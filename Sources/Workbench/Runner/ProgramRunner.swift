@@ -1,4 +1,5 @@
 import EddyCheckers
+import EddyContainers
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
@@ -14,6 +15,10 @@ import EddyWire
 
 /// Runs plans whose nodes are programs.
 struct ProgramRunner {
+  private typealias Result = (
+    outcome: SimulationOutcome, lines: (output: [PrintedLine], log: [PrintedLine]), files: HostFiles?
+  )
+
   private let target: Target
   private let programs: ProgramSettings
   private let deadline: Instant?
@@ -45,7 +50,7 @@ struct ProgramRunner {
     // Both runs use one directory, whose path is among the programs' arguments.
     let directory = DataDirectory(prefix: directoryPrefix)
     let test = test(of: plan)
-    guard let (first, lines) = try run(plan, test, in: directory, settings) else { return nil }
+    guard let (first, lines, files) = try run(plan, test, in: directory, settings) else { return nil }
     var outcome = first
     var again = settings
     again.log = nil
@@ -55,7 +60,7 @@ struct ProgramRunner {
     same.conditions.delaySites = first.plan.conditions.delaySites
     same.options.faults = first.plan.options.faults
     if programs.verifies, outcome.interruption == nil,
-      let (second, others) = try run(same, test, in: directory, again)
+      let (second, others, _) = try run(same, test, in: directory, again, files: files)
     {
       let difference: String? =
         PrintedLine.firstDifference(lines.output, others.output, nodes: plan.options.nodes)
@@ -73,7 +78,11 @@ struct ProgramRunner {
     outcome.reproducibility?.inputs = target.project?.dependencies ?? []
     outcome.warn((test?.composition.warnings ?? []).map { .warning(.composeFile, $0, about: $0) })
     guard outcome.interruption == nil else { return outcome }
-    if outcome.isSuspect { settings.keptData?.take(directory) }
+    if let data = settings.keptData,
+      outcome.isSuspect || hasLeftFiles(files, of: plan.options.nodes, in: directory)
+    {
+      data.take(directory)
+    }
     return outcome
   }
 
@@ -113,10 +122,10 @@ struct ProgramRunner {
   }
 
   private func run(
-    _ plan: SimulationPlan, _ test: ServiceTest?, in directory: DataDirectory, _ settings: RunSettings
-  ) throws(Runner.Problem) -> (
-    outcome: SimulationOutcome, lines: (output: [PrintedLine], log: [PrintedLine])
-  )? {
+    _ plan: SimulationPlan, _ test: ServiceTest?, in directory: DataDirectory, _ settings: RunSettings,
+    files given: HostFiles? = nil
+  ) throws(Runner.Problem) -> Result? {
+    let files: HostFiles? = given == nil ? try firstFiles(plan, test, in: directory, settings) : given
     System.raiseDescriptorLimit()
     // A node that ends while it is written to must not end this process.
     System.ignoreBrokenPipes()
@@ -132,6 +141,14 @@ struct ProgramRunner {
     nodes.date = programs.date
     if let times = target.project?.scan.times { nodes.moveFileTimes(times) }
     nodes.dataDirectory = directory.exists ? directory.path : nil
+    if let files {
+      for name in plan.options.nodes {
+        let own = NodeDirectories(of: name, in: directory.path)
+        // The start of the node reports an error.
+        for path in [own.data, own.working] { try? FileSystem.makeDirectories(path) }
+      }
+      nodes.protectHost(by: files)
+    }
     nodes.schedule(programs.execs)
     if let session = settings.debugSession { nodes.debug(session) }
     // Only a run that keeps its data is shown.
@@ -183,6 +200,11 @@ struct ProgramRunner {
         "--budget ran out before the first seed. Raise it, or look for a hang with --seed 0."
       throw Runner.Problem(description: reason, isOutOfTime: true)
     }
+    if nodes.needsOtherFiles, Confinement.ofThisProcess == nil {
+      nodes.end()
+      let next: HostFiles = if case .watched = files { layers(for: plan, in: directory) } else { .readOnly }
+      return try run(plan, test, in: directory, settings, files: next)
+    }
     if let obstacle = nodes.delays.obstacle {
       nodes.end()
       var plain: SimulationPlan = plan
@@ -226,7 +248,43 @@ struct ProgramRunner {
           executable is not readable, use chmod +r.
           """)
     }
-    return outcome.map { ($0, (nodes.lines, nodes.logLines)) }
+    return outcome.map { ($0, (nodes.lines, nodes.logLines), files) }
+  }
+
+  /// Nil for services.
+  private func firstFiles(
+    _ plan: SimulationPlan, _ test: ServiceTest?, in directory: DataDirectory, _ settings: RunSettings
+  ) throws(Runner.Problem) -> HostFiles? {
+    guard target.program != nil else { return nil }
+    if Confinement.ofThisProcess != nil { return layers(for: plan, in: directory) }
+    // A breakpoint may come before the write that has decided how the whole run goes.
+    return settings.debugSession == nil ? .watched : try run(plan, test, in: directory, RunSettings())?.files
+  }
+
+  private func layers(for plan: SimulationPlan, in directory: DataDirectory) -> HostFiles {
+    let confinement: Confinement? = Confinement.ofThisProcess
+    let hidden: [String]? = confinement?.absentPaths
+    var paths: [String] = []
+    let services: [ServiceDefinition] = plan.options.nodes.map { (name: String) -> ServiceDefinition in
+      let directories = NodeDirectories(of: name, in: directory.path)
+      var layer = PrivateLayer(ofNode: name, directories, hiding: hidden)
+      layer.show(directories.data)
+      if let program = target.program.map({ $0.program(of: name) ?? $0 }) {
+        paths += ([program.path] + program.arguments).filter(\.isAbsolute)
+        for path in confinement?.directories(of: program) ?? [] { layer.show(path, isReadOnly: true) }
+      }
+      return layer.service
+    }
+    return .layers(services, PrivateLayer.access(for: paths.uniqued()))
+  }
+
+  /// Whether the nodes may have left files that the user wants to read, such as a debug log.
+  private func hasLeftFiles(_ files: HostFiles?, of nodes: [String], in directory: DataDirectory) -> Bool {
+    guard let files, Confinement.ofThisProcess == nil else { return false }
+    if case .layers = files { return true }
+    return nodes.contains {
+      (try? FileSystem.entries(of: NodeDirectories(of: $0, in: directory.path).working)) != []
+    }
   }
 
   private static func queueOrder(_ order: ThreadOrder) -> RunQueue.Order {

@@ -285,7 +285,7 @@ package final class SeedSweep {
       recorder?.append(message)
     case .stage(.slow(let progress)): slowSeeds[batch.lowerBound] = progress
     case .ran: slowSeeds[batch.lowerBound] = nil
-    case .explained, .done, .outOfTime, .stage, .stored, .created: break
+    case .explained, .done, .outOfTime, .stage, .stored: break
     }
     changed(self)
   }

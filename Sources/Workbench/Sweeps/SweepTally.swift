@@ -45,7 +45,7 @@ struct SweepTally {
       for key in [failure, FailureSignature(name: failure.name)] { causes[seed, default: [:]][key] = cause }
     case .aborted(let reason): abortReason = abortReason ?? reason
     case .outOfTime(let gap): (isOutOfTime, budgetGap) = (true, budgetGap ?? gap)
-    case .ran, .next, .done, .stage, .stored, .created, .kept: break
+    case .ran, .next, .done, .stage, .stored, .kept: break
     }
   }
 

@@ -59,87 +59,56 @@ extension GradeCommandTests {
     }
 
     /// The node writes 5 MB in small files, and then computes until it is stopped.
-    @Test(.needsPtrace, arguments: ["{dir}", ".", "shared"])
-    func aSubmissionThatFillsTheDiskIsStopped(place: String) throws {
-      let shared = URL(filePath: try suite.write("shared/kept", Data())).deletingLastPathComponent().path
+    @Test(.needsNamespaces, arguments: ["{dir}", ".", "/tmp"], [[], ["--real-time"]])
+    func aSubmissionThatFillsTheDiskIsStopped(place: String, flags: [String]) throws {
+      let name = UUID().uuidString
       let program = """
         import os, sys
-        open("\(shared)/kept.new", "w").close()
-        os.rename("\(shared)/kept.new", "\(shared)/kept")
-        os.unlink("\(shared)/kept")
-        open("\(shared)/kept", "w").close()
         for number in range(50):
-            path = f"{sys.argv[1]}/\(UUID().uuidString)-{number}"
-            with open(path + ".new", "wb") as file: file.write(os.urandom(100_000))
-            os.rename(path + ".new", path)
+            with open(f"{sys.argv[1]}/\(name)-{number}", "wb") as file: file.write(os.urandom(100_000))
         while True: pass
         """
       let plan = try suite.write(
         "plan.json",
         Data(GradeCommandTests.quickPlan.replacing("\"time\"", with: "\"disk\": 2, \"time\"").utf8))
-      let graded = try eddy([
-        "grade", plan, "--output", suite.directory.path + "/grades", "--bin",
-        suite.submission("filling", program) + "/node.py",
-        "--", place == "shared" ? shared : place,
-      ])
+      let graded = try eddy(
+        ["grade", plan, "--output", suite.directory.path + "/grades"] + flags
+          + ["--bin", suite.submission("filling", program) + "/node.py", "--", place])
       expectContains(graded.text, "more than 2 MB of disk space")
-      // The run may be stopped between a rename and its report.
-      let left = try FileManager.default.contentsOfDirectory(atPath: shared)
-      expectContains(left, "kept")
-      expectAtMost(left.count, 2, "\(left)")
+      expectNoFile("/tmp/\(name)-0")
     }
 
-    @Test(.needsPtrace, arguments: [1, 3])
-    func filesOutsideOfTheDirectoryStayUnlessTheyExceedTheBound(megabytes: Int) throws {
-      let program = """
-        import os
-        os.chdir("\(suite.directory.path)")
-        if not os.path.exists("cache"):
-            os.mkdir("new")
-            with open("new/data", "wb") as file: file.write(os.urandom(1_200_000))
-            os.rename("new", "cache")
-            # A run that exceeds the bound may be stopped between a rename and its report.
-            with open("cache/data", "ab") as file: file.write(os.urandom(\(megabytes - 1) * 1_000_000))
+    /// The build needs one second of its CPU, and gets a fifth of it.
+    @Test(.needsPtrace) func aBusyMachineCostsNoPoints() throws {
+      _ = try suite.write("build.py", Data("import time\nwhile time.process_time() < 1: pass\n".utf8))
+      let fields = #""build": "python3 build.py", "build-time": 3, "time""#
+      _ = try suite.write(
+        "plan.json", Data(GradeCommandTests.quickPlan.replacing("\"time\"", with: fields).utf8))
+      let script = """
+        for _ in 1 2 3 4; do (while :; do :; done) & others="$others $!"; done
+        "$0" grade plan.json --bin "$1"; code=$?; kill -9 $others; exit $code
         """
-      let plan = #"{"runs": 1, "disk": 2, "challenges": [{"challenge": "1", "points": 1}]}"#
-      _ = try suite.grade(
-        suite.write("plan.json", Data(plan.utf8)), "--bin", suite.submission("caching", program) + "/node.py")
-      expectEqual(
-        FileManager.default.fileExists(atPath: suite.directory.path + "/cache/data"), megabytes == 1)
+      let words = [
+        "-c", script, Files.executable("eddy"),
+        try suite.submission("echo", GradeCommandTests.echo) + "/node.py",
+      ]
+      let graded = try output(
+        of: "/usr/bin/taskset", ["-c", "\(System.allowedProcessors[0])", "/bin/sh"] + words,
+        in: suite.directory)
+      expectEqual(graded.code, 0, "\(graded.text)")
     }
 
-    @Test(.needsPtrace, arguments: [false])
-    func aReplacedFileCountsIfAnEarlierRunCreatedIt(isUsers: Bool) throws {
-      try suite.aReplacedFileCountsIfAnEarlierRunCreatedIt(isUsers: isUsers)
-    }
-
-    @Test(.needsPtrace, arguments: [false], ["log", "logs"])
-    func aRenamedFileCountsIfAnEarlierRunCreatedIt(isUsers: Bool, name: String) throws {
-      try suite.aRenamedFileCountsIfAnEarlierRunCreatedIt(isUsers: isUsers, name: name)
-    }
-
-    /// A walk through the directory at each call would take minutes.
-    @Test(.needsPtrace) func aFailedRmdirDoesNotVisitTheDirectorysFiles() throws {
-      for number in 0..<5_000 { _ = try suite.write("full/\(number)", Data()) }
-      let program = """
-        import contextlib, os
-        for _ in range(2_000):
-            with contextlib.suppress(OSError): os.rmdir("\(suite.directory.path)/full")
-        open("\(suite.directory.path)/finished", "w").close()
-        """
-      try suite.gradeInTurn(runs: 1, suite.submission("removing", program))
-      expectFile(suite.directory.path + "/finished")
-    }
-
-    /// From its second start on the node takes all memory.
+    /// Without its pause, the node takes all memory.
     @Test(.needsNamespaces) func aRepetitionThatIsStoppedDoesNotHideTheReason() throws {
-      let mark = suite.directory.appending(path: "mark").path
       let program = """
-        import os
-        if os.path.exists("\(mark)"):
+        import threading, time
+        def watch():
+            start = time.monotonic()
+            for _ in range(100): time.sleep(0.005)
             hoard = []
-            while True: hoard.append(bytearray(5_000_000))
-        open("\(mark)", "w").close()
+            is_paused = time.monotonic() > start + 0.55
+            while not is_paused: hoard.append(bytearray(5_000_000))
+        threading.Thread(target=watch, daemon=True).start()
         \(GradeCommandTests.wrongEcho)
         """
       let flags = #""--time-limit", "1", "--fault", "pause n0 0.1..0.2""#

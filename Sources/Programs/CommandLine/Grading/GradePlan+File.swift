@@ -7,7 +7,8 @@ import EddySweeps
 extension GradePlan {
   struct File: Decodable {
     enum CodingKeys: String, CodingKey, CaseIterable {
-      case name, challenges, seeds, secret, runs, time, memory, processes, disk, pass, build
+      case name, challenges, seeds, secret, runs, time, memory, processes, disk, pass, build, visible
+      case buildNetwork = "build-network"
       case buildTime = "build-time"
       case electionTimeout = "election-timeout"
     }
@@ -26,6 +27,8 @@ extension GradePlan {
     var pass: Double?
     var build: String?
     var buildTime: Double?
+    var buildNetwork: Bool?
+    var visible: [String]?
 
     /// The seeds of a task: the first of those given, or drawn from the secret and the task's name, so that nobody without the secret
     /// knows them before.

@@ -65,6 +65,20 @@ struct GradePlan {
   /// The points that a submission needs; nil for all.
   var pass: Double?
   var build: BuildCommand?
+  var buildHasNetwork: Bool
+  /// Further paths that builds and nodes see.
+  var visible: [String]
+  /// The words of all flags, among them the variables that `--env` copies.
+  var flagWords: [String]
+
+  var workloads: [String] {
+    entries.flatMap { (entry: Entry) -> [String] in
+      switch entry {
+      case .task(let task): [task.workload]
+      case .step(let step): step.lab.schedules.map(\.workload)
+      }
+    }
+  }
 
   /// The error of a plan, with its place.
   struct Problem: Error, CustomStringConvertible {
@@ -98,6 +112,8 @@ struct GradePlan {
     if file.seeds?.isEmpty == true { throw Problem("\"seeds\" must not be empty") }
     name = file.name ?? "Grades"
     pass = file.pass
+    (buildHasNetwork, visible) = (file.buildNetwork ?? false, file.visible ?? [])
+    flagWords = file.challenges.flatMap { $0.flags ?? [] }.map { String($0.trimmingPrefix("--env=")) }
     hasExampleSecret = file.secret == Self.exampleSecret
     for item in file.challenges { entries += try item.entries(of: file) }
     warnings = file.challenges.flatMap { $0.warnings }
@@ -121,8 +137,8 @@ struct GradePlan {
     if let command = file.build {
       if command.allSatisfy(\.isWhitespace) { throw Problem("\"build\" must not be empty") }
       build = BuildCommand(command, time: file.buildTime ?? Job.Bounds().time)
-    } else if file.buildTime != nil {
-      throw Problem("\"build-time\" requires \"build\"")
+    } else if file.buildTime != nil || file.buildNetwork != nil {
+      throw Problem("\"build-\(file.buildTime != nil ? "time" : "network")\" requires \"build\"")
     }
     try checkPassable(isRealTime: isRealTime)
   }

@@ -29,7 +29,8 @@ struct GradingQueue {
       try runJobs { _ in
         guard let index = unbuilt.popFirst() else { return nil }
         console.show("building \(submissions[index].name.onOneLine)")
-        return build.job(for: submissions[index].path) { feedback in
+        return build.job(for: submissions[index].path, variables: submissions[index].setup.buildVariables) {
+          feedback in
           built.removeAll { $0 == index }
           results[index] = plan.entries.map { $0.runs(with: .didNotBuild, feedback) }
           publish(index)

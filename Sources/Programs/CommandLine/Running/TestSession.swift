@@ -3,6 +3,7 @@ import EddyNetwork
 import EddyProcess
 import EddyProcessCluster
 import EddyRun
+import EddyRunner
 import EddyStore
 import EddyTiming
 
@@ -22,6 +23,7 @@ final class TestSession {
 
   private let loop: EventLoop
   private let cluster: ProcessCluster
+  private let directory: RunDirectory
   private let console: Console
   private let flags: LogFlags
   private let packets: PacketLog
@@ -41,6 +43,7 @@ final class TestSession {
     variables: [String: String]
   ) throws(Errno) {
     loop = try EventLoop()
+    self.directory = directory
     self.console = console
     self.flags = flags
     operations = flags.logOps ? OperationLog() : nil
@@ -54,6 +57,7 @@ final class TestSession {
         ? { node, line in console.print("\(node): \(String(decoding: line, as: UTF8.self))") } : nil)
     cluster.givesHosts = givesHosts
     cluster.givenVariables = variables
+    Confinement.ofThisProcess?.confine(cluster)
   }
 
   /// Runs to the end. No process of a node is left.
@@ -76,10 +80,22 @@ final class TestSession {
     cluster.onEnd = { [unowned self] in loop.stop() }
     cluster.begin()
     try loop.run()
+    maskFiles()
     console.clear()
     if let remark = cluster.remark { console.print(remark) }
     if let interruption { return .interrupted(interruption) }
     return cluster.failure.map { .failed($0) } ?? .finished
+  }
+
+  /// The nodes have written these files themselves.
+  private func maskFiles() {
+    func files(below path: String) -> [String] {
+      FileSystem.files(below: path, limit: .max) { _, _ in false }.files.map(\.path).filter {
+        FileStatus($0)?.isRegular == true
+      }
+    }
+    for path in files(below: directory.nodeLogs) { MaskedFile.mask(log: path) }
+    for path in files(below: directory.nodeData) { MaskedFile.mask(data: path) }
   }
 
   private func interrupt(_ signal: Signal) {

@@ -72,9 +72,8 @@ typedef struct {
 
 // MARK: Starting a program
 
-/// The user of a service's program, and its working directory.
+/// The user of a service's program.
 typedef struct {
-  const char *working_directory;
   uint32_t user, group;
   const uint32_t *groups;
   int32_t group_count;
@@ -96,6 +95,7 @@ typedef struct {
   int32_t rule_count;
   /// Null unless the program is a service's.
   const eddy_service_user *_Nullable user;
+  const char *working_directory;
 } eddy_traced_command;
 
 /// Starts a program, stopped at the end of its exec. Its addresses are not randomized, and its reads of the time

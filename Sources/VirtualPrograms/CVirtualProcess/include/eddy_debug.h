@@ -1,4 +1,4 @@
-/// Programs that look at a stopped node: a shell in the node's namespaces, or a debugger of the host. They are not traced.
+/// Programs that are not traced: a shell in a stopped node's namespaces, a debugger of the host, or a confined program.
 #ifndef EDDY_DEBUG_H
 #define EDDY_DEBUG_H
 
@@ -20,6 +20,10 @@ typedef struct {
   char *_Nullable const *_Nonnull mounts;
   /// Whether the program becomes the terminal's foreground job. Call `eddy_debug_reclaim_terminal` afterwards.
   bool takes_terminal;
+  /// Whether the caller ends as the program does, instead of returning.
+  bool replaces_caller;
+  /// Only for a program that joins a world.
+  const char *working_directory;
 } eddy_debug_command;
 
 /// Runs a program on this process's standard streams, and waits for it. Returns its exit code as a shell reports it.

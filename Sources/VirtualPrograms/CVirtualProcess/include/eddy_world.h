@@ -27,6 +27,9 @@ enum { EDDY_IDS_PER_WORLD = 1000 };
 /// The directory in which the programs of --bin write lines for the test. In a service it links to EDDY_SERVICE_OUTPUT.
 #define EDDY_OUTPUT_FOLDER "/tmp/eddy-output"
 
+/// The working directory of the programs of --bin. Some of them look at its path, so it must not change from run to run.
+#define EDDY_WORKING_DIRECTORY "/tmp/eddy-node"
+
 /// The root of a service: a mount in the namespace of `eddy_stage_make`. It has the folders proc and sys, and the file
 /// EDDY_SERVICE_CLOCKS.
 typedef struct {
@@ -36,6 +39,8 @@ typedef struct {
   int32_t clocks;
   /// The limit that its cgroup shows, in bytes; 0 for none.
   int64_t memory_limit;
+  /// Whether its programs stay in this process's network.
+  bool keeps_network;
 } eddy_root;
 
 /// A node's host: its name, its IPv4 address as a number, the end of its IPv6 address, and the content of its /etc/hosts.
@@ -45,6 +50,8 @@ typedef struct {
   const char *hosts;
   /// Null if it has the machine's files.
   const eddy_root *_Nullable root;
+  /// The directories of a node without a root; null if it has none. It sees the second one at EDDY_WORKING_DIRECTORY.
+  const char *_Nullable data_directory, *_Nullable working_directory;
 } eddy_host;
 
 /// Begins namespaces in which process ids go on after `last_id`, a multiple of EDDY_IDS_PER_WORLD.
@@ -82,6 +89,9 @@ eddy_group_rights eddy_group_needed_rights(void);
 ///
 /// - rights: The way in which the child gets the right to make process id namespaces.
 int32_t eddy_group_fork(eddy_group_rights rights);
+
+/// Gives this process itself the right to make namespaces once. It has no other threads. Returns whether that is permitted.
+bool eddy_group_take_rights(void);
 
 /// Waits for the child's end.
 int32_t eddy_group_wait(int32_t process);

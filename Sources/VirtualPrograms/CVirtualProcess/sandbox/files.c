@@ -6,6 +6,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
+#include <limits.h>
 #include <pwd.h>
 #include <sched.h>
 #include <stdio.h>
@@ -13,9 +15,6 @@
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <unistd.h>
-
-/// The working directory of a node's programs. Some of them look at what is there, so it must not change from run to run.
-static const char WORKING_DIRECTORY[] = "/tmp/eddy-node";
 
 /// Shows the programs `text` as the content of the file `path`. `place` is the new file, on a temporary file system.
 static void replace_file(const char *path, const char *place, const char *text) {
@@ -48,27 +47,32 @@ bool eddy_may_own_files(void) {
   return (root.stx_attributes & STATX_ATTR_MOUNT_ROOT) == (root.stx_attributes_mask & STATX_ATTR_MOUNT_ROOT);
 }
 
-void eddy_make_own_files(const char *hosts) {
+/// Shows the node's working directory, and hides the directories of the other nodes, which are beside its own.
+static bool show_directories(const eddy_host *host) {
+  if (host->data_directory == NULL) return true;
+  char parent[PATH_MAX];
+  snprintf(parent, sizeof parent, "%s", host->data_directory);
+  (void)mkdir(EDDY_WORKING_DIRECTORY, 0755);
+  if (mount(host->working_directory, EDDY_WORKING_DIRECTORY, NULL, MS_BIND, NULL) < 0) return false;
+  // The working directory stays the machine's when the mount covers it.
+  if (chdir(host->data_directory) < 0) return true;
+  replace_directory(dirname(parent), "mode=755");
+  return mkdir(host->data_directory, 0755) < 0 || mount(".", host->data_directory, NULL, MS_BIND, NULL) == 0;
+}
+
+void eddy_make_own_files(const eddy_host *host) {
   if (!eddy_may_own_files() || unshare(CLONE_NEWNS) < 0) return;
   if (mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) < 0) return;
   if (mount("tmpfs", "/proc", "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, "mode=755") == 0) {
-    replace_file("/etc/hosts", "/proc/hosts", hosts);
+    replace_file("/etc/hosts", "/proc/hosts", host->hosts);
     replace_file("/etc/nsswitch.conf", "/proc/names", "passwd: files\ngroup: files\nhosts: files\n");
     replace_file("/etc/resolv.conf", "/proc/resolvers", "");
   }
   (void)mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL);
   if (java_statistics[0] != '\0') replace_directory(java_statistics, "mode=755,size=16m");
-  replace_directory(WORKING_DIRECTORY, "mode=1777");
-  replace_directory(EDDY_OUTPUT_FOLDER, "mode=1777");
+  // The tracer takes this directory as the sign that the others are the node's own too.
+  if (show_directories(host)) replace_directory(EDDY_OUTPUT_FOLDER, "mode=1777");
   eddy_make_own_shared_memory();
   (void)mount("sysfs", "/sys", "sysfs", MS_NOSUID | MS_NODEV | MS_NOEXEC | MS_RDONLY, NULL);
   eddy_replace_sysfs();
-}
-
-int32_t eddy_enter_working_directory(void) {
-  struct stat own, above;
-  // Without the right to mount it, it is the same for all runs.
-  bool is_own = chdir(WORKING_DIRECTORY) == 0 && stat(".", &own) == 0 && stat("..", &above) == 0 &&
-                own.st_dev != above.st_dev;
-  return is_own ? 0 : chdir("/tmp");
 }

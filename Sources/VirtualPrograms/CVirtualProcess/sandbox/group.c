@@ -91,6 +91,8 @@ int32_t eddy_group_fork(eddy_group_rights rights) {
   return 0;
 }
 
+bool eddy_group_take_rights(void) { return unshare(CLONE_NEWNS) == 0 || enter_user_namespace(CLONE_NEWNS); }
+
 int32_t eddy_group_wait(int32_t process) {
   int64_t result;
   EDDY_UNINTERRUPTED(result, waitpid(process, NULL, 0));

@@ -88,8 +88,8 @@ static void live(int clocks, int ready, int32_t last_id, const eddy_host *host) 
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   setsid();
   eddy_reset_signals();
-  eddy_make_network(host);
-  if (host->root == NULL) eddy_make_own_files(host->hosts);
+  if (host->root == NULL || !host->root->keeps_network) eddy_make_network(host);
+  if (host->root == NULL) eddy_make_own_files(host);
   if (last_id > 0) skip_ids(last_id);
   int32_t result = host->root == NULL ? 0 : eddy_enter_root(host->root);
   if (host->root == NULL) drop_capabilities();

@@ -32,12 +32,9 @@ void eddy_find_own_files(void);
 /// process that enters another mount namespace then leaves its root directory.
 bool eddy_may_own_files(void);
 
-/// Gives this process files of its own: in /proc the ids of its namespace, the names of its network, an empty working
-/// directory and EDDY_OUTPUT_FOLDER. Without the right to do so, they stay the machine's.
-void eddy_make_own_files(const char *hosts);
-
-/// Enters the working directory of programs. Returns -1 with errno set if that is not possible.
-int32_t eddy_enter_working_directory(void);
+/// Gives this process files of its own: in /proc the ids of its namespace, the names of its network, its directories and
+/// EDDY_OUTPUT_FOLDER. Without the right to do so, they stay the machine's.
+void eddy_make_own_files(const eddy_host *host);
 
 // MARK: mounts.c
 

@@ -14,6 +14,7 @@ package enum ErrorNumber: Int, Error {
   case ENODEV = 19
   case EINVAL = 22
   case ENOSPC = 28
+  case EROFS = 30
   case EPIPE = 32
   case ENOSYS = 38
   case EDESTADDRREQ = 89

@@ -7,15 +7,17 @@ package struct FilterRule: Equatable, Sendable {
 
   /// The rules for the calls that stop in a run.
   ///
-  /// - Parameter stopsAtOutput: Whether writes to the standard streams stop too.
-  package static func stops(hasDisk: Bool, stopsAtOutput: Bool) -> [FilterRule] {
+  /// - Parameters:
+  ///   - stopsAtOutput: Whether writes to the standard streams stop too.
+  ///   - watchesHost: Whether each ``PathChange`` stops.
+  package static func stops(hasDisk: Bool, stopsAtOutput: Bool, watchesHost: Bool = false) -> [FilterRule] {
     var rules = SyscallNumber.allCases.sorted { $0.rawValue < $1.rawValue }.flatMap {
       number -> [FilterRule] in
       let traits = number.traits
       let extra: [ArgumentTest] = traits.scope == .output && !stopsAtOutput ? [.isNoStandardStream] : []
       return traits.conditions.map { FilterRule(number: number, tests: $0 + extra) }
     }
-    rules += signalSources
+    rules += signalSources + (watchesHost ? PathChange.rules : [])
     guard hasDisk else { return rules }
     // As on ext4, the files of a simulated disk cannot share blocks.
     return rules

@@ -162,6 +162,20 @@ package enum SyscallNumber: Int32, CaseIterable, Sendable {
   case fchmod = 91
   case fchmodat = 268
 
+  // Other attributes of files. They stop only in a node that must not change the host's files.
+  case chown = 92
+  case fchown = 93
+  case lchown = 94
+  case fchownat = 260
+  case futimesat = 261
+  case fchmodat2 = 452
+  case setxattr = 188
+  case lsetxattr = 189
+  case fsetxattr = 190
+  case removexattr = 197
+  case lremovexattr = 198
+  case fremovexattr = 199
+
   // Properties of the machine.
   case uname = 63
   case getrusage = 98

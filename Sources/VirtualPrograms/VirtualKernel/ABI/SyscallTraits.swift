@@ -153,6 +153,9 @@ extension SyscallNumber {
         cost: 2_000)
     case .statx, .utimensat, .utimes, .utime, .chmod, .fchmod, .fchmodat:
       return Row(scope: .query, cost: 2_000)
+    case .chown, .fchown, .lchown, .fchownat, .fchmodat2, .futimesat, .setxattr, .lsetxattr, .fsetxattr,
+      .removexattr, .lremovexattr, .fremovexattr:
+      return Row(scope: .query, conditions: [])
     case .pread64, .preadv, .preadv2: return Row(scope: .query)
     case .dup2, .dup3: return Row(scope: .query, conditions: [[.argument(1, isIn: 1...STDERR_FILENO)]])
 

@@ -14,7 +14,7 @@ extension Inspector {
   /// Runs a command, or a shell if `command` is empty, in the node's namespaces. Returns the exit code.
   func runInNode(_ command: [String]) throws(Problem) -> Int32 {
     let choices = command.isEmpty ? [["bash", "--norc"], ["sh"]] : [command]
-    var program = try node.setup.services == nil ? hostProgram(choices) : serviceProgram(choices)
+    var program = try !node.setup.hasRoots ? hostProgram(choices) : serviceProgram(choices)
     let terminal = System.environment["TERM"].map { ["TERM=\($0)"] } ?? []
     let name = node.name.filter { $0.isLetter || $0.isNumber || "._-".contains($0) }
     program.environment += terminal + ["PS1=[\(name) at \(inspection.timeLabel)] $ "]
@@ -39,13 +39,13 @@ extension Inspector {
         continue
       }
       var program = UntracedProgram(path: path, arguments: words, environment: environment)
-      // A node has an output directory only if it has its own mounts.
-      if let run = inspection.storedRun, node.namespaces?.outputDirectory != nil {
+      program.workingDirectory = node.table.workingDirectory
+      if let run = inspection.storedRun, node.namespaces?.hasOwnMounts == true {
         program.mounts = [(run, run)]
       }
       print(
         Diagnostic.note(
-          .hostFiles, "like the node, the command can change the host's files. The node's arguments are:"
+          .hostFiles, "unlike the node, the command can change the host's files. The node's arguments are:"
         ).line, to: 2)
       print("  \(try mainProgram().arguments.joined(separator: " ").visible(limit: 300))", to: 2)
       return program
@@ -96,33 +96,5 @@ extension Inspector {
     let usual = ["/lib64", "/usr/lib64", "/lib/x86_64-linux-gnu", "/usr/lib/x86_64-linux-gnu"]
     let flat = Paths.real("/lib64") == "/usr/lib" ? ["/usr/lib"] : []
     return (flat + usual).compactMap { target in Paths.real(target).map { ($0, target) } }
-  }
-}
-
-/// A program that runs in real time, on the standard streams of this process.
-struct UntracedProgram {
-  var path: String
-  var arguments: [String]
-  var environment: [String]
-  var service: ServiceLaunch?
-  var mounts: [(source: String, target: String)] = []
-  var joinsWorld = false
-  var takesTerminal = false
-
-  /// Returns the exit code, or a negated error number.
-  func run() -> Int32 {
-    withArgumentVector([path] + arguments) { arguments in
-      withArgumentVector(environment) { environment in
-        withArgumentVector(mounts.flatMap { [$0.source, $0.target] }) { mounts in
-          Ptrace.withUser(of: service) { user in
-            var command = eddy_debug_command(
-              path: arguments[0]!, arguments: arguments + 1, environment: environment,
-              joins_world: joinsWorld,
-              user: user, mounts: mounts, takes_terminal: takesTerminal)
-            return eddy_debug_run(&command)
-          }
-        }
-      }
-    }
   }
 }

@@ -28,7 +28,11 @@ final class Namespaces {
   ///   - node: The node's number. Nodes have other process ids than each other, as programs name files by them.
   ///   - hosts: The hosts of the cluster.
   ///   - isShared: Whether other nodes run in it too.
-  init?(node: Int, hosts: Hosts, roots: ServiceRoots? = nil, isShared: Bool = false) {
+  ///   - directories: Those of a node without a root.
+  init?(
+    node: Int, hosts: Hosts, roots: ServiceRoots? = nil, directories: NodeDirectories? = nil,
+    isShared: Bool = false
+  ) {
     number = node
     self.isShared = isShared
     root = roots?.all[node]
@@ -38,7 +42,7 @@ final class Namespaces {
         withUnsafePointer(
           to: eddy_root(
             stage: roots.stage, path: path, clocks: own.clocks.number,
-            memory_limit: Int64(own.memoryLimit ?? 0))
+            memory_limit: Int64(own.memoryLimit ?? 0), keeps_network: roots.access.keepsNetwork)
         ) {
           begin(among: hosts, root: $0)
         }
@@ -46,17 +50,20 @@ final class Namespaces {
       guard result < 0 else { return }
       root = .failure(.forbidden("a private root directory and /proc", Errno(code: -result)))
     }
-    if begin(among: hosts, root: nil) < 0 { return nil }
+    if begin(among: hosts, root: nil, directories) < 0 { return nil }
   }
 
-  private func begin(among hosts: Hosts, root: UnsafePointer<eddy_root>?) -> Int32 {
+  private func begin(
+    among hosts: Hosts, root: UnsafePointer<eddy_root>?, _ directories: NodeDirectories? = nil
+  ) -> Int32 {
     let lastID = Int32(clamping: number * Int(EDDY_IDS_PER_WORLD))
-    return hosts.hostName(of: number).withCString { name in
-      hosts.file.withCString { file in
-        var host = eddy_host(
-          name: name, address: hosts.number(of: number), number: UInt32(number + 1), hosts: file, root: root)
-        return eddy_world_begin(Self.clockCount, lastID, &host, &world)
-      }
+    let paths: [String] = directories.map { [$0.data, $0.working] } ?? []
+    return withArgumentVector([hosts.hostName(of: number), hosts.file] + paths) { texts in
+      var host = eddy_host(
+        name: texts[0]!, address: hosts.number(of: number), number: UInt32(number + 1), hosts: texts[1]!,
+        root: root,
+        data_directory: texts[2], working_directory: paths.isEmpty ? nil : texts[3])
+      return eddy_world_begin(Self.clockCount, lastID, &host, &world)
     }
   }
 
@@ -71,6 +78,10 @@ final class Namespaces {
     }
     return own.device == FileStatus(path + "/..")?.device ? nil : path
   }
+
+  var rootProblem: String? { if case .failure(let error) = root { "\(error)" } else { nil } }
+
+  var hasOwnMounts: Bool { outputDirectory != nil }
 
   /// The mounts in the Compose file; nil if it is no service's.
   var serviceMounts: [MountEntry]? {

@@ -18,17 +18,19 @@ extension Ptrace {
     _ setup: NodeSetup, _ program: ServiceProgram, _ streams: Streams, as service: ServiceLaunch?
   ) throws -> Int32 {
     let path = service?.path ?? program.arguments[0]
-    let rules = FilterRule.stops(hasDisk: setup.disks != nil, stopsAtOutput: setup.stopsAtOutput).map(
+    let rules = FilterRule.stops(
+      hasDisk: setup.disks != nil, stopsAtOutput: setup.stopsAtOutput, watchesHost: setup.watchesHost
+    ).map(
       eddy_rule.init)
-    let result = withArgumentVector([path] + program.arguments) { arguments in
+    let result = withArgumentVector([path, program.workingDirectory] + program.arguments) { arguments in
       withArgumentVector(service?.environment ?? program.environment) { environment in
         rules.withUnsafeBufferPointer { rules in
           withUser(of: service) { user in
             var command = eddy_traced_command(
-              path: arguments[0]!, arguments: arguments + 1, environment: environment,
+              path: arguments[0]!, arguments: arguments + 2, environment: environment,
               standard_input: streams.0,
               standard_output: streams.1, standard_error: streams.2, rules: rules.baseAddress!,
-              rule_count: Int32(rules.count), user: user)
+              rule_count: Int32(rules.count), user: user, working_directory: arguments[1]!)
             return eddy_trace_spawn(&command)
           }
         }
@@ -54,14 +56,12 @@ extension Ptrace {
     of service: ServiceLaunch?, _ body: (UnsafePointer<eddy_service_user>?) -> Int32
   ) -> Int32 {
     guard let service else { return body(nil) }
-    return service.program.workingDirectory.withCString { directory in
-      service.groups.withUnsafeBufferPointer { groups in
-        let user = eddy_service_user(
-          working_directory: directory, user: service.user, group: service.group, groups: groups.baseAddress!,
-          group_count: Int32(groups.count), is_pretended: service.isPretended,
-          dropped_capabilities: service.droppedCapabilities)
-        return withUnsafePointer(to: user, body)
-      }
+    return service.groups.withUnsafeBufferPointer { groups in
+      let user = eddy_service_user(
+        user: service.user, group: service.group, groups: groups.baseAddress!,
+        group_count: Int32(groups.count),
+        is_pretended: service.isPretended, dropped_capabilities: service.droppedCapabilities)
+      return withUnsafePointer(to: user, body)
     }
   }
 }

@@ -22,6 +22,8 @@ struct NodeEvent {
     case metLimit(SimulationLimit)
     /// The text says why assertions or operations may have been lost.
     case lostLines
+    /// The run cannot go on with its ``HostFiles``. The node has halted.
+    case needsOtherFiles
     /// The host's file system that holds the nodes' files is full.
     case hostFull
     /// Linux has refused access to the memory of a process. The node has halted.

@@ -67,9 +67,21 @@ final class ProcessTable {
 // MARK: - New processes and threads
 
 extension ProcessTable {
+  /// That of a node of `--bin`, as its programs see it.
+  var workingDirectory: String {
+    guard let directories = setup.directories(of: node) else { return "/tmp" }
+    return namespaces?.hasOwnMounts == true ? NodeDirectories.workingPath : directories.working
+  }
+
   /// Starts a program in the node's namespaces, stopped at its exec. Returns its process ID.
   func spawn(_ program: ServiceProgram, streams: Ptrace.Streams, incarnation: Int) throws -> Int32 {
-    let service = setup.services == nil ? nil : try launch(program, incarnation: incarnation)
+    var program: ServiceProgram = program
+    if setup.services == nil { program.workingDirectory = workingDirectory }
+    let hasTemporaryDirectory: Bool = program.environment.contains { $0.hasPrefix("TMPDIR=") }
+    if case .readOnly = setup.hostFiles, !hasTemporaryDirectory {
+      program.environment.append("TMPDIR=\(workingDirectory)")
+    }
+    let service = setup.hasRoots ? try launch(program, incarnation: incarnation) : nil
     guard let namespaces else { return try Ptrace.spawn(setup, program, streams, as: service) }
     return try namespaces.enter { try Ptrace.spawn(setup, program, streams, as: service) }
   }
@@ -85,7 +97,7 @@ extension ProcessTable {
 
   /// Makes `/proc/1/fd` of a service lead to the standard streams of its main program, as in a container.
   func linkStreams(of process: Int32) {
-    guard setup.services != nil, let directory = namespaces?.files.locate(EDDY_SERVICE_STREAMS) else {
+    guard setup.hasRoots, let directory = namespaces?.files.locate(EDDY_SERVICE_STREAMS) else {
       return
     }
     for stream in 0...2 {

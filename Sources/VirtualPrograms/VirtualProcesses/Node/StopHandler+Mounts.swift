@@ -39,7 +39,7 @@ extension StopHandler {
   ///
   /// It stands between two mounts, and within an image, as in Docker.
   func moveDirectory(_ call: Syscall, _ thread: VirtualThread) -> Int? {
-    guard let files = setup.services?.all[node.number].files,
+    guard let files = setup.roots?.all[node.number].files,
       let change = FileCall(call, host, thread.process), case .changeEntries(_, .rename) = change
     else { return nil }
     let names: [String] = host.absoluteNames(in: change, of: thread.process)

@@ -27,6 +27,8 @@ final class StopHandler: SyscallHandler {
   private var freeCallCount = 0
   var points = FaultPoints()
   var busyWatch = BusyWatch()
+  /// Nil if the node has a root file system of its own.
+  var hostWatch: HostWatch?
   /// Takes the description of a stack that CPython has been asked for.
   var awaitedStack: (([UInt8]) -> Void)?
   /// Whether the turn ends because a call of poll(2) or epoll_wait(2) has just blocked.
@@ -109,7 +111,7 @@ final class StopHandler: SyscallHandler {
       if case .call = stop { call = Ptrace.call(of: thread.id) }
       if let call, answersCacheMiss(call, of: thread) || notesSignalSource(call, of: thread) { continue }
       if let call, takesStack(from: call, of: thread) { continue }
-      if let call, let step = answerPython(call, of: thread) {
+      if let call, let step = answerPython(call, of: thread) ?? protectHost(from: call, of: thread) {
         guard step == .runs else { return nil }
         continue
       }

@@ -26,6 +26,10 @@ extension TracedNode {
     kernel.net.restorePower()
     if let uptime = power.restore() { setUptime(uptime) }
     guard state != .failed else { return }
+    if case .layers = setup.hostFiles, (try? namespaces?.root?.get()) == nil {
+      state = .failed
+      return report(NodeEvent(.needsOtherFiles, namespaces?.rootProblem ?? "namespaces are not allowed"))
+    }
     incarnation += 1
     state = .running
     scheduler.unpause()
@@ -88,7 +92,7 @@ extension TracedNode {
   private func mainProgram(isTest: Bool) throws(ProgramLaunch.CannotStart) -> ServiceProgram {
     var program = try setup.program(of: number)
     program.environment = ProgramLaunch.disablingLeakSanitizer(in: program.environment)
-    if isTest, let namespaces, namespaces.root != nil {
+    if isTest, let namespaces, setup.services != nil {
       program.environment = ControlProgram.addingToPath(of: program.environment, in: namespaces.files)
     }
     if let eventFile = output.eventFile {

@@ -1,4 +1,5 @@
 import CEddyVirtualProcess
+import EddyContainers
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
@@ -93,7 +94,7 @@ final class TracedNode {
     power = PowerSupply(seed: seed)
     let host = TracedHost(shared)
     var eventFile = namespaces?.outputDirectory.flatMap {
-      try? EventFile(in: $0, seenAs: setup.services == nil ? EDDY_OUTPUT_FOLDER : EDDY_SERVICE_OUTPUT)
+      try? EventFile(in: $0, seenAs: setup.hasRoots ? EDDY_SERVICE_OUTPUT : EDDY_OUTPUT_FOLDER)
     }
     if eventFile == nil, setup.services == nil { eventFile = try? EventFile.temporary() }
     sockets = TracedSockets(host, namespaces, shared, node: number)
@@ -109,6 +110,13 @@ final class TracedNode {
     handler = StopHandler(setup, kernel, host, scheduler, table, output, wakeUps, disk, shared)
     handler.node = self
     handler.points.report = report
+    if setup.watchesHost {
+      let mounts: [String] = namespaces?.hasOwnMounts == true ? ["/dev/shm"] : []
+      let own: [String?] = [
+        setup.directories(of: number)?.data, table.workingDirectory, eventFile?.innerDirectory,
+      ]
+      handler.hostWatch = HostWatch(directories: own.compactMap(\.self) + mounts)
+    }
     output.node = self
     // A Maelstrom node has started once it has answered `init`.
     output.willReportMessages = { [disk] in disk?.programIsReady() }

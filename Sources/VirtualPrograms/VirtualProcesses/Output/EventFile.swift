@@ -15,6 +15,7 @@ final class EventFile {
 
   /// The directory as this process reaches it, and as the programs see it.
   private let directory: (outer: String, inner: String)
+  var innerDirectory: String { directory.inner }
   /// Whether the directory is removed with this object.
   private var isTemporary = false
   private let openDirectory: Descriptor

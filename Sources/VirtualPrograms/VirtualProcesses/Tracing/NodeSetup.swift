@@ -47,6 +47,8 @@ struct NodeSetup {
   var disks: (conditions: DiskConditions, folder: String)?
   /// The service of each node, and the folder for what they write; nil if all run ``program`` on the machine's files.
   var services: (all: [ServiceDefinition], folder: String)?
+  /// Nil for services.
+  var hostFiles: HostFiles?
   var bytecode: BytecodeStore?
   /// The host's directory that holds what the nodes write; nil if they have none.
   var dataDirectory: String?
@@ -62,11 +64,30 @@ struct NodeSetup {
   /// Whether output into the standard streams stops from the start.
   var stopsAtOutput: Bool { order != .fair || disks != nil || trapsCalls }
 
+  /// Each node as a service with a root file system, and the folder for what they write; nil if they have the host's.
+  var roots: (all: [ServiceDefinition], folder: String, access: HostAccess)? {
+    if case .layers(let all, let access) = hostFiles, let dataDirectory {
+      return (all, dataDirectory, access)
+    }
+    return services.map { ($0.all, $0.folder, HostAccess()) }
+  }
+
+  var hasRoots: Bool { roots != nil }
+  var watchesHost: Bool { hostFiles != nil && !hasRoots }
+
+  /// Nil for a service.
+  func directories(of node: Int) -> NodeDirectories? {
+    hostFiles == nil ? nil : dataDirectory.map { NodeDirectories(of: hosts.names[node], in: $0) }
+  }
+
   /// What a node runs at each start.
   func program(of node: Int) throws(ProgramLaunch.CannotStart) -> ServiceProgram {
     if let services { return services.all[node].program }
     var own = ServiceProgram([program.otherPaths[node] ?? program.path] + (try program.arguments(node)))
     own.environment = program.environment + [program.ownVariable[node]].compactMap(\.self)
+    if let layer = roots?.all[node].program {
+      (own.user, own.workingDirectory) = (layer.user, layer.workingDirectory)
+    }
     return own
   }
 }

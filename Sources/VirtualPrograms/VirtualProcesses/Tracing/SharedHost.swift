@@ -20,7 +20,7 @@ final class SharedHost {
   private var socketOwnersByName: [Substring: Int] = [:]
 
   init(_ setup: NodeSetup) {
-    let hasOwnRoots = setup.services != nil
+    let hasOwnRoots: Bool = setup.hasRoots
     fileTimes = FileTimes(
       startTime: setup.date.map { $0 * 1_000_000_000 } ?? NodeClock.defaultDate, hasOwnRoots: hasOwnRoots,
       projectTimes: setup.projectTimes)

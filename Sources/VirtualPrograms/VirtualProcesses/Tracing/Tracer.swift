@@ -23,10 +23,10 @@ final class Tracer {
   ///   - seeds: One for each node.
   ///   - processor: The processor that this process and the programs share.
   ///   - sharesNamespaces: Whether all nodes are in one namespace of process ids.
-  init(_ setup: NodeSetup, seeds: [UInt64], processor: Int32, sharesNamespaces: Bool) {
-    let services: [ServiceDefinition] = setup.services?.all ?? []
-    sharedHost = SharedHost(setup)
-    var setup = setup
+  init(_ original: NodeSetup, seeds: [UInt64], processor: Int32, sharesNamespaces: Bool) {
+    let services: [ServiceDefinition] = original.services?.all ?? []
+    sharedHost = SharedHost(original)
+    var setup: NodeSetup = original
     setup.services?.all = services.map(\.beforeUpgrade)
     _ = eddy_use_processor(processor)
     _ = eddy_tick(Self.tick)
@@ -34,13 +34,18 @@ final class Tracer {
     roots =
       sharesNamespaces
       ? nil
-      : setup.services.map {
+      : original.roots.map {
         ServiceRoots(
-          services, hosts: setup.hosts, folder: $0.folder, bytecode: setup.bytecode,
-          hasDisks: setup.disks != nil)
+          $0.all, hosts: setup.hosts, folder: $0.folder, bytecode: setup.bytecode,
+          hasDisks: setup.disks != nil,
+          access: $0.access)
       }
     nodes = seeds.enumerated().map { number, seed in
-      let namespaces = sharesNamespaces ? shared : Namespaces(node: number, hosts: setup.hosts, roots: roots)
+      let namespaces =
+        sharesNamespaces
+        ? shared
+        : Namespaces(
+          node: number, hosts: setup.hosts, roots: roots, directories: setup.directories(of: number))
       var setup = setup
       // Other nodes could send it a signal.
       if sharesNamespaces || namespaces == nil {
@@ -57,7 +62,7 @@ final class Tracer {
         nodes.isEmpty ? [] : sharedHost.peers[number].map { nodes[$0].kernel }
       }
     }
-    if let roots {
+    if let roots, setup.services != nil {
       let containers = ContainerReplacer(services, roots, setup.hosts, sharedHost.fileTimes)
       containers.nodes = { [unowned self] in self.nodes }
       for node in nodes { node.containers = containers }

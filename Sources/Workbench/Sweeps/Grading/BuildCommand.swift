@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyProcess
+import EddyRunner
 
 /// The shell command that builds a submission before its runs.
 package struct BuildCommand {
@@ -17,17 +18,25 @@ package struct BuildCommand {
 
   /// - Parameters:
   ///   - submission: The directory to run in, or a file in it. Empty for the working directory.
+  ///   - variables: See ``Job/Bounds/variables``. They may confine the build.
   ///   - failed: Receives the feedback if the build fails.
-  package func job(for submission: String, failed: @escaping (String) -> Void) -> Job {
+  package func job(for submission: String, variables: [String: String?], failed: @escaping (String) -> Void)
+    -> Job
+  {
     let path = submission.hasPrefix("/") ? submission : "./" + submission
     let directory =
       FileSystem.info(of: path)?.isDirectory == false
       ? String(path[..<(path.lastIndex(of: "/") ?? path.endIndex)]) + "/" : path
     var bounds = Job.Bounds()
-    bounds.time = time
+    (bounds.time, bounds.variables) = (time, variables)
     // The shell changes the directory, so that a missing one fails only this submission.
+    let words: [String] = [
+      "-c", #"cd "$1" && exec /bin/sh -c "$2""#, "sh", Paths.real(directory) ?? directory, text,
+    ]
+    let isConfined: Bool = variables[Confinement.variable].flatMap(\.self) != nil
     return Job(
-      .program("/bin/sh", ["-c", #"cd "$1" && exec /bin/sh -c "$2""#, "sh", directory, text]),
+      isConfined
+        ? .program("/proc/self/exe", [Confinement.word, "/bin/sh"] + words) : .program("/bin/sh", words),
       bounds: bounds,
       reported: { _ in },
       ended: { end in

@@ -17,6 +17,8 @@ package struct GradingSetup {
   package var store: String
   package var bounds: Job.Bounds
   package var isRealTime: Bool
+  /// What ``Job/Bounds/variables`` is for the build.
+  package var buildVariables: [String: String?] = [:]
 
   package init(program: NodeCommand, store: String, bounds: Job.Bounds, isRealTime: Bool) {
     self.program = program

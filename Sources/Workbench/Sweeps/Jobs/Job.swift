@@ -8,15 +8,15 @@ import EddyTiming
 package struct Job {
   /// What a job may use of the machine.
   package struct Bounds {
-    /// In seconds, for each time that it runs its nodes: see ``RunStage``.
+    /// The seconds of CPU time, and of time in which all its processes sleep, for each run of its nodes: see ``RunStage``.
     package var time = 300.0
     /// In bytes.
     package var memory = 4_000_000_000
     package var processes = 500
     /// In bytes, for the files of its nodes: see ``JobFiles``.
     package var disk = 1_000_000_000
-    /// The files that the jobs with these bounds have left behind. They count for ``disk`` in each of the jobs.
-    package var leftovers = JobFiles.Created()
+    /// The variables that it gets instead of this process's. Nil removes one.
+    package var variables: [String: String?] = [:]
 
     package init() {}
   }
@@ -131,10 +131,12 @@ final class RunningJob {
   private let job: Job
   private let child: ChildProcess
   private let start = System.monotonicNow
-  /// The time from which its bound counts; nil while no nodes run.
-  private var nodesStart: Instant? = System.monotonicNow
+  /// The time that counts for its bound; nil while no nodes run.
+  private var usedTime: Duration? = .zero
+  /// When its processes were last looked at, and their CPU time then.
+  private var lastLook: (time: Instant, cpuTime: Duration) = (System.monotonicNow, .zero)
   private var end = Job.End()
-  private var files: JobFiles
+  private var files = JobFiles()
   private var nextMeasurement = System.monotonicNow
   /// Nil once all is read.
   private var output: LineInput?
@@ -144,7 +146,6 @@ final class RunningJob {
   /// - Parameter then: Called after ``Job/ended``.
   init(_ job: Job, on loop: EventLoop, then: @escaping () -> Void) throws(Errno) {
     (self.loop, self.job, self.then) = (loop, job, then)
-    files = JobFiles(job.bounds?.leftovers ?? .init())
     let pipe = try Pipe()
     child = try Self.start(job, output: pipe.writeEnd)
     output = try LineInput(pipe.readEnd, on: loop) { self.take($0) }
@@ -156,16 +157,18 @@ final class RunningJob {
 
   private static func start(_ job: Job, output: borrowing Descriptor) throws(Errno) -> ChildProcess {
     let input = try FileSystem.open("/dev/null", for: .read)
+    let variables: [String: String?] = job.bounds?.variables ?? [:]
     let launch: Launch
     switch job.work {
     case .batch(let batch, let run):
       return try ChildProcess(standardInput: input, standardOutput: output) { run(batch) }
-    case .program(let path, let arguments): launch = Launch(path, arguments)
+    case .program(let path, let arguments): launch = Launch(path, arguments, variables: variables)
     case .command(let words):
       let flags: [String] = job.bounds == nil ? ["--batch"] : ["--batch", "--batch-nodes"]
       let arguments: [String] = ThisProgram.inheritedWords + [words[0]] + flags
       // Not its path, where another version may be by now. It prints commands that begin with its name.
-      launch = Launch("/proc/self/exe", arguments + words.dropFirst(), name: ThisProgram.name)
+      launch = Launch(
+        "/proc/self/exe", arguments + words.dropFirst(), name: ThisProgram.name, variables: variables)
     }
     let errors = try Descriptor(duplicating: job.bounds == nil ? 2 : output.number)
     return try ChildProcess(launch, standardInput: input, standardOutput: output, standardError: errors)
@@ -202,10 +205,8 @@ final class RunningJob {
   private func take(_ fields: JSONFields) {
     guard let message = JobMessage(fields) else { return }
     switch message {
-    case .created(let path, let inode, let isReplacement, let origin):
-      files.add(path, inode: inode, isReplacement: isReplacement, origin: origin)
-    case .stage(.nodesStarted): nodesStart = System.monotonicNow
-    case .stage(.nodesEnded): nodesStart = nil
+    case .stage(.nodesStarted): usedTime = .zero
+    case .stage(.nodesEnded): usedTime = nil
     case .stage(.repeating(let finding)): end.finding = finding
     case .stage(.notStarted): end.hasFailedAtStart = true
     case .stage(.busy(let node)):
@@ -219,13 +220,6 @@ final class RunningJob {
     if let timer = timer.take() { loop.cancel(timer) }
     output.take()?.close()
     (end.exit, end.duration) = (child.exit ?? .unknown, System.monotonicNow - start)
-    if let bounds = job.bounds {
-      files.finish()
-      let size = files.leftoverSize
-      if !end.wasStopped, size > bounds.disk { end.excess = .disk(bounds.disk) }
-      // Otherwise the files stay: later runs may need them, as they need a build cache.
-      if end.excess == .disk(bounds.disk) || size > bounds.disk { files.removeLeftovers() }
-    }
     job.ended(end)
     then.take()?()
   }
@@ -243,14 +237,23 @@ final class RunningJob {
     }
   }
 
+  /// The wait for a CPU is nearly free, so that a busy machine stops no job. It is not quite free, because the CPU time of an
+  /// orphan is lost when it ends.
+  private func charge(_ tree: ProcessTree) {
+    let now: Instant = System.monotonicNow
+    let elapsed: Duration = now - lastLook.time
+    let used: Duration = max(tree.cpuTime - lastLook.cpuTime, tree.isAsleep ? elapsed : elapsed / 50)
+    usedTime = usedTime.map { $0 + used }
+    lastLook = (now, tree.cpuTime)
+  }
+
   private func excess(over bounds: Job.Bounds) -> Job.Excess? {
-    if let nodesStart, System.monotonicNow - nodesStart > .nanoseconds(Int(bounds.time * 1e9)) {
-      return .time(bounds.time)
-    }
     guard let tree = try? ProcessTree(below: child.id) else { return nil }
+    charge(tree)
+    if let usedTime, usedTime > .nanoseconds(Int(bounds.time * 1e9)) { return .time(bounds.time) }
     if tree.count > bounds.processes { return .processes(bounds.processes) }
     if tree.residentMemory > bounds.memory { return .memory(bounds.memory) }
-    if nodesStart != nil, System.residentMemory(of: child.id) > max(bounds.memory, Self.ownMemoryLimit) {
+    if usedTime != nil, System.residentMemory(of: child.id) > max(bounds.memory, Self.ownMemoryLimit) {
       return .output
     }
     let now = System.monotonicNow

@@ -24,12 +24,10 @@ package enum JobMessage {
   case kept(KeptRun)
   /// The last message of a job with a single run: where its files are, and the command that replays it.
   case stored(directory: String, command: String)
-  /// A node has created a file, or has renamed the file `origin`.
-  case created(path: String, inode: UInt64, isReplacement: Bool, origin: String?)
 
   /// The fields that identify the cases. Each line has exactly one of them.
   private enum Tag: String, CaseIterable {
-    case done, kind, checks, evidence, explained, ran, aborted, stage, directory, created, budget, kept, next
+    case done, kind, checks, evidence, explained, ran, aborted, stage, directory, budget, kept, next
   }
 
   package var json: String {
@@ -113,11 +111,6 @@ package enum JobMessage {
     case .stored(let directory, let command):
       writer.field("directory", directory)
       writer.field("command", command)
-    case .created(let path, let inode, let isReplacement, let origin):
-      writer.field("created", path)
-      writer.field("inode") { $0.encoded("\(inode)") }
-      writer.field("replaces", isReplacement)
-      if let origin { writer.field("origin", origin) }
     }
   }
 
@@ -219,11 +212,6 @@ package enum JobMessage {
         KeptRun(
           seed: seed, directory: directory, lines: fields.value("lines")?.strings ?? [],
           failures: fields.signatures("signatures") ?? []))
-    case .created:
-      guard let path = fields.text("created"), let inode = fields.number("inode") else { return nil }
-      self = .created(
-        path: path, inode: inode, isReplacement: fields.value("replaces") == true,
-        origin: fields.text("origin"))
     }
   }
 }
