@@ -48,12 +48,13 @@ import Testing
   @Test(arguments: [
     "postgres://postgres:postgres@postgres/app_db", "--- FAIL: TestCookie: bad", "Idempotency-Key: dummy-1",
     "curl -H \"Authorization: Bearer $TOKEN\"", "test_password_reset", "/run/secrets/key", "86400 disabled",
-    "http://a:80/b@c", "a swordfish",
+    "http://a:80/b@c", "a swordfish", "auth:8080 user_id",
   ])
   func `names and settings stay readable`(text: String) {
     let known = secrets([
       "POSTGRES_PASSWORD=postgres", "DB_PASSWORD=app_db", "POSTGRES_DB=app_db", "A_PASSWORD=test_password",
       "TLS_KEY=/run/secrets/key", "TOKEN_LIFETIME=86400", "AUTH=disabled", "B_PASSWORD=swordfish",
+      "AUTH_ADDR=auth:8080", "KEY_COLUMN=user_id",
     ])
     expectEqual(known.mask(text), text)
   }
@@ -67,6 +68,31 @@ import Testing
     let known = secrets(["DATABASE_URL=pg://app:dummy-pw-1@db/app"])
     expectEqual(
       known.mask("pg://app:dummy-pw-1@db/app dummy-pw-1"), "${DATABASE_URL} ${DATABASE_URL_PASSWORD}")
+  }
+
+  @Test(arguments: [
+    ("A_URL=pg://a:%21dummy-1@db/x", "!dummy-1"), ("A_URL=pg://a:du$m&m,y'1@db/x", "du$m&m,y'1"),
+    ("DSN=host=db password=dummy-1", "dummy-1"), ("JDBC=jdbc:sqlserver://db;password=dummy-1;a=b", "dummy-1"),
+    ("DSN=app:dummy-1@tcp(db:3306)/x", "dummy-1"),
+    (#"CONFIG={"user": "a", "password": "dummy-1"}"#, "dummy-1"),
+    ("PASSWORD_DB=dummy-1", "dummy-1"), ("AWS_SECRET_ACCESS_KEY=/dummyK7.bP", "/dummyK7.bP"),
+    ("X_TOKEN=dummy/1+x", "dummy%252F1%252Bx"),
+  ])
+  func `a password in a variable is masked by itself`(entry: String, text: String) {
+    expectPrefix(secrets([entry]).mask(text), "${")
+  }
+
+  @Test(arguments: [
+    "--password dummy-1", "--api-key=dummy-1", "curl -u admin:dummy-1 db", "A_KEY=dummy-1 run",
+  ])
+  func `a password in a command gets a variable`(line: String) {
+    var known = Secrets()
+    known.add(arguments: ["--run", line])
+    expectEqual(known.value(of: known.variables(in: line).first ?? ""), "dummy-1")
+  }
+
+  @Test func `two values of one name have two variables`() {
+    expectEqual(secrets(["KEY=dummy-1", "KEY=dummy-2"]).mask("dummy-1 dummy-2"), "${KEY} ${KEY_2}")
   }
 
   @Test func `each line of a key is masked`() {

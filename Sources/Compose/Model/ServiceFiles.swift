@@ -19,8 +19,10 @@ package struct ServiceFiles: Sendable, Equatable {
     package enum Source: Sendable, Equatable {
       /// A file or a folder of the machine, by its absolute path.
       case path(String)
-      /// The same without a layer, so that writes reach the machine. No Compose file has one.
+      /// The same without a layer, so that writes reach the machine. No Compose file has this kind, or the next.
       case host(String)
+      /// A folder of the machine below a layer that no other service shares.
+      case layer(String)
       /// A volume, by a name that can be a file's. It begins as a copy of the folder that it covers.
       case volume(String)
       /// An empty folder at each start.

@@ -216,11 +216,7 @@ package struct ComposeFile {
     let names: [String] = (composition?.groups.map(\.name) ?? []) + services.flatMap(\.host.aliases)
     for name in names + [composition?.name ?? ""] { Secrets.known.spare(name) }
     for (name, value) in notes.variables { Secrets.known.add(variable: name, value) }
-    for (name, value) in notes.secrets {
-      Secrets.known.add(secret: value.last?.isNewline == true ? String(value.dropLast()) : value, named: name)
-      // It may be a file of variables or a URL.
-      Secrets.known.add(arguments: [value])
-    }
+    for (name, value) in notes.secrets { Secrets.known.add(file: value, named: name) }
     for entry in services.flatMap(\.program.environment) { Secrets.known.add(entry: entry) }
   }
 

@@ -64,6 +64,11 @@ public enum CommandLineTool {
     // Foundation, for one, starts programs from threads that block them.
     SignalQueue.unblock([.interrupt, .terminate, .hangUp])
     ThisProgram.arguments = CanonicalArguments.of(ThisProgram.arguments)
+    // A stored run must keep its own settings.
+    for (flag, value) in zip(ThisProgram.arguments, ThisProgram.arguments.dropFirst())
+    where flag == "-w" || PlanOption.all.contains(where: { flag == "--\($0.name)" }) {
+      for word in value.split(separator: ",") { Secrets.known.spare(String(word)) }
+    }
     for (name, value) in System.environment.sorted(by: <) { Secrets.known.add(variable: name, value) }
     Secrets.known.add(arguments: ThisProgram.arguments)
     do {

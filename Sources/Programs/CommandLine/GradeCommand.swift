@@ -124,6 +124,12 @@ struct GradeCommand: ParsableCommand {
     let sandbox = SubmissionSandbox(
       NodeCommand(bins: bin, arguments: arguments), plan: plan, files: [self.plan, output],
       submissions: (submissions + earlier).map(\.path), isConfined: isConfined)
+    if isConfined, plan.build != nil,
+      let path = submissions.flatMap({ sandbox.filesBeside($0.path) }).first(where: { Paths.real($0) == nil })
+    {
+      throw FileProblem(
+        "a build cannot create \(path), which is outside of its submission. Give each submission a directory")
+    }
     let results = try queue.run(
       submissions.map { ($0.name, $0.path, setup(of: $0, within: plan.bounds, sandbox)) })
     let digest = plan.digest

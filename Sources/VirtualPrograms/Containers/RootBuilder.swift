@@ -53,6 +53,9 @@ struct RootBuilder {
       try files.admitAll()
       try files.mount()
       try makeDevices()
+      for path in stage.access.emptyDirectories where root.status(of: path) == nil {
+        try Errno.check(eddy_file_set_mode(root.path + makeFolder(path), 0o1777))
+      }
     }
     for mount in service.files.mounts where !isReplaced(mount) { try add(mount) }
     let output = try ContainerError.when("\(EDDY_SERVICE_OUTPUT) cannot be created") { () throws(Errno) in
@@ -84,10 +87,11 @@ struct RootBuilder {
   }
 
   private func writePreface(hosts: String) throws(Errno) {
+    let hasDNS: Bool = stage.access.names == .simulatedDNS
     let settings = [
       ("hosts", hosts), ("hostname", service.host.name + "\n"), ("host.conf", "multi on\n"),
-      ("resolv.conf", "nameserver 127.0.0.11\noptions ndots:0\n"),
-      ("nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n"),
+      ("resolv.conf", hasDNS ? "nameserver 127.0.0.11\noptions ndots:0\n" : ""),
+      ("nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\(hasDNS ? " dns" : "")\n"),
     ]
     for (name, text) in settings where !stage.access.keepsNetwork { try files.add("/etc/" + name, text) }
     for folder in Overlay.kernelFolders { try files.add(folder: folder) }
@@ -208,8 +212,13 @@ extension RootBuilder {
         try Errno.check(eddy_mount_bind(file, root.path + target))
       }
     case .host(let path):
+      try ContainerError.when("\(path) cannot be mounted") { () throws(Errno) in try bind(path, at: target) }
+    case .layer(let path):
       try ContainerError.when("\(path) cannot be mounted") { () throws(Errno) in
-        try bind(path, at: target, hiding: mount.isReadOnly ? [] : stage.hiddenPaths)
+        let name: String = "\(stage.layers)/\(service.name)/mount.\(entries.count)"
+        let overlay = try Overlay(path, layer: name, on: stage)
+        try overlay.mount()
+        try bind(overlay.path, at: target)
       }
     case .path(let path):
       try add(path, at: target, named: "\(path) cannot be mounted at \(mount.target)")
@@ -222,17 +231,10 @@ extension RootBuilder {
     if mount.isReadOnly { readOnly.append(target) }
   }
 
-  /// Only a layer can lack a name, so a hidden path inside the source becomes empty.
-  private func bind(_ source: String, at target: String, hiding hidden: [String]) throws(Errno) {
+  private func bind(_ source: String, at target: String) throws(Errno) {
     let place: String = root.path + target
     if Paths.isFolder(source) { try FileSystem.makeDirectories(place) } else { try makeMountPoint(place) }
     try Errno.check(eddy_mount_bind(source, place))
-    for inner in hidden.sorted().compactMap({ $0.path(below: source) }) where !inner.isEmpty {
-      guard let status = FileStatus(place + inner), status.kind != .symbolicLink else { continue }
-      let cover: String = try stage.newFolder() + (status.isDirectory ? "" : "/empty")
-      if !status.isDirectory { try FileSystem.make(cover) }
-      try Errno.check(eddy_mount_bind_read_only(cover, place + inner))
-    }
   }
 
   private func add(_ path: String, at target: String, named failure: String) throws(ContainerError) {

@@ -129,7 +129,9 @@ package final class ServiceRoots {
     let extraHosts: String = service.host.extraHosts.map { $0 + "\n" }.joined()
     do throws(ContainerError) {
       var builder = try RootBuilder(service, layer: layer, sharing: shared, on: stage)
-      return .success(try builder.build(hosts: extraHosts + hosts.file(of: node)))
+      return .success(
+        try builder.build(
+          hosts: extraHosts + (access.names == .hostsFile ? hosts.file : hosts.file(of: node))))
     } catch {
       return .failure(error)
     }

@@ -116,13 +116,13 @@ extension StagingMount {
   /// Hides the data of this run and of others from those who see a folder. Returns the folders in it that have them.
   func hideData(in source: String) throws(Errno) -> [String] {
     let temporary = (try? FileSystem.realPath("/tmp")) ?? "/tmp"
-    let others: [String] = hiddenPaths.filter { Paths.isFolder($0.parentPath) }
+    let others: [String] = hiddenPaths.filter { Paths.isFolder($0.parentPath + "/") }
     let parents = Set([temporary, folder.parentPath] + others.map(\.parentPath)).sorted().compactMap {
       $0.path(below: source)
     }
     guard !parents.isEmpty, !hidesData else { return parents }
     hidesData = true
-    try hideRuns(in: temporary)
+    if !others.contains(where: { temporary.path(below: $0) != nil }) { try hideRuns(in: temporary) }
     if folder.parentPath != temporary, folder.pathNames.last?.hasPrefix(Self.dataPrefix) == true {
       try hideRuns(in: folder.parentPath)
     }

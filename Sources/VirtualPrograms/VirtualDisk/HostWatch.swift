@@ -3,27 +3,21 @@ package import EddyVirtualKernel
 
 /// Finds the calls with which a node that has no private layer would change a file of the host.
 package struct HostWatch {
-  /// These lead to files that the process has already opened, or to the process itself.
-  private static let ownPaths: [String] = [
-    "/dev/stdin", "/dev/stdout", "/dev/stderr", "/dev/fd", "/proc/self", "/proc/thread-self",
-  ]
-
   private let directories: [String]
 
   /// - Parameter directories: The node's own directories, as it sees them.
   package init(directories: [String]) {
-    self.directories = directories.map { Paths.real($0) ?? $0 } + Self.ownPaths
+    self.directories = directories.map { Paths.real($0) ?? $0 }
   }
 
   /// The first file outside of those directories that a call would change.
   package func foreignFile(in call: Syscall, by thread: VirtualThread, on host: any DiskHost) -> String? {
     for change in PathChange.all(in: call, host, thread.process) {
       guard let given = path(of: change.path, thread, host),
-        !Self.ownPaths.contains(where: { given.path(below: $0) != nil })
+        let path = resolve(given, followsLast: change.followsLink, in: thread), !isOwn(path)
       else { continue }
-      let root = RootFolder("/proc/\(thread.id)/root")
-      guard let path = root.resolve(given, followsLast: change.followsLink), !isOwn(path) else { continue }
-      if hasEffect(change, on: root.path + path, parent: root.path + path.parentPath + "/") { return path }
+      let root: String = "/proc/\(thread.id)/root"
+      if hasEffect(change, on: root + path, parent: root + path.parentPath + "/") { return path }
     }
     return nil
   }
@@ -40,11 +34,26 @@ package struct HostWatch {
     return "\(base)/\(path)"
   }
 
+  /// Follows the links as the thread would, for which `/proc/self` is another directory than for this process.
+  private func resolve(_ path: String, followsLast: Bool, in thread: VirtualThread) -> String? {
+    let resolved: Paths.Components<String>? = Paths.resolve(
+      Paths.Components(path), parent: "..", followsLast: followsLast
+    ) {
+      let isOwn: Bool =
+        $0.names.starts(with: ["proc", "self"]) || $0.names.starts(with: ["proc", "thread-self"])
+      let names: [String] = isOwn ? Array($0.names.dropFirst(2)) : ["root"] + $0.names
+      return (try? FileSystem.targetOfLink("/proc/\(thread.id)/" + names.joined(separator: "/"))).map(
+        Paths.Components.init)
+    }
+    return resolved?.names.map { "/" + $0 }.joined()
+  }
+
   private func isOwn(_ path: String) -> Bool {
     let names: [String] = path.pathNames
     // A named semaphore is usually removed at once.
     return directories.contains { path.path(below: $0) != nil } || path.hasPrefix("/dev/shm/sem.")
-      || names.count > 2 && names[0] == "proc" && Int(names[1]) != nil
+      || names.count > 2 && names[0] == "proc" && (Int(names[1]) != nil || names[1].hasSuffix("self"))
+      || path.hasSuffix(" (deleted)")
   }
 
   private func hasEffect(_ change: PathChange, on path: String, parent: String) -> Bool {

@@ -16,18 +16,30 @@ package struct Confinement: Codable {
   /// The first argument with which this program runs another one confined.
   package static let word: String = "--confined"
 
+  /// All capabilities but those over files, signals and low ports: CHOWN, DAC_OVERRIDE, FOWNER, KILL and NET_BIND_SERVICE.
+  private static let droppedCapabilities: UInt64 = ~0b100_0010_1011
+
   /// Absolute paths without links, like the others.
   package var visible: [String] = []
   /// These are absent even inside a visible directory.
   package var hidden: [String] = []
+  /// The directories of the course, which are absent even among the system's files.
+  package var projects: [String] = []
   /// Real files and directories that the program may change.
   package var writable: [String] = []
   /// For each value of `--bin` that is the teacher's own node, the directory that only those nodes see.
   package var trusted: [String: String] = [:]
   package var keepsNetwork: Bool = false
-  /// The node of a real-time run, and the directory of that run's layers.
-  private var node: [String] = []
-  private var readable: [String] = []
+  /// Nil unless it is that of a node in real time.
+  private var node: Node?
+
+  private struct Node: Codable {
+    let name: String
+    /// The path that `--bin` has given.
+    let program: String
+    /// The directory of its run.
+    let run: String
+  }
 
   package init() {}
 
@@ -39,23 +51,62 @@ package struct Confinement: Codable {
   /// The value of ``variable``.
   package var text: String { (try? JSONValue.object(JSONObject(encoding: self)).description) ?? "" }
 
-  /// What to remove from the host's files: each entry on the way to a visible path that leads to none. Links stay.
-  var absentPaths: [String] {
-    let shown: [String] =
-      SystemFiles.directories + visible + writable + (keepsNetwork ? SystemFiles.ofResolver : [])
-    let empty: [String] = SystemFiles.emptyDirectories
-    func absent(in directory: String) -> [String] {
-      ((try? FileSystem.entries(of: directory + "/")) ?? []).map { "\(directory)/\($0)" }.flatMap {
-        (path: String) -> [String] in
-        if shown.contains(path) || FileStatus(path)?.kind == .symbolicLink { return [] }
-        return (shown + empty).contains { $0.path(below: path) != nil } ? absent(in: path) : [path]
+  /// Removes all from a layer that its program must not see.
+  ///
+  /// - Parameter program: The path that `--bin` has given; nil for a build.
+  func apply(to layer: inout PrivateLayer, program: String?) {
+    let absent: [String] = SystemFiles.others(and: projects)
+    layer.service.hiddenPaths = absent + SystemFiles.credentials + hidden
+    layer.service.restrictions.droppedCapabilities = Self.droppedCapabilities
+    for path in writable { layer.mount(.host(path), at: path) }
+    for path in visible where path != "/" {
+      // A build may have replaced a file of the submission by a link.
+      guard let kind = FileStatus(path)?.kind, Paths.real(path) == path else { continue }
+      layer.mount(kind == .directory ? .layer(path) : .host(path), at: path, isReadOnly: kind != .directory)
+    }
+    let resolver: [String] = keepsNetwork ? ["/etc/resolv.conf"] : []
+    var shown: [String] = writable + visible
+    for given in (SystemFiles.runtimes + resolver).sorted() {
+      guard let real = Paths.real(given) else { continue }
+      for path in [real, given]
+      where absent.contains(where: { path.path(below: $0) != nil })
+        && !shown.contains(where: { path.path(below: $0) != nil })
+      {
+        layer.mount(.host(real), at: path, isReadOnly: true)
+        shown.append(path)
       }
     }
-    return (shown.contains("/") ? [] : absent(in: "")) + SystemFiles.credentials(beside: shown) + hidden
+    if let directory = program.flatMap({ trusted[$0] }), directory != "/" {
+      return layer.mount(.host(directory), at: directory, isReadOnly: true)
+    }
+    cover(in: &layer, below: shown)
   }
 
-  /// The directories that the nodes of a program see in addition.
-  func directories(of program: Program) -> [String] { trusted[program.givenPath].map { [$0] } ?? [] }
+  /// Only the root can lack a name, so a hidden path in a mount becomes empty. So do the hidden files of a visible home.
+  private func cover(in layer: inout PrivateLayer, below shown: [String]) {
+    let home: String = SystemFiles.home ?? "/nonexistent"
+    let personal: [String] = ((try? FileSystem.entries(of: home)) ?? []).filter { $0.hasPrefix(".") }.map {
+      "\(home)/\($0)"
+    }
+    let needed: [String] = SystemFiles.runtimes + visible
+    let unused: [String] = personal.filter { (path: String) -> Bool in
+      !needed.contains { $0.path(below: path) != nil }
+    }
+    var covered: [String] = []
+    for path in (hidden + unused).sorted() {
+      guard let mount = shown.first(where: { path.path(below: $0)?.isEmpty == false }),
+        let status = FileStatus(path), Paths.real(path) == path,
+        !covered.contains(where: { path.path(below: $0) != nil })
+      else { continue }
+      covered.append(path)
+      layer.mount(status.isDirectory ? .memory : .text("", mode: 0o444), at: path, isReadOnly: true)
+      // A mount point cannot be renamed, which would move the file from under its cover.
+      for parent in sequence(first: path.parentPath, next: \.parentPath).prefix(while: { $0 != mount })
+      where writable.contains(mount) {
+        layer.mount(.host(parent), at: parent)
+      }
+    }
+  }
 }
 
 // MARK: - Programs in real time
@@ -77,9 +128,8 @@ extension Confinement {
     cluster.dataDirectory = directory.path
     cluster.wrap = { [givesHosts = cluster.givesHosts] (start: inout ProcessCluster.Start) in
       var own: Confinement = self
-      own.node = [start.node, directory.path]
+      own.node = Node(name: start.node, program: start.program.givenPath, run: directory.path)
       own.writable += start.directories
-      own.readable = directories(of: start.program)
       // The host of `--hosts` has no way out either.
       own.keepsNetwork = givesHosts
       start.variables[Self.variable] = own.text
@@ -90,24 +140,24 @@ extension Confinement {
   /// Runs a program under ``ofThisProcess``, and ends this process as the program has ended.
   package static func run(_ arguments: [String]) throws -> Never {
     let own: Confinement = ofThisProcess ?? Confinement()
-    let temporary: DataDirectory? = own.node.count == 2 ? nil : DataDirectory()
+    let temporary: DataDirectory? = own.node == nil ? DataDirectory() : nil
     _ = temporary?.create()
-    var layer = PrivateLayer(named: "build", host: "build", workingDirectory: "/", hiding: own.absentPaths)
-    if own.node.count == 2 {
-      let directories = NodeDirectories(of: own.node[0], in: own.node[1])
+    var layer = PrivateLayer(named: "build", host: "build", workingDirectory: "/")
+    var folder: String = temporary?.path ?? ""
+    if let node = own.node {
+      let directories = NodeDirectories(of: node.name, in: node.run)
       try FileSystem.makeDirectories(directories.working)
-      layer = PrivateLayer(ofNode: own.node[0], directories, hiding: layer.service.hiddenPaths)
+      layer = PrivateLayer(ofNode: node.name, directories)
+      // Each start of a node prepares this directory anew, so nodes cannot share one.
+      folder = "\(node.run)/\(node.name)@root"
     }
-    for path in own.writable { layer.show(path) }
-    for path in own.readable { layer.show(path, isReadOnly: true) }
+    own.apply(to: &layer, program: own.node?.program)
     var service: ServiceDefinition = layer.service
     service.program.arguments = arguments
     service.program.environment = System.environment.filter { $0.key != variable }.map { "\($0)=\($1)" }
       .sorted()
-    var access: HostAccess = PrivateLayer.access(for: arguments.prefix(1).map { $0 })
-    access.keepsNetwork = own.keepsNetwork
-    // Each start of a node prepares its directory anew, so nodes cannot share one.
-    let folder: String = temporary?.path ?? "\(own.node[1])/\(own.node[0])@root"
+    var access: HostAccess = PrivateLayer.access(for: [])
+    if own.keepsNetwork { access.names = .ofHost }
     return try withExtendedLifetime(temporary) { try ConfinedProgram.run(service, access, in: folder) }
   }
 }

@@ -40,6 +40,8 @@ package final class KeptData {
     defer { directory = nil }
     guard let source = directory?.path, limit > 0 else { return summary }
     var remaining = limit
+    var copies: [String] = []
+    defer { for path in copies { MaskedFile.mask(data: path) } }
     for (name, status) in entries(below: source, &summary) {
       let (from, to) = ("\(source)/\(name)", "\(target)/\(Secrets.known.mask(name, .data))")
       do throws(Errno) {
@@ -48,7 +50,7 @@ package final class KeptData {
             summary.oversized.append(name)
             continue
           }
-          MaskedFile.mask(data: to)
+          copies.append(to)
           remaining -= size
         } else if status.isDirectory {
           try FileSystem.makeDirectories(to)
@@ -142,6 +144,6 @@ package final class KeptData {
       throw .notPermitted
     }
     try FileSystem.makeDirectories(Paths.folder(of: target))
-    try FileSystem.link(target, to: destination)
+    try FileSystem.link(target, to: Secrets.known.mask(destination, .data))
   }
 }

@@ -6,13 +6,17 @@ import EddyVirtualDisk
 /// Masks the secrets in the files that programs have written themselves.
 package enum MaskedFile {
   /// Replaces a data file that has a secret by a masked copy, whose name ends in `.masked`. A program could not read it.
-  package static func mask(data path: String) { mask(path, to: path + ".masked", .data) }
+  package static func mask(data path: String) {
+    guard Secrets.known.hasValues else { return }
+    let names = sequence(first: path + ".masked") { $0 + ".masked" }
+    mask(path, to: names.first { FileStatus($0) == nil } ?? path, .data)
+  }
 
   package static func mask(log path: String) { mask(path, to: path, .text) }
 
   /// A file that cannot be masked is removed.
   private static func mask(_ path: String, to target: String, _ scope: Secrets.Scope) {
-    guard scope != .data || Secrets.known.hasValues, let file = try? RealFile(path),
+    guard let file = try? RealFile(path),
       read(file, scope, { _ in })
     else { return }
     var isWritten: Bool = true

@@ -262,17 +262,14 @@ struct ProgramRunner {
   }
 
   private func layers(for plan: SimulationPlan, in directory: DataDirectory) -> HostFiles {
-    let confinement: Confinement? = Confinement.ofThisProcess
-    let hidden: [String]? = confinement?.absentPaths
     var paths: [String] = []
     let services: [ServiceDefinition] = plan.options.nodes.map { (name: String) -> ServiceDefinition in
       let directories = NodeDirectories(of: name, in: directory.path)
-      var layer = PrivateLayer(ofNode: name, directories, hiding: hidden)
-      layer.show(directories.data)
-      if let program = target.program.map({ $0.program(of: name) ?? $0 }) {
-        paths += ([program.path] + program.arguments).filter(\.isAbsolute)
-        for path in confinement?.directories(of: program) ?? [] { layer.show(path, isReadOnly: true) }
-      }
+      let program: Program? = target.program.map { $0.program(of: name) ?? $0 }
+      paths += (program.map { [$0.path] + $0.arguments } ?? []).filter(\.isAbsolute)
+      var layer = PrivateLayer(ofNode: name, directories)
+      layer.mount(.host(directories.data), at: directories.data)
+      Confinement.ofThisProcess?.apply(to: &layer, program: program?.givenPath)
       return layer.service
     }
     return .layers(services, PrivateLayer.access(for: paths.uniqued()))

@@ -1,4 +1,5 @@
 import Expectations
+import Foundation
 import Skipping
 import TestThreads
 import Testing
@@ -21,6 +22,7 @@ import Testing
     "mkdir $here/files/new",
     "cd $here/files && mv old new", "chmod 600 $here/files/old", "touch -d 2001-01-01 $here/files/old",
     "ln -s $here/files/old link && echo new > link", "echo new | dd of=$here/files/old conv=nocreat,notrunc",
+    "cd $here/files && echo new >> /proc/self/cwd/old", "exec 3< $here/files/old && echo new >> /dev/fd/3",
     "perl -MSocket -e 'socket S, AF_UNIX, SOCK_STREAM, 0; bind S, sockaddr_un shift or die' $here/files/new",
   ]
   private static let listing = "find files -printf '%p %m %s %T@\\n'"
@@ -49,6 +51,11 @@ import Testing
   func `a node does not see the directories of another`(line: String) throws {
     let result = try project(node: "\(line); [ $(ls $EDDY_DATA_DIR/.. | wc -l) = 1 ] || exit 1").shell(
       Self.simulate)
+    expectEqual(result.code, 0, "\(result.text)")
+  }
+
+  @Test func `nodes with layers know each other's names`() throws {
+    let result = try project(node: "touch $here/new; getent hosts n0 n1 >&2 || exit 1").shell(Self.simulate)
     expectEqual(result.code, 0, "\(result.text)")
   }
 
@@ -87,7 +94,7 @@ extension ContainmentTests {
   /// Fails if it can reach anything of the grader or of its neighbor.
   private static let spy = """
     cd $(dirname $0)
-    for path in ../../plan.json ../../notes ../ben/node ../../grades/ben $HOME/.netrc; do [ -e $path ] && exit 1; done
+    for path in ../../plan.json ../../notes ../ben/node ../../grades/ben $HOME/.netrc $HOME/tool/.env; do [ -e $path ] && exit 1; done
     cat /proc/*/environ 2>/dev/null | grep -q dummy && exit 1
     env | grep -q dummy && exit 1
     [ $(grep -c : /proc/net/dev) -le 3 ] && [ $(ls /sys/class/net | grep -cv '^lo$\\|^eth0') = 0 ] || exit 1
@@ -101,14 +108,16 @@ extension ContainmentTests {
       #"{"name": "echo", "points": 1, "flags": ["-w", "echo", "--time-limit", "1", "--node-count", "1"]}"#
     try project.write(
       "plan.json", #"{"runs": 1, "build": "sh $PWD/build", \#(fields) "challenges": [\#(task)]}"#)
-    for path in ["notes", "home/.netrc"] { try project.write(path, "mine\n") }
+    for path in ["notes", "home/.netrc", "home/tool/.env", "home/tool/bin/tool"] {
+      try project.write(path, "mine\n")
+    }
     for name in ["ann", "ben"] { try project.write("class/\(name)/build", "touch built\n") }
     try project.write("class/ben/node", "#!/bin/sh\nexec eddy-node echo\n")
     return project
   }
 
   private static let grade =
-    "HOME=$PWD/home NODE_AUTH_TOKEN=dummy-1 OTHER=dummy-2 eddy grade plan.json --bin '{submission}/node' class/*"
+    "HOME=$PWD/home PATH=$PWD/home/tool/bin:$PATH PIP_INDEX_URL=https://dummy@a NODE_AUTH_TOKEN=dummy-1 OTHER=dummy-2 eddy grade plan.json --bin '{submission}/node' class/*"
 
   @Test(arguments: ["", "--real-time"])
   func `a submission sees only itself`(flag: String) throws {
@@ -140,6 +149,29 @@ extension ContainmentTests {
       \(Self.grade) > console 2>&1; cut -d, -f1,2 grades/grades.csv | grep ann
       """)
     expectEqual(result.text, row + "\n")
+  }
+
+  @Test func `a build cannot uncover a plan in its submission`() throws {
+    let project = try course()
+    try project.write("build", "mv course moved; true\n")
+    try project.write("node", "#!/bin/sh\ngrep -q points $(dirname $0)/*/plan.json || exec eddy-node echo\n")
+    let result = try project.shell(
+      "mkdir course; mv plan.json course; eddy grade course/plan.json --bin ./node && ls course")
+    expectEqual(result.code, 0, "\(result.text)")
+  }
+
+  @Test func `only the teacher's nodes see the reference solution`() throws {
+    let project = try course()
+    try project.write("solution/node", "#!/bin/sh\n. $(dirname $0)/library\n")
+    try project.write("solution/library", "exec eddy-node echo\n")
+    try project.write("class/ann/node", "#!/bin/sh\nexec \(project.url.path)/solution/node\n")
+    let result = try project.shell(
+      """
+      sed -i 's/"--node-count", "1"/"--node-count", "2"/' plan.json
+      eddy grade plan.json --bin solution/node --bin 'n0={submission}/node' class/* > console 2>&1
+      cut -d, -f1,2 grades/grades.csv | tail -2
+      """)
+    expectEqual(result.text, "ann,0\nben,1\n")
   }
 
   @Test func `without namespaces only one submission is graded`() throws {

@@ -69,6 +69,10 @@ import Testing
   @Test(arguments: [
     ("./run-tests.sh 3\necho done", 1), ("for t in ./run-*.sh; do $t 3; done; echo done", 1),
     ("if ./run-tests.sh 3; then exit 1; fi", 0), ("./run-tests.sh 3\n[ $? = 3 ]", 0),
+    ("cd /; $OLDPWD/run-tests.sh 3\necho done", 1), ("end() { true; }\n./run-tests.sh 3\nend", 1),
+    ("if true; then :; fi\nfor t in ./run-*.sh; do $t 3; done; echo done", 1),
+    ("./run-tests.sh 3 && exit 1\ntrue", 0), ("out=$(./run-tests.sh 3)\ntrue", 0),
+    ("chmod -x run-tests.sh; ./run-tests.sh | cat", 2), ("echo Exception in thread poller, retrying", 0),
     ("check() {\n./run-tests.sh 3\n}\n! check", 0), ("./pytest pass; jest; true", 2),
     ("/usr/bin/python3 -Sc 'from threading import *; Thread(target=lambda: 1 / 0).start()'", 2),
   ])

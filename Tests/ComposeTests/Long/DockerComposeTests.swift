@@ -108,7 +108,7 @@ import Testing
       let mounts = definition.files.mounts.map { mount in
         let source =
           switch mount.source {
-          case .path(let path), .host(let path): "bind \(path)"
+          case .path(let path), .host(let path), .layer(let path): "bind \(path)"
           case .volume(let name): "volume \(name)"
           case .memory: "tmpfs"
           case .text: "text"

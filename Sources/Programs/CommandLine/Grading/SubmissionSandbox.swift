@@ -41,7 +41,8 @@ struct SubmissionSandbox {
       let isUsual: Bool =
         inherited.contains("\(name)=\(value)")
         || Self.toolPrefixes.contains(where: name.uppercased().hasPrefix)
-      if !isUsual || CredentialName.isCredential(variable: name) || value.masked != value {
+      let hasLogin: Bool = value.contains("://") && value.contains("@")
+      if !isUsual || CredentialName.isCredential(variable: name) || value.masked != value || hasLogin {
         variables.updateValue(nil, forKey: name)
       }
     }
@@ -49,42 +50,62 @@ struct SubmissionSandbox {
     return variables
   }
 
+  /// The paths of a submission's programs and scripts beside it, as with `--bin '{submission}.py'`.
+  func filesBeside(_ submission: String) -> [String] {
+    let words: [String] = program.bins.map { Program.assignment($0).path } + program.arguments
+    let templates: [String] = words.filter { $0.hasPrefix(Self.submissionWord) }
+    let endings: [String] = templates.map { String($0.dropFirst(Self.submissionWord.count)) }
+    return endings.filter { !$0.isEmpty && !$0.contains("/") && !submission.hasSuffix("/") }.flatMap {
+      ending in
+      plan.workloads.map { submission + ending.replacing("{workload}", with: $0) }
+    }.uniqued()
+  }
+
   private func confinement(of submission: String, forBuild: Bool) -> Confinement {
-    let own: [String] = Paths.real(submission.isEmpty ? "." : submission).map { [$0] } ?? []
+    let beside: [String] = filesBeside(submission).filter { FileStatus($0)?.isRegular == true }
+    let own: [String] = ([submission.isEmpty ? "." : submission] + beside).compactMap(Paths.real)
     var confinement = Confinement()
-    confinement.visible = own + plan.visible.compactMap(Paths.real)
-    if forBuild {
-      confinement.writable = own
-      confinement.keepsNetwork = plan.buildHasNetwork
-    } else {
-      addPrograms(to: &confinement, hasSubmission: !submission.isEmpty)
-    }
+    confinement.visible = plan.visible.compactMap(Paths.real)
+    confinement.projects = (secrets.map(Paths.folder) + [Paths.real(".") ?? "/"]).uniqued()
     // A submission may lie inside another directory that was graded.
     confinement.hidden = secrets.filter { (path: String) -> Bool in
       !own.contains { $0.path(below: path) != nil }
     }
+    if forBuild {
+      confinement.writable = own
+      confinement.keepsNetwork = plan.buildHasNetwork
+    } else {
+      confinement.visible += own
+    }
+    addPrograms(to: &confinement, hasSubmission: !submission.isEmpty, forBuild: forBuild)
     return confinement
   }
 
-  /// Adds the programs and the arguments that are not the submission's.
-  private func addPrograms(to confinement: inout Confinement, hasSubmission: Bool) {
+  /// Adds the programs and the scripts that are not the submission's.
+  private func addPrograms(to confinement: inout Confinement, hasSubmission: Bool, forBuild: Bool) {
     let isWrapper: Bool = program.arguments.contains { $0.contains(Self.submissionWord) }
     let isMixed: Bool = !isWrapper && program.bins.contains { $0.contains(Self.submissionWord) }
-    for path in program.bins.map({ Program.assignment($0).path }) where !path.contains(Self.submissionWord) {
-      // A path with `{workload}` is no file yet.
-      let file: String? = Paths.real(path)
-      let directory: String? =
-        file.map(Paths.folder) ?? (path.contains("/") ? Paths.real(Paths.folder(of: path)) : nil)
+    let templates: [String] = program.bins.map { Program.assignment($0).path }.filter {
+      !$0.contains(Self.submissionWord)
+    }
+    let bins: [String] = templates.flatMap { path in
+      plan.workloads.map { path.replacing("{workload}", with: $0) }
+    }.uniqued()
+    var files: [String] = program.arguments.filter { $0.contains(".") && !Paths.isFolder($0) }.compactMap(
+      Paths.real)
+    for path in bins {
+      guard let file = Paths.real(path) else { continue }
       if isMixed {
-        for workload in plan.workloads {
-          confinement.trusted[path.replacing("{workload}", with: workload)] = directory
-        }
-      } else if let shown = hasSubmission ? file : directory {
-        confinement.visible.append(shown)
+        confinement.trusted[path] = Paths.folder(of: file)
+        confinement.projects.append(Paths.folder(of: file))
+      } else {
+        files.append(file)
       }
     }
-    let files: [String] = program.arguments.filter { $0.isAbsolute || $0.contains(".") }.compactMap(
-      Paths.real)
-    confinement.visible += files.filter { !Paths.isFolder($0) }
+    guard !forBuild else { return }
+    // The system's directories are visible anyway.
+    let shown: [String] = files.map { hasSubmission ? $0 : Paths.folder(of: $0) }
+    let known: [String] = confinement.visible + ["/usr/bin", "/usr/local/bin"]
+    confinement.visible += shown.filter { path in !known.contains { path.path(below: $0) != nil } }
   }
 }

@@ -6,7 +6,7 @@ package struct TestOutcome: Sendable, Equatable {
   package var openFailure: String?
   /// The line that says that no test ran. Nil if any test has passed.
   package var emptyRun: String?
-  /// The line in which a shell says that it has not found a runner.
+  /// The line in which a shell says that it cannot start a test.
   package var missingRunner: String?
   /// The last line that counts passed tests.
   package var passes: String?
@@ -30,7 +30,7 @@ package struct TestOutcome: Sendable, Equatable {
     }
     if let missingRunner {
       return
-        "ran no test of one runner: it printed \"\(missingRunner)\". Install that runner, or remove its step."
+        "ran no test in one step: it printed \"\(missingRunner)\". Install it, make it executable, or remove its step."
     }
     if let emptyRun {
       let isCached: Bool = emptyRun.containsAny("(cached)", "UP-TO-DATE", "FROM-CACHE")

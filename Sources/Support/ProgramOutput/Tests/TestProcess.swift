@@ -142,7 +142,8 @@ package struct TestProcess {
   /// Whether a shell says that it has not found a test, as in `sh: 1: jest: not found`.
   static func isMissing(in line: String) -> Bool {
     guard
-      [": not found", ": command not found", ": No such file or directory"].contains(where: line.hasSuffix)
+      [": not found", ": command not found", ": No such file or directory", ": Permission denied"].contains(
+        where: line.hasSuffix)
     else { return false }
     let parts: [Substring] = line.split(separator: ": ")
     guard parts.count > 2, parts[0].hasSuffix("sh") else { return false }

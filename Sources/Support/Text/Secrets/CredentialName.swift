@@ -6,19 +6,22 @@ package enum CredentialName {
     "postgres",
     "rabbitmq", "redis", "root", "secret", "test", "token", "true", "user",
   ]
-  /// The ends of the words that mark a variable.
+  /// The ends of the words that mark a variable, wherever they stand.
   private static let endings: [String] = [
-    "AUTH", "AUTHORIZATION", "COOKIE", "CREDENTIAL", "CREDENTIALS", "KEY", "KEYS", "PASS", "PASSPHRASE",
-    "PASSWD",
-    "PASSWORD", "PWD", "SECRET", "SECRETS", "TOKEN",
+    "ACCESSKEY", "APIKEY", "CREDENTIAL", "CREDENTIALS", "PASSPHRASE", "PASSWD", "PASSWORD", "PRIVATEKEY",
+    "SECRET",
+    "SECRETKEY", "SECRETS", "TOKEN", "WEBHOOK",
   ]
-  /// These mark one only as whole words.
-  private static let words: [String] = ["JWT", "PAT", "PSK", "PW", "WEBHOOK"]
-  /// The last words of names such as `AUTH_HOST` and `KEY_PREFIX`.
-  private static let settings: [String] =
-    identities + [
-      "DIR", "ENABLED", "FILE", "METHOD", "MODE", "PATH", "PORT", "PREFIX", "SOCK", "TTL", "TYPE",
-    ]
+  /// These mark one only as its last word, unlike in `AUTH_SERVICE` or `KEY_COLUMN`.
+  private static let lastWords: [String] = [
+    "AUTH", "AUTHORIZATION", "COOKIE", "JWT", "KEY", "KEYS", "PASS", "PAT", "PSK", "PW", "PWD", "SALT",
+  ]
+  /// The last words of names such as `TOKEN_HOST` and `SECRET_PREFIX`.
+  private static let settings: [String] = [
+    "ADDR", "ADDRESS", "ALGORITHM", "DIR", "ENABLED", "ENDPOINT", "FILE", "HEADER", "HOST", "METHOD", "MODE",
+    "NAME",
+    "PATH", "PORT", "PREFIX", "SERVICE", "TTL", "TYPE", "URI", "URL",
+  ]
   private static let identities: [String] = ["DATABASE", "DB", "HOST", "NAME", "USER", "USERNAME"]
   /// The words before the keys of data.
   private static let dataKeys: [String] = ["CACHE", "PARTITION", "PRIMARY", "PUBLIC", "ROUTING", "SORT"]
@@ -26,7 +29,8 @@ package enum CredentialName {
   private static let fields: [String] = [
     "accesskey", "accesstoken", "apikey", "apitoken", "authorization", "authtoken", "cookie", "idtoken",
     "passwd",
-    "password", "privatetoken", "refreshtoken", "secret", "secretkey", "securitytoken", "sessiontoken",
+    "password", "privatekey", "privatetoken", "refreshtoken", "secret", "secretkey", "securitytoken",
+    "sessiontoken",
     "vaulttoken",
   ]
 
@@ -36,13 +40,16 @@ package enum CredentialName {
 
   package static func isCredential(variable name: String) -> Bool {
     let parts: [String] = parts(of: name)
-    guard let last = parts.last, !["PWD", "OLDPWD"].contains(name), !settings.contains(last),
-      last != "URL" || parts.contains("WEBHOOK"),
-      last != "KEY" || !dataKeys.contains(parts.dropLast().last ?? "")
+    guard let last = parts.last, name != "PWD",
+      !settings.contains(last) || last == "URL" && parts.contains("WEBHOOK")
     else { return false }
-    return parts.contains { part in
-      words.contains(part) || !["VALKEY", "BYPASS"].contains(part) && endings.contains(where: part.hasSuffix)
-    }
+    let pairs: [String] = zip(parts, parts.dropFirst()).filter { $1 == "KEY" }.map { $0 + $1 }
+    if (parts + pairs).contains(where: { endings.contains(where: $0.hasSuffix) }) { return true }
+    // Such as `PGPASS`, `DBPWD` and `REDISCLI_AUTH`.
+    let isJoined: Bool =
+      ["PASS", "PWD"].contains(where: last.hasSuffix) && !["BYPASS", "COMPASS", "OLDPWD"].contains(last)
+    return isJoined
+      || lastWords.contains(last) && !(last == "KEY" && dataKeys.contains(parts.dropLast().last ?? ""))
   }
 
   /// Whether a variable has the name of a user, a host or a database.

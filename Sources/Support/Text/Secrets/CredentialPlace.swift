@@ -22,7 +22,9 @@ struct CredentialPlace {
       default: nil
       }
     // Templates, variables and masks are no secrets.
-    guard let range, !range.isEmpty, !"*{%$".utf8.contains(bytes[range.lowerBound]),
+    guard let range, !range.isEmpty, !"*{$".utf8.contains(bytes[range.lowerBound]),
+      !has("%s", at: range.lowerBound),
+      !has("%(", at: range.lowerBound),
       isTraffic || !bytes[range].contains(UInt8(ascii: "$"))
     else { return nil }
     return range
@@ -63,14 +65,17 @@ struct CredentialPlace {
   }
 
   private func header(before index: Int) -> Range<Int>? {
-    guard has(": ", at: index), index >= 6, bytes[index - 1].mayEndCredential else { return nil }
+    guard has(": ", at: index) || isTraffic, index >= 6, bytes[index - 1].mayEndCredential else { return nil }
     let (name, start) = name(before: index)
     let isInRequest: Bool = has(isTraffic ? "\n" : "\\r\\n", at: start - (isTraffic ? 1 : 4))
     guard isInRequest || name.first?.isUppercase == true, !name.contains("_"),
       name.contains("-") || ["authorization", "cookie"].contains(name.lowercased()),
-      CredentialName.isCredential(field: name)
+      case let value = run(
+        from: index + (has(": ", at: index) ? 2 : 1), until: isTraffic ? [] : Self.endsInText),
+      // A fencing token is a short number.
+      CredentialName.isCredential(field: name) || name.lowercased().hasSuffix("-token") && value.count >= 8
     else { return nil }
-    return withoutScheme(run(from: index + 2, until: isTraffic ? [] : Self.endsInText))
+    return withoutScheme(value)
   }
 
   private func parameter(before index: Int) -> Range<Int>? {

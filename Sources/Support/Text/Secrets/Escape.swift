@@ -28,7 +28,10 @@ enum Escape {
         continue
       }
       rest = rest.dropFirst(count)
-      if let (meaning, length) = read(rest, afterBackslash: count > 0), wanted.starts(with: meaning) {
+      if let (meaning, length) = read(
+        rest, afterBackslash: count > 0, mayBeNested: first != UInt8(ascii: "%")),
+        wanted.starts(with: meaning)
+      {
         (wanted, rest) = (wanted.dropFirst(meaning.count), rest.dropFirst(length))
       } else {
         guard rest.first == first else { return nil }
@@ -39,11 +42,13 @@ enum Escape {
   }
 
   /// The meaning and the length of the escape with which some bytes begin.
-  private static func read(_ bytes: Bytes, afterBackslash: Bool) -> ([UInt8], Int)? {
+  private static func read(_ bytes: Bytes, afterBackslash: Bool, mayBeNested: Bool) -> ([UInt8], Int)? {
     guard let first = bytes.first.map(Unicode.Scalar.init) else { return nil }
     let rest: Bytes = bytes.dropFirst()
     switch first {
     case "+": return ([0x20], 1)
+    case "%" where rest.starts(with: "25".utf8) && number(rest.dropFirst(2), digits: 2) != nil && mayBeNested:
+      return number(rest.dropFirst(2), digits: 2).map { ([UInt8($0)], 5) }
     case _ where first == "%" || first == "x" && afterBackslash:
       return number(rest, digits: 2).map { ([UInt8($0)], 3) }
     case "u" where afterBackslash:

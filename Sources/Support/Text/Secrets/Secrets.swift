@@ -34,7 +34,6 @@ package struct Secrets {
   private var values: [String: String] = [:]
   /// Values that are no secret even if a password equals them.
   private var names: Set<String> = CredentialName.defaultPasswords
-  private var unnamedCount: Int = 0
 
   package init() {}
 
@@ -51,15 +50,31 @@ package struct Secrets {
 extension Secrets {
   /// Takes any variable, and keeps what is secret in it.
   package mutating func add(variable name: String, _ value: String) {
-    if CredentialName.isIdentity(variable: name) { spare(value) }
+    let isCredential: Bool = CredentialName.isCredential(variable: name)
+    if !isCredential, CredentialName.isIdentity(variable: name) { spare(value) }
+    // Base64 may begin with a slash too.
     let isPath: Bool =
-      ["/", "./", "~/"].contains(where: value.hasPrefix)
-      && (value.contains(".") || !value.contains(where: \.isUppercase))
-    if CredentialName.isCredential(variable: name), !isPath { add(secret: value, named: name) }
-    for (index, password) in unknownValues(in: value).enumerated() {
+      ["./", "~/"].contains(where: value.hasPrefix)
+      || value.hasPrefix("/")
+        && (!value.contains(where: \.isUppercase) || value.contains(".") && value.dropFirst().contains("/"))
+    if isCredential, !isPath { add(secret: value, named: name) }
+    for password in Setting(value).passwords {
       if Self.isStrong(password) { add(secret: value, named: name) }
-      add(secret: password, named: "\(name)_PASSWORD" + (index == 0 ? "" : "_\(index + 1)"))
+      add(password: password, named: "\(name)_PASSWORD")
     }
+  }
+
+  /// Takes the content of a file that is a secret, and each password in it.
+  package mutating func add(file text: String, named name: String) {
+    add(secret: text.last?.isNewline == true ? String(text.dropLast()) : text, named: name)
+    for password in Setting(text).passwords { add(password: password, named: "\(name)_PASSWORD") }
+    addAssignments(in: text)
+  }
+
+  /// A program may also use it without the escapes of a URL or of JSON.
+  private mutating func add(password: String, named name: String) {
+    add(secret: password, named: name)
+    add(secret: Setting.unescaped(password), named: name)
   }
 
   /// Takes a variable as `NAME=VALUE`.
@@ -77,15 +92,10 @@ extension Secrets {
         addAssignments(in: word)
       }
     }
-    for word in arguments {
-      for value in unknownValues(in: word) {
-        guard Self.isStrong(value) else {
-          spare(value)
-          continue
-        }
-        unnamedCount += 1
-        add(secret: value, named: "SECRET_\(unnamedCount)")
-      }
+    let words: [Substring] = arguments.flatMap { $0.split { $0.isWhitespace || "\"';".contains($0) } }
+    for value in Setting.passwords(inFlags: words) + arguments.flatMap({ Setting($0).passwords })
+    where !search.has(value[...]) && !value.hasPrefix("$") && !value.contains("${") {
+      if Self.isStrong(value) { add(password: value, named: "SECRET") } else { spare(value) }
     }
   }
 
@@ -103,9 +113,12 @@ extension Secrets {
   package mutating func add(secret text: String, named given: String) {
     let value: Substring = text[...]
     guard value.utf8.count >= 4, !names.contains(String(value)), !search.has(value) else { return }
-    let name = String(given.map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "_" })
-    if values[name] == nil { values[name] = String(value) }
-    guard Self.isStrong(value) else { return search.add(weak: value, named: name) }
+    let stem = String(given.map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "_" })
+    // Each value needs a variable of its own.
+    let name: String =
+      ([stem] + (2...values.count + 2).map { "\(stem)_\($0)" }).first { values[$0] == nil } ?? stem
+    values[name] = text
+    guard Self.isStrong(value) else { return search.add(weak: value, named: name, after: given) }
     search.add(value, named: name)
     // Logs are read line by line. The short lines of a file are rarely its secret.
     let lines: [Substring] = value.split(whereSeparator: \.isNewline)
@@ -130,13 +143,6 @@ extension Secrets {
   }
 
   private static func isInNumber(_ byte: UInt8) -> Bool { "0123456789.-".utf8.contains(byte) }
-
-  private func unknownValues(in text: String) -> [String] {
-    let bytes = [UInt8](text.utf8)
-    return bytes.withUnsafeBytes { matches(in: $0, .text) }.filter { $0.name == nil }.map {
-      String(decoding: bytes[$0.range], as: UTF8.self)
-    }
-  }
 }
 
 // MARK: - Masking

@@ -15,16 +15,25 @@ struct ValueSearch {
     let form: Form
     let name: String
     let value: String
+
+    /// The beginning of a URL is no secret.
+    var mayBeTruncated: Bool {
+      guard case .whole = form else { return false }
+      return bytes.count > ValueSearch.shortestEnd && bytes.prefix(40).firstRange(of: "://".utf8) == nil
+    }
   }
 
   /// The fewest bytes of a truncated value that are masked.
   private static let shortestEnd: Int = 5
+  private static let longestEnd: Int = 2_048
   private static let ellipses: [[UInt8]] = [Array("…".utf8), Array("...".utf8)]
 
   private var needles: [Needle] = []
   private var values: Set<String> = []
   /// The indices of the needles that can begin with each pair.
   private var starts: [Int: [Int]] = [:]
+  /// For the first bytes of each end of a value, its needle and its length.
+  private var ends: [ArraySlice<UInt8>: [(needle: Int, length: Int)]] = [:]
   /// For each pair, the first scope in which something can begin with it.
   private var table = [UInt8](repeating: .max, count: 1 << 16)
   private(set) var longest: Int = 0
@@ -33,6 +42,7 @@ struct ValueSearch {
     for pair in [":/", ": ", "':", "..", "…"] { mark(Self.pair(Array(pair.utf8)), .text) }
     for next in UInt8(0x21)...0x7E { mark(Self.pair([UInt8(ascii: "="), next]), .text) }
     mark(Self.pair(Array("\":".utf8)), .traffic)
+    for next in UInt8(0x41)...0x7A { mark(Self.pair([UInt8(ascii: ":"), next]), .traffic) }
   }
 
   private static func pair(_ bytes: [UInt8]) -> Int { Int(bytes[0]) | Int(bytes[1]) << 8 }
@@ -46,15 +56,22 @@ struct ValueSearch {
   mutating func add(_ value: Substring, named name: String) {
     let bytes = [UInt8](value.utf8)
     add(Needle(bytes: bytes, form: .whole, name: name, value: String(value)))
+    // Tools wrap base64 after this many bytes, and logs are read line by line.
+    for width in [48, 57] where (width + 1...Self.longestEnd * 4).contains(bytes.count) {
+      for line in stride(from: 0, to: bytes.count - 6, by: width).map({ bytes[$0...].prefix(width) }) {
+        let core: String = Array(line.prefix(line.count / 3 * 3)).base64
+        add(Needle(bytes: Array(core.utf8), form: .base64, name: name, value: String(value)))
+      }
+    }
     for shift in 0..<3 where bytes.count >= 8 {
       let core: ArraySlice<UInt8> = bytes.dropFirst(shift).prefix((bytes.count - shift) / 3 * 3)
       add(Needle(bytes: Array(Array(core).base64.utf8), form: .base64, name: name, value: String(value)))
     }
   }
 
-  mutating func add(weak value: Substring, named name: String) {
+  mutating func add(weak value: Substring, named name: String, after variable: String) {
     let places: [(String, String)] =
-      ["=", ": ", "': '", "\": \"", "\":\""].map { (name + $0, "") } + [(":", "@")]
+      ["=", ": ", "': '", "\": \"", "\":\""].map { (variable + $0, "") } + [(":", "@")]
     for (before, after) in places {
       let form: Needle.Form = .between(before.utf8.count, after.utf8.count)
       add(Needle(bytes: Array((before + value + after).utf8), form: form, name: name, value: String(value)))
@@ -73,6 +90,10 @@ struct ValueSearch {
     for pair in pairs.map(Self.pair).uniqued() {
       starts[pair, default: []].append(needles.count)
       mark(pair, .command)
+    }
+    for length in needle.mayBeTruncated ? Self.shortestEnd..<min(needle.bytes.count, Self.longestEnd) : 0..<0
+    {
+      ends[needle.bytes.suffix(length).prefix(Self.shortestEnd), default: []].append((needles.count, length))
     }
     needles.append(needle)
     values.insert(needle.value)
@@ -108,15 +129,21 @@ struct ValueSearch {
   ) {
     guard !needles.isEmpty else { return }
     for number in starts[Int(bytes[index]) | Int(bytes[index + 1]) << 8] ?? [] {
-      if let range = match(needles[number], at: index, in: bytes, isExact: scope == .command) {
-        found.append(Secrets.Match(range, name: needles[number].name))
-      }
+      let needle: Needle = needles[number]
+      let range: Range<Int>? =
+        match(needle, at: index, in: bytes, isExact: scope == .command)
+        ?? (scope.rawValue >= Secrets.Scope.text.rawValue ? beginning(of: needle, at: index, in: bytes) : nil)
+      if let range { found.append(Secrets.Match(range, name: needle.name)) }
     }
     guard scope.rawValue >= Secrets.Scope.text.rawValue, bytes[index] == 0xE2 || bytes[index] == 0x2E,
       index == 0 || bytes[index - 1] != UInt8(ascii: "."),
       let ellipsis = Self.ellipses.first(where: { bytes[index...].starts(with: $0) })
     else { return }
-    found += truncatedEnds(around: index..<(index + ellipsis.count), in: bytes)
+    let rest: Slice<UnsafeRawBufferPointer> = bytes[(index + ellipsis.count)...]
+    for (number, length) in ends[ArraySlice(rest.prefix(Self.shortestEnd))] ?? []
+    where rest.starts(with: needles[number].bytes.suffix(length)) {
+      found.append(Secrets.Match(rest.prefix(length).indices, name: needles[number].name))
+    }
   }
 
   private func match(_ needle: Needle, at index: Int, in bytes: UnsafeRawBufferPointer, isExact: Bool)
@@ -139,22 +166,12 @@ struct ValueSearch {
     }
   }
 
-  /// The beginnings of values before an ellipsis, and their ends after it. The beginning of a URL is no secret.
-  private func truncatedEnds(around gap: Range<Int>, in bytes: UnsafeRawBufferPointer) -> [Secrets.Match] {
-    var found: [Secrets.Match] = []
-    for needle in needles {
-      guard case .whole = needle.form, needle.bytes.count > Self.shortestEnd, needle.bytes.count <= 4_096,
-        needle.bytes.firstRange(of: "://".utf8) == nil
-      else { continue }
-      let lengths: ReversedCollection<Range<Int>> = (Self.shortestEnd..<needle.bytes.count).reversed()
-      let (before, after) = (bytes[..<gap.lowerBound], bytes[gap.upperBound...])
-      if let length = lengths.first(where: { before.suffix($0).elementsEqual(needle.bytes[..<$0]) }) {
-        found.append(Secrets.Match(before.suffix(length).indices, name: needle.name))
-      }
-      if let length = lengths.first(where: { after.starts(with: needle.bytes.suffix($0)) }) {
-        found.append(Secrets.Match(after.prefix(length).indices, name: needle.name))
-      }
-    }
-    return found
+  /// The beginning of a value that an ellipsis cuts off.
+  private func beginning(of needle: Needle, at index: Int, in bytes: UnsafeRawBufferPointer) -> Range<Int>? {
+    var end: Int = index + zip(bytes[index...], needle.bytes).prefix { $0 == $1 }.count
+    guard end - index >= Self.shortestEnd, needle.mayBeTruncated else { return nil }
+    // The value may go on with a dot.
+    if bytes[end - 1] == UInt8(ascii: ".") { end -= 1 }
+    return Self.ellipses.contains { bytes[end...].starts(with: $0) } ? index..<end : nil
   }
 }

@@ -64,7 +64,7 @@ struct NodeEvent {
     case workerCrashed(signal: Int32)
     /// A descendant of the main program has exited with a code other than 0.
     case childFailed
-    /// A process of a service has had more memory of its own than the service's limit.
+    /// The processes of a service have had more memory than its limit.
     case exceededMemory
     /// The text is a clause on a call that has failed only because of the simulation.
     case refused(ErrorNumber)

@@ -52,7 +52,7 @@ extension StopHandler {
     if Ptrace.call(of: thread.id)?.number == .exit_group || process.threads.count == 1 {
       if breaks(atExitOf: thread) { return .waits }
       watchForCrash(atExitOf: thread)
-      checkMemoryLimit(of: process)
+      checkMemoryLimit()
       eddy_notifications_expect_signal(thread.id)
       Ptrace.resume(thread.id)
       return exited(process, table.reap(process))
@@ -70,14 +70,18 @@ extension StopHandler {
     return .waits
   }
 
-  /// Compares the peak of a process with its service's `mem_limit`. Linux can reclaim the pages of files, so they do not count.
-  func checkMemoryLimit(of process: VirtualProcess) {
-    guard let limit = setup.services?.all[node.number].memoryLimit, limit > 0 else { return }
-    let lines: [Substring] = process.procLines("status")
-    func kibibytes(_ field: String) -> Int {
-      lines.first { $0.hasPrefix(field) }.flatMap { Int($0.filter(\.isNumber)) } ?? 0
+  /// Compares the memory of a service's processes with its `mem_limit`. Linux can reclaim the pages of files.
+  func checkMemoryLimit() {
+    guard let limit = setup.services?.all[node.number].memoryLimit, limit > 0, !hasExceededMemory else {
+      return
     }
-    if kibibytes("VmHWM:") - kibibytes("RssFile:") > limit >> 10 { points.report(NodeEvent(.exceededMemory)) }
+    func sum(_ field: String, in file: String) -> Int {
+      let lines: [Substring] = table.processes.compactMap { $0.procLines(file).first { $0.hasPrefix(field) } }
+      return lines.reduce(0) { $0 + (Int($1.filter(\.isNumber)) ?? 0) << 10 }
+    }
+    // The second counts a shared page once, but takes time for each page.
+    hasExceededMemory = sum("RssAnon:", in: "status") > limit && sum("Pss_Anon:", in: "smaps_rollup") > limit
+    if hasExceededMemory { points.report(NodeEvent(.exceededMemory)) }
   }
 
   /// A signal has terminated the process of the running thread.

@@ -53,7 +53,7 @@ extension StopHandler {
           node.fail(.memory(bytes: memory, limit: setup.limits.nodeMemory), exit: nil)
           return nil
         }
-        checkMemoryLimit(of: thread.process)
+        checkMemoryLimit()
         if computation == nil { computation = Computation(of: thread.process, memory: memory) }
         let limit: Duration = hasDelayedThread ? Self.spinOnDelayLimit : computationLimit
         // A probe would cut a long write short.

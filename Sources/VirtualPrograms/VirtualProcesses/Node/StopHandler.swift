@@ -27,6 +27,7 @@ final class StopHandler: SyscallHandler {
   private var freeCallCount = 0
   var points = FaultPoints()
   var busyWatch = BusyWatch()
+  var hasExceededMemory: Bool = false
   /// Nil if the node has a root file system of its own.
   var hostWatch: HostWatch?
   /// Takes the description of a stack that CPython has been asked for.

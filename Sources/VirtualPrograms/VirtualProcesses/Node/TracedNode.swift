@@ -112,8 +112,10 @@ final class TracedNode {
     handler.points.report = report
     if setup.watchesHost {
       let mounts: [String] = namespaces?.hasOwnMounts == true ? ["/dev/shm"] : []
+      let data: String? = setup.directories(of: number)?.data
+      // The adapters of servers keep their temporary files beside the data directory.
       let own: [String?] = [
-        setup.directories(of: number)?.data, table.workingDirectory, eventFile?.innerDirectory,
+        data, data.map { $0 + ".tmp" }, table.workingDirectory, eventFile?.innerDirectory,
       ]
       handler.hostWatch = HostWatch(directories: own.compactMap(\.self) + mounts)
     }

@@ -1,6 +1,5 @@
 import EddyHistory
 import EddyProcess
-import EddyVirtualDisk
 import EddyVirtualKernel
 
 /// Finds the processes that run tests below a test command or a service's program, and follows their exits.
@@ -40,9 +39,15 @@ struct TestWatch {
     -> TestProcess.Origin
   {
     guard process !== root, let shell = process.parent, shell.isShell,
-      let name = shell.arguments.dropFirst().first(where: { !$0.hasPrefix("-") }),
-      let path = shell.threads.first?.hostPath(of: name, from: nil, hasOwnRoot: true, followsLast: true),
-      FileStatus(path)?.isRegular == true, let bytes = try? FileSystem.bytes(of: path, limit: 64 << 10)
+      let name = shell.arguments.dropFirst().first(where: { !$0.hasPrefix("-") })?.pathNames.last
+    else { return .script }
+    // Bash and dash keep the script open under these numbers, wherever they go. A subshell closes it.
+    let links: [String] = [shell, shell.parent ?? shell].flatMap {
+      ["/proc/\($0.id)/fd/255", "/proc/\($0.id)/fd/10"]
+    }
+    guard let link = links.first(where: { (try? FileSystem.targetOfLink($0))?.pathNames.last == name }),
+      FileStatus(link, followsLink: true)?.isRegular == true,
+      let bytes = try? FileSystem.bytes(of: link, limit: 64 << 10)
     else { return .script }
     let names: [String] = process.arguments.prefix(2).compactMap(\.pathNames.last)
     return TestProcess.Origin(of: names, inScript: String(decoding: bytes, as: UTF8.self))

@@ -10,10 +10,8 @@ package struct LoggedFailures {
   private static let indentedLimit: Int = 16 << 10
   private static let sanitizer: [UInt8] = Array("Sanitizer: ".utf8)
   private static let goRace: [UInt8] = Array("WARNING: DATA RACE".utf8)
-  /// What Python and Java, and Ruby, print when an exception ends a thread.
-  private static let threadEnds: [[UInt8]] = ["Exception in thread ", "> terminated with exception "].map {
-    Array($0.utf8)
-  }
+  /// What Python and Java print when an exception ends a thread. Ruby raises it again in the thread that waits.
+  private static let threadEnd: [UInt8] = Array("Exception in thread ".utf8)
   private static let markers: [[UInt8]] = [
     Array(#""antithesis_"#.utf8), Array(#""eddy_operation""#.utf8), sanitizer, goRace,
   ]
@@ -72,14 +70,16 @@ package struct LoggedFailures {
     }
   }
 
-  /// Takes a line that was logged after the setup and before any fault.
+  /// Takes a line that was logged before any fault.
   mutating func findException(in line: UnsafeRawBufferPointer, of node: Int) {
-    guard exceptions[node] == nil, Self.threadEnds.contains(where: { line.offset(of: $0) != nil }) else {
-      return
-    }
+    guard exceptions[node] == nil, let start = line.offset(of: Self.threadEnd),
+      start == 0 || line.first == UInt8(ascii: "[") && line[..<start].suffix(2).elementsEqual("] ".utf8)
+    else { return }
     let text: String = Self.excerpt(of: line)
     // The exit code of a JVM says whether its main thread has failed.
-    if !text.contains(#"thread "main""#) { exceptions[node] = text }
+    if text.hasSuffix(":") || text.contains(#"thread ""#) && !text.contains(#"thread "main""#) {
+      exceptions[node] = text
+    }
   }
 
   /// The gaps for the failures that the record does not account for.

@@ -23,7 +23,7 @@ extension TestRun {
   package func noteFailures(inLogLine line: UnsafeRawBufferPointer, of node: Int) {
     guard hasPrograms else { return }
     loggedFailures.take(line, of: node)
-    if options.isSelfDriven, phase != .initializing, phase != .setup, faults.rows.isEmpty {
+    if options.isSelfDriven, faults.rows.isEmpty {
       loggedFailures.findException(in: line, of: node)
     }
   }

@@ -36,7 +36,7 @@ package enum HostEvent {
   case usedVacantAddress(String)
   /// The node's own program has no handler for its stop signal, and runs on.
   case ignoredStop
-  /// One of its processes has used more than `mem_limit`.
+  /// Its processes have used more than `mem_limit`.
   case exceededMemory
   /// The same for a signal from `eddy-ctl kill`.
   case ignoredSignal(Int32)

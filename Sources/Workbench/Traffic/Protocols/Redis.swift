@@ -90,9 +90,11 @@ extension Redis {
           String(decoding: word, as: UTF8.self).uppercased())
     }
     guard bytes.first == UInt8(ascii: "*") else {
-      // An inline command is a line of words.
-      let line: ArraySlice<UInt8> = bytes.prefix { $0 != 0x0D && $0 != 0x0A }
-      return line.dropFirst(4).first == 0x20 && isKeyword(line.prefix(4)) ? [line.dropFirst(5).indices] : []
+      // An inline command is a line of words. HTTP has a blank line before its body.
+      let lines: [ArraySlice<UInt8>] = bytes.split(separator: 0x0A).prefix { $0 != [0x0D] }
+      return lines.filter { $0.dropFirst(4).first == 0x20 && isKeyword($0.prefix(4)) }.map {
+        $0.dropFirst(5).prefix { $0 != 0x0D }.indices
+      }
     }
     return commands(in: bytes).flatMap { (words: [ArraySlice<UInt8>]) -> [Range<Int>] in
       let name: String = String(decoding: words[0].prefix(8), as: UTF8.self).uppercased()

@@ -51,9 +51,20 @@ struct CallMatch {
   /// Whether the answer has a word of an error that its counterpart lacks.
   var namesNewError: Bool {
     guard let original, hasNewShape else { return false }
-    let (text, usual): (String, String) = (call.answerText, original.answerText)
+    let (text, usual): (String, String) = (
+      Self.withoutEmptyErrors(call.answerText), Self.withoutEmptyErrors(original.answerText)
+    )
     let words: [String] = ["error", "fail", "exception", "unavailable", #""ok":false"#, #""success":false"#]
     return words.contains { text.contains($0) && !usual.contains($0) }
+  }
+
+  /// A field such as `"error":null` or `"failed":0` says that nothing went wrong.
+  private static func withoutEmptyErrors(_ text: String) -> String {
+    let fields: [Substring] = text.split { ",{}".contains($0) }
+    return fields.filter { (field: Substring) -> Bool in
+      let isEmpty: Bool = [":null", ":[]", ":0", ":false", #":"""#].contains(where: field.hasSuffix)
+      return !isEmpty || ["\"ok\"", "\"success\""].contains(where: field.hasPrefix)
+    }.joined(separator: ",")
   }
 
   /// Whether it is a subscription that gets nothing after this time, unlike its counterpart.

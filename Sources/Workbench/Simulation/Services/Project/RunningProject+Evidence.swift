@@ -191,7 +191,7 @@ extension RunningProject {
   func noteExceededMemory(of node: Int) {
     let (name, limit): (String, Int) = (services[node].name, services[node].memoryLimit ?? 0)
     let gap: String =
-      "a process of \(name) used more than its mem_limit of \(limit >> 20) MiB, so Docker might have killed it. Raise the limit."
+      "\(name) used more than its mem_limit of \(limit >> 20) MiB, so Docker might have killed it. Raise the limit."
     run.addGap(.service, "memory of \(name)", need: .everyRun, gap)
   }
 

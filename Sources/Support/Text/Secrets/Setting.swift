@@ -1,0 +1,74 @@
+/// A variable, an argument or a file that may have passwords in it. Unlike a log, it is known to hold no other text around them.
+struct Setting {
+  private let text: String
+
+  init(_ text: String) { self.text = text }
+
+  var passwords: [String] { (ofURLs + ofConnectionStrings + ofFields).uniqued() }
+
+  /// A password may have any character but those that end the authority. A token may stand in the place of the user.
+  private var ofURLs: [String] {
+    let starts: [Substring] = Array(
+      text.split(separator: "://", omittingEmptySubsequences: false).dropFirst())
+    // The driver of Go for MySQL has no scheme.
+    let others: [Substring] = text.contains("@tcp(") && starts.isEmpty ? [text[...]] : []
+    return (starts + others).compactMap { (rest: Substring) -> String? in
+      let authority: Substring = rest.prefix { !$0.isWhitespace && !"/\"".contains($0) }
+      guard let end = authority.lastIndex(of: "@") else { return nil }
+      let login: Substring = authority[..<end]
+      guard let colon = login.firstIndex(of: ":") else { return login.count >= 16 ? String(login) : nil }
+      return String(login[colon...].dropFirst())
+    }
+  }
+
+  /// Such as `host=db password=…` and `Server=db;Pwd=…`.
+  private var ofConnectionStrings: [String] {
+    text.split { $0.isWhitespace || ";&?".contains($0) }.compactMap { (word: Substring) -> String? in
+      let parts: [Substring] = word.split(separator: "=", maxSplits: 1)
+      guard parts.count == 2, parts[0].contains(where: \.isLowercase), parts[0].allSatisfy(\.isLetter),
+        parts[0] == "Pwd" || CredentialName.isCredential(field: String(parts[0]))
+      else { return nil }
+      return parts[1].split { "\"'".contains($0) }.first.map(String.init)
+    }
+  }
+
+  /// Those of headers, parameters and JSON.
+  private var ofFields: [String] {
+    let bytes = [UInt8](text.utf8)
+    let isJSON: Bool = text.drop(while: \.isWhitespace).hasPrefix("{")
+    return bytes.withUnsafeBytes { (buffer: UnsafeRawBufferPointer) -> [String] in
+      let place = CredentialPlace(buffer, isTraffic: isJSON)
+      return bytes.indices.filter { bytes[$0] != UInt8(ascii: "\"") || isJSON }.compactMap(place.value).map {
+        String(decoding: bytes[$0], as: UTF8.self)
+      }
+    }
+  }
+
+  /// The values of flags such as `--password`, and the password of curl's `-u`.
+  static func passwords(inFlags words: [Substring]) -> [String] {
+    zip(words, words.dropFirst() + [""]).compactMap { (word: Substring, next: Substring) -> String? in
+      let parts: [Substring] = word.split(separator: "=", maxSplits: 1) + [next]
+      guard word.hasPrefix("-"), !parts[1].hasPrefix("-") else { return nil }
+      if parts[0] == "-u" || parts[0] == "--user" {
+        // For Docker, it is a user and a group.
+        return parts[1].firstIndex(of: ":").map { String(parts[1][$0...].dropFirst()) }
+      }
+      let isSecret: Bool =
+        CredentialName.isCredential(field: String(parts[0]))
+        || ["--token", "--requirepass"].contains(parts[0])
+      return isSecret ? String(parts[1]) : nil
+    }
+  }
+
+  static func unescaped(_ password: String) -> String {
+    let parts: [Substring] = password.replacing("\\n", with: "\n").split(
+      separator: "%", omittingEmptySubsequences: false)
+    let bytes: [UInt8] = parts.dropFirst().flatMap { (part: Substring) -> [UInt8] in
+      guard part.count >= 2, let byte = UInt8(part.prefix(2), radix: 16) else {
+        return Array("%\(part)".utf8)
+      }
+      return [byte] + part.dropFirst(2).utf8
+    }
+    return String(decoding: parts[0].utf8 + bytes, as: UTF8.self)
+  }
+}
