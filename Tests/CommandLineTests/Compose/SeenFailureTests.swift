@@ -206,6 +206,15 @@ import Testing
     expectEqual(result.code, code, "\(result.text)")
   }
 
+  @Test(arguments: [("", 2), ("restart: 'no',", 0)])
+  func `a fault does not excuse a server that stays down`(key: String, code: Int32) throws {
+    let project = try ProjectFolder(
+      services: "web: {command: sleep 8, \(key) healthcheck: {test: 'true', interval: 1s}}\n"
+        + "db: {command: sleep infinity, healthcheck: {test: 'true', interval: 1s}}")
+    let result = try project.eddy("simulate --fault 'pause db 1..2' --run 'db: sleep 15'")
+    expectEqual(result.code, code, "\(result.text)")
+  }
+
   @Test(arguments: [("sleep 1d", 2), ("sleep 1", 0)])
   func `one job does not pass for another that never ends`(command: String, code: Int32) throws {
     let project = try ProjectFolder(services: "job: {command: 'true'}\ntests: {command: \(command)}")

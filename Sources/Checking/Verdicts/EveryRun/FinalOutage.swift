@@ -1,7 +1,7 @@
 import EddyHistory
 import EddyTiming
 
-/// The end of a run in which no request succeeded, although no fault was active and clients kept trying.
+/// The end of a run in which no request succeeded, although clients kept trying while no fault was active.
 ///
 /// Errors are no anomaly, so the other checkers find nothing. But nothing shows that the data has survived.
 struct FinalOutage {
@@ -27,21 +27,35 @@ struct FinalOutage {
       if let sent = history.invocation(of: completion)?.time { failures.append((sent, completion.error)) }
     }
     guard failures.count >= Self.fewestFailures else { return nil }
-    let ends: [Instant?] = history.faults.map(\.end)
-    guard !ends.contains(nil), !needsFault || !ends.isEmpty else { return nil }
-    let calm: Instant = ends.compactMap(\.self).max() ?? .zero
-    let times: [Instant] = failures.map(\.sent).filter { $0 >= calm }
-    guard times.count >= Self.fewestFailures, let first = times.min(), let last = times.max(),
-      last - first > Self.recoveryTime
-    else { return nil }
-    (requests, count, lastError) = (first...last, times.count, failures[0].error)
+    failures.sort { $0.sent < $1.sent }
+    let faults = history.faults.sorted { $0.start < $1.start }
+    var calm: Instant = .zero
+    // Each round looks at the time between the earlier faults and the next one.
+    for next in 0...faults.count {
+      if next > 0 {
+        guard let end = faults[next - 1].end else { return nil }
+        calm = max(calm, end)
+      } else if needsFault {
+        continue
+      }
+      let period = failures[failures.partitioningIndex { $0.sent >= calm }...].prefix {
+        next == faults.count || $0.sent < faults[next].start
+      }
+      guard period.count >= Self.fewestFailures, let first = period.first, let last = period.last,
+        last.sent - first.sent > Self.recoveryTime
+      else { continue }
+      (requests, count, lastError) = (first.sent...last.sent, period.count, last.error)
+      return
+    }
+    return nil
   }
 
   var evidence: Evidence.Item {
     let gap: String =
-      "none of the \(count.grouped) requests from \(requests.lowerBound.seconds) to the end of the run succeeded"
+      "no request succeeded from \(requests.lowerBound.seconds) to the end of the run"
       + (lastError.map { " (last error: \($0))" } ?? "")
-      + ", although no fault was active. If the nodes only need more time to recover, raise --time-limit."
+      + ", although no fault was active for the \(count.grouped) requests until \(requests.upperBound.seconds). "
+      + "If the nodes only need more time to recover, raise --time-limit."
     return Evidence.Item(.service, "recovery", count: 0, need: .everyRun, gap: gap, cause: "final-outage")
   }
 }

@@ -81,7 +81,7 @@ extension RunningProject {
     let time = isInSetup ? "during setup" : "at \((Instant.zero + (run.now - run.origin)).seconds)"
     let text = "\(name) exited with code 0 \(time) and was not restarted.\(advice)"
     if !isInSetup, isServer(node), !test.clients.contains(node), !services[node].hasExplicitRestart,
-      !isDisturbed
+      !isDisturbed || states[node].hasHealthCheck
     {
       let gap: String = "\(text) If this server is meant to exit, give it restart: \"no\"."
       return run.addGap(.service, "exit of \(name)", need: .everyRun, gap)
