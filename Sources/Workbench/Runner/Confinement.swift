@@ -27,7 +27,7 @@ package struct Confinement: Codable {
   package var projects: [String] = []
   /// Real files and directories that the program may change.
   package var writable: [String] = []
-  /// For each value of `--bin` that is the teacher's own node, the directory that only those nodes see.
+  /// For each value of `--bin` that is the teacher's own node, its file. Only those nodes see it and its directory.
   package var trusted: [String: String] = [:]
   package var keepsNetwork: Bool = false
   /// Nil unless it is that of a node in real time.
@@ -76,22 +76,28 @@ package struct Confinement: Codable {
         shown.append(path)
       }
     }
-    if let directory = program.flatMap({ trusted[$0] }), directory != "/" {
-      return layer.mount(.host(directory), at: directory, isReadOnly: true)
+    guard let file = program.flatMap({ trusted[$0] }), file.parentPath != "/" else {
+      return cover(hidden, in: &layer, below: shown)
     }
-    cover(in: &layer, below: shown)
+    layer.mount(.host(file.parentPath), at: file.parentPath, isReadOnly: true)
+    cover(hidden.filter { file.path(below: $0) == nil }, in: &layer, below: shown + [file.parentPath])
   }
 
   /// Only the root can lack a name, so a hidden path in a mount becomes empty. So do the hidden files of a visible home.
-  private func cover(in layer: inout PrivateLayer, below shown: [String]) {
+  private func cover(_ hidden: [String], in layer: inout PrivateLayer, below shown: [String]) {
     let home: String = SystemFiles.home ?? "/nonexistent"
-    let personal: [String] = ((try? FileSystem.entries(of: home)) ?? []).filter { $0.hasPrefix(".") }.map {
-      "\(home)/\($0)"
-    }
     let needed: [String] = SystemFiles.runtimes + visible
-    let unused: [String] = personal.filter { (path: String) -> Bool in
-      !needed.contains { $0.path(below: path) != nil }
+    func unusedEntries(of directory: String) -> [String] {
+      let names: [String] = (try? FileSystem.entries(of: directory)) ?? []
+      return names.filter { directory != home || $0.hasPrefix(".") }.flatMap { (name: String) -> [String] in
+        let path: String = "\(directory)/\(name)"
+        if needed.contains(path) || writable.contains(path) { return [] }
+        let isParent: Bool = (needed + writable).contains { $0.path(below: path) != nil }
+        return isParent ? unusedEntries(of: path) : [path]
+      }
     }
+    let isHomeShown: Bool = shown.contains { home.path(below: $0) != nil }
+    let unused: [String] = isHomeShown ? unusedEntries(of: home) : []
     var covered: [String] = []
     for path in (hidden + unused).sorted() {
       guard let mount = shown.first(where: { path.path(below: $0)?.isEmpty == false }),

@@ -174,6 +174,41 @@ extension ContainmentTests {
     expectEqual(result.text, "ann,0\nben,1\n")
   }
 
+  @Test(arguments: ["reference", "solution/reference", "bin/reference"], ["./node", "bin/node"])
+  func `a single program sees neither the reference solution nor the plan`(reference: String, node: String)
+    throws
+  {
+    let project = try course()
+    let root = project.url.path
+    try project.write(reference, "#!/bin/sh\ngrep points \(root)/plan.json || exec eddy-node echo\n")
+    try project.write(
+      "source", "#!/bin/sh\ngrep . \(root)/\(reference) \(root)/plan.json || exec eddy-node echo\n")
+    try project.write("build", "mkdir -p bin; cp source \(node)\n")
+    let result = try project.shell(
+      """
+      sed -i 's/"--node-count", "1"/"--node-count", "2"/' plan.json
+      eddy grade plan.json --bin ./\(reference) --bin n0=\(node)
+      """)
+    expectEqual(result.code, 0, "\(result.text)")
+  }
+
+  @Test func `a visible home shows only the tools in its hidden directories`() throws {
+    let project = try course()
+    try project.write(".cargo/bin/tool", "#!/bin/sh\nexec eddy-node echo\n")
+    try project.write(".cargo/credentials.toml", "mine\n")
+    try project.write("build", "! grep mine .cargo/credentials.toml\n")
+    try project.write("node", "#!/bin/sh\ngrep mine $HOME/.cargo/credentials.toml || exec tool\n")
+    let result = try project.shell("HOME=$PWD PATH=$PWD/.cargo/bin:$PATH eddy grade plan.json --bin ./node")
+    expectEqual(result.code, 0, "\(result.text)")
+  }
+
+  @Test func `a submission can be graded again by its path`() throws {
+    let project = try course()
+    try project.write("build", "true\n")
+    let result = try project.shell("\(Self.grade) > console 2>&1; eddy grade plan.json --bin class/ben/node")
+    expectEqual(result.code, 0, "\(result.text)")
+  }
+
   @Test func `without namespaces only one submission is graded`() throws {
     let project = try course()
     let grade = "\(Self.inContainer) grade plan.json --bin '{submission}/node'"

@@ -129,6 +129,18 @@ import Testing
     expectLacks(result.text, "warning")
   }
 
+  @Test func `a replay restores a secret in the arguments of a node`() throws {
+    let project = try ProjectFolder(services: "")
+    try project.write("node", "#!/bin/sh\n[ ${#2} = 10 ] && exec eddy-node echo\n")
+    let result = try project.shell(
+      """
+      export API_TOKEN=dummy-pw-1
+      eddy simulate -w echo --time-limit 1 --bin ./node -- --key $API_TOKEN > console 2>&1
+      grep -r dummy store console; eddy replay 2>&1 | grep matches
+      """)
+    expectEqual(result.text, "The replay matches the stored run.\n")
+  }
+
   @Test(arguments: ["postgres", "dummy-pw-1", "swordfish", #"a\033[31m\tb\r"#])
   func `a replay command gives the program the same text`(value: String) throws {
     let project = try ProjectFolder(services: "")

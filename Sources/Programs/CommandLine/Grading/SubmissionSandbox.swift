@@ -81,26 +81,49 @@ struct SubmissionSandbox {
     return confinement
   }
 
+  private func paths(of templates: [String]) -> [String] {
+    templates.flatMap { path in plan.workloads.map { path.replacing("{workload}", with: $0) } }.uniqued()
+  }
+
+  /// What a student's programs would see of a reference solution, in the working directory or in their own directories.
+  private static func hiddenParts(ofReference file: String, beside programs: [String]) -> [String] {
+    let working: String = Paths.real(".") ?? "/"
+    // The build may not have created a program or its directory yet.
+    let places: [String] = programs.compactMap { (path: String) -> String? in
+      let absolute: String = Paths.join(working, path)
+      let parents = sequence(first: absolute.parentPath, next: \.parentPath).prefix(absolute.pathNames.count)
+      return Paths.real(path).map(Paths.folder) ?? parents.compactMap(Paths.real).first
+    }
+    let shown: [String] = places + [working]
+    guard shown.contains(where: { file.path(below: $0) != nil }), !file.hasPrefix("/usr/bin/") else {
+      return []
+    }
+    let folder: String = Paths.folder(of: file)
+    return shown.contains { $0.path(below: folder) != nil } ? [file] : [folder]
+  }
+
   /// Adds the programs and the scripts that are not the submission's.
   private func addPrograms(to confinement: inout Confinement, hasSubmission: Bool, forBuild: Bool) {
     let isWrapper: Bool = program.arguments.contains { $0.contains(Self.submissionWord) }
     let isMixed: Bool = !isWrapper && program.bins.contains { $0.contains(Self.submissionWord) }
-    let templates: [String] = program.bins.map { Program.assignment($0).path }.filter {
-      !$0.contains(Self.submissionWord)
-    }
-    let bins: [String] = templates.flatMap { path in
-      plan.workloads.map { path.replacing("{workload}", with: $0) }
-    }.uniqued()
+    let given: [String] = program.bins.map { Program.assignment($0).path }
+    let templates: [String] = given.filter { !$0.contains(Self.submissionWord) }
+    // Without submissions, the nodes that are named run the student's program.
+    let references: [String] =
+      isMixed ? templates : hasSubmission || given.count == 1 ? [] : given.filter(program.bins.contains)
     var files: [String] = program.arguments.filter { $0.contains(".") && !Paths.isFolder($0) }.compactMap(
       Paths.real)
-    for path in bins {
-      guard let file = Paths.real(path) else { continue }
-      if isMixed {
-        confinement.trusted[path] = Paths.folder(of: file)
-        confinement.projects.append(Paths.folder(of: file))
-      } else {
-        files.append(file)
-      }
+    let others: [String] = paths(of: templates.filter { !references.contains($0) })
+    files += others.compactMap(Paths.real)
+    if !hasSubmission {
+      // The program may be part of a submission that was graded earlier.
+      confinement.hidden.removeAll { path in files.contains { $0.path(below: path) != nil } }
+    }
+    for path in paths(of: references) {
+      guard let file = Paths.real(path), !files.contains(file) else { continue }
+      confinement.trusted[path] = file
+      confinement.projects.append(Paths.folder(of: file))
+      if !hasSubmission { confinement.hidden += Self.hiddenParts(ofReference: file, beside: others) }
     }
     guard !forBuild else { return }
     // The system's directories are visible anyway.

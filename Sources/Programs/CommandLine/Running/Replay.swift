@@ -64,8 +64,9 @@ final class Replay {
     }
   }
 
-  /// The field of `options.json` with the variables that stand for secrets in its field `program`.
+  /// The field of `options.json` with the variables that stand for secrets in ``commandFields``.
   static let secretsOption: String = "secrets"
+  static let commandFields: [String] = ["program", "arguments"]
 
   private static func restoringSecrets(in stored: JSONObject) throws -> JSONObject {
     var options: JSONObject = stored
@@ -76,8 +77,9 @@ final class Replay {
         )
       }
       Secrets.known.add(secret: value, named: name)
-      options["program"] = options["program"]?.strings.map { words in
-        JSONValue(strings: words.map { $0.replacing("${\(name)}", with: value) })
+      for field in commandFields {
+        guard let words = options[field]?.strings else { continue }
+        options[field] = JSONValue(strings: words.map { $0.replacing("${\(name)}", with: value) })
       }
     }
     return options

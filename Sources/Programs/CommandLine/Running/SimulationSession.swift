@@ -240,9 +240,12 @@ struct SimulationSession {
     let fault: String? = test.seeds.faultName(of: plan.seed)
     facts[SuiteRunner.faultOption] = fault.map { .string($0) }
     for (key, value) in plan.json where plan.options.json[key] != value { facts[key] = value }
-    let secrets: [String] = plan.programFlags.flatMap(Secrets.known.variables)
+    let secrets: [String] = (plan.programFlags + plan.nodeArguments).flatMap(Secrets.known.variables)
     if !secrets.isEmpty {
-      facts["program"] = JSONValue(strings: plan.programFlags.map { Secrets.known.mask($0, .command) })
+      for field in Replay.commandFields {
+        guard let words = plan.json[field]?.strings else { continue }
+        facts[field] = JSONValue(strings: words.map { Secrets.known.mask($0, .command) })
+      }
       facts[Replay.secretsOption] = JSONValue(strings: secrets.uniqued())
     }
     var output = RunOutput(console, store: command.store, logs: logs)

@@ -48,9 +48,9 @@ struct Setting {
   static func passwords(inFlags words: [Substring]) -> [String] {
     zip(words, words.dropFirst() + [""]).compactMap { (word: Substring, next: Substring) -> String? in
       let parts: [Substring] = word.split(separator: "=", maxSplits: 1) + [next]
-      guard word.hasPrefix("-"), !parts[1].hasPrefix("-") else { return nil }
-      if parts[0] == "-u" || parts[0] == "--user" {
-        // For Docker, it is a user and a group.
+      guard word.hasPrefix("-"), !word.hasPrefix("--no-"), !parts[1].hasPrefix("-") else { return nil }
+      // Other programs than curl have these flags for a URL, or for a user and a group.
+      if parts[0] == "-u" || parts[0] == "--user", !parts[1].contains("://") {
         return parts[1].firstIndex(of: ":").map { String(parts[1][$0...].dropFirst()) }
       }
       let isSecret: Bool =

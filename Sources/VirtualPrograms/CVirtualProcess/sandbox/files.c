@@ -49,10 +49,13 @@ bool eddy_may_own_files(void) {
 
 /// Shows the node's working directory, and hides the directories of the other nodes, which are beside its own.
 static bool show_directories(const eddy_host *host) {
-  if (host->data_directory == NULL) return true;
+  (void)mkdir(EDDY_WORKING_DIRECTORY, 0755);
+  if (host->data_directory == NULL) {
+    replace_directory(EDDY_WORKING_DIRECTORY, "mode=1777");
+    return true;
+  }
   char parent[PATH_MAX];
   snprintf(parent, sizeof parent, "%s", host->data_directory);
-  (void)mkdir(EDDY_WORKING_DIRECTORY, 0755);
   if (mount(host->working_directory, EDDY_WORKING_DIRECTORY, NULL, MS_BIND, NULL) < 0) return false;
   // The working directory stays the machine's when the mount covers it.
   if (chdir(host->data_directory) < 0) return true;

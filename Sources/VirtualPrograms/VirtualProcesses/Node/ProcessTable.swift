@@ -69,8 +69,8 @@ final class ProcessTable {
 extension ProcessTable {
   /// That of a node of `--bin`, as its programs see it.
   var workingDirectory: String {
-    guard let directories = setup.directories(of: node) else { return "/tmp" }
-    return namespaces?.hasOwnMounts == true ? NodeDirectories.workingPath : directories.working
+    if namespaces?.hasOwnMounts == true { return NodeDirectories.workingPath }
+    return setup.directories(of: node)?.working ?? "/tmp"
   }
 
   /// Starts a program in the node's namespaces, stopped at its exec. Returns its process ID.
