@@ -21,6 +21,7 @@ from examples import MESSAGES, sections
 Message = dict[str, Any]
 
 NODE = "n0"
+REPLIES = "replies.json"
 SERVICES = ("lin-kv", "seq-kv", "lww-kv", "lin-tso")
 # The workloads for the sections that are not named after theirs.
 WORKLOADS = {"init": "echo", "Errors and error codes": "lin-kv", "Maelstrom services": "echo"}
@@ -87,14 +88,14 @@ def play(program: str, workload: str, requests: list[Message]) -> list[Message]:
     return replies
 
 
-def act_as_node(program: str, workload: str, requests: str, results: str) -> None:
+def act_as_node(program: str, workload: str, requests: str) -> None:
     """An echo node that sends the requests before it answers `init`. If a reply never comes, `init` times out."""
     for line in sys.stdin:
         request = json.loads(line)
         body = request["body"]
         reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
         if body["type"] == "init":
-            Path(results).write_text(json.dumps(play(program, workload, json.loads(requests))))
+            Path(REPLIES).write_text(json.dumps(play(program, workload, json.loads(requests))))
         else:
             reply["echo"] = body["echo"]
         send({"src": NODE, "dest": request["src"], "body": reply}, sys.stdout)
@@ -103,8 +104,7 @@ def act_as_node(program: str, workload: str, requests: str, results: str) -> Non
 def simulate(dialog: Dialog, program: Path) -> list[Message]:
     """The real replies to a dialog's requests, with empty services."""
     with tempfile.TemporaryDirectory(prefix="eddy-exchanges-") as directory:
-        results = Path(directory, "replies.json")
-        node = [Path(__file__).resolve(), "--as-node", program, dialog.workload, json.dumps(dialog.requests), results]
+        node = [Path(__file__).resolve(), "--as-node", program, dialog.workload, json.dumps(dialog.requests)]
         flags = ["-w", "echo", "--node-count", "1", "--time-limit", "1", "--store", f"{directory}/store"]
         run = subprocess.run(
             ["eddy", "simulate", *flags, "--bin", sys.executable, "--", *map(str, node)],
@@ -112,6 +112,7 @@ def simulate(dialog: Dialog, program: Path) -> list[Message]:
         )
         if run.returncode != 0:
             sys.exit(f"{dialog.heading}: the requests cannot be run with `eddy-node {dialog.workload}`:\n{run.stdout}")
+        (results,) = Path(directory, "store", "latest", "node-data").rglob(REPLIES)
         replies: list[Message] = json.loads(results.read_text())
     return replies
 
@@ -127,7 +128,7 @@ def comparable(reply: Message) -> str:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("page", nargs="?", type=Path, default=ROOT / "docs" / "reference" / MESSAGES)
-    parser.add_argument("--as-node", nargs=4, help=argparse.SUPPRESS)
+    parser.add_argument("--as-node", nargs=3, help=argparse.SUPPRESS)
     arguments = parser.parse_args()
     if arguments.as_node:
         act_as_node(*arguments.as_node)
