@@ -128,6 +128,12 @@ import Testing
     expectEqual(lines.last, "Valid: all checks passed.")
   }
 
+  @Test func aMalformedReplyIsAGapInTheEvidence() {
+    let results = twoMalformedReplies.including(TestRecord(), nodes: [], evidence: nil, History())
+    expectEqual(results.validity, .unknown)
+    expectContains(results.reason, "malformed")
+  }
+
   @Test func theNemesisDoesNotCount() {
     var history = History(add("1", 0...1))
     history.append(Operation(time: 5.ms, process: .nemesis, kind: .info, function: "start-partition"))

@@ -82,6 +82,16 @@ import Testing
     expectEqual(results.validity, .valid)
     expectEqual(silentNodes(results), ["n1"])
   }
+
+  @Test(arguments: [(4_000, Validity.valid), (9_000, .unknown)])
+  func aNodeMustNotBeSilentForLongerThanARecovery(last: Int, validity: Validity) {
+    let spans = [
+      add("1", 0...5), unanswered(30...5030, on: "n1"), unanswered(last...last + 5000, on: "n1"),
+      read("[1]", 15_000...15_001),
+    ]
+    let results = results(spans).including(TestRecord(), nodes: [], evidence: nil, History(spans))
+    expectEqual(results.validity, validity)
+  }
 }
 
 // MARK: - Wording

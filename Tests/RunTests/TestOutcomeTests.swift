@@ -159,5 +159,7 @@ import Testing
     "/usr/bin/test -f x", "go build", "go test -c", "cargo test --no-run", "python3 tests/server.py",
     "curl db/test",
   ])
-  func `other programs are no tests`(command: String) { expectNil(process(command)) }
+  func `other programs are no tests`(command: String) {
+    expectEqual(process(command)?.isTest ?? false, false)
+  }
 }

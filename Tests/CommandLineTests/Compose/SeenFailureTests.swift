@@ -28,6 +28,7 @@ import Testing
     try project.write("all.sh", "#!/bin/sh\n\(script)\n")
     try project.write("pytest", Self.runner)
     try project.write("run-tests.sh", "#!/bin/sh\nexit $1\n")
+    try project.write("check", "#!/bin/sh\n[ $1 != crash ] || kill -SEGV $$\nexit $1\n")
     try project.write("test-slow.sh", "#!/bin/sh\nsleep 9\n")
     return try project.shell("rm compose.yaml; eddy simulate --no-reruns --run '\(command)' \(flags)")
   }
@@ -50,6 +51,9 @@ import Testing
     ("./pytest skip", 2), ("./pytest quit", 2), ("echo not ok 1 - a; sleep 1d", 1),
     ("echo ok 1 - a; sleep 1d", 2),
     ("sh -c \"kill -SEGV \\$\\$\"; ./pytest pass", 0),
+    ("./check 1 | tee log", 2), ("./check 0 | tee log", 0), ("./check 1; echo done", 2),
+    ("./check 1 || true", 0),
+    ("./check crash; echo done", 0), ("grep -q absent check; ./check 0", 0),
   ])
   func `a command has the result of its tests`(command: String, code: Int32) throws {
     let result = try run(command)
@@ -75,6 +79,8 @@ import Testing
     ("chmod -x run-tests.sh; ./run-tests.sh | cat", 2), ("echo Exception in thread poller, retrying", 0),
     ("check() {\n./run-tests.sh 3\n}\n! check", 0), ("./pytest pass; jest; true", 2),
     ("/usr/bin/python3 -Sc 'from threading import *; Thread(target=lambda: 1 / 0).start()'", 2),
+    ("echo assert 0 >a.py\n/usr/bin/python3 -S a.py | cat", 2), ("./check 1 && exit 1\ntrue", 0),
+    ("echo ERROR:asyncio:Task exception was never retrieved", 2),
   ])
   func `a script has the result of its tests`(lines: String, code: Int32) throws {
     let result = try run("./all.sh", script: lines)
@@ -93,6 +99,7 @@ import Testing
 
   @Test(arguments: [
     ("echo 1 failed in 0.01s", 1), ("echo 1 skipped in 0.01s", 2), ("echo 1 passed in 0.01s", 0),
+    ("sh -c 'echo exit 1 >/tmp/a.pl; perl /tmp/a.pl | cat'", 2),
   ])
   func `so does the service of --until`(command: String, code: Int32) throws {
     let project = try ProjectFolder(services: "tests: {command: \(command)}")
@@ -243,6 +250,29 @@ import Testing
           "operation invoke write 1; operation ok write 1; operation invoke read null; operation ok read 1"
       ])
     let result = try project.simulate(flags)
+    expectEqual(result.code, code, "\(result.text)")
+  }
+
+  @Test(arguments: [("", 2), ("--fault 'pause other 0.1..0.2'", 0)])
+  func `a driver may ignore errors only under faults`(flags: String, code: Int32) throws {
+    let project = try ProjectFolder(
+      services: Self.client + "\nother: {command: sleep infinity}",
+      commands: ["parallel_driver_a": "echo exit 1 >/tmp/a.pl\nperl /tmp/a.pl\nsleep 1"])
+    let result = try project.simulate("--time-limit 2 \(flags)")
+    expectEqual(result.code, code, "\(result.text)")
+  }
+
+  @Test(arguments: [("info", "write", 2), ("fail", "read", 2), ("fail", "write", 0)])
+  func `recorded operations must work until the end`(kind: String, function: String, code: Int32) throws {
+    let project = try ProjectFolder(
+      services: Self.client,
+      commands: [
+        "singleton_driver_a": """
+        operation invoke write 1; operation ok write 1; operation invoke read null; operation ok read 1
+        for _ in 1 2 3; do operation invoke \(function) 2; operation \(kind) \(function) 2; sleep 6; done
+        """
+      ])
+    let result = try project.simulate("--check register")
     expectEqual(result.code, code, "\(result.text)")
   }
 

@@ -6,7 +6,7 @@ import EddyTiming
 /// Errors are no anomaly, so the other checkers find nothing. But nothing shows that the data has survived.
 struct FinalOutage {
   /// The time that Maelstrom gives a cluster to recover.
-  private static let recoveryTime: Duration = .seconds(10)
+  static let recoveryTime: Duration = .seconds(10)
   /// Fewer failures could be separate incidents.
   private static let fewestFailures: Int = 3
 
@@ -16,15 +16,18 @@ struct FinalOutage {
 
   /// Nil if there is none. O(length of the history).
   ///
-  /// - Parameter needsFault: Whether failures count only after a fault, because the programs may record any outcome.
-  init?(_ history: History, needsFault: Bool) {
+  /// - Parameter isSelfDriven: Whether programs have recorded the operations. Before any fault, their definite failures
+  ///   may be answers such as "sold out", except those of reads.
+  init?(_ history: History, isSelfDriven: Bool) {
     var answers: LegalAnswers?
-    var failures: [(sent: Instant, error: OperationError?)] = []
+    var failures: [(sent: Instant, error: OperationError?, mayBeAnswer: Bool)] = []
     for completion in history.reversed() where completion.isClient && completion.kind != .invoke {
       guard completion.kind != .ok else { break }
       answers = answers ?? LegalAnswers(history)
       guard answers?.contains(completion.index) == false else { break }
-      if let sent = history.invocation(of: completion)?.time { failures.append((sent, completion.error)) }
+      guard let sent = history.invocation(of: completion)?.time else { continue }
+      let mayBeAnswer: Bool = isSelfDriven && completion.kind == .fail && completion.function != "read"
+      failures.append((sent, completion.error, mayBeAnswer))
     }
     guard failures.count >= Self.fewestFailures else { return nil }
     failures.sort { $0.sent < $1.sent }
@@ -35,14 +38,12 @@ struct FinalOutage {
       if next > 0 {
         guard let end = faults[next - 1].end else { return nil }
         calm = max(calm, end)
-      } else if needsFault {
-        continue
       }
       let period = failures[failures.partitioningIndex { $0.sent >= calm }...].prefix {
         next == faults.count || $0.sent < faults[next].start
       }
       guard period.count >= Self.fewestFailures, let first = period.first, let last = period.last,
-        last.sent - first.sent > Self.recoveryTime
+        last.sent - first.sent > Self.recoveryTime, next > 0 || !period.allSatisfy(\.mayBeAnswer)
       else { continue }
       (requests, count, lastError) = (first.sent...last.sent, period.count, last.error)
       return

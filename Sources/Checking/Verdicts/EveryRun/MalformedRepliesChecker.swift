@@ -30,7 +30,7 @@ public struct MalformedRepliesChecker: Checker {
 
   /// A sentence with the number of malformed replies and the defect of the first; nil if there is none.
   ///
-  /// Such replies do not make a run invalid; the sentence explains why operations are missing.
+  /// Such replies do not make a run invalid, but leave a gap in its evidence.
   static func remark(on history: History) -> String? {
     let ends = history.entries { $0.isClient && $0.hasError }.filter(\.isReplyMalformed)
     guard let first = ends.first else { return nil }

@@ -9,7 +9,8 @@ import EddyWire
 /// - the workload has no final operations, and no node answered the last requests although no fault was in force. One
 ///   request without an answer is not enough.
 ///
-/// Other silent nodes get a sentence. ``LivenessChecker`` judges answers more strictly, on demand.
+/// Any other silent node gets a sentence, or a gap in the evidence if it was silent for longer than a recovery takes.
+/// ``LivenessChecker`` judges answers more strictly, on demand.
 struct SilenceChecker {
   /// The functions that need no answer of a node.
   private static let exempt: Set = ["crash", "debug-topic-partitions"]
@@ -44,7 +45,10 @@ struct SilenceChecker {
       "explanation": .string(reason),
     ]
     let result = CheckResult(isUnknown ? .unknown : .valid, details: details, reason: reason)
-    return (result, SilentNodes(nodes: concerned.compactMap(\.name), explanation: reason))
+    let isLasting: Bool = silent.contains { $0.unanswered > 1 && $0.silence > FinalOutage.recoveryTime }
+    return (
+      result, SilentNodes(nodes: concerned.compactMap(\.name), explanation: reason, isLasting: isLasting)
+    )
   }
 
   private func names(_ nodes: [NodeAnswers]) -> String {
@@ -89,6 +93,14 @@ struct SilenceChecker {
 package struct SilentNodes: Sendable {
   package let nodes: [String]
   let explanation: String
+  fileprivate let isLasting: Bool
+
+  /// Nil if the nodes may only have been slow.
+  var gap: String? {
+    isLasting
+      ? "\(explanation) No fault was active. A node that cannot serve a request must reply with an error."
+      : nil
+  }
 }
 
 /// The answers of one node.

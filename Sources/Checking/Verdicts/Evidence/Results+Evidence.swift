@@ -56,8 +56,18 @@ extension Results {
   {
     if let recorded { evidence.add(recorded) }
     // An unknown or invalid run has a better reason.
-    if validity == .valid, let outage = FinalOutage(history, needsFault: clients == nil) {
+    if validity == .valid, let outage = FinalOutage(history, isSelfDriven: clients == nil) {
       evidence.add(outage.evidence)
+    }
+    if validity == .valid, let gap = clients?.silent?.gap {
+      evidence.add(
+        Evidence.Item(.service, "last reply", count: 0, need: .everyRun, gap: gap, cause: "silent"))
+    }
+    if validity != .invalid, clients != nil, malformedReplies != nil {
+      let gap: String =
+        "some replies were malformed, so nobody has checked them. Send exactly the fields that the workload has."
+      evidence.add(
+        Evidence.Item(.service, "readable replies", count: 0, need: .everyRun, gap: gap, cause: "malformed"))
     }
     let unread = UnreadOutput(history).periods
     if let first = unread.first {

@@ -12,6 +12,8 @@ package struct TestOutcome: Sendable, Equatable {
   package var passes: String?
   /// The failure of a script that is only named like a test. It counts if failed totals confirm it.
   package var scriptFailure: String?
+  /// The failure of a step whose name does not say whether it is a test.
+  package var stepFailure: String?
   /// The arguments of a retry that has run only some of the tests.
   package var selection: [String] = []
   /// The names of the tests that have failed at any time; nil if no totals have had a failure.
@@ -45,6 +47,7 @@ package struct TestOutcome: Sendable, Equatable {
         "passed after a failed run, but with other arguments or variables, which may have left out the failed tests. "
         + "Repeat the same command, or name those tests."
     }
+    if let stepFailure { return "\(stepFailure). If that step may fail, add `|| true` to it." }
     guard totalsCount < runnerCount else { return nil }
     return "started a test runner that printed no totals, so its tests may not have finished. "
       + "Let the runner print its summary, without -qq or a redirection."
@@ -60,6 +63,7 @@ package struct TestOutcome: Sendable, Equatable {
   package func adding(processes other: TestOutcome) -> TestOutcome {
     var sum: TestOutcome = self
     sum.failure = failure ?? other.failure ?? (failedTests == nil ? nil : other.scriptFailure)
+    sum.stepFailure = stepFailure ?? other.stepFailure
     sum.selection += other.selection
     sum.runnerCount = max(runnerCount, other.runnerCount)
     return sum

@@ -23,6 +23,8 @@ package struct TestOutcomeReader {
   private var failedTests: [String] = []
   private var hadFailedTotals: Bool = false
   private var failedProcesses: [(process: TestProcess, code: Int)] = []
+  /// The failed programs that are not named like tests, and whose results no shell has looked at.
+  private var failedSteps: [(process: TestProcess, code: Int)] = []
 
   package init() {}
 
@@ -41,12 +43,14 @@ package struct TestOutcomeReader {
       outcome.failure = process.clause(onIgnored: code)
     }
     outcome.scriptFailure = failedProcesses.first.map { $0.process.clause(onIgnored: $0.code) }
+    outcome.stepFailure = failedSteps.first.map { $0.process.clause(onIgnored: $0.code) }
     outcome.failedTests = hadFailedTotals ? failedTests : nil
     return outcome
   }
 
   /// - Parameter code: Nil if another process has ended it.
   package mutating func noteExit(of process: TestProcess, code: Int?) {
+    guard process.isTest else { return noteExit(ofStep: process, code: code) }
     if process.printsTotals, code == 0 || code == nil { result.runnerCount += 1 }
     if code == 0 {
       for (earlier, _) in failedProcesses where process.repeats(earlier) {
@@ -58,6 +62,13 @@ package struct TestOutcomeReader {
     } else if let code, process.isFailure(code) {
       failedProcesses.append((process, code))
     }
+  }
+
+  /// A test may let its children crash, so a signal does not count.
+  private mutating func noteExit(ofStep process: TestProcess, code: Int?) {
+    guard let code, code < 128 else { return }
+    failedSteps.removeAll { process.repeats($0.process) && (code == 0 || process.origin == .step) }
+    if code != 0, process.origin == .step { failedSteps.append((process, code)) }
   }
 
   package mutating func take(_ printed: String) {

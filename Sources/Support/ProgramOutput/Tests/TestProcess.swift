@@ -1,4 +1,4 @@
-/// A process that runs tests, so that its exit code says whether they have passed.
+/// A process that runs tests, or a program of the user that may, so that its exit code says whether they have passed.
 package struct TestProcess {
   private static let interpreters: [String] = [
     "python", "pypy", "node", "ruby", "perl", "php", "bash", "sh", "dash",
@@ -53,6 +53,8 @@ package struct TestProcess {
   var printsTotals: Bool { isRunner && origin != .program && !name.hasPrefix("gradle") && !hasOwnFormat }
   /// False for a script or a task that is only named like a test.
   package let isRunner: Bool
+  /// False for a script or a program of the project whose name does not say what it does.
+  package let isTest: Bool
   package var origin: Origin = .step
   /// Whether its exit code counts even if no totals have had a failure.
   var isCertain: Bool { origin == .step || isRunner && origin == .script }
@@ -83,18 +85,25 @@ package struct TestProcess {
       }
       program = Self.fileName(script)
     }
+    // The helpers of a version manager are shell scripts with absolute paths.
+    let isOfProject: Bool =
+      program == first
+      ? Self.isRelativePath(arguments[0])
+      : !first.hasSuffix("sh") || arguments.dropFirst().first { !$0.hasPrefix("-") }?.hasPrefix("/") == false
     let stem: String = [".js", ".mjs", ".phar"].reduce(program) { $0.upTo($1) }
     if isNodeTest {
-      (name, isRunner) = ("node --test", true)
+      (name, isRunner, isTest) = ("node --test", true, true)
     } else if let subcommands = Self.runners[stem],
       subcommands.isEmpty || words.contains(where: subcommands.contains)
     {
       guard stem != "go" || !arguments.contains("-c") else { return nil }
-      (name, isRunner) = (subcommands.isEmpty ? stem : "\(stem) test", true)
+      (name, isRunner, isTest) = (subcommands.isEmpty ? stem : "\(stem) test", true, true)
     } else if program != "test", Self.namesTests(program) {
-      (name, isRunner) = (program, false)
+      (name, isRunner, isTest) = (program, false, true)
     } else if Self.taskRunners.contains(program), let task = words.first(where: Self.namesTests) {
-      (name, isRunner) = ("\(program) \(task)", false)
+      (name, isRunner, isTest) = ("\(program) \(task)", false, true)
+    } else if isOfProject {
+      (name, isRunner, isTest) = (program, false, false)
     } else {
       return nil
     }
@@ -139,6 +148,8 @@ package struct TestProcess {
 
   private static func fileName(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
 
+  private static func isRelativePath(_ word: String) -> Bool { word.contains("/") && !word.hasPrefix("/") }
+
   /// Whether a shell says that it has not found a test, as in `sh: 1: jest: not found`.
   static func isMissing(in line: String) -> Bool {
     guard
@@ -147,7 +158,7 @@ package struct TestProcess {
     else { return false }
     let parts: [Substring] = line.split(separator: ": ")
     guard parts.count > 2, parts[0].hasSuffix("sh") else { return false }
-    return TestProcess(arguments: [String(parts[parts.count - 2]), "test"]) != nil
+    return TestProcess(arguments: [String(parts[parts.count - 2]), "test"])?.isTest == true
   }
 
   private static func namesTests(_ name: String) -> Bool {

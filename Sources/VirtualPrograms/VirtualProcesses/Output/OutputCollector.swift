@@ -132,7 +132,9 @@ final class OutputCollector {
   /// - Parameter session: Nil for the main program, whose output the run reads from the log.
   func noteExit(of test: TestProcess, code: Int?, in session: ExecSession?) {
     if let session { return session.tests.noteExit(of: test, code: code) }
+    let earlier: TestOutcome = testsOfMain.outcome
     testsOfMain.noteExit(of: test, code: code)
+    guard testsOfMain.outcome != earlier else { return }
     report(NodeEvent(.ranTests(nil), bytes: IPCMessage(testsOfMain.outcome).bytes))
   }
 

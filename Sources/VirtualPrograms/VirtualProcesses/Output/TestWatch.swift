@@ -95,7 +95,7 @@ extension IPCMessage {
   init(_ tests: TestOutcome) {
     for text in [
       tests.failure, tests.openFailure, tests.emptyRun, tests.missingRunner, tests.passes,
-      tests.scriptFailure,
+      tests.scriptFailure, tests.stepFailure,
     ] {
       put(bytes: Array((text ?? "").utf8))
     }
@@ -109,6 +109,7 @@ extension IPCMessage {
     var tests = TestOutcome()
     for field in [
       \TestOutcome.failure, \.openFailure, \.emptyRun, \.missingRunner, \.passes, \.scriptFailure,
+      \.stepFailure,
     ] {
       if case let text = takeText(), !text.isEmpty { tests[keyPath: field] = text }
     }

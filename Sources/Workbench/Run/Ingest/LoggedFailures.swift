@@ -12,6 +12,8 @@ package struct LoggedFailures {
   private static let goRace: [UInt8] = Array("WARNING: DATA RACE".utf8)
   /// What Python and Java print when an exception ends a thread. Ruby raises it again in the thread that waits.
   private static let threadEnd: [UInt8] = Array("Exception in thread ".utf8)
+  /// What Python logs when an exception has ended a task of asyncio for which nothing waits.
+  private static let taskEnd: [UInt8] = Array("Task exception was never retrieved".utf8)
   private static let markers: [[UInt8]] = [
     Array(#""antithesis_"#.utf8), Array(#""eddy_operation""#.utf8), sanitizer, goRace,
   ]
@@ -72,7 +74,9 @@ package struct LoggedFailures {
 
   /// Takes a line that was logged before any fault.
   mutating func findException(in line: UnsafeRawBufferPointer, of node: Int) {
-    guard exceptions[node] == nil, let start = line.offset(of: Self.threadEnd),
+    guard exceptions[node] == nil else { return }
+    if line.offset(of: Self.taskEnd) != nil { exceptions[node] = Self.excerpt(of: line) }
+    guard let start = line.offset(of: Self.threadEnd),
       start == 0 || line.first == UInt8(ascii: "[") && line[..<start].suffix(2).elementsEqual("] ".utf8)
     else { return }
     let text: String = Self.excerpt(of: line)
@@ -114,7 +118,7 @@ package struct LoggedFailures {
     where !(record.commands + record.endedServices).contains(where: { $0.node == node && $0.failure != nil })
     {
       let gap: String =
-        "an uncaught exception ended a thread of \(nodes[node]) before any fault: `\(line)`. If that is expected, catch it."
+        "an uncaught exception ended a thread or task of \(nodes[node]) before any fault: `\(line)`. If that is expected, catch it."
       items.append(Evidence.Item(.service, "threads of \(nodes[node])", count: 0, need: .everyRun, gap: gap))
     }
     return items

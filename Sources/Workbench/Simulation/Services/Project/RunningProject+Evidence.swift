@@ -126,7 +126,8 @@ extension RunningProject {
   private func addEvidenceOfTests() {
     let record: TestRecord = run.testRecord
     let ended: [CommandRun] =
-      record.commands + record.endedServices.filter { test.possibleTests.contains($0.node) }
+      record.commands.map(excusingStepsUnderFaults)
+      + record.endedServices.filter { test.possibleTests.contains($0.node) }
     let passed = Dictionary(grouping: ended.filter { $0.ending == .exited(code: 0) }) {
       $0.title(among: options.nodes)
     }
@@ -153,6 +154,17 @@ extension RunningProject {
       addNote(
         .note(.testTotals, "Eddy knows only the exit \(passed.count == 1 ? "code" : "codes") of the test."))
     }
+  }
+
+  /// Commands that repeat under faults are meant to ignore the errors that those cause.
+  private func excusingStepsUnderFaults(_ command: CommandRun) -> CommandRun {
+    let kinds: [CommandKind] = [.parallelDriver, .serialDriver, .anytime]
+    guard command.tests.stepFailure != nil, run.startedFaultCount > 0,
+      kinds.contains(where: { command.name.hasPrefix($0.rawValue) })
+    else { return command }
+    var excused: CommandRun = command
+    excused.tests.stepFailure = nil
+    return excused
   }
 
   /// A disk fault has not tested a service whose data it could not reach, whatever it did to the others.
