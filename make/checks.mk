@@ -6,11 +6,6 @@ lint:
 	swift format lint --strict --recursive --parallel Package.swift Sources Tests Examples Benchmarks Fuzz
 	.ci/lint
 
-## api: checks that the libraries still offer the public declarations of earlier versions
-.PHONY: api
-api: test-build
-	python3 .ci/api.py $(QUICK_DIR)/release
-
 ## manifest-tests: checks what EDDY_TESTS selects, and that a dependent package is rebuilt when Eddy changes
 .PHONY: manifest-tests
 manifest-tests:

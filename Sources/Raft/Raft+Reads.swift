@@ -4,9 +4,6 @@ public import EddyTiming
 public enum RaftReadability: Hashable, Sendable {
   /// Nothing: the state may be out of date.
   case nothing
-  /// Never returned.
-  @available(*, deprecated, message: "Followers hold no read leases.")
-  case exceptUncommitted
   /// Everything.
   case everything
 }

@@ -6,9 +6,6 @@ public struct RaftOptions: Sendable {
   /// The time for which a node that has heard the leader does not vote for another. With a longer lease, a
   /// leader survives more lost messages, and a dead leader is replaced later.
   public var electionLease = Duration.milliseconds(500)
-  /// Has no effect.
-  @available(*, deprecated, message: "Followers hold no read leases.")
-  public var readLease = Duration.milliseconds(600)
   /// The maximum difference in speed between the clocks of two nodes, in thousandths. The leader's lease is safe as
   /// long as clocks differ by less.
   public var clockDrift = 10

@@ -59,24 +59,11 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
     try expectEqual(cluster.request("n0", "go")["text"], "n10 n21 n32 n10")
   }
 
-  @Test func callsWithoutTheLabelStillWork() throws {
-    let cluster = makeCluster(awaiting: { node in
-      var replies = [
-        try await node.call("n1", "name"), try await node.call("n2", "name") { $0.field("of", 1) },
-      ]
-      replies.append(try await node.call("n3", "name", timeout: .seconds(2), ["of": 2]))
-      replies += try await node.call(["n1"], "name", enough: 1)
-      replies += try await node.call(["n2"], "name", enough: 1) { $0.field("of", 3) }
-      return try replies.map { "\(try $0.optionalInteger("of") ?? 0)" }.joined()
-    })
-    try expectEqual(cluster.request("n0", "go")["text"], "01203")
-  }
-
   /// With a closure as a default argument this crashes the compiler.
   @Test func aTimeoutIsCaughtByItsCode() throws {
     func catching(_ node: Node) async throws -> String {
       do { _ = try await node.call("n1", type: "silent") } catch  where error.isTimeout {}
-      do { _ = try await node.call("n1", "silent") } catch  where error.code == RPCError.Code.timeout {}
+      do { _ = try await node.call("n1", type: "silent") } catch  where error.code == RPCError.Code.timeout {}
       do { _ = try await node.call(node.peers, type: "silent", enough: 1) } catch  where error.isTimeout {}
       return node.now.description
     }

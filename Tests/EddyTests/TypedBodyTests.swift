@@ -100,7 +100,7 @@ import Testing
       func handle(_ request: Message, on node: Node) async throws {
         let offsets = try request.decode(Offsets.self)
         guard node.id == "n0" else { return try node.reply(to: request, type: "add_ok", offsets) }
-        let reply = try await node.call("n1", "add", offsets).decode(Offsets.self)
+        let reply = try await node.call("n1", type: "add", offsets).decode(Offsets.self)
         try node.reply(to: request, type: "add_ok", ["offsets": reply.offsets.mapValues { $0 + 1 }])
       }
     }

@@ -81,7 +81,7 @@ import Testing
       rerunFaults = rerun?.run.history.faults.count
       return rerun
     }
-    _ = trials.results(without: Set(outcome.run.history.faults.indices))
+    _ = trials.rerun(RunVariant(faults: []), next: [])
     expectEqual(rerunFaults, 0)
   }
 

@@ -22,7 +22,7 @@ import Testing
 
   /// What the nodes have been told since they were last asked.
   private func requests() throws -> [(line: String, message: Message)] {
-    try run.takeActions().compactMap { action in
+    try run.takeCommands().compactMap { action in
       guard case .deliver(let line, _) = action else { return nil }
       return (String(decoding: line, as: UTF8.self), try Message(parsing: line))
     }
@@ -92,7 +92,7 @@ import Testing
   func nodesMayTalkAsTheyLike(body: String, type: String) throws {
     _ = try start()
     say(#"{"src":"n0","dest":"n1","body":\#(body)}"#, at: 2)
-    let actions = run.takeActions()
+    let actions = run.takeCommands()
     guard case .deliver(let line, 1)? = actions.last else { return expectTrue(Bool(false), "\(actions)") }
     expectSuffix(String(decoding: line, as: UTF8.self), #""body":\#(body == "null" ? "{}" : body)}"#)
     expectEqual(run.network.journal.messages.last?.message.type, type)

@@ -96,7 +96,7 @@ import Testing
     let fault = ScriptedFault.powerLoss(["n0", "n1"], from: .seconds(8), to: .seconds(9))
     try expectEqual(fault, ScriptedFault(parsing: "power-loss n0,n1 8..9"))
     expectEqual(fault.fault, .powerLoss)
-    expectEqual(fault.effect, .kill(["n0", "n1"]))
+    expectEqual(fault.nodes, ["n0", "n1"])
   }
 
   @Test func halfOfTheLossesHitARunningSync() throws {

@@ -127,7 +127,7 @@ import Testing
     let other = #"{"src":"n1","dest":"c1","body":{"type":"init_ok","in_reply_to":1}}"#
     Array(other.utf8).withUnsafeBytes { run.receive($0, from: 1, at: .zero) }
     while run.history.operations.isEmpty { run.advance(to: run.nextDeadline!) }
-    for case .deliver(let line, let node) in run.takeActions() {
+    for case .deliver(let line, let node) in run.takeCommands() {
       guard let request = try? Message(parsing: line), request.type == "echo" else { continue }
       let reply =
         #"{"src":"n\#(node)","dest":"\#(request.source)","body":"#

@@ -149,7 +149,8 @@ import Testing
 
   @Test func aBackendIsDownInOneSeedAndCutOffInAnother() throws {
     let plans = try plans().filter { !outages(in: [$0]).isEmpty }
-    expectEqual(outages(in: plans).map(\.effect), [.kill(["db"]), .partition([["db"], ["api", "client"]])])
+    let effects = outages(in: plans).map { $0.description.split(separator: " ").prefix(2) }
+    expectEqual(effects, [["kill", "db"], ["partition", "db|api,client"]])
     for plan in plans {
       let end = try require(plan.options.script[0].end)
       expectAtMost(end - plan.options.script[0].start, .seconds(1_200))

@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
@@ -15,10 +16,11 @@ import Testing
     var started: [Int] = []
     var requests: [Message] = []
     func take() throws {
-      for action in run.takeActions() {
+      for action in run.takeCommands() {
         switch action {
-        case .start(let node): started.append(node)
+        case .order(.start, let node): started.append(node)
         case .deliver(let line, _): requests.append(try Message(parsing: line))
+        case .setHostFaults: break
         default: Issue.record("\(action) while nodes start")
         }
       }

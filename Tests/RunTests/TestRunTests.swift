@@ -18,7 +18,7 @@ import Testing
 
   /// What the node has been told since it was last asked.
   private func requests() throws -> [Message] {
-    try run.takeActions().compactMap { action in
+    try run.takeCommands().compactMap { action in
       guard case .deliver(let line, _) = action else { return nil }
       return try Message(parsing: line)
     }

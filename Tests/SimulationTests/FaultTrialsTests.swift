@@ -52,8 +52,9 @@ import Testing
       expectEqual(outcome.results.validity, .invalid)
       let trials = FaultTrials(of: outcome, carryOut: carryOut)
       let partition = 1 - skipped.count
-      expectEqual(trials.results(without: [partition])?.validity, .valid)
-      expectEqual(trials.results(without: [partition + 1])?.validity, .invalid)
+      let all = Set(outcome.run.faultNumbers.indices)
+      expectEqual(trials.fails(withFaults: all.subtracting([partition])), false)
+      expectEqual(trials.fails(withFaults: all.subtracting([partition + 1])), true)
     }
   }
 
@@ -93,9 +94,9 @@ import Testing
     let lost = outcome.run.network.journal.records(since: .zero).filter { !$0.dropped.isEmpty }
       .map(\.id)
     try #require(lost.count > 1)
-    expectEqual(trials.results(delivering: Set(lost))?.validity, .valid)
+    expectEqual(trials.fails(withFaults: [0, 1, 2], delivering: Set(lost)), false)
     expectEqual(
-      trials.results(delivering: [lost[0]])?.validity, .invalid, "the other values are still missing")
+      trials.fails(withFaults: [0, 1, 2], delivering: [lost[0]]), true, "the other values are still missing")
   }
 
   /// The budget suffices for two of the three runs, which have fewer messages than the whole one or as many.
@@ -108,12 +109,12 @@ import Testing
     }
     let messages = outcome.run.network.journal.messageCount
     let trials = FaultTrials(of: outcome, within: messages * 5 / 2, carryOut: counted)
-    expectNotNil(trials.results(without: [0]))
-    expectNotNil(trials.results(without: [1]))
+    expectNotNil(trials.fails(withFaults: [1, 2]))
+    expectNotNil(trials.fails(withFaults: [0, 2]))
     expectTrue(!trials.isCutShort)
-    expectNil(trials.results(without: [2]))
+    expectNil(trials.fails(withFaults: [0, 1]))
     expectTrue(trials.isCutShort)
-    expectNotNil(trials.results(without: [1]), "known already")
+    expectNotNil(trials.fails(withFaults: [0, 2]), "known already")
     expectEqual(runs, 2)
   }
 }

@@ -143,7 +143,10 @@ import Testing
       skipped = $0.options.skippedFaults
       return nil
     }
-    _ = trials.results(without: [try require(faults.firstIndex { $0.fault == .loss })])
+    _ = trials.rerun(
+      RunVariant(
+        ofFaults: outcome.run.faultNumbers.count,
+        without: [try require(faults.firstIndex { $0.fault == .loss })]), next: [])
     expectEqual(skipped, [0])
   }
 

@@ -105,8 +105,8 @@ struct RunScript {
 
   private mutating func carryOut() {
     // Nodes that answer without delay may keep the run at one instant; the run must detect that.
-    while case let actions = run.takeActions(), !actions.isEmpty {
-      for case .deliver(let line, let node) in actions { take(line, node) }
+    while case let deliveries = run.takeDeliveries(), !deliveries.isEmpty {
+      for (line, node) in deliveries { take(line, node) }
     }
   }
 

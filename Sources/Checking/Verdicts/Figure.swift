@@ -162,8 +162,6 @@ public struct TransactionCycle: Sendable {
   public var name: String
   /// The transactions in the order of the cycle.
   public var transactions: [Transaction]
-  /// Always 0: ``transactions`` has the whole cycle.
-  public var hiddenCount = 0
   /// Why each transaction precedes the next one. The last of them leads to the first transaction.
   public var dependencies: [Dependency]
 

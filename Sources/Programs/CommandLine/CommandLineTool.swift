@@ -148,9 +148,6 @@ struct OwnWorkloadCommand: ParsableCommand {
   }
 }
 
-@available(*, deprecated, renamed: "CommandLineTool")
-public typealias Workbench = CommandLineTool
-
 struct EddyCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "eddy",

@@ -33,11 +33,3 @@ public final class HistoryWriter {
   /// Writes the buffered entries. Nothing may be appended afterwards.
   public func close() { lines.close() }
 }
-
-@available(*, deprecated, renamed: "HistoryWriter")
-public typealias HistoryStream = HistoryWriter
-
-extension RunDirectory {
-  @available(*, deprecated, renamed: "makeHistoryWriter()")
-  public func makeHistoryStream() -> HistoryWriter { makeHistoryWriter() }
-}

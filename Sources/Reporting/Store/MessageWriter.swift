@@ -29,11 +29,3 @@ public final class MessageWriter {
   /// Writes the buffered records. No records may be appended afterwards.
   public func close() { lines.close() }
 }
-
-@available(*, deprecated, renamed: "MessageWriter")
-public typealias MessageFile = MessageWriter
-
-extension RunDirectory {
-  @available(*, deprecated, renamed: "makeMessageWriter()")
-  public func makeMessageFile() -> MessageWriter { makeMessageWriter() }
-}

@@ -16,6 +16,3 @@ public enum ResultsReader {
     return try StoredFile("\(directory)/results.edn")?.json { try EDNReader.read($0) }
   }
 }
-
-@available(*, deprecated, renamed: "ResultsReader")
-public typealias StoredResults = ResultsReader

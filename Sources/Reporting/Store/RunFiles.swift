@@ -142,12 +142,7 @@ public struct RunFiles {
       Report(recording, results: results, notes: notes, options: run.options.json, command: command))
   }
 
-  /// Writes why the run could not be carried out, instead of results, and the page.
-  public mutating func write(failure reason: String, of recording: Recording) {
-    write(failure: reason, cause: nil, of: recording)
-  }
-
-  /// The same, with the lines on the failure's cause.
+  /// Writes why the run could not be carried out and the lines on its cause, instead of results, and the page.
   package mutating func write(failure: String, cause: String?, of recording: Recording) {
     let reason: String = [failure, cause].compactMap(\.self).joined(separator: "\n")
     write { [replay] (directory) throws(StoreError) in

@@ -121,6 +121,3 @@ extension ProgramLaunch {
     return variables.map { "\($0.key)=\($0.value)" }.sorted()
   }
 }
-
-@available(*, deprecated, renamed: "ProgramLaunch")
-package typealias NodeProgram = ProgramLaunch

@@ -25,32 +25,8 @@ extension TestRun {
     case suspended
   }
 
-  /// A request to the driver. The cases are fixed, so that a driver can switch over them.
-  public enum Action {
-    /// Start a node's program. Its `init` follows.
-    case start(node: Int)
-    /// Write a line, given without newline, to a node's standard input.
-    case deliver(line: [UInt8], node: Int)
-    /// Kill a node, as with SIGKILL. A loss of power is this action too, also for a node that is down.
-    case kill(node: Int)
-    /// Pause a node, as with SIGSTOP.
-    case pause(node: Int)
-    /// Resume a paused node, as with SIGCONT.
-    case resume(node: Int)
-  }
-
-  /// Removes and returns what the driver is to do, in order.
-  public func takeActions() -> [Action] {
-    takeCommands().compactMap { command -> Action? in
-      switch command {
-      case .deliver(let line, let node): .deliver(line: line, node: node)
-      case .order(.start, let node): .start(node: node)
-      case .order(.pause, let node): .pause(node: node)
-      case .order(.resume, let node): .resume(node: node)
-      // After SIGTERM, the kill follows at the end of the grace period.
-      case .order(let order, let node): order.endsAtOnce ? Action.kill(node: node) : nil
-      case .setHostFaults, .setTCPFault, .setSlowDNS, .startSide, .killSide: nil
-      }
-    }
+  /// Removes and returns the lines for the nodes' standard input, for a driver that injects no faults into nodes.
+  public func takeDeliveries() -> [(line: [UInt8], node: Int)] {
+    takeCommands().compactMap { if case .deliver(let line, let node) = $0 { (line, node) } else { nil } }
   }
 }

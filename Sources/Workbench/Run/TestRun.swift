@@ -7,7 +7,7 @@ package import EddyWire
 /// A driver hosts the nodes.
 ///
 /// The driver calls ``begin(at:)`` once, then ``receive(_:from:at:)`` with every line that a node prints, and
-/// ``advance(to:)`` no later than ``nextDeadline``. After each call it carries out ``takeActions()``. The run
+/// ``advance(to:)`` no later than ``nextDeadline``. After each call it delivers ``takeDeliveries()``. The run
 /// is over when ``isFinished`` is true. The same options and the same inputs at the same instants give the
 /// same actions and the same history.
 ///
@@ -219,7 +219,7 @@ extension TestRun {
       RunFailure(.messagesInFlight(context.network.load, limit: limits.inFlight), node: options.nodes[node]))
   }
 
-  /// Removes and returns what the hosts of nodes are to receive, in order. To be asked for after ``takeActions()``.
+  /// Removes and returns what the hosts of nodes are to receive, in order. To be asked for after ``takeDeliveries()``.
   package func takeSegments() -> [(line: [UInt8], node: Int)] {
     defer { context.segments.removeAll(keepingCapacity: true) }
     return context.segments
@@ -256,8 +256,8 @@ extension TestRun {
   /// Removes and returns the commands for the driver, in order.
   package func takeCommands() -> [Command] { context.takeCommands() }
 
-  /// Makes ``takeRecords()`` return messages as they complete, so that the run does not keep them in memory.
-  /// Call it before the run begins. The driver must then call ``takeRecords()`` regularly.
+  /// Makes `writeRecords` write messages as they complete, so that the run does not keep them in memory.
+  /// Call this before the run begins. The driver must then call `writeRecords` regularly.
   ///
   /// - Parameter keepsRecentEvents: Whether the driver also calls ``takeRecentEvents()`` regularly.
   public func streamMessages(keepsRecentEvents: Bool = false) {
@@ -265,16 +265,8 @@ extension TestRun {
     context.network.journal = Journal(isStreamed: true, keepsRecentEvents: keepsRecentEvents)
   }
 
-  /// Removes and returns the records of messages that have completed since the last call. Returns none before
-  /// operations begin, because times count from that instant.
-  public func takeRecords() -> [MessageRecord] {
-    switch phase {
-    case .initializing, .setup: []
-    default: context.network.journal.takeRecords(since: origin)
-    }
-  }
-
-  /// The same as ``takeRecords()``, but writes the records as lines of `messages.jsonl`.
+  /// Removes the records of messages that have completed since the last call, and writes them as lines of
+  /// `messages.jsonl`. Writes none before operations begin, because times count from that instant.
   package func writeRecords(into writer: inout JSONWriter) {
     if phase == .initializing || phase == .setup { return }
     context.network.journal.writeRecords(since: origin, into: &writer)

@@ -247,6 +247,3 @@ extension SimulatedRun: MessageCarrier {
     serviceHosts?.testDidStart(origin: run.origin)
   }
 }
-
-@available(*, deprecated, renamed: "SimulatedRun")
-public typealias SimulatedCluster = SimulatedRun

@@ -30,9 +30,6 @@ extension Gossip {
     /// The minimum lateness of a hub's round at which the hub is asked. A shorter timeout
     /// leaves more time for a detour, but mistakes slow processes for dead ones.
     public var suspicionTimeout = Duration.milliseconds(45)
-    /// Has no effect: a hub announces another round until all nodes have its entries.
-    @available(*, deprecated, message: "it has no effect")
-    public var keepaliveThreshold = 5
 
     /// Whether entries for whose replication a client waits leave before the next round or batch.
     package var replicatesAtOnce = false

@@ -34,7 +34,6 @@ import Testing
     let outcome = try project.run(["fault": "pause leader 1..2; kill client 4..5"])
     expectEqual(outcome.results.validity, .invalid)
     expectEqual(outcome.run.faultNumbers, [1])
-    let rerun = try require(FaultTrials(of: outcome, carryOut: project.run).results(without: [0]))
-    expectEmpty(rerun.anomalies)
+    expectEqual(FaultTrials(of: outcome, carryOut: project.run).fails(withFaults: []), false)
   }
 }

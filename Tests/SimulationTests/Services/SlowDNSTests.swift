@@ -34,7 +34,7 @@ import Testing
   @Test func `a rerun with other lookups has the same fault`() throws {
     let outcome: SimulationOutcome = try makeProject().run(["fault": "dns 1..4; kill db 2..4"])
     let trials = FaultTrials(of: outcome) { makeProject(lookingUp: []).run($0) }
-    expectNotNil(trials.results(without: [1]))
+    expectNotNil(trials.fails(withFaults: [0]))
   }
 
   @Test func `an optional fault needs no lookup`() throws {

@@ -38,9 +38,6 @@ public struct History: Sendable {
   /// The entries of clients, without those of the nemesis.
   public var clientEntries: some Sequence<Operation> { entries { $0.isClient } }
 
-  @available(*, deprecated, renamed: "clientEntries")
-  public var clientOperations: some Sequence<Operation> { clientEntries }
-
   /// The completion of an invocation; nil if it never completed. O(1).
   public func completion(of invocation: Operation) -> Operation? {
     partner(of: invocation.index).map { self[$0] }

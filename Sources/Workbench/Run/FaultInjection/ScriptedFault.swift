@@ -28,7 +28,7 @@ public struct ScriptedFault: Sendable, Hashable {
   }
 
   /// The kind of fault.
-  public private(set) var fault: Fault
+  public internal(set) var fault: Fault
   /// The nodes that it names: the sides of its links, the senders and the receivers of one direction, or its victims.
   var groups: [[String]] = []
   var isOneWay = false
@@ -48,11 +48,18 @@ public struct ScriptedFault: Sendable, Hashable {
   /// Creates a fault. `end` must be after `start`, and `start` not negative.
   public init(_ effect: Effect, from start: Duration, to end: Duration? = nil) {
     self.init(kind: .partition, from: start, to: end)
-    self.effect = effect
+    switch effect {
+    case .partition(let sides): groups = sides
+    case .oneWay(let senders, let receivers): (groups, isOneWay) = ([senders, receivers], true)
+    case .kill(let victims): (fault, groups) = (.kill, [victims])
+    case .pause(let victims): (fault, groups) = (.pause, [victims])
+    case .loss(let share): (fault, percent) = (.loss, share)
+    case .duplicate(let share): (fault, percent) = (.duplicate, share)
+    }
   }
 
-  /// A loss of power of these nodes, which start again at the end. Its ``effect`` is the nearest one, a kill; ``fault``
-  /// tells them apart. `end` must be after `start`, and `start` not negative.
+  /// A loss of power of these nodes, which start again at the end.
+  /// `end` must be after `start`, and `start` not negative.
   public static func powerLoss(_ nodes: [String], from start: Duration, to end: Duration? = nil) -> Self {
     Self(.powerLoss, of: nodes, from: start, to: end)
   }
@@ -80,31 +87,6 @@ public struct ScriptedFault: Sendable, Hashable {
 
   /// Whether a Raft event starts or ends the fault.
   var followsEvents: Bool { trigger?.event.isOfRaft == true || release != nil }
-
-  /// The effect, which lasts from ``start`` to ``end``. For `late` and `hold` it is the nearest effect; ``fault`` tells them apart.
-  public var effect: Effect {
-    get {
-      switch fault.effect {
-      case .links: isOneWay ? .oneWay(from: groups[0], to: groups[1]) : .partition(groups)
-      case .nodes, .lookups: fault.endsNodes ? .kill(nodes) : .pause(nodes)
-      case .messages(let fate):
-        fate == .lost ? .loss(percent: percent ?? 0) : .duplicate(percent: percent ?? 0)
-      }
-    }
-    set {
-      (groups, isOneWay, percent) = ([], false, nil)
-      (delay, release) = (nil, nil)
-      switch newValue {
-      case .partition(let sides): (fault, groups) = (.partition, sides)
-      case .oneWay(let senders, let receivers):
-        (fault, groups, isOneWay) = (.partition, [senders, receivers], true)
-      case .kill(let victims): (fault, groups) = (.kill, [victims])
-      case .pause(let victims): (fault, groups) = (.pause, [victims])
-      case .loss(let share): (fault, percent) = (.loss, share)
-      case .duplicate(let share): (fault, percent) = (.duplicate, share)
-      }
-    }
-  }
 
   /// The names of the affected nodes, in the order of the text.
   public var nodes: [String] { groups.flatMap(\.self) }

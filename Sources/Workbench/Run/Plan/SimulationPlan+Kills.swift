@@ -39,7 +39,7 @@ extension SimulationPlan {
     var changed = options
     changed.faults = options.faults.map { $0 == .powerLoss ? .kill : $0 }.uniqued()
     for index in changed.script.indices where changed.script[index].fault == .powerLoss {
-      changed.script[index].effect = .kill(changed.script[index].nodes)
+      changed.script[index].fault = .kill
     }
     guard changed.conflict == nil else { return }
     if disks != nil { conditions.giveDisks() }

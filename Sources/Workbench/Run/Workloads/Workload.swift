@@ -152,9 +152,6 @@ public protocol Client {
 
 extension Client {
   public mutating func receive(error: RPCError) -> ClientStep? { nil }
-
-  /// Has no effect: every client may send several requests for an operation.
-  public var mayRequestAgain: Bool { true }
 }
 
 /// A client whose operations are one request and one reply each.

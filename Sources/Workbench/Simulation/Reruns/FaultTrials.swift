@@ -1,4 +1,4 @@
-public import EddyCheckers
+package import EddyCheckers
 import EddyHistory
 import EddyNetwork
 import EddyRun
@@ -16,8 +16,6 @@ public final class FaultTrials {
 
   private enum Experiment: Hashable {
     case variant(RunVariant)
-    /// A variant that runs to its end in this process, for the callers that need its results.
-    case whole(RunVariant)
     /// Another plan, by the arguments that replay it. Thousands of whole plans would take too much memory.
     case plan([String])
   }
@@ -25,7 +23,6 @@ public final class FaultTrials {
   /// Empty if the rerun proves nothing.
   private struct Answer {
     var rerun: Rerun?
-    var results: Results?
   }
 
   private let outcome: SimulationOutcome
@@ -53,33 +50,6 @@ public final class FaultTrials {
     self.carryOut = carryOut
     planner = VariantPlanner(outcome)
     remaining = RerunBudget(for: outcome, limit: limit)
-  }
-
-  /// The results of the run without some of its faults; nil if they are not known: the run cannot be repeated exactly, the
-  /// trial ended early, or the budget does not suffice.
-  ///
-  /// - Parameter faults: The numbers of the faults in the history, from 0 in the order of their starts.
-  public func results(without faults: Set<Int>) -> Results? {
-    results(of: RunVariant(ofFaults: outcome.run.faultNumbers.count, without: faults))
-  }
-
-  /// The results of the run with messages delivered that a partition or a random loss took; nil if they are not known.
-  ///
-  /// These trials stop at half of the budget, because their results are only an addition.
-  ///
-  /// - Parameter messages: The numbers of the messages.
-  public func results(delivering messages: Set<Int>) -> Results? {
-    results(of: RunVariant(ofFaults: outcome.run.faultNumbers.count, delivering: messages))
-  }
-
-  private func results(of variant: RunVariant) -> Results? {
-    // The results of an aborted run do not show its failure.
-    guard outcome.failure == nil else { return nil }
-    return answer(to: .whole(variant), for: variant.purpose) {
-      let trial: SimulationOutcome? = carryOut(planner.plan(of: variant))
-      let results: Results? = trial.flatMap { planner.isEvidence($0, for: variant) ? $0.results : nil }
-      return (Answer(results: results), trial?.cost)
-    }?.results
   }
 
   /// Runs a plan that need not resemble the failed run's. Returns nil if that run has not ended.
