@@ -36,8 +36,6 @@ for linked in Benchmarks CONTRIBUTING.md Examples LICENSE Sources docs; do ln -s
 for part in guides reference; do
   sed -i -E "s,\]\(([^#:)][^:)]*)\),](../../../eddy/docs/$part/\1),g" "$root/usr/share/eddy-swift/docs/$part"/*.md
 done
-# Scripts that were written for 0.5.0 and earlier look for the examples here.
-cp -a "$manual/Examples" "$documents/examples"
 
 cat >"$root/DEBIAN/control" <<END
 Package: eddy

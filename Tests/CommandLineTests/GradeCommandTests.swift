@@ -253,8 +253,6 @@ import Testing
   }
 
   @Test(arguments: [
-    ("1", "--seed=7", "--seed in"), ("1", "--store=runs", "--store in"),
-    ("raft-1", "--store=runs", "--store in"),
     ("3d", "--nemesis=pause", "is skipped"), ("lin-kv", "--node-count=5", "is skipped"),
   ])
   func aPlanWarnsOfWhatItIgnores(challenge: String, flag: String, warning: String) throws {
@@ -263,6 +261,13 @@ import Testing
     let plain = try GradePlan(text.replacing(flag, with: "--rate=20"))
     expectContains(plan.warnings.first?.text, warning)
     expectEmpty(plain.warnings)
+  }
+
+  @Test(arguments: [("1", "--seed"), ("1", "--store"), ("raft-1", "--store")])
+  func aPlanCannotSetWhatTheGraderSets(challenge: String, flag: String) {
+    let text = #"{"challenges": [{"challenge": "\#(challenge)", "points": 1, "flags": ["\#(flag)=7"]}]}"#
+    let error = #expect(throws: GradePlan.Problem.self) { try GradePlan(text) }
+    expectContains(error?.description, "must not contain \(flag)")
   }
 
   @Test(.needsPtrace) func theTablesTellWhatDidNotBuildOrStart() throws {

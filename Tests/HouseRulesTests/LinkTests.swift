@@ -28,21 +28,21 @@ import Testing
     }
   }
 
-  /// Released programs print these paths in their help and messages, so never remove one from the list.
+  /// The programs of the last release print these paths in their help and messages.
   @Test func pagesThatReleasesNameExist() throws {
     let named = """
-      grading servers guides/check-a-history guides/grade-a-course guides/server-adapter guides/swift-nodes \
+      guides/check-a-history guides/grade-a-course guides/server-adapter guides/swift-nodes \
       reference/faults reference/raft-lab
       """
     let pages = Set(try Document.pages().map(\.path))
     expectEqual(named.split(separator: " ").filter { !pages.contains("docs/\($0).md") }, [])
   }
 
-  /// The chapters of the tutorials have separate tables of contents, and two pages only redirect.
+  /// The chapters of the tutorials have separate tables of contents.
   @Test func everyPageIsInTheTableOfContents() throws {
     let contents = try Document("docs/README.md")
     let linked = Set(try contents.links().map(\.path))
-    let exempt = try Pattern(#"^docs/(?:(?:README|grading|servers)\.md|tutorials/\w+/\d)"#)
+    let exempt = try Pattern(#"^docs/(?:README\.md|tutorials/\w+/\d)"#)
     let pages = try Document.pages().map(\.path)
     let unlinked = pages.filter { !linked.contains($0) && !exempt.isFound(in: $0) }
     expectGreater(pages.count, 30)

@@ -28,7 +28,7 @@ function drawRuns(seed) {
   return WORKLOADS.flatMap((workload, index) => {
     const careless = ["--bin", join(here, "wrong.py"), "--", workload];
     const programs = [[], index % 3 === 0 ? ["--env", `CRASH=${choose(0.9, 1.7)}`, ...careless] : careless];
-    if (workload in EXAMPLES) programs.push(["--bin", join(root, "Examples", "Wrong", EXAMPLES[workload])]);
+    if (workload in EXAMPLES) programs.push(["--bin", join(root, "Examples", "BuggyNodes", EXAMPLES[workload])]);
     return programs.map((program) => {
       const faults = choose(...FAULTS, ...FAULTS.slice(-2));
       // With few clients and a high rate, an operation begins at the instant at which the last one ends.

@@ -14,7 +14,7 @@ const PHONE = { width: 360, height: 740 };
 const drawnTexts = (page) => page.value(`Array.from(new DOMParser().parseFromString(${explorer}.svg(), "image/svg+xml").querySelectorAll("text"),
   (text) => ({ text: text.textContent, x: Number(text.getAttribute("x")), y: Number(text.getAttribute("y")), fill: text.getAttribute("fill") }))`);
 
-const busyRegister = () => simulate("lin-kv", "--bin", join(root, "Examples/Wrong/linkv.py"), "--node-count", "3", "--concurrency", "10n",
+const busyRegister = () => simulate("lin-kv", "--bin", join(root, "Examples/BuggyNodes/linkv.py"), "--node-count", "3", "--concurrency", "10n",
   "--rate", "1000", "--latency", "20", "--time-limit", "1");
 
 for (const [name, options] of Object.entries({ screen: {}, phone: PHONE })) {

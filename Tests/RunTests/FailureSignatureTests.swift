@@ -18,13 +18,7 @@ import Testing
     return run.signatures(named: "a")
   }
 
-  @Test(arguments: [("pytest", "pytest"), ("run:first_a.sh", "first_a.sh")])
-  func theCommandOfRunIsKnownByItsEarlierName(name: String, program: String) {
-    let signature = FailureSignature(name: "command \(name) in api", message: "wrong sum")
-    let earlier: String = "command singleton_driver_\(program) in api"
-    expectTrue(signature.matches(known: earlier))
-    expectTrue(signature.matches(known: "\(earlier): wrong sum"))
-    expectTrue(!signature.matches(known: "\(earlier): timeout"))
+  @Test(arguments: ["pytest", "run:first_a.sh"]) func theCommandOfRunIsADriver(name: String) {
     expectTrue(CommandRun(node: 0, name: name, start: .zero).isDriver)
   }
 

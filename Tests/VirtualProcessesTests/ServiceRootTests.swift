@@ -48,7 +48,8 @@ extension ProgramTests {
       let run = ServiceRun([.shell(user: "nobody")])
       expectEqual(
         run.run("echo $(ls /dev)"), "fd full null ptmx pts random shm stderr stdin stdout tty urandom zero")
-      expectEqual(run.run("echo a > /dev/stdout; echo b > /tmp/eddy-output/x; cat /tmp/eddy-output/x"), "a|b")
+      expectEqual(
+        run.run("echo a > /dev/stdout; echo b > /dev/.eddy-output/x; cat /dev/.eddy-output/x"), "a|b")
       expectEqual(run.run("echo c > /dev/stderr"), "c")
       expectEqual(run.run("cat /proc/1/comm; xargs -0 < /proc/1/cmdline"), "init|init")
       expectEqual(run.run("grep -c '^550000000000-.*eddy-clocks' /proc/self/maps"), "1")
@@ -86,10 +87,10 @@ extension ProgramTests {
 
     @Test func memoryIsEmptyAtEachStart() {
       let run = ServiceRun([.shell("a", .init(.memory, at: "/tmp"), .init(.volume("v"), at: "/tmp/in/v"))])
-      run.run("touch /tmp/a /tmp/in/b /tmp/in/v/c /dev/shm/d /tmp/eddy-output/e")
+      run.run("touch /tmp/a /tmp/in/b /tmp/in/v/c /dev/shm/d /dev/.eddy-output/e")
       run.restart()
       expectEqual(
-        run.run("find /tmp/eddy-output/ /tmp /dev/shm -type f -name '?'"), "/tmp/eddy-output/e|/tmp/in/v/c")
+        run.run("find /dev/.eddy-output/ /tmp /dev/shm -type f -name '?'"), "/dev/.eddy-output/e|/tmp/in/v/c")
     }
 
     @Test func anImageHasItsOwnUsersAndLinks() throws {

@@ -130,10 +130,7 @@ package struct FailureSignature: Hashable, Sendable {
 
   /// The names by which a known failure can refer to it.
   package var names: [String] {
-    guard let title = FailureName.commandTitle(in: name) else {
-      return [name] + aliases + ([name] + aliases).compactMap(FailureName.provenName(for:))
-    }
-    return [name, FailureName.command(title: CommandRun.prefixed(title)).text]
+    [name] + aliases + ([name] + aliases).compactMap(FailureName.provenName(for:))
   }
 
   /// Whether a known failure covers it: `NAME`, or `NAME: TEXT` with whole words of the message.

@@ -59,7 +59,7 @@ struct RootBuilder {
     }
     for mount in service.files.mounts where !isReplaced(mount) { try add(mount) }
     let output = try ContainerError.when("\(EDDY_SERVICE_OUTPUT) cannot be created") { () throws(Errno) in
-      try mountOutput()
+      try mountNew(at: EDDY_SERVICE_OUTPUT)
     }
     try ContainerError.when("\(EDDY_VOIDSTAR_PATH) cannot be provided") { () throws(Errno) in
       try mountSDKLibrary()
@@ -139,22 +139,7 @@ extension RootBuilder {
   private func isReplaced(_ mount: ServiceFiles.Mount) -> Bool {
     guard let target = root.resolve(mount.target) else { return false }
     return target == root.resolve(EDDY_VOIDSTAR_PATH)
-      || root.resolve(EDDY_OUTPUT_FOLDER).flatMap(target.path(below:)) != nil
-  }
-
-  /// Mounts the directory for the lines of the test, and returns its path in the root without links.
-  private mutating func mountOutput() throws(Errno) -> String {
-    let output = try mountNew(at: EDDY_SERVICE_OUTPUT)
-    // Scripts may still use the directory's earlier path.
-    if let link = root.resolve(EDDY_OUTPUT_FOLDER, followsLast: false) {
-      // In a volume, the link outlives its container.
-      if (try? FileSystem.targetOfLink(root.path + link)) != EDDY_SERVICE_OUTPUT {
-        try? FileSystem.removeTree(root.path + link)
-        try? FileSystem.link(root.path + link, to: EDDY_SERVICE_OUTPUT)
-      }
-      targets.append(link)
-    }
-    return output
+      || root.resolve(EDDY_SERVICE_OUTPUT).flatMap(target.path(below:)) != nil
   }
 
   /// Mounts Eddy's libvoidstar.so over the image's library, which discards every assertion.

@@ -24,12 +24,9 @@ extension Fingerprint {
     var fields: [Any?] = [
       service.name, host, ports, service.files, service.program, service.healthCheck, service.dependencies,
       service.restart, service.restartsWith, service.stop, service.sparedFrom, service.exitIsResult,
-      service.disposableVolumes, service.memoryLimit,
+      service.disposableVolumes, service.memoryLimit, service.hasDefaultResolver, service.hasUnknownVolumes,
+      service.restrictions,
     ]
-    // These count only if they are set, so that other projects keep the digests in their findings files.
-    if !service.hasDefaultResolver { fields.append("own resolver") }
-    if service.hasUnknownVolumes { fields.append("unknown volumes") }
-    if service.restrictions != ServiceDefinition.Restrictions() { fields.append(service.restrictions) }
     if let previous = service.previous {
       var earlier: ServiceDefinition = service.beforeUpgrade
       earlier.previous = nil

@@ -79,21 +79,17 @@ public struct SimulationOutcome: ConditionEffects {
     func add(_ bytes: some Sequence<UInt8>) {
       for byte in bytes { digest = (digest ^ UInt64(byte)) &* 0x100_0000_01B3 }
     }
-    // The entries that name a stop signal only describe the run, and the stored digests of 0.4.0 lack them.
-    var history: History = run.history
-    if let signal: Operation = history.faults.flatMap(\.record.signals).first?.entry(at: run.now) {
-      history = History(history.filter { $0.process != signal.process || $0.function != signal.function })
-    }
-    HistoryFile.encode(history) { add($0) }
+    HistoryFile.encode(run.history) { add($0) }
     // A test of elections may have an empty history.
     for change in run.policy.requiresRaftStates ? run.raftTrace.changes : [] {
       add("\(change.node) \(change.time.nanoseconds) \(change.state?.term ?? 0)".utf8)
     }
     guard plan.options.isSelfDriven else { return digest }
     let record = run.testRecord
-    let names: [String] = record.commands.map(\.prefixedName) + record.endedServices.map(\.name)
-    for (name, command) in zip(names, record.commands + record.endedServices) {
-      add("\(name) \(command.start.nanoseconds) \(command.end.nanoseconds) \(command.ending.digestText)".utf8)
+    for command in record.commands + record.endedServices {
+      add(
+        "\(command.name) \(command.start.nanoseconds) \(command.end.nanoseconds) \(command.ending.digestText)"
+          .utf8)
     }
     for observation in record.observations {
       add("\(observation.node) \(observation.time.nanoseconds)".utf8)

@@ -47,8 +47,6 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
   private var isFlushScheduled = false
   /// Until this time, requests wait for a new cluster's first election.
   private var endOfStartup = Instant.zero
-  /// The last peer that was reported for running a version with follower leases.
-  private var outdatedPeer: Int?
 
   init(_ options: ConsensusOptions) { self.options = options }
 
@@ -121,13 +119,6 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
       throw .malformedRequest("\(message.source) is not a node of this cluster")
     }
     var decoded = try RaftMessage(message)
-    if case .append = decoded.body, outdatedPeer != sender, message.contains("grant") {
-      outdatedPeer = sender
-      node.log(
-        .warning,
-        "the leader runs an older version, whose followers can serve stale reads; upgrade all nodes",
-        ["peer": message.source])
-    }
     if message.type == "entry_part", try !parts.complete(&decoded, with: EntryParts.Part(message)) { return }
     raft?.receive(decoded, from: sender, at: node.now)
     proceed(on: node)

@@ -50,19 +50,6 @@ import Testing
     expectLacks(report, "SIGTERM")
   }
 
-  @Test func `the name of a stop signal is not part of the digest`() throws {
-    let digests: [Substring] = try ["SIGTERM", "SIGHUP"].map { (signal: String) in
-      let project = try ProjectFolder(
-        services: """
-          db: {command: sh -c 'trap "exit 0" HUP TERM; sleep infinity & wait', stop_signal: \(signal)}
-          client: {command: sleep 3}
-          """)
-      let text: String = try project.eddy("simulate . --until client --fault 'stop db 1..2'").text
-      return try require(text.split(separator: "\n").first { $0.hasPrefix("digest:") })
-    }
-    expectEqual(digests[0], digests[1])
-  }
-
   /// The client takes one read for the whole reply.
   func download(of count: Int, fault: String) throws -> String {
     let project = try ProjectFolder(

@@ -120,11 +120,11 @@ import Testing
     expectContains(text, "Invalid: assertion \"balance\" failed.")
   }
 
-  @Test(arguments: ["/tmp/eddy-output", "/usr/lib/libvoidstar.so"])
+  @Test(arguments: ["/dev/.eddy-output", "/usr/lib/libvoidstar.so"])
   func aMountedDirectoryDoesNotSwallowAssertions(target: String) throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity, volumes: ['./out:\(target)']}",
-      commands: ["singleton_driver_a": "echo '\(Self.falseAssertion)' >> /tmp/eddy-output/sdk.jsonl"])
+      commands: ["singleton_driver_a": "echo '\(Self.falseAssertion)' >> $ANTITHESIS_SDK_LOCAL_OUTPUT"])
     try project.write("out/old", "")
     let (code, text) = try project.simulate()
     expectEqual(code, 1, "\(text)")

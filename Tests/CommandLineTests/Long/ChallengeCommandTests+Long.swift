@@ -61,7 +61,8 @@ extension DrawnTimingTests {
     @Test(.needsPtrace) func aWrongCounterIsFoundInTheFirstSeeds() throws {
       defer { try? FileManager.default.removeItem(at: store) }
       let result = try eddy([
-        "challenge", "4", "--bin", Self.examples + "/Wrong/counter.py", "--simulate", "--seeds", "1..1000",
+        "challenge", "4", "--bin", Self.examples + "/BuggyNodes/counter.py", "--simulate", "--seeds",
+        "1..1000",
         "--store", store.path,
       ])
       expectEqual(result.code, 1, "\(result.text)")

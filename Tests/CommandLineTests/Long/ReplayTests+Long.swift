@@ -13,7 +13,6 @@ extension ReplayTests {
         [], ["--node-count", "3"], ["--nodes", "left,right"],
         ["--latency", "20", "--latency-dist", "exponential", "--receivers", "independent", "--rate", "50"],
         ["--clock-skew", "100", "--clock-drift", "50", "--slow-nodes", "1", "--processing-delay", "30"],
-        ["--slow-nodes", "1", "--sluggishness", "30"],  // The former name of --processing-delay.
         ["--availability", "total", "--time-limit", "0.1"], ["--without", "0-2,5"],
         ["--swarm", "--rate", "20"], ["--swarm", "--rate", "20", "--max-line", "2048"],
         [

@@ -31,7 +31,6 @@ extension SDKTests {
         "rm $FILE", "rm -f $ANTITHESIS_OUTPUT_DIR/*; $ANTITHESIS_STOP_FAULTS 1 || exit 0",
         "mv $FILE $FILE.old", "touch $FILE.new; mv $FILE.new $FILE",
         "exec 3>> $FILE; rm $FILE; sleep 1; FILE=/dev/fd/3",
-        "FILE=/tmp/eddy-output/sdk.jsonl",
       ]) func linesArriveAfterAProgramHasTamperedWithTheFile(script: String) throws
     {
       try suite.linesArriveAfterAProgramHasTamperedWithTheFile(script: script)

@@ -44,7 +44,7 @@ import Testing
   @Test func everyOptionOfTheTableIsAFlagAndTheOtherWayRound() throws {
     let flags = Set(
       try declared(RunFlags.self) + declared(SimulationFlags.self) + declared(CheckerFlags.self))
-    expectEqual(flags, Set(PlanOption.all.flatMap { [$0.name] + [$0.formerName].compactMap(\.self) }))
+    expectEqual(flags, Set(PlanOption.all.map(\.name)))
   }
 
   /// The names of a type's flags that are options of the table.

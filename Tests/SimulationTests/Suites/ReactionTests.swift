@@ -187,7 +187,7 @@ import Testing
       "Call:    GET cart, sent by cart.py")
   }
 
-  @Test func callsToMySQLAreNamedAndKeepTheirFormerNames() throws {
+  @Test func callsToMySQLAreNamed() {
     func packet(_ number: UInt8, _ payload: [UInt8]) -> [UInt8] {
       [UInt8(payload.count), 0, 0, number] + payload
     }
@@ -212,8 +212,5 @@ import Testing
     expectEqual(
       replies.map { $0.name.target.replacing("tests>db ", with: "") },
       ["handshake", "BEGIN", "PREPARE INSERT orders", "INSERT orders", "COMMIT of INSERT orders"])
-    let seeds = baseline.seeds(named: try require(SuiteFaultName("lose-reply tests>db tcp (4 of 5)")))
-    expectEqual(seeds.map { baseline.faults[$0 - 1].name.text }, ["lose-reply tests>db INSERT orders"])
-    expectEqual(baseline.seeds(named: SuiteFaultName(.loseReply, "tests>db tcp")).count, 5)
   }
 }

@@ -102,7 +102,7 @@ import Testing
     expectEqual(cluster.now - before, .milliseconds(milliseconds))
   }
 
-  @Test func `a leader that grants read leases is named once, and its lease is ignored`() {
+  @Test func `a read lease that a leader grants is ignored`() {
     let node = ScriptedNode(LinKV(), of: 3)
     for _ in 0..<2 {
       node.receive(
@@ -110,7 +110,6 @@ import Testing
     }
     node.receive("read", ["key": 1])
     expectNil(node.take("error"))
-    expectEqual(node.node.takeLog().count { $0.contains("older version") && $0.contains("n1") }, 1)
   }
 
   @Test func anIdleClusterIsSilent() throws {

@@ -91,21 +91,11 @@ extension CommandRun {
     nodes.indices.contains(node) ? nodes[node] : "node \(node)"
   }
 
-  package var prefixedName: String { pass == nil ? Self.prefixed(name) : name }
-
   package var isDriver: Bool { pass == nil && Self.namesDriver(name) }
 
-  private static let driverPrefixes: [String] = ["parallel_driver_", "serial_driver_", "singleton_driver_"]
-
+  /// The command of `--run` has no prefix, and is a driver.
   package static func namesDriver(_ name: String) -> Bool {
-    driverPrefixes.contains { prefixed(name).hasPrefix($0) }
-  }
-
-  /// A name with the prefix of its kind. The command of `--run` has that only in digests and in older known failures.
-  static func prefixed(_ name: String) -> String {
-    let all: [String] = driverPrefixes + ["first_", "anytime_", "eventually_", "finally_"]
-    return all.contains(where: { name.hasPrefix($0) })
-      ? name : "singleton_driver_\(name.trimmingPrefix("run:"))"
+    !["first_", "anytime_", "eventually_", "finally_"].contains(where: name.hasPrefix)
   }
 }
 

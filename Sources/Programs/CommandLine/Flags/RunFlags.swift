@@ -199,12 +199,6 @@ extension Option<PlanArgument?> {
       help: ArgumentHelp(option.explanation(standard), valueName: option.valueName))
   }
 
-  /// Creates the flag with an option's former name, which the help does not show.
-  init(formerly option: PlanOption) {
-    guard let name = option.formerName else { preconditionFailure("\(option.name) had no other name") }
-    self.init(option, .customLong(name), help: .hidden)
-  }
-
   private init(_ option: PlanOption, _ name: NameSpecification, help: ArgumentHelp) {
     self.init(
       name: name, parsing: .unconditional, help: help,

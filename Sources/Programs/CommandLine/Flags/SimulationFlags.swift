@@ -108,7 +108,6 @@ final class SimulationFlags: ParsableArguments {
   @Option(.longPause) var longPause: PlanArgument?
   @Option(.slowNodes) var slowNodes: PlanArgument?
   @Option(.processingDelay) var processingDelay: PlanArgument?
-  @Option(formerly: .processingDelay) var sluggishness: PlanArgument?
   @Option(.longestStall) var stalls: PlanArgument?
   @Option(.linkSpread) var linkSpread: PlanArgument?
   @Option(.finalLatency) var finalLatency: PlanArgument?

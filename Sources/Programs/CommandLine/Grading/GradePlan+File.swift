@@ -62,13 +62,9 @@ extension GradePlan {
 
     private var place: String { name ?? challenge ?? "a challenge" }
 
-    /// What the grader ignores or skips because of the flags.
+    /// What the grader skips because of the flags.
     var warnings: [Diagnostic] {
       var warnings: [Diagnostic] = []
-      for flag in ["--seed", "--store"] where GradePlan.value(of: [flag], in: flags ?? []) != nil {
-        let text = "\(place): \(flag) in \"flags\" has no effect, because 'eddy grade' sets it."
-        warnings.append(Diagnostic.warning(.unusedFlag, text, about: place, flag))
-      }
       guard let challenge else { return warnings }
       for one in Challenge.named(challenge) where faultFlags(of: one) != one.faultFlags {
         let text = """
@@ -80,21 +76,12 @@ extension GradePlan {
       return warnings
     }
 
-    /// A step's flags come last, and would move its runs away from the feedback that links to them.
-    private var flagsWithoutStore: [String] {
-      var words: [String] = (flags ?? []).filter { !$0.hasPrefix("--store=") }
-      while let index = words.firstIndex(of: "--store") {
-        words.removeSubrange(index..<min(index + 2, words.count))
-      }
-      return words
-    }
-
     func entries(of file: File) throws(Problem) -> [Entry] {
       for (key, value) in [("points", points), ("limit-points", limitPoints ?? 0)]
       where !(0..<1e6).contains(value) {
         throw Problem("\(place): \"\(key)\" must be from 0 to 1000000")
       }
-      for flag in steps.isEmpty ? ["--seeds", "--"] : ["--seed", "--seeds", "--"]
+      for flag in ["--seed", "--seeds", "--store", "--"]
       where GradePlan.value(of: [flag], in: flags ?? []) != nil {
         throw Problem("\(place): \"flags\" must not contain \(flag), which 'eddy grade' sets")
       }
@@ -130,7 +117,7 @@ extension GradePlan {
       }
       var result = GradedStep(
         name: name ?? step.name, lab: step, points: points, limitPoints: limitPoints,
-        electionTimeout: timeout, addedFlags: flagsWithoutStore)
+        electionTimeout: timeout, addedFlags: flags ?? [])
       for schedule in step.schedules {
         let count = runs ?? schedule.seedCount
         let seeds = file.seeds(of: "\(step.name) \(schedule.name)", count + ScheduleSweep.spareSeedCount)

@@ -24,7 +24,7 @@ typedef struct {
 /// The number of ids that each of several namespaces has for itself.
 enum { EDDY_IDS_PER_WORLD = 1000 };
 
-/// The directory in which the programs of --bin write lines for the test. In a service it links to EDDY_SERVICE_OUTPUT.
+/// The directory in which the programs of --bin write lines for the test.
 #define EDDY_OUTPUT_FOLDER "/tmp/eddy-output"
 
 /// The working directory of the programs of --bin. Some of them look at its path, so it must not change from run to run.

@@ -82,10 +82,10 @@ package struct SuiteBaseline: Sendable {
     let own = OwnResets(pass, peers, services: services)
     var lists: [[SuiteFault]] = [SuiteFaultList(run, pass, services: services).faults, own.faults]
     lists.append(OtherEndings(of: Array(lists.joined())).faults)
-    for index in lists.indices { lists[index].assignNames() }
+    for index in lists.indices { lists[index].assignPositions() }
     // The first read of a kind keeps its name without a position.
     var reads: [SuiteFault] = own.faults.filter { $0.write?.effect != .change } + own.furtherReads
-    reads.assignNames()
+    reads.assignPositions()
     lists.append(reads.suffix(own.furtherReads.count))
     faults = lists.flatMap { $0.prefix(Self.listLimit) }
     totalCount = lists.joined().count

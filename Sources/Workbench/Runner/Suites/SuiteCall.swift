@@ -16,13 +16,12 @@ extension SuiteCall {
   var link: String { "\(caller)>\(callee)" }
   var kind: String { "\(link) \(label)" }
   /// The kind, with the main call of its transaction.
-  var action: String { subject == label ? kind : "\(kind) of \(subject)" }
-  /// The same as names show them.
-  var shownSubject: String { statement?.subject ?? subject }
-  var shownAction: String {
-    guard let (label, subject) = statement else { return action }
-    return "\(link) \(label)" + (subject == label ? "" : " of \(subject)")
+  var action: String {
+    let label: String = statement?.label ?? label
+    return "\(link) \(label)" + (mainCall == label ? "" : " of \(mainCall)")
   }
+  /// The label of the main call of its transaction.
+  var mainCall: String { statement?.subject ?? subject }
   /// The kind, with the error if there is one.
   var result: String { "\(kind) \(error ?? "")" }
 
@@ -38,7 +37,7 @@ extension SuiteCall {
 
   /// The action with all commands of a pipeline. Each script of Redis is a command of its own.
   var command: String {
-    "\(shownAction) \(commands.uniqued()) \(label.hasPrefix("EVAL") || label.hasPrefix("FCALL") ? resource : "")"
+    "\(action) \(commands.uniqued()) \(label.hasPrefix("EVAL") || label.hasPrefix("FCALL") ? resource : "")"
   }
 
   /// What the idle rounds of a poll share, and so do the attempts at one job.

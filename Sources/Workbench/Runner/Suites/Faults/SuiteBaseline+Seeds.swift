@@ -49,10 +49,8 @@ extension SuiteBaseline {
   ///
   /// If the suite now makes that call more or less often, its position means nothing, so all are selected, the nearest first.
   package func seeds(named name: SuiteFaultName) -> [Int] {
-    let same: [(index: Int, name: SuiteFaultName)] = faults.indices.compactMap { (index: Int) in
-      [faults[index].name, faults[index].formerName].compactMap(\.self)
-        .first { $0.withoutPosition == name.withoutPosition }.map { (index, $0) }
-    }
+    let same: [(index: Int, name: SuiteFaultName)] = faults.indices.map { ($0, faults[$0].name) }
+      .filter { $0.name.withoutPosition == name.withoutPosition }
     if let exact = same.first(where: { $0.name == name }) { return [exact.index + 1] }
     func distance(_ other: SuiteFaultName) -> Int {
       abs((other.position?.number ?? 1) - (name.position?.number ?? 1))

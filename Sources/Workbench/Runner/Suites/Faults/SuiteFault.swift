@@ -30,9 +30,6 @@ package struct SuiteFault: Sendable {
   /// The call in its name, such as `api>db COMMIT of INSERT orders for POST /orders`; empty for an outage.
   var call: String = ""
   var position: SuiteFaultName.Position?
-  /// For a call to MySQL: the statement that replaces `tcp` in names, and the name that it had without that.
-  private var statement: (oldAction: String, action: String, subject: String)?
-  private(set) var formerName: SuiteFaultName?
   /// Nil unless it resets a write that a call of the suite waits for.
   var probe: Scout.Probe?
   /// Whether it resets a write that follows others for a request which is then rejected.
@@ -50,17 +47,7 @@ package struct SuiteFault: Sendable {
   init(_ kind: Kind, at target: SuiteTarget, in span: Range<Int>) {
     if case .outage = kind { assertionFailure("an outage hits no write") }
     (self.kind, write) = (kind, FaultedWrite(target, in: span))
-    (link, subject, owner, call) = (target.call.link, target.call.subject, target.owner, target.call.action)
-    if target.call.statement != nil { statement = (call, target.call.shownAction, target.call.shownSubject) }
-  }
-
-  var shownSubject: String { statement?.subject ?? subject }
-
-  /// To be called once it has its position among the faults with its former name.
-  fileprivate mutating func nameAfterStatement() {
-    guard let statement, call.hasPrefix(statement.oldAction) else { return }
-    formerName = name
-    (call, position) = (statement.action + call.dropFirst(statement.oldAction.count), nil)
+    (link, subject, owner, call) = (target.call.link, target.call.mainCall, target.owner, target.call.action)
   }
 
   var isOutage: Bool { write == nil }
@@ -152,14 +139,8 @@ package struct SuiteFault: Sendable {
 }
 
 extension [SuiteFault] {
-  mutating func assignNames() {
-    assignPositions()
-    for index in indices { self[index].nameAfterStatement() }
-    assignPositions()
-  }
-
   /// Numbers the faults that would have the same name.
-  private mutating func assignPositions() {
+  mutating func assignPositions() {
     for same in Dictionary(grouping: indices, by: { self[$0].name }).values where same.count > 1 {
       for (earlier, index) in same.sorted(by: { self[$0].message < self[$1].message }).enumerated() {
         self[index].position = SuiteFaultName.Position(earlier + 1, of: same.count)

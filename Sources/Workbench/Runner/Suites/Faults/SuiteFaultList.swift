@@ -126,7 +126,7 @@ struct SuiteFaultList {
           fault.call = "\(call.link) \(endpoint)"
           // A crash before deferred work loses the same as a fault in that work, so it is the same finding.
           fault.link = later?.link ?? call.link
-          fault.subject = later?.subject ?? (call.wire == .http ? endpoint : call.subject)
+          fault.subject = later?.mainCall ?? (call.wire == .http ? endpoint : call.mainCall)
         }
         let chance: Prospect = target.visibility < 0 && prospect != .onlyRecovery ? .other : prospect
         found.append(

@@ -49,7 +49,7 @@ extension SuiteCall {
     guard commands.count > 1 else {
       let isCommit: Bool =
         statement.map { $0.label != $0.subject } ?? (effect == .change && isToDatabase && subject != label)
-      return isCommit ? "\(words) (after \(shownSubject))" : words
+      return isCommit ? "\(words) (after \(mainCall))" : words
     }
     let names: [String] = commands.filter { $0 != "MULTI" && $0 != "EXEC" }.uniqued().map {
       $0.visible(limit: 30)

@@ -107,8 +107,8 @@ struct SuiteStory {
   ///
   /// A client that never reconnects, or that repeats commands, is one cause. So its name has only the link.
   private func names(of check: FailureName.SuiteCheck, isProven: Bool, isRetry: Bool) -> [String] {
-    let calls: [String] = [fault.shownSubject, fault.subject].uniqued().map { "\(fault.link) \($0)" }
-    let places: [String] = check == .recovery ? [fault.link] : isRetry ? [fault.link] + calls : calls
+    let call: String = "\(fault.link) \(fault.subject)"
+    let places: [String] = check == .recovery ? [fault.link] : isRetry ? [fault.link, call] : [call]
     return places.map { FailureName.suite(check, place: $0, isProven: isProven).text }
   }
 
@@ -190,7 +190,7 @@ struct SuiteStory {
     var finding = CommandRun.Finding(
       name: names[0], detail: detail, story: story(lines), messages: ids.uniqued().sorted())
     finding.aliases = Array(names.dropFirst())
-    if isRetry { finding.repeatedCommand = fault.shownSubject }
+    if isRetry { finding.repeatedCommand = fault.subject }
     if let place = test.place { (finding.file, finding.line) = (place.file, place.line) }
     return finding
   }
@@ -206,7 +206,7 @@ struct SuiteStory {
     if !fault.isOutage {
       // The call that the fault has hit, and its retries.
       let end: Int = max(fault.time, request?.writes.last?.time ?? 0)
-      for call in run.inner where call.link == fault.link && call.subject == fault.subject {
+      for call in run.inner where call.link == fault.link && call.mainCall == fault.subject {
         if call.start >= fault.callStart, call.start <= end, call.effect != .setup {
           messages += call.messages
         }

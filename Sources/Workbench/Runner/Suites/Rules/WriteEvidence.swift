@@ -68,7 +68,7 @@ struct WriteEvidence {
   }
 
   private func isHit(_ call: SuiteCall) -> Bool {
-    call.link == fault.link && call.start == fault.callStart && call.subject == fault.subject
+    call.link == fault.link && call.start == fault.callStart && call.mainCall == fault.subject
   }
 
   /// The writes of services until the suite's next write. Later ones may be missing only because a test has stopped.

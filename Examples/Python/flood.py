@@ -1,1 +1,0 @@
-../BuggyNodes/flood.py
