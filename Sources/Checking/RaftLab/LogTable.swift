@@ -1,3 +1,5 @@
+import EddyText
+
 /// The nodes' logs side by side, as text. A column is a range of indices in which no log changes its term.
 ///
 ///     index  1-60  61-88
@@ -23,8 +25,7 @@ struct LogTable {
     }
     let lines = rows.map { row in
       let cells = row.indices.map { column in
-        row[column]
-          + String(repeating: " ", count: (rows.map { $0[column].count }.max() ?? 0) - row[column].count)
+        row[column].padded(to: rows.map { $0[column].count }.max() ?? 0)
       }
       return String(cells.joined(separator: "  ").reversed().drop { $0 == " " }.reversed())
     }

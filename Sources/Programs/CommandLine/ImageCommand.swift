@@ -89,7 +89,7 @@ struct ImageCommand: ParsableCommand {
       let widths = (0..<3).map { column in rows.map { $0[column].count }.max() ?? 0 }
       for row in rows {
         console.report(
-          zip(row, widths).map { $0 + String(repeating: " ", count: $1 + 2 - $0.count) }.joined() + row[3])
+          zip(row, widths).map { $0.padded(to: $1 + 2) }.joined() + row[3])
       }
     }
   }

@@ -1,4 +1,5 @@
 import EddyEventLoop
+import EddyText
 import EddyVirtualProcesses
 
 /// A line of `eddy doctor`: a requirement, whether the machine meets it, and the remedy if it does not.
@@ -17,10 +18,7 @@ struct MachineCheck {
   }
 
   var line: String {
-    func padded(_ text: String, to width: Int) -> String {
-      text + String(repeating: " ", count: max(1, width - text.count))
-    }
-    return padded(status.rawValue, to: 9) + padded(name, to: 17) + detail
+    status.rawValue.padded(to: 9) + "\(name) ".padded(to: 17) + detail
   }
 
   static func all(of machine: MachineAbilities) -> [MachineCheck] {

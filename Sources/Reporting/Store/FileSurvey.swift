@@ -64,8 +64,8 @@ struct FileSurvey {
 
   /// FNV-1a of a file's text.
   private static func checksum(of path: String) throws(StoredRunError) -> UInt64 {
-    var sum: UInt64 = 0xCBF2_9CE4_8422_2325
-    _ = try ByteStream(path: path).read { sum = $0.reduce(sum) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 } }
+    var sum: UInt64 = 0
+    _ = try ByteStream(path: path).read { sum = $0.fnv1a(after: sum) }
     return sum
   }
 }

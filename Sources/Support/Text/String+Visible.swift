@@ -1,4 +1,9 @@
 extension String {
+  /// The text with spaces after it, up to a width in characters.
+  package func padded(to width: Int) -> String {
+    self + String(repeating: " ", count: Swift.max(0, width - count))
+  }
+
   package func withBytes<Result>(_ body: (UnsafeBufferPointer<UInt8>) -> Result) -> Result {
     var text: String = self
     return text.withUTF8(body)

@@ -75,10 +75,8 @@ public struct SimulationOutcome: ConditionEffects {
   /// A digest of the history: FNV-1a of the bytes of its file. Two runs with the same digest almost certainly
   /// have the same history. Of a self-driven test it covers the commands and the events too.
   public var digest: UInt64 {
-    var digest: UInt64 = 0xCBF2_9CE4_8422_2325
-    func add(_ bytes: some Sequence<UInt8>) {
-      for byte in bytes { digest = (digest ^ UInt64(byte)) &* 0x100_0000_01B3 }
-    }
+    var digest: UInt64 = [].fnv1a()
+    func add(_ bytes: some Sequence<UInt8>) { digest = bytes.fnv1a(after: digest) }
     HistoryFile.encode(run.history) { add($0) }
     // A test of elections may have an empty history.
     for change in run.policy.requiresRaftStates ? run.raftTrace.changes : [] {

@@ -1,3 +1,5 @@
+import EddyText
+
 /// A value or an ID to search for in bytes of any format.
 package struct Token {
   private let bytes: [UInt8]
@@ -51,8 +53,6 @@ extension [UInt8] {
 }
 
 extension UInt8 {
-  fileprivate var isDigit: Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(self) }
-  private var isLetter: Bool { (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(self | 0x20) }
   fileprivate var isPrintable: Bool { (0x20..<0x7F).contains(self) || self == 9 || self == 10 || self == 13 }
 
   /// Whether it makes a token beside it part of a longer one, such as `17` in `n17`, `3.17` or `08:17`.

@@ -1,3 +1,5 @@
+import EddyText
+
 /// Repairs the almost-JSON that SDKs write.
 ///
 /// Python writes `NaN` and `Infinity`, and C++ writes `-nan` and `inf` and leaves control characters in strings. Python also
@@ -16,7 +18,7 @@ enum LooseJSON {
         moveString(from: &rest, to: &result)
         continue
       }
-      let word = Array(rest.prefix { $0 == UInt8(ascii: "-") || isLetter($0) })
+      let word = Array(rest.prefix { $0 == UInt8(ascii: "-") || $0.isLetter })
       result += word.isEmpty ? [byte] : nonFinite.contains(word) ? [quote] + word + [quote] : word
       rest.removeFirst(max(1, word.count))
     }
@@ -25,10 +27,6 @@ enum LooseJSON {
 
   private static let quote = UInt8(ascii: "\"")
   private static let backslash = UInt8(ascii: "\\")
-
-  private static func isLetter(_ byte: UInt8) -> Bool {
-    (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte | 0x20)
-  }
 
   /// Moves the rest of a string, with its closing quote.
   private static func moveString(from rest: inout ArraySlice<UInt8>, to result: inout [UInt8]) {

@@ -1,3 +1,5 @@
+import EddyText
+
 /// What the parts of a log line mean that are not JSON.
 enum PlainLogText {
   private static let levels: Set = [
@@ -11,21 +13,21 @@ enum PlainLogText {
       return String(decoding: prefix[1..<end], as: UTF8.self)
     }
     guard let bar = prefix.firstIndex(of: UInt8(ascii: "|")) else { return nil }
-    let name = withoutColors(prefix[..<bar]).drop { $0 <= UInt8(ascii: " ") || $0 >= 0x80 }
-    let word = name.prefix { isLetter($0) || isDigit($0) || "_.-@".utf8.contains($0) }
-    guard word.contains(where: isLetter), name.dropFirst(word.count).allSatisfy({ $0 == UInt8(ascii: " ") })
+    let name = prefix[..<bar].withoutEscapeSequences.drop { $0 <= UInt8(ascii: " ") || $0 >= 0x80 }
+    let word = name.prefix { $0.isLetter || $0.isDigit || "_.-@".utf8.contains($0) }
+    guard word.contains(where: \.isLetter), name.dropFirst(word.count).allSatisfy({ $0 == UInt8(ascii: " ") })
     else {
       return nil
     }
     let text = String(decoding: word, as: UTF8.self)
-    return word.last.map(isDigit) == false && levels.contains(text.lowercased()) ? nil : text
+    return word.last?.isDigit == false && levels.contains(text.lowercased()) ? nil : text
   }
 
   /// The parts of a line of a Kubernetes container's log file: `TIME stdout F text`, with `P` for a part of a line.
   static func criRecord(_ line: UnsafeRawBufferPointer) -> (
     stream: String, text: Slice<UnsafeRawBufferPointer>, isPart: Bool
   )? {
-    guard line.first.map(isDigit) == true, let space = line.prefix(40).firstIndex(of: UInt8(ascii: " ")),
+    guard line.first?.isDigit == true, let space = line.prefix(40).firstIndex(of: UInt8(ascii: " ")),
       line.count >= space + 9, line[space + 1] == UInt8(ascii: "s")
     else { return nil }
     let words = String(decoding: line[space + 1..<space + 9], as: UTF8.self)
@@ -58,7 +60,7 @@ enum PlainLogText {
     }
     // One spelling for all notations: lower case, double quotes, and no spaces or escapes.
     let squeezed = text.lazy.filter { $0 > UInt8(ascii: " ") && $0 != UInt8(ascii: "\\") }
-      .map { $0 == UInt8(ascii: "'") ? UInt8(ascii: "\"") : isLetter($0) ? $0 | 0x20 : $0 }
+      .map { $0 == UInt8(ascii: "'") ? UInt8(ascii: "\"") : $0.isLetter ? $0 | 0x20 : $0 }
     let bytes = Array(squeezed)
     return bytes.indices.contains { index in
       marksByFirstByte[bytes[index]]?.contains { bytes[index...].starts(with: $0) } ?? false
@@ -73,19 +75,4 @@ enum PlainLogText {
     ":type:info",
     ":invoke:", "type=invoke",
   ].map { Array($0.utf8) }
-
-  private static func isLetter(_ byte: UInt8) -> Bool {
-    (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte | 0x20)
-  }
-  private static func isDigit(_ byte: UInt8) -> Bool { byte &- UInt8(ascii: "0") < 10 }
-
-  /// The bytes without ANSI escape sequences such as `ESC [ 3 6 m`.
-  private static func withoutColors(_ bytes: some Sequence<UInt8>) -> [UInt8] {
-    var isInSequence = false
-    return bytes.filter { byte in
-      let isKept = !isInSequence && byte != 0x1B
-      isInSequence = byte == 0x1B || isInSequence && !isLetter(byte)
-      return isKept
-    }
-  }
 }

@@ -1,3 +1,5 @@
+import EddyText
+
 /// Finds where the value of a field ends in a state line, as different languages print values.
 enum FieldValue {
   typealias Text = ArraySlice<UInt8>

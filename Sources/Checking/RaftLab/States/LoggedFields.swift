@@ -120,7 +120,7 @@ struct LoggedFields {
   /// A node may print its whole state machine. Its beginning and its FNV-1a hash are enough to compare it.
   private static func shortened(checksum text: String) -> String {
     guard text.utf8.count > 64 else { return text }
-    let hash = text.utf8.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+    let hash = text.utf8.fnv1a()
     return text.visible(limit: 40) + String(hash, radix: 16)
   }
 }

@@ -1,3 +1,5 @@
+import EddyText
+
 /// The Raft fields of a log line, as text: `role=leader term=3 vote=n1 log=5:1,9:3 commit=7`.
 struct StateLine {
   enum Field: String, CaseIterable {
@@ -14,7 +16,7 @@ struct StateLine {
   /// Nil if the line has no such field. O(length).
   init?(_ line: UnsafeRawBufferPointer) {
     guard line.contains(UInt8(ascii: "=")) else { return nil }
-    let bytes = line.contains(Self.escape) ? Self.withoutColors(line) : Array(line)
+    let bytes = line.contains(Self.escape) ? line.withoutEscapeSequences : Array(line)
     var position = 0
     while fields.count <= Self.mostFields, let equals = bytes[position...].firstIndex(of: UInt8(ascii: "=")) {
       let start = bytes[position..<equals].lastIndex { !$0.isInName }.map { $0 + 1 } ?? position
@@ -48,7 +50,7 @@ struct StateLine {
   /// The beginning of a line, without colors, for a quote.
   static func text(of line: UnsafeRawBufferPointer) -> String {
     // One more byte shows that the line is longer.
-    let bytes = withoutColors(line).prefix(RaftTrace.Change.lineLimit + 1)
+    let bytes = line.withoutEscapeSequences.prefix(RaftTrace.Change.lineLimit + 1)
     return String(decoding: bytes.map { $0 < 0x20 ? UInt8(ascii: " ") : $0 }, as: UTF8.self)
   }
 
@@ -86,21 +88,9 @@ struct StateLine {
   private static func field(named name: ArraySlice<UInt8>) -> Field? {
     names.first { $0.bytes.count == name.count && $0.bytes.elementsEqual(name) { $0 == $1 | 0x20 } }?.field
   }
-
-  /// The line without ANSI color sequences.
-  private static func withoutColors(_ line: UnsafeRawBufferPointer) -> [UInt8] {
-    var isInSequence = false
-    return line.filter { byte in
-      let isDropped = isInSequence || byte == escape
-      isInSequence = isDropped && !byte.isLetter
-      return !isDropped
-    }
-  }
 }
 
 extension UInt8 {
-  var isDigit: Bool { self &- UInt8(ascii: "0") < 10 }
-  var isLetter: Bool { (self | 0x20) &- UInt8(ascii: "a") < 26 }
   fileprivate var isInWord: Bool { isInName || self >= 0x80 }
 
   /// So `last_term=`, `prev-term=` and `message.term=` are not the field `term`.

@@ -187,7 +187,7 @@ extension CheckTally {
     let rows = [headings] + cut
     let widths = headings.indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
     let lines = rows.map { row in
-      let padded = zip(row.dropLast(), widths).map { $0 + String(repeating: " ", count: $1 - $0.count + 2) }
+      let padded = zip(row.dropLast(), widths).map { $0.padded(to: $1 + 2) }
       return padded.joined() + row[row.count - 1].onOneLine.shortened(to: 200)
     }
     let more = groups.reduce(0) { $0 + $1.count } - cut.count

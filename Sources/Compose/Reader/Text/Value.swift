@@ -163,8 +163,6 @@ extension String {
 }
 
 extension UInt8 {
-  var isLetter: Bool { (97...122).contains(self | 32) }
-  var isDigit: Bool { (48...57).contains(self) }
   /// Whether it can be in the name of a variable.
   var isInName: Bool { isLetter || isDigit || self == UInt8(ascii: "_") }
   var isBlank: Bool { self == 32 || self == 9 }

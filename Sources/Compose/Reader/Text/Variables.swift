@@ -1,3 +1,5 @@
+import EddyText
+
 /// The variables of a Compose file, and their substitution in text.
 struct Variables {
   var values: [String: String]

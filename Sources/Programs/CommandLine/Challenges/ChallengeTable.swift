@@ -135,9 +135,3 @@ extension Double {
     return "\(self < 0 ? "-" : "")\(units / Int(scale)).\(zeros)\(fraction)"
   }
 }
-
-extension String {
-  fileprivate func padded(to width: Int) -> String {
-    self + String(repeating: " ", count: Swift.max(0, width - count))
-  }
-}

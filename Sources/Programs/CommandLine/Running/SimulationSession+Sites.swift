@@ -17,9 +17,9 @@ extension SimulationSession {
     console.print("seed  fault")
     for trial in sites.trials {
       let plan: SimulationPlan = try planner.plan(seed: trial.seed)
-      let padding: String = String(repeating: " ", count: max(1, 6 - "\(trial.seed)".count))
+      let seed: String = "\(trial.seed) ".padded(to: 6)
       let note: String = trial.fault == "tear" ? " (with torn writes)" : ""
-      console.report("\(trial.seed)\(padding)\(PlanOption.fault.text(plan) ?? "")\(note)")
+      console.report("\(seed)\(PlanOption.fault.text(plan) ?? "")\(note)")
     }
   }
 

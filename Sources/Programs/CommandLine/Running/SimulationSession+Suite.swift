@@ -18,7 +18,7 @@ extension SimulationSession {
     let names: [String] = test.seeds.faultNames
     for (index, name) in names.enumerated() {
       let seed: String = "\(index + 1)"
-      console.report("\(seed)\(String(repeating: " ", count: 6 - seed.count))\(name)")
+      console.report(seed.padded(to: 6) + "\(name)")
     }
     if let rest = test.seeds.omissions(besides: { _ in true }) { console.print(rest) }
   }

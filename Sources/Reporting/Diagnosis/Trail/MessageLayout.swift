@@ -127,7 +127,7 @@ final class MessageLayout {
 
   /// Whether a string is data, such as `"17"` or `"n2"`, and not a word of the program.
   private func isData(_ text: String) -> Bool {
-    text.utf8.contains { $0 &- UInt8(ascii: "0") < 10 } || values.contains(text)
+    text.utf8.contains(where: \.isDigit) || values.contains(text)
       || keys?.contains(text) == true
   }
 

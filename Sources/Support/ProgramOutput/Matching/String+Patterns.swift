@@ -50,15 +50,7 @@ extension String {
   /// The beginning of a line of output, without colors and control characters other than tabs.
   package var plainLine: String {
     if withBytes({ $0.count <= 2_000 && $0.allSatisfy { $0 >= 0x20 || $0 == 0x09 } }) { return self }
-    var bytes: [UInt8] = []
-    var isInSequence = false
-    for byte in utf8.prefix(2_000) {
-      if isInSequence || byte == 0x1B {
-        isInSequence = !Character(Unicode.Scalar(byte)).isLetter
-      } else if byte >= 0x20 || byte == 0x09 {
-        bytes.append(byte)
-      }
-    }
+    let bytes: [UInt8] = utf8.prefix(2_000).withoutEscapeSequences.filter { $0 >= 0x20 || $0 == 0x09 }
     return String(decoding: bytes, as: UTF8.self)
   }
 

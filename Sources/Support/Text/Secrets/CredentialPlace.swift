@@ -109,7 +109,7 @@ struct CredentialPlace {
 }
 
 extension UInt8 {
-  var isAlphanumeric: Bool { (0x30...0x39).contains(self) || (0x61...0x7A).contains(self | 0x20) }
+  var isAlphanumeric: Bool { isDigit || isLetter }
 
   fileprivate var isInName: Bool { isAlphanumeric || self == UInt8(ascii: "-") || self == UInt8(ascii: "_") }
 

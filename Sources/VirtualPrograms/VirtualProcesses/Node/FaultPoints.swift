@@ -1,4 +1,5 @@
 import EddyRun
+import EddyText
 import EddyTiming
 import EddyVirtualKernel
 
@@ -17,11 +18,7 @@ struct FaultPoint {
 
   /// Digits do not count, so that numbered files are one point.
   var identity: UInt64 {
-    var hash: UInt64 = site ^ 0xCBF2_9CE4_8422_2325
-    for byte in text.utf8 where byte < UInt8(ascii: "0") || byte > UInt8(ascii: "9") {
-      hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3
-    }
-    return hash
+    text.utf8.filter { !$0.isDigit }.fnv1a(after: site ^ [].fnv1a())
   }
 
   /// The same call after another call is another point.

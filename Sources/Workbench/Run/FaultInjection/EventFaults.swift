@@ -73,6 +73,6 @@ extension ScriptedFault {
   func generator(seed: UInt64) -> SeededGenerator {
     let text = description.replacing(Fault.powerLoss.rawValue, with: Fault.kill.rawValue)
     return SeededGenerator(
-      seed: text.utf8.reduce(seed &* 0x9E37_79B9_7F4A_7C15) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 })
+      seed: text.utf8.fnv1a(after: seed &* 0x9E37_79B9_7F4A_7C15))
   }
 }

@@ -78,7 +78,7 @@ extension ValuePadding {
   /// Nil if the value stays as it is. 0 always does: the probes of lin-kv write nothing else, and must succeed.
   private func padded(_ value: JSONValue, of key: JSONValue) -> JSONValue? {
     guard value != .null, value != 0 else { return nil }
-    let hash = "\(key) \(value)".utf8.reduce(seed) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+    let hash = "\(key) \(value)".utf8.fnv1a(after: seed)
     var random = SeededGenerator(seed: hash)
     guard random.chance(Self.share) else { return nil }
     let spans = [min(size, Self.margin), size]

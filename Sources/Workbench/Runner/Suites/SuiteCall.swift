@@ -75,12 +75,7 @@ extension SuiteCall {
 }
 
 extension Sequence<UInt8> {
-  /// FNV-1a, which is the same in every process.
-  fileprivate var stableHash: Int {
-    var hash: UInt64 = 0xCBF2_9CE4_8422_2325
-    for byte in self { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3 }
-    return Int(hash & 0xFFFF_FFFF_FFFF)
-  }
+  fileprivate var stableHash: Int { Int(fnv1a() & 0xFFFF_FFFF_FFFF) }
 
   /// Replaces IDs and times, which are eight or more hexadecimal digits or `-T:.` in a row, with `*`.
   var withoutIDs: [UInt8] {

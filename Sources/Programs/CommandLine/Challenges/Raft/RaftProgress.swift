@@ -3,6 +3,7 @@ import EddyEventLoop
 import EddyProcess
 import EddyRaftLab
 import EddyStore
+import EddyText
 
 /// The latest verdict on each Raft step, in files such as `store/challenges/raft-3.txt`.
 struct RaftProgress {
@@ -37,8 +38,7 @@ struct RaftProgress {
   var table: String {
     let width = RaftStep.all.map(\.title.count).max() ?? 0
     let rows = RaftStep.all.map { step in
-      let padding = String(repeating: " ", count: width - step.title.count)
-      return "\(step.name)  \(step.title)\(padding)  \(verdict(of: step).map(Self.status) ?? "not run")"
+      "\(step.name)  \(step.title.padded(to: width))  \(verdict(of: step).map(Self.status) ?? "not run")"
     }
     return (["Raft lab:"] + rows).joined(separator: "\n")
   }
