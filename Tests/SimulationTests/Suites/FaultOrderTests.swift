@@ -13,7 +13,7 @@ import Testing
   private func baseline(_ paths: String, then rest: (Traffic) -> Void = { _ in }) -> SuiteBaseline {
     let traffic = Traffic()
     traffic.pass(.test) {
-      for path in paths { traffic.http("PUT /\(path)") { traffic.redis("INCR a") } }
+      for path in paths { traffic.http("PUT /\(path)") { traffic.redis("INCR \(path)") } }
       rest(traffic)
     }
     return traffic.baseline
@@ -40,6 +40,16 @@ import Testing
     let (baseline, call) = (baseline(paths), "lose-reply api>redis INCR for PUT /a")
     let seeds = baseline.seeds(named: try require(SuiteFaultName("\(call) (2 of 2)")))
     expectEqual(names(seeds, baseline), positions.map { call + $0 })
+  }
+
+  @Test func aWriteOfEveryRequestLeavesTheFirstSeedsToTheOthers() {
+    let baseline = baseline("") { run in
+      for path in "abcdefghij" {
+        run.http("PUT /\(path)") { for command in ["SET seen now", "INCR \(path)"] { run.redis(command) } }
+      }
+    }
+    let lost = names(baseline.defaultSeeds, baseline).filter { $0.hasPrefix("lose-request") }.prefix(12)
+    expectEqual(lost.count { $0.contains("INCR") }, 10)
   }
 
   @Test func aRollbackComesFirstWhereverItsSeedIs() {

@@ -17,6 +17,8 @@ struct SuiteFaultList {
     var fault: SuiteFault
     /// Equal for the same fault at the same write for the same endpoint.
     let kind: String
+    /// Whether most endpoints send its call, as with a login or an audit log.
+    let isShared: Bool
     let visibility: Int
     var prospect: Prospect
     var repetition = 0
@@ -80,8 +82,19 @@ struct SuiteFaultList {
     }
   }
 
+  /// By ``SuiteCall/work``: the endpoints that cause a call, if those are many and more than half of all.
+  private func sharedWork(in targets: [SuiteTarget], endpoints: [String]) -> [String: [String]] {
+    var senders: [String: [String]] = [:]
+    for target in targets where !target.isAnswer {
+      if let owner = target.owner { senders[target.call.work, default: []].append(endpoints[owner]) }
+    }
+    let least: Int = max(4, Set(endpoints).count / 2 + 1)
+    return senders.mapValues { $0.uniqued() }.filter { $0.value.count >= least }
+  }
+
   private func candidates(at targets: [SuiteTarget]) -> [Candidate] {
     let endpoints: [String] = self.endpoints
+    let shared: [String: [String]] = sharedWork(in: targets, endpoints: endpoints)
     var deferredWork: [Int: SuiteCall] = [:]
     var firstChanges: [Int: Int] = [:]
     for target in targets.reversed() where !target.isAnswer && target.call.effect == .change {
@@ -107,6 +120,10 @@ struct SuiteFaultList {
         place = "\(call.link) \(target.isBackground)"
         guard target.write.isRequest, counts.next(place) == 0 else { continue }
       }
+      // Beyond its first two endpoints, a shared call repeats one kind.
+      let senders: [String]? = target.isAnswer ? nil : shared[call.work]
+      let origin: String =
+        senders.map { "\($0.first == endpoint) \(call.work) \(target.write.isRequest) \(ordinal)" } ?? place
       let later: SuiteCall? = target.isAnswer ? deferredWork[owner] : nil
       let isSaved: Bool = later == nil && firstChanges[owner] != nil
       for (kind, prospect) in prospects(of: target, isSaved: isSaved) {
@@ -130,7 +147,9 @@ struct SuiteFaultList {
         }
         let chance: Prospect = target.visibility < 0 && prospect != .onlyRecovery ? .other : prospect
         found.append(
-          Candidate(fault: fault, kind: "\(place) \(kind)", visibility: target.visibility, prospect: chance))
+          Candidate(
+            fault: fault, kind: "\(origin) \(kind)", isShared: senders != nil, visibility: target.visibility,
+            prospect: chance))
       }
     }
     return found
@@ -164,7 +183,7 @@ struct SuiteFaultList {
       guard all[index].repetition == 0 else { continue }
       let fault: SuiteFault = candidate.fault
       let prospect: Prospect = candidate.prospect
-      let turn: Int = counts.next("endpoint \(fault.endpoint)")
+      let turn: Int = counts.next(candidate.isShared ? "shared" : "endpoint \(fault.endpoint)")
       // Endpoints share their code for retries, so each fault is tried early on each link.
       let isNewOnLink: Bool = counts.next("link \(fault.link) \(fault.kind) \(prospect)") == 0
       if prospect.rawValue < Prospect.other.rawValue, turn == 0 || isNewOnLink {
