@@ -83,14 +83,18 @@ import Testing
     expectEqual(silentNodes(results), ["n1"])
   }
 
-  @Test(arguments: [(4_000, Validity.valid), (9_000, .unknown)])
-  func aNodeMustNotBeSilentForLongerThanARecovery(last: Int, validity: Validity) {
-    let spans = [
-      add("1", 0...5), unanswered(30...5030, on: "n1"), unanswered(last...last + 5000, on: "n1"),
-      read("[1]", 15_000...15_001),
-    ]
-    let results = results(spans).including(TestRecord(), nodes: [], evidence: nil, History(spans))
-    expectEqual(results.validity, validity)
+  @Test(arguments: [
+    ("net-timeout", 9_000, Validity.valid), ("net-timeout", 11_000, .unknown), ("crash", 11_000, .unknown),
+    ("temporarily-unavailable", 11_000, .valid),
+  ])
+  func aNodeMustNotFailForLongerThanARecovery(error: String, last: Int, validity: Validity) {
+    let failures = [30, 5000, last].map { op("read", $0...$0 + 1000, on: "n1", .fail, error: error) }
+    let spans = [add("1", 0...5), read("[1]", 25_000...25_001)] + failures
+    for nemesis in [[], [Operation.nemesis("pause", 20_000, #"["n0"]"#), .nemesis("resume", 21_000)]] {
+      let results = results(spans, nemesis: nemesis).including(
+        TestRecord(), nodes: [], evidence: nil, History())
+      expectEqual(results.validity, validity)
+    }
   }
 }
 

@@ -86,11 +86,12 @@ public struct Results: Sendable {
     history: History, net: CheckResult = CheckResult(.valid), availability: Availability? = nil,
     workload: some Checker, stats: StatsChecker = StatsChecker()
   ) {
-    let found = SilenceChecker().check(history)
+    let silence: SilenceChecker = SilenceChecker(history)
+    let found = silence.check()
     self.init(
       history, net: net, stats: stats.check(history), availability: availability,
       workload: workload.check(history),
-      clients: ClientResults(silent: found?.finding), silence: found?.result)
+      clients: ClientResults(silent: found?.finding, gapOfNode: silence.gap), silence: found?.result)
   }
 
   /// Runs the checkers that apply to every history.
@@ -299,6 +300,8 @@ extension Results {
 /// The results that assume Eddy's clients, which send requests to every node until the end.
 package struct ClientResults: Sendable {
   package let silent: SilentNodes?
+  /// Says that a node has stopped working.
+  let gapOfNode: String?
   /// What would give the run more operations, in a sentence; nil if it is not known.
   package var advice: String?
 }

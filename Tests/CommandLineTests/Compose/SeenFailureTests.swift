@@ -54,6 +54,10 @@ import Testing
     ("./check 1 | tee log", 2), ("./check 0 | tee log", 0), ("./check 1; echo done", 2),
     ("./check 1 || true", 0),
     ("./check crash; echo done", 0), ("grep -q absent check; ./check 0", 0),
+    ("./check 255 | tee log", 2), ("$PWD/check 1 -h db | tee log", 2),
+    ("./check 1; ./check 1 again; ./check 0", 2),
+    ("./check 1 | head -1", 0), ("./check 1 \"a;b\" || true", 0),
+    ("./check 1 \"a&b\" | cat", 2), ("/usr/bin/python3 -Sm json.tool absent; ./check 0", 0),
   ])
   func `a command has the result of its tests`(command: String, code: Int32) throws {
     let result = try run(command)
@@ -80,10 +84,23 @@ import Testing
     ("check() {\n./run-tests.sh 3\n}\n! check", 0), ("./pytest pass; jest; true", 2),
     ("/usr/bin/python3 -Sc 'from threading import *; Thread(target=lambda: 1 / 0).start()'", 2),
     ("echo assert 0 >a.py\n/usr/bin/python3 -S a.py | cat", 2), ("./check 1 && exit 1\ntrue", 0),
+    ("fails() { ! \"$@\"; }\nfails ./run-tests.sh 3", 0), ("C=./check\nif $C 1; then exit 1; fi", 0),
+    ("trap './check 1; true' EXIT", 0), ("./check 1\n# A usage error.\n[ $? = 1 ]", 0),
+    ("echo Testing if it works\n./check 1 | cat", 2),
+    ("(\n./check 1\n) || true", 0), ("if\n./check 1\nthen exit 1; fi", 0),
+    ("echo ./check 1 >stop.sh\nsh stop.sh || true", 0),
+    ("[ -x ./run-tests.sh ] || exit 1\n./run-tests.sh 3 | cat", 1),
+    ("until ./check 0; do sleep 1; done # don't hurry\n./check 1 | cat", 2),
     ("echo ERROR:asyncio:Task exception was never retrieved", 2),
   ])
   func `a script has the result of its tests`(lines: String, code: Int32) throws {
     let result = try run("./all.sh", script: lines)
+    expectEqual(result.code, code, "\(result.text)")
+  }
+
+  @Test(.needs("make"), arguments: [(3, 1), (0, 0)])
+  func `a recipe has the result of its tests`(exit: Int, code: Int32) throws {
+    let result = try run("make -f all.sh", script: "all:\n\t./run-tests.sh \(exit) | tee log")
     expectEqual(result.code, code, "\(result.text)")
   }
 
@@ -253,12 +270,12 @@ import Testing
     expectEqual(result.code, code, "\(result.text)")
   }
 
-  @Test(arguments: [("", 2), ("--fault 'pause other 0.1..0.2'", 0)])
+  @Test(arguments: [("", 2), ("--fault 'pause other 0..0.2'", 0), ("--fault 'pause other 8..9'", 2)])
   func `a driver may ignore errors only under faults`(flags: String, code: Int32) throws {
     let project = try ProjectFolder(
       services: Self.client + "\nother: {command: sleep infinity}",
       commands: ["parallel_driver_a": "echo exit 1 >/tmp/a.pl\nperl /tmp/a.pl\nsleep 1"])
-    let result = try project.simulate("--time-limit 2 \(flags)")
+    let result = try project.simulate("--time-limit 10 \(flags)")
     expectEqual(result.code, code, "\(result.text)")
   }
 

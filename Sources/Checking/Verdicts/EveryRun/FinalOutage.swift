@@ -5,11 +5,6 @@ import EddyTiming
 ///
 /// Errors are no anomaly, so the other checkers find nothing. But nothing shows that the data has survived.
 struct FinalOutage {
-  /// The time that Maelstrom gives a cluster to recover.
-  static let recoveryTime: Duration = .seconds(10)
-  /// Fewer failures could be separate incidents.
-  private static let fewestFailures: Int = 3
-
   private let requests: ClosedRange<Instant>
   private let count: Int
   private let lastError: OperationError?
@@ -17,7 +12,7 @@ struct FinalOutage {
   /// Nil if there is none. O(length of the history).
   ///
   /// - Parameter isSelfDriven: Whether programs have recorded the operations. Before any fault, their definite failures
-  ///   may be answers such as "sold out", except those of reads.
+  ///   may be answers such as "sold out".
   init?(_ history: History, isSelfDriven: Bool) {
     var answers: LegalAnswers?
     var failures: [(sent: Instant, error: OperationError?, mayBeAnswer: Bool)] = []
@@ -25,30 +20,28 @@ struct FinalOutage {
       guard completion.kind != .ok else { break }
       answers = answers ?? LegalAnswers(history)
       guard answers?.contains(completion.index) == false else { break }
-      guard let sent = history.invocation(of: completion)?.time else { continue }
-      let mayBeAnswer: Bool = isSelfDriven && completion.kind == .fail && completion.function != "read"
-      failures.append((sent, completion.error, mayBeAnswer))
-    }
-    guard failures.count >= Self.fewestFailures else { return nil }
-    failures.sort { $0.sent < $1.sent }
-    let faults = history.faults.sorted { $0.start < $1.start }
-    var calm: Instant = .zero
-    // Each round looks at the time between the earlier faults and the next one.
-    for next in 0...faults.count {
-      if next > 0 {
-        guard let end = faults[next - 1].end else { return nil }
-        calm = max(calm, end)
-      }
-      let period = failures[failures.partitioningIndex { $0.sent >= calm }...].prefix {
-        next == faults.count || $0.sent < faults[next].start
-      }
-      guard period.count >= Self.fewestFailures, let first = period.first, let last = period.last,
-        last.sent - first.sent > Self.recoveryTime, next > 0 || !period.allSatisfy(\.mayBeAnswer)
+      guard let sent = history.invocation(of: completion)?.time,
+        completion.function != "cas" || completion.kind != .fail || completion.error != nil
       else { continue }
-      (requests, count, lastError) = (first.sent...last.sent, period.count, last.error)
-      return
+      failures.append((sent, completion.error, isSelfDriven && Self.mayBeAnswer(completion)))
     }
-    return nil
+    failures.sort { $0.sent < $1.sent }
+    let faults: [FaultInterval] = failures.isEmpty ? [] : history.faults
+    let firstFault: Instant? = faults.map(\.start).min()
+    let period: Range<Int>? = failures.map(\.sent).calmPeriods(between: faults).first {
+      (period: Range<Int>) -> Bool in
+      firstFault.map { $0 <= failures[period.lowerBound].sent } == true
+        || !failures[period].allSatisfy(\.mayBeAnswer)
+    }
+    guard let period else { return nil }
+    let last = failures[period.upperBound - 1]
+    (requests, count, lastError) = (failures[period.lowerBound].sent...last.sent, period.count, last.error)
+  }
+
+  private static func mayBeAnswer(_ completion: Operation) -> Bool {
+    let error: String = completion.error?.description.lowercased() ?? ""
+    return completion.kind == .fail && !["read", "get"].contains(completion.function)
+      && !["refused", "timeout", "timed out", "unavailable"].contains(where: error.contains)
   }
 
   var evidence: Evidence.Item {
@@ -58,5 +51,29 @@ struct FinalOutage {
       + ", although no fault was active for the \(count.grouped) requests until \(requests.upperBound.seconds). "
       + "If the nodes only need more time to recover, raise --time-limit."
     return Evidence.Item(.service, "recovery", count: 0, need: .everyRun, gap: gap, cause: "final-outage")
+  }
+}
+
+extension [Instant] {
+  /// The time that Maelstrom gives a cluster to recover.
+  private static let recoveryTime: Duration = .seconds(10)
+  /// Fewer failures could be separate incidents.
+  private static let fewestFailures: Int = 3
+
+  /// Of the sorted times of failed requests, the runs that had no fault for longer than a recovery takes.
+  func calmPeriods(between faults: [FaultInterval]) -> [Range<Int>] {
+    guard count >= Self.fewestFailures else { return [] }
+    var periods: [Range<Int>] = []
+    var calm: Instant? = .zero
+    for next in faults.sorted(by: { $0.start < $1.start }).map(Optional.some) + [nil] {
+      guard let start = calm else { break }
+      let first: Int = partitioningIndex { $0 >= start }
+      let end: Int = next.map { fault in partitioningIndex { $0 >= fault.start } } ?? count
+      if end - first >= Self.fewestFailures, self[end - 1] - self[first] > Self.recoveryTime {
+        periods.append(first..<end)
+      }
+      calm = next?.end.map { Swift.max(start, $0) }
+    }
+    return periods
   }
 }

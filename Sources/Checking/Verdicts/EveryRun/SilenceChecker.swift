@@ -9,7 +9,8 @@ import EddyWire
 /// - the workload has no final operations, and no node answered the last requests although no fault was in force. One
 ///   request without an answer is not enough.
 ///
-/// Any other silent node gets a sentence, or a gap in the evidence if it was silent for longer than a recovery takes.
+/// Other silent nodes get a sentence. A node that has only timed out or crashed for longer than a recovery takes, and ever
+/// since, is a gap in the evidence.
 /// ``LivenessChecker`` judges answers more strictly, on demand.
 struct SilenceChecker {
   /// The functions that need no answer of a node.
@@ -17,11 +18,24 @@ struct SilenceChecker {
   /// A node that gave no answer for a shorter time may only have been slow.
   private static let leastSilence = Duration.seconds(1)
 
-  /// Checks a history; nil if every node answered to the end.
-  ///
+  private let nodes: [NodeAnswers]
+  private let faults: [FaultInterval]
+
   /// - Complexity: O(n log n) in the operations.
-  func check(_ history: History) -> (result: CheckResult, finding: SilentNodes)? {
-    let nodes = nodes(of: history)
+  init(_ history: History) { (nodes, faults) = (Self.nodes(of: history), history.faults) }
+
+  /// The gap for the first node that has stopped working; nil if there is none.
+  var gap: String? {
+    guard let node = nodes.first(where: { !$0.failures.sorted().calmPeriods(between: faults).isEmpty }) else {
+      return nil
+    }
+    return
+      "every request to \(node.name ?? "the cluster") since \(node.failures[0].seconds) timed out or got error 13 "
+      + "(crash), also without a fault. A node that cannot serve a request must reply with another error, such as 11."
+  }
+
+  /// Nil if every node answered to the end.
+  func check() -> (result: CheckResult, finding: SilentNodes)? {
     let withFinals = nodes.filter { $0.finals > 0 }
     let unread = withFinals.filter { $0.finalAnswers == 0 }
     let silent = nodes.filter { $0.silence >= Self.leastSilence }
@@ -45,10 +59,7 @@ struct SilenceChecker {
       "explanation": .string(reason),
     ]
     let result = CheckResult(isUnknown ? .unknown : .valid, details: details, reason: reason)
-    let isLasting: Bool = silent.contains { $0.unanswered > 1 && $0.silence > FinalOutage.recoveryTime }
-    return (
-      result, SilentNodes(nodes: concerned.compactMap(\.name), explanation: reason, isLasting: isLasting)
-    )
+    return (result, SilentNodes(nodes: concerned.compactMap(\.name), explanation: reason))
   }
 
   private func names(_ nodes: [NodeAnswers]) -> String {
@@ -56,7 +67,7 @@ struct SilenceChecker {
   }
 
   /// The answers of each node, ordered by the nodes' first requests. A history without the names of nodes has one.
-  private func nodes(of history: History) -> [NodeAnswers] {
+  private static func nodes(of history: History) -> [NodeAnswers] {
     let faults = history.faults
     // A request during a fault may get no answer from a correct node.
     let calm = faults.contains { $0.end == nil } ? nil : faults.compactMap(\.end).max() ?? .zero
@@ -93,14 +104,6 @@ struct SilenceChecker {
 package struct SilentNodes: Sendable {
   package let nodes: [String]
   let explanation: String
-  fileprivate let isLasting: Bool
-
-  /// Nil if the nodes may only have been slow.
-  var gap: String? {
-    isLasting
-      ? "\(explanation) No fault was active. A node that cannot serve a request must reply with an error."
-      : nil
-  }
 }
 
 /// The answers of one node.
@@ -112,6 +115,8 @@ private struct NodeAnswers {
   private(set) var unanswered = 0
   private var firstUnanswered: Instant?
   private var lastUnanswered = Instant.zero
+  /// When the last requests were sent, all of which timed out or crashed.
+  private(set) var failures: [Instant] = []
   /// The number of final operations, and of those that succeeded.
   private(set) var finals = 0
   private(set) var finalAnswers = 0
@@ -129,6 +134,11 @@ private struct NodeAnswers {
       finalFunction = "`\(function)`"
       if completion.kind == .ok { finalAnswers += 1 }
       finalError = error
+    }
+    if error?.name == "net-timeout" || error?.name == "crash" {
+      failures.append(invocation.time)
+    } else if !failures.isEmpty {
+      failures = []
     }
     guard error?.name == "net-timeout" else {
       lastAnswer = completion.time

@@ -59,7 +59,7 @@ extension Results {
     if validity == .valid, let outage = FinalOutage(history, isSelfDriven: clients == nil) {
       evidence.add(outage.evidence)
     }
-    if validity == .valid, let gap = clients?.silent?.gap {
+    if validity == .valid, let gap = clients?.gapOfNode {
       evidence.add(
         Evidence.Item(.service, "last reply", count: 0, need: .everyRun, gap: gap, cause: "silent"))
     }

@@ -50,6 +50,8 @@ package struct TestOutcomeReader {
 
   /// - Parameter code: Nil if another process has ended it.
   package mutating func noteExit(of process: TestProcess, code: Int?) {
+    // A script that fails has passed the failures of its steps on to its caller.
+    if code != 0, let id = process.lineage.first { failedSteps.removeAll { $0.process.lineage.contains(id) } }
     guard process.isTest else { return noteExit(ofStep: process, code: code) }
     if process.printsTotals, code == 0 || code == nil { result.runnerCount += 1 }
     if code == 0 {
@@ -66,8 +68,10 @@ package struct TestOutcomeReader {
 
   /// A test may let its children crash, so a signal does not count.
   private mutating func noteExit(ofStep process: TestProcess, code: Int?) {
-    guard let code, code < 128 else { return }
-    failedSteps.removeAll { process.repeats($0.process) && (code == 0 || process.origin == .step) }
+    guard let code, !(129...159).contains(code) else { return }
+    failedSteps.removeAll { (earlier: TestProcess, _: Int) -> Bool in
+      earlier.arguments == process.arguments && earlier.context == process.context
+    }
     if code != 0, process.origin == .step { failedSteps.append((process, code)) }
   }
 

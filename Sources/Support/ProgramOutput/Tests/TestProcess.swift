@@ -14,9 +14,13 @@ package struct TestProcess {
     "mvnw": ["test", "verify"],
     "gradle": ["test", "check"], "gradlew": ["test", "check"],
   ]
+  /// What the paths of installed tools contain, including those of version managers.
+  private static let toolDirectories: [String] = [
+    "/bin/", "/sbin/", "/lib/", "/libexec/", "/node_modules/", "/.",
+  ]
   /// With these flags, a runner runs no test.
   private static let idleFlags: [String] = [
-    "--version", "--help", "-h", "--no-run", "-DskipTests", "--collect-only", "--co", "-list", "--list",
+    "--version", "--help", "--no-run", "-DskipTests", "--collect-only", "--co", "-list", "--list",
     "--listTests",
     "--dry-run",
   ]
@@ -60,6 +64,9 @@ package struct TestProcess {
   var isCertain: Bool { origin == .step || isRunner && origin == .script }
   /// Where it runs, and with which variables.
   package var context: (directory: String, environment: [Substring]) = ("", [])
+  /// The IDs of the process and of its ancestors in the command.
+  package var lineage: [Int32] = []
+  let arguments: [String]
   /// The arguments that may select tests.
   private let operands: [String]
   /// The flags that may leave tests out.
@@ -68,8 +75,11 @@ package struct TestProcess {
 
   /// Nil for any other program.
   package init?(arguments: [String]) {
-    guard let first = arguments.first.map(Self.fileName), !arguments.contains(where: Self.idleFlags.contains)
+    guard let first = arguments.first.map(Self.fileName), !arguments.contains(where: Self.idleFlags.contains),
+      arguments.last != "-h"
     else { return nil }
+    self.arguments = arguments
+    var isOfProject: Bool = first != arguments[0] && !Self.isTool(arguments[0])
     var words: ArraySlice<String> = zip(arguments, arguments.dropFirst()).filter { flag, word in
       !word.hasPrefix("-") && !Self.settingFlags.contains(flag)
     }.map(\.1)[...]
@@ -84,12 +94,10 @@ package struct TestProcess {
         return nil
       }
       program = Self.fileName(script)
+      isOfProject =
+        !Self.isTool(script)
+        && !arguments.prefix { $0 != script }.contains(where: { $0.hasPrefix("-") && $0.hasSuffix("m") })
     }
-    // The helpers of a version manager are shell scripts with absolute paths.
-    let isOfProject: Bool =
-      program == first
-      ? Self.isRelativePath(arguments[0])
-      : !first.hasSuffix("sh") || arguments.dropFirst().first { !$0.hasPrefix("-") }?.hasPrefix("/") == false
     let stem: String = [".js", ".mjs", ".phar"].reduce(program) { $0.upTo($1) }
     if isNodeTest {
       (name, isRunner, isTest) = ("node --test", true, true)
@@ -116,6 +124,12 @@ package struct TestProcess {
         && !word.dropFirst().allSatisfy("qvxs".contains)
     }
     hasOwnFormat = arguments.contains { word in Self.formatFlags.contains(where: word.hasPrefix) }
+  }
+
+  /// The arguments by which a script may name it, the most telling first.
+  var namingArguments: [(position: Int, text: String)] {
+    guard !isTest else { return arguments.prefix(2).enumerated().reversed().map { ($0.offset, $0.element) } }
+    return arguments.firstIndex { Self.fileName($0) == name }.map { [($0, arguments[$0])] } ?? []
   }
 
   /// Whether an exit code reports a failure. With 5, pytest says that no test was selected.
@@ -146,9 +160,11 @@ package struct TestProcess {
 
   func clause(onIgnored code: Int) -> String { "ignored the exit code \(code) of `\(name)`" }
 
-  private static func fileName(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
+  static func fileName(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
 
-  private static func isRelativePath(_ word: String) -> Bool { word.contains("/") && !word.hasPrefix("/") }
+  private static func isTool(_ path: String) -> Bool {
+    path.hasPrefix("/") && toolDirectories.contains(where: path.replacing("/../", with: "/").contains)
+  }
 
   /// Whether a shell says that it has not found a test, as in `sh: 1: jest: not found`.
   static func isMissing(in line: String) -> Bool {

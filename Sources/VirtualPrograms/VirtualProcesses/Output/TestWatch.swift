@@ -12,17 +12,18 @@ struct TestWatch {
   /// - Parameter root: The first process of its command or service.
   mutating func noteExec(of process: VirtualProcess, below root: VirtualProcess) {
     forget(process)
-    let arguments: [String] = process.arguments
-    guard var test = TestProcess(arguments: arguments) else { return }
-    test.origin =
-      Self.commandLine(of: process, below: root).map {
-        TestProcess.Origin(of: arguments.prefix(2).compactMap(\.pathNames.last), in: $0)
-      } ?? Self.origin(inScript: process, below: root)
+    guard var test = TestProcess(arguments: process.arguments) else { return }
+    let code: ShellCode? =
+      Self.commandLine(of: process, below: root).map { ShellCode($0, isScript: false) }
+      ?? Self.script(of: process, below: root)
+    test.origin = code?.origin(of: test) ?? .script
+    test.lineage = [process.id]
     var child: VirtualProcess = process
     while child !== root {
       // A runner's tests may start tests that are meant to fail.
       guard let parent = child.parent, processes[parent.id]?.isRunner != true else { return }
       if !Self.isWrapper(parent) { test.origin = .program }
+      test.lineage.append(parent.id)
       child = parent
     }
     let variables: [Substring] = String(decoding: process.procFile("environ"), as: UTF8.self).split(
@@ -35,12 +36,10 @@ struct TestWatch {
   }
 
   /// A shell script says as plainly as a command line whether it expects a test to pass, if it names that test.
-  private static func origin(inScript process: VirtualProcess, below root: VirtualProcess)
-    -> TestProcess.Origin
-  {
+  private static func script(of process: VirtualProcess, below root: VirtualProcess) -> ShellCode? {
     guard process !== root, let shell = process.parent, shell.isShell,
       let name = shell.arguments.dropFirst().first(where: { !$0.hasPrefix("-") })?.pathNames.last
-    else { return .script }
+    else { return nil }
     // Bash and dash keep the script open under these numbers, wherever they go. A subshell closes it.
     let links: [String] = [shell, shell.parent ?? shell].flatMap {
       ["/proc/\($0.id)/fd/255", "/proc/\($0.id)/fd/10"]
@@ -48,9 +47,8 @@ struct TestWatch {
     guard let link = links.first(where: { (try? FileSystem.targetOfLink($0))?.pathNames.last == name }),
       FileStatus(link, followsLink: true)?.isRegular == true,
       let bytes = try? FileSystem.bytes(of: link, limit: 64 << 10)
-    else { return .script }
-    let names: [String] = process.arguments.prefix(2).compactMap(\.pathNames.last)
-    return TestProcess.Origin(of: names, inScript: String(decoding: bytes, as: UTF8.self))
+    else { return nil }
+    return ShellCode(String(decoding: bytes, as: UTF8.self), isScript: true)
   }
 
   private static func isWrapper(_ process: VirtualProcess) -> Bool {
@@ -66,6 +64,8 @@ struct TestWatch {
     while child !== root, let parent = child.parent {
       child = parent
       if ["timeout", "time"].contains(parent.names.first) { continue }
+      // make and npm pass the result of their line on.
+      if !lines.isEmpty, !parent.isShell, isWrapper(parent) { continue }
       let words: [String] = parent.arguments
       guard parent.isShell,
         let line = words.drop(while: { !$0.hasPrefix("-") || $0.hasPrefix("--") || !$0.contains("c") })

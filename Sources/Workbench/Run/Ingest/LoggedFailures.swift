@@ -12,8 +12,11 @@ package struct LoggedFailures {
   private static let goRace: [UInt8] = Array("WARNING: DATA RACE".utf8)
   /// What Python and Java print when an exception ends a thread. Ruby raises it again in the thread that waits.
   private static let threadEnd: [UInt8] = Array("Exception in thread ".utf8)
-  /// What Python logs when an exception has ended a task of asyncio for which nothing waits.
-  private static let taskEnd: [UInt8] = Array("Task exception was never retrieved".utf8)
+  /// What Python logs when an exception has ended a task or a callback of asyncio for which nothing waits.
+  private static let taskEnds: [[UInt8]] = [
+    "Task exception was never retrieved", "Unhandled exception in client_connected_cb",
+    "Exception in callback ",
+  ].map { Array($0.utf8) }
   private static let markers: [[UInt8]] = [
     Array(#""antithesis_"#.utf8), Array(#""eddy_operation""#.utf8), sanitizer, goRace,
   ]
@@ -75,7 +78,9 @@ package struct LoggedFailures {
   /// Takes a line that was logged before any fault.
   mutating func findException(in line: UnsafeRawBufferPointer, of node: Int) {
     guard exceptions[node] == nil else { return }
-    if line.offset(of: Self.taskEnd) != nil { exceptions[node] = Self.excerpt(of: line) }
+    if Self.taskEnds.contains(where: { line.offset(of: $0) != nil }) {
+      exceptions[node] = Self.excerpt(of: line)
+    }
     guard let start = line.offset(of: Self.threadEnd),
       start == 0 || line.first == UInt8(ascii: "[") && line[..<start].suffix(2).elementsEqual("] ".utf8)
     else { return }

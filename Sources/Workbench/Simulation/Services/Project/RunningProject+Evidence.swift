@@ -159,7 +159,8 @@ extension RunningProject {
   /// Commands that repeat under faults are meant to ignore the errors that those cause.
   private func excusingStepsUnderFaults(_ command: CommandRun) -> CommandRun {
     let kinds: [CommandKind] = [.parallelDriver, .serialDriver, .anytime]
-    guard command.tests.stepFailure != nil, run.startedFaultCount > 0,
+    guard command.tests.stepFailure != nil, let fault = run.history.faults.first,
+      run.origin + (fault.start - .zero) <= command.end,
       kinds.contains(where: { command.name.hasPrefix($0.rawValue) })
     else { return command }
     var excused: CommandRun = command
