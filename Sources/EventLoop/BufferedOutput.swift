@@ -8,22 +8,22 @@
 /// Callbacks run at the end of a turn, never within a call of a method.
 ///
 /// Each flag prevents a second request to the loop or a second call of a callback.
-public final class BufferedOutput {
+package final class BufferedOutput {
   /// 1 MiB: enough to keep a reader busy between two turns.
-  public static let defaultHighWaterMark = 1 << 20
+  package static let defaultHighWaterMark = 1 << 20
 
   /// The number of queued bytes at which the output is full. ``onDrain`` is called at a quarter of it.
-  public let highWaterMark: Int
+  package let highWaterMark: Int
 
   /// Called when the queue has been full and is down to a quarter of ``highWaterMark``.
-  public var onDrain: (() -> Void)?
+  package var onDrain: (() -> Void)?
 
   /// Called once, when a write has failed: with ``Errno/brokenPipe`` if no reader is left. What is queued
   /// is dropped, as is everything written later.
-  public var onFailure: ((Errno) -> Void)?
+  package var onFailure: ((Errno) -> Void)?
 
   /// The error of the first write that has failed; nil if none has.
-  public private(set) var failure: Errno?
+  package private(set) var failure: Errno?
 
   // Every write uses the properties marked `exclusivity(unchecked)`. No callback runs within a call, so no access can
   // meet another.
@@ -40,7 +40,7 @@ public final class BufferedOutput {
   private var whenEmptyActions: [() -> Void] = []
 
   /// An output that owns `descriptor`.
-  public init(
+  package init(
     _ descriptor: consuming Descriptor, on loop: EventLoop,
     highWaterMark: Int = BufferedOutput.defaultHighWaterMark
   ) throws(Errno) {
@@ -52,16 +52,16 @@ public final class BufferedOutput {
   }
 
   /// The number of bytes queued.
-  public var count: Int { queue.count }
+  package var count: Int { queue.count }
 
   /// Whether the queue has reached the high-water mark.
-  public var isFull: Bool { queue.count >= highWaterMark }
+  package var isFull: Bool { queue.count >= highWaterMark }
 
   /// The queue's capacity in bytes. For tests.
   package var capacity: Int { queue.capacity }
 
   /// Queues a copy of `bytes`.
-  public func write(_ bytes: UnsafeRawBufferPointer) {
+  package func write(_ bytes: UnsafeRawBufferPointer) {
     guard descriptor != nil else { return }
     queue.append(bytes)
     if isFull { wasFull = true }
@@ -70,19 +70,19 @@ public final class BufferedOutput {
 
   /// Writes at once what the descriptor takes of `bytes` and queues a copy of the rest; while the reader
   /// keeps up, nothing is copied. For a caller that has gathered a turn's bytes itself.
-  public func writeNow(_ bytes: UnsafeRawBufferPointer) {
+  package func writeNow(_ bytes: UnsafeRawBufferPointer) {
     guard let written = writeAhead(bytes), written < bytes.count else { return }
     write(UnsafeRawBufferPointer(rebasing: bytes[written...]))
   }
 
   /// Queues `text` as UTF-8.
-  public func write(_ text: String) {
+  package func write(_ text: String) {
     var text = text
     text.withUTF8 { write(UnsafeRawBufferPointer($0)) }
   }
 
   /// Writes at once what the descriptor takes, without waiting for the end of the turn.
-  public func flush() {
+  package func flush() {
     guard descriptor != nil, !queue.isEmpty else { return }
     do throws(Errno) {
       try queue.flush { (bytes) throws(Errno) in try descriptor?.write(bytes) }
@@ -95,17 +95,17 @@ public final class BufferedOutput {
 
   /// Calls `action` once, at the end of the first turn after which nothing is queued. After a failure,
   /// nothing is queued.
-  public func whenEmpty(_ action: @escaping () -> Void) {
+  package func whenEmpty(_ action: @escaping () -> Void) {
     whenEmptyActions.append(action)
     scheduleCallbacks()
   }
 
   /// Closes the descriptor once all that is queued has been written, so that its reader sees the end of
   /// input.
-  public func finish() { whenEmpty { self.close() } }
+  package func finish() { whenEmpty { self.close() } }
 
   /// Closes the descriptor at once and drops what is queued. No callback runs.
-  public func close() {
+  package func close() {
     whenEmptyActions = []
     wasFull = false
     hasReportedFailure = true

@@ -1,5 +1,5 @@
 /// A queue of bytes for a descriptor that takes only some of them at a time.
-public struct ByteQueue {
+package struct ByteQueue {
   /// The capacity in bytes up to which an empty queue keeps its storage. Larger storage, left by a burst, is
   /// released.
   private static let retainedCapacity = 256 << 10
@@ -9,19 +9,19 @@ public struct ByteQueue {
   private var written = 0
 
   /// An empty queue.
-  public init() {}
+  package init() {}
 
   /// The number of bytes queued.
-  public var count: Int { bytes.count - written }
+  package var count: Int { bytes.count - written }
 
   /// Whether nothing is queued.
-  public var isEmpty: Bool { count == 0 }
+  package var isEmpty: Bool { count == 0 }
 
   /// The capacity of the storage in bytes. For tests.
   package var capacity: Int { bytes.capacity }
 
   /// Queues a copy of `new`.
-  public mutating func append(_ new: UnsafeRawBufferPointer) {
+  package mutating func append(_ new: UnsafeRawBufferPointer) {
     // The written bytes are removed once they outnumber the queued ones. So each byte is copied less than
     // once on average, and the storage stays below twice the number of queued bytes.
     if written > count {
@@ -37,7 +37,7 @@ public struct ByteQueue {
   /// One attempt only: after a short write the next one would block, and a fast reader must not keep the loop
   /// busy.
   @discardableResult
-  public mutating func flush(
+  package mutating func flush(
     _ write: (UnsafeRawBufferPointer) throws(Errno) -> Int?
   ) throws(Errno) -> Int? {
     let count = try bytes.span.bytes.extracting(written...).withUnsafeBytes(write)
@@ -47,7 +47,7 @@ public struct ByteQueue {
   }
 
   /// Removes what is queued.
-  public mutating func removeAll() {
+  package mutating func removeAll() {
     bytes.removeAll(keepingCapacity: bytes.capacity <= Self.retainedCapacity)
     written = 0
   }

@@ -1,24 +1,24 @@
 import CEddyEventLoop
 
 /// A file descriptor with exactly one owner. It is closed when its owner releases it.
-public struct Descriptor: ~Copyable {
+package struct Descriptor: ~Copyable {
   /// The descriptor's number, for calls that borrow it. Valid only as long as this value exists.
-  public let number: Int32
+  package let number: Int32
 
   /// Whether `makeNonBlocking` changed the open file, to be undone at the end.
   private var restoresBlocking = false
 
   /// Takes ownership of an open descriptor.
-  public init(owning number: Int32) { self.number = number }
+  package init(owning number: Int32) { self.number = number }
 
   /// Owns a duplicate of `number`, which stays open: so a standard stream can be owned and closed without
   /// closing the process's own.
-  public init(duplicating number: Int32) throws(Errno) {
+  package init(duplicating number: Int32) throws(Errno) {
     self.init(owning: try Errno.check(eddy_duplicate(number)))
   }
 
   /// Opens the null device: it takes everything that is written and has no input.
-  public static func null() throws(Errno) -> Descriptor {
+  package static func null() throws(Errno) -> Descriptor {
     Descriptor(owning: try Errno.check(eddy_open_null()))
   }
 
@@ -29,7 +29,7 @@ public struct Descriptor: ~Copyable {
   }
 
   /// Gives up ownership: the caller must close the number returned.
-  public consuming func release() -> Int32 {
+  package consuming func release() -> Int32 {
     let number = number
     discard self
     return number
@@ -40,26 +40,26 @@ public struct Descriptor: ~Copyable {
   /// O_NONBLOCK is a property of the open file, which a standard stream shares with the shell and every
   /// other process that inherited it. So the mode is restored when the descriptor is closed, by the
   /// descriptor that changed it.
-  public mutating func makeNonBlocking() throws(Errno) {
+  package mutating func makeNonBlocking() throws(Errno) {
     let was = try Errno.check(eddy_set_nonblocking(number, true))
     if was == 0 { restoresBlocking = true }
   }
 
   /// Reads at most `buffer.count` bytes. Returns how many, 0 at the end of input, nil if a non-blocking
   /// descriptor has none yet.
-  public borrowing func read(into buffer: UnsafeMutableRawBufferPointer) throws(Errno) -> Int? {
+  package borrowing func read(into buffer: UnsafeMutableRawBufferPointer) throws(Errno) -> Int? {
     guard let base = buffer.baseAddress else { return 0 }
     return try Self.unlessBlocked(eddy_read(number, base, buffer.count))
   }
 
   /// Writes some of `bytes`. Returns how many, nil if a non-blocking descriptor takes none now.
-  public borrowing func write(_ bytes: UnsafeRawBufferPointer) throws(Errno) -> Int? {
+  package borrowing func write(_ bytes: UnsafeRawBufferPointer) throws(Errno) -> Int? {
     guard let base = bytes.baseAddress else { return 0 }
     return try Self.unlessBlocked(eddy_write(number, base, bytes.count))
   }
 
   /// Writes all of `bytes` to a blocking descriptor.
-  public borrowing func writeAll(_ bytes: UnsafeRawBufferPointer) throws(Errno) {
+  package borrowing func writeAll(_ bytes: UnsafeRawBufferPointer) throws(Errno) {
     var rest = bytes
     while !rest.isEmpty {
       guard let count = try write(rest) else { throw .wouldBlock }
@@ -68,7 +68,7 @@ public struct Descriptor: ~Copyable {
   }
 
   /// Writes `text` as UTF-8 to a blocking descriptor.
-  public borrowing func writeAll(_ text: String) throws(Errno) {
+  package borrowing func writeAll(_ text: String) throws(Errno) {
     try text.utf8Span.span.bytes.withUnsafeBytes { (bytes) throws(Errno) in try writeAll(bytes) }
   }
 
@@ -82,14 +82,14 @@ public struct Descriptor: ~Copyable {
 ///
 /// Both ends block at first. The mode belongs to each end alone: making one non-blocking does not change
 /// it for a process that inherits the other.
-@frozen public struct Pipe: ~Copyable {
+@frozen package struct Pipe: ~Copyable {
   /// Reads what the other end writes. Input ends once every writer has closed its end.
-  public var readEnd: Descriptor
+  package var readEnd: Descriptor
   /// Writes to the other end. Fails with ``Errno/brokenPipe`` once every reader has closed its end.
-  public var writeEnd: Descriptor
+  package var writeEnd: Descriptor
 
   /// Opens a pipe.
-  public init() throws(Errno) {
+  package init() throws(Errno) {
     var (read, write): (Int32, Int32) = (-1, -1)
     try Errno.check(eddy_pipe(&read, &write))
     readEnd = Descriptor(owning: read)

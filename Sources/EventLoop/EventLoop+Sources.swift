@@ -10,7 +10,7 @@ extension EventLoop {
   /// The loop retains the handler until the source is removed, which must happen before the descriptor is
   /// closed. A descriptor can be added only once at a time: otherwise throws EEXIST.
   @discardableResult
-  public func add(
+  package func add(
     _ descriptor: Int32, interest: Readiness, handler: @escaping (Readiness) -> Void
   ) throws(Errno) -> SourceID {
     let id = sources.insert(Source(descriptor: descriptor, handler: handler))
@@ -24,7 +24,7 @@ extension EventLoop {
   }
 
   /// Changes what a source waits for. Without an interest it is paused. Does nothing for a removed source.
-  public func update(_ id: SourceID, interest: Readiness) throws(Errno) {
+  package func update(_ id: SourceID, interest: Readiness) throws(Errno) {
     guard let source = sources[id], source.interest != interest else { return }
     var watch = source.watch
     switch watch {
@@ -48,7 +48,7 @@ extension EventLoop {
 
   /// Removes a source. Its handler is not called again, not even for an event that this turn has already
   /// gathered. Does nothing for a removed source.
-  public func remove(_ id: SourceID) {
+  package func remove(_ id: SourceID) {
     guard let source = sources[id] else { return }
     switch source.watch {
     case .none: break
@@ -86,7 +86,7 @@ extension EventLoop {
   ///
   /// Must be called before the process starts other threads, which would receive the signals.
   @discardableResult
-  public func onSignals(
+  package func onSignals(
     _ signals: [Signal], handler: @escaping (Signal) -> Void
   ) throws(Errno) -> SourceID {
     let queue = try SignalQueue(signals)

@@ -1,4 +1,4 @@
-public import EddyTiming
+package import EddyTiming
 
 /// A timer's callback, and the interval at which it repeats, nil if it fires once.
 struct ScheduledAction {
@@ -8,25 +8,25 @@ struct ScheduledAction {
 
 extension EventLoop {
   /// The deadline of the timer that fires next, nil if there is none.
-  public var nextDeadline: Instant? { timers.nextDeadline }
+  package var nextDeadline: Instant? { timers.nextDeadline }
 
   /// Runs `action` once, in the first turn at or after `deadline`. Timers of one deadline fire in the order
   /// in which they were scheduled.
   ///
   /// - Complexity: O(log n).
   @discardableResult
-  public func schedule(at deadline: Instant, _ action: @escaping () -> Void) -> TimerID {
+  package func schedule(at deadline: Instant, _ action: @escaping () -> Void) -> TimerID {
     timers.insert(ScheduledAction(interval: nil, action: action), at: deadline)
   }
 
   /// Reads the clock within a turn: ``now`` is then no earlier than what has just been read from a descriptor.
-  public func updateNow() { turnStart = max(now, System.monotonicNow) }
+  package func updateNow() { turnStart = max(now, System.monotonicNow) }
 
   /// Runs `action` once, `delay` after ``now``. Without a delay, it runs in the next turn.
   ///
   /// - Complexity: O(log n).
   @discardableResult
-  public func schedule(after delay: Duration, _ action: @escaping () -> Void) -> TimerID {
+  package func schedule(after delay: Duration, _ action: @escaping () -> Void) -> TimerID {
     schedule(at: now + delay, action)
   }
 
@@ -35,7 +35,7 @@ extension EventLoop {
   ///
   /// - Complexity: O(log n).
   @discardableResult
-  public func schedule(every interval: Duration, _ action: @escaping () -> Void) -> TimerID {
+  package func schedule(every interval: Duration, _ action: @escaping () -> Void) -> TimerID {
     precondition(interval.nanoseconds > 0, "a repeating timer needs an interval")
     return timers.insert(ScheduledAction(interval: interval, action: action), at: now + interval)
   }
@@ -44,7 +44,7 @@ extension EventLoop {
   ///
   /// - Complexity: O(log n).
   @discardableResult
-  public func reschedule(_ id: TimerID, at deadline: Instant) -> Bool {
+  package func reschedule(_ id: TimerID, at deadline: Instant) -> Bool {
     timers.reschedule(id, at: deadline)
   }
 
@@ -53,7 +53,7 @@ extension EventLoop {
   ///
   /// - Complexity: O(log n).
   @discardableResult
-  public func cancel(_ id: TimerID) -> Bool { timers.remove(id) != nil }
+  package func cancel(_ id: TimerID) -> Bool { timers.remove(id) != nil }
 
   /// Runs one timer of a batch, unless an earlier one has cancelled or postponed it.
   func fire(_ id: TimerID) { timers.popDue(id, at: now) { $0.interval }?.action() }

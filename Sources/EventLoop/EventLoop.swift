@@ -1,5 +1,5 @@
 import CEddyEventLoop
-public import EddyTiming
+package import EddyTiming
 
 /// One thread's loop over descriptors, timers and signals.
 ///
@@ -17,10 +17,10 @@ public import EddyTiming
 ///
 /// The loop uses level-triggered epoll and one timerfd for all timers, armed at the earliest deadline or
 /// before. Not thread-safe: a loop belongs to one thread.
-public final class EventLoop {
+package final class EventLoop {
   /// The time of the monotonic clock. Read once per turn, after waiting, so that all callbacks of a turn see
   /// the same time.
-  public var now: Instant { turnStart }
+  package var now: Instant { turnStart }
   // Other modules would check each access to a stored property, whatever its declaration says.
   @usableFromInline @exclusivity(unchecked) var turnStart: Instant
 
@@ -43,7 +43,7 @@ public final class EventLoop {
   private var stopsAfterTurn = false
 
   /// A loop without sources and timers.
-  public init() throws(Errno) {
+  package init() throws(Errno) {
     turnStart = System.monotonicNow
     poller = try Poller()
     timer = Descriptor(owning: try Errno.check(eddy_timer_create()))
@@ -66,16 +66,16 @@ extension EventLoop {
   /// Runs turns until ``stop()`` is called or no source, timer or action is left.
   ///
   /// Throws if epoll or the timer descriptor fails, which no correct program causes.
-  public func run() throws(Errno) {
+  package func run() throws(Errno) {
     defer { stopsAfterTurn = false }
     while !stopsAfterTurn, hasWork { try runOnce() }
   }
 
   /// Makes ``run()`` return at the end of the current turn, or at once if it is called next.
-  public func stop() { stopsAfterTurn = true }
+  package func stop() { stopsAfterTurn = true }
 
   /// Runs one turn, which waits for its first event at most `maximumWait`, without limit if nil.
-  public func runOnce(maximumWait: Duration? = nil) throws(Errno) {
+  package func runOnce(maximumWait: Duration? = nil) throws(Errno) {
     precondition(!isInTurn, "a callback must not run its own loop")
     isInTurn = true
     defer { isInTurn = false }
@@ -93,7 +93,7 @@ extension EventLoop {
 
   /// Runs `action` once, when the sources and timers of the current turn have been served; outside a turn,
   /// those of the next. For work that is cheaper once per turn than once per event, such as writing replies.
-  public func atEndOfTurn(_ action: @escaping () -> Void) {
+  package func atEndOfTurn(_ action: @escaping () -> Void) {
     endOfTurnActions.append(EndOfTurnAction(run: action))
   }
 

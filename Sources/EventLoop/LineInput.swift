@@ -3,9 +3,9 @@
 ///
 /// While paused it reads nothing and passes nothing on, so that in the end its writer blocks
 /// (backpressure). The loop must outlive it.
-public final class LineInput {
+package final class LineInput {
   /// An event that is passed to the handler.
-  public enum Event {
+  package enum Event {
     /// A line without its newline. The bytes are valid until the handler returns.
     case line(UnsafeRawBufferPointer)
     /// A line that was dropped, as its length in bytes is above the maximum.
@@ -27,7 +27,7 @@ public final class LineInput {
   private let acceptsUnterminatedLine: Bool
 
   /// Whether the input is paused: ``pause()`` was called after the last ``resume()``.
-  @exclusivity(unchecked) public private(set) var isPaused = false
+  @exclusivity(unchecked) package private(set) var isPaused = false
 
   /// Starts reading. The loop retains the input until it ends or ``close()`` is called.
   ///
@@ -35,7 +35,7 @@ public final class LineInput {
   ///   - maximumLength: The maximum length of a line, in bytes. Longer lines are dropped.
   ///   - acceptsUnterminatedLine: Whether a last line without a newline is passed to the handler. Otherwise
   ///     it remains as the ``unfinishedLine(atMost:)``.
-  public init(
+  package init(
     _ descriptor: consuming Descriptor, on loop: EventLoop,
     maximumLength: Int = LineSplitter.defaultMaximumLength, acceptsUnterminatedLine: Bool = true,
     handler: @escaping (Event) -> Void
@@ -52,19 +52,19 @@ public final class LineInput {
 
   /// A copy of the incomplete line, at most its first `count` bytes, to show when a writer forgets its
   /// newline. Remains after the end of input.
-  public func unfinishedLine(atMost count: Int) -> [UInt8] { splitter.unfinishedLine(atMost: count) }
+  package func unfinishedLine(atMost count: Int) -> [UInt8] { splitter.unfinishedLine(atMost: count) }
 
   /// The length of the incomplete line so far, in bytes.
-  public var unfinishedCount: Int { splitter.unfinishedCount }
+  package var unfinishedCount: Int { splitter.unfinishedCount }
 
   /// Stops reading. No line follows, even if the handler itself calls this.
-  public func pause() {
+  package func pause() {
     isPaused = true
     setInterest([])
   }
 
   /// Continues after ``pause()``, in the loop's next turn, with the lines already read.
-  public func resume() {
+  package func resume() {
     guard isPaused else { return }
     isPaused = false
     setInterest(.readable)
@@ -73,7 +73,7 @@ public final class LineInput {
   }
 
   /// Stops reading for good, without an event, and closes the descriptor.
-  public func close() {
+  package func close() {
     handler = nil
     source.map(loop.remove)
     source = nil

@@ -4,9 +4,9 @@ import CEddyEventLoop
 ///
 /// A line ends in a newline, which is not part of it; a carriage return before the newline is. A line
 /// longer than the maximum is dropped while it is read, so that memory stays bounded.
-public struct LineSplitter: ~Copyable {
+package struct LineSplitter: ~Copyable {
   /// One line.
-  public enum Line {
+  package enum Line {
     /// A whole line. The bytes are valid until the next ``LineSplitter/fill(_:)``.
     case complete(UnsafeRawBufferPointer)
     /// A line that was dropped, as its length in bytes is above the maximum.
@@ -14,7 +14,7 @@ public struct LineSplitter: ~Copyable {
   }
 
   /// 64 MiB: far above the length of any message, far below the memory of any machine.
-  public static let defaultMaximumLength = 64 << 20
+  package static let defaultMaximumLength = 64 << 20
 
   /// The minimum free room for a read, in bytes (64 KiB): large enough that the call costs little compared
   /// with its bytes, small enough to stay in the processor's cache.
@@ -30,7 +30,7 @@ public struct LineSplitter: ~Copyable {
   private var dropped = 0
 
   /// A splitter that drops lines of more than `maximumLength` bytes.
-  public init(maximumLength: Int = Self.defaultMaximumLength) {
+  package init(maximumLength: Int = Self.defaultMaximumLength) {
     precondition(maximumLength >= 0, "a maximum length must not be negative")
     self.maximumLength = maximumLength
     buffer = .allocate(byteCount: 2 * Self.readSize, alignment: 1)
@@ -45,7 +45,7 @@ public struct LineSplitter: ~Copyable {
   /// Returns the same.
   ///
   /// - Complexity: O(bytes read), amortized, for lines of any length.
-  public mutating func fill(
+  package mutating func fill(
     _ read: (UnsafeMutableRawBufferPointer) throws(Errno) -> Int?
   ) throws(Errno) -> Int? {
     makeRoom()
@@ -57,7 +57,7 @@ public struct LineSplitter: ~Copyable {
   /// The next complete line, nil if more bytes are needed.
   ///
   /// - Complexity: O(length of the line): no byte is scanned twice.
-  public mutating func next() -> Line? {
+  package mutating func next() -> Line? {
     let unscanned = UnsafeRawBufferPointer(rebasing: buffer[scanned..<end])
     guard let base = unscanned.baseAddress, let newline = eddy_find(base, 0x0A, unscanned.count) else {
       scanned = end
@@ -69,15 +69,15 @@ public struct LineSplitter: ~Copyable {
   }
 
   /// The last line, which has no newline, once no more bytes will come; nil if there is none.
-  public mutating func finish() -> Line? {
+  package mutating func finish() -> Line? {
     end == start && dropped == 0 ? nil : take(upTo: end, skipping: 0)
   }
 
   /// The length of the incomplete line so far, in bytes.
-  public var unfinishedCount: Int { dropped + (end - start) }
+  package var unfinishedCount: Int { dropped + (end - start) }
 
   /// A copy of the incomplete line, at most its first `count` bytes.
-  public func unfinishedLine(atMost count: Int) -> [UInt8] { Array(buffer[start..<end].prefix(count)) }
+  package func unfinishedLine(atMost count: Int) -> [UInt8] { Array(buffer[start..<end].prefix(count)) }
 
   private mutating func take(upTo lineEnd: Int, skipping newline: Int) -> Line {
     let line = start..<lineEnd

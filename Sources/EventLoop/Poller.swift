@@ -1,15 +1,15 @@
 import CEddyEventLoop
 
 /// The operations that a descriptor is ready for, or that a source waits for.
-public struct Readiness: OptionSet, Hashable, Sendable {
-  public let rawValue: UInt32
+package struct Readiness: OptionSet, Hashable, Sendable {
+  package let rawValue: UInt32
 
-  public init(rawValue: UInt32) { self.rawValue = rawValue }
+  package init(rawValue: UInt32) { self.rawValue = rawValue }
 
   /// A read returns at once, with bytes, the end of input, or an error.
-  public static let readable = Readiness(rawValue: EDDY_READABLE)
+  package static let readable = Readiness(rawValue: EDDY_READABLE)
   /// A write returns at once, with bytes written or an error.
-  public static let writable = Readiness(rawValue: EDDY_WRITABLE)
+  package static let writable = Readiness(rawValue: EDDY_WRITABLE)
 
   /// A hang-up or an error may come without either bit. The next read or write reports it, so both count as
   /// ready.

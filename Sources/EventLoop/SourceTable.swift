@@ -3,7 +3,7 @@
 /// A slot and the generation of its occupant. Epoll carries both in `data.u64`. So an event for a source
 /// that an earlier callback of the turn has removed is not taken for one of the slot's next occupant, even
 /// if that has the same descriptor number.
-public struct SourceID: Hashable, Sendable {
+package struct SourceID: Hashable, Sendable {
   let slot: UInt32
   let generation: UInt32
 

@@ -1,5 +1,5 @@
 import CEddyEventLoop
-public import EddyTiming
+package import EddyTiming
 
 /// The kernel's services besides descriptors: clocks, entropy, and the end of this process.
 public enum System {
@@ -7,20 +7,20 @@ public enum System {
 
   /// A monotonic clock, to which the event loop's instants and timers refer. It goes on while the machine is suspended
   /// (CLOCK_BOOTTIME), so that promises between nodes that end at a time end for this one too.
-  public static var monotonicNow: Instant { Instant(nanoseconds: Int(eddy_monotonic_now())) }
+  package static var monotonicNow: Instant { Instant(nanoseconds: Int(eddy_monotonic_now())) }
 
   /// The time since 1970-01-01T00:00:00Z. Not monotonic: for labels only.
   public static var wallClockNow: Duration { .nanoseconds(eddy_wall_clock_now()) }
 
   /// 64 unpredictable bits from the kernel, for use as a seed.
-  public static func entropy() throws(Errno) -> UInt64 {
+  package static func entropy() throws(Errno) -> UInt64 {
     var value: UInt64 = 0
     try Errno.check(eddy_entropy(&value))
     return value
   }
 
   /// The thread that calls.
-  public static var currentThread: UInt64 { eddy_current_thread() }
+  package static var currentThread: UInt64 { eddy_current_thread() }
 
   /// A pointer that each thread has for itself; nil at first.
   package static var threadContext: UnsafeMutableRawPointer? {
@@ -33,7 +33,7 @@ public enum System {
   package static func divertStandardOutput() throws(Errno) { try Errno.check(eddy_divert_standard_output()) }
 
   /// Makes a write to a closed pipe fail with ``Errno/brokenPipe`` instead of ending the process.
-  public static func ignoreBrokenPipes() {
+  package static func ignoreBrokenPipes() {
     // SIGPIPE exists and may be ignored, so this cannot fail.
     _ = eddy_ignore_sigpipe()
   }
@@ -43,39 +43,39 @@ public enum System {
   public static func exit(_ code: Int32) -> Never { eddy_exit_process(code) }
 
   /// Writes to standard error at once, for when no buffered output is left. Ignores failure.
-  public static func writeToStandardError(_ text: String) {
+  package static func writeToStandardError(_ text: String) {
     var text = text
     _ = text.withUTF8 { eddy_write(2, $0.baseAddress!, $0.count) }
   }
 }
 
 /// A signal's number.
-public struct Signal: RawRepresentable, Hashable, Sendable {
+package struct Signal: RawRepresentable, Hashable, Sendable {
   /// The number, such as 15 for SIGTERM.
-  public let rawValue: Int32
+  package let rawValue: Int32
 
   /// The signal of this number.
-  public init(rawValue: Int32) { self.rawValue = rawValue }
+  package init(rawValue: Int32) { self.rawValue = rawValue }
 
   /// SIGHUP: the terminal was closed.
-  public static let hangUp = Signal(rawValue: EDDY_SIGHUP)
+  package static let hangUp = Signal(rawValue: EDDY_SIGHUP)
   /// SIGINT: Control-C.
-  public static let interrupt = Signal(rawValue: EDDY_SIGINT)
+  package static let interrupt = Signal(rawValue: EDDY_SIGINT)
   /// SIGTERM: a request to end, which a process may handle.
-  public static let terminate = Signal(rawValue: EDDY_SIGTERM)
+  package static let terminate = Signal(rawValue: EDDY_SIGTERM)
   /// SIGKILL: ends a process, which cannot handle it.
-  public static let kill = Signal(rawValue: EDDY_SIGKILL)
+  package static let kill = Signal(rawValue: EDDY_SIGKILL)
   /// SIGPIPE: a write to a closed pipe.
-  public static let brokenPipe = Signal(rawValue: EDDY_SIGPIPE)
+  package static let brokenPipe = Signal(rawValue: EDDY_SIGPIPE)
   /// SIGSTOP: pauses a process, which cannot handle it.
-  public static let stop = Signal(rawValue: EDDY_SIGSTOP)
+  package static let stop = Signal(rawValue: EDDY_SIGSTOP)
   /// SIGCONT: resumes a paused process.
-  public static let `continue` = Signal(rawValue: EDDY_SIGCONT)
+  package static let `continue` = Signal(rawValue: EDDY_SIGCONT)
 }
 
 extension Signal: CustomStringConvertible {
   /// The number and the name, such as `11 (SIGSEGV)`.
-  public var description: String {
+  package var description: String {
     eddy_signal_name(rawValue).map { "\(rawValue) (SIG\(String(cString: $0)))" } ?? "\(rawValue)"
   }
 }

@@ -33,7 +33,7 @@ public struct Anomaly: Sendable {
     /// The `id`s of the messages that the circumstances are about.
     public var messages: [Int] = []
     /// A picture of what happened; nil if there is none.
-    public var figure: Figure?
+    package var figure: Figure?
     /// Where and when it was seen, if no operation shows it: a failed assertion, command or service.
     package var sighting: Sighting?
     /// Where and when a node's Raft state showed it.

@@ -5,21 +5,21 @@ package import EddyWire
 ///
 /// There is no interpolation: the value at the point p of n sorted values is the one of rank ⌊n·p⌋, or
 /// the last. Jepsen's `frequency-distribution` does the same, so figures are comparable.
-public struct Quantiles<Value: Comparable & Sendable>: Equatable, Sendable {
+package struct Quantiles<Value: Comparable & Sendable>: Equatable, Sendable {
   /// The least value.
-  public let minimum: Value
+  package let minimum: Value
   /// The value of rank ⌊n/2⌋.
-  public let median: Value
+  package let median: Value
   /// The value of rank ⌊0.95·n⌋.
-  public let p95: Value
+  package let p95: Value
   /// The value of rank ⌊0.99·n⌋.
-  public let p99: Value
+  package let p99: Value
   /// The greatest value.
-  public let maximum: Value
+  package let maximum: Value
 
   /// The quantiles of the values; nil if there are none. O(n).
   @inlinable
-  public init?(_ values: some Sequence<Value>) { self.init(selectingFrom: Array(values)) }
+  package init?(_ values: some Sequence<Value>) { self.init(selectingFrom: Array(values)) }
 
   @usableFromInline
   @_specialize(where Value == Int) @_specialize(where Value == Double)

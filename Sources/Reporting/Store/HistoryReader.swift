@@ -1,4 +1,4 @@
-public import EddyHistory
+package import EddyHistory
 import EddyProcess
 import EddyTiming
 import EddyWire
@@ -7,9 +7,9 @@ import EddyWire
 /// compressed by gzip or not.
 ///
 /// The format is detected by the content, not by the file's name. The file is read once, as a stream, so it may be a pipe.
-public struct HistoryReader {
+package struct HistoryReader {
   /// The history.
-  public private(set) var history = History()
+  package private(set) var history = History()
   /// What was not used of the input.
   private(set) var report = InputReport()
   /// The assertions and events among `eddy_operation` lines; nil for other formats.
@@ -18,7 +18,7 @@ public struct HistoryReader {
   private(set) var isPlainLog: Bool = false
 
   /// Sentences on what the file lacks, and on what was ignored; empty if everything was used.
-  public var warnings: [String] { report.gaps + report.warnings }
+  package var warnings: [String] { report.gaps + report.warnings }
 
   /// Reads a file, or the logs in a directory.
   ///
@@ -26,7 +26,7 @@ public struct HistoryReader {
   /// file and the line.
   ///
   /// - Complexity: O(length of the file).
-  public init(path: String) throws(StoredRunError) { try self.init(paths: [path], unit: nil) }
+  package init(path: String) throws(StoredRunError) { try self.init(paths: [path], unit: nil) }
 
   /// - Parameter unit: The unit of `--time-unit`.
   init(paths: [String], unit: TimeUnit?) throws(StoredRunError) {

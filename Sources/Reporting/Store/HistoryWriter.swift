@@ -1,10 +1,10 @@
-public import EddyHistory
+package import EddyHistory
 package import EddyRun
 
 /// Writes `history.jsonl` during a run, so that a run whose process is killed leaves what had happened until then.
 ///
 /// After the first error nothing more is written, and the error is kept: a full disk does not end a run.
-public final class HistoryWriter {
+package final class HistoryWriter {
   private let lines: LineWriter
   /// The number of entries appended.
   private var count = 0
@@ -13,10 +13,10 @@ public final class HistoryWriter {
   init(path: String) { lines = LineWriter(path: path, masking: .data) }
 
   /// The first error; nil if there was none.
-  public var problem: StoreError? { lines.problem }
+  package var problem: StoreError? { lines.problem }
 
   /// Appends the entries that the history has got since the last call.
-  public func append(newEntriesOf history: History) {
+  package func append(newEntriesOf history: History) {
     lines.append(history[count...])
     count = history.count
   }
@@ -28,8 +28,8 @@ public final class HistoryWriter {
   }
 
   /// Writes the buffered entries.
-  public func flush() { lines.flush() }
+  package func flush() { lines.flush() }
 
   /// Writes the buffered entries. Nothing may be appended afterwards.
-  public func close() { lines.close() }
+  package func close() { lines.close() }
 }

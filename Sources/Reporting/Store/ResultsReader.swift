@@ -1,14 +1,14 @@
 import EddyHistory
-public import EddyWire
+package import EddyWire
 
 /// The results of a stored run.
-public enum ResultsReader {
+package enum ResultsReader {
   /// Reads the results as JSON with Maelstrom's keys: Eddy's `results.json`, or else Maelstrom's
   /// `results.edn`.
   ///
   /// - Returns: Nil if the directory has neither, or does not exist, or if the file cannot be read: then the run counts as
   ///   not checked.
-  public static func read(_ directory: String) throws(StoredRunError) -> JSONValue? { try? load(directory) }
+  package static func read(_ directory: String) throws(StoredRunError) -> JSONValue? { try? load(directory) }
 
   /// Like ``read(_:)``, but throws what is wrong with a file.
   static func load(_ directory: String) throws(StoredRunError) -> JSONValue? {

@@ -92,7 +92,7 @@ public struct RunDirectory: Sendable {
   public var nodeLogs: String { "\(path)/node-logs" }
 
   /// The path of the directory of the nodes' own directories, which may not exist.
-  public var nodeData: String { "\(path)/node-data" }
+  package var nodeData: String { "\(path)/node-data" }
 
   /// Writes `results.json`.
   public func write(_ results: Results) throws(StoreError) { try write(results.text, to: "results.json") }
@@ -127,7 +127,7 @@ public struct RunDirectory: Sendable {
   }
 
   /// Writes `history.edn` and `results.edn` in Jepsen's format.
-  public func writeEDN(_ history: History, _ results: Results?) throws(StoreError) {
+  package func writeEDN(_ history: History, _ results: Results?) throws(StoreError) {
     try Self.perform(on: "\(path)/history.edn") { (path) throws(Errno) in
       try FileSystem.replace(path) { (file) throws(Errno) in
         try EDNHistoryWriter.encode(history) { (line) throws(Errno) in
@@ -184,10 +184,10 @@ public struct RunDirectory: Sendable {
   }
 
   /// Creates `messages.jsonl`, to be written during the run.
-  public func makeMessageWriter() -> MessageWriter { MessageWriter(path: "\(path)/\(Self.messages)") }
+  package func makeMessageWriter() -> MessageWriter { MessageWriter(path: "\(path)/\(Self.messages)") }
 
   /// Creates `history.jsonl`, to be written during the run.
-  public func makeHistoryWriter() -> HistoryWriter { HistoryWriter(path: "\(path)/history.jsonl") }
+  package func makeHistoryWriter() -> HistoryWriter { HistoryWriter(path: "\(path)/history.jsonl") }
 
   /// Writes `messages.jsonl`.
   public func write(_ messages: some Sequence<MessageRecord>) throws(StoreError) {
@@ -234,7 +234,7 @@ public struct RunDirectory: Sendable {
   /// line is ignored.
   ///
   /// - Parameter isWhole: Has no effect.
-  public func readMessages(isWhole: Bool = true) throws(StoredRunError) -> [MessageRecord]? {
+  package func readMessages(isWhole: Bool = true) throws(StoredRunError) -> [MessageRecord]? {
     try messageReader()?.records
   }
 

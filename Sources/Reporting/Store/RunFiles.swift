@@ -1,19 +1,19 @@
 public import EddyCheckers
-public import EddyHistory
+package import EddyHistory
 import EddyNetwork
 import EddyRaftLab
-public import EddyReport
+package import EddyReport
 public import EddyRun
 import EddyTiming
-public import EddyWire
+package import EddyWire
 
 /// Writes the files of a run that is over.
 ///
 /// An error in one file, such as a full disk, does not prevent the others from being written: the first error is
 /// kept as ``problem``.
-public struct RunFiles {
+package struct RunFiles {
   /// Where the messages and logs of a run are when it is over.
-  public enum Records {
+  package enum Records {
     /// Messages are in the run's journal, logs in files of the directory: a run of real processes.
     case inJournal
     /// Messages were streamed to this file during the run, logs are in files of the directory.
@@ -31,16 +31,16 @@ public struct RunFiles {
   /// The result of ``recording(ifInMemory:)``, which takes long to make.
   private var simulated: Recording?
   /// The first error; nil if there was none.
-  public private(set) var problem: StoreError?
+  package private(set) var problem: StoreError?
   /// Why streamed messages cannot be read back, so that they are in no picture; nil if they can.
-  public private(set) var unreadableMessages: StoredRunError?
+  package private(set) var unreadableMessages: StoredRunError?
 
   /// - Parameters:
   ///   - run: A run that is over.
   ///   - directory: Where the files go.
   ///   - command: The command that repeats the run, for the page.
   ///   - facts: Members of `options.json` beside the options.
-  public init(of run: TestRun, in directory: RunDirectory, command: String = "", facts: JSONObject = [:]) {
+  package init(of run: TestRun, in directory: RunDirectory, command: String = "", facts: JSONObject = [:]) {
     self.run = run
     self.directory = directory
     self.command = command
@@ -65,7 +65,7 @@ public struct RunFiles {
   /// - Parameters:
   ///   - records: The messages of the run, or the file that has them already.
   ///   - history: The file to which the history was written during the run; nil if it was not.
-  public mutating func writeRun(_ records: Records, history: HistoryWriter? = nil) -> Recording {
+  package mutating func writeRun(_ records: Records, history: HistoryWriter? = nil) -> Recording {
     writeOptions(records)
     if let history {
       history.append(newEntriesOf: run.history)
@@ -131,7 +131,7 @@ public struct RunFiles {
   ///   - recording: The recording that the pictures show.
   ///   - notes: Sentences that the page shows before the verdict.
   ///   - edn: Whether to write Jepsen's files too.
-  public mutating func write(
+  package mutating func write(
     _ results: Results, of recording: Recording, notes: [String] = [], edn: Bool = false
   ) {
     var results: Results = results

@@ -4,7 +4,7 @@ import EddyProcess
 import EddyWire
 
 /// Finds a stored run by what a person calls it.
-public enum RunName {
+package enum RunName {
   /// The path of the run's directory.
   ///
   /// `name` is a path of a run's directory, the name of one in the store, such as `20261123T011500.123+0000` or
@@ -12,7 +12,7 @@ public enum RunName {
   /// counts as a run if it has options, a history or results. The path of a run's page stands for the run.
   ///
   /// - Complexity: O(number of workloads in the store). Without the links `latest`, O(n log n) in its runs.
-  public static func directory(of name: String, in store: String) throws(StoredRunError) -> String {
+  package static func directory(of name: String, in store: String) throws(StoredRunError) -> String {
     let page = "/index.html"
     let run = name.hasSuffix(page) ? String(name.dropLast(page.count)) : name
     let plain = run.hasSuffix("/") && run.count > 1 ? String(run.dropLast()) : run

@@ -7,12 +7,12 @@ import EddyRun
 import EddyWire
 
 /// The list of a store's runs, `index.html` in the store.
-public enum StoreIndex {
+package enum StoreIndex {
   /// Writes the list anew, in one step: no reader finds a part of it. Does nothing if there are no runs.
   ///
   /// - Complexity: O(n log n) in the number of runs, and two small files are read of the newest
   ///   `StoreIndexPage.limit`.
-  public static func update(_ store: String) throws(StoreError) {
+  package static func update(_ store: String) throws(StoreError) {
     let runs = runs(in: store)
     guard !runs.isEmpty else { return }
     let entries = runs.prefix(StoreIndexPage.limit).map { entry($0, in: store) }

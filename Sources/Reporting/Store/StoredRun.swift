@@ -1,35 +1,35 @@
 package import EddyCheckers
 import EddyEventLoop
 package import EddyHistory
-public import EddyNetwork
+package import EddyNetwork
 import EddyProcess
-public import EddyReport
+package import EddyReport
 import EddyRun
 import EddyTiming
-public import EddyWire
+package import EddyWire
 
 /// A stored run: Eddy's own directory, one of Maelstrom's, or a history file alone.
-public struct StoredRun: Sendable {
+package struct StoredRun: Sendable {
   /// The recording to draw and report. It has messages only if Eddy recorded them.
-  public let recording: Recording
+  package let recording: Recording
   /// For each anomaly in the stored results, the entries of the history that show it.
-  public let anomalies: [[Int]]
+  package let anomalies: [[Int]]
   /// The proof of the first of them, as the run's `messages.svg` shows it; nil if there is none.
   package let proof: DiagramFilter?
   /// The members of `options.json`, or else those options that Maelstrom's log names; empty if there is neither.
-  public let options: JSONObject
+  package let options: JSONObject
   /// The workload that the options or the path name; nil if neither does.
-  public let workload: String?
+  package let workload: String?
   /// The message counts in the stored results; nil if there are none.
-  public let network: NetworkStatistics?
+  package let network: NetworkStatistics?
   /// Sentences on what the files lack.
-  public let warnings: [String]
+  package let warnings: [String]
   /// The directory, if Eddy wrote it.
-  public let ownDirectory: String?
+  package let ownDirectory: String?
   /// Whether Maelstrom ran the workload.
-  public let isMaelstroms: Bool
+  package let isMaelstroms: Bool
   /// The verdict in the stored results: true, false or "unknown"; nil if there is none.
-  public let verdict: JSONValue?
+  package let verdict: JSONValue?
   /// The command that repeats the run; nil if it was not stored.
   package let replay: String?
   /// The lines on the cause of the failure that aborted the run; nil if none were stored.
@@ -39,7 +39,7 @@ public struct StoredRun: Sendable {
   /// The field `reproducible` of the run's own results.
   package let reproducibility: JSONValue?
   /// Why the run ended before its end, in a sentence; nil if it did not.
-  public let interruption: String?
+  package let interruption: String?
   /// Whether the history was made of `eddy_operation` lines in files.
   package let isOfLines: Bool
   /// Whether those lines are one file of plain operations, which is checked as a recorded history is.
@@ -56,10 +56,10 @@ public struct StoredRun: Sendable {
   private let likelyCauses: [String]
 
   /// Reads the directory of a run.
-  public init(directory: String) throws(StoredRunError) { try self.init(path: directory) }
+  package init(directory: String) throws(StoredRunError) { try self.init(path: directory) }
 
   /// Reads the directory of a run, or a history file.
-  public init(path: String) throws(StoredRunError) { try self.init(path: path, and: []) }
+  package init(path: String) throws(StoredRunError) { try self.init(path: path, and: []) }
 
   /// The same, with further files of `eddy_operation` lines.
   ///
@@ -273,8 +273,8 @@ extension Recording {
 }
 
 /// The reason why a directory or a file cannot be read as a run or a history.
-public struct StoredRunError: Error, CustomStringConvertible {
-  public let description: String
+package struct StoredRunError: Error, CustomStringConvertible {
+  package let description: String
 
   package init(_ description: String) { self.description = description }
 }

@@ -1,5 +1,5 @@
 import CEddyProcess
-public import EddyEventLoop
+package import EddyEventLoop
 
 /// Operations on files. Paths are the kernel's, in UTF-8 and without NUL. Each operation is one system
 /// call, or a few, and may wait for the device.
@@ -249,12 +249,12 @@ package enum FileSystem {
 
 extension Descriptor {
   /// Waits until the device has what was written to the file.
-  public borrowing func synchronize() throws(Errno) { try Errno.check(eddy_sync(number)) }
+  package borrowing func synchronize() throws(Errno) { try Errno.check(eddy_sync(number)) }
 
   /// Moves the file's offset to `count` bytes before its end, or to its beginning if it is shorter. Returns
   /// that offset, in bytes.
   @discardableResult
-  public borrowing func seek(backFromEnd count: Int) throws(Errno) -> Int {
+  package borrowing func seek(backFromEnd count: Int) throws(Errno) -> Int {
     Int(try Errno.check(eddy_seek_back(number, Int64(count))))
   }
 

@@ -3,7 +3,7 @@ public import EddyEventLoop
 
 extension System {
   /// This process's id.
-  public static var processID: Int32 { eddy_process_id() }
+  package static var processID: Int32 { eddy_process_id() }
 
   /// The start of the hash that the linker gave this executable, or nil if it has none. `strip` does not change it.
   package static var buildID: String? {
@@ -48,7 +48,7 @@ extension System {
   }
 
   /// The number of processors this process may run on, at least 1.
-  public static var processorCount: Int { max(1, Int(eddy_processor_count())) }
+  package static var processorCount: Int { max(1, Int(eddy_processor_count())) }
 
   /// The numbers of the processors that this process may run on, beginning with the one that it runs on.
   package static var allowedProcessors: [Int32] {
@@ -59,17 +59,17 @@ extension System {
 
   /// Raises the limit of open descriptors to the maximum that the system lets this process have. The
   /// default of 1,024 is too low for a parent whose children take several descriptors each.
-  public static func raiseDescriptorLimit() {
+  package static func raiseDescriptorLimit() {
     // A process may always raise its own limit to its maximum.
     _ = eddy_raise_descriptor_limit()
   }
 
   /// Makes a write beyond the limit of a file's length (`ulimit -f`) fail with EFBIG instead of ending this process. Child
   /// processes keep the default.
-  public static func ignoreFileLimits() { eddy_ignore_sigxfsz() }
+  package static func ignoreFileLimits() { eddy_ignore_sigxfsz() }
 
   /// From now on, says on standard error which signal ends this process.
-  public static func announceInterruptions() { eddy_announce_interruptions() }
+  package static func announceInterruptions() { eddy_announce_interruptions() }
 
   /// Delays the effect of SIGINT, SIGTERM and SIGHUP by some seconds. Returns whether ``endDeferral()`` must follow.
   package static func deferInterruptions(seconds: Int32 = 5) -> Bool { eddy_defer_interruptions(seconds) }
@@ -87,7 +87,7 @@ extension System {
   package static func residentMemory(of process: Int32) -> Int { max(0, Int(eddy_resident_memory(process))) }
 
   /// The width in columns of the terminal open at `descriptor`, nil if it is no terminal.
-  public static func terminalWidth(of descriptor: Int32) -> Int? {
+  package static func terminalWidth(of descriptor: Int32) -> Int? {
     let width = eddy_terminal_width(descriptor)
     return width < 0 ? nil : Int(width)
   }

@@ -1,7 +1,7 @@
 import EddyTiming
 
 /// The order in which a receiver is delivered its messages.
-public enum DeliveryOrder: String, CaseIterable, Sendable {
+package enum DeliveryOrder: String, CaseIterable, Sendable {
   /// Each message is delivered when it is due.
   case independent
   /// As in Maelstrom's network (`recv!` in its `net.clj`): a receiver takes the message that is due first and

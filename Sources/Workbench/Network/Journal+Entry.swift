@@ -8,7 +8,7 @@ extension Journal {
     /// The message's number, from 0 in the order of sending.
     public var id: Int
     /// Whether the message's sender or receiver is a client.
-    public var involvesClient: Bool
+    package var involvesClient: Bool
     /// Whether it is a service's reply from an older state; see ``MessageRecord/isFromOldState``.
     var isFromOldState = false
     package let text: SharedText

@@ -55,15 +55,15 @@ public struct Journal: Sendable {
   }
 
   /// A limit on the messages that a journal keeps.
-  public struct Budget: Sendable {
+  package struct Budget: Sendable {
     /// The largest number of messages between nodes and services. One from or to a client counts as four, because the
     /// history has it too.
-    public var messages: Int
+    package var messages: Int
     /// The largest total length of the messages, in bytes.
-    public var bytes: Int
+    package var bytes: Int
 
     /// Creates a budget. Few runs exceed the default; one that does takes a few hundred MB of memory.
-    public init(messages: Int = 400_000, bytes: Int = 256 << 20) {
+    package init(messages: Int = 400_000, bytes: Int = 256 << 20) {
       self.messages = messages
       self.bytes = bytes
     }
@@ -103,9 +103,9 @@ public struct Journal: Sendable {
   /// The events since the last ``takeRecentEvents()``; nil if the caller does not ask for them.
   private var recent: [(event: Event, line: [UInt8])]?
   /// The number of messages sent so far.
-  public private(set) var messageCount = 0
+  package private(set) var messageCount = 0
   /// A count of the messages that are left out.
-  public private(set) var omitted = MessageTally()
+  package private(set) var omitted = MessageTally()
   /// The number of messages sent by each node, by index. Shorter than the cluster if the last nodes have sent
   /// none.
   private(set) var nodeSendCounts: [Int] = []
@@ -118,7 +118,7 @@ public struct Journal: Sendable {
   ///   - isStreamed: Whether ``takeRecords(since:)`` returns the first messages as they complete.
   ///   - keepsRecentEvents: Whether events are kept for ``takeRecentEvents()``, which the caller must then
   ///     call regularly.
-  public init(budget: Budget = Budget(), isStreamed: Bool = false, keepsRecentEvents: Bool = false) {
+  package init(budget: Budget = Budget(), isStreamed: Bool = false, keepsRecentEvents: Bool = false) {
     self.budget = budget
     stream = isStreamed ? RecordStream() : nil
     recent = keepsRecentEvents ? [] : nil
@@ -167,13 +167,13 @@ extension Journal {
   }
 
   /// Removes and returns the events since the last call, in order, each with its message's line.
-  public mutating func takeRecentEvents() -> [(event: Event, line: [UInt8])] {
+  package mutating func takeRecentEvents() -> [(event: Event, line: [UInt8])] {
     defer { if recent?.isEmpty == false { recent = [] } }
     return recent ?? []
   }
 
   /// Removes and returns the records that have completed since the last call. Times count from `origin`.
-  public mutating func takeRecords(since origin: Instant) -> [MessageRecord] {
+  package mutating func takeRecords(since origin: Instant) -> [MessageRecord] {
     stream?.takeCompleted(since: origin) ?? []
   }
 

@@ -5,16 +5,16 @@ import EddyTiming
 /// A message is identified by its number, which is the same in every run of a plan until the first change. A
 /// change takes effect when the message would be delivered or lost, and draws no random numbers before. So until then
 /// the run is the same as without it.
-public struct MessageChanges: Sendable, Hashable {
+package struct MessageChanges: Sendable, Hashable {
   /// The numbers of messages that are not delivered.
-  public var drops: Set<Int>
+  package var drops: Set<Int>
   /// The additional delay of each message, by its number.
-  public var delays: [Int: Duration]
+  package var delays: [Int: Duration]
   /// The numbers of messages that neither a partition nor a random loss takes.
-  public var deliveries: Set<Int> = []
+  package var deliveries: Set<Int> = []
 
   /// Creates changes; none by default.
-  public init(drops: Set<Int> = [], delays: [Int: Duration] = [:]) {
+  package init(drops: Set<Int> = [], delays: [Int: Duration] = [:]) {
     self.drops = drops
     self.delays = delays
   }

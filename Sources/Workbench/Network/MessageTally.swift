@@ -2,15 +2,15 @@ import EddyHistory
 package import EddyWire
 
 /// A count of messages by sender, receiver and type.
-public struct MessageTally: Sendable {
+package struct MessageTally: Sendable {
   /// A kind of message.
-  public struct Kind: Hashable, Sendable {
+  package struct Kind: Hashable, Sendable {
     /// The message's `src`.
-    public var source: String
+    package var source: String
     /// The message's `dest`.
-    public var destination: String
+    package var destination: String
     /// The type of the message's body.
-    public var type: String
+    package var type: String
 
     package init(source: String, destination: String, type: String) {
       self.source = source
@@ -27,7 +27,7 @@ public struct MessageTally: Sendable {
   private static let kindLimit = 1000
 
   /// The number of messages.
-  public private(set) var count = 0
+  package private(set) var count = 0
   private var counts: [Kind: Int] = [:]
 
   mutating func add(_ message: Message) { add(Kind(message)) }
@@ -39,7 +39,7 @@ public struct MessageTally: Sendable {
   }
 
   /// The kinds, in descending order of their counts.
-  public var kinds: [(kind: Kind, count: Int)] {
+  package var kinds: [(kind: Kind, count: Int)] {
     counts.map { (kind: $0.key, count: $0.value) }.sorted { a, b in
       (-a.count, a.kind.source, a.kind.destination, a.kind.type)
         < (-b.count, b.kind.source, b.kind.destination, b.kind.type)
@@ -97,7 +97,7 @@ extension Journal {
   /// - Parameters:
   ///   - nodes: The nodes' names in the cluster's order.
   ///   - operations: The number of operations that clients have invoked.
-  public func omission(nodes: [String], operations: Int) -> String? {
+  package func omission(nodes: [String], operations: Int) -> String? {
     guard omitted.count > 0 else { return nil }
     let kept = messageCount - omitted.count
     let sender = omitted.topSender.map { " Of the omitted messages, \($0)." } ?? ""

@@ -1,16 +1,16 @@
-public import EddyWire
+package import EddyWire
 
 extension Network {
   /// A message in flight.
-  public struct Envelope: Sendable {
+  package struct Envelope: Sendable {
     /// The message's number, from 0 in the order of sending.
-    public var id = 0
+    package var id = 0
     /// The message as it was written, without its newline.
-    public var line: [UInt8]
+    package var line: [UInt8]
     /// The actual sender, which the message's `src` may contradict.
-    public var source: Endpoint
+    package var source: Endpoint
     /// The receiver.
-    public var destination: Endpoint
+    package var destination: Endpoint
     /// The parsed line. Nil if the sender has not parsed it or the receiver is a node, which parses the line
     /// itself.
     var parsed: Message?
@@ -28,13 +28,13 @@ extension Network {
     var packetLength: Int32?
 
     /// The parsed line. O(length) if it has not been parsed yet.
-    public var message: Message { parsed ?? Message(accepted: line) }
+    package var message: Message { parsed ?? Message(accepted: line) }
 
     var involvesClient: Bool { source.isClient || destination.isClient }
   }
 
   /// A sender or receiver.
-  public enum Endpoint: Hashable, Sendable {
+  package enum Endpoint: Hashable, Sendable {
     /// A node, by its index in the cluster.
     case node(Int)
     /// A client, by the number in its name.

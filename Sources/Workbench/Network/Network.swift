@@ -1,6 +1,6 @@
-public import EddyHistory
-public import EddyTiming
-public import EddyWire
+package import EddyHistory
+package import EddyTiming
+package import EddyWire
 
 /// The network between nodes, services and clients: unordered, with latency and faults.
 ///
@@ -8,15 +8,15 @@ public import EddyWire
 /// service, takes a latency that is drawn when it is sent; a message from or to a client takes none. A
 /// partition drops a message at its receiver: when it is due, or with blocking delivery when the receiver
 /// takes it (see ``DeliveryOrder``). For nodes that are killed and started see `NodeAdmission`.
-public struct Network {
+package struct Network {
   /// The latency of messages sent from now on.
-  public var latency: Latency
+  package var latency: Latency
   /// The current partition.
-  public var partition: Partition
+  package var partition: Partition
   /// The probability that a message between nodes is lost.
-  public var loss = 0.0
+  package var loss = 0.0
   /// The probability that a message between nodes is delivered twice.
-  public var duplication = 0.0
+  package var duplication = 0.0
   /// The same two probabilities on the links that faults name.
   package var (linkLoss, linkDuplication) = (LinkShares(), LinkShares())
   /// The active `late` faults.
@@ -25,7 +25,7 @@ public struct Network {
   package var heldNodes: Set<Int> = []
   package var heldLinks: [Partition] = []
   /// The changes to the delivery of single messages.
-  public var changes = MessageChanges()
+  package var changes = MessageChanges()
   /// The nodes whose messages, in both directions, never have a fate.
   package var spared: [MessageFate: Set<Int>] = [:]
 
@@ -41,9 +41,9 @@ public struct Network {
   /// Whether a loss or a duplication must hit the next message that it can, whatever its probability.
   package var isOwed: (NetworkEffect) -> Bool = { _ in false }
   /// The counts of messages so far.
-  public private(set) var statistics = NetworkStatistics()
+  package private(set) var statistics = NetworkStatistics()
   /// The messages sent so far, with their events.
-  public package(set) var journal = Journal()
+  package var journal = Journal()
 
   /// A factor on the latency of each link, `[sender][receiver]`; empty if all are 1.
   private var linkFactors: [[Double]] = []
@@ -66,10 +66,10 @@ public struct Network {
   /// The number of ``SocketTransmission``s sent.
   package private(set) var transmissionCount = 0
   /// The amount of all messages in flight.
-  public private(set) var load = NetworkLoad()
+  package private(set) var load = NetworkLoad()
 
   /// Creates a network for `nodes` nodes, without faults.
-  public init(
+  package init(
     nodes: Int, latency: Latency, deliveryOrder: DeliveryOrder = .independent, random: SeededGenerator
   ) {
     self.latency = latency
@@ -79,7 +79,7 @@ public struct Network {
   }
 
   /// The time of the next delivery; nil if no message is in flight. O(1).
-  public var nextDeadline: Instant? {
+  package var nextDeadline: Instant? {
     .earliest(
       .earliest(inFlight.nextDeadline, delayed.nextDeadline),
       .earliest(returned.nextDeadline, links?.waiting.nextDeadline))
@@ -94,7 +94,7 @@ public struct Network {
   ///   - destination: The receiver.
   ///   - isFromOldState: Whether it is a service's reply from an older state; see ``MessageRecord/isFromOldState``.
   ///   - now: The time on the driver's clock.
-  public mutating func send(
+  package mutating func send(
     _ line: [UInt8], parsed message: Message? = nil, from source: Endpoint, to destination: Endpoint,
     isFromOldState: Bool = false, at now: Instant
   ) {
@@ -262,7 +262,7 @@ public struct Network {
   }
 
   /// Removes and returns the next message that is due and not dropped; nil if there is none. O(log n).
-  public mutating func deliver(at now: Instant) -> Envelope? {
+  package mutating func deliver(at now: Instant) -> Envelope? {
     // Half of the calls find nothing in flight.
     if load.messages == 0, returned.isEmpty { return nil }
     while let (envelope, due) = links?.waiting.popDue(at: now)?.element {

@@ -30,14 +30,14 @@ public final class ProcessCluster {
   public private(set) var failure: FailureReport?
 
   /// Called at the end of each turn in which the run has advanced.
-  public var onProgress: (() -> Void)?
+  package var onProgress: (() -> Void)?
 
   /// Called once, when the run has finished or failed and all programs have ended.
-  public var onEnd: (() -> Void)?
+  package var onEnd: (() -> Void)?
 
   /// Whether each node gets a host of its own, named as it is, whose packets pass through the run's network. To be set
   /// before ``begin()``. It needs `/dev/net/tun`, and namespaces, which most systems let every user make.
-  public var givesHosts = false
+  package var givesHosts = false
   private var hosts: HostNetwork?
 
   private let loop: EventLoop
@@ -74,7 +74,7 @@ public final class ProcessCluster {
   ///     `EDDY_DATA_DIR`. Nil for none.
   ///   - loop: The event loop, which the caller runs.
   ///   - onLogLine: Called with each line of the nodes' standard error.
-  public init(
+  package init(
     _ run: TestRun, program: Program, logDirectory: String, dataDirectory: String? = nil, on loop: EventLoop,
     onLogLine: ((_ node: String, UnsafeRawBufferPointer) -> Void)? = nil
   ) {
@@ -115,7 +115,7 @@ public final class ProcessCluster {
   }
 
   /// Kills every program and waits for all of them to end, at most for `ChildProcess.endLimit`.
-  public func killAll() {
+  package func killAll() {
     // Kill all of them first, so that they end concurrently.
     for node in nodes.indices { kill(node) }
     let deadline = System.monotonicNow + ChildProcess.endLimit
@@ -123,7 +123,7 @@ public final class ProcessCluster {
   }
 
   /// A sentence that names the programs that did not end when they were killed; nil if all did.
-  public var remark: String? {
+  package var remark: String? {
     guard !leftBehind.isEmpty else { return nil }
     let seconds = ChildProcess.endLimit.components.seconds
     return """
@@ -133,7 +133,7 @@ public final class ProcessCluster {
   }
 
   /// The total unread input of all nodes, in bytes.
-  public var unreadCount: Int { nodes.reduce(0) { $0 + ($1?.unreadCount ?? 0) } }
+  package var unreadCount: Int { nodes.reduce(0) { $0 + ($1?.unreadCount ?? 0) } }
 }
 
 extension ProcessCluster {

@@ -1,20 +1,20 @@
-public import EddyCheckers
-public import EddyHistory
-public import EddyNetwork
+package import EddyCheckers
+package import EddyHistory
+package import EddyNetwork
 import EddyWire
 
 /// Reports the counts of messages. The result is always valid.
 ///
 /// `msgs-per-op` is the number of distinct messages divided by the number of all client invocations, final
 /// reads included, as in Maelstrom's `net/checker.clj`.
-public struct NetworkChecker: Checker {
+package struct NetworkChecker: Checker {
   /// The counts to report.
-  public var statistics: NetworkStatistics
+  package var statistics: NetworkStatistics
 
   /// Creates a checker that reports these counts.
-  public init(_ statistics: NetworkStatistics) { self.statistics = statistics }
+  package init(_ statistics: NetworkStatistics) { self.statistics = statistics }
 
-  public func check(_ history: History) -> CheckResult {
+  package func check(_ history: History) -> CheckResult {
     let invocations = history.invocationCount
     return CheckResult(
       .valid,

@@ -21,7 +21,7 @@ public struct TestOptions: Sendable, Equatable {
   /// The latency of messages between nodes.
   public var latency: Latency
   /// The order in which messages are delivered to a receiver.
-  public var deliveryOrder = DeliveryOrder.blocking
+  package var deliveryOrder = DeliveryOrder.blocking
   /// The neighbours suggested to broadcast nodes.
   public var topology: Topology
   /// The kinds of fault to inject.
@@ -29,7 +29,7 @@ public struct TestOptions: Sendable, Equatable {
   /// The kinds of partition to draw from.
   public var partitions: [Partition.Kind]
   /// Which nodes the nemesis's faults hit.
-  public var nemesisTarget = NemesisTarget.any
+  package var nemesisTarget = NemesisTarget.any
   /// The mean time between two actions of each fault; at least ``shortestNemesisInterval``.
   public var nemesisInterval: Duration
   /// The time before the first fault of the nemesis; nil for none.
@@ -55,7 +55,7 @@ public struct TestOptions: Sendable, Equatable {
   /// The length in bytes of the longest line that Eddy's own nodes read; nil for the daemon's default.
   public var maximumLineLength: Int?
   /// Where kafka clients begin to read a newly assigned key.
-  public var kafkaStart = KafkaStart.beginning
+  package var kafkaStart = KafkaStart.beginning
   /// The time after the end of all faults within which every node must answer every function once; nil if
   /// that is not checked.
   public var livenessBound: Duration?
@@ -88,7 +88,7 @@ public struct TestOptions: Sendable, Equatable {
   /// The time for which all services are paused once the other faults have ended; nil if they are not.
   package var longPause: Duration?
   /// Changes to the delivery of single messages.
-  public var messageChanges = MessageChanges()
+  package var messageChanges = MessageChanges()
   /// The chance that a random fault starts at the first visit of a system call; 0 if faults start at random times.
   package var callFaultChance = 0.0
   /// The nodes that random faults never hit. No flag names them: a Compose file does.

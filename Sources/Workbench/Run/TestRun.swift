@@ -1,5 +1,5 @@
 public import EddyHistory
-public import EddyNetwork
+package import EddyNetwork
 public import EddyTiming
 package import EddyWire
 
@@ -15,7 +15,7 @@ package import EddyWire
 /// `FaultTable`. Each has its own state, and the run passes events to them.
 public final class TestRun {
   /// A phase of a run.
-  public enum Phase: Sendable, Equatable {
+  package enum Phase: Sendable, Equatable {
     /// Phases in order. A run without final operations has neither a `recovering` nor a `final` phase; one without a
     /// liveness bound has no `liveness` phase.
     case initializing, setup, running, draining, liveness, recovering, final, finished
@@ -28,7 +28,7 @@ public final class TestRun {
   // workload or service itself and the random generator passed to it, and neither knows the run.
 
   /// The current phase.
-  @exclusivity(unchecked) public internal(set) var phase = Phase.initializing
+  @exclusivity(unchecked) package internal(set) var phase = Phase.initializing
   /// Whether the run has failed because a node exited or stayed silent instead of answering its first `init`.
   package private(set) var hasFailedAtStart = false
   @exclusivity(unchecked) var context: RunContext
@@ -112,7 +112,7 @@ extension TestRun {
   package var policy: RunPolicy { context.policy }
 
   /// The network, with its statistics and its journal.
-  public package(set) var network: Network {
+  package var network: Network {
     get { context.network }
     _modify { yield &context.network }
   }
@@ -127,10 +127,10 @@ extension TestRun {
   public var now: Instant { context.now }
 
   /// Counts of the client operations so far.
-  public var progress: Progress { workloadDriver?.clients.progress ?? Progress() }
+  package var progress: Progress { workloadDriver?.clients.progress ?? Progress() }
 
   /// The active faults.
-  public var activeFaults: [Fault] {
+  package var activeFaults: [Fault] {
     faults.activeRows.filter(\.source.isInjected).map(\.record.fault).uniqued()
   }
 
@@ -260,7 +260,7 @@ extension TestRun {
   /// Call this before the run begins. The driver must then call `writeRecords` regularly.
   ///
   /// - Parameter keepsRecentEvents: Whether the driver also calls ``takeRecentEvents()`` regularly.
-  public func streamMessages(keepsRecentEvents: Bool = false) {
+  package func streamMessages(keepsRecentEvents: Bool = false) {
     precondition(phase == .initializing && progress.invoked == 0, "the run has begun")
     context.network.journal = Journal(isStreamed: true, keepsRecentEvents: keepsRecentEvents)
   }
@@ -279,7 +279,7 @@ extension TestRun {
 
   /// Removes and returns the events of messages since the last call; see
   /// ``streamMessages(keepsRecentEvents:)``.
-  public func takeRecentEvents() -> [(event: Journal.Event, line: [UInt8])] {
+  package func takeRecentEvents() -> [(event: Journal.Event, line: [UInt8])] {
     context.network.journal.takeRecentEvents()
   }
 

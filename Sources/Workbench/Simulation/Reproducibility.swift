@@ -1,14 +1,14 @@
 package import EddyHistory
-public import EddyNode
+package import EddyNode
 
 /// Whether another run of the same programs from the same seed gives the same messages, as far as this run can tell.
 ///
 /// Runs of Eddy's own nodes always do: those nodes are objects of the simulator.
-public struct Reproducibility: Equatable, Sendable {
+package struct Reproducibility: Equatable, Sendable {
   /// The reasons why the run depended on more than the seed, with the number of times.
-  public private(set) var reasons: [(text: String, count: Int)] = []
+  package private(set) var reasons: [(text: String, count: Int)] = []
   /// The requests of programs that were refused, in words. They make no difference between two runs.
-  public private(set) var remarks: [String] = []
+  package private(set) var remarks: [String] = []
   /// The remarks as sentences, with their subjects.
   package private(set) var notes: [Diagnostic] = []
   /// The executables that ran, in the order of their first starts, with their lengths in bytes. With other versions the seed gives another run.
@@ -16,9 +16,9 @@ public struct Reproducibility: Equatable, Sendable {
   /// What else must be the same, in words: images, and variables that a Compose file uses.
   package var inputs: [String] = []
 
-  public init() {}
+  package init() {}
 
-  public var isCertain: Bool { reasons.isEmpty }
+  package var isCertain: Bool { reasons.isEmpty }
 
   package mutating func add(reason text: String) {
     if let index = reasons.firstIndex(where: { $0.text == text }) {
@@ -35,14 +35,14 @@ public struct Reproducibility: Equatable, Sendable {
     notes.append(Diagnostic.note(.virtualTime, "Virtual time: \(text)\(period)", about: subject))
   }
 
-  public static func == (a: Self, b: Self) -> Bool {
+  package static func == (a: Self, b: Self) -> Bool {
     a.reasons.elementsEqual(b.reasons, by: ==) && a.remarks == b.remarks
   }
 }
 
 extension Reproducibility: CustomStringConvertible {
   /// `yes`, or `no: ` and the reasons.
-  public var description: String { doubts.map { "no: \($0)" } ?? "yes" }
+  package var description: String { doubts.map { "no: \($0)" } ?? "yes" }
 
   /// The reasons in one text; nil if there are none.
   package var doubts: String? {
@@ -62,7 +62,7 @@ extension Reproducibility {
   }
 
   /// The member `reproducible` of `results.json`.
-  public var json: JSONValue {
+  package var json: JSONValue {
     var object: JSONObject = ["certain": .bool(isCertain)]
     object["reasons"] = .array(
       reasons.map { .object(["reason": .string($0.text), "count": .integer($0.count)]) })

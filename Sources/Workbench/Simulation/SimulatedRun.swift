@@ -1,8 +1,8 @@
-public import EddyHistory
+package import EddyHistory
 import EddyNetwork
-public import EddyNode
+package import EddyNode
 import EddyRaftLab
-public import EddyRun
+package import EddyRun
 import EddyTiming
 import EddyWire
 
@@ -10,9 +10,9 @@ import EddyWire
 ///
 /// The nodes are the same objects that the daemon runs, and the run is the same that drives real processes.
 /// Only the clock differs: it jumps from one event to the next.
-public final class SimulatedRun {
+package final class SimulatedRun {
   /// The run. Its clock is virtual.
-  public let run: TestRun
+  package let run: TestRun
   private let nodes: any VirtualNodes
   /// The same nodes, if they are objects of this process.
   private var host: NodeHost?
@@ -33,7 +33,7 @@ public final class SimulatedRun {
   ///   - logLevel: The minimum level of the nodes' log lines.
   ///   - recordsStates: Whether to record what the nodes know after each step.
   ///   - makeHandler: Makes the handler of a node; called for each start.
-  public convenience init(
+  package convenience init(
     _ run: TestRun, conditions: Conditions = Conditions(), logLevel: LogLevel = .info,
     recordsStates: Bool = false, makeHandler: @escaping (_ node: Int) -> any Handler
   ) {
@@ -116,13 +116,13 @@ public final class SimulatedRun {
   }
 
   /// The nodes' log lines, in order.
-  public var log: [LogLine] { nodes.log }
+  package var log: [LogLine] { nodes.log }
 
   /// The nodes' states after each step that changed them. Empty unless they were asked for.
-  public var states: RecordedStates { nodes.states }
+  package var states: RecordedStates { nodes.states }
 
   /// Runs to the end.
-  public func runToEnd() {
+  package func runToEnd() {
     let cluster = VirtualTime(nodes, carrier: self)
     observeDisks(in: cluster)
     if hasFaultsAtCalls { serviceHosts?.observeCalls { [run] in run.take($0, for: $1, on: $2, at: $3) } }

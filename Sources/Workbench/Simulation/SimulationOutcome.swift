@@ -20,7 +20,7 @@ public struct SimulationOutcome: ConditionEffects {
   /// The workload's checker.
   public let checker: any Checker
   /// Whether another run gives the same messages; nil for Eddy's own nodes, whose runs always do.
-  public var reproducibility: Reproducibility?
+  package var reproducibility: Reproducibility?
   /// The beginning of the last output line of the program that failed, if the line has no newline; otherwise empty.
   public internal(set) var unfinishedLine: [UInt8] = []
   /// How the driver has ended the run, unless it was aborted.

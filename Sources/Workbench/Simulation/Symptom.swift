@@ -9,14 +9,14 @@ import EddyTiming
 /// set of anomalies was found. The whole set counts because a shrunk run stands in for the original one: if
 /// an anomaly is missing, it no longer shows that error; if one is new, it shows another error and would
 /// mislead the reader.
-public enum Symptom: Hashable, Sendable {
+package enum Symptom: Hashable, Sendable {
   /// The run ended early, with a failure of this kind.
   case failure(kind: String)
   /// These anomalies were found.
   case anomalies(Set<String>)
 
   /// Whether it is the kind of failure `name`, or includes the anomaly `name`.
-  public func contains(_ name: String) -> Bool {
+  package func contains(_ name: String) -> Bool {
     switch self {
     case .failure(let kind): kind == name
     case .anomalies(let names): names.contains(name)
@@ -36,7 +36,7 @@ extension Symptom {
 
 extension Symptom: CustomStringConvertible {
   /// Such as `lost, stale` or `ended early (crashed)`.
-  public var description: String {
+  package var description: String {
     switch self {
     case .failure(let kind): "ended early (\(kind))"
     case .anomalies(let names): names.sorted().joined(separator: ", ")
@@ -56,7 +56,7 @@ extension RunFailure.Cause {
 
 extension SimulationOutcome {
   /// The symptom of the run's failure; nil if it is valid, or if nobody knows whether it is (see `doubt`).
-  public var symptom: Symptom? {
+  package var symptom: Symptom? {
     if let decisiveFailure { return .failure(kind: decisiveFailure.cause.kind) }
     if let cause = results.raftCause { return .anomalies([cause.name]) }
     guard results.validity == .invalid else { return nil }

@@ -2,13 +2,13 @@
 ///
 /// A record of a run is a difference to the node's record before it, so that all up to a certain one can be kept, and
 /// none can be left out. It knows the lengths of the states and not their texts: its memory is O(nodes).
-public struct StateChain: Sendable {
+package struct StateChain: Sendable {
   /// The memory that the states of a run may take, in bytes: 64 MiB.
-  public static let defaultLimit = 64 << 20
+  package static let defaultLimit = 64 << 20
 
   /// Why a record cannot follow the ones before it.
-  public struct Break: Error, CustomStringConvertible, Sendable {
-    public let description: String
+  package struct Break: Error, CustomStringConvertible, Sendable {
+    package let description: String
   }
 
   /// By node: the length of its state, in bytes.
@@ -19,13 +19,13 @@ public struct StateChain: Sendable {
   /// - Parameters:
   ///   - nodes: The number of nodes.
   ///   - limit: The memory that the records may take, in bytes.
-  public init(nodes: Int, limit: Int = Self.defaultLimit) {
+  package init(nodes: Int, limit: Int = Self.defaultLimit) {
     lengths = Array(repeating: 0, count: nodes)
     self.limit = limit
   }
 
   /// Takes the next record. Returns whether it is to be kept; if not, no later one may be.
-  public mutating func take(_ record: StateRecord) throws(Break) -> Bool {
+  package mutating func take(_ record: StateRecord) throws(Break) -> Bool {
     guard lengths.indices.contains(record.node) else {
       throw Break(description: "there is no node number \(record.node)")
     }

@@ -1,4 +1,4 @@
-public import EddyHistory
+package import EddyHistory
 import EddyTiming
 import EddyWire
 
@@ -6,11 +6,11 @@ import EddyWire
 ///
 /// For each function and outcome: the count, and quantiles in milliseconds. Operations that never
 /// completed are omitted.
-public struct LatencyChecker: Checker {
+package struct LatencyChecker: Checker {
   /// A checker for all functions.
-  public init() {}
+  package init() {}
 
-  public func check(_ history: History) -> CheckResult {
+  package func check(_ history: History) -> CheckResult {
     let latencies = Latencies(history)
     var functions = JSONObject()
     for function in latencies.functions { functions[function] = outcomes(of: function, latencies) }

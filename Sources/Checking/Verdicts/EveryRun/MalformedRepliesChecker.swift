@@ -1,17 +1,17 @@
-public import EddyHistory
+package import EddyHistory
 import EddyWire
 
 /// Lists the replies that clients could not decode; always valid.
 ///
 /// Maelstrom's client throws at such a reply. Its results list the throws under `exceptions`: count,
 /// class, and the first operation affected.
-public struct MalformedRepliesChecker: Checker {
+package struct MalformedRepliesChecker: Checker {
   /// The error names of such operations: Eddy's, and the one in histories that Maelstrom recorded.
   private static let classes: Set<String> = [OperationError.malformedReply, "indeterminate"]
 
-  public init() {}
+  package init() {}
 
-  public func check(_ history: History) -> CheckResult {
+  package func check(_ history: History) -> CheckResult {
     var counts: [String: (count: Int, example: Operation)] = [:]
     for operation in history.entries(where: { $0.isClient && $0.kind == .info && $0.hasError }) {
       guard let name = operation.error?.name, Self.classes.contains(name) else { continue }

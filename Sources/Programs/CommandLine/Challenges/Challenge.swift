@@ -1,7 +1,7 @@
 /// A challenge of Fly.io's Gossip Glomers, with the limits given on its page, or a chapter of Maelstrom's guide.
-public struct Challenge: Sendable {
+package struct Challenge: Sendable {
   /// A figure that can have a limit.
-  public enum Figure: CaseIterable, Sendable {
+  package enum Figure: CaseIterable, Sendable {
     /// Messages between servers per operation.
     case messagesPerOperation
     /// The median time from an acknowledgement to the last read that missed the value, in milliseconds.
@@ -13,7 +13,7 @@ public struct Challenge: Sendable {
   }
 
   /// A limit of a figure.
-  public enum Limit: Sendable {
+  package enum Limit: Sendable {
     /// The figure must be less than this.
     case below(Double)
     /// The figure must be this or more.
@@ -26,7 +26,7 @@ public struct Challenge: Sendable {
     }
 
     /// Whether a figure meets the limit. A missing figure does not.
-    public func isMet(by value: Double?) -> Bool {
+    package func isMet(by value: Double?) -> Bool {
       guard let value else { return false }
       return switch self {
       case .below(let bound): value < bound
@@ -36,13 +36,13 @@ public struct Challenge: Sendable {
   }
 
   /// The number on Fly.io's list, such as `3d`; a dash for what is not on it.
-  public let number: String
+  package let number: String
   /// The name of its runs, as in the Makefile's target `maelstrom-NAME`, such as `broadcast-3d`.
-  public let name: String
+  package let name: String
   /// The flags of `eddy test` and `maelstrom test` that its page gives.
-  public let flags: [String]
+  package let flags: [String]
   /// Limits in addition to the verdict.
-  public let limits: [Figure: Limit]
+  package let limits: [Figure: Limit]
 
   init(_ number: String, _ name: String, _ flags: String, _ limits: [Figure: Limit] = [:]) {
     (self.number, self.name, self.limits) = (number, name, limits)
@@ -55,7 +55,7 @@ public struct Challenge: Sendable {
 
   /// All challenges in order, as on https://fly.io/dist-sys/ in 2026, then Maelstrom's chapters on consensus and on
   /// transactions. Challenge 6b requires two runs.
-  public static let all: [Challenge] = [
+  package static let all: [Challenge] = [
     Challenge("1", "echo", "-w echo --node-count 1 --time-limit 10"),
     Challenge(
       "2", "unique-ids", "-w unique-ids --node-count 3 --rate 1000 --time-limit 30 \(available)",

@@ -7,16 +7,16 @@ import EddyStore
 ///     challenge             verdict  msgs/op      median        longest       ok          limits
 ///     3d   broadcast-3d     valid    1.15 < 30    376 < 400 ms  581 < 600 ms  1.0000      met
 ///     6a   txn-6a           not run
-public struct ChallengeTable: Sendable {
+package struct ChallengeTable: Sendable {
   /// A line of the table.
-  public struct Row: Sendable {
+  package struct Row: Sendable {
     /// The challenge.
-    public let challenge: Challenge
+    package let challenge: Challenge
     /// The figures of its run; nil if it was not run.
-    public let figures: RunFigures?
+    package let figures: RunFigures?
 
     /// Creates the line of a challenge.
-    public init(_ challenge: Challenge, _ figures: RunFigures?) {
+    package init(_ challenge: Challenge, _ figures: RunFigures?) {
       (self.challenge, self.figures) = (challenge, figures)
     }
 
@@ -24,14 +24,14 @@ public struct ChallengeTable: Sendable {
     var meetsLimits: Bool { challenge.limits.allSatisfy { $0.value.isMet(by: figures?[$0.key]) } }
 
     /// Whether it was run, is valid and meets every limit.
-    public var isSolved: Bool { figures?.validity == .valid && meetsLimits }
+    package var isSolved: Bool { figures?.validity == .valid && meetsLimits }
   }
 
   /// The lines in order.
-  public let rows: [Row]
+  package let rows: [Row]
 
   /// Creates a table of these lines.
-  public init(_ rows: [Row]) { self.rows = rows }
+  package init(_ rows: [Row]) { self.rows = rows }
 
   /// Reads the runs of all challenges. Each is in the directory under the challenge's name.
   init(readingRunsIn directory: String) throws {
@@ -43,10 +43,10 @@ public struct ChallengeTable: Sendable {
   }
 
   /// Whether every challenge was run, is valid and meets its limits.
-  public var isSolved: Bool { rows.allSatisfy(\.isSolved) }
+  package var isSolved: Bool { rows.allSatisfy(\.isSolved) }
 
   /// The table and a summary, as text for people.
-  public var text: String {
+  package var text: String {
     let heading = ["challenge", "", "verdict", "msgs/op", "median", "maximum", "ok", "limits"]
     let cells = [heading] + rows.map(\.cells)
     let widths = heading.indices.map { column in cells.map { $0[column].count }.max() ?? 0 }

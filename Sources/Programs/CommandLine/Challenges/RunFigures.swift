@@ -1,15 +1,15 @@
-public import EddyCheckers
-public import EddyNode
+package import EddyCheckers
+package import EddyNode
 import EddyText
 
 /// The figures of a run that challenges limit.
-public struct RunFigures: Sendable {
+package struct RunFigures: Sendable {
   let summary: RunSummary
   /// Whether the run failed only in ways that added latency can cause in a correct node.
   let mayOnlyBeSlow: Bool
 
   /// Reads the figures from results with Maelstrom's keys, written by Eddy or by Maelstrom.
-  public init(results: JSONValue) {
+  package init(results: JSONValue) {
     summary = RunSummary(results)
     var harmless: Set<String> = ["rarely-ok"]
     let hasAllReplies = results["liveness"]?["all-replied"] == true
@@ -41,13 +41,13 @@ public struct RunFigures: Sendable {
   }
 
   /// The verdict of all checkers; unknown if the run was not checked.
-  public var validity: Validity { summary.validity ?? .unknown }
+  package var validity: Validity { summary.validity ?? .unknown }
 
   /// Why the verdict is unknown, in a sentence; nil if no reason is known.
   var doubt: String? { validity == .unknown ? summary.explanation : nil }
 
   /// A figure; nil if the run does not have it.
-  public subscript(figure: Challenge.Figure) -> Double? {
+  package subscript(figure: Challenge.Figure) -> Double? {
     switch figure {
     case .messagesPerOperation: summary.messagesPerOperation
     case .medianLatency: summary.medianLatency

@@ -1,11 +1,11 @@
-public import EddyHistory
-public import EddyTiming
+package import EddyHistory
+package import EddyTiming
 
 /// A parsed log line of an Eddy node: `LEVEL TIME ms NODE EVENT key=value …`.
 ///
 /// Other nodes use other formats. Their lines are not parsed and do not appear in diagrams, because their
 /// time is unknown.
-public struct LogText {
+package struct LogText {
   package enum Level: String { case debug, info, warning, error }
 
   package var level: Level
@@ -40,7 +40,7 @@ public struct LogText {
   }
 
   /// The lines with a known time, relative to `origin` on the nodes' clock.
-  public static func marks(of logs: [[String]], origin: Instant) -> [LogLine] {
+  package static func marks(of logs: [[String]], origin: Instant) -> [LogLine] {
     logs.enumerated().flatMap { node, lines in
       lines.compactMap { text in
         LogText(text).map {

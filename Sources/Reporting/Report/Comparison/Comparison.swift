@@ -1,22 +1,22 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
-public import EddyWire
+package import EddyWire
 
 /// Two runs side by side on a page: verdicts, commands, the options that differ, and both diagrams around the first
 /// difference, at one scale.
-public struct Comparison: Sendable {
+package struct Comparison: Sendable {
   /// A stored run.
-  public struct Run: Sendable {
+  package struct Run: Sendable {
     /// The run's name: its directory.
-    public let name: String
-    public let recording: Recording
+    package let name: String
+    package let recording: Recording
     /// The members of `options.json`.
-    public let options: JSONObject
+    package let options: JSONObject
     /// `results.json`; null if there is none.
-    public let results: JSONValue
+    package let results: JSONValue
 
-    public init(name: String, recording: Recording, options: JSONObject, results: JSONValue) {
+    package init(name: String, recording: Recording, options: JSONObject, results: JSONValue) {
       self.name = name
       self.recording = recording
       self.options = options
@@ -38,11 +38,11 @@ public struct Comparison: Sendable {
   }
 
   /// Where the runs part.
-  public let difference: RunDifference
+  package let difference: RunDifference
   let runs: [Run]
 
   /// Compares two runs. O(n log n) in their messages and entries.
-  public init(_ first: Run, _ second: Run) {
+  package init(_ first: Run, _ second: Run) {
     runs = [first, second]
     let origins: [Int] = [first, second].map { $0.options["origin"]?.integer ?? 0 }
     difference =
@@ -55,7 +55,7 @@ public struct Comparison: Sendable {
   }
 
   /// The page, which needs no other file.
-  public var html: String { ComparisonPage(self).html }
+  package var html: String { ComparisonPage(self).html }
 
   /// The names and the texts of the options that are not the same in both, in order of their names. Those that say
   /// what happened, rather than what was asked for, are left out.

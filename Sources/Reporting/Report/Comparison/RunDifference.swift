@@ -1,5 +1,5 @@
 import EddyHistory
-public import EddyTiming
+package import EddyTiming
 
 /// Where two runs diverge: the first thing that one has and the other has not.
 ///
@@ -8,33 +8,33 @@ public import EddyTiming
 ///
 /// Runs in real time have other instants and another order of messages each time, even from the same seed. Of them only
 /// what clients saw is compared, operation by operation in the order of their invocations, without times.
-public struct RunDifference: Sendable {
+package struct RunDifference: Sendable {
   /// One of the two runs, as far as they part.
-  public struct Side: Sendable {
+  package struct Side: Sendable {
     /// The run's step at the difference, in words; nil if it ends before.
-    public let next: String?
+    package let next: String?
     /// The time of this step.
-    public let time: Instant?
+    package let time: Instant?
   }
 
   /// The last step, or operation, that both have, in words; nil if they part at their beginning.
-  public let last: String?
+  package let last: String?
   /// The number of steps, or of operations, that both have.
-  public let commonCount: Int
-  public let sides: [Side]
+  package let commonCount: Int
+  package let sides: [Side]
   /// Whether only what clients saw is compared.
   let isOfClients: Bool
 
   /// The instant of the difference: that of the earlier of the two sides; nil if the runs are equal.
-  public var time: Instant? { sides.compactMap(\.time).min() }
+  package var time: Instant? { sides.compactMap(\.time).min() }
 
   /// Whether all that is compared is the same in both.
-  public var isEmpty: Bool { sides.allSatisfy { $0.next == nil } }
+  package var isEmpty: Bool { sides.allSatisfy { $0.next == nil } }
 
   /// The difference in sentences.
   ///
   /// - Parameter names: The names of the two runs.
-  public func words(_ names: (String, String)) -> String {
+  package func words(_ names: (String, String)) -> String {
     let scope =
       isOfClients
       ? [
@@ -65,7 +65,7 @@ extension RunDifference {
   /// Compares two simulated runs.
   ///
   /// - Complexity: O(n log n) in the messages and entries of both.
-  public init(_ first: Recording, _ second: Recording) {
+  package init(_ first: Recording, _ second: Recording) {
     self.init(RunSteps(first, delayed: []), RunSteps(second, delayed: []))
   }
 

@@ -9,21 +9,21 @@ import EddyTiming
 /// diagram omits. Names and labels of nodes are escaped: they cannot end a line or begin a directive.
 ///
 /// Mermaid refuses a diagram of more than ``largestText`` characters unless its page is configured otherwise.
-public struct MermaidDiagram: Sendable {
+package struct MermaidDiagram: Sendable {
   /// The number of messages by default.
-  public static let defaultLimit = 200
+  package static let defaultLimit = 200
   /// The largest number of characters that Mermaid draws by default (its `maxTextSize`).
-  public static let largestText = 50_000
+  package static let largestText = 50_000
 
   /// The diagram's source, which ends with a newline.
-  public let text: String
+  package let text: String
   /// The items that the diagram omits, as its notes list them.
-  public let omissions: [LamportDiagram.Omission]
+  package let omissions: [LamportDiagram.Omission]
   /// The number of messages drawn.
-  public let messageCount: Int
+  package let messageCount: Int
 
   /// - Complexity: O(n log n) in the messages of the recording.
-  public init(_ recording: Recording, filter: DiagramFilter = DiagramFilter(limit: defaultLimit)) {
+  package init(_ recording: Recording, filter: DiagramFilter = DiagramFilter(limit: defaultLimit)) {
     let trace = Trace(recording)
     let selection = DiagramSelection(trace, filter)
     omissions = selection.omissions

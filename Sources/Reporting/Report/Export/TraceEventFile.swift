@@ -12,19 +12,19 @@ import EddyWire
 /// of operations on that clock.
 ///
 /// The format: "Trace Event Format", Google, 2016.
-public struct TraceEventFile: Sendable {
+package struct TraceEventFile: Sendable {
   /// The number of messages by default.
-  public static let defaultLimit = 100_000
+  package static let defaultLimit = 100_000
 
   /// The file's text.
-  public let json: [UInt8]
+  package let json: [UInt8]
   /// The items that the file omits, as its member `otherData` lists them.
-  public let omissions: [LamportDiagram.Omission]
+  package let omissions: [LamportDiagram.Omission]
   /// The number of messages in the file.
-  public let messageCount: Int
+  package let messageCount: Int
 
   /// - Complexity: O(n log n) in the messages of the recording.
-  public init(_ recording: Recording, filter: DiagramFilter = DiagramFilter(limit: defaultLimit)) {
+  package init(_ recording: Recording, filter: DiagramFilter = DiagramFilter(limit: defaultLimit)) {
     let trace = Trace(recording)
     let selection = DiagramSelection(trace, filter)
     omissions = selection.omissions

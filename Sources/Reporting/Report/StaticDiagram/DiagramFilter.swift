@@ -1,19 +1,19 @@
-public import EddyTiming
+package import EddyTiming
 package import EddyVerdicts
 
 /// The part of a run that a Lamport diagram shows.
 ///
 /// All conditions must hold. The diagram states what they exclude.
-public struct DiagramFilter: Sendable, Hashable {
+package struct DiagramFilter: Sendable, Hashable {
   /// Indices of entries of the history: only the causal past and future of their operations is shown. Empty:
   /// no restriction.
-  public var around: [Int]
+  package var around: [Int]
   /// The `id`s of messages that matter beside these operations.
-  public var messages: [Int]
+  package var messages: [Int]
   /// Whether of the messages only ``messages`` and those of the operations in ``around`` are shown, without what came
   /// before and after. Those of an operation are its requests, what nodes and services sent for it while it ran, and the
   /// replies.
-  public var isNarrow = false
+  package var isNarrow = false
   /// Whether ``around`` proves an anomaly: its first operation is marked as the wrong answer.
   package var isProof = false
   /// A failure in the record that is shown with what came before it; nil for none.
@@ -25,23 +25,23 @@ public struct DiagramFilter: Sendable, Hashable {
   /// Whether the limit keeps the last messages instead of the first.
   package var keepsEnd = false
   /// The earliest time shown; nil for no restriction.
-  public var from: Instant?
+  package var from: Instant?
   /// The latest time shown; nil for no restriction.
-  public var to: Instant?
+  package var to: Instant?
   /// Only these nodes, their clients and the services, and the messages among them. Empty: no restriction.
-  public var nodes: [String]
+  package var nodes: [String]
   /// Only messages of these types. Empty: no restriction.
-  public var types: [String]
+  package var types: [String]
   /// The maximum number of messages: the first, or with ``around`` those nearest to the operations. The operations
   /// themselves, their own messages and ``messages`` are shown even if they are more.
-  public var limit: Int
+  package var limit: Int
 
   /// The default limit: more messages are neither readable nor fast in a browser.
-  public static let defaultLimit = 1000
+  package static let defaultLimit = 1000
   /// The limit of `messages.svg`: the picture can be read in one look.
-  public static let excerptLimit = 60
+  package static let excerptLimit = 60
 
-  public init(
+  package init(
     around: [Int] = [], messages: [Int] = [], from: Instant? = nil, to: Instant? = nil, nodes: [String] = [],
     types: [String] = [],
     limit: Int = Self.defaultLimit

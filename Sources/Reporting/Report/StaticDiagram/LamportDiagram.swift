@@ -13,31 +13,31 @@ import EddyWire
 ///     diagram.svg
 ///
 /// - Complexity: O(n log n) in the messages of the recording.
-public struct LamportDiagram: Sendable {
+package struct LamportDiagram: Sendable {
   /// A number of messages, operations or log lines that the picture omits, and why.
-  public struct Omission: Hashable, Sendable, CustomStringConvertible {
-    public enum Subject: String, Sendable {
+  package struct Omission: Hashable, Sendable, CustomStringConvertible {
+    package enum Subject: String, Sendable {
       case message
       case operation
       case logLine = "log line"
     }
 
-    public var count: Int
-    public var subject: Subject
+    package var count: Int
+    package var subject: Subject
     /// The reason, worded to follow the count and the noun.
-    public var reason: String
+    package var reason: String
 
-    public var description: String { "\(count.counted(subject.rawValue)) \(reason)" }
+    package var description: String { "\(count.counted(subject.rawValue)) \(reason)" }
   }
 
   /// The items that the picture omits, as its head lists them.
-  public let omissions: [Omission]
+  package let omissions: [Omission]
   /// The number of messages drawn.
-  public let messageCount: Int
+  package let messageCount: Int
   private let picture: DiagramPicture
   private let hasRaftStates: Bool
 
-  public init(_ recording: Recording, filter: DiagramFilter = DiagramFilter()) {
+  package init(_ recording: Recording, filter: DiagramFilter = DiagramFilter()) {
     self.init(Trace(recording), filter: filter)
   }
 
@@ -51,7 +51,7 @@ public struct LamportDiagram: Sendable {
   }
 
   /// The picture as an SVG file, with colours for light and dark backgrounds.
-  public var svg: String {
+  package var svg: String {
     picture.svg(stylesheet: hasRaftStates ? Stylesheet.raftDiagramFile : Stylesheet.diagramFile) + "\n"
   }
 

@@ -1,32 +1,32 @@
 /// A run in the list of a store's runs. Unknown members are nil.
-public struct StoreIndexEntry: Sendable {
+package struct StoreIndexEntry: Sendable {
   /// The names of the directories below the store: the workload's and the run's.
-  public let path: [String]
+  package let path: [String]
   /// The name of the workload.
-  public var workload: String
+  package var workload: String
   /// `valid`, `invalid`, `unknown`, `aborted` with a reason, or `no results`.
-  public var verdict = "no results"
+  package var verdict = "no results"
   /// The name of the first anomaly.
-  public var anomaly: String?
+  package var anomaly: String?
   /// The program of the nodes; nil for Eddy's own nodes in virtual time.
-  public var program: String?
+  package var program: String?
   /// The number of nodes.
-  public var nodes: Int?
+  package var nodes: Int?
   /// The seed, as text.
-  public var seed: String?
+  package var seed: String?
   /// The faults of the nemesis and of the script.
-  public var faults: [String] = []
+  package var faults: [String] = []
   /// The number of operations that clients invoked and that completed.
-  public var operations: Int?
+  package var operations: Int?
   /// The messages between servers for each operation.
-  public var messagesPerOperation: Double?
+  package var messagesPerOperation: Double?
   /// Whether the run has a page.
-  public var hasPage = true
+  package var hasPage = true
 
   /// A run of which nothing is known but where it is.
   ///
   /// - Parameter path: Two names: the workload's directory and the run's, which is the time of its start.
-  public init(path: [String]) {
+  package init(path: [String]) {
     self.path = path
     workload = path.first ?? ""
   }

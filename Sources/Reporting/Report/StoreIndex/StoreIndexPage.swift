@@ -3,9 +3,9 @@ import EddyHistory
 /// The list of a store's runs, newest first: `store/index.html`.
 ///
 /// One file that loads nothing. Without its script it is the same list, which cannot be sorted otherwise.
-public struct StoreIndexPage: Sendable {
+package struct StoreIndexPage: Sendable {
   /// The largest number of runs that the page lists.
-  public static let limit = 500
+  package static let limit = 500
 
   private let entries: [StoreIndexEntry]
   private let total: Int
@@ -13,12 +13,12 @@ public struct StoreIndexPage: Sendable {
   /// - Parameters:
   ///   - entries: The newest runs, in the order in which they are listed.
   ///   - total: The number of runs in the store.
-  public init(_ entries: [StoreIndexEntry], total: Int) {
+  package init(_ entries: [StoreIndexEntry], total: Int) {
     self.entries = entries
     self.total = total
   }
 
-  public var html: String {
+  package var html: String {
     PageShell(title: "Runs", stylesheet: Stylesheet.store, script: PageScript.store).text { page in
       page.element("h1", text: "Runs")
       page.element("p", ["class": "note"], text: summary)

@@ -1,12 +1,12 @@
-public import EddyWire
+package import EddyWire
 
 /// `lww-kv`: eventually consistent, with replicas that often disagree.
 ///
 /// Each request first merges one random replica into another, and is then answered by a random replica. A
 /// write's timestamp is its replica's Lamport clock; the greater one wins. As in Maelstrom's code there are
 /// two replicas, and compare-and-set never creates a key.
-public struct LastWriterWinsKV: Service {
-  public static let name = "lww-kv"
+package struct LastWriterWinsKV: Service {
+  package static let name = "lww-kv"
 
   private struct Replica {
     var clock = 0
@@ -19,14 +19,14 @@ public struct LastWriterWinsKV: Service {
   }
 
   private var replicas: [Replica]
-  public private(set) var hasAnsweredFromOldState = false
+  package private(set) var hasAnsweredFromOldState = false
 
-  public init(replicas: Int = 2) {
+  package init(replicas: Int = 2) {
     precondition(replicas > 0, "a store has at least one replica")
     self.replicas = Array(repeating: Replica(), count: replicas)
   }
 
-  public mutating func handle(
+  package mutating func handle(
     _ request: Message, from client: String, _ random: inout SeededGenerator
   ) throws(RPCError) -> ServiceReply {
     hasAnsweredFromOldState = false

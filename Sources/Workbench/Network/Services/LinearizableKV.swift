@@ -1,14 +1,14 @@
-public import EddyWire
+package import EddyWire
 
 /// `lin-kv`: linearizable. Every request sees the effects of all requests handled before it.
-public struct LinearizableKV: Service {
-  public static let name = "lin-kv"
+package struct LinearizableKV: Service {
+  package static let name = "lin-kv"
 
   private var values: [CanonicalJSON: RawJSON] = [:]
 
-  public init() {}
+  package init() {}
 
-  public mutating func handle(
+  package mutating func handle(
     _ request: Message, from client: String, _ random: inout SeededGenerator
   ) throws(RPCError) -> ServiceReply {
     let request = try KeyValueRequest(request, missing: .null)

@@ -1,4 +1,4 @@
-public import EddyWire
+package import EddyWire
 
 /// `seq-kv`: sequentially consistent. All requests have one order, and each client advances in it but may lag
 /// behind.
@@ -11,8 +11,8 @@ public import EddyWire
 /// It deviates from Maelstrom's `service.clj` in one point: there a client that was silent for more than 32
 /// states may go back in time, because the ring buffer wraps around. Here a client's view is monotonic, as
 /// Maelstrom's documentation promises.
-public struct SequentialKV: Service {
-  public static let name = "seq-kv"
+package struct SequentialKV: Service {
+  package static let name = "seq-kv"
   /// The number of states kept.
   static let depth = 32
 
@@ -28,11 +28,11 @@ public struct SequentialKV: Service {
   private var newest = 0
   /// The last state seen by each client.
   private var views: [String: Int] = [:]
-  public private(set) var hasAnsweredFromOldState = false
+  package private(set) var hasAnsweredFromOldState = false
 
-  public init() {}
+  package init() {}
 
-  public mutating func handle(
+  package mutating func handle(
     _ request: Message, from client: String, _ random: inout SeededGenerator
   ) throws(RPCError) -> ServiceReply {
     hasAnsweredFromOldState = false

@@ -1,12 +1,12 @@
 package import EddyTiming
-public import EddyWire
+package import EddyWire
 
 /// A key-value store or timestamp oracle that nodes reach over the network, under its own name.
 ///
 /// A service is a pure state machine: the effect of a request depends only on the requests before it, the
 /// client and the given generator. As in Maelstrom's `service.clj`, services differ in the consistency of the
 /// state that they show.
-public protocol Service: Sendable {
+package protocol Service: Sendable {
   /// The `dest` of requests, such as `lin-kv`.
   static var name: String { get }
 
@@ -29,11 +29,11 @@ public protocol Service: Sendable {
 
 extension Service {
   /// False: a service whose requests all see the newest state.
-  public var hasAnsweredFromOldState: Bool { false }
+  package var hasAnsweredFromOldState: Bool { false }
 }
 
 /// A successful reply of a service.
-public enum ServiceReply: Hashable, Sendable {
+package enum ServiceReply: Hashable, Sendable {
   /// The value of a key.
   case read(RawJSON)
   case write

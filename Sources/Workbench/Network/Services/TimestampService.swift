@@ -1,14 +1,14 @@
-public import EddyWire
+package import EddyWire
 
 /// `lin-tso`: a timestamp oracle. It counts up from 0 and returns each number once.
-public struct TimestampService: Service {
-  public static let name = "lin-tso"
+package struct TimestampService: Service {
+  package static let name = "lin-tso"
 
   private var next = 0
 
-  public init() {}
+  package init() {}
 
-  public mutating func handle(
+  package mutating func handle(
     _ request: Message, from client: String, _ random: inout SeededGenerator
   ) throws(RPCError) -> ServiceReply {
     guard request.type == "ts" else {

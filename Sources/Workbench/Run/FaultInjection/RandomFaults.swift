@@ -2,7 +2,7 @@ package import EddyHistory
 package import EddyWire
 
 /// Which nodes the faults of the nemesis hit: `--nemesis-target`.
-public enum NemesisTarget: String, CaseIterable, Sendable {
+package enum NemesisTarget: String, CaseIterable, Sendable {
   /// Nodes drawn at random.
   case any
   /// The node that leads, as long as one is known to: it is killed or paused, and on the smaller side of a partition.

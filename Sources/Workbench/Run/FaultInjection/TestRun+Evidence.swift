@@ -44,7 +44,7 @@ extension TestRun {
   }
 
   /// Sentences on the faults of the script whose time never came, or that hit no node.
-  public var faultsThatNeverStarted: [String] {
+  package var faultsThatNeverStarted: [String] {
     options.script.indices.filter {
       options.script[$0].start >= options.timeLimit || nemesis?.missedScript[$0] == .noTarget
     }.map { "the fault \"\(options.script[$0])\" \(reasonForNoStart(ofScripted: $0).text)." }

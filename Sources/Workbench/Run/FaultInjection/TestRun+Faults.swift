@@ -184,7 +184,7 @@ extension TestRun {
 
 extension TestRun {
   /// The number of faults that have started, those that the options skip included.
-  public var startedFaultCount: Int { faults.nextNumber }
+  package var startedFaultCount: Int { faults.nextNumber }
 
   /// The periods in which a simulated disk was full, on the clock of the history.
   var fullDiskPeriods: [FullDisk] {

@@ -4,7 +4,7 @@ import EddyNetwork
 extension PlanOption {
   /// Every option of a run, in the order of reading and writing: ``nodeCount`` overrides ``nodes``, and
   /// ``concurrency`` may depend on the number of nodes.
-  public static let all: [PlanOption] =
+  package static let all: [PlanOption] =
     [
       workload, nodes, nodeCount, concurrency, initTimeout, timeLimit, rate, latency, latencyDistribution,
       deliveryOrder, capacity, bandwidth, staleSeqKV,
@@ -30,12 +30,12 @@ extension PlanOption {
 
   // MARK: Cluster and load
 
-  public static let workload = PlanOption(
+  package static let workload = PlanOption(
     "workload", short: "w", \.options.workload, .workload, isAlwaysTyped: true,
     help: "The Maelstrom workload."
   ).limited(to: .clients)
 
-  public static let nodeCount = PlanOption(
+  package static let nodeCount = PlanOption(
     "node-count", OptionFormat<Int>.integer(1...100_000), standard: nil, abbreviated: "nodes",
     help: "The number of nodes, named n0, n1, and so on. Overrides --nodes, --node and --nodes-file.",
     reader: { (text, plan) throws(OptionError) in
@@ -47,11 +47,11 @@ extension PlanOption {
     }
   ).limited(to: .nodeNames)
 
-  public static let nodes = PlanOption(
+  package static let nodes = PlanOption(
     "nodes", \.options.nodes, .nodeNames, help: "The names of the nodes, separated by commas."
   ).limited(to: .nodeNames)
 
-  public static let concurrency = PlanOption(
+  package static let concurrency = PlanOption(
     "concurrency", OptionFormat<Int>.integer(1...1_000_000), standard: "1n",
     help: """
       The number of concurrent clients or test commands. 3n means 3 clients per node. Test commands are \
@@ -70,7 +70,7 @@ extension PlanOption {
     writer: { String($0.options.concurrency) }
   ).limited(to: .load)
 
-  public static let initTimeout = PlanOption(
+  package static let initTimeout = PlanOption(
     "init-timeout", \.options.initTimeout, .seconds,
     help:
       """
@@ -78,16 +78,16 @@ extension PlanOption {
       seconds. Health checks get at least 300 s.
       """)
 
-  public static let timeLimit = PlanOption(
+  package static let timeLimit = PlanOption(
     "time-limit", \.options.timeLimit, .seconds,
     help: "The test duration, such as 30 or 2m. Setup and final checks do not count.")
 
-  public static let rate = PlanOption(
+  package static let rate = PlanOption(
     "rate", \.options.rate, .number("number", atMost: TestOptions.highestRate),
     help: "Operations or test commands per second, for all clients together."
   ).limited(to: .load)
 
-  public static let seed = PlanOption(
+  package static let seed = PlanOption(
     "seed", OptionFormat<UInt64>.seed, standard: nil,
     help: "The random seed that determines operations, faults and latencies.",
     reader: { (text, plan) throws(OptionError) in plan.options.seed = try OptionFormat.seed.parse(text) },
@@ -95,11 +95,11 @@ extension PlanOption {
 
   // MARK: Network
 
-  public static let latency = PlanOption(
+  package static let latency = PlanOption(
     "latency", \.options.latency.mean, .latency,
     help: "The mean network latency between nodes, in milliseconds.")
 
-  public static let latencyDistribution = PlanOption(
+  package static let latencyDistribution = PlanOption(
     "latency-dist", \.options.latency.distribution, .choice,
     help: "The probability distribution of the network latency.")
 
@@ -108,7 +108,7 @@ extension PlanOption {
     help: "The mean latency after the time limit, in milliseconds. Slow nodes also recover then."
   ).limited(to: .clients)
 
-  public static let deliveryOrder = PlanOption(
+  package static let deliveryOrder = PlanOption(
     "receivers", \.options.deliveryOrder, .choice,
     help: """
       The order in which a node receives messages. blocking: as in Maelstrom, nothing overtakes the message \
@@ -116,7 +116,7 @@ extension PlanOption {
       """
   ).limited(to: .messages)
 
-  public static let topology = PlanOption(
+  package static let topology = PlanOption(
     "topology", \.options.topology, .choice, workloads: ["broadcast"],
     help: "The topology that the broadcast workload suggests to the nodes."
   ).limited(to: .clients)
@@ -146,15 +146,15 @@ extension PlanOption {
       limit: .max)
   }
 
-  public static let nemesis = PlanOption(
+  package static let nemesis = PlanOption(
     "nemesis", \.options.faults, .list(of: .choice(of: Fault.random) { $0.rawValue }),
     help: "Inject random faults, separated by commas: \(randomFaultList).")
 
-  public static let nemesisTarget = PlanOption(
+  package static let nemesisTarget = PlanOption(
     "nemesis-target", \.options.nemesisTarget, .choice,
     help: "Aim --nemesis at any node or at the leader, which must log role=leader.")
 
-  public static let nemesisInterval = PlanOption(
+  package static let nemesisInterval = PlanOption(
     "nemesis-interval", \.options.nemesisInterval, .seconds(atLeast: TestOptions.shortestNemesisInterval),
     help: "The mean time between fault starts and stops, in seconds.")
 
@@ -167,11 +167,11 @@ extension PlanOption {
     help: "Start the faults of --nemesis at system calls. Try a chance of 0.15."
   ).limited(to: .systemCalls)
 
-  public static let partitions = PlanOption(
+  package static let partitions = PlanOption(
     "partitions", \.options.partitions, .list(of: .choice),
     help: "The kinds of network partition to choose from, separated by commas.")
 
-  public static let fault = PlanOption(
+  package static let fault = PlanOption(
     "fault", \.options.script, .script, onlySimulated: true,
     help: """
       Inject a fault at a fixed time, in seconds. Examples: 'partition n0,n1|n2 2..5', 'loss 30% 1..3', \
@@ -201,13 +201,13 @@ extension PlanOption {
     help: "The number of nodes whose clients only read."
   ).limited(to: .clients)
 
-  public static let availability = PlanOption(
+  package static let availability = PlanOption(
     "availability", \.options.availability, .optional(.availability),
     help:
       "The fraction of operations that must succeed: 0 to 1, or 'total'."
   ).limited(to: .clients)
 
-  public static let liveness = PlanOption(
+  package static let liveness = PlanOption(
     "liveness", \.options.livenessBound, .optional(.seconds),
     help: """
       Require every node to answer within this many seconds while no fault is active. With --no-heal, it \
@@ -221,12 +221,12 @@ extension PlanOption {
     help: "Also check what 'eddy challenge' requires, such as replication."
   ).limited(to: .clients)
 
-  public static let kafkaStart = PlanOption(
+  package static let kafkaStart = PlanOption(
     "kafka-start", \.options.kafkaStart, .choice, workloads: ["kafka"],
     help: "Where kafka clients start to read a newly assigned key."
   ).limited(to: .clients)
 
-  public static let keyCount = PlanOption(
+  package static let keyCount = PlanOption(
     "key-count", \.options.keyCount, .optional(.integer(1...1_000_000)), workloads: workloadsWithKeys,
     help: """
       The number of keys in use at a time. Defaults to 10 for kafka and transactions, and to clients / (2 x \
@@ -234,39 +234,39 @@ extension PlanOption {
       """
   ).limited(to: .clients)
 
-  public static let valueSize = PlanOption(
+  package static let valueSize = PlanOption(
     "value-size", \.options.valueSize, .optional(.integer(1...(1 << 26), "bytes")),
     workloads: ValuePadding.workloads,
     help: "Pad some values to at most this many bytes, and check that they come back intact."
   ).limited(to: .clients)
 
-  public static let maxLine = PlanOption(
+  package static let maxLine = PlanOption(
     "max-line", \.options.maximumLineLength, .optional(.integer(256...(1 << 40), "bytes")),
     help: "The maximum message size, in bytes."
   ).limited(to: .builtInFlags)
 
-  public static let maxTxnLength = PlanOption(
+  package static let maxTxnLength = PlanOption(
     "max-txn-length", \.options.maxTxnLength, .integer(1...1_000_000), workloads: transactional,
     help: "The maximum number of reads and writes per transaction."
   ).limited(to: .clients)
 
-  public static let maxWritesPerKey = PlanOption(
+  package static let maxWritesPerKey = PlanOption(
     "max-writes-per-key", \.options.maxWritesPerKey, .integer(1...1_000_000_000),
     workloads: transactional,
     help: "Stop using a key after this many writes to it."
   ).limited(to: .clients)
 
-  public static let uniqueValues = PlanOption(
+  package static let uniqueValues = PlanOption(
     switch: "unique-values", \.options.hasUniqueValues, workloads: ["lin-kv"],
     help: "Write each value only once, so that a stale read cannot look correct."
   ).limited(to: .clients)
 
-  public static let finalReads = PlanOption(
+  package static let finalReads = PlanOption(
     switch: "final-reads", \.options.finalReads, workloads: ["txn-list-append", "txn-rw-register"],
     help: "Read every key at the end of a transaction workload, as Jepsen 0.3.13 does."
   ).limited(to: .clients)
 
-  public static let consistencyModels = PlanOption(
+  package static let consistencyModels = PlanOption(
     "consistency-models", \.options.consistencyModels, .list(of: .choice),
     workloads: ["txn-list-append", "txn-rw-register"], isAlwaysTyped: true,
     help:
@@ -274,34 +274,34 @@ extension PlanOption {
 
   // MARK: Simulated runs
 
-  public static let operations = PlanOption(
+  package static let operations = PlanOption(
     "operations", \.options.operationLimit, .limit, onlySimulated: true,
     help: "Generate at most this many operations or test commands."
   ).limited(to: .load)
 
-  public static let without = PlanOption(
+  package static let without = PlanOption(
     "without", \.options.skippedOperations, .numbers, onlySimulated: true,
     help:
       "Skip these operations or test commands, numbered from 0, as in 0-17,20."
   ).limited(to: .load)
 
-  public static let faults = PlanOption(
+  package static let faults = PlanOption(
     "faults", \.options.faultLimit, .limit, onlySimulated: true,
     help: "Inject at most this many faults.")
 
-  public static let withoutFaults = PlanOption(
+  package static let withoutFaults = PlanOption(
     "without-faults", \.options.skippedFaults, .numbers, onlySimulated: true,
     help: "Skip these faults, numbered from 0, as in 0,2-3.")
 
-  public static let drop = PlanOption(
+  package static let drop = PlanOption(
     "drop", \.options.messageChanges.drops, .numbers, onlySimulated: true,
     help: "Drop the messages with these IDs in messages.jsonl, as in 1042,7-9. Can be repeated.")
 
-  public static let delay = PlanOption(
+  package static let delay = PlanOption(
     "delay", \.options.messageChanges.delays, .delays, onlySimulated: true,
     help: "Delay these messages: 1042:250 delays message 1042 by 250 ms. Can be repeated.")
 
-  public static let deliver = PlanOption(
+  package static let deliver = PlanOption(
     "deliver", \.options.messageChanges.deliveries, .numbers, onlySimulated: true,
     help: "Deliver these messages despite a partition or packet loss. Can be repeated.")
 
@@ -310,15 +310,15 @@ extension PlanOption {
     help:
       "The maximum uptime of a host at the start, as a number of days. Monotonic clocks count from its boot.")
 
-  public static let clockSkew = PlanOption(
+  package static let clockSkew = PlanOption(
     "clock-skew", \.conditions.clockSkew, .wholeMilliseconds(0...1_000_000_000), onlySimulated: true,
     help: "The clock skew, in milliseconds. Each node's clock is ahead by between 0 and twice this much.")
 
-  public static let clockDrift = PlanOption(
+  package static let clockDrift = PlanOption(
     "clock-drift", \.conditions.clockDrift, .integer(0...999_999, "ppm"), onlySimulated: true,
     help: "The maximum clock drift of a node, in parts per million.")
 
-  public static let clockJump = PlanOption(
+  package static let clockJump = PlanOption(
     "clock-jump", \.conditions.clockJump, .wholeMilliseconds(0...1_000_000_000), onlySimulated: true,
     help:
       "The maximum jump of a node's wall clock, in milliseconds."
@@ -339,22 +339,22 @@ extension PlanOption {
     help: "Start with what calls of eddy-ctl need. Otherwise the run starts again at such a call."
   ).limited(to: .composeTests)
 
-  public static let slowNodes = PlanOption(
+  package static let slowNodes = PlanOption(
     "slow-nodes", \.conditions.slowNodes, .integer(0...100_000), onlySimulated: true,
     help: "The number of nodes that process messages slowly.")
 
-  public static let processingDelay = PlanOption(
+  package static let processingDelay = PlanOption(
     "processing-delay", \.conditions.processingDelay, .wholeMilliseconds(0...1_000_000_000),
     onlySimulated: true,
     formerName: "sluggishness",
     help: "The maximum processing delay of --slow-nodes, in milliseconds.")
 
-  public static let longestStall = PlanOption(
+  package static let longestStall = PlanOption(
     "stalls", \.conditions.longestStall, .wholeMilliseconds(0...1_000_000), onlySimulated: true,
     help: "Freeze each node about once a second, for up to this many milliseconds."
   ).limited(to: .builtInNodes)
 
-  public static let linkSpread = PlanOption(
+  package static let linkSpread = PlanOption(
     "link-spread", \.conditions.linkSpread, .integer(0...100, "percent"), onlySimulated: true,
     help: "How far a link's latency may differ from the mean, in percent.")
 
@@ -364,7 +364,7 @@ extension PlanOption {
   private static let diskFaultList = OptionFormat<[String]>.list(
     of: .choice(of: DiskConditions.allFaultNames) { $0 })
 
-  public static let disk = PlanOption(
+  package static let disk = PlanOption(
     "disk", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
     help: """
       Give each node a simulated disk, even in a run without crashes. A --bin program finds it at {dir} and \
@@ -381,7 +381,7 @@ extension PlanOption {
     "broadcast", "g-set", "txn-rw-register", "lin-kv", "txn-list-append",
   ]
 
-  public static let noDisk = PlanOption(
+  package static let noDisk = PlanOption(
     "no-disk", presence, standard: nil,
     isAlwaysWritten: false, isSwitch: true,
     help: "Run without simulated disks and $EDDY_DATA_DIR. A crashed node keeps only the files in {dir}.",
@@ -396,7 +396,7 @@ extension PlanOption {
       return presence.print(wouldGetDisks && plan.disks == nil)
     })
 
-  public static let diskLatency = PlanOption(
+  package static let diskLatency = PlanOption(
     "disk-latency", syncTime, standard: "1", isAlwaysWritten: false,
     help: "The duration of an fsync, in milliseconds. Implies --disk.",
     reader: { (text, plan) throws(OptionError) in
@@ -406,7 +406,7 @@ extension PlanOption {
     },
     writer: { $0.conditions.disks.flatMap { syncTime.print($0.latency) } })
 
-  public static let diskFaults = PlanOption(
+  package static let diskFaults = PlanOption(
     "disk-faults", diskFaultList, standard: nil, isAlwaysWritten: false,
     help: """
       Inject disk faults, separated by commas. Implies --disk. See docs/reference/faults.md for their \

@@ -6,27 +6,27 @@ public import EddyWire
 ///
 /// ``all`` is the table of all options. Checks and help on the command line, the files and the command that repeats a
 /// run are derived from it. A new option also needs a property among the flags of `eddy`.
-public struct PlanOption: Sendable {
+package struct PlanOption: Sendable {
   /// The flag without its dashes, such as `latency-dist`. Also the key in `options.json`.
-  public let name: String
+  package let name: String
   /// The flag's letter; nil if it has none.
-  public let short: Character?
+  package let short: Character?
   /// A name that the option had, which older files and commands contain; nil if it had none.
-  public let formerName: String?
+  package let formerName: String?
   /// The help text. Its first sentence has at most 70 characters and can stand alone in a short help.
-  public let help: String
+  package let help: String
   /// A word for the value in the usage line, such as `seconds`.
-  public let valueName: String
+  package let valueName: String
   /// The allowed words; empty if other values are allowed.
-  public let choices: [String]
+  package let choices: [String]
   /// The text of the default value; nil if it has none.
-  public let standard: String?
+  package let standard: String?
   /// The workloads that the option affects; nil for all.
-  public let workloads: [String]?
+  package let workloads: [String]?
   /// The kinds of target that the option affects.
   package internal(set) var scope = OptionScope.all
   /// Whether the flag stands alone on a command line, without its value, which is always the same.
-  public let isSwitch: Bool
+  package let isSwitch: Bool
   /// The option that this one abbreviates. An abbreviation is not written into files.
   let abbreviated: String?
   /// Whether the option is written into files even if it has its default value.
@@ -88,12 +88,12 @@ public struct PlanOption: Sendable {
   }
 
   /// Sets the option of a plan to the value of `text`. Throws the reason if the text is refused.
-  public func read(_ text: String, into plan: inout SimulationPlan) throws(OptionError) {
+  package func read(_ text: String, into plan: inout SimulationPlan) throws(OptionError) {
     try reader(text, &plan)
   }
 
   /// Checks a text. Throws the reason if it is refused.
-  public func check(_ text: String) throws(OptionError) {
+  package func check(_ text: String) throws(OptionError) {
     guard name != Self.workload.name || text != TestOptions.selfDriven else {
       throw OptionError("must be one of \(choices.joined(separator: ", "))")
     }
@@ -102,7 +102,7 @@ public struct PlanOption: Sendable {
   }
 
   /// Whether the option affects the plan's workload.
-  public func matters(to plan: SimulationPlan) -> Bool { workloads?.contains(plan.options.workload) ?? true }
+  package func matters(to plan: SimulationPlan) -> Bool { workloads?.contains(plan.options.workload) ?? true }
 
   /// The default in a self-driven test, if it differs from ``standard``.
   package var selfDrivenDefault: String? {
@@ -111,10 +111,10 @@ public struct PlanOption: Sendable {
   }
 
   /// The text of a plan's value; nil if the value is that of an absent option.
-  public func text(_ plan: SimulationPlan) -> String? { writer(plan) }
+  package func text(_ plan: SimulationPlan) -> String? { writer(plan) }
 
   /// The separator of the values of an option that is given several times.
-  public var separator: String { notation.separator }
+  package var separator: String { notation.separator }
 
   /// The text of a value in a file.
   func text(of json: JSONValue) throws(OptionError) -> String { try notation.text(json) }

@@ -1,20 +1,20 @@
-public import EddyCheckers
-public import EddyWire
+package import EddyCheckers
+package import EddyWire
 
 /// Broadcasts numbers and reads them back. Every acknowledged number must reach every node.
-public struct BroadcastWorkload: Workload {
-  public static let name = "broadcast"
+package struct BroadcastWorkload: Workload {
+  package static let name = "broadcast"
 
   private let neighbours: [(node: String, neighbours: [String])]
   private let padding: ValuePadding?
   private var nextValue = 0
 
-  public init(_ options: TestOptions) {
+  package init(_ options: TestOptions) {
     neighbours = options.topology.neighbours(of: options.nodes)
     padding = ValuePadding(options)
   }
 
-  public func setupRequest() -> Request? {
+  package func setupRequest() -> Request? {
     Request("topology") { [neighbours] body in
       body.field("topology") {
         $0.object { topology in
@@ -26,7 +26,7 @@ public struct BroadcastWorkload: Workload {
     }
   }
 
-  public func makeClient(process: Int, node: String) -> any Client {
+  package func makeClient(process: Int, node: String) -> any Client {
     SingleRequestClient(idempotent: ["read"]) { invocation in
       guard invocation.function == "broadcast", let value = invocation.value else {
         return (Request("read"), .init("read_ok", fields: ["messages"]))
@@ -42,21 +42,21 @@ public struct BroadcastWorkload: Workload {
   }
 
   /// Broadcasts and reads with equal probability.
-  public mutating func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator)
+  package mutating func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator)
     -> Invocation?
   {
     invocation(of: random.below(2) == 0 ? "broadcast" : "read", &random)
   }
 
-  public var probedFunctions: [[String]] { [["broadcast"], ["read"]] }
+  package var probedFunctions: [[String]] { [["broadcast"], ["read"]] }
 
-  public mutating func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation {
+  package mutating func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation {
     guard function == "broadcast" else { return Invocation("read") }
     defer { nextValue += 1 }
     return Invocation("broadcast", RawJSON(nextValue))
   }
 
-  public func makeFinalOperations(for thread: ClientThread) -> (any FinalOperations)? { .once("read") }
+  package func makeFinalOperations(for thread: ClientThread) -> (any FinalOperations)? { .once("read") }
 
-  public var checker: any Checker { SetFullChecker(add: "broadcast") }
+  package var checker: any Checker { SetFullChecker(add: "broadcast") }
 }

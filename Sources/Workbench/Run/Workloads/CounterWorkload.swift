@@ -1,32 +1,32 @@
-public import EddyCheckers
-public import EddyWire
+package import EddyCheckers
+package import EddyWire
 
 /// Adds numbers from 0 to 4 to a grow-only counter and reads it.
-public struct GCounterWorkload: CounterWorkload {
-  public static let name = "g-counter"
-  public static let deltas = 0...4
+package struct GCounterWorkload: CounterWorkload {
+  package static let name = "g-counter"
+  package static let deltas = 0...4
 
-  public init(_ options: TestOptions) {}
+  package init(_ options: TestOptions) {}
 }
 
 /// Adds numbers from −5 to 4 to a counter and reads it.
-public struct PNCounterWorkload: CounterWorkload {
-  public static let name = "pn-counter"
-  public static let deltas = -5...4
+package struct PNCounterWorkload: CounterWorkload {
+  package static let name = "pn-counter"
+  package static let deltas = -5...4
 
-  public init(_ options: TestOptions) {}
+  package init(_ options: TestOptions) {}
 }
 
 /// The common part of both counters: all but the range of deltas.
 ///
 /// The final reads must return a sum that the adds can have.
-public protocol CounterWorkload: Workload {
+package protocol CounterWorkload: Workload {
   /// The numbers to add, with equal probability.
   static var deltas: ClosedRange<Int> { get }
 }
 
 extension CounterWorkload {
-  public func makeClient(process: Int, node: String) -> any Client {
+  package func makeClient(process: Int, node: String) -> any Client {
     SingleRequestClient(idempotent: ["read"]) { invocation in
       guard invocation.function == "add", let delta = invocation.value else {
         return (Request("read"), .init("read_ok", fields: ["value"]))
@@ -40,16 +40,16 @@ extension CounterWorkload {
 
   /// A read is as likely as all ten deltas of the pn-counter together: half of its operations are reads. For
   /// the g-counter Maelstrom drops the negative deltas, which leaves one add per two reads.
-  public func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator) -> Invocation? {
+  package func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator) -> Invocation? {
     let reads = PNCounterWorkload.deltas.count
     let drawn = random.below(reads + Self.deltas.count)
     guard drawn >= reads else { return Invocation("read") }
     return Self.add(drawn - reads)
   }
 
-  public var probedFunctions: [[String]] { [["add"], ["read"]] }
+  package var probedFunctions: [[String]] { [["add"], ["read"]] }
 
-  public func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation {
+  package func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation {
     function == "add" ? Self.add(random.below(Self.deltas.count)) : Invocation("read")
   }
 
@@ -57,7 +57,7 @@ extension CounterWorkload {
     Invocation("add", RawJSON(deltas.lowerBound + index))
   }
 
-  public func makeFinalOperations(for thread: ClientThread) -> (any FinalOperations)? { .once("read") }
+  package func makeFinalOperations(for thread: ClientThread) -> (any FinalOperations)? { .once("read") }
 
-  public var checker: any Checker { CounterChecker() }
+  package var checker: any Checker { CounterChecker() }
 }

@@ -1,16 +1,16 @@
-public import EddyCheckers
-public import EddyWire
+package import EddyCheckers
+package import EddyWire
 
 /// Adds integers to a grow-only set and reads it. Every acknowledged integer must reach every node.
-public struct GSetWorkload: Workload {
-  public static let name = "g-set"
+package struct GSetWorkload: Workload {
+  package static let name = "g-set"
 
   private let padding: ValuePadding?
   private var nextElement = 0
 
-  public init(_ options: TestOptions) { padding = ValuePadding(options) }
+  package init(_ options: TestOptions) { padding = ValuePadding(options) }
 
-  public func makeClient(process: Int, node: String) -> any Client {
+  package func makeClient(process: Int, node: String) -> any Client {
     SingleRequestClient(idempotent: ["read"]) { invocation in
       guard invocation.function == "add", let element = invocation.value else {
         return (Request("read"), .init("read_ok", fields: ["value"]))
@@ -26,21 +26,21 @@ public struct GSetWorkload: Workload {
   }
 
   /// Adds and reads with equal probability.
-  public mutating func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator)
+  package mutating func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator)
     -> Invocation?
   {
     invocation(of: random.below(2) == 0 ? "add" : "read", &random)
   }
 
-  public var probedFunctions: [[String]] { [["add"], ["read"]] }
+  package var probedFunctions: [[String]] { [["add"], ["read"]] }
 
-  public mutating func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation {
+  package mutating func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation {
     guard function == "add" else { return Invocation("read") }
     defer { nextElement += 1 }
     return Invocation("add", RawJSON(nextElement))
   }
 
-  public func makeFinalOperations(for thread: ClientThread) -> (any FinalOperations)? { .once("read") }
+  package func makeFinalOperations(for thread: ClientThread) -> (any FinalOperations)? { .once("read") }
 
-  public var checker: any Checker { SetFullChecker(add: "add") }
+  package var checker: any Checker { SetFullChecker(add: "add") }
 }

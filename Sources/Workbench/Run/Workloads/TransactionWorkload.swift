@@ -1,8 +1,8 @@
-public import EddyCheckers
-public import EddyWire
+package import EddyCheckers
+package import EddyWire
 
 /// The data type that the transactions of a workload read and change.
-public protocol TransactionData {
+package protocol TransactionData {
   /// The checker of such transactions.
   associatedtype Judge: TransactionChecker
 
@@ -17,33 +17,33 @@ public protocol TransactionData {
 }
 
 /// Lists, which transactions append to.
-public enum ListData: TransactionData {
-  public typealias Judge = ListAppendChecker
+package enum ListData: TransactionData {
+  package typealias Judge = ListAppendChecker
 
-  public static var workloadName: String { "txn-list-append" }
-  public static var changingFunction: String { "append" }
-  public static var replyShape: String { #"["r", key, list or null] and ["append", key, element]"# }
-  public static var isList: Bool { true }
+  package static var workloadName: String { "txn-list-append" }
+  package static var changingFunction: String { "append" }
+  package static var replyShape: String { #"["r", key, list or null] and ["append", key, element]"# }
+  package static var isList: Bool { true }
 }
 
 /// Registers, which transactions write to.
-public enum RegisterData: TransactionData {
-  public typealias Judge = RWRegisterChecker
+package enum RegisterData: TransactionData {
+  package typealias Judge = RWRegisterChecker
 
-  public static var workloadName: String { "txn-rw-register" }
-  public static var changingFunction: String { "w" }
-  public static var replyShape: String { #"["r", key, value] and ["w", key, value]"# }
-  public static var isList: Bool { false }
+  package static var workloadName: String { "txn-rw-register" }
+  package static var changingFunction: String { "w" }
+  package static var replyShape: String { #"["r", key, value] and ["w", key, value]"# }
+  package static var isList: Bool { false }
 }
 
 /// Runs transactions that read lists and append to them.
-public typealias TxnListAppendWorkload = TransactionWorkload<ListData>
+package typealias TxnListAppendWorkload = TransactionWorkload<ListData>
 /// Runs transactions that read and write registers.
-public typealias TxnRWRegisterWorkload = TransactionWorkload<RegisterData>
+package typealias TxnRWRegisterWorkload = TransactionWorkload<RegisterData>
 
 /// Runs transactions. The checker looks for cycles of dependencies between them.
-public struct TransactionWorkload<Data: TransactionData>: Workload {
-  public static var name: String { Data.workloadName }
+package struct TransactionWorkload<Data: TransactionData>: Workload {
+  package static var name: String { Data.workloadName }
 
   private var load: TransactionLoad
   private let models: [ConsistencyModel]
@@ -52,7 +52,7 @@ public struct TransactionWorkload<Data: TransactionData>: Workload {
   private let readsEverywhere: Bool
   private let padding: ValuePadding?
 
-  public init(_ options: TestOptions) {
+  package init(_ options: TestOptions) {
     load = TransactionLoad(options, write: Data.changingFunction)
     models = options.consistencyModels
     let checksReplication = options.hasChallengeRules && !Data.isList
@@ -63,26 +63,26 @@ public struct TransactionWorkload<Data: TransactionData>: Workload {
     padding = ValuePadding(options)
   }
 
-  public func makeClient(process: Int, node: String) -> any Client {
+  package func makeClient(process: Int, node: String) -> any Client {
     TransactionLoad.client(shape: Data.replyShape, Data.isList ? .list : .register).padded(by: padding)
   }
 
-  public mutating func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator)
+  package mutating func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator)
     -> Invocation?
   {
     invocation(of: "txn", &random)
   }
 
-  public var probedFunctions: [[String]] { [["txn"]] }
+  package var probedFunctions: [[String]] { [["txn"]] }
 
-  public mutating func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation {
+  package mutating func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation {
     load.invocation(of: function, &random)
   }
 
-  public func makeFinalOperations(for thread: ClientThread) -> (any FinalOperations)? {
+  package func makeFinalOperations(for thread: ClientThread) -> (any FinalOperations)? {
     let reader = readsEverywhere ? ClientThread(index: 0, count: 1, process: thread.process) : thread
     return hasFinalReads ? FinalTransactions(keyCount: load.keyCount, for: reader) : nil
   }
 
-  public var checker: any Checker { Data.Judge(models) }
+  package var checker: any Checker { Data.Judge(models) }
 }

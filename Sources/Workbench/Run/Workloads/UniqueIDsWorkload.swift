@@ -1,13 +1,13 @@
-public import EddyCheckers
-public import EddyWire
+package import EddyCheckers
+package import EddyWire
 
 /// Requests IDs, which must be unique.
-public struct UniqueIDsWorkload: Workload {
-  public static let name = "unique-ids"
+package struct UniqueIDsWorkload: Workload {
+  package static let name = "unique-ids"
 
-  public init(_ options: TestOptions) {}
+  package init(_ options: TestOptions) {}
 
-  public func makeClient(process: Int, node: String) -> any Client {
+  package func makeClient(process: Int, node: String) -> any Client {
     SingleRequestClient { _ in
       (Request("generate"), .init("generate_ok", fields: ["id"]))
     } result: { _, reply in
@@ -15,15 +15,15 @@ public struct UniqueIDsWorkload: Workload {
     }
   }
 
-  public func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator) -> Invocation? {
+  package func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator) -> Invocation? {
     Invocation("generate")
   }
 
-  public var probedFunctions: [[String]] { [["generate"]] }
+  package var probedFunctions: [[String]] { [["generate"]] }
 
-  public func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation {
+  package func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation {
     Invocation(function)
   }
 
-  public var checker: any Checker { UniqueIDsChecker() }
+  package var checker: any Checker { UniqueIDsChecker() }
 }

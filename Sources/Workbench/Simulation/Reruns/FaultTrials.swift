@@ -10,9 +10,9 @@ import EddyWire
 ///
 /// A run in virtual time from the same seed differs from the first one only by these changes and their effects. Trials
 /// take time, so there is a budget, which is counted in messages: the same run has the same trials on every machine.
-public final class FaultTrials {
+package final class FaultTrials {
   /// The messages of all trials of a run, unless another number is given: some seconds of processor time.
-  public static let budget = 200_000
+  package static let budget = 200_000
 
   private enum Experiment: Hashable {
     case variant(RunVariant)
@@ -34,7 +34,7 @@ public final class FaultTrials {
   /// Returns the bytes of the first task, or nil if it has failed. It may start the others early.
   package var execute: (([RerunTask]) -> [UInt8]?)?
   /// Whether a trial was left out because it would have exceeded the budget.
-  public var isCutShort: Bool { remaining.isCutShort }
+  package var isCutShort: Bool { remaining.isCutShort }
   /// The number of trials so far.
   package var count: Int { answers.count }
 
@@ -42,7 +42,7 @@ public final class FaultTrials {
   ///   - outcome: The outcome of the failed run.
   ///   - limit: The budget, in messages.
   ///   - carryOut: Carries out a plan.
-  public init(
+  package init(
     of outcome: SimulationOutcome, within limit: Int = budget,
     carryOut: @escaping (SimulationPlan) -> SimulationOutcome?
   ) {

@@ -9,7 +9,7 @@ import EddyTiming
 /// It applies delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input",
 /// 2002) to the plan, not to the history. Every candidate is run from its seed, so the result is a plan that
 /// can be repeated.
-public struct Shrinker {
+package struct Shrinker {
   private let fails: (SimulationPlan) -> Bool
   private var attempts: Int
   /// Whether Eddy generates any load. A Compose project without test commands has none to shrink.
@@ -20,13 +20,13 @@ public struct Shrinker {
   /// - Parameters:
   ///   - attempts: The largest number of runs.
   ///   - fails: Runs a plan and returns whether it fails in the same way.
-  public init(attempts: Int = 2_000, fails: @escaping (SimulationPlan) -> Bool) {
+  package init(attempts: Int = 2_000, fails: @escaping (SimulationPlan) -> Bool) {
     self.attempts = attempts
     self.fails = fails
   }
 
   /// Returns the smallest failing plan found. `plan` must fail.
-  public mutating func shrink(_ plan: SimulationPlan) -> SimulationPlan {
+  package mutating func shrink(_ plan: SimulationPlan) -> SimulationPlan {
     var plan = plan
     // The operations of the liveness phase cannot be skipped one by one.
     if plan.options.livenessBound != nil { _ = attempt(&plan) { $0.options.livenessBound = nil } }

@@ -1,9 +1,9 @@
-public import EddyCheckers
-public import EddyHistory
-public import EddyWire
+package import EddyCheckers
+package import EddyHistory
+package import EddyWire
 
 /// Where a kafka client begins to read a newly assigned key; `--kafka-start`.
-public enum KafkaStart: String, CaseIterable, Sendable {
+package enum KafkaStart: String, CaseIterable, Sendable {
   /// At offset 0, as Maelstrom's client does in effect: it requests the committed offsets, but looks the key
   /// up at the wrong level of the reply, finds nothing and uses 0. Polls of a new key thus read its log from
   /// the beginning.
@@ -14,8 +14,8 @@ public enum KafkaStart: String, CaseIterable, Sendable {
 
 /// Sends messages to append-only logs and polls them. Every acknowledged message must keep its offset and be
 /// seen.
-public struct KafkaWorkload: Workload {
-  public static let name = "kafka"
+package struct KafkaWorkload: Workload {
+  package static let name = "kafka"
 
   private var generator: KafkaGenerator
   private let start: KafkaStart
@@ -25,7 +25,7 @@ public struct KafkaWorkload: Workload {
   private let nodes: [String]
   private let hasFinalListings: Bool
 
-  public init(_ options: TestOptions) {
+  package init(_ options: TestOptions) {
     generator = KafkaGenerator(options)
     start = options.kafkaStart
     hasLastingFaults = options.keepsFaults
@@ -34,11 +34,11 @@ public struct KafkaWorkload: Workload {
     hasFinalListings = options.hasChallengeRules && !options.keepsFaults
   }
 
-  public func makeClient(process: Int, node: String) -> any Client {
+  package func makeClient(process: Int, node: String) -> any Client {
     KafkaClient(start: start, node: node, commits: commits).padded(by: padding)
   }
 
-  public mutating func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator)
+  package mutating func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator)
     -> Invocation?
   {
     generator.next(&random)
@@ -46,20 +46,20 @@ public struct KafkaWorkload: Workload {
 
   /// With lasting faults a probe first commits offsets that clients have seen on any node, as a consumer does that has
   /// moved to this node.
-  public var probedFunctions: [[String]] {
+  package var probedFunctions: [[String]] {
     hasLastingFaults ? [["commit-offsets", "send", "assign", "poll"]] : [["send"], ["assign", "poll"]]
   }
 
-  public mutating func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation {
+  package mutating func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation {
     generator.invocation(of: function, &random)
   }
 
-  public mutating func observe(_ completion: Operation) { generator.observe(completion) }
+  package mutating func observe(_ completion: Operation) { generator.observe(completion) }
 
-  public func makeFinalOperations(for thread: ClientThread) -> (any FinalOperations)? {
+  package func makeFinalOperations(for thread: ClientThread) -> (any FinalOperations)? {
     let listings = hasFinalListings ? commits.listings(on: nodes[thread.process % nodes.count]) : []
     return KafkaFinalPolls(targets: generator.highest, listings: listings)
   }
 
-  public var checker: any Checker { KafkaChecker() }
+  package var checker: any Checker { KafkaChecker() }
 }
