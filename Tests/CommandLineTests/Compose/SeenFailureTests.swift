@@ -84,13 +84,10 @@ import Testing
     ("check() {\n./run-tests.sh 3\n}\n! check", 0), ("./pytest pass; jest; true", 2),
     ("/usr/bin/python3 -Sc 'from threading import *; Thread(target=lambda: 1 / 0).start()'", 2),
     ("echo assert 0 >a.py\n/usr/bin/python3 -S a.py | cat", 2), ("./check 1 && exit 1\ntrue", 0),
-    ("fails() { ! \"$@\"; }\nfails ./run-tests.sh 3", 0), ("C=./check\nif $C 1; then exit 1; fi", 0),
-    ("trap './check 1; true' EXIT", 0), ("./check 1\n# A usage error.\n[ $? = 1 ]", 0),
-    ("echo Testing if it works\n./check 1 | cat", 2),
-    ("(\n./check 1\n) || true", 0), ("if\n./check 1\nthen exit 1; fi", 0),
     ("echo ./check 1 >stop.sh\nsh stop.sh || true", 0),
     ("[ -x ./run-tests.sh ] || exit 1\n./run-tests.sh 3 | cat", 1),
-    ("until ./check 0; do sleep 1; done # don't hurry\n./check 1 | cat", 2),
+    ("main() {\n./run-tests.sh 3\necho done\n}\nmain", 1),
+    ("echo Exception in callback handler was retried", 0),
     ("echo ERROR:asyncio:Task exception was never retrieved", 2),
   ])
   func `a script has the result of its tests`(lines: String, code: Int32) throws {

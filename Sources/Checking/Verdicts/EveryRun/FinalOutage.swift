@@ -41,7 +41,7 @@ struct FinalOutage {
   private static func mayBeAnswer(_ completion: Operation) -> Bool {
     let error: String = completion.error?.description.lowercased() ?? ""
     return completion.kind == .fail && !["read", "get"].contains(completion.function)
-      && !["refused", "timeout", "timed out", "unavailable"].contains(where: error.contains)
+      && !["connection", "timeout", "timed out", "temporarily-unavailable"].contains(where: error.contains)
   }
 
   var evidence: Evidence.Item {

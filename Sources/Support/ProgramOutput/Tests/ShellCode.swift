@@ -1,129 +1,110 @@
-/// A command line or a script, read far enough to tell whether the shell looks at the result of a process.
+/// A command line or a script, which tells whether the shell expects a process to pass.
 package struct ShellCode {
-  private static let operators: [Substring] = [";", "&", "&&", "|", "||"]
-  private static let conditions: [Substring] = ["if", "elif", "while", "until"]
-  private static let openers: [Substring] = conditions + ["then", "else", "do", "!", "{", ")"]
-  private static let closers: [Substring] = ["}", ")", "fi", "done"]
-  /// These commands only name a program, or clean up.
-  private static let nonRunners: [Substring] = [
-    "[", "[[", "test", "chmod", "which", "type", "cp", "ls", "echo", "trap",
-  ]
-  /// These commands pass their input on, and do not judge it.
-  private static let filters: [Substring] = ["tee", "cat", "tail", "sed", "ts"]
-
-  /// Operators are words of their own.
-  private let words: [Substring]
-  private let isScript: Bool
-
-  package init(_ text: String, isScript: Bool) {
-    let lines: [String] = text.replacing("\\\n", with: " ").split(separator: "\n").map(Self.withoutQuotes)
-      .filter { !$0.allSatisfy(\.isWhitespace) }
-    let spacings: [(String, String)] = [
-      (">&", ">"), ("&>", ">"), ("|&", "|"), (";", " ; "), ("&", " & "), ("|", " | "), (" &  & ", " && "),
-      (" |  | ", " || "), (")", " ) "),
-    ]
-    words = spacings.reduce(lines.joined(separator: ";")) { $0.replacing($1.0, with: $1.1) }.split {
-      $0.isWhitespace || $0 == "("
-    }
-    self.isScript = isScript
+  /// A word that may have started a process.
+  private struct Mention {
+    let step: Int
+    /// The word after it.
+    let next: String?
+    /// The command whose argument it is; nil if it is the program. Wrappers such as `timeout` do not count.
+    let command: String?
   }
 
-  /// The line without its comment, its quotes, and the separators in them.
-  private static func withoutQuotes(_ line: Substring) -> String {
-    var code: String = ""
-    var quote: Character?
-    for character in line {
-      if character == quote {
-        quote = nil
-      } else if quote != nil {
-        code.append(";&".contains(character) ? " " : character)
-      } else if character == "#", code.last?.isWhitespace != false {
-        break
-      } else if "\"'".contains(character) {
-        quote = character
-      } else {
-        code.append(character)
+  /// These commands only name a program.
+  private static let nonRunners: [String] = [
+    "[", "[[", "test", "chmod", "which", "type", "cp", "ls", "echo", "printf",
+  ]
+  private static let wrappers: [String] = [
+    "env", "exec", "nice", "nohup", "npx", "stdbuf", "sudo", "time", "timeout",
+  ]
+
+  private let isScript: Bool
+  private var steps: [ShellParser.Step] = []
+  /// By file name.
+  private var mentions: [String: [Mention]] = [:]
+  /// The steps whose program is a variable, as in a loop over tests.
+  private var variableSteps: [Int] = []
+  private var functions: Set<String> = []
+
+  /// Nil for code that it does not understand.
+  package init?(_ text: String, isScript: Bool) {
+    guard let parser = ShellParser(text) else { return nil }
+    (self.isScript, steps, functions) = (isScript, parser.steps, Set(parser.functions.map(\.name)))
+    for index in steps.indices { addMentions(ofStep: index) }
+    // Callers usually come after the functions that they call.
+    var pending: [(name: String, body: Range<Int>)] = parser.functions.reversed()
+    var count: Int = 0
+    while pending.count != count {
+      count = pending.count
+      pending = pending.filter { (name: String, body: Range<Int>) -> Bool in
+        let calls: [Mention] = mentions[name] ?? []
+        guard calls.isEmpty || calls.contains(where: { $0.command != nil || mayFail($0.step, isTest: false) })
+        else {
+          return true
+        }
+        for index in body { steps[index].isOptional = true }
+        return false
       }
     }
-    return code
+  }
+
+  private mutating func addMentions(ofStep index: Int) {
+    let words: [String] = steps[index].words
+    let program: Int = words.firstIndex { !Self.precedesProgram($0) } ?? words.count - 1
+    if words[program].hasPrefix("$") || words[program].hasPrefix("./$") { variableSteps.append(index) }
+    for (position, word) in words.enumerated() {
+      // Another shell runs this code, or reads its output.
+      if word.contains("$(") || word.hasPrefix("<(") || position > 0 && ["trap", "eval"].contains(words[0]) {
+        steps.append(ShellParser.Step(words: [], isOptional: true))
+        for part in word.split(whereSeparator: { $0.isWhitespace || "();|&\"'".contains($0) }) {
+          mentions[TestProcess.fileName(String(part)), default: []].append(
+            Mention(step: steps.count - 1, next: "$", command: nil))
+        }
+      }
+      guard !word.contains("="), position <= program || !Self.nonRunners.contains(words[program]) else {
+        continue
+      }
+      let isProgram: Bool = position <= program || position == program + 1 && words[program].hasPrefix("$")
+      mentions[TestProcess.fileName(word), default: []].append(
+        Mention(
+          step: index, next: words.dropFirst(position + 1).first,
+          command: isProgram ? nil : TestProcess.fileName(words[program])))
+    }
+  }
+
+  private static func precedesProgram(_ word: String) -> Bool {
+    let name: String = TestProcess.fileName(word)
+    return word.contains("=") || word.hasPrefix("-") || word.first?.isNumber == true
+      || wrappers.contains(name)
+      || TestProcess.isInterpreter(name)
   }
 
   package func origin(of process: TestProcess) -> TestProcess.Origin {
-    let named: [Int] = places(of: process)
-    // A variable or a pattern may stand for the name, as in a loop over tests.
-    if named.isEmpty, !process.isTest { return .script }
-    if named.isEmpty, !isScript { return words.contains("||") ? .optionalStep : .step }
-    let places: [Int] = named.isEmpty ? words.indices.filter(isVariableCommand) : named
-    let isOptional: Bool = places.contains {
-      isTested(at: $0) || !process.isTest && isOutputRead(at: $0) || isScript && mayBeTested(at: $0)
-    }
-    guard isScript else { return isOptional ? .optionalStep : .step }
-    return places.isEmpty || isOptional ? .script : .step
+    let named: [Mention] = mentions(of: process)
+    guard !named.isEmpty || process.isTest else { return .script }
+    let own: String = TestProcess.fileName(process.arguments[0])
+    let isOptional: Bool =
+      named.isEmpty
+      ? variableSteps.contains { mayFail($0, isTest: true) } || isScript && variableSteps.isEmpty
+      : named.contains { (mention: Mention) -> Bool in
+        // A function may test its argument, and so may any command of a script.
+        mayFail(mention.step, isTest: process.isTest)
+          || mention.command.map { functions.contains($0) || isScript && $0 != own } == true
+      }
+    return !isOptional ? .step : isScript ? .script : .optionalStep
   }
 
-  /// The indices of the words that may have started a process.
-  private func places(of process: TestProcess) -> [Int] {
+  private func mayFail(_ index: Int, isTest: Bool) -> Bool {
+    steps[index].isOptional || isScript && steps[index].isBeforeAnd || !isTest && steps[index].isOutputRead
+  }
+
+  private func mentions(of process: TestProcess) -> [Mention] {
     for (position, argument) in process.namingArguments {
-      let name: String = TestProcess.fileName(argument)
-      let all: [Int] = words.indices.filter { (index: Int) -> Bool in
-        (words[index] == name || words[index].hasSuffix("/" + name)) && !words[index].contains("=")
-          && !Self.nonRunners.contains(command(at: index))
-      }
+      guard let all = mentions[TestProcess.fileName(argument)] else { continue }
       // A script may wait for a server with the program that then tests it.
-      let next: Substring? = process.arguments.dropFirst(position + 1).first?[...]
-      let alike: [Int] = all.filter { (index: Int) -> Bool in
-        guard let word = words.dropFirst(index + 1).first else { return next == nil }
-        let isArgument: Bool = !(Self.operators + [")"]).contains(word) && !word.contains(">")
-        return isArgument ? word == next || word.contains("$") : next == nil
-      }
-      if !all.isEmpty { return alike.isEmpty ? all : alike }
+      let next: String? = process.arguments.dropFirst(position + 1).first
+      let alike: [Mention] = all.filter { $0.next == next || $0.next?.contains("$") == true }
+      return alike.isEmpty ? all : alike
     }
     return []
-  }
-
-  /// The first word of the simple command that has this word.
-  private func command(at index: Int) -> Substring {
-    let start: Int? = words[..<index].lastIndex { Self.operators.contains($0) || Self.openers.contains($0) }
-    return words[start.map { $0 + 1 } ?? 0]
-  }
-
-  private func isVariableCommand(at index: Int) -> Bool {
-    guard index > 0, words[index].hasPrefix("$") || words[index].hasPrefix("./$") else { return false }
-    let previous: Substring = words[index - 1]
-    return [";", "do", "then", "if", "!", "&&", "sh", "bash", "node", "ruby"].contains(previous)
-      || previous.hasPrefix("python")
-  }
-
-  /// Whether the shell tests the result of a step, or does not wait for it.
-  private func isTested(at index: Int) -> Bool {
-    let keyword: Int? = words[..<index].indices.last {
-      (Self.conditions + ["then", "do"]).contains(words[$0]) && command(at: $0) == words[$0]
-    }
-    if let keyword, Self.conditions.contains(words[keyword]) { return true }
-    // The caller reads the output of a substitution.
-    let before: [Substring] = words[..<index].reversed().prefix { $0 != ";" }
-    if before.contains(where: { $0 == "!" || $0.hasSuffix("$") || $0.contains("`") }) { return true }
-    for (position, word) in words.enumerated().dropFirst(index + 1) {
-      if word == "||" || word == "&" { return true }
-      let rest: ArraySlice<Substring> = words.dropFirst(position + 1)
-      // The operator after a group applies to its last step.
-      guard word == ";", rest.first.map(Self.closers.contains) != true else { continue }
-      return rest.prefix { $0 != ";" }.contains { $0.contains("$?") || $0.contains("PIPESTATUS") }
-    }
-    return false
-  }
-
-  /// Whether a step is in a function, is the argument of one, or comes before `&&`.
-  private func mayBeTested(at index: Int) -> Bool {
-    let command: Substring = command(at: index)
-    return words[..<index].count { $0 == "{" } > words[..<index].count { $0 == "}" }
-      || words.contains([command, ")"]) && words[index] != command
-      || words[index...].prefix { $0 != ";" }.contains("&&")
-  }
-
-  /// Whether the pipeline of a step judges its output, as `grep` does, or stops reading it.
-  private func isOutputRead(at index: Int) -> Bool {
-    let pipeline: ArraySlice<Substring> = words[index...].prefix { $0 == "|" || !Self.operators.contains($0) }
-    return zip(pipeline, pipeline.dropFirst()).contains { $0 == "|" && !Self.filters.contains($1) }
   }
 }

@@ -85,11 +85,7 @@ package struct TestProcess {
     }.map(\.1)[...]
     var program: String = first
     let isNodeTest: Bool = ["node", "nodejs"].contains(first) && arguments.contains("--test")
-    if !isNodeTest,
-      Self.interpreters.contains(where: {
-        first.hasPrefix($0) && !first.dropFirst($0.count).contains(where: \.isLetter)
-      })
-    {
+    if !isNodeTest, Self.isInterpreter(first) {
       guard !arguments.prefix(2).contains(where: ["-c", "-e"].contains), let script = words.popFirst() else {
         return nil
       }
@@ -161,6 +157,10 @@ package struct TestProcess {
   func clause(onIgnored code: Int) -> String { "ignored the exit code \(code) of `\(name)`" }
 
   static func fileName(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
+
+  static func isInterpreter(_ name: String) -> Bool {
+    interpreters.contains { name.hasPrefix($0) && !name.dropFirst($0.count).contains(where: \.isLetter) }
+  }
 
   private static func isTool(_ path: String) -> Bool {
     path.hasPrefix("/") && toolDirectories.contains(where: path.replacing("/../", with: "/").contains)

@@ -8,15 +8,14 @@ struct TestWatch {
   private static let packageManagers: [String] = ["npm", "pnpm", "yarn"]
 
   private var processes: [Int32: TestProcess] = [:]
+  /// The script that was read last. It usually starts the next process too.
+  private var lastScript: (bytes: [UInt8], code: ShellCode?) = ([], nil)
 
   /// - Parameter root: The first process of its command or service.
   mutating func noteExec(of process: VirtualProcess, below root: VirtualProcess) {
     forget(process)
     guard var test = TestProcess(arguments: process.arguments) else { return }
-    let code: ShellCode? =
-      Self.commandLine(of: process, below: root).map { ShellCode($0, isScript: false) }
-      ?? Self.script(of: process, below: root)
-    test.origin = code?.origin(of: test) ?? .script
+    test.origin = code(starting: process, below: root)?.origin(of: test) ?? .script
     test.lineage = [process.id]
     var child: VirtualProcess = process
     while child !== root {
@@ -35,8 +34,17 @@ struct TestWatch {
     processes[process.id] = test
   }
 
-  /// A shell script says as plainly as a command line whether it expects a test to pass, if it names that test.
-  private static func script(of process: VirtualProcess, below root: VirtualProcess) -> ShellCode? {
+  private mutating func code(starting process: VirtualProcess, below root: VirtualProcess) -> ShellCode? {
+    if let line = Self.commandLine(of: process, below: root) { return ShellCode(line, isScript: false) }
+    guard let bytes = Self.script(of: process, below: root) else { return nil }
+    if bytes != lastScript.bytes {
+      lastScript = (bytes, ShellCode(String(decoding: bytes, as: UTF8.self), isScript: true))
+    }
+    return lastScript.code
+  }
+
+  /// The shell script that has started a process.
+  private static func script(of process: VirtualProcess, below root: VirtualProcess) -> [UInt8]? {
     guard process !== root, let shell = process.parent, shell.isShell,
       let name = shell.arguments.dropFirst().first(where: { !$0.hasPrefix("-") })?.pathNames.last
     else { return nil }
@@ -45,10 +53,9 @@ struct TestWatch {
       ["/proc/\($0.id)/fd/255", "/proc/\($0.id)/fd/10"]
     }
     guard let link = links.first(where: { (try? FileSystem.targetOfLink($0))?.pathNames.last == name }),
-      FileStatus(link, followsLink: true)?.isRegular == true,
-      let bytes = try? FileSystem.bytes(of: link, limit: 64 << 10)
+      FileStatus(link, followsLink: true)?.isRegular == true
     else { return nil }
-    return ShellCode(String(decoding: bytes, as: UTF8.self), isScript: true)
+    return try? FileSystem.bytes(of: link, limit: 64 << 10)
   }
 
   private static func isWrapper(_ process: VirtualProcess) -> Bool {

@@ -15,8 +15,9 @@ package struct LoggedFailures {
   /// What Python logs when an exception has ended a task or a callback of asyncio for which nothing waits.
   private static let taskEnds: [[UInt8]] = [
     "Task exception was never retrieved", "Unhandled exception in client_connected_cb",
-    "Exception in callback ",
   ].map { Array($0.utf8) }
+  /// The call follows it, with its arguments.
+  private static let callbackEnd: [UInt8] = Array("Exception in callback ".utf8)
   private static let markers: [[UInt8]] = [
     Array(#""antithesis_"#.utf8), Array(#""eddy_operation""#.utf8), sanitizer, goRace,
   ]
@@ -78,7 +79,9 @@ package struct LoggedFailures {
   /// Takes a line that was logged before any fault.
   mutating func findException(in line: UnsafeRawBufferPointer, of node: Int) {
     guard exceptions[node] == nil else { return }
-    if Self.taskEnds.contains(where: { line.offset(of: $0) != nil }) {
+    if Self.taskEnds.contains(where: { line.offset(of: $0) != nil })
+      || line.offset(of: Self.callbackEnd) != nil && line.contains(UInt8(ascii: "("))
+    {
       exceptions[node] = Self.excerpt(of: line)
     }
     guard let start = line.offset(of: Self.threadEnd),
