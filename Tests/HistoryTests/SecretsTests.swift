@@ -36,6 +36,8 @@ import Testing
   @Test(arguments: [
     ("amqp://app:dummy-pw@queue:5672/", "amqp://app:***@queue:5672/"),
     ("GET /a?api_key=dummy-1&key=x&token=33 HTTP/1.1", "GET /a?api_key=***&key=x&token=33 HTTP/1.1"),
+    ("CREATE USER app PASSWORD 'dummy-1';", "CREATE USER app PASSWORD '***';"),
+    ("create user app identified by 'dummy-1'", "create user app identified by '***'"),
     ("> Authorization: Bearer dummy-1", "> Authorization: Bearer ***"),
     (#""GET /\r\ncookie: a=dummy-1\r\nHost: b""#, #""GET /\r\ncookie: ***\r\nHost: b""#),
     ("{'X-Api-Key': 'dummy-1', 'key': 'a'}", "{'X-Api-Key': '***', 'key': 'a'}"),
@@ -48,7 +50,7 @@ import Testing
   @Test(arguments: [
     "postgres://postgres:postgres@postgres/app_db", "--- FAIL: TestCookie: bad", "Idempotency-Key: dummy-1",
     "curl -H \"Authorization: Bearer $TOKEN\"", "test_password_reset", "/run/secrets/key", "86400 disabled",
-    "http://a:80/b@c", "a swordfish", "auth:8080 user_id",
+    "http://a:80/b@c", "a swordfish", "auth:8080 user_id", "sorted by 'name'",
   ])
   func `names and settings stay readable`(text: String) {
     let known = secrets([
@@ -84,6 +86,7 @@ import Testing
 
   @Test(arguments: [
     "--password dummy-1", "--api-key=dummy-1", "curl -u admin:dummy-1 db", "A_KEY=dummy-1 run",
+    "redis-cli -h db -a dummy-1 ping", "mysql -u app -pdummy-1 shop",
   ])
   func `a password in a command gets a variable`(line: String) {
     var known = Secrets()

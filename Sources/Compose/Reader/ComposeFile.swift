@@ -218,6 +218,10 @@ package struct ComposeFile {
     for (name, value) in notes.variables { Secrets.known.add(variable: name, value) }
     for (name, value) in notes.secrets { Secrets.known.add(file: value, named: name) }
     for entry in services.flatMap(\.program.environment) { Secrets.known.add(entry: entry) }
+    for service in services {
+      Secrets.known.add(arguments: service.program.arguments)
+      Secrets.known.add(arguments: service.healthCheck?.arguments ?? [])
+    }
   }
 
   private func withProject<Result>(_ body: (Project, Notes) throws -> Result) throws(Problem) -> Result {

@@ -21,6 +21,7 @@ import Testing
     own = b"dum" + b"my-in-code"
     send(b"GET /?api_key=" + own + b" HTTP/1.1\r\nAuthorization: Basic " + own[:3], own[3:] + b"\r\nCookie: a=" + own + b"\r\n\r\n")
     send(b"*2\r\n$4\r\nAUTH\r\n$13\r\n" + own + b"\r\n")
+    send(b"*4\r\n$3\r\nACL\r\n$7\r\nSETUSER\r\n$1\r\na\r\n$14\r\n>" + own + b"\r\n")
     send(struct.pack("!II", 16, 196608) + b"user\0a\0\0", b"p" + struct.pack("!I", 18) + own + b"\0")
     send(b"\x2f\0\0\1" + b"\0\2" + b"\0" * 30 + b"a\0\x0d" + own[:12])
     send(b'CONNECT {"user":"a","pass":"' + own + b'"}\r\n')

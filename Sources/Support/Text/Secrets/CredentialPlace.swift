@@ -1,4 +1,4 @@
-/// Finds a credential by what stands before it: in a URL, an HTTP header or a field.
+/// Finds a credential by what stands before it: in a URL, an HTTP header, a field or a statement of SQL.
 struct CredentialPlace {
   private static let longestName: Int = 40
   private static let longestValue: Int = 8_192
@@ -19,6 +19,7 @@ struct CredentialPlace {
       case UInt8(ascii: ":"): has("://", at: index) ? password(after: index + 3) : header(before: index)
       case UInt8(ascii: "="): parameter(before: index)
       case UInt8(ascii: "'"), UInt8(ascii: "\""): field(before: index)
+      case UInt8(ascii: " "): literal(after: index)
       default: nil
       }
     // Templates, variables and masks are no secrets.
@@ -88,6 +89,16 @@ struct CredentialPlace {
     // A fencing token is a short number.
     let isToken: Bool = ["token", "key"].contains(name) && value.count >= (name == "key" ? 32 : 12)
     return isToken || CredentialName.isCredential(field: name) ? value : nil
+  }
+
+  /// As in `CREATE USER app PASSWORD '…'` and `IDENTIFIED BY '…'`.
+  private func literal(after index: Int) -> Range<Int>? {
+    guard has(" '", at: index), index >= 8, "dy".utf8.contains(bytes[index - 1] | 0x20) else { return nil }
+    let before: String = String(decoding: bytes[..<index].suffix(60), as: UTF8.self).lowercased()
+    guard before.hasSuffix(" password") || before.hasSuffix(" by") && before.contains("identified ") else {
+      return nil
+    }
+    return run(from: index + 2, until: isTraffic ? [UInt8(ascii: "'")] : Self.endsInText)
   }
 
   /// A field of a JSON body, or of a dictionary as Python prints it.

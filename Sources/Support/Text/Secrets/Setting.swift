@@ -44,9 +44,15 @@ struct Setting {
     }
   }
 
-  /// The values of flags such as `--password`, and the password of curl's `-u`.
+  /// The values of flags such as `--password`, and the passwords for curl and for the clients of Redis and MySQL.
   static func passwords(inFlags words: [Substring]) -> [String] {
-    zip(words, words.dropFirst() + [""]).compactMap { (word: Substring, next: Substring) -> String? in
+    var client: Substring = ""
+    return zip(words, words.dropFirst() + [""]).compactMap { (word: Substring, next: Substring) -> String? in
+      let name: Substring = word.split(separator: "/").last ?? ""
+      if ["redis-", "valkey-", "mysql", "mariadb"].contains(where: name.hasPrefix) { client = name }
+      if ["&&", "||", "|"].contains(word) { client = "" }
+      if word == "-a", client.hasSuffix("-cli") || client.hasSuffix("-benchmark") { return String(next) }
+      if word.hasPrefix("-p"), word.count > 2, client.hasPrefix("m") { return String(word.dropFirst(2)) }
       let parts: [Substring] = word.split(separator: "=", maxSplits: 1) + [next]
       guard word.hasPrefix("-"), !word.hasPrefix("--no-"), !parts[1].hasPrefix("-") else { return nil }
       // Other programs than curl have these flags for a URL, or for a user and a group.
@@ -55,8 +61,8 @@ struct Setting {
       }
       let isSecret: Bool =
         CredentialName.isCredential(field: String(parts[0]))
-        || ["--token", "--requirepass"].contains(parts[0])
-      return isSecret ? String(parts[1]) : nil
+        || ["--token", "--requirepass", "--masterauth"].contains(parts[0])
+      return isSecret && !["/", "./"].contains(where: parts[1].hasPrefix) ? String(parts[1]) : nil
     }
   }
 

@@ -39,7 +39,7 @@ struct ValueSearch {
   private(set) var longest: Int = 0
 
   init() {
-    for pair in [":/", ": ", "':", "..", "…"] { mark(Self.pair(Array(pair.utf8)), .text) }
+    for pair in [":/", ": ", "':", " '", "..", "…"] { mark(Self.pair(Array(pair.utf8)), .text) }
     for next in UInt8(0x21)...0x7E { mark(Self.pair([UInt8(ascii: "="), next]), .text) }
     mark(Self.pair(Array("\":".utf8)), .traffic)
     for next in UInt8(0x41)...0x7A { mark(Self.pair([UInt8(ascii: ":"), next]), .traffic) }

@@ -82,7 +82,7 @@ enum Redis {
 }
 
 extension Redis {
-  /// The arguments of `AUTH` in a client's data, also within `HELLO`, and the passwords in `CONFIG SET`.
+  /// The arguments of `AUTH` in a client's data, also within `HELLO`, and the passwords in `CONFIG SET` and `ACL SETUSER`.
   static func credentials(in bytes: [UInt8]) -> [Range<Int>] {
     func isKeyword(_ word: ArraySlice<UInt8>) -> Bool {
       word.count <= 11
@@ -98,6 +98,9 @@ extension Redis {
     }
     return commands(in: bytes).flatMap { (words: [ArraySlice<UInt8>]) -> [Range<Int>] in
       let name: String = String(decoding: words[0].prefix(8), as: UTF8.self).uppercased()
+      if name == "ACL" {
+        return words.filter { $0.first == UInt8(ascii: ">") }.map { $0.dropFirst().indices }
+      }
       guard ["AUTH", "HELLO", "CONFIG", "MIGRATE"].contains(name) else { return [] }
       return words.drop { !isKeyword($0) }.dropFirst().prefix(2).map(\.indices)
     }
