@@ -151,7 +151,9 @@ struct GradePlan {
       case .step(let step): step.digestWords
       }
     }
-    words.append("\(bounds.time) \(bounds.memory) \(bounds.processes) \(bounds.disk)")
+    words.append("\(bounds.time) \(bounds.memory) \(bounds.processes)")
+    // Stored grades have the digest of their plan, and the earliest ones had no such bound.
+    if bounds.disk != Job.Bounds().disk { words.append("\(bounds.disk)") }
     if let build { words.append("\(build.time) \(build.text)") }
     let hash = SHA256(Array(words.joined(separator: "\n").utf8)).bytes
     return String(hash.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }, radix: 16)

@@ -11,7 +11,7 @@ package struct PlanOption: Sendable {
   package let name: String
   /// The flag's letter; nil if it has none.
   package let short: Character?
-  /// A name that the option had, which older files and commands contain; nil if it had none.
+  /// A name that the option had, which older files contain; nil if it had none.
   package let formerName: String?
   /// The help text. Its first sentence has at most 70 characters and can stand alone in a short help.
   package let help: String
