@@ -39,6 +39,6 @@ import Testing
 
   @Test(arguments: ["if true", "a )", "a && && b", "case", String(repeating: "( ", count: 30_000)])
   func `code that is not understood says nothing`(script: String) {
-    expectTrue(ShellCode(script, isScript: true) == nil)
+    expectNil(ShellCode(script, isScript: true))
   }
 }

@@ -27,7 +27,7 @@ public import EddyWire
 /// Each file is written beside its name and then renamed, so that none is ever half written. Only the history and the
 /// messages of real processes grow during the run. Files that `gzip` has compressed since are read too.
 ///
-/// The file `STORE/index.html` lists the runs; see ``StoreIndex``. The links `STORE/latest` and
+/// The file `STORE/index.html` lists the runs; see `StoreIndex`. The links `STORE/latest` and
 /// `STORE/WORKLOAD/latest` point to the run that was started last.
 public struct RunDirectory: Sendable {
   /// The path of the directory, relative if the store's path is.

@@ -4,12 +4,12 @@ package import EddyWire
 
 /// A record of every message and what happened to it: the source of diagrams and of `messages.jsonl`.
 ///
-/// The journal keeps the first and the last messages of a run, within a ``Budget``, so that nodes that send
+/// The journal keeps the first and the last messages of a run, within a `Budget`, so that nodes that send
 /// without end fill neither memory nor disk. It counts the messages in between by sender, receiver and type.
 /// ``NetworkStatistics`` is exact in any case.
 ///
 /// The first messages stay in memory or are streamed. A streamed message is returned by
-/// ``takeRecords(since:)`` once it is complete, and then forgotten. The last messages always stay in memory,
+/// `writeRecords` once it is complete, and then forgotten. The last messages always stay in memory,
 /// because only the end of the run shows which they are.
 public struct Journal: Sendable {
   /// Why a message was not delivered.
@@ -20,7 +20,7 @@ public struct Journal: Sendable {
     case loss
     /// The receiver was down.
     case down
-    /// The run was told to drop this message; see ``MessageChanges``.
+    /// The run was told to drop this message; see `MessageChanges`.
     case request
 
     /// The reason for the parentheses in a sentence such as "The message was lost (packet loss)".
@@ -115,7 +115,7 @@ public struct Journal: Sendable {
   ///
   /// - Parameters:
   ///   - budget: The limit on the messages kept.
-  ///   - isStreamed: Whether ``takeRecords(since:)`` returns the first messages as they complete.
+  ///   - isStreamed: Whether `writeRecords` writes the first messages as they complete.
   ///   - keepsRecentEvents: Whether events are kept for ``takeRecentEvents()``, which the caller must then
   ///     call regularly.
   package init(budget: Budget = Budget(), isStreamed: Bool = false, keepsRecentEvents: Bool = false) {

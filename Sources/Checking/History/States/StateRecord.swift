@@ -78,7 +78,7 @@ extension StateRecord: JSONEncodable {
 extension StateRecord {
   /// Reads a line of `states.jsonl`. Throws an error that describes the first problem.
   ///
-  /// Does not compare the numbers with the cluster and the previous state: ``StateChain`` does.
+  /// Does not compare the numbers with the cluster and the previous state: `StateChain` does.
   public init(parsing line: [UInt8]) throws {
     self.init(time: .zero, node: -1, prefix: -1, suffix: -1, middle: "")
     var reader = JSONReader(line)

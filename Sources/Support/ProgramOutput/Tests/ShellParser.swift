@@ -124,7 +124,7 @@ struct ShellParser {
       }
       steps.append(Step(words: words))
     // A command that only redirects has no words.
-    case .symbol: isValid = first == .symbol(";")
+    case .symbol: isValid = isValid && first == .symbol(";")
     }
   }
 
