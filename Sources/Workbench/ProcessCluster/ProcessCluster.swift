@@ -24,10 +24,10 @@ public final class ProcessCluster {
   }
 
   /// The run. Its clock is the loop's.
-  public let run: TestRun
+  package let run: TestRun
 
   /// The failure of the run; nil if it has not failed.
-  public private(set) var failure: FailureReport?
+  package private(set) var failure: FailureReport?
 
   /// Called at the end of each turn in which the run has advanced.
   package var onProgress: (() -> Void)?
@@ -101,7 +101,7 @@ public final class ProcessCluster {
   deinit { killAll() }
 
   /// Starts the nodes and the run, which advances while the loop runs.
-  public func begin() {
+  package func begin() {
     if givesHosts { makeHosts() }
     if let dataDirectory, run.options.has(.wipe) {
       run.diskProbe = DiskProbe(latency: .zero) { [names = run.options.nodes] node in

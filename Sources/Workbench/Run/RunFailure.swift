@@ -1,10 +1,10 @@
 package import EddyHistory
-package import EddyNetwork
+public import EddyNetwork
 
 /// The reason why a run ended early: something that a node did.
 public struct RunFailure: Error, Equatable, Sendable {
   /// The kinds of failure.
-  package enum Cause: Equatable, Sendable {
+  public enum Cause: Equatable, Sendable {
     /// The node's program ended with a signal or an exit status other than 0.
     case crashed(status: String)
     /// The node's program ended with exit status 0.
@@ -45,12 +45,12 @@ public struct RunFailure: Error, Equatable, Sendable {
   }
 
   /// The kind of failure.
-  package var cause: Cause
+  public var cause: Cause
   /// The node's name.
   public var node: String
 
   /// Sentences on the messages that led to the failure, such as how many each node sent; nil if they tell nothing.
-  package var traffic: String?
+  public var traffic: String?
 
   /// Whether the node is a service of a Compose test, and messages call it that.
   var isService = false
@@ -93,7 +93,7 @@ public struct RunFailure: Error, Equatable, Sendable {
   }
 
   /// Creates a failure of a node.
-  package init(_ cause: Cause, node: String) {
+  public init(_ cause: Cause, node: String) {
     self.cause = cause
     self.node = node
   }

@@ -1,5 +1,5 @@
 public import EddyHistory
-package import EddyNetwork
+public import EddyNetwork
 public import EddyTiming
 package import EddyWire
 
@@ -112,7 +112,7 @@ extension TestRun {
   package var policy: RunPolicy { context.policy }
 
   /// The network, with its statistics and its journal.
-  package var network: Network {
+  public var network: Network {
     get { context.network }
     _modify { yield &context.network }
   }
