@@ -33,6 +33,8 @@ import Testing
     "x=$(\n./check 1\n)",
     "x=`./check 1`", "f() ( ./check 1 )\ng() { f; }\n! g", "function f { ./check 1; }\ntrap f EXIT",
     "trap '\n./check 1\n' EXIT", "case a in a) ./check 1;; esac\n[ $? = 1 ]", "expect_failure ./check 1",
+    "./check 0\nfor x in $(./check 1); do echo $x; done", "./check 1\ncode=${?}",
+    "./check 1\nif\n[ $? = 1 ]; then :; fi",
     "C=./check\nif $C 1; then exit 1; fi",
   ])
   func `any other step may fail`(script: String) throws { try expectEqual(isStep(in: script), false) }

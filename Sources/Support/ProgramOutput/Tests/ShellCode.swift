@@ -81,16 +81,22 @@ package struct ShellCode {
   package func origin(of process: TestProcess) -> TestProcess.Origin {
     let named: [Mention] = mentions(of: process)
     guard !named.isEmpty || process.isTest else { return .script }
-    let own: String = TestProcess.fileName(process.arguments[0])
     let isOptional: Bool =
-      named.isEmpty
-      ? variableSteps.contains { mayFail($0, isTest: true) } || isScript && variableSteps.isEmpty
-      : named.contains { (mention: Mention) -> Bool in
-        // A function may test its argument, and so may any command of a script.
-        mayFail(mention.step, isTest: process.isTest)
-          || mention.command.map { functions.contains($0) || isScript && $0 != own } == true
-      }
+      named.isEmpty ? mayUnnamedTestFail : named.contains { mayFail($0, as: process) }
     return !isOptional ? .step : isScript ? .script : .optionalStep
+  }
+
+  /// A variable or a pattern may stand for the name of a test.
+  private var mayUnnamedTestFail: Bool {
+    guard isScript else { return steps.contains(where: \.isOptional) }
+    return variableSteps.isEmpty || variableSteps.contains { mayFail($0, isTest: true) }
+  }
+
+  private func mayFail(_ mention: Mention, as process: TestProcess) -> Bool {
+    if mayFail(mention.step, isTest: process.isTest) { return true }
+    // A function may test its argument, and so may any command of a script.
+    guard let command = mention.command else { return false }
+    return functions.contains(command) || isScript && command != TestProcess.fileName(process.arguments[0])
   }
 
   private func mayFail(_ index: Int, isTest: Bool) -> Bool {
@@ -102,8 +108,10 @@ package struct ShellCode {
       guard let all = mentions[TestProcess.fileName(argument)] else { continue }
       // A script may wait for a server with the program that then tests it.
       let next: String? = process.arguments.dropFirst(position + 1).first
-      let alike: [Mention] = all.filter { $0.next == next || $0.next?.contains("$") == true }
-      return alike.isEmpty ? all : alike
+      let alike: [Mention] = all.filter {
+        $0.next == next || $0.next?.contains(where: "$*?~[{".contains) == true
+      }
+      if !alike.isEmpty { return alike }
     }
     return []
   }

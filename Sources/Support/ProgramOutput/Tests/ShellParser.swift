@@ -51,14 +51,20 @@ struct ShellParser {
     }
   }
 
+  /// Whether the next command uses the exit code of the previous one.
+  private var readsStatus: Bool {
+    let start: ArraySlice<ShellLexer.Token> = rest.prefix(40).drop { $0 == .word("if") || $0 == .symbol(";") }
+    return start.prefix { $0 != .symbol(";") }.contains { (token: ShellLexer.Token) -> Bool in
+      guard case .word(let word) = token else { return false }
+      return ["$?", "${?", "PIPESTATUS"].contains(where: word.contains)
+    }
+  }
+
   private mutating func readList() {
     var previous: Range<Int> = 0..<0
     skipSeparators()
     while isValid, !isAtEndOfList {
       let start: Int = steps.count
-      let readsStatus: Bool = rest.prefix { $0 != .symbol(";") }.contains {
-        if case .word(let word) = $0 { word.contains("$?") || word.contains("PIPESTATUS") } else { false }
-      }
       if readsStatus { mark(previous, \.isOptional) }
       readChain()
       previous = start..<steps.count

@@ -5,11 +5,12 @@ import EddyVirtualKernel
 /// Finds the processes that run tests below a test command or a service's program, and follows their exits.
 struct TestWatch {
   private static let wrappers: Set<String> = Inspector.shells.union(["make", "timeout", "time", "xargs"])
+  private static let scriptLimit: Int = 32
   private static let packageManagers: [String] = ["npm", "pnpm", "yarn"]
 
   private var processes: [Int32: TestProcess] = [:]
-  /// The script that was read last. It usually starts the next process too.
-  private var lastScript: (bytes: [UInt8], code: ShellCode?) = ([], nil)
+  /// The scripts that were read last, by their text. Each usually starts several processes.
+  private var scripts: [[UInt8]: ShellCode?] = [:]
 
   /// - Parameter root: The first process of its command or service.
   mutating func noteExec(of process: VirtualProcess, below root: VirtualProcess) {
@@ -37,10 +38,11 @@ struct TestWatch {
   private mutating func code(starting process: VirtualProcess, below root: VirtualProcess) -> ShellCode? {
     if let line = Self.commandLine(of: process, below: root) { return ShellCode(line, isScript: false) }
     guard let bytes = Self.script(of: process, below: root) else { return nil }
-    if bytes != lastScript.bytes {
-      lastScript = (bytes, ShellCode(String(decoding: bytes, as: UTF8.self), isScript: true))
-    }
-    return lastScript.code
+    if let known = scripts[bytes] { return known }
+    if scripts.count == Self.scriptLimit { scripts = [:] }
+    let code: ShellCode? = ShellCode(String(decoding: bytes, as: UTF8.self), isScript: true)
+    scripts[bytes] = .some(code)
+    return code
   }
 
   /// The shell script that has started a process.
