@@ -50,7 +50,7 @@ import Testing
   @Test(arguments: [
     "postgres://postgres:postgres@postgres/app_db", "--- FAIL: TestCookie: bad", "Idempotency-Key: dummy-1",
     "curl -H \"Authorization: Bearer $TOKEN\"", "test_password_reset", "/run/secrets/key", "86400 disabled",
-    "http://a:80/b@c", "a swordfish", "auth:8080 user_id", "sorted by 'name'",
+    "http://a:80/b@c", "a swordfish", "auth:8080 user_id", "a row is identified by 'id'",
   ])
   func `names and settings stay readable`(text: String) {
     let known = secrets([
@@ -86,12 +86,22 @@ import Testing
 
   @Test(arguments: [
     "--password dummy-1", "--api-key=dummy-1", "curl -u admin:dummy-1 db", "A_KEY=dummy-1 run",
-    "redis-cli -h db -a dummy-1 ping", "mysql -u app -pdummy-1 shop",
+    "redis-cli -h db -a dummy-1 ping", "mysql -u app -pdummy-1 shop", "mysql -p'dummy-1'",
   ])
   func `a password in a command gets a variable`(line: String) {
     var known = Secrets()
     known.add(arguments: ["--run", line])
     expectEqual(known.value(of: known.variables(in: line).first ?? ""), "dummy-1")
+  }
+
+  @Test(arguments: [
+    "mysqladmin ping; find -print-all", "./mysql.test -parallel=4", "gosu -u 1000:app-group",
+    "a --secret /run/a-1",
+  ])
+  func `other arguments are no passwords`(line: String) {
+    var known = Secrets()
+    known.add(arguments: ["--run", line])
+    expectEqual(known.mask(line), line)
   }
 
   @Test func `two values of one name have two variables`() {

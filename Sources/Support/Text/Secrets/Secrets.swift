@@ -52,12 +52,7 @@ extension Secrets {
   package mutating func add(variable name: String, _ value: String) {
     let isCredential: Bool = CredentialName.isCredential(variable: name)
     if !isCredential, CredentialName.isIdentity(variable: name) { spare(value) }
-    // Base64 may begin with a slash too.
-    let isPath: Bool =
-      ["./", "~/"].contains(where: value.hasPrefix)
-      || value.hasPrefix("/")
-        && (!value.contains(where: \.isUppercase) || value.contains(".") && value.dropFirst().contains("/"))
-    if isCredential, !isPath { add(secret: value, named: name) }
+    if isCredential, !Setting.isPath(value[...]) { add(secret: value, named: name) }
     for password in Setting(value).passwords {
       if Self.isStrong(password) { add(secret: value, named: name) }
       add(password: password, named: "\(name)_PASSWORD")
@@ -92,7 +87,14 @@ extension Secrets {
         addAssignments(in: word)
       }
     }
-    let words: [Substring] = arguments.flatMap { $0.split { $0.isWhitespace || "\"';".contains($0) } }
+    let words: [Substring] = arguments.flatMap { (argument: String) -> [Substring] in
+      let edits: [(String, String)] = [
+        ("\\\n", " "), ("\n", ";"), (";", " ; "), ("-p'", "-p"), ("-p\"", "-p"),
+      ]
+      return edits.reduce(argument) { $0.replacing($1.0, with: $1.1) }.split {
+        $0.isWhitespace || "\"'".contains($0)
+      }
+    }
     for value in Setting.passwords(inFlags: words) + arguments.flatMap({ Setting($0).passwords })
     where !search.has(value[...]) && !value.hasPrefix("$") && !value.contains("${") {
       if Self.isStrong(value) { add(password: value, named: "SECRET") } else { spare(value) }

@@ -1,5 +1,12 @@
 /// A variable, an argument or a file that may have passwords in it. Unlike a log, it is known to hold no other text around them.
 struct Setting {
+  /// The clients that take a password after a short flag.
+  private static let passwordFlags: [Substring: String] = [
+    "curl": "-u", "redis-cli": "-a", "redis-benchmark": "-a", "valkey-cli": "-a", "mysql": "-p",
+    "mysqladmin": "-p",
+    "mysqldump": "-p", "mariadb": "-p", "mariadb-admin": "-p", "mariadb-dump": "-p",
+  ]
+
   private let text: String
 
   init(_ text: String) { self.text = text }
@@ -46,24 +53,30 @@ struct Setting {
 
   /// The values of flags such as `--password`, and the passwords for curl and for the clients of Redis and MySQL.
   static func passwords(inFlags words: [Substring]) -> [String] {
-    var client: Substring = ""
+    var clientFlag: String?
     return zip(words, words.dropFirst() + [""]).compactMap { (word: Substring, next: Substring) -> String? in
       let name: Substring = word.split(separator: "/").last ?? ""
-      if ["redis-", "valkey-", "mysql", "mariadb"].contains(where: name.hasPrefix) { client = name }
-      if ["&&", "||", "|"].contains(word) { client = "" }
-      if word == "-a", client.hasSuffix("-cli") || client.hasSuffix("-benchmark") { return String(next) }
-      if word.hasPrefix("-p"), word.count > 2, client.hasPrefix("m") { return String(word.dropFirst(2)) }
+      if let flag = passwordFlags[name] { clientFlag = flag }
+      if ["&&", "||", "|", ";"].contains(word) { clientFlag = nil }
+      if word == "-a", clientFlag == "-a" { return String(next) }
+      if word.hasPrefix("-p"), word.count > 2, clientFlag == "-p" { return String(word.dropFirst(2)) }
       let parts: [Substring] = word.split(separator: "=", maxSplits: 1) + [next]
       guard word.hasPrefix("-"), !word.hasPrefix("--no-"), !parts[1].hasPrefix("-") else { return nil }
-      // Other programs than curl have these flags for a URL, or for a user and a group.
-      if parts[0] == "-u" || parts[0] == "--user", !parts[1].contains("://") {
+      if parts[0] == "-u" || parts[0] == "--user", clientFlag == "-u" {
         return parts[1].firstIndex(of: ":").map { String(parts[1][$0...].dropFirst()) }
       }
       let isSecret: Bool =
         CredentialName.isCredential(field: String(parts[0]))
         || ["--token", "--requirepass", "--masterauth"].contains(parts[0])
-      return isSecret && !["/", "./"].contains(where: parts[1].hasPrefix) ? String(parts[1]) : nil
+      return isSecret && !isPath(parts[1]) ? String(parts[1]) : nil
     }
+  }
+
+  /// Base64 may begin with a slash too.
+  static func isPath(_ value: Substring) -> Bool {
+    ["./", "~/"].contains(where: value.hasPrefix)
+      || value.hasPrefix("/")
+        && (!value.contains(where: \.isUppercase) || value.contains(".") && value.dropFirst().contains("/"))
   }
 
   static func unescaped(_ password: String) -> String {
