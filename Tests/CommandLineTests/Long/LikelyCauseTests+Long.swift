@@ -152,12 +152,14 @@ extension LikelyCauseTests {
     @Test(
       .needsPtrace,
       arguments: [
-        ("null", "omit the key instead of returning null"),
-        ("own-commits", "Nodes listed offsets only for keys that"),
+        ("null", "Likely cause: ", "omit the key instead of returning null"),
+        ("own-commits", "note: ", "Nodes listed offsets only for keys that"),
       ])
-    func aMistakeWithCommittedOffsetsIsNamedInAValidRun(mistake: String, words: String) throws {
+    func aMistakeWithCommittedOffsetsIsNamedWithoutAnAnomaly(mistake: String, label: String, words: String)
+      throws
+    {
       let lines = try suite.report("-w kafka --time-limit 10 --rate 100", mistake)
-      expectContains(suite.block(after: "note: ", in: lines), words, "\(lines.prefix(3))")
+      expectContains(suite.block(after: label, in: lines), words, "\(lines.prefix(3))")
     }
 
     @Test(arguments: ["g-counter", "kafka", "lin-kv"])
