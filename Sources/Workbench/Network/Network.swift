@@ -7,7 +7,7 @@ package import EddyWire
 /// It follows Maelstrom's `src/maelstrom/net.clj`. A message between two nodes, or between a node and a
 /// service, takes a latency that is drawn when it is sent; a message from or to a client takes none. A
 /// partition drops a message at its receiver: when it is due, or with blocking delivery when the receiver
-/// takes it (see ``DeliveryOrder``). For nodes that are killed and started see `NodeAdmission`.
+/// takes it (see `DeliveryOrder`). For nodes that are killed and started see `NodeAdmission`.
 public struct Network {
   /// The latency of messages sent from now on.
   package var latency: Latency
