@@ -93,6 +93,15 @@ import Testing
     expectNil(read(start + "\n" + totals).doubt)
   }
 
+  @Test func `a suite may start itself to test a failure`() throws {
+    var child = try require(process("./tests helper skipped"))
+    child.origin = .program
+    var reader = TestOutcomeReader()
+    reader.noteExit(of: child, code: 7)
+    reader.noteExit(of: try require(process("./tests helper")), code: 0)
+    expectNil(reader.outcome.doubt)
+  }
+
   @Test func `the process of a runner needs totals`() {
     expectContains(read("..", exits: [("pytest -q", 0)]).doubt, "printed no totals")
     expectNil(read("2 passed in 0.01s", exits: [("pytest -q", 0)]).doubt)

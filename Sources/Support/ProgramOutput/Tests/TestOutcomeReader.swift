@@ -56,7 +56,10 @@ package struct TestOutcomeReader {
     if process.printsTotals, code == 0 || code == nil { result.runnerCount += 1 }
     if code == 0 {
       for (earlier, _) in failedProcesses where process.repeats(earlier) {
-        result.selection += process.selection(after: earlier)
+        // A suite may start itself to test a failure.
+        if earlier.isRunner || earlier.origin != .program {
+          result.selection += process.selection(after: earlier)
+        }
         // A script may have failed only because of the runner that it has started.
         if earlier.isRunner { failedProcesses.removeAll { !$0.process.isRunner && !$0.process.isCertain } }
       }
