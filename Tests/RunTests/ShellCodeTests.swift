@@ -39,6 +39,23 @@ import Testing
   ])
   func `any other step may fail`(script: String) throws { try expectEqual(isStep(in: script), false) }
 
+  @Test(arguments: [(#""a\.b""#, [#"a\.b"#]), ("''", []), ("<(echo a)", ["/dev/fd/63"])])
+  func `a step is found by the arguments that it gets`(written: String, arguments: [String]) throws {
+    let process = try require(TestProcess(arguments: ["./check"] + arguments))
+    try expectEqual(
+      require(ShellCode("./check \(written) | tee log", isScript: true)).origin(of: process), .step)
+  }
+
+  @Test(arguments: [
+    ("for t in ./test_*; do $t | tee $(basename $t).log; done", true),
+    ("./test_*.sh | cat; rm x || true", true),
+    ("for t in ./test_*; do $t || true; done", false),
+  ])
+  func `a variable or a pattern may name a test`(line: String, isStep: Bool) throws {
+    let process = try require(TestProcess(arguments: ["./test_a.sh"]))
+    try expectEqual(require(ShellCode(line, isScript: false)).origin(of: process) == .step, isStep)
+  }
+
   @Test(arguments: ["if true", "a )", "a && && b", "case", String(repeating: "( ", count: 30_000)])
   func `code that is not understood says nothing`(script: String) {
     expectNil(ShellCode(script, isScript: true))

@@ -21,7 +21,7 @@ package struct ShellCode {
   private var steps: [ShellParser.Step] = []
   /// By file name.
   private var mentions: [String: [Mention]] = [:]
-  /// The steps whose program is a variable, as in a loop over tests.
+  /// The steps whose program is a variable or a pattern, as in a loop over tests.
   private var variableSteps: [Int] = []
   private var functions: Set<String> = []
 
@@ -50,7 +50,7 @@ package struct ShellCode {
   private mutating func addMentions(ofStep index: Int) {
     let words: [String] = steps[index].words
     let program: Int = words.firstIndex { !Self.precedesProgram($0) } ?? words.count - 1
-    if words[program].hasPrefix("$") || words[program].hasPrefix("./$") { variableSteps.append(index) }
+    if words[program].contains(where: "$*".contains) { variableSteps.append(index) }
     for (position, word) in words.enumerated() {
       // Another shell runs this code, or reads its output.
       if word.contains("$(") || word.hasPrefix("<(") || position > 0 && ["trap", "eval"].contains(words[0]) {
@@ -88,8 +88,8 @@ package struct ShellCode {
 
   /// A variable or a pattern may stand for the name of a test.
   private var mayUnnamedTestFail: Bool {
-    guard isScript else { return steps.contains(where: \.isOptional) }
-    return variableSteps.isEmpty || variableSteps.contains { mayFail($0, isTest: true) }
+    guard variableSteps.isEmpty else { return variableSteps.contains { mayFail($0, isTest: true) } }
+    return isScript || steps.contains { $0.isOptional && !$0.words.isEmpty }
   }
 
   private func mayFail(_ mention: Mention, as process: TestProcess) -> Bool {
@@ -109,7 +109,7 @@ package struct ShellCode {
       // A script may wait for a server with the program that then tests it.
       let next: String? = process.arguments.dropFirst(position + 1).first
       let alike: [Mention] = all.filter {
-        $0.next == next || $0.next?.contains(where: "$*?~[{".contains) == true
+        $0.next == next || $0.next?.isEmpty == true || $0.next?.contains(where: "$*?~[{(".contains) == true
       }
       if !alike.isEmpty { return alike }
     }

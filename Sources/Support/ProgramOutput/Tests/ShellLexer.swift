@@ -79,7 +79,8 @@ struct ShellLexer {
       if has("("), opensGroup {
         word += takeGroup()
       } else if skip("\\") {
-        if let escaped = rest.popFirst(), escaped != 0x0A { word.append(escaped) }
+        guard let escaped = rest.popFirst(), escaped != 0x0A else { continue }
+        word += isQuoted && !#"$`"\"#.utf8.contains(escaped) ? [byte, escaped] : [escaped]
       } else if skip("\"") {
         isQuoted.toggle()
       } else if byte == UInt8(ascii: "`") || byte == UInt8(ascii: "'") && !isQuoted {
