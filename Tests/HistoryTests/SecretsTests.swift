@@ -38,6 +38,7 @@ import Testing
     ("GET /a?api_key=dummy-1&key=x&token=33 HTTP/1.1", "GET /a?api_key=***&key=x&token=33 HTTP/1.1"),
     ("CREATE USER app PASSWORD 'dummy-1';", "CREATE USER app PASSWORD '***';"),
     ("create user app identified by 'dummy-1'", "create user app identified by '***'"),
+    ("CREATE USER\n\ta\nIDENTIFIED BY 'dummy-1'", "CREATE USER\n\ta\nIDENTIFIED BY '***'"),
     ("> Authorization: Bearer dummy-1", "> Authorization: Bearer ***"),
     (#""GET /\r\ncookie: a=dummy-1\r\nHost: b""#, #""GET /\r\ncookie: ***\r\nHost: b""#),
     ("{'X-Api-Key': 'dummy-1', 'key': 'a'}", "{'X-Api-Key': '***', 'key': 'a'}"),
@@ -86,7 +87,8 @@ import Testing
 
   @Test(arguments: [
     "--password dummy-1", "--api-key=dummy-1", "curl -u admin:dummy-1 db", "A_KEY=dummy-1 run",
-    "redis-cli -h db -a dummy-1 ping", "mysql -u app -pdummy-1 shop", "mysql -p'dummy-1'",
+    "redis-cli -h db -a dummy-1 ping", "mysql -u app -pdummy-1 shop", "x=$(mysqlcheck -e 'a;' -pdummy-1 db)",
+    "$CURL -H 'a; b' -u admin:dummy-1 db", "mysql -p'dummy-1'",
   ])
   func `a password in a command gets a variable`(line: String) {
     var known = Secrets()

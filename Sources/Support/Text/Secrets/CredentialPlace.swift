@@ -94,9 +94,11 @@ struct CredentialPlace {
   /// As in `CREATE USER app PASSWORD '…'` and `IDENTIFIED BY '…'`.
   private func literal(after index: Int) -> Range<Int>? {
     guard has(" '", at: index), index >= 8, "dy".utf8.contains(bytes[index - 1] | 0x20) else { return nil }
-    let before: String = String(decoding: bytes[..<index].suffix(200), as: UTF8.self).lowercased()
+    let before: String = String(decoding: bytes[..<index].suffix(200), as: UTF8.self).lowercased().split(
+      whereSeparator: \.isWhitespace
+    ).joined(separator: " ")
     guard before.hasSuffix(" password") || before.hasSuffix(" by") && before.contains(" identified "),
-      ["user ", "role ", "grant "].contains(where: before.contains)
+      ["user ", "role ", "grant ", "login "].contains(where: before.contains)
     else { return nil }
     return run(from: index + 2, until: (isTraffic ? "'" : #"'"\"#).utf8)
   }

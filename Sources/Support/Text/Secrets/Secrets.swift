@@ -87,14 +87,7 @@ extension Secrets {
         addAssignments(in: word)
       }
     }
-    let words: [Substring] = arguments.flatMap { (argument: String) -> [Substring] in
-      let edits: [(String, String)] = [
-        ("\\\n", " "), ("\n", ";"), (";", " ; "), ("-p'", "-p"), ("-p\"", "-p"),
-      ]
-      return edits.reduce(argument) { $0.replacing($1.0, with: $1.1) }.split {
-        $0.isWhitespace || "\"'".contains($0)
-      }
-    }
+    let words: [Substring] = arguments.flatMap(Setting.words)
     for value in Setting.passwords(inFlags: words) + arguments.flatMap({ Setting($0).passwords })
     where !search.has(value[...]) && !value.hasPrefix("$") && !value.contains("${") {
       if Self.isStrong(value) { add(password: value, named: "SECRET") } else { spare(value) }

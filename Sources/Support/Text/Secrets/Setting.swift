@@ -1,12 +1,5 @@
 /// A variable, an argument or a file that may have passwords in it. Unlike a log, it is known to hold no other text around them.
 struct Setting {
-  /// The clients that take a password after a short flag.
-  private static let passwordFlags: [Substring: String] = [
-    "curl": "-u", "redis-cli": "-a", "redis-benchmark": "-a", "valkey-cli": "-a", "mysql": "-p",
-    "mysqladmin": "-p",
-    "mysqldump": "-p", "mariadb": "-p", "mariadb-admin": "-p", "mariadb-dump": "-p",
-  ]
-
   private let text: String
 
   init(_ text: String) { self.text = text }
@@ -55,14 +48,16 @@ struct Setting {
   static func passwords(inFlags words: [Substring]) -> [String] {
     var clientFlag: String?
     return zip(words, words.dropFirst() + [""]).compactMap { (word: Substring, next: Substring) -> String? in
-      let name: Substring = word.split(separator: "/").last ?? ""
-      if let flag = passwordFlags[name] { clientFlag = flag }
+      clientFlag = passwordFlag(ofClient: word) ?? clientFlag
       if ["&&", "||", "|", ";"].contains(word) { clientFlag = nil }
       if word == "-a", clientFlag == "-a" { return String(next) }
       if word.hasPrefix("-p"), word.count > 2, clientFlag == "-p" { return String(word.dropFirst(2)) }
       let parts: [Substring] = word.split(separator: "=", maxSplits: 1) + [next]
       guard word.hasPrefix("-"), !word.hasPrefix("--no-"), !parts[1].hasPrefix("-") else { return nil }
-      if parts[0] == "-u" || parts[0] == "--user", clientFlag == "-u" {
+      // Other programs than curl have these flags for a URL, or for a user ID and a group.
+      if parts[0] == "-u" || parts[0] == "--user", !parts[1].contains("://"),
+        !parts[1].prefix(while: { $0 != ":" }).allSatisfy(\.isNumber)
+      {
         return parts[1].firstIndex(of: ":").map { String(parts[1][$0...].dropFirst()) }
       }
       let isSecret: Bool =
@@ -70,6 +65,37 @@ struct Setting {
         || ["--token", "--requirepass", "--masterauth"].contains(parts[0])
       return isSecret && !isPath(parts[1]) ? String(parts[1]) : nil
     }
+  }
+
+  private static func passwordFlag(ofClient word: Substring) -> String? {
+    let name: Substring = word.split { "/(`=".contains($0) }.last ?? ""
+    let parts: [Substring] = name.split(separator: "-", maxSplits: 1)
+    let tools: [Substring] = ["admin", "benchmark", "check", "cli", "dump", "import"]
+    guard let first = parts.first, first.allSatisfy(\.isLetter), parts.dropFirst().allSatisfy(tools.contains)
+    else {
+      return nil
+    }
+    if first.hasPrefix("mysql") || first == "mariadb" { return "-p" }
+    return ["redis", "valkey"].contains(first) && parts.count == 2 ? "-a" : nil
+  }
+
+  /// The words of a line for a shell, without quotes. The word `;` stands between its commands.
+  static func words(in line: String) -> [Substring] {
+    var text: String = ""
+    var quote: Character?
+    for character in line.replacing("\\\n", with: " ") {
+      if character == quote || quote == nil && "\"'".contains(character) {
+        quote = quote == nil ? character : nil
+      }
+      if ";\n".contains(character) {
+        text += quote == nil ? " ; " : " "
+      } else if !"\"'".contains(character) {
+        text.append(character)
+      } else if !text.hasSuffix(" -p") {
+        text += " "
+      }
+    }
+    return text.split(whereSeparator: \.isWhitespace)
   }
 
   /// Base64 may begin with a slash too.
