@@ -18,7 +18,8 @@ import Testing
     "run() { ./check 1; }\nmain() {\nrun\n}\nmain \"$@\"", "for ((i = 0; i < 2; i++)); do ./check 1; done",
     "case $1 in\na | b) true;;\n*) ./check 1\nesac",
     "if true; then :; elif false; then :; else ./check 1; fi",
-    "while read -r a; do ./check 1; done < <(ls)", "$PYTHON ./check 1", ">log\n./check 1",
+    "while read -r a; do ./check 1; done < <(ls)", "$PYTHON ./check 1", "./check 1; ./check '' || true",
+    ">log\n./check 1",
   ])
   func `a step whose result nothing looks at must pass`(script: String) throws {
     try expectTrue(isStep(in: script))
@@ -49,7 +50,7 @@ import Testing
   @Test(arguments: [
     ("for t in ./test_*; do $t | tee $(basename $t).log; done", true),
     ("./test_*.sh | cat; rm x || true", true),
-    ("for t in ./test_*; do $t || true; done", false),
+    ("for t in ./test_*; do $t || true; done", false), ("$E hi; ./test_?.sh || true", false),
   ])
   func `a variable or a pattern may name a test`(line: String, isStep: Bool) throws {
     let process = try require(TestProcess(arguments: ["./test_a.sh"]))

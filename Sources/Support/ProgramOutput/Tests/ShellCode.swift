@@ -50,7 +50,9 @@ package struct ShellCode {
   private mutating func addMentions(ofStep index: Int) {
     let words: [String] = steps[index].words
     let program: Int = words.firstIndex { !Self.precedesProgram($0) } ?? words.count - 1
-    if words[program].contains(where: "$*".contains) { variableSteps.append(index) }
+    if words[program].contains(where: "$*?[".contains), !Self.nonRunners.contains(words[program]) {
+      variableSteps.append(index)
+    }
     for (position, word) in words.enumerated() {
       // Another shell runs this code, or reads its output.
       if word.contains("$(") || word.hasPrefix("<(") || position > 0 && ["trap", "eval"].contains(words[0]) {
@@ -109,7 +111,8 @@ package struct ShellCode {
       // A script may wait for a server with the program that then tests it.
       let next: String? = process.arguments.dropFirst(position + 1).first
       let alike: [Mention] = all.filter {
-        $0.next == next || $0.next?.isEmpty == true || $0.next?.contains(where: "$*?~[{(".contains) == true
+        $0.next == next || $0.next == "" && next == nil
+          || $0.next?.contains(where: "$*?~[{(".contains) == true
       }
       if !alike.isEmpty { return alike }
     }
