@@ -87,7 +87,8 @@ import Testing
 
   @Test(arguments: [
     "--password dummy-1", "--api-key=dummy-1", "curl -u admin:dummy-1 db", "A_KEY=dummy-1 run",
-    "redis-cli -h db -a dummy-1 ping", "mysql -u app -pdummy-1 shop", "x=$(mysqlcheck -e 'a;' -pdummy-1 db)",
+    "redis-cli -h db -a dummy-1 ping", "mysql -u app -pdummy-1 shop", "curl -u :dummy-1 db",
+    "curl -u 12:dummy-1 db", "x=$(mysql -pdummy-1)", "x=$(mysqlcheck -e 'a;' -pdummy-1 db)",
     "$CURL -H 'a; b' -u admin:dummy-1 db", "mysql -p'dummy-1'",
   ])
   func `a password in a command gets a variable`(line: String) {

@@ -47,6 +47,7 @@ struct Setting {
   /// The values of flags such as `--password`, and the passwords for curl and for the clients of Redis and MySQL.
   static func passwords(inFlags words: [Substring]) -> [String] {
     var clientFlag: String?
+    let hasCurl: Bool = words.contains { $0.lowercased().hasSuffix("curl") }
     return zip(words, words.dropFirst() + [""]).compactMap { (word: Substring, next: Substring) -> String? in
       clientFlag = passwordFlag(ofClient: word) ?? clientFlag
       if ["&&", "||", "|", ";"].contains(word) { clientFlag = nil }
@@ -56,7 +57,7 @@ struct Setting {
       guard word.hasPrefix("-"), !word.hasPrefix("--no-"), !parts[1].hasPrefix("-") else { return nil }
       // Other programs than curl have these flags for a URL, or for a user ID and a group.
       if parts[0] == "-u" || parts[0] == "--user", !parts[1].contains("://"),
-        !parts[1].prefix(while: { $0 != ":" }).allSatisfy(\.isNumber)
+        hasCurl || !parts[1].prefix(while: { $0 != ":" }).allSatisfy(\.isNumber)
       {
         return parts[1].firstIndex(of: ":").map { String(parts[1][$0...].dropFirst()) }
       }
@@ -83,11 +84,12 @@ struct Setting {
   static func words(in line: String) -> [Substring] {
     var text: String = ""
     var quote: Character?
+    let separators: String = line.contains("$(") ? ";\n)" : ";\n"
     for character in line.replacing("\\\n", with: " ") {
       if character == quote || quote == nil && "\"'".contains(character) {
         quote = quote == nil ? character : nil
       }
-      if ";\n".contains(character) {
+      if separators.contains(character) {
         text += quote == nil ? " ; " : " "
       } else if !"\"'".contains(character) {
         text.append(character)
