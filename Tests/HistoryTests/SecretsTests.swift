@@ -107,6 +107,13 @@ import Testing
     expectEqual(known.mask(line), line)
   }
 
+  @Test(arguments: ["a --password 'du;mmy pw-1'", "mysql -p\"du;mmy pw-1\" db"])
+  func `a quoted password is masked whole`(line: String) {
+    var known = Secrets()
+    known.add(arguments: ["--run", line])
+    expectEqual(known.mask(line), line.replacing("du;mmy pw-1", with: "${SECRET}"))
+  }
+
   @Test func `two values of one name have two variables`() {
     expectEqual(secrets(["KEY=dummy-1", "KEY=dummy-2"]).mask("dummy-1 dummy-2"), "${KEY} ${KEY_2}")
   }

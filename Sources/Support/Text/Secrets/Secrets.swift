@@ -87,8 +87,10 @@ extension Secrets {
         addAssignments(in: word)
       }
     }
-    let words: [Substring] = arguments.flatMap(Setting.words)
-    for value in Setting.passwords(inFlags: words) + arguments.flatMap({ Setting($0).passwords })
+    let ofFlags: [String] = [false, true].flatMap { (splitsQuotes: Bool) -> [String] in
+      Setting.passwords(inFlags: arguments.flatMap { Setting.words(in: $0, splitsQuotes: splitsQuotes) })
+    }
+    for value in ofFlags + arguments.flatMap({ Setting($0).passwords })
     where !search.has(value[...]) && !value.hasPrefix("$") && !value.contains("${") {
       if Self.isStrong(value) { add(password: value, named: "SECRET") } else { spare(value) }
     }

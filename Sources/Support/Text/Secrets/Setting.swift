@@ -81,23 +81,26 @@ struct Setting {
   }
 
   /// The words of a line for a shell, without quotes. The word `;` stands between its commands.
-  static func words(in line: String) -> [Substring] {
+  ///
+  /// - Parameter splitsQuotes: Whether to take quoted text for code, as after `sh -c`, and not for one word.
+  static func words(in line: String, splitsQuotes: Bool) -> [Substring] {
     var text: String = ""
     var quote: Character?
     let separators: String = line.contains("$(") ? ";\n)" : ";\n"
     for character in line.replacing("\\\n", with: " ") {
-      if character == quote || quote == nil && "\"'".contains(character) {
-        quote = quote == nil ? character : nil
-      }
-      if separators.contains(character) {
-        text += quote == nil ? " ; " : " "
-      } else if !"\"'".contains(character) {
+      let isDelimiter: Bool = character == quote || quote == nil && "\"'".contains(character)
+      if isDelimiter { quote = quote == nil ? character : nil }
+      if quote != nil, !isDelimiter, !splitsQuotes {
         text.append(character)
-      } else if !text.hasSuffix(" -p") {
-        text += " "
+      } else if separators.contains(character) {
+        text += quote == nil ? "\0;\0" : "\0"
+      } else if !"\"'".contains(character) {
+        text.append(character.isWhitespace ? "\0" : character)
+      } else if !text.hasSuffix("\0-p") {
+        text += "\0"
       }
     }
-    return text.split(whereSeparator: \.isWhitespace)
+    return text.split(separator: "\0")
   }
 
   /// Base64 may begin with a slash too.
