@@ -93,7 +93,9 @@ struct CredentialPlace {
 
   /// As in `CREATE USER app PASSWORD '…'` and `IDENTIFIED BY '…'`.
   private func literal(after index: Int) -> Range<Int>? {
-    guard has(" '", at: index), index >= 8, "dy".utf8.contains(bytes[index - 1] | 0x20) else { return nil }
+    guard has(" '", at: index), index >= 8,
+      ["rd", "by"].contains(where: { $0.utf8.elementsEqual(bytes[(index - 2)..<index]) { $0 == $1 | 0x20 } })
+    else { return nil }
     let before: String = String(decoding: bytes[..<index].suffix(200), as: UTF8.self).lowercased().split(
       whereSeparator: \.isWhitespace
     ).joined(separator: " ")
