@@ -51,14 +51,14 @@ build-quick: | $(QUICK_DIR)/checkouts
 FILTER =
 .PHONY: test
 test: test-build
-	@$(if $(RUNS_LONG_TESTS),EDDY_LONG_TESTS=1) exec python3 Tests/run.py $(SCRATCH)/tests.log \
+	@$(if $(RUNS_LONG_TESTS),EDDY_LONG_TESTS=1) exec python3 Tester/Tests/Scripts/run.py $(SCRATCH)/tests.log \
 	  -- $(quick_test) $(test_filter)
 
 ## test-long: the slow tests, campaigns of many seeds and tests with real servers; runs `make build` first
 .PHONY: test-long
 test-long: test-long-build
 	@$(MAKE) --no-print-directory test-build EDDY_TESTS=all
-	@$(LONG) exec python3 Tests/run.py $(SCRATCH)/long-tests.log -- $(release_test) $(long_filter) \
+	@$(LONG) exec python3 Tester/Tests/Scripts/run.py $(SCRATCH)/long-tests.log -- $(release_test) $(long_filter) \
 	  -- $(quick_test) $(long_filter) $(RELEASE_TESTS:%=--skip '^%Tests[.]') $(RELEASE_TESTS:%=--skip '^%LongTests[.]')
 
 ## test-build: compiles the short tests, or the modules in EDDY_TESTS, without running them
@@ -93,7 +93,7 @@ FISH     = $(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d
 # The source on which the packages of `eddy new --language swift` depend. CTemplates embeds the examples.
 LIBRARY  = $(patsubst ~/%,$(HOME)/%,$(DESTDIR)$(PREFIX))/share/eddy-swift
 LIBRARY_FILES = Package.swift LICENSE Sources docs/guides/swift-nodes.md docs/reference/workloads.md \
-  $(shell grep -o 'Examples/[^"]*' Sources/Programs/CTemplates/CTemplates.c)
+  $(shell grep -o 'Examples/[^"]*' Tester/Sources/CTemplates/CTemplates.c)
 .PHONY: install
 install: manual
 	install -d $(BIN) $(MAN) $(BASH) $(ZSH) $(FISH)
@@ -118,7 +118,7 @@ uninstall:
 PACKAGE = .build/package
 .PHONY: package
 package: build
-	sh Sources/Programs/package.sh "$(PACKAGE)" "$(MAKE)"
+	sh make/package.sh "$(PACKAGE)" "$(MAKE)"
 
 ##@ Run the challenges
 

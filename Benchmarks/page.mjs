@@ -8,7 +8,7 @@ import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { Browser } from "../Tests/PageTests/browser.mjs";
+import { Browser } from "../Tester/Tests/Scripts/HTMLReports/browser.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 const eddy = join(root, ".build", "release", "eddy");

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parent.parent
-REFERENCE = ROOT / "Tests/RaftLab/reference.py"
+REFERENCE = ROOT / "Tester/Tests/Scripts/RaftLab/reference.py"
 STEPS = range(1, 8)
 FIRST_STEP_WITH_DIRECTORY = 5
 # The finding of a run in which a required fault or situation did not occur.

@@ -75,7 +75,7 @@ fidelity: build
 .PHONY: store-bugs
 store-bugs: build
 	$(with_programs) python3 Benchmarks/stores.py $(ARGS)
-	$(if $(ARGS),,EDDY_DOCS_ONLINE=1 $(with_programs) python3 Tests/Documents/commands.py docs/explanation/real-server-bugs.md)
+	$(if $(ARGS),,EDDY_DOCS_ONLINE=1 $(with_programs) python3 Tester/Tests/Scripts/Documents/commands.py docs/explanation/real-server-bugs.md)
 
 ## stacks: the reproducibility and CPU time of MySQL, MongoDB, ASP.NET Core and other servers on PATH
 .PHONY: stacks
@@ -110,7 +110,7 @@ raft-lab-variants: build
 ## designs: runs correct designs for challenges 3 to 6 with the default seeds; ARGS=kafka or ARGS=5b selects a part
 .PHONY: designs
 designs: build
-	$(with_programs) python3 Tests/Designs/run.py $(ARGS)
+	$(with_programs) python3 Tester/Tests/Scripts/Designs/run.py $(ARGS)
 
 ## build-times: the CPU time per module of `make build` in an empty directory; TARGET=test-build for the tests
 .PHONY: build-times

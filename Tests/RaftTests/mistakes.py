@@ -92,10 +92,10 @@ let strict: [SwiftSetting] = [
 let package = Package(name: "mistakes", targets: [
   .target(name: "EddyTiming", path: "Sources/Timing", swiftSettings: strict, linkerSettings: [.linkedLibrary("m")]),
   .target(name: "EddyRaft", dependencies: ["EddyTiming"], path: "Sources/Raft", swiftSettings: strict),
-  .target(name: "Expectations", path: "Tests/Support/Expectations", swiftSettings: strict),
-  .target(name: "GoldenFiles", path: "Tests/Support/GoldenFiles", swiftSettings: strict),
-  .target(name: "Skipping", path: "Tests/Support/Skipping", swiftSettings: strict),
-  .target(name: "TestThreads", path: "Tests/Support/TestThreads", swiftSettings: strict),
+  .target(name: "Expectations", path: "Tests/TestSupport", swiftSettings: strict),
+  .target(name: "GoldenFiles", path: "Tests/TestSupport", swiftSettings: strict),
+  .target(name: "Skipping", path: "Tests/TestSupport", swiftSettings: strict),
+  .target(name: "TestThreads", path: "Tests/TestSupport", swiftSettings: strict),
   .testTarget(name: "RaftTests", dependencies: ["EddyRaft", "EddyTiming", "Expectations", "GoldenFiles", "Skipping", "TestThreads"], path: "Tests/RaftTests",
     exclude: ["Long", "Transcripts", "mistakes.py"], swiftSettings: strict),
 ], swiftLanguageModes: [.v6])
@@ -103,8 +103,8 @@ let package = Package(name: "mistakes", targets: [
 
 
 def copy(folder):
-    for part in ["Sources/Timing", "Sources/Raft", "Tests/Support/GoldenFiles", "Tests/Support/Skipping", "Tests/Support/TestThreads",
-                 "Tests/Support/Expectations", "Tests/RaftTests"]:
+    for part in ["Sources/Timing", "Sources/Raft", "Tests/TestSupport", "Tests/TestSupport", "Tests/TestSupport",
+                 "Tests/TestSupport", "Tests/RaftTests"]:
         shutil.copytree(ROOT / part, folder / part, dirs_exist_ok=True)
     (folder / "Package.swift").write_text(PACKAGE)
 
