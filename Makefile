@@ -30,22 +30,19 @@ include make/swift.mk
 
 ## build: eddy and eddy-node, fully optimized, in .build/release
 .PHONY: build
-build: | $(SCRATCH)/checkouts
-	@$(release_build) --product eddy
-	@$(release_build) --product eddy-node
+build: | $(RELEASE_DIR)/checkouts
+	@$(call release_programs,eddy eddy-node)
 
 ## build-node: only eddy-node, fully optimized
 .PHONY: build-node
-build-node: | $(SCRATCH)/checkouts
-	@$(release_build) --product eddy-node
+build-node: | $(RELEASE_DIR)/checkouts
+	@$(call release_programs,eddy-node)
 
 ## build-quick: an optimized eddy-node and an unoptimized eddy, in .build/release
 QUICK_PROGRAMS = eddy eddy-node
 .PHONY: build-quick
 build-quick: | $(QUICK_DIR)/checkouts
-	@mkdir -p $(BUILD_DIR)
-	@for program in $(QUICK_PROGRAMS); do \
-	  $(quick_build) --product $$program && cp -f $(QUICK_DIR)/release/$$program $(BUILD_DIR) || exit; done
+	@$(call quick_programs,$(QUICK_PROGRAMS))
 
 ## test: the short tests of every module and command; FILTER=REGEX selects tests by name, long ones too
 FILTER =
@@ -79,7 +76,7 @@ manual: build
 	@$(release_build) --product generate-manual
 	@rm -rf $(MANUAL) && mkdir -p $(MANUAL)
 	@for program in $(EDDY) $(NODE); do \
-	  $(BUILD_DIR)/generate-manual $$program --multi-page --output-directory $(MANUAL) || exit; done
+	  $(RELEASE_DIR)/release/generate-manual $$program --multi-page --output-directory $(MANUAL) || exit; done
 
 ## install: installs the programs, man pages, completions and Swift libraries under PREFIX (/usr/local); DESTDIR stages them
 PREFIX  ?= /usr/local
@@ -90,10 +87,10 @@ MAN      = $(DESTDIR)$(PREFIX)/share/man/man1
 BASH     = $(DESTDIR)$(PREFIX)/share/bash-completion/completions
 ZSH      = $(DESTDIR)$(PREFIX)/share/zsh/site-functions
 FISH     = $(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d
-# The source on which the packages of `eddy new --language swift` depend. CTemplates embeds the examples.
+# The source on which the packages of `eddy new --language swift` depend.
 LIBRARY  = $(patsubst ~/%,$(HOME)/%,$(DESTDIR)$(PREFIX))/share/eddy-swift
-LIBRARY_FILES = Package.swift LICENSE Sources docs/guides/swift-nodes.md docs/reference/workloads.md \
-  $(shell grep -o 'Examples/[^"]*' Tester/Sources/CTemplates/CTemplates.c)
+LIBRARY_FILES = Package.swift LICENSE Sources Benchmarks/LoopBenchmark docs/guides/swift-nodes.md \
+  docs/reference/workloads.md
 .PHONY: install
 install: manual
 	install -d $(BIN) $(MAN) $(BASH) $(ZSH) $(FISH)
@@ -128,8 +125,7 @@ ifneq ($(filter $(OPTIMIZING_GOALS),$(MAKECMDGOALS)),)
   CHALLENGE_BUILD = build
   BUILD_NOTE      = eddy-node and eddy. The first build takes a while.
 else ifneq ($(MAELSTROM),)
-  # Only a release build has the directory eddy-node.product.
-  CHALLENGE_BUILD = $(if $(wildcard $(NODE).product)$(filter build-node,$(MAKECMDGOALS)),build-node,build-quick)
+  CHALLENGE_BUILD = $(if $(wildcard $(RELEASE_DIR)/release/eddy-node)$(filter build-node,$(MAKECMDGOALS)),build-node,build-quick)
   QUICK_PROGRAMS  = $(if $(filter build-quick,$(MAKECMDGOALS)),eddy) eddy-node
   BUILD_NOTE      = eddy-node. The first build takes a while.
 else ifneq ($(shell $(EDDY) --version 2>/dev/null | grep -v 'not optimized'),)

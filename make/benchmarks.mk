@@ -3,19 +3,19 @@
 ## budget: counts the instructions and allocations of a message and of simulated operations, and compares them with Benchmarks/budget.json
 .PHONY: budget
 budget: build
-	@$(release_build) --product LoopBenchmark
+	@$(call release_programs,LoopBenchmark)
 	python3 Benchmarks/budget.py $(if $(UPDATE_BUDGET),--update)
 
 ## bench: measures the daemon, the event loop and eddy, into Benchmarks/Results/bench.md
 .PHONY: bench
 bench: build
-	@$(release_build) --product LoopBenchmark
+	@$(call release_programs,LoopBenchmark)
 	python3 Benchmarks/bench.py
 
 ## checkers: measures the checkers on long histories, into Benchmarks/Results/checkers.md
 .PHONY: checkers
 checkers: build
-	@$(release_build) --product CheckerBenchmark
+	@$(call release_programs,CheckerBenchmark)
 	python3 Benchmarks/checkers.py
 
 ## figures: measures messages and latencies of each workload in virtual time, into Benchmarks/Results/simulated.md

@@ -1,9 +1,7 @@
-import DaemonTesting
 import EddyEventLoop
 import EddyNode
 import EddyProcess
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// A broadcast daemon on the real event loop, with a peer that never answers.

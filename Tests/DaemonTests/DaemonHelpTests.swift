@@ -1,10 +1,7 @@
-import DaemonTesting
 import EddyNode
 import EddyProcess
-import Expectations
 import Foundation
-import Skipping
-import TestThreads
+import TestSupport
 import Testing
 
 /// What `eddy-node WORKLOAD --help` says.

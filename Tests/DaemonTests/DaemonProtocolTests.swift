@@ -1,9 +1,7 @@
-import DaemonTesting
 import EddyEventLoop
 import EddyNode
 import EddyProcess
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// What a daemon makes of good and of bad input.

@@ -1,10 +1,8 @@
-import DaemonTesting
 import EddyEventLoop
 import EddyProcess
 import EddyTiming
-import Expectations
 import Glibc
-import TestThreads
+import TestSupport
 import Testing
 
 /// Signals, threads and what the daemon leaves behind.

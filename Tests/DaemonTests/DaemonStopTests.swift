@@ -1,9 +1,7 @@
-import DaemonTesting
 import EddyEventLoop
 import EddyProcess
-import Expectations
 import Glibc
-import TestThreads
+import TestSupport
 import Testing
 
 /// The deadline of a stop, and its exit code.

@@ -1,10 +1,8 @@
-import DaemonTesting
 import EddyEventLoop
 import EddyProcess
 import EddyTiming
-import Expectations
 import Glibc
-import TestThreads
+import TestSupport
 import Testing
 
 /// How a daemon treats its three streams, whatever they are, and how it ends.

@@ -1,9 +1,6 @@
-import DaemonTesting
 import EddyProcess
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TestSupport
 import Testing
 
 /// Where a node without `--data-dir` keeps its data, and how it learns its workload.

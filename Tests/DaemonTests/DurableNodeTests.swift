@@ -1,11 +1,7 @@
-import DaemonTesting
 import EddyNode
 import EddyProcess
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TestSupport
 import Testing
 
 /// A node with a disk as its users run it: killed, and started again.

@@ -1,9 +1,6 @@
-import DaemonTesting
 import EddyProcess
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TestSupport
 import Testing
 
 /// `eddy-node --data-dir` with the workloads that gossip.

@@ -1,8 +1,5 @@
-import DaemonTesting
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TestSupport
 import Testing
 
 /// Disks that earlier versions wrote: 1 is EDDYLOG1, 2 is EDDYLOG2 with records of JSON, and 3 has the Raft encoding of

@@ -1,12 +1,8 @@
-import DaemonTesting
 import EddyEventLoop
 import EddyNode
 import EddyProcess
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TestSupport
 import Testing
 
 /// Nodes whose syncs fail. After a failure the kernel shows bytes that are not on the device, and syncs them no more.

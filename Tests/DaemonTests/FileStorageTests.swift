@@ -1,9 +1,7 @@
 import EddyEventLoop
 import EddyNode
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TestSupport
 import Testing
 
 @testable import EddyDaemon

@@ -1,12 +1,8 @@
-import DaemonTesting
 import EddyEventLoop
 import EddyNode
 import EddyProcess
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TestSupport
 import Testing
 
 /// Nodes whose real files cannot grow: a file system without room, and a limit on the length of files.

@@ -1,9 +1,7 @@
-import DaemonTesting
 import EddyEventLoop
 import EddyProcess
-import Expectations
 import Foundation
-import TestThreads
+import TestSupport
 import Testing
 
 /// A process that is stopped does not know it. A leader that goes on after others were elected must not answer a read

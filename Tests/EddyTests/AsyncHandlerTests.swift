@@ -1,9 +1,8 @@
 import Eddy
 import EddyNetwork
 import EddySimulation
-import Expectations
 import Foundation
-import TestThreads
+import TestSupport
 import Testing
 
 /// Answers each type of request by a function of its own.

@@ -1,9 +1,8 @@
 import Eddy
-import EddyHistory
 import EddyNetwork
+import EddyRecords
 import EddySimulation
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Lets n0 do as a test says, and the others answer `name`, refuse `refuse` and ignore `silent`.

@@ -1,7 +1,6 @@
 import Eddy
 import EddySimulation
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 @Suite(.threaded) struct CodableStoreTests {

@@ -1,9 +1,8 @@
 import Eddy
-import EddyHistory
+import EddyRecords
 import EddySimulation
-import Expectations
 import Logging
-import TestThreads
+import TestSupport
 import Testing
 
 @Suite(.threaded) struct LoggerTests {

@@ -1,8 +1,7 @@
 import Eddy
 import EddySimulation
-import Expectations
 import Foundation
-import TestThreads
+import TestSupport
 import Testing
 
 @Suite(.threaded) struct TypedBodyTests {

@@ -1,8 +1,7 @@
 import EddyEventLoop
 import EddyProcess
 import EddyTiming
-import PipeTesting
-import TestThreads
+import TestSupport
 import Testing
 
 @Suite(.threaded) struct BufferedOutputTests {

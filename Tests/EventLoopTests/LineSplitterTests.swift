@@ -1,5 +1,5 @@
 import EddyEventLoop
-import TestThreads
+import TestSupport
 import Testing
 
 @Suite(.threaded) struct LineSplitterTests {

@@ -2,8 +2,7 @@ import EddyEventLoop
 import EddyProcess
 import EddyTiming
 import Glibc
-import PipeTesting
-import TestThreads
+import TestSupport
 import Testing
 
 @Suite(.threaded) struct SourceTests {

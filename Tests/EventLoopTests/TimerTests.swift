@@ -1,7 +1,6 @@
 import EddyEventLoop
 import EddyTiming
-import PipeTesting
-import TestThreads
+import TestSupport
 import Testing
 
 @Suite(.threaded) struct TimerTests {

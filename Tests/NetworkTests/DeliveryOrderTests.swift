@@ -1,9 +1,8 @@
-import EddyHistory
 import EddyNetwork
 import EddyNode
+import EddyRecords
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Two nodes and a client; 100 ms between the nodes.

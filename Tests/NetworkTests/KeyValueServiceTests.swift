@@ -1,8 +1,7 @@
 import EddyNetwork
 import EddyNode
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// A service with what the tests need to talk to it.

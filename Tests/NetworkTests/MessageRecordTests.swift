@@ -1,9 +1,8 @@
-import EddyHistory
 import EddyNetwork
 import EddyNode
+import EddyRecords
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 @Suite(.threaded) struct MessageRecordTests {

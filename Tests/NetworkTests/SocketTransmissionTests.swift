@@ -1,9 +1,8 @@
-import EddyHistory
 import EddyNetwork
 import EddyNode
+import EddyRecords
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// What hosts send each other for the sockets of their programs.

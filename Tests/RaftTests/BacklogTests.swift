@@ -1,6 +1,5 @@
 import EddyRaft
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// More commands than a message holds, and states that are larger than the log between two snapshots.

@@ -1,7 +1,6 @@
 import EddyRaft
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// A round need not wait for its window when all clients wait. A client that was answered waits no more: if it still

@@ -1,7 +1,6 @@
 import EddyRaft
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Rules that keep votes from being split again and again, asked of one node of five. Each comes from a run in which

@@ -1,7 +1,6 @@
 // No other import: `Instant` comes with this one.
 import EddyRaft
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Messages and records as bytes.

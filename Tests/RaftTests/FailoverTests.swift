@@ -1,7 +1,6 @@
 import EddyRaft
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// How long, in virtual time, nothing is committed after the leader is lost, at 100 ms between nodes.

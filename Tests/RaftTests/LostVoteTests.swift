@@ -1,7 +1,6 @@
 import EddyRaft
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Nodes that are killed without a disk: they take part as learners, and there may be too few voters left.

@@ -1,6 +1,5 @@
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 @testable import EddyRaft

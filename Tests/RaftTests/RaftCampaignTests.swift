@@ -1,6 +1,5 @@
-import Expectations
 import Foundation
-import TestThreads
+import TestSupport
 import Testing
 
 /// Random faults over many seeds: the invariants hold at every step, and the cluster works once they end.

@@ -1,6 +1,5 @@
-import Expectations
 import Foundation
-import TestThreads
+import TestSupport
 import Testing
 
 /// `mistakes.py` plants mistakes in the engine to see whether the campaign finds them.

@@ -1,7 +1,6 @@
 import EddyRaft
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Single rules, each asked of one node by itself.

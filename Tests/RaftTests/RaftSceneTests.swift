@@ -1,8 +1,6 @@
 import EddyRaft
 import EddyTiming
-import Expectations
-import GoldenFiles
-import TestThreads
+import TestSupport
 import Testing
 
 /// The main scenes of the protocol, message by message, as they were when a person last read them. What does not arrive,

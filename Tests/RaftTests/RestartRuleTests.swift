@@ -1,7 +1,6 @@
 import EddyRaft
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// What a process may rely on of the one before it, and others of either.

@@ -1,7 +1,6 @@
 import EddyRaft
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Three nodes of which each hears one other only: node 0 hears node 2, node 1 hears node 0, node 2 hears node 1.

@@ -1,8 +1,6 @@
 package import EddyEventLoop
 package import EddyProcess
-import Expectations
 import Glibc
-import Skipping
 import Testing
 
 /// `eddy-node` as its users run it: a process on three pipes, all of which one loop serves,

@@ -1,6 +1,5 @@
 import EddyEventLoop
 import EddyProcess
-import Expectations
 import Testing
 
 /// A small file as the kernel shows it, such as one of `/proc`.

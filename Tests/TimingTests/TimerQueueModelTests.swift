@@ -1,5 +1,5 @@
 import EddyTiming
-import TestThreads
+import TestSupport
 import Testing
 
 /// The queue beside a sorted array that does the same slowly.

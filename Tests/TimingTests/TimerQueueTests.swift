@@ -1,5 +1,5 @@
 import EddyTiming
-import TestThreads
+import TestSupport
 import Testing
 
 @Suite(.threaded) struct TimerQueueTests {

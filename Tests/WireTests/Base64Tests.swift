@@ -1,6 +1,5 @@
 import EddyWire
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 @Suite(.threaded) struct Base64Tests {

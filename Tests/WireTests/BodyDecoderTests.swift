@@ -1,6 +1,5 @@
 import EddyWire
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// A message is decoded straight from its line. The result must be that of decoding the tree of its body.

@@ -1,6 +1,5 @@
 import EddyWire
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Lists of integers are skipped eight bytes at a time, unless they begin with a negative one.

@@ -1,7 +1,6 @@
 import EddyWire
-import Expectations
 import Foundation
-import TestThreads
+import TestSupport
 import Testing
 
 /// The codec against Foundation's parser, which shares no line with it.

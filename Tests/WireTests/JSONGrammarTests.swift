@@ -1,6 +1,5 @@
 import EddyWire
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// What RFC 8259 accepts and what it rejects, case by case.

@@ -3,8 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// `--ack replicated`: what is acknowledged is in the memory of two nodes at least.

@@ -1,9 +1,7 @@
 import EddyNode
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import GoldenFiles
-import TestThreads
+import TestSupport
 import Testing
 
 /// What nodes say to input that is wrong: `Transcripts/bad-input.txt` is the table of it.

@@ -2,8 +2,7 @@ import EddyNode
 import EddyRegistry
 import EddySimulation
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// A node that is not told its workload.

@@ -1,11 +1,10 @@
 import EddyCheckers
-import EddyHistory
 import EddyNetwork
 import EddyNode
+import EddyRecords
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// A cluster of one node and a linearizable store. The test writes the text of each request.

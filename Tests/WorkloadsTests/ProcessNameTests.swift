@@ -1,8 +1,7 @@
 import EddyNode
 import EddyRegistry
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Two processes of a node with the same `--seed` and the same uptime must not be taken for each other.

@@ -3,8 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// `--ack replicated`: a read shows only the values that a second node has had.

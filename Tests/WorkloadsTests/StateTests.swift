@@ -1,8 +1,7 @@
 import EddyNode
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// What nodes offer of their state, for people who look at a run.

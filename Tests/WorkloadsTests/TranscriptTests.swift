@@ -3,12 +3,9 @@ import EddySimulation
 import EddySimulationTesting
 import EddyTiming
 import EddyWorkloads
-import Expectations
 import Foundation
-import GoldenFiles
 import Synchronization
-import TestPaths
-import TestThreads
+import TestSupport
 import Testing
 
 /// The protocols' main scenes, message by message, as they were when a person last read them.

@@ -3,8 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 @Suite(.threaded) struct UniqueIDsTests {

@@ -1,5 +1,5 @@
-import EddyHistory
 import EddyNetwork
+import EddyRecords
 import EddyTiming
 import EddyWire
 

@@ -1,5 +1,5 @@
-import EddyHistory
 import EddyRaftLab
+import EddyRecords
 import EddyTiming
 import EddyVerdicts
 

@@ -1,5 +1,5 @@
-import EddyHistory
 import EddyNetwork
+import EddyRecords
 import EddyTiming
 
 /// The positions of the lanes and the events of a diagram, in pixels.

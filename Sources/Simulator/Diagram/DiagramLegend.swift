@@ -1,6 +1,6 @@
-import EddyHistory
 import EddyNetwork
 import EddyRaftLab
+import EddyRecords
 import EddyTiming
 
 /// The head of a diagram: its title, what it omits, and the meaning of its symbols.

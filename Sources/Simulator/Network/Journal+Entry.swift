@@ -1,4 +1,4 @@
-package import EddyHistory
+package import EddyRecords
 import EddyTiming
 public import EddyWire
 

@@ -1,4 +1,4 @@
-public import EddyHistory
+public import EddyRecords
 import EddyTiming
 public import EddyWire
 

@@ -1,4 +1,4 @@
-import EddyHistory
+import EddyRecords
 public import EddyTiming
 package import EddyWire
 

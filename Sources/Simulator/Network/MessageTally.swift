@@ -1,4 +1,4 @@
-import EddyHistory
+import EddyRecords
 package import EddyWire
 
 /// A count of messages by sender, receiver and type.

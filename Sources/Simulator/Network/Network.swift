@@ -1,4 +1,4 @@
-package import EddyHistory
+package import EddyRecords
 package import EddyTiming
 package import EddyWire
 

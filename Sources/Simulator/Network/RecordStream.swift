@@ -1,4 +1,4 @@
-import EddyHistory
+import EddyRecords
 import EddyTiming
 import EddyWire
 

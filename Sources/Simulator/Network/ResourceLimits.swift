@@ -1,5 +1,5 @@
-import EddyHistory
 package import EddyNetwork
+import EddyRecords
 
 /// Limits on the memory and disk that the nodes of a run use. A run that exceeds one fails with an
 /// explanation.

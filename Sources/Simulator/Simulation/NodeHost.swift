@@ -1,5 +1,5 @@
-import EddyHistory
 import EddyNode
+import EddyRecords
 import EddyRun
 import EddyTiming
 import EddyWire

@@ -1,4 +1,4 @@
-package import EddyHistory
+package import EddyRecords
 
 /// The log lines of a run's nodes, in order. Of a node that logs much, the beginning and the end are kept.
 package struct NodeLogs {

@@ -1,7 +1,7 @@
 import EddyCheckers
-import EddyHistory
 import EddyNetwork
 import EddyNode
+import EddyRecords
 import EddyTiming
 
 extension Simulation {

@@ -1,7 +1,7 @@
 import EddyCheckers
-public import EddyHistory
 public import EddyNetwork
 public import EddyNode
+public import EddyRecords
 import EddyRun
 public import EddyTiming
 

@@ -1,7 +1,7 @@
 import CEddySteps
 import EddyCheckers
-import EddyHistory
 import EddyNode
+import EddyRecords
 import EddyRun
 import EddyTiming
 

@@ -1,7 +1,7 @@
 import EddyEventLoop
-import EddyHistory
 import EddyNetwork
 import EddyProcess
+import EddyRecords
 public import EddyReport
 public import EddySimulation
 import EddyTiming

@@ -7,7 +7,7 @@ import EddyNode
 import EddyProcess
 import EddyReport
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 
 /// Checks a stored history.

@@ -1,7 +1,7 @@
 import ArgumentParser
 import EddyEventLoop
 import EddyProcess
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 
 /// Opens the HTML report of a stored run or of a sweep.

@@ -6,7 +6,7 @@ import EddyProcessCluster
 import EddyRun
 import EddyRunner
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddySweeps
 import EddyTiming

@@ -1,6 +1,6 @@
 import ArgumentParser
 import EddyCheckers
-import EddyCompose
+import EddyComposeFiles
 import EddyEventLoop
 import EddyHistory
 import EddyNode
@@ -9,7 +9,7 @@ import EddyProcessCluster
 import EddyRegistry
 import EddyRun
 import EddyRunner
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddySweeps
 import EddyTiming

@@ -1,10 +1,9 @@
+import EddyApplicationCheckers
 import EddyHistory
-import EddyJudges
 import EddyTiming
 import EddyVerdicts
 import EddyWire
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 struct Bank: System {

@@ -1,5 +1,5 @@
+import EddyApplicationCheckers
 import EddyHistory
-import EddyJudges
 import EddyTiming
 import EddyVerdicts
 

@@ -1,9 +1,8 @@
+import EddyApplicationCheckers
 import EddyHistory
-import EddyJudges
 import EddyVerdicts
 import EddyWire
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 struct LockServer: System {

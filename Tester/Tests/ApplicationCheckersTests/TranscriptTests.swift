@@ -1,8 +1,6 @@
-import EddyJudges
+import EddyApplicationCheckers
 import EddyVerdicts
-import Expectations
-import GoldenFiles
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The text of a golden file: everything that a checker says about some histories.

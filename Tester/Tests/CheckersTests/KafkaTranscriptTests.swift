@@ -1,8 +1,6 @@
 import EddyCheckers
 import EddyHistory
-import Expectations
-import GoldenFiles
-import HistoryScripts
+import TesterSupport
 import Testing
 
 /// The wording of explanations. The tests in the directory `Kafka` assert the anomalies of the same histories.

@@ -1,10 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
-import Expectations
-import GoldenFiles
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Histories of runs with `--no-heal`, in which n0 and n1 are connected, n2 is cut off and n3 is down.

@@ -1,9 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Stale, local and malformed reads, which only some rules forbid.

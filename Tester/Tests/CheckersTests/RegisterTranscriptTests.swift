@@ -1,10 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyLinearizability
-import Expectations
-import GoldenFiles
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The wording of the linearizability checkers. `make transcripts` updates the golden files.

@@ -4,10 +4,7 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
-import GoldenFiles
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The checkers that every run goes through, whatever its workload.

@@ -2,10 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyTiming
-import Expectations
-import GoldenFiles
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Histories right and wrong, after the definitions of Jepsen's `set-full`.

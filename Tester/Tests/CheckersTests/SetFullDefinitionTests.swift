@@ -2,9 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyTiming
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The checker of sets against the definition of Jepsen's `set-full`, on random histories.

@@ -2,10 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyRun
-import Expectations
-import GoldenFiles
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Nodes that stop answering.

@@ -1,10 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
-import Expectations
-import GoldenFiles
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct UniqueIDsCheckerTests {

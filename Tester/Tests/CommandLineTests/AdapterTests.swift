@@ -1,8 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What the adapters of `Examples/Servers` ask of their servers. No server needs to be installed.

@@ -3,11 +3,9 @@ import EddyHistory
 import EddyNode
 import EddyReport
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyCommandLine

@@ -1,6 +1,5 @@
 import EddyNode
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyCommandLine

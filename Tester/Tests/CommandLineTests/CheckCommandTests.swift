@@ -1,8 +1,6 @@
 import EddyNode
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// `eddy check` on stored histories.

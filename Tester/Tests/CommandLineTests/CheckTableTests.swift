@@ -1,8 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Each check that the manual promises, in each kind of test: the table Tester/Tests/Scripts/Verdicts/checks.txt.

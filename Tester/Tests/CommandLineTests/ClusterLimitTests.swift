@@ -1,10 +1,8 @@
 import EddyEventLoop
 import EddyProcess
 import EddyRun
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyProcessCluster

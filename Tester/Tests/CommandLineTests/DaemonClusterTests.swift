@@ -1,8 +1,6 @@
-import DaemonTesting
 import EddyNode
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Clusters of `eddy-node` processes solve every workload.

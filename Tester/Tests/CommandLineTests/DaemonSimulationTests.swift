@@ -1,7 +1,4 @@
-import DaemonTesting
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// `eddy-node` and the built-in nodes under `eddy simulate` and `eddy challenge`.

@@ -1,9 +1,5 @@
-import DaemonTesting
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Nodes keep their data through crashes without a flag.

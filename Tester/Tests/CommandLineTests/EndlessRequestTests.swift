@@ -2,10 +2,9 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// A request that loops fails a challenge. A slow or lost one does not, whatever the nodes send periodically.

@@ -1,8 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The nodes of `Examples/Nodes` are right under all faults, and those of `Examples/BuggyNodes` have one mistake.

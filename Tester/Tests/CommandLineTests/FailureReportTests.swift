@@ -1,9 +1,7 @@
 import EddyEventLoop
 import EddyRun
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyProcessCluster

@@ -1,7 +1,6 @@
 import EddyHistory
 import EddyNode
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// A run that cannot be carried out ends with 255 and says why in plain words.

@@ -1,8 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// A finding is shown once and at once, and has the same command in every report.

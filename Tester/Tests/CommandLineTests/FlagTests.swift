@@ -3,12 +3,9 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyRun
-import EddySimulation
-import Expectations
+import EddySimulatedRuns
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyCommandLine

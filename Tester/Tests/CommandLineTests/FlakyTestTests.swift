@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Flaky tests in Python, and the delays that only time can reveal.

@@ -2,11 +2,8 @@ import EddyEventLoop
 import EddyHistory
 import EddyNode
 import EddyProcess
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyCommandLine

@@ -1,8 +1,6 @@
 import EddyRun
-import Expectations
 import Foundation
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyCommandLine

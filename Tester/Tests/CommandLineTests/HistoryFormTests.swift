@@ -1,9 +1,7 @@
 import EddyRun
 import EddyWire
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The same operations have one verdict in each form. Single quotes stand for double quotes.

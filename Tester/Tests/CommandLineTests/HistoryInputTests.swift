@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The ways in which a history reaches `eddy check`.

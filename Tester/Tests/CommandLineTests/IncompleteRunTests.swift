@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// `eddy check` on a stored run whose history has lost its end, as after an interrupted copy.

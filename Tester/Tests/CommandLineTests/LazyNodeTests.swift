@@ -2,9 +2,8 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyRun
-import EddySimulation
-import Expectations
-import TestThreads
+import EddySimulatedRuns
+import TesterSupport
 import Testing
 
 @testable import EddyCommandLine

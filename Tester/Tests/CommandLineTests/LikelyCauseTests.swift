@@ -1,10 +1,7 @@
 import EddyHistory
 import EddyNode
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Programs with one ordinary mistake each: the first likely cause names it, wherever the report stands.

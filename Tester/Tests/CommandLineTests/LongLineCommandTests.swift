@@ -1,8 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// `--max-line` and `--value-size`.

@@ -1,5 +1,4 @@
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Runs of the built-in nodes that must not exit with 0, although no check has failed.

@@ -1,9 +1,6 @@
-import DaemonTesting
 import EddyProcess
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What becomes of handlers that hang, print or leave their thread, in a daemon and in virtual time.

@@ -1,8 +1,5 @@
-import DaemonTesting
-import Expectations
 import Foundation
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// A fault that the user names takes effect, or the run is not valid.

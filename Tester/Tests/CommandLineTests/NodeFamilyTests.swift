@@ -1,9 +1,6 @@
 import EddyHistory
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Faults and the end of `eddy test` reach every process of a node.

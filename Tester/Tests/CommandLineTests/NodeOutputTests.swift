@@ -1,8 +1,7 @@
 import EddyEventLoop
 import EddyProcess
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyProcessCluster

@@ -1,9 +1,7 @@
-import DaemonTesting
 import EddyEventLoop
 import EddyNode
 import EddyProcess
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What `eddy` prints, and for whom.

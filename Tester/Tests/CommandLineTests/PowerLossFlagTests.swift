@@ -1,11 +1,8 @@
 import ArgumentParser
 import EddyHistory
 import EddyRun
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyCommandLine

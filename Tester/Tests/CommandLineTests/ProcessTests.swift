@@ -2,9 +2,8 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyTiming
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What `eddy test` is as a process: one thread, no child that outlives it, files that tell all.

@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// How `--bin` finds a program.

@@ -1,11 +1,8 @@
 import EddyEventLoop
 import EddyProcess
 import EddyTiming
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyRunner

@@ -1,8 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// `eddy simulate --seeds --bin`: what a sweep says of runs that are neither valid nor wrong each time.

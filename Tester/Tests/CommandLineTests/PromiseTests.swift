@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What is said of a run that asks for more than Eddy's nodes promise.

@@ -1,9 +1,6 @@
 import EddyRaftLab
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// `eddy challenge raft-N`, `eddy new raft`, and the steps in `eddy grade`.

@@ -1,8 +1,6 @@
 import ArgumentParser
 import EddySweeps
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyCommandLine

@@ -1,8 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Programs that talk to each other by sockets, and whole servers, in virtual time.

@@ -4,10 +4,9 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyRunner
-import EddySimulation
-import Expectations
+import EddySimulatedRuns
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyCommandLine

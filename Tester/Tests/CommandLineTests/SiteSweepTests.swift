@@ -1,8 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Swarms that crash a program at its sites, with the bugs of saving.py.

@@ -2,11 +2,9 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyCommandLine

@@ -1,6 +1,4 @@
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The faults `stop` and `wipe`, for programs.

@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Runs, findings and an image store that f4a7f49 wrote. Every later version must open them. Do not regenerate them.

@@ -1,8 +1,6 @@
-import DaemonTesting
 import EddyNode
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Replayable runs, findings and disks that 5eb697b wrote. Every later version must open them. Do not regenerate them.

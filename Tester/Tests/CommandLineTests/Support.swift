@@ -2,8 +2,7 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import Foundation
-import Skipping
-import TestPaths
+import TesterSupport
 import Testing
 
 /// The built executables, and the nodes in Python beside this file.

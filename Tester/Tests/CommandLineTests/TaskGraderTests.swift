@@ -1,11 +1,9 @@
 import EddyProcess
 import EddyRaftLab
 import EddyReport
-import EddySimulation
-import Expectations
+import EddySimulatedRuns
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyCommandLine

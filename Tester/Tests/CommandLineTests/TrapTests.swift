@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What becomes of a trap in the code of Eddy's own nodes, such as an index out of range.

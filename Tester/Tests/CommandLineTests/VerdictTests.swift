@@ -1,7 +1,6 @@
 import EddyNode
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Right nodes pass, and planted faults are found, each under its name.

@@ -1,9 +1,8 @@
-import EddyCompose
+import EddyComposeFiles
 import EddyServices
 import EddyText
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct ClusterTests {

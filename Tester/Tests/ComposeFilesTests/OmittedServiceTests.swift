@@ -1,7 +1,6 @@
-import EddyCompose
+import EddyComposeFiles
 import EddyServices
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// `--without-service`.

@@ -1,8 +1,8 @@
-import EddyCompose
+import EddyComposeFiles
 import EddyServices
 import EddyText
-import Expectations
 import Foundation
+import TesterSupport
 import Testing
 
 /// A folder with the files of a project, which is removed with the object.

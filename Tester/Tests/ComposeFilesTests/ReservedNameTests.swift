@@ -1,9 +1,8 @@
 import EddyNetwork
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
-@testable import EddyCompose
+@testable import EddyComposeFiles
 
 @Suite(.threaded) struct ReservedNameTests {
   @Test func theReservedNamesAreThoseOfTheMaelstromServices() {

@@ -1,8 +1,7 @@
-import EddyCompose
+import EddyComposeFiles
 import EddyServices
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct TextTests {

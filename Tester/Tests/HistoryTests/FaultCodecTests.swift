@@ -3,10 +3,8 @@ import EddyNode
 import EddyRun
 import EddyStore
 import EddyTiming
-import Expectations
 import Foundation
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct FaultCodecTests {

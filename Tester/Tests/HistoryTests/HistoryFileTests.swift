@@ -1,9 +1,7 @@
 import EddyHistory
 import EddyNode
 import EddyTiming
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct HistoryFileTests {

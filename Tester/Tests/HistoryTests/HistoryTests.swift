@@ -1,8 +1,7 @@
 import EddyHistory
 import EddyTiming
 import EddyWire
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct HistoryTests {

@@ -1,7 +1,6 @@
 import EddyHistory
 import EddyNode
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct KafkaMicroOperationTests {

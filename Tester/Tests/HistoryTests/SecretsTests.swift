@@ -1,6 +1,5 @@
 import EddyText
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct SecretsTests {

@@ -1,7 +1,6 @@
 import EddyHistory
 import EddyWire
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct SelectionTests {

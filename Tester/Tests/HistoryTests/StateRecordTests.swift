@@ -1,8 +1,7 @@
 import EddyHistory
 import EddyNode
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct StateRecordTests {

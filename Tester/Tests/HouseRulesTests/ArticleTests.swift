@@ -1,6 +1,5 @@
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 /// An article that shows an example shows the code that is built.

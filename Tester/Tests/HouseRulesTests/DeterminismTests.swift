@@ -1,5 +1,4 @@
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The same seed yields the same bytes: no code outside the drivers may depend on a clock, on unseeded

@@ -1,5 +1,4 @@
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Most tests could not fail if these functions did not.

@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// `eddy challenge` and `eddy grade` reject the flags of their runs, so advice on those must use `String.flagAdvice`.

@@ -1,6 +1,5 @@
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The project's conventions for names and imports of files.

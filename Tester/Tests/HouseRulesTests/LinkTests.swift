@@ -1,6 +1,5 @@
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Links within the repository work, and every page can be found. Links to other sites are not followed.

@@ -1,6 +1,5 @@
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The Makefile describes its targets.

@@ -1,5 +1,5 @@
 import Foundation
-import TestPaths
+import TesterSupport
 
 /// The files of the package, in the directory in which this test was compiled.
 enum SourceTree {

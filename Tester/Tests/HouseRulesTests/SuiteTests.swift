@@ -1,7 +1,6 @@
-import Expectations
 import Foundation
 import Synchronization
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The conventions by which tests are scheduled and selected.

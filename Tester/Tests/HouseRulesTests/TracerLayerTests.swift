@@ -1,6 +1,5 @@
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The layers of the C tracer: a file may use the functions of its own layer and of lower layers,

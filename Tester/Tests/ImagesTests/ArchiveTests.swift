@@ -1,9 +1,7 @@
 import EddyServices
 import EddyWire
-import Expectations
 import Foundation
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyImages

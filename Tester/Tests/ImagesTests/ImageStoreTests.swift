@@ -1,8 +1,7 @@
 import EddyServices
 import EddyWire
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyImages

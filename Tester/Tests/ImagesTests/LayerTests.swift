@@ -1,7 +1,6 @@
 import EddyWire
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyImages

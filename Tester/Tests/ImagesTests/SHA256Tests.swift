@@ -1,7 +1,6 @@
 import CEddyDigest
 import EddyDigest
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct SHA256Tests {

@@ -1,7 +1,6 @@
 import EddyServices
-import Expectations
 import Foundation
-import TestPaths
+import TesterSupport
 import Testing
 
 @testable import EddyImages

@@ -1,9 +1,7 @@
 import EddyHistory
 import EddyStore
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct EDNTests {

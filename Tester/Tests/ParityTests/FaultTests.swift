@@ -1,7 +1,6 @@
 import EddyHistory
 import EddyStore
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The partitions in histories that Maelstrom recorded.

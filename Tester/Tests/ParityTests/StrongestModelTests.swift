@@ -1,8 +1,7 @@
 import EddyCheckers
 import EddyRun
 import EddyTransactions
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Which consistency models a history satisfies, told by the strongest of them.

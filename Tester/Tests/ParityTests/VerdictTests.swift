@@ -2,8 +2,7 @@ import EddyCheckers
 import EddyNetwork
 import EddyNode
 import EddyRun
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Judges histories that Maelstrom recorded and judged, and compares.

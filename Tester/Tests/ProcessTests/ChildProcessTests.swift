@@ -2,10 +2,8 @@ import CEddyProcess
 import EddyEventLoop
 import EddyProcess
 import EddyTiming
-import Expectations
 import Glibc
-import PipeTesting
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct ChildProcessTests {

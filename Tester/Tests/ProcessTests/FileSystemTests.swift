@@ -1,9 +1,7 @@
 import EddyEventLoop
 import EddyProcess
-import Expectations
 import Glibc
-import PipeTesting
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct FileSystemTests {

@@ -1,10 +1,9 @@
 import EddyNetwork
 import EddyNode
 import EddyRegistry
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// `--ack replicated` while nodes are killed, one at a time.

@@ -4,10 +4,9 @@ import EddyNetwork
 import EddyNode
 import EddyRegistry
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What broadcast costs and how fast it is, in simulated runs: the figures of the README, and what

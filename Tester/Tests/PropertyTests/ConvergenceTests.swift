@@ -1,12 +1,11 @@
 import EddyNetwork
 import EddyNode
 import EddyRegistry
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyWorkloads
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 /// After the last fault and a bounded quiet time all nodes have the same, in every workload that gossips.

@@ -3,10 +3,9 @@ import EddyHistory
 import EddyNode
 import EddyRegistry
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The latency and the cost of the built-in nodes, with default flags and with batching.

@@ -4,10 +4,9 @@ import EddyNetwork
 import EddyNode
 import EddyRegistry
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Whole runs with `--no-heal`, `--idle`, `--read-only-nodes`, `--capacity`, `--bandwidth` and `--stale-seq-kv`.

@@ -3,10 +3,9 @@ import EddyHistory
 import EddyNode
 import EddyRegistry
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Nodes that stop answering violate nothing that is read of them; a swarm has to see it all the same.

@@ -3,10 +3,9 @@ import EddyHistory
 import EddyNode
 import EddyRegistry
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Swarms whose nodes have a small longest line, and whose clients send values that fill it.

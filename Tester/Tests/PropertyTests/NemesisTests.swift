@@ -2,10 +2,9 @@ import EddyHistory
 import EddyNode
 import EddyRegistry
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// When faults are in force, over many seeds: as in Jepsen, whose figures are computed from its `stagger`.

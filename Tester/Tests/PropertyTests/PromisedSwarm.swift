@@ -2,8 +2,8 @@ import EddyCheckers
 import EddyHistory
 import EddyRegistry
 import EddyRun
-import EddySimulation
-import Expectations
+import EddySimulatedRuns
+import TesterSupport
 import Testing
 
 extension SimulationPlan {

@@ -3,10 +3,9 @@ import EddyHistory
 import EddyNode
 import EddyRaftLab
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The built-in nodes are a correct Raft, so they must pass every schedule.

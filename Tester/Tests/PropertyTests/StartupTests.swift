@@ -3,10 +3,9 @@ import EddyNetwork
 import EddyNode
 import EddyRegistry
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What nodes are handed while they start.

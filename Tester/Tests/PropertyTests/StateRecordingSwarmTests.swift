@@ -3,9 +3,8 @@ import EddyNetwork
 import EddyNode
 import EddyRegistry
 import EddyRun
-import EddySimulation
-import Expectations
-import TestThreads
+import EddySimulatedRuns
+import TesterSupport
 import Testing
 
 /// What all of Eddy's nodes offer of their state, while nodes are killed, paused and cut off.

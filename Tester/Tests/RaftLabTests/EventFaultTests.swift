@@ -3,11 +3,10 @@ import EddyHistory
 import EddyNetwork
 import EddyRaftLab
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Faults that follow Raft events, on the built-in nodes.

@@ -1,9 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyRun
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyRaftLab

@@ -1,7 +1,6 @@
 import EddyCheckers
 import EddyText
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyRaftLab

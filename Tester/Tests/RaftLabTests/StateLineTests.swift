@@ -1,6 +1,5 @@
 import EddyCheckers
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyRaftLab

@@ -4,9 +4,7 @@ import EddyNetwork
 import EddyReport
 import EddyRun
 import EddyTiming
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The cause of a crash of n1, after a power loss and a full disk on n0 (fault 0) and a kill of n1 (fault 1).

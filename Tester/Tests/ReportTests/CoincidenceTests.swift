@@ -2,9 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNetwork
 import EddyRun
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyDiagnosis

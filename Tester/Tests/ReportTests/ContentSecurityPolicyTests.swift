@@ -1,5 +1,4 @@
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyDiagnosis

@@ -4,10 +4,8 @@ import EddyNetwork
 import EddyNode
 import EddyReport
 import EddyRun
-import Expectations
 import Foundation
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Pictures of cycles of transactions.

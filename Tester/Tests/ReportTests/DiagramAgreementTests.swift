@@ -3,13 +3,11 @@ import EddyNetwork
 import EddyNode
 import EddyReport
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Pictures and exports say what the history says: boxes, names, times, colours and faults.

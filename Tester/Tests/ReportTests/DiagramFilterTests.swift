@@ -2,9 +2,7 @@ import EddyHistory
 import EddyNetwork
 import EddyReport
 import EddyTiming
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct DiagramFilterTests {

@@ -5,9 +5,7 @@ import EddyNode
 import EddyRun
 import EddyTiming
 import EddyTraffic
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyDiagnosis

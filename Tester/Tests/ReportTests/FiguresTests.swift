@@ -1,8 +1,6 @@
 import EddyHistory
 import EddyTiming
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct FiguresTests {

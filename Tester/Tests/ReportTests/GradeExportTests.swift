@@ -1,7 +1,6 @@
 import EddyHistory
 import EddyWire
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyReport

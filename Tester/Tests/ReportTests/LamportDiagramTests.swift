@@ -3,9 +3,7 @@ import EddyNetwork
 import EddyNode
 import EddyReport
 import EddyTiming
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct LamportDiagramTests {

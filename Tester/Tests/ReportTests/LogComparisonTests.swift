@@ -1,9 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyDiagnosis

@@ -1,6 +1,5 @@
 import EddyProgramOutput
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyDiagnosis

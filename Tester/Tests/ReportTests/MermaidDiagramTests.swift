@@ -2,9 +2,7 @@ import EddyNetwork
 import EddyNode
 import EddyReport
 import EddyTiming
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Reads the part of Mermaid's notation that a diagram may have: declarations, messages and notes. It is as strict as

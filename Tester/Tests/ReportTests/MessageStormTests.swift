@@ -1,7 +1,5 @@
 import EddyReport
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Nodes that send each other the same messages without end.

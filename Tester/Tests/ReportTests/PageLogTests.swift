@@ -2,9 +2,7 @@ import EddyHistory
 import EddyReport
 import EddyTiming
 import EddyWire
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct PageLogTests {

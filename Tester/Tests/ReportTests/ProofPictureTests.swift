@@ -5,10 +5,8 @@ import EddyNode
 import EddyReport
 import EddyRun
 import EddyTiming
-import Expectations
 import Foundation
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The picture of an anomaly has the cited operations with all their messages, and counts the rest.

@@ -3,9 +3,7 @@ import EddyNetwork
 import EddyTiming
 import EddyVerdicts
 import EddyWire
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyRaftLab

@@ -4,11 +4,11 @@ import EddyNetwork
 import EddyNode
 import EddyReport
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddyTiming
 import EddyWorkloads
-import HistoryScripts
+import TesterSupport
 
 /// A message as a test writes it: from when to when it travels, in milliseconds, and with what fate.
 struct Trip {

@@ -4,10 +4,8 @@ import EddyNetwork
 import EddyNode
 import EddyReport
 import EddyRun
-import Expectations
 import Foundation
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Pictures of operations on a register that no order explains.

@@ -4,10 +4,8 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
 import Foundation
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyDiagnosis

@@ -3,10 +3,9 @@ import EddyDiagnosis
 import EddyHistory
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Explanations and shrinking know the same conditions.

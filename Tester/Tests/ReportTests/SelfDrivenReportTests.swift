@@ -5,9 +5,7 @@ import EddyReport
 import EddyRun
 import EddyTiming
 import EddyWire
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The account and the page of a run with assertions and commands.

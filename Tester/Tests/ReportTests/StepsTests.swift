@@ -1,7 +1,5 @@
 import EddyNode
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyDiagnosis

@@ -3,9 +3,7 @@ import EddyHistory
 import EddyNetwork
 import EddyReport
 import EddyRun
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What is told of a counter that is kept in a service.

@@ -2,10 +2,8 @@ import EddyNetwork
 import EddyNode
 import EddyReport
 import EddyTiming
-import Expectations
 import Foundation
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct TraceEventFileTests {

@@ -2,13 +2,11 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyDiagnosis

@@ -4,9 +4,7 @@ import EddyNetwork
 import EddyRun
 import EddyTiming
 import EddyWire
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyDiagnosis

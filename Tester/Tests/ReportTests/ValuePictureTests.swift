@@ -3,9 +3,7 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyTiming
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyDiagnosis

@@ -1,8 +1,6 @@
 import EddyHistory
 import EddyNetwork
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyDiagnosis

@@ -3,8 +3,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The driver of a self-driven test without services.

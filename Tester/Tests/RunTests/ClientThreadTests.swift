@@ -2,11 +2,10 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// A generator is asked on behalf of one client thread, and may have nothing for it.

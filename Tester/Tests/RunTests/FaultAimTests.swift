@@ -1,10 +1,9 @@
 import EddyHistory
 import EddyNetwork
 import EddyNode
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyRun

@@ -3,9 +3,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Sets and counters with several final readers, with the checker of a workload and with that of `--check`.

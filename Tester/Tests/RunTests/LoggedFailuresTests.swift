@@ -1,6 +1,5 @@
 import EddyHistory
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyRun

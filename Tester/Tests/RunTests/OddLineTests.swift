@@ -2,8 +2,7 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What programs print that is no message, and what becomes of their run. The test plays two echo nodes.

@@ -3,9 +3,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// A history that is made of lines, a millisecond apart. Single quotes stand for double ones.

@@ -1,5 +1,5 @@
 import Foundation
-import TestPaths
+import TesterSupport
 
 /// A real run of a program, which `Tester/Tests/Scripts/RunnerOutputs/record` has recorded.
 struct RecordedOutput {

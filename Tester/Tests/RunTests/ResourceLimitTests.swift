@@ -1,13 +1,12 @@
 import EddyNode
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyHistory
 @testable import EddyNetwork
 @testable import EddyRun
-@testable import EddySimulation
+@testable import EddySimulatedRuns
 
 /// Nodes that send or log without end cost a bounded amount of memory, and the run says who they are.
 @Suite(.threaded) struct ResourceLimitTests {

@@ -3,10 +3,9 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What a node does that ends a run, and in which words the run says so.

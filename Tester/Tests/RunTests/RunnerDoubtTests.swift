@@ -2,8 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyRun
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct RunnerDoubtTests {

@@ -1,8 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyRun

@@ -2,8 +2,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// How a run starts its nodes.

@@ -1,6 +1,5 @@
 import EddyProgramOutput
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Whether a script expects `./check 1` to pass.

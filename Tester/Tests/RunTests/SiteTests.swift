@@ -1,8 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyRun

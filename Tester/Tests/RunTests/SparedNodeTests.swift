@@ -2,8 +2,7 @@ import EddyHistory
 import EddyNetwork
 import EddyTiming
 import EddyWire
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyRun

@@ -1,6 +1,5 @@
 import EddyProgramOutput
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct TestOutcomeTests {

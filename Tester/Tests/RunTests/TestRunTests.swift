@@ -1,8 +1,7 @@
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// A run of one echo node, whose part the test plays.

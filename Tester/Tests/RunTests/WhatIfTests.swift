@@ -2,11 +2,10 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Runs of one seed with and without a message or a fault.

@@ -2,9 +2,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What the workloads' clients ask, and what they make of the answers, after Maelstrom's

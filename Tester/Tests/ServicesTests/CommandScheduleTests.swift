@@ -1,8 +1,7 @@
 import EddyServices
 import EddyTiming
 import EddyWire
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct CommandScheduleTests {

@@ -1,5 +1,5 @@
 import EddyCheckers
-import EddySimulation
+import EddySimulatedRuns
 
 extension FaultTrials {
   /// Whether a run with these faults and deliveries fails; nil if that is not known.

@@ -1,6 +1,5 @@
 import EddyRunner
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct HostFactsTests {

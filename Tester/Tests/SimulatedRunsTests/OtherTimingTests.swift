@@ -1,11 +1,10 @@
 import EddyHistory
 import EddyNetwork
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyWire
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Reruns that tell a cause from a coincidence.

@@ -4,12 +4,11 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
 import StorageTesting
-import TestThreads
+import TesterSupport
 import Testing
 
-@testable import EddySimulation
+@testable import EddySimulatedRuns
 
 /// Nodes of this process that lose their power, or whose syncs fail.
 @Suite(.threaded) struct PowerLossRunTests {

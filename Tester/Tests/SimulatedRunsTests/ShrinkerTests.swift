@@ -1,9 +1,8 @@
 import EddyHistory
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The shrinker against conditions that are stated outright.

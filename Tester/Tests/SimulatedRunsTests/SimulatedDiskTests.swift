@@ -4,12 +4,11 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
 import StorageTesting
-import TestThreads
+import TesterSupport
 import Testing
 
-@testable import EddySimulation
+@testable import EddySimulatedRuns
 
 /// Disks of nodes in virtual time: alone, and under a set whose nodes are killed.
 @Suite(.threaded) struct SimulatedDiskTests {

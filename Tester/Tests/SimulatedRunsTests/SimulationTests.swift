@@ -1,9 +1,8 @@
 import EddyNetwork
 import EddyNode
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The cluster of unit tests, of nodes that pass on what they are told.

@@ -2,10 +2,9 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What a simulated run records of a handler of a user's own.

@@ -1,8 +1,7 @@
 import EddyHistory
 import EddyReport
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyStore

@@ -1,7 +1,6 @@
 import EddyStore
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct CalendarTimeTests {

@@ -2,14 +2,12 @@ import EddyHistory
 import EddyNetwork
 import EddyReport
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddyTiming
 import EddyWorkloads
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The events of disks, in a run and in its files.

@@ -2,9 +2,8 @@ import EddyHistory
 import EddyNode
 import EddyReport
 import EddyStore
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Runs that an earlier version has stored.

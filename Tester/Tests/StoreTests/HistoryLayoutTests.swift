@@ -5,10 +5,8 @@ import EddyRun
 import EddyStore
 import EddyTiming
 import EddyWire
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The same calls have one verdict, however they are written. Single quotes stand for double quotes.

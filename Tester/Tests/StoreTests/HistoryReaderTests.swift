@@ -4,10 +4,8 @@ import EddyNode
 import EddyRun
 import EddyStore
 import EddyTiming
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) final class HistoryReaderTests {

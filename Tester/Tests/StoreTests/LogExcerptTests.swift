@@ -1,10 +1,8 @@
 import EddyEventLoop
 import EddyStore
 import EddyTiming
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// A log that is larger than what is shown of it.

@@ -1,15 +1,13 @@
 import EddyHistory
 import EddyReport
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddyTiming
 import EddyWire
 import EddyWorkloads
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The assertions, events and commands of a run, in its files.

@@ -1,10 +1,8 @@
 import EddyHistory
 import EddyNode
 import EddyStore
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) final class ResultsReaderTests {

@@ -4,14 +4,12 @@ import EddyHistory
 import EddyNode
 import EddyProcess
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddyTiming
 import EddyWorkloads
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) final class RunDirectoryTests {

@@ -1,8 +1,6 @@
 import EddyStore
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Runs are found after an archive has damaged the links to them.

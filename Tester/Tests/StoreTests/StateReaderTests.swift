@@ -3,14 +3,12 @@ import EddyNetwork
 import EddyNode
 import EddyReport
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddyTiming
 import EddyWorkloads
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) final class StateReaderTests {

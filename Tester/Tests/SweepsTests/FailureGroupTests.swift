@@ -1,9 +1,8 @@
 import EddyCheckers
 import EddyHistory
 import EddyReport
-import EddySimulation
-import Expectations
-import TestThreads
+import EddySimulatedRuns
+import TesterSupport
 import Testing
 
 @testable import EddySweeps

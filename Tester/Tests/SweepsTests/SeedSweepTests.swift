@@ -2,12 +2,10 @@ import EddyCheckers
 import EddyProcess
 import EddyReport
 import EddyRunner
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddySweeps

@@ -1,8 +1,6 @@
 import EddyRunner
-import Expectations
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddySweeps

@@ -1,7 +1,6 @@
 import EddyNetwork
 import EddyTraffic
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct CallIndexTests {

@@ -2,10 +2,8 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyStore
-import Expectations
 import Foundation
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Each account of wrong transactions is a proof by itself, and says only what the history has.

@@ -1,9 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Which operations the explanations of transactions cite. `TransactionTranscriptTests` covers their wording.

@@ -2,9 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyTiming
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Each model against the histories that define it: those that it forbids and those that it allows.

@@ -1,9 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The search against the definitions, on thousands of small histories of random reads and writes.

@@ -1,9 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The checkers against the definitions of the models, on small random histories.

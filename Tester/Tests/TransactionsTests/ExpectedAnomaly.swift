@@ -1,6 +1,5 @@
 import EddyCheckers
-import Expectations
-import HistoryScripts
+import TesterSupport
 import Testing
 
 /// Histories with the same anomaly, and how the models judge each of them.

@@ -1,6 +1,6 @@
 import EddyHistory
 import EddyNode
-import HistoryScripts
+import TesterSupport
 
 /// A store of lists or registers with a planted mistake, and five clients that send it random transactions.
 struct FaultyStore {

@@ -1,7 +1,5 @@
 import EddyCheckers
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What follows from lists that show the order of a key's appends not at all, or in part.

@@ -1,7 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
-import HistoryScripts
+import TesterSupport
 
 /// Checked list-append histories that both the asserting tests and the golden file use.
 enum ListAppendCases {

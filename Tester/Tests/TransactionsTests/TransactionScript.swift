@@ -2,7 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyTiming
-import HistoryScripts
+import TesterSupport
 
 /// A transaction as a test writes it: `wx1 ry_` writes 1 to key x and finds key y unwritten; `ax1 ly12`
 /// appends 1 to the list x and reads the list y as 1, 2, and `ly_` reads it as null.

@@ -1,8 +1,5 @@
 import EddyCheckers
-import Expectations
-import GoldenFiles
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The wording of the transaction checkers. `make transcripts` updates the golden files.

@@ -1,6 +1,5 @@
 import EddyVirtualKernel
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// futex(2) as its manual page has it.

@@ -1,7 +1,6 @@
 import EddyNode
 import EddyVirtualKernel
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct HostsTests {

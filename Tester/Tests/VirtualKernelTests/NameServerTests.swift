@@ -1,6 +1,5 @@
 import EddyVirtualKernel
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct NameServerTests {

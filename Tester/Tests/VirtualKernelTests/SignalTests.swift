@@ -1,6 +1,5 @@
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyVirtualKernel

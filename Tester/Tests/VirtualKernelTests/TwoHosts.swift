@@ -1,6 +1,6 @@
 import EddyNode
 import EddyTiming
-import Expectations
+import TesterSupport
 import Testing
 
 @testable import EddyVirtualKernel

@@ -1,7 +1,6 @@
 import EddyTiming
 import EddyVirtualKernel
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyVirtualProcesses

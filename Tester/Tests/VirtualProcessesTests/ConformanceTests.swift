@@ -1,12 +1,11 @@
 import EddyEventLoop
 import EddyProcess
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyVirtualKernel
 import EddyVirtualProcesses
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 extension ProgramTests {

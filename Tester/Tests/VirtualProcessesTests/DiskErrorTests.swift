@@ -1,9 +1,8 @@
 import EddyHistory
 import EddyRun
 import EddyTiming
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import EddyVirtualDisk

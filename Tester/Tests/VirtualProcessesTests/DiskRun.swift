@@ -2,7 +2,7 @@ import EddyHistory
 import EddyTiming
 import EddyVirtualProcesses
 import Foundation
-import TestPaths
+import TesterSupport
 
 @testable import EddyRun
 

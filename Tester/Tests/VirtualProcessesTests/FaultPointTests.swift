@@ -2,7 +2,7 @@ import EddyRun
 import EddyTiming
 import EddyVirtualKernel
 import EddyVirtualProcesses
-import Expectations
+import TesterSupport
 import Testing
 
 extension ProgramTests {

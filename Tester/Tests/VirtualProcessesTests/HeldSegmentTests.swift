@@ -1,7 +1,6 @@
 import EddyVirtualProcesses
 import EddyWire
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct HeldSegmentTests {

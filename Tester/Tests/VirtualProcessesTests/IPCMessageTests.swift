@@ -2,8 +2,7 @@ import EddyHistory
 import EddyRun
 import EddyTiming
 import EddyVirtualKernel
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyVirtualProcesses

@@ -1,8 +1,7 @@
-import EddySimulation
+import EddySimulatedRuns
 import EddyVirtualKernel
 import EddyVirtualProcesses
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
 extension ProgramTests {

@@ -3,9 +3,8 @@ import EddyRun
 import EddyServices
 import EddyTiming
 import EddyVirtualProcesses
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 extension ProgramTests {

@@ -1,11 +1,11 @@
 import EddyHistory
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyVirtualKernel
 import EddyVirtualProcesses
-import Expectations
 import Foundation
+import TesterSupport
 import Testing
 
 extension ProgramTests {

@@ -1,11 +1,10 @@
 import EddyHistory
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyVirtualProcesses
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 extension ProgramTests {

@@ -1,5 +1,4 @@
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The tests that run programs in virtual time.

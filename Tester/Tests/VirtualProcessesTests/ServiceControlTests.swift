@@ -1,9 +1,8 @@
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyVirtualProcesses
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
 /// What the programs of a run have asked for.

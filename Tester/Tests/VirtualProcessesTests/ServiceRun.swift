@@ -7,7 +7,7 @@ import EddyServices
 import EddyTiming
 import EddyVirtualProcesses
 import Foundation
-import TestPaths
+import TesterSupport
 
 /// Services in virtual time, on a network without delays.
 final class ServiceRun {

@@ -1,7 +1,6 @@
 import EddyTiming
 import EddyWire
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import EddyVirtualKernel

@@ -1,9 +1,8 @@
-import EddySimulation
+import EddySimulatedRuns
 import EddyVirtualKernel
 import EddyVirtualProcesses
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 extension ProgramTests {

@@ -1,9 +1,8 @@
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyVirtualProcesses
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 /// stat(2) gives the same results and takes the same virtual time, whether or not it stops.

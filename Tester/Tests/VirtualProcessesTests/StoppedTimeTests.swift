@@ -1,9 +1,8 @@
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyVirtualProcesses
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
 extension ProgramTests {

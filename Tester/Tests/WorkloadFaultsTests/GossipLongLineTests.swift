@@ -1,10 +1,9 @@
 import EddyNetwork
 import EddyNode
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import WorkloadsTests

@@ -1,8 +1,7 @@
 import EddyNode
 import EddyRaft
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyWorkloads

@@ -1,12 +1,11 @@
 import EddyHistory
 import EddyNetwork
 import EddyNode
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyWire
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import WorkloadsTests

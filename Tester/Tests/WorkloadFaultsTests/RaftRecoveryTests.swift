@@ -2,11 +2,10 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import WorkloadsTests

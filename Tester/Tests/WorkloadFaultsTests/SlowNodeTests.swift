@@ -2,11 +2,10 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
-@testable import EddySimulation
+@testable import EddySimulatedRuns
 @testable import WorkloadsTests
 
 /// Compares what the clients of healthy nodes see while other nodes are slow, stopping or dead.

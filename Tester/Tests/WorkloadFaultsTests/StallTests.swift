@@ -1,9 +1,8 @@
 import EddyNode
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import WorkloadsTests

@@ -1,7 +1,6 @@
 import EddyNode
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 @Suite(.threaded) struct NodeStateTests {

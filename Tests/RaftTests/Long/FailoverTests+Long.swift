@@ -1,6 +1,6 @@
 import EddyRaft
 import EddyTiming
-import Skipping
+import TestSupport
 import Testing
 
 @testable import RaftTests

@@ -1,4 +1,4 @@
-import Skipping
+import TestSupport
 import Testing
 
 @testable import RaftTests

@@ -1,5 +1,5 @@
 import Foundation
-import Skipping
+import TestSupport
 import Testing
 
 @testable import RaftTests

@@ -1,6 +1,6 @@
 import EddyWire
 import Foundation
-import Skipping
+import TestSupport
 import Testing
 
 @testable import WireTests

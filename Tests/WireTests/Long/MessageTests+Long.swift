@@ -1,5 +1,5 @@
 import EddyWire
-import Skipping
+import TestSupport
 import Testing
 
 @testable import WireTests

@@ -1,7 +1,6 @@
 import EddyNode
 import EddySimulation
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 @testable import EddyWorkloads

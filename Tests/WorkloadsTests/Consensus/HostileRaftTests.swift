@@ -1,8 +1,7 @@
 import EddyNode
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Messages between nodes that no node of the cluster can have sent. The node ignores them, and lives.

@@ -1,8 +1,7 @@
-import EddyHistory
 import EddyNode
+import EddyRecords
 import EddySimulation
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 @Suite(.threaded) struct LostDiskTests {

@@ -2,8 +2,7 @@ import EddyNetwork
 import EddyNode
 import EddySimulation
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 @testable import EddyWorkloads

@@ -1,8 +1,7 @@
 import EddyNode
 import EddyTiming
-import Expectations
 import Synchronization
-import TestThreads
+import TestSupport
 import Testing
 
 @testable import EddyWorkloads

@@ -3,8 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Counters with a store that is stale, slow or failing, and with nodes that stay dead.

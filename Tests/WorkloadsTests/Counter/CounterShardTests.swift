@@ -1,8 +1,7 @@
 import EddyNode
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// One node and its store, which answers late, from the past, or not at all.

@@ -4,8 +4,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// A single node whose disk the test operates.

@@ -2,8 +2,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Scenes in which values were once lost, played to one node by a test that is all of its peers.

@@ -1,8 +1,7 @@
 import EddyNode
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Peers of versions before 0.5.0. `make upgrade-tests` runs the real programs.

@@ -3,8 +3,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Promises that must not rest on a clock, or on what a restart forgets.

@@ -1,9 +1,8 @@
-import EddyHistory
 import EddyNode
+import EddyRecords
 import EddySimulation
 import EddyTiming
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 @Suite(.threaded) struct StatusLogTests {

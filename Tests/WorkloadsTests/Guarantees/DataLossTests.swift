@@ -1,11 +1,10 @@
-import EddyHistory
 import EddyNode
+import EddyRecords
 import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Which stops report a loss of acknowledged data.

@@ -4,7 +4,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
-import Expectations
+import TestSupport
 import Testing
 
 /// A built-in workload with flags, and requests that treat it as a set of the numbers 0 to 9.

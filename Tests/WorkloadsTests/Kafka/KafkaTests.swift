@@ -6,8 +6,7 @@ import EddySimulation
 import EddySimulationTesting
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Kafka as its users see it.

@@ -3,8 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import Skipping
+import TestSupport
 import Testing
 
 @testable import WorkloadsTests

@@ -1,6 +1,6 @@
 import EddyNode
 import EddyTiming
-import Skipping
+import TestSupport
 import Testing
 
 @testable import EddyWorkloads

@@ -6,7 +6,7 @@ import EddySimulation
 import EddySimulationTesting
 import EddyTiming
 import EddyWorkloads
-import Skipping
+import TestSupport
 import Testing
 
 @testable import WorkloadsTests

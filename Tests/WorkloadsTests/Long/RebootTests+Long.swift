@@ -1,5 +1,5 @@
 import EddySimulation
-import Skipping
+import TestSupport
 import Testing
 
 @testable import WorkloadsTests

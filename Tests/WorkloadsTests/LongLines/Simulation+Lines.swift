@@ -1,9 +1,9 @@
-import EddyHistory
 import EddyNetwork
 import EddyNode
+import EddyRecords
 import EddySimulation
 import EddyTiming
-import Expectations
+import TestSupport
 import Testing
 
 extension Simulation {

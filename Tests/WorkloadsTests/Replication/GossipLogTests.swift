@@ -1,6 +1,5 @@
 import EddyNode
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 @testable import EddyWorkloads

@@ -1,5 +1,4 @@
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 @testable import EddyWorkloads

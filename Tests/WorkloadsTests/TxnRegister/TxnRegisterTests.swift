@@ -1,13 +1,12 @@
 import EddyCheckers
-import EddyHistory
 import EddyNetwork
 import EddyNode
+import EddyRecords
 import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
-import Expectations
-import TestThreads
+import TestSupport
 import Testing
 
 /// Transactions over registers as their users see them.

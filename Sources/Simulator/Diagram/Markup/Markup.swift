@@ -1,4 +1,4 @@
-import EddyHistory
+import EddyRecords
 
 /// Writes elements of SVG and HTML. Escapes all text and attribute values.
 ///

@@ -1,4 +1,4 @@
-import EddyHistory
+import EddyRecords
 import EddyVerdicts
 
 /// How pictures show the end of an operation. The raw value is the class in style sheets.

@@ -1,5 +1,5 @@
-import EddyHistory
 import EddyNetwork
+import EddyRecords
 import EddyTiming
 
 /// Finds the operation for which a client sent each of its requests.

@@ -1,4 +1,4 @@
-import EddyHistory
+import EddyRecords
 
 /// The indices of the entries of a history that are drawn: all of them, or those near the ones that matter.
 ///

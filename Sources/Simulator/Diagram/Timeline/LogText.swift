@@ -1,4 +1,4 @@
-package import EddyHistory
+package import EddyRecords
 package import EddyTiming
 
 /// A parsed log line of an Eddy node: `LEVEL TIME ms NODE EVENT key=value …`.

@@ -1,4 +1,4 @@
-package import EddyHistory
+package import EddyRecords
 import EddyVerdicts
 import EddyWire
 

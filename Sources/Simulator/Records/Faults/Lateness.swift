@@ -1,4 +1,4 @@
-import EddyText
+import EddyBasics
 import EddyTiming
 package import EddyWire
 

@@ -1,5 +1,5 @@
-import EddyHistory
 import EddyNode
+import EddyRecords
 import EddyTiming
 
 // The nodes' disks. A sync takes virtual time, in which the node continues.

@@ -1,5 +1,5 @@
 import ArgumentParser
-import EddyCompose
+import EddyComposeFiles
 import EddyEventLoop
 import EddyProcess
 

@@ -1,6 +1,6 @@
 import ArgumentParser
 import EddyCheckers
-import EddyCompose
+import EddyComposeFiles
 
 /// The flags of a test whose services a Compose file describes.
 final class ProjectFlags: ParsableArguments {

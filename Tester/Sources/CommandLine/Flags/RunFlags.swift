@@ -4,7 +4,7 @@ import EddyEventLoop
 import EddyHistory
 import EddyProcess
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 
 /// The flags of a run, with Maelstrom's names and meanings.

@@ -1,6 +1,6 @@
 import ArgumentParser
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddySweeps
 
 /// The flags of simulated runs only.

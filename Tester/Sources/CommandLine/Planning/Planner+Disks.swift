@@ -3,7 +3,7 @@ import EddyRegistry
 import EddyRun
 import EddyRunner
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 
 // Which nodes can have disks and lose their power.
 

@@ -7,7 +7,7 @@ import EddyRegistry
 import EddyRun
 import EddyRunner
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 
 // What the console says about the target and about flags without an effect.
 

@@ -1,10 +1,10 @@
 import ArgumentParser
-import EddyCompose
+import EddyComposeFiles
 import EddyHistory
 import EddyRun
 import EddyRunner
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyVerdicts
 
 // `--run` without services, which runs one test under many thread schedules, and the errors that lead there.

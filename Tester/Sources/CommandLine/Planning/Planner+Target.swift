@@ -1,5 +1,5 @@
 import ArgumentParser
-import EddyCompose
+import EddyComposeFiles
 import EddyEventLoop
 import EddyHistory
 import EddyNode
@@ -9,7 +9,7 @@ import EddyRegistry
 import EddyRun
 import EddyRunner
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyVirtualProcesses
 
 // Finds out what the flags ask to test. No other code of `eddy simulate` looks for the target's files.

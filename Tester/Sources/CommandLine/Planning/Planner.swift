@@ -4,7 +4,7 @@ import EddyRegistry
 import EddyRun
 import EddyRunner
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 
 /// Makes the plan of each seed from the flags of `eddy simulate` and the target that they select.
 struct Planner {

@@ -1,7 +1,7 @@
 import EddyHistory
 import EddyRun
 import EddyRunner
-import EddySimulation
+import EddySimulatedRuns
 import EddySweeps
 
 /// What the seeds of a test stand for: a plan each, or a fault of `--suite` each.

@@ -4,7 +4,7 @@ import EddyHistory
 import EddyReport
 import EddyRun
 import EddyRunner
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddySweeps
 import EddyWire

@@ -2,7 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyRegistry
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 
 // The nodes' promises in the terms of the workbench.
 

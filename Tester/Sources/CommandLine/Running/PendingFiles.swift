@@ -1,7 +1,7 @@
 import EddyHistory
 import EddyReport
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 
 /// The files of a run that is being concluded. Those of a simulated run are written after its failures have been shown.

@@ -4,7 +4,7 @@ import EddyReport
 import EddyRun
 import EddyRunner
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddyTiming
 import EddyWire

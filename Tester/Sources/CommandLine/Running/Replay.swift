@@ -4,7 +4,7 @@ import EddyHistory
 import EddyProcess
 import EddyRun
 import EddyRunner
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddyWire
 

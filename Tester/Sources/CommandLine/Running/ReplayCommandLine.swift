@@ -2,7 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyRun
 import EddyRunner
-import EddySimulation
+import EddySimulatedRuns
 
 /// The one command that repeats a run. The console, the pages and all files show it.
 struct ReplayCommandLine {

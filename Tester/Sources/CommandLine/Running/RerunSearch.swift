@@ -4,7 +4,7 @@ import EddyHistory
 import EddyProcess
 import EddyRun
 import EddyRunner
-import EddySimulation
+import EddySimulatedRuns
 import EddySweeps
 
 /// The reruns that explain a failed run, with their progress on the console.

@@ -6,7 +6,7 @@ import EddyNetwork
 import EddyNode
 import EddyReport
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddySweeps
 import EddyTiming

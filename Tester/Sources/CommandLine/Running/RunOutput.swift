@@ -1,7 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 
 /// What one run prints: its failures, their causes, how to replay it, its page, and the verdict.
 struct RunOutput {

@@ -2,7 +2,7 @@ import EddyCheckers
 import EddyEventLoop
 import EddyHistory
 import EddyRunner
-import EddySimulation
+import EddySimulatedRuns
 
 /// Shows how far shrinking has come. A signal ends the search with its best result so far.
 final class ShrinkProgress {

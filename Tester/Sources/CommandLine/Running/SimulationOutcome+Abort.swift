@@ -2,7 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyProcessCluster
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 
 extension SimulationOutcome {
   /// - Parameter nodeLogs: The directory of the nodes' logs; nil if the run is not stored.

@@ -6,7 +6,7 @@ import EddyProcess
 import EddyRun
 import EddyRunner
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddySweeps
 

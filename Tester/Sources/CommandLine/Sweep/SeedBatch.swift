@@ -4,7 +4,7 @@ import EddyHistory
 import EddyReport
 import EddyRun
 import EddyRunner
-import EddySimulation
+import EddySimulatedRuns
 import EddySweeps
 
 /// The side of a sweep that runs in a batch process, and prints a line of JSON for everything that it finds.

@@ -8,7 +8,7 @@ import EddyReport
 import EddyRun
 import EddyRunner
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddySweeps
 import EddyTiming

@@ -1,4 +1,4 @@
-import EddyCompose
+import EddyComposeFiles
 import EddyHistory
 import EddyRun
 import EddyServices

@@ -6,7 +6,7 @@ package import EddyNetwork
 import EddyProcess
 package import EddyRun
 package import EddyServices
-package import EddySimulation
+package import EddySimulatedRuns
 package import EddyTiming
 package import EddyVirtualDisk
 package import EddyVirtualKernel

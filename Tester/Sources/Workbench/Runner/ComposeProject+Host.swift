@@ -1,7 +1,7 @@
 import EddyEventLoop
 import EddyProcess
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 
 // What a test command on the host sees, and what its runs depend on.

@@ -1,9 +1,9 @@
 import EddyCheckers
-import EddyCompose
+import EddyComposeFiles
 import EddyHistory
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddyVirtualKernel
 

@@ -1,11 +1,11 @@
-package import EddyCompose
+package import EddyComposeFiles
 import EddyEventLoop
 import EddyHistory
 import EddyImages
 import EddyProcess
 import EddyRun
 import EddyServices
-package import EddySimulation
+package import EddySimulatedRuns
 import EddyVirtualProcesses
 
 /// A Compose file with its images and test commands, ready to run.

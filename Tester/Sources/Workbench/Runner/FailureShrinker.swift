@@ -3,7 +3,7 @@ import EddyHistory
 import EddyReport
 package import EddyRun
 import EddyServices
-package import EddySimulation
+package import EddySimulatedRuns
 import EddyStore
 
 /// Searches for a smaller run that has the same failure as a given run.

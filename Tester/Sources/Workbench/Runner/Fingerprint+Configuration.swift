@@ -1,5 +1,5 @@
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 
 extension Fingerprint {
   static func configurationDigest(of project: ComposeProject, in directory: String) -> String {

@@ -5,7 +5,7 @@ import EddyProcess
 import EddyProcessCluster
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 
 /// Digests of what a target consists of. They depend on its paths, unless ``SweepIdentity`` has derived them.

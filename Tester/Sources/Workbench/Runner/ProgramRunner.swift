@@ -6,7 +6,7 @@ import EddyProcess
 import EddyProcessCluster
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyVirtualDisk
 import EddyVirtualKernel

@@ -4,7 +4,7 @@ import EddyHistory
 import EddyProcess
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 
 /// The assertions in the mounted Python files of a project.

@@ -1,6 +1,6 @@
 import EddyEventLoop
 import EddyProcess
-package import EddySimulation
+package import EddySimulatedRuns
 
 /// Carries out reruns in forks, several at a time. Its release ends those that are still running.
 package final class RerunPool {

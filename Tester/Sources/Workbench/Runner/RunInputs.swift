@@ -4,7 +4,7 @@ import EddyNode
 import EddyProcess
 import EddyRun
 import EddyServices
-package import EddySimulation
+package import EddySimulatedRuns
 import EddyTiming
 import EddyVirtualProcesses
 package import EddyWire

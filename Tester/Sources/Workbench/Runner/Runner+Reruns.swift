@@ -1,5 +1,5 @@
 import EddyRun
-package import EddySimulation
+package import EddySimulatedRuns
 
 extension Runner {
   /// The engine for all experiments on a failed run. They need forks, such as a ``RerunPool``, if nodes may trap.

@@ -2,7 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNetwork
 package import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyVirtualProcesses
 

@@ -3,7 +3,7 @@ import EddyHistory
 import EddyNode
 package import EddyRun
 import EddyServices
-package import EddySimulation
+package import EddySimulatedRuns
 package import EddyTiming
 package import EddyVirtualProcesses
 

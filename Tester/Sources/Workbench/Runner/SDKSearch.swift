@@ -1,7 +1,7 @@
 import EddyEventLoop
 import EddyProcess
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 
 /// Searches a project for code that can report the end of the setup. Without any, a single run needs no trial run.
 enum SDKSearch {

@@ -4,7 +4,7 @@ import EddyNode
 import EddyProcess
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 
 /// The result of the trial run that finds out whether a service reports the end of its setup.
 package struct SetupTrial {

@@ -1,7 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 
 extension SimulationOutcome {

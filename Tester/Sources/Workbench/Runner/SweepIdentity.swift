@@ -1,9 +1,9 @@
-import EddyCompose
+import EddyComposeFiles
 import EddyEventLoop
 import EddyProcess
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddyVirtualProcesses
 

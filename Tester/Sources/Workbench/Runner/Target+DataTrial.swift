@@ -1,6 +1,6 @@
 import EddyProcessCluster
 package import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyText
 import EddyTiming
 

@@ -1,10 +1,10 @@
-import EddyCompose
+import EddyComposeFiles
 import EddyEventLoop
 import EddyProcess
 import EddyProcessCluster
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 
 // Finds the host's files on which the results of a target depend, for its fingerprint.
 

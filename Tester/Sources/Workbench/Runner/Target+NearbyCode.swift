@@ -1,4 +1,4 @@
-import EddyCompose
+import EddyComposeFiles
 import EddyDigest
 import EddyEventLoop
 import EddyProcess

@@ -1,9 +1,9 @@
-import EddyCompose
+import EddyComposeFiles
 package import EddyNode
 package import EddyProcessCluster
 package import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 package import EddyVirtualProcesses
 
 /// The system under test. It is resolved once from the command line, and is the same for all seeds and reruns.

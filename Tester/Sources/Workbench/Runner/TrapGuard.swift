@@ -1,6 +1,6 @@
 package import EddyEventLoop
 import EddyProcess
-package import EddySimulation
+package import EddySimulatedRuns
 
 /// Keeps a trap in the code of built-in nodes, such as an index out of range, from ending Eddy.
 ///

@@ -1,7 +1,7 @@
 import EddyHistory
 package import EddyReport
 import EddyRun
-package import EddySimulation
+package import EddySimulatedRuns
 package import EddyVerdicts
 
 /// Turns the verdict on a seed's run into the messages that a sweep adds up.

@@ -2,7 +2,7 @@ package import EddyEventLoop
 import EddyHistory
 import EddyProcess
 import EddyRunner
-import EddySimulation
+import EddySimulatedRuns
 package import EddyTiming
 
 /// Runs a range of seeds in batches, and adds up what they find. Each batch is a process of its own; `jobs` of them run

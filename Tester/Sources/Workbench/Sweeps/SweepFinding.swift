@@ -1,5 +1,5 @@
 import EddyReport
-package import EddySimulation
+package import EddySimulatedRuns
 package import EddyVerdicts
 
 /// What a sweep has found out about a seed: a line for people, and an object in the file of `--findings`.

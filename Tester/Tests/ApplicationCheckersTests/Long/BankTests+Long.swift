@@ -1,13 +1,12 @@
+import EddyApplicationCheckers
 import EddyHistory
-import EddyJudges
 import EddyTiming
 import EddyVerdicts
 import EddyWire
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
-@testable import JudgesTests
+@testable import ApplicationCheckersTests
 
 extension BankTests {
   @Suite(.long) struct Long {

@@ -1,7 +1,7 @@
-import Skipping
+import TesterSupport
 import Testing
 
-@testable import JudgesTests
+@testable import ApplicationCheckersTests
 
 extension LongForkTests {
   @Suite(.long) struct Long {

@@ -1,12 +1,11 @@
+import EddyApplicationCheckers
 import EddyHistory
-import EddyJudges
 import EddyVerdicts
 import EddyWire
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
-@testable import JudgesTests
+@testable import ApplicationCheckersTests
 
 extension QueueOrderTests {
   @Suite(.long) struct Long {

@@ -2,9 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyTiming
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Histories that are right, and histories with one thing wrong in them.

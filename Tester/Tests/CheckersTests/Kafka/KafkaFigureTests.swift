@@ -1,8 +1,6 @@
 import EddyCheckers
 import EddyHistory
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The picture of a log by offset.

@@ -2,8 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyTiming
-import Expectations
-import HistoryScripts
+import TesterSupport
 import Testing
 
 /// Histories in which polls and sends skip messages, or go back.

@@ -1,8 +1,7 @@
 import EddyCheckers
 import EddyNode
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyLinearizability

@@ -1,7 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
-import HistoryScripts
+import TesterSupport
 
 @testable import EddyLinearizability
 

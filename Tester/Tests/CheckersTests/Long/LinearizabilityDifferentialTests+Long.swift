@@ -1,8 +1,7 @@
 import EddyCheckers
 import EddyNode
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import CheckersTests

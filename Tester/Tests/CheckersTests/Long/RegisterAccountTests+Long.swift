@@ -1,9 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
-import Expectations
-import HistoryScripts
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import CheckersTests

@@ -1,6 +1,4 @@
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// A power loss reaches the data in a bind mount, or the run says that it has not.

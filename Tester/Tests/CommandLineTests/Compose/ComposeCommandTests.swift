@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// `eddy simulate compose.yaml`: when test commands run, and what becomes of their ends and their lines.

@@ -1,6 +1,4 @@
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded, .needsNamespaces) struct ComposeControlTests {

@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Faults that reach nothing, exits after disk errors, and the evidence in sweeps and stored runs.

@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// `eddy simulate compose.yaml` and `--bin … --check`: how services start and end.

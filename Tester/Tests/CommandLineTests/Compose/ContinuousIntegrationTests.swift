@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Lists of seeds, and SARIF as GitHub requires it.

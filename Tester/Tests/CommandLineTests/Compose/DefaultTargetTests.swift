@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// No default gives a pass for code that was not tested.

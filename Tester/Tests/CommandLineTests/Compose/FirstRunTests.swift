@@ -1,8 +1,6 @@
 import EddyEventLoop
 import EddyVirtualProcesses
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyCommandLine

@@ -1,6 +1,4 @@
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Nothing of the host shows through unnoticed: programs see only the seed and the virtual clock.

@@ -1,6 +1,4 @@
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Whether the file system of the temporary directory accepts `O_DIRECT`.

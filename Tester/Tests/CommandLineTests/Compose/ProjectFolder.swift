@@ -1,5 +1,5 @@
 import Foundation
-import TestPaths
+import TesterSupport
 import Testing
 
 /// A Compose project in a directory that is removed with this object.

@@ -1,6 +1,4 @@
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The files of `--junit` and `--sarif` say why a command has no verdict, wherever they are.

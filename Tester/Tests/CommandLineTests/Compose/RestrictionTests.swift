@@ -1,6 +1,4 @@
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What Docker forbids does not pass, and what only Eddy forbids does not fail.

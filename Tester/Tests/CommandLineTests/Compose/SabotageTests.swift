@@ -1,8 +1,6 @@
 import EddyNode
-import Expectations
 import Foundation
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// A mutation test of verdicts: small projects, each with a bug that its test finds, get sabotaged tests. A project with its

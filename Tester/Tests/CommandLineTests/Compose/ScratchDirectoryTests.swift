@@ -1,6 +1,4 @@
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Without root, writable layers need user.* attributes. ramfs lacks them, and tmpfs has them since Linux 6.6.

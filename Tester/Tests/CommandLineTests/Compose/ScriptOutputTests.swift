@@ -1,6 +1,4 @@
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The lines that docs/reference/verdicts.md promises to scripts. Do not adapt these tests to new output.

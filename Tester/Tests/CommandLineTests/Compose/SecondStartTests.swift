@@ -1,6 +1,4 @@
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// A run starts again if a call of eddy-ctl or a report of the setup needs what it lacks.

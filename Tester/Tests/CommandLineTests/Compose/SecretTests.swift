@@ -1,6 +1,4 @@
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// No output of any command has a secret, whatever input it came from. All of them contain the word `dummy`.

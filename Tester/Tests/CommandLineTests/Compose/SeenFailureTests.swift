@@ -1,6 +1,4 @@
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// A failure that Eddy saw fails the run, and what did not happen leaves it unknown. Each case has a correct twin.

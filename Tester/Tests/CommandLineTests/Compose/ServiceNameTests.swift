@@ -1,6 +1,4 @@
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Names, addresses and volumes follow the containers.

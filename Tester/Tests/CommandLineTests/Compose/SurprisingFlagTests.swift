@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// Flags do what they say, or get a warning, and overwrite nothing by mistake.

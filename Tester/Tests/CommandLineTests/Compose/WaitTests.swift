@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded, .needsNamespaces) struct WaitTests {

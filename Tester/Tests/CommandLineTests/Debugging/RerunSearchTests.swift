@@ -1,6 +1,4 @@
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The verdict comes before the reruns that explain it.

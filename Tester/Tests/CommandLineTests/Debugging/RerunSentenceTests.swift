@@ -1,6 +1,4 @@
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 /// A sentence about a rerun is true of the replay command with the flags that it cites.

@@ -1,8 +1,7 @@
 import EddyNode
 import EddyText
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

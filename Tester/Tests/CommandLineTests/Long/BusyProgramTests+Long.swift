@@ -1,5 +1,4 @@
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

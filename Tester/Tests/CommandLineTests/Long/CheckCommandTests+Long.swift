@@ -1,8 +1,6 @@
 import EddyNode
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

@@ -1,4 +1,4 @@
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

@@ -1,7 +1,5 @@
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

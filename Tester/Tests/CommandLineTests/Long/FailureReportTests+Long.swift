@@ -1,9 +1,7 @@
 import EddyEventLoop
 import EddyRun
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

@@ -1,7 +1,6 @@
 import EddyEventLoop
 import EddyVirtualProcesses
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

@@ -2,9 +2,8 @@ import EddyEventLoop
 import EddyHistory
 import EddyNode
 import EddyProcess
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

@@ -1,6 +1,6 @@
 import EddyRun
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

@@ -1,8 +1,7 @@
 import EddyRun
 import EddyWire
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

@@ -1,5 +1,5 @@
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

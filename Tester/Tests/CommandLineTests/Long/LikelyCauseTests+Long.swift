@@ -1,8 +1,7 @@
 import EddyHistory
 import EddyNode
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

@@ -1,8 +1,6 @@
-import DaemonTesting
 import EddyProcess
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

@@ -1,7 +1,6 @@
 import EddyHistory
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

@@ -1,9 +1,6 @@
 import EddyNode
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

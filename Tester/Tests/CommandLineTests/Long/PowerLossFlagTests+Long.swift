@@ -1,9 +1,8 @@
 import ArgumentParser
 import EddyHistory
 import EddyRun
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

@@ -1,7 +1,6 @@
 import EddyRaftLab
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

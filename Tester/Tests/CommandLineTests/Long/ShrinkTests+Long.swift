@@ -3,11 +3,9 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyRunner
-import EddySimulation
-import Expectations
+import EddySimulatedRuns
 import Foundation
-import Skipping
-import TestPaths
+import TesterSupport
 import Testing
 
 @testable import CommandLineTests

@@ -1,8 +1,7 @@
 import ArgumentParser
-import EddySimulation
-import Expectations
+import EddySimulatedRuns
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyCommandLine

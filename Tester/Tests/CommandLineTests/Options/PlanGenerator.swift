@@ -3,7 +3,7 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 
 /// Draws plans in which every option may have any value that its flag takes.

@@ -1,13 +1,10 @@
-import EddyCompose
+import EddyComposeFiles
 import EddyServices
-import Expectations
 import Foundation
-import Skipping
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
-@testable import ComposeTests
+@testable import ComposeFilesTests
 
 /// Compares the reader with `docker-compose config`, on projects that Tester/Tests/Scripts/ComposeParity/generate.py writes.
 @Suite(.threaded) enum DockerComposeTests {

@@ -1,11 +1,10 @@
-import EddyCompose
+import EddyComposeFiles
 import EddyServices
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
-@testable import ComposeTests
+@testable import ComposeFilesTests
 
 extension TextTests {
   @Suite(.long) struct Long {

@@ -3,11 +3,8 @@ import EddyNode
 import EddyRun
 import EddyStore
 import EddyTiming
-import Expectations
 import Foundation
-import HistoryScripts
-import Skipping
-import TestPaths
+import TesterSupport
 import Testing
 
 @testable import HistoryTests

@@ -1,7 +1,7 @@
 import EddyHistory
 import EddyStore
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import ParityTests

@@ -1,7 +1,6 @@
 import EddyHistory
 import EddyStore
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import ParityTests

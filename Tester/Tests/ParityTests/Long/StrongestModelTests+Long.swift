@@ -1,8 +1,7 @@
 import EddyCheckers
 import EddyRun
 import EddyTransactions
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import ParityTests

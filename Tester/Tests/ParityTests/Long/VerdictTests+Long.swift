@@ -2,7 +2,7 @@ import EddyCheckers
 import EddyNetwork
 import EddyNode
 import EddyRun
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import ParityTests

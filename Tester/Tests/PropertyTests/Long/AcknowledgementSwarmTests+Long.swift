@@ -1,9 +1,9 @@
 import EddyNetwork
 import EddyNode
 import EddyRegistry
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import PropertyTests

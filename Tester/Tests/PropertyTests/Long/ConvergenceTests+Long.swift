@@ -1,12 +1,11 @@
 import EddyNetwork
 import EddyNode
 import EddyRegistry
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyWorkloads
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import PropertyTests

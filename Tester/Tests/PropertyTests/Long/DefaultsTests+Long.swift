@@ -3,10 +3,9 @@ import EddyHistory
 import EddyNode
 import EddyRegistry
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import PropertyTests

@@ -3,9 +3,9 @@ import EddyHistory
 import EddyNode
 import EddyRegistry
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import PropertyTests

@@ -2,10 +2,10 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyWorkloads
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import PropertyTests

@@ -3,10 +3,9 @@ import EddyHistory
 import EddyNode
 import EddyRaftLab
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyWorkloads
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import PropertyTests

@@ -1,9 +1,8 @@
 import EddyNode
 import EddyRun
-import EddySimulation
-import Expectations
+import EddySimulatedRuns
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import PropertyTests

@@ -3,8 +3,8 @@ import EddyNetwork
 import EddyNode
 import EddyRegistry
 import EddyRun
-import EddySimulation
-import Skipping
+import EddySimulatedRuns
+import TesterSupport
 import Testing
 
 @testable import PropertyTests

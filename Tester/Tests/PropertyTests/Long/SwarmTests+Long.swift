@@ -4,10 +4,9 @@ import EddyNetwork
 import EddyNode
 import EddyRegistry
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import PropertyTests

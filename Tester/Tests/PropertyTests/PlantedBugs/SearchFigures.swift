@@ -1,9 +1,8 @@
 import EddyNode
 import EddyRun
-import EddySimulation
-import Expectations
+import EddySimulatedRuns
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The number of runs that a swarm and a search take to find the planted bugs.

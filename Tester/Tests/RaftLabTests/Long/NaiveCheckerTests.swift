@@ -1,9 +1,7 @@
 import EddyCheckers
 import EddyTiming
 import EddyWire
-import Expectations
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyRaftLab

@@ -2,9 +2,7 @@ import EddyHistory
 import EddyNetwork
 import EddyReport
 import EddyTiming
-import Expectations
-import HistoryScripts
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import ReportTests

@@ -5,10 +5,8 @@ import EddyNode
 import EddyReport
 import EddyRun
 import EddyTiming
-import Expectations
 import Foundation
-import HistoryScripts
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import ReportTests

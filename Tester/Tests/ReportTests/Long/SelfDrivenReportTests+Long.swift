@@ -5,9 +5,7 @@ import EddyReport
 import EddyRun
 import EddyTiming
 import EddyWire
-import Expectations
-import HistoryScripts
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import ReportTests

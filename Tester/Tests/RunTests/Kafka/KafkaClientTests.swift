@@ -2,9 +2,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
-import HistoryScripts
-import TestThreads
+import TesterSupport
 import Testing
 
 /// The client's side of the protocol, message by message.

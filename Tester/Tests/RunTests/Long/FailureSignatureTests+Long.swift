@@ -1,6 +1,6 @@
 import EddyProgramOutput
 import EddyText
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import RunTests

@@ -3,11 +3,9 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import HistoryScripts
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import RunTests

@@ -3,9 +3,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
-import HistoryScripts
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import RunTests

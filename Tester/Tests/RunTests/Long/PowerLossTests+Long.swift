@@ -1,8 +1,7 @@
 import EddyHistory
 import EddyTiming
 import EddyWire
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import EddyRun

@@ -4,13 +4,12 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
-import Skipping
 import StorageTesting
+import TesterSupport
 import Testing
 
-@testable import EddySimulation
-@testable import SimulationTests
+@testable import EddySimulatedRuns
+@testable import SimulatedRunsTests
 
 extension PowerLossRunTests {
   /// A set whose additions and reads each reach a majority, so that a read has all that was acknowledged before it.

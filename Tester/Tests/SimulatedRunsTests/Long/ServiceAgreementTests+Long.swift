@@ -4,11 +4,11 @@ import EddyServices
 import EddyTiming
 import EddyVirtualKernel
 import EddyWire
-import Skipping
+import TesterSupport
 import Testing
 
-@testable import EddySimulation
-@testable import SimulationTests
+@testable import EddySimulatedRuns
+@testable import SimulatedRunsTests
 
 extension ServiceAgreementTests {
   @Suite(.long) struct Long {

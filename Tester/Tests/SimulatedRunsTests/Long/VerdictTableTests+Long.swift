@@ -1,7 +1,7 @@
-import Skipping
+import TesterSupport
 import Testing
 
-@testable import SimulationTests
+@testable import SimulatedRunsTests
 
 extension VerdictTableTests {
   @Suite(.long) struct Long {

@@ -2,13 +2,12 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import HistoryScripts
-import Skipping
+import TesterSupport
 import Testing
 
-@testable import SimulationTests
+@testable import SimulatedRunsTests
 
 extension VirtualTimeTests {
   @Suite(.long) struct Long {

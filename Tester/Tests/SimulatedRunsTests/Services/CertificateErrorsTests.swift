@@ -1,7 +1,6 @@
 import EddyHistory
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyRunner

@@ -2,10 +2,9 @@ import EddyCheckers
 import EddyHistory
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// What eddy-ctl does, on fake hosts.

@@ -1,10 +1,9 @@
 import EddyCheckers
 import EddyHistory
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @Suite(.threaded) struct CrashLoopTests {

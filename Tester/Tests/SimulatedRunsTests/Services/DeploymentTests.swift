@@ -2,11 +2,10 @@ import EddyCheckers
 import EddyHistory
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyVirtualKernel
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// proxy restarts with api, which requires a healthy db and a completed migration.

@@ -2,10 +2,10 @@ import EddyHistory
 import EddyNetwork
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyVirtualKernel
-import Expectations
+import TesterSupport
 import Testing
 
 /// What a program of ``FakeHosts`` does.

@@ -1,7 +1,6 @@
 import EddyServices
-import EddySimulation
-import Expectations
-import TestThreads
+import EddySimulatedRuns
+import TesterSupport
 import Testing
 
 @testable import EddyRunner

@@ -1,10 +1,9 @@
 import EddyCheckers
 import EddyHistory
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// A rerun of a self-driven test ends when it has shown all failures of the original run.

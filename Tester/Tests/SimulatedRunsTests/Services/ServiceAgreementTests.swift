@@ -4,11 +4,10 @@ import EddyServices
 import EddyTiming
 import EddyVirtualKernel
 import EddyWire
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
-@testable import EddySimulation
+@testable import EddySimulatedRuns
 
 /// Mixes the verbs of eddy-ctl, faults, exits and upgrades at random. The calls overlap.
 @Suite(.threaded) struct ServiceAgreementTests {

@@ -2,9 +2,8 @@ import EddyCheckers
 import EddyHistory
 import EddyRun
 import EddyServices
-import EddySimulation
-import Expectations
-import TestThreads
+import EddySimulatedRuns
+import TesterSupport
 import Testing
 
 /// The fault `dns`, on fake hosts.

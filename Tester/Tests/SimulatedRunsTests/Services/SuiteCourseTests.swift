@@ -3,10 +3,9 @@ import EddyHistory
 import EddyNetwork
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 /// A suite of 4 s sends message 0 to api at 1 s, and api sends the messages 1 and 2 to db at 2 s.

@@ -3,11 +3,9 @@ import EddyHistory
 import EddyReport
 import EddyRun
 import EddyServices
-import EddySimulation
-import Expectations
+import EddySimulatedRuns
 import Foundation
-import TestPaths
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddySweeps

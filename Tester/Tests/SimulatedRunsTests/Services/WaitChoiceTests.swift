@@ -3,11 +3,10 @@ import EddyHistory
 import EddyRun
 import EddyServices
 import EddyTiming
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
-@testable import EddySimulation
+@testable import EddySimulatedRuns
 
 /// Node 0 is the test's client, 1 an API and 2 a database.
 @Suite(.threaded) struct WaitChoiceTests {

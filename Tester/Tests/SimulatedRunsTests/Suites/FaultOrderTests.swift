@@ -2,8 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNetwork
 import EddyTraffic
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyRunner

@@ -1,9 +1,8 @@
 import EddyHistory
 import EddyServices
 import EddyText
-import Expectations
 import Foundation
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyRunner

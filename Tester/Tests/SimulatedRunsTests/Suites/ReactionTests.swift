@@ -1,8 +1,7 @@
 import EddyCheckers
 import EddyHistory
-import EddySimulation
-import Expectations
-import TestThreads
+import EddySimulatedRuns
+import TesterSupport
 import Testing
 
 @testable import EddyRunner

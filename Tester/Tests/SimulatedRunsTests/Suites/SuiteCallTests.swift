@@ -1,8 +1,7 @@
 import EddyHistory
 import EddyTraffic
 import EddyWire
-import Expectations
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import EddyRunner

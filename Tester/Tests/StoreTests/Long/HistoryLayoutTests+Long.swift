@@ -1,5 +1,5 @@
 import EddyRun
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import StoreTests

@@ -4,9 +4,8 @@ import EddyNode
 import EddyRun
 import EddyStore
 import EddyTiming
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import StoreTests

@@ -1,11 +1,10 @@
 import EddyProcess
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyStore
 import EddyTiming
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import StoreTests

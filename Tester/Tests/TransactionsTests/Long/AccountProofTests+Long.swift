@@ -3,9 +3,7 @@ import EddyHistory
 import EddyNode
 import EddyStore
 import Foundation
-import HistoryScripts
-import Skipping
-import TestPaths
+import TesterSupport
 import Testing
 
 @testable import TransactionsTests

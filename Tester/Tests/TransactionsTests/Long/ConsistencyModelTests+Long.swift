@@ -2,9 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyTiming
-import Expectations
-import HistoryScripts
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import TransactionsTests

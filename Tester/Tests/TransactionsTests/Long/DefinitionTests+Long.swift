@@ -1,10 +1,8 @@
 import EddyCheckers
 import EddyHistory
 import EddyNode
-import Expectations
 import Foundation
-import HistoryScripts
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import TransactionsTests

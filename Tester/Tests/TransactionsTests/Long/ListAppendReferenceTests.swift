@@ -1,10 +1,7 @@
 import EddyCheckers
 import EddyHistory
-import Expectations
 import Foundation
-import HistoryScripts
-import Skipping
-import TestThreads
+import TesterSupport
 import Testing
 
 @testable import TransactionsTests

@@ -1,6 +1,5 @@
 import EddyTiming
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import EddyVirtualKernel

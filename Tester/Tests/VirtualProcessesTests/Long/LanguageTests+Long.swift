@@ -2,12 +2,11 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyVirtualKernel
 import EddyVirtualProcesses
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import VirtualProcessesTests

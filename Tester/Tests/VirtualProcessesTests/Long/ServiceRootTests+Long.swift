@@ -3,12 +3,11 @@ import EddyHistory
 import EddyProcess
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyVirtualProcesses
-import Expectations
 import Foundation
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import VirtualProcessesTests

@@ -1,9 +1,9 @@
 import EddyNetwork
 import EddyNode
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyWorkloads
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import WorkloadFaultsTests

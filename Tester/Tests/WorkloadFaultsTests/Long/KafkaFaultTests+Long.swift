@@ -3,11 +3,11 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddySimulationTesting
 import EddyTiming
 import EddyWorkloads
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import WorkloadFaultsTests

@@ -2,10 +2,10 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyWorkloads
-import Skipping
+import TesterSupport
 import Testing
 
 @testable import WorkloadFaultsTests

@@ -2,11 +2,10 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
-import Expectations
-import Skipping
+import TesterSupport
 import Testing
 
-@testable import EddySimulation
+@testable import EddySimulatedRuns
 @testable import WorkloadFaultsTests
 @testable import WorkloadsTests
 

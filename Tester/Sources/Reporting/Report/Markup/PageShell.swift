@@ -1,4 +1,4 @@
-import CEddyPage
+import CEddyAssets
 import EddyDigest
 import EddyWire
 

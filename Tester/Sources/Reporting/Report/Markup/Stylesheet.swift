@@ -1,4 +1,4 @@
-import CEddyPage
+import CEddyAssets
 
 /// The style sheets of HTML reports and SVG files. Their sources are the `.css` files in `Assets/styles`.
 enum Stylesheet {

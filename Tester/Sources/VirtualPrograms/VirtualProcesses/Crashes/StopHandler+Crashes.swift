@@ -2,7 +2,7 @@ import CEddyVirtualProcess
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyVirtualKernel
 

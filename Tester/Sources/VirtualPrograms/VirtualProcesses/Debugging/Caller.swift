@@ -1,6 +1,6 @@
 import CEddyVirtualProcess
 import EddyHistory
-import EddySimulation
+import EddySimulatedRuns
 import EddyVirtualKernel
 
 /// A stopped thread, and the lines of the user's program that it is running.

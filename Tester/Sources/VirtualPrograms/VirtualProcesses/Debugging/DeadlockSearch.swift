@@ -3,7 +3,7 @@ import EddyEventLoop
 import EddyProcess
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyVirtualKernel
 
 /// Finds out whether the threads of a program and of its children wait for each other. It does not change the run.

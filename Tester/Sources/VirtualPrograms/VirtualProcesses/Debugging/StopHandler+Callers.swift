@@ -1,5 +1,5 @@
 import CEddyVirtualProcess
-import EddySimulation
+import EddySimulatedRuns
 import EddyVirtualKernel
 
 // Asks CPython for the stack of a thread. That changes the run, so only reruns that need nothing else do it.

@@ -1,6 +1,6 @@
 import EddyHistory
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyVirtualKernel
 
 /// Something that a program does and that the run, or its reader, learns of.

@@ -3,7 +3,7 @@ import EddyContainers
 import EddyEventLoop
 import EddyProcess
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyVirtualKernel
 import EddyWire
 

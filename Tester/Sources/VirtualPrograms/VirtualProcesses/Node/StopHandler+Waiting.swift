@@ -2,7 +2,7 @@ import CEddyVirtualProcess
 import EddyEventLoop
 import EddyProcess
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyVirtualKernel
 

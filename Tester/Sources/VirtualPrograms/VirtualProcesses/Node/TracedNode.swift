@@ -5,7 +5,7 @@ import EddyHistory
 import EddyProcess
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyVirtualDisk
 import EddyVirtualKernel

@@ -3,7 +3,7 @@ import EddyContainers
 import EddyHistory
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyVirtualDisk
 import EddyVirtualKernel

@@ -1,6 +1,6 @@
 import EddyCheckers
 import EddyHistory
-import EddySimulation
+import EddySimulatedRuns
 import EddyText
 
 extension SimulationOutcome {

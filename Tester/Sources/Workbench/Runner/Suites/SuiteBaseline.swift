@@ -1,7 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyServices
-package import EddySimulation
+package import EddySimulatedRuns
 package import EddyText
 import EddyTiming
 import EddyTraffic

@@ -3,7 +3,7 @@ import EddyHistory
 import EddyNetwork
 import EddyProcess
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 
 /// Starts the runs of a suite with the Python bytecode that its baseline has written.

@@ -1,7 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyTraffic
 

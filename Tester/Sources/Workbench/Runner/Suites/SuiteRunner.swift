@@ -2,7 +2,7 @@ import EddyCheckers
 import EddyHistory
 package import EddyRun
 import EddyServices
-package import EddySimulation
+package import EddySimulatedRuns
 import EddyText
 import EddyWire
 

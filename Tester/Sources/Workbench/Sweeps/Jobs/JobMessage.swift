@@ -1,5 +1,5 @@
 import EddyHistory
-import EddySimulation
+import EddySimulatedRuns
 package import EddyVerdicts
 import EddyWire
 

@@ -1,7 +1,7 @@
 package import EddyHistory
 import EddyProcess
 package import EddyRaftLab
-import EddySimulation
+import EddySimulatedRuns
 package import EddyVerdicts
 
 /// The seeds of one schedule, each in a separate job, with the verdict that `eddy simulate --seeds` gives them.

@@ -1,7 +1,7 @@
 import EddyHistory
 import EddyRun
 import EddyServices
-import EddySimulation
+import EddySimulatedRuns
 import EddyText
 import EddyTiming
 import EddyTraffic

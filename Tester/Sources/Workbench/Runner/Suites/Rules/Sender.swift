@@ -1,6 +1,6 @@
 import EddyNetwork
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyText
 import EddyTiming
 

@@ -1,6 +1,6 @@
 import EddyHistory
 import EddyRun
-import EddySimulation
+import EddySimulatedRuns
 import EddyTiming
 import EddyTraffic
 import EddyWire
