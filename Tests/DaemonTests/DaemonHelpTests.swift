@@ -1,5 +1,4 @@
 import EddyNode
-import EddyProcess
 import Foundation
 import TestSupport
 import Testing

@@ -1,6 +1,5 @@
 import EddyEventLoop
 import EddyNode
-import EddyProcess
 import TestSupport
 import Testing
 

@@ -1,5 +1,4 @@
 import EddyEventLoop
-import EddyProcess
 import EddyTiming
 import Glibc
 import TestSupport
@@ -38,15 +37,13 @@ import Testing
     let payload = "\"" + String(repeating: "x", count: 500_000) + "\""
     daemon.write(Line.echo(2, payload))
     try daemon.run { daemon.input.count == 0 && daemon.inputIsRead }
-    var exit: ChildProcess.Exit?
-    try daemon.child.onExit(on: daemon.loop) { exit = $0 }
     daemon.child.signal(.terminate)
     // Two that wait at once are one; a third might come when the daemon has ended and takes signals no more.
     let none = String(repeating: "0", count: 16)
     while try field("ShdPnd", of: "/proc/\(daemon.child.id)/status") != none {}
     daemon.child.signal(.terminate)
-    try daemon.run { exit != nil }
-    expectEqual(exit, .code(0))
+    try daemon.run { daemon.child.exit != nil }
+    expectEqual(daemon.child.exit, .code(0))
   }
 
   @Test func beingStoppedAndContinuedGoesUnnoticed() throws {

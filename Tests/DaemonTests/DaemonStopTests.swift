@@ -1,5 +1,4 @@
 import EddyEventLoop
-import EddyProcess
 import Glibc
 import TestSupport
 import Testing
@@ -9,12 +8,10 @@ import Testing
   private static let longText = "\"" + String(repeating: "x", count: 200_000) + "\""
 
   /// Sends the signal, or else ends the input. Does not wait for the end of the output.
-  private func stop(_ daemon: DaemonProcess, by signal: Signal?) throws -> ChildProcess.Exit? {
-    var exit: ChildProcess.Exit?
-    try daemon.child.onExit(on: daemon.loop) { exit = $0 }
+  private func stop(_ daemon: DaemonProcess, by signal: Signal?) throws -> SpawnedProgram.Exit? {
     if let signal { daemon.child.signal(signal) } else { daemon.input.finish() }
-    try daemon.run { exit != nil }
-    return exit
+    try daemon.run { daemon.child.exit != nil }
+    return daemon.child.exit
   }
 
   /// A broadcast node that has acknowledged a long value, and whose peer never answers.

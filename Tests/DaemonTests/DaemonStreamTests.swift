@@ -1,5 +1,4 @@
 import EddyEventLoop
-import EddyProcess
 import EddyTiming
 import Glibc
 import TestSupport
@@ -8,10 +7,10 @@ import Testing
 /// How a daemon treats its three streams, whatever they are, and how it ends.
 @Suite(.threaded) struct DaemonStreamTests {
   /// Runs `eddy-node echo` under a shell with these redirections, on the script's own output.
-  private func shell(_ redirections: String) throws -> (output: String, exit: ChildProcess.Exit) {
-    let null = try FileSystem.open("/dev/null", for: .read)
+  private func shell(_ redirections: String) throws -> (output: String, exit: SpawnedProgram.Exit) {
+    let null = try Descriptor(reading: "/dev/null")
     let pipe = Ends(try Pipe())
-    let child = try ChildProcess(
+    let child = try SpawnedProgram(
       "/bin/sh", ["-c", "exec \"$0\" echo \(redirections)", DaemonProcess.path], standardInput: null,
       standardOutput: pipe.write!, standardError: pipe.write!)
     pipe.write = nil
@@ -27,9 +26,9 @@ import Testing
   private func withFile<Result>(_ name: String, _ lines: [String], _ body: (String) throws -> Result) throws
     -> Result
   {
-    let path = "/tmp/eddy-test-\(System.processID)-\(name)"
-    let file = try FileSystem.open(path, for: .replace)
-    defer { try? FileSystem.remove(path) }
+    let path = "/tmp/eddy-test-\(getpid())-\(name)"
+    let file = try Descriptor(writing: path)
+    defer { unlink(path) }
     let bytes = Array(lines.joined(separator: "\n").utf8)
     try bytes.withUnsafeBytes { try file.writeAll($0) }
     return try body(path)
@@ -95,13 +94,11 @@ import Testing
     let daemon = try DaemonProcess()
     try expectEqual(daemon.ask(Line.initialize), Line.initializeReply)
     daemon.outputReader?.close()
-    var exit: ChildProcess.Exit?
-    try daemon.child.onExit(on: daemon.loop) { exit = $0 }
     // The input stays open: it is the output that ends the daemon. It is written to again and again,
     // for a process that another test is just starting may hold its reading end open for a moment.
     daemon.loop.schedule(every: .milliseconds(1)) { daemon.write(Line.echo(2)) }
-    try daemon.run { exit != nil }
-    expectEqual(exit, .code(0))
+    try daemon.run { daemon.child.exit != nil }
+    expectEqual(daemon.child.exit, .code(0))
     expectEqual(daemon.log, [])
   }
 

@@ -1,4 +1,3 @@
-import EddyProcess
 import Foundation
 import TestSupport
 import Testing

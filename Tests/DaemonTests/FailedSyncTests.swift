@@ -1,6 +1,5 @@
 import EddyEventLoop
 import EddyNode
-import EddyProcess
 import Foundation
 import TestSupport
 import Testing
@@ -24,7 +23,7 @@ final class FailedSyncTests {
   deinit { try? FileManager.default.removeItem(at: directory) }
 
   /// Runs a set with a disk on an `init` and these additions. Returns the number that are acknowledged.
-  private func run(_ rule: String? = nil, adding elements: [Int] = [], exit: ChildProcess.Exit = .code(0))
+  private func run(_ rule: String? = nil, adding elements: [Int] = [], exit: SpawnedProgram.Exit = .code(0))
     throws -> Int
   {
     let variables = rule.map { ["LD_PRELOAD=" + library, $0] } ?? []

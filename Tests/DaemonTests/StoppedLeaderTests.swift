@@ -1,5 +1,4 @@
 import EddyEventLoop
-import EddyProcess
 import Foundation
 import TestSupport
 import Testing

@@ -1,6 +1,6 @@
 import EddyEventLoop
-import EddyProcess
 import EddyTiming
+import Glibc
 import TestSupport
 import Testing
 
@@ -118,7 +118,7 @@ import Testing
 
   @Test func aFullDeviceIsReported() throws {
     let loop = try EventLoop()
-    let output = try BufferedOutput(try FileSystem.open("/dev/full", for: .write), on: loop)
+    let output = try BufferedOutput(try Descriptor(writing: "/dev/full"), on: loop)
     output.write("one\n")
     try loop.run()
     #expect(output.failure == .noSpace)
@@ -142,7 +142,7 @@ import Testing
     try loop.run()
     #expect(told.sorted() == ["drain", "empty", "empty at once"])
 
-    let full = try BufferedOutput(try FileSystem.open("/dev/full", for: .write), on: loop)
+    let full = try BufferedOutput(try Descriptor(writing: "/dev/full"), on: loop)
     full.onFailure = { told.append("failure \($0)") }
     told = []
     loop.schedule(after: .zero) {
@@ -169,7 +169,7 @@ import Testing
 
   @Test func whoIsClosedIsToldNothing() throws {
     let loop = try EventLoop()
-    let output = try BufferedOutput(try FileSystem.open("/dev/full", for: .write), on: loop, highWaterMark: 1)
+    let output = try BufferedOutput(try Descriptor(writing: "/dev/full"), on: loop, highWaterMark: 1)
     var told = 0
     output.onDrain = { told += 1 }
     output.onFailure = { _ in told += 1 }
@@ -186,9 +186,9 @@ import Testing
   @Test func aRegularFileAndTheNullDeviceTakeAll() throws {
     let loop = try EventLoop()
     let path = temporaryPath("buffered-output")
-    defer { try? FileSystem.remove(path) }
-    let file = try BufferedOutput(try FileSystem.open(path, for: .replace), on: loop)
-    let null = try BufferedOutput(try FileSystem.open("/dev/null", for: .write), on: loop)
+    defer { unlink(path) }
+    let file = try BufferedOutput(try Descriptor(writing: path), on: loop)
+    let null = try BufferedOutput(try Descriptor(writing: "/dev/null"), on: loop)
     let text = String(repeating: "0123456789", count: 300_000)
     for output in [file, null] {
       output.write(text)
@@ -196,7 +196,7 @@ import Testing
     }
     try loop.run()
     let pipe = try TestPipe()
-    pipe.readEnd = try FileSystem.open(path, for: .read)
+    pipe.readEnd = try Descriptor(reading: path)
     #expect(try pipe.readAll() == text)
     #expect(null.failure == nil)
   }

@@ -1,5 +1,4 @@
 import EddyEventLoop
-import EddyProcess
 import TestSupport
 import Testing
 
@@ -68,7 +67,7 @@ import Testing
   /// O_NONBLOCK as the kernel shows it to anyone, in octal.
   private func isNonBlocking(_ number: Int32) throws -> Bool {
     let pipe = try TestPipe()
-    pipe.readEnd = try FileSystem.open("/proc/self/fdinfo/\(number)", for: .read)
+    pipe.readEnd = try Descriptor(reading: "/proc/self/fdinfo/\(number)")
     let line = try #require(try pipe.readAll().split(separator: "\n").first { $0.hasPrefix("flags:") })
     let flags = try #require(Int(line.dropFirst(6).drop { $0 == "\t" }, radix: 8))
     return flags & 0o4000 != 0

@@ -1,6 +1,6 @@
 import EddyEventLoop
-import EddyProcess
 import EddyTiming
+import Glibc
 import TestSupport
 import Testing
 
@@ -50,13 +50,13 @@ import Testing
     let path = temporaryPath("line-input")
     let lines = (0..<20_000).map { "line \($0)" }
     let pipe = try TestPipe()
-    pipe.writeEnd = try FileSystem.open(path, for: .replace)
-    defer { try? FileSystem.remove(path) }
+    pipe.writeEnd = try Descriptor(writing: path)
+    defer { unlink(path) }
     try pipe.write(lines.joined(separator: "\n"))
 
     let loop = try EventLoop()
     let events = Events()
-    _ = try LineInput(try FileSystem.open(path, for: .read), on: loop, handler: events.note)
+    _ = try LineInput(try Descriptor(reading: path), on: loop, handler: events.note)
     try loop.run()
     #expect(events.all == lines + ["end"])
   }
@@ -64,7 +64,7 @@ import Testing
   @Test func theNullDeviceEndsAtOnce() throws {
     let loop = try EventLoop()
     let events = Events()
-    _ = try LineInput(try FileSystem.open("/dev/null", for: .read), on: loop, handler: events.note)
+    _ = try LineInput(try Descriptor(reading: "/dev/null"), on: loop, handler: events.note)
     try loop.run()
     #expect(events.all == ["end"])
   }
@@ -72,7 +72,7 @@ import Testing
   @Test func aReadErrorIsTheEnd() throws {
     let loop = try EventLoop()
     let events = Events()
-    _ = try LineInput(try FileSystem.open("/tmp", for: .read), on: loop, handler: events.note)
+    _ = try LineInput(try Descriptor(reading: "/tmp"), on: loop, handler: events.note)
     try loop.run()
     #expect(events.all == ["error: Is a directory (EISDIR)"])
   }

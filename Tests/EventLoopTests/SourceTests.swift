@@ -1,5 +1,4 @@
 import EddyEventLoop
-import EddyProcess
 import EddyTiming
 import Glibc
 import TestSupport
@@ -137,9 +136,9 @@ import Testing
   @Test func aRegularFileAndTheNullDeviceAreReadyEveryTurn() throws {
     let loop = try EventLoop()
     let path = temporaryPath("always-ready")
-    let file = try FileSystem.open(path, for: .replace)
-    defer { try? FileSystem.remove(path) }
-    let null = try FileSystem.open("/dev/null", for: .read)
+    let file = try Descriptor(writing: path)
+    defer { unlink(path) }
+    let null = try Descriptor(reading: "/dev/null")
     var calls = [0, 0]
     let first = try loop.add(file.number, interest: .writable) { readiness in
       #expect(readiness == .writable)

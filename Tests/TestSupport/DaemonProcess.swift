@@ -1,5 +1,4 @@
 package import EddyEventLoop
-package import EddyProcess
 import Glibc
 import Testing
 
@@ -10,11 +9,11 @@ package final class DaemonProcess {
   package struct Outcome {
     package var output: [String]
     package var log: [String]
-    package var exit: ChildProcess.Exit
+    package var exit: SpawnedProgram.Exit
   }
 
   package let loop: EventLoop
-  package let child: ChildProcess
+  package let child: SpawnedProgram
   package let input: BufferedOutput
 
   /// The lines on standard output and standard error so far.
@@ -33,9 +32,9 @@ package final class DaemonProcess {
     loop = try EventLoop()
     stdin = Ends(try Pipe())
     let (stdout, stderr) = (Ends(try Pipe()), Ends(try Pipe()))
-    child = try ChildProcess(
+    child = try SpawnedProgram(
       // Another test of this process may have the logs of a run open, which the daemon must not take for its own.
-      Launch(program, arguments, variables: ["EDDY_DATA_DIR": "", "EDDY_WORKLOAD": ""]),
+      program, arguments, variables: ["EDDY_DATA_DIR": "", "EDDY_WORKLOAD": ""],
       standardInput: stdin.read!, standardOutput: stdout.write!,
       standardError: stderr.write!)
     input = try BufferedOutput(stdin.write.take()!, on: loop)

@@ -1,10 +1,9 @@
 import EddyEventLoop
-import EddyProcess
 import Testing
 
 /// A small file as the kernel shows it, such as one of `/proc`.
 package func contents(_ path: String) throws -> String {
-  let file = try FileSystem.open(path, for: .read)
+  let file = try Descriptor(reading: path)
   let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 65536, alignment: 1)
   defer { buffer.deallocate() }
   let count = try require(try file.read(into: buffer))

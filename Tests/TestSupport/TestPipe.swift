@@ -1,5 +1,5 @@
 package import EddyEventLoop
-import EddyProcess
+import Glibc
 
 /// A pipe that closures can share, each end of which can be closed alone.
 package final class TestPipe {
@@ -49,4 +49,4 @@ extension EventLoop {
 }
 
 /// A path that no other test uses.
-package func temporaryPath(_ name: String) -> String { "/tmp/eddy-test-\(System.processID)-\(name)" }
+package func temporaryPath(_ name: String) -> String { "/tmp/eddy-test-\(getpid())-\(name)" }

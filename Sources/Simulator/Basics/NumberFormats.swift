@@ -129,3 +129,8 @@ extension Int {
     return percent == 0 && self > 0 ? "less than 1%" : "\(percent)%"
   }
 }
+
+extension Instant {
+  /// Seconds since the start of operations, truncated to three decimals, such as `1.204 s`.
+  package var seconds: String { "\((nanoseconds / 1_000_000).inThousandths) s" }
+}

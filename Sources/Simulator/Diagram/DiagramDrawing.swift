@@ -1,75 +1,65 @@
-import EddyRaftLab
 import EddyRecords
 import EddyTiming
-import EddyVerdicts
 
-/// Draws a selection of a trace as SVG.
-final class DiagramDrawing {
-  let trace: Trace
-  let selection: DiagramSelection
-  let layout: DiagramLayout
+/// Draws a Lamport diagram as SVG.
+package final class DiagramDrawing {
+  let timeline: Timeline
+  let content: DiagramContent
+  package let layout: DiagramLayout
   let legend: DiagramLegend
+  let layers: [any DiagramLayer]
   private let faults: [FaultInterval]
   /// By fault: the column of its bar.
   private let columns: [Int]
-  private let disks: DiskMarks
-  let record: RecordDrawing
-  let raft: RaftMarks?
   private let width: Double
 
   private static let faultColumn = 18.0
   private static let padding = 16.0
 
-  init(_ trace: Trace, _ selection: DiagramSelection, raft: RaftMarks? = nil) {
-    self.raft = raft
-    self.trace = trace
-    self.selection = selection
-    faults = trace.recording.history.faults.filter { $0.overlaps(selection.window) }
+  package init(_ content: DiagramContent, layers: [any DiagramLayer] = []) {
+    self.content = content
+    self.layers = layers
+    timeline = content.timeline
+    faults = timeline.history.faults.filter { $0.overlaps(content.window) }
     columns = Self.columns(of: faults)
-    disks = DiskMarks(trace.recording, selection)
-    let boundaries =
-      (faults.flatMap { [$0.start, $0.end] } + [trace.abort?.time]).compactMap(\.self)
-      .filter { selection.window.contains($0) } + disks.times
-    let left = DiagramLayout.axisWidth + Double(Set(columns).count) * Self.faultColumn + (raft?.leftRoom ?? 0)
+    let boundaries: [Instant] =
+      (faults.flatMap { [$0.start, $0.end] } + [content.abort?.time]).compactMap(\.self)
+      .filter { content.window.contains($0) } + layers.flatMap(\.times)
+    let leftRoom: Double = layers.map(\.room.left).max() ?? 0
+    let left: Double = DiagramLayout.axisWidth + Double(Set(columns).count) * Self.faultColumn + leftRoom
     // The legend's height depends on the width, which depends only on the lanes, so they are laid out first.
-    let draft = DiagramLayout(trace, selection, boundaries: [], left: left, top: 0)
-    record = RecordDrawing(trace, selection)
-    let labelWidth = max(
-      record.isEmpty ? DiagramLayout.margin : RecordDrawing.labelWidth, raft == nil ? 0 : RaftMarks.labelWidth
-    )
-    width = max(
-      draft.width + (labelWidth - DiagramLayout.margin), (raft?.logs.width ?? 0) + 2 * Self.padding, 760)
+    let draft = DiagramLayout(content, boundaries: [], left: left, top: 0)
+    let rightRoom: Double = max(DiagramLayout.margin, layers.map(\.room.right).max() ?? 0)
+    let footerWidth: Double = layers.compactMap(\.footer?.width).max() ?? 0
+    width = max(draft.width + (rightRoom - DiagramLayout.margin), footerWidth + 2 * Self.padding, 760)
     // The legend is limited to the width of a window, so that it is visible without scrolling.
     legend = DiagramLegend(
-      trace, selection, faults, disks, record, roles: raft?.roles ?? [],
-      width: min(width, 1000) - 2 * Self.padding)
-    layout = DiagramLayout(
-      trace, selection, boundaries: boundaries + (raft?.times ?? []), left: left,
-      top: Self.padding + legend.height + 58)
+      content, faults, layers.flatMap(\.legend), width: min(width, 1000) - 2 * Self.padding)
+    layout = DiagramLayout(content, boundaries: boundaries, left: left, top: Self.padding + legend.height + 58)
   }
 
   /// The picture, which is the same with every style sheet.
-  var picture: DiagramPicture {
-    var content = Markup()
-    content.element("rect", ["class": "paper", "width": "100%", "height": "100%"])
-    content.element("g", ["transform": "translate(\(px: Self.padding),\(px: Self.padding))"]) {
+  package var picture: DiagramPicture {
+    var svg = Markup()
+    svg.element("rect", ["class": "paper", "width": "100%", "height": "100%"])
+    svg.element("g", ["transform": "translate(\(px: Self.padding),\(px: Self.padding))"]) {
       legend.draw(into: &$0)
     }
-    drawFaults(&content)
-    drawAxis(&content)
-    drawLanes(&content)
-    raft?.drawTints(layout, &content)
-    disks.draw(layout, &content)
-    drawEvents(&content)
-    drawAbort(&content)
-    var height = layout.bottom + (selection.showsAbort || raft != nil ? 56 : 44)
-    if let logs = raft?.logs {
-      let place = "translate(\(px: Self.padding),\(px: height))"
-      content.element("g", ["class": "raft-logs", "transform": place], content: logs.draw)
-      height += logs.height + Self.padding
+    drawFaults(&svg)
+    drawAxis(&svg)
+    drawLanes(&svg)
+    for layer in layers { layer.drawBelow(layout, &svg) }
+    drawEvents(&svg)
+    drawAbort(&svg)
+    let footers: [DiagramFooter] = layers.compactMap(\.footer)
+    var height: Double = layout.bottom + (content.abort == nil && footers.isEmpty ? 44 : 56)
+    for footer in footers {
+      let place: String = "translate(\(px: Self.padding),\(px: height))"
+      svg.element("g", ["class": footer.style, "transform": place], content: footer.draw)
+      height += footer.height + Self.padding
     }
     return DiagramPicture(
-      title: "Lamport diagram: \(legend.title)", width: width, height: height, content: content.string)
+      title: "Lamport diagram: \(legend.title)", width: width, height: height, content: svg.string)
   }
 }
 
@@ -106,7 +96,7 @@ extension DiagramDrawing {
 
   /// Ends the lanes with a line that says why the run was aborted.
   private func drawAbort(_ svg: inout Markup) {
-    guard selection.showsAbort, let abort = trace.abort else { return }
+    guard let abort = content.abort else { return }
     let y = layout.bottom + 20
     svg.path("abort", "M76 \(px: y)H\(px: width - 12)")
     svg.label("wrong b", 76, y + 16, "\(abort.time.seconds), \(abort.label)")
@@ -130,15 +120,15 @@ extension DiagramDrawing {
   }
 
   private func tooltip(of interval: FaultInterval) -> String {
-    let details = interval.record.details(among: trace.recording.nodes)
+    let details = interval.record.details(among: timeline.nodes)
     return interval.summary + (details.map { "\n\($0)" } ?? "")
   }
 
   /// Tints the lanes of the nodes that the fault concerns.
   private func drawLanes(under interval: FaultInterval, _ top: Double, _ bottom: Double, _ svg: inout Markup)
   {
-    for mark in interval.record.marks(among: trace.recording.nodes) {
-      guard let lane = trace.recording.nodes.firstIndex(of: mark.node), let x = layout.laneX[lane] else {
+    for mark in interval.record.marks(among: timeline.nodes) {
+      guard let lane = timeline.nodes.firstIndex(of: mark.node), let x = layout.laneX[lane] else {
         continue
       }
       svg.box(mark.tint.style, x - 8, top, 16, bottom - top, radius: 3, title: "\(mark.node) \(mark.text)")
@@ -171,9 +161,9 @@ extension DiagramDrawing {
     }
   }
 
-  /// A time on the axis, with more decimals for a shorter picture. It is truncated, as in accounts.
+  /// A time on the axis, with more decimals for a shorter picture. It is truncated, as in explanations.
   private func tick(_ time: Instant) -> String {
-    let window = selection.window.upperBound - selection.window.lowerBound
+    let window = content.window.upperBound - content.window.lowerBound
     let (decimals, unit) =
       window >= .seconds(1) ? (3, 1_000_000) : window >= .milliseconds(50) ? (4, 100_000) : (6, 1000)
     return "\(Instant(nanoseconds: time.nanoseconds / unit * unit).inSeconds.fixed(decimals)) s"
@@ -184,7 +174,7 @@ extension DiagramDrawing {
 
   private func drawLanes(_ svg: inout Markup) {
     let (top, bottom) = ("\(px: layout.top - 20)", "\(px: layout.bottom + 20)")
-    for lane in selection.lanes {
+    for lane in content.lanes {
       guard let x = layout.laneX[lane] else { continue }
       svg.element("line", ["class": "axis", "x1": "\(px: x)", "x2": "\(px: x)", "y1": top, "y2": bottom])
       drawName(lane, x, &svg)
@@ -201,11 +191,11 @@ extension DiagramDrawing {
       else { continue }
       last = row.y
       let y = (row.y + next.y) / 2 + 4
-      for lane in selection.lanes {
-        guard let x = layout.laneX[lane], trace.lanes[lane].role != .client || hasRoomForClients else {
+      for lane in content.lanes {
+        guard let x = layout.laneX[lane], timeline.lanes[lane].role != .client || hasRoomForClients else {
           continue
         }
-        let name = trace.lanes[lane].name
+        let name = timeline.lanes[lane].name
         let size = textWidth(name, size: 11)
         _ = labels.reserve(.init(x: x - size / 2, y: y - 10, width: size, height: 12))
         svg.label("lane", x, y, name, anchor: .middle)
@@ -218,8 +208,8 @@ extension DiagramDrawing {
 
   /// Draws the name of a lane; a client's above its node's if it does not fit beside it.
   private func drawName(_ lane: Int, _ x: Double, _ svg: inout Markup) {
-    let name = trace.lanes[lane].name
-    let isClient = trace.lanes[lane].role == .client
+    let name = timeline.lanes[lane].name
+    let isClient = timeline.lanes[lane].role == .client
     let size = textWidth(name, size: 11) + 14
     if !isClient {
       svg.box("pill", x - size / 2, layout.top - 42, size, 20, radius: 6)
@@ -231,12 +221,12 @@ extension DiagramDrawing {
 
 extension FaultInterval {
   /// The label with start and end.
-  var summary: String { "\(record.label), \(start.clock) to \(end?.clock ?? "the end")" }
+  package var summary: String { "\(record.label), \(start.clock) to \(end?.clock ?? "the end")" }
 }
 
 extension FaultTint {
   /// The class in the style sheet.
-  var style: String {
+  package var style: String {
     if case .side(let number) = self { Self.side(number % Theme.sideCount).name } else { name }
   }
 }

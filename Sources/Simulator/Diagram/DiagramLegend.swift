@@ -1,12 +1,14 @@
 import EddyNetwork
-import EddyRaftLab
 import EddyRecords
 import EddyTiming
 
 /// The head of a diagram: its title, what it omits, and the meaning of its symbols.
 ///
 /// Only symbols that occur in the picture are explained.
-struct DiagramLegend {
+package struct DiagramLegend {
+  /// The meaning of a layer's symbol, which is drawn around the point (13, 10).
+  package typealias Entry = (text: String, symbol: (inout Markup) -> Void)
+
   let title: String
   /// By message type: its class in the style sheet. `t0`, `t1`, … for traffic between nodes and services, the
   /// most frequent first; `tc` for traffic of clients.
@@ -30,10 +32,7 @@ struct DiagramLegend {
     case operation(String)
     case mark
     case fault(String)
-    case disk(String)
-    case outage
-    case role(RaftState.Role)
-    case entry(RecordMark.Style)
+    case custom((inout Markup) -> Void)
     case note
 
     var width: Double { if case .note = self { 0 } else { 30 } }
@@ -44,30 +43,27 @@ struct DiagramLegend {
   private static let itemHeight = 20.0
   private static let textSize = 11.0
 
-  init(
-    _ trace: Trace, _ selection: DiagramSelection, _ faults: [FaultInterval], _ disks: DiskMarks,
-    _ record: RecordDrawing, roles: [RaftState.Role], width: Double
-  ) {
+  init(_ content: DiagramContent, _ faults: [FaultInterval], _ others: [Entry], width: Double) {
+    let timeline: Timeline = content.timeline
     self.width = width
-    let messages = selection.messages.map { trace.recording.messages[$0] }
-    let (from, to) = (selection.window.lowerBound.clock, selection.window.upperBound.clock)
+    let messages = content.messages.map { timeline.messages[$0] }
+    let (from, to) = (content.window.lowerBound.clock, content.window.upperBound.clock)
     func part(_ count: Int, of all: Int, _ noun: String) -> String {
       (count < all ? "\(count.grouped) of " : "") + all.counted(noun)
     }
-    let (operations, entries) = (trace.recording.history.invocationCount, trace.recordMarks.count)
+    let (operations, entries) = (timeline.history.invocationCount, timeline.marks.count - timeline.logLineCount)
+    let labelCount: Int = content.marks.count(where: timeline.isLabel)
     let parts = [
-      part(messages.count, of: trace.recording.messages.count, "message"),
-      operations == 0 && entries > 0 ? nil : part(selection.operations.count, of: operations, "operation"),
-      entries == 0 ? nil : part(record.count, of: entries, "mark"),
+      part(messages.count, of: timeline.messages.count, "message"),
+      operations == 0 && entries > 0 ? nil : part(content.operations.count, of: operations, "operation"),
+      entries == 0 ? nil : part(labelCount, of: entries, "mark"),
     ]
     let counts: String = "\(parts.compactMap(\.self).enumerated(limit: 3)) shown"
-    let subject: String = selection.value.map { "How value \($0) reached all nodes" } ?? counts
-    title = "\(subject), \(from) to \(to)"
-    let types = Self.types(trace, selection)
+    title = "\(content.title ?? counts), \(from) to \(to)"
+    let types = Self.types(timeline, content)
     classOfType = types.classOfType
-    let notShown = selection.omissions.map(\.description).joined(separator: "; ")
-    let notes = trace.recording.notes.map(\.firstUnquotedLine)
-    let sentences = notes + (notShown.isEmpty ? [] : ["Not shown: \(notShown)."])
+    let notShown = content.omissions.map(\.description).joined(separator: "; ")
+    let sentences = content.notes + (notShown.isEmpty ? [] : ["Not shown: \(notShown)."])
     lines = sentences.isEmpty ? [] : wrap(sentences.joined(separator: " "), width: width, size: Self.textSize)
     for (type, count) in types.counts {
       items.append(Item(symbol: .message(classOfType[type] ?? "tc"), text: "\(type) (\(count.grouped))"))
@@ -79,13 +75,10 @@ struct DiagramLegend {
     if messages.contains(where: { $0.received.isEmpty && $0.dropped.isEmpty }) {
       items.append(Item(symbol: .pending, text: "in flight at the end"))
     }
-    addOperations(trace, selection)
-    items += roles.map { Item(symbol: .role($0), text: $0.rawValue) }
-    addFaults(trace, faults)
-    items += disks.legend.map { Item(symbol: .disk($0.style), text: $0.text) }
-    if !disks.times.isEmpty { items.append(Item(symbol: .outage, text: "power loss")) }
-    addRecord(record)
-    if selection.marks.count > record.count { items.append(Item(symbol: .mark, text: "log line")) }
+    addOperations(timeline, content)
+    addFaults(timeline, faults)
+    items += others.map { Item(symbol: .custom($0.symbol), text: $0.text) }
+    if content.marks.count > labelCount { items.append(Item(symbol: .mark, text: "log line")) }
     items.append(
       Item(
         symbol: .note,
@@ -94,13 +87,13 @@ struct DiagramLegend {
   }
 
   private static func types(
-    _ trace: Trace, _ selection: DiagramSelection
+    _ timeline: Timeline, _ content: DiagramContent
   ) -> (counts: [(type: String, count: Int)], classOfType: [String: String]) {
     var (servers, clients): ([String: Int], [String: Int]) = ([:], [:])
-    for index in selection.messages {
-      let type = trace.recording.messages[index].type
-      let link = trace.links[index]
-      if trace.isClient(link.from) || trace.isClient(link.to) {
+    for index in content.messages {
+      let type = timeline.messages[index].type
+      let link = timeline.links[index]
+      if timeline.isClient(link.from) || timeline.isClient(link.to) {
         clients[type, default: 0] += 1
       } else {
         servers[type, default: 0] += 1
@@ -119,21 +112,16 @@ struct DiagramLegend {
     return (all, classes)
   }
 
-  private mutating func addOperations(_ trace: Trace, _ selection: DiagramSelection) {
-    let styles = Set(selection.operations.map(trace.style))
+  private mutating func addOperations(_ timeline: Timeline, _ content: DiagramContent) {
+    let styles = Set(content.operations.map(timeline.style))
     for style in OutcomeStyle.allCases where styles.contains(style) {
       items.append(
         Item(symbol: .operation(style.rawValue), text: style == .ok ? "operation: ok" : style.name))
     }
   }
 
-  private mutating func addRecord(_ record: RecordDrawing) {
-    if record.hasCommands { items.append(Item(symbol: .disk("ok"), text: "test command")) }
-    items += record.styles.map { Item(symbol: .entry($0), text: $0.words) }
-  }
-
-  private mutating func addFaults(_ trace: Trace, _ faults: [FaultInterval]) {
-    let entries = Set(faults.flatMap { $0.record.legend(among: trace.recording.nodes) })
+  private mutating func addFaults(_ timeline: Timeline, _ faults: [FaultInterval]) {
+    let entries = Set(faults.flatMap { $0.record.legend(among: timeline.nodes) })
     for entry in entries.sorted(by: { ($0.tint, $0.text) < ($1.tint, $1.text) }) {
       items.append(Item(symbol: .fault(entry.tint.style), text: entry.text))
     }
@@ -193,10 +181,7 @@ extension DiagramLegend {
       svg.element("g", ["class": "mark"]) { $0.path("", "M8 10l5-5l5 5l-5 5z") }
     case .fault(let style):
       svg.box(style, 5, 2, 16, 16, radius: 2)
-    case .disk(let style): svg.element("g", ["class": style]) { $0.box("", 11, 2, 4, 16) }
-    case .outage: svg.element("path", ["class": "abort", "fill": "none", "d": DiskMarks.bolt(13, 10)])
-    case .entry(let style): RecordDrawing.sign(style, 13, 10, &svg)
-    case .role(let role): svg.box("role-\(role.rawValue)", 11, 2, 8, 16)
+    case .custom(let draw): draw(&svg)
     case .note: break
     }
   }

@@ -1,17 +1,16 @@
 import EddyNetwork
-import EddyRecords
+package import EddyRecords
 import EddyTiming
-import EddyTraffic
 import EddyWire
 
 /// The maximum number of characters of a payload, a value or a log line in a tooltip.
-let payloadLimit = 400
+package let payloadLimit = 400
 
 private func excerpt(_ text: String) -> String { text.excerpt(limit: payloadLimit) }
 
 extension MessageRecord {
   /// Type, sender, receiver, times and payload of a message.
-  var tooltip: String {
+  package var tooltip: String {
     var lines = ["\(type)  \(source) → \(destination)", "sent \(sent.clock)"]
     for time in received { lines.append("received \(time.clock), after \((time - sent).short)") }
     for drop in dropped {
@@ -25,7 +24,7 @@ extension MessageRecord {
 
 extension Journal.DropReason {
   /// - Parameter mayBeCut: Whether a fault such as `reset` may have discarded the message, which is recorded as a loss.
-  func explanation(mayBeCut: Bool) -> String {
+  package func explanation(mayBeCut: Bool) -> String {
     switch self {
     case .partition: "the receiver was cut off by a partition"
     case .loss: mayBeCut ? "packet loss, or a fault that ended the connection" : "random packet loss"
@@ -37,7 +36,7 @@ extension Journal.DropReason {
 
 extension Operation {
   /// All fields of an operation.
-  func tooltip(_ completion: Operation?) -> String {
+  package func tooltip(_ completion: Operation?) -> String {
     var lines = ["operation \(index): \(function)\(isFinal ? " (final)" : "")"]
     if let value { lines[0] += " " + excerpt(value.readable) }
     if case .client(let process) = process {

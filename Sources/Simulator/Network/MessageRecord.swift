@@ -166,3 +166,11 @@ extension MessageRecord {
       type: message.type, text: SharedText(line))
   }
 }
+
+extension MessageRecord {
+  /// The message. O(length).
+  package var parsed: Message { Message(accepted: line) }
+
+  /// Whether the message is a TCP segment or a UDP datagram, and not a Maelstrom message.
+  package var isSegment: Bool { line.prefix(600).firstRange(of: #"","tcp":""#.utf8) != nil }
+}

@@ -118,3 +118,13 @@ public struct OperationError: Hashable, Sendable {
     self.text = text
   }
 }
+
+extension RawJSON {
+  /// The functions of the steps of transactions and of kafka's operations.
+  package static let stepFunctions = ["r", "w", "append", "send", "poll"]
+}
+
+extension OperationError: CustomStringConvertible {
+  /// The name and the text, such as `net-timeout` or `abort: the key is locked`.
+  public var description: String { text.map { "\(name): \($0)" } ?? name }
+}

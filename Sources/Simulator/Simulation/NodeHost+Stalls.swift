@@ -23,7 +23,7 @@ struct StallTimes {
 
 extension NodeHost {
   /// Makes all nodes stall from time to time from now on, independently of each other.
-  func setStalls(upTo longest: Duration, seed: UInt64) {
+  package func setStalls(upTo longest: Duration, seed: UInt64) {
     var stalls = StallTimes(longest: longest, random: SeededGenerator(seed: seed))
     for node in slots.indices { events.insert(.stall(node: node), at: .zero + stalls.nextInterval()) }
     self.stalls = stalls

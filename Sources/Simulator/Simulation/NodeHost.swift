@@ -1,14 +1,14 @@
-import EddyNode
-import EddyRecords
-import EddyRun
-import EddyTiming
+package import EddyNetwork
+package import EddyNode
+package import EddyRecords
+package import EddyTiming
 import EddyWire
 
 /// Hosts nodes in virtual time: passes lines to them, fires their timers and takes their output.
 ///
 /// Each node has its own clock, which may have an offset and a drift. A node can be paused, killed and
 /// started again, it can be slow to process its input, and it can have a disk, which survives its kills.
-final class NodeHost: VirtualNodes {
+package final class NodeHost: TimedNodes {
   /// Unread lines and their total length in bytes.
   struct Inbox {
     var lines: [[UInt8]] = []
@@ -67,7 +67,7 @@ final class NodeHost: VirtualNodes {
 
   private let makeHandler: (Int) -> any Handler
   private let logLevel: LogLevel
-  let watch: StepWatch
+  package let watch: StepWatch
   @exclusivity(unchecked) var slots: [Slot]
   /// The nodes' disks; empty if they have none.
   @exclusivity(unchecked) var disks: [SimulatedDisk] = []
@@ -76,33 +76,33 @@ final class NodeHost: VirtualNodes {
   /// When processors do not run nodes; nil if they always do.
   var stalls: StallTimes?
   /// Called with each line that a node prints, without its newline.
-  @exclusivity(unchecked) var printed: (UnsafeRawBufferPointer, _ node: Int) -> Void = { _, _ in }
-  @exclusivity(unchecked) var logged: ((UnsafeRawBufferPointer, _ node: Int) -> Void)?
+  @exclusivity(unchecked) package var printed: (UnsafeRawBufferPointer, _ node: Int) -> Void = { _, _ in }
+  @exclusivity(unchecked) package var logged: ((UnsafeRawBufferPointer, _ node: Int) -> Void)?
   /// Called when a node exceeds a limit. After too many expiries at one instant its timers do not fire any
   /// more.
-  var failed: (RunFailure.Cause, _ node: Int, RunFailure.Termination?) -> Void = { _, _, _ in }
+  package var failed: (NodeFailure, _ node: Int) -> Void = { _, _ in }
   /// Called when a node has ended because its disk has refused a sync.
   var gaveUp: (_ node: Int) -> Void = { _ in }
-  var terminated: (_ node: Int) -> Void = { _ in }
+  package var terminated: (_ node: Int) -> Void = { _ in }
   /// The nodes' log lines with their virtual instants, in order.
-  var log: [LogLine] { logs.lines }
+  package var log: [LogLine] { logs.lines }
   @exclusivity(unchecked) private var logs: NodeLogs
 
   /// Counts the calls into the nodes' code; nil if nobody wants to know.
-  @exclusivity(unchecked) var calls: NodeCalls?
+  @exclusivity(unchecked) package var calls: NodeCalls?
   /// When operations began: the zero of the times in failures.
-  var origin: () -> Instant = { .zero }
+  package var origin: () -> Instant = { .zero }
 
   /// Records the nodes' states; nil if they are not recorded.
-  @exclusivity(unchecked) var stateRecorder: StateRecorder?
+  @exclusivity(unchecked) package var stateRecorder: StateRecorder?
 
   /// The length of the longest line that nodes read, from their next start on; nil for their default.
-  var maximumLineLength: Int?
+  package var maximumLineLength: Int?
 
   /// Limits on unread input and logs.
-  @exclusivity(unchecked) var limits = ResourceLimits()
+  @exclusivity(unchecked) package var limits = ResourceLimits()
 
-  init(
+  package init(
     count: Int, seed: UInt64, logLevel: LogLevel, disks: DiskConditions? = nil, watch: StepWatch,
     makeHandler: @escaping (Int) -> any Handler
   ) {
@@ -117,7 +117,7 @@ final class NodeHost: VirtualNodes {
     self.disks = watch.names.map { SimulatedDisk(disks.of(node: $0), random.split()) }
   }
 
-  func makeDiskErrorsLikely() { for node in disks.indices { disks[node].owesErrors = (true, true) } }
+  package func makeDiskErrorsLikely() { for node in disks.indices { disks[node].owesErrors = (true, true) } }
 
   deinit { for node in slots.indices { discard(node) } }
 
@@ -128,15 +128,15 @@ final class NodeHost: VirtualNodes {
     _ = watch.takePrinted()
   }
 
-  func hint(on node: Int) -> String? { watch.hint(on: slots[node].node, node) }
+  package func hint(on node: Int) -> String? { watch.hint(on: slots[node].node, node) }
 
-  var states: RecordedStates { stateRecorder?.takeAll() ?? RecordedStates() }
+  package var states: RecordedStates { stateRecorder?.takeAll() ?? RecordedStates() }
 
   /// The time of the next event of any node; nil if there is none. O(1).
-  var nextDeadline: Instant? { events.nextDeadline }
+  package var nextDeadline: Instant? { events.nextDeadline }
 
   /// Handles all events of the nodes that are due by `now`.
-  func advance(to now: Instant) {
+  package func advance(to now: Instant) {
     while let due = events.popDue(at: now) {
       switch due.element {
       case .timers(let node):
@@ -159,13 +159,13 @@ final class NodeHost: VirtualNodes {
     if slots[node].expiries.at != now { slots[node].expiries = (0, now) }
     slots[node].expiries.count += 1
     guard slots[node].expiries.count > Self.expiryLimit else { return true }
-    failed(.endlessTimers(count: Self.expiryLimit), node, nil)
+    failed(.endlessTimers(count: Self.expiryLimit), node)
     return false
   }
 
   /// Delivers a line to a node. A slow node processes it after a random delay, so that lines may overtake
   /// each other.
-  func deliver(_ line: [UInt8], to node: Int, at now: Instant) {
+  package func deliver(_ line: [UInt8], to node: Int, at now: Instant) {
     guard slots[node].processingDelay > .zero else { return receive(line, node, at: now) }
     let delay = Duration.nanoseconds(Int(random.unit() * Double(slots[node].processingDelay.nanoseconds)))
     events.insert(.line(line, node: node, incarnation: slots[node].incarnation), at: now + delay)
@@ -179,7 +179,7 @@ final class NodeHost: VirtualNodes {
       if unread > limits.unreadInput / slots.count,
         slots.reduce(0, { $0 + $1.inbox.bytes }) > limits.unreadInput
       {
-        failed(.unreadInput(bytes: unread), node, nil)
+        failed(.unreadInput(bytes: unread), node)
       }
     } else {
       call(node, at: now) { node, now in
@@ -204,7 +204,7 @@ final class NodeHost: VirtualNodes {
   private func crash(_ node: Int, _ reason: String, at now: Instant) {
     discard(node)
     let time = Double((now - origin()).nanoseconds / 1_000_000) / 1000
-    failed(.crashed(status: "\(reason), at \(time) s"), node, nil)
+    failed(.crashed(status: "\(reason), at \(time) s"), node)
   }
 
   func drain(_ index: Int, at now: Instant) {
@@ -239,7 +239,7 @@ final class NodeHost: VirtualNodes {
 // MARK: - Faults
 
 extension NodeHost {
-  func carryOut(_ order: NodeOrder, on node: Int, at now: Instant) {
+  package func carryOut(_ order: NodeOrder, on node: Int, at now: Instant) {
     switch order {
     case .start: start(node, at: now)
     case .kill:
@@ -321,9 +321,9 @@ extension NodeHost {
     drain(node, at: now)
   }
 
-  func setClock(_ clock: SkewedClock, of node: Int) { slots[node].clock = clock }
+  package func setClock(_ clock: SkewedClock, of node: Int) { slots[node].clock = clock }
 
-  func setUptime(_ uptime: Duration, of node: Int) { slots[node].clock.set(to: uptime, at: .zero) }
+  package func setUptime(_ uptime: Duration, of node: Int) { slots[node].clock.set(to: uptime, at: .zero) }
 
-  func setProcessingDelay(_ delay: Duration, of node: Int) { slots[node].processingDelay = delay }
+  package func setProcessingDelay(_ delay: Duration, of node: Int) { slots[node].processingDelay = delay }
 }

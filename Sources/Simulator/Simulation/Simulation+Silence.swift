@@ -1,4 +1,3 @@
-import EddyCheckers
 import EddyNetwork
 import EddyNode
 import EddyRecords
@@ -15,7 +14,7 @@ extension Simulation {
     if host.slots[node].isPaused { return "\(head): it is paused." }
     let messages = journal.records(since: .zero).filter { $0.sent >= start }
     let sent = messages.filter { $0.source == name }
-    let stray = sent.first { $0.destination == Self.clientName && $0.message.inReplyTo == nil }
+    let stray = sent.first { $0.destination == Self.clientName && $0.parsed.inReplyTo == nil }
     let facts = [
       stray.map { "It sent the client `\($0.type)` without an in_reply_to. Reply with `node.reply(to:)`." },
       openCall(among: sent, messages), host.hint(on: node),
@@ -30,10 +29,10 @@ extension Simulation {
   private func openCall(among sent: [MessageRecord], _ messages: [MessageRecord]) -> String? {
     var replies: [Int: MessageRecord] = [:]
     for reply in messages where reply.destination == sent.first?.source {
-      if let id = reply.message.inReplyTo, replies[id]?.received.isEmpty != false { replies[id] = reply }
+      if let id = reply.parsed.inReplyTo, replies[id]?.received.isEmpty != false { replies[id] = reply }
     }
     for call in sent {
-      guard let id = call.message.id, replies[id]?.received.isEmpty != false else { continue }
+      guard let id = call.parsed.id, replies[id]?.received.isEmpty != false else { continue }
       let fate =
         call.received.isEmpty
         ? call.loss : replies[id].map { "arrived, but the reply \($0.loss)" } ?? "arrived but got no reply"
@@ -44,8 +43,6 @@ extension Simulation {
 }
 
 extension MessageRecord {
-  fileprivate var message: Message { Message(accepted: line) }
-
   /// Why it has not arrived.
   fileprivate var loss: String {
     dropped.first.map { "was lost (\($0.reason.words))" } ?? "is still in flight"

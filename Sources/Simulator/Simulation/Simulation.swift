@@ -1,8 +1,6 @@
-import EddyCheckers
 public import EddyNetwork
 public import EddyNode
 public import EddyRecords
-import EddyRun
 public import EddyTiming
 
 /// A cluster in virtual time for unit tests: send requests, advance the clock, inject faults, and inspect the
@@ -60,7 +58,7 @@ public final class Simulation {
     nodes count: Int, seed: UInt64, latency: Latency = Latency(mean: 100), logLevel: LogLevel = .info,
     disks: DiskConditions? = nil, maximumLineLength: Int? = nil, handler: @escaping () -> any Handler
   ) {
-    nodes = TestOptions.nodeNames(count)
+    nodes = (0..<count).map { "n\($0)" }
     var random = SeededGenerator(seed: seed)
     host = NodeHost(
       count: count, seed: random.next(), logLevel: logLevel, disks: disks,
@@ -69,7 +67,9 @@ public final class Simulation {
     host.maximumLineLength = maximumLineLength
     serviceNetwork = ServiceNetwork(
       Network(nodes: count, latency: latency, random: random), nodes: nodes, seed: seed)
-    host.failed = { [nodes] cause, node, _ in preconditionFailure("\(RunFailure(cause, node: nodes[node]))") }
+    host.failed = { [nodes] failure, node in
+      preconditionFailure(failure.explanation(of: "node \(nodes[node])"))
+    }
     time = VirtualTime(host, carrier: self)
     for node in 0..<count { start(node) }
     host.gaveUp = { [unowned self] in noteEnd(of: $0, by: .givingUp) }
@@ -107,9 +107,9 @@ public final class Simulation {
 }
 
 extension Simulation: MessageCarrier {
-  var nextDeadline: Instant? { serviceNetwork.network.nextDeadline }
+  package var nextDeadline: Instant? { serviceNetwork.network.nextDeadline }
 
-  func take(_ line: UnsafeRawBufferPointer, from node: Int, at now: Instant) {
+  package func take(_ line: UnsafeRawBufferPointer, from node: Int, at now: Instant) {
     let line = Array(line)
     guard let message = try? Message(parsing: line) else {
       preconditionFailure(
@@ -120,7 +120,7 @@ extension Simulation: MessageCarrier {
     serviceNetwork.network.send(line, parsed: message, from: .node(node), to: destination, at: now)
   }
 
-  func advance(to now: Instant) {
+  package func advance(to now: Instant) {
     while let delivery = serviceNetwork.nextDelivery(at: now) {
       switch delivery {
       case .line(let line, _, let node): host.deliver(line, to: node, at: now)
@@ -134,7 +134,7 @@ extension Simulation: MessageCarrier {
     guard let id = reply.inReplyTo else { return }
     guard answered.insert(id).inserted else {
       remarks.append(reply.sentenceOnSecondReply(at: now))
-      if remarks.count == 1 { StepWatch.say(Diagnostic.note(.secondReply, remarks[0]).line) }
+      if remarks.count == 1 { StepWatch.say("note: \(remarks[0])") }
       return
     }
     if let node = starting.removeValue(forKey: id) {

@@ -1,6 +1,6 @@
+package import EddyNetwork
 import EddyNode
 import EddyRecords
-import EddyRun
 import EddyTiming
 
 /// Records the states of the nodes of a simulated run, after each step that changed one as far as the budget goes.
@@ -11,7 +11,7 @@ import EddyTiming
 /// for recording is O(steps), whatever the states' length.
 ///
 /// It asks the handler after the step, so the run does not depend on whether it is recorded.
-final class StateRecorder {
+package final class StateRecorder {
   private var states = RecordedStates()
   private var chain: StateChain
   /// By node: its state according to the records.
@@ -38,7 +38,7 @@ final class StateRecorder {
   /// - Parameters:
   ///   - nodes: The number of nodes.
   ///   - limits: The memory for the records, beyond which nothing is recorded, and the budget for writing.
-  init(nodes: Int, limits: ResourceLimits) {
+  package init(nodes: Int, limits: ResourceLimits) {
     budget = limits.statesWritten
     earnings = limits.statesWrittenPerStep
     chain = StateChain(nodes: nodes, limit: limits.statesInMemory)

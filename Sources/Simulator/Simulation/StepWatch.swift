@@ -1,9 +1,7 @@
 import CEddySteps
-import EddyCheckers
 import EddyNode
 import EddyRecords
-import EddyRun
-import EddyTiming
+package import EddyTiming
 
 /// Watches the code of nodes that are objects of this process, for what virtual time cannot see.
 ///
@@ -35,6 +33,7 @@ package final class StepWatch {
   // The watching thread reads these, which do not change.
   private let seed: UInt64
   let names: [String]
+  private let phases: [String]
   private let limit: Limit?
 
   @exclusivity(unchecked) private var steps: UnsafeMutablePointer<eddy_steps>!
@@ -47,9 +46,10 @@ package final class StepWatch {
 
   /// - Parameters:
   ///   - names: The nodes' names.
+  ///   - phases: The names of the phases of a run, by their numbers.
   ///   - limit: Nil to let a step go on for ever.
-  init(seed: UInt64, names: [String], limit: Limit? = nil) {
-    (self.seed, self.names, self.limit) = (seed, names, limit)
+  package init(seed: UInt64, names: [String], phases: [String] = [], limit: Limit? = nil) {
+    (self.seed, self.names, self.phases, self.limit) = (seed, names, phases, limit)
     steps = eddy_steps_open(
       eddy_step_events(
         owner: Unmanaged.passUnretained(self).toOpaque(),
@@ -80,9 +80,9 @@ package final class StepWatch {
     if !jobs.isEmpty { releaseJobs() }
   }
 
-  /// Notes that a run goes on to its next event, or is over.
-  func advance(in phase: TestRun.Phase, at now: Instant) {
-    eddy_steps_advance(steps, Int32(phase.number ?? -1), Int64(now.nanoseconds))
+  /// Notes that a run goes on to its next event, in the phase with this number; nil if the run is over.
+  package func advance(inPhase phase: Int?, at now: Instant) {
+    eddy_steps_advance(steps, Int32(phase ?? -1), Int64(now.nanoseconds))
   }
 
   /// Removes and returns the lines that were printed.
@@ -130,7 +130,8 @@ package final class StepWatch {
   private func isGivenUp(at place: eddy_place, after seconds: Int) -> Bool {
     if seconds == min(Self.patience, limit?.seconds ?? .max) {
       let code = place.node < 0 ? "the code of the workload" : "the code of \(names[Int(place.node)])"
-      let phase = TestRun.Phase(number: Int(place.phase)).map { ", in the phase \"\($0.name)\"" } ?? ""
+      let number: Int = Int(place.phase)
+      let phase: String = phases.indices.contains(number) ? ", in the phase \"\(phases[number])\"" : ""
       Self.say(
         """
         Seed \(seed): \(code) has not returned for \(seconds) s of real time, at \
@@ -148,29 +149,4 @@ package final class StepWatch {
 
 private func withWatch<Result>(_ owner: UnsafeMutableRawPointer, _ body: (StepWatch) -> Result) -> Result {
   Unmanaged<StepWatch>.fromOpaque(owner)._withUnsafeGuaranteedRef(body)
-}
-
-extension TestRun.Phase {
-  private static let numbered: [Self] = [
-    .initializing, .setup, .running, .draining, .liveness, .recovering, .final,
-  ]
-
-  /// Nil once the run is over.
-  fileprivate var number: Int? {
-    switch self {
-    case .initializing: 0
-    case .setup: 1
-    case .running: 2
-    case .draining: 3
-    case .liveness: 4
-    case .recovering: 5
-    case .final: 6
-    case .finished, .failed: nil
-    }
-  }
-
-  fileprivate init?(number: Int) {
-    guard Self.numbered.indices.contains(number) else { return nil }
-    self = Self.numbered[number]
-  }
 }

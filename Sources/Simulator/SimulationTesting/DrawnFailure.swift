@@ -1,10 +1,9 @@
-import EddyEventLoop
+import EddyDiagram
 import EddyNetwork
-import EddyProcess
 import EddyRecords
-public import EddyReport
 public import EddySimulation
 import EddyTiming
+import FoundationEssentials
 import Synchronization
 import Testing
 
@@ -74,19 +73,13 @@ extension Simulation {
   /// Writes the cluster's Lamport diagram. Returns its path.
   @discardableResult
   public func draw(_ name: String, in directory: String = "/tmp/eddy-diagrams") throws -> String {
-    try FileSystem.makeDirectories(directory)
-    let path = "\(directory)/\(name).svg"
-    let file = try FileSystem.open(path, for: .replace)
-    try file.writeAll(LamportDiagram(recording).svg)
+    let timeline = Timeline(
+      nodes: nodes, history: history, messages: Array(journal.records(since: .zero)), log: log)
+    let picture: DiagramPicture = DiagramDrawing(DiagramContent(allOf: timeline)).picture
+    let svg: String = picture.svg(stylesheet: Stylesheet.diagramFile) + "\n"
+    let path: String = "\(directory)/\(name).svg"
+    try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+    try svg.write(toFile: path, atomically: false, encoding: .utf8)
     return path
-  }
-}
-
-extension Simulation {
-  /// A recording of what has happened so far, as input of `LamportDiagram`.
-  public var recording: Recording {
-    Recording(
-      nodes: nodes, concurrency: 1, history: history, messages: Array(journal.records(since: .zero)),
-      logs: log.byNode(of: nodes.count), marks: log)
   }
 }

@@ -11,7 +11,7 @@ enum DiagramFormat: String, CaseIterable, ExpressibleByArgument {
   struct Export {
     var text: String
     var messageCount: Int
-    var omissions: [LamportDiagram.Omission]
+    var omissions: [DiagramContent.Omission]
     /// Sentences on limits of the programs that read it.
     var notes: [String] = []
   }

@@ -9,6 +9,16 @@ import Testing
 @Suite(.threaded) struct ChildProcessTests {
   init() { System.ignoreBrokenPipes() }
 
+  @Test func waitingForAChildGoesOnAfterASignal() throws {
+    let input = try TestPipe()
+    let child = try ChildProcess(
+      "/bin/cat", standardInput: input.readEnd!, standardOutput: input.writeEnd!,
+      standardError: input.writeEnd!)
+    let interrupter = Interrupter { child.signal(.terminate) }
+    #expect(child.wait() == .signal(.terminate))
+    interrupter.join()
+  }
+
   /// Runs a shell script whose output and errors go to the pipe, which only it then holds open.
   private func shell(
     _ script: String, into pipe: TestPipe, workingDirectory: String? = nil

@@ -120,7 +120,7 @@ import Testing
     }
     host.limits.unreadInput = 1_000
     var unread: [Int] = []
-    host.failed = { cause, _, _ in
+    host.observeFailures { cause, _, _ in
       if case .unreadInput(let bytes) = cause { unread.append(bytes) }
     }
     host.start(0, at: .zero)

@@ -24,7 +24,7 @@ final class ProgramRun {
     if let (conditions, folder) = disks { host.giveDisks(conditions, folder: folder) }
     if let computation { host.limits.computation = computation }
     host.printed = { [unowned self] line, _ in lines.append(String(decoding: line, as: UTF8.self)) }
-    host.failed = { [unowned self] cause, _, _ in failure = cause }
+    host.observeFailures { [unowned self] cause, _, _ in failure = cause }
     host.carryOut(.start, on: 0, at: .zero)
   }
 

@@ -35,7 +35,7 @@ final class ServiceRun {
     if let disks { host.giveDisks(disks, folder: folder) }
     host.printed = { [unowned self] in lines[$1].append(String(decoding: $0, as: UTF8.self)) }
     host.logged = host.printed
-    host.failed = { [unowned self] cause, _, _ in failure = cause }
+    host.observeFailures { [unowned self] cause, _, _ in failure = cause }
     host.transmitted = { [unowned self] in host.deliver(segment: $0.line, to: $0.destination, at: now) }
     host.observeDisks(events: { [unowned self] in events.append($0) }, gaveUp: { _ in })
     for node in services.indices {

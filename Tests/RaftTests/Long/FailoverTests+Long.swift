@@ -3,8 +3,6 @@ import EddyTiming
 import TestSupport
 import Testing
 
-@testable import RaftTests
-
 extension FailoverTests {
   @Suite(.long) struct Long {
     private let suite = FailoverTests()

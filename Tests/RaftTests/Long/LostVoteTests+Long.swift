@@ -1,8 +1,6 @@
 import TestSupport
 import Testing
 
-@testable import RaftTests
-
 extension LostVoteTests {
   @Suite(.long) struct Long {
     private let suite = LostVoteTests()

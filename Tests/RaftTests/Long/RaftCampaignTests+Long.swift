@@ -2,8 +2,6 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import RaftTests
-
 extension RaftCampaignTests {
   @Suite(.long) struct Long {
     private let suite = RaftCampaignTests()

@@ -3,8 +3,6 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import WireTests
-
 extension JSONFuzzTests {
   @Suite(.long) struct Long {
     private let suite = JSONFuzzTests()

@@ -2,8 +2,6 @@ import EddyWire
 import TestSupport
 import Testing
 
-@testable import WireTests
-
 extension QuickIndexTests {
   @Suite(.long) struct Long {
     private let suite = QuickIndexTests()

@@ -1,6 +1,5 @@
 import EddyNetwork
 import EddyNode
-import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads

@@ -1,6 +1,5 @@
 import EddyNode
 import EddyRecords
-import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads

@@ -1,7 +1,6 @@
 import EddyNetwork
 import EddyNode
 import EddyRegistry
-import EddyRun
 import EddySimulation
 import EddyTiming
 import TestSupport

@@ -1,7 +1,5 @@
-import EddyCheckers
 import EddyNetwork
 import EddyNode
-import EddyRun
 import EddySimulation
 import EddySimulationTesting
 import EddyTiming
@@ -153,21 +151,6 @@ import Testing
     let before = cluster.journal.messages.count
     cluster.advance(by: .seconds(60))
     expectEqual(cluster.journal.messages.count, before)
-  }
-
-  /// Challenge 5c: two nodes, two clients each, a thousand operations a second.
-  @Test(arguments: [UInt64(1)])
-  func challenge5cTakesFewMessages(seed: UInt64) throws {
-    let options = TestOptions(
-      workload: "kafka", nodes: TestOptions.nodeNames(2), concurrency: 4, timeLimit: .seconds(3), rate: 1_000,
-      seed: seed)
-    let outcome = try require(SimulationPlan(options).run { _ in Kafka() })
-    expectEqual(outcome.results.validity, .valid, "\(outcome.results.consoleText)")
-    expectGreater(outcome.run.progress.ok, 2_500)
-    guard case .double(let cost)? = outcome.results.net.details["servers"]?["msgs-per-op"] else {
-      throw RPCError.crash("the run's messages were counted")
-    }
-    expectLess(cost, 0.6)
   }
 
   // MARK: - Bad requests

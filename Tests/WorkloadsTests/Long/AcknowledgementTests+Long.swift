@@ -6,8 +6,6 @@ import EddyWorkloads
 import TestSupport
 import Testing
 
-@testable import WorkloadsTests
-
 extension AcknowledgementTests {
   @Suite(.long) struct Long {
     private let suite = AcknowledgementTests()

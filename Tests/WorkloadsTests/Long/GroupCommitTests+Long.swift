@@ -4,7 +4,6 @@ import TestSupport
 import Testing
 
 @testable import EddyWorkloads
-@testable import WorkloadsTests
 
 extension GroupCommitTests {
   @Suite(.long) struct Long {

@@ -2,8 +2,6 @@ import EddySimulation
 import TestSupport
 import Testing
 
-@testable import WorkloadsTests
-
 extension RebootTests {
   @Suite(.long) struct Long {
     @Test(arguments: [nil, DiskConditions()])

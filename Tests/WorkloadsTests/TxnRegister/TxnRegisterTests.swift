@@ -1,8 +1,6 @@
-import EddyCheckers
 import EddyNetwork
 import EddyNode
 import EddyRecords
-import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
@@ -154,22 +152,6 @@ import Testing
     try transact(cluster, "n1", [["w", "x", "second life"]])
     cluster.advance(by: .seconds(5))
     for node in cluster.nodes { try expectEqual(read(cluster, node, "x"), ["second life"]) }
-  }
-
-  /// Challenge 6c: two nodes under partitions.
-  @Test(arguments: [UInt64(1)], [10])
-  func challenge6cIsAlwaysAvailableForAFifthOfAMessageAnOperation(seed: UInt64, seconds: Int) throws {
-    var options = TestOptions(
-      workload: "txn-rw-register", nodes: TestOptions.nodeNames(2), concurrency: 4,
-      timeLimit: .seconds(seconds),
-      rate: 100, faults: [.partition], availability: .total, seed: seed)
-    options.consistencyModels = [.readCommitted]
-    let outcome = try require(SimulationPlan(options).run { _ in TxnRegister() })
-    expectEqual(outcome.results.validity, .valid, "\(outcome.results.consoleText)")
-    guard case .double(let cost)? = outcome.results.net.details["servers"]?["msgs-per-op"] else {
-      throw RPCError.crash("the run's messages were counted")
-    }
-    expectAtMost(cost, 0.2)
   }
 
   // MARK: - Bad requests

@@ -2,10 +2,10 @@
 
 extension Markup {
   /// The point of a text that its `x` names.
-  enum Anchor: String { case start, middle, end }
+  package enum Anchor: String { case start, middle, end }
 
   /// A picture as an SVG element. It contains the style sheet unless that is empty.
-  static func svg(
+  package static func svg(
     _ style: String, title: String, width: Double, height: Double, stylesheet: String,
     content: (inout Markup) -> Void
   ) -> String {
@@ -24,14 +24,14 @@ extension Markup {
     return svg.string
   }
 
-  mutating func label(_ style: String, _ x: Double, _ y: Double, _ text: String, anchor: Anchor = .start) {
+  package mutating func label(_ style: String, _ x: Double, _ y: Double, _ text: String, anchor: Anchor = .start) {
     let (x, y) = ("\(px: x)", "\(px: y)")
     guard anchor != .start else { return element("text", ["class": style, "x": x, "y": y], text: text) }
     element("text", ["class": style, "x": x, "y": y, "text-anchor": anchor.rawValue], text: text)
   }
 
   /// - Parameter title: Its tooltip.
-  mutating func box(
+  package mutating func box(
     _ style: String, _ x: Double, _ y: Double, _ width: Double, _ height: Double, radius: Double = 0,
     title: String? = nil
   ) {
@@ -45,7 +45,7 @@ extension Markup {
   }
 
   /// - Parameter outline: Commands of SVG, such as `M0 0H8`.
-  mutating func path(_ style: String, _ outline: String) {
+  package mutating func path(_ style: String, _ outline: String) {
     element("path", style.isEmpty ? ["d": outline] : ["class": style, "d": outline])
   }
 }

@@ -4,19 +4,21 @@ import EddyRecords
 ///
 ///     var markup = Markup()
 ///     markup.element("p", ["class": "note"]) { $0.text("a < b") }
-struct Markup {
+package struct Markup {
   /// All that was written, in UTF-8.
-  private(set) var bytes: [UInt8] = []
+  package private(set) var bytes: [UInt8] = []
   /// The titles of the sections, for a list of contents.
-  var sections: [String] = []
+  package var sections: [String] = []
 
   /// The markup.
-  var string: String { String(decoding: bytes, as: UTF8.self) }
+  package var string: String { String(decoding: bytes, as: UTF8.self) }
 
-  typealias Attributes = KeyValuePairs<String, String>
+  package typealias Attributes = KeyValuePairs<String, String>
+
+  package init() {}
 
   /// Writes an element with content.
-  mutating func element(_ name: String, _ attributes: Attributes = [:], content: (inout Markup) -> Void) {
+  package mutating func element(_ name: String, _ attributes: Attributes = [:], content: (inout Markup) -> Void) {
     open(name, attributes)
     bytes.append(UInt8(ascii: ">"))
     content(&self)
@@ -26,18 +28,18 @@ struct Markup {
   }
 
   /// Writes an element that contains only text.
-  mutating func element(_ name: String, _ attributes: Attributes = [:], text: String) {
+  package mutating func element(_ name: String, _ attributes: Attributes = [:], text: String) {
     element(name, attributes) { $0.text(text) }
   }
 
   /// Writes an empty element in XML syntax.
-  mutating func element(_ name: String, _ attributes: Attributes) {
+  package mutating func element(_ name: String, _ attributes: Attributes) {
     open(name, attributes)
     raw("/>")
   }
 
   /// Writes text, escaped and without color codes.
-  mutating func text(_ text: String) {
+  package mutating func text(_ text: String) {
     var text = text
     text.withUTF8 { utf8 in
       guard utf8.contains(where: Self.needsEscape) else { return bytes.append(contentsOf: utf8) }
@@ -54,7 +56,7 @@ struct Markup {
   }
 
   /// Writes markup unchanged, in UTF-8.
-  mutating func raw(_ markup: [UInt8]) { bytes += markup }
+  package mutating func raw(_ markup: [UInt8]) { bytes += markup }
 
   private mutating func open(_ name: String, _ attributes: Attributes) {
     bytes.append(UInt8(ascii: "<"))
@@ -102,5 +104,5 @@ extension Markup {
 
 extension DefaultStringInterpolation {
   /// A coordinate, rounded to a tenth of a pixel: more decimals are invisible and enlarge files.
-  mutating func appendInterpolation(px coordinate: Double) { appendLiteral(coordinate.short(1)) }
+  package mutating func appendInterpolation(px coordinate: Double) { appendLiteral(coordinate.short(1)) }
 }

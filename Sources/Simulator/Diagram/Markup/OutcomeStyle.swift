@@ -1,14 +1,13 @@
-import EddyRecords
-import EddyVerdicts
+package import EddyRecords
 
 /// How pictures show the end of an operation. The raw value is the class in style sheets.
-enum OutcomeStyle: String, CaseIterable {
+package enum OutcomeStyle: String, CaseIterable {
   case ok
   /// A failure that correct nodes give too. It is not red, which would make their runs look broken.
   case legal
   case info, fail, open
 
-  init(_ operation: OperationSpan, _ legalAnswers: LegalAnswers) {
+  package init(_ operation: OperationSpan, _ legalAnswers: LegalAnswers) {
     guard let completion = operation.completion else {
       self = .open
       return
@@ -22,7 +21,7 @@ enum OutcomeStyle: String, CaseIterable {
   }
 
   /// The name in a legend.
-  var name: String {
+  package var name: String {
     switch self {
     case .ok: "ok"
     case .legal: "failed (allowed)"
@@ -33,9 +32,9 @@ enum OutcomeStyle: String, CaseIterable {
   }
 }
 
-extension Trace {
+extension Timeline {
   /// How pictures show the operation with this invocation.
-  func style(ofOperation invocation: Int) -> OutcomeStyle {
-    OutcomeStyle(recording.history.span(at: invocation), legalAnswers)
+  package func style(ofOperation invocation: Int) -> OutcomeStyle {
+    OutcomeStyle(history.span(at: invocation), legalAnswers)
   }
 }

@@ -1,12 +1,12 @@
 /// The custom properties of `theme.css`, for light and dark backgrounds.
-struct Theme {
+package struct Theme {
   /// The number of colors `--kind0`, `--kind1`, …
-  static let kindCount = 8
+  package static let kindCount = 8
   /// The number of colors `--side0`, `--side1`, …
-  static let sideCount = 4
+  package static let sideCount = 4
 
   /// The class of a Raft log entry. Consecutive terms have different colors.
-  static func style(ofTerm term: Int) -> String { "term\(term.magnitude % UInt(kindCount))" }
+  package static func style(ofTerm term: Int) -> String { "term\(term.magnitude % UInt(kindCount))" }
 
   private var light: [Substring: Substring] = [:]
   private var dark: [Substring: Substring] = [:]
@@ -29,7 +29,7 @@ struct Theme {
   /// The query for dark backgrounds repeats the first rule that differs and all later ones, which keeps their precedence.
   ///
   /// - Parameter css: Minified rules, none of them nested.
-  func inlined(into css: String) -> String {
+  package func inlined(into css: String) -> String {
     var lightRules = ""
     var darkRules = ""
     for rule in css.split(whereSeparator: { $0 == "}" }) {
@@ -59,20 +59,4 @@ struct Theme {
     result.append(contentsOf: rest)
     return result
   }
-}
-
-/// An estimate of the width of a text in pixels, from a mean character width. Good enough to avoid overlaps.
-func textWidth(_ text: String, size: Double) -> Double { Double(text.count) * size * 0.57 }
-
-/// A text in lines of at most this width in pixels, broken at spaces. A longer word has a line of its own.
-func wrap(_ text: String, width: Double, size: Double) -> [String] {
-  var lines: [String] = []
-  for word in text.split(separator: " ") {
-    if let last = lines.last, textWidth("\(last) \(word)", size: size) <= width {
-      lines[lines.count - 1] += " \(word)"
-    } else {
-      lines.append(String(word))
-    }
-  }
-  return lines
 }

@@ -27,9 +27,9 @@ struct ClientRequests {
   private var followUps: Set<FollowUp> = []
 
   /// - Complexity: O(operations + requests), if few of a client share an instant.
-  init(_ clients: [Client], _ recording: Recording) {
-    messages = recording.messages
-    labels = recording.history.entryLabels
+  init(_ clients: [Client], _ messages: [MessageRecord], _ history: History) {
+    self.messages = messages
+    labels = history.entryLabels
     for client in clients { assign(client) }
     guard !followUps.isEmpty else { return }
     // Once more, with all that is known of the types.

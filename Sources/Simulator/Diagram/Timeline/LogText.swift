@@ -11,7 +11,7 @@ package struct LogText {
   package var level: Level
   /// The time on the node's clock: the end of the microsecond in the line, so that the line comes after its
   /// cause.
-  var time: Instant
+  package var time: Instant
   /// The event, without its fields.
   package var event: String
 
@@ -26,7 +26,7 @@ package struct LogText {
   }
 
   /// The level that a line begins with; nil if it begins with none. O(1).
-  static func level(of text: String) -> Level? {
+  package static func level(of text: String) -> Level? {
     Level(rawValue: String(text.prefix(8).prefix { $0 != " " }))
   }
 

@@ -1,5 +1,4 @@
 package import EddyRecords
-import EddyVerdicts
 import EddyWire
 
 extension Operation {

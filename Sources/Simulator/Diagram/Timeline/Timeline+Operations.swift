@@ -1,19 +1,17 @@
 import EddyNetwork
 import EddyRecords
 import EddyTiming
-import EddyTraffic
 import EddyWire
 
 // Several operations of a client may follow one another at one instant. So an invocation has the depth of the
 // operation's first request, and a completion that of the reply to its last one.
 
-extension Trace {
+extension Timeline {
   /// Finds the requests of each operation, and adds the events of the history's entries to those of the messages.
   func placeOperations() {
-    let history = recording.history
     var clients = lanes.map { _ in ClientRequests.Client() }
     var receipts = lanes.map { _ in [Event]() }
-    var depths = Array(repeating: 0, count: recording.messages.count)
+    var depths = Array(repeating: 0, count: messages.count)
     for event in events where lanes[event.lane].role == .client {
       if event.kind == .receive { receipts[event.lane].append(event) }
       guard event.kind == .send else { continue }
@@ -24,7 +22,7 @@ extension Trace {
     for index in entries where history.outline(of: index).kind == .invoke {
       if let lane = lane(ofEntry: index) { clients[lane].operations.append(history.span(at: index)) }
     }
-    requests = Groups(count: history.count, ClientRequests(clients, recording).pairs)
+    requests = Groups(count: history.count, ClientRequests(clients, messages, history).pairs)
 
     var last: [(time: Instant, depth: Int)?] = lanes.map { _ in nil }
     for index in entries {
@@ -32,7 +30,7 @@ extension Trace {
       let entry = history.outline(of: index)
       let own = requests[history.invocationIndex(of: index)]
       var depth = last[lane].flatMap { $0.time == entry.time ? $0.depth : nil } ?? 0
-      if entry.kind == .invoke, let first = own.first, recording.messages[Int(first)].sent == entry.time {
+      if entry.kind == .invoke, let first = own.first, messages[Int(first)].sent == entry.time {
         depth = max(depth, depths[Int(first)])
       } else if entry.kind != .invoke, let request = own.last {
         let reply = reply(to: Int(request), at: entry.time, among: receipts[lane], clients[lane].requests)
@@ -55,7 +53,7 @@ extension Trace {
     let start = receipts.partitioningIndex { ($0.time, $0.subject) > (time, request) }
     let candidates = receipts[start...].prefix { $0.time == time }
     if let last = candidates.last(where: { $0.subject < next }) { return last }
-    guard !candidates.isEmpty, let id = recording.messages[request].parsed.id else { return nil }
-    return candidates.first { recording.messages[$0.subject].parsed.inReplyTo == id }
+    guard !candidates.isEmpty, let id = messages[request].parsed.id else { return nil }
+    return candidates.first { messages[$0.subject].parsed.inReplyTo == id }
   }
 }

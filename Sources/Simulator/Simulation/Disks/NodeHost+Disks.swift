@@ -46,14 +46,14 @@ extension NodeHost {
     disks.isEmpty ? nil : NodeStorage(disks[node].recover())
   }
 
-  func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (_ node: Int) -> Void) {
+  package func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (_ node: Int) -> Void) {
     self.gaveUp = gaveUp
     for node in disks.indices { disks[node].observe = { events(DiskEvent(node: node, time: $1, $0)) } }
   }
 
-  func diskActivity(of node: Int) -> DiskActivity { disks.isEmpty ? DiskActivity() : disks[node].activity }
+  package func diskActivity(of node: Int) -> DiskActivity { disks.isEmpty ? DiskActivity() : disks[node].activity }
 
-  func beginDiskFaults() { for node in disks.indices { disks[node].mayFail = true } }
+  package func beginDiskFaults() { for node in disks.indices { disks[node].mayFail = true } }
 
-  func endDiskFaults() { for node in disks.indices { disks[node].mayFail = false } }
+  package func endDiskFaults() { for node in disks.indices { disks[node].mayFail = false } }
 }

@@ -1,6 +1,5 @@
 import EddyNode
 import EddyRecords
-import EddyRun
 import EddyTiming
 
 /// A node's disk in virtual time.

@@ -24,9 +24,6 @@ extension Operation {
 }
 
 extension RawJSON {
-  /// The functions of the steps of transactions and of kafka's operations.
-  package static let stepFunctions = ["r", "w", "append", "send", "poll"]
-
   /// The steps of a transaction or of an operation of kafka; nil for any other value.
   fileprivate var stepParts: [(function: String, arguments: [RawJSON])]? {
     var reader = self.reader

@@ -25,13 +25,3 @@ extension RawJSON {
   /// The value's text, shortened to fit a sentence.
   package var excerpt: String { description.shortened(to: 80) }
 }
-
-extension Instant {
-  /// Seconds since the start of operations, truncated to three decimals, such as `1.204 s`.
-  package var seconds: String { "\((nanoseconds / 1_000_000).inThousandths) s" }
-}
-
-extension OperationError: CustomStringConvertible {
-  /// The name and the text, such as `net-timeout` or `abort: the key is locked`.
-  public var description: String { text.map { "\(name): \($0)" } ?? name }
-}

@@ -26,7 +26,7 @@ enum SwiftStarter {
     }
     let installed: String = program.parentPath.parentPath + "/share/eddy-swift"
     let candidates: [String?] = [
-      installed, parent(of: ".build", in: program), parent(of: "Sources", in: file),
+      installed, parent(of: ".build", in: program), parent(of: "Tester", in: file),
     ]
     for case let directory? in candidates where Paths.isFolder(directory + "/Sources/Eddy") {
       return directory

@@ -7,6 +7,6 @@
 @_exported public import EddyProcessCluster
 @_exported public import EddyReport
 @_exported public import EddyRun
-@_exported public import EddySimulation
+@_exported public import EddySimulatedRuns
 @_exported public import EddyStore
 @_exported public import EddyTiming

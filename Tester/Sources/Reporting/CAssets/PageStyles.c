@@ -4,13 +4,6 @@
 
 // The order of the files matters: of two equally specific rules, the later one wins.
 
-EddyPageText eddy_theme_css(void) {
-  static const unsigned char css[] = {
-#embed "styles/theme.css"
-  };
-  return (EddyPageText){css, sizeof css};
-}
-
 EddyPageText eddy_report_css(void) {
   static const unsigned char css[] = {
 #embed "styles/base.css" suffix(, )
@@ -18,13 +11,6 @@ EddyPageText eddy_report_css(void) {
 #embed "styles/walk.css" suffix(, )
 #embed "styles/merged-log.css" suffix(, )
 #embed "styles/timeline.css"
-  };
-  return (EddyPageText){css, sizeof css};
-}
-
-EddyPageText eddy_lamport_css(void) {
-  static const unsigned char css[] = {
-#embed "styles/lamport.css"
   };
   return (EddyPageText){css, sizeof css};
 }

@@ -47,7 +47,7 @@ package final class TracedNodes: ServiceHosts {
   package var didEndProgram: ((_ output: [String], _ node: Int) -> Void)?
   /// Called when the nodes have come to an instant.
   package var advanced: ((Instant) -> Void)?
-  package var failed: (RunFailure.Cause, _ node: Int, RunFailure.Termination?) -> Void = { _, _, _ in }
+  private(set) var failed: (RunFailure.Cause, _ node: Int, RunFailure.Termination?) -> Void = { _, _, _ in }
   package var wrote: (UnsafeRawBufferPointer, EventWriter) -> Void = { _, _ in }
   package var terminated: (_ node: Int) -> Void = { _ in }
   package var hostReported: (HostEvent, _ node: Int) -> Void = { _, _ in }
@@ -398,6 +398,10 @@ extension TracedNodes {
 // MARK: - Disks
 
 extension TracedNodes {
+  package func observeFailures(_ report: @escaping (RunFailure.Cause, Int, RunFailure.Termination?) -> Void) {
+    failed = report
+  }
+
   package func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (Int) -> Void) {
     diskObserver = (events, gaveUp)
   }

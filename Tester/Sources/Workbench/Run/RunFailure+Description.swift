@@ -12,7 +12,7 @@ extension RunFailure: CustomStringConvertible {
 
   private var causeInWords: String {
     switch cause {
-    case .crashed(let status): "\(subject) crashed: \(status)"
+    case .crashed(let status): NodeFailure.crashed(status: status).explanation(of: subject)
     case .ended:
       """
       \(subject) exited with code 0 before the run was over. A node must keep running until its standard \
@@ -55,11 +55,7 @@ extension RunFailure: CustomStringConvertible {
       \(subject) sent the last of \(count) messages while no time passed. Check whether nodes reply to \
       each other's replies, or retry immediately after an error.
       """
-    case .endlessTimers(let count):
-      """
-      \(subject) had timers fire \(count) times while no time passed. Check for a timer that reschedules \
-      itself with no delay.
-      """
+    case .endlessTimers(let count): NodeFailure.endlessTimers(count: count).explanation(of: subject)
     case .processes(let count):
       """
       \(subject) is running more than \(count) processes at once. Check whether it starts processes in an \
@@ -70,11 +66,7 @@ extension RunFailure: CustomStringConvertible {
       \(subject) uses \(bytes >> 20) MiB of memory. The limit is \(limit >> 20) MiB. Check for a memory \
       leak, or lower its heap and cache sizes.\(isService ? " To allow more, set a higher mem_limit." : "")
       """
-    case .unreadInput(let bytes):
-      """
-      \(subject) has \(bytes >> 20) MiB of unread messages on its standard input. Check that it keeps \
-      reading while it writes, and that it keeps up with its input.
-      """
+    case .unreadInput(let bytes): NodeFailure.unreadInput(bytes: bytes).explanation(of: subject)
     case .messagesInFlight(let load, let limit):
       """
       \(subject) sent the last of \(load.messages.grouped) messages (\(load.bytes >> 20) MiB) that are in \

@@ -3,6 +3,7 @@ import EddyNetwork
 package import EddyNode
 import EddyRaftLab
 package import EddyRun
+import EddySimulation
 import EddyTiming
 import EddyWire
 
@@ -50,7 +51,7 @@ package final class SimulatedRun {
     let host = NodeHost(
       count: run.options.nodes.count, seed: Self.seed(of: run.options), logLevel: logLevel,
       disks: conditions.disks(with: run.options),
-      watch: StepWatch(seed: run.options.seed, names: run.options.nodes, limit: calls?.limit),
+      watch: StepWatch(run.options, limit: calls?.limit),
       makeHandler: makeHandler)
     host.limits = run.limits
     host.maximumLineLength = run.options.maximumLineLength
@@ -85,7 +86,7 @@ package final class SimulatedRun {
       to: nodes, &run.network, count: run.options.nodes.count, seed: Self.seed(of: run.options))
     setClockJumps(for: .off)
     run.noteExactOrderOfLogs()
-    nodes.failed = { [run, unowned nodes] cause, node, termination in
+    nodes.observeFailures { [run, unowned nodes] cause, node, termination in
       var failure = RunFailure(cause, node: run.options.nodes[node], termination: termination)
       if let ending = failure.ending {
         let log: [LogLine] = nodes.log.filter { $0.node == node }
@@ -231,14 +232,14 @@ package final class SimulatedRun {
 }
 
 extension SimulatedRun: MessageCarrier {
-  var nextDeadline: Instant? { run.nextDeadline }
+  package var nextDeadline: Instant? { run.nextDeadline }
 
-  func take(_ line: UnsafeRawBufferPointer, from node: Int, at now: Instant) {
+  package func take(_ line: UnsafeRawBufferPointer, from node: Int, at now: Instant) {
     finalLatency?.countMessage(in: run, at: now)
     run.receive(line, from: node, at: now)
   }
 
-  func advance(to now: Instant) {
+  package func advance(to now: Instant) {
     run.advance(to: now)
     if hasTestStarted { finalLatency?.beginIfDue(in: run, nodes) }
     carryOut(at: now)

@@ -3,6 +3,7 @@ public import EddyHistory
 import EddyNetwork
 import EddyRaftLab
 public import EddyRun
+import EddySimulation
 package import EddyTiming
 
 /// The outcome of a simulated run.

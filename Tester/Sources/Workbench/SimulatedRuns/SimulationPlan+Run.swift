@@ -1,6 +1,7 @@
 import EddyCheckers
 public import EddyNode
 public import EddyRun
+import EddySimulation
 import EddyTiming
 
 extension SimulationPlan {

@@ -1,21 +1,18 @@
 package import EddyHistory
 package import EddyNetwork
 package import EddyRun
+package import EddySimulation
 package import EddyTiming
 import EddyWire
 
 /// Nodes in virtual time: objects of this process, or programs.
-package protocol VirtualNodes: AnyObject {
-  /// Called with each line that a node prints, without its newline.
-  var printed: (UnsafeRawBufferPointer, _ node: Int) -> Void { get set }
+package protocol VirtualNodes: TimedNodes {
   /// Called with what a node's host sends to another one's.
   var transmitted: (SocketTransmission) -> Void { get set }
   /// Called with each line in which a node's program states an assertion, an operation or another event.
   var wrote: (UnsafeRawBufferPointer, EventWriter) -> Void { get set }
   /// Called with each line that a node logs, if anybody wants to know.
   var logged: ((UnsafeRawBufferPointer, _ node: Int) -> Void)? { get set }
-  /// Called when a node does something that ends the run.
-  var failed: (RunFailure.Cause, _ node: Int, RunFailure.Termination?) -> Void { get set }
   /// Called when a node has exited after ``NodeOrder/terminate``, or was not running.
   var terminated: (_ node: Int) -> Void { get set }
   /// The nodes' log lines with their virtual instants, in order.
@@ -38,14 +35,13 @@ package protocol VirtualNodes: AnyObject {
   /// In the order of time.
   var workerCrashes: [WorkerCrash] { get }
 
-  /// The time of the next event of any node; nil if there is none.
-  var nextDeadline: Instant? { get }
-  /// Handles all events of the nodes that are due by `now`.
-  func advance(to now: Instant)
   /// Delivers a line, without newline, to a node.
   func deliver(_ line: [UInt8], to node: Int, at now: Instant)
   /// Delivers what another node's host has sent to this one's. At one instant this comes after all lines.
   func deliver(segment line: [UInt8], to node: Int, at now: Instant)
+
+  /// Tells what to call when a node does something that ends the run.
+  func observeFailures(_ report: @escaping (RunFailure.Cause, _ node: Int, RunFailure.Termination?) -> Void)
 
   /// Starts, kills, pauses or resumes a node.
   func carryOut(_ order: NodeOrder, on node: Int, at now: Instant)

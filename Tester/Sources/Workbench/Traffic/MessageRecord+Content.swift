@@ -27,16 +27,10 @@ extension [MessageRecord] {
 }
 
 extension MessageRecord {
-  /// The message. O(length).
-  package var parsed: Message { Message(accepted: line) }
-
   /// Whether the label is like `HTTP 200` or `POST /orders`.
   package var startsHTTPMessage: Bool {
     type.hasPrefix("HTTP ") || type.utf8.contains(UInt8(ascii: "/")) && type.contains(" /")
   }
-
-  /// Whether the message is a TCP segment or a UDP datagram, and not a Maelstrom message.
-  package var isSegment: Bool { line.prefix(600).firstRange(of: #"","tcp":""#.utf8) != nil }
 }
 
 extension Message {

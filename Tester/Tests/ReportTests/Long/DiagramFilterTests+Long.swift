@@ -23,7 +23,7 @@ extension DiagramFilterTests {
                   limit: limit)
                 let diagram = LamportDiagram(recording, filter: filter)
                 let svg = try parse(xml: diagram.svg)
-                func omitted(_ subject: LamportDiagram.Omission.Subject) -> Int {
+                func omitted(_ subject: DiagramContent.Omission.Subject) -> Int {
                   diagram.omissions.filter { $0.subject == subject }.reduce(0) { $0 + $1.count }
                 }
                 expectEqual(svg.messages.count, diagram.messageCount)

@@ -56,6 +56,9 @@ final class FakeHosts: ServiceHosts {
   var wrote: (UnsafeRawBufferPointer, EventWriter) -> Void = { _, _ in }
   var logged: ((UnsafeRawBufferPointer, Int) -> Void)?
   var failed: (RunFailure.Cause, Int, RunFailure.Termination?) -> Void = { _, _, _ in }
+  func observeFailures(_ report: @escaping (RunFailure.Cause, Int, RunFailure.Termination?) -> Void) {
+    failed = report
+  }
   var hostReported: (HostEvent, Int) -> Void = { _, _ in }
   let log: [LogLine] = []
   private(set) var replies: [ControlReply] = []

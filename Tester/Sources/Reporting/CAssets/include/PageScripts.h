@@ -20,9 +20,7 @@ EddyPageText eddy_run_script(void);
 EddyPageText eddy_store_script(void);
 
 /// The style sheets, from `styles/`. PageStyles.c lists the files of each.
-EddyPageText eddy_theme_css(void);
 EddyPageText eddy_report_css(void);
-EddyPageText eddy_lamport_css(void);
 EddyPageText eddy_plot_css(void);
 EddyPageText eddy_raft_figures_css(void);
 EddyPageText eddy_raft_panel_css(void);

@@ -88,6 +88,9 @@ public struct Recording: Sendable {
     return index < messages.count && messages[index].id == id ? index : nil
   }
 
+  /// Whether messages of a type say nothing but that programs have a connection.
+  package static func isRoutine(_ type: String) -> Bool { type.hasPrefix("tcp ") && type != "tcp reset" }
+
   /// The word for a node in messages: the nodes of a Compose test are services.
   package var nodeNoun: String { project == nil ? "node" : "service" }
 

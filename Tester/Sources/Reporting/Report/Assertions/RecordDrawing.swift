@@ -3,14 +3,11 @@ import EddyTiming
 import EddyVerdicts
 
 /// The record in a diagram: commands are bars to the left of their node's line, and the other entries are squares on it.
-struct RecordDrawing {
+struct RecordDrawing: DiagramLayer {
   private let trace: Trace
   private let selection: DiagramSelection
   /// The marks drawn with their events, the failure first.
   private let marks: [(event: Int, mark: RecordMark)]
-
-  /// The room for labels beside the last lane, in pixels.
-  static let labelWidth = 330.0
 
   init(_ trace: Trace, _ selection: DiagramSelection) {
     let failure = selection.failure
@@ -20,12 +17,15 @@ struct RecordDrawing {
     self.selection = selection
   }
 
-  var count: Int { marks.count }
-  var isEmpty: Bool { marks.isEmpty }
-  var hasCommands: Bool { marks.contains(where: \.mark.isOfSpan) }
-  /// The styles that occur.
-  var styles: [RecordMark.Style] {
-    RecordMark.Style.allCases.filter { style in marks.contains { $0.mark.style == style } }
+  var room: (left: Double, right: Double) { (0, marks.isEmpty ? 0 : 330) }
+
+  var legend: [DiagramLegend.Entry] {
+    let styles: [RecordMark.Style] = RecordMark.Style.allCases.filter { style in
+      marks.contains { $0.mark.style == style }
+    }
+    let signs: [DiagramLegend.Entry] = styles.map { style in (style.words, { Self.sign(style, 13, 10, &$0) }) }
+    let hasCommands: Bool = marks.contains(where: \.mark.isOfSpan)
+    return (hasCommands ? [DiskMarks.legend(ofBar: "ok", "test command")] : []) + signs
   }
 
   /// The sign of a style, around a point.
@@ -43,7 +43,7 @@ struct RecordDrawing {
     svg.element("g", ["class": colour]) { $0.box("", x - half, y - half, 2 * half, 2 * half, title: title) }
   }
 
-  func draw(_ layout: DiagramLayout, _ svg: inout Markup, _ labels: inout LabelPlacer) {
+  func drawAbove(_ layout: DiagramLayout, _ svg: inout Markup, _ labels: inout LabelPlacer) {
     drawCommands(layout, &svg)
     for (event, mark) in marks {
       guard let x = layout.laneX[mark.node], let y = layout.y(ofEvent: event) else { continue }

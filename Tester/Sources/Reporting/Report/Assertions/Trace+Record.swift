@@ -7,7 +7,7 @@ import EddyVerdicts
 
 extension Trace {
   /// The number of marks that are log lines.
-  var logLineCount: Int { recording.marks.count - recordMarks.count }
+  var logLineCount: Int { timeline.logLineCount }
 
   /// The entry of the record that an event stands for; nil for any other event.
   func recordMark(at event: Int) -> RecordMark? {

@@ -3,7 +3,7 @@ import EddyTiming
 import EddyVerdicts
 
 /// The events of the disks in a diagram: syncs to the right of a node's line, full periods to its left, losses across it.
-struct DiskMarks {
+struct DiskMarks: DiagramLayer {
   private let disks: [NodeDisk]
   private let window: ClosedRange<Instant>
 
@@ -24,18 +24,26 @@ struct DiskMarks {
     disk.syncs.filter { window.overlaps($0.start...$0.end) }
   }
 
-  /// The classes of the bars that occur, with their meanings.
-  var legend: [(style: String, text: String)] {
+  var legend: [DiagramLegend.Entry] {
     let outcomes = Set(disks.flatMap(syncs).map(\.outcome))
     let isFull = disks.contains { $0.fullPeriods.contains(where: window.overlaps) }
-    return [DiskEvent.SyncOutcome.done, .failed, .cut].filter(outcomes.contains).map(\.mark)
+    let bars: [(style: String, text: String)] =
+      [DiskEvent.SyncOutcome.done, .failed, .cut].filter(outcomes.contains).map(\.mark)
       + (isFull ? [("open", "disk full")] : [])
+    let outage: DiagramLegend.Entry = (
+      "power loss", { $0.element("path", ["class": "abort", "fill": "none", "d": Self.bolt(13, 10)]) }
+    )
+    return bars.map { Self.legend(ofBar: $0.style, $0.text) } + (times.isEmpty ? [] : [outage])
+  }
+
+  static func legend(ofBar style: String, _ text: String) -> DiagramLegend.Entry {
+    (text, { svg in svg.element("g", ["class": style]) { $0.box("", 11, 2, 4, 16) } })
   }
 
   /// The sign of a loss of power, around a point.
   static func bolt(_ x: Double, _ y: Double) -> String { "M\(px: x - 12) \(px: y)h6l4 -5l4 10l4 -5h6" }
 
-  func draw(_ layout: DiagramLayout, _ svg: inout Markup) {
+  func drawBelow(_ layout: DiagramLayout, _ svg: inout Markup) {
     for disk in disks {
       guard let x = layout.laneX[disk.node] else { continue }
       for period in disk.fullPeriods where window.overlaps(period) {
@@ -96,16 +104,5 @@ extension DiskEvent.SyncOutcome {
     case .failed: ("fail", "failed fsync")
     case .cut: ("info", "interrupted fsync")
     }
-  }
-}
-
-extension DiagramLayout {
-  /// The vertical position of a time between those of the rows around it. It does not decrease with time. O(log n).
-  func y(between time: Instant) -> Double {
-    let next = rows.partitioningIndex { $0.time > time }
-    guard next > 0 else { return top }
-    let before = rows[next - 1]
-    guard next < rows.count else { return before.time == time ? before.y : bottom }
-    return before.y + (rows[next].y - before.y) * ((time - before.time) / (rows[next].time - before.time))
   }
 }

@@ -82,7 +82,7 @@ struct EmbeddedRun {
   private func chooseMarks(around focus: Int, cited: Set<Int>) -> [Int] {
     let ranked = window.events.filter { trace.events[$0].kind == .log && trace.recordMark(at: $0) == nil }.map
     { index in
-      let rank = cited.contains(index) ? 0 : trace.chatter[trace.events[index].subject] ? 2 : 1
+      let rank = cited.contains(index) ? 0 : trace.timeline.chatter[trace.events[index].subject] ? 2 : 1
       return (rank, abs(index - focus), index)
     }
     let lines = ranked.sorted(by: <).prefix(Self.markLimit).map(\.2)
@@ -266,7 +266,7 @@ extension EmbeddedRun {
       guard let completion else { return }
       $0.field("end", completion.index)
       $0.field("outcome", completion.kind.rawValue)
-      if trace.style(ofOperation: index) == .legal { $0.field("isLegal", true) }
+      if trace.timeline.style(ofOperation: index) == .legal { $0.field("isLegal", true) }
       if completion.kind == .ok, let result = completion.value, result != invocation.value {
         $0.field("result", result.readable.cut(to: Self.textLimit))
       }
@@ -283,7 +283,7 @@ extension EmbeddedRun {
       $0.field("lane", mark.node)
       $0.field("level", LogText(mark.text)?.level.rawValue ?? "info")
       $0.field("text", mark.text.cut(to: Self.textLimit))
-      if trace.chatter[index] { $0.field("isChatter", true) }
+      if trace.timeline.chatter[index] { $0.field("isChatter", true) }
     }
   }
 

@@ -18,7 +18,7 @@ package struct MermaidDiagram: Sendable {
   /// The diagram's source, which ends with a newline.
   package let text: String
   /// The items that the diagram omits, as its notes list them.
-  package let omissions: [LamportDiagram.Omission]
+  package let omissions: [DiagramContent.Omission]
   /// The number of messages drawn.
   package let messageCount: Int
 

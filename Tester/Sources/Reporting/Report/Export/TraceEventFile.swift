@@ -19,7 +19,7 @@ package struct TraceEventFile: Sendable {
   /// The file's text.
   package let json: [UInt8]
   /// The items that the file omits, as its member `otherData` lists them.
-  package let omissions: [LamportDiagram.Omission]
+  package let omissions: [DiagramContent.Omission]
   /// The number of messages in the file.
   package let messageCount: Int
 

@@ -4,14 +4,12 @@ import EddyTiming
 import EddyVerdicts
 
 /// The Raft states in a static diagram: roles as tints of the nodes' lines, changes as labels, and the broken rule.
-struct RaftMarks {
-  /// The room for labels to the right of the last line, in pixels.
-  static let labelWidth = 150.0
+struct RaftMarks: DiagramLayer {
   /// The most changes of role or term that get a row although no message of theirs is drawn.
   private static let rowLimit = 40
 
   /// The logs at the broken rule, or else at the end of the diagram.
-  let logs: RaftLogsDrawing
+  private let logs: RaftLogsDrawing
   private let trace: Trace
   private let selection: DiagramSelection
   /// By node. Empty for a node that is not drawn.
@@ -36,13 +34,17 @@ struct RaftMarks {
     return starts.suffix(Self.rowLimit) + [selection.moment?.time].compactMap(\.self)
   }
 
-  /// The roles that occur.
-  var roles: [RaftState.Role] {
-    [.follower, .candidate, .leader].filter { role in periods.joined().contains { $0.status.role == role } }
+  var legend: [DiagramLegend.Entry] {
+    let roles: [RaftState.Role] = [.follower, .candidate, .leader].filter { role in
+      periods.joined().contains { $0.status.role == role }
+    }
+    return roles.map { role in (role.rawValue, { $0.box("role-\(role.rawValue)", 11, 2, 8, 16) }) }
   }
 
+  var footer: DiagramFooter? { ("raft-logs", logs.width, logs.height, logs.draw) }
+
   /// Periods that are shorter than a pixel are left out, so the diagram's height limits their number.
-  func drawTints(_ layout: DiagramLayout, _ svg: inout Markup) {
+  func drawBelow(_ layout: DiagramLayout, _ svg: inout Markup) {
     for (node, own) in periods.enumerated() {
       guard let x = layout.laneX[node] else { continue }
       for period in own {
@@ -77,11 +79,10 @@ extension RaftMarks {
   /// The node whose labels are on the left of its line, where no arrows are.
   private var leftmostNode: Int? { selection.lanes.first.flatMap { periods.indices.contains($0) ? $0 : nil } }
 
-  /// The room that these labels need in addition to the margin, in pixels.
-  var leftRoom: Double { leftmostNode == nil ? 0 : 80 }
+  var room: (left: Double, right: Double) { (leftmostNode == nil ? 0 : 80, 150) }
 
   /// Writes each node's labels in the order of time, and draws a ring around the broken rule.
-  func drawLabels(_ layout: DiagramLayout, _ svg: inout Markup, _ placer: inout LabelPlacer) {
+  func drawAbove(_ layout: DiagramLayout, _ svg: inout Markup, _ placer: inout LabelPlacer) {
     if let moment = selection.moment, let x = layout.laneX[moment.node] {
       let y = y(moment.time, layout)
       svg.element("circle", ["class": "abort", "fill": "none", "cx": "\(px: x)", "cy": "\(px: y)", "r": "9"])

@@ -36,8 +36,7 @@ package struct DiagramFilter: Sendable, Hashable {
   /// themselves, their own messages and ``messages`` are shown even if they are more.
   package var limit: Int
 
-  /// The default limit: more messages are neither readable nor fast in a browser.
-  package static let defaultLimit = 1000
+  package static let defaultLimit: Int = DiagramContent.defaultLimit
   /// The limit of `messages.svg`: the picture can be read in one look.
   package static let excerptLimit = 60
 

@@ -6,24 +6,19 @@ import EddyTraffic
 import EddyVerdicts
 import EddyWire
 
-/// The part of a trace that a diagram shows, and what it omits.
+/// Selects what a diagram of a run shows: the part that a filter names, or the proof of an anomaly.
 final class DiagramSelection {
-  /// The indices of the messages drawn, in the order of their sends.
-  private(set) var messages: [Int] = []
-  /// The indices in the history of the invocations drawn.
-  private(set) var operations: [Int] = []
-  /// The indices of the events of the log lines drawn.
-  private(set) var marks: [Int] = []
-  /// The indices of the lanes drawn, from left to right.
-  private(set) var lanes: [Int] = []
-  /// The time shown: that of the filter, else from the first to the last event drawn.
-  private(set) var window: ClosedRange<Instant> = .zero ... .zero
-  private(set) var omissions: [LamportDiagram.Omission] = []
+  private(set) var content: DiagramContent
 
-  /// The indices in the history of the invocations of the operations that the filter is around.
-  let cited: Set<Int>
-  /// That of the wrong answer; nil if the operations prove nothing.
-  let wrongAnswer: Int?
+  var messages: [Int] { content.messages }
+  var operations: [Int] { content.operations }
+  var marks: [Int] { content.marks }
+  var lanes: [Int] { content.lanes }
+  /// The time shown: that of the filter, else from the first to the last event drawn.
+  var window: ClosedRange<Instant> { content.window }
+  var omissions: [DiagramContent.Omission] { content.omissions }
+  var cited: Set<Int> { content.cited }
+  var wrongAnswer: Int? { content.wrongAnswer }
 
   /// The event of the failed assertion, command or service that the picture is about; nil if it is about none.
   var failure: Int? { scene?.failure }
@@ -45,6 +40,7 @@ final class DiagramSelection {
   /// - Parameter thinsLogs: Whether the lines of talkative nodes are left out if they would hide the messages.
   init(_ trace: Trace, _ filter: DiagramFilter, thinsLogs: Bool = false) {
     self.trace = trace
+    content = DiagramContent(trace.timeline)
     var filter = filter
     let scene = filter.sighting.flatMap { FailureScene($0, trace) }
     // More than the account is what leads up to the failure.
@@ -55,29 +51,32 @@ final class DiagramSelection {
     (self.filter, self.scene) = (filter, scene)
     let invocations = filter.around.compactMap { trace.events(ofOperation: $0) }
       .map { trace.events[$0.invocation].subject }
-    cited = Set(invocations)
-    wrongAnswer = filter.isProof ? invocations.first : nil
+    content.cited = Set(invocations)
+    content.wrongAnswer = filter.isProof ? invocations.first : nil
     var cone: CausalCone?
     if let scene, filter.isNarrow {
       essential = scene.messages.union(filter.messages.compactMap(trace.recording.index(ofMessage:)))
-      messages = nearest(matchingMessages(named: essential), in: nil)
+      content.messages = nearest(matchingMessages(named: essential), in: nil)
     } else if let moment = filter.moment, filter.isNarrow {
       let named = filter.messages.compactMap(trace.recording.index(ofMessage:))
       essential = RaftTraffic(trace).messages(leadingTo: moment)
         .union(Self.messages(of: invocations.uniqued(), and: named, trace))
-      messages = nearest(matchingMessages(named: essential), in: nil)
+      content.messages = nearest(matchingMessages(named: essential), in: nil)
     } else if filter.around.isEmpty {
-      messages = withinLimit(matchingMessages(named: []))
+      content.messages = withinLimit(matchingMessages(named: []))
     } else {
       let named = filter.messages.compactMap(trace.recording.index(ofMessage:))
       essential = value == nil ? Self.messages(of: invocations.uniqued(), and: named, trace) : Set(named)
       cone = filter.isNarrow ? nil : CausalCone(trace, around: filter.around, messages: named)
-      messages = nearest(matchingMessages(named: Set(named)), in: cone)
+      content.messages = nearest(matchingMessages(named: Set(named)), in: cone)
     }
-    window = findWindow()
-    operations = findOperations()
-    marks = findMarks(cone, thinsLogs: thinsLogs)
-    lanes = findLanes()
+    content.window = findWindow()
+    content.operations = findOperations()
+    content.marks = findMarks(cone, thinsLogs: thinsLogs)
+    content.abort = showsAbort ? trace.abort : nil
+    content.title = value.map { "How value \($0) reached all nodes" }
+    content.notes = trace.recording.notes.map(\.firstUnquotedLine)
+    content.placeLanes(including: idleLanes)
   }
 
   /// Whether the picture reaches the instant at which the run was aborted.
@@ -106,7 +105,8 @@ extension DiagramSelection {
     let (earliest, latest): (Instant, Instant) = (earliest, latest)
     for (index, message) in trace.recording.messages.enumerated() {
       let isEarly =
-        (message.end < earliest || isSetup(index)) && (filter.from != nil || !named.contains(index))
+        (message.end < earliest || earliest >= .zero && trace.timeline.isSetup(index))
+        && (filter.from != nil || !named.contains(index))
       if isEarly || message.sent > latest {
         outside += 1
       } else if !admits(trace.links[index].from) || !admits(trace.links[index].to) {
@@ -134,13 +134,6 @@ extension DiagramSelection {
   /// its beginning.
   private var earliest: Instant {
     filter.from ?? (trace.recording.history.isEmpty ? Instant(nanoseconds: .min) : .zero)
-  }
-
-  /// Whether a message belongs to setup, which in virtual time may end at the instant when operations begin.
-  private func isSetup(_ index: Int) -> Bool {
-    let (link, message) = (trace.links[index], trace.recording.messages[index])
-    return message.sent <= .zero && earliest >= .zero && !trace.recording.history.isEmpty
-      && (trace.lanes[link.from].role == .setup || trace.lanes[link.to].role == .setup)
   }
 
   private var latest: Instant { filter.to ?? Instant(nanoseconds: .max) }
@@ -187,10 +180,10 @@ extension DiagramSelection {
 
   private var routeReason: String? { value.map { "outside the route of value \($0)" } }
 
-  private var limitReason: String { "because at most \(filter.limit.grouped) are drawn" }
+  private var limitReason: String { DiagramContent.reason(forLimit: filter.limit) }
 
-  private func omit(_ count: Int, _ subject: LamportDiagram.Omission.Subject, _ reason: String) {
-    if count > 0 { omissions.append(.init(count: count, subject: subject, reason: reason)) }
+  private func omit(_ count: Int, _ subject: DiagramContent.Omission.Subject, _ reason: String) {
+    content.omit(count, subject, reason)
   }
 }
 
@@ -277,10 +270,7 @@ extension DiagramSelection {
       kept.removeAll { trace.recording.marks[trace.events[$0].subject].text.lowercased().contains("role=") }
       omit(inside.count - kept.count, .logLine, "drawn as Raft states")
     }
-    if thinsLogs, case let count = kept.count, count > max(Self.fewMarks, messages.count / 4) {
-      kept.removeAll { trace.chatter[trace.events[$0].subject] }
-      omit(count - kept.count, .logLine, "from \(trace.recording.nodeNoun)s with verbose logs")
-    }
+    if thinsLogs { kept = content.withoutChatter(kept, of: trace.recording.nodeNoun) }
     omit(kept.count - filter.limit, .logLine, limitReason)
     func limited(_ all: [Int]) -> [Int] {
       Array(filter.keepsEnd ? all.suffix(filter.limit) : all.prefix(filter.limit))
@@ -297,50 +287,22 @@ extension DiagramSelection {
 
   /// The longest time between a message of a proof and a log line that is shown with it.
   private static let logDelay = Duration.milliseconds(1)
-  /// The number of log lines that hide nothing.
-  private static let fewMarks = 8
   /// The number of nodes that fit side by side.
   private static let fewNodes = 8
 
-  /// The lanes used: setup, each node with its clients on its left, then the services.
-  private func findLanes() -> [Int] {
-    var isUsed = Array(repeating: false, count: trace.lanes.count)
-    for index in messages {
-      isUsed[trace.links[index].from] = true
-      isUsed[trace.links[index].to] = true
-    }
-    for index in marks { isUsed[trace.events[index].lane] = true }
-    for index in operations {
-      if let lane = trace.lane(ofEntry: index) { isUsed[lane] = true }
-    }
-    // A node that fails by itself may have sent nothing.
-    if !isUsed.contains(true), showsAbort {
-      for lane in trace.recording.nodes.indices where admits(lane) { isUsed[lane] = true }
-    }
-    // Faults of services that sent nothing matter too.
-    if !trace.recordMarks.isEmpty, trace.recording.nodes.count <= Self.fewNodes {
-      for lane in trace.recording.nodes.indices where admits(lane) { isUsed[lane] = true }
+  /// The lanes of the nodes that are drawn even if they do nothing.
+  private var idleLanes: [Int] {
+    let nodes: [String] = trace.recording.nodes
+    var lanes: [Int] = filter.nodes.compactMap { nodes.firstIndex(of: $0) }
+    // A node that fails by itself may have sent nothing. Faults of services that sent nothing matter too.
+    let isEmpty: Bool = messages.isEmpty && marks.isEmpty && operations.isEmpty
+    if isEmpty && showsAbort || !trace.recordMarks.isEmpty && nodes.count <= Self.fewNodes {
+      lanes += nodes.indices.filter(admits)
     }
     if let moment {
       let cluster = trace.recording.raft.clusterNodes
-      for lane in cluster where admits(lane) && (cluster.count <= Self.fewNodes || lane == moment.node) {
-        isUsed[lane] = true
-      }
+      lanes += cluster.filter { admits($0) && (cluster.count <= Self.fewNodes || $0 == moment.node) }
     }
-    for name in filter.nodes {
-      if let lane = trace.recording.nodes.firstIndex(of: name) { isUsed[lane] = true }
-    }
-    var indices: [String: Int] = [:]
-    for (index, name) in trace.recording.nodes.enumerated() { indices[name] = index }
-    func key(_ lane: Int) -> (Int, Int, Int) {
-      let index = trace.lanes[lane].node.flatMap { indices[$0] } ?? .max
-      return switch trace.lanes[lane].role {
-      case .setup: (-1, 0, lane)
-      case .client: (index, 0, lane)
-      case .node: (index, 1, lane)
-      case .service: (.max, 2, lane)
-      }
-    }
-    return trace.lanes.indices.filter { isUsed[$0] }.sorted { key($0) < key($1) }
+    return lanes
   }
 }

@@ -14,24 +14,8 @@ import EddyWire
 ///
 /// - Complexity: O(n log n) in the messages of the recording.
 package struct LamportDiagram: Sendable {
-  /// A number of messages, operations or log lines that the picture omits, and why.
-  package struct Omission: Hashable, Sendable, CustomStringConvertible {
-    package enum Subject: String, Sendable {
-      case message
-      case operation
-      case logLine = "log line"
-    }
-
-    package var count: Int
-    package var subject: Subject
-    /// The reason, worded to follow the count and the noun.
-    package var reason: String
-
-    package var description: String { "\(count.counted(subject.rawValue)) \(reason)" }
-  }
-
   /// The items that the picture omits, as its head lists them.
-  package let omissions: [Omission]
+  package let omissions: [DiagramContent.Omission]
   /// The number of messages drawn.
   package let messageCount: Int
   private let picture: DiagramPicture
@@ -59,18 +43,12 @@ package struct LamportDiagram: Sendable {
   var element: String { picture.svg(stylesheet: "") }
 }
 
-/// A diagram that is drawn.
-struct DiagramPicture {
-  let title: String
-  let width: Double
-  let height: Double
-  /// The markup below the title.
-  let content: String
-
-  /// The picture as an SVG element. It contains the style sheet unless that is empty.
-  func svg(stylesheet: String) -> String {
-    Markup.svg("lamport", title: title, width: width, height: height, stylesheet: stylesheet) {
-      $0.raw(content)
-    }
+extension DiagramDrawing {
+  /// Draws a selection with the layers that only a whole run has.
+  convenience init(_ trace: Trace, _ selection: DiagramSelection, raft: RaftMarks? = nil) {
+    let layers: [(any DiagramLayer)?] = [
+      raft, DiskMarks(trace.recording, selection), RecordDrawing(trace, selection),
+    ]
+    self.init(selection.content, layers: layers.compactMap(\.self))
   }
 }

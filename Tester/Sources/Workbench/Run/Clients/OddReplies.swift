@@ -66,16 +66,6 @@ struct OddReplies {
   }
 }
 
-extension Message {
-  /// Says that this is not the first reply to its request.
-  package func sentenceOnSecondReply(at time: Instant) -> String {
-    """
-    \(source) replied more than once to a request from \(destination). The extra reply was `\(type)` at \
-    \(time.seconds). Only the first reply counts.
-    """
-  }
-}
-
 /// A reply that answers no request of its receiver, because its `in_reply_to` is missing or the number of no request.
 ///
 /// Clients ignore it, as Maelstrom's do, so their request stays unanswered. Most often a node's first version copies

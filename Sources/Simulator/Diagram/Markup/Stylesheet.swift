@@ -1,34 +1,21 @@
-import CEddyAssets
+import CEddyDiagramStyles
 
-/// The style sheets of HTML reports and SVG files. Their sources are the `.css` files in `Assets/styles`.
-enum Stylesheet {
-  static let run: String = page(text(eddy_report_css()), lamport, plot)
-  static let raftRun: String = run + raftFigures + text(eddy_raft_panel_css())
-  static let comparison: String = page(text(eddy_comparison_css()), lamport)
-  static let grade: String = page(text(eddy_grade_css()))
-  static let sweep: String = grade + text(eddy_sweep_css())
-  static let store: String = page(text(eddy_store_css()))
+/// The style sheets of diagrams, from the `.css` files in `CDiagramStyles`. The tester adds those of its reports.
+package enum Stylesheet {
+  /// The custom properties for light and dark backgrounds.
+  package static let properties: String = text(eddy_theme_css())
+  package static let theme: Theme = Theme(properties)
+  package static let lamport: String = text(eddy_lamport_css())
+  package static let diagramFile: String = theme.inlined(into: lamport)
 
-  static let plotFile: String = theme.inlined(into: plot)
-  static let diagramFile: String = theme.inlined(into: lamport)
-  static let raftDiagramFile: String = diagramFile + theme.inlined(into: raftFigures)
-
-  private static let properties: String = text(eddy_theme_css())
-  private static let theme = Theme(properties)
-  private static let lamport: String = text(eddy_lamport_css())
-  private static let plot: String = text(eddy_plot_css())
-  private static let raftFigures: String = text(eddy_raft_figures_css())
-
-  private static func page(_ parts: String...) -> String { properties + parts.joined(separator: "") }
-
-  private static func text(_ source: EddyPageText) -> String {
+  private static func text(_ source: EddyDiagramStyle) -> String {
     minified([UInt8](UnsafeBufferPointer(start: source.start, count: source.count)))
   }
 
   /// Removes comments, and the spaces and semicolons that mean nothing. Quoted strings get no special treatment.
   ///
   /// Each report pays for this, so the loop avoids generic code, which is slow without optimization.
-  static func minified(_ css: [UInt8]) -> String {
+  package static func minified(_ css: [UInt8]) -> String {
     let (space, slash, star) = (UInt8(ascii: " "), UInt8(ascii: "/"), UInt8(ascii: "*"))
     let (colon, semicolon, brace) = (UInt8(ascii: ":"), UInt8(ascii: ";"), UInt8(ascii: "}"))
     var isPunctuation = [Bool](repeating: false, count: 256)

@@ -1,8 +1,8 @@
 import EddyNetwork
 import EddyNode
-import EddySimulatedRuns
+import EddySimulation
 import EddyTiming
-import TesterSupport
+import TestSupport
 import Testing
 
 /// The cluster of unit tests, of nodes that pass on what they are told.

@@ -1,5 +1,3 @@
-package import EddyHistory
-
 /// The failures that follow from the data, and that correct nodes give too: there is no such key, it has another value,
 /// or a transaction conflicts with another.
 package struct LegalAnswers {

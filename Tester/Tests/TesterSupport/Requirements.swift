@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 package import Testing
 
 extension Trait where Self == ConditionTrait {
@@ -11,18 +12,6 @@ extension Trait where Self == ConditionTrait {
   package static var needsNamespaces: Self {
     .enabled(if: canTrace && canIsolate, "needs x86-64, ptrace and namespaces; see eddy doctor")
   }
-
-  /// For a test that runs a program which the README does not require.
-  package static func needs(_ program: String) -> Self {
-    .enabled(if: isInstalled(program), "\(program) is not installed")
-  }
-}
-
-/// Whether a program is on `PATH`, or at the given path.
-package func isInstalled(_ program: String) -> Bool {
-  let directories = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":")
-  let paths = program.contains("/") ? [program] : directories.map { "\($0)/\(program)" }
-  return paths.contains(where: FileManager.default.isExecutableFile(atPath:))
 }
 
 // Tests are skipped only if Eddy names what the machine lacks. After any other error, they run and fail.

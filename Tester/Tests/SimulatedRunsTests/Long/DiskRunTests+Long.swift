@@ -11,9 +11,9 @@ import Testing
 @testable import EddySimulatedRuns
 @testable import SimulatedRunsTests
 
-extension SimulatedDiskTests {
+extension DiskRunTests {
   @Suite(.long) struct Long {
-    private let suite = SimulatedDiskTests()
+    private let suite = DiskRunTests()
 
     @Test(arguments: [[], [.lose], [.tear], [.lose, .tear, .slow]] as [[DiskFault]])
     func aSetThatSyncsBeforeItAcknowledgesSurvivesEveryKill(faults: [DiskFault]) throws {

@@ -1,7 +1,7 @@
-import EddyHistory
+import EddyRecords
 import EddyTiming
 
-extension Recording {
+extension Timeline {
   /// The number of plain log lines that no node is called talkative for.
   private static let quietLines = 20
 
@@ -9,7 +9,7 @@ extension Recording {
   /// receives. Such lines would hide the messages. Warnings, errors and a node's last words are none.
   ///
   /// - Complexity: O(marks + messages).
-  func chatter(_ links: [(from: Int, to: Int)]) -> [Bool] {
+  func findChatter(in marks: [LogLine]) -> [Bool] {
     guard !marks.isEmpty else { return [] }
     let isPlain = marks.map { [.debug, .info, nil].contains(LogText.level(of: $0.text)) }
     var (lines, traffic) = (nodes.map { _ in 0 }, nodes.map { _ in 0 })
@@ -27,9 +27,4 @@ extension Recording {
         && lines[mark.node] > max(Self.quietLines, traffic[mark.node] / 3)
     }
   }
-}
-
-extension Recording {
-  /// Whether messages of a type say nothing but that programs have a connection.
-  package static func isRoutine(_ type: String) -> Bool { type.hasPrefix("tcp ") && type != "tcp reset" }
 }

@@ -1,8 +1,8 @@
 import EddyNetwork
 import EddyNode
-import EddySimulatedRuns
+import EddySimulation
 import EddyTiming
-import TesterSupport
+import TestSupport
 import Testing
 
 /// How services take part in the network.

@@ -1,11 +1,16 @@
-import TestSupport
+import TesterSupport
 import Testing
 
-@testable import WorkloadsTests
+@testable import WorkloadFaultsTests
 
-extension TxnRegisterTests {
+extension MessageCountTests {
   @Suite(.long) struct Long {
-    private let suite = TxnRegisterTests()
+    private let suite = MessageCountTests()
+
+    @Test(arguments: [UInt64(2), 3])
+    func challenge5cTakesFewMessages(seed: UInt64) throws {
+      try suite.challenge5cTakesFewMessages(seed: seed)
+    }
 
     @Test(arguments: [UInt64(1), 2, 3], [20])
     func challenge6cIsAlwaysAvailableForAFifthOfAMessageAnOperation(seed: UInt64, seconds: Int) throws {
