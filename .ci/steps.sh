@@ -9,8 +9,8 @@ steps() {
   local step
   for step; do
     [ "$(type -t "$step")" = function ] || { echo "There is no step $step in .ci/run." >&2; exit 2; }
-    if [ -n "${skip_reasons[$step]-}" ]; then
-      echo "== $step is skipped, because ${skip_reasons[$step]}"
+    if [ -n "${is_skipped[$step]-}" ]; then
+      echo "== $step is skipped, because this machine would not finish it within $((time_limit / 60)) minutes"
       echo "$step skipped" >>"$step_times"
       continue
     fi
@@ -56,56 +56,21 @@ finish() {
     kill -- "-$job" 2>/dev/null || true
     if grep -q '^== .* FAILED$' .build/background.log; then cat .build/background.log; fi
   fi
-  if [ -s "$step_times" ]; then
-    print_times
-    record_passed_steps
-  fi
+  [ ! -s "$step_times" ] || print_times
   rm -f "$step_times"
 }
 trap finish EXIT
 
-# depends_on STEP PATH... says which files, besides the build and CI itself, can change the result of a step.
-declare -A hashes=() skip_reasons=()
-depends_on() {
-  local files
-  files=$(git -c core.quotePath=false ls-files --cached --others --exclude-standard -- \
-    .ci ':!.ci/passed' Makefile make Package.swift "${@:2}" | LC_ALL=C sort -u |
-    while IFS= read -r file; do [ ! -f "$file" ] || echo "$file"; done)
-  hashes[$1]=$({ echo "$files"; git hash-object --stdin-paths <<<"$files"; } | git hash-object --stdin)
-}
-
-# Makes `steps` skip the steps that have passed with the same files. The record comes from the commit CI_BASE, so that a
-# pull request cannot vouch for itself.
-skip_unchanged_steps() {
-  local step record
-  record=$(git show "${CI_BASE:-HEAD}:.ci/passed" 2>/dev/null || true)
-  for step in "${!hashes[@]}"; do
-    if grep -qxF "$step ${hashes[$step]}" <<<"$record"; then skip_reasons[$step]="it has passed with the same files"; fi
-  done
-}
-
-# Writes .build/passed: the committed record, updated only for the steps that have passed since.
-record_passed_steps() {
-  local step
-  [ .build/passed -nt .ci/passed ] || cp .ci/passed .build/passed
-  for step in "${!hashes[@]}"; do
-    grep -qxF "$step passed" "$step_times" || continue
-    sed -i "/^$step /d" .build/passed
-    echo "$step ${hashes[$step]}" >>.build/passed
-  done
-  LC_ALL=C sort -o .build/passed .build/passed
-  cmp -s .ci/passed .build/passed || echo "To record the steps that have passed, copy .build/passed to .ci/passed, and commit it."
-}
-
 # only_if_time_allows SECONDS STEP... makes `steps` skip steps that need so long, if they would end after `time_limit`.
 time_limit=
 unfinished=()
+declare -A is_skipped=()
 only_if_time_allows() {
   local step
   if [ -z "$time_limit" ] || ((SECONDS + $1 <= time_limit)); then return; fi
   for step in "${@:2}"; do
-    [ -z "${skip_reasons[$step]-}" ] || continue
-    skip_reasons[$step]="this machine would not finish it within $((time_limit / 60)) minutes"
+    [ -z "${is_skipped[$step]-}" ] || continue
+    is_skipped[$step]=1
     unfinished+=("$step")
   done
 }

@@ -24,8 +24,6 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          # .ci/run reads the record of passed steps from a pull request's base.
-          fetch-depth: 0
           persist-credentials: false
 
       # .ci/install-tools installs actionlint and docker-compose with micromamba.
@@ -41,5 +39,3 @@ jobs:
           Examples/CI/action/allow-namespaces.sh
 
       - run: .ci/run
-        env:
-          CI_BASE: ${{ github.event.pull_request.base.sha }}
