@@ -21,7 +21,7 @@ PIP_INSTALL = "python3 -m pip install"
 # Beginnings of commands that are never run, with the reason.
 NEVER = {
     r"sudo ": "it changes the machine",
-    r"swift test( --package-path Tests/Loop)?$": ".ci/run runs it",
+    r"swift test$": ".ci/run runs it",
     r"(docker|podman) ": "it needs a container engine",
     r"cluster/": "it needs a cluster",
     r"gh run download |eddy replay \.\./artifact": "it needs an artifact from GitHub",
