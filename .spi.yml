@@ -9,12 +9,5 @@ builder:
         - EddyWorkloads
         - EddySimulation
         - EddySimulationTesting
-        - EddyWorkbench
-        - EddyRun
-        - EddyCheckers
-        - EddyHistory
         - EddyNetwork
-        - EddyProcessCluster
-        - EddyDiagnosis
-        - EddyReport
-        - EddyStore
+        - EddyRecords

@@ -27,8 +27,8 @@ LINEARIZABILITY_PARTS      = 1
 EXHAUSTIVE = $(SCRATCH)/exhaustive
 .PHONY: linearizability
 linearizability: | $(EXHAUSTIVE)/checkouts
-	@EDDY_TESTS=CheckersTests make/swift-build -c release --scratch-path $(EXHAUSTIVE) -Xswiftc -enable-testing \
-	  --product $(basename $(TEST_PROGRAM))
+	@EDDY_TESTS=CheckersTests make/swift-build -c release --package-path Tester --scratch-path "$(abspath $(EXHAUSTIVE))" \
+	  -Xswiftc -enable-testing --product $(basename $(TEST_PROGRAM))
 	@for part in $$(seq $(LINEARIZABILITY_PARTS)); do \
 	  EDDY_EXHAUSTIVE=$(LINEARIZABILITY_OPERATIONS) EDDY_EXHAUSTIVE_PART=$$part/$(LINEARIZABILITY_PARTS) \
 	  $(EXHAUSTIVE)/release/$(TEST_PROGRAM) --testing-library swift-testing \
@@ -53,7 +53,8 @@ soak: build
 
 FUZZ_BUILD = .build/fuzz
 FUZZ_FLAGS =
-fuzz_build = make/swift-build -c release --package-path Fuzz --scratch-path $(FUZZ_BUILD) -Xswiftc -sanitize=fuzzer,address $(FUZZ_FLAGS)
+fuzz_build = make/swift-build -c release --package-path Tester/Fuzz --scratch-path "$(abspath $(FUZZ_BUILD))" \
+  -Xswiftc -sanitize=fuzzer,address $(FUZZ_FLAGS)
 ## fuzz-build: the fuzzers, with the address sanitizer
 .PHONY: fuzz-build
 fuzz-build:
@@ -66,7 +67,7 @@ fuzz-build-quick:
 	@for fuzzer in FuzzCodec FuzzStorage FuzzNode; do \
 	  $(fuzz_build) $(addprefix -Xswiftc ,-Onone $(NO_SELF_CHECKS)) -debug-info-format none --product $$fuzzer || exit; done
 	@$(forget_plan) && trap '$(forget_plan)' EXIT && \
-	  EDDY_TEST_BUILD=1 make/swift-build $(QUICK) --package-path Fuzz --product FuzzRun
+	  EDDY_TEST_BUILD=1 make/swift-build $(QUICK) --package-path Tester/Fuzz --product FuzzRun
 	@cp -f $(QUICK_DIR)/release/FuzzRun $(FUZZ_BUILD)/release
 
 ## fuzz: fuzzes the codec, the disk files, the nodes' input and the clients' replies, for FUZZ_SECONDS each
@@ -82,8 +83,8 @@ fuzz: fuzz-build
 # New inputs go to the first directory; an input that fails is written beside it.
 define fuzz
 $(SANITIZED) $(FUZZ_BUILD)/release/Fuzz$(1) -max_total_time=$(FUZZ_SECONDS) -timeout=20 -max_len=4096 \
-  -verbosity=0 -print_final_stats=1 -dict=Fuzz/protocol.dict -artifact_prefix=$(FUZZ_BUILD)/found/ \
-  $(FUZZ_BUILD)/found/$(2) Fuzz/Corpus/$(2)
+  -verbosity=0 -print_final_stats=1 -dict=Tester/Fuzz/protocol.dict -artifact_prefix=$(FUZZ_BUILD)/found/ \
+  $(FUZZ_BUILD)/found/$(2) Tester/Fuzz/Corpus/$(2)
 endef
 
 # Without symbols: looking them up in a static runtime takes more memory than most machines have.
@@ -92,7 +93,9 @@ SANITIZED = ASAN_OPTIONS=symbolize=0 SWIFT_BACKTRACE=symbolicate=off
 # Leaks are not looked for: a program that exits over a bad argument frees nothing. Crashes, which some tests
 # provoke, are not symbolicated: that does not end.
 ## asan: all tests, and all programs that they start, under the address sanitizer
+ASAN = --package-path Tester --sanitize address --scratch-path "$(abspath $(SCRATCH))/asan"
 .PHONY: asan
 asan:
+	EDDY_TESTS=all swift build $(ASAN) --product eddy-node
 	ASAN_OPTIONS=symbolize=0:detect_leaks=0 SWIFT_BACKTRACE=enable=no EDDY_TESTS=all EDDY_LONG_TESTS=1 \
-	  swift test --sanitize address --scratch-path .build/asan
+	  swift test $(ASAN)

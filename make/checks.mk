@@ -3,10 +3,10 @@
 ## lint: Swift's formatter, and the linters of the other languages for the files that are not in .ci/unlinted-files
 .PHONY: lint
 lint:
-	swift format lint --strict --recursive --parallel Package.swift Sources Tests Examples Benchmarks Fuzz
+	swift format lint --strict --recursive --parallel Package.swift Sources Tests Examples Benchmarks Tester
 	.ci/lint
 
-## manifest-tests: checks what EDDY_TESTS selects, and that a dependent package is rebuilt when Eddy changes
+## manifest-tests: checks both manifests, and that a package can depend on Eddy by a path or a git URL
 .PHONY: manifest-tests
 manifest-tests:
 	python3 Tester/Tests/Scripts/Manifest/run.py

@@ -28,8 +28,8 @@ else
   # runner's C library, so the key also covers the operating system.
   cd "$GITHUB_ACTION_PATH"
   digest=$(
-    find Makefile make Package.swift Sources Examples -name '.build*' -prune -o -type f -print0 | LC_ALL=C sort -z |
-      xargs -0 sha256sum /etc/os-release | sha256sum
+    find Makefile make {.,Tester}/{Package.swift,Sources} Examples -name '.build*' -prune -o -type f -print0 |
+      LC_ALL=C sort -z | xargs -0 sha256sum /etc/os-release | sha256sum
   )
   echo "key=eddy-$(uname -m)-${digest%% *}" >>"$GITHUB_OUTPUT"
 fi

@@ -72,8 +72,8 @@ exec {shlex.quote(EDDY)} "$@"
 MAKEFILE = """\
 build:
 \tswift build
-\tinstall -D Sources/eddy .build/release/eddy
-\tinstall -D Sources/eddy .build/release/eddy-node
+\tinstall -D Tester/Sources/eddy .build/release/eddy
+\tinstall -D Tester/Sources/eddy .build/release/eddy-node
 """
 
 
@@ -178,7 +178,8 @@ class RunnerCase(Case):
         self.succeed("git", "init", "--quiet", "--template=", cwd=self.repository)
         shutil.copytree(ROOT / "Examples/CI", self.checkout / "Examples/CI")
         shutil.copy(ACTION, self.checkout)
-        files = {"Makefile": MAKEFILE, "make/swift.mk": "", "Package.swift": "", "Sources/eddy": RECORD + WRAPPER}
+        files = {"Makefile": MAKEFILE, "make/swift.mk": "", "Package.swift": "", "Sources/Main.swift": ""}
+        files |= {"Tester/Package.swift": "", "Tester/Sources/eddy": RECORD + WRAPPER}
         for name, text in files.items():
             write(self.checkout / name, text)
         for name, text in STUBS.items():
@@ -429,8 +430,8 @@ class ActionInputs(RunnerCase):
         self.assertEqual((self.calls("swift"), len(self.calls("eddy", "summary"))), ([], 1))
 
     def test_a_change_of_the_sources_is_built_again(self):
-        for text, builds in ("a", 1), ("a", 0), ("b", 1):
-            write(self.checkout / "Sources/Main.swift", text)
+        for package, text, builds in (".", "a", 1), (".", "a", 0), (".", "b", 1), ("Tester", "b", 1):
+            write(self.checkout / package / "Sources/Main.swift", text)
             self.run_action({"command": "setup"})
             self.assertEqual((len(self.calls("swift")), [call[0] for call in self.calls("eddy")]), (builds, ["doctor"]))
 
