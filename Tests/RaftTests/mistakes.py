@@ -92,19 +92,17 @@ let strict: [SwiftSetting] = [
 let package = Package(name: "mistakes", targets: [
   .target(name: "EddyTiming", path: "Sources/Timing", swiftSettings: strict, linkerSettings: [.linkedLibrary("m")]),
   .target(name: "EddyRaft", dependencies: ["EddyTiming"], path: "Sources/Raft", swiftSettings: strict),
-  .target(name: "Expectations", path: "Tests/TestSupport", swiftSettings: strict),
-  .target(name: "GoldenFiles", path: "Tests/TestSupport", swiftSettings: strict),
-  .target(name: "Skipping", path: "Tests/TestSupport", swiftSettings: strict),
-  .target(name: "TestThreads", path: "Tests/TestSupport", swiftSettings: strict),
-  .testTarget(name: "RaftTests", dependencies: ["EddyRaft", "EddyTiming", "Expectations", "GoldenFiles", "Skipping", "TestThreads"], path: "Tests/RaftTests",
+  .target(name: "CEddyEventLoop", path: "Sources/CEventLoop"),
+  .target(name: "EddyEventLoop", dependencies: ["CEddyEventLoop", "EddyTiming"], path: "Sources/EventLoop", swiftSettings: strict),
+  .target(name: "TestSupport", dependencies: ["EddyEventLoop"], path: "Tests/TestSupport", swiftSettings: strict),
+  .testTarget(name: "RaftTests", dependencies: ["EddyRaft", "EddyTiming", "TestSupport"], path: "Tests/RaftTests",
     exclude: ["Long", "Transcripts", "mistakes.py"], swiftSettings: strict),
 ], swiftLanguageModes: [.v6])
 """
 
 
 def copy(folder):
-    for part in ["Sources/Timing", "Sources/Raft", "Tests/TestSupport", "Tests/TestSupport", "Tests/TestSupport",
-                 "Tests/TestSupport", "Tests/RaftTests"]:
+    for part in ["Sources/Timing", "Sources/Raft", "Sources/CEventLoop", "Sources/EventLoop", "Tests/TestSupport", "Tests/RaftTests"]:
         shutil.copytree(ROOT / part, folder / part, dirs_exist_ok=True)
     (folder / "Package.swift").write_text(PACKAGE)
 

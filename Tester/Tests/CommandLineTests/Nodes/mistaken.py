@@ -5,7 +5,7 @@ import sys
 import threading
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../Examples/Nodes/Python"))
+sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../../Examples/Nodes/Python"))
 import maelstrom
 from maelstrom import RPCError, call, on, run, send
 

@@ -1,1 +1,1 @@
-../../Examples/Nodes/Python/maelstrom.py
+../../../../Examples/Nodes/Python/maelstrom.py

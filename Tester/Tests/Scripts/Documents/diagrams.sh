@@ -5,7 +5,7 @@
 # page again whenever an image changes.
 set -eu
 
-images=$(cd "$(dirname "$0")/../../docs/images" && pwd)
+images=$(cd "$(dirname "$0")/../../../../docs/images" && pwd)
 store=$(mktemp -d)
 trap 'rm -rf "$store"' EXIT
 

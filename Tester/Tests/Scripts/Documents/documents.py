@@ -10,7 +10,7 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[4]
 CHAPTERS = ROOT / "docs" / "tutorials" / "maelstrom"
 # .ci/install-tools puts the wheels here, so that a document installs packages without a network.
 WHEELS = ROOT / ".build" / "wheels"

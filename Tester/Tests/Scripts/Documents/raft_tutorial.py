@@ -18,7 +18,7 @@ from tutorial import shorten
 
 CHAPTERS = ROOT / "docs" / "tutorials" / "raft"
 IMAGES = ROOT / "docs" / "images"
-REFERENCE = ROOT / "Tests" / "RaftLab" / "reference.py"
+REFERENCE = ROOT / "Tester" / "Tests" / "Scripts" / "RaftLab" / "reference.py"
 QUOTE = re.compile(r"--schedule (?P<schedule>\S+)\n```\n\n```\n(?P<excerpt>.*?)^```$", re.MULTILINE | re.DOTALL)
 
 

@@ -10,7 +10,7 @@ import textwrap
 from documents import ROOT
 
 PAGE = ROOT / "docs" / "reference" / "cli.md"
-EXAMPLES = ROOT / "Tests" / "Documents" / "cli-examples.md"
+EXAMPLES = ROOT / "Tester" / "Tests" / "Scripts" / "Documents" / "cli-examples.md"
 WIDTH = 120
 INTRODUCTION = """\
 # Command-line reference

@@ -8,7 +8,7 @@ import { after } from "node:test";
 import { fileURLToPath } from "node:url";
 
 export const here = dirname(fileURLToPath(import.meta.url));
-export const root = join(here, "..", "..");
+export const root = join(here, "..", "..", "..", "..");
 /** The program's path; undefined if it is not built. */
 export const eddy = process.env.EDDY ?? ["release", "debug"].map((mode) => join(root, ".build", mode, "eddy")).find(existsSync);
 

@@ -9,7 +9,7 @@ import { eddy, root, simulate, textOf } from "./eddy.mjs";
 import { load } from "./scripts.mjs";
 import { explorer, open, skip } from "./session.mjs";
 
-const failing = () => simulate("lin-kv", "--bin", join(root, "Tests", "RaftLab", "reference.py"), "--node-count", "3", "--time-limit", "4",
+const failing = () => simulate("lin-kv", "--bin", join(root, "Tester/Tests/Scripts/RaftLab/reference.py"), "--node-count", "3", "--time-limit", "4",
   "--concurrency", "2n", "--rate", "60", "--latency", "5", "--fault", "on commit#25: partition follower|others for 1.5",
   "--", "no-log-check");
 

@@ -42,7 +42,7 @@ test("a story without operations is about its failure, and a link leads to the e
   assert.equal(fragmentOf(run, { kind: "mark", index: 1 }), "command-1");
 });
 
-const failing = () => simulate("echo", "--bin", join(root, "Tests", "CommandLineTests", "Nodes", "asserting.py"), "--node-count", "1",
+const failing = () => simulate("echo", "--bin", join(root, "Tester/Tests/CommandLineTests/Nodes/asserting.py"), "--node-count", "1",
   "--time-limit", "2", "--rate", "5", "--fault", "pause n0 0..0.1", "--", "4");
 
 test("the page opens at a failed assertion, and its table leads to the details", { skip }, async () => {

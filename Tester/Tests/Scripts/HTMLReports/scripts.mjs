@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-const root = join(dirname(fileURLToPath(import.meta.url)), "..", "..");
-const folder = join(root, "Sources", "Reporting", "Assets");
+const root = join(dirname(fileURLToPath(import.meta.url)), "..", "..", "..", "..");
+const folder = join(root, "Tester", "Sources", "Reporting", "CAssets");
 
 /** The declarations of a page's scripts. `leaveOut` names files that need a browser. */
 export function load(page, names, leaveOut = ["main"]) {

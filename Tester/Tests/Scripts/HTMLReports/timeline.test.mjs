@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { root, simulate } from "./eddy.mjs";
 import { explorer, open, skip } from "./session.mjs";
 
-const failing = () => simulate("echo", "--bin", join(root, "Tests", "CommandLineTests", "Nodes", "asserting.py"), "--node-count", "2",
+const failing = () => simulate("echo", "--bin", join(root, "Tester/Tests/CommandLineTests/Nodes/asserting.py"), "--node-count", "2",
   "--time-limit", "3", "--rate", "10", "--fault", "pause n0 0.1..0.3; partition n0|n1 0.2..2",
   "--exec", "0.5:n1:echo '<b>needle</b>'", "--", "4");
 

@@ -11,7 +11,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Browser } from "./browser.mjs";
 
-const root = join(dirname(fileURLToPath(import.meta.url)), "..", "..");
+const root = join(dirname(fileURLToPath(import.meta.url)), "..", "..", "..", "..");
 const text = readFileSync(join(root, "docs", "tutorials", "read-a-report.md"), "utf8");
 const eddy = process.env.EDDY ?? join(root, ".build", "release", "eddy");
 const store = mkdtempSync(join(tmpdir(), "eddy-walks-"));

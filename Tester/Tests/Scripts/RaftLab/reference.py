@@ -10,7 +10,7 @@ remove what later steps add. The directory's path must contain a slash, so that 
 import os
 import sys
 
-sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Examples", "Raft"))
+sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../../Examples/Raft"))
 
 from raft.switches import SWITCHES, node_class
 from runtime import run

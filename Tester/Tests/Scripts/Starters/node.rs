@@ -1,5 +1,5 @@
 //! Tests the Rust runtime by solving challenge 3c or 4. The argument is the workload.
-#[path = "../../Examples/Starters/Rust/maelstrom/mod.rs"]
+#[path = "../../../../Examples/Starters/Rust/maelstrom/mod.rs"]
 mod maelstrom;
 use maelstrom::*;
 use std::sync::atomic::{AtomicI64, Ordering};

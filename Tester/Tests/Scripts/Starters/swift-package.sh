@@ -22,7 +22,7 @@ done
 rename='s/CounterNode/GuideCounter/'
 {
   echo 'import Eddy'
-  sed -n '/^final class CounterNode/,/^}/p' "$(dirname "$0")/../../docs/guides/swift-nodes.md"
+  sed -n '/^final class CounterNode/,/^}/p' "$(dirname "$0")/../../../../docs/guides/swift-nodes.md"
 } | sed "$rename" >"$sources/GuideCounter.swift"
 sed "$rename" "$directory/4/Sources/Starter/Main.swift" >"$sources/Main.swift"
 sed "$rename" "$directory"/4/Tests/*/* >"$tests/GuideCounterTests.swift"

@@ -6,7 +6,7 @@ import sys
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "Examples/Servers"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[4] / "Examples/Servers"))
 from server import Adapter, Failure
 
 ACTOR, ENDING = sys.argv.pop(2), sys.argv.pop(2)

@@ -24,7 +24,7 @@ import kubernetes_validate
 import yaml
 from runners import TIME_LIMIT, GitHub, GitLab
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[4]
 ACTION, OWN_WORKFLOW = ROOT / "action.yml", ROOT / ".github/workflows/ci.yml"
 GITHUB, GITLAB = ROOT / "Examples/CI/github.yml", ROOT / "Examples/CI/gitlab-ci.yml"
 CLUSTER = ROOT / "Examples/CI/cluster"
