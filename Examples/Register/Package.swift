@@ -4,7 +4,7 @@ import PackageDescription
 let package = Package(
   name: "register",
   dependencies: [
-    .package(name: "eddy", path: "../..")
+    .package(name: "eddy", path: "../../Tester")
   ],
   targets: [
     .executableTarget(name: "Register", dependencies: [.product(name: "Eddy", package: "eddy")]),

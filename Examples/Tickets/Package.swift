@@ -8,7 +8,7 @@ let commandLine = Target.Dependency.product(name: "EddyCommandLine", package: "e
 let package = Package(
   name: "tickets",
   dependencies: [
-    .package(name: "eddy", path: "../..")
+    .package(name: "eddy", path: "../../Tester")
   ],
   targets: [
     // What a node does, and the program that does it.
