@@ -72,10 +72,10 @@ $(PREVIOUS_NODE):
 	git archive afe41d33d56b85d7236aeea1b5ccb4bf6d069c19 | tar -x -C $(PREVIOUS)
 	$(MAKE) -C $(PREVIOUS) build-node SCRATCH=.build
 
-## bug-tests: checks that one known seed per fault mechanism still finds its bug in Benchmarks/Bugs
+## bug-tests: checks that one known seed per fault mechanism still finds its bug in Tester/Benchmarks/Bugs/Everyday
 .PHONY: bug-tests
 bug-tests: build
-	python3 Benchmarks/bugs.py --eddy $(EDDY) --known-runs
+	python3 Tester/Benchmarks/Bugs/bugs.py --eddy $(EDDY) --known-runs
 
 ## transcripts: regenerates the golden files; read the diff before you commit it
 .PHONY: transcripts

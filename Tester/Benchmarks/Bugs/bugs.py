@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures which bugs of Benchmarks/Bugs a swarm finds, and prints a Markdown table for each set of projects.
+"""Measures which bugs of Tester/Benchmarks/Bugs/Everyday a swarm finds, and prints a Markdown table for each set of projects.
 
 Exits with 1 if a fixed variant is not valid, or if a run of --known-runs misses its bug.
 """
@@ -19,7 +19,9 @@ import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
-CORPUS = Path(__file__).resolve().parent / "Bugs"
+from common import EDDY, HERE, child_cpu_seconds
+
+CORPUS = HERE / "Everyday"
 # These were written without knowing how a swarm picks its faults. Do not tune the swarm on them.
 HELD_BACK = {"late-reply", "missed-updates", "missing-timeout", "pool-leak", "stale-lock"}
 TOOLCHAINS = {"server.go": "go", "server.js": "node"}
@@ -95,11 +97,6 @@ def check_toolchain(project: str) -> bool:
             print(f"Skipped {project}, because {program} is not installed.", flush=True)
             return False
     return True
-
-
-def child_cpu_seconds() -> float:
-    times = os.times()
-    return times.children_user + times.children_system
 
 
 def median_cpu(runs: list[Run]) -> str:
@@ -179,7 +176,7 @@ def seed_range(text: str) -> range:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("projects", nargs="*", help="default: all")
-    parser.add_argument("--eddy", default=str(CORPUS.parents[1] / ".build/release/eddy"), help="the program to measure")
+    parser.add_argument("--eddy", default=str(EDDY), help="the program to measure")
     parser.add_argument("--seeds", type=seed_range, default="1..100", help="default: %(default)s")
     parser.add_argument("--fixed-seeds", type=int, default=50, help="how many of them test the fix (default: %(default)s)")
     parser.add_argument("--flags", type=shlex.split, default="--swarm", help="default: --flags=%(default)s")

@@ -15,12 +15,12 @@ import time
 from collections import Counter
 from pathlib import Path
 
-from bench import EDDY, HERE
+from common import EDDY, ROOT
 
-sys.path.insert(0, str(HERE.parent / "Tests" / "Documents"))
+sys.path.insert(0, str(ROOT / "Tester" / "Tests" / "Scripts" / "Documents"))
 from rules import reason_to_skip
 
-PAGE = HERE.parent / "Examples" / "Servers" / "README.md"
+PAGE = ROOT / "Examples" / "Servers" / "README.md"
 
 
 def cells(line: str) -> list[str]:
@@ -36,7 +36,7 @@ def code(cell: str) -> str:
 def server_flags(page: str, adapter: str, setting: str) -> list[str]:
     """The flags of the adapter's first command on the page, up to the time limit, with this setting."""
     commands = re.findall(rf"^eddy simulate (.*/{re.escape(adapter)} .*?)--time-limit", page.replace("\\\n", ""), re.MULTILINE)
-    words = [str(HERE.parent / word) if word.endswith(adapter) else word for word in shlex.split(commands[0])]
+    words = [str(ROOT / word) if word.endswith(adapter) else word for word in shlex.split(commands[0])]
     words = [word for word in words if word != "--env" and not word.startswith("OPTIONS=")]
     return words + (["--env", f"OPTIONS={setting}"] if setting else [])
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs a swarm on each project of Benchmarks/Libraries until a seed fails. Flags after `--` replace the swarm's.
+"""Runs a swarm on each project of Tester/Benchmarks/Bugs/Libraries until a seed fails. Flags after `--` replace the swarm's.
 
 Exits with 1 if a project has no verdict, or if a fixed version is not valid.
 """
@@ -13,8 +13,10 @@ import subprocess
 import sys
 from pathlib import Path
 
-CORPUS = Path(__file__).resolve().parent / "Libraries"
-BUILD = CORPUS.parents[1] / ".build"
+from common import HERE, ROOT
+
+CORPUS = HERE / "Libraries"
+BUILD = ROOT / ".build"
 SWARM = ["--swarm", "--seeds", "1..54", "--until-failure"]
 # The final check of rq waits for its DEADLINE.
 PROJECT_FLAGS = {"rq": ["--liveness", "4000"]}

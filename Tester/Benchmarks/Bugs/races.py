@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Counts the seeds that lose the races of races.c, for each order of threads, and writes them to Benchmarks/Results/search.md.
+"""Counts the seeds that lose the races of races.c, for each order of threads, and writes them to Tester/Benchmarks/Bugs/Results/search.md.
 
 The counts follow from the seeds, and from the version of the C library. `make search-figures` runs it.
 """
@@ -9,7 +9,7 @@ import subprocess
 import sys
 import tempfile
 
-from bench import EDDY, HERE
+from common import EDDY, HERE, ROOT
 from search_page import write_section
 
 SEEDS = 1000
@@ -37,13 +37,13 @@ def count(program: str, race: str, order: str) -> int:
 
 def main() -> None:
     rows = [
-        "Each run has one race condition between two threads of a C program, `Benchmarks/races.c`. For each thread\n"
+        "Each run has one race condition between two threads of a C program, `Tester/Benchmarks/Bugs/races.c`. For each thread\n"
         f"scheduler, the table counts how many of {SEEDS:,} seeds expose the race.", "",
         "| race | default (threads take turns) | `--random-schedule` | `--thread-priorities` |", "| --- | --- | --- | --- |"]
     with tempfile.TemporaryDirectory() as folder:
         program = f"{folder}/races"
         subprocess.run(
-            ["cc", "-O1", "-pthread", f"-I{HERE.parent}/Examples/Nodes/C", f"{HERE}/races.c", "-o", program], check=True)
+            ["cc", "-O1", "-pthread", f"-I{ROOT}/Examples/Nodes/C", f"{HERE}/races.c", "-o", program], check=True)
         for race, text in RACES.items():
             rows.append(f"| {text} | {' | '.join(str(count(program, race, order)) for order in ORDERS)} |")
             print(rows[-1], flush=True)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures whether correct nodes pass the Raft lab, and how often the lab finds each planted bug.
 
-Writes Benchmarks/Results/raft-lab.md, and uses the `eddy` and `eddy-node` on PATH.
+Writes Tester/Benchmarks/Bugs/Results/raft-lab.md, and uses the `eddy` and `eddy-node` on PATH.
 """
 
 import argparse
@@ -16,16 +16,17 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
-from raft_schedules import INCOMPLETE, REFERENCE, ROOT, STEPS, Schedule, schedules
+from common import DOCUMENTS
+from raft_schedules import INCOMPLETE, REFERENCE, STEPS, Schedule, schedules
 
-PAGE = ROOT / "Benchmarks/Results/raft-lab.md"
+PAGE = DOCUMENTS / "raft-lab.md"
 # The schedules were tuned on seeds below 100.
 FIRST_SEED = 1001
 
 TEXT = """\
 # Raft lab benchmarks
 
-This page shows whether correct nodes pass the [Raft lab](../../docs/reference/raft-lab.md), and how often the lab finds
+This page shows whether correct nodes pass the [Raft lab](../../../../docs/reference/raft-lab.md), and how often the lab finds
 planted bugs. `make raft-lab-figures` generates the page. It takes each schedule's flags from
 `eddy challenge raft-N --list`, and runs them on `Tester/Tests/Scripts/RaftLab/reference.py`. All seeds count up from {first_seed}, and
 none of them was used to tune the schedules.

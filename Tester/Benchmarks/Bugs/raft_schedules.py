@@ -6,10 +6,10 @@ import json
 import shlex
 import subprocess
 import sys
-from pathlib import Path
 from typing import NamedTuple
 
-ROOT = Path(__file__).resolve().parent.parent
+from common import ROOT
+
 REFERENCE = ROOT / "Tester/Tests/Scripts/RaftLab/reference.py"
 STEPS = range(1, 8)
 FIRST_STEP_WITH_DIRECTORY = 5

@@ -1,8 +1,8 @@
-"""The page Benchmarks/Results/search.md, to which several programs add a section each."""
+"""The page Tester/Benchmarks/Bugs/Results/search.md, to which several programs add a section each."""
 
 import re
 
-from bench import DOCUMENTS
+from common import DOCUMENTS
 
 PAGE = DOCUMENTS / "search.md"
 

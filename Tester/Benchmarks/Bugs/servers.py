@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Counts the seeds with which a swarm and a search find known bugs of real servers, for Benchmarks/Results/search.md.
+"""Counts the seeds with which a swarm and a search find known bugs of real servers, for Tester/Benchmarks/Bugs/Results/search.md.
 
 The counts follow from the seeds and from the versions of the servers. Servers that are not installed are left out. It takes
 about ten minutes; `make search-figures` runs it. Give names of servers to measure only these, without writing.
@@ -13,7 +13,7 @@ import time
 from pathlib import Path
 from typing import NamedTuple
 
-from bench import EDDY, HERE
+from common import EDDY, ROOT
 from search_page import write_section
 
 METHODS = ["--swarm", "--search"]
@@ -44,7 +44,7 @@ BUGS = [
 
 def count(bug: Bug, method: str) -> int:
     """The number of seeds whose run shows the bug."""
-    adapters = HERE.parent / "Examples" / "Servers"
+    adapters = ROOT / "Examples" / "Servers"
     flags = [str(adapters / word) if word.endswith(".py") else word for word in bug.flags.split()]
     command = [str(EDDY), "simulate", *flags, *COMMON, method, "--seeds", f"1..{bug.seeds}", "--jobs", "1", "--", "{dir}"]
     found = 0

@@ -8,11 +8,10 @@ import argparse
 import re
 import subprocess
 import sys
-from pathlib import Path
 
-from bugs import child_cpu_seconds
+from common import ROOT, child_cpu_seconds
 
-SWEEP = Path(__file__).resolve().parents[1] / "Examples/Stores/sweep.py"
+SWEEP = ROOT / "Examples/Stores/sweep.py"
 DEFECTIVE = ["durus", "ladybug", "tantivy", "turso", "unqlite", "zodb"]
 CORRECT = ["diskcache", "duckdb", "leveldb", "lmdb", "rocksdb", "sqlite"]
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures which bugs of Benchmarks/Suites `eddy simulate --suite` finds, and prints a Markdown table.
+"""Measures which bugs of Tester/Benchmarks/Bugs/Suites `eddy simulate --suite` finds, and prints a Markdown table.
 
 Exits with 1 if a bug is missed or found too late, or if a correct project is not valid.
 """
@@ -14,10 +14,10 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
-from bugs import child_cpu_seconds
+from common import HERE, ROOT, child_cpu_seconds
 
-CORPUS = Path(__file__).resolve().parent / "Suites"
-BUILD = CORPUS.parents[1] / ".build"
+CORPUS = HERE / "Suites"
+BUILD = ROOT / ".build"
 PYTHON = "/usr/bin/python3"
 VERDICTS = {0: "Valid", 1: "Invalid", 2: "Unknown"}
 

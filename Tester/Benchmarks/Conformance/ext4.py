@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares what a loss of power leaves on a real ext4 with what it leaves in Eddy's model, and writes Benchmarks/Results/ext4.md.
+"""Compares what a loss of power leaves on a real ext4 with what it leaves in Eddy's model, and writes Tester/Benchmarks/Conformance/Results/ext4.md.
 
 It fails if the model keeps something that ext4 has lost, apart from the known limits of the table. The model may lose more.
 `make ext4` runs it. The real side needs root, /dev/fuse, loop devices and mkfs.ext4; where they are missing, it says so and
@@ -18,7 +18,7 @@ from dataclasses import dataclass, replace
 from functools import cache
 from pathlib import Path
 
-from bench import DOCUMENTS, EDDY, HERE
+from common import DOCUMENTS, EDDY, HERE
 from ext4_calls import Calls, Tree, split, tree, waits
 from ext4_device import Device, Machine, Unavailable, formatted, with_machine
 from ext4_order import History
@@ -184,7 +184,7 @@ def document(table: list[Comparison], random: list[str]) -> str:
     lines = [
         "# Power loss on ext4 compared with the disk model", "",
         "`make ext4` writes this page, which compares the files that survive a power loss on a real ext4 file system and\n"
-        "in Eddy's [disk model](../../docs/guides/test-durability.md#the-disk-model).\n\n"
+        "in Eddy's [disk model](../../../../docs/guides/test-durability.md#the-disk-model).\n\n"
         "## Method\n\n"
         f"The test uses Linux {platform.release().split('-')[0]}, mke2fs {version}, blocks of 4,096 bytes and the default\n"
         "mount options (`data=ordered`, `delalloc`, `dioread_nolock`). The file system is on a loop device, whose backing\n"
@@ -194,7 +194,7 @@ def document(table: list[Comparison], random: list[str]) -> str:
         "runs each device write takes 2 ms. A scenario that waits for seconds runs only once. The same calls also run\n"
         "under `eddy simulate`.\n\n"
         "## Notation\n\n"
-        "`Benchmarks/ext4_calls.py` defines the calls. Numbers are byte offsets, byte counts or milliseconds. Each write\n"
+        "`Tester/Benchmarks/Conformance/ext4_calls.py` defines the calls. Numbers are byte offsets, byte counts or milliseconds. Each write\n"
         "uses the next letter of the alphabet, so `A100 _50` means 100 bytes from the first write, followed by 50 zeros.\n"
         "Files stay open until `close`.\n\n"
         "- `empty` opens a file with `O_TRUNC`.\n"

@@ -24,11 +24,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TextIO
 
-from bugs import child_cpu_seconds
+from common import ROOT, child_cpu_seconds
 from fidelity_packages import PACKAGES, Package
 from fidelity_runners import PASSED, PYTHON, UNFINISHED, UNREPORTED, Outcomes
 
-BUILD = Path(__file__).resolve().parents[1] / ".build"
+BUILD = ROOT / ".build"
 WORK = BUILD / "fidelity"
 HINT = "may be the cause"
 TESTS_PER_DIFFERENCE = 2000

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the servers of Benchmarks/Stacks, which must be on PATH, and prints a Markdown table.
+"""Measures the servers of Tester/Benchmarks/Conformance/Stacks, which must be on PATH, and prints a Markdown table.
 
 Exits with 1 if a server is missing, or a seed fails or is not reproducible.
 The native runs need root, for a network namespace.
@@ -15,9 +15,9 @@ import sys
 import tempfile
 from pathlib import Path
 
-from bugs import child_cpu_seconds
+from common import HERE, child_cpu_seconds
 
-STACKS = Path(__file__).resolve().parent / "Stacks"
+STACKS = HERE / "Stacks"
 # Checks as often as the Compose file does. As process 1, the shell reaps the server, and so gets its CPU time.
 NATIVE_START = """ip link set lo up
 sh "$0" serve &

@@ -3,7 +3,7 @@
 
 `make checkers` puts these tables into the benchmark page. To print the tables without changing the page, run:
 
-    python3 Benchmarks/check_command.py .build/release/eddy --counts 10000 --checkers lin-kv kv
+    python3 Tester/Benchmarks/Speed/check_command.py .build/release/eddy --counts 10000 --checkers lin-kv kv
 
 The comparison runs only if the environment variable PORCUPINE is the path of a program that checks a history with
 Porcupine. The program is not part of this repository. `$PORCUPINE lin-kv FILE` and `$PORCUPINE kv FILE` must print `Ok` or
@@ -123,7 +123,7 @@ def header(*columns: str) -> str:
 def every_checker(eddy: Path, history: Path, checkers: Sequence[str], counts: Sequence[int]) -> Iterator[str]:
     yield "\n## Every checker on `eddy_operation` lines\n"
     yield paragraph(
-        "`Benchmarks/operations.py` generates each history by simulating ten clients of a correct server. The clients' "
+        "`Tester/Benchmarks/Speed/operations.py` generates each history by simulating ten clients of a correct server. The clients' "
         f"operations overlap, and {TIMEOUT_FRACTION:.0%} of the operations time out. Half of the operations that time out take "
         "effect. Every line has the spacing of Python's `json.dumps`, a `process` and an epoch timestamp in nanoseconds.")
     yield paragraph(
@@ -158,7 +158,7 @@ def comparison(eddy: Path, history: Path, counts: Sequence[int]) -> Iterator[str
     if not porcupine:
         yield paragraph(
             "The comparison was skipped, because the environment variable `PORCUPINE` was not set to a program that checks "
-            "histories with Porcupine. `Benchmarks/check_command.py` describes the program.").rstrip()
+            "histories with Porcupine. `Tester/Benchmarks/Speed/check_command.py` describes the program.").rstrip()
         return
     for checker in COMPARED_CHECKERS:
         generate(history, checker, 2000)

@@ -1,17 +1,21 @@
 #!/usr/bin/env python3
-"""Measures the checkers on long histories, and writes Benchmarks/Results/checkers.md.
+"""Measures the checkers on long histories, and writes Tester/Benchmarks/Speed/Results/checkers.md.
 
 Run it with `make checkers`, which builds what it needs. For the comparison with Porcupine, see check_command.py.
 """
 
 import os
 import subprocess
+import sys
 import tempfile
 from pathlib import Path
 
-from bench import BUILD, DOCUMENTS, EDDY, Results
 from check_command import sections
+from common import BUILD, DOCUMENTS, EDDY, ROOT
 from histories import OPERATIONS, write_history
+
+sys.path.append(str(ROOT / "Benchmarks"))
+from bench import Results
 
 HISTORIES = {
     "cas": "100,000 reads, writes and compare-and-sets of 5 values, 10 keys",

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Writes a valid history of `eddy_operation` lines for any checker of `eddy check --check`.
 
-    python3 Benchmarks/operations.py lease 10000 > history.jsonl
-    eddy check history.jsonl $(python3 Benchmarks/operations.py lease --flags)
+    python3 Tester/Benchmarks/Speed/operations.py lease 10000 > history.jsonl
+    eddy check history.jsonl $(python3 Tester/Benchmarks/Speed/operations.py lease --flags)
 
 The history is valid by construction: ten clients call a correct, simulated server. Each operation has three steps (it is
 invoked, takes effect and completes), and the steps of different clients interleave at random.

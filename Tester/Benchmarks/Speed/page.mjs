@@ -1,4 +1,4 @@
-// Measures a run's HTML report in headless Chromium, and writes Benchmarks/Results/page.md: size, time to open, and frames while the
+// Measures a run's HTML report in headless Chromium, and writes Tester/Benchmarks/Speed/Results/page.md: size, time to open, and frames while the
 // view moves. No graphics card is used: the browser draws with the processor. Times are medians and 95th percentiles.
 //
 // Run it with `make page-figures`, which builds what it needs.
@@ -8,9 +8,9 @@ import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { Browser } from "../Tester/Tests/Scripts/HTMLReports/browser.mjs";
+import { Browser } from "../../Tests/Scripts/HTMLReports/browser.mjs";
 
-const root = join(dirname(fileURLToPath(import.meta.url)), "..");
+const root = join(dirname(fileURLToPath(import.meta.url)), "..", "..", "..");
 const eddy = join(root, ".build", "release", "eddy");
 const FRAMES = 90;
 const ROUNDS = 5;
@@ -88,4 +88,4 @@ for (const [name, flags] of Object.entries(RUNS)) {
 }
 await browser.close();
 console.log(lines.join("\n"));
-writeFileSync(join(root, "Benchmarks", "Results", "page.md"), `${lines.join("\n")}\n`);
+writeFileSync(join(root, "Tester", "Benchmarks", "Speed", "Results", "page.md"), `${lines.join("\n")}\n`);

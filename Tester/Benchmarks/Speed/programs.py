@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures how fast programs run in virtual time, and writes Benchmarks/Results/programs.md.
+"""Measures how fast programs run in virtual time, and writes Tester/Benchmarks/Speed/Results/programs.md.
 
 Each program of Examples/Nodes gossips broadcast values: 10 operations per second, 100 ms between nodes. It runs in pairs
 of a short and a long time limit. Times real time is the difference of the limits, which are virtual, by the difference
@@ -22,9 +22,12 @@ import time
 from pathlib import Path
 from typing import NamedTuple
 
-from bench import DOCUMENTS, EDDY, HERE, NODE, Results
+from common import DOCUMENTS, EDDY, NODE, ROOT
 
-NODES = HERE.parent / "Examples" / "Nodes"
+sys.path.append(str(ROOT / "Benchmarks"))
+from bench import Results
+
+NODES = ROOT / "Examples" / "Nodes"
 PAIRS = 3
 # The time limits in virtual seconds. The long one, by number of nodes, makes a run last well beyond its startup.
 SHORT, LONG = 1, {5: 131, 25: 27}

@@ -33,7 +33,7 @@ class Project(NamedTuple):
 
 
 HERE = Path(__file__).resolve().parent
-SHOP = HERE.parents[1] / "Examples/Compose"
+SHOP = HERE.parents[3] / "Examples/Compose"
 MACHINES = {"haswell": Machine("Haswell", "6.1", "root"), "westmere": Machine("Westmere", "6.12", "user")}
 # Requests and restarts are few, because emulation is slow. Random kills would keep a single server down for most requests.
 LOAD = "--rate 1 --latency 5 --init-timeout 3"

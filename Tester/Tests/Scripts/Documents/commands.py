@@ -53,7 +53,8 @@ class Outcome:
 def all_documents() -> list[Path]:
     examples = [path for path in ROOT.glob("Examples/**/README.md") if ".build" not in path.relative_to(ROOT).parts]
     manual = [path for path in ROOT.glob("docs/**/*.md") if path.parent != CHAPTERS]
-    return sorted({path.resolve() for path in [*ROOT.glob("*.md"), ROOT / "Benchmarks/README.md", *manual, *examples]})
+    benchmarks = [ROOT / "Benchmarks/README.md", ROOT / "Tester/Benchmarks/README.md"]
+    return sorted({path.resolve() for path in [*ROOT.glob("*.md"), *benchmarks, *manual, *examples]})
 
 
 def commands(text: str) -> Iterator[Command]:

@@ -17,7 +17,7 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-sys.path.insert(1, str(Path(__file__).resolve().parents[2] / "Benchmarks"))
+sys.path.insert(1, str(Path(__file__).resolve().parents[3] / "Benchmarks/Bugs"))
 
 from bugs import BUGS, UNDETECTED, Bug
 from raft.switches import MISTAKES

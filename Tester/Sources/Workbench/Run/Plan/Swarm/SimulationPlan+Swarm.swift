@@ -98,7 +98,7 @@ extension SimulationPlan {
   /// Of several plans that follow from a seed, the one in which most is likely to happen.
   ///
   /// A swarm draws many runs in which little happens: one node, few requests, no faults. They find few bugs. See
-  /// Benchmarks/Results/search.md for what this choice gains.
+  /// Tester/Benchmarks/Bugs/Results/search.md for what this choice gains.
   ///
   /// - Parameters:
   ///   - seed: The seed of the plan that is returned.
