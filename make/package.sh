@@ -20,18 +20,19 @@ mkdir -p "$documents"
 cp LICENSE "$documents/copyright"
 # The licences of the packages that `eddy` has code of.
 for license in Yams/LICENSE swift-argument-parser/LICENSE.txt; do
-  { printf '\n\neddy contains code of %s:\n\n' "${license%/*}"; cat ".build/checkouts/$license"; } >>"$documents/copyright"
+  { printf '\n\neddy contains code of %s:\n\n' "${license%/*}"; cat ".build/optimized/checkouts/$license"; } >>"$documents/copyright"
 done
 cp README.md CHANGELOG.md "$documents"
 # Slim container images do not unpack share/doc, so the manual and its examples are in share/eddy.
 manual="$root/usr/share/eddy"
 mkdir -p "$manual"
 git ls-files -z README.md CHANGELOG.md CONTRIBUTING.md LICENSE Package.swift docs Examples Benchmarks \
-  Tester/Tests/ParityTests/README.md Tests/WorkloadsTests/Transcripts |
+  Tests/WorkloadsTests/Transcripts Tester/Package.swift Tester/Sources Tester/Benchmarks \
+  Tester/Tests/ParityTests/README.md Tester/Tests/Scripts/Designs |
   xargs -0 cp --no-dereference --parents -t "$manual"
 ln -s ../eddy-swift/Sources "$manual/Sources"
 chmod -R u=rwX,go=rX "$manual"
-for linked in Benchmarks CONTRIBUTING.md Examples LICENSE Sources docs; do ln -s "../../eddy/$linked" "$documents"; done
+for linked in Benchmarks CONTRIBUTING.md Examples LICENSE Sources Tester docs; do ln -s "../../eddy/$linked" "$documents"; done
 # The pages that come with the Swift libraries link to the rest of the manual.
 for part in guides reference; do
   sed -i -E "s,\]\(([^#:)][^:)]*)\),](../../../eddy/docs/$part/\1),g" "$root/usr/share/eddy-swift/docs/$part"/*.md
