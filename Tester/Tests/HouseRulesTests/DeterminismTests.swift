@@ -5,14 +5,15 @@ import Testing
 /// randomness, or on the order of a set or dictionary.
 @Suite(.threaded) struct DeterminismTests {
   /// The modules that must be deterministic: those that run in simulations or process their results.
-  private static let deterministic = [
-    "Timing", "Node", "Workloads", "Programs/Registry", "Checking/History", "Checking/Checkers",
-    "Checking/Verdicts", "Checking/Linearizability", "Checking/Transactions", "Checking/ApplicationCheckers",
-    "Checking/RaftLab", "Workbench/Network", "Workbench/Run", "Workbench/Simulation", "Reporting/Report",
-    "Support/ProgramOutput", "Support/Text", "Workbench/Traffic",
-  ].map {
-    "Sources/\($0)"
-  }
+  private static let deterministic: [String] =
+    [
+      "Timing", "Node", "Workloads", "Registry", "Simulator/Basics", "Simulator/Records", "Simulator/Network",
+      "Simulator/Simulation", "Simulator/Diagram",
+    ].map { "Sources/\($0)" }
+    + [
+      "Checking", "Workbench/Run", "Workbench/SimulatedRuns", "Workbench/Traffic", "Reporting/Report",
+      "Support/ProgramOutput", "Support/Text",
+    ].map { "Tester/Sources/\($0)" }
 
   private func violations(_ text: String) throws -> [String] {
     try Determinism().violations(in: SourceFile(path: "Planted.swift", text: text)).map(\.reason)

@@ -8,7 +8,7 @@ struct Document {
   /// The characters of a heading that GitHub leaves out of its anchor.
   private static let punctuation = #"[^\p{L}\p{M}\p{N}_\- ]"#
 
-  /// The path relative to the package's directory.
+  /// The path relative to the root of the repository.
   let path: String
   let text: String
 
@@ -17,14 +17,13 @@ struct Document {
     text = try SourceTree.text(path)
   }
 
-  /// The Markdown files in the package's directory and in `docs`, the READMEs of the examples and
+  /// The Markdown files in the root and in `docs`, the READMEs of the examples and
   /// the tests, and the benchmarks' results.
   static func all() throws -> [Document] {
     let top = try SourceTree.names(in: ".").filter { $0.hasSuffix(".md") }
-    let results = try SourceTree.files(["Benchmarks"], extensions: ["md"]).map(\.path)
-    let readmes = try SourceTree.files(["Examples", "Tests"], extensions: ["md"]).map(\.path).filter { path in
-      path.hasSuffix("/README.md")
-    }
+    let results = try SourceTree.files(["Benchmarks", "Tester/Benchmarks"], extensions: ["md"]).map(\.path)
+    let readmes = try SourceTree.files(["Examples"] + SourceTree.tests, extensions: ["md"]).map(\.path)
+      .filter { $0.hasSuffix("/README.md") }
     return try (top + readmes + results).map { try Document($0) } + pages()
   }
 
@@ -72,7 +71,7 @@ struct Document {
 
 /// A relative link in a document.
 struct Link {
-  /// The linked file, relative to the package's directory.
+  /// The linked file, relative to the root of the repository.
   let path: String
   /// The text after `#`.
   let anchor: String?

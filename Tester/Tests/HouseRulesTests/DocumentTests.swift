@@ -30,7 +30,7 @@ import Testing
 
   /// Paths are shown between backquotes. The reader adds a file that has `NAME` in its path, or follows "Write".
   @Test func pathsThatAreShownExist() throws {
-    let pattern = try Pattern("`((?:Sources|Tests|Examples|Fuzz|Benchmarks|docs)/[\\w/+.-]+)`")
+    let pattern = try Pattern("`((?:Sources|Tests|Tester|Examples|Fuzz|Benchmarks|docs)/[\\w/+.-]+)`")
     for document in try Document.all() {
       let paths = pattern.matches(in: document.text, group: 1).filter {
         !$0.contains("NAME") && !document.text.contains("\nWrite `\($0)`")
@@ -57,7 +57,7 @@ import Testing
   /// Each step of "The path of a message" links `Type.function` to its file. Labels distinguish overloads.
   @Test func everyFunctionOnThePathOfAMessageExists() throws {
     let steps = try SourceTree.text("docs/internals/design.md").matches(
-      of: /\[`(\w+)\.(\w+)(?:\(([\w:]*)\))?`\]\(\.\.\/\.\.\/(Sources\/[\w\/+-]+\.swift)\)/)
+      of: /\[`(\w+)\.(\w+)(?:\(([\w:]*)\))?`\]\(\.\.\/\.\.\/((?:Tester\/)?Sources\/[\w\/+-]+\.swift)\)/)
     expectAtLeast(steps.count, 35)
     let missing = try steps.filter { step in
       let text = try SourceTree.text(String(step.4))
@@ -83,7 +83,7 @@ import Testing
 
   /// A module has a directory of tests with its name, or CONTRIBUTING.md says where its tests are.
   @Test func everyModuleSaysWhereItsTestsAre() throws {
-    let tests = Set(try SourceTree.names(in: "Tests"))
+    let tests = Set(try SourceTree.tests.flatMap(SourceTree.names))
     let contributing = try SourceTree.text("CONTRIBUTING.md")
     // From the phrase to the next heading.
     let section = try Pattern(#"(?s)have\s+their\s+tests\s+elsewhere.*?(?:\n#|\z)"#)
@@ -99,8 +99,8 @@ import Testing
     let picture: String = try require(pictures.first)
     let rows: [[String]] = picture.components(separatedBy: "\n").map { $0.components(separatedBy: " ") }
     for module in try SourceTree.modules() {
-      let names = module.components(separatedBy: "/")
-      let words: [String] = [names[1] + "/"] + Array(names.dropFirst(2))
+      let names = Array(module.components(separatedBy: "/").drop { $0 != "Sources" }.dropFirst())
+      let words: [String] = [names[0] + "/"] + Array(names.dropFirst())
       let isShown = rows.contains { Set(words).isSubset(of: $0) }
       expectTrue(isShown, "\(module)")
     }

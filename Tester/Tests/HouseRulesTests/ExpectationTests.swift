@@ -113,7 +113,7 @@ import Testing
   }
 
   @Test func noConditionHidesItsValues() throws {
-    for file in try SourceTree.files(["Tests"]) {
+    for file in try SourceTree.files(SourceTree.tests) {
       try expectEqual(hiddenValues(in: file.text), [], "\(file.path)")
     }
   }

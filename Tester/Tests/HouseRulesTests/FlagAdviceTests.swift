@@ -5,12 +5,13 @@ import Testing
 /// `eddy challenge` and `eddy grade` reject the flags of their runs, so advice on those must use `String.flagAdvice`.
 @Suite(.threaded) struct FlagAdviceTests {
   /// The code that reports on a run.
-  private static let directories: [String] = [
-    "Workbench/Run", "Workbench/Simulation", "Workbench/Sweeps", "Workbench/ProcessCluster",
-    "Reporting/Diagnosis",
-    "Checking/RaftLab", "Checking/Checkers/Challenges", "Programs/CommandLine/Running",
-    "Programs/CommandLine/Sweep",
-  ]
+  private static let directories: [String] =
+    ["Sources/Simulator/Simulation", "Sources/Simulator/Diagram"]
+    + [
+      "Workbench/Run", "Workbench/SimulatedRuns", "Workbench/Sweeps", "Workbench/ProcessCluster",
+      "Reporting/Diagnosis", "Checking/RaftLab", "Checking/Checkers/Challenges", "CommandLine/Running",
+      "CommandLine/Sweep",
+    ].map { "Tester/Sources/\($0)" }
   /// Usage errors, and what concerns only Compose tests, built-in nodes, `--budget` or `eddy replay`.
   private static let exempt: [String] = [
     "Plan/", "Services/", "TestRun+TestFaults", "TestRun+Lasting", "NodePromise", "Replay", "SeedRanges",
@@ -21,10 +22,10 @@ import Testing
     let advice = /(?i)\b(add|choose|give|increase|lower|pass|raise|replace|specify|try|use)\b[^."]* --[a-z]/
     var unmarked: [String] = []
     for directory in Self.directories {
-      let root: String = TestPath.root.appending(path: "Sources/\(directory)").path
+      let root: String = TestPath.root.appending(path: directory).path
       for file in try FileManager.default.subpathsOfDirectory(atPath: root)
       where file.hasSuffix(".swift") && !Self.exempt.contains(where: file.contains) {
-        let lines: [String] = try SourceTree.text("Sources/\(directory)/\(file)").components(
+        let lines: [String] = try SourceTree.text("\(directory)/\(file)").components(
           separatedBy: "\n")
         for (previous, line) in zip(lines, lines.dropFirst())
         where line.contains(" --") && !line.contains("// ") {

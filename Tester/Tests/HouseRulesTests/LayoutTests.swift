@@ -4,14 +4,15 @@ import Testing
 
 /// The project's conventions for names and imports of files.
 @Suite(.threaded) struct LayoutTests {
-  private static let everything = ["Sources", "Tests", "Examples"]
+  private static let code = SourceTree.sources + ["Examples"]
+  private static let everything = code + SourceTree.tests
 
   /// A file that declares types is named after one of them, or after a type that it extends: `Type.swift`,
   /// `Type+Feature.swift`. A file that only extends types is named after its feature.
   @Test func filesAreNamedAfterWhatTheyDeclare() throws {
     let declaration = try Pattern(
       "(?m)^(?:(?:public|package|final|indirect) )*(?:struct|class|enum|protocol) ")
-    let files = try SourceTree.files(["Sources", "Examples"]).filter { !$0.path.contains("/Tests/") }
+    let files = try SourceTree.files(Self.code).filter { !$0.path.contains("/Tests/") }
     let misnamed = try files.filter { file in
       let type = file.name.prefix { $0 != "+" }
       let named = try Pattern("\\b(?:struct|class|enum|protocol|extension) (?:\\w+\\.)*\(type)\\b")
@@ -24,7 +25,7 @@ import Testing
   /// starts in milliseconds. A program in `Examples/Nodes` has no part in that.
   @Test func onlyTheCModulesReachTheSystem() throws {
     let system = try Pattern(#"\bimport (?:Foundation\w*|Dispatch|Glibc|Musl)\b"#)
-    let files = try SourceTree.files(["Sources", "Examples"]).filter {
+    let files = try SourceTree.files(Self.code).filter {
       !$0.path.contains("/Tests/") && !$0.path.hasPrefix("Examples/Nodes/")
     }
     expectEqual(files.filter { system.isFound(in: $0.text) }.map(\.path), [])
@@ -33,28 +34,25 @@ import Testing
   @Test(arguments: [
     ("CEddyEventLoop", ["EventLoop", "Process"]), ("CEddyProcess", ["Images", "Process"]),
     ("CEddyStorage", ["Daemon"]),
-    ("CEddyPage", ["Report"]),
+    ("CEddyAssets", ["Report"]),
   ])
   func fewModulesImportTheCModules(module: String, importers: [String]) throws {
     let line = try Pattern("import \(module)\n")
-    let found = try SourceTree.files(["Sources"]).filter { line.isFound(in: $0.text) }
+    let found = try SourceTree.files(SourceTree.sources).filter { line.isFound(in: $0.text) }
     expectEqual(Set(found.map(\.module)), Set(importers))
   }
 
   /// The daemon starts no process, and opens no files but those of a node's disk: it does not link the module for
   /// processes and files.
   @Test func theDaemonDoesWithoutProcessesAndFiles() throws {
-    let daemon = [
-      "Daemon", "EventLoop", "Node", "Timing", "Workloads", "Programs/Registry", "Programs/eddy-node",
-    ]
-    let files = try SourceTree.files(daemon.map { "Sources/\($0)" })
+    let files = try SourceTree.files(["Sources"])
     expectEqual(files.filter { $0.text.contains("import EddyProcess\n") }.map(\.path), [])
   }
 
   /// A `_read` accessor of a large value crashes in debug builds, where a conditional expression reads through it:
   /// a copy is destroyed that was not made. A getter copies instead.
   @Test func noAccessorYieldsForReading() throws {
-    let files = try SourceTree.files(["Sources", "Examples"])
+    let files = try SourceTree.files(Self.code)
     let accessor = try Pattern(#"_read \{"#)
     expectEqual(files.filter { accessor.isFound(in: $0.text) }.map(\.path), [])
   }

@@ -1,10 +1,13 @@
 import Foundation
 import TesterSupport
 
-/// The files of the package, in the directory in which this test was compiled.
+/// The files of both packages, in the directory in which this test was compiled.
 enum SourceTree {
-  /// The directory that holds `Package.swift`.
+  /// The root of the repository.
   static let root = TestPath.root
+
+  static let sources = ["Sources", "Tester/Sources"]
+  static let tests = ["Tests", "Tester/Tests"]
 
   /// The text of a file.
   static func text(_ path: String) throws -> String {
@@ -16,10 +19,13 @@ enum SourceTree {
     try text("Makefile") + files(["make"], extensions: ["mk"]).map(\.text).joined()
   }
 
-  /// The files below `folders` with one of these extensions, sorted by path.
+  /// The files below `folders` with one of these extensions, sorted by path. Links to directories, such as
+  /// `Tester/Tests/Root`, are not followed.
   static func files(_ folders: [String], extensions: Set<String> = ["swift"]) throws -> [SourceFile] {
     var files: [SourceFile] = []
     for folder in folders {
+      // A rule must not pass because its directory has moved.
+      _ = try names(in: folder)
       let paths = FileManager.default.enumerator(atPath: root.appending(path: folder).path)
       while let name = paths?.nextObject() as? String {
         // Hidden directories hold builds and installed packages.
@@ -33,15 +39,25 @@ enum SourceTree {
     return files.sorted { $0.path < $1.path }
   }
 
-  /// The folders of `Sources` that contain modules.
-  private static let wings = ["Checking", "Compose", "Reporting", "Support", "VirtualPrograms", "Workbench"]
-
-  /// The folders of the modules, sorted.
-  static func modules() throws -> [String] {
-    try names(in: "Sources").flatMap { folder in
-      wings.contains(folder)
-        ? try names(in: "Sources/\(folder)").map { "Sources/\(folder)/\($0)" } : ["Sources/\(folder)"]
+  /// The directories that contain modules.
+  private static let groups: [String] =
+    ["Sources/Simulator"]
+    + ["Checking", "Compose", "Libraries", "Reporting", "Support", "VirtualPrograms", "Workbench"].map {
+      "Tester/Sources/\($0)"
     }
+
+  /// The directories of the modules.
+  static func modules() throws -> [String] {
+    try sources.flatMap(paths).flatMap { groups.contains($0) ? try paths(in: $0) : [$0] }
+  }
+
+  /// The directories of the test modules.
+  static func testModules() throws -> [String] {
+    try tests.flatMap(paths).filter { $0.hasSuffix("Tests") }
+  }
+
+  private static func paths(in folder: String) throws -> [String] {
+    try names(in: folder).map { "\(folder)/\($0)" }
   }
 
   /// The names in a directory, sorted.
@@ -50,9 +66,9 @@ enum SourceTree {
   }
 }
 
-/// A file of the package.
+/// A file of the repository.
 struct SourceFile {
-  /// The path relative to the package's directory.
+  /// The path relative to the root of the repository.
   var path: String
   var text: String
 

@@ -10,8 +10,7 @@ import Testing
   /// The lines of the test targets that match a pattern.
   private func lines(matching pattern: String) throws -> [String] {
     let line = try Pattern("(?m)^(?:\(pattern)).*")
-    let targets = try SourceTree.names(in: "Tests").filter { $0.hasSuffix("Tests") }
-    return try SourceTree.files(targets.map { "Tests/\($0)" }).flatMap { file in
+    return try SourceTree.files(SourceTree.testModules()).flatMap { file in
       line.matches(in: file.text).map { "\(file.path): \($0)" }
     }
   }
@@ -32,7 +31,7 @@ import Testing
   @Test func longTestsAreInTheirOwnDirectories() throws {
     try expectEach(lines(matching: #".*(?:struct|class) Long \{"#)) { $0.contains("Tests/Long/") }
     let longSuite = try Pattern(#"(?ms)^( *)@Suite\([.]long\b.*?^\1\}"#)
-    for file in try SourceTree.files(["Tests"]) where file.path.contains("Tests/Long/") {
+    for file in try SourceTree.files(SourceTree.tests) where file.path.contains("Tests/Long/") {
       let tests = { (text: String) in text.components(separatedBy: "@Test").count }
       expectEqual(tests(longSuite.matches(in: file.text).joined()), tests(file.text), "\(file.path)")
     }
