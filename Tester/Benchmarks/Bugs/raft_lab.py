@@ -28,8 +28,8 @@ TEXT = """\
 
 This page shows whether correct nodes pass the [Raft lab](../../../../docs/reference/raft-lab.md), and how often the lab finds
 planted bugs. `make raft-lab-figures` generates the page. It takes each schedule's flags from
-`eddy challenge raft-N --list`, and runs them on `Tester/Tests/Scripts/RaftLab/reference.py`. All seeds count up from {first_seed}, and
-none of them was used to tune the schedules.
+`eddy challenge raft-N --list`, and runs them on `Tester/Tests/Scripts/RaftLab/reference.py`.
+All seeds count up from {first_seed}, and none of them was used to tune the schedules.
 
 Measured with Eddy {version} and Python {python} on {cpu}, with
 `--attempts {attempts} --variant-seeds {variant_seeds} --daemon-seeds {daemon_seeds}`.

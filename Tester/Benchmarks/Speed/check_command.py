@@ -123,9 +123,10 @@ def header(*columns: str) -> str:
 def every_checker(eddy: Path, history: Path, checkers: Sequence[str], counts: Sequence[int]) -> Iterator[str]:
     yield "\n## Every checker on `eddy_operation` lines\n"
     yield paragraph(
-        "`Tester/Benchmarks/Speed/operations.py` generates each history by simulating ten clients of a correct server. The clients' "
-        f"operations overlap, and {TIMEOUT_FRACTION:.0%} of the operations time out. Half of the operations that time out take "
-        "effect. Every line has the spacing of Python's `json.dumps`, a `process` and an epoch timestamp in nanoseconds.")
+        "`Tester/Benchmarks/Speed/operations.py` generates each history by simulating ten clients of a correct server. "
+        f"The clients' operations overlap, and {TIMEOUT_FRACTION:.0%} of the operations time out. Half of the operations that "
+        "time out take effect. Every line has the spacing of Python's `json.dumps`, a `process` and an epoch timestamp in "
+        "nanoseconds.")
     yield paragraph(
         "Each measurement is one run of `eddy check`, including reading the file and writing the HTML report. CPU time is user "
         "time plus system time, and memory is the peak resident set size. The verdict is Valid unless the table shows another "
