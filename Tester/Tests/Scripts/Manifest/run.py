@@ -103,7 +103,8 @@ class DependentPackage(ScratchCase):
     def setUp(self):
         super().setUp()
         self.eddy, self.user = self.scratch / "eddy", self.scratch / "user"
-        for directory in "Sources", "Tests", "Benchmarks/LoopBenchmark":
+        # An installation has no more of the package than this.
+        for directory in "Sources", "Benchmarks/LoopBenchmark":
             shutil.copytree(ROOT / directory, self.eddy / directory)
         shutil.copy(ROOT / "Package.swift", self.eddy)
 
@@ -120,6 +121,9 @@ class DependentPackage(ScratchCase):
             self.assertEqual(result.stdout.strip(), size, result.stderr)
 
     def test_a_version_at_a_git_url_builds_and_runs_a_node(self):
+        for directory in "Tests", "Tester/Sources":
+            shutil.copytree(ROOT / directory, self.eddy / directory)
+        shutil.copy(TESTER / "Package.swift", self.eddy / "Tester")
         git = ["git", "-C", self.eddy, "-c", "user.name=test", "-c", "user.email=", "-c", "commit.gpgsign=false"]
         for command in "init --quiet", "add .", "commit --quiet --message Release", "tag --no-sign v1.0.0":
             subprocess.run([*git, *command.split()], check=True)
