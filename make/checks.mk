@@ -3,10 +3,10 @@
 ## lint: Swift's formatter, and the linters of the other languages for the files that are not in .ci/unlinted-files
 .PHONY: lint
 lint:
-	swift format lint --strict --recursive --parallel Package.swift Sources Tests Examples Benchmarks Fuzz
+	swift format lint --strict --recursive --parallel Package.swift Sources Tests Examples Benchmarks Tester
 	.ci/lint
 
-## manifest-tests: checks what EDDY_TESTS selects, and that a dependent package is rebuilt when Eddy changes
+## manifest-tests: checks both manifests, and that a package can depend on Eddy by a path or a git URL
 .PHONY: manifest-tests
 manifest-tests:
 	python3 Tester/Tests/Scripts/Manifest/run.py
@@ -72,10 +72,10 @@ $(PREVIOUS_NODE):
 	git archive afe41d33d56b85d7236aeea1b5ccb4bf6d069c19 | tar -x -C $(PREVIOUS)
 	$(MAKE) -C $(PREVIOUS) build-node SCRATCH=.build
 
-## bug-tests: checks that one known seed per fault mechanism still finds its bug in Benchmarks/Bugs
+## bug-tests: checks that one known seed per fault mechanism still finds its bug in Tester/Benchmarks/Bugs/Everyday
 .PHONY: bug-tests
 bug-tests: build
-	python3 Benchmarks/bugs.py --eddy $(EDDY) --known-runs
+	python3 Tester/Benchmarks/Bugs/bugs.py --eddy $(EDDY) --known-runs
 
 ## transcripts: regenerates the golden files; read the diff before you commit it
 .PHONY: transcripts

@@ -38,9 +38,8 @@ import Testing
     #expect(broadcast.contains(/default\s+is\s+200,\s+2000\s+with\s+--direct/), "\(broadcast)")
   }
 
-  @Test(arguments: ["eddy", "eddy-node"])
-  func bothProgramsPrintThePackagesVersion(program: String) throws {
-    let result = try DaemonProcess(["--version"], program: builtProgram(program)).finish()
+  @Test func theDaemonPrintsThePackagesVersion() throws {
+    let result = try DaemonProcess.run(["--version"], on: [])
     expectEqual(result.exit, .code(0))
     #if DEBUG
       let suffix = " (not optimized)"

@@ -9,9 +9,9 @@ package struct EntryLabel: Hashable, Sendable {
   /// `history.jsonl` records the first process in the field `client`, after this prefix.
   private static let processPrefix = "process "
 
-  static func name(ofFirstProcess number: Int) -> String { processPrefix + String(number) }
+  package static func name(ofFirstProcess number: Int) -> String { processPrefix + String(number) }
 
-  init(function: String, node: String?, client: String?) {
+  package init(function: String, node: String?, client: String?) {
     self.function = function
     self.node = node
     self.client = client

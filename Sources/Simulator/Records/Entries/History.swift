@@ -1,4 +1,4 @@
-import EddyTiming
+package import EddyTiming
 public import EddyWire
 import Synchronization
 
@@ -243,10 +243,10 @@ extension History {
   }
 
   /// The number of a label, for a ``NewEntry``.
-  mutating func number(of label: EntryLabel) -> Int { labels.number(of: label) }
+  package mutating func number(of label: EntryLabel) -> Int { labels.number(of: label) }
 
   /// - Parameter value: Valid JSON.
-  mutating func add(_ entry: NewEntry, value: UnsafeRawBufferPointer?) {
+  package mutating func add(_ entry: NewEntry, value: UnsafeRawBufferPointer?) {
     let index = count
     precondition(index < Int32.max, "a history has at most 2^31 entries")
     // A copy of this history may have a list of its own by now.
@@ -329,14 +329,22 @@ extension History {
 }
 
 /// An entry for a history, without its value.
-struct NewEntry {
+package struct NewEntry {
   let time: Instant
   let process: Operation.Process
   let kind: Operation.Kind
   let isFinal: Bool
   /// An index of `History.entryLabels`.
   let label: Int
-  var error: OperationError?
+  package var error: OperationError?
+
+  package init(
+    time: Instant, process: Operation.Process, kind: Operation.Kind, isFinal: Bool, label: Int,
+    error: OperationError? = nil
+  ) {
+    (self.time, self.process, self.kind) = (time, process, kind)
+    (self.isFinal, self.label, self.error) = (isFinal, label, error)
+  }
 }
 
 /// By process: the index of its open invocation.

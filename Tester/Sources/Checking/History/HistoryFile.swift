@@ -1,5 +1,5 @@
 import EddyTiming
-public import EddyWire
+import EddyWire
 
 /// The format of `history.jsonl`: one entry of the history per line.
 ///
