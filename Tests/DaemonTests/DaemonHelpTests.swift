@@ -44,9 +44,7 @@ import Testing
     #if DEBUG
       let suffix = " (not optimized)"
     #else
-      let isQuickBuild = ProcessInfo.processInfo.environment["EDDY_TEST_BUILD"] != nil
-      let isOptimized = optimizedPrograms != nil || program == "eddy-node" || !isQuickBuild
-      let suffix = isOptimized ? "" : " (not optimized)"
+      let suffix = ""
     #endif
     expectEqual(result.output + result.log, [EddyVersion.current + suffix])
   }

@@ -1,4 +1,5 @@
 import EddyEventLoop
+import EddyNetwork
 import EddyProcess
 import EddyRun
 import Foundation

@@ -1,3 +1,4 @@
+import EddyNode
 import EddyRun
 import Foundation
 import TesterSupport
@@ -104,5 +105,14 @@ import Testing
   @Test func aFlagSaysWhichTargetsItIsNotFor() throws {
     try expectContains(description(of: "--node-count", in: "simulate"), "Not for Compose tests.")
     try expectLacks(description(of: "--node-count", in: "test"), "Compose")
+  }
+
+  @Test func theTesterPrintsThePackagesVersion() throws {
+    #if DEBUG
+      let isOptimized = false
+    #else
+      let isOptimized = optimizedPrograms != nil || ProcessInfo.processInfo.environment["EDDY_TEST_BUILD"] == nil
+    #endif
+    try expectEqual(eddy(["--version"]).text, EddyVersion.current + (isOptimized ? "\n" : " (not optimized)\n"))
   }
 }

@@ -1,3 +1,4 @@
+import EddySimulation
 import TesterSupport
 import Testing
 

@@ -1,3 +1,5 @@
+package import EddyHistory
+
 /// How a rerun differs from a failing run. Faults are given by their indices in the history.
 package struct RunVariant: Hashable, Sendable {
   /// Other latencies, clock readings and random numbers.

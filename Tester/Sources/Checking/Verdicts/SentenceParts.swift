@@ -1,4 +1,4 @@
-public import EddyHistory
+import EddyHistory
 import EddyTiming
 import EddyWire
 

@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyRun
 import EddyTiming
 import EddyWire

@@ -1,7 +1,7 @@
 import EddyEventLoop
 package import EddyHistory
 import EddyProcess
-package import EddyRun
+import EddyRun
 package import EddyTiming
 import EddyVirtualKernel
 import EddyWire

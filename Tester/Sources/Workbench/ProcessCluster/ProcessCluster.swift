@@ -1,5 +1,6 @@
 public import EddyEventLoop
 import EddyHistory
+import EddyNetwork
 import EddyProcess
 public import EddyRun
 import EddyTiming

@@ -1,10 +1,10 @@
-package import EddyHistory
+import EddyHistory
 import EddyNetwork
 package import EddyNode
 import EddyRaftLab
 package import EddyRun
 import EddySimulation
-import EddyTiming
+package import EddyTiming
 import EddyWire
 
 /// Drives a run in virtual time. It does not wait, and its course depends only on the options and the seed.

@@ -2,7 +2,7 @@ package import EddyDiagram
 package import EddyHistory
 package import EddyTiming
 package import EddyTraffic
-package import EddyVerdicts
+import EddyVerdicts
 
 /// A recording with its ``timeline``, and with the requests and replies among its messages.
 package final class Trace {

@@ -1,4 +1,5 @@
 import CEddyVirtualProcess
+import EddyNetwork
 import EddyRun
 import EddyText
 import EddyTiming

@@ -1,5 +1,6 @@
 import CEddyVirtualProcess
 import EddyEventLoop
+import EddyNetwork
 import EddyProcess
 import EddyRun
 import EddySimulatedRuns

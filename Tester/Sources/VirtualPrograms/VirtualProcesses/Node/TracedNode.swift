@@ -2,6 +2,7 @@ import CEddyVirtualProcess
 import EddyContainers
 import EddyEventLoop
 import EddyHistory
+import EddyNetwork
 import EddyProcess
 import EddyRun
 import EddyServices

@@ -1,5 +1,6 @@
 import EddyContainers
 import EddyHistory
+import EddyNetwork
 import EddyRun
 import EddyServices
 import EddyVirtualDisk

@@ -1,7 +1,8 @@
 import EddyCheckers
 import EddyHistory
-package import EddyTiming
-package import EddyWire
+import EddyNetwork
+import EddyTiming
+import EddyWire
 
 /// The replies to clients that answer nothing, come twice or never come. No checker sees them, as clients ignore them.
 struct OddReplies {

@@ -1,4 +1,5 @@
 import EddyCheckers
+import EddyHistory
 import EddyTiming
 import EddyWire
 

@@ -1,5 +1,5 @@
 package import EddyCheckers
-import EddyHistory
+public import EddyHistory
 import EddyNetwork
 import EddyTiming
 import EddyWire

@@ -1,4 +1,5 @@
 import EddyCheckers
+import EddyHistory
 
 // The options that make a fault milder, as the reruns of an explanation do.
 

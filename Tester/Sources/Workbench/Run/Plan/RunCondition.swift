@@ -1,3 +1,5 @@
+import EddyRecords
+
 /// Something that is no numbered fault, but that a failure may need. Latencies are none, because every network has them.
 ///
 /// Explanations, shrinking, evidence and the `Never varied:` line all read ``table``.

@@ -1,5 +1,5 @@
-package import EddyCheckers
-import EddyHistory
+import EddyCheckers
+package import EddyHistory
 
 // Plans with milder faults. They show which part of a fault a failure needs.
 

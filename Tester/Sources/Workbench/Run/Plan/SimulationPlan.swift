@@ -1,4 +1,4 @@
-import EddyHistory
+package import EddyHistory
 import EddyNetwork
 import EddyTiming
 

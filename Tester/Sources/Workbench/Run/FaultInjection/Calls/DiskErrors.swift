@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyTiming
 import EddyWire
 
