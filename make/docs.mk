@@ -1,11 +1,12 @@
 ##@ For maintainers: documentation
 
-## docs: builds the API reference of the Swift libraries, into .build/plugins/Swift-DocC; a warning is an error
+## docs: builds the API reference of the Swift libraries, into .build/optimized/plugins/Swift-DocC; a warning is an error
 DOCUMENTED = Eddy EddyNode EddyWire EddyTiming EddyDaemon EddyRaft EddyWorkloads EddySimulation EddySimulationTesting EddyWorkbench \
-  EddyRun EddyCheckers EddyVerdicts EddyLinearizability EddyTransactions EddyJudges EddyHistory EddyNetwork EddyProcessCluster EddyDiagnosis EddyReport EddyStore
+  EddyRun EddyCheckers EddyVerdicts EddyLinearizability EddyTransactions EddyApplicationCheckers EddyHistory \
+  EddyRecords EddySimulatedRuns EddyNetwork EddyProcessCluster EddyDiagnosis EddyReport EddyStore
 .PHONY: docs
 docs: build
-	EDDY_DOCS=1 swift package $(RELEASE) generate-documentation $(addprefix --target ,$(DOCUMENTED)) \
+	EDDY_DOCS=1 swift package --package-path Tester $(RELEASE) generate-documentation $(addprefix --target ,$(DOCUMENTED)) \
 	  --enable-experimental-combined-documentation --warnings-as-errors
 
 ## doc-tests: runs the commands of the manual, or of DOCUMENTS, and checks exit codes and quoted output

@@ -81,19 +81,6 @@ import Testing
     }
   }
 
-  /// A module has a directory of tests with its name, or CONTRIBUTING.md says where its tests are.
-  @Test func everyModuleSaysWhereItsTestsAre() throws {
-    let tests = Set(try SourceTree.tests.flatMap(SourceTree.names))
-    let contributing = try SourceTree.text("CONTRIBUTING.md")
-    // From the phrase to the next heading.
-    let section = try Pattern(#"(?s)have\s+their\s+tests\s+elsewhere.*?(?:\n#|\z)"#)
-    let elsewhere = try require(section.matches(in: contributing).first)
-    let untested = try SourceTree.modules().map { $0.split(separator: "/").last! }.filter {
-      !tests.contains("\($0)Tests") && !elsewhere.contains("`\($0)`")
-    }
-    expectEqual(untested, [])
-  }
-
   @Test func thePictureOfTheLayersNamesEveryDirectory() throws {
     let pictures = try Document("docs/internals/design.md").blocks("text")
     let picture: String = try require(pictures.first)

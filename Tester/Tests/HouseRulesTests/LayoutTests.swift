@@ -22,11 +22,11 @@ import Testing
   }
 
   /// Only the C modules make system calls, so that errno is read in one place. Without Foundation the daemon
-  /// starts in milliseconds. A program in `Examples/Nodes` has no part in that.
+  /// starts in milliseconds. A program in `Examples/Nodes` has no part in that, nor has the library for unit tests.
   @Test func onlyTheCModulesReachTheSystem() throws {
     let system = try Pattern(#"\bimport (?:Foundation\w*|Dispatch|Glibc|Musl)\b"#)
     let files = try SourceTree.files(Self.code).filter {
-      !$0.path.contains("/Tests/") && !$0.path.hasPrefix("Examples/Nodes/")
+      !$0.path.contains("/Tests/") && !$0.path.hasPrefix("Examples/Nodes/") && $0.module != "SimulationTesting"
     }
     expectEqual(files.filter { system.isFound(in: $0.text) }.map(\.path), [])
   }

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyNetwork
 import EddyRun
 import EddySimulatedRuns
 import EddyTiming

@@ -29,7 +29,7 @@ extension ProgramTests {
         // The script of the Java node runs what has been built.
         let classes = LanguageTests.folder + "build/java"
         guard interpreter != "java" || files.fileExists(atPath: classes) else { return false }
-        return interpreter.map(Skipping.isInstalled) ?? true
+        return interpreter.map(TestSupport.isInstalled) ?? true
       }
     }
 

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyTiming
