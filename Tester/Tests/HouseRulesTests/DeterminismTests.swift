@@ -1,4 +1,3 @@
-import EddySimulation
 import TesterSupport
 import Testing
 

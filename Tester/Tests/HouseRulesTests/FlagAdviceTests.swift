@@ -1,4 +1,3 @@
-import EddySimulation
 import Foundation
 import TesterSupport
 import Testing

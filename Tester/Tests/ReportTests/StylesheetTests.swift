@@ -1,6 +1,7 @@
 import TesterSupport
 import Testing
 
+@testable import EddyDiagram
 @testable import EddyReport
 
 @Suite(.threaded) struct StylesheetTests {

@@ -7,6 +7,7 @@ import Testing
 @testable import EddyNetwork
 @testable import EddyRun
 @testable import EddySimulatedRuns
+@testable import EddySimulation
 
 /// Nodes that send or log without end cost a bounded amount of memory, and the run says who they are.
 @Suite(.threaded) struct ResourceLimitTests {

@@ -9,6 +9,7 @@ import TesterSupport
 import Testing
 
 @testable import EddySimulatedRuns
+@testable import EddySimulation
 
 /// Nodes of this process that lose their power, or whose syncs fail.
 @Suite(.threaded) struct PowerLossRunTests {
