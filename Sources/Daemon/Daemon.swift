@@ -41,7 +41,7 @@ public enum Daemon {
     public var outputHighWaterMark: Int
 
     /// The directory of the node's disk (`node.storage`), which no other process may use at the same time. It is created
-    /// with its parents if it does not exist. ``nodeWord`` in it is replaced by the node's name, for whoever starts all
+    /// with its parents if it does not exist. `{node}` in it is replaced by the node's name, for whoever starts all
     /// nodes with the same arguments, as Maelstrom does.
     public var dataDirectory: String?
 
@@ -51,7 +51,7 @@ public enum Daemon {
     public var storesData: Bool
 
     /// `{node}`: stands for the node's name in ``dataDirectory``.
-    public static let nodeWord = "{node}"
+    package static let nodeWord = "{node}"
 
     /// 64 MiB.
     public static let defaultMaximumLineLength = LineSplitter.defaultMaximumLength

@@ -8,7 +8,7 @@ public struct Errno: Error, Hashable, Sendable {
   public let code: Int32
 
   /// An error of this number.
-  public init(code: Int32) { self.code = code }
+  package init(code: Int32) { self.code = code }
 
   /// Returns the result of a function of the C modules, or throws the error number that it negates.
   @discardableResult
@@ -20,25 +20,25 @@ public struct Errno: Error, Hashable, Sendable {
 
 extension Errno {
   /// EPERM: not permitted; from epoll, a file that is always ready.
-  public static let notPermitted = Errno(code: EDDY_EPERM)
+  package static let notPermitted = Errno(code: EDDY_EPERM)
   /// ENOENT: no such file or directory.
-  public static let noSuchFile = Errno(code: EDDY_ENOENT)
+  package static let noSuchFile = Errno(code: EDDY_ENOENT)
   /// ENOEXEC: the file is neither a program nor a script with an interpreter.
-  public static let executableFormat = Errno(code: EDDY_ENOEXEC)
+  package static let executableFormat = Errno(code: EDDY_ENOEXEC)
   /// EBADF: the descriptor is not open.
-  public static let badDescriptor = Errno(code: EDDY_EBADF)
+  package static let badDescriptor = Errno(code: EDDY_EBADF)
   /// EAGAIN: the call would have to wait.
-  public static let wouldBlock = Errno(code: EDDY_EAGAIN)
+  package static let wouldBlock = Errno(code: EDDY_EAGAIN)
   /// EACCES: permission denied.
-  public static let permissionDenied = Errno(code: EDDY_EACCES)
+  package static let permissionDenied = Errno(code: EDDY_EACCES)
   /// EEXIST: the file exists.
-  public static let fileExists = Errno(code: EDDY_EEXIST)
+  package static let fileExists = Errno(code: EDDY_EEXIST)
   /// EFBIG: the file is too large.
-  public static let fileTooLarge = Errno(code: EDDY_EFBIG)
+  package static let fileTooLarge = Errno(code: EDDY_EFBIG)
   /// ENOSPC: the device is full.
-  public static let noSpace = Errno(code: EDDY_ENOSPC)
+  package static let noSpace = Errno(code: EDDY_ENOSPC)
   /// EPIPE: every reader has closed its end.
-  public static let brokenPipe = Errno(code: EDDY_EPIPE)
+  package static let brokenPipe = Errno(code: EDDY_EPIPE)
 }
 
 extension Errno: CustomStringConvertible {

@@ -40,7 +40,7 @@ public enum System {
 
   /// Ends this process with an exit code, 0 for success. No object is released: what must be undone,
   /// such as the mode of a shared descriptor, must have been undone before.
-  public static func exit(_ code: Int32) -> Never { eddy_exit_process(code) }
+  package static func exit(_ code: Int32) -> Never { eddy_exit_process(code) }
 
   /// Writes to standard error at once, for when no buffered output is left. Ignores failure.
   package static func writeToStandardError(_ text: String) {

@@ -90,10 +90,10 @@ extension Raft {
   }
 
   /// The nodes that are known to have lost their vote, this one included.
-  public var nodesWithoutVote: [Int] { learners.sorted() }
+  package var nodesWithoutVote: [Int] { learners.sorted() }
 
   /// Whether a leader can be elected, as far as this node knows: a majority has kept its vote.
-  public var canHaveLeader: Bool { count - nodesWithoutVote.count >= majority }
+  package var canHaveLeader: Bool { count - nodesWithoutVote.count >= majority }
 
   func candidateDeadline(_ candidate: Candidate) -> Instant? {
     var deadline = Instant.earliest(candidate.deadline, heldRequestTime)

@@ -203,7 +203,7 @@ extension Raft {
   public var isLeader: Bool { if case .leader = role { true } else { false } }
 
   /// The name of this node's role: `follower`, `candidate` or `leader`.
-  public var roleName: String {
+  package var roleName: String {
     switch role {
     case .follower: "follower"
     case .candidate: "candidate"
@@ -216,7 +216,7 @@ extension Raft {
 
   /// Whether this node is the leader, or has heard it as lately as it expects to, or asks for the first time whether
   /// others have.
-  public func hearsLeader(at now: Instant) -> Bool {
+  package func hearsLeader(at now: Instant) -> Bool {
     switch role {
     case .leader: true
     case .follower: contact.leader != nil && (contact.suspicion.map { now < $0 } ?? true)
@@ -226,7 +226,7 @@ extension Raft {
   }
 
   /// The place of the last entry of the log.
-  public var lastPosition: Position { log.last }
+  package var lastPosition: Position { log.last }
 }
 
 // MARK: - Common to all roles

@@ -41,7 +41,7 @@ extension RaftRecord {
   /// as one of a larger cluster.
   ///
   /// - Parameter count: The number of nodes.
-  public func isWellFormed(count: Int) -> Bool {
+  package func isWellFormed(count: Int) -> Bool {
     switch self {
     case .vote(let term, let candidate): term >= 0 && candidate.map((0..<count).contains) ?? true
     case .entries(let index, let entries):

@@ -49,7 +49,7 @@ public struct Instant: InstantProtocol, CustomStringConvertible {
 
   /// The earlier of two deadlines, either of which may be missing.
   @inlinable
-  public static func earliest(_ a: Instant?, _ b: Instant?) -> Instant? {
+  package static func earliest(_ a: Instant?, _ b: Instant?) -> Instant? {
     guard let a, let b else { return a ?? b }
     return min(a, b)
   }

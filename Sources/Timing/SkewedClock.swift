@@ -1,12 +1,12 @@
 /// The difference of a node's clock from virtual time.
-public struct SkewedClock: Sendable, Equatable {
+package struct SkewedClock: Sendable, Equatable {
   /// The clock's reading at virtual time zero.
-  public var offset: Duration
+  package var offset: Duration
   /// The clock's deviation in speed, in parts per million; positive if it is fast.
-  public var drift: Int
+  package var drift: Int
 
   /// A clock that shows virtual time, unless it has an offset or a drift.
-  public init(offset: Duration = .zero, drift: Int = 0) {
+  package init(offset: Duration = .zero, drift: Int = 0) {
     self.offset = offset
     self.drift = drift
   }
@@ -16,12 +16,12 @@ public struct SkewedClock: Sendable, Equatable {
   private static let end = 0x1p62
 
   /// The clock's reading at a virtual instant.
-  public func local(_ instant: Instant) -> Instant {
+  package func local(_ instant: Instant) -> Instant {
     Instant(nanoseconds: offset.nanoseconds + instant.nanoseconds + instant.nanoseconds / 1_000_000 * drift)
   }
 
   /// The first virtual instant at which the clock shows at least `local`.
-  public func virtual(_ local: Instant) -> Instant {
+  package func virtual(_ local: Instant) -> Instant {
     guard drift != 0 else { return local - offset }
     let elapsed = local.nanoseconds - offset.nanoseconds
     let exact = Double(elapsed) / (1 + Double(drift) / 1e6)

@@ -41,7 +41,7 @@ public struct TimerQueue<Element> {
   public var nextDeadline: Instant? { heap.first?.deadline }
 
   /// The queued elements, not in the order of their deadlines.
-  public var elementsInAnyOrder: some Sequence<Element> { elements.lazy.compactMap { $0 } }
+  package var elementsInAnyOrder: some Sequence<Element> { elements.lazy.compactMap { $0 } }
 
   /// Whether the timer is still queued: neither fired nor removed.
   @inlinable

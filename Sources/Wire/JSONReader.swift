@@ -32,7 +32,7 @@ public struct JSONReader: Sendable {
   public init(_ bytes: [UInt8]) { self.init(bytes[...]) }
 
   /// Reads a slice without copying it. Offsets of errors are indices of the slice.
-  public init(_ bytes: ArraySlice<UInt8>) {
+  package init(_ bytes: ArraySlice<UInt8>) {
     source = .slice(bytes)
     (position, end) = (bytes.startIndex, bytes.endIndex)
   }
@@ -157,7 +157,7 @@ extension JSONReader {
   }
 
   /// Reads a value of any kind as its bytes: a part of the slice that is read or, from a message, a copy.
-  public mutating func readSlice() throws(JSONError) -> ArraySlice<UInt8> {
+  package mutating func readSlice() throws(JSONError) -> ArraySlice<UInt8> {
     let nesting = remainingNesting
     var start = position
     try read { (scanner) throws(JSONError) in

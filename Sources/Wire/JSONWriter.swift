@@ -196,13 +196,13 @@ extension JSONWriter {
   }
 
   /// Copies bytes that are a JSON value, or several with commas between them. Does not check them.
-  public mutating func encoded(_ bytes: ArraySlice<UInt8>) {
+  package mutating func encoded(_ bytes: ArraySlice<UInt8>) {
     copiedCount += bytes.count
     bytes.withUnsafeBufferPointer { append($0) }
   }
 
   /// Copies text that is a JSON value, or several with commas between them. Does not check it.
-  public mutating func encoded(_ text: String) { text.withContiguousUTF8 { append($0) } }
+  package mutating func encoded(_ text: String) { text.withContiguousUTF8 { append($0) } }
 
   private mutating func append(_ literal: StaticString) {
     append(UnsafeBufferPointer(start: literal.utf8Start, count: literal.utf8CodeUnitCount))

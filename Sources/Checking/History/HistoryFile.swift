@@ -29,7 +29,7 @@ public enum HistoryFile {
   /// Reads what ``encode(_:)`` wrote. Unknown members and empty lines are ignored. O(length).
   ///
   /// Throws ``HistoryFileError`` for the first line that is not the next entry of a history.
-  public static func decode(_ bytes: [UInt8]) throws(HistoryFileError) -> History {
+  package static func decode(_ bytes: [UInt8]) throws(HistoryFileError) -> History {
     var importer = HistoryImporter(isStored: true)
     let parser: OperationLineParser = OperationLineParser(readsFiles: true)
     let lines = TextDecoder.utf8(bytes).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)

@@ -89,7 +89,7 @@ extension Node {
   package static let stopTimeout = Duration.seconds(3)
 
   /// Tells the handler that the process is about to end. Nothing if the node has not started.
-  public func stop(at now: Instant) { stop(at: now, awaitsAnswers: false) }
+  package func stop(at now: Instant) { stop(at: now, awaitsAnswers: false) }
 
   package func stop(at now: Instant, awaitsAnswers: Bool) {
     guard !isStopping else { return }
@@ -122,7 +122,7 @@ extension Node {
   ///
   /// The node ignores every later message and fires no timer. The daemon exits with 1, and a simulated run ends with
   /// the reason, which is a clause without a full stop.
-  public func stopTakingPart(_ reason: String) {
+  package func stopTakingPart(_ reason: String) {
     log(.error, "stops taking part", ["reason": reason])
     storage?.abandon()
     storageFailure = reason

@@ -2,10 +2,9 @@ public import EddyTiming
 
 /// A node of a cluster, without IO: bytes and instants go in, bytes come out.
 ///
-/// **Driver's side.** A driver (the event loop, a simulation) calls ``receive(_:at:)-(UnsafeRawBufferPointer,_)``
-/// and ``fireTimers(at:)``, and after each takes the output by ``drainOutput(_:)`` and the log by
-/// ``takeLog()``. It calls `fireTimers` again no later than at ``nextDeadline``. The node reads no clock, no
-/// file and no entropy: the same calls with the same seed give the same bytes.
+/// **Driver's side.** A driver (the event loop, a simulation) passes lines to the node, fires its timers when they are
+/// due, and takes its output and its log after each call. The node reads no clock, no file and no entropy: the same
+/// calls with the same seed give the same bytes.
 ///
 /// **Handler's side.** A ``Handler`` replies, sends, calls and sets timers through the node that its
 /// callbacks are passed, and only within them.
@@ -46,7 +45,7 @@ public final class Node: @unchecked Sendable {
   /// The state machine that runs on this node.
   ///
   /// An existential, so that nodes of all workloads have one type. It costs one indirect call per message.
-  public let handler: any Handler
+  package let handler: any Handler
 
   /// The length in bytes of the longest line that this node and its peers read: 64 MiB, or the daemon's `--max-line`.
   ///
@@ -75,13 +74,13 @@ public final class Node: @unchecked Sendable {
 
   /// The reason why the node takes no part any more: its disk cannot be used, or ``stopTakingPart(_:)`` was
   /// called; nil if it does.
-  @exclusivity(unchecked) public internal(set) var storageFailure: String?
+  @exclusivity(unchecked) package internal(set) var storageFailure: String?
 
   /// Whether the handler has called ``stopTakingPart(_:)``. The driver then ends the process with a failure.
-  public internal(set) var hasStopped = false
+  package internal(set) var hasStopped = false
 
   /// Whether an `init` has been answered with ``storageFailure``.
-  public internal(set) var hasRefusedInit = false
+  package internal(set) var hasRefusedInit = false
 
   @exclusivity(unchecked) var timers = TimerQueue<TimerAction>()
   @exclusivity(unchecked) var calls: PendingCalls
@@ -106,7 +105,7 @@ public final class Node: @unchecked Sendable {
   ///   - seed: Determines ``random``. Each node of a cluster needs a seed of its own.
   ///   - logLevel: The minimum level of lines that are logged.
   ///   - storage: The node's disk, with what was read from it; nil for none.
-  public init(
+  package init(
     _ handler: any Handler, seed: UInt64, logLevel: LogLevel = .info, storage: NodeStorage? = nil
   ) {
     self.handler = handler
@@ -126,7 +125,7 @@ extension Node {
   /// be valid during the call only.
   ///
   /// - Complexity: O(length of the line), without an allocation in the steady state, and the handler's work.
-  public func receive(_ line: UnsafeRawBufferPointer, at now: Instant) {
+  package func receive(_ line: UnsafeRawBufferPointer, at now: Instant) {
     move(to: now)
     let message = Message(reusing: messageStorage.take())
     defer { messageStorage = message.storage }
@@ -141,26 +140,26 @@ extension Node {
   }
 
   /// Handles one line of input, without its newline.
-  public func receive(_ line: String, at now: Instant) {
+  package func receive(_ line: String, at now: Instant) {
     var line = line
     line.withUTF8 { receive(UnsafeRawBufferPointer($0), at: now) }
   }
 
   /// Logs that the driver has dropped a line of input.
-  public func reportDroppedInput(_ reason: String, at now: Instant) {
+  package func reportDroppedInput(_ reason: String, at now: Instant) {
     move(to: now)
     log(.warning, "dropped a line", ["reason": reason])
   }
 
   /// The instant at which ``fireTimers(at:)`` is due next; nil if no timer is set. O(1).
-  public var nextDeadline: Instant? { storageFailure == nil ? timers.nextDeadline : nil }
+  package var nextDeadline: Instant? { storageFailure == nil ? timers.nextDeadline : nil }
 
   /// Runs every timer that is due at `now`, in the order of their deadlines; those of one deadline in the
   /// order in which they were set.
   ///
   /// A timer that one of them sets runs in a later call, even if it is due at once: a timer that re-arms
   /// itself without delay cannot starve input.
-  public func fireTimers(at now: Instant) {
+  package func fireTimers(at now: Instant) {
     move(to: now)
     guard storageFailure == nil else { return }
     timers.collectDue(at: self.now, into: &dueTimers)
@@ -172,17 +171,17 @@ extension Node {
 
   /// Releases what a node that is not called any more still waits for. A driver that goes on without the node calls it
   /// last.
-  public func discard() { tasks?.end() }
+  package func discard() { tasks?.end() }
 
   /// The number of bytes of output that wait to be drained.
-  public var outputCount: Int { outbox.count }
+  package var outputCount: Int { outbox.count }
 
   /// Whether output waits to be drained.
-  public var hasOutput: Bool { outputCount > 0 }
+  package var hasOutput: Bool { outputCount > 0 }
 
   /// Calls `body` with all output since the last call: whole lines, each with its newline. Does not call it
   /// if there is none.
-  public func drainOutput(_ body: (UnsafeRawBufferPointer) -> Void) {
+  package func drainOutput(_ body: (UnsafeRawBufferPointer) -> Void) {
     guard hasOutput else { return }
     outbox.withUnsafeBytes(body)
     outbox.removeAll(keepingCapacity: true)
@@ -191,7 +190,7 @@ extension Node {
   /// Writes what the node knows as one JSON object. It is empty if the handler offers nothing, and before `init`.
   ///
   /// - Complexity: the handler's work.
-  public func writeState(into writer: inout JSONWriter) {
+  package func writeState(into writer: inout JSONWriter) {
     // A handler that sends something meanwhile is stopped, as in the body of a message.
     isWriting = true
     writer.object { if !id.isEmpty { handler.writeState(to: &$0, on: self) } }
@@ -199,7 +198,7 @@ extension Node {
   }
 
   /// Returns all log lines since the last call, without newlines.
-  public func takeLog() -> [String] { log.take() }
+  package func takeLog() -> [String] { log.take() }
 }
 
 // MARK: - Handler's side

@@ -4,22 +4,22 @@ public import EddyTiming
 
 extension Node {
   /// Whether ``takeStorageWork()`` would return something. O(1).
-  public var hasStorageWork: Bool { storage?.hasWork ?? false }
+  package var hasStorageWork: Bool { storage?.hasWork ?? false }
 
   /// Removes and returns what the node's handler has asked of its disk since the last call; nil if nothing.
   ///
   /// Work with a sync is followed by one call of ``storageDidSync(through:at:)``, ``storageDidFail(_:through:at:)``
   /// or ``storageHasFailed(_:at:)``. Until then no other work has a sync.
-  public func takeStorageWork() -> StorageWork? { storage?.takeWork() }
+  package func takeStorageWork() -> StorageWork? { storage?.takeWork() }
 
   /// Everything up to the sync `position` of the work is durable: calls the handler back.
-  public func storageDidSync(through position: Int, at now: Instant) {
+  package func storageDidSync(through position: Int, at now: Instant) {
     endSync(through: position, nil, at: now)
   }
 
   /// The disk is full: tells the handler. The driver keeps all operations that are not durable, in order, and
   /// tries them again with the next sync.
-  public func storageDidFail(_ error: StorageError, through position: Int, at now: Instant) {
+  package func storageDidFail(_ error: StorageError, through position: Int, at now: Instant) {
     move(to: now)
     if storage?.isFull != true { log(.error, "cannot write to the disk", ["reason": error.reason]) }
     endSync(through: position, error, at: now)
@@ -30,7 +30,7 @@ extension Node {
   ///
   /// The driver calls it when it cannot open the disk, before any input, or when a write or a sync has
   /// failed. A node that continued could report data as durable that is not.
-  public func storageHasFailed(_ reason: String, at now: Instant) {
+  package func storageHasFailed(_ reason: String, at now: Instant) {
     move(to: now)
     log(.error, "cannot use the disk", ["reason": reason])
     storage?.abandon()

@@ -35,7 +35,7 @@ public final class NodeStorage {
   /// The disk of a node that is about to start.
   ///
   /// - Parameter recovered: The content that the driver has read from the disk.
-  public init(_ recovered: RecoveredStorage = RecoveredStorage()) { self.recovered = recovered }
+  package init(_ recovered: RecoveredStorage = RecoveredStorage()) { self.recovered = recovered }
 }
 
 // MARK: - Handler's side
@@ -118,14 +118,14 @@ public struct RecoveredStorage: Hashable, Sendable {
   public var records: [[UInt8]]
 
   /// By default, an empty disk.
-  public init(snapshot: [UInt8]? = nil, records: [[UInt8]] = []) {
+  package init(snapshot: [UInt8]? = nil, records: [[UInt8]] = []) {
     self.snapshot = snapshot
     self.records = records
   }
 }
 
 /// An operation that a driver carries out on a disk.
-public enum StorageOperation: Hashable, Sendable {
+package enum StorageOperation: Hashable, Sendable {
   /// Adds a record at the end of the log.
   case append([UInt8])
   /// Replaces the snapshot and all records, in one step.
@@ -133,15 +133,15 @@ public enum StorageOperation: Hashable, Sendable {
 }
 
 /// A driver's work on a node's disk: the operations in order, and then a sync if there is one.
-public struct StorageWork: Sendable {
+package struct StorageWork: Sendable {
   /// The operations, in order. The driver may carry them out at once or with the next sync.
-  public var operations: [StorageOperation]
+  package var operations: [StorageOperation]
   /// Asks to make everything so far durable, and then to call ``Node/storageDidSync(through:at:)`` with this
   /// number; nil if no sync is asked for.
-  public var sync: Int?
+  package var sync: Int?
 
   /// Work, as a test of a driver makes it.
-  public init(operations: [StorageOperation], sync: Int?) {
+  package init(operations: [StorageOperation], sync: Int?) {
     self.operations = operations
     self.sync = sync
   }
@@ -153,7 +153,7 @@ public struct StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   public let reason: String
 
   /// An error with a reason in words: a clause without a full stop.
-  public init(_ reason: String) { self.reason = reason }
+  package init(_ reason: String) { self.reason = reason }
 
   /// The reason.
   public var description: String { reason }

@@ -19,18 +19,18 @@
 /// never taken for an entry.
 ///
 /// Files that begin with "EDDYLOG1" have no marks. There any whole entry after a damaged one is an error.
-public struct RecordLog: Sendable {
+package struct RecordLog: Sendable {
   /// The number of this file among those of its directory.
-  public let generation: UInt64
+  package let generation: UInt64
   /// The length of the file in bytes: the offset of the next entry.
-  public private(set) var length: Int
+  package private(set) var length: Int
   /// Whether the file has marks. One that an earlier version began has none.
-  public let hasMarks: Bool
+  package let hasMarks: Bool
 
   /// The length of a file's header in bytes.
-  public static let headerLength = 20
+  package static let headerLength = 20
   /// The length of an entry's header in bytes.
-  public static let entryHeaderLength = 16
+  package static let entryHeaderLength = 16
 
   private static let magic = Array("EDDYLOG2".utf8)
   private static let magicWithoutMarks = Array("EDDYLOG1".utf8)
@@ -49,7 +49,7 @@ public struct RecordLog: Sendable {
 
   /// Begins a file: writes its header, its snapshot if there is one, and its first records to `file`, which must be
   /// empty. The file must be durable before it gets its name.
-  public init(
+  package init(
     generation: UInt64, snapshot: [UInt8]? = nil, records: [[UInt8]] = [], to file: inout [UInt8]
   ) {
     precondition(file.isEmpty, "a log begins at the beginning of its file")
@@ -63,13 +63,13 @@ public struct RecordLog: Sendable {
   }
 
   /// Appends a record's entry to `bytes`, which follow the file's present end. O(length of the record).
-  public mutating func append(_ record: [UInt8], to bytes: inout [UInt8]) {
+  package mutating func append(_ record: [UInt8], to bytes: inout [UInt8]) {
     append(.record, record, to: &bytes)
   }
 
   /// Appends to `bytes` the mark that all before the file's present end is durable. Writes nothing into a file without
   /// marks.
-  public mutating func markSynced(in bytes: inout [UInt8]) { if hasMarks { append(.mark, [], to: &bytes) } }
+  package mutating func markSynced(in bytes: inout [UInt8]) { if hasMarks { append(.mark, [], to: &bytes) } }
 
   private mutating func append(_ kind: Kind, _ content: [UInt8], to bytes: inout [UInt8]) {
     precondition(content.count <= Int(UInt32.max), "a record has less than 4 GiB")
@@ -129,27 +129,27 @@ private struct EntryHeader {
 
 extension RecordLog {
   /// The reason why a file cannot be read as a log, in words.
-  public struct Damage: Error, Hashable, Sendable, CustomStringConvertible {
+  package struct Damage: Error, Hashable, Sendable, CustomStringConvertible {
     /// A clause without a full stop.
-    public let description: String
+    package let description: String
   }
 
   /// The content of a file.
-  public struct Contents: Sendable {
+  package struct Contents: Sendable {
     /// The snapshot and the records.
-    public let recovered: RecoveredStorage
+    package let recovered: RecoveredStorage
     /// The log, at the end of its last whole entry: what follows in the file must be cut off.
-    public let log: RecordLog
+    package let log: RecordLog
     /// The number of bytes to cut off at the end of the file, the rest of an interrupted write.
-    public let tornBytes: Int
+    package let tornBytes: Int
     /// Whether all of the file is known to be durable: it has marks, and nothing follows the last one or the header.
-    public let isDurable: Bool
+    package let isDurable: Bool
   }
 
   /// Reads a whole file. Throws if it has no valid header, or if durable data is damaged.
   ///
   /// - Complexity: O(length of the file).
-  public static func read(_ file: UnsafeRawBufferPointer) throws(Damage) -> Contents {
+  package static func read(_ file: UnsafeRawBufferPointer) throws(Damage) -> Contents {
     let (generation, hasMarks) = try readHeader(file)
     var recovered = RecoveredStorage()
     var (offset, durableLength) = (headerLength, headerLength)
@@ -177,7 +177,7 @@ extension RecordLog {
   }
 
   /// Reads a whole file.
-  public static func read(_ file: [UInt8]) throws(Damage) -> Contents {
+  package static func read(_ file: [UInt8]) throws(Damage) -> Contents {
     try file.span.bytes.withUnsafeBytes { (bytes) throws(Damage) in try read(bytes) }
   }
 

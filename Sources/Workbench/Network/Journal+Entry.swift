@@ -4,9 +4,9 @@ public import EddyWire
 
 extension Journal {
   /// A message in the journal, with what has happened to it so far.
-  public struct Entry: Sendable {
+  package struct Entry: Sendable {
     /// The message's number, from 0 in the order of sending.
-    public var id: Int
+    package var id: Int
     /// Whether the message's sender or receiver is a client.
     package var involvesClient: Bool
     /// Whether it is a service's reply from an older state; see ``MessageRecord/isFromOldState``.
@@ -25,10 +25,10 @@ extension Journal {
     package var kind: MessageTally.Kind { knownKind ?? MessageTally.Kind(message) }
 
     /// The message as it was written, without its newline. O(length).
-    public var line: [UInt8] { text.bytes }
+    package var line: [UInt8] { text.bytes }
 
     /// The message, parsed on each access. O(length).
-    public var message: Message { Message(accepted: line) }
+    package var message: Message { Message(accepted: line) }
   }
 
   /// An event as its message keeps it.

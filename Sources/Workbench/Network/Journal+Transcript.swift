@@ -13,7 +13,7 @@ extension Journal {
   /// - Parameters:
   ///   - log: The nodes' log lines.
   ///   - shown: Selects the messages to write; all by default.
-  public func transcript(log: [LogLine] = [], where shown: (Message) -> Bool = { _ in true }) -> String {
+  package func transcript(log: [LogLine] = [], where shown: (Message) -> Bool = { _ in true }) -> String {
     transcript(log: log, lines: nil, where: shown)
   }
 

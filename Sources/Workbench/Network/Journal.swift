@@ -11,9 +11,9 @@ package import EddyWire
 /// The first messages stay in memory or are streamed. A streamed message is returned by
 /// `writeRecords` once it is complete, and then forgotten. The last messages always stay in memory,
 /// because only the end of the run shows which they are.
-public struct Journal: Sendable {
+package struct Journal: Sendable {
   /// Why a message was not delivered.
-  public enum DropReason: String, Sendable, CaseIterable {
+  package enum DropReason: String, Sendable, CaseIterable {
     /// A partition separates the receiver from the sender.
     case partition
     /// The message was lost at random.
@@ -35,7 +35,7 @@ public struct Journal: Sendable {
   }
 
   /// A kind of event.
-  public enum Kind: Sendable, Hashable {
+  package enum Kind: Sendable, Hashable {
     /// The message was sent.
     case sent
     /// A copy was delivered.
@@ -45,13 +45,13 @@ public struct Journal: Sendable {
   }
 
   /// An event in the life cycle of a message.
-  public struct Event: Sendable {
+  package struct Event: Sendable {
     /// The time of the event.
-    public var time: Instant
+    package var time: Instant
     /// The kind of event.
-    public var kind: Kind
+    package var kind: Kind
     /// Index into ``Journal/messages``.
-    public var message: Int
+    package var message: Int
   }
 
   /// A limit on the messages that a journal keeps.
@@ -132,10 +132,10 @@ public struct Journal: Sendable {
 
 extension Journal {
   /// The messages in memory, in the order of sending.
-  public var messages: [Entry] { tail.isEmpty ? head : head + tail }
+  package var messages: [Entry] { tail.isEmpty ? head : head + tail }
 
   /// The events of the messages in memory, in order. An event's `message` is an index into ``messages``. O(n log n).
-  public var events: [Event] {
+  package var events: [Event] {
     var events: [(number: Int, event: Event)] = []
     for (index, entry) in messages.enumerated() {
       entry.forEachStamp { events.append(($0.number, Event(time: $0.time, kind: $0.kind, message: index))) }
@@ -145,7 +145,7 @@ extension Journal {
 
   /// The records of the messages in memory, in the order of sending. Each is made when it is read. Times
   /// count from `origin`.
-  public func records(since origin: Instant) -> some Sequence<MessageRecord> {
+  package func records(since origin: Instant) -> some Sequence<MessageRecord> {
     let (head, tail) = (stream?.rest ?? head, tail)
     return (0..<head.count + tail.count).lazy.map {
       ($0 < head.count ? head[$0] : tail[$0 - head.count]).record(since: origin)

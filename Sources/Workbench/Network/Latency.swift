@@ -31,7 +31,7 @@ public struct Latency: Sendable, Equatable {
   /// Draws the latency of one message.
   ///
   /// Random latencies are whole milliseconds, as in Maelstrom's network.
-  public func draw(_ random: inout SeededGenerator) -> Duration {
+  package func draw(_ random: inout SeededGenerator) -> Duration {
     switch distribution {
     case .constant: .nanoseconds(Int(mean * 1e6))
     case .uniform: .milliseconds(mean < 0.5 ? 0 : random.below(Int((2 * mean).rounded())))

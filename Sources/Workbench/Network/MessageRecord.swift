@@ -11,11 +11,11 @@ public import EddyWire
 /// reasons; it is absent if no copy was dropped. `"old":true` stands in a service's reply from an older state.
 public struct MessageRecord: Hashable, Sendable {
   /// A copy of the message that was dropped.
-  public struct Drop: Hashable, Sendable {
+  package struct Drop: Hashable, Sendable {
     /// The time of the drop.
-    public var time: Instant
+    package var time: Instant
     /// Why the copy was dropped.
-    public var reason: Journal.DropReason
+    package var reason: Journal.DropReason
   }
 
   /// The message's number, from 0 in the order of sending.
@@ -25,7 +25,7 @@ public struct MessageRecord: Hashable, Sendable {
   /// The arrival time of each delivered copy.
   public var received: [Instant] = []
   /// The copies that were dropped.
-  public var dropped: [Drop] = []
+  package var dropped: [Drop] = []
   /// The message's `src`.
   public var source: String
   /// The message's `dest`.
@@ -34,7 +34,7 @@ public struct MessageRecord: Hashable, Sendable {
   public var type: String
   /// Whether it is the reply of a service from an older state than its newest, which would have given another reply.
   /// Services that are not linearizable may do so.
-  public var isFromOldState = false
+  package var isFromOldState = false
   /// The bytes of ``line``, shared with other records.
   package var text: SharedText
 
@@ -87,7 +87,7 @@ extension MessageRecord: JSONEncodable {
   }
 
   /// Reads a line of `messages.jsonl`. Throws an error that describes the first problem.
-  public init(parsing line: [UInt8]) throws {
+  package init(parsing line: [UInt8]) throws {
     var storage: MessageStorage?
     try self.init(parsing: line[...], reusing: &storage)
   }

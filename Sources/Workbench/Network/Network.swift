@@ -8,7 +8,7 @@ package import EddyWire
 /// service, takes a latency that is drawn when it is sent; a message from or to a client takes none. A
 /// partition drops a message at its receiver: when it is due, or with blocking delivery when the receiver
 /// takes it (see `DeliveryOrder`). For nodes that are killed and started see `NodeAdmission`.
-public struct Network {
+package struct Network {
   /// The latency of messages sent from now on.
   package var latency: Latency
   /// The current partition.
@@ -41,9 +41,9 @@ public struct Network {
   /// Whether a loss or a duplication must hit the next message that it can, whatever its probability.
   package var isOwed: (NetworkEffect) -> Bool = { _ in false }
   /// The counts of messages so far.
-  public private(set) var statistics = NetworkStatistics()
+  package private(set) var statistics = NetworkStatistics()
   /// The messages sent so far, with their events.
-  public package(set) var journal = Journal()
+  package var journal = Journal()
 
   /// A factor on the latency of each link, `[sender][receiver]`; empty if all are 1.
   private var linkFactors: [[Double]] = []

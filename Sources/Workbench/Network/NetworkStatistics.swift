@@ -43,28 +43,28 @@ public struct NetworkStatistics: Hashable, Sendable {
   }
 
   /// Counts a message that is sent.
-  public mutating func sent(involvingClient: Bool) {
+  package mutating func sent(involvingClient: Bool) {
     if involvingClient { clients.send() } else { servers.send() }
   }
 
   /// Counts a message that is delivered.
-  public mutating func received(involvingClient: Bool) {
+  package mutating func received(involvingClient: Bool) {
     if involvingClient { clients.receive() } else { servers.receive() }
   }
 }
 
 /// The amount of messages in flight: sent, and neither delivered nor dropped.
-public struct NetworkLoad: Hashable, Sendable {
+package struct NetworkLoad: Hashable, Sendable {
   /// The number of messages; each copy of a duplicated message counts.
-  public private(set) var messages = 0
+  package private(set) var messages = 0
   /// The total length of their lines, in bytes.
-  public private(set) var bytes = 0
+  package private(set) var bytes = 0
 
   /// Creates an empty load.
-  public init() {}
+  package init() {}
 
   /// Creates a load, such as a limit.
-  public init(messages: Int, bytes: Int) {
+  package init(messages: Int, bytes: Int) {
     self.messages = messages
     self.bytes = bytes
   }

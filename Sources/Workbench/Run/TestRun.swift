@@ -112,7 +112,7 @@ extension TestRun {
   package var policy: RunPolicy { context.policy }
 
   /// The network, with its statistics and its journal.
-  public var network: Network {
+  package var network: Network {
     get { context.network }
     _modify { yield &context.network }
   }

@@ -374,7 +374,7 @@ extension Simulation {
 
 extension Simulation {
   /// The messages so far, with their events.
-  public var journal: Journal { network.journal }
+  package var journal: Journal { network.journal }
 
   /// All messages of a type between nodes and services, in the order of sending.
   public func messages(ofType type: String) -> [Message] {

@@ -14,15 +14,15 @@ public struct SimulationOutcome: ConditionEffects {
   /// The nodes' log lines.
   public let log: [LogLine]
   /// The nodes' states after each step that changed them. Empty unless they were asked for.
-  public internal(set) var states = RecordedStates()
+  package internal(set) var states = RecordedStates()
   /// The results of all checkers.
   public internal(set) var results: Results
   /// The workload's checker.
-  public let checker: any Checker
+  package let checker: any Checker
   /// Whether another run gives the same messages; nil for Eddy's own nodes, whose runs always do.
   package var reproducibility: Reproducibility?
   /// The beginning of the last output line of the program that failed, if the line has no newline; otherwise empty.
-  public internal(set) var unfinishedLine: [UInt8] = []
+  package internal(set) var unfinishedLine: [UInt8] = []
   /// How the driver has ended the run, unless it was aborted.
   var driverEnding: RunVerdict.Ending = .complete
   /// The services whose exit codes are the result, if the test has no test commands.
@@ -145,7 +145,7 @@ extension SimulationOutcome {
 
   /// Notes on changes in the plan that had no effect, because the run has no message or fault with that
   /// number.
-  public var unusedChanges: [String] { unusedNumbers.map(\.text) + run.faultsThatNeverStarted }
+  package var unusedChanges: [String] { unusedNumbers.map(\.text) + run.faultsThatNeverStarted }
 
   /// ``unusedChanges`` without the scripted faults, which are part of the run's evidence.
   package var unusedNumbers: [Diagnostic] {

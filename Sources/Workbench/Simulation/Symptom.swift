@@ -65,7 +65,7 @@ extension SimulationOutcome {
   }
 
   /// The size of the run in words.
-  public var size: String {
+  package var size: String {
     let options = plan.options
     let steps: Int = run.history.faults.count(where: {
       $0.fault == Fault.upgrade || $0.fault == Fault.rollback
