@@ -37,32 +37,13 @@ package final class ObjectFields {
   /// The first eight bytes of a key as it is written, the first of them lowest.
   package func start(ofKey index: Int) -> UInt64 { fields[index].start }
 
-  package func key(_ index: Int) -> String { scanner(at: 0).decode(fields[index].key) }
-
-  package func value(_ index: Int) -> RawJSON {
-    let range = fields[index].value
-    return RawJSON(validated: UnsafeBufferPointer(start: text.start + range.lowerBound, count: range.count))
+  package func key(_ index: Int) -> String {
+    JSONScanner(text.start, from: 0, to: text.count).decode(fields[index].key)
   }
 
   /// The value's text, which is valid until the next object is read.
   package func bytes(_ index: Int) -> UnsafeRawBufferPointer {
     let range = fields[index].value
     return UnsafeRawBufferPointer(start: text.start + range.lowerBound, count: range.count)
-  }
-
-  /// The value as an integer of 64 bits; nil if it is none.
-  package func integer(_ index: Int) -> Int? {
-    var scanner = scanner(at: fields[index].value.lowerBound)
-    return try? scanner.readInteger()
-  }
-
-  /// The value as a string; nil if it is none.
-  package func string(_ index: Int) -> String? {
-    var scanner = scanner(at: fields[index].value.lowerBound)
-    return try? scanner.readString()
-  }
-
-  private func scanner(at position: Int) -> JSONScanner {
-    JSONScanner(text.start, from: position, to: text.count)
   }
 }

@@ -12,7 +12,7 @@ import Testing
   private func history(components: String = #"[["n0","n1"],["n2"]]"#, _ spans: Span...) -> History {
     let entry = Operation.nemesis(
       "no-heal", 100, #"{"components":\#(components),"down":["n3"],"cut-links":2}"#)
-    let operations = History(spans).operations
+    let operations = Array(History(spans))
     return History(
       operations.filter { $0.time < entry.time } + [entry] + operations.filter { $0.time >= entry.time })
   }
@@ -71,7 +71,7 @@ import Testing
   }
 
   @Test(arguments: [4, 9]) func aNodeMayForgetWhatItHasCountedWhileItWasStopping(restart: Int) {
-    let reads = history(add("100", 0...1, on: "n3"), read("100", 5...6), finalRead("0", 200...201)).operations
+    let reads = Array(history(add("100", 0...1, on: "n3"), read("100", 5...6), finalRead("0", 200...201)))
     let stop = [
       Operation.nemesis("terminate", 3, #"["n0"]"#), .nemesis("start-terminated", restart, #"["n0"]"#),
     ]

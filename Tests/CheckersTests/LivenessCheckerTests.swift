@@ -16,7 +16,7 @@ import Testing
       #"{"index":0,"time":100000000,"process":"nemesis","type":"info","f":"liveness","#
       + #""value":{"bound":\#(bound),"nodes":["n0","n1"],"functions":["generate"]}}"#
     var history = try HistoryFile.decode(Array(demand.utf8))
-    for operation in History(spans).operations {
+    for operation in History(spans) {
       history.append(operation)
     }
     return LivenessChecker().check(history)
@@ -45,7 +45,7 @@ import Testing
     history.append(
       LivenessChecker.demand(
         functions, of: ["n0"], within: .seconds(4), at: .zero + .seconds(7), fullDisks: fullDisks))
-    for entry in History(functions.map { op($0, 7100...7200, on: "n0") }).operations { history.append(entry) }
+    for entry in History(functions.map { op($0, 7100...7200, on: "n0") }) { history.append(entry) }
     return LivenessChecker().check(history)
   }
 
@@ -63,7 +63,7 @@ import Testing
     history.append(
       LivenessChecker.demand(["generate"], of: ["n0"], within: .seconds(4), at: .zero + .seconds(7)))
     let probes = [timeOut(7000...7100, on: "n0"), op("generate", 7200...7300, on: "n0")]
-    for entry in History(probes).operations { history.append(entry) }
+    for entry in History(probes) { history.append(entry) }
     return LivenessChecker().check(history)?.validity
   }
 

@@ -78,7 +78,7 @@ import Testing
       if let fault { mark("start-loss", fault.lowerBound) }
       if let fault { mark("stop-loss", fault.upperBound) }
       let late = op("read", start...start + 5_000, on: "n1", .fail, error: error)
-      for entry in History(late).operations {
+      for entry in History(late) {
         var entry = entry
         entry.process = .client(7)
         history.append(entry)
@@ -124,7 +124,7 @@ import Testing
     let remark = try require(results.malformedReplies)
     let block = remark.replacing(". ", with: ".\n  ")
     expectPrefix(results.consoleText, "note: \(block)\n")
-    expectEqual(results.exceptions.details["exceptions"]?[0]?["count"], 2)
+    expectEqual(results.json["exceptions"]?["exceptions"]?[0]?["count"], 2)
     expectEqual(lines.last, "Valid: all checks passed.")
   }
 

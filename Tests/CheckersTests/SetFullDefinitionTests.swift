@@ -14,7 +14,7 @@ import Testing
     struct State { var known: Operation?, present: Operation?, absent: Operation? }
     var states: [Int: State] = [:]
     func number(_ value: JSONValue) -> Int { if case .integer(let n) = value { Int(n) } else { -1 } }
-    for end in history.operations {
+    for end in history {
       if end.function == "add", end.kind == .invoke, let value = end.value {
         states[number(value.decoded())] = State()
       } else if end.function == "add", end.kind == .ok, let value = end.value {

@@ -12,7 +12,7 @@ import Testing
 @Suite(.threaded) struct SilenceCheckerTests {
   private func results(_ spans: [Span], nemesis: [Operation] = []) -> Results {
     var history = History()
-    let entries = (History(spans).operations + nemesis).enumerated()
+    let entries = (Array(History(spans)) + nemesis).enumerated()
     for (_, entry) in entries.sorted(by: { ($0.element.time, $0.offset) < ($1.element.time, $1.offset) }) {
       history.append(entry)
     }

@@ -21,7 +21,7 @@ import Testing
     expectContains(run.errors, "node n0 crashed: exit status 3")
     expectContains(run.errors, "I am about to exit")
     expectContains(run.errors, "node-logs/n0.log")
-    try expectAtLeast(run.history().operations.count, 5, "what happened before is kept")
+    try expectAtLeast(run.history().count, 5, "what happened before is kept")
   }
 
   @Test func aCrashThatIsReportedLateIsNoClosedStream() throws {

@@ -77,7 +77,7 @@ import Testing
     try stranger.run()
     defer { kill(stranger.processIdentifier, SIGKILL) }
     try expectAtMost(run.exitCode(), 2, "\(run.errors)")
-    try expectAny(run.history().operations) { $0.function == "start" }
+    try expectAny(run.history()) { $0.function == "start" }
     expectTrue(isGone)
     expectTrue(isRunning(stranger.processIdentifier))
   }

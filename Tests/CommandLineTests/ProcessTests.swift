@@ -57,7 +57,7 @@ import Testing
     expectEqual(run.process.terminationReason, .exit)
     expectEqual(run.process.terminationStatus, exitCode)
     try expectNoneRuns(nodes, after: run)
-    expectTrue(try !run.history().operations.isEmpty)
+    expectTrue(try !run.history().isEmpty)
     try expectEqual(run.results()["valid?"], "unknown")
     expectContains(run.errors, "interrupted by signal \(signal)")
   }
@@ -85,7 +85,7 @@ import Testing
       "--time-limit", "6", "--nemesis", "pause", "--nemesis-interval", "0.2", "--fault",
       "kill n0 at 1, restart at 1.5", "--liveness", "\(hangLimit)")
     try expectEqual(run.exitCode(), 0)
-    let functions = Set(try run.history().operations.map(\.function))
+    let functions = Set(try run.history().map(\.function))
     #expect(functions.isSuperset(of: ["kill", "start", "pause", "resume"]))
     let starts = run.stored("node-logs/n0.log").split(separator: "\n").filter { $0.hasPrefix("pid") }
     expectGreater(starts.count, 1, "a log goes on where the node's last life ended")
@@ -97,7 +97,7 @@ import Testing
       let run = try WorkbenchRun(
         "echo", on: "echo", "--node-count", "2", "--rate", "100", "--time-limit", "1", "--seed", "42")
       try expectEqual(run.exitCode(), 0)
-      let invocations = try run.history().operations.filter { $0.kind == .invoke }
+      let invocations = try run.history().filter { $0.kind == .invoke }
       sequences.append(invocations.map { "\($0.function) \($0.value?.description ?? "")" })
     }
     let length = try require(sequences.map(\.count).min())

@@ -45,25 +45,25 @@ import Testing
     let bytes = HistoryFile.encode(history)
     let again = try HistoryFile.decode(bytes)
     expectEqual(HistoryFile.encode(again), bytes)
-    expectEqual(again.operations.map(\.kind), history.operations.map(\.kind))
-    expectEqual(again.operations.map(\.value), history.operations.map(\.value))
-    expectEqual(again.operations.map(\.error), history.operations.map(\.error))
-    expectEqual(again.completion(of: again.operations[0])?.index, 1)
+    expectEqual(again.map(\.kind), history.map(\.kind))
+    expectEqual(again.map(\.value), history.map(\.value))
+    expectEqual(again.map(\.error), history.map(\.error))
+    expectEqual(again.completion(of: again[0])?.index, 1)
   }
 
   @Test func aValueWithLineFeedsStaysOnOneLine() throws {
     let history = History(add("[1,\n 18446744073709551617]", 0...1, nil))
     let bytes = HistoryFile.encode(history)
     expectEqual(bytes.count { $0 == UInt8(ascii: "\n") }, 1)
-    try expectEqual(HistoryFile.decode(bytes).operations[0].value, "[1,  18446744073709551617]".json)
+    try expectEqual(HistoryFile.decode(bytes)[0].value, "[1,  18446744073709551617]".json)
   }
 
   @Test func emptyLinesAndUnknownMembersAreIgnored() throws {
     let history = try decode(
       "", #"{"index":0,"time":1,"process":3,"type":"invoke","f":"read","more":{}}"#, "")
-    expectEqual(history.operations.count, 1)
-    expectEqual(history.operations[0].process, .client(3))
-    expectEqual(history.operations[0].value, nil)
+    expectEqual(history.count, 1)
+    expectEqual(history[0].process, .client(3))
+    expectEqual(history[0].value, nil)
   }
 
   @Test(arguments: [

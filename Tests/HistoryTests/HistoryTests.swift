@@ -14,8 +14,8 @@ import Testing
     }
     let history = History([entry(.invoke), entry(.ok), entry(.invoke), entry(.info)])
     for invocation in [0, 2] {
-      expectEqual(history.completion(of: history.operations[invocation])?.index, invocation + 1)
-      expectEqual(history.invocation(of: history.operations[invocation + 1])?.index, invocation)
+      expectEqual(history.completion(of: history[invocation])?.index, invocation + 1)
+      expectEqual(history.invocation(of: history[invocation + 1])?.index, invocation)
     }
   }
 
@@ -46,27 +46,8 @@ import Testing
     }
     let history = History(operations)
     expectEqual(history.count, operations.count)
-    for entries in [Array(history), history.operations] {
-      let wrong = zip(entries, operations).first { !$0.hasSameFields(as: $1) }
-      expectNil(wrong)
-    }
+    expectNil(zip(history, operations).first { !$0.hasSameFields(as: $1) })
     expectEqual(history.clientEntries.count { $0.kind == .invoke }, history.invocationCount)
-  }
-
-  /// Copies share the list of their operations until one of them grows.
-  @Test func copiesOfAHistoryGrowApart() {
-    func entry(_ function: String) -> Operation {
-      Operation(time: .zero, process: .nemesis, kind: .info, function: function)
-    }
-    var one = History([entry("a")])
-    expectEqual(one.operations.map(\.function), ["a"])
-    var other = one
-    one.append(entry("b"))
-    other.append(entry("c"))
-    expectEqual(one.operations.map(\.function), ["a", "b"])
-    expectEqual(other.operations.map(\.function), ["a", "c"])
-    other.append(entry("d"))
-    expectEqual(other.operations.map(\.function), ["a", "c", "d"])
   }
 }
 

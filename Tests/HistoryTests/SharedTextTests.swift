@@ -71,6 +71,6 @@ import Testing
       history.append(Operation(time: .zero, process: .client(0), kind: .invoke, function: "read"))
       history.append(Operation(time: .zero, process: .client(0), kind: .ok, function: "read", value: value))
     }
-    expectEqual(history.operations.filter { $0.kind == .ok }.map(\.value), values)
+    expectEqual(history.filter { $0.kind == .ok }.map(\.value), values)
   }
 }

@@ -39,7 +39,7 @@ import Testing
     let path = TestPath.temporary(suffix: ".edn").path
     defer { try? FileManager.default.removeItem(atPath: path) }
     try Data(text(history).joined(separator: "\n").utf8).write(to: URL(filePath: path))
-    let again = try HistoryReader(path: path)
+    let again = try HistoryReader(paths: [path])
     expectEmpty(again.warnings)
     expectEqual(HistoryFile.encode(again.history), HistoryFile.encode(history))
   }

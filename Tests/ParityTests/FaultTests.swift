@@ -15,7 +15,7 @@ import Testing
     let fault = try require(history.faults.first)
     expectEqual(fault.record.title, "partition (\(kind))")
     expectEqual(fault.record.scope(among: ["n0", "n1", "n2", "n3", "n4"]), sides)
-    expectEqual(fault.start, history.operations[entries.lowerBound].time)
-    expectEqual(fault.end, history.operations[entries.upperBound].time)
+    expectEqual(fault.start, history[entries.lowerBound].time)
+    expectEqual(fault.end, history[entries.upperBound].time)
   }
 }

@@ -70,7 +70,7 @@ private final class RecordedHistory: Sendable {
   func value(of path: String) throws -> History {
     try history.withLock { history in
       if let history { return history }
-      let read = try HistoryReader(path: path).history
+      let read = try HistoryReader(paths: [path]).history
       history = read
       return read
     }

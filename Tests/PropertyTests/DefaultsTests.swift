@@ -19,7 +19,7 @@ import Testing
     let makeHandler = try require(try HandlerRegistry.factory(words[0], arguments: Array(words.dropFirst())))
     let outcome = try require(try SimulationPlan(standard.merging(flags) { $1 }).run { _ in makeHandler() })
     expectEqual(outcome.results.validity, .valid, "\(outcome.results.consoleText)")
-    expectNone(outcome.run.history.operations) { $0.error?.name == "net-timeout" }
+    expectNone(outcome.run.history) { $0.error?.name == "net-timeout" }
     return outcome
   }
 
@@ -37,10 +37,10 @@ import Testing
   func `a write takes at most one more round trip than it needs`(write: (String, String, Int), latency: Int)
     throws
   {
-    let perf = try run(write.0, ["latency": "\(latency)", "node-count": "5"]).results.perf
+    let perf = try run(write.0, ["latency": "\(latency)", "node-count": "5"]).results.json["perf"]
     try expectAtMost(
 
-      number(perf.details["latencies"]?[write.1]?["ok"]?["quantiles"]?["0.5"]),
+      number(perf?["latencies"]?[write.1]?["ok"]?["quantiles"]?["0.5"]),
       Double((write.2 + 1) * 2 * latency) + 0.001)
   }
 

@@ -76,7 +76,7 @@ import Testing
   @Test(arguments: ["1", "7"]) func theFinalPollsOfKafkaStayOnTheirNodes(concurrency: String) throws {
     let flags = ["fault": "kill n1 2..", "no-heal": "yes", "node-count": "5", "concurrency": concurrency]
     let outcome = try run("kafka", flags)
-    let polls = outcome.run.history.operations.filter { $0.isFinal && $0.function == "poll" }
+    let polls = outcome.run.history.filter { $0.isFinal && $0.function == "poll" }
     expectEqual(Set(polls.compactMap(\.node)), ["n0", "n2", "n3", "n4"])
     expectEqual(outcome.results.validity, .valid)
   }
@@ -104,7 +104,7 @@ import Testing
   @Test func onlyNodesThatReachAMajorityMustAnswerUnderConsensus() throws {
     let outcome = try run("lin-kv", ["fault": "partition n0,n1|n2 2..", "no-heal": "yes"])
     expectEqual(outcome.results.liveness?.validity, .valid)
-    let operations = outcome.run.history.operations
+    let operations = Array(outcome.run.history)
     let probes = operations[try require(operations.firstIndex { $0.function == "liveness" })...]
     expectEqual(Set(probes.compactMap(\.node)), ["n0", "n1"])
   }
@@ -130,19 +130,19 @@ import Testing
 
   @Test func theProbesOfKafkaAreFunctionsOfItsHistory() throws {
     let history = try run("kafka", ["fault": "kill n0 5..", "no-heal": "yes"]).run.history
-    let functions = Set(history.operations.filter(\.isClient).map(\.function))
+    let functions = Set(history.filter(\.isClient).map(\.function))
     expectContains(functions, "commit-offsets")
     #expect(functions.isSubset(of: WorkloadRegistry.functions(of: "kafka")))
   }
 
   @Test func anIdlePeriodLongerThanTheRunBeginsInItsFirstHalf() throws {
     let history = try run("echo", ["idle": "1000"]).run.history
-    try expectAtMost(require(history.operations.last { $0.kind == .invoke }).time, .zero + .seconds(5))
+    try expectAtMost(require(history.last { $0.kind == .invoke }).time, .zero + .seconds(5))
   }
 
   @Test func clientsPauseForTheIdlePeriod() throws {
     let history = try run("echo", ["idle": "3", "time-limit": "30"]).run.history
-    let times = history.operations.filter { $0.kind == .invoke }.map(\.time)
+    let times = history.filter { $0.kind == .invoke }.map(\.time)
     let pauses = zip(times, times.dropFirst()).map { $1 - $0 }.filter { $0 > .milliseconds(100) }
     expectAtLeast(pauses.count, 4)
     expectEach(pauses) { (.seconds(3) ... .milliseconds(3100)).contains($0) }
@@ -151,7 +151,7 @@ import Testing
   @Test(arguments: ["broadcast", "pn-counter", "kafka", "lin-kv", "txn-list-append"])
   func clientsOfReadOnlyNodesDoNotWrite(workload: String) throws {
     let outcome = try run(workload, ["read-only-nodes": "1", "concurrency": "3n"])
-    let invocations = outcome.run.history.operations.filter { $0.kind == .invoke }
+    let invocations = outcome.run.history.filter { $0.kind == .invoke }
     let writes = invocations.filter {
       ["broadcast", "add", "send", "write", "cas"].contains($0.function)
         || "\($0.value ?? .null)".contains("append")
@@ -184,7 +184,7 @@ import Testing
   ) throws {
     let flags = ["client-retries": "yes", "retry-node": choice, "concurrency": "1", "fault": "kill n0 0..3"]
     let outcome = try run("g-set", flags.merging(["disk": "yes"]) { $1 })
-    let late = outcome.run.history.operations.first { $0.kind == .ok && $0.time > .zero + .seconds(4) }
+    let late = outcome.run.history.first { $0.kind == .ok && $0.time > .zero + .seconds(4) }
     expectEqual(late?.node, node)
   }
 

@@ -119,7 +119,7 @@ import Testing
       let outcome = try require(plan.run { _ in Deaf() })
       expectNotNil(outcome.symptom, "seed \(seed)")
       expectEqual(outcome.results.validity, .invalid)
-      let functions = Set(outcome.run.history.operations.filter(\.isClient).map(\.function))
+      let functions = Set(outcome.run.history.filter(\.isClient).map(\.function))
       let unanswered = outcome.results.liveness?.anomalies.count ?? 0
       expectGreater(unanswered, 0)
       expectEqual(functions.isEmpty, false)
@@ -138,7 +138,7 @@ import Testing
     let outcome = try require(SimulationPlan(options).run { _ in makeHandler() })
     expectEqual(outcome.results.liveness?.validity, .valid)
     expectEqual(outcome.symptom, nil)
-    let operations = outcome.run.history.operations
+    let operations = Array(outcome.run.history)
     let start = try require(operations.firstIndex { $0.function == "liveness" })
     expectEqual(operations[start - 1].function, "stop-partition", "all faults have healed")
     let asked = operations[start...].filter { $0.kind == .ok && !$0.isFinal }

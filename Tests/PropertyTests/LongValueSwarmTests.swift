@@ -23,7 +23,7 @@ import Testing
   func theRefusalOfALongValueIsNoMistake(workload: String, seed: UInt64) throws {
     let makeHandler = try require(try HandlerRegistry.factory(workload, arguments: []))
     let outcome = try require(try plan(workload, seed: seed).run { _ in makeHandler() })
-    expectAny(outcome.run.history.operations) { $0.error?.name == "too-long" }
+    expectAny(outcome.run.history) { $0.error?.name == "too-long" }
     expectEqual(outcome.symptom, nil)
   }
 
@@ -36,7 +36,7 @@ import Testing
     plan.options.maximumLineLength = 2048
     plan.drawLongValues()
     let outcome = try require(plan.run { _ in makeHandler() })
-    expectNone(outcome.run.history.operations) { $0.kind == .info && $0.function != "crash" }
+    expectNone(outcome.run.history) { $0.kind == .info && $0.function != "crash" }
   }
 
   @Test func aQuarterOfThePlansHaveLongValuesAndAreOtherwiseTheSame() throws {
@@ -64,7 +64,7 @@ import Testing
     let plain = try require(SimulationPlan(options).run { _ in makeHandler() })
     options.valueSize = 3000
     let padded = try require(SimulationPlan(options).run { _ in makeHandler() })
-    expectEqual(padded.run.history.operations.map(\.value), plain.run.history.operations.map(\.value))
+    expectEqual(padded.run.history.map(\.value), plain.run.history.map(\.value))
     expectEqual(padded.symptom, nil)
   }
 

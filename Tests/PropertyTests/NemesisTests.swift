@@ -19,7 +19,7 @@ import Testing
         workload: "echo", nodes: TestOptions.nodeNames(5), timeLimit: .seconds(1), rate: 0,
         faults: [.partition], nemesisInterval: .seconds(10), seed: seed)
       let history = try require(SimulationPlan(options).run { _ in makeHandler() }).run.history
-      guard case .string(let kind)? = history.operations[0].value?.decoded()["kind"] else { continue }
+      guard case .string(let kind)? = history[0].value?.decoded()["kind"] else { continue }
       kinds[kind, default: 0] += 1
     }
     expectEqual(Set(kinds.keys), Set(Partition.Kind.maelstrom.map(\.rawValue)))

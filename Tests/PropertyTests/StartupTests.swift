@@ -22,7 +22,7 @@ import Testing
       plan.options.nemesisInterval = .milliseconds(300)
       plan.options.timeLimit = .seconds(3)
       let run = try require(plan.run { _ in makeHandler() }).run
-      restarts += run.history.operations.count { $0.function == "start" }
+      restarts += run.history.count { $0.function == "start" }
       expectEqual(Self.earlyMessages(of: run), [], "seed \(seed)")
     }
     expectGreater(restarts, 50)

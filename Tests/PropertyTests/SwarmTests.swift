@@ -164,8 +164,8 @@ import Testing
       expectEqual(outcome.failure, nil, "seed \(seed)")
       expectNotEqual(
         outcome.results.workload.validity, .invalid, "seed \(seed): \(outcome.results.consoleText)")
-      let end = outcome.run.history.operations.lastIndex { $0.function == "liveness" } ?? 0
-      let answers = outcome.run.history.operations[end...].filter {
+      let end = outcome.run.history.lastIndex { $0.function == "liveness" } ?? 0
+      let answers = outcome.run.history[end...].filter {
         $0.isClient && $0.kind != .invoke && $0.error?.name != "net-timeout"
       }
       expectEqual(Set(answers.compactMap(\.node)), Set(plan.options.nodes), "seed \(seed)")

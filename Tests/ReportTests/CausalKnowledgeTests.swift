@@ -22,7 +22,7 @@ import Testing
     let recording = Recording(
       nodes: ["n0", "n1", "n2"], [op("write", "1", 10...20), op("cas", "[0,2]", second, on: "n1")],
       (clients + trips).sorted { $0.sent < $1.sent })
-    let example = Anomaly.Example("", operations: [recording.history.operations.count - 1, 0])
+    let example = Anomaly.Example("", operations: [recording.history.count - 1, 0])
     return CausalKnowledge(Trace(recording)).account(of: example).sentences
   }
 

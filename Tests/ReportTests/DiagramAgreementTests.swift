@@ -36,7 +36,7 @@ import Testing
     var recording = Recording(nodes: ["n0"], trips)
     recording.history = History(
       operations.flatMap { client, span in
-        History(span).operations.map { entry in
+        History(span).map { entry in
           var entry = entry
           entry.client = client
           return entry

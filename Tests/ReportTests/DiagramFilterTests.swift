@@ -30,11 +30,11 @@ import Testing
 
   /// The entry of the history at which the read was invoked.
   private func read() throws -> Int {
-    try require(chain.history.operations.first { $0.function == "read" }).index
+    try require(chain.history.first { $0.function == "read" }).index
   }
 
   private func write() throws -> Int {
-    try require(chain.history.operations.first { $0.function == "write" }).index
+    try require(chain.history.first { $0.function == "write" }).index
   }
 
   @Test func aroundAnOperationIsItsCausalPastAndFuture() throws {
@@ -54,7 +54,7 @@ import Testing
 
   @Test func aroundACompletionIsAroundItsOperation() throws {
     let read = try read()
-    let completion = try require(chain.history.completion(of: chain.history.operations[read])).index
+    let completion = try require(chain.history.completion(of: chain.history[read])).index
     try expectEqual(names(DiagramFilter(around: [read])), names(DiagramFilter(around: [completion])))
   }
 

@@ -62,7 +62,7 @@ extension Recording {
   /// A recording of messages in the order of sending, and of operations whose client `k` is called
   /// `ck`.
   init(nodes: [String], _ spans: [Span], _ trips: [Trip], nemesis: [Operation] = [], logs: [[String]] = []) {
-    var entries = History(spans).operations + nemesis
+    var entries = Array(History(spans)) + nemesis
     for index in entries.indices {
       if case .client(let number) = entries[index].process { entries[index].client = "c\(number)" }
     }

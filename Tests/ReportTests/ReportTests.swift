@@ -176,7 +176,7 @@ import Testing
   @Test func faultsAreShadedAndListed() throws {
     let run = Recording.broadcast(faults: [.partition])
     let files = report(run.recording, run.results)
-    let faults = run.recording.history.operations.count { $0.function == "start-partition" }
+    let faults = run.recording.history.count { $0.function == "start-partition" }
     let rate = try parse(xml: try require(files["rate.svg"]))
     expectGreater(faults, 0)
     expectEqual(rate.elements("rect", style: "fault").filter { $0.title != nil }.count, faults)

@@ -40,7 +40,7 @@ import Testing
     let run = TestRun(options, workload: KafkaWorkload(options))
     let cluster = SimulatedRun(run) { _ in Kafka() }
     cluster.runToEnd()
-    expectAny(run.history.operations) { $0.function == "assign" }
+    expectAny(run.history) { $0.function == "assign" }
     expectEmpty(clientsOutOfOrder(Trace(Recording(run, log: cluster.log))))
   }
 }

@@ -126,7 +126,7 @@ import Testing
     let run = run(#"{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}"#)
     let other = #"{"src":"n1","dest":"c1","body":{"type":"init_ok","in_reply_to":1}}"#
     Array(other.utf8).withUnsafeBytes { run.receive($0, from: 1, at: .zero) }
-    while run.history.operations.isEmpty { run.advance(to: run.nextDeadline!) }
+    while run.history.isEmpty { run.advance(to: run.nextDeadline!) }
     for case .deliver(let line, let node) in run.takeCommands() {
       guard let request = try? Message(parsing: line), request.type == "echo" else { continue }
       let reply =
@@ -134,6 +134,6 @@ import Testing
         + #"{"type":"error","code":11,"in_reply_to":\#(request.id!)}}"#
       Array(reply.utf8).withUnsafeBytes { run.receive($0, from: node, at: run.now) }
     }
-    expectEqual(run.history.operations.compactMap(\.error).map(\.description), ["temporarily-unavailable"])
+    expectEqual(run.history.compactMap(\.error).map(\.description), ["temporarily-unavailable"])
   }
 }

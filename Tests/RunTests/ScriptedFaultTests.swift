@@ -99,7 +99,7 @@ import Testing
   }
 
   private func entries(_ run: TestRun) -> [String] {
-    run.history.operations.filter { $0.process == .nemesis }.map {
+    run.history.filter { $0.process == .nemesis }.map {
       "\($0.time.nanoseconds / 1_000_000) \($0.function) \($0.value?.description ?? "-")"
     }
   }

@@ -24,7 +24,7 @@ import Testing
     let run = try StoredRun(directory: directory.path)
     expectEqual(run.workload, workload)
     expectEqual(run.verdict, true)
-    expectEqual(run.recording.history.operations.count, try lines("history.jsonl"))
+    expectEqual(run.recording.history.count, try lines("history.jsonl"))
     expectEqual(run.recording.messages.count, try lines("messages.jsonl"))
     expectEqual(run.recording.states.count, ((try? lines("states.jsonl")) ?? 0))
   }

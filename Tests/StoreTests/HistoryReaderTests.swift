@@ -17,7 +17,7 @@ import Testing
 
   func read(_ bytes: some Sequence<UInt8>) throws -> HistoryReader {
     try Data(bytes).write(to: URL(filePath: path))
-    return try HistoryReader(path: path)
+    return try HistoryReader(paths: [path])
   }
 
   func read(_ text: String) throws -> HistoryReader { try read(text.utf8) }
@@ -86,7 +86,7 @@ import Testing
   /// What a loss of power leaves.
   @Test func zerosAtTheEndAreACut() throws {
     let reader = try read(Self.json.utf8 + Array(repeating: 0, count: 5000))
-    expectEqual(reader.history.operations.count, 3)
+    expectEqual(reader.history.count, 3)
     expectContains(reader.warnings.first, "is truncated at line 4")
     expectContains(message("\0\0" + Self.edn), "part of the file was lost")
   }
@@ -117,7 +117,7 @@ import Testing
   ])
   func valuesOfEveryKindAreKept(edn: String, json: String) throws {
     let history = try read("{:type :invoke, :process 1, :f :x, :value \(edn)}").history
-    expectEqual(history.operations[0].value?.description, json)
+    expectEqual(history[0].value?.description, json)
   }
 
   @Test(
@@ -129,20 +129,20 @@ import Testing
     ] as [(String, String, String?)])
   func errorsOfEveryShapeAreKept(edn: String, name: String, text: String?) throws {
     let history = try read("{:type :info, :process 1, :f :x, :value nil, :error \(edn)}").history
-    expectEqual(history.operations[0].error, OperationError(name: name, text: text))
+    expectEqual(history[0].error, OperationError(name: name, text: text))
   }
 
   @Test func whatIsLeftOutIsFilledIn() throws {
     let history = try read("{:type :invoke, :process 1, :f :x}{:type :ok, :process 1, :f :x, :time 9}")
       .history
-    expectEqual(history.operations.map(\.index), [0, 1])
-    expectEqual(history.operations.map(\.time.nanoseconds), [0, 9])
-    expectEqual(history.completion(of: history.operations[0])?.index, 1)
+    expectEqual(history.map(\.index), [0, 1])
+    expectEqual(history.map(\.time.nanoseconds), [0, 9])
+    expectEqual(history.completion(of: history[0])?.index, 1)
   }
 
   @Test func entriesThatAreNumberedOtherwiseAreNumberedAnewWithAWarning() throws {
     let reader = try read("{:index 4, :type :invoke, :process 1, :f :x}")
-    expectEqual(reader.history.operations[0].index, 0)
+    expectEqual(reader.history[0].index, 0)
     expectEqual(reader.warnings.count, 1)
   }
 
@@ -190,8 +190,8 @@ import Testing
     for length in ends[0].utf16Offset(in: text)..<text.utf8.count {
       let reader = try read(text.utf8.prefix(length))
       let count = ends.count { $0.utf16Offset(in: text) <= length }
-      expectEqual(reader.history.operations.count, count)
-      expectEqual(reader.history.operations.map(\.value), whole.operations.prefix(count).map(\.value))
+      expectEqual(reader.history.count, count)
+      expectEqual(reader.history.map(\.value), whole.prefix(count).map(\.value))
       let isCut = length > 0 && !ends.contains { [0, 1].contains(length - $0.utf16Offset(in: text)) }
       expectNotEqual(reader.warnings.isEmpty, isCut)
     }

@@ -90,8 +90,8 @@ import Testing
     }
     try directory.write(history)
     let read = try HistoryFile.decode(Array(text("latest/history.jsonl").utf8))
-    expectEqual(read.operations.count, 1000)
-    expectEach(read.operations) { $0.value == value }
+    expectEqual(read.count, 1000)
+    expectEach(read) { $0.value == value }
   }
 
   @Test func optionsAreKeptUnderTheNamesOfTheirFlags() throws {
@@ -127,7 +127,7 @@ import Testing
     try expectEqual(text("latest/results.json"), results.text)
     try expectContains(text("latest/index.html"), "eddy test --seed 1")
     let read = try HistoryFile.decode(Array(text("latest/history.jsonl").utf8))
-    expectEqual(read.operations.count, outcome.run.history.operations.count)
+    expectEqual(read.count, outcome.run.history.count)
     try expectEqual(directory.readMessages()?.isEmpty, false)
   }
 

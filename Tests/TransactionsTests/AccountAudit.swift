@@ -19,7 +19,7 @@ struct AccountAudit {
 
   init(_ history: History, isList: Bool) {
     (self.history, self.isList) = (history, isList)
-    for entry in history.operations where entry.kind == .invoke {
+    for entry in history where entry.kind == .invoke {
       for step in steps(of: entry.index) where step.isWrite { written.insert([step.key] + step.values) }
     }
   }
@@ -213,7 +213,7 @@ extension AccountAudit {
   }
 
   private func isRead(_ value: String, _ key: String) -> Bool {
-    history.operations.contains { entry in
+    history.contains { entry in
       entry.kind == .ok && entry.value?.description.contains(value) == true
         && steps(of: entry.index).contains { !$0.isWrite && $0.key == key && $0.values.contains(value) }
     }

@@ -325,7 +325,7 @@ import Testing
   @Test(arguments: ["malformed-reply", "indeterminate: Malformed RPC response. Maelstrom sent"])
   func aReplyThatTheClientRejectedIsMalformed(error: String) {
     let parts = error.split(separator: ": ", maxSplits: 1).map(String.init)
-    var operation = History(op("txn", #"[["r",1,null]]"#, 0...1, .info)).operations
+    var operation = Array(History(op("txn", #"[["r",1,null]]"#, 0...1, .info)))
     operation[1].error = OperationError(name: parts[0], text: parts.count > 1 ? parts[1] : nil)
     expectEqual(ListAppendChecker([.readUncommitted]).check(History(operation)).names, ["malformed-reply"])
   }

@@ -78,7 +78,7 @@ extension ProgramTests {
       expectEqual(runs[0].results.validity, .valid)
       expectEqual(runs[0].reproducibility?.description, "yes")
       expectEqual(runs[0].digest, runs[1].digest)
-      expectGreater(runs[0].run.history.operations.count, 40)
+      expectGreater(runs[0].run.history.count, 40)
       expectEqual(runs[0].log.map(\.text), runs[1].log.map(\.text))
     }
   }

@@ -17,10 +17,6 @@ public struct Results: Sendable {
 
   private var table: [Part: CheckResult] = [:]
 
-  /// Latencies.
-  public var perf: CheckResult { result(of: .perf) }
-  /// Malformed replies.
-  public var exceptions: CheckResult { result(of: .exceptions) }
   /// A sentence about malformed replies; nil if there were none.
   package let malformedReplies: String?
   /// Counts of outcomes.

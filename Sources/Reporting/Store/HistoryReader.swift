@@ -20,16 +20,14 @@ package struct HistoryReader {
   /// Sentences on what the file lacks, and on what was ignored; empty if everything was used.
   package var warnings: [String] { report.gaps + report.warnings }
 
-  /// Reads a file, or the logs in a directory.
+  /// Reads files, or the logs in directories.
   ///
   /// A truncated file is read as far as it goes, with a warning. Any other damage is an error that names the
   /// file and the line.
   ///
-  /// - Complexity: O(length of the file).
-  package init(path: String) throws(StoredRunError) { try self.init(paths: [path], unit: nil) }
-
   /// - Parameter unit: The unit of `--time-unit`.
-  init(paths: [String], unit: TimeUnit?) throws(StoredRunError) {
+  /// - Complexity: O(length of the files).
+  package init(paths: [String], unit: TimeUnit? = nil) throws(StoredRunError) {
     let input = InputFiles(paths)
     if let file = input.onlyFile {
       try read(file: file, unit: unit)

@@ -12,7 +12,7 @@ import EddyWire
 /// saves what the change replaces: the model is an undo log. An fsync, a journal commit or writeback drops entries from the
 /// log, and a power loss applies the remaining entries. ``Ext4Journal`` has the rules for what becomes durable when.
 ///
-/// **Invariants,** which ``checkInvariants()`` checks in tests:
+/// **Invariants:**
 ///
 /// - Changes are numbered in the order in which they were made, and `journal.committed <= journal.last`.
 /// - The changes of each file and of each directory are sorted by number.
@@ -146,18 +146,6 @@ package final class ProgramDisk {
     }
     if tree.undoStore.bytesInFile > limits.bytes {
       overflow("changes that overwrote \(limits.bytes >> 30) GiB")
-    }
-  }
-
-  package func checkInvariants() {
-    func isSorted<Value: Comparable>(_ values: [Value]) -> Bool {
-      zip(values, values.dropFirst()).allSatisfy(<=)
-    }
-    precondition(journal.committed <= journal.last)
-    precondition(isSorted(syncs.map(\.end)))
-    for inode in journal.unsynced {
-      precondition(isSorted(inode.data.changes.map(\.number) + [journal.last]))
-      precondition(isSorted(inode.direntChanges.map(\.number) + [journal.last]))
     }
   }
 

@@ -156,12 +156,6 @@ extension TracedNodes {
     setup.trapsCalls = true
   }
 
-  /// Whether the invariants of the models are checked after every step.
-  package var checksInvariants: Bool {
-    get { setup.checksInvariants }
-    set { setup.checksInvariants = newValue }
-  }
-
   package var limits: ResourceLimits {
     get { setup.limits }
     set { setup.limits = newValue }

@@ -263,7 +263,7 @@ import Testing
     let result = KafkaChecker().check(script.history)
     expectEqual(result.validity, .invalid)
     for anomaly in result.anomalies {
-      expectEach(anomaly.operations) { script.history.operations.indices.contains($0) }
+      expectEach(anomaly.operations) { script.history.indices.contains($0) }
       expectEqual(anomaly.explanation.last, ".")
     }
   }

@@ -24,8 +24,8 @@ extension FaultCodecTests {
       let file = TestPath.temporary(suffix: ".edn")
       defer { try? FileManager.default.removeItem(at: file) }
       try Data(text).write(to: file)
-      let history = try HistoryReader(path: file.path).history
-      expectEqual(history.operations.count, 4 * drawn.count)
+      let history = try HistoryReader(paths: [file.path]).history
+      expectEqual(history.count, 4 * drawn.count)
       expectEqual(history.faults.count, drawn.count)
       for (read, (record, entries)) in zip(history.faults, drawn) {
         suite.expectSame(record, read.record)

@@ -16,7 +16,7 @@ extension FaultTests {
     /// Each has an entry for what was ordered and one for what came of it.
     @Test(arguments: RecordedRun.all) func everyPartitionIsEffectiveAndEnds(run: RecordedRun) throws {
       let history = try run.history()
-      let starts = history.operations.count { $0.function == "start-partition" }
+      let starts = history.count { $0.function == "start-partition" }
       expectEqual(history.faults.count, starts / 2)
       for (index, fault) in history.faults.enumerated() {
         expectTrue(fault.record.isEffective)

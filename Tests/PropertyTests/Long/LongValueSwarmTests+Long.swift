@@ -26,7 +26,7 @@ extension LongValueSwarmTests {
         let outcome = try require(try suite.plan(workload, seed: seed).run { _ in makeHandler() })
         expectEqual(outcome.symptom, nil, "\(outcome.plan.command)")
         expectEqual(outcome.log.count { $0.text.contains("dropped a line") }, 0, "\(outcome.plan.command)")
-        refused += outcome.run.history.operations.count { $0.error?.text?.contains("limit") == true }
+        refused += outcome.run.history.count { $0.error?.text?.contains("limit") == true }
       }
       // A value of lin-kv fills only half of a line, because a cas has two.
       if !["echo", "lin-kv"].contains(workload) { expectGreater(refused, 0) }

@@ -24,7 +24,7 @@ extension NemesisTests {
         plan.options.optionalFaults = [.random(fault)]
         let outcome = try require(plan.run { _ in makeHandler() })
         expectEqual(outcome.failure, nil)
-        let acts = outcome.run.history.operations.filter { $0.process == .nemesis }.map(\.time)
+        let acts = outcome.run.history.filter { $0.process == .nemesis }.map(\.time)
         expectEqual(acts.first, .zero, "the first fault starts with the operations")
         var (seconds, since) = (0.0, Instant?.none)
         for time in acts + [.zero + .seconds(20)] {

@@ -35,7 +35,7 @@ import Testing
     let outcome = try run("txn-list-append", finalReads: true)
     expectEqual(outcome.results.validity, .invalid)
     expectContains(outcome.results.workload.anomalies.map(\.name), "lost-append")
-    let finals = outcome.run.history.operations.filter { $0.isFinal && $0.kind == .ok }
+    let finals = outcome.run.history.filter { $0.isFinal && $0.kind == .ok }
     expectTrue(!finals.isEmpty)
     expectEach(finals) { $0.time >= .zero + .seconds(15) }
   }

@@ -14,7 +14,7 @@ extension DiagramFilterTests {
     /// Whatever the filter, what is drawn and what is said to be left out are all there is.
     @Test func nothingIsLeftOutInSilence() throws {
       let recording = Recording.broadcast().recording
-      let invocations = recording.history.operations.filter { $0.kind == .invoke }
+      let invocations = recording.history.filter { $0.kind == .invoke }
       for around in [[], [invocations[0].index], [invocations[20].index, invocations[40].index]] {
         for from in [nil, 2000.ms] {
           for nodes in [[], ["n0", "n1"]] {

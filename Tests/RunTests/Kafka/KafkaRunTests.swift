@@ -25,7 +25,7 @@ import Testing
     let outcome = try run(.leader)
     expectEqual(outcome.results.validity, .valid, "\(outcome.results.consoleText)")
     expectEqual(outcome.results.stats.details["by-f"]?["send"]?["valid?"], true)
-    let history = outcome.run.history.operations
+    let history = Array(outcome.run.history)
     expectAny(history) { $0.function == "assign" && $0.isFinal }
     expectAny(history) { $0.function == "poll" && $0.isFinal && $0.kind == .ok }
   }
@@ -67,7 +67,7 @@ import Testing
     let outcome = try require(smallest.run { _ in ToyLog(design) })
     expectEqual(outcome.symptom, whole)
     expectAtMost(smallest.options.nodes.count, 5)
-    expectAtMost(outcome.run.history.operations.count { $0.kind == .invoke && !$0.isFinal }, 15)
+    expectAtMost(outcome.run.history.count { $0.kind == .invoke && !$0.isFinal }, 15)
   }
 
   /// Grows with what a run costs; more than five nodes count as more than any number of operations.
@@ -79,7 +79,7 @@ import Testing
     let options = TestOptions(
       workload: "kafka", nodes: ["n0"], concurrency: 4, timeLimit: .seconds(30), rate: 50)
     let run = try require(SimulationPlan(options).run { _ in ToyLog(.leader) }).run
-    let crashes = run.history.operations.count { $0.function == "crash" && $0.kind == .info }
+    let crashes = run.history.count { $0.function == "crash" && $0.kind == .info }
     expectGreater(crashes, 0)
     expectEqual(run.progress.crashed, crashes)
   }

@@ -29,7 +29,7 @@ extension HistoryReaderTests {
     private let suite = HistoryReaderTests()
 
     @Test func aFileWithoutOperationsIsRefusedSoon() throws {
-      let error = #expect(throws: StoredRunError.self) { try HistoryReader(path: "/dev/zero") }
+      let error = #expect(throws: StoredRunError.self) { try HistoryReader(paths: ["/dev/zero"]) }
       expectEqual(error?.description, "/dev/zero, line 1: no operation found in 16 MiB of input")
     }
 

@@ -44,7 +44,7 @@ extension AccountProofTests {
       var tally = Tally()
       for name in try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
       where name.hasPrefix("txn-") {
-        let history = try HistoryReader(path: "\(folder)/\(name)").history
+        let history = try HistoryReader(paths: ["\(folder)/\(name)"]).history
         tally.audit(history, isList: name.hasPrefix("txn-list"), [.strictSerializable], name)
       }
       tally.expect(atLeast: 200)

@@ -18,7 +18,7 @@ public struct History: Sendable {
   private var longValues: ContiguousArray<SharedText> = []
   private var sharing = TextSharing()
   private var open = OpenInvocations()
-  private(set) var list = OperationList()
+  private(set) var faultCache = FaultCache()
   package var source = HistorySource()
 
   /// An empty history.
@@ -29,11 +29,6 @@ public struct History: Sendable {
   public init(_ operations: [Operation]) {
     for operation in operations { append(operation) }
   }
-
-  /// All entries, in order. An entry is identified by its index.
-  ///
-  /// - Complexity: O(n) when it is called for the first time, and then in the entries that were added since.
-  public var operations: [Operation] { list.operations(of: self) }
 
   /// The entries of clients, without those of the nemesis.
   public var clientEntries: some Sequence<Operation> { entries { $0.isClient } }
@@ -249,8 +244,8 @@ extension History {
   mutating func add(_ entry: NewEntry, value: UnsafeRawBufferPointer?) {
     let index = count
     precondition(index < Int32.max, "a history has at most 2^31 entries")
-    // A copy of this history may have a list of its own by now.
-    if !isKnownUniquelyReferenced(&list) { list = OperationList() }
+    // A copy of this history may have faults of its own by now.
+    if !isKnownUniquelyReferenced(&faultCache) { faultCache = FaultCache() }
     let partner = pair(entry, index)
     let place = chunkWithRoom()
     if let error = entry.error { chunks[place].append(number: errors.number(of: error)) }
@@ -273,7 +268,7 @@ extension History {
   package func renamingFunctions(to functions: [String]) -> History {
     var renamed = self
     renamed.labels.rename(to: functions)
-    renamed.list = OperationList()
+    renamed.faultCache = FaultCache()
     return renamed
   }
 
@@ -362,13 +357,10 @@ private struct OpenInvocations: Sendable {
   }
 }
 
-/// What is made of a history when somebody asks for it, and kept: the entries as an array, and the faults.
+/// The faults of a history, which are found when somebody asks for them.
 ///
 /// It belongs to one history that grows. A copy that does not grow may share it.
-final class OperationList: Sendable {
-  // Any thread: all make the same list.
-  private let known = Mutex<[Operation]>([])
-
+final class FaultCache: Sendable {
   // Any thread: all find the same faults.
   private let faults = Mutex<(count: Int, found: [FaultInterval])?>(nil)
 
@@ -378,13 +370,6 @@ final class OperationList: Sendable {
       let found = history.faults(FaultCodec())
       known = (history.count, found)
       return found
-    }
-  }
-
-  func operations(of history: History) -> [Operation] {
-    known.withLock { operations in
-      if operations.count < history.count { operations += history[operations.count...] }
-      return operations.count == history.count ? operations : Array(operations.prefix(history.count))
     }
   }
 }

@@ -16,7 +16,7 @@ package struct FaultInterval: Sendable {
 
 extension History {
   /// All faults, in the order of their starts. O(length of the history) for the first call.
-  package var faults: [FaultInterval] { list.faults(of: self) }
+  package var faults: [FaultInterval] { faultCache.faults(of: self) }
 
   /// All faults of a codec, in the order of their starts. O(length of the history).
   package func faults(_ codec: FaultCodec) -> [FaultInterval] {

@@ -62,13 +62,6 @@ package struct RunDifference: Sendable {
 // MARK: - Simulated runs
 
 extension RunDifference {
-  /// Compares two simulated runs.
-  ///
-  /// - Complexity: O(n log n) in the messages and entries of both.
-  package init(_ first: Recording, _ second: Recording) {
-    self.init(RunSteps(first, delayed: []), RunSteps(second, delayed: []))
-  }
-
   /// Whether two runs do something at the same time. Times count from the end of the setup, so a longer setup shifts even
   /// what precedes the difference.
   ///
@@ -77,6 +70,7 @@ extension RunDifference {
     first == second || (min(first, second) <= Instant.zero && first.nanoseconds &+ lead == second.nanoseconds)
   }
 
+  /// Compares two simulated runs.
   init(_ a: RunSteps, _ b: RunSteps, lead: Int = 0) {
     var common = 0
     while common < min(a.all.count, b.all.count), a.isSame(common, as: b, lead: lead) { common += 1 }

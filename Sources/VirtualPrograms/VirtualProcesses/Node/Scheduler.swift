@@ -53,12 +53,6 @@ final class Scheduler {
 
   func isSleeping(_ thread: VirtualThread) -> Bool { sleepers[thread.id] === thread }
 
-  /// The number of times that a thread is listed as runnable.
-  func queueCount(of thread: VirtualThread) -> Int {
-    let waiting: [VirtualThread] = held + (paused ?? [])
-    return (Array(queue.threads) + waiting).count { $0 === thread }
-  }
-
   func setTime(_ now: Instant) { self.now = now }
 
   /// Makes the threads runnable whose sleep has ended.

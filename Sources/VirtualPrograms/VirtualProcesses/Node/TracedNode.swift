@@ -226,7 +226,6 @@ final class TracedNode {
     if case let error = eddy_trace_take_error(), error != 0 {
       kernel.didFindNondeterminism("a ptrace request failed, which is a bug in Eddy: \(Errno(code: error))")
     }
-    if setup.checksInvariants, mayRun { checkInvariants() }
   }
 
   /// Lets the threads continue that wait for something that a node with shared files may have done. Returns whether any thread
@@ -248,21 +247,6 @@ final class TracedNode {
     scheduler.setTime(now)
     disk?.advance(to: now)
     if kernel.advance(to: now) { wakeUps.checkDescriptors() }
-  }
-
-  /// Checks the invariants of ``Scheduler`` and of the disk.
-  private func checkInvariants() {
-    for thread in table.processes.flatMap(\.threads) {
-      let states = [
-        thread.isQueued, scheduler.isSleeping(thread), thread.blocked != nil && !thread.isQueued,
-        table.vforkParents.values.contains { $0 === thread }, wakeUps.fifoOpeners.contains { $0 === thread },
-      ]
-      precondition(states.count { $0 } == 1, "a thread must be in exactly one state: \(states)")
-      precondition(
-        scheduler.queueCount(of: thread) == (thread.isQueued ? 1 : 0), "a runnable thread must be queued once"
-      )
-    }
-    disk?.checkInvariants()
   }
 }
 

@@ -52,8 +52,6 @@ struct NodeSetup {
   var bytecode: BytecodeStore?
   /// The host's directory that holds what the nodes write; nil if they have none.
   var dataDirectory: String?
-  /// Whether the invariants of the models are checked after every step, which is slow.
-  var checksInvariants = false
   /// Whether faults and delays may start at system calls, which include log lines.
   var trapsCalls = false
   var breakpoint: Breakpoint?

@@ -1,6 +1,8 @@
-package import EddyNode
+import EddyNode
 import EddyRaft
-package import EddyTiming
+import EddyTiming
+
+@testable import EddyWorkloads
 
 /// Checks the invariants of ``Raft`` in a simulated cluster whose state Raft replicates.
 ///
@@ -8,14 +10,12 @@ package import EddyTiming
 ///     let cluster = Simulation(nodes: 3, seed: 7) { invariants.watch(LinKV()) }
 ///     cluster.advance(by: .seconds(1))
 ///     #expect(invariants.violation(running: [0, 1, 2], at: cluster.now) == nil)
-package final class ConsensusInvariants {
+final class ConsensusInvariants {
   private var hosts: [any RaftHandler] = []
   private var invariants = RaftInvariants()
 
-  package init() {}
-
   /// Watches a node from its start. Returns the handler.
-  package func watch(_ handler: any Handler) -> any Handler {
+  func watch(_ handler: any Handler) -> any Handler {
     if let handler = handler as? any ReplicatedHandler { hosts.append(handler.host) }
     return handler
   }
@@ -24,7 +24,7 @@ package final class ConsensusInvariants {
   ///
   /// - Parameters:
   ///   - running: The indices of the nodes that run. Their clocks show `now`.
-  package func violation(running: [Int], at now: Instant) -> String? {
+  func violation(running: [Int], at now: Instant) -> String? {
     var latest: [Int: Raft] = [:]
     for host in hosts { if let raft = host.raft { latest[raft.id] = raft } }
     return invariants.check(running.compactMap { latest[$0] }) { _ in now }
