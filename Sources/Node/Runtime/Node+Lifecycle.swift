@@ -1,4 +1,4 @@
-public import EddyTiming
+package import EddyTiming
 
 // MARK: - Starting
 

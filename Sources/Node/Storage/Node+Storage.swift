@@ -1,4 +1,4 @@
-public import EddyTiming
+package import EddyTiming
 
 // The driver's side of a node's disk.
 

@@ -1,6 +1,6 @@
 package import EddyHistory
 import EddyTiming
-public import EddyWire
+package import EddyWire
 
 extension Journal {
   /// A message in the journal, with what has happened to it so far.

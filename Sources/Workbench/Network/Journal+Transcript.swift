@@ -1,6 +1,6 @@
-public import EddyHistory
+package import EddyHistory
 import EddyTiming
-public import EddyWire
+package import EddyWire
 
 extension Journal {
   /// The events as text, one per line, for people to read and for tests to compare.

@@ -1,5 +1,5 @@
 import EddyHistory
-public import EddyTiming
+package import EddyTiming
 package import EddyWire
 
 /// A record of every message and what happened to it: the source of diagrams and of `messages.jsonl`.

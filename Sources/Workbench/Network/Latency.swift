@@ -1,4 +1,4 @@
-public import EddyWire
+package import EddyWire
 
 /// The latency of messages between nodes; Maelstrom's `--latency` and `--latency-dist`.
 public struct Latency: Sendable, Equatable {

@@ -54,11 +54,11 @@ public struct NetworkStatistics: Hashable, Sendable {
 }
 
 /// The amount of messages in flight: sent, and neither delivered nor dropped.
-package struct NetworkLoad: Hashable, Sendable {
+public struct NetworkLoad: Hashable, Sendable {
   /// The number of messages; each copy of a duplicated message counts.
-  package private(set) var messages = 0
+  public private(set) var messages = 0
   /// The total length of their lines, in bytes.
-  package private(set) var bytes = 0
+  public private(set) var bytes = 0
 
   /// Creates an empty load.
   package init() {}

@@ -1,5 +1,5 @@
 public import EddyHistory
-public import EddyNetwork
+package import EddyNetwork
 public import EddyTiming
 package import EddyWire
 
