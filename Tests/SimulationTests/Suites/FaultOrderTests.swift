@@ -64,13 +64,12 @@ import Testing
     expectEqual(baseline.order([1, 2], suspects: []), [1, 2])
   }
 
-  @Test func otherEndingsHaveTheLastSeedsButRunEarly() {
+  @Test func aSweepTriesTheFirstSeedsInTheirOrder() {
     let baseline = baseline("abcdefghijklmnopqrstuvwxyz") { run in
       run.http("GET /a") { run.redis("GET a", "+" + String(repeating: "a", count: 40)) }
     }
-    expectEach(baseline.faults.drop { $0.cut ?? .reset == .reset }) { $0.cut ?? .reset != .reset }
     let order = baseline.order(nil, suspects: [])
-    expectEqual(order.count, 80)
+    expectEqual(order, Array(1...80))
     expectEqual(
       [10, 12].map { baseline.faults[order[$0] - 1].name.text.prefix(28) },
       ["close-at-reply api>redis INC", "close-in-reply api>redis GET"])

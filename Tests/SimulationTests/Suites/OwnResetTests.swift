@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyHistory
 import EddyRun
 import Expectations
@@ -104,10 +105,11 @@ import Testing
     expectAny(mixed.baseline.warnings) { $0.text.contains("look like fixtures") }
   }
 
-  @Test func itsResetsComeAfterTheOlderSeedsButRunByDefault() {
+  @Test func itsResetsComeBeforeTheFaultsOfTheDatabase() {
     let baseline = play(Array(repeating: ":1", count: 70)).baseline
-    expectEqual(baseline.faults.firstIndex { $0.peer != nil }, 71)
-    expectEqual(baseline.defaultSeeds, [1, 2, 72, 212])
+    expectEqual(baseline.defaultSeeds, [1, 2, 3, 4])
+    expectEqual(
+      baseline.faults.prefix(4).map(\.name.kind), [.loseReply, .closeAtReply, .outage, .killAfterReply])
   }
 
   @Test(arguments: [(["wrong", "done"], true), (["done"], false), (["wait", "wait", "done"], false)])
@@ -122,7 +124,7 @@ import Testing
 
   @Test func aSuiteThatCopesWithEveryErrorMustBeAbleToFail() {
     let baseline = play([":1"]).baseline
-    let check = ExitCodeCheck(baseline: baseline, run: play([nil, ":1"]).run, fault: baseline.faults[2])
+    let check = ExitCodeCheck(baseline: baseline, run: play([nil, ":1"]).run, fault: baseline.faults[0])
     expectEqual(check.evidence { _ in .failed }?.leavesRunUnknown, false)
     expectEqual(check.evidence { _ in .passed }?.need, .everyRun)
     expectEqual(check.evidence { _ in nil }?.need, .sweep)

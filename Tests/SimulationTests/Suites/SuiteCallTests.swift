@@ -119,12 +119,14 @@ import Testing
       }
     }
     let baseline: SuiteBaseline = traffic.baseline
-    let paths: [String] = baseline.faults[1...15].map { baseline.calls[$0.owner ?? 0].resource }
+    let paths: [String] = baseline.faults.filter { $0.cut == .reset }.prefix(15).map {
+      baseline.calls[$0.owner ?? 0].resource
+    }
     let checked: [String] = "abcdefghijklmno".map { "/\($0)/7" }
     expectEqual(paths, checked)
     let seeds: [Int] = baseline.defaultSeeds
-    expectEqual(seeds, Array(1...60) + Array(1832...1851))
-    expectContains(baseline.omissions { seeds.contains(Int($0)) } ?? "", "--seeds 61..121,1852..")
+    expectEqual(seeds, Array(1...80))
+    expectContains(baseline.omissions { seeds.contains(Int($0)) } ?? "", "--seeds 81..141,1852..")
     expectEqual(baseline.omissions { _ in true }, nil)
   }
 }

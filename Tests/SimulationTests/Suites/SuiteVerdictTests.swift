@@ -182,7 +182,7 @@ import Testing
       return traffic
     }
     let baseline: SuiteBaseline = play(losesMessage: false).baseline
-    let resets: [SuiteFault] = baseline.faults.filter { $0.cut != nil }
+    let resets: [SuiteFault] = baseline.faults.filter { $0.cut != nil && $0.peer == nil }
     let fault: SuiteFault = try require(resets.first)
     expectEqual(fault.clause, "a connection reset lost a published message from redis to worker")
     let traffic: Traffic = play(losesMessage: true)

@@ -8,11 +8,13 @@ import EddyTraffic
 
 /// What a suite does without faults, and the faults that follow from it.
 package struct SuiteBaseline: Sendable {
-  /// A suite may make a hundred thousand writes.
+  /// The most faults of one family. A suite may make a hundred thousand writes.
   private static let listLimit = 2_000
 
-  /// Seed 1 selects the first. Empty if the suite fails without faults.
+  /// In the order in which a sweep tries them. Seed 1 selects the first. Empty if the suite fails without faults.
   package private(set) var faults: [SuiteFault] = []
+  /// The number of faults that a sweep selects without `--seeds`. They are the first.
+  private(set) var defaultCount = 0
   private var totalCount = 0
   private(set) var ownPolls = OwnPolls()
   private(set) var ownKinds = OwnCallKinds()
@@ -78,17 +80,13 @@ package struct SuiteBaseline: Sendable {
     work = Set(SuiteTarget.all(in: run, pass).filter { !$0.isBackground }.map(\.call.work))
     idleWork = Set(run.idle.map(\.work))
     writes = run.attemptedWrites(in: pass, without: idleWork).filter(\.hasReply)
-    // A seed keeps its fault in later releases, so new lists go to the end.
-    let own = OwnResets(pass, peers, services: services)
-    var lists: [[SuiteFault]] = [SuiteFaultList(run, pass, services: services).faults, own.faults]
-    lists.append(OtherEndings(of: Array(lists.joined())).faults)
-    for index in lists.indices { lists[index].assignPositions() }
-    // The first read of a kind keeps its name without a position.
-    var reads: [SuiteFault] = own.faults.filter { $0.write?.effect != .change } + own.furtherReads
-    reads.assignPositions()
-    lists.append(reads.suffix(own.furtherReads.count))
-    faults = lists.flatMap { $0.prefix(Self.listLimit) }
-    totalCount = lists.joined().count
+    faults = SuiteFaultList(run, pass, services: services).faults
+    faults += OwnResets(pass, peers, services: services).faults
+    faults += OtherEndings(of: faults).faults
+    faults.assignPositions()
+    totalCount = faults.count
+    var counts: [String: Int] = [:]
+    faults = faults.filter { counts.next("\($0.family)") < Self.listLimit }.sorted { $0.family < $1.family }
     ownPolls = OwnPolls(calls)
     ownKinds = OwnCallKinds(faults, calls: calls, polls: ownPolls)
     for index in ownKinds.repetitions { faults[index].isRepetition = true }
@@ -96,6 +94,11 @@ package struct SuiteBaseline: Sendable {
     for index in faults.indices {
       (faults[index].passLimit, faults[index].testsRecovery) = (150 + 3 * seconds, rerunError == nil)
     }
+    let selected: [Int] = selection
+    let order: [Int] = (selected + faults.indices).uniqued()
+    let places: [Int] = order.indices.sorted { order[$0] < order[$1] }
+    (faults, defaultCount) = (order.map { faults[$0] }, selected.count)
+    ownKinds.move { places[$0] }
   }
 
   /// Why no seed can be valid; nil if the suite can run twice.
@@ -165,7 +168,7 @@ package struct SuiteBaseline: Sendable {
     }
     // A server that the suite has started cannot be given a volume.
     let servers: [String] = peers.names(of: .unclear).filter { !$0.hasPrefix(SuiteCall.localPrefix) }
-    if !servers.isEmpty, faults.first?.peer != nil {
+    if !servers.isEmpty, !faults.isEmpty, faults.allSatisfy({ $0.peer != nil }) {
       warn(
         "only-own",
         "Eddy can only reset the suite's own connections to \(servers.enumerated(limit: 3)), which tests the caller's "

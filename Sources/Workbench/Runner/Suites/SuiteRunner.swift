@@ -169,7 +169,8 @@ package final class SuiteRunner {
   private func play(_ scout: Scout, isBrief: Bool, _ plan: SimulationPlan, _ settings: RunSettings)
     throws(Runner.Problem)
   {
-    guard let scene = baseline?.faults[0].makeScene(.scouting(scout.scouting(isBrief: isBrief))) else {
+    let fault: SuiteFault? = baseline?.faults.first { $0.family == .service }
+    guard let scene = fault?.makeScene(.scouting(scout.scouting(isBrief: isBrief))) else {
       return
     }
     _ = try play(scene.withoutRecovery, plan, settings.withOnlyProgress)

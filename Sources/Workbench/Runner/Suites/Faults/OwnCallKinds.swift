@@ -52,6 +52,13 @@ struct OwnCallKinds: Sendable {
     for (probe, index) in idle { members[probe, default: ([], [])].all.append(index) }
   }
 
+  /// Follows the faults to their new indices.
+  mutating func move(to index: (Int) -> Int) {
+    (probes, deferred, repetitions) = (probes.map(index), deferred.map(index), Set(repetitions.map(index)))
+    members = Dictionary(
+      uniqueKeysWithValues: members.map { (index($0), ($1.all.map(index), $1.ofRetry.map(index))) })
+  }
+
   /// The faults to try after a probe; empty for any other fault.
   func faults(after probe: Int, _ reaction: Reaction) -> [Int] {
     guard let kind = members[probe] else { return [] }

@@ -3,7 +3,7 @@ import EddyHistory
 import EddyText
 import EddyTraffic
 
-// Chooses the seeds of a sweep and their order. A seed's number never depends on that.
+// Chooses the seeds of a sweep and their order.
 
 extension SuiteBaseline {
   private static let defaultLimit: Int = 60
@@ -11,38 +11,39 @@ extension SuiteBaseline {
   private static let endingLimit: Int = 20
   private static let endingStart: Int = 10
 
-  /// The seeds with which a sweep begins without `--seeds`.
-  package var defaultSeeds: [Int] {
-    var (others, own, endings): Lists = lists(of: faults.indices.map { $0 + 1 })
-    others.removeAll { faults[$0 - 1].isOutage && !faults[$0 - 1].testsRecovery }
+  /// The indices of the faults that a sweep tries without `--seeds`, in their order.
+  var selection: [Int] {
+    let own: [Int] = ownKinds.probes + ownKinds.deferred
     // Further crashes of a database would only test the database.
-    if !own.isEmpty, peers.areAllDependencies { others.removeAll { faults[$0 - 1].isRepetition } }
+    let skipsRepetitions: Bool = peers.areAllDependencies && faults.contains { $0.family == .own }
+    let services: [Int] = Array(
+      faults.indices.filter {
+        faults[$0].family == .service && !(skipsRepetitions && faults[$0].isRepetition)
+      }
+      .prefix(Self.defaultLimit + faults.count(where: \.isPointless)))
     var links: Set<String> = []
-    endings.removeAll { (seed: Int) -> Bool in
-      let fault: SuiteFault = faults[seed - 1]
-      // A client inside the suite may retry only after FIN. One write shows that.
-      let canShowRetry: Bool = !fault.isRequest && fault.write?.effect == .change
-      return fault.isUnlikely || fault.peer != nil && !(canShowRetry && links.insert(fault.link).inserted)
-    }
-    return others.prefix(Self.defaultLimit) + ownKinds.probes.map { $0 + 1 }
-      + endings.prefix(Self.endingLimit) + ownKinds.deferred.map { $0 + 1 }
+    let endings: [Int] = Array(
+      faults.indices.filter { (index: Int) -> Bool in
+        let fault: SuiteFault = faults[index]
+        guard fault.family == .ending, !fault.isUnlikely else { return false }
+        // A client inside the suite may retry only after FIN. One write shows that.
+        let canShowRetry: Bool = !fault.isRequest && fault.write?.effect == .change
+        return fault.peer == nil || canShowRetry && links.insert(fault.link).inserted
+      }.prefix(Self.endingLimit))
+    // The faults of the services would test only the databases.
+    if peers.areAllDependencies { return own + endings + services }
+    let plain: [Int] = services.alternating(with: own)
+    return plain.prefix(Self.endingStart)
+      + endings.alternating(with: Array(plain.dropFirst(Self.endingStart)))
   }
+
+  /// The seeds with which a sweep begins without `--seeds`.
+  package var defaultSeeds: [Int] { (0..<defaultCount).filter { !faults[$0].isPointless }.map { $0 + 1 } }
 
   /// Whether a default seed waits for those that the sweep adds: it repeats a kind of call, or tests only a database.
   package func isLate(_ seed: Int) -> Bool {
     seed > 0
       && (ownKinds.deferred.contains(seed - 1) || peers.areAllDependencies && faults[seed - 1].peer == nil)
-  }
-
-  private typealias Lists = (others: [Int], own: [Int], endings: [Int])
-
-  private func lists(of seeds: [Int]) -> Lists {
-    func isEnding(_ seed: Int) -> Bool { ![nil, .reset].contains(faults[seed - 1].cut) }
-    let plain: [Int] = seeds.filter { !isEnding($0) }
-    return (
-      plain.filter { faults[$0 - 1].peer == nil }, plain.filter { faults[$0 - 1].peer != nil },
-      seeds.filter(isEnding)
-    )
   }
 
   /// The seeds that a name selects; empty if its call is gone.
@@ -74,12 +75,7 @@ extension SuiteBaseline {
     let rollbacks: [Int] = firstSeeds(among: requested, where: \.isAtRollback)
     let early: [Int] = Array(
       suspectedSeeds(among: requested, at: suspects).alternating(with: rollbacks).prefix(Self.defaultLimit))
-    let (others, own, endings): Lists = lists(of: requested ?? defaultSeeds)
-    // The other faults would test only the databases.
-    if peers.areAllDependencies { return (early + own + endings + others).uniqued() }
-    let plain: [Int] = early.alternating(with: others.alternating(with: own))
-    return plain.prefix(Self.endingStart)
-      + endings.alternating(with: Array(plain.dropFirst(Self.endingStart)))
+    return early.alternating(with: requested ?? defaultSeeds)
   }
 
   func suspectedSeeds(among requested: [Int]?, at places: Set<String>) -> [Int] {

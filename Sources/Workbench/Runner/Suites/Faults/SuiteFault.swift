@@ -14,7 +14,20 @@ package struct SuiteFault: Sendable {
     case killReceiver, killSender
   }
 
+  /// A sweep selects its faults from each family by other rules.
+  enum Family: Comparable, Sendable {
+    /// An outage, a crash, or a reset between services.
+    case service
+    /// A reset of one of the suite's own connections, at a change or at the first other call of a kind.
+    case own
+    /// A reset with another ending.
+    case ending
+    /// A reset of one of the suite's own connections, at any other call.
+    case laterRead
+  }
+
   private(set) var kind: Kind
+  var family: Family = .service
   /// Nil for an outage.
   let write: FaultedWrite?
   /// The two parts of a finding's name, such as `api>redis` and `SET`.
@@ -51,6 +64,8 @@ package struct SuiteFault: Sendable {
   }
 
   var isOutage: Bool { write == nil }
+  /// Whether it would test only the recovery, which cannot be checked.
+  var isPointless: Bool { isOutage && !testsRecovery }
   /// How it ends a connection; nil if it does something else. The optimizer of Swift 6.3.1 crashes if it inlines this.
   @inline(never) var cut: ConnectionCut? { if case .cut(let cut) = kind { cut } else { nil } }
   /// Whether it cuts a reply of a few bytes, which in practice arrives whole or not at all.
@@ -118,11 +133,11 @@ package struct SuiteFault: Sendable {
 
   /// A reset with another ending; nil if its write does not allow that.
   func ending(by cut: ConnectionCut) -> SuiteFault? {
-    guard let write, !write.mayNeedFIN || cut.whole == .reset else { return nil }
+    guard let write, family != .laterRead, !write.mayNeedFIN || cut.whole == .reset else { return nil }
     // Inside the suite, Eddy could not tell a truncated value from an error that the code does not retry.
     if cut.isPartial, !write.isDivisible || peer != nil { return nil }
     var fault: SuiteFault = self
-    (fault.kind, fault.probe, fault.isAtRollback) = (.cut(cut), nil, false)
+    (fault.kind, fault.family, fault.probe, fault.isAtRollback) = (.cut(cut), .ending, nil, false)
     return fault
   }
 
@@ -139,11 +154,17 @@ package struct SuiteFault: Sendable {
 }
 
 extension [SuiteFault] {
-  /// Numbers the faults that would have the same name.
+  /// Numbers the faults that would have the same name. Later reads do not give the first read of a kind a position.
   mutating func assignPositions() {
     for same in Dictionary(grouping: indices, by: { self[$0].name }).values where same.count > 1 {
-      for (earlier, index) in same.sorted(by: { self[$0].message < self[$1].message }).enumerated() {
-        self[index].position = SuiteFaultName.Position(earlier + 1, of: same.count)
+      let sorted: [Int] = same.sorted { self[$0].message < self[$1].message }
+      let reads: [Int] = sorted.filter { self[$0].write?.effect != .change }
+      let firsts: [Int] = sorted.filter { self[$0].family != .laterRead }
+      for (earlier, index) in reads.enumerated() where reads.count > 1 && self[index].family == .laterRead {
+        self[index].position = SuiteFaultName.Position(earlier + 1, of: reads.count)
+      }
+      for (earlier, index) in firsts.enumerated() where firsts.count > 1 {
+        self[index].position = SuiteFaultName.Position(earlier + 1, of: firsts.count)
       }
     }
   }
