@@ -143,3 +143,9 @@ int32_t eddy_execute(const char *path, char *const arguments[]) {
   execv(path, arguments);
   return -errno;
 }
+
+size_t eddy_format_time(int64_t seconds, const char *format, char *text, size_t capacity) {
+  time_t time = seconds;
+  struct tm fields;
+  return gmtime_r(&time, &fields) ? strftime(text, capacity, format, &fields) : 0;
+}

@@ -2,6 +2,15 @@ import CEddyProcess
 public import EddyEventLoop
 
 extension System {
+  /// A Unix time in UTC, in a format of `strftime`.
+  package static func date(_ seconds: Int, as format: String) -> String {
+    String(unsafeUninitializedCapacity: 64) { text in
+      text.withMemoryRebound(to: CChar.self) {
+        eddy_format_time(Int64(seconds), format, $0.baseAddress!, $0.count)
+      }
+    }
+  }
+
   /// This process's id.
   package static var processID: Int32 { eddy_process_id() }
 

@@ -27,6 +27,9 @@ int32_t eddy_set_variable(const char *name, const char *value);
 
 int32_t eddy_change_directory(const char *path);
 
+/// Writes a Unix time in UTC, in a format of strftime. Returns the length of the text, or 0 if it does not fit.
+size_t eddy_format_time(int64_t seconds, const char *format, char *text, size_t capacity);
+
 /// The number of processors that this process may run on.
 int32_t eddy_processor_count(void);
 
