@@ -16,16 +16,10 @@ import Testing
     var recording = Recording(nodes: nodes, concurrency: 1, history: History(), messages: [])
     recording.abortTime = Instant.zero
     recording.abortReason = reason
-    recording.abortCause = AbortCause.stored(cause.json, reason: reason, nodes: nodes)
+    recording.abortCause = AbortCause(json: cause.json)
     let point = recording.failurePoint(operations: [])
     expectEqual(point?.node, 1)
     expectEqual(point?.kind, FailurePoint.Kind.exit(code: 3, signal: nil))
-  }
-
-  @Test func anOldRunHasItsCauseInItsReason() {
-    let cause = AbortCause.stored(nil, reason: reason, nodes: nodes)
-    expectEqual(cause, AbortCause(node: "n0", code: nil, signal: 11))
-    expectEqual(OldExitText("node n0 crashed: exit status 139").code, 139)
   }
 
   @Test func aSignalDoesNotChangeTheDigest() {

@@ -103,7 +103,7 @@ extension LineFields {
     case "exited": run.ending = .exited(code: try integer("code"))
     case "broken":
       let cause = try text("cause")
-      run.ending = .broken(cause, signal: json["signal"]?.integer ?? OldExitText(cause).signal)
+      run.ending = .broken(cause, signal: json["signal"]?.integer ?? StoredRun.signal(inReason: cause))
     case "killed": run.ending = .killed
     case "overdue": run.ending = .overdue
     case "unhealthy": run.ending = .unhealthy(try text("cause"))

@@ -74,7 +74,7 @@ package struct StoredRun: Sendable {
     if options != nil { history.source = try location.source(entryCount: history.count) }
     let log = options == nil ? location.maelstromLog() : nil
     if case .object(let members)? = options {
-      self.options = members
+      self.options = Self.upgraded(options: members)
     } else {
       self.options = log?.options ?? [:]
     }
@@ -103,8 +103,9 @@ package struct StoredRun: Sendable {
 
     var recording = try Self.recording(of: history, options, at: location, path, isOfLines: isOfLines)
     recording.abortReason = interruption
-    recording.abortCause = AbortCause.stored(
-      options?[AbortCause.option], reason: interruption, nodes: recording.nodes)
+    recording.abortCause =
+      options?[AbortCause.option].map(AbortCause.init(json:))
+      ?? Self.abortCause(inReason: interruption, nodes: recording.nodes)
     if let record = reader.record { recording.take(recordOfFiles: record) }
     isImported = options == nil ? !isMaelstroms : options?["checked"] != nil
     // The evidence of a run says more about a truncated history than the file can.

@@ -62,14 +62,6 @@ import Testing
     expectLacks(plan.command, "--optional-faults")
   }
 
-  @Test func theThreadOrderOfAnEarlierVersionIsRead() throws {
-    var earlier = try SimulationPlan(["seed": "1"])
-    earlier.programFlags = ["--bin", "node", "--thread-priorities"]
-    let plan = try SimulationPlan(json: earlier.json)
-    expectEqual(plan.conditions.threadOrder, .priorities)
-    expectEqual(plan.programFlags, ["--bin", "node"])
-  }
-
   @Test func everyOptionHasANameOfItsOwnAndAHelp() {
     expectEqual(Set(PlanOption.all.map(\.name)).count, PlanOption.all.count)
     for option in PlanOption.all {

@@ -346,7 +346,6 @@ extension PlanOption {
   package static let processingDelay = PlanOption(
     "processing-delay", \.conditions.processingDelay, .wholeMilliseconds(0...1_000_000_000),
     onlySimulated: true,
-    formerName: "sluggishness",
     help: "The maximum processing delay of --slow-nodes, in milliseconds.")
 
   package static let longestStall = PlanOption(

@@ -11,8 +11,6 @@ package struct PlanOption: Sendable {
   package let name: String
   /// The flag's letter; nil if it has none.
   package let short: Character?
-  /// A name that the option had, which older files contain; nil if it had none.
-  package let formerName: String?
   /// The help text. Its first sentence has at most 70 characters and can stand alone in a short help.
   package let help: String
   /// A word for the value in the usage line, such as `seconds`.
@@ -42,12 +40,12 @@ package struct PlanOption: Sendable {
   init<Value>(
     _ name: String, short: Character? = nil, _ path: any WritableKeyPath<SimulationPlan, Value> & Sendable,
     _ format: OptionFormat<Value>, workloads: [String]? = nil, onlySimulated: Bool = false,
-    isAlwaysTyped: Bool = false, formerName: String? = nil, help: String
+    isAlwaysTyped: Bool = false, help: String
   ) {
     let writer: @Sendable (SimulationPlan) -> String? = { plan in format.print(plan[keyPath: path]) }
     self.init(
       name, short: short, format, standard: writer(.standard), workloads: workloads,
-      isAlwaysWritten: !onlySimulated, isAlwaysTyped: isAlwaysTyped, formerName: formerName, help: help,
+      isAlwaysWritten: !onlySimulated, isAlwaysTyped: isAlwaysTyped, help: help,
       reader: { (text, plan) throws(OptionError) in plan[keyPath: path] = try format.parse(text) },
       writer: writer)
   }
@@ -69,13 +67,12 @@ package struct PlanOption: Sendable {
   init<Value>(
     _ name: String, short: Character? = nil, _ format: OptionFormat<Value>, standard: String?,
     workloads: [String]? = nil, abbreviated: String? = nil, isAlwaysWritten: Bool = true,
-    isAlwaysTyped: Bool = false, isSwitch: Bool = false, formerName: String? = nil, help: String,
+    isAlwaysTyped: Bool = false, isSwitch: Bool = false, help: String,
     reader: @escaping @Sendable (String, inout SimulationPlan) throws(OptionError) -> Void,
     writer: @escaping @Sendable (SimulationPlan) -> String?
   ) {
     self.name = name
     self.short = short
-    self.formerName = formerName
     self.help = help
     self.standard = standard
     self.workloads = workloads
@@ -201,19 +198,14 @@ extension SimulationPlan {
   public init(json: JSONObject) throws(OptionError) {
     var texts: [String: String] = [:]
     for option in PlanOption.all {
-      guard let value = json[option.name] ?? option.formerName.flatMap({ json[$0] }) else { continue }
+      guard let value = json[option.name] else { continue }
       do throws(OptionError) {
         texts[option.name] = try option.text(of: value)
       } catch {
         throw OptionError("\(option.name) \(error)")
       }
     }
-    var words: [String] = json["program"]?.strings ?? []
-    // Earlier versions stored the thread order among the program's flags.
-    for option in [PlanOption.randomSchedule, .threadPriorities] where words.last == "--\(option.name)" {
-      words.removeLast()
-      texts[option.name] = option.choices[0]
-    }
+    let words: [String] = json["program"]?.strings ?? []
     try self.init(texts)
     programFlags = words
     if words.contains("--\(PlanOption.noDisk.name)"), conditions.disks == nil { removeDisks() }
