@@ -1,5 +1,6 @@
 import Expectations
 import Foundation
+import Skipping
 import TestPaths
 import TestThreads
 import Testing
@@ -55,6 +56,10 @@ import Testing
       expectEqual(result.code, code, "\(result.text)")
       expectContains(result.text, " d/")
     }
+  }
+
+  @Test(.needs("xz")) func `a history may be compressed with another program than gzip`() throws {
+    try `every way gives the same verdict`(command: "xz -0 < h | eddy check -")
   }
 
   @Test func `lines that a rotated log repeats do not count twice`() throws {

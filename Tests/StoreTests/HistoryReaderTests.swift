@@ -83,6 +83,25 @@ import Testing
     expectEqual(HistoryFile.encode(joined.history), expected)
   }
 
+  @Test(arguments: [edn, json], ["\n", " \n"])
+  func operationsThatWereAppendedToUTF16AreAnError(text: String, end: String) {
+    let bytes: [UInt8] = Array(text.data(using: .utf16) ?? Data()) + Array((text + end).utf8)
+    let error = #expect(throws: StoredRunError.self) { try read(bytes) }
+    expectContains(error?.description, ": the file is UTF-16, but has lines in UTF-8")
+  }
+
+  @Test func binaryBytesBetweenOperationsAreIgnored() throws {
+    let line = #"web-1  | {"eddy_operation":{"process":0,"type":"invoke","f":"read"}}"# + "\n"
+    let reader = try read([0x41, 0, 0xFF, 0, 10] + Array(line.utf8))
+    expectEqual(reader.history.map(\.function), ["read"])
+  }
+
+  @Test func aCellThatIsNotUTF8IsNotUsed() throws {
+    let table: [UInt8] = Array("process,type,f,value\n0,invoke,write,a\n0,ok,write,".utf8) + [0xE9, 10]
+    try expectContains(
+      String(decoding: HistoryFile.encode(read(table).history), as: UTF8.self), "is not UTF-8")
+  }
+
   /// What a loss of power leaves.
   @Test func zerosAtTheEndAreACut() throws {
     let reader = try read(Self.json.utf8 + Array(repeating: 0, count: 5000))

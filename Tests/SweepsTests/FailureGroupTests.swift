@@ -23,7 +23,7 @@ import Testing
   {
     var tally = SweepTally()
     for message in messages {
-      let stored: JobMessage? = JSONFields(message.json.utf8).flatMap { JobMessage($0) }
+      let stored: JobMessage? = JSONFields(message.json.utf8).flatMap { JobMessage(stored: $0) }
       tally.add(try require(stored))
     }
     let scope = SweepConclusion.Scope(

@@ -32,7 +32,7 @@ public enum HistoryFile {
   package static func decode(_ bytes: [UInt8]) throws(HistoryFileError) -> History {
     var importer = HistoryImporter(isStored: true)
     let parser: OperationLineParser = OperationLineParser(readsFiles: true)
-    let lines = TextDecoder.utf8(bytes).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+    let lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
     for (number, line) in zip(1..., lines) where !line.isEmpty {
       do {
         try parser.load(json: line)

@@ -4,7 +4,7 @@ import EddyTiming
 import EddyWire
 
 /// Reads a history from a file: Eddy's `history.jsonl`, Jepsen's `history.edn`, CSV, or a log with `eddy_operation` lines, each
-/// compressed by gzip or not.
+/// compressed or not.
 ///
 /// The format is detected by the content, not by the file's name. The file is read once, as a stream, so it may be a pipe.
 package struct HistoryReader {

@@ -1,4 +1,4 @@
-package import EddyEventLoop
+import EddyEventLoop
 import EddyHistory
 import EddyProcess
 
@@ -46,10 +46,10 @@ enum LogExcerpt {
 }
 
 extension FileSystem {
-  /// Reads a whole file of text, and converts it to UTF-8; see ``EddyHistory/TextDecoder``.
+  /// Reads a whole file of text, and converts it to UTF-8.
   ///
-  /// Throws EFBIG as soon as the file has more than `limit` bytes.
-  package static func contents(of path: String, limit: Int = .max) throws(Errno) -> [UInt8] {
-    TextDecoder.utf8(try bytes(of: path, limit: limit))
+  /// Throws EFBIG as soon as the file has more than `limit` bytes, and ``TextDecoder/Problem`` if it is not text.
+  package static func contents(of path: String, limit: Int = .max) throws -> [UInt8] {
+    Array(try TextDecoder.text(bytes(of: path, limit: limit)).utf8)
   }
 }

@@ -67,7 +67,7 @@ package enum OutputFormat: String {
     var bytes = [UInt8](repeating: 0, count: sampleLength)
     var counts = (start: 0, end: 0)
     bytes.withUnsafeMutableBytes { counts.start = (try? file.read(into: $0)) ?? 0 }
-    let start = TextDecoder.utf8(Array(bytes.prefix(counts.start)))
+    let start = (try? TextDecoder.utf8(Array(bytes.prefix(counts.start)))) ?? []
     try file.seek(backFromEnd: sampleLength)
     bytes.withUnsafeMutableBytes { counts.end = (try? file.read(into: $0)) ?? 0 }
     return (String(decoding: start, as: UTF8.self), String(decoding: bytes.prefix(counts.end), as: UTF8.self))

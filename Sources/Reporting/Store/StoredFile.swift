@@ -23,14 +23,14 @@ package struct StoredFile {
 
   /// Passes all bytes to `take`, chunk by chunk. Returns false if the compressed data are truncated or damaged.
   func read(_ take: (UnsafeRawBufferPointer) -> Void) throws(StoredRunError) -> Bool {
-    try ByteStream(path: path).readBytes(isCompressed: isCompressed, take)
+    try ByteStream(path: path).readBytes(isGzip: isCompressed, take)
   }
 
   /// The whole text, as UTF-8; see ``EddyHistory/TextDecoder``.
   func contents() throws(StoredRunError) -> [UInt8] {
     var bytes: [UInt8] = []
     guard try read({ bytes += $0 }) else { throw StoredRunError("\(path) is truncated or corrupt") }
-    return TextDecoder.utf8(bytes)
+    do { return try TextDecoder.utf8(bytes) } catch { throw StoredRunError("\(path): \(error)") }
   }
 
   /// The value that `parse` makes of the text; by default it reads JSON. An error names the file.

@@ -1,108 +1,95 @@
-/// Converts the text of a file, as editors and other systems save it, to UTF-8 without a byte-order mark.
+/// Converts the text of a file to UTF-8 without a byte-order mark (BOM).
 ///
-/// The encoding is that of the byte-order mark: UTF-8, UTF-16 or UTF-32. Without a mark it is UTF-16 if every other of the
-/// first four bytes is zero, which no text that begins with ASCII has in UTF-8, and else UTF-8. UTF-8 is passed on as it is.
+/// A file is UTF-16 if its BOM says so. UTF-8 is passed on unchecked, because a log may have binary data between its
+/// lines.
 package struct TextDecoder {
-  private enum Encoding {
-    case utf8
-    /// Code units of `width` bytes.
-    case wide(width: Int, isLittleEndian: Bool)
+  /// Why bytes are not text. The caller adds the file's name.
+  package struct Problem: Error, CustomStringConvertible {
+    static let otherEncoding = Problem(cause: "is neither UTF-8 nor UTF-16 with a byte-order mark")
+
+    let cause: String
+
+    package var description: String { "the file \(cause). Save it as UTF-8" }
   }
 
-  /// The number of bytes that show the encoding.
-  private static let markLength = 4
+  private static let utf8Mark: [UInt8] = [0xEF, 0xBB, 0xBF]
+  /// The number of bytes that show whether a file is UTF-8.
+  private static let startLength: Int = 16
 
-  private var encoding: Encoding?
-  /// The first bytes of the file, or an incomplete code unit.
-  private var pending: [UInt8] = []
-  /// The first half of a surrogate pair.
-  private var high: UInt32?
+  /// The first bytes of the file, or all of them. Nil once the file is known to be UTF-8.
+  private var held: [UInt8]? = []
 
   package init() {}
 
-  /// Passes the next bytes to `take` as UTF-8. Call it with `isLast` at the end of the file.
+  /// Takes the next bytes of a file, and passes UTF-8 to `take`. UTF-16 waits for ``finish()``.
   package mutating func decode<Failure: Error>(
-    _ bytes: UnsafeRawBufferPointer, isLast: Bool = false,
-    _ take: (UnsafeRawBufferPointer) throws(Failure) -> Void
+    _ bytes: UnsafeRawBufferPointer, _ take: (UnsafeRawBufferPointer) throws(Failure) -> Void
   ) throws(Failure) {
-    if case .utf8? = encoding {
-      if !bytes.isEmpty { try take(bytes) }
-      return
-    }
-    pending += bytes
-    if encoding == nil {
-      guard pending.count >= Self.markLength || isLast else { return }
-      let mark = Self.mark(of: pending)
-      encoding = mark.encoding
-      pending.removeFirst(mark.length)
-    }
-    let text = takeText(isLast: isLast)
+    guard held != nil else { return try take(bytes) }
+    held? += bytes
+    guard let start = held, start.count >= Self.startLength, !Self.isUTF16(start), !Self.hasWideLetters(start)
+    else { return }
+    held = nil
+    let text: [UInt8] = Self.withoutMark(start)
     guard !text.isEmpty else { return }
     try text.span.bytes.withUnsafeBytes { (bytes) throws(Failure) in try take(bytes) }
   }
 
-  /// A whole text in UTF-8.
-  package static func utf8(_ bytes: [UInt8]) -> [UInt8] {
-    let mark = mark(of: bytes)
-    if case .utf8 = mark.encoding { return mark.length == 0 ? bytes : Array(bytes[mark.length...]) }
-    var decoder = TextDecoder()
-    var text: [UInt8] = []
-    bytes.withUnsafeBytes { decoder.decode($0, isLast: true) { text += $0 } }
+  /// The rest of the text, at the end of the file.
+  package func finish() throws(Problem) -> [UInt8] { try Self.utf8(held ?? []) }
+
+  /// A whole file, of which single lines may be damaged.
+  package static func utf8(_ bytes: [UInt8]) throws(Problem) -> [UInt8] {
+    guard isUTF16(bytes) else {
+      if hasWideLetters(bytes) { throw .otherEncoding }
+      return withoutMark(bytes)
+    }
+    guard !hasRecordInUTF8(bytes) else { throw Problem(cause: "is UTF-16, but has lines in UTF-8") }
+    let low: Int = bytes[0] == 0xFF ? 0 : 1
+    let units: [UInt16] = stride(from: 2, to: bytes.count - 1, by: 2).map {
+      UInt16(bytes[$0 + low]) | UInt16(bytes[$0 + 1 - low]) << 8
+    }
+    // The BOM of UTF-32 begins with that of UTF-16.
+    guard bytes.count.isMultiple(of: 2), units.first != 0,
+      let text = String(validating: units, as: UTF16.self)
+    else { throw Problem(cause: "has the byte-order mark of UTF-16, but is not valid UTF-16") }
+    return Array(text.utf8)
+  }
+
+  /// A whole file that must be text throughout.
+  package static func text(_ bytes: [UInt8]) throws(Problem) -> String {
+    guard let text = String(validating: try utf8(bytes), as: UTF8.self) else { throw .otherEncoding }
     return text
   }
 
-  private static func mark(of bytes: [UInt8]) -> (encoding: Encoding, length: Int) {
-    let marks: [(bytes: [UInt8], encoding: Encoding)] = [
-      ([0xEF, 0xBB, 0xBF], .utf8),
-      // Before that of UTF-16, with which it begins.
-      ([0xFF, 0xFE, 0, 0], .wide(width: 4, isLittleEndian: true)),
-      ([0, 0, 0xFE, 0xFF], .wide(width: 4, isLittleEndian: false)),
-      ([0xFF, 0xFE], .wide(width: 2, isLittleEndian: true)),
-      ([0xFE, 0xFF], .wide(width: 2, isLittleEndian: false)),
-    ]
-    if let mark = marks.first(where: { bytes.starts(with: $0.bytes) }) {
-      return (mark.encoding, mark.bytes.count)
-    }
-    switch bytes.prefix(markLength).map({ $0 == 0 }) {
-    case [false, true, false, true]: return (.wide(width: 2, isLittleEndian: true), 0)
-    case [true, false, true, false]: return (.wide(width: 2, isLittleEndian: false), 0)
-    default: return (.utf8, 0)
-    }
+  private static func isUTF16(_ bytes: [UInt8]) -> Bool {
+    bytes.starts(with: [0xFF, 0xFE]) || bytes.starts(with: [0xFE, 0xFF])
   }
 
-  /// Removes what can be decoded from the pending bytes.
-  private mutating func takeText(isLast: Bool) -> [UInt8] {
-    guard case .wide(let width, let isLittleEndian)? = encoding else {
-      defer { pending = [] }
-      return pending
-    }
-    var text: [UInt8] = []
-    let end = pending.count / width * width
-    for start in stride(from: 0, to: end, by: width) {
-      let unit = pending[start..<start + width]
-      append(
-        (isLittleEndian ? Array(unit.reversed()) : Array(unit)).reduce(0) { $0 << 8 | UInt32($1) }, to: &text)
-    }
-    pending.removeFirst(end)
-    // An incomplete character at the end is replaced.
-    if isLast, high.take() != nil || !pending.isEmpty { text += Self.replacement }
-    return text
+  /// Whether a file begins with letters between zeros. A reader of logs would ignore such lines.
+  private static func hasWideLetters(_ bytes: [UInt8]) -> Bool {
+    bytes.prefix(startLength).split(separator: 0).count { $0.count == 1 && $0.allSatisfy(isPrintable) } >= 3
   }
 
-  private static let replacement = Array("\u{FFFD}".utf8)
+  private static func isPrintable(_ byte: UInt8) -> Bool { (0x20..<0x7F).contains(byte) }
 
-  /// Appends a code unit, or keeps it until its other half follows.
-  private mutating func append(_ unit: UInt32, to text: inout [UInt8]) {
-    let first = high.take()
-    if let first, (0xDC00..<0xE000).contains(unit) {
-      text += Self.utf8(of: 0x10000 + (first - 0xD800) << 10 + (unit - 0xDC00))
-      return
-    }
-    if first != nil { text += Self.replacement }
-    if (0xD800..<0xDC00).contains(unit) { high = unit } else { text += Self.utf8(of: unit) }
+  private static func withoutMark(_ bytes: [UInt8]) -> [UInt8] {
+    bytes.starts(with: utf8Mark) ? Array(bytes.dropFirst(utf8Mark.count)) : bytes
   }
 
-  private static func utf8(of scalar: UInt32) -> [UInt8] {
-    Unicode.Scalar(scalar).map { Array(UTF8.encode($0)!) } ?? replacement
+  /// Whether the bytes have a piece of JSON, EDN or CSV without zeros between its letters. As UTF-16, it would be valid
+  /// Chinese, and a few Chinese characters can look like ASCII.
+  private static func hasRecordInUTF8(_ bytes: [UInt8]) -> Bool {
+    var start: Int = 0
+    for end in 0...bytes.count where end == bytes.count || !isPrintable(bytes[end]) {
+      defer { start = end + 1 }
+      guard end - start >= 8 else { continue }
+      let run: ArraySlice<UInt8> = bytes[start..<end]
+      let endsLine: Bool = end < bytes.count && "\r\n".utf8.contains(bytes[end])
+      if endsLine, run.count(where: ",;|".utf8.contains) >= 3 { return true }
+      let marks: [String] = ["\":", "':", "{:", "eddy_"]
+      if run.count >= 16, marks.contains(where: { run.firstRange(of: $0.utf8) != nil }) { return true }
+    }
+    return false
   }
 }

@@ -29,17 +29,3 @@ package struct SeedEvidence {
     self.suite = suite
   }
 }
-
-extension SeedEvidence {
-  /// What can be recovered of a run that has no record of evidence: whether its test commands ever ran to their end.
-  init(derivedFrom run: SeedChecks) {
-    var evidence = Evidence()
-    for command in run.checks where command.kind == .command && command.count > 0 {
-      evidence.add(
-        Evidence.Item(
-          .command, command.name, count: command.passes + command.failures, need: .run,
-          ifNever: "\(command.name) was killed before it finished."))
-    }
-    self.init(seed: run.seed, evidence: evidence, notes: [])
-  }
-}

@@ -1,5 +1,5 @@
 package import EddyEventLoop
-package import EddyHistory
+import EddyHistory
 import EddyNode
 import EddyProcess
 import EddyRun
@@ -65,14 +65,16 @@ package struct SweepFile {
 
   /// Reads a file.
   package init(path: String) throws(Problem) {
-    let bytes: [UInt8]
-    do throws(Errno) { bytes = try FileSystem.bytes(of: path) } catch {
+    let (bytes, text): ([UInt8], [UInt8])
+    do {
+      bytes = try FileSystem.bytes(of: path)
+      text = try TextDecoder.utf8(bytes)
+    } catch {
       throw Problem(description: "\(path): \(error)")
     }
-    let text = TextDecoder.utf8(bytes)
     isUTF8 = bytes.suffix(text.count).elementsEqual(text)
     let lines = text.split(separator: UInt8(ascii: "\n"))
-    guard let first = lines.first.flatMap(JSONFields.init), let title = Title(first) else {
+    guard let first = lines.first.flatMap(JSONFields.init), let title = Title(first.upgradedTitle) else {
       throw Problem(
         description: "\(path) is not a findings file: its first line does not describe a sweep")
     }
@@ -81,7 +83,7 @@ package struct SweepFile {
     for (number, line) in lines.enumerated().dropFirst() {
       // A line that was cut off says nothing that the seeds run again do not say.
       guard let fields = JSONFields(line) else { continue }
-      switch JobMessage(fields) {
+      switch JobMessage(stored: fields) {
       case .done(let range)?:
         done.append(range)
         budgetEnd = nil
@@ -100,29 +102,18 @@ package struct SweepFile {
     let ranges = SeedRanges(done)
     self.done = ranges
     self.findings = findings.merged(done: ranges)
-    if title.inputs == nil { evidence += runs.map(SeedEvidence.init(derivedFrom:)) }
-  }
-
-  /// A warning if an earlier version has written the file.
-  package var warningOnAge: Diagnostic? {
-    title.inputs != nil
-      ? nil
-      : Diagnostic.warning(
-        .oldFindings,
-        "\(path) is from an earlier version of Eddy. It does not record which files were tested, or whether "
-          + "all checks ran and all faults took effect.")
+    evidence += derivedEvidence
   }
 
   /// Whether the results of two files may be added up.
   func merges(with other: SweepFile) -> Bool {
     let names: [String] = title.differences(from: other.title)
     let overlaps: Bool = title.part.overlaps(other.title.part)
-    if title.identity != nil, other.title.identity != nil {
-      // CI often builds the images once for each shard.
-      return names.allSatisfy { !overlaps && $0.hasPrefix(SweepIdentity.builtImage) }
+    guard title.identity != nil, other.title.identity != nil else {
+      return mergesWithoutIdentity(with: other)
     }
-    guard title.command == other.title.command, title.version == other.title.version else { return false }
-    return !overlaps || names.isEmpty && (title.inputs == nil) == (other.title.inputs == nil)
+    // CI often builds the images once for each shard.
+    return names.allSatisfy { !overlaps && $0.hasPrefix(SweepIdentity.builtImage) }
   }
 }
 
@@ -141,11 +132,8 @@ extension SweepFile.Title {
     guard let command = fields.text("sweep"), let version = fields.text("version"),
       let seeds = fields.seeds("seeds"), seeds.count > 0, let part = fields.seeds("part")
     else { return nil }
-    // Files of earlier versions have only the printed command.
-    let printed: [String] = CommandWords(command)?.words ?? []
-    let arguments: [String] = fields.value("arguments")?.strings ?? Array(printed.dropFirst())
-    var areDrawn = arguments.contains("--swarm") || arguments.contains("--search")
-    if case .bool(let stored)? = fields.value("swarm") { areDrawn = stored }
+    let arguments: [String] = fields.value("arguments")?.strings ?? []
+    let areDrawn: Bool = fields.value("swarm") == true
     self.init(
       command: command, arguments: arguments, areDrawn: areDrawn, version: version, seeds: seeds, part: part)
     knownFailures = fields.value("known-failures")?.strings ?? []
@@ -158,11 +146,11 @@ extension SweepFile.Title {
 
   /// The names of what two sweeps have tested differently.
   func differences(from other: Self) -> [String] {
-    var names: [String] = version == other.version ? [] : ["Eddy's version"]
-    if let identity, let theirs = other.identity { return names + identity.differences(from: theirs) }
-    if command != other.command { names.append(SweepIdentity.command) }
-    if let inputs, let theirs = other.inputs { names += inputs.differences(from: theirs) }
-    return names
+    let names: [String] = version == other.version ? [] : ["Eddy's version"]
+    guard let identity, let theirs = other.identity else {
+      return names + differencesWithoutIdentity(from: other)
+    }
+    return names + identity.differences(from: theirs)
   }
 
   /// Why a sweep with another title cannot continue in this file, as the rest of a sentence; nil if it can.
@@ -236,7 +224,7 @@ package final class SweepRecorder {
     earlier = length > 0 && !isCutOff ? try SweepFile(path: path) : nil
     guard earlier?.isUTF8 != false else {
       throw SweepFile.Problem(
-        description: "\(path) is saved as UTF-16 or UTF-32. Save it as UTF-8 to resume the sweep.")
+        description: "\(path) is saved as UTF-16. Save it as UTF-8 to resume the sweep.")
     }
     if let conflict = earlier?.title.conflict(with: title) {
       throw SweepFile.Problem(description: "\(path) contains findings \(conflict)")

@@ -9,7 +9,7 @@ package struct SweepFinding: Hashable, Sendable {
     case failing
     /// The run fails, but only in ways that the user has listed as known failures.
     case known
-    /// The verdict is unknown, such as that on nodes that had stopped answering. `silent` in files of version 0.2.
+    /// The verdict is unknown, such as that on nodes that had stopped answering.
     case undecided
     /// The verdict is unknown only because the run lacks evidence that other seeds may have. Warnings say which.
     case incomplete
@@ -37,7 +37,7 @@ package struct SweepFinding: Hashable, Sendable {
   package var known: [String] = []
   /// The failures that are neither known nor part of the symptom, such as an assertion that failed before a crash.
   package var further: [String] = []
-  /// The failures that are not known, and the known ones. Nil in files of earlier versions, which have only names.
+  /// The failures that are not known, and the known ones. Without them, ``symptom`` or ``text`` names the failure.
   package var signatures: [FailureSignature]?
   package var knownSignatures: [FailureSignature]?
   /// The command for people, usually the sweep's own with `--seed`; nil if it is ``command``.
@@ -51,19 +51,19 @@ package struct SweepFinding: Hashable, Sendable {
   /// A group for each of its failures.
   var failures: [FailureGroup] {
     guard kind == .failing || kind == .known || kind == .ended else { return [] }
-    func groups(_ stored: [FailureSignature]?, or names: [String], isKnown: Bool) -> [FailureGroup] {
-      let all: [FailureSignature] = stored ?? names.map { FailureSignature(name: $0) }
+    func groups(_ all: [FailureSignature], isKnown: Bool) -> [FailureGroup] {
       return all.map { (signature: FailureSignature) -> FailureGroup in
         var group = FailureGroup(signature, isKnown: isKnown, seed: seed, command: shortCommand ?? command)
         group.evidence = evidence.first { $0.signatures.contains(signature) }?.text
         return group
       }
     }
-    let names: [String] = symptom?.names ?? [kind == .ended ? "a process exited early" : text]
-    let unexpected: [String] = kind == .known ? [] : names.filter { !known.contains($0) } + further
-    return groups(signatures, or: unexpected, isKnown: false)
-      + groups(knownSignatures, or: known, isKnown: true)
+    let named: [FailureSignature] = kind == .known ? [] : names.map { FailureSignature(name: $0) }
+    return groups(signatures ?? named, isKnown: false) + groups(knownSignatures ?? [], isKnown: true)
   }
+
+  /// The names of its failures.
+  var names: [String] { symptom?.names ?? [kind == .ended ? "a process exited early" : text] }
 
   package init(seed: UInt64, kind: Kind, text: String, command: String = "", symptom: Symptom? = nil) {
     assert(symptom == nil || kind == .failing || kind == .known, "only a failing run has a symptom")
@@ -95,7 +95,7 @@ extension [SweepFinding] {
   func merged(done: SeedRanges) -> [SweepFinding] {
     var known: Set<SweepFinding> = []
     let kept: [SweepFinding] = reversed().filter { (finding: SweepFinding) -> Bool in
-      // An earlier version may have written the same finding in other words, so the last one counts.
+      // A seed that was run again may have the same finding in other words, so the last one counts.
       let key = SweepFinding(seed: finding.seed, kind: finding.kind, text: "")
       return (finding.kind != .ended || !done.contains(finding.seed)) && known.insert(key).inserted
     }

@@ -41,7 +41,7 @@ struct SweepTally {
       if run.faults == nil { faults = nil }
       for fault in run.faults ?? [] { faults?[fault, default: 0] += 1 }
     case .explained(let seed, let failure, let cause):
-      // The finding has only the name if an earlier version has written it.
+      // A finding without signatures has only the name.
       for key in [failure, FailureSignature(name: failure.name)] { causes[seed, default: [:]][key] = cause }
     case .aborted(let reason): abortReason = abortReason ?? reason
     case .outOfTime(let gap): (isOutOfTime, budgetGap) = (true, budgetGap ?? gap)

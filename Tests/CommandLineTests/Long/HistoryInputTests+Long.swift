@@ -34,7 +34,6 @@ extension HistoryInputTests {
       (#"tr '"' "'" < h > d/b.stdout"#, 2),
       ("mkdir d/a d/b; ln -s .. d/a/up; ln -s ../.. d/b/up; touch d/a/notes", 0),
       ("mkdir -p e; cp h e/h.jsonl; ln -s ../e d/link", 2),
-      ("{ iconv -t utf-16 h; head -2 h; } > d/h.jsonl", 2),
     ])
     func `a file that is not read is reported, also in the stored run`(setup: String, code: Int32) throws {
       try suite.`a file that is not read is reported, also in the stored run`(setup: setup, code: code)

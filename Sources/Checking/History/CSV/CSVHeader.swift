@@ -67,7 +67,10 @@ struct CSVHeader {
 
   /// Nil if the field is missing.
   private func value(of cell: [UInt8], in column: Int) throws(MalformedEntry) -> RawJSON? {
-    let text: String = Self.text(Self.trimmed(cell))
+    guard let whole = String(validating: cell, as: UTF8.self) else {
+      throw MalformedEntry(reason: "\"\(names[column])\" is not UTF-8. Save the file as UTF-8")
+    }
+    let text: String = String(decoding: Self.trimmed(cell), as: UTF8.self)
     let word: String = text.utf8.count > 5 ? text : text.lowercased()
     switch fields[column] {
     case .type, .status, .success: return RawJSON(string: Self.nulls.contains(text) ? "" : text)
@@ -86,7 +89,7 @@ struct CSVHeader {
       guard !text.hasPrefix("["), !text.hasPrefix("{") else {
         throw MalformedEntry(reason: "\"\(names[column])\" begins with a bracket, but is not valid JSON")
       }
-      return RawJSON(string: isPadded || fields[column] == .key ? text : Self.text(cell[...]))
+      return RawJSON(string: isPadded || fields[column] == .key ? text : whole)
     default: return Self.nulls.contains(text) ? nil : RawJSON(string: text)
     }
   }
@@ -110,17 +113,13 @@ struct CSVHeader {
   }
 
   private static func name(_ cell: [UInt8]) -> String {
-    text(trimmed(cell.starts(with: "\u{FEFF}".utf8) ? Array(cell.dropFirst(3)) : cell))
+    String(
+      decoding: trimmed(cell.starts(with: "\u{FEFF}".utf8) ? Array(cell.dropFirst(3)) : cell), as: UTF8.self)
   }
 
   private static func trimmed(_ cell: [UInt8]) -> ArraySlice<UInt8> {
     var rest: ArraySlice<UInt8> = cell.drop { $0 <= UInt8(ascii: " ") }
     while let last = rest.last, last <= UInt8(ascii: " ") { rest.removeLast() }
     return rest
-  }
-
-  /// Text that is not UTF-8 is read as Latin-1, which keeps different values different.
-  private static func text(_ bytes: ArraySlice<UInt8>) -> String {
-    String(validating: bytes, as: UTF8.self) ?? String(decoding: bytes.map { UInt16($0) }, as: UTF16.self)
   }
 }

@@ -126,8 +126,6 @@ final class LogScanner {
   private func inspect(text: UnsafeRawBufferPointer, in line: UnsafeRawBufferPointer? = nil) {
     if PlainLogText.resemblesOperation(text) {
       findings.append(.unusable(reason: Self.incomplete))
-    } else if PlainLogText.isMisreadAsUTF16(text) {
-      findings.append(.unusable(reason: "the file is UTF-16, but operations were appended to it in UTF-8"))
     } else if text.firstRange(of: "antithesis_assert".utf8) != nil, text.contains(UInt8(ascii: "\"")) {
       // The reader of assertions repairs what SDKs write, and reports the rest.
       findings.append(.event(Array((line ?? text).drop { $0 != UInt8(ascii: "{") }), isOfSDK: true))

@@ -38,19 +38,6 @@ enum PlainLogText {
     return (String(words.prefix(6)), rest.dropFirst(), words.hasSuffix("P"))
   }
 
-  /// Whether text is an operation in UTF-8 that was decoded as UTF-16.
-  static func isMisreadAsUTF16(_ text: UnsafeRawBufferPointer) -> Bool {
-    guard text.count(where: { $0 >= 0x80 }) > 40 else { return false }
-    var littleEndian: [UInt8] = []
-    var bigEndian: [UInt8] = []
-    for unit in String(decoding: text, as: UTF8.self).utf16 {
-      let (high, low) = (UInt8(unit >> 8), UInt8(unit & 0xFF))
-      littleEndian += [low, high]
-      bigEndian += [high, low]
-    }
-    return littleEndian.withUnsafeBytes(resemblesOperation) || bigEndian.withUnsafeBytes(resemblesOperation)
-  }
-
   /// Whether text looks like a piece of an operation in JSON, in EDN, or as Python prints a dictionary.
   static func resemblesOperation(_ text: UnsafeRawBufferPointer) -> Bool {
     guard

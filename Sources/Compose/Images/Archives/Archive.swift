@@ -103,7 +103,7 @@ struct Archive {
       guard bytes.count <= Self.longestDocument else { throw Problem("the file is larger than 16 MiB") }
       let digest = SHA256(bytes).digest
       try Self.verify(digest, is: Self.digest(inPath: path))
-      return (try JSONValue(parsing: TextDecoder.utf8(bytes).text), digest)
+      return (try JSONValue(parsing: TextDecoder.text(bytes)), digest)
     }
   }
 

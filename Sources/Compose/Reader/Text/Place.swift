@@ -57,10 +57,10 @@ final class Budget {
     }
     let text: [UInt8]
     do {
-      text = TextDecoder.utf8(try FileSystem.bytes(of: path, limit: Self.fileBytes))
+      text = try TextDecoder.utf8(FileSystem.bytes(of: path, limit: Self.fileBytes))
     } catch {
       throw problem(
-        error == .fileTooLarge ? "the file is larger than \(Self.fileBytes >> 20) MiB" : "\(error)")
+        error as? Errno == .fileTooLarge ? "the file is larger than \(Self.fileBytes >> 20) MiB" : "\(error)")
     }
     let start = Place(file: path, folder: "")
     try spend(text.count, at: origin ?? start)

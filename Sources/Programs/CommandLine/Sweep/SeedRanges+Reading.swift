@@ -82,11 +82,11 @@ extension SeedRanges {
   /// A file has seeds and ranges, separated by white space or commas, and comments that start with `#`.
   private static func ranges(inFile path: String) throws -> [ClosedRange<UInt64>] {
     let text: String
-    do throws(Errno) {
-      text = String(
-        decoding: TextDecoder.utf8(try FileSystem.bytes(of: path, limit: fileLimit)), as: UTF8.self)
+    do {
+      text = try TextDecoder.text(FileSystem.bytes(of: path, limit: fileLimit))
     } catch {
-      let cause = error == .fileTooLarge ? "the file is larger than \(fileLimit >> 20) MiB" : "\(error)"
+      let cause =
+        error as? Errno == .fileTooLarge ? "the file is larger than \(fileLimit >> 20) MiB" : "\(error)"
       throw ValidationError(
         "must be a range such as 1..1000, a seed, or a file of seeds. Cannot read \(path): \(cause)")
     }

@@ -3,6 +3,8 @@ package final class BufferedSource: ByteSource {
   private let source: any ByteSource
   private let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 17, alignment: 16)
   private var (start, end) = (0, 0)
+  /// After its end, a terminal would wait for more input.
+  private var hasEnded: Bool = false
   /// The number of bytes that were consumed.
   package private(set) var position = 0
 
@@ -15,9 +17,9 @@ package final class BufferedSource: ByteSource {
     if end - start < count {
       buffer.baseAddress!.copyMemory(from: buffer.baseAddress! + start, byteCount: end - start)
       (start, end) = (0, end - start)
-      while end < count {
+      while end < count, !hasEnded {
         let added = try source.read(into: UnsafeMutableRawBufferPointer(rebasing: buffer[end...]))
-        if added == 0 { break }
+        hasEnded = added == 0
         end += added
       }
     }

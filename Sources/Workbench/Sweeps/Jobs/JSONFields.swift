@@ -16,6 +16,8 @@ struct JSONFields {
     }
   }
 
+  mutating func set(_ name: String, to value: JSONValue) { members[name] = RawJSON(encoding: value) }
+
   func has(_ name: String) -> Bool { members[name] != nil }
 
   func text(_ name: String) -> String? { try? members[name]?.decoded(as: String.self) }

@@ -114,14 +114,14 @@ package enum JobMessage {
     }
   }
 
-  /// Reads what ``json`` has written, in this or an earlier version; nil for anything else.
+  /// Reads what ``json`` has written; nil for anything else.
   init?(_ fields: JSONFields) {
     guard let tag = Tag.allCases.first(where: { fields.has($0.rawValue) }) else { return nil }
     let command = fields.text("command") ?? ""
     switch tag {
     case .kind:
       guard let seed = fields.number("seed"), let text = fields.text("text"), let name = fields.text("kind"),
-        let kind = SweepFinding.Kind(rawValue: name == "silent" ? "undecided" : name)
+        let kind = SweepFinding.Kind(rawValue: name)
       else { return nil }
       var finding = SweepFinding(seed: seed, kind: kind, text: text, command: command)
       if let names = fields.value("anomalies")?.strings { finding.symptom = .anomalies(Set(names)) }
