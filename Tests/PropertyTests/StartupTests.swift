@@ -91,7 +91,7 @@ extension History {
   fileprivate func downtimes(origin: Instant) -> [(node: String, time: ClosedRange<Instant>)] {
     var since: [String: Instant] = [:]
     var downtimes: [(node: String, time: ClosedRange<Instant>)] = []
-    for entry in operations where entry.process == .nemesis {
+    for entry in self where entry.process == .nemesis {
       guard case .array(let names)? = entry.value?.decoded() else { continue }
       let time = origin + (entry.time - .zero)
       for case .string(let name) in names {
