@@ -43,12 +43,12 @@ public struct NetworkStatistics: Hashable, Sendable {
   }
 
   /// Counts a message that is sent.
-  public mutating func sent(involvingClient: Bool) {
+  package mutating func sent(involvingClient: Bool) {
     if involvingClient { clients.send() } else { servers.send() }
   }
 
   /// Counts a message that is delivered.
-  public mutating func received(involvingClient: Bool) {
+  package mutating func received(involvingClient: Bool) {
     if involvingClient { clients.receive() } else { servers.receive() }
   }
 }
@@ -61,10 +61,10 @@ public struct NetworkLoad: Hashable, Sendable {
   public private(set) var bytes = 0
 
   /// Creates an empty load.
-  public init() {}
+  package init() {}
 
   /// Creates a load, such as a limit.
-  public init(messages: Int, bytes: Int) {
+  package init(messages: Int, bytes: Int) {
     self.messages = messages
     self.bytes = bytes
   }

@@ -55,6 +55,10 @@ import Testing
     }
   }
 
+  @Test(.needs("xz")) func `a history may be compressed with another program than gzip`() throws {
+    try `every way gives the same verdict`(command: "xz -0 < h | eddy check -")
+  }
+
   @Test func `lines that a rotated log repeats do not count twice`() throws {
     let operations = [
       ("'f': 'add', 'value': 1, 'time': 1", "'time': 2"),

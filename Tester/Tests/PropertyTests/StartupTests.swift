@@ -21,7 +21,7 @@ import Testing
       plan.options.nemesisInterval = .milliseconds(300)
       plan.options.timeLimit = .seconds(3)
       let run = try require(plan.run { _ in makeHandler() }).run
-      restarts += run.history.operations.count { $0.function == "start" }
+      restarts += run.history.count { $0.function == "start" }
       expectEqual(Self.earlyMessages(of: run), [], "seed \(seed)")
     }
     expectGreater(restarts, 50)
@@ -90,7 +90,7 @@ extension History {
   fileprivate func downtimes(origin: Instant) -> [(node: String, time: ClosedRange<Instant>)] {
     var since: [String: Instant] = [:]
     var downtimes: [(node: String, time: ClosedRange<Instant>)] = []
-    for entry in operations where entry.process == .nemesis {
+    for entry in self where entry.process == .nemesis {
       guard case .array(let names)? = entry.value?.decoded() else { continue }
       let time = origin + (entry.time - .zero)
       for case .string(let name) in names {

@@ -29,10 +29,10 @@ public enum HistoryFile {
   /// Reads what ``encode(_:)`` wrote. Unknown members and empty lines are ignored. O(length).
   ///
   /// Throws ``HistoryFileError`` for the first line that is not the next entry of a history.
-  public static func decode(_ bytes: [UInt8]) throws(HistoryFileError) -> History {
+  package static func decode(_ bytes: [UInt8]) throws(HistoryFileError) -> History {
     var importer = HistoryImporter(isStored: true)
     let parser: OperationLineParser = OperationLineParser(readsFiles: true)
-    let lines = TextDecoder.utf8(bytes).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+    let lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
     for (number, line) in zip(1..., lines) where !line.isEmpty {
       do {
         try parser.load(json: line)
