@@ -35,7 +35,8 @@ package final class DiagramDrawing {
     // The legend is limited to the width of a window, so that it is visible without scrolling.
     legend = DiagramLegend(
       content, faults, layers.flatMap(\.legend), width: min(width, 1000) - 2 * Self.padding)
-    layout = DiagramLayout(content, boundaries: boundaries, left: left, top: Self.padding + legend.height + 58)
+    layout = DiagramLayout(
+      content, boundaries: boundaries, left: left, top: Self.padding + legend.height + 58)
   }
 
   /// The picture, which is the same with every style sheet.

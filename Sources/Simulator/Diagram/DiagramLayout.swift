@@ -84,7 +84,8 @@ package struct DiagramLayout {
     for (index, lane) in lanes.enumerated() {
       if index > 0 {
         let isTogether =
-          timeline.lanes[lane].node != nil && timeline.lanes[lane].node == timeline.lanes[lanes[index - 1]].node
+          timeline.lanes[lane].node != nil
+          && timeline.lanes[lane].node == timeline.lanes[lanes[index - 1]].node
         x += spacing * (isTogether ? 0.5 : 1.5)
       }
       laneX[lane] = x

@@ -51,7 +51,9 @@ package struct DiagramLegend {
     func part(_ count: Int, of all: Int, _ noun: String) -> String {
       (count < all ? "\(count.grouped) of " : "") + all.counted(noun)
     }
-    let (operations, entries) = (timeline.history.invocationCount, timeline.marks.count - timeline.logLineCount)
+    let (operations, entries) = (
+      timeline.history.invocationCount, timeline.marks.count - timeline.logLineCount
+    )
     let labelCount: Int = content.marks.count(where: timeline.isLabel)
     let parts = [
       part(messages.count, of: timeline.messages.count, "message"),

@@ -1,6 +1,6 @@
+import EddyRecords
 package import EddyTiming
 package import EddyWire
-import EddyRecords
 
 extension Message {
   /// Says that this is not the first reply to its request.

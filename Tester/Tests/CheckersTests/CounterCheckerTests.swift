@@ -197,9 +197,9 @@ extension CounterCheckerTests {
     wording.add("An add counted twice", addCountedTwice)
     wording.add("A failed add was counted", failedAddCounted)
     wording.add("A failed add does not explain the sum", failedAddIrrelevant)
-    wording.add("An impossible sum, with an add of unknown outcome", AccountsOfSumsAndSetsTests.impossibleSum)
-    for (amount, node, count) in AccountsOfSumsAndSetsTests.missingAddsCases {
-      let result = AccountsOfSumsAndSetsTests.missingAdds(of: amount, on: node, count: count)
+    wording.add("An impossible sum, with an add of unknown outcome", SumAndSetExplanationTests.impossibleSum)
+    for (amount, node, count) in SumAndSetExplanationTests.missingAddsCases {
+      let result = SumAndSetExplanationTests.missingAdds(of: amount, on: node, count: count)
       wording.add("Missing adds: \(count) of \(amount) on \(node)", result)
     }
     let expected = try GoldenFile.text(of: "counter", now: wording.text)

@@ -133,7 +133,7 @@ extension KafkaCheckerTests {
     wording.add("A record is skipped within a poll", skipWithinPoll)
     wording.add("A poll is out of order", pollOutOfOrder)
     wording.add("Sends are stored out of order", sendsOutOfOrder)
-    wording.add("A record comes back as a string", KafkaAccountTests.recordAsString)
+    wording.add("A record comes back as a string", KafkaExplanationTests.recordAsString)
     let expected = try GoldenFile.text(of: "kafka", now: wording.text)
     expectEqual(wording.text, expected)
   }

@@ -388,8 +388,8 @@ extension SetFullCheckerTests {
       wording.add("A read returns \(value)", malformedRead(value))
     }
     wording.add(
-      "The node without the value reads last", AccountsOfSumsAndSetsTests.lostOnOneNode(isLast: true))
-    wording.add("The node with the value reads last", AccountsOfSumsAndSetsTests.lostOnOneNode(isLast: false))
+      "The node without the value reads last", SumAndSetExplanationTests.lostOnOneNode(isLast: true))
+    wording.add("The node with the value reads last", SumAndSetExplanationTests.lostOnOneNode(isLast: false))
     let expected = try GoldenFile.text(of: "set-full", now: wording.text)
     expectEqual(wording.text, expected)
   }

@@ -96,8 +96,8 @@ extension UniqueIDsCheckerTests {
     var wording = TitledExplanations()
     wording.add("One duplicate", oneDuplicate)
     wording.add("Always the same ID", constantID)
-    for ids in AccountsOfSumsAndSetsTests.collidingIDs {
-      wording.add("Collisions: \(ids)", AccountsOfSumsAndSetsTests.collisions(of: ids))
+    for ids in SumAndSetExplanationTests.collidingIDs {
+      wording.add("Collisions: \(ids)", SumAndSetExplanationTests.collisions(of: ids))
     }
     wording.add("Only one ID", check("1"))
     let expected = try GoldenFile.text(of: "unique-ids", now: wording.text)

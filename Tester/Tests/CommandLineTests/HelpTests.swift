@@ -111,8 +111,10 @@ import Testing
     #if DEBUG
       let isOptimized = false
     #else
-      let isOptimized = optimizedPrograms != nil || ProcessInfo.processInfo.environment["EDDY_TEST_BUILD"] == nil
+      let isOptimized =
+        optimizedPrograms != nil || ProcessInfo.processInfo.environment["EDDY_TEST_BUILD"] == nil
     #endif
-    try expectEqual(eddy(["--version"]).text, EddyVersion.current + (isOptimized ? "\n" : " (not optimized)\n"))
+    try expectEqual(
+      eddy(["--version"]).text, EddyVersion.current + (isOptimized ? "\n" : " (not optimized)\n"))
   }
 }

@@ -13,7 +13,8 @@ import Testing
   func build(_ command: String = plain, services: String = "") throws -> ProjectFolder {
     let folder = try ProjectFolder(services: services)
     let built = try folder.shell(
-      "cp '\(TestPath.root.path)'/Tester/Tests/CommandLineTests/Nodes/{races.c,GoRaces/races.go} . && \(command)")
+      "cp '\(TestPath.root.path)'/Tester/Tests/CommandLineTests/Nodes/{races.c,GoRaces/races.go} . && \(command)"
+    )
     try requireEqual(built.code, 0, "\(built.text)")
     return folder
   }

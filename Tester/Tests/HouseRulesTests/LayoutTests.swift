@@ -26,7 +26,8 @@ import Testing
   @Test func onlyTheCModulesReachTheSystem() throws {
     let system = try Pattern(#"\bimport (?:Foundation\w*|Dispatch|Glibc|Musl)\b"#)
     let files = try SourceTree.files(Self.code).filter {
-      !$0.path.contains("/Tests/") && !$0.path.hasPrefix("Examples/Nodes/") && $0.module != "SimulationTesting"
+      !$0.path.contains("/Tests/") && !$0.path.hasPrefix("Examples/Nodes/")
+        && $0.module != "SimulationTesting"
     }
     expectEqual(files.filter { system.isFound(in: $0.text) }.map(\.path), [])
   }

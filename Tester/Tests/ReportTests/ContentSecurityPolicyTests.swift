@@ -6,11 +6,11 @@ import Testing
 
 @Suite(.threaded) struct ContentSecurityPolicyTests {
   @Test func aPolicyNamesWhatMayRun() {
-    let policy = PageShell(title: "", stylesheet: "p{}", script: "alert(1)").text { _ in }
+    let policy = ReportShell(title: "", stylesheet: "p{}", script: "alert(1)").text { _ in }
     expectContains(policy, "default-src 'none'")
     expectContains(policy, "style-src 'sha256-")
     expectContains(policy, "script-src 'sha256-bhHHL3z2vDgxUt0W3dWQOrprscmda2Y5pLsLg4GF+pI='")
-    expectLacks(PageShell(title: "", stylesheet: "p{}").text { _ in }, "script-src")
+    expectLacks(ReportShell(title: "", stylesheet: "p{}").text { _ in }, "script-src")
     expectLacks(policy, "unsafe")
   }
 }

@@ -51,7 +51,7 @@ import Testing
   @Test func thePagesEscapeNamesAndOutput() {
     let grade = grade("<img a>", problem: "<img b>")
     expectLacks(
-      (GradePage(grade, title: "Lab").html + GradePage.overview([grade], title: "Lab")), "<img")
+      (GradeReport(grade, title: "Lab").html + GradeReport.overview([grade], title: "Lab")), "<img")
   }
 
   @Test func gradescopeGetsATestForEachChallenge() throws {

@@ -64,6 +64,6 @@ import Testing
   @Test func theListOfRunsOmitsQuotedOutput() {
     var entry = StoreIndexEntry(path: ["echo", "20261123T011500"])
     entry.verdict = "aborted: " + failure
-    expectContains(StoreIndexPage([entry], total: 1).html, ">aborted: n0 crashed (operation 1).</td>")
+    expectContains(StoreIndexReport([entry], total: 1).html, ">aborted: n0 crashed (operation 1).</td>")
   }
 }

@@ -24,7 +24,9 @@ extension Markup {
     return svg.string
   }
 
-  package mutating func label(_ style: String, _ x: Double, _ y: Double, _ text: String, anchor: Anchor = .start) {
+  package mutating func label(
+    _ style: String, _ x: Double, _ y: Double, _ text: String, anchor: Anchor = .start
+  ) {
     let (x, y) = ("\(px: x)", "\(px: y)")
     guard anchor != .start else { return element("text", ["class": style, "x": x, "y": y], text: text) }
     element("text", ["class": style, "x": x, "y": y, "text-anchor": anchor.rawValue], text: text)

@@ -18,7 +18,9 @@ package struct Markup {
   package init() {}
 
   /// Writes an element with content.
-  package mutating func element(_ name: String, _ attributes: Attributes = [:], content: (inout Markup) -> Void) {
+  package mutating func element(
+    _ name: String, _ attributes: Attributes = [:], content: (inout Markup) -> Void
+  ) {
     open(name, attributes)
     bytes.append(UInt8(ascii: ">"))
     content(&self)

@@ -51,7 +51,9 @@ extension NodeHost {
     for node in disks.indices { disks[node].observe = { events(DiskEvent(node: node, time: $1, $0)) } }
   }
 
-  package func diskActivity(of node: Int) -> DiskActivity { disks.isEmpty ? DiskActivity() : disks[node].activity }
+  package func diskActivity(of node: Int) -> DiskActivity {
+    disks.isEmpty ? DiskActivity() : disks[node].activity
+  }
 
   package func beginDiskFaults() { for node in disks.indices { disks[node].mayFail = true } }
 

@@ -45,7 +45,7 @@ public struct LinearizabilityChecker: Checker {
         "\(failures.count.grouped) of \(histories.registers.count.counted("key")) are not linearizable."
       ) { register, offender in
         let proof = RegisterProof(register.trace, offender: offender, limit: configurationLimit)
-        let account = RegisterAccount(proof, of: register, explainer)
+        let account = RegisterExplanation(proof, of: register, explainer)
         var example = account.example
         if suggestsInitialValue, account.isValueUnexplained {
           example.remarks.append("If this is the initial value, specify it with --initial-value.")

@@ -2,7 +2,7 @@ import EddyHistory
 import EddyVerdicts
 import EddyWire
 
-/// Puts the findings about registers into words; ``RegisterAccount`` does it for operations that cannot be ordered.
+/// Puts the findings about registers into words; ``RegisterExplanation`` does it for operations that cannot be ordered.
 struct LinearizabilityExplainer {
   let history: History
   let histories: RegisterHistories

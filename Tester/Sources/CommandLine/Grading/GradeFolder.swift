@@ -74,7 +74,7 @@ struct GradeFolder {
       } else {
         grades.append(grade)
       }
-      try write(GradePage(grade, title: title).html, to: "grade.html", in: "\(path)/\(grade.submission)")
+      try write(GradeReport(grade, title: title).html, to: "grade.html", in: "\(path)/\(grade.submission)")
       try write(grade.gradescope(title: title), to: "results.json", in: "\(path)/\(grade.submission)")
     }
     let json: JSONValue = ["plan": .string(title), "submissions": .array(grades.map { .object($0.json) })]
@@ -82,7 +82,7 @@ struct GradeFolder {
     try write(grades.csv, to: "grades.csv", in: path)
     try write(grades.junit, to: "junit.xml", in: path)
     try write(grades.markdown, to: "summary.md", in: path)
-    try write(GradePage.overview(grades, title: title), to: "index.html", in: path)
+    try write(GradeReport.overview(grades, title: title), to: "index.html", in: path)
     return kept
   }
 

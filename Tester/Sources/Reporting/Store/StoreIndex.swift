@@ -11,16 +11,16 @@ package enum StoreIndex {
   /// Writes the list anew, in one step: no reader finds a part of it. Does nothing if there are no runs.
   ///
   /// - Complexity: O(n log n) in the number of runs, and two small files are read of the newest
-  ///   `StoreIndexPage.limit`.
+  ///   `StoreIndexReport.limit`.
   package static func update(_ store: String) throws(StoreError) {
     let runs = runs(in: store)
     guard !runs.isEmpty else { return }
-    let entries = runs.prefix(StoreIndexPage.limit).map { entry($0, in: store) }
+    let entries = runs.prefix(StoreIndexReport.limit).map { entry($0, in: store) }
     let path = "\(store)/index.html"
     guard OutputFormat.page.mayReplace(path) else { throw StoreError(path: path, reason: .fileExists) }
     do throws(Errno) {
       try FileSystem.replace(
-        path, with: StoreIndexPage(entries, total: runs.count).html.masked, isSynchronized: false)
+        path, with: StoreIndexReport(entries, total: runs.count).html.masked, isSynchronized: false)
     } catch {
       throw StoreError(path: path, reason: error)
     }

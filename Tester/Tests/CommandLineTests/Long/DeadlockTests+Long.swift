@@ -9,7 +9,8 @@ extension DeadlockTests {
     @Test(.needs("cc"), .needs("gdb")) func aDeadlockIsStoredWithItsStacks() throws {
       let project = try ProjectFolder(
         services: "client: {command: sleep infinity, volumes: ['./actor:/actor:ro']}")
-      try project.shell("cc -g -pthread '\(TestPath.root.path)/Tester/Tests/Scripts/Verdicts/actor.c' -o actor")
+      try project.shell(
+        "cc -g -pthread '\(TestPath.root.path)/Tester/Tests/Scripts/Verdicts/actor.c' -o actor")
       for command in [
         "simulate --run 'client: /actor test deadlock' --no-reruns", "check store/latest", "debug --stacks",
       ] {

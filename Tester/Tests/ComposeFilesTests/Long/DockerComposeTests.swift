@@ -139,7 +139,8 @@ import Testing
       let generator = try Process.run(
         URL(filePath: "/usr/bin/env"),
         arguments: [
-          "python3", "-B", "\(Self.root)/Tester/Tests/Scripts/ComposeParity/generate.py", Self.dockerCompose ?? "", output,
+          "python3", "-B", "\(Self.root)/Tester/Tests/Scripts/ComposeParity/generate.py",
+          Self.dockerCompose ?? "", output,
           Self.count,
         ])
       generator.waitUntilExit()

@@ -8,7 +8,9 @@ import Testing
 
 extension StrongestModelTests {
   @Suite(.long) struct Long {
-    private func check<Judge: TransactionChecker>(_ run: RecordedRun, _ checker: Judge.Type) throws {
+    private func check<DataChecker: TransactionChecker>(_ run: RecordedRun, _ checker: DataChecker.Type)
+      throws
+    {
       let history = try run.history()
       let strongest = checker.strongestModels(satisfiedBy: history)
       for model in ConsistencyModel.allCases {

@@ -53,7 +53,7 @@ public struct BankChecker: Checker {
           ? "no read returned a balance."
           : acknowledged == 0 ? "no transfer succeeded, so the reads prove nothing." : blindSpot(bank, audit)
       return CheckResult(
-        anomalies: flaws.anomalies + (audit.map { AuditAccount(bank, opening, $0).anomalies } ?? []),
+        anomalies: flaws.anomalies + (audit.map { AuditExplanation(bank, opening, $0).anomalies } ?? []),
         details: [
           "read-count": JSONValue(bank.reads.count), "transfer-count": JSONValue(acknowledged),
           "total": JSONValue(Int(clamping: opening.total)),

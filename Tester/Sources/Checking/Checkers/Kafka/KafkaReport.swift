@@ -29,7 +29,7 @@ struct KafkaReport {
     findings.filter { !$0.kind.isAllowed }.flatMap { kind, found in
       var anomalies = Anomaly.group(
         kind.rawValue, kind.category, found, diagnosis(kind, found),
-        explain: { KafkaAccount($0, analysis, history).example }
+        explain: { KafkaExplanation($0, analysis, history).example }
       )
       if kind == .unseen, !anomalies.isEmpty {
         anomalies[0].count = found.map(\.records.count).reduce(0, +)

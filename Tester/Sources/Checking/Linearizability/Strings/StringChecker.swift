@@ -53,7 +53,9 @@ package struct StringChecker: Checker {
         guard examples.count < Anomaly.exampleLimit else { break }
         let failed = spans[number].filter { $0.outcome == .fail }.compactMap { Self.write($0, in: history) }
         examples[number] =
-          StringAccount(StringVerdict.proof(of: trace, limit: limit), of: trace, key: key, failed, history)
+          StringExplanation(
+            StringVerdict.proof(of: trace, limit: limit), of: trace, key: key, failed, history
+          )
           .example
       }
     }

@@ -43,7 +43,8 @@ final class EventCauses {
     let nearest: Trail? = finding.start.flatMap { start in
       trails.min { $0.distance(to: start) < $1.distance(to: start) }
     }
-    let trail: AnomalyAccount = (nearest ?? trails.first)?.account(around: finding.start) ?? AnomalyAccount()
+    let trail: AnomalyExplanation =
+      (nearest ?? trails.first)?.account(around: finding.start) ?? AnomalyExplanation()
     let disk: [String] = (finding.disk?.sentences ?? []) + (finding.disk?.findings ?? [])
     let isOfDisk: Bool = finding.disk?.culprit != nil
     let named: [Int] = finding.named

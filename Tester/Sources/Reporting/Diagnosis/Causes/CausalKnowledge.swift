@@ -33,7 +33,7 @@ struct CausalKnowledge {
   init(_ trace: Trace) { self.trace = trace }
 
   /// An account of what the nodes in an example of an anomaly could know.
-  func account(of example: Anomaly.Example) -> AnomalyAccount {
+  func account(of example: Anomaly.Example) -> AnomalyExplanation {
     example.concernsWholeRun
       ? account(ofSum: example.operations[0])
       : account(of: example.operations.filter { !example.witnesses.contains($0) })
@@ -43,7 +43,7 @@ struct CausalKnowledge {
   /// possibly known: which of them overlapped.
   ///
   /// - Complexity: O(events).
-  private func account(of operations: [Int]) -> AnomalyAccount {
+  private func account(of operations: [Int]) -> AnomalyExplanation {
     var calls: [Call] = []
     for call in operations.lazy.compactMap(call)
     where !calls.contains(where: { $0.invocation == call.invocation }) {
@@ -59,7 +59,7 @@ struct CausalKnowledge {
     let unaware = pairs.flatMap { pair in
       [(pair.later, pair.earlier)] + (overlap(pair) == nil ? [] : [(pair.earlier, pair.later)])
     }.filter { !$1.isRead && !couldKnow($0, of: $1) }
-    var account = AnomalyAccount()
+    var account = AnomalyExplanation()
     // What the node with the wrong answer did not know matters most.
     let own = unaware.filter { $0.0.invocation == wrong }
     for (one, other) in (own.isEmpty ? unaware : own).prefix(Self.limit) {
@@ -108,8 +108,8 @@ struct CausalKnowledge {
   /// to it were lost.
   ///
   /// - Complexity: O(events).
-  private func account(ofSum read: Int) -> AnomalyAccount {
-    guard let read = call(read), let answer = read.answer else { return AnomalyAccount() }
+  private func account(ofSum read: Int) -> AnomalyExplanation {
+    guard let read = call(read), let answer = read.answer else { return AnomalyExplanation() }
     let past = trace.cone(.past, of: [answer])
     let history = recording.history
     let unknown = history.clientEntries.filter { add in
@@ -117,7 +117,7 @@ struct CausalKnowledge {
         && history.span(at: add.index).outcome == .ok
         && trace.eventOfEntry[add.index].map { !past[$0] } ?? false
     }
-    var account = AnomalyAccount()
+    var account = AnomalyExplanation()
     for add in unknown.prefix(Self.limit).compactMap({ call($0.index) }) {
       self.add(read, missed: add, to: &account)
     }
@@ -153,18 +153,18 @@ struct CausalKnowledge {
     return sum(adds.filter { history.span(at: $0.index).outcome == .ok }) &- sum(unknown) &- result
   }
 
-  private func losses(to node: String) -> AnomalyAccount {
+  private func losses(to node: String) -> AnomalyExplanation {
     let lost = recording.messages.filter {
       $0.destination == node && $0.received.isEmpty && !$0.dropped.isEmpty
         && recording.nodes.contains($0.source)
     }
-    guard !lost.isEmpty else { return AnomalyAccount() }
+    guard !lost.isEmpty else { return AnomalyExplanation() }
     let named = lost.prefix(Self.limit)
     let list = named.map { "message \($0.id) (`\($0.type)`, \($0.dropped[0].reason.words))" }
     let rest = lost.count > named.count ? " and \(lost.count - named.count) more" : ""
     let sentence =
       "\(lost.count.counted("message")) to \(node) did not arrive: \(list.joined(separator: ", "))\(rest)."
-    return AnomalyAccount(
+    return AnomalyExplanation(
       causes: [.lostMessage], sentences: [sentence], messages: named.map(\.id), losses: lost.map(\.id))
   }
 }
@@ -210,7 +210,7 @@ extension CausalKnowledge {
   }
 
   /// Adds that one operation's node could not know of another operation, with the first message that could have told it.
-  private func add(_ later: Call, missed earlier: Call, to account: inout AnomalyAccount) {
+  private func add(_ later: Call, missed earlier: Call, to account: inout AnomalyExplanation) {
     guard let answer = later.answer else { return }
     let node = trace.events[answer].lane
     let carriers = recording.messages.indices.filter {

@@ -30,7 +30,7 @@ struct FaultCauses {
 
   /// Adds the causes among the faults and the discarded writes to an account.
   mutating func add(
-    to account: inout AnomalyAccount, of values: [LostValue], _ search: CauseSearch, _ scope: AnomalyScope
+    to account: inout AnomalyExplanation, of values: [LostValue], _ search: CauseSearch, _ scope: AnomalyScope
   ) {
     let causes: [Int] = add(to: &account, search, scope)
     guard !account.isConfirmed, !needsNoFault(search.signature.name) else { return }
@@ -54,13 +54,13 @@ struct FaultCauses {
   /// Adds the causes among the faults to an account, before its other sentences. If the anomaly needs no fault,
   /// messages lost to faults are no cause either. Returns the indices of the causes.
   private mutating func add(
-    to account: inout AnomalyAccount, _ search: CauseSearch, _ scope: AnomalyScope
+    to account: inout AnomalyExplanation, _ search: CauseSearch, _ scope: AnomalyScope
   ) -> [Int] {
     let earlier = faults.indices.filter { faults[$0].start <= scope.span.upperBound }
     guard !earlier.isEmpty else { return [] }
     let isNeeded: Bool? = search.occurs(in: CauseSearch.withoutFaults).map { !$0 }
     if isNeeded == false {
-      if !account.losses.isEmpty { account = AnomalyAccount() }
+      if !account.losses.isEmpty { account = AnomalyExplanation() }
       if told.insert(search.signature.name).inserted {
         account.sentences.append(
           "This failure also occurs without faults\(search.citation(of: CauseSearch.withoutFaults)).")
@@ -98,7 +98,7 @@ struct FaultCauses {
 
   /// Repeats the run with the account's lost messages delivered. If the anomaly occurs again, they are no cause, and the account
   /// is emptied.
-  private func examineLosses(of account: inout AnomalyAccount, _ search: CauseSearch) {
+  private func examineLosses(of account: inout AnomalyExplanation, _ search: CauseSearch) {
     let messages = Set(account.losses)
     let canArrive = messages.allSatisfy { id in
       recording.message(id)?.dropped.allSatisfy { $0.reason == .partition || $0.reason == .loss } ?? false
@@ -107,7 +107,7 @@ struct FaultCauses {
     guard !messages.isEmpty, canArrive, let occurs = search.occurs(in: variant) else { return }
     if occurs {
       // The anomaly in the rerun may be that of another key.
-      if !account.isOfOneKey { account = AnomalyAccount() }
+      if !account.isOfOneKey { account = AnomalyExplanation() }
     } else {
       let subject = messages.count == 1 ? "message \(account.losses[0])" : "the lost messages"
       account.sentences.append(search.disappearance(in: variant, "delivers \(subject)"))
@@ -129,7 +129,7 @@ struct FaultCauses {
   }
 
   /// Whether what the fault did is part of an account.
-  private func canHaveCaused(_ number: Int, _ account: AnomalyAccount, isOfValue: Bool) -> Bool {
+  private func canHaveCaused(_ number: Int, _ account: AnomalyExplanation, isOfValue: Bool) -> Bool {
     // Of a run without messages nothing more is known.
     guard !recording.messages.isEmpty else { return true }
     let fault = faults[number]

@@ -29,7 +29,7 @@ struct MistakenTimeouts {
   /// The first of some operations that its node carried out twice; empty if there is none.
   ///
   /// - Complexity: O(calls made during the operations).
-  func repetition(among entries: some Sequence<Int>) -> AnomalyAccount {
+  func repetition(among entries: some Sequence<Int>) -> AnomalyExplanation {
     var doubts = 0
     for entry in entries where doubts < Self.doubtLimit {
       let invocation = history[history.invocationIndex(of: entry)]
@@ -49,17 +49,17 @@ struct MistakenTimeouts {
           \(node) repeated a request for operation \(entry). It sent \(first.words), \(reason), and retried \
           (message \(second.request.id)). Both requests succeeded.
           """
-        return AnomalyAccount(
+        return AnomalyExplanation(
           causes: [.mistakenTimeout], sentences: [sentence],
           messages: [first.request, first.reply, second.request, second.reply].compactMap { $0?.id },
           headline: sentence)
       }
     }
-    return AnomalyAccount()
+    return AnomalyExplanation()
   }
 
   /// The first of some operations that its node reported as failed while a request for it was under way; empty if there is none.
-  func falseFailure(among entries: [Int]) -> AnomalyAccount {
+  func falseFailure(among entries: [Int]) -> AnomalyExplanation {
     for entry in entries {
       let invocation = history[history.invocationIndex(of: entry)]
       guard let end = history.completion(of: invocation), end.kind == .fail, let node = end.node,
@@ -73,7 +73,7 @@ struct MistakenTimeouts {
         \(node) told its client at \(end.time.seconds) that operation \(entry) had failed, while its \
         \(call.words) was still unanswered. That request succeeded.
         """
-      return AnomalyAccount(
+      return AnomalyExplanation(
         causes: [.mistakenTimeout], sentences: [sentence],
         messages: [call.request, call.reply].compactMap { $0?.id },
         headline:
@@ -83,12 +83,12 @@ struct MistakenTimeouts {
           """
       )
     }
-    return AnomalyAccount()
+    return AnomalyExplanation()
   }
 
   /// A request to a node whose answer was lost, and that its sender followed up; empty if there is none. It explains a sum that
   /// is too high on that node. A request that has the excess is preferred.
-  func lostAnswer(of node: String, excess: Int) -> AnomalyAccount {
+  func lostAnswer(of node: String, excess: Int) -> AnomalyExplanation {
     let lost = calls.all.filter {
       hasTakenEffect($0) && $0.end == nil && $0.reply?.dropped.isEmpty == false
         && recording.nodes.contains($0.request.source)
@@ -96,7 +96,7 @@ struct MistakenTimeouts {
     let own = lost.filter { $0.request.destination == node }
     guard let first = own.first(where: { $0.request.fieldTexts.contains("\(excess)") }) ?? own.first,
       let reply = first.reply
-    else { return AnomalyAccount() }
+    else { return AnomalyExplanation() }
     let later = calls.made(by: first.request.source, during: first.request.sent...Instant(nanoseconds: .max))
       .filter { $0.request.id > reply.id && isAlike($0, first) && $0.arrival != nil }
     // A repetition may have a new number of its own.
@@ -104,14 +104,14 @@ struct MistakenTimeouts {
     func likeness(_ call: RemoteCalls.Call) -> Int { call.request.fieldTexts.count(where: texts.contains) }
     guard let most = later.map(likeness).max(), let second = later.first(where: { likeness($0) == most })
     else {
-      return AnomalyAccount()
+      return AnomalyExplanation()
     }
     let sentence =
       """
       \(first.request.source) sent \(first.words), the reply was lost (message \(reply.id)), and \
       \(first.request.source) sent another one (message \(second.request.id)).
       """
-    return AnomalyAccount(
+    return AnomalyExplanation(
       causes: [.mistakenTimeout], sentences: [sentence],
       messages: [first.request.id, reply.id, second.request.id],
       losses: lost.compactMap(\.reply?.id),

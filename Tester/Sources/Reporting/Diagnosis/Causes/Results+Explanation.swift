@@ -49,8 +49,11 @@ extension Results {
       if let own, anomaly.examples[0].sighting != nil {
         return own.explained(anomaly, by: search(for: anomaly))
       }
-      let explained = anomaly.examples.map { example -> (example: Anomaly.Example, account: AnomalyAccount) in
-        guard let scope = AnomalyScope(example, recording.history) else { return (example, AnomalyAccount()) }
+      let explained = anomaly.examples.map {
+        example -> (example: Anomaly.Example, account: AnomalyExplanation) in
+        guard let scope = AnomalyScope(example, recording.history) else {
+          return (example, AnomalyExplanation())
+        }
         var account = explainer.account(of: example, anomaly.category)
         faults.add(
           to: &account, of: explainer.values(of: example, anomaly.category),
@@ -143,12 +146,13 @@ private struct Explainer {
   /// The anomalies that do not come from what a node did not know.
   private static let local: Set<AnomalyCategory> = [.unavailable, .impossibleSum, .malformed, .fabricated]
 
-  mutating func account(of example: Anomaly.Example, _ category: AnomalyCategory) -> AnomalyAccount {
+  mutating func account(of example: Anomaly.Example, _ category: AnomalyCategory) -> AnomalyExplanation {
     if let timeout = mistakenTimeout(in: example, category) { return timeout }
-    let trails: [AnomalyAccount] = values(of: example, category).map { deliveries.account(of: $0) }
-    let trail: AnomalyAccount =
-      trails.first { $0.headline != nil } ?? trails.first { !$0.isEmpty } ?? trails.first ?? AnomalyAccount()
-    var account: AnomalyAccount = trail
+    let trails: [AnomalyExplanation] = values(of: example, category).map { deliveries.account(of: $0) }
+    let trail: AnomalyExplanation =
+      trails.first { $0.headline != nil } ?? trails.first { !$0.isEmpty } ?? trails.first
+      ?? AnomalyExplanation()
+    var account: AnomalyExplanation = trail
     if account.causes == [.unsent], let add = example.operations.min() {
       tellPendingCall(during: add, to: &account)
     }
@@ -191,7 +195,7 @@ private struct Explainer {
   }
 
   /// Adds a call that a node was waiting for when it was given a value that it never passed on.
-  private mutating func tellPendingCall(during add: Int, to account: inout AnomalyAccount) {
+  private mutating func tellPendingCall(during add: Int, to account: inout AnomalyExplanation) {
     let add = recording.history[add]
     guard let node = add.node, add.time > .zero,
       let call = calls.made(by: node, during: .zero...add.time).last(where: {
@@ -210,7 +214,7 @@ private struct Explainer {
   }
 
   private mutating func mistakenTimeout(in example: Anomaly.Example, _ category: AnomalyCategory)
-    -> AnomalyAccount?
+    -> AnomalyExplanation?
   {
     let history = recording.history
     let cited = example.operations.filter { history.indices.contains($0) && history.outline(of: $0).isClient }
@@ -279,7 +283,7 @@ package enum AnomalyCause {
 }
 
 /// An explanation of an anomaly from the messages of its run.
-struct AnomalyAccount {
+struct AnomalyExplanation {
   /// The causes that the sentences state, the first one first.
   var causes: [AnomalyCause] = []
   var sentences: [String] = []

@@ -30,9 +30,9 @@ struct ServiceCauses {
   }
 
   /// Why an operation returned an old value; empty if no service is the reason.
-  func account(of operation: Int) -> AnomalyAccount {
+  func account(of operation: Int) -> AnomalyExplanation {
     guard !store.calls.isEmpty, let value = history[operation].value else {
-      return AnomalyAccount()
+      return AnomalyExplanation()
     }
     let stale = reads(during: operation).filter { call in
       guard isStale(call), case .value(let read?)? = call.answer else { return false }
@@ -44,10 +44,10 @@ struct ServiceCauses {
   /// Why the sum that an operation returned is wrong; empty if the services and their use are not the reason.
   ///
   /// - Parameter isFirst: Whether to tell what concerns all reads alike.
-  func account(ofSum operation: Int, isFirst: Bool) -> AnomalyAccount {
-    guard !store.calls.isEmpty else { return AnomalyAccount() }
+  func account(ofSum operation: Int, isFirst: Bool) -> AnomalyExplanation {
+    guard !store.calls.isEmpty else { return AnomalyExplanation() }
     guard let reads = reads(during: operation, of: history[operation].value?.integer) else {
-      var account = AnomalyAccount()
+      var account = AnomalyExplanation()
       if isFirst { tellUpdates(to: &account) }
       return account
     }
@@ -105,8 +105,8 @@ struct ServiceCauses {
 // MARK: - In words
 
 extension ServiceCauses {
-  private func tell(_ stale: [ServiceCalls.Call]) -> AnomalyAccount {
-    var account = AnomalyAccount(causes: stale.isEmpty ? [] : [.oldAnswer])
+  private func tell(_ stale: [ServiceCalls.Call]) -> AnomalyExplanation {
+    var account = AnomalyExplanation(causes: stale.isEmpty ? [] : [.oldAnswer])
     for call in stale.prefix(Self.limit) {
       guard let reply = call.reply, case .value(let value)? = call.answer else { continue }
       let message = trace.recording.messages[reply]
@@ -146,7 +146,7 @@ extension ServiceCauses {
   }
 
   /// Adds that a service refused a compare-and-set of the node during an operation, if the node then tried again.
-  func tellRetries(during operation: Int, to account: inout AnomalyAccount) {
+  func tellRetries(during operation: Int, to account: inout AnomalyExplanation) {
     guard let exchange = trace.exchange(of: operation), let answer = exchange.answer,
       !["read", "poll"].contains(history[operation].function)
     else { return }
@@ -172,7 +172,7 @@ extension ServiceCauses {
     service == "seq-kv" ? "a sequentially consistent store" : "an eventually consistent store"
   }
 
-  private func tellUpdates(to account: inout AnomalyAccount) {
+  private func tellUpdates(to account: inout AnomalyExplanation) {
     if let first = updates.sentences.first {
       account.causes.append(.lostUpdate)
       account.headline =
@@ -182,7 +182,7 @@ extension ServiceCauses {
     account.messages += updates.messages
   }
 
-  private func tell(_ ignored: [IgnoredRefusal], to account: inout AnomalyAccount) {
+  private func tell(_ ignored: [IgnoredRefusal], to account: inout AnomalyExplanation) {
     if !ignored.isEmpty { account.causes.append(.ignoredRefusal) }
     for refusal in ignored.prefix(Self.limit) {
       let call = store.calls[refusal.call]

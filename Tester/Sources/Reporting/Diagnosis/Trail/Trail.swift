@@ -73,7 +73,7 @@ struct Trail {
   }
 
   /// The last steps, including the last ones before a fault. Of a step that is repeated, as by polling, two remain.
-  func account(around fault: Instant? = nil) -> AnomalyAccount {
+  func account(around fault: Instant? = nil) -> AnomalyExplanation {
     let groups: [String: [Int]] = Dictionary(grouping: steps.indices) { steps[$0].words }
     let distinct: [Int] = steps.indices.filter {
       groups[steps[$0].words]?.first == $0 || groups[steps[$0].words]?.last == $0
@@ -82,13 +82,13 @@ struct Trail {
     let shown: [Step] = (early + distinct.reversed()).uniqued().prefix(Self.stepLimit).sorted().map {
       steps[$0]
     }
-    guard !shown.isEmpty else { return AnomalyAccount() }
+    guard !shown.isEmpty else { return AnomalyExplanation() }
     let omitted: String = shown.count < steps.count ? " (\((steps.count - shown.count).grouped) omitted)" : ""
     let lines: [String] = shown.flatMap { (step: Step) -> [String] in
       let reference: String = step.messages.first.map { " (message \($0))" } ?? ""
       return ["At \(step.time.seconds), \(step.words)\(reference).", step.remark].compactMap(\.self)
     }
-    return AnomalyAccount(
+    return AnomalyExplanation(
       sentences: ["The last steps of \(value.label)\(omitted):"] + lines.uniqued(),
       messages: shown.flatMap(\.messages))
   }

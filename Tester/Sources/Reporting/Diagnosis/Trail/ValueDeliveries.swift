@@ -43,7 +43,7 @@ final class ValueDeliveries {
   }
 
   /// The trail of a value, and what it shows.
-  func account(of value: LostValue) -> AnomalyAccount {
+  func account(of value: LostValue) -> AnomalyExplanation {
     let found = occurrences[ValuePlaces.text(of: value.text, key: value.key)] ?? []
     let carriers: [MessageRecord] = found.filter { $0.meaning == .value }.map(\.message).uniqued().map {
       recording.messages[$0]
@@ -57,8 +57,8 @@ final class ValueDeliveries {
     }
     guard let reader = value.reader, let fate = certain else { return trail(of: value, []) }
     let isWhole: Bool = recording.hasAllMessages && !isOpaque
-    if value.isConcurrent, fate.losses.isEmpty, fate.overtaker == nil { return AnomalyAccount() }
-    var account: AnomalyAccount = trail(of: value, fate.decisiveMessages)
+    if value.isConcurrent, fate.losses.isEmpty, fate.overtaker == nil { return AnomalyExplanation() }
+    var account: AnomalyExplanation = trail(of: value, fate.decisiveMessages)
     account.losses = fate.losses.map(\.id)
     account.messages =
       (account.messages + carriers.prefix(20).map(\.id) + [fate.overtaker?.id].compactMap(\.self)).uniqued()
@@ -109,7 +109,7 @@ final class ValueDeliveries {
   }
 
   /// For an encoding that is not recognized: a message to the reader that was sent during the write, if none of them arrived.
-  private func lossDuringWrite(of value: LostValue) -> AnomalyAccount? {
+  private func lossDuringWrite(of value: LostValue) -> AnomalyExplanation? {
     guard let end = value.written, value.isUnique, !isOpaque else { return nil }
     let sent: [MessageRecord] = recording.messages.filter {
       $0.sent >= value.span.lowerBound && $0.sent <= end && $0.source == value.origin
@@ -122,12 +122,12 @@ final class ValueDeliveries {
       During the write of \(value.label), \(first.source) sent \(first.type.asCode) to \(first.destination), but \
       \(recording.fate(ofUndelivered: first)) (message \(first.id)).
       """
-    return AnomalyAccount(
+    return AnomalyExplanation(
       sentences: [sentence], messages: [first.id], losses: sent.map(\.id),
       headline: "A message was lost. \(sentence)", isOfOneKey: true)
   }
 
-  private func trail(of value: LostValue, _ carriers: [MessageRecord]) -> AnomalyAccount {
+  private func trail(of value: LostValue, _ carriers: [MessageRecord]) -> AnomalyExplanation {
     Trail(
       of: value, in: recording, carriers: carriers, mentions: [],
       log: value.text.isLongID ? recording.marks : []

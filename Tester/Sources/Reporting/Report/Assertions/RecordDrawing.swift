@@ -23,7 +23,8 @@ struct RecordDrawing: DiagramLayer {
     let styles: [RecordMark.Style] = RecordMark.Style.allCases.filter { style in
       marks.contains { $0.mark.style == style }
     }
-    let signs: [DiagramLegend.Entry] = styles.map { style in (style.words, { Self.sign(style, 13, 10, &$0) }) }
+    let signs: [DiagramLegend.Entry] = styles.map { style in (style.words, { Self.sign(style, 13, 10, &$0) })
+    }
     let hasCommands: Bool = marks.contains(where: \.mark.isOfSpan)
     return (hasCommands ? [DiskMarks.legend(ofBar: "ok", "test command")] : []) + signs
   }

@@ -4,7 +4,7 @@ import EddyVerdicts
 extension SweepReport {
   package var html: String {
     let style: String = verdict == .valid ? "pass" : verdict == .invalid ? "fail" : "note"
-    return PageShell(title: "\(label) · \(headline)", stylesheet: Stylesheet.sweep).text { page in
+    return ReportShell(title: "\(label) · \(headline)", stylesheet: Stylesheet.sweep).text { page in
       page.element("h1", ["class": style], text: "\(label): \(headline)")
       if isUnclearSuite { page.finding("Result: \(reason)") }
       if verdict != .invalid { writeScope(&page) }

@@ -55,7 +55,7 @@ package struct Comparison: Sendable {
   }
 
   /// The page, which needs no other file.
-  package var html: String { ComparisonPage(self).html }
+  package var html: String { ComparisonReport(self).html }
 
   /// The names and the texts of the options that are not the same in both, in order of their names. Those that say
   /// what happened, rather than what was asked for, are left out.

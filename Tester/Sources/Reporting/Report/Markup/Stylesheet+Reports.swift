@@ -18,7 +18,7 @@ extension Stylesheet {
 
   private static func page(_ parts: String...) -> String { properties + parts.joined(separator: "") }
 
-  private static func text(_ source: EddyPageText) -> String {
+  private static func text(_ source: EddyAsset) -> String {
     minified([UInt8](UnsafeBufferPointer(start: source.start, count: source.count)))
   }
 }

@@ -4,7 +4,7 @@ package import EddyWire
 /// The data type that the transactions of a workload read and change.
 package protocol TransactionData {
   /// The checker of such transactions.
-  associatedtype Judge: TransactionChecker
+  associatedtype DataChecker: TransactionChecker
 
   /// The name of the workload.
   static var workloadName: String { get }
@@ -18,7 +18,7 @@ package protocol TransactionData {
 
 /// Lists, which transactions append to.
 package enum ListData: TransactionData {
-  package typealias Judge = ListAppendChecker
+  package typealias DataChecker = ListAppendChecker
 
   package static var workloadName: String { "txn-list-append" }
   package static var changingFunction: String { "append" }
@@ -28,7 +28,7 @@ package enum ListData: TransactionData {
 
 /// Registers, which transactions write to.
 package enum RegisterData: TransactionData {
-  package typealias Judge = RWRegisterChecker
+  package typealias DataChecker = RWRegisterChecker
 
   package static var workloadName: String { "txn-rw-register" }
   package static var changingFunction: String { "w" }
@@ -84,5 +84,5 @@ package struct TransactionWorkload<Data: TransactionData>: Workload {
     return hasFinalReads ? FinalTransactions(keyCount: load.keyCount, for: reader) : nil
   }
 
-  package var checker: any Checker { Data.Judge(models) }
+  package var checker: any Checker { Data.DataChecker(models) }
 }

@@ -6,10 +6,10 @@ import EddyServices
 import EddyTiming
 import EddyWire
 
-/// The load of a self-driven test. It forwards the run's events to the ``RunningProject`` and to the current ``Course``.
+/// The load of a self-driven test. It forwards the run's events to the ``RunningProject`` and to the current ``ProjectPhase``.
 final class ServiceDriver: LoadDriver {
   let project: RunningProject
-  private var course: any Course
+  private var phase: any ProjectPhase
   /// Called at each instant with what the setup waits for. Returns whether the run continues.
   private let watch: ((String?) -> Bool)?
   /// The failures that a rerun has not shown yet; nil if the run goes on after its failures.
@@ -21,7 +21,7 @@ final class ServiceDriver: LoadDriver {
     _ test: ServiceTest, _ plan: SimulationPlan, _ hosts: any ServiceHosts, watch: ((String?) -> Bool)? = nil
   ) {
     project = RunningProject(test, plan, hosts)
-    course = StartupCourse(project, initTimeout: plan.options.initTimeout)
+    phase = StartupPhase(project, initTimeout: plan.options.initTimeout)
     awaitedFailures = plan.conditions.awaitedFailures
     self.watch = watch
   }
@@ -30,7 +30,7 @@ final class ServiceDriver: LoadDriver {
 
   var nextDeadline: Instant? {
     guard let lastInstant else { return .zero }
-    return .earliest(course.nextDeadline(after: lastInstant), project.nextDeadline)
+    return .earliest(phase.nextDeadline(after: lastInstant), project.nextDeadline)
   }
 
   func stopSignal(of node: Int) -> String { StopPolicy.signalName(project.states[node].service.stop.signal) }
@@ -41,27 +41,27 @@ final class ServiceDriver: LoadDriver {
     lastInstant = run.now
     project.advance {
       while !run.isFinished {
-        switch advanceCourse() {
+        switch advancePhase() {
         case .wait: return
         case .again: continue
-        case .next(let next): course = next
+        case .next(let next): phase = next
         case .end: project.finish()
         case .fail: project.fail()
         }
       }
     }
-    if !run.isFinished, awaitedFailures?.isEmpty == true || watch?(course.awaited) == false {
+    if !run.isFinished, awaitedFailures?.isEmpty == true || watch?(phase.awaited) == false {
       project.finish()
     }
   }
 
-  private func advanceCourse() -> CourseStep {
+  private func advancePhase() -> PhaseStep {
     if project.period == .afterFailure {
-      return course is FailureCourse ? course.advance() : .next(FailureCourse(project))
+      return phase is FailurePhase ? phase.advance() : .next(FailurePhase(project))
     }
-    guard project.haveServicesEndedTest else { return course.advance() }
+    guard project.haveServicesEndedTest else { return phase.advance() }
     guard !project.crashLoops.unstableServices.isEmpty, !project.test.isOnlySetup else { return .end }
-    return project.period == .finalChecks ? course.advance() : HealthCourse.begin(project)
+    return project.period == .finalChecks ? phase.advance() : HealthPhase.begin(project)
   }
 
   func take(_ event: HostEvent, from node: Int, _ run: TestRun) {
@@ -119,7 +119,7 @@ final class ServiceDriver: LoadDriver {
   func intercept(_ packet: SocketTransmission, id: Int) -> Bool {
     project.excuses.notePacket(from: packet.source)
     project.checkNetworks(from: packet.source, to: packet.destination)
-    return course.intercept(packet, id: id)
+    return phase.intercept(packet, id: id)
   }
 
   func take(_ order: NodeOrder, for node: Int, _ run: TestRun) { project.take(order, for: node) }

@@ -5,7 +5,7 @@ import EddyServices
 import EddyTiming
 import EddyWire
 
-/// The services of a self-driven test while it runs. A ``Course`` decides what happens next.
+/// The services of a self-driven test while it runs. A ``ProjectPhase`` decides what happens next.
 ///
 /// Invariants:
 /// - A service's state changes only through ``send(_:to:)``.
@@ -141,12 +141,12 @@ final class RunningProject {
   }
 
   /// Gives the services, the deployments, the course and the calls their turns, until no service changes any more.
-  func advance(withCourse advanceCourse: () -> Void) {
+  func advance(withCourse advancePhase: () -> Void) {
     repeat {
       hasChanged = false
       for node in states.indices { send(.deadline, to: node) }
       deployments.advance()
-      advanceCourse()
+      advancePhase()
       guard !run.isFinished, period != .afterFailure else { continue }
       calls.advance()
       losses.yieldToWaits()
