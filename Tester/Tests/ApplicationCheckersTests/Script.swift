@@ -70,7 +70,6 @@ extension Checker {
 }
 
 extension CheckResult {
-  var names: [String] { anomalies.map(\.name) }
   var counts: [Int] { anomalies.map(\.count) }
   /// The first example in words.
   var account: String { anomalies.first?.examples[0].explanation ?? reason ?? "" }

@@ -6,6 +6,7 @@ import TesterSupport
 import Testing
 
 @testable import EddySimulatedRuns
+@testable import EddySimulation
 @testable import WorkloadsTests
 
 /// Compares what the clients of healthy nodes see while other nodes are slow, stopping or dead.
