@@ -79,7 +79,7 @@ import Testing
   ])
   func theSwiftLibraryIsFound(program: String, library: String) throws {
     let root = directory.path
-    let (path, file) = ("\(root)/\(program)", "\(root)/clone/Sources/Programs/A.swift")
+    let (path, file) = ("\(root)/\(program)", "\(root)/clone/Tester/Sources/CommandLine/A.swift")
     expectEqual(SwiftStarter.findLibrary(of: path, builtFrom: file), nil)
     for name in ["clone", library] {
       try FileManager.default.createDirectory(

@@ -13,7 +13,7 @@ enum Files {
 
   /// A file below `Examples`.
   static func example(_ path: String) -> String {
-    nodes.appending(path: "../../../Examples/\(path)").standardizedFileURL.path
+    TestPath.root.appending(path: "Examples/\(path)").standardizedFileURL.path
   }
 
   /// A node that runs if `python3` is on PATH, which the nodes' first lines ask for.

@@ -32,7 +32,7 @@ import Testing
       # How many runs it takes to find a bug
 
       `make search-figures` writes this page, which compares `--swarm` with `--search`. A swarm chooses a
-      random configuration for each seed. See [Run many seeds](../../docs/guides/run-many-seeds.md) for both flags.
+      random configuration for each seed. See [Run many seeds](../../../../docs/guides/run-many-seeds.md) for both flags.
 
       ## Planted bugs
 
