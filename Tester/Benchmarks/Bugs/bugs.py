@@ -72,12 +72,15 @@ class Corpus:
         )
 
     def run(self, project: str, seed: int, flags: list[str], fixed: bool) -> Run:
-        """Runs a seed as a sweep's job does: once, without explaining or storing it."""
-        start = child_cpu_seconds()
-        result = self.simulate(project, [*flags, "--seeds", str(seed), "--batch", "--awaits-setup", "false"], fixed)
-        seconds = child_cpu_seconds() - start
-        lines = [json.loads(line) for line in result.stdout.splitlines()]
-        if {"ran": seed} not in lines:
+        """Runs a sweep of one seed, without reruns. If the seed is not valid, its time includes that of a replay."""
+        with tempfile.TemporaryDirectory() as store:
+            path = Path(store, "findings.jsonl")
+            sweep = ["--seeds", f"{seed}..{seed}", "--findings", str(path), "--store", store, "--no-reruns", "--keep-data", "0"]
+            start = child_cpu_seconds()
+            result = self.simulate(project, [*flags, *sweep, "--awaits-setup", "false"], fixed)
+            seconds = child_cpu_seconds() - start
+            lines = [json.loads(line) for line in path.read_text().splitlines()] if path.exists() else []
+        if {"done": [seed, seed]} not in lines:
             sys.exit(f"{project}: seed {seed} did not run:\n{result.stdout}{result.stderr}")
         failures = [name for line in lines if line.get("kind") == "failing" for name in line.get("anomalies", [line["text"]])]
         return Run(seed, seconds, failures, any(line.get("kind") in ("undecided", "incomplete") for line in lines))

@@ -6,6 +6,8 @@ import json
 import shlex
 import subprocess
 import sys
+import tempfile
+from pathlib import Path
 from typing import NamedTuple
 
 from common import ROOT
@@ -41,10 +43,14 @@ class Schedule(NamedTuple):
     def run_program(self, program: str, arguments: list[str], first_seed: int, count: int) -> list[str | None]:
         """Returns, for each seed, the first anomaly or the reason for an Unknown verdict; None if there is neither."""
         seeds = range(first_seed, first_seed + count)
-        command = [*self.command, "--batch", "--seeds", f"{seeds[0]}..{seeds[-1]}", "--bin", program, "--", *arguments]
-        result = subprocess.run(command, capture_output=True, text=True)
-        lines = [json.loads(line) for line in result.stdout.splitlines()]
-        if [line["ran"] for line in lines if "ran" in line] != list(seeds):
+        with tempfile.TemporaryDirectory() as store:
+            path = Path(store, "findings.jsonl")
+            flags = ["--seeds", f"{seeds[0]}..{seeds[-1]}", "--jobs", "1", "--no-reruns", "--store", store, "--findings", str(path)]
+            command = [*self.command, *flags, "--bin", program, "--", *arguments]
+            result = subprocess.run(command, capture_output=True, text=True)
+            lines = [json.loads(line) for line in path.read_text().splitlines()] if path.exists() else []
+        batches = [line["done"] for line in lines if "done" in line]
+        if [seed for first, last in batches for seed in range(first, last + 1)] != list(seeds):
             raise RuntimeError(f"Not all seeds ran: {shlex.join(command)}\n{result.stderr}")
         findings = {line["seed"]: describe(line["kind"], line["text"]) for line in lines if "kind" in line}
         return [findings.get(seed) for seed in seeds]

@@ -1,13 +1,10 @@
 import ArgumentParser
 import EddyCheckers
-import EddyEventLoop
 import EddyHistory
-import EddyProcess
 import EddyRaftLab
 import EddyRun
 import EddyRunner
 import EddyStore
-import EddyWire
 
 /// Takes a challenge with a program, or shows which ones are solved.
 struct ChallengeCommand: ParsableCommand {
@@ -185,7 +182,7 @@ struct ChallengeCommand: ParsableCommand {
     if simulate { try Runner.checkMachine(alternative: "without --simulate, this command") }
     var rows: [ChallengeTable.Row] = []
     for (index, challenge) in chosen.enumerated() {
-      let (row, slowest) = try take(challenge, console)
+      let (row, slowest) = try ChallengeRun(challenge: challenge, command: self, console: console).take()
       rows.append(row)
       // A challenge of several runs is solved by its last one, if the others are.
       let isOpen = chosen.dropFirst(index + 1).first?.word == challenge.word
@@ -199,7 +196,7 @@ struct ChallengeCommand: ParsableCommand {
       if isOpen, !all { break }
     }
     if all { console.report(String(ChallengeTable(rows).text.dropLast())) }
-    if !rows.allSatisfy(\.isSolved) { throw ExitCode(1) }
+    if !rows.allSatisfy(\.isSolved) { throw ExitCode(.invalid) }
   }
 
   private func showTable(on console: Console) throws {
@@ -231,129 +228,6 @@ struct ChallengeCommand: ParsableCommand {
   }
 }
 
-// MARK: - Taking a challenge
-
-extension ChallengeCommand {
-  /// How a command ended, and the directory of the run that it stored last.
-  private typealias Attempt = (exit: ChildProcess.Exit, run: String?)
-
-  private func attempt(_ body: () throws -> ChildProcess.Exit) rethrows -> Attempt {
-    let former: String? = latestRun
-    let exit: ChildProcess.Exit = try body()
-    return (exit, latestRun == former ? nil : latestRun)
-  }
-
-  /// Runs the commands of a challenge up to the first failure. If there is none, returns the one with the limits.
-  private func decidingAttempt(_ challenge: Challenge, _ console: Console) throws -> Attempt {
-    let seeds: ClosedRange<UInt64> = seeds ?? 1...10
-    let faulty: [String] = challenge.flags + challenge.faultFlags
-    let (swept, measured): ([String], [String]) =
-      simulate && challenge.hasScriptedFaults ? (challenge.flags, faulty) : (faulty, challenge.flags)
-    // A sweep keeps the files of a run that fails only. Limits apply under the page's own conditions.
-    func measure(collect: ((String) -> Void)? = nil) throws -> ChildProcess.Exit {
-      let flags: [String] = measured + (simulate ? ["--seed", "\(seeds.lowerBound)"] : [])
-      return try run(simulate ? "simulate" : "test", challenge, flags, console, collect: collect)
-    }
-    func lookForBugs() throws -> ChildProcess.Exit {
-      if simulate { return try search(seeds, challenge, swept, console) }
-      return challenge.faultFlags.isEmpty ? .code(0) : try run("test", challenge, swept, console)
-    }
-    guard challenge.measuresFirst else {
-      let bugSearch: Attempt = try attempt(lookForBugs)
-      return bugSearch.exit == .code(0) ? try attempt { try measure() } : bugSearch
-    }
-    // The output of a run that meets the limits would hide a later failure.
-    var output: String = ""
-    defer { if !output.isEmpty { console.report(String(output.dropLast())) } }
-    let measurement: Attempt = try attempt { try measure(collect: verbose ? nil : { output = $0 }) }
-    guard measurement.exit == .code(0), let stored = measurement.run else { return measurement }
-    let row = ChallengeTable.Row(challenge, try ResultsReader.read(stored).map(RunFigures.init))
-    guard row.isSolved else { return measurement }
-    console.print("The limits are met. The nodes must also survive partitions.")
-    let bugSearch: Attempt = try attempt(lookForBugs)
-    guard bugSearch.exit == .code(0) else {
-      output = ""
-      return bugSearch
-    }
-    RunName.setLatestPage("\(stored)/index.html", in: store)
-    return measurement
-  }
-
-  private func take(_ challenge: Challenge, _ console: Console) throws -> (ChallengeTable.Row, SlowestValue?)
-  {
-    let (exit, run): Attempt = try decidingAttempt(challenge, console)
-    switch exit {
-    case .code(0...2): break
-    case .code(let code) where !all || code > 128 && code < ExitCode.badArguments.rawValue:
-      if code == ExitCode.notCarriedOut.rawValue {
-        console.report(
-          "\nChallenge \(challenge.word) is not solved: the run was aborted. The reason is shown above.")
-      }
-      throw ExitCode(code)
-    case .code: break
-    case .signal(let signal): throw ExitCode(interruptedBy: signal)
-    case .unknown: throw ExitCode.notCarriedOut
-    }
-    guard let run else { return (.init(challenge, nil), nil) }
-    let results: JSONValue? = try ResultsReader.read(run)
-    let row = ChallengeTable.Row(challenge, results.map(RunFigures.init))
-    // A seed that has failed in a sweep can pass when it is replayed.
-    if exit != .code(0), row.figures?.validity == .valid { return (.init(challenge, nil), nil) }
-    try FileSystem.makeDirectories("\(store)/challenges")
-    try RunName.setLink("\(store)/challenges/\(challenge.name)", to: run)
-    return (row, results.flatMap { SlowestValue(ofRun: run, results: $0, limits: challenge.limits) })
-  }
-
-  /// Looks for races with drawn timing. A seed whose nodes may only be too slow for it is decided without it.
-  private func search(
-    _ seeds: ClosedRange<UInt64>, _ challenge: Challenge, _ flags: [String], _ console: Console
-  ) throws -> ChildProcess.Exit {
-    func simulate(_ further: [String]) throws -> (exit: ChildProcess.Exit, mayOnlyBeSlow: Bool) {
-      let (exit, latest): Attempt = try attempt { try run("simulate", challenge, flags + further, console) }
-      guard exit == .code(1), let latest else { return (exit, false) }
-      return (exit, try ResultsReader.read(latest).map(RunFigures.init)?.mayOnlyBeSlow == true)
-    }
-    let range = ["--seeds", "\(seeds.lowerBound)..\(seeds.upperBound)", "--until-failure"]
-    let sweep = try simulate(Challenge.searchFlags + range + jobFlags)
-    guard sweep.mayOnlyBeSlow else { return sweep.exit }
-    console.report(
-      """
-
-      Requests failed, which the latency that Eddy adds can cause in a correct node.
-      Each seed now runs alone. If it fails only in this way, a rerun without the added latency decides.
-
-      """)
-    for seed in seeds {
-      var result = try simulate(Challenge.searchFlags + ["--seed", "\(seed)"])
-      if result.mayOnlyBeSlow { result = try simulate(["--seed", "\(seed)"]) }
-      guard result.exit == .code(0) else { return result.exit }
-    }
-    return .code(0)
-  }
-
-  private var latestRun: String? {
-    (try? RunName.directory(of: "\(store)/latest", in: store)).flatMap(Paths.real)
-  }
-
-  /// Runs a command of a challenge.
-  private func run(
-    _ command: String, _ challenge: Challenge, _ flags: [String], _ console: Console,
-    collect: ((String) -> Void)? = nil
-  ) throws -> ChildProcess.Exit {
-    func filled(_ text: String) -> String { text.replacing("{workload}", with: challenge.workload) }
-    let kept: [String] = environmentFlags + storeFlags + verboseFlags + shrinkFlags
-    let words =
-      [command] + flags + challenge.restrictions + ["--bin", filled(bin!)]
-      + kept
-      + (arguments.isEmpty ? [] : ["--"] + arguments.map(filled))
-    if verbose { console.report("Challenge \(challenge.word): \(ThisProgram.command(words))") }
-    let own: [String] =
-      ["challenge", challenge.word, "--bin", bin!] + (simulate ? ["--simulate"] : []) + environmentFlags
-      + (arguments.isEmpty ? [] : ["--"] + arguments)
-    return try ChildProcess.runThisProgram(words, for: own, collect: collect)
-  }
-}
-
 /// Prints the table of the challenges' runs: `eddy challenge` for runs in any directory, with an exit code.
 struct ChallengesCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -375,6 +249,6 @@ struct ChallengesCommand: ParsableCommand {
   func run() throws {
     let table = try ChallengeTable(readingRunsIn: directory)
     Console().report(String(table.text.dropLast()))
-    if !table.isSolved { throw ExitCode(1) }
+    if !table.isSolved { throw ExitCode(.invalid) }
   }
 }

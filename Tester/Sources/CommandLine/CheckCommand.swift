@@ -88,7 +88,7 @@ struct CheckCommand: ParsableCommand {
     for (name, format) in [("index.html", .page), ("results.json", .results)] + ednFiles {
       if let output { try format.checkReplaceable("\(output)/\(name)", flag: "--output") }
     }
-    try reports.prepare(sparing: [path] + others)
+    try reports.files.prepare(for: typedArguments, sparing: [path] + others, console)
     for warning in stored.warningsBesideEvidence { console.print(.warning(.ignoredInput, "\(warning).")) }
     let options = try options(stored)
     guard let checker = WorkloadRegistry.checker(options) else {
@@ -109,7 +109,7 @@ struct CheckCommand: ParsableCommand {
         stored.truncation.map { " \($0)" } ?? stored.interruption.map { " The run was aborted: \($0)" } ?? ""
       let text: String = "\(path) has no client operations, so there is nothing to check.\(reason)"
       console.report("Unknown: \(text)")
-      reports.write(withoutVerdict: text, console)
+      reports.files.write(withoutVerdict: text, of: typedArguments, console)
       throw ExitCode(.unknown)
     }
     console.show("checking \(history.invocationCount.counted("operation"))")
@@ -140,7 +140,7 @@ struct CheckCommand: ParsableCommand {
           "the files of this check are incomplete: \(error). Choose another directory with --output."))
     }
     console.report(results.verdictLine)
-    throw ExitCode(results.validity)
+    try TestVerdict(results.validity).exitUnlessValid()
   }
 
   private func report(_ results: Results, of stored: StoredRun, _ console: Console) {
@@ -150,11 +150,11 @@ struct CheckCommand: ParsableCommand {
       console.report(.note(.maelstromVerdict, "Maelstrom's verdict on this run was :valid? \(verdict)."))
     }
     let seed = stored.options[PlanOption.seed.name]?.text.flatMap { UInt64($0) } ?? 0
-    var arguments = ThisProgram.arguments
+    var arguments = typedArguments
     if stored.options["replay"] != nil, let plan = try? SimulationPlan(json: stored.options) {
       arguments = ["simulate"] + plan.neededArguments
     }
-    reports.write(
+    reports.files.write(
       RunVerdict(results), causes: results.briefCauses, warnings: results.warnings, seed: seed,
       command: ReplayCommandLine(arguments, line: stored.replay), console)
   }
@@ -253,7 +253,7 @@ struct CheckCommand: ParsableCommand {
 
   /// The command that repeats the run, or else this check.
   private func command(of stored: StoredRun) -> String {
-    stored.replay ?? ThisProgram.command(ThisProgram.arguments)
+    stored.replay ?? ThisProgram.command(typedArguments)
   }
 
   private func directory(

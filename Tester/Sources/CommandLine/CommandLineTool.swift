@@ -5,19 +5,15 @@ import EddyProcess
 import EddyRegistry
 public import EddyRun
 import EddyRunner
-import EddyStore
 import EddyText
 
 /// The command line of `eddy`, as the `main` of a program.
 public enum CommandLineTool {
   /// Runs `eddy`.
   public static func main() {
-    if ThisProgram.arguments.first == Confinement.word {
-      runConfined(Array(ThisProgram.arguments.dropFirst()))
+    if CommandLine.arguments.dropFirst().first == Confinement.word {
+      runConfined(Array(CommandLine.arguments.dropFirst(2)))
     }
-    ThisProgram.takeInheritedWords()
-    let command: (any ParsableCommand.Type)? = EddyCommand.subcommand(named: ThisProgram.arguments.first)
-    if command is ChallengeCommand.Type || command is GradeCommand.Type { ThisProgram.hasFixedFlags = true }
     run(EddyCommand.self)
   }
 
@@ -41,9 +37,6 @@ public enum CommandLineTool {
     ThisProgram.workloads = [workload]
     ThisProgram.name = CommandLine.arguments[0]
     HandlerRegistry.own = makeHandler.map { (workload.name, $0) }
-    if let first = ThisProgram.arguments.first, first.hasPrefix("-"), !["-h", "--help"].contains(first) {
-      ThisProgram.arguments.insert("simulate", at: 0)
-    }
     run(OwnWorkloadCommand.self)
   }
 
@@ -63,41 +56,43 @@ public enum CommandLineTool {
     System.ignoreFileLimits()
     // Foundation, for one, starts programs from threads that block them.
     SignalQueue.unblock([.interrupt, .terminate, .hangUp])
-    ThisProgram.arguments = CanonicalArguments.of(ThisProgram.arguments)
-    // A stored run must keep its own settings.
-    for (flag, value) in zip(ThisProgram.arguments, ThisProgram.arguments.dropFirst())
-    where flag == "-w" || PlanOption.all.contains(where: { flag == "--\($0.name)" }) {
-      for word in value.split(separator: ",") { Secrets.known.spare(String(word)) }
-    }
-    for (name, value) in System.environment.sorted(by: <) { Secrets.known.add(variable: name, value) }
-    Secrets.known.add(arguments: ThisProgram.arguments)
+    Secrets.known = Secrets(ofProcessWith: typedArguments)
     do {
-      try UnknownCommand.refuse(ThisProgram.arguments, of: program)
-      var command: any ParsableCommand
-      do { command = try parse(ThisProgram.arguments, of: program) } catch {
-        guard program.exitCode(for: error) == .validationFailure else { throw error }
-        throw MistakenFlag.error(in: ThisProgram.arguments, message: program.message(for: error)) ?? error
-      }
+      try UnknownCommand.refuse(typedArguments, of: program)
+      var command: any ParsableCommand = try parse(typedArguments, of: program)
       try command.run()
-      throw ExitCode.success
     } catch let code as ExitCode {
-      program.exit(withError: UnwrittenFiles.exitCode(insteadOf: code))
+      program.exit(withError: code)
+    } catch let error as UsageError {
+      exit(after: ValidationError(error.description), of: program)
     } catch {
-      let code = program.exitCode(for: error)
-      // Help and version go to standard output.
-      let message = program.fullMessage(for: error)
-      if code.isSuccess {
-        guard let help = HelpText(for: ThisProgram.arguments, of: program, parserOutput: message) else {
-          program.exit(withError: error)
-        }
-        Console().pass(help.text)
-        program.exit(withError: code)
-      }
-      let isOfArguments = code == .validationFailure || error is FileProblem
-      Console().print(errorText(message, code: isOfArguments ? .badArguments : .commandFailed, of: program))
-      ReportFlags.replaceEarlierReports(in: ThisProgram.arguments, because: program.message(for: error))
-      program.exit(withError: isOfArguments ? ExitCode.badArguments : .notCarriedOut)
+      exit(after: error, of: program)
     }
+    program.exit(withError: ExitCode(UnwrittenFiles.verdict(insteadOf: .valid)))
+  }
+
+  /// Prints the help, the version or the error for which the parser or a command has thrown.
+  private static func exit(after thrown: any Error, of program: any ParsableCommand.Type) -> Never {
+    let code: ExitCode = program.exitCode(for: thrown)
+    if code.isSuccess {
+      // Help and version go to standard output.
+      guard
+        let help = HelpText(for: typedArguments, of: program, parserOutput: program.fullMessage(for: thrown))
+      else {
+        program.exit(withError: thrown)
+      }
+      Console().pass(help.text)
+      program.exit(withError: code)
+    }
+    var error: any Error = thrown
+    if code == .validationFailure {
+      error = MistakenFlag.error(in: typedArguments, message: program.message(for: thrown)) ?? thrown
+    }
+    let isOfArguments = code == .validationFailure || error is FileProblem
+    let message: String = program.fullMessage(for: error)
+    Console().print(errorText(message, code: isOfArguments ? .badArguments : .commandFailed, of: program))
+    ReportFiles.replaceEarlierReports(in: typedArguments, because: program.message(for: error), Console())
+    program.exit(withError: ExitCode(isOfArguments ? .rejected : .aborted))
   }
 
   /// Starts at the subcommand where possible. From the root, the parser would collect its flags twice as often.
@@ -125,10 +120,8 @@ public enum CommandLineTool {
       message.hasPrefix("Error: ")
       ? Diagnostic.error(code, String(message.dropFirst("Error: ".count))).line : message
     guard text.hasSuffix("--help' for more information."), let usage = text.ranges(of: "\nUsage: ").last,
-      let command = CommandInfo(selectedBy: ThisProgram.arguments, of: program), command.isListed
+      let command = CommandInfo(selectedBy: typedArguments, of: program), command.isListed
     else { return text }
-    // The user of a challenge has not typed this command.
-    guard ThisProgram.challenge == nil else { return String(text[..<usage.lowerBound]) }
     let name = command.path.joined(separator: " ")
     return "\(text[..<usage.upperBound])\(command.usage)\n  See '\(name) --help' for more information."
   }
@@ -179,20 +172,4 @@ struct EddyCommand: ParsableCommand {
       // Commands that Maelstrom has and Eddy does not.
       ServeCommand.self, DemoCommand.self, DocCommand.self, AnalyzeCommand.self,
     ])
-}
-
-/// A file that the arguments name cannot be read or written. It has the exit code of bad arguments, and no line on usage.
-struct FileProblem: Error, CustomStringConvertible {
-  let description: String
-
-  init(_ description: String) { self.description = description }
-}
-
-extension OutputFormat {
-  /// Throws if the file that a flag names must not be replaced.
-  func checkReplaceable(_ path: String, flag: String) throws(FileProblem) {
-    if let objection = objection(to: path) {
-      throw FileProblem("\(flag): \(objection). Choose another path, or remove the file.")
-    }
-  }
 }

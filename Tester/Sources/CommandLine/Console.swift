@@ -2,7 +2,6 @@ import EddyEventLoop
 import EddyHistory
 import EddyProcess
 import EddyStore
-import EddySweeps
 import EddyTiming
 
 /// Output for people: results on standard output, progress on standard error. If that is a terminal, its last
@@ -10,55 +9,55 @@ import EddyTiming
 ///
 /// Write errors are ignored: a run does not end because nobody reads its output. Control characters in lines
 /// are escaped, and secrets are masked, because lines may contain text from nodes.
-final class Console {
+final class Console: TestObserver {
   /// Whether standard error is a terminal, so that its last line can be rewritten.
   let isTerminal: Bool
 
   private let output: Descriptor?
   private let errors: Descriptor?
-  private let colorsOutput = LineStyle.isEnabled(for: 1)
+  private let colorsOutput: Bool
   private let colorsErrors = LineStyle.isEnabled(for: 2)
-  /// Unless it is nil, the permanent lines are added to it.
-  var transcript: [String]?
   /// The progress line; nil if there is none.
   private var liveLine: String?
   private var lastProgress: Instant = System.monotonicNow
   /// The seconds until the next permanent line on a preparation.
   private var preparationInterval: Int = 10
 
-  /// A console that prints nothing.
-  static var silent: Console { Console(output: -1, errors: -1) }
-
-  init(output: Int32 = 1, errors: Int32 = 2) {
+  /// - Parameter output: The descriptor for the results.
+  init(output: Int32 = 1) {
     self.output = try? Descriptor(duplicating: output)
-    self.errors = try? Descriptor(duplicating: errors)
+    errors = try? Descriptor(duplicating: 2)
+    colorsOutput = LineStyle.isEnabled(for: output)
     isTerminal = System.terminalWidth(of: 2) != nil && System.environment["TERM"] != "dumb"
   }
 
+  func handle(_ event: TestEvent) {
+    switch event {
+    case .result(let line): writeResult(line)
+    case .message(let line): writeMessage(line)
+    case .status(let line?): rewriteLiveLine(line)
+    case .status(nil): removeLiveLine()
+    case .progress(let line, let isVerbose, let isPreparing):
+      writeProgress(line, isVerbose: isVerbose, isPreparing: isPreparing)
+    case .stage, .stored: break
+    }
+  }
+
   /// Prints a line on standard output, unbuffered. The progress line stays below it, if both are on one terminal.
-  func report(_ line: String) {
-    transcript?.append(line)
+  private func writeResult(_ line: String) {
     if liveLine != nil { write(Self.restart) }
     try? output?.writeAll(Self.styled(line, inColor: colorsOutput) + "\n")
     if let liveLine { write(liveLine) }
   }
 
-  func report(_ diagnostic: Diagnostic) { report(diagnostic.line) }
-
   /// Prints a line for a program on standard output, with its control characters.
   func pass(_ line: String) { try? output?.writeMasked(line + "\n") }
 
-  /// Sends a message to the process whose job this is. That process masks what it shows.
-  func send(_ message: JobMessage) { try? output?.writeAll(message.json + "\n") }
-
   /// Prints a permanent line on standard error, above the progress line.
-  func print(_ line: String) {
-    transcript?.append(line)
+  private func writeMessage(_ line: String) {
     let line = Self.styled(line, inColor: colorsErrors)
     if let liveLine { write("\(Self.restart)\(line)\n\(liveLine)") } else { write("\(line)\n") }
   }
-
-  func print(_ diagnostic: Diagnostic) { print(diagnostic.line) }
 
   /// The largest length of the progress line, in characters; nil without a terminal.
   var width: Int? {
@@ -67,7 +66,7 @@ final class Console {
   }
 
   /// Rewrites the progress line. It is truncated, because a wrapped line cannot be rewritten.
-  func show(_ line: String) {
+  private func rewriteLiveLine(_ line: String) {
     guard isTerminal, let width else { return }
     // With the cursor at the start of the line, a crash report overwrites the progress instead of following it.
     let shown = String(Self.printable(line).masked.prefix(width)) + "\r"
@@ -77,15 +76,15 @@ final class Console {
 
   /// Shows a run's progress. Without `--verbose`, one line a minute is permanent, so that a CI log explains a hang. A
   /// preparation gets its first line after ten seconds.
-  func progress(_ line: String, isVerbose: Bool, isPreparing: Bool = false) {
+  private func writeProgress(_ line: String, isVerbose: Bool, isPreparing: Bool) {
     let interval = Duration.seconds(isPreparing && !isTerminal ? preparationInterval : 60)
-    guard isVerbose || System.monotonicNow >= lastProgress + interval else { return show(line) }
+    guard isVerbose || System.monotonicNow >= lastProgress + interval else { return rewriteLiveLine(line) }
     (lastProgress, preparationInterval) = (System.monotonicNow, 60)
-    self.print(line)
+    writeMessage(line)
   }
 
   /// Removes the progress line.
-  func clear() {
+  private func removeLiveLine() {
     guard liveLine != nil else { return }
     liveLine = nil
     write(Self.restart)
@@ -120,15 +119,4 @@ final class Console {
   private static let restart = "\r\u{1B}[K"
 
   private func write(_ text: String) { try? errors?.writeAll(text) }
-}
-
-extension Console {
-  /// Writes a store's list of runs anew. An error, such as a full disk, is reported and changes no exit code.
-  func updateIndex(of store: String) {
-    do {
-      try StoreIndex.update(store)
-    } catch {
-      print(.warning(.indexNotUpdated, "cannot update the list of runs: \(error)"))
-    }
-  }
 }

@@ -72,7 +72,7 @@ struct DebugCommand: ParsableCommand {
   }
 
   func run() throws {
-    let replay = try Replay(flags)
+    let replay = try flags.load()
     guard replay.stored.options["program"] != nil else {
       throw FileProblem(
         "the built-in nodes are not processes, so they have no shell. To see their state, move the time slider in "
@@ -82,20 +82,26 @@ struct DebugCommand: ParsableCommand {
     let console = Console()
     // A trial run waits for a report of the setup, and an interrupted one may never end.
     let extra: [String] = replay.inputs?.interrupted == .trial ? ["--awaits-setup", "true"] : []
-    let session = try replay.prepare(console, extra: extra)
-    let differences = replay.differences(in: session.runner.target, nil)
+    let test: PreparedTest
+    do {
+      test = try Preparation(flags.request(for: replay, adding: extra, console), console).run()
+    } catch let fault as MissingFault {
+      throw ExitCode(fault.conclude(console).verdict)
+    }
+    let differences = replay.differences(in: test.target, nil)
     for line in differences.inputs { console.print(line) }
     var unsaid: [String]? = differences.host
     let didDiverge: () -> Void = { for line in unsaid.take() ?? [] { console.print(line) } }
-    let plan = try session.planner.plan(seed: session.selectedSeeds?.first)
+    let plan = try test.firstPlan()
     for stored in breakpoints {
       let breakpoint = try Self.renumbered(
         stored, from: replay.stored.recording.nodes, to: plan.options.nodes)
-      guard let result = try run(plan, to: breakpoint, session, replay, didDiverge: didDiverge) else {
+      guard let result = try run(plan, to: breakpoint, test, replay, console, didDiverge: didDiverge) else {
         continue
       }
       if let problem = result.problem { throw FileProblem(problem) }
-      throw ExitCode(result.exitCode)
+      if result.exitCode != 0 { throw ExitCode(result.exitCode) }
+      return
     }
     throw FileProblem("the replay ended before that time, so it does not match the stored run")
   }
@@ -122,12 +128,13 @@ struct DebugCommand: ParsableCommand {
   }
 
   private func run(
-    _ plan: SimulationPlan, to breakpoint: Breakpoint, _ session: SimulationSession, _ replay: Replay,
+    _ plan: SimulationPlan, to breakpoint: Breakpoint, _ test: PreparedTest, _ replay: Replay,
+    _ console: Console,
     didDiverge: @escaping () -> Void
   ) throws
     -> DebugSession.Result?
   {
-    let (console, origin, nodes) = (session.console, try Self.origin(of: replay.stored), plan.options.nodes)
+    let (origin, nodes) = (try Self.origin(of: replay.stored), plan.options.nodes)
     let debugSession = DebugSession(breakpoint)
     debugSession.willStop = { log in
       if let (time, lines) = replay.firstDifference(in: log, of: nodes, origin: origin, isWhole: false) {
@@ -144,7 +151,7 @@ struct DebugCommand: ParsableCommand {
     var settings = RunSettings()
     settings.debugSession = debugSession
     if !flags.quiet { settings.progress = console.print }
-    _ = try session.test.seeds.run(plan, settings)
+    try test.inspect(plan, settings)
     if debugSession.result == nil { didDiverge() }
     if debugSession.result == nil, breakpoint.trigger != .time {
       console.print(

@@ -63,7 +63,7 @@ struct GradeCommand: ParsableCommand {
   var jobs: Int?
 
   /// The program's arguments. The parser allows only one list of positional arguments.
-  private var arguments: [String] { Array(ThisProgram.arguments.drop { $0 != "--" }.dropFirst()) }
+  private var arguments: [String] { Array(typedArguments.drop { $0 != "--" }.dropFirst()) }
   private var submissions: [String] { positionals.dropLast(arguments.count) }
 
   private var namesSubmission: Bool { (bin + arguments).contains { $0.contains(Self.submissionWord) } }
@@ -149,7 +149,7 @@ struct GradeCommand: ParsableCommand {
     console.report("Results: \(output)/\(GradeFolder.files.joined(separator: ", "))")
     let name = grades.count == 1 ? grades[0].submission : "NAME"
     console.report("Feedback: \(output)/\(name)/grade.html, results.json (for Gradescope)")
-    if !grades.allSatisfy({ $0.points >= plan.pass ?? $0.possible }) { throw ExitCode(1) }
+    if !grades.allSatisfy({ $0.points >= plan.pass ?? $0.possible }) { throw ExitCode(.invalid) }
   }
 
   private func checkedPlan() throws -> GradePlan {
@@ -172,7 +172,8 @@ struct GradeCommand: ParsableCommand {
     var setup = GradingSetup(
       program: NodeCommand(bins: bin, arguments: arguments).replacing(
         Self.submissionWord, with: submission.path),
-      store: "\(output)/\(submission.name)", bounds: bounds, isRealTime: realTime)
+      store: "\(output)/\(submission.name)", bounds: bounds, isRealTime: realTime, runTest: JobConsole.runTest
+    )
     setup.bounds.variables = sandbox.variables(of: submission.path, forBuild: false)
     setup.buildVariables = sandbox.variables(of: submission.path, forBuild: true)
     return setup
@@ -203,7 +204,7 @@ struct GradeCommand: ParsableCommand {
     switch entry {
     case .task(let task):
       let command = task.command(seed: task.seeds[0], isRealTime: realTime)
-      try check(Array(command.dropFirst()), of: task.name, workload: task.workload, nodeArguments: arguments)
+      try check(command, of: task.name, workload: task.workload, nodeArguments: arguments)
     case .step(let step):
       if realTime { throw FileProblem("\(plan): \(step.name) runs only in virtual time. Remove --real-time") }
       // Parsing takes time, and the schedules as they are suit a cluster of one program.
@@ -212,28 +213,28 @@ struct GradeCommand: ParsableCommand {
         // A schedule runs as a sweep, and its failing seed runs alone.
         for seed in isPlain ? ["--seed"] : ["--seeds", "--seed"] {
           try check(
-            [seed, "1"] + step.flags(of: schedule), of: step.name, workload: schedule.workload,
+            ["simulate", seed, "1"] + step.flags(of: schedule), of: step.name, workload: schedule.workload,
             nodeArguments: step.lab.nodeArguments(arguments))
         }
       }
     }
   }
 
-  private func check(_ flags: [String], of name: String, workload: String, nodeArguments: [String]) throws {
+  private func check(_ command: [String], of name: String, workload: String, nodeArguments: [String]) throws {
     let programs = bin.map { text in
       let (nodes, path) = Program.assignment(text.replacing("{workload}", with: workload))
       let isShared = namesSubmission && !path.contains(Self.submissionWord)
       return (nodes.isEmpty ? "" : nodes.joined(separator: ",") + "=") + (isShared ? path : "/proc/self/exe")
     }
-    // Disk faults require a directory. The parser checks the flags only if the first argument begins with a dash.
+    // Disk faults require a directory.
     let hasDirectory = nodeArguments.contains { $0.contains(Program.directoryWord) }
     let words =
-      flags
+      command
       + NodeCommand(bins: programs, arguments: hasDirectory ? ["--dir=\(Program.directoryWord)"] : []).words
     do {
-      if realTime { _ = try TestCommand.parse(words) } else { _ = try SimulateCommand.parse(words) }
+      try TestEngine.check(TestRequest(parsing: words, origin: .job))
     } catch {
-      throw FileProblem("\(plan): \(name): \(SimulateCommand.message(for: error))")
+      throw FileProblem("\(plan): \(name): \(error)")
     }
   }
 

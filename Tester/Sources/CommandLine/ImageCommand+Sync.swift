@@ -79,7 +79,7 @@ extension ImageCommand {
         failures.contains { $0.name == service.image?.name }
       }.map(\.name)
       if affected.count < services.count { ComposeFile.advice(omitting: affected).forEach(console.print) }
-      throw ExitCode.notCarriedOut
+      throw ExitCode(.aborted)
     }
 
     /// `COPY . .` would put the results of earlier runs into the image, which would then change after every run.

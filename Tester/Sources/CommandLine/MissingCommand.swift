@@ -66,7 +66,7 @@ enum UnknownCommand {
       let rest: ArraySlice<String> = words.dropFirst()
       let command: [String] = Array(
         rest.first?.hasPrefix("-") == true ? rest.drop { $0 != "--" }.dropFirst() : rest)
-      throw ValidationError("unknown command \(word).\n\(Planner.runAdvice(for: command))")
+      throw ValidationError("unknown command \(word).\n\(ProjectOptions.runAdvice(for: command))")
     }
     throw ValidationError("unknown command \(word)\(Spelling.advice(for: word, among: names))")
   }

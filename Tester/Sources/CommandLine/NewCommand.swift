@@ -42,7 +42,7 @@ struct NewCommand: ParsableCommand {
 
   func run() throws {
     if workload.lowercased() == "compose" { return try writeComposeTests() }
-    if let flag = files.words.first {
+    if let flag = files.options.words.first {
       throw ValidationError("\(flag) applies only to 'eddy new compose'")
     }
     let language = language ?? .python
@@ -101,7 +101,7 @@ struct NewCommand: ParsableCommand {
           "no service has a ports or expose key. List your services' ports in \(folder)/helper_lib.sh.")
       )
     }
-    let flags = files.words.map { " " + $0.shellQuoted }.joined()
+    let flags = files.options.words.map { " " + $0.shellQuoted }.joined()
     let sync = services.contains { $0.image != nil } ? "eddy image sync\(flags) && " : ""
     console.report(
       "Next: \(sync)eddy simulate\(flags) --test \("\(starter.client):\(folder)".shellQuoted) --swarm --seeds 1..20"

@@ -21,10 +21,9 @@ struct ReplayCommand: ParsableCommand {
   @Flag(help: LogFlags.verboseHelp) var verbose = false
 
   func run() throws {
-    let replay = try Replay(flags)
-    let execs: [String] = exec.map { "--exec=\($0)" }
-    var session = try replay.prepare(Console(), extra: verbose ? execs + ["--verbose"] : execs)
-    session.replay = replay
-    try session.runInTurn()
+    let console = Console()
+    let extra: [String] = exec.map { "--exec=\($0)" } + (verbose ? ["--verbose"] : [])
+    let request: TestRequest = try flags.request(for: flags.load(), adding: extra, console)
+    try TestEngine.run(request, observer: console).verdict.exitUnlessValid()
   }
 }

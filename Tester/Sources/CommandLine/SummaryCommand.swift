@@ -41,8 +41,8 @@ struct SummaryCommand: ParsableCommand {
       }
     }
     if let html { try OutputFormat.page.checkReplaceable(html, flag: "--html") }
-    try reports.prepare(sparing: files + [html].compactMap(\.self))
     let console = Console()
+    try reports.files.prepare(for: typedArguments, sparing: files + [html].compactMap(\.self), console)
     var (verdicts, tables, isComplete) = ([Validity](), [CheckTable](), true)
     let summaries: [SweepSummary] = SweepSummary.summaries(of: parts)
     for summary in summaries {
@@ -62,11 +62,10 @@ struct SummaryCommand: ParsableCommand {
       verdicts.append(conclusion.verdict)
       isComplete = isComplete && summary.isComplete
     }
-    reports.write(tables, console)
+    reports.files.write(tables, console)
     if let rejection = summaries.compactMap(\.rejection).first { throw FileProblem(rejection) }
     if let html { try writePage(of: summaries, to: html) }
-    let verdict = Validity.merge(verdicts)
-    throw ExitCode(ofSweep: verdict, isComplete: isComplete)
+    try TestVerdict(Validity.merge(verdicts), isComplete: isComplete).exitUnlessValid()
   }
 
   private func writePage(of summaries: [SweepSummary], to path: String) throws {

@@ -94,6 +94,5 @@ import Testing
     expectContains(text, "The timeout was")
     expectEqual(text.contains("--init-timeout"), command.hasPrefix("simulate"), "\(text)")
     expectLacks(text, "torn writes")
-    expectLacks(text, "--fixed-flags")
   }
 }

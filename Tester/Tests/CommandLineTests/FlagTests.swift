@@ -44,7 +44,7 @@ import Testing
     let taken = flags(in: EddyCommand.helpMessage(for: TestCommand.self, includeHidden: true)[...])
     let simulated = flags(in: EddyCommand.helpMessage(for: SimulateCommand.self, includeHidden: true)[...])
     expectEqual(named.subtracting(taken).subtracting(simulated), [])
-    expectEqual(taken.subtracting(named), ["--batch", "--batch-nodes", "--help", "--node-flag", "--version"])
+    expectEqual(taken.subtracting(named), ["--help", "--node-flag", "--version"])
     // Rows elsewhere name flags of these commands.
     expectEqual(flags(in: document[...]).subtracting(taken).subtracting(simulated), [])
   }
@@ -89,7 +89,10 @@ import Testing
   /// What is printed of arguments that are refused.
   private func refusal(_ arguments: [String]) -> String {
     do {
-      _ = try EddyCommand.parseAsRoot(arguments)
+      let command = try EddyCommand.parseAsRoot(arguments)
+      if command is SimulateCommand || command is TestCommand {
+        try TestEngine.check(TestRequest(parsing: arguments, origin: .user))
+      }
       return ""
     } catch {
       return EddyCommand.message(for: error)
@@ -123,12 +126,16 @@ import Testing
     ["--strict-host-key-checking"], ["--leave-db-running"], ["--logging-json"],
   ])
   func aFlagOfJepsensThatMeansNothingHereIsTakenAndSaysSo(flag: [String]) throws {
-    try expectPrefix(parse(Self.echo + flag).ignored.remark?.line, "warning: ignored flags: \(flag[0]).")
-    try expectEqual(parse(Self.echo).ignored.remark, nil)
+    try expectPrefix(
+      parse(Self.echo + flag).request(arguments: []).warningOnIgnoredFlags?.line,
+      "warning: ignored flags: \(flag[0]).")
+    try expectEqual(parse(Self.echo).request(arguments: []).warningOnIgnoredFlags, nil)
   }
 
   @Test func severalThatDoNothingSaySoInOneLine() throws {
-    let remark = try require(try parse(Self.echo + ["--no-ssh", "--logging-json"]).ignored.remark?.line)
+    let remark = try require(
+      try parse(Self.echo + ["--no-ssh", "--logging-json"]).request(arguments: []).warningOnIgnoredFlags?.line
+    )
     expectPrefix(remark, "warning: ignored flags: --no-ssh, --logging-json.")
   }
 
@@ -197,7 +204,7 @@ import Testing
 
   @Test func inASwarmWhatFlagsSayIsNotDrawn() throws {
     let words = ["-w", "broadcast", "--swarm", "--node-count", "4", "--latency", "7", "--nemesis", "kill"]
-    let planner = try Planner(SimulateCommand.parse(words).flags)
+    let planner = try Planner(simulating: words)
     for seed in 1...5 as ClosedRange<UInt64> {
       let plan = try planner.plan(seed: seed)
       expectEqual(plan.options.nodes.count, 4)

@@ -146,16 +146,6 @@ import Testing
     try expectEqual(result(name), "{mine}")
   }
 
-  @Test(.needsNamespaces) func eachRepetitionHasItsOwnTime() throws {
-    let run = try eddy([
-      "simulate", "--batch", "-w", "echo", "--node-count", "1", "--time-limit", "1", "--fault",
-      "pause n0 0.1..0.2",
-      "--store", directory.path + "/store", "--bin", submission("wrong", Self.wrongEcho) + "/node.py",
-    ])
-    let stages = run.text.split(separator: "\n").compactMap { JSONFields($0.utf8)?.text("stage") }
-    expectEqual(stages, ["started", "ended", "repeating", "started", "ended"], "\(run.text)")
-  }
-
   @Test(
     .needsPtrace,
     arguments: [

@@ -37,7 +37,7 @@ import Testing
     let arguments = try info(command).arguments
     expectContains(help, "Usage: \((["eddy"] + command).joined(separator: " "))")
     expectEqual(arguments.map(\.synopsis).filter { !help.contains("\n  \($0)\n      ") }, [])
-    expectLacks(help, "--batch")
+    expectLacks(help, "--planted-trap")
   }
 
   @Test(arguments: commands) func theLongHelpHasAtMost200Lines(command: [String]) throws {

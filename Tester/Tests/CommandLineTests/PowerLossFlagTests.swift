@@ -15,7 +15,7 @@ import Testing
   func words(_ text: String) -> [String] { text.split(separator: " ").map(String.init) }
 
   func plans(_ flags: String, seeds: ClosedRange<UInt64>) throws -> [SimulationPlan] {
-    let planner = try Planner(SimulateCommand.parse(words(flags)).flags)
+    let planner = try Planner(simulating: words(flags))
     return try seeds.map { try planner.plan(seed: $0) }
   }
 
@@ -95,7 +95,7 @@ import Testing
     let plan = try plans(flags, seeds: 1...1)[0]
     expectNotNil(plan.disks)
     expectTrue(plan.losesPower)
-    try expectEqual(Planner(SimulateCommand.parse(plan.arguments).flags).plan(), plan)
+    try expectEqual(Planner(simulating: plan.arguments).plan(), plan)
     try expectEqual(SimulationPlan(json: plan.json), plan)
   }
 
@@ -109,7 +109,7 @@ import Testing
     let plan = try plans(flags, seeds: 1...1)[0]
     expectTrue(plan.options.has(.powerLoss))
     expectNil(plan.disks)
-    try expectEqual(Planner(SimulateCommand.parse(plan.arguments).flags).plan(), plan)
+    try expectEqual(Planner(simulating: plan.arguments).plan(), plan)
     try expectEqual(SimulationPlan(json: plan.json), plan)
   }
 
@@ -125,7 +125,7 @@ import Testing
     ("-w g-set -- --ack replicated", "wipe n. 29.5..30"),
   ])
   func aSwarmRebootsNodesAndKillsSenders(flags: String, scenario: String) throws {
-    let planner = try Planner(SimulateCommand.parse(words("--swarm " + flags)).flags)
+    let planner = try Planner(simulating: words("--swarm " + flags))
     let pattern = try NSRegularExpression(pattern: scenario)
     let seed = try (1...400 as ClosedRange<UInt64>).first { seed in
       let command = try planner.plan(seed: seed).command

@@ -16,10 +16,11 @@ import Testing
   @Test func aSeedWhoseFaultsPreventAllWritesCanBeMadeUpFor() throws {
     let flags =
       "-w txn-list-append --node-count 3 --concurrency 15 --raft elections --max-txn-length 1 --rate 100"
-    let text = try ProjectFolder(services: "").eddy(
-      "simulate \(flags) --operations 15 --time-limit 3 --fault 'kill n0,n1,n2 0..1' --disk --seeds 1 --batch"
-    ).text
-    expectContains(text, #""kind":"incomplete","text":"no read saw"#)
+    let project = try ProjectFolder(services: "")
+    _ = try project.eddy(
+      "simulate \(flags) --operations 15 --time-limit 3 --fault 'kill n0,n1,n2 0..1' --disk --seeds 1 --findings f.jsonl"
+    )
+    try expectContains(project.text(of: "f.jsonl"), #""kind":"incomplete","text":"no read saw"#)
   }
 
   private func expect(_ command: String, _ code: Int32, _ words: String) throws {

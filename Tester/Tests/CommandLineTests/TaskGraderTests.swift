@@ -14,7 +14,7 @@ import Testing
   private static var setup: GradingSetup {
     GradingSetup(
       program: NodeCommand(bins: ["./{workload}"], arguments: []), store: "store", bounds: .init(),
-      isRealTime: false)
+      isRealTime: false, runTest: { _ in 0 })
   }
   private static let timeout = Job.End(wasStopped: true, excess: .time(1))
 
@@ -98,9 +98,11 @@ import Testing
 
   @Test(arguments: [(SweepFinding.Kind.incomplete, "passed", 3), (.undecided, "unknown", 1)])
   func spareSeedsRunOnlyIfTheyCanHelp(kind: SweepFinding.Kind, status: String, count: UInt64) throws {
-    let sweep = ScheduleSweep(RaftStep.all[0].schedules[0], seeds: [1], spareSeeds: [2, 3, 4], arguments: [])
+    let sweep = ScheduleRun(
+      RaftStep.all[0].schedules[0], after: nil, seeds: [1], spareSeeds: [2, 3, 4], arguments: []
+    ) { _ in 0 }
     var seed: UInt64 = 0
-    while let job = sweep.nextJob(flags: [], bounds: nil, then: {}) {
+    while let job = sweep.nextJob(in: 0) {
       seed += 1
       if seed < 3 { job.reported(.finding(SweepFinding(seed: seed, kind: kind, text: "a gap"))) }
       job.reported(.ran(seed))
@@ -108,6 +110,22 @@ import Testing
     }
     expectEqual(seed, count)
     expectPrefix(sweep.line, status)
+  }
+
+  /// The seeds of a secret are not in ascending order.
+  @Test func aFailureCancelsOnlyTheSeedsAfterIt() throws {
+    let run = ScheduleRun(
+      RaftStep.all[0].schedules[0], after: nil, seeds: [7, 9, 3, 1], spareSeeds: [], arguments: []
+    ) { _ in 0 }
+    let jobs: [Job] = (0..<3).compactMap { run.nextJob(in: $0) }
+    jobs[1].ended(Self.timeout)
+    expectEqual(jobs.map { $0.isNeeded() }, [true, true, false])
+    expectNil(run.nextJob(in: 0))
+    expectEqual(run.isOver, false)
+    jobs[0].reported(.ran(7))
+    jobs[0].ended(Job.End())
+    expectTrue(run.isOver)
+    expectSuffix(run.line, "(seed 9): exceeded a resource limit")
   }
 
   @Test func aHangingSubmissionDoesNotRunEverySeed() throws {
@@ -219,5 +237,5 @@ extension GradePlan {
 }
 
 extension Job {
-  fileprivate var arguments: [String] { if case .command(let words) = work { words } else { [] } }
+  fileprivate var arguments: [String] { if case .test(let words, _) = work { words } else { [] } }
 }

@@ -2,7 +2,7 @@ import Foundation
 import TesterSupport
 import Testing
 
-/// `eddy challenge` and `eddy grade` reject the flags of their runs, so advice on those must use `String.flagAdvice`.
+/// `eddy challenge` and `eddy grade` reject the flags of their runs, so advice on those must use `TestOptions.advice(onFlags:)`.
 @Suite(.threaded) struct FlagAdviceTests {
   /// The code that reports on a run.
   private static let directories: [String] =
@@ -31,7 +31,8 @@ import Testing
         where line.contains(" --") && !line.contains("// ") {
           // Advice may also name the command that accepts the flag.
           let isMarked: Bool =
-            line.contains("flagAdvice(") || previous.hasSuffix("flagAdvice(") || line.contains("'eddy ")
+            line.contains("onFlags: ") || previous.hasSuffix("onFlags:") || line.contains("hasFixedFlags ?")
+            || line.contains("'eddy ")
           if !isMarked, line.contains(advice) { unmarked.append("\(file): \(line)") }
         }
       }

@@ -41,3 +41,11 @@ enum CanonicalArguments {
     return option.text(plan)
   }
 }
+
+/// The canonical arguments of this program, beginning with a command. That of a custom workload simulates by default.
+let typedArguments: [String] = {
+  let words: [String] = Array(CommandLine.arguments.dropFirst())
+  let beginsWithFlag: Bool = words.first.map { $0.hasPrefix("-") && !["-h", "--help"].contains($0) } ?? false
+  return CanonicalArguments.of(
+    beginsWithFlag && !ThisProgram.workloads.isEmpty ? ["simulate"] + words : words)
+}()

@@ -1,7 +1,5 @@
 import ArgumentParser
 import EddyComposeFiles
-import EddyEventLoop
-import EddyProcess
 
 /// The flags that select the files of a Compose project, as in Docker Compose.
 struct ComposeFileFlags: ParsableArguments {
@@ -33,32 +31,19 @@ struct ComposeFileFlags: ParsableArguments {
       valueName: "name"))
   var omittedServices: [String] = []
 
-  /// The words of the command line that repeat these flags.
-  var words: [String] {
-    ComposeFile.flags(files: files, environmentFiles: environmentFiles, profiles: profiles)
-      + ComposeFile.flags(omitting: omittedServices)
-  }
-
-  /// - Parameter argument: The Compose file or directory among the arguments. It comes before the files of `-f`.
-  func composeFile(_ argument: String?) throws -> ComposeFile {
-    if let argument, !files.isEmpty, FileSystem.info(of: argument)?.isDirectory == true {
-      throw ValidationError("-f cannot be combined with the directory \(argument). Specify each file with -f")
-    }
-    let paths = [argument].compactMap(\.self) + files
-    var file = ComposeFile(path: paths.first ?? ".")
-    file.overrides = Array(paths.dropFirst())
-    file.environmentFiles = environmentFiles
-    file.profiles = profiles
-    file.omittedServices = omittedServices
-    file.variables = System.environment
-    file.addsSecrets = true
-    return file
+  var options: ComposeFileOptions {
+    var options = ComposeFileOptions()
+    options.files = files
+    options.environmentFiles = environmentFiles
+    options.profiles = profiles
+    options.omittedServices = omittedServices
+    return options
   }
 
   func outline(of argument: String?, adjust: (inout ComposeFile) -> Void = { _ in }) throws -> (
     file: String, services: [ComposeFile.Outline], warnings: [String]
   ) {
-    var file = try composeFile(argument)
+    var file = try options.composeFile(argument)
     adjust(&file)
     do { return try file.outline() } catch {
       throw FileProblem((["\(error)"] + ComposeFile.advice(omitting: error.services)).joined(separator: "\n"))

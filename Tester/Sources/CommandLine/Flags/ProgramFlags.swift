@@ -1,9 +1,6 @@
 import ArgumentParser
 import EddyEventLoop
 import EddyProcess
-import EddyRunner
-import EddyText
-import EddyTiming
 import EddyVirtualProcesses
 
 /// The flags of runs of any program in virtual time.
@@ -54,45 +51,19 @@ final class ProgramFlags: ParsableArguments {
   /// The processor that this process and the programs share.
   @Option(help: .hidden) var processor: Int32?
 
-  var settings: ProgramSettings {
-    var settings = ProgramSettings()
-    settings.environment = env
-    settings.date = date
-    settings.verifies = verify
-    settings.processor = processor
-    settings.execs = exec.compactMap(Self.scheduledCommand)
-    return settings
-  }
-
-  /// Nil unless the text has the form `TIME:NODE:COMMAND`.
-  private static func scheduledCommand(_ text: String) -> ScheduledCommand? {
-    let parts = text.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false).map(String.init)
-    guard parts.count == 3, let time = try? RunTime(parts[0]).range.lowerBound, time >= .zero,
-      !parts[1].isEmpty,
-      !parts[2].allSatisfy(\.isWhitespace)
-    else { return nil }
-    return ScheduledCommand(at: time - .zero, node: parts[1], command: parts[2])
-  }
-
-  /// The given flags that only programs can follow.
-  var givenFlags: [String] {
-    [
-      ("--env", !env.isEmpty), ("--date", date != nil), ("--verify", verify), ("--exec", !exec.isEmpty),
-    ].filter(\.1).map(\.0)
-  }
-
-  /// A warning about a `--date` such as 20270301, which is a Unix timestamp.
-  var dateWarning: Diagnostic? {
-    guard let date, (2000...2100).contains(date) || (20_000_101...21_000_101).contains(date) else {
-      return nil
-    }
-    return .warning(
-      .plan, "--date \(date) is a Unix timestamp in 1970. Write a date with hyphens, as in --date 2027-03-01."
-    )
+  var options: ProgramOptions {
+    var options = ProgramOptions()
+    options.bins = bins
+    options.env = env
+    options.date = date
+    options.verify = verify
+    options.exec = exec
+    options.processor = processor
+    return options
   }
 
   func validate() throws {
-    if let wrong = exec.first(where: { Self.scheduledCommand($0) == nil }) {
+    if let wrong = exec.first(where: { ProgramOptions.scheduledCommand($0) == nil }) {
       throw ValidationError(
         "--exec \(wrong): must have the form TIME:NODE:COMMAND with a time of at least 0, as in '1.5:db:ls /data'"
       )
@@ -117,13 +88,4 @@ final class ProgramFlags: ParsableArguments {
 
   /// Up to 2100-01-01: early enough that a wait for a time is not cut.
   static let dates: ClosedRange<Int> = 0...4_102_444_800
-
-  /// The words of the command line that repeat these flags.
-  var words: [String] {
-    var words = bins.flatMap { ["--bin", $0] }
-    for entry in env { words += ["--env", entry] }
-    for command in exec { words += ["--exec", command] }
-    if let date { words += ["--date", "\(date)"] }
-    return words
-  }
 }

@@ -1,6 +1,5 @@
 import ArgumentParser
 import EddyCheckers
-import EddyComposeFiles
 
 /// The flags of a test whose services a Compose file describes.
 final class ProjectFlags: ParsableArguments {
@@ -60,39 +59,29 @@ final class ProjectFlags: ParsableArguments {
   @Option(help: ArgumentHelp("End a Compose test when this service exits.", valueName: "service"))
   var until: String?
 
-  /// The durations of the suite of `--run`, in nanoseconds. A sweep measures them once, and tells its batches.
-  @Option(help: .hidden) var runDuration: [Int] = []
-
   @Flag(help: "With --run and no services, do not let the seed choose flags such as --random-schedule.")
   var asGiven: Bool = false
 
-  var runsOnHost: Bool { run.first.map { !ComposeFile.namesService($0) } ?? false }
-
-  /// Whether the command of `--run` or `--suite` can do without a Compose file.
-  var needsNoService: Bool { (suite ?? run.first).map { !ComposeFile.namesService($0) } ?? false }
+  var options: ProjectOptions {
+    var options = ProjectOptions()
+    options.files = files.options
+    options.suite = suite
+    options.suiteFaults = suiteFaults
+    options.run = run.first
+    options.tests = tests
+    options.template = template
+    options.until = until
+    options.asGiven = asGiven
+    return options
+  }
 
   func validate() throws {
     for (flag, values) in [("--run", run), ("--suite", suites)] where values.count > 1 {
       throw ValidationError("\(flag) can be given only once. Join several commands with &&")
     }
     if suite == nil, !suiteFaults.isEmpty { throw ValidationError("--suite-fault requires --suite") }
-    if suite != nil, let other = testWords.first {
+    if suite != nil, let other = options.testWords.first {
       throw ValidationError("--suite cannot be combined with \(other), because the suite is the whole test")
     }
   }
-
-  /// The words of the command line that repeat these flags, except for those that select files.
-  var words: [String] { suite.map { ["--suite", $0] } ?? testWords }
-
-  private var testWords: [String] {
-    run.flatMap { ["--run", $0] } + tests.flatMap { ["--test", $0] }
-      + (template.map { ["--template", $0] } ?? [])
-      + (until.map { ["--until", $0] } ?? [])
-  }
-
-  /// The first given flag that `--run` can use only with a Compose file.
-  var firstFlagForFile: String? { testWords.dropFirst(2).first ?? files.words.first }
-
-  /// The first of these flags that is given.
-  var firstFlag: String? { words.first ?? files.words.first }
 }

@@ -1,10 +1,8 @@
 import ArgumentParser
-import EddyCheckers
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
 import EddyRun
-import EddySimulatedRuns
 import EddyStore
 
 /// The flags of a run, with Maelstrom's names and meanings.
@@ -96,39 +94,6 @@ final class RunFlags: ParsableArguments {
     } catch {
       throw ValidationError("\(error)")
     }
-  }
-
-  /// Rejects scripted faults that the plan's cluster cannot have, and options that could have no effect.
-  static func check(_ plan: SimulationPlan) throws {
-    if let conflict = plan.options.conflict { throw ValidationError("--fault \(conflict)") }
-    let options = plan.options
-    for name in options.excludedFaults.compactMap(\.service)
-    where !plan.target.hasServices || !options.nodes.contains(name) {
-      let advice: String =
-        plan.target.hasServices
-        ? "Choose from \(options.nodes.enumerated(limit: 10))" : "Only a Compose test has services"
-      throw ValidationError("--exclude-faults: there is no service \"\(name)\". \(advice)")
-    }
-    for kept in plan.conditions.disks?.keptWrites ?? [] where !options.nodes.contains(where: kept.applies) {
-      throw ValidationError(
-        "--keep-writes: there is no node or service \(kept.node). Choose from \(options.nodes.enumerated(limit: 10))"
-      )
-    }
-    guard options.readOnlyNodes > 0 else { return }
-    guard PlanOption.readOnlyNodes.matters(to: plan) else {
-      throw ValidationError("--read-only-nodes is not supported for the workload \(options.workload)")
-    }
-    guard options.readOnlyNodes < options.nodes.count else {
-      throw ValidationError(
-        "--read-only-nodes must be less than the number of nodes (\(options.nodes.count)), so that some client writes"
-      )
-    }
-  }
-
-  /// Refuses `--max-line` for the programs of `--bin`, which have limits and flags of their own.
-  func checkForPrograms() throws {
-    guard maxLine != nil else { return }
-    throw ValidationError("--max-line \(PlanOption.maxLine.scope.purpose)")
   }
 
   /// The maximum length of a file of nodes' names, in bytes.

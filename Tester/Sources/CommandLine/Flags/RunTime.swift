@@ -1,17 +1,16 @@
-import ArgumentParser
 import EddyText
-import EddyTiming
+package import EddyTiming
 
 /// A time of a run as the user has read it in Eddy's output, which truncates times to milliseconds.
-struct RunTime {
+package struct RunTime {
   /// The instants that are printed as this time, since time 0 of the test.
-  let range: ClosedRange<Instant>
+  package let range: ClosedRange<Instant>
 
   /// Reads `1.5`, `1.5s`, `1.5 s` or `1500ms`.
-  init(_ text: String) throws {
+  package init(_ text: String) throws {
     let compact = text.lowercased().filter { $0 != " " }
     guard let seconds = TimeText.number(compact), seconds.magnitude < 1e9 else {
-      throw ValidationError("must be a time in seconds or with a unit, such as 1.5 or 1500ms")
+      throw UsageError("must be a time in seconds or with a unit, such as 1.5 or 1500ms")
     }
     let nanoseconds = Int((seconds * 1e9).rounded())
     let time = Instant(nanoseconds: nanoseconds)

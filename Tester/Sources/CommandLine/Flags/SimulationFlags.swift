@@ -55,13 +55,8 @@ final class SimulationFlags: ParsableArguments {
       """)
   var swarm = false
 
-  enum SkippedSites: String, CaseIterable, ExpressibleByArgument {
-    case firstStart = "first-start"
-    case all
-  }
-
   @Option(help: ArgumentHelp("Leave out some sites of --swarm.", valueName: "sites"))
-  var skipSites: SkippedSites?
+  var skipSites: TestRequest.SkippedSites?
 
   @Flag(
     help: """
@@ -74,8 +69,6 @@ final class SimulationFlags: ParsableArguments {
     help: "Let each seed choose only the message latencies and the slow nodes. They end at the time limit.")
   var drawTiming = false
 
-  /// Whether the seed determines what flags do not.
-  var isDrawn: Bool { swarm || search }
   var swarmMode: Swarm.Mode? { search ? .search : swarm ? .swarm : drawTiming ? .timing : nil }
 
   @Flag(
@@ -136,7 +129,7 @@ final class SimulationFlags: ParsableArguments {
       throw ValidationError("--random-schedule and --thread-priorities cannot be used together")
     }
     if skipSites != nil, !swarm || search { throw ValidationError("--skip-sites requires --swarm") }
-    if drawTiming, isDrawn {
+    if drawTiming, swarm || search {
       throw ValidationError(
         "--\(swarm ? "swarm" : "search") already includes --draw-timing. Use only one of the two flags.")
     }
@@ -158,3 +151,5 @@ final class SimulationFlags: ParsableArguments {
     return first...last
   }
 }
+
+extension TestRequest.SkippedSites: ExpressibleByArgument {}

@@ -16,78 +16,67 @@ final class ChallengeGrader: TaskGrader {
   private var neededCount: Int
   /// By the index of the seed.
   private var finished: [Int: Grade.Run] = [:]
-  /// The runs that have passed, and whose run with further faults has not started.
-  private var passed: [Int: Grade.Run] = [:]
-  /// The runs that may only have been too slow for their drawn timing, and whose rerun without it has not started.
-  private var slow: [Int: Grade.Run] = [:]
+  /// The seeds whose next run has not started, with their result so far.
+  private var waiting: [Int: (stage: SeedStage, earlier: Grade.Run)] = [:]
 
   init(_ task: GradePlan.Task, _ setup: GradingSetup) {
     (self.task, self.setup, neededCount) = (task, setup, task.seeds.count)
   }
 
   func nextJob(in slot: Int) -> Job? {
-    if let index = passed.keys.min(), index < neededCount, let first = passed.removeValue(forKey: index) {
-      return faultyJob(at: index, after: first)
-    }
-    if let index = slow.keys.min(), index < neededCount {
-      return firstJob(at: index, replacing: slow.removeValue(forKey: index))
+    if let index = waiting.keys.min(), index < neededCount,
+      let (stage, earlier) = waiting.removeValue(forKey: index)
+    {
+      return job(at: index, stage, after: earlier)
     }
     guard startedCount < neededCount else { return nil }
     startedCount += 1
-    return firstJob(at: startedCount - 1)
+    let drawsTiming: Bool = arguments(at: 0, .drawnTiming) != arguments(at: 0, .plain)
+    return job(at: startedCount - 1, drawsTiming ? .drawnTiming : .plain, after: nil)
   }
 
-  private func firstJob(at index: Int, replacing slowRun: Grade.Run? = nil) -> Job {
-    let words = arguments(at: index, drawsTiming: slowRun == nil)
-    let hasAddedDelays = words != arguments(at: index, drawsTiming: false)
-    var job = GradedRun.job(words, bounds: bounds) { [self] run in
-      var first = result(of: run, at: index, limits: task.limits)
-      if hasAddedDelays, run.end.obstacle == nil, run.results.map(RunFigures.init)?.mayOnlyBeSlow == true {
-        slow[index] = first
-        return
-      }
-      if let slowRun {
-        first.seconds = seconds(of: slowRun, and: run)
-        first.figures.append("Rerun without added latency, because too few requests succeeded with it.")
-      }
-      if first.problem == nil, !task.faultFlags.isEmpty {
-        passed[index] = first
-      } else {
-        finish(first, at: index)
-      }
+  private func job(at index: Int, _ stage: SeedStage, after earlier: Grade.Run?) -> Job {
+    var job = GradedRun.job(arguments(at: index, stage), bounds: bounds(of: stage), run: setup.runTest) {
+      [self] run in
+      let result: Grade.Run = result(of: run, at: index, stage, after: earlier)
+      let mayOnlyBeSlow: Bool =
+        run.end.obstacle == nil && run.results.map(RunFigures.init)?.mayOnlyBeSlow == true
+      let next: SeedStage? = stage.next(
+        hasPassed: result.problem == nil, mayOnlyBeSlow: mayOnlyBeSlow, hasFaults: !task.faultFlags.isEmpty)
+      if let next { waiting[index] = (next, result) } else { finish(result, at: index) }
     }
     job.isNeeded = { index < self.neededCount }
     return job
   }
 
-  /// The plan's time does not include the wait for unanswered requests.
-  private var bounds: Job.Bounds {
+  private func bounds(of stage: SeedStage) -> Job.Bounds {
     var bounds: Job.Bounds = setup.bounds
-    if setup.isRealTime, !task.restrictions.isEmpty {
-      bounds.time += Double(LoopWatch.longestWait.components.seconds)
+    guard setup.isRealTime else { return bounds }
+    // The plan's time does not include the wait for unanswered requests.
+    if !task.restrictions.isEmpty { bounds.time += Double(LoopWatch.longestWait.components.seconds) }
+    // It was chosen for the first run, which may be shorter.
+    if stage == .faults, let text = GradePlan.value(of: ["--time-limit"], in: task.faultFlags) {
+      bounds.time += TimeText.number(text) ?? 0
     }
     return bounds
   }
 
-  private func faultyJob(at index: Int, after first: Grade.Run) -> Job {
-    var bounds = bounds
-    // The plan's time was chosen for the first run, which may be shorter.
-    if setup.isRealTime, let text = GradePlan.value(of: ["--time-limit"], in: task.faultFlags) {
-      bounds.time += TimeText.number(text) ?? 0
+  /// The result of a seed after one more run.
+  private func result(of run: GradedRun, at index: Int, _ stage: SeedStage, after earlier: Grade.Run?)
+    -> Grade.Run
+  {
+    var result: Grade.Run = result(of: run, at: index, limits: stage == .faults ? [:] : task.limits)
+    guard let earlier else { return result }
+    if stage == .plain {
+      result.figures.append("Rerun without added latency, because too few requests succeeded with it.")
+    } else if let problem = run.problem {
+      result.problem = "In a second run, with added partitions: \(problem)"
+      result.figures = earlier.figures + run.notes
+    } else {
+      result = earlier
     }
-    let words = arguments(at: index, drawsTiming: false, adding: task.faultFlags)
-    var job = GradedRun.job(words, bounds: bounds) { [self] run in
-      var both = first
-      if let problem = run.problem {
-        both = result(of: run, at: index, limits: [:])
-        both.problem = "In a second run, with added partitions: \(problem)"
-        both.figures = first.figures + run.notes
-      }
-      both.seconds = seconds(of: first, and: run)
-      finish(both, at: index)
-    }
-    job.isNeeded = { index < self.neededCount }
-    return job
+    result.seconds = seconds(of: earlier, and: run)
+    return result
   }
 
   private func seconds(of earlier: Grade.Run, and run: GradedRun) -> Double {
@@ -111,13 +100,13 @@ final class ChallengeGrader: TaskGrader {
         Grade.Run(
           challenge: task.name, seed: task.seeds[index], points: task.pointsPerRun,
           problem: "Not run, because \(Self.timeoutLimit) runs in a row exceeded the time limit.",
-          command: ThisProgram.command(arguments(at: index)), seconds: 0, obstacle: .timedOut)
+          command: ThisProgram.command(arguments(at: index, .drawnTiming)), seconds: 0, obstacle: .timedOut)
       }
   }
 
-  private func arguments(at index: Int, drawsTiming: Bool = true, adding flags: [String] = []) -> [String] {
-    task.command(seed: task.seeds[index], isRealTime: setup.isRealTime, drawsTiming: drawsTiming)
-      + flags + ["--store", setup.store]
+  private func arguments(at index: Int, _ stage: SeedStage) -> [String] {
+    task.command(seed: task.seeds[index], isRealTime: setup.isRealTime, drawsTiming: stage == .drawnTiming)
+      + (stage == .faults ? task.faultFlags : []) + ["--store", setup.store]
       + setup.program.replacing("{workload}", with: task.workload).words
   }
 

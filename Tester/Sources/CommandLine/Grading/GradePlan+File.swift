@@ -120,7 +120,7 @@ extension GradePlan {
         electionTimeout: timeout, addedFlags: flags ?? [])
       for schedule in step.schedules {
         let count = runs ?? schedule.seedCount
-        let seeds = file.seeds(of: "\(step.name) \(schedule.name)", count + ScheduleSweep.spareSeedCount)
+        let seeds = file.seeds(of: "\(step.name) \(schedule.name)", count + ScheduleRun.spareSeedCount)
           .uniqued()
         result.seeds.append(Array(seeds.prefix(count)))
         result.spareSeeds.append(Array(seeds.dropFirst(count)))

@@ -70,7 +70,7 @@ struct GradingQueue {
 
   private func runJobs(_ next: @escaping (_ slot: Int) -> Job?) throws {
     let queue = try JobQueue(atOnce: jobCount, next: next)
-    if let signal = try queue.run() { throw ExitCode(interruptedBy: signal) }
+    if let signal = try queue.run() { throw ExitCode(.interrupted(signal)) }
   }
 }
 

@@ -16,8 +16,8 @@ extension Planner {
 
   /// Whether the plans depend on that, and only a run can tell.
   var needsDataTrial: Bool {
-    guard target.kind == .program, !hasDataDirectories, !flags.simulation.noDisk else { return false }
-    return flags.simulation.isDrawn || (try? SimulationPlan(texts))?.disks != nil
+    guard target.kind == .program, !hasDataDirectories, !request.withholdsDisks else { return false }
+    return request.isDrawn || (try? SimulationPlan(texts))?.disks != nil
   }
 
   static let noteOnNoCrashes: Diagnostic = .note(
@@ -67,12 +67,12 @@ extension Planner {
     if isBuiltIn, let fault = Fault.all(with: .needsTCP).first(where: plan.options.has) {
       throw OptionError("the fault \(fault) acts on TCP, which built-in nodes do not use. Use loss instead")
     }
-    if flags.simulation.noDisk, plan.options.controlNeeds.contains(.disk) {
+    if request.withholdsDisks, plan.options.controlNeeds.contains(.disk) {
       throw OptionError("--ctl-needs disk requires disks. Remove --no-disk")
     }
     if let fault = Fault.all(with: .erasesDisk).first(where: plan.options.has) {
       let refusal = "\(fault) would lose no more data than kill: "
-      if flags.simulation.noDisk {
+      if request.withholdsDisks {
         throw OptionError(refusal + "--no-disk disables disks. Remove --no-disk, or use kill instead")
       }
       if !isBuiltIn, !hasDataDirectories {
@@ -89,7 +89,7 @@ extension Planner {
       }
     }
     // A program may store its data where no power loss reaches it, and would then pass without a test.
-    if !isBuiltIn, plan.options.has(.powerLoss), !hasDataDirectories, !flags.simulation.noDisk {
+    if !isBuiltIn, plan.options.has(.powerLoss), !hasDataDirectories, !request.withholdsDisks {
       throw OptionError(
         "power-loss requires a simulated disk. \(diskAdvice). To only reboot hosts, pass --no-disk")
     }

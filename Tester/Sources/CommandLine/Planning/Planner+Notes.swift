@@ -1,10 +1,9 @@
-import ArgumentParser
 import EddyCheckers
-import EddyHistory
+package import EddyHistory
 import EddyNetwork
 import EddyProcessCluster
 import EddyRegistry
-import EddyRun
+package import EddyRun
 import EddyRunner
 import EddyServices
 import EddySimulatedRuns
@@ -15,8 +14,8 @@ extension Planner {
   /// The first line of the output: what is being tested.
   func heading(_ plan: SimulationPlan) -> String {
     let workload = plan.options.workload
-    let origin = flags.run.workload == nil && ThisProgram.workloads.isEmpty ? " (the default workload)" : ""
-    let programs = flags.programs.bins.enumerated(limit: 4)
+    let origin = request.workload == nil && ThisProgram.workloads.isEmpty ? " (the default workload)" : ""
+    let programs = request.programs.bins.enumerated(limit: 4)
     switch target {
     case .builtIn: return "Testing the built-in nodes of \(workload)\(origin)."
     case .program: return "Testing \(programs) with the workload \(workload)\(origin)."
@@ -25,7 +24,7 @@ extension Planner {
       let composition = project.test.composition
       if hasNoServices {
         return
-          "Testing \((flags.project.suite ?? flags.project.run[0]).shellQuoted) on the host, without services."
+          "Testing \((request.project.suite ?? request.project.run ?? "").shellQuoted) on the host, without services."
       }
       let commands = composition.templates.reduce(0) { $0 + $1.commands.count }
       let services: Int = composition.services.count - (composition.hostCommand == nil ? 0 : 1)
@@ -40,12 +39,12 @@ extension Planner {
   func notes(on outcome: SimulationOutcome, of target: Target) -> [Diagnostic] {
     let plan = outcome.plan
     if target.kind == .builtIn {
-      return promise.notes(on: plan, areModelsGiven: flags.run.consistencyModels != nil)
+      return promise.notes(on: plan, areModelsGiven: request.has(.consistencyModels))
     }
     guard let composition = target.project?.test.composition else { return [] }
     let notes: [Diagnostic] = composition.notes
-    if flags.project.suite != nil || runsCommandAlone { return notes }
-    if !flags.project.run.isEmpty, outcome.hasFailedByConnectionError {
+    if request.project.suite != nil || runsCommandAlone { return notes }
+    if request.project.run != nil, outcome.hasFailedByConnectionError {
       let advice: String =
         "The suite reported a connection error, which a fault may cause in a correct system too. "
         + "To report only wrong answers and failures to recover, use --suite instead of --run and the fault flags."
@@ -60,10 +59,10 @@ extension Planner {
       || plan.disks?.faultNames.isEmpty == false || plan.options.longPause != nil
     // --shrink may have removed all faults that the flags request.
     let areRequested =
-      flags.run.nemesis != nil || !flags.run.fault.isEmpty || texts[PlanOption.diskFaults.name] != nil
+      request.has(.nemesis) || request.has(.fault) || texts[PlanOption.diskFaults.name] != nil
     let hasUpgrade: Bool = composition.services.contains { $0.previous != nil }
-    if hasFaults || flags.simulation.isDrawn || areRequested && hasUpgrade { return notes }
-    if ThisProgram.hasFixedFlags { return notes }
+    if hasFaults || request.isDrawn || areRequested && hasUpgrade { return notes }
+    if request.hasFixedFlags { return notes }
     let advice =
       areRequested
       ? "This run has no faults."
@@ -77,20 +76,20 @@ extension Planner {
     if texts[PlanOption.nodes.name] != nil, target.project == nil, names.count == 1,
       let count = Int(names[0]), count > 1
     {
-      throw ValidationError("--nodes takes names. To run \(count) nodes, use --node-count \(count)")
+      throw UsageError("--nodes takes names. To run \(count) nodes, use --node-count \(count)")
     }
-    if runsCommandAlone, !flags.project.asGiven, texts[PlanOption.latency.name] != nil {
-      throw ValidationError("--latency applies only between services, and not to loopback")
+    if runsCommandAlone, !request.project.asGiven, texts[PlanOption.latency.name] != nil {
+      throw UsageError("--latency applies only between services, and not to loopback")
     }
-    guard !flags.simulation.isDrawn else { return }
-    if let problem = target.program?.problem(for: names) { throw ValidationError("--bin: \(problem)") }
+    guard !request.isDrawn else { return }
+    if let problem = target.program?.problem(for: names) { throw UsageError("--bin: \(problem)") }
     // Each describes a fault. Replay commands leave out those that have lost their fault.
     for option in [
       PlanOption.partitions, .nemesisTarget, .atCalls, .clockJumpTarget, .keepWrites, .processingDelay,
     ]
     where texts[option.name] != nil {
       if let missing = option.missingPrerequisite(in: plan) {
-        throw ValidationError("--\(option.name) requires \(missing)")
+        throw UsageError("--\(option.name) requires \(missing)")
       }
     }
   }
@@ -101,13 +100,13 @@ extension Planner {
     var warnings =
       warnings
       + given.flatMap { option in
-        let isDecidedByFlags = option.name == PlanOption.partitions.name && flags.run.nemesis != nil
+        let isDecidedByFlags = option.name == PlanOption.partitions.name && request.has(.nemesis)
         return PlanOption.warnings(
           on: [option], in: plan,
-          isDrawn: flags.simulation.isDrawn && !isDecidedByFlags || limitsChosenDelays(option))
+          isDrawn: request.isDrawn && !isDecidedByFlags || limitsChosenDelays(option))
       }
     // A swarm can draw the number of nodes.
-    if flags.simulation.isDrawn, flags.run.nemesis == nil, plan.options.nodes.count == 1,
+    if request.isDrawn, !request.has(.nemesis), plan.options.nodes.count == 1,
       texts[PlanOption.partitions.name] != nil,
       target.project != nil || [PlanOption.nodeCount, .nodes].contains(where: { texts[$0.name] != nil })
     {
@@ -119,7 +118,7 @@ extension Planner {
       }
     }
     // The replay command of a swarm has these flags too.
-    if runsCommandAlone, !flags.project.asGiven {
+    if runsCommandAlone, !request.project.asGiven {
       let once: String = "applies only to repeated test commands, and --run runs its command once"
       let unused: [(PlanOption, String)] = [
         (.rate, once), (.concurrency, once),
@@ -156,7 +155,8 @@ extension PlanOption {
   /// A warning for each of the given options that has no effect on a plan.
   ///
   /// - Parameter isDrawn: Whether other seeds have other faults, for which the option may matter.
-  static func warnings(on given: [PlanOption], in plan: SimulationPlan, isDrawn: Bool = false) -> [Diagnostic]
+  package static func warnings(on given: [PlanOption], in plan: SimulationPlan, isDrawn: Bool = false)
+    -> [Diagnostic]
   {
     given.compactMap { option in
       if option.name == noDisk.name, plan.disks != nil {

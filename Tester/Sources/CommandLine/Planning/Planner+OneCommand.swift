@@ -1,4 +1,3 @@
-import ArgumentParser
 import EddyComposeFiles
 import EddyHistory
 import EddyRun
@@ -14,7 +13,7 @@ extension Planner {
 
   /// Whether the command of `--run` or `--suite` is all that runs.
   var hasNoServices: Bool { target.project?.test.composition.isOneCommand == true }
-  var runsCommandAlone: Bool { hasNoServices && flags.project.suite == nil }
+  var runsCommandAlone: Bool { hasNoServices && request.project.suite == nil }
 
   /// Whether `--bin` is used for the same purpose.
   var runsProgramAlone: Bool {
@@ -25,7 +24,7 @@ extension Planner {
   /// Threads take turns by default, which would give every seed the same schedule.
   func chooseSchedule(of plan: inout SimulationPlan) {
     let options: [PlanOption] = [.randomSchedule, .threadPriorities]
-    guard runsCommandAlone, !flags.project.asGiven, options.allSatisfy({ texts[$0.name] == nil }) else {
+    guard runsCommandAlone, !request.project.asGiven, options.allSatisfy({ texts[$0.name] == nil }) else {
       return
     }
     // A short thread makes no system call between two locks, so no order alone would interrupt it there.
@@ -44,7 +43,7 @@ extension Planner {
 
   /// Whether an option limits the delays that ``chooseSchedule(of:)`` gives to some seeds.
   func limitsChosenDelays(_ option: PlanOption) -> Bool {
-    option.name == PlanOption.maxDelay.name && runsCommandAlone && !flags.project.asGiven
+    option.name == PlanOption.maxDelay.name && runsCommandAlone && !request.project.asGiven
   }
 
   /// The first seeds with delays give the clearest causes. Their delays are short, so that a race is found before a sleep that is
@@ -63,8 +62,8 @@ extension Planner {
 
   /// What the command of `--run` has printed.
   func commandOutput(of outcome: SimulationOutcome) -> [String] {
-    guard flags.project.runsOnHost else {
-      guard !flags.project.run.isEmpty, let command = outcome.run.testRecord.commands.first(where: \.isDriver)
+    guard request.project.runsOnHost else {
+      guard request.project.run != nil, let command = outcome.run.testRecord.commands.first(where: \.isDriver)
       else { return [] }
       let label: String = SideProgram.label(ofCommand: command.arguments)
       return outcome.log.filter { $0.node == command.node && $0.text.hasPrefix(label) }.map {
@@ -78,25 +77,15 @@ extension Planner {
     }
   }
 
-  /// Lines for a user who has passed a test command in another way.
-  static func runAdvice(for words: [String]) -> String {
-    let line: String =
-      words.count > 1 ? words.map(\.shellQuoted).joined(separator: " ") : words.first ?? "COMMAND"
-    return """
-      To run a test command in this directory under many seeds, use: eddy simulate --run \(line.shellQuoted) --seeds 1..100
-      To find bugs in a Compose project with it, use: eddy simulate --suite \(line.shellQuoted)
-      """
-  }
-
-  static func rejectCommandWithoutProject(_ flags: PlanFlags, hasProject: Bool) throws {
-    guard !hasProject, let flag = flags.project.firstFlag,
-      let command = flags.project.suite ?? flags.project.run.first
+  static func rejectCommandWithoutProject(_ request: TestRequest, hasProject: Bool) throws {
+    guard !hasProject, let flag = request.project.firstFlag,
+      let command = request.project.suite ?? request.project.run
     else { return }
-    guard flags.programs.bins.isEmpty, flags.run.workload == nil, flags.nodeArguments.isEmpty else {
-      throw ValidationError("\(flag) cannot be combined with --bin, --workload or arguments for nodes")
+    guard request.programs.bins.isEmpty, request.workload == nil, request.nodeArguments.isEmpty else {
+      throw UsageError("\(flag) cannot be combined with --bin, --workload or arguments for nodes")
     }
     let hasService: Bool = ComposeFile.namesService(command)
-    throw ValidationError(
+    throw UsageError(
       """
       \(flag) requires a Compose file\(hasService ? ", because its command begins with a service" : ""). This directory has none, so pass one with -f.
       To run a command without services, use: eddy simulate --run \(hasService ? "COMMAND" : command.shellQuoted) --seeds 1..100

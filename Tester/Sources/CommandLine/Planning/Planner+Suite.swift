@@ -1,20 +1,18 @@
-import ArgumentParser
 import EddyNetwork
 import EddyRun
 
 extension Planner {
   /// Rejects the flags that choose faults or load, which `--suite` does itself.
   func rejectFlagsBesideSuite() throws {
-    guard flags.project.suite != nil else { return }
+    guard request.project.suite != nil else { return }
     func reject(_ names: [String], _ reason: String) throws {
       if let name = names.first {
-        throw ValidationError("--\(name) cannot be combined with --suite, \(reason)")
+        throw UsageError("--\(name) cannot be combined with --suite, \(reason)")
       }
     }
     func given(_ options: [PlanOption]) -> [String] { options.map(\.name).filter { texts[$0] != nil } }
-    let simulation: SimulationFlags = flags.simulation
-    let switches: [(name: String, isGiven: Bool)] = [
-      ("swarm", simulation.swarm), ("search", simulation.search), ("draw-timing", simulation.drawTiming),
+    let switches: [(name: String, mode: Swarm.Mode)] = [
+      ("swarm", .swarm), ("search", .search), ("draw-timing", .timing),
     ]
     let faults: [PlanOption] = [
       .nemesis, .nemesisTarget, .nemesisInterval, .nemesisDelay, .atCalls, .partitions, .noHeal,
@@ -25,13 +23,13 @@ extension Planner {
     ]
     try reject(
       given([.fault]), "whose faults have names. See --list-faults, and select one with --suite-fault")
-    if flags.run.seed != nil, !flags.project.suiteFaults.isEmpty {
-      throw ValidationError("--seed and --suite-fault cannot be used together")
+    if request.has(.seed), !request.project.suiteFaults.isEmpty {
+      throw UsageError("--seed and --suite-fault cannot be used together")
     }
     try reject(
-      simulation.shrink ? ["shrink"] : [],
+      request.shrinks ? ["shrink"] : [],
       "whose runs have only one fault. For a shorter run, select fewer tests")
-    let names: [String] = switches.filter { $0.isGiven }.map { $0.name }
+    let names: [String] = switches.filter { $0.mode == request.swarmMode }.map { $0.name }
     try reject(
       names + given(faults), "which chooses one fault per run. To choose the faults yourself, use --run")
     try reject(

@@ -1,4 +1,3 @@
-import ArgumentParser
 import EddyHistory
 import EddyRegistry
 import EddyRun
@@ -6,9 +5,9 @@ import EddyRunner
 import EddyServices
 import EddySimulatedRuns
 
-/// Makes the plan of each seed from the flags of `eddy simulate` and the target that they select.
+/// Makes the plan of each seed from a request and the target that it selects.
 struct Planner {
-  let flags: PlanFlags
+  let request: TestRequest
   let target: Target
   /// What the built-in nodes guarantee.
   let promise: NodePromise
@@ -23,21 +22,28 @@ struct Planner {
   /// Set before the first run if a swarm has sites.
   var sites: SiteWalk?
 
+  /// The names of the failures that do not count for the verdict.
+  var knownFailures: [String] {
+    let ofProject: [String] = target.project?.test.composition.knownFailures ?? []
+    return (ofProject + request.knownFailures).uniqued().sorted()
+  }
+
   /// Whether a swarm places its faults within the suite of `--run`.
   var fitsFaultsToSuite: Bool {
-    flags.simulation.isDrawn && !flags.project.run.isEmpty && !runsCommandAlone
+    request.isDrawn && request.project.run != nil && !runsCommandAlone
       && Swarm.placingOptions.allSatisfy { texts[$0.name] == nil }
   }
 
   /// The lines beside the verdict of a command that may not test what its user expects.
   var linesOnDefaultTarget: [String] {
     if runsProgramAlone {
-      let line: String = (flags.programs.bins + flags.nodeArguments).map(\.shellQuoted).joined(separator: " ")
+      let line: String = (request.programs.bins + request.nodeArguments).map(\.shellQuoted).joined(
+        separator: " ")
       return [
         "--bin starts a program in an empty directory. To run it in this one and see its output, use: eddy simulate --run \(line.shellQuoted)"
       ]
     }
-    guard target.kind == .builtIn, flags.run.workload == nil, ThisProgram.workloads.isEmpty else { return [] }
+    guard target.kind == .builtIn, request.workload == nil, ThisProgram.workloads.isEmpty else { return [] }
     return [
       "Tested Eddy's built-in \(WorkloadRegistry.standard) nodes. To test your code, pass a Compose file or --bin."
     ]
@@ -61,8 +67,8 @@ struct Planner {
 
   /// What a swarm may do at the sites of the programs; nil if it has none.
   func siteRules() throws(OptionError) -> SiteWalk.Rules? {
-    guard let mode = flags.simulation.swarmMode, flags.simulation.skipSites != .all,
-      !ThisProgram.hasFixedFlags
+    guard let mode = request.swarmMode, request.skippedSites != .all,
+      !request.hasFixedFlags
     else {
       return nil
     }
@@ -71,7 +77,7 @@ struct Planner {
 
   private func askedPlan(_ texts: [String: String]) throws(OptionError) -> SimulationPlan {
     var plan = try SimulationPlan(texts)
-    if flags.run.consistencyModels == nil, let models = promise.models {
+    if !request.has(.consistencyModels), let models = promise.models {
       plan.options.consistencyModels = models
     }
     describeTarget(in: &plan)
@@ -81,11 +87,10 @@ struct Planner {
   private func drawPlan(seed: UInt64?) throws -> SimulationPlan {
     var texts = texts
     if let seed { texts[PlanOption.seed.name] = String(seed) }
-    let (run, simulation) = (flags.run, flags.simulation)
     var plan: SimulationPlan
     do throws(OptionError) {
       plan = try askedPlan(texts)
-      if let mode = simulation.swarmMode {
+      if let mode = request.swarmMode {
         plan = try Swarm(mode, target: swarmTarget, asked: plan, given: texts).plan()
         describeTarget(in: &plan)
       } else {
@@ -93,8 +98,8 @@ struct Planner {
       }
       simplifyFirstDelays(of: &plan)
       // A swarm has decided about the kills that it has drawn.
-      let areKillsGiven = !simulation.isDrawn || run.nemesis != nil || !run.fault.isEmpty
-      if promise.isDurable, plan.kills, areKillsGiven, !simulation.noDisk { plan.giveDisks() }
+      let areKillsGiven = !request.isDrawn || request.has(.nemesis) || request.has(.fault)
+      if promise.isDurable, plan.kills, areKillsGiven, !request.withholdsDisks { plan.giveDisks() }
       // With `--disk`, a replay needs no trial, which could have another result after shrinking.
       if writesData, plan.disks != nil { plan.giveDisks() }
       if !mayUseDisks(in: plan), plan.conditions.disks == nil, plan.options.controlNeeds.isEmpty {
@@ -102,25 +107,28 @@ struct Planner {
       }
       try checkDisks(of: plan)
     } catch {
-      throw ValidationError("\(error)")
+      throw UsageError("\(error)")
     }
-    try RunFlags.check(plan)
-    try flags.checker.refuseOthers(than: plan.options.check.name)
+    try plan.checkOptions()
+    if let conflict = CheckerRegistry.conflict(of: request.texts.keys, with: plan.options.check.name) {
+      throw UsageError(conflict)
+    }
     return plan
   }
 
   private func describeTarget(in plan: inout SimulationPlan) {
     plan.composePath = target.project?.path
-    plan.nodeArguments = target.kind.hasServices ? [] : flags.nodeArguments
-    plan.programFlags = (target.project?.words ?? []) + flags.project.words + flags.programs.words
+    plan.nodeArguments = target.kind.hasServices ? [] : request.nodeArguments
+    plan.programFlags = (target.project?.words ?? []) + request.project.words + request.programs.words
     if target.kind.hasServices {
       // A known failure of a test command lets the run continue, so a replay needs it.
-      plan.programFlags += flags.knownFailures.flatMap { ["--known-failure", $0] }
+      plan.programFlags += request.knownFailures.flatMap { ["--known-failure", $0] }
     }
     // Without the flag, a replay would get `EDDY_DATA_DIR`, or a disk from a call of eddy-ctl.
-    if target.kind.runsPrograms, flags.simulation.noDisk { plan.programFlags.append("--no-disk") }
+    if target.kind.runsPrograms, request.withholdsDisks { plan.programFlags.append("--no-disk") }
     // Shrinking may remove the schedule that the seed has chosen.
     if hasNoServices { plan.programFlags.append("--as-given") }
+    plan.options.hasFixedFlags = request.hasFixedFlags
     plan.options.isOneCommand = runsCommandAlone || runsProgramAlone
     if let project = target.project { plan.options.spared = project.test.spared }
   }
@@ -137,7 +145,7 @@ struct Planner {
     known.nodes.isSafeWithoutDisk = promise.isSafeWithoutDisk
     known.nodes.waitsForReplica = promise.waitsForReplica
     let isCustom: Bool =
-      (flags.run.workload?.text ?? WorkloadRegistry.standard) == HandlerRegistry.own?.workload
+      (request.workload ?? WorkloadRegistry.standard) == HandlerRegistry.own?.workload
     known.nodes.isHardened = target.kind == .builtIn && !isCustom && !promise.isMinimal
     return known
   }

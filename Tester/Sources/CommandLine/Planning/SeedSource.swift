@@ -15,7 +15,9 @@ protocol SeedSource {
   /// Throws if a number is no seed.
   func check(_ seed: UInt64) throws
   /// The seeds of a sweep, and those of them to run first.
-  func select(for test: PreparedTest, _ console: Console) throws -> (all: SeedRanges, first: [UInt64])
+  func select(for test: PreparedTest, _ observer: any TestObserver) throws -> (
+    all: SeedRanges, first: [UInt64]
+  )
   var mayAddSeeds: Bool { get }
   /// The seeds that a sweep should add after the run that a batch has just made. Suspects come early, and others last.
   func seeds(following plan: SimulationPlan, _ settings: RunSettings) throws -> (
@@ -28,7 +30,7 @@ protocol SeedSource {
   /// Why a shard without seeds passes; nil if it is a mistake.
   var reasonForEmptyShard: String? { get }
   /// Called before a sweep's first fork.
-  func beginSweep(of count: Int, _ console: Console)
+  func beginSweep(of count: Int, _ observer: any TestObserver)
   /// Sentences on what a sweep of some seeds leaves out.
   func omissions(besides isTried: (UInt64) -> Bool) -> String?
 }
@@ -51,16 +53,16 @@ struct PlannedSeeds: SeedSource {
   func check(_ seed: UInt64) {}
 
   /// `--budget` must not leave out the seeds that are listed one by one.
-  func select(for test: PreparedTest, _ console: Console) -> (all: SeedRanges, first: [UInt64]) {
-    let flags: SimulationFlags = test.command.flags.simulation
-    guard let list = flags.seeds else { return (SeedRanges(), []) }
-    return (list.seeds, flags.budget == nil ? [] : Array(list.singles.ranges.joined()))
+  func select(for test: PreparedTest, _ observer: any TestObserver) -> (all: SeedRanges, first: [UInt64]) {
+    let sweep: SweepOptions = test.request.sweep
+    guard let list = sweep.seeds else { return (SeedRanges(), []) }
+    return (list.seeds, sweep.budget == nil ? [] : Array(list.singles.ranges.joined()))
   }
 
   func seeds(following plan: SimulationPlan, _ settings: RunSettings) -> (
     suspects: [UInt64], others: [UInt64]
   ) { ([], []) }
-  func beginSweep(of count: Int, _ console: Console) {}
+  func beginSweep(of count: Int, _ observer: any TestObserver) {}
   func omissions(besides isTried: (UInt64) -> Bool) -> String? { nil }
 }
 

@@ -1,4 +1,3 @@
-import ArgumentParser
 import EddyCheckers
 import EddyHistory
 import EddyReport
@@ -28,31 +27,32 @@ extension SuiteRunner: SeedSource {
 
   var faultNames: [String] { baseline?.faults.map(\.name.text) ?? [] }
 
-  func select(for test: PreparedTest, _ console: Console) throws -> (all: SeedRanges, first: [UInt64]) {
+  func select(for test: PreparedTest, _ observer: any TestObserver) throws -> (
+    all: SeedRanges, first: [UInt64]
+  ) {
     guard let baseline else { preconditionFailure("a sweep begins after a baseline that has passed") }
-    let flags: PlanFlags = test.command.flags
-    var seeds: [Int] = try flags.project.suiteFaults.flatMap { (name: SuiteFaultName) -> [Int] in
+    let request: TestRequest = test.request
+    var seeds: [Int] = try request.project.suiteFaults.flatMap { (name: SuiteFaultName) -> [Int] in
       let found: [Int] = baseline.seeds(named: name)
       guard found.isEmpty else { return found }
-      let reason: String = gone(name, from: try test.planner.plan(seed: 0))
-      throw test.command.concludeWithoutSeeds(.unknown, reason, console)
+      throw missing(name, from: try test.planner.plan(seed: 0))
     }
     func numbers(_ ranges: SeedRanges) -> [Int] {
       ranges.within(1...UInt64(baseline.faults.count)).ranges.joined().map { Int($0) }
     }
-    let list: SeedList? = flags.simulation.seeds
+    let list: SeedList? = request.sweep.seeds
     if list != nil || seeds.isEmpty {
       seeds += list.map { numbers($0.singles) } ?? []
-      let settings: RunSettings = test.settings(showing: "looking for calls that hide an error", console)
-      defer { console.clear() }
-      let mayStop: Bool = flags.simulation.untilFailure || flags.simulation.budget != nil
+      let settings: RunSettings = test.settings(showing: "looking for calls that hide an error", observer)
+      defer { observer.clear() }
+      let mayStop: Bool = request.sweep.endsAtFailure || request.sweep.budget != nil
       seeds += try order(
         list.map { numbers($0.seeds) }, mayStopEarly: mayStop, test.planner.plan(seed: 0), settings)
     }
     guard !seeds.isEmpty else { throw FileProblem("--seeds selects no fault: \(baseline.seedsInWords)") }
     if !baseline.failingTests.isEmpty {
       // The baseline reports its own failures. Only the replay of a named fault comes before it.
-      let isReplay: Bool = !flags.project.suiteFaults.isEmpty && flags.simulation.budget == nil
+      let isReplay: Bool = !request.project.suiteFaults.isEmpty && request.sweep.budget == nil
       seeds.insert(0, at: isReplay ? seeds.count : 0)
       hasBaselineInSweep = true
     }
@@ -67,35 +67,25 @@ extension SuiteRunner: SeedSource {
     return (try suspects(after: plan, settings).map { UInt64($0) }, others.map { UInt64($0) })
   }
 
-  /// The seeds that now have the fault of a stored run. Throws the exit code if its call is gone.
-  func seeds(of stored: StoredRun, plan: SimulationPlan, _ console: Console) throws -> [UInt64] {
+  /// The seeds that now have the fault of a stored run. Throws ``MissingFault`` if its call is gone.
+  func seeds(of stored: StoredRun, plan: SimulationPlan, _ observer: any TestObserver) throws -> [UInt64] {
     let seed: UInt64 = plan.options.seed
     guard let baseline else { return [seed] }
     let name: SuiteFaultName? = stored.options[Self.faultOption]?.text.flatMap { SuiteFaultName($0) }
-    let story: String? = stored.recording.testRecord.commands.compactMap(\.finding).first?.story
-    if name == nil, story == nil, seed > 0 {
-      console.print(
-        .note(
-          .replayDiffers,
-          "an earlier version of Eddy stored this run without its fault. After an edit, seed \(seed) may select another."
-        ))
-    }
-    guard var found = name.map(baseline.seeds(named:)) ?? story.map(baseline.seeds(describedBy:)),
-      name != nil || !found.contains(Int(clamping: seed))
+    guard
+      var found = name.map(baseline.seeds(named:))
+        ?? stored.seeds(withoutFaultName: seed, in: baseline, observer)
     else { return [seed] }
-    guard !found.isEmpty else {
-      console.report("Unknown: \(gone(name, from: plan))")
-      throw ExitCode(Validity.unknown)
-    }
+    guard !found.isEmpty else { throw missing(name, from: plan) }
     if let name {
-      console.print("Stored fault: \(name.text)")
+      observer.print("Stored fault: \(name.text)")
       // The tests may run in another order now, which gives the position to another test's call.
       if found != [Int(clamping: seed)] {
         found = (found + baseline.seeds(named: name.withoutPosition)).uniqued()
       }
     }
     if found.count > 1 {
-      console.print(
+      observer.print(
         "The suite's calls have changed, and \(found.count) of them fit. Trying the fault at each, until one fails."
       )
     }
@@ -105,28 +95,28 @@ extension SuiteRunner: SeedSource {
   /// The field of `options.json` with the name of a run's fault.
   static let faultOption: String = "suite-fault"
 
-  private func gone(_ name: SuiteFaultName?, from plan: SimulationPlan) -> String {
+  private func missing(_ name: SuiteFaultName?, from plan: SimulationPlan) -> MissingFault {
     let fault: String = name.map { "the fault \($0.text.shellQuoted)" } ?? "the stored fault"
     var reason: String = "the suite causes no such call, or its service is spared."
     let names: [String] = baseline?.faults.map(\.name.withoutPosition.text) ?? []
     if let start = name?.withoutPosition.text, let whole = names.first(where: { $0.hasPrefix("\(start) ") }) {
       reason = "no fault has exactly that name. A similar one is \(whole.shellQuoted)."
     }
-    return "\(fault) cannot be injected: \(reason) "
-      + "To see the current faults, run: \(plan.suiteCommand(with: ["--list-faults"]))"
+    let advice: String = "To see the current faults, run: \(plan.suiteCommand(with: ["--list-faults"]))"
+    return MissingFault(reason: "\(fault) cannot be injected: \(reason) \(advice)")
   }
 
-  func beginSweep(of count: Int, _ console: Console) {
+  func beginSweep(of count: Int, _ observer: any TestObserver) {
     cache.createDirectory()
     if let gap = baseline?.recoveryGap {
-      console.print(.warning(.missingEvidence, "\(gap) Until then, the sweep can be Invalid or Unknown."))
+      observer.print(.warning(.missingEvidence, "\(gap) Until then, the sweep can be Invalid or Unknown."))
     }
     guard let failing = baseline?.failingTests.count, failing > 0 else {
       let more: String = mayAddSeeds ? ", and more wherever an error vanishes" : ""
-      return console.print(
+      return observer.print(
         "The suite passes without faults. Trying \(count.counted("fault")), one per seed\(more).")
     }
-    console.print(
+    observer.print(
       "Without faults, the suite fails in \(failing.counted("test")). Trying faults on the others, one per seed."
     )
   }

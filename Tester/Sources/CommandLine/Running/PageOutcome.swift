@@ -1,13 +1,13 @@
-import EddyHistory
+package import EddyHistory
 import EddyStore
 
 /// The HTML report that a command has written.
-enum PageOutcome {
+package enum PageOutcome {
   case written(String)
   case failed(Diagnostic)
 
   /// The console line. From now on, `eddy open` opens this page.
-  func announce(in store: String) -> String {
+  package func announce(in store: String) -> String {
     switch self {
     case .written(let path):
       RunName.setLatestPage(path, in: store)

@@ -58,7 +58,9 @@ final class PendingFiles {
       return .failed(UnwrittenFiles.error(.runNotStored, "this run was not stored: \(error)"))
     case .success(let directory):
       var problem: StoreError? = files?.problem
-      do throws(StoreError) { try StoreIndex.update(conclusion.store) } catch { problem = problem ?? error }
+      do throws(StoreError) { try StoreIndex.update(conclusion.request.store) } catch {
+        problem = problem ?? error
+      }
       guard let problem else { return .written("\(directory.path)/index.html") }
       return .failed(
         UnwrittenFiles.error(.incompleteFiles, "the files of this run are incomplete: \(problem)"))

@@ -1,12 +1,12 @@
 import EddyCheckers
-import EddyHistory
+package import EddyHistory
 import EddyReport
 import EddyRun
-import EddyRunner
+package import EddyRunner
 import EddyServices
-import EddySimulatedRuns
+package import EddySimulatedRuns
 import EddyStore
-import EddyTiming
+package import EddyTiming
 import EddyWire
 
 // Compares a replay with the stored run, and explains a difference.
@@ -15,17 +15,17 @@ extension Replay {
   /// The most changed inputs that are listed.
   private static let differenceLimit = 12
 
-  struct Differences {
+  package struct Differences {
     /// Lines on the inputs that have changed, including Eddy itself.
-    var inputs: [String] = []
+    package var inputs: [String] = []
     /// Lines on the properties of the machine that differ. They matter only if the replay diverges.
-    var host: [String] = []
+    package var host: [String] = []
     /// Whether the user has changed an input, and Eddy is the same.
     var areTheUsers: Bool = false
   }
 
   /// - Parameter outcome: Nil before the replay has run.
-  func differences(in target: Target, _ outcome: SimulationOutcome?) -> Differences {
+  package func differences(in target: Target, _ outcome: SimulationOutcome?) -> Differences {
     guard let inputs else { return Differences() }
     let current = RunInputs(
       of: target, outcome, storedAt: path, ignoring: [store, path], isByContent: inputs.isByContent)
@@ -54,18 +54,7 @@ extension Replay {
 
   /// Whether a replay has the history and the messages of the stored run.
   func matches(_ outcome: SimulationOutcome) -> Bool {
-    if let inputs { return inputs.matches(outcome) }
-    // Earlier versions did not store the digest.
-    func outline(_ history: History, _ record: TestRecord) -> [String] {
-      history.map { "\($0.time) \(OperationLog.line($0))" }
-        + (record.commands + record.endedServices).map { "\($0.name) \($0.end) \($0.ending.digestText)" }
-        + record.observations.map { observation in
-          let fails = if case .assertion(let assertion) = observation.kind { assertion.fails } else { false }
-          return "\(observation.node) \(observation.time) \(fails)"
-        }
-    }
-    return outline(stored.recording.history, stored.recording.testRecord)
-      == outline(outcome.run.history, outcome.run.testRecord.since(outcome.run.origin))
+    inputs?.matches(outcome) ?? matchesWithoutDigest(outcome)
   }
 
   /// The user's command of the stored run; nil if the replay is another run, or only all flags were stored.
@@ -90,7 +79,7 @@ extension Replay {
   /// times.
   ///
   /// - Parameter isWhole: False for the log of a replay that has stopped early.
-  func firstDifference(in log: [LogLine], of nodes: [String], origin: Instant, isWhole: Bool)
+  package func firstDifference(in log: [LogLine], of nodes: [String], origin: Instant, isWhole: Bool)
     -> (time: Instant, lines: [String])?
   {
     let recording: Recording = stored.recording

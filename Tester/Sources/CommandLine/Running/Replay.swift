@@ -1,45 +1,23 @@
-import ArgumentParser
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
 import EddyRun
-import EddyRunner
+package import EddyRunner
 import EddySimulatedRuns
-import EddyStore
+package import EddyStore
 import EddyWire
 
-/// The flags of the commands that run a stored run again.
-struct ReplayFlags: ParsableArguments {
-  @OptionGroup var source: StoredRunFlags
-
-  @Option(
-    name: [.customShort("C"), .long],
-    help: ArgumentHelp(
-      """
-      The project's directory, in which the run was started. By default, Eddy tries the directories above the run, the \
-      run's original working directory, and the current directory.
-      """, valueName: "directory"),
-    transform: FlagValue.path)
-  var directory: String?
-
-  @Flag(name: [.short, .long], help: "Do not show progress.")
-  var quiet = false
-}
-
 /// A stored simulation that is about to run again.
-final class Replay {
-  let stored: StoredRun
+package final class Replay {
+  package let stored: StoredRun
   /// Nil for a run of an earlier version.
-  let inputs: RunInputs?
-  private let flags: ReplayFlags
-  private let plan: SimulationPlan
+  package let inputs: RunInputs?
+  let plan: SimulationPlan
   /// The absolute paths of the stored run, and of the results directory.
-  let path: String
-  let store: String
+  package let path: String
+  package let store: String
 
-  init(_ flags: ReplayFlags) throws {
-    self.flags = flags
-    let (directory, stored) = try flags.source.load()
+  package init(_ stored: StoredRun, in directory: String, store: String) throws {
     self.stored = stored
     guard stored.options["replay"] != nil else {
       throw FileProblem("\(directory) cannot be replayed, because it is not a run of 'eddy simulate'")
@@ -53,7 +31,7 @@ final class Replay {
         "\(directory)/options.json: unexpected \(word.visible(limit: 80)) in the field \"program\"")
     }
     path = try FileSystem.realPath(directory)
-    store = Paths.join(try FileSystem.workingDirectory(), flags.source.store)
+    self.store = Paths.join(try FileSystem.workingDirectory(), store)
     guard let file = StoredFile("\(directory)/\(RunInputs.fileName)") else {
       inputs = nil
       return
@@ -100,29 +78,14 @@ final class Replay {
     return nil
   }
 
-  /// Changes to the project's directory, and loads the project for the stored plan.
+  /// Changes to the project's directory, and reports the stored command.
   ///
-  /// - Parameter extra: Further flags of `eddy simulate`.
-  func prepare(_ console: Console, extra: [String] = []) throws -> SimulationSession {
-    let directory = try projectDirectory()
-    var session: SimulationSession
-    do {
-      session = try enter(directory, console, extra: extra).prepare(
-        console, original: path, nodes: plan.options.nodes)
-    } catch {
-      // The project may have failed to load because it needs such a variable.
-      for name in inputs?.unsetVariables ?? [] {
-        console.print("differs: the environment variable \(name) is not set")
-      }
-      throw error
-    }
-    let suite: SuiteRunner? = session.test.seeds as? SuiteRunner
-    session.selectedSeeds = try suite?.seeds(of: stored, plan: session.planner.plan(), console)
-    return session
-  }
-
-  /// Returns the command that runs the stored plan in a directory.
-  private func enter(_ directory: String, _ console: Console, extra: [String]) throws -> SimulateCommand {
+  /// - Parameter given: The project's directory, if the user has named it.
+  /// - Returns: The arguments of `eddy simulate` for the stored plan, and whether the working directory has changed.
+  package func enterProject(_ given: String?, isVerbose: Bool, _ observer: any TestObserver) throws -> (
+    arguments: [String], isElsewhere: Bool
+  ) {
+    let directory: String = try projectDirectory(given)
     let isElsewhere = directory != (try? FileSystem.workingDirectory())
     if isElsewhere {
       do throws(Errno) { try System.changeDirectory(to: directory) } catch {
@@ -131,15 +94,23 @@ final class Replay {
     }
     let arguments = plan.neededArguments.map { relocated($0, to: directory) }
     let place: String = isElsewhere ? " (in \(directory))" : ""
-    let typed: String? = isElsewhere || extra.contains("--verbose") ? nil : stored.replay
-    console.print("Stored command\(place): \(typed ?? ThisProgram.command(["simulate"] + arguments))")
+    let typed: String? = isElsewhere || isVerbose ? nil : stored.replay
+    observer.print("Stored command\(place): \(typed ?? ThisProgram.command(["simulate"] + arguments))")
+    return (arguments, isElsewhere)
+  }
+
+  /// Loads the project for the stored plan.
+  func planner(for request: TestRequest) throws -> Planner {
     do {
-      return try SimulateCommand.parse(
-        ["--store", isElsewhere ? store : flags.source.store] + (flags.quiet ? ["--quiet"] : []) + extra
-          + arguments)
-    } catch {
-      throw FileProblem("cannot replay the run in \(directory): \(SimulateCommand.message(for: error))")
+      return withStoredServices(try Planner.resolve(request))
+    } catch let error as UsageError {
+      throw rejection(because: error.description)
     }
+  }
+
+  /// The error for a stored command that is not valid in the working directory. The user has not typed it.
+  package func rejection(because reason: String) -> FileProblem {
+    FileProblem("cannot replay the run in \((try? FileSystem.workingDirectory()) ?? "."): \(reason)")
   }
 
   /// The Compose file, or the programs and scripts in the project's directory, as the command has named them.
@@ -163,8 +134,8 @@ final class Replay {
     return "\(argument[..<range.lowerBound])\(directory)/\(argument[range.upperBound...])"
   }
 
-  private func projectDirectory() throws -> String {
-    if let given = flags.directory {
+  private func projectDirectory(_ given: String?) throws -> String {
+    if let given {
       guard Paths.isFolder(given), let real = Paths.real(given) else {
         throw FileProblem("--directory: \(given) is not a directory")
       }

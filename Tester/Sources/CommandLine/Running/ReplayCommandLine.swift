@@ -5,7 +5,7 @@ import EddyRunner
 import EddySimulatedRuns
 
 /// The one command that repeats a run. The console, the pages and all files show it.
-struct ReplayCommandLine {
+package struct ReplayCommandLine {
   /// The words after the program's name.
   let words: [String]
   let line: String
@@ -13,7 +13,7 @@ struct ReplayCommandLine {
   private(set) var expanded: String?
 
   /// - Parameter line: The command as a run has stored it.
-  init(_ words: [String], line: String? = nil, expanded: String? = nil) {
+  package init(_ words: [String], line: String? = nil, expanded: String? = nil) {
     (self.words, self.line, self.expanded) = (words, line ?? ThisProgram.command(words), expanded)
   }
 
@@ -23,17 +23,20 @@ struct ReplayCommandLine {
   ///   - isOwnPlan: Whether the user's flags and the seed give the run's plan.
   ///   - fault: The name of the run's fault of `--suite`.
   ///   - ownSelection: The flags that select the run in the user's command, if its seed does not.
-  init(of outcome: SimulationOutcome, isOwnPlan: Bool, fault: String?, ownSelection: [String]? = nil) {
+  init(
+    of outcome: SimulationOutcome, _ request: TestRequest, isOwnPlan: Bool, fault: String?,
+    ownSelection: [String]? = nil
+  ) {
     let seed: UInt64 = outcome.plan.seed
     let name: String? = outcome.results.validity == .valid ? nil : fault.flatMap(Self.lastingName)
     let selection: [String] = name.map { ["--suite-fault", $0] } ?? ["--seed", "\(seed)"]
     let setup: [String] = outcome.isSetupIgnored ? ["--awaits-setup", "false"] : []
     let whole: [String] = ["simulate"] + outcome.plan.neededArguments
-    if isOwnPlan, let challenge = ThisProgram.challenge {
+    if isOwnPlan, let challenge = request.challenge {
       words = challenge.adding(flags: ["--seeds", "\(seed)..\(seed)"])
-    } else if isOwnPlan, ThisProgram.arguments.first == "simulate" {
+    } else if isOwnPlan, request.arguments.first == "simulate" {
       let added: [String] = setup + (ownSelection ?? selection)
-      words = Self.ownArguments.without(added.filter { $0.hasPrefix("--") }, switches: []).adding(
+      words = request.argumentsOfOneRun.without(added.filter { $0.hasPrefix("--") }, switches: []).adding(
         flags: added)
     } else {
       words = (name == nil ? whole : whole.without(["--seed"], switches: []) + selection).adding(flags: setup)
@@ -57,18 +60,20 @@ struct ReplayCommandLine {
     if name.position?.count ?? 0 <= 10 { name.position = nil }
     return name.text
   }
+}
 
+extension TestRequest {
   /// What a findings file must agree with to be resumed: the arguments without those that select seeds or reports.
-  static var identityOfSweep: [String] {
-    ThisProgram.arguments.without(
-      ["--seeds", "--jobs", "--budget", "--part", "--findings", "--store"] + ReportFlags.names,
-      switches: [CoverageFlags.name, "--no-reruns", "--verbose"])
+  var identityOfSweep: [String] {
+    arguments.without(
+      ["--seeds", "--jobs", "--budget", "--part", "--findings", "--store"] + ReportFiles.flags,
+      switches: ["--require-seen", "--no-reruns", "--verbose"])
   }
 
-  private static var ownArguments: [String] {
+  fileprivate var argumentsOfOneRun: [String] {
     identityOfSweep.without(
-      ["--seed", "--suite-fault", "--test-count", "--processor", "--kept-plan", "--suite-cache"],
-      switches: ["--until-failure", "--shrink", "--batch", "--batch-nodes"])
+      ["--seed", "--suite-fault", "--test-count", "--processor"],
+      switches: ["--until-failure", "--shrink"])
   }
 }
 

@@ -11,12 +11,12 @@ import EddySweeps
 final class RerunSearch {
   let outcome: SimulationOutcome
   let session: SimulationSession
-  let console: Console
+  let observer: any TestObserver
 
-  init(outcome: SimulationOutcome, session: SimulationSession, console: Console) {
+  init(outcome: SimulationOutcome, session: SimulationSession, observer: any TestObserver) {
     self.outcome = outcome
     self.session = session
-    self.console = console
+    self.observer = observer
   }
 
   /// Returns the results of `explain`, and notes on what has kept it from an answer.
@@ -25,19 +25,19 @@ final class RerunSearch {
   func run<Found>(willRerun: @escaping () -> Void, explain: (FaultTrials) -> Found) -> (
     Found, notes: [String]
   ) {
-    let logs: LogFlags = session.logs
+    let request: TestRequest = session.request
     let trials = session.runner.trials(of: outcome)
-    let pool = RerunPool(session.runner, jobs: session.flags.simulation.jobs ?? System.processorCount)
-    var progress = ProgressLine(console, isQuiet: logs.quiet)
+    let pool = RerunPool(session.runner, jobs: session.request.jobCount)
+    var progress = ProgressLine(observer, isQuiet: request.logs.quiet)
     var count: Int = 0
     var unanswered: Int = 0
     trials.execute = { [self] (tasks: [RerunTask]) -> [UInt8]? in
       if count == 0 {
-        if !logs.batch { willRerun() }
+        if !request.isJob { willRerun() }
         announce()
       }
       count += 1
-      if logs.batch { return logs.timing { tasks[0].run() } }
+      if request.isJob { return observer.timing { tasks[0].run() } }
       let bytes: [UInt8]? = pool.execute(tasks) {
         progress.update("explaining: rerun \(count)")
         return !session.isSearchInterrupted
@@ -54,14 +54,14 @@ final class RerunSearch {
   /// Only reruns of programs take long enough to be announced.
   private func announce() {
     guard session.hasPrograms, !session.isSearchInterrupted else { return }
-    if console.isTerminal || !session.showsBriefly && ThisProgram.challenge == nil {
-      console.print(
-        "Rerunning without some of the faults and conditions, to find the cause. Ctrl-C\(String.flagAdvice(" or --no-reruns")) skips this."
-      )
+    if observer.isTerminal || !session.showsBriefly && session.request.challenge == nil {
+      let advice: String = outcome.plan.options.advice(onFlags: " or --no-reruns")
+      observer.print(
+        "Rerunning without some of the faults and conditions, to find the cause. Ctrl-C\(advice) skips this.")
     }
     let explanation: String =
       outcome.decisiveFailure?.description ?? outcome.results.summary.explanation ?? "The run is not valid."
-    session.logs.pass(.repeating(.init(explanation: explanation, command: outcome.plan.command)))
+    observer.handle(.stage(.repeating(.init(explanation: explanation, command: outcome.plan.command))))
   }
 
   private func obstacle(to trials: FaultTrials, unanswered: Int) -> String? {

@@ -1,4 +1,3 @@
-import ArgumentParser
 import EddyCheckers
 import EddyEventLoop
 import EddyHistory
@@ -26,17 +25,11 @@ struct RunConclusion {
   let checker: any Checker
   let directory: Result<RunDirectory, StoreError>
   var output: RunOutput
-  /// The store, whose list of runs is written anew.
-  let store: String
   /// Members of `options.json` beside the options.
   let facts: JSONObject
   let command: ReplayCommandLine
   /// Notes on the verdict, in sentences. Console and page show them before it.
   var notes: [Diagnostic] = []
-  /// Whether transactions are checked for Maelstrom's default because no consistency model was given.
-  var isCheckedForDefault = false
-  /// Whether to write Jepsen's files too: `--edn`.
-  let writesEDN: Bool
   /// The place of the run's messages and logs.
   let records: RunFiles.Records
   /// The file to which the history is written during the run; nil for simulated runs.
@@ -67,15 +60,16 @@ struct RunConclusion {
     var notes: [Diagnostic] = []
   }
 
+  var request: TestRequest { output.request }
   private var reproducibility: Reproducibility? { outcome?.reproducibility }
 
   /// Concludes a simulated run, whether it finished or failed.
   func conclude(_ outcome: SimulationOutcome) {
-    _ = conclude(outcome.ending(nodeLogs: try? directory.get().nodeLogs))
+    conclude(outcome.ending(nodeLogs: try? directory.get().nodeLogs))
   }
 
-  /// Returns the exit code.
-  func conclude(_ ending: Ending) -> ExitCode {
+  @discardableResult
+  func conclude(_ ending: Ending) -> Explanation {
     if case .aborted(let reason) = ending, run.hasRaftStates, checkedResults.brokenRaftRule != nil {
       var conclusion = self
       conclusion.notes.append(.note(.remark, "The run was aborted later: \(reason)"))
@@ -115,9 +109,7 @@ struct RunConclusion {
       of: found, steps: nextSteps + replayInRealTime(after: found) + files.lines,
       reproducibility: run.hasNotStarted ? nil : reproducibility,
       page: files.finish(), notes: lastNotes)
-
-    if case .interrupted(let signal) = ending { return ExitCode(interruptedBy: signal) }
-    return found.results.map { ExitCode(RunVerdict($0)) } ?? .notCarriedOut
+    return found
   }
 
   /// The command of a run in real time that has failed. A simulation has its own among ``nextSteps``.
@@ -184,7 +176,7 @@ struct RunConclusion {
     }
     results.reproducibility = reproducibility?.json
     files.write {
-      $0.write(results, of: files.recording, notes: explanation.notes.map(\.text), edn: writesEDN)
+      $0.write(results, of: files.recording, notes: explanation.notes.map(\.text), edn: request.writesEDN)
     }
   }
 
@@ -204,8 +196,11 @@ struct RunConclusion {
     return doubts + reproducibility.notes.map(\.text)
   }
 
+  /// A note if the transactions of a program have failed Maelstrom's default, because no consistency model was given.
   private func noteOnDefault(_ results: Results?) -> [String] {
-    guard isCheckedForDefault, !ThisProgram.hasFixedFlags, results?.workload.validity == .invalid,
+    let hasPrograms: Bool = outcome?.plan.target.runsPrograms ?? !request.programs.bins.isEmpty
+    let isCheckedForDefault: Bool = hasPrograms && !request.has(.consistencyModels)
+    guard isCheckedForDefault, !request.hasFixedFlags, results?.workload.validity == .invalid,
       let checker = checker as? any TransactionChecker
     else { return [] }
     return [type(of: checker).noteOnDefault(run.history)]

@@ -13,9 +13,8 @@ struct RunOutput {
     case onlyCauses
   }
 
-  let console: Console
-  let store: String
-  let logs: LogFlags
+  let observer: any TestObserver
+  let request: TestRequest
   /// Of a run that fails. Others are always shown in full.
   var detail: Detail = .full
   /// Whether it is one seed of a sweep, which prints its own table, page and verdict.
@@ -24,12 +23,14 @@ struct RunOutput {
   /// An abort after a broken Raft rule. The full form has it in a note.
   var laterAbort: FailureEvidence?
 
-  init(_ console: Console, store: String, logs: LogFlags) {
-    (self.console, self.store, self.logs) = (console, store, logs)
-    if ThisProgram.challenge != nil, !logs.verbose { detail = .brief }
+  init(_ observer: any TestObserver, _ request: TestRequest) {
+    (self.observer, self.request) = (observer, request)
+    if request.challenge != nil, !logs.verbose { detail = .brief }
   }
 
-  func showProgress(_ text: String) { if !logs.quiet { console.show(text) } }
+  private var logs: LogOptions { request.logs }
+
+  func showProgress(_ text: String) { if !logs.quiet { observer.show(text) } }
 
   private func isBrief(_ found: RunConclusion.Explanation) -> Bool {
     detail != .full && (found.results?.validity ?? .invalid) == .invalid
@@ -37,18 +38,18 @@ struct RunOutput {
 
   /// - Parameter omissions: Sentences on what the recording lacks.
   func showFailures(_ found: RunConclusion.Explanation, _ ending: RunConclusion.Ending, omissions: [String]) {
-    console.clear()
+    observer.clear()
     if isBrief(found), detail == .onlyCauses { return }
     guard var results = found.results else {
       let isAborted: Bool = if case .aborted = ending { true } else { false }
-      console.print(isAborted ? FailureEvidence(of: [], text: found.reason).consoleText : found.reason)
-      for warning in found.notes { console.print(warning) }
+      observer.print(isAborted ? FailureEvidence(of: [], text: found.reason).consoleText : found.reason)
+      for warning in found.notes { observer.print(warning) }
       return
     }
     guard !isBrief(found) else {
-      for evidence in results.failureEvidence { console.report(evidence.consoleText) }
-      if let laterAbort { console.report(laterAbort.consoleText) }
-      for warning in results.warnings { console.report(warning) }
+      for evidence in results.failureEvidence { observer.report(evidence.consoleText) }
+      if let laterAbort { observer.report(laterAbort.consoleText) }
+      for warning in results.warnings { observer.report(warning) }
       return
     }
     if isOfSweep { results.checks = [] }
@@ -57,7 +58,7 @@ struct RunOutput {
     for line in results.report(
       notes: notes, isVerbose: logs.verbose, hasPage: hasPage, hasSuspicions: !isOfSweep)
     {
-      console.report(line)
+      observer.report(line)
     }
   }
 
@@ -68,16 +69,16 @@ struct RunOutput {
     _ found: RunConclusion.Explanation, after shown: RunConclusion.Explanation?, ownNotes: [String],
     searchNotes: [String]
   ) {
-    console.clear()
+    observer.clear()
     if let results = found.results, !isBrief(found) {
       guard let earlier = shown?.results else { return }
-      for line in results.explanationLines(after: earlier, notes: searchNotes) { console.report(line) }
+      for line in results.explanationLines(after: earlier, notes: searchNotes) { observer.report(line) }
       return
     }
     let notes: [String] = (ownNotes + searchNotes).flatMap { Diagnostic.note(.remark, $0).block }
     let brief: String? = isBrief(found) ? found.briefCause : nil
     let causes: [String] = brief.map { [$0] } ?? found.causes.map(\.text).uniqued()
-    for line in causes.flatMap(\.causeLines) + notes { console.report(line) }
+    for line in causes.flatMap(\.causeLines) + notes { observer.report(line) }
   }
 
   func showEnd(
@@ -85,21 +86,21 @@ struct RunOutput {
     page: PageOutcome,
     notes: [String]
   ) {
-    console.clear()
-    for line in steps { console.report(line) }
+    observer.clear()
+    for line in steps { observer.report(line) }
     if logs.verbose, let dependencies = reproducibility?.dependencies {
-      console.report("depends on: \(dependencies)")
+      observer.report("depends on: \(dependencies)")
     }
-    if let reproducibility { console.report("reproducible: \(reproducibility)") }
+    if let reproducibility { observer.report("reproducible: \(reproducibility)") }
     if case .written = page, isOfSweep { return }
     if found.results == nil {
-      console.print(page.announce(in: store))
+      observer.print(page.announce(in: request.store))
     } else {
-      console.report(page.announce(in: store))
+      observer.report(page.announce(in: request.store))
     }
-    for line in notes { console.report(line) }
+    for line in notes { observer.report(line) }
     guard let results = found.results, !isOfSweep else { return }
     // A challenge that is not solved says so itself.
-    if ThisProgram.challenge == nil || results.validity != .invalid { console.report(results.verdictLine) }
+    if request.challenge == nil || results.validity != .invalid { observer.report(results.verdictLine) }
   }
 }

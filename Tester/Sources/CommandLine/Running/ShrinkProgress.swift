@@ -6,7 +6,7 @@ import EddySimulatedRuns
 
 /// Shows how far shrinking has come. A signal ends the search with its best result so far.
 final class ShrinkProgress {
-  private let console: Console
+  private let observer: any TestObserver
   /// Nil if signals have their default effect.
   private var signals: SignalQueue?
   private(set) var interruption: Signal?
@@ -17,10 +17,10 @@ final class ShrinkProgress {
   private let printsFinds: Bool
 
   /// - Parameter printsFinds: Whether to print the command of each smaller run, so that no interruption can lose it.
-  init(of outcome: SimulationOutcome, _ console: Console, isQuiet: Bool, printsFinds: Bool) {
-    self.console = console
+  init(of outcome: SimulationOutcome, _ observer: any TestObserver, isQuiet: Bool, printsFinds: Bool) {
+    self.observer = observer
     self.printsFinds = printsFinds
-    progress = ProgressLine(console, isQuiet: isQuiet)
+    progress = ProgressLine(observer, isQuiet: isQuiet)
     smallest = outcome.size
     signals = try? SignalQueue([.interrupt, .terminate, .hangUp])
   }
@@ -38,7 +38,7 @@ final class ShrinkProgress {
 
   func show(_ smaller: Rerun.Candidate) {
     smallest = smaller.size
-    if printsFinds { console.print("smaller: \(smaller.command)") }
+    if printsFinds { observer.print("smaller: \(smaller.command)") }
   }
 
   /// Gives signals their default effect again. Returns the first that has arrived, if any.
@@ -46,7 +46,7 @@ final class ShrinkProgress {
     // A second signal that is still pending would end the process before it has printed the result.
     while let pending = signals?.next() { interruption = interruption ?? pending }
     signals = nil
-    console.clear()
+    observer.clear()
     return interruption
   }
 }

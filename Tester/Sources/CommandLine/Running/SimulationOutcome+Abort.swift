@@ -51,8 +51,9 @@ extension SimulationOutcome {
     default: return ""
     }
     guard writesForTest, results.clients != nil else { return "" }
-    return .flagAdvice(
-      "\nIf the program runs its own client operations, replace --workload with --check CHECKER or --check none."
+    return plan.options.advice(
+      onFlags:
+        "\nIf the program runs its own client operations, replace --workload with --check CHECKER or --check none."
     )
   }
 }

@@ -1,4 +1,3 @@
-import ArgumentParser
 import EddyCheckers
 import EddyEventLoop
 import EddyHistory
@@ -12,24 +11,24 @@ import EddySweeps
 
 /// What only `--suite` does: its faults have names, and its failures need no reruns.
 extension SimulationSession {
-  func listFaults() throws {
-    try exitIfNoSeedCanRun()
-    console.print("seed  fault")
+  func listFaults() -> TestResult {
+    observer.print("seed  fault")
     let names: [String] = test.seeds.faultNames
     for (index, name) in names.enumerated() {
       let seed: String = "\(index + 1)"
-      console.report(seed.padded(to: 6) + "\(name)")
+      observer.report(seed.padded(to: 6) + "\(name)")
     }
-    if let rest = test.seeds.omissions(besides: { _ in true }) { console.print(rest) }
+    if let rest = test.seeds.omissions(besides: { _ in true }) { observer.print(rest) }
+    return TestResult(.valid)
   }
 
   /// Whether a service can see the store. New files there could make later seeds differ from the baseline.
   var isStoreMounted: Bool {
-    var path: String = Paths.join(Paths.real(".") ?? "/", command.store)
+    var path: String = Paths.join(Paths.real(".") ?? "/", request.store)
     while Paths.real(path) == nil, path.pathNames.count > 1 { path = path.parentPath }
     let store: String = Paths.real(path) ?? path
     let services: [ServiceDefinition] = runner.target.project?.test.composition.services ?? []
-    let whole: String = Paths.real(command.store) ?? Paths.join(Paths.real(".") ?? "/", command.store)
+    let whole: String = Paths.real(request.store) ?? Paths.join(Paths.real(".") ?? "/", request.store)
     if services.flatMap(\.hiddenPaths).contains(whole), Paths.isFolder(whole.parentPath) { return false }
     if runner.target.project?.test.composition.hostCommand != nil,
       store.path(below: Paths.real(".") ?? "/") != nil
@@ -46,7 +45,7 @@ extension SimulationSession {
   func keep(_ outcome: SimulationOutcome, _ verdict: RunVerdict, after others: [KeptRun], isOnly: Bool)
     -> KeptRun?
   {
-    let endsSweep: Bool = isOnly || flags.simulation.untilFailure && verdict.validity == .invalid
+    let endsSweep: Bool = isOnly || request.sweep.endsAtFailure && verdict.validity == .invalid
     guard endsSweep || !isStoreMounted else { return nil }
     let seed: UInt64 = outcome.plan.options.seed
     let earlier: [KeptRun] = others.filter { $0.seed < seed }
@@ -54,26 +53,26 @@ extension SimulationSession {
       verdict.validity == .invalid
       ? !Set(verdict.newFailures).isSubset(of: earlier.flatMap(\.failures))
       : verdict.gap?.weight == .undecided && earlier.isEmpty
-    guard isFirst, outcome.failure == nil, outcome.interruption == nil, others.count <= Self.storedRunLimit,
+    guard isFirst, outcome.failure == nil, outcome.interruption == nil,
+      others.count <= SweepEnding.storedRunLimit,
       let directory = try? RunDirectory(
-        unlinkedIn: command.store, workload: name(of: outcome.plan), time: System.wallClockNow)
+        unlinkedIn: request.store, workload: name(of: outcome.plan), time: System.wallClockNow)
     else { return nil }
-    let recorder: Console = .silent
-    recorder.transcript = []
+    let recorder = LineRecorder()
     let conclusion: RunConclusion = conclusion(of: outcome, in: .success(directory), recorder)
     conclusion.conclude(outcome)
     return KeptRun(
-      seed: seed, directory: directory.path, lines: recorder.transcript ?? [], failures: verdict.newFailures)
+      seed: seed, directory: directory.path, lines: recorder.lines, failures: verdict.newFailures)
   }
 
   /// Prints a run that a batch has stored, and makes it the latest one.
   func show(_ run: KeptRun) throws {
-    for line in run.lines { console.report(line) }
+    for line in run.lines { observer.report(line) }
     let workload: String = try name(of: planner.plan())
-    do { try RunDirectory(at: run.directory).makeLatest(in: command.store, workload: workload) } catch {
-      console.print(.warning(.indexNotUpdated, "\(error)"))
+    do { try RunDirectory(at: run.directory).makeLatest(in: request.store, workload: workload) } catch {
+      observer.print(.warning(.indexNotUpdated, "\(error)"))
     }
-    console.updateIndex(of: command.store)
+    observer.updateIndex(of: request.store)
   }
 }
 

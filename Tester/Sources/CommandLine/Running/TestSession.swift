@@ -9,13 +9,6 @@ import EddyTiming
 
 /// A run of `eddy test` with its processes and its console output.
 final class TestSession {
-  /// The end of a session.
-  enum End {
-    case finished
-    case failed(FailureReport)
-    case interrupted(Signal)
-  }
-
   /// The interval between updates of the progress line.
   private static let progressInterval = Duration.milliseconds(200)
   /// The number of updates per plain line with `--verbose` and no terminal: one line every five seconds.
@@ -24,8 +17,8 @@ final class TestSession {
   private let loop: EventLoop
   private let cluster: ProcessCluster
   private let directory: RunDirectory
-  private let console: Console
-  private let flags: LogFlags
+  private let observer: any TestObserver
+  private let logs: LogOptions
   private let packets: PacketLog
   private let messages: MessageWriter
   private let history: HistoryWriter
@@ -39,29 +32,29 @@ final class TestSession {
 
   init(
     _ run: TestRun, program: Program, directory: RunDirectory, messages: MessageWriter,
-    history: HistoryWriter, console: Console, flags: LogFlags, givesHosts: Bool,
+    history: HistoryWriter, observer: any TestObserver, logs: LogOptions, givesHosts: Bool,
     variables: [String: String]
   ) throws(Errno) {
     loop = try EventLoop()
     self.directory = directory
-    self.console = console
-    self.flags = flags
-    operations = flags.logOps ? OperationLog() : nil
-    packets = PacketLog(logsSent: flags.logNetSend, logsReceived: flags.logNetRecv)
+    self.observer = observer
+    self.logs = logs
+    operations = logs.operations ? OperationLog() : nil
+    packets = PacketLog(logsSent: logs.sentMessages, logsReceived: logs.receivedMessages)
     self.messages = messages
     self.history = history
     run.streamMessages(keepsRecentEvents: packets.isOn)
     cluster = ProcessCluster(
       run, program: program, logDirectory: directory.nodeLogs, dataDirectory: directory.nodeData, on: loop,
-      onLogLine: flags.logStderr
-        ? { node, line in console.print("\(node): \(String(decoding: line, as: UTF8.self))") } : nil)
+      onLogLine: logs.standardError
+        ? { node, line in observer.print("\(node): \(String(decoding: line, as: UTF8.self))") } : nil)
     cluster.givesHosts = givesHosts
     cluster.givenVariables = variables
     Confinement.ofThisProcess?.confine(cluster)
   }
 
   /// Runs to the end. No process of a node is left.
-  func run() throws(Errno) -> End {
+  func run() throws(Errno) -> RunConclusion.Ending {
     System.raiseDescriptorLimit()  // Each node takes three.
     signals = try loop.onSignals([.interrupt, .terminate, .hangUp]) { [unowned self] in interrupt($0) }
     loop.schedule(every: Self.progressInterval) { [unowned self] in
@@ -73,18 +66,18 @@ final class TestSession {
     cluster.onProgress = { [unowned self] in
       messages.append(newRecordsOf: cluster.run)
       history.append(newEntriesOf: cluster.run)
-      if packets.isOn { packets.print(cluster.run.takeRecentEvents(), on: console) }
-      operations?.update(cluster.run.history, on: console)
+      if packets.isOn { packets.print(cluster.run.takeRecentEvents(), on: observer) }
+      operations?.update(cluster.run.history, on: observer)
       if cluster.run.phase.name != printedPhase { showProgress() }
     }
     cluster.onEnd = { [unowned self] in loop.stop() }
     cluster.begin()
     try loop.run()
     maskFiles()
-    console.clear()
-    if let remark = cluster.remark { console.print(remark) }
+    observer.clear()
+    if let remark = cluster.remark { observer.print(remark) }
     if let interruption { return .interrupted(interruption) }
-    return cluster.failure.map { .failed($0) } ?? .finished
+    return cluster.failure.map { .aborted(reason: $0.description) } ?? .finished
   }
 
   /// The nodes have written these files themselves.
@@ -107,15 +100,15 @@ final class TestSession {
   }
 
   private func showProgress() {
-    guard !flags.quiet else { return }
+    guard !logs.quiet else { return }
     progress.update(cluster.run, unread: cluster.unreadCount, now: loop.now)
     ticks += 1
     let isPlainLineDue = progress.phase != printedPhase || ticks % Self.ticksPerPlainLine == 0
     printedPhase = progress.phase
-    if console.isTerminal {
-      console.show(progress.text(fitting: console.width))
+    if observer.isTerminal {
+      observer.show(progress.text(fitting: observer.width))
     } else if isPlainLineDue {
-      console.progress(progress.text(), isVerbose: flags.verbose)
+      observer.progress(progress.text(), isVerbose: logs.verbose)
     }
   }
 }

@@ -1,6 +1,6 @@
-import ArgumentParser
 import EddyCheckers
 import EddyHistory
+import EddyProcess
 import EddyReport
 import EddyRun
 import EddyRunner
@@ -11,74 +11,77 @@ import EddySweeps
 struct SeedBatch {
   let test: PreparedTest
   /// The seeds whose plans its seeds may take; see ``SweepGuide``.
-  let plans: [UInt64]
+  var plans: [UInt64] = []
   /// Stores the runs that the sweep will show; nil if the sweep replays them.
   var keep: ((SimulationOutcome, RunVerdict) -> KeptRun?)?
-  private let console: Console = Console()
 
-  private var endsAtFailure: Bool { test.command.flags.simulation.untilFailure }
+  private var endsAtFailure: Bool { test.request.sweep.endsAtFailure }
 
   /// All that a fork of a sweep does.
   ///
   /// - Parameter isOnly: Whether the sweep has a single seed.
-  static func runInFork(_ batch: SeedSweep.Batch, isOnly: Bool, of session: SimulationSession) -> ExitCode {
+  static func runInFork(_ batch: SeedSweep.Batch, isOnly: Bool, of session: SimulationSession) -> TestVerdict
+  {
     session.runner.becomeJob(on: batch.processor)
     var own = SeedBatch(test: session.test, plans: batch.plans)
-    if session.storesInBatches { own.keep = { session.keep($0, $1, after: batch.keptRuns, isOnly: isOnly) } }
+    // Reruns, and flags that print more of the run, need a replay.
+    if !session.test.seeds.searchesForCauses, !session.request.showsMoreOfRun {
+      own.keep = { session.keep($0, $1, after: batch.keptRuns, isOnly: isOnly) }
+    }
     do { return try own.run(batch.seeds) } catch {
-      Console().send(.aborted(reason: "\(error)"))
-      return .notCarriedOut
+      Job.send(.aborted(reason: "\(error)"))
+      return .aborted
     }
   }
 
-  /// Runs seeds one after the other, and prints each finding at once. Returns the exit code.
+  /// Runs seeds one after the other, and prints each finding at once.
   ///
   /// A fork runs them. If a seed ends it, another fork goes on behind that seed.
-  func run(_ seeds: ClosedRange<UInt64>) throws -> ExitCode {
+  func run(_ seeds: ClosedRange<UInt64>) throws -> TestVerdict {
     let trapGuard: TrapGuard = test.runner.trapGuard
-    var (next, code) = (seeds.lowerBound, ExitCode.success)
+    var (next, verdict) = (seeds.lowerBound, TestVerdict.valid)
     while true {
       // The fork may end before it has begun a run.
       trapGuard.seed = next
       var fails = true
-      switch try test.runner.inFork({ try sweep(next...seeds.upperBound).rawValue }) {
-      case nil: return try sweep(next...seeds.upperBound) == .success ? code : ExitCode(1)
-      case .exited(let status): return status == 0 ? code : ExitCode(status)
+      switch try test.runner.inFork({ try sweep(next...seeds.upperBound).exitCode }) {
+      case nil: return try sweep(next...seeds.upperBound) == .valid ? verdict : .invalid
+      case .exited(let status): return status == 0 ? verdict : TestVerdict(.code(status))
       case .trapped(let trap):
         fails = try report(on: test.run(test.planner.plan(seed: trapGuard.seed), RunSettings(trap: trap)))
       case .crashed(_, let reason):
         let replay = try test.planner.plan(seed: trapGuard.seed).command
         let finding = SweepFinding(
           seed: trapGuard.seed, kind: .failing, text: "eddy crashed: \(reason)", command: replay)
-        console.send(.finding(finding))
+        Job.send(.finding(finding))
       }
-      console.send(.ran(trapGuard.seed))
-      if fails { code = ExitCode(1) }
-      if trapGuard.seed == seeds.upperBound || fails && endsAtFailure { return code }
+      Job.send(.ran(trapGuard.seed))
+      if fails { verdict = .invalid }
+      if trapGuard.seed == seeds.upperBound || fails && endsAtFailure { return verdict }
       next = trapGuard.seed + 1
     }
   }
 
-  private func sweep(_ seeds: ClosedRange<UInt64>) throws -> ExitCode {
-    var code = ExitCode.success
+  private func sweep(_ seeds: ClosedRange<UInt64>) throws -> TestVerdict {
+    var verdict = TestVerdict.valid
     for seed in seeds {
       test.runner.trapGuard.seed = seed
       do {
         let plan: SimulationPlan = try test.plan(of: seed, among: plans)
-        if try report(on: test.run(plan, reportingProgress(of: seed))) { code = ExitCode(1) }
-        if code == .success || !endsAtFailure {
+        if try report(on: test.run(plan, reportingProgress(of: seed))) { verdict = .invalid }
+        if verdict == .valid || !endsAtFailure {
           let (suspects, others) = try test.seeds.seeds(following: plan, reportingProgress(of: seed))
-          if !suspects.isEmpty { console.send(.next(suspects, areUrgent: true)) }
-          if !others.isEmpty { console.send(.next(others, areUrgent: false)) }
+          if !suspects.isEmpty { Job.send(.next(suspects, areUrgent: true)) }
+          if !others.isEmpty { Job.send(.next(others, areUrgent: false)) }
         }
-      } catch let error as ValidationError {
+      } catch let error as UsageError {
         // The flags may not fit the plan that this seed draws.
-        console.send(.finding(SweepFinding(seed: seed, kind: .undecided, text: "not run: \(error).")))
+        Job.send(.finding(SweepFinding(seed: seed, kind: .undecided, text: "not run: \(error).")))
       }
-      console.send(.ran(seed))
-      if code != .success, endsAtFailure { break }
+      Job.send(.ran(seed))
+      if verdict != .valid, endsAtFailure { break }
     }
-    return code
+    return verdict
   }
 
   /// The sweep's progress line has room for either what a slow seed waits for, or how far it has come.
@@ -87,9 +90,9 @@ struct SeedBatch {
     settings.keptData = keep == nil ? nil : test.keptData
     var waiting: String?
     var isSlow = false
-    let send: (String) -> Void = { [console] progress in
+    let send: (String) -> Void = { progress in
       isSlow = true
-      console.send(.stage(.slow(progress: "seed \(seed): \(waiting ?? progress)")))
+      Job.send(.stage(.slow(progress: "seed \(seed): \(waiting ?? progress)")))
     }
     settings.progress = send
     settings.status = { status in
@@ -143,8 +146,8 @@ struct SeedBatch {
     // Most seeds pass, and need no command.
     if report.needsCommand { report.shortCommand = test.commandLine(of: outcome).line }
     if report.verdict.validity == .invalid { report.evidence = outcome.failureEvidence }
-    for message in report.messages(with: evidence(of: outcome)) { console.send(message) }
-    if let run = keep?(outcome, report.verdict) { console.send(.kept(run)) }
+    for message in report.messages(with: evidence(of: outcome)) { Job.send(message) }
+    if let run = keep?(outcome, report.verdict) { Job.send(.kept(run)) }
     test.keptData.discard()
     return report.verdict.validity == .invalid
   }

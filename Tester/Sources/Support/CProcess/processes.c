@@ -199,7 +199,7 @@ int32_t eddy_fork(int32_t errors) {
   return 0;
 }
 
-int32_t eddy_fork_job(int32_t input, int32_t output, eddy_process *process) {
+int32_t eddy_fork_job(int32_t input, int32_t output, int32_t errors, eddy_process *process) {
   int32_t child = eddy_fork(-1);
   if (child < 0) return child;
   // In both processes, because either may run first.
@@ -208,7 +208,7 @@ int32_t eddy_fork_job(int32_t input, int32_t output, eddy_process *process) {
     sigset_t none;
     sigemptyset(&none);
     pthread_sigmask(SIG_SETMASK, &none, NULL);
-    if (dup2(input, STDIN_FILENO) < 0 || dup2(output, STDOUT_FILENO) < 0) _exit(1);
+    if (dup2(input, STDIN_FILENO) < 0 || dup2(output, STDOUT_FILENO) < 0 || dup2(errors, STDERR_FILENO) < 0) _exit(1);
     return 0;
   }
   int32_t pidfd = (int32_t)eddy_result_of(syscall(SYS_pidfd_open, child, 0));

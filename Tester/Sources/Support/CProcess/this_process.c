@@ -20,6 +20,12 @@ int32_t eddy_set_variable(const char *name, const char *value) {
   return (int32_t)eddy_result_of(setenv(name, value, true));
 }
 
+void eddy_remove_variable(const char *name) {
+  char *value = getenv(name);
+  if (value != NULL) memset(value, 0, strlen(value));
+  unsetenv(name);
+}
+
 int32_t eddy_change_directory(const char *path) { return (int32_t)eddy_result_of(chdir(path)); }
 
 int32_t eddy_processor_count(void) {

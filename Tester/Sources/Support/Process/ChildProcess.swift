@@ -61,11 +61,16 @@ package final class ChildProcess {
 
   /// Calls `body` in a fork of this process, which has only the calling thread, and exits with the result.
   package convenience init(
-    standardInput: borrowing Descriptor, standardOutput: borrowing Descriptor, fork body: () -> Int32
+    standardInput: borrowing Descriptor, standardOutput: borrowing Descriptor,
+    standardError: borrowing Descriptor, fork body: () -> Int32
   ) throws(Errno) {
     var process = eddy_process()
-    let child: Int32 = try Errno.check(eddy_fork_job(standardInput.number, standardOutput.number, &process))
-    if child == 0 { System.exit(body()) }
+    let child: Int32 = try Errno.check(
+      eddy_fork_job(standardInput.number, standardOutput.number, standardError.number, &process))
+    if child == 0 {
+      Watchdog.leaveParent()
+      System.exit(body())
+    }
     self.init(process)
   }
 

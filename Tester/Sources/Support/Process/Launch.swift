@@ -11,16 +11,15 @@ package struct Launch {
   private let variables: [String: String?]
 
   /// - Parameters:
-  ///   - name: The name that the program is told; nil for `path`.
   ///   - workingDirectory: The directory in which the program starts; nil for this process's own.
   ///   - host: The host on which the program runs; nil for this process's own.
   ///   - variables: Environment variables that the program gets beside or instead of this process's. Nil removes one.
   package init(
-    _ path: String, _ arguments: [String], name: String? = nil, workingDirectory: String? = nil,
+    _ path: String, _ arguments: [String], workingDirectory: String? = nil,
     host: HostSpace? = nil, variables: [String: String?] = [:]
   ) {
     (self.path, self.workingDirectory, self.host) = (path, workingDirectory, host)
-    words = [name ?? path] + arguments
+    words = [path] + arguments
     self.variables = variables
   }
 

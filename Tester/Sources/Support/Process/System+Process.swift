@@ -37,6 +37,9 @@ extension System {
     try Errno.check(eddy_set_variable(name, value))
   }
 
+  /// Removes a variable of this process's environment, also from `/proc/self/environ`. Only while it has one thread.
+  package static func removeVariable(_ name: String) { eddy_remove_variable(name) }
+
   /// Changes the working directory, and `PWD` with it.
   package static func changeDirectory(to path: String) throws(Errno) {
     try Errno.check(eddy_change_directory(path))

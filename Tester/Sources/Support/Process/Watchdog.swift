@@ -9,6 +9,12 @@ enum Watchdog {
   /// The descriptor that takes requests, negative if the watchdog could not be started. Opened for the
   /// first child and never closed: its closing tells the watchdog that this process has ended.
   private static let requests = eddy_watchdog_start()
+  /// Whether this process is a fork that must not use ``requests``. Such a process has one thread.
+  nonisolated(unsafe) private static var isSeparateFork: Bool = false
+  nonisolated(unsafe) private static var requestsOfFork: Int32?
+
+  /// Gives a fork a watchdog of its own, so that its children end when it is killed and its parent goes on.
+  static func leaveParent() { (isSeparateFork, requestsOfFork) = (true, nil) }
 
   /// Makes the watchdog kill a group when this process ends.
   static func watch(_ group: Int32) { request(group) }
@@ -17,7 +23,8 @@ enum Watchdog {
   static func forget(_ group: Int32) { request(-group) }
 
   private static func request(_ group: Int32) {
+    if isSeparateFork, requestsOfFork == nil { requestsOfFork = eddy_watchdog_start() }
     // A failure is ignored: children run without a watchdog, too.
-    withUnsafeBytes(of: group) { _ = eddy_write(requests, $0.baseAddress!, $0.count) }
+    withUnsafeBytes(of: group) { _ = eddy_write(requestsOfFork ?? requests, $0.baseAddress!, $0.count) }
   }
 }

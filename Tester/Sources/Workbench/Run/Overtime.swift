@@ -27,11 +27,11 @@ struct Overtime {
   }
 
   /// Why a run was ended, as a reason for its verdict.
-  func reason(steps: Int, in phase: TestRun.Phase, after time: Duration) -> String {
+  func reason(steps: Int, in phase: TestRun.Phase, after time: Duration, _ options: TestOptions) -> String {
     """
     Eddy stopped the run in the phase "\(phase.name)", because the clients did not finish. They took \
     \((steps - earlierSteps).grouped) steps in \(time.short) after the time limit. Check whether they wait \
     for something that never happens.
-    """ + .flagAdvice(" To give them more time, raise --time-limit.")
+    """ + options.advice(onFlags: " To give them more time, raise --time-limit.")
   }
 }

@@ -107,6 +107,8 @@ public struct TestOptions: Sendable, Equatable {
   package var isOneCommand: Bool = false
   /// Whether the run records the calls of its programs, in which a swarm finds its sites. No flag sets it.
   package var listsCalls: Bool = false
+  /// Whether `eddy challenge` or `eddy grade` has chosen the flags, so that the user cannot change them. No flag sets it.
+  package var hasFixedFlags: Bool = false
   package var controlNeeds: [ControlNeed] = []
   /// Whether services restart in their old containers when a fault is to recreate them. Only a rerun sets it.
   package var keepsContainers = false

@@ -50,8 +50,8 @@ extension TestRun {
   var adviceForMoreOperations: String {
     isWaiting
       ? "Clients spent most of the time waiting for replies."
-        + .flagAdvice(" Increase --concurrency or --time-limit, or lower --latency.")
-      : .flagAdvice("Increase --rate or --time-limit.")
+        + options.advice(onFlags: " Increase --concurrency or --time-limit, or lower --latency.")
+      : options.advice(onFlags: "Increase --rate or --time-limit.")
   }
 
   private var remarkOnWaiting: Diagnostic? {

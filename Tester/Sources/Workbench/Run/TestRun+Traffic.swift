@@ -22,7 +22,7 @@ extension TestRun {
     case .noAnswer(let request):
       let patience: String =
         "The timeout was \(options.initTimeout.short)."
-        + .flagAdvice(" To allow more time, raise --init-timeout.")
+        + options.advice(onFlags: " To allow more time, raise --init-timeout.")
       let hasChanges = options.messageChanges != MessageChanges()
       return context.replies.stray?.sentence
         ?? (hasChanges ? Self.remarkOnChanges : request == "init" ? patience : nil)

@@ -44,8 +44,12 @@ package struct Confinement: Codable {
   package init() {}
 
   /// That of the job which this process belongs to. A value that cannot be read shows only the system's files.
-  package static let ofThisProcess: Confinement? = System.environment[variable].map {
-    (try? JSONValue(parsing: $0).decode(Confinement.self)) ?? Confinement()
+  ///
+  /// It is not cached, because a job is a fork, and would inherit the value of its parent.
+  package static var ofThisProcess: Confinement? {
+    System.environment[variable].map {
+      (try? JSONValue(parsing: $0).decode(Confinement.self)) ?? Confinement()
+    }
   }
 
   /// The value of ``variable``.

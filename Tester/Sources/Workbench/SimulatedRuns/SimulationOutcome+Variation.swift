@@ -10,7 +10,7 @@ extension SimulationOutcome {
       return delays.hasVaried || !run.testedFaults.isEmpty ? [] : [Evidence.everyOrder]
     }
     // A learner cannot add faults to a challenge, and need not survive them.
-    guard !ThisProgram.hasFixedFlags else { return [] }
+    guard !plan.options.hasFixedFlags else { return [] }
     let faults: [FaultRecord] = run.testedFaults
     let diskFaults: [String] = (plan.disks?.faultNames ?? []).filter { name in
       run.evidence.items.contains { $0.name == "--\(PlanOption.diskFaults.name) \(name)" && $0.count > 0 }
@@ -62,7 +62,8 @@ extension SimulationOutcome {
       isRemoved
       ? "--faults 0 allows none"
       : plan.options.canHit(.stall)
-        ? "the seed chose no thread for it" + .flagAdvice(". Make the test longer, or raise --at-calls")
+        ? "the seed chose no thread for it"
+          + plan.options.advice(onFlags: ". Make the test longer, or raise --at-calls")
         : "every service is exempt from this fault"
     add(
       Evidence.Item(

@@ -125,6 +125,16 @@ extension SweepFinding {
 }
 
 extension RunVerdict {
+  /// The findings of a single run: its gap and its failures, if it has any.
+  package func findings(seed: UInt64, command: String) -> [SweepFinding] {
+    let titles: [String] = (areAllKnown ? knownFailures : newFailures).map(\.title)
+    let ofGap: SweepFinding? = gap.map {
+      SweepFinding(seed: seed, kind: .undecided, text: $0.text, command: command)
+    }
+    let ofFailures = SweepFinding(self, seed: seed, text: titles.joined(separator: ", "), command: command)
+    return [ofGap, titles.isEmpty ? nil : ofFailures].compactMap(\.self)
+  }
+
   /// The table of a single run, which is that of a sweep of its seed.
   package func table(seed: UInt64, command: String, causes: [FailureExplanation] = []) -> CheckTable {
     var tally = SweepTally()

@@ -30,6 +30,9 @@ package final class SeedSweep {
   /// progress, and an interrupted sweep loses little.
   private static let largestBatchOfPrograms: UInt64 = 5
 
+  /// Read once, so that sweeps that share a queue agree: the list begins with whichever CPU this process runs on.
+  private static let allowedProcessors: [Int32] = System.allowedProcessors
+
   private let runBatch: (Batch) -> Int32
   /// Those that it began with, and those that they have led to.
   package private(set) var seeds: SeedRanges
@@ -56,7 +59,13 @@ package final class SeedSweep {
   private var firstFailure: [ClosedRange<UInt64>: UInt64] = [:]
   /// The findings that were not taken yet.
   private var findings: FindingQueue = FindingQueue()
-  private var tally = SweepTally()
+  private(set) var tally = SweepTally()
+  /// The first seed of each process that is running.
+  private(set) var running: Set<UInt64> = []
+  /// How each process ended that did not finish its seeds and was not canceled, by the seed that it was at.
+  private(set) var earlyEnds: [UInt64: Job.End] = [:]
+  /// The total time of the processes that were not canceled.
+  private(set) var duration: Duration = .zero
   /// Nil unless the guidance of programs chooses plans.
   private var guide: SweepGuide?
   /// The signal that interrupted the sweep; nil if none did.
@@ -82,6 +91,10 @@ package final class SeedSweep {
   package var command: (_ seed: UInt64, _ plans: [UInt64]) -> String? = { _, _ in nil }
   /// Called when the sweep has progressed, or may have findings to take.
   package var changed: (SeedSweep) -> Void = { _ in }
+  /// Called with each message of a batch.
+  var received: (JobMessage) -> Void = { _ in }
+  /// What each process may use. One that uses more fails at its seed.
+  var bounds: Job.Bounds?
 
   /// - Parameters:
   ///   - whole: The seeds of all shards, if it is one.
@@ -102,7 +115,7 @@ package final class SeedSweep {
     let seeds: SeedRanges = seeds.adding((recorder?.earlier?.added ?? []).filter { !whole.contains($0) })
     (self.seeds, self.whole) = (seeds, whole)
     self.isPinned = isPinned
-    processors = isPinned && jobs > 1 ? System.allowedProcessors : []
+    processors = isPinned && jobs > 1 ? Self.allowedProcessors : []
     self.jobs = jobs
     self.recorder = recorder
     // Listed seeds must each run as they do alone.
@@ -128,13 +141,19 @@ package final class SeedSweep {
   /// - Parameters:
   ///   - isWhole: Whether the seeds are not a part of a larger sweep.
   ///   - areDrawn: Whether each seed has a plan of its own.
-  package func conclusion(isWhole: Bool, areDrawn: Bool, requiresSeen: Bool) -> SweepConclusion {
+  ///   - needsMostSeeds: Whether most seeds must have tested enough. Otherwise one is enough.
+  package func conclusion(isWhole: Bool, areDrawn: Bool, requiresSeen: Bool, needsMostSeeds: Bool = true)
+    -> SweepConclusion
+  {
     SweepConclusion(
       tally,
       .init(
         seedCount: finished, isComplete: isComplete, isWhole: isWhole, areDrawn: areDrawn,
-        requiresSeen: requiresSeen, knownFailures: knownFailures))
+        requiresSeen: requiresSeen, knownFailures: knownFailures, needsMostSeeds: needsMostSeeds))
   }
+
+  /// What the seeds have found, in their order.
+  package var allFindings: [SweepFinding] { tally.findings.sorted { $0.seed < $1.seed } }
 
   /// The seed to look at first; nil if there is none.
   package var first: UInt64? { tally.firstFinding?.seed }
@@ -152,6 +171,13 @@ package final class SeedSweep {
   package func add(_ message: JobMessage) {
     tally.add(message)
     recorder?.append(message)
+  }
+
+  /// Adds a seed, which runs in a process of its own.
+  func append(_ seed: UInt64) {
+    precondition(!seeds.contains(seed), "a seed runs once")
+    (seeds, waiting) = (seeds.adding([seed]), waiting.adding([seed]))
+    urgent.append(seed)
   }
 
   /// The plans that a seed may take; see ``SweepGuide``.
@@ -244,10 +270,12 @@ package final class SeedSweep {
     var last: UInt64?
     var start: Instant = pace.now()
     findings.startSeed(of: rest.batch, at: start)
+    running.insert(rest.seeds.lowerBound)
     return Job(
       .batch(
         Batch(seeds: rest.seeds, plans: round.plans, processor: processor, keptRuns: Array(keptRuns.values)),
         run: runBatch),
+      bounds: bounds,
       reported: { message in
         if case .ran(let seed) = message, rest.seeds.contains(seed) {
           self.finishedInBatches += 1
@@ -262,6 +290,7 @@ package final class SeedSweep {
 
   private func take(_ message: JobMessage, of batch: ClosedRange<UInt64>) {
     tally.add(message)
+    received(message)
     switch message {
     case .finding(let finding):
       findings.add(finding, of: batch, at: pace.now())
@@ -295,18 +324,24 @@ package final class SeedSweep {
   /// - Parameter last: The last seed that it has run; nil if none. The next seed began at `time`.
   private func end(_ rest: Rest, after last: UInt64?, at time: Instant, _ end: Job.End) {
     defer { changed(self) }
+    running.remove(rest.seeds.lowerBound)
+    if !end.wasCanceled { duration += end.duration }
+    finishedInBatches -= last.map { (rest.seeds.lowerBound...$0).count } ?? 0
+    // The bounds count for a whole process, so none of its seeds has stayed within them.
+    let last: UInt64? = end.excess == nil ? last : nil
     let count = last.map { (rest.seeds.lowerBound...$0).count } ?? 0
     finished += count
-    finishedInBatches -= count
     slowSeeds[rest.batch.lowerBound] = nil
     if let last, last == rest.seeds.upperBound || endsAtFailure && last == firstFailure[rest.batch] {
       // A resumed sweep retries a seed whose process has ended.
       if rest.seeds == rest.batch { recorder?.append(.done(rest.batch.lowerBound...last)) }
-    } else if end.wasStopped {
+    } else if end.wasCanceled {
       if time <= stopped?.start ?? time { stopped = (rest.seeds.lowerBound + UInt64(count), time) }
       if let last, pace.isOutOfTime { recorder?.append(.done(rest.seeds.lowerBound...last)) }
-    } else if abortReason == nil {
+    } else {
       let seed = last.map { $0 + 1 } ?? rest.seeds.lowerBound
+      earlyEnds[seed] = end
+      guard abortReason == nil else { return findings.end(rest.batch) }
       let replay = command(seed, plans(for: seed))
       let text = ["seed \(seed)", "its process exited early (\(end.exit))", replay].compactMap(\.self)
       var finding = SweepFinding(seed: seed, kind: .ended, text: text.joined(separator: ": "))

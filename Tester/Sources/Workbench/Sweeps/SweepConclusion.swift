@@ -30,6 +30,8 @@ package struct SweepConclusion {
   package var sites: [SiteTrial] = []
   /// The faults of `--suite` that the seeds leave out, in sentences.
   package var omissions: String?
+  /// Whether the command that the user has typed accepts none of the flags that the lines could suggest.
+  package var hasFixedFlags: Bool = false
   /// Why the sweep is unknown, if gaps in its evidence are the reason.
   let gaps: String?
   private let lines: [EvidenceSum.Line]
@@ -139,7 +141,8 @@ package struct SweepConclusion {
 
   private func shown(_ lines: [EvidenceSum.Line], limit: Int, noun: String) -> [String] {
     let rest =
-      "… and \((lines.count - limit).counted(noun))." + String.flagAdvice(" Use --junit to list them all.")
+      "… and \((lines.count - limit).counted(noun))."
+      + (hasFixedFlags ? "" : " Use --junit to list them all.")
     return lines.prefix(limit).map(text) + (lines.count > limit ? [rest] : [])
   }
 

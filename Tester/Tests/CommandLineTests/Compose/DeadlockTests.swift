@@ -15,9 +15,8 @@ import Testing
     let project = try ProjectFolder(
       services: "a: {command: [sh, -c, '/usr/bin/python3 -S /a.py | cat'], volumes: ['./a.py:/a.py:ro']}")
     try project.write("a.py", "import fcntl, os, signal, socket\nfrom threading import *\n\(python)\n")
-    // A batch takes no stacks.
     return try project.eddy(
-      "simulate compose.yaml --seeds 1 --batch --awaits-setup false --time-limit 2 --liveness 1 \(flags)")
+      "simulate compose.yaml --seeds 1 --no-reruns --awaits-setup false --time-limit 2 --liveness 1 \(flags)")
   }
 
   @Test(arguments: [
@@ -38,7 +37,8 @@ import Testing
     twoThreads + "signal.signal(signal.SIGTERM, lambda *_: l.release()); t.join()",
   ]) func anIdleServerIsNoDeadlock(python: String) throws {
     let (code, text) = try simulate(python, "")
-    expectEqual(code, 0, "\(text)")
+    expectEqual(code, 2, "\(text)")
+    expectContains(text, "1 seed, 0 failing")
     expectContains(text, "nothing was checked")
     expectLacks(text, "deadlock")
   }

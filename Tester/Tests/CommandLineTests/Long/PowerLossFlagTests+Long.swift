@@ -51,8 +51,8 @@ extension PowerLossFlagTests {
     @Test(arguments: ["lin-kv", "txn-list-append"])
     func eddysOwnNodesSurviveTornWritesAndFailedSyncs(workload: String) throws {
       let flags = "--nemesis power-loss,partition,kill --disk-faults tear,fail --time-limit 3 --rate 20"
-      let (code, text) = try eddy(
-        suite.words("simulate -w \(workload) --swarm --seeds 1..8 --batch \(flags)"))
+      let (code, text) = try ProjectFolder(services: "").eddy(
+        "simulate -w \(workload) --swarm --seeds 1..8 \(flags)")
       expectEqual(code, 0, "\(text)")
     }
   }

@@ -29,7 +29,10 @@ extension PromiseTests {
       expectContains(strict, "\nInvalid: ")
       #expect(strict.contains(/replay: .*--consistency-models read-committed,strict-serializable/))
       try expectContains(suite.page(), warning)
-      let swarm = ["simulate", "-w", "txn-rw-register", "--swarm", "--seeds", "1..10", "--batch"]
+      let swarm = [
+        "simulate", "-w", "txn-rw-register", "--swarm", "--seeds", "1..10", "--no-reruns", "--store",
+        suite.store.path,
+      ]
       try expectEqual(eddy(swarm).code, 0)
       try expectEqual(eddy(swarm + ["--consistency-models", "strict-serializable"]).code, 1)
     }

@@ -62,9 +62,9 @@ extension RaftChallengeTests {
     @Test(.needsPtrace) func aMissedLimitDoesNotHideOtherAnomalies() throws {
       let flags = "-w lin-kv --node-count 3 --concurrency 2n --rate 30 --time-limit 4 --election-timeout 300"
       let result = try suite.run(
-        "simulate \(flags) --raft replication,log-free-reads --availability total --seeds 1..1 --batch --bin",
+        "simulate \(flags) --raft replication,log-free-reads --availability total --seeds 1..1 --no-reruns --bin",
         RaftChallengeTests.reference, "--", "reads-in-log")
-      expectContains(result.text, #""text":"reads-in-log, unavailable"#)
+      expectContains(result.text, "seed 1: reads-in-log, unavailable")
     }
   }
 }

@@ -20,7 +20,6 @@ extension SuiteSweepTests {
         #expect(command != "replay" || text.contains("The replay matches the stored run."), "\(text)")
         for words in [
           "Never varied", "No faults were requested", "singleton_driver", "Rerunning", "Replaying",
-          "--suite-cache",
         ] {
           expectLacks(text, words)
         }

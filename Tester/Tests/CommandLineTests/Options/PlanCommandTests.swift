@@ -12,15 +12,13 @@ import Testing
     var generator = PlanGenerator(seed: 3)
     for _ in 0..<20 {
       var plan = generator.planOfOwnNodes()
-      // After such a first argument, the parser does not ask the nodes about the others.
-      if !plan.nodeArguments.isEmpty { plan.nodeArguments.insert("first", at: 0) }
       do {
-        var flags = try SimulateCommand.parse(plan.arguments).flags
-        expectEqual(flags.nodeArguments, plan.nodeArguments)
+        var request = try SimulateCommand.parse(plan.arguments).request(arguments: [])
+        expectEqual(request.nodeArguments, plan.nodeArguments)
         // No node takes these arguments.
-        flags.nodeArguments = []
+        request.nodeArguments = []
         plan.nodeArguments = []
-        try expectEqual(Planner(flags).plan(), plan, "\(plan.command)")
+        try expectEqual(Planner(request).plan(), plan, "\(plan.command)")
       } catch {
         Issue.record("\(SimulateCommand.message(for: error)) \(plan.command)")
       }
@@ -57,5 +55,12 @@ import Testing
       return takesText || (child.value is Flag<Bool> && switches.contains(name))
         ? name : nil
     }
+  }
+}
+
+extension Planner {
+  /// The planner for the flags of `eddy simulate`.
+  init(simulating flags: [String]) throws {
+    self = try Planner.resolve(TestRequest(parsing: ["simulate"] + flags, origin: .user))
   }
 }

@@ -42,7 +42,7 @@ struct RaftChallenge {
       let verdict = Validity.merge(sweeps.compactMap(\.verdict))
       record(verdict, of: step)
       if let failed = sweeps.first(where: { $0.verdict == .invalid }), let problem = failed.problem {
-        throw try explain(problem.finding.seed, of: failed, in: step)
+        throw ExitCode(try explain(problem.finding.seed, of: failed, in: step))
       }
       if verdict == .unknown {
         firstUnknown = firstUnknown ?? step
@@ -60,7 +60,7 @@ struct RaftChallenge {
       return console.report("Next: run 'eddy challenge' to see the status of all challenges")
     }
     console.report("Read: \(next.chapterToRead)\nNext: \(commandLine(for: next))")
-    if firstUnknown != nil { throw ExitCode(1) }
+    if firstUnknown != nil { throw ExitCode(.invalid) }
   }
 
   private func checkPrograms() throws {
@@ -74,26 +74,31 @@ struct RaftChallenge {
     }
   }
 
-  private func sweep(_ step: RaftStep) throws -> [ScheduleSweep] {
+  private func sweep(_ step: RaftStep) throws -> [ScheduleRun] {
     console.report("Challenge \(step.name): \(step.title)")
-    let sweep = StepSweep(
-      schedules(of: step).map {
-        ScheduleSweep(
-          $0, seeds: Array(seeds(of: $0)), spareSeeds: spareSeeds(of: $0),
-          arguments: arguments(of: $0, in: step))
-      })
-    sweep.finished = { if !$0.isSkipped, $0.abortReason == nil { console.report($0.line) } }
+    var runs: [ScheduleRun] = []
+    for schedule in schedules(of: step) {
+      runs.append(
+        ScheduleRun(
+          schedule, after: runs.last, seeds: Array(seeds(of: schedule)), spareSeeds: spareSeeds(of: schedule),
+          arguments: arguments(of: schedule, in: step), runTest: JobConsole.runTest))
+    }
+    var unreported: ArraySlice<ScheduleRun> = runs[...]
     let queue = try JobQueue(atOnce: command.jobs ?? System.processorCount) { slot in
-      if let current = sweep.current { console.show("running  \(current.schedule.name)") }
-      return sweep.nextJob(in: slot)
+      while let run = unreported.first, run.isOver {
+        unreported.removeFirst()
+        if !run.isSkipped, run.abortReason == nil { console.report(run.line) }
+      }
+      if let current = unreported.first { console.show("running  \(current.schedule.name)") }
+      return runs.nextJob(in: slot)
     }
     defer { console.clear() }
-    if let signal = try queue.run() { throw ExitCode(interruptedBy: signal) }
-    if let reason = sweep.schedules.compactMap(\.abortReason).first {
+    if let signal = try queue.run() { throw ExitCode(.interrupted(signal)) }
+    if let reason = runs.compactMap(\.abortReason).first {
       console.print(.error(.sweepAborted, reason))
-      throw ExitCode.notCarriedOut
+      throw ExitCode(.aborted)
     }
-    return sweep.schedules
+    return runs
   }
 
   /// Whether every schedule of a step runs, with at least its usual number of seeds.
@@ -111,16 +116,17 @@ struct RaftChallenge {
     }
   }
 
-  /// Replays a failing seed as a stored run, which prints its explanation. Returns the exit code.
-  private func explain(_ seed: UInt64, of sweep: ScheduleSweep, in step: RaftStep) throws -> ExitCode {
-    var code = ExitCode(1)
+  /// Replays a failing seed as a stored run, which prints its explanation. Returns the step's verdict.
+  private func explain(_ seed: UInt64, of sweep: ScheduleRun, in step: RaftStep) throws -> TestVerdict {
     let words: [String] = sweep.command(
       for: seed, flags: command.storeFlags + command.verboseFlags + command.shrinkFlags)
     let own: [String] = challengeWords(
       for: step, flags: ["--schedule", sweep.schedule.name] + command.environmentFlags)
-    switch try ChildProcess.runThisProgram(words, for: own) {
-    case .code(1): break
-    case .code(0), .code(2):
+    let request = try TestRequest(parsing: words, origin: .challenge(own))
+    let verdict: TestVerdict = try TestEngine.runInFork(request, observer: console).verdict
+    switch verdict {
+    case .invalid, .aborted: break
+    case .valid, .unknown:
       console.report(
         .warning(
           .failureNotReplayed,
@@ -128,18 +134,16 @@ struct RaftChallenge {
           seed \(seed) failed at first, but not when it was replayed.
             The run depends on more than its seed, for example on files that concurrent runs share.
           """))
-    case .code(ExitCode.notCarriedOut.rawValue), .unknown: code = .notCarriedOut
-    case .code(let other): return ExitCode(other)
-    case .signal(let signal): return ExitCode(interruptedBy: signal)
+    case .rejected, .interrupted, .exited: return verdict
     }
     console.report("Read: \(step.chapterToRead)")
     console.report(
       "Invalid: challenge \(step.name) is not solved. The schedule \(sweep.schedule.name) failed with seed \(seed)."
     )
-    return code
+    return verdict == .aborted ? .aborted : .invalid
   }
 
-  private func reportGaps(of sweeps: [ScheduleSweep], in step: RaftStep, shown: inout Set<Diagnostic.Key>) {
+  private func reportGaps(of sweeps: [ScheduleRun], in step: RaftStep, shown: inout Set<Diagnostic.Key>) {
     let gaps = sweeps.gaps.filter { shown.insert($0.reason).inserted }
     let ending = gaps.isEmpty ? ", for the reasons above." : ": no seed failed, but evidence is missing."
     console.report("\nChallenge \(step.name) has an unknown result\(ending)")
@@ -163,7 +167,7 @@ struct RaftChallenge {
   }
 
   private func spareSeeds(of schedule: RaftSchedule) -> [UInt64] {
-    command.seeds == nil ? (1...ScheduleSweep.spareSeedCount).map { UInt64(schedule.seedCount + $0) } : []
+    command.seeds == nil ? (1...ScheduleRun.spareSeedCount).map { UInt64(schedule.seedCount + $0) } : []
   }
 
   private func arguments(of schedule: RaftSchedule, in step: RaftStep) -> [String] {

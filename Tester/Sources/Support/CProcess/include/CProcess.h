@@ -25,6 +25,9 @@ char *_Nullable const *_Nonnull eddy_environment(void);
 /// Sets a variable of this process's environment, which its children inherit. Only while it has one thread.
 int32_t eddy_set_variable(const char *name, const char *value);
 
+/// Removes a variable, and overwrites its value, which /proc/self/environ would still show. Only while it has one thread.
+void eddy_remove_variable(const char *name);
+
 int32_t eddy_change_directory(const char *path);
 
 /// Writes a Unix time in UTC, in a format of strftime. Returns the length of the text, or 0 if it does not fit.
@@ -202,7 +205,7 @@ int32_t eddy_fork(int32_t errors);
 
 /// As `eddy_fork`, but the child leads its own process group, has these standard streams, and blocks no signal. Fills in
 /// `process` in the parent.
-int32_t eddy_fork_job(int32_t input, int32_t output, eddy_process *process);
+int32_t eddy_fork_job(int32_t input, int32_t output, int32_t errors, eddy_process *process);
 
 /// Waits for the end of a forked child, which meanwhile gets the signals that ask this process to end. Those that this
 /// thread blocks go on waiting.

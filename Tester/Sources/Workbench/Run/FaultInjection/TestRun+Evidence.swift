@@ -106,13 +106,13 @@ extension TestRun {
         cause: "time-limit",
         text:
           "never started: operations ended after \((options.timeLimit.milliseconds / 1000).shortest) s"
-          + .flagAdvice(". Raise --time-limit")
+          + options.advice(onFlags: ". Raise --time-limit")
       )
     case nil:
       Reason(
         cause: "not-started",
         text: "never started: the test had already ended or stopped all faults"
-          + .flagAdvice(". Give --fault an earlier time"))
+          + options.advice(onFlags: ". Give --fault an earlier time"))
     }
   }
 
@@ -145,8 +145,8 @@ extension TestRun {
     guard let site = rule.trigger.site, !site.qualifiers.isEmpty else {
       return .noEffect("no-event", "no \(event) event occurred \(time)")
     }
-    let advice: String = .flagAdvice(
-      ". To see the program's sites, replace --fault with --swarm --list-faults")
+    let advice: String = options.advice(
+      onFlags: ". To see the program's sites, replace --fault with --swarm --list-faults")
     return .noEffect("no-event", "there was no \(site) \(time)\(advice)")
   }
 
@@ -223,9 +223,10 @@ extension TestRun {
     return .noEffect(
       "not-started",
       options.startsAtCalls(kind)
-        ? "no system call was chosen for it" + .flagAdvice(". Make the test longer, or raise --at-calls")
+        ? "no system call was chosen for it"
+          + options.advice(onFlags: ". Make the test longer, or raise --at-calls")
         : "the test ended before the first fault of this kind"
-          + .flagAdvice(". Make the test longer, lower \(flag), or use --fault")
+          + options.advice(onFlags: ". Make the test longer, lower \(flag), or use --fault")
     )
   }
 
@@ -245,7 +246,7 @@ extension TestRun {
       option: "stale-seq-kv", count: context.serviceNetwork.hasForgottenView ? 1 : 0,
       need: options.optionalFaults.isEmpty || !kills ? .run : .sweep,
       ifNever: "--stale-seq-kv had no effect, because no node was restarted after it had used seq-kv."
-        + (kills ? "" : .flagAdvice(" Add --nemesis kill.")), cause: kills ? nil : "no-kills")
+        + (kills ? "" : options.advice(onFlags: " Add --nemesis kill.")), cause: kills ? nil : "no-kills")
   }
 
   // MARK: Disk faults
@@ -276,8 +277,9 @@ extension TestRun {
       addGap(.fault, "disk of \(options.nodes[node])", need: .everyRun, gap)
     }
     let causes: [String: String] = [
-      "full": "no write needed more space while the disk was full" + .flagAdvice(". Raise --time-limit"),
-      "fail": "no fsync was randomly chosen to fail" + .flagAdvice(". Raise --time-limit"),
+      "full": "no write needed more space while the disk was full"
+        + options.advice(onFlags: ". Raise --time-limit"),
+      "fail": "no fsync was randomly chosen to fail" + options.advice(onFlags: ". Raise --time-limit"),
       "slow": "no node called fsync on a simulated disk while faults were active",
     ]
     // A swarm gives a site its disk errors by rules.
@@ -289,9 +291,9 @@ extension TestRun {
         isUnused
         ? "no program wrote to a simulated disk. \(diskAdvice)"
         : !hasPrograms && disks.events.isEmpty && causes[name] != nil
-          ? "these nodes did not use their disks" + .flagAdvice(". Remove the flag")
+          ? "these nodes did not use their disks" + options.advice(onFlags: ". Remove the flag")
           : causes[name] ?? "no node with files on its disk was killed"
-            + (isRequired ? .flagAdvice(". Add --nemesis kill") : "")
+            + (isRequired ? options.advice(onFlags: ". Add --nemesis kill") : "")
       evidence.add(
         Evidence.Item(
           option: "disk-faults", value: name,

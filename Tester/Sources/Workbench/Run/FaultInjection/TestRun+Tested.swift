@@ -78,7 +78,8 @@ extension TestRun {
         """)
     case .nodes: return reason(for: row.miss, of: row.record)
     case .links where options.nodes.count == 1 && !options.isSelfDriven:
-      return .noEffect("too-few", "it requires at least two nodes" + .flagAdvice(". Raise --node-count"))
+      return .noEffect(
+        "too-few", "it requires at least two nodes" + options.advice(onFlags: ". Raise --node-count"))
     case .links where options.nodes.count == 1 || row.source.isRandom && !options.canHit(fault):
       return Self.tooFewServices
     case .links where !row.record.isEffective:
@@ -97,7 +98,7 @@ extension TestRun {
       return .noEffect(
         "no-traffic",
         "it affected no messages, because little or no network traffic was sent while it was active"
-          + .flagAdvice(". Add load, or remove the fault"))
+          + options.advice(onFlags: ". Add load, or remove the fault"))
     }
   }
 
@@ -119,7 +120,7 @@ extension TestRun {
           """
           it affected no files, because the power failed before the first write of \
           \(laterWriters.enumerated(limit: 4))
-          """ + .flagAdvice(". Use --fault with a later time, or make the test longer"))
+          """ + options.advice(onFlags: ". Use --fault with a later time, or make the test longer"))
       }
       let storage: String = record.fault.storage ?? ""
       return .noEffect(

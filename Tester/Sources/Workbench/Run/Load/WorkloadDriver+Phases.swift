@@ -97,7 +97,8 @@ extension WorkloadDriver {
   private func giveUp(_ run: TestRun) {
     guard let overtime, !run.isFinished else { return }
     let reason = overtime.reason(
-      steps: clients.stepCount, in: run.phase, after: run.now - run.origin - run.options.timeLimit)
+      steps: clients.stepCount, in: run.phase, after: run.now - run.origin - run.options.timeLimit,
+      run.options)
     run.context.history.append(Results.earlyEnd(because: reason, at: run.context.relativeNow))
     run.phase = .finished
   }

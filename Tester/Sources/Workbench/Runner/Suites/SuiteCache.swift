@@ -8,7 +8,7 @@ import EddyWire
 /// An error in a file only costs another run.
 package final class SuiteCache {
   /// Nil if nothing is shared.
-  package var path: String?
+  private var path: String?
   /// Removes the directory when this process ends, however that happens.
   private var ownDirectory: DataDirectory?
   private var controls: [SuiteScene: SuiteControl] = [:]

@@ -97,7 +97,7 @@ final class VariantPlanner {
   }
 
   func flags(of variant: RunVariant) -> String? {
-    guard !ThisProgram.hasFixedFlags, variant.timing == nil, variant.removedConditions.isEmpty,
+    guard !outcome.plan.options.hasFixedFlags, variant.timing == nil, variant.removedConditions.isEmpty,
       !variant.keptWrites.contains(where: { $0.file.contains(";") })
     else { return nil }
     var values: [(PlanOption, String?)] = [

@@ -31,12 +31,13 @@ package struct GradedRun {
   /// - Parameters:
   ///   - arguments: Those of `eddy`.
   ///   - ended: Not called if the job is canceled.
-  package static func job(_ arguments: [String], bounds: Job.Bounds, ended: @escaping (GradedRun) -> Void)
-    -> Job
-  {
+  package static func job(
+    _ arguments: [String], bounds: Job.Bounds, run: @escaping Job.TestRunner,
+    ended: @escaping (GradedRun) -> Void
+  ) -> Job {
     var receipt: (directory: String, command: String)?
     return Job(
-      arguments: arguments, bounds: bounds,
+      .test(arguments, run: run), bounds: bounds,
       reported: { message in
         if case .stored(let directory, let command) = message { receipt = (directory, command) }
       },
@@ -93,9 +94,9 @@ package struct GradedRun {
     return ((summary?.likelyCauses ?? []).map { "Likely cause: \($0)" } + [reason]).joined(separator: "\n")
   }
 
-  /// What a run without results has printed, but for how to repeat it and how to use `eddy`.
+  /// What a run without results has printed, but for how to repeat it.
   static func complaint(in lines: [String]) -> String {
-    let said = lines.prefix { !$0.hasPrefix("Usage:") }.filter { !ReplayLabel.begins($0) }
+    let said = lines.filter { !ReplayLabel.begins($0) }
     return said.isEmpty ? "The run printed no output." : said.joined(separator: "\n")
   }
 }

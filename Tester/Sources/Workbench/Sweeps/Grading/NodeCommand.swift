@@ -9,8 +9,11 @@ package struct NodeCommand {
     self.arguments = arguments
   }
 
-  package var words: [String] {
-    bins.flatMap { ["--bin", $0] } + (arguments.isEmpty ? [] : ["--"] + arguments)
+  package var words: [String] { words(around: []) }
+
+  /// The words, with other flags between the programs and their arguments.
+  package func words(around flags: [String]) -> [String] {
+    bins.flatMap { ["--bin", $0] } + flags + (arguments.isEmpty ? [] : ["--"] + arguments)
   }
 
   /// Fills in a variable such as `{workload}`.

@@ -10,17 +10,17 @@ package final class StepGrader: TaskGrader {
   private struct Part {
     var name: String
     var points: Double
-    var schedules: [ScheduleSweep]
+    var schedules: [ScheduleRun]
 
     /// The schedule that costs the points; nil if all have passed.
-    var cause: ScheduleSweep? {
+    var cause: ScheduleRun? {
       schedules.first { $0.verdict == .invalid } ?? schedules.first { $0.verdict != .valid }
     }
   }
 
   private let step: GradedStep
   private let setup: GradingSetup
-  private let sweep: StepSweep
+  private var schedules: [ScheduleRun] = []
   /// The stored runs by the name of their schedule; nil while a run is in progress.
   private var replays: [String: GradedRun?] = [:]
 
@@ -28,24 +28,27 @@ package final class StepGrader: TaskGrader {
     (self.step, self.setup) = (step, setup)
     let program = NodeCommand(
       bins: setup.program.bins, arguments: step.lab.nodeArguments(setup.program.arguments))
-    let schedules = step.lab.schedules.enumerated().map { index, schedule in
-      ScheduleSweep(
-        schedule, seeds: step.seeds[index], spareSeeds: step.spareSeeds[index],
-        arguments: step.flags(of: schedule) + program.replacing("{workload}", with: schedule.workload).words,
-        isSeparate: schedule.isLimit && step.limitPoints != nil)
+    for (index, schedule) in step.lab.schedules.enumerated() {
+      let words: [String] = program.replacing("{workload}", with: schedule.workload).words
+      schedules.append(
+        ScheduleRun(
+          schedule, after: schedules.last, seeds: step.seeds[index], spareSeeds: step.spareSeeds[index],
+          arguments: step.flags(of: schedule) + words,
+          isSeparate: schedule.isLimit && step.limitPoints != nil,
+          bounds: setup.bounds, runTest: setup.runTest))
     }
-    sweep = StepSweep(schedules, bounds: setup.bounds)
   }
 
   package func nextJob(in slot: Int) -> Job? {
-    guard sweep.current == nil else { return sweep.nextJob(in: slot) }
+    guard schedules.allSatisfy(\.isOver) else { return schedules.nextJob(in: slot) }
     guard let (name, arguments) = missingReplays.first else { return nil }
     replays[name] = .some(nil)
-    return GradedRun.job(arguments, bounds: setup.bounds) { self.replays[name] = $0 }
+    return GradedRun.job(arguments, bounds: setup.bounds, run: setup.runTest) { self.replays[name] = $0 }
   }
 
   package var results: [Grade.Run]? {
-    guard sweep.current == nil, missingReplays.isEmpty, replays.values.allSatisfy({ $0 != nil }) else {
+    guard schedules.allSatisfy(\.isOver), missingReplays.isEmpty, replays.values.allSatisfy({ $0 != nil })
+    else {
       return nil
     }
     return parts.map(result)
@@ -53,7 +56,7 @@ package final class StepGrader: TaskGrader {
 
   private var parts: [Part] {
     // A schedule with separate points stops only at a failure that is more than a missed limit.
-    let required = sweep.schedules.filter {
+    let required = schedules.filter {
       !$0.isSeparate || ($0.hasStopped || $0.lastingGap != nil) && !$0.isSkipped || $0.verdict == .unknown
     }
     // A node that is fast because it is wrong earns nothing.
@@ -61,7 +64,7 @@ package final class StepGrader: TaskGrader {
     let limits = step.limitPoints.map {
       Part(
         name: "\(step.name) limits", points: $0,
-        schedules: isSafe ? sweep.schedules.filter(\.isSeparate) : required)
+        schedules: isSafe ? schedules.filter(\.isSeparate) : required)
     }
     return [Part(name: step.name, points: step.points, schedules: required)] + [limits].compactMap(\.self)
   }
@@ -81,26 +84,27 @@ package final class StepGrader: TaskGrader {
   private func result(of part: Part) -> Grade.Run {
     var result = Grade.Run(
       challenge: part.name, seed: nil, points: part.points, problem: nil, command: "",
-      seconds: part.schedules.reduce(Duration.zero) { $0 + $1.duration }.gradedSeconds)
+      seconds: part.schedules.reduce(Duration.zero) { $0 + $1.sweep.duration }.gradedSeconds)
     result.figures = part.schedules.map(\.line)
     guard let cause = part.cause else { return result }
     let replay = replays[cause.schedule.name] ?? nil
     result.problem = explanation(of: cause, in: part, replay)
     result.command = cause.problem.map { ThisProgram.command(cause.command(for: $0.finding.seed)) } ?? ""
-    result.obstacle = cause.problem?.end.obstacle
+    result.obstacle = cause.problem?.end?.obstacle
     if replay?.end.obstacle == .didNotStart { result.obstacle = .didNotStart }
     result.page = replay?.page
     result.figures += (replay?.notes ?? []) + ["Read: \(step.lab.chapter)"]
     return result
   }
 
-  private func explanation(of cause: ScheduleSweep, in part: Part, _ replay: GradedRun?) -> String {
+  private func explanation(of cause: ScheduleRun, in part: Part, _ replay: GradedRun?) -> String {
     if cause.verdict == .unknown {
       return "The result is unknown: " + part.schedules.gaps.map(\.line).joined(separator: "\n")
     }
     guard let problem = cause.problem else { return "Not run, because an earlier schedule failed." }
     guard let replay else {
-      return problem.end.excessExplanation ?? cause.abortReason ?? GradedRun.complaint(in: problem.end.lines)
+      return problem.end?.excessExplanation ?? cause.abortReason
+        ?? GradedRun.complaint(in: problem.end?.lines ?? [])
     }
     if let anomaly = replay.summary?.anomalies.first, let explanation = anomaly.explanation {
       let causes = (replay.summary?.likelyCauses ?? []).map { "Likely cause: \($0)" }

@@ -17,13 +17,18 @@ package struct GradingSetup {
   package var store: String
   package var bounds: Job.Bounds
   package var isRealTime: Bool
+  package var runTest: Job.TestRunner
   /// What ``Job/Bounds/variables`` is for the build.
   package var buildVariables: [String: String?] = [:]
 
-  package init(program: NodeCommand, store: String, bounds: Job.Bounds, isRealTime: Bool) {
+  package init(
+    program: NodeCommand, store: String, bounds: Job.Bounds, isRealTime: Bool,
+    runTest: @escaping Job.TestRunner
+  ) {
     self.program = program
     self.store = store
     self.bounds = bounds
     self.isRealTime = isRealTime
+    self.runTest = runTest
   }
 }

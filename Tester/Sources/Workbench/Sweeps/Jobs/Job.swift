@@ -1,8 +1,8 @@
 import EddyEventLoop
 import EddyHistory
 package import EddyProcess
-import EddyRun
 import EddyTiming
+import EddyVirtualProcesses
 
 /// Work that runs in a child process, and reports in lines of JSON.
 package struct Job {
@@ -75,9 +75,12 @@ package struct Job {
     package var isTimedOut: Bool { if case .time? = excess { true } else { false } }
   }
 
+  /// What a fork does with the arguments of `eddy simulate` or `eddy test`. Returns its exit code.
+  package typealias TestRunner = (_ arguments: [String]) -> Int32
+
   enum Work {
-    /// A command of this program and its flags, to which `--batch` is added.
-    case command([String])
+    /// A test that a fork of this process runs.
+    case test([String], run: TestRunner)
     /// The path and the arguments of another program, whose output is only text.
     case program(String, [String])
     /// Seeds that a fork of this process runs.
@@ -94,14 +97,6 @@ package struct Job {
   var reported: (JobMessage) -> Void
   var ended: (End) -> Void
 
-  package init(
-    arguments: [String], bounds: Bounds? = nil, isNeeded: @escaping () -> Bool = { true },
-    reported: @escaping (JobMessage) -> Void, ended: @escaping (End) -> Void
-  ) {
-    precondition(!arguments.isEmpty, "a job needs a command")
-    self.init(.command(arguments), bounds: bounds, isNeeded: isNeeded, reported: reported, ended: ended)
-  }
-
   init(
     _ work: Work, bounds: Bounds? = nil, isNeeded: @escaping () -> Bool = { true },
     reported: @escaping (JobMessage) -> Void, ended: @escaping (End) -> Void
@@ -111,6 +106,13 @@ package struct Job {
     self.isNeeded = isNeeded
     self.reported = reported
     self.ended = ended
+  }
+}
+
+extension Job {
+  /// Sends a message to the process whose job this process is. That process masks what it shows.
+  package static func send(_ message: JobMessage) {
+    try? Descriptor(duplicating: 1).writeAll(message.json + "\n")
   }
 }
 
@@ -157,21 +159,29 @@ final class RunningJob {
 
   private static func start(_ job: Job, output: borrowing Descriptor) throws(Errno) -> ChildProcess {
     let input = try FileSystem.open("/dev/null", for: .read)
-    let variables: [String: String?] = job.bounds?.variables ?? [:]
-    let launch: Launch
-    switch job.work {
-    case .batch(let batch, let run):
-      return try ChildProcess(standardInput: input, standardOutput: output) { run(batch) }
-    case .program(let path, let arguments): launch = Launch(path, arguments, variables: variables)
-    case .command(let words):
-      let flags: [String] = job.bounds == nil ? ["--batch"] : ["--batch", "--batch-nodes"]
-      let arguments: [String] = ThisProgram.inheritedWords + [words[0]] + flags
-      // Not its path, where another version may be by now. It prints commands that begin with its name.
-      launch = Launch(
-        "/proc/self/exe", arguments + words.dropFirst(), name: ThisProgram.name, variables: variables)
-    }
     let errors = try Descriptor(duplicating: job.bounds == nil ? 2 : output.number)
-    return try ChildProcess(launch, standardInput: input, standardOutput: output, standardError: errors)
+    let body: () -> Int32
+    switch job.work {
+    case .test(let arguments, let run): body = { run(arguments) }
+    case .batch(let batch, let run): body = { run(batch) }
+    case .program(let path, let arguments):
+      let launch = Launch(path, arguments, variables: job.bounds?.variables ?? [:])
+      return try ChildProcess(launch, standardInput: input, standardOutput: output, standardError: errors)
+    }
+    return try ChildProcess(standardInput: input, standardOutput: output, standardError: errors) {
+      do { try job.bounds.map(enter) } catch { return 255 }
+      return body()
+    }
+  }
+
+  /// Gives the fork of a job its variables, and makes it report the nodes that take its time.
+  private static func enter(_ bounds: Job.Bounds) throws {
+    for (name, value) in bounds.variables.sorted(by: { $0.key < $1.key }) {
+      if let value { try System.setVariable(name, to: value) } else { System.removeVariable(name) }
+    }
+    BusyWatch.observer = { node, message in
+      Job.send(.stage(.busy(RunStage.BusyNode(name: node, lastMessage: message))))
+    }
   }
 
   /// Ends it, and its nodes. A job with bounds may store its run first.

@@ -2,7 +2,7 @@ package import EddyEventLoop
 import EddyProcess
 package import EddyTiming
 
-/// Runs this program as child processes, several at a time, and passes on what they report.
+/// Runs jobs as child processes, several at a time, and passes on what they report.
 package final class JobQueue {
   package struct NotStarted: Error, CustomStringConvertible {
     let reason: Errno

@@ -4,14 +4,7 @@ import EddyHistory
 import EddyProcess
 import EddySweeps
 
-/// The value of `--seeds`.
-struct SeedList: Sendable {
-  let seeds: SeedRanges
-  /// The seeds that are listed one by one beside a range, as regression seeds are.
-  let singles: SeedRanges
-  /// A warning if the text may also be a count, or a range with a thousands separator, as `1..2,500` may.
-  let warning: Diagnostic?
-
+extension SeedList {
   static func argument(_ text: String) throws -> SeedList {
     let listed: [ClosedRange<UInt64>] = try SeedRanges.listed(in: text)
     let seeds: SeedRanges = SeedRanges(listed)
@@ -20,7 +13,7 @@ struct SeedList: Sendable {
     var singles: [ClosedRange<UInt64>] = listed.filter { $0.lowerBound == $0.upperBound }
     // Without a range to overtake, they can share batches.
     if singles.count == listed.count { singles = [] }
-    return SeedList(seeds: seeds, singles: SeedRanges(singles), warning: ambiguity(of: text))
+    return SeedList(seeds, singles: SeedRanges(singles), warning: ambiguity(of: text))
   }
 
   private static func ambiguity(of text: String) -> Diagnostic? {
