@@ -149,10 +149,12 @@ let modules: [Target] = [
     ["EddyComposeFiles", "EddyImages", "EddyProcessCluster", "EddyStore", "EddyVirtualProcesses"]),
   // Runs many seeds as jobs, and adds up their results.
   library("Workbench/Sweeps", ["EddyRunner"]),
+  // Runs a test, from its request to its verdict. It parses no flags, and reports its progress as events.
+  library("Workbench/Engine", ["EddySweeps", daemon("EddyRegistry")]),
 
   // The commands of `eddy`, which a custom workload gets by one call. CTemplates embeds the nodes of `eddy new`.
   cLibrary("CTemplates"),
-  library("CommandLine", ["CEddyTemplates", "EddySweeps", daemon("EddyRegistry"), argumentParser]),
+  library("CommandLine", ["CEddyTemplates", "EddyEngine", argumentParser]),
   program("EddyTool", at: "Sources/eddy", ["EddyCommandLine"]),
 
   // One import for whoever runs a custom workload.

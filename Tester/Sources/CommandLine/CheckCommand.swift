@@ -1,5 +1,6 @@
 import ArgumentParser
 import EddyCheckers
+import EddyEngine
 import EddyEventLoop
 import EddyHistory
 import EddyNetwork

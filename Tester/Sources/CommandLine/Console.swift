@@ -1,3 +1,4 @@
+import EddyEngine
 import EddyEventLoop
 import EddyHistory
 import EddyProcess

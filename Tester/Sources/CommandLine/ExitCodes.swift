@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyEngine
 
 extension TestVerdict {
   /// Ends a command that has not passed, in the way that the parser expects.

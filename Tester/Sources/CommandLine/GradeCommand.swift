@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyEngine
 import EddyEventLoop
 import EddyHistory
 import EddyProcess

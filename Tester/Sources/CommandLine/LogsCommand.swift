@@ -1,5 +1,6 @@
 import ArgumentParser
 import EddyCheckers
+import EddyEngine
 import EddyHistory
 import EddyReport
 import EddyRun

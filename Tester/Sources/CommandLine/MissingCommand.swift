@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyEngine
 import EddyHistory
 
 /// A command that Maelstrom has and Eddy does not. It is rejected with advice.

@@ -1,5 +1,6 @@
 import ArgumentParser
 import EddyComposeFiles
+import EddyEngine
 import EddyEventLoop
 import EddyProcess
 import EddyRaftLab

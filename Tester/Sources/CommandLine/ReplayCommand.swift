@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyEngine
 
 /// Runs a stored simulation again.
 struct ReplayCommand: ParsableCommand {

@@ -4,6 +4,7 @@ import TesterSupport
 import Testing
 
 @testable import EddyCommandLine
+@testable import EddyEngine
 @testable import EddyHistory
 @testable import EddyRun
 

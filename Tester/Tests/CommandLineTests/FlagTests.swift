@@ -9,6 +9,7 @@ import TesterSupport
 import Testing
 
 @testable import EddyCommandLine
+@testable import EddyEngine
 
 /// Flags and commands as Maelstrom has them, and what is said of a value that none of them takes.
 @Suite(.threaded) struct FlagTests {

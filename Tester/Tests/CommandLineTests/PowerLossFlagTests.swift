@@ -6,6 +6,7 @@ import TesterSupport
 import Testing
 
 @testable import EddyCommandLine
+@testable import EddyEngine
 
 /// Which runs can have losses of power and faults of disks.
 @Suite(.threaded) struct PowerLossFlagTests {

@@ -6,7 +6,7 @@ import Foundation
 import TesterSupport
 import Testing
 
-@testable import EddyCommandLine
+@testable import EddyEngine
 
 /// The library call behind the commands. A test forks and changes its process, so each of these has one of its own.
 @Suite(.threaded) struct TestEngineTests {

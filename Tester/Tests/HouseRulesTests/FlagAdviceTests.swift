@@ -9,8 +9,8 @@ import Testing
     ["Sources/Simulator/Simulation", "Sources/Simulator/Diagram"]
     + [
       "Workbench/Run", "Workbench/SimulatedRuns", "Workbench/Sweeps", "Workbench/ProcessCluster",
-      "Reporting/Diagnosis", "Checking/RaftLab", "Checking/Checkers/Challenges", "CommandLine/Running",
-      "CommandLine/Sweep",
+      "Reporting/Diagnosis", "Checking/RaftLab", "Checking/Checkers/Challenges", "Workbench/Engine/Running",
+      "Workbench/Engine/Sweep",
     ].map { "Tester/Sources/\($0)" }
   /// Usage errors, and what concerns only Compose tests, built-in nodes, `--budget` or `eddy replay`.
   private static let exempt: [String] = [

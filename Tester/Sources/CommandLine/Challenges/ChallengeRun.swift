@@ -1,5 +1,6 @@
 import ArgumentParser
 import EddyCheckers
+import EddyEngine
 import EddyEventLoop
 import EddyProcess
 import EddyRun

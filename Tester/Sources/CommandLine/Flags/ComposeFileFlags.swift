@@ -1,5 +1,6 @@
 import ArgumentParser
 import EddyComposeFiles
+import EddyEngine
 
 /// The flags that select the files of a Compose project, as in Docker Compose.
 struct ComposeFileFlags: ParsableArguments {

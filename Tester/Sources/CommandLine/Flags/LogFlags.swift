@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyEngine
 
 /// The flags for what is shown during a run.
 final class LogFlags: ParsableArguments {

@@ -1,5 +1,6 @@
 import ArgumentParser
 import EddyCheckers
+import EddyEngine
 
 /// The flags of a test whose services a Compose file describes.
 final class ProjectFlags: ParsableArguments {

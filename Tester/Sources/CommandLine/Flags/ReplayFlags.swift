@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyEngine
 
 /// The flags of the commands that run a stored run again.
 struct ReplayFlags: ParsableArguments {

@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyEngine
 
 /// The flags for files that other tools read.
 struct ReportFlags: ParsableArguments {

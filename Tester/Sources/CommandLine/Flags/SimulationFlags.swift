@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyEngine
 import EddyRun
 import EddySimulatedRuns
 import EddySweeps

@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyEngine
 import EddyHistory
 import EddyReport
 import EddyStore

@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyEngine
 
 extension TestRequest {
   /// Reads the arguments of `eddy simulate` or `eddy test` that a challenge or a grading plan has made.

@@ -5,6 +5,7 @@ import TesterSupport
 import Testing
 
 @testable import EddyCommandLine
+@testable import EddyEngine
 
 /// The command that a plan is written as, and the parser that reads it.
 @Suite(.threaded) struct PlanCommandTests {

@@ -4,6 +4,7 @@ import TesterSupport
 import Testing
 
 @testable import EddyCommandLine
+@testable import EddyEngine
 
 @Suite(.threaded) struct TimeFlagTests {
   @Test func everyTimeOfAPlanTakesUnits() throws {
